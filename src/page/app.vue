@@ -8,31 +8,38 @@ import { isPlayground, place } from './navigation/place.js';
 import RunningNotice from './navigation/running-notice.vue';
 import SiteHeader from './navigation/site-header.vue';
 import PlaygroundView from './playground-view.vue';
+import PuzzleView from './puzzles/puzzle-view.vue';
 import { content } from './report/content.js';
 import { showsArticle, startReport } from './report/opened.js';
 import ReportArticle from './report/report-article.vue';
 import { session } from './session.js';
 import SharePanel from './share/share-panel.vue';
+import { showsStory } from './story/full-screen.js';
+import StoryView from './story/story-view.vue';
 
 if (content === undefined) followAddress();
 else startReport();
 
 const isReady = computed(() => {
   if (showsArticle.value) return !content?.isOneRun;
-  const needsRun = isPlayground(place.value) || place.value.kind === 'lesson';
+  const needsRun = isPlayground(place.value) || place.value.kind === 'lesson' || place.value.kind === 'puzzle';
   return !needsRun || session.run.value !== undefined;
 });
 </script>
 
 <template>
-  <SiteHeader />
-  <SharePanel />
+  <template v-if="!showsStory">
+    <SiteHeader />
+    <SharePanel />
+  </template>
   <!-- Tests and reports wait for this mark: there is something to see. -->
   <main :data-ready="isReady ? '' : undefined">
-    <ReportArticle v-if="showsArticle" />
+    <StoryView v-if="showsStory" />
+    <ReportArticle v-else-if="showsArticle" />
     <PlaygroundView v-else-if="isPlayground(place)" />
     <AccuracyView v-else-if="place.kind === 'accuracy'" />
     <LessonView v-else-if="place.kind === 'lesson'" :name="place.name" :step="place.stop" />
+    <PuzzleView v-else-if="place.kind === 'puzzle'" :name="place.name" />
     <LessonList v-else />
   </main>
   <RunningNotice />

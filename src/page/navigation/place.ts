@@ -10,6 +10,7 @@ export type Place =
   | { readonly kind: 'scenario'; readonly name: string }
   | { readonly kind: 'lessons' }
   | { readonly kind: 'lesson'; readonly name: string; readonly stop: number }
+  | { readonly kind: 'puzzle'; readonly name: string }
   | { readonly kind: 'accuracy' };
 
 function placeOf(hash: string): Place {
@@ -21,6 +22,8 @@ function placeOf(hash: string): Place {
       return { kind, name };
     case 'lessons':
       return name === '' ? { kind } : { kind: 'lesson', name, stop: Math.max(1, Math.trunc(Number(more)) || 1) };
+    case 'puzzles':
+      return name === '' ? { kind: 'lessons' } : { kind: 'puzzle', name };
     case 'accuracy':
       return { kind };
     default:
@@ -38,6 +41,8 @@ export function hashOf(place: Place): string {
       return `#/scenario/${place.name}`;
     case 'lesson':
       return `#/lessons/${place.name}/${place.stop}`;
+    case 'puzzle':
+      return `#/puzzles/${place.name}`;
     default:
       return `#/${place.kind}`;
   }
@@ -48,7 +53,20 @@ addEventListener('hashchange', () => {
   hash.value = location.hash;
 });
 
-export const place = computed(() => placeOf(hash.value));
+/** Before the address of a run or a lesson, this shows it as a story in full screen: `#/story/lessons/election/1`. */
+const STORY = /^#\/story(\/|$)/;
+
+/** The place stays the same when a story begins or ends, so that its run stays open. */
+const plainHash = computed(() => hash.value.replace(STORY, '#/'));
+
+export const place = computed(() => placeOf(plainHash.value));
+
+/** Whether the address asks for a story. */
+export const asksForStory = computed(() => STORY.test(hash.value));
+
+export function storyHashOf(told: Place): string {
+  return hashOf(told).replace('#/', '#/story/');
+}
 
 /** Where the playground was left, for the way back from another page. */
 export const lastPlayground = ref('#/');
@@ -66,7 +84,7 @@ export function goTo(next: Place): void {
 
 /** Writes into the address what the page already shows. */
 export function rename(next: Place, { newEntry }: { readonly newEntry: boolean }): void {
-  const address = hashOf(next);
+  const address = asksForStory.value ? storyHashOf(next) : hashOf(next);
   if (newEntry) history.pushState(null, '', address);
   else history.replaceState(null, '', address);
   hash.value = address;

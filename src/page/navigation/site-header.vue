@@ -2,12 +2,13 @@
 import { computed } from 'vue';
 import { content } from '../report/content.js';
 import { openedCounterexample, showsArticle } from '../report/opened.js';
+import StoryEntry from '../story/story-entry.vue';
 import { panel, togglePanel } from './panel.js';
 import { isPlayground, lastPlayground, place } from './place.js';
 
 const pages = computed(() => [
   { hash: lastPlayground.value, text: 'Playground', isShown: isPlayground(place.value) },
-  { hash: '#/lessons', text: 'Lessons', isShown: place.value.kind === 'lessons' || place.value.kind === 'lesson' },
+  { hash: '#/lessons', text: 'Lessons', isShown: ['lessons', 'lesson', 'puzzle'].includes(place.value.kind) },
   { hash: '#/accuracy', text: 'How accurate?', isShown: place.value.kind === 'accuracy' },
 ]);
 </script>
@@ -21,6 +22,7 @@ const pages = computed(() => [
         {{ text }}
       </a>
     </nav>
+    <StoryEntry v-if="content === undefined" />
     <div v-if="isPlayground(place) && !showsArticle && !openedCounterexample" class="panels">
       <button type="button" :aria-expanded="panel === 'yaml'" @click="togglePanel('yaml')">YAML</button>
       <button type="button" :aria-expanded="panel === 'share'" @click="togglePanel('share')">Share</button>
