@@ -23,6 +23,8 @@ RUN apt-get update \
   && rm -rf /var/lib/apt/lists/*
 COPY --from=build /build/package /opt/etcdsim
 RUN ln -s /opt/etcdsim/dist/main.js /usr/local/bin/etcdsim
+# A container forgets its files. To keep the runs that it has computed, name a folder in a volume.
+ENV ETCDSIM_CACHE=off
 WORKDIR /work
 USER 1000
 ENTRYPOINT ["tini", "--", "etcdsim"]

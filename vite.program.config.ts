@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, relative, resolve } from 'node:path';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type Plugin } from 'vite';
 
@@ -95,7 +96,15 @@ const earlierPlace: Plugin = {
 /** Runs a first command, since the next ones find its compiled code. */
 const firstRun: Plugin = {
   name: 'first-run',
-  closeBundle: () => void execFileSync(process.execPath, [`${OUT}/program.cjs`, 'run', 'hello']),
+  closeBundle() {
+    const cache = mkdtempSync(join(tmpdir(), 'etcdsim-'));
+    try {
+      const env = { ...process.env, ETCDSIM_CACHE: cache, ETCDSIM_CACHE_SIZE: '' };
+      execFileSync(process.execPath, [`${OUT}/program.cjs`, 'run', 'hello'], { env });
+    } finally {
+      rmSync(cache, { recursive: true });
+    }
+  },
 };
 
 /**
@@ -105,6 +114,7 @@ const firstRun: Plugin = {
  */
 export default defineConfig({
   plugins: [urls, noChildProcess, lazyNodeModules, ascii, earlierPlace, firstRun],
+  define: { IS_BUNDLED: 'true' },
   // Piscina starts threads from files of its own.
   ssr: { noExternal: true, external: ['piscina'] },
   build: {

@@ -26,6 +26,8 @@ export default defineConfig(({ mode }) => ({
   // test/run.mjs compiles first. Without `--mode compiled`, tests use src/ as it is.
   plugins: mode === 'compiled' ? [compiled] : [],
   test: {
+    // What a test runs is computed, unless it names a cache of its own.
+    env: { ETCDSIM_CACHE: 'off' },
     // A busy machine may take its time; what hangs fails all the same.
     testTimeout: 120_000,
     hookTimeout: 120_000,

@@ -41,6 +41,9 @@ const names = program.args.length > 0 ? program.args : NAMES;
 const unknown = names.filter((name) => !NAMES.includes(name));
 if (unknown.length > 0) fail(`no benchmark ${unknown.join(', ')}; there are ${NAMES.join(', ')}`);
 
+// Whatever is measured is computed, unless a benchmark names a cache of its own.
+process.env.ETCDSIM_CACHE = 'off';
+
 const builds = { ours: distOf(resolve(import.meta.dirname, '..')) };
 if (against !== undefined) builds.against = distOf(resolve(against));
 

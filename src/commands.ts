@@ -1,3 +1,4 @@
+import { cached } from './cli/cached.js';
 import { CommanderError, loaded, newCommand } from './cli/command.js';
 import { EXIT, explain } from './cli/failure.js';
 import { ReaderGone, say } from './cli/output.js';
@@ -5,6 +6,7 @@ import { build } from './cli/package-info.js';
 import { onInterrupt, type Session } from './cli/session.js';
 import { adviseCommand } from './tools/advise/command.js';
 import { atlasCommand } from './tools/atlas/command.js';
+import { cacheCommand } from './tools/cache/command.js';
 import { checkCommand } from './tools/check/command-check.js';
 import { replayCommand } from './tools/check/command-replay.js';
 import { compareCommand } from './tools/compare/command.js';
@@ -31,22 +33,23 @@ function commands(session: Session) {
   return newCommand('etcdsim')
     .description('Simulates an etcd cluster and the kube-apiserver traffic to it.')
     .version(build())
-    .addCommand(runCommand().action(loaded(session, () => import('./tools/run/action.js'))))
-    .addCommand(sweepCommand().action(loaded(session, () => import('./tools/sweep/action.js'))))
+    .addCommand(cached(runCommand()).action(loaded(session, () => import('./tools/run/action.js'))))
+    .addCommand(cached(sweepCommand()).action(loaded(session, () => import('./tools/sweep/action.js'))))
     .addCommand(mergeCommand().action(loaded(session, () => import('./tools/sweep/action-merge.js'))))
-    .addCommand(compareCommand().action(loaded(session, () => import('./tools/compare/action.js'))))
-    .addCommand(drillCommand().action(loaded(session, () => import('./tools/drill/action.js'))))
-    .addCommand(adviseCommand().action(loaded(session, () => import('./tools/advise/action.js'))))
+    .addCommand(cached(compareCommand()).action(loaded(session, () => import('./tools/compare/action.js'))))
+    .addCommand(cached(drillCommand()).action(loaded(session, () => import('./tools/drill/action.js'))))
+    .addCommand(cached(adviseCommand()).action(loaded(session, () => import('./tools/advise/action.js'))))
     .addCommand(checkCommand().action(loaded(session, () => import('./tools/check/action-check.js'))))
     .addCommand(replayCommand().action(loaded(session, () => import('./tools/check/action-replay.js'))))
     .addCommand(atlasCommand().action(loaded(session, () => import('./tools/atlas/action.js'))))
-    .addCommand(importCommand().action(loaded(session, () => import('./tools/import/action.js'))))
+    .addCommand(cached(importCommand()).action(loaded(session, () => import('./tools/import/action.js'))))
     .addCommand(playgroundCommand())
     .addCommand(lintCommand(session))
     .addCommand(schemaCommand())
     .addCommand(listCommand().action(loaded(session, list)))
-    .addCommand(reproduceCommand().action(loaded(session, () => import('./tools/reproduce/action.js'))))
+    .addCommand(cached(reproduceCommand()).action(loaded(session, () => import('./tools/reproduce/action.js'))))
     .addCommand(forecastCommand(session))
+    .addCommand(cacheCommand().action(loaded(session, () => import('./tools/cache/action.js'))))
     .addHelpText(
       'after',
       `

@@ -69,7 +69,7 @@ export function runScenario(scenario: library.Scenario | ResolvedScenario, optio
   return run.runScenario(scenario, options as EarlierRunOptions);
 }
 
-type EarlierSweepOptions = Omit<run.SweepOptions, 'where' | 'until'> & { readonly version?: string };
+type EarlierSweepOptions = Omit<run.SweepOptions, 'where' | 'until' | 'cache'> & { readonly version?: string };
 
 export function runSweep(text: string, options?: library.SweepOptions): Promise<run.SweepOutput>;
 /** @deprecated Pass the text first, then options with today's names. */

@@ -2,6 +2,7 @@ import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
 import { version } from './cli/package-info.js';
 import type { Observations } from './model/observations.js';
+import { openCache, remembered } from './run/cache/cache.js';
 import { modelProblem } from './run/forecast/models.js';
 import {
   choicesWith,
@@ -81,6 +82,8 @@ export interface RunOptions {
   readonly history?: boolean;
   /** Receives what happens during the run. Subscribe first; each run needs an object of its own. */
   readonly observations?: Observations;
+  /** `false` computes the run even if it is known, and does not keep it. So do `history`, `observations` and plug-ins. */
+  readonly cache?: boolean;
 }
 
 /**
@@ -90,8 +93,28 @@ export interface RunOptions {
  */
 export function runScenario(scenario: Scenario, options: RunOptions = {}): Omit<RunOutput, 'tla'> {
   const { settings, document, plugIns } = scenario;
-  const plugInUse = plugIns.length > 0 && { plugIns: new PlugInUse(plugIns) };
-  return run(settings, { replication: 0, ...options, document, version: version(), ...plugInUse });
+  const { replication = 0, cache = true, ...others } = options;
+  let computed: RunOutput | undefined;
+  const output = (): RunOutput => {
+    const plugInUse = plugIns.length > 0 && { plugIns: new PlugInUse(plugIns) };
+    computed ??= run(settings, { replication, ...others, document, version: version(), ...plugInUse });
+    return computed;
+  };
+  if (!cache || plugIns.length > 0 || Object.values(others).some(Boolean)) return output();
+  const { result, ...rest } = remembered(openCache(), { scenario: settings, replication, question: 'library' }, () => {
+    const { registries: _, ...data } = output();
+    return data;
+  });
+  return (
+    computed ?? {
+      result: { ...result, manifest: { ...result.manifest, version: version(), scenario: document } },
+      ...rest,
+      // These are live objects, which only the run itself has.
+      get registries() {
+        return output().registries;
+      },
+    }
+  );
 }
 
 export interface SweepOptions {
@@ -118,6 +141,8 @@ export interface SweepOptions {
   readonly plugInFiles?: readonly string[];
   /** Ends the sweep early, with an `AbortError`. */
   readonly signal?: AbortSignal;
+  /** `false` computes all runs, even those that are known, and keeps none. */
+  readonly cache?: boolean;
 }
 
 /**
@@ -142,6 +167,7 @@ export async function runSweep(text: string, options: SweepOptions = {}): Promis
     jobs,
     folder,
     signal,
+    cache: options.cache === false ? undefined : openCache(),
     plugIns: plugInFiles.map((file) => resolve(file)),
   });
 }

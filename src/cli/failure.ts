@@ -29,6 +29,7 @@ const EXPLAIN_THEMSELVES: ReadonlySet<string> = new Set([
   'BadTrace',
   'InvalidScenario',
   'BadPrecision',
+  'BadCacheSetting',
   'PlugInError',
   'BadModel',
   'BadDataSet',

@@ -2,7 +2,7 @@ import { Option } from '@commander-js/extra-typings';
 import type { ReportOfCommand } from '../explain/report/document.js';
 import { type Expectation, type JudgedFigures, type Judgement, judge, readPromise } from '../run/promises.js';
 import type { MetricValue } from '../run/result.js';
-import type { SimulationTask } from '../run/tasks/simulate.js';
+import type { Observer, SimulationTask } from '../run/tasks/simulate.js';
 import { EXIT, UsageError } from './failure.js';
 import { checkOutFile } from './out-files.js';
 import { say } from './output.js';
@@ -95,25 +95,22 @@ export async function keptBy(
 /** Repeats a run and sums it up. Plug-ins may never return, so their runs are left alone. */
 async function causeIn(task: SimulationTask): Promise<string> {
   if (task.plugIns.length > 0) return '';
-  const [{ simulate }, { Recorder }, { verdictOf }] = await Promise.all([
-    import('../run/tasks/simulate.js'),
+  const [{ commandCache, simulate }, { Recorder }, { verdictOf }] = await Promise.all([
+    import('../run/index.js'),
     import('../explain/recording/recorder.js'),
     import('../explain/verdict/verdict.js'),
   ]);
-  return simulate(
-    task,
-    (observations, settings) => {
-      const recorder = new Recorder(
-        observations,
-        settings.cluster.members.map(({ name }) => name),
-      );
-      return (output) => {
-        const { answer, reason } = verdictOf({ settings, result: output.result, recording: recorder.finish(output) });
-        return `${answer} ${reason}`.trim();
-      };
-    },
-    undefined,
-  );
+  const observe: Observer<string> = (observations, settings) => {
+    const recorder = new Recorder(
+      observations,
+      settings.cluster.members.map(({ name }) => name),
+    );
+    return (output) => {
+      const { answer, reason } = verdictOf({ settings, result: output.result, recording: recorder.finish(output) });
+      return `${answer} ${reason}`.trim();
+    };
+  };
+  return simulate({ ...task, cache: commandCache() }, { about: ['verdict'], observe }, undefined);
 }
 
 /** What the report says about promises, as paragraphs. */

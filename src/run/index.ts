@@ -1,3 +1,4 @@
+export { commandCache } from './cache/cache.js';
 export { type MetricDescription, memberMetrics } from './member-metrics.js';
 export * from './plug-ins/index.js';
 export type { ProbeName, Samples } from './probes/index.js';
@@ -20,7 +21,7 @@ export {
   type SweepOutput,
   summaries,
 } from './sweep/sweep.js';
-export { type Observer, observedRun, type SimulationTask, simulate } from './tasks/simulate.js';
+export { type Observer, type Question, type SimulationTask, simulate } from './tasks/simulate.js';
 export { answerOrder, runThread } from './tasks/thread.js';
 export { UntraceableError } from './tla/tla-trace.js';
 export { numbered } from './tla/trace-line.js';

@@ -1,6 +1,7 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { decodeText } from '../scenario/text-encoding.js';
+import { sizeText } from '../words/number.js';
 
 /** A file that cannot be read as text. */
 export class UnreadableFile extends Error {
@@ -137,7 +138,3 @@ const OTHERS: readonly { readonly start: Buffer; readonly found: string }[] = [
   ['fd377a585a00', 'an xz file; unpack it'],
   ['425a68', 'a bzip2 file; unpack it'],
 ].map(([start = '', found = '']) => ({ start: Buffer.from(start, 'hex'), found }));
-
-function sizeText(bytes: number): string {
-  return bytes < 1e6 ? `${Math.ceil(bytes / 1024)} KiB` : `${Math.ceil(bytes / 1e6)} MB`;
-}

@@ -22,6 +22,11 @@ export function percentText(share: number): string {
   return `${Number((share * 100).toPrecision(2))} %`;
 }
 
+/** `12 KiB`, `500 MB`; rounded up. */
+export function sizeText(bytes: number): string {
+  return bytes < 1e6 ? `${Math.ceil(bytes / 1024)} KiB` : `${Math.ceil(bytes / 1e6)} MB`;
+}
+
 /** One decimal, unless it is 0. */
 export function trimmed(value: number): string {
   return value.toFixed(1).replace(/\.0$/, '');

@@ -1,11 +1,13 @@
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { constants, tmpdir } from 'node:os';
+import { readdirSync, readFileSync } from 'node:fs';
+import { constants } from 'node:os';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
-import { onTestFinished, vi } from 'vitest';
+import { vi } from 'vitest';
 import { etcdsim } from '../../src/commands.js';
+
+export { emptyFolder } from '../empty-folder.js';
 
 export interface Outcome {
   /** As a shell sees it: over 128 if a signal ended the process. */
@@ -75,13 +77,6 @@ function outcomeOf(child: ChildProcessByStdio<null, Readable, Readable>) {
     });
   });
   return { child, ended };
-}
-
-/** An empty folder that goes when the test is over. */
-export function emptyFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), 'etcdsim-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  return folder;
 }
 
 /** Name to content of a folder's files. */

@@ -45,6 +45,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
 const IN_BROWSER = new Set(['engine', 'words', 'model', 'scenario', 'checking', 'run', 'report', 'explain', 'page']);
 
 const NODE_ONLY = [
+  'src/run/cache/',
   'src/run/forecast/models.ts',
   'src/run/plug-ins/',
   'src/run/tasks/',

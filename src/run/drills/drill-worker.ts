@@ -27,7 +27,7 @@ export interface Seen {
 
 /** Runs one replication of one failure. */
 export default pooledRuns(
-  seenByUsers,
+  (task: DrillTask) => ({ about: ['drill', task.failure], observe: seenByUsers(task) }),
   ({ failure, replication }) => `${failure?.name ?? 'the run without a failure'}, replication ${replication}`,
 );
 

@@ -1,18 +1,24 @@
 import { probes } from '../probes/index.js';
-import { type Observer, pooledRuns } from '../tasks/simulate.js';
+import { type Question, simulate } from '../tasks/simulate.js';
+import { pooled } from '../tasks/task.js';
 import type { CellResult, CellTask } from './cell.js';
 
-/** Runs one replication of one cell. */
-export default pooledRuns(measured, ({ cell, replication }) =>
-  [...Object.entries(cell).map(([path, value]) => `${path}=${value}`), `replication ${replication}`].join(', '),
+/** Runs one replication of one cell. Its place in the sweep is no part of the answer, so another sweep finds it too. */
+export default pooled<CellTask, CellResult>(
+  async (task, pulse) => {
+    const { index, cell, replication } = task;
+    return { index, cell, replication, ...(await simulate(task, figures(task), pulse)) };
+  },
+  ({ cell, replication }) =>
+    [...Object.entries(cell).map(([path, value]) => `${path}=${value}`), `replication ${replication}`].join(', '),
 );
 
-function measured({ index, cell, replication, probe }: CellTask): Observer<CellResult> {
-  return (observations) => {
-    const observed = probe && probes[probe](observations);
-    return (output) => {
-      const { metrics } = output.result;
-      return { index, cell, replication, metrics, ...(observed && { samples: observed(output) }) };
-    };
+function figures({ probe }: CellTask): Question<Pick<CellResult, 'metrics' | 'samples'>> {
+  return {
+    about: ['figures', probe],
+    observe(observations) {
+      const observed = probe && probes[probe](observations);
+      return (output) => ({ metrics: output.result.metrics, ...(observed && { samples: observed(output) }) });
+    },
   };
 }

@@ -1,5 +1,6 @@
 import { groupBy } from '../../engine/index.js';
 import { InvalidScenario, parseScenario, type Setting, type SweepAxis } from '../../scenario/index.js';
+import type { Cache } from '../cache/cache.js';
 import { choicesWith, describePlugIns } from '../plug-ins/index.js';
 import type { SweepRow } from '../result.js';
 import type { CellResult } from './cell.js';
@@ -34,6 +35,8 @@ export interface SweepOptions {
   readonly plugIns?: readonly string[] | undefined;
   /** The folder to which a trace's relative path refers. */
   readonly folder?: string | undefined;
+  /** Where runs may be known; default: that of the command which is running. */
+  readonly cache?: Cache | undefined;
 }
 
 export interface SweepOutput {
@@ -55,14 +58,14 @@ export async function runSweep(options: SweepOptions): Promise<SweepOutput> {
   const parsed = parseScenario(text, fileName, { set, vary, where, choices });
   if (!parsed.ok) throw new InvalidScenario(parsed.errors);
   const { scenario } = parsed;
-  const { until, folder } = options;
+  const { until, folder, cache } = options;
   const replications = options.replications ?? (until ? MOST_REPLICATIONS : scenario.sweep.replications);
   const results = new Map((options.completed ?? []).map((result) => [result.index, result]));
   const common = { text, fileName, folder, plugIns };
   const planned = () => plannedRuns(scenario.sweep, { replications, until, shard }, results);
   let runs = planned();
   const isOpen = ({ index }: PlannedRun): boolean => !results.has(index);
-  const pool = await openCellPool({ threads: Math.min(jobs, runs.filter(isOpen).length), plugIns, signal });
+  const pool = await openCellPool({ threads: Math.min(jobs, runs.filter(isOpen).length), plugIns, signal, cache });
   try {
     // With `until`, the results decide whether others are needed.
     for (let open = runs.filter(isOpen); open.length > 0; open = runs.filter(isOpen)) {

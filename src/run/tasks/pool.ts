@@ -1,3 +1,4 @@
+import { commandCache, countsOf } from '../cache/cache.js';
 import { Pulse } from '../plug-ins/index.js';
 import { type PoolOptions, succeeded, TookTooLong, type Work, type WorkerPool } from './task.js';
 
@@ -24,12 +25,14 @@ export async function openPool<Task, Result extends object>(
   worker: WorkerModule<Task, Result>,
   options: PoolOptions,
 ): Promise<WorkerPool<Task, Result>> {
-  const { threads, plugIns = [], signal, littleWorkMs = LITTLE_WORK_MS } = options;
+  const { threads, plugIns = [], signal, cache = commandCache(), littleWorkMs = LITTLE_WORK_MS } = options;
   const isAlone = threads <= 1 && signal === undefined;
   /** How much more work is little, as CPU time in ms of optimised code. */
   let leftMs = plugIns.length > 0 ? 0 : isAlone ? Number.POSITIVE_INFINITY : littleWorkMs;
   let spentMs = 0;
   let pool: WorkerPool<Task, Result> | undefined;
+
+  const known = (): number => (cache === undefined ? 0 : countsOf(cache).known);
 
   /** Runs tasks until the rest is much work. @returns their number */
   const runHere = async (tasks: readonly Task[], onResult: (result: Result) => void): Promise<number> => {
@@ -38,7 +41,10 @@ export async function openPool<Task, Result extends object>(
       // Lets Node handle signals, and write what is under way.
       await new Promise((resume) => setImmediate(resume));
       signal?.throwIfAborted();
-      const patience = new Patience(LONGEST_TASK_MS);
+      const slower = spentMs < WARM_UP_MS ? SLOWER_AT_FIRST : 1;
+      // A task that takes longer than its share shows that the rest is much work. Nobody has to wait for its end to know.
+      const patience = new Patience(Math.min(LONGEST_TASK_MS, (slower * leftMs) / (tasks.length - done)));
+      const knownBefore = known();
       try {
         onResult(succeeded(await run(task, isAlone ? undefined : patience)));
       } catch (error) {
@@ -46,9 +52,11 @@ export async function openPool<Task, Result extends object>(
         leftMs = 0;
         return done;
       }
+      // What was known says nothing about how long the others take.
+      if (known() > knownBefore) continue;
       const { usedMs } = patience;
       spentMs += usedMs;
-      const optimisedMs = spentMs < WARM_UP_MS ? usedMs / SLOWER_AT_FIRST : usedMs;
+      const optimisedMs = usedMs / slower;
       leftMs -= optimisedMs;
       if (leftMs < optimisedMs * (tasks.length - done - 1)) {
         leftMs = 0;
@@ -59,7 +67,8 @@ export async function openPool<Task, Result extends object>(
   };
 
   return {
-    async runAll(tasks, onResult) {
+    async runAll(given, onResult) {
+      const tasks = given.map((task) => ({ ...task, cache }));
       const rest = leftMs > 0 ? tasks.slice(await runHere(tasks, onResult)) : tasks;
       if (rest.length === 0) return;
       pool ??= (await import('./thread-pool.js')).openThreads<Task, Result>(worker.url, options);

@@ -1,5 +1,7 @@
 import { Observations } from '../../model/observations.js';
 import { InvalidScenario, parseScenario, type ResolvedScenario, type Setting } from '../../scenario/index.js';
+import { type Cache, remembered } from '../cache/cache.js';
+import { plugInFingerprint } from '../cache/fingerprints.js';
 import { choicesWith, description, loadPlugIns, type PlugIn, PlugInUse, type Pulse } from '../plug-ins/index.js';
 import { type RunOptions, type RunOutput, runScenario } from '../run.js';
 import { withTrace } from '../trace-file.js';
@@ -18,6 +20,8 @@ export interface SimulationTask extends Pick<RunOptions, 'replication' | 'scrape
   readonly plugIns: readonly string[];
   /** For the manifest of the result, if anybody wants that. */
   readonly version?: string;
+  /** Where the answer may be known, and is kept. */
+  readonly cache?: Cache | undefined;
 }
 
 /** A scenario as it was read, with its recording. */
@@ -32,44 +36,73 @@ export type Observer<Answer> = (
   scenario: ResolvedScenario,
 ) => (output: RunOutput) => Answer;
 
+/** What somebody wants to know of a run. */
+export interface Question<Answer> {
+  /** Plain data that differs whenever `observe` would answer differently: a name, and what it depends on besides the run. */
+  readonly about: readonly [name: string, ...details: unknown[]];
+  readonly observe: Observer<Answer>;
+}
+
 /**
- * Loads a task's plug-ins, reads its scenario and runs it. Whatever is simulated on a thread goes this way.
+ * Loads a task's plug-ins, reads its scenario and runs it, unless the answer is known. Whatever is simulated on a thread goes this way.
  *
  * @throws PlugInError, InvalidScenario, BadTrace, and what `runScenario` throws
  */
 export async function simulate<Answer>(
   task: SimulationTask,
-  observe: Observer<Answer>,
+  question: Question<Answer>,
   pulse: Pulse | undefined,
 ): Promise<Answer> {
-  const plugIns = await loadPlugIns(task.plugIns, pulse);
-  return await observedRun(task, read(task, plugIns), observe, new PlugInUse(plugIns, pulse));
+  const loaded = await loadedPlugIns(task, pulse);
+  return await answerFrom(task, read(task, loaded.plugIns), question, { ...loaded, pulse });
 }
 
 /**
  * Makes the default export of a module whose tasks are runs.
  *
- * @param observer sees what a task asks for
  * @param title as for `pooled`
  */
 export function pooledRuns<Task extends SimulationTask, Answer extends object>(
-  observer: (task: Task) => Observer<Answer>,
+  question: (task: Task) => Question<Answer>,
   title: (task: Task) => string,
 ): Work<Task, Answer> {
-  return pooled((task, pulse) => simulate(task, observer(task), pulse), title);
+  return pooled((task, pulse) => simulate(task, question(task), pulse), title);
 }
 
-/** Runs a scenario that has been read already. */
-export function observedRun<Answer>(
-  { replication, version = '', scrape, tla = false }: SimulationTask,
+interface LoadedPlugIns {
+  readonly plugIns: readonly PlugIn[];
+  readonly fingerprint: string | undefined;
+}
+
+/** Answers a question about a scenario that has been read already. */
+export function answerFrom<Answer>(
+  { replication, version = '', scrape, tla = false, cache }: SimulationTask,
   { scenario, document }: ReadScenario,
-  observe: Observer<Answer>,
-  plugIns?: PlugInUse,
+  { about, observe }: Question<Answer>,
+  own?: LoadedPlugIns & { readonly pulse: Pulse | undefined },
 ): Answer {
-  const observations = new Observations();
-  const answer = observe(observations, scenario);
-  const options = { replication, document, version, scrape, tla, observations, ...(plugIns && { plugIns }) };
-  return answer(runScenario(scenario, options));
+  const plugIns = own?.plugIns.length && { choices: choicesWith(own.plugIns.map(description)), ...own };
+  const asked = { scenario, replication, question: [about, version, scrape, tla], ...(plugIns && { plugIns }) };
+  return remembered(cache, asked, () => {
+    const observations = new Observations();
+    const answer = observe(observations, scenario);
+    const use = own && { plugIns: new PlugInUse(own.plugIns, own.pulse) };
+    return answer(runScenario(scenario, { replication, document, version, scrape, tla, observations, ...use }));
+  });
+}
+
+/** Of the plug-ins as this thread has loaded them, by their files. It keeps that code, even if somebody edits them. */
+const fingerprints = new Map<string, string | undefined>();
+
+async function loadedPlugIns({ plugIns: files }: SimulationTask, pulse: Pulse | undefined): Promise<LoadedPlugIns> {
+  const names = files.join('\0');
+  if (fingerprints.has(names))
+    return { plugIns: await loadPlugIns(files, pulse), fingerprint: fingerprints.get(names) };
+  const current = (): string | undefined => (files.length > 0 ? plugInFingerprint(files) : undefined);
+  const before = current();
+  const plugIns = await loadPlugIns(files, pulse);
+  fingerprints.set(names, current() === before ? before : undefined);
+  return { plugIns, fingerprint: fingerprints.get(names) };
 }
 
 let last: { readonly key: string; readonly found: ReadScenario } | undefined;

@@ -1,3 +1,4 @@
+import type { Cache } from '../cache/cache.js';
 import { Pulse } from '../plug-ins/pulse.js';
 
 /** A task as a pool sends it to a worker: plain data. */
@@ -64,6 +65,8 @@ export interface PoolOptions {
   readonly plugIns?: readonly string[];
   /** Ends the tasks that are running; `runAll` then throws an `AbortError`. */
   readonly signal?: AbortSignal | undefined;
+  /** Where the answers of tasks may be known; default: that of the command which is running. */
+  readonly cache?: Cache | undefined;
   /** For how much work threads are not worth their start, as CPU time in ms. */
   readonly littleWorkMs?: number;
 }

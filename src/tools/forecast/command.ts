@@ -1,3 +1,4 @@
+import { cached } from '../../cli/cached.js';
 import { loaded, newCommand } from '../../cli/command.js';
 import type { Session } from '../../cli/session.js';
 import { dataSetCommand } from './command-dataset.js';
@@ -14,7 +15,7 @@ export const forecastCommand = (session: Session) =>
     .addCommand(dataSetCommand().action(loaded(session, () => import('./action-dataset.js'))))
     .addCommand(trainCommand().action(loaded(session, () => import('./action-train.js'))))
     .addCommand(evaluateCommand().action(loaded(session, () => import('./action-evaluate.js'))))
-    .addCommand(valueCommand().action(loaded(session, () => import('./action-value.js'))))
+    .addCommand(cached(valueCommand()).action(loaded(session, () => import('./action-value.js'))))
     .addHelpText(
       'after',
       '\nTo use a forecaster in a scenario: client.balancer: pick-leader-forecast. More in docs/forecast.md\n',

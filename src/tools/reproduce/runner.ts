@@ -3,6 +3,8 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../cli/package-info.js';
 import type { SweptScenario } from '../../explain/report/sweep-report.js';
+import { commandCache, remembered } from '../../run/cache/cache.js';
+import { folderFingerprint } from '../../run/cache/fingerprints.js';
 import type { ReproduceRow, SimulatedRun, SuiteResult } from '../../run/result.js';
 import type { Interval } from '../../run/sweep/statistics.js';
 import { runSweep } from '../../run/sweep/sweep.js';
@@ -35,7 +37,7 @@ export async function runSuite(suite: AnySuite, options: SuiteOptions = {}): Pro
     return { suite: suite.name, skipped: found, scenarios: {}, rows: [], runs: [], notes: [], figures: [] };
   }
   const { name, runs, figures, notes, plots, question } = found;
-  const { results, scenarios } = await simulate(runs, options);
+  const { results, scenarios } = await simulate(runs, options, [name, 'rawData' in found && found.rawData]);
   const rows: ReproduceRow[] = [];
   const opened: (SimulatedRun | undefined)[] = [];
   for (const figure of figures) {
@@ -69,8 +71,10 @@ function runBehind({ asked }: Results): SimulatedRun | undefined {
   return { scenario: asked.runs.scenario, set: { ...asked.runs.set, ...asked.cell } };
 }
 
+type Declared = Suite & { readonly rawData?: string };
+
 /** @returns the suite, or why it cannot run */
-function withRawData({ name, summary, file, declare, cited }: RawDataSuite, reference?: string): Suite | string {
+function withRawData({ name, summary, file, declare, cited }: RawDataSuite, reference?: string): Declared | string {
   const shipped = cited && { name, summary, ...cited() };
   if (reference === undefined) return shipped ?? `needs ${file} of the reference data`;
   const path = `${reference}/${file}`;
@@ -81,10 +85,16 @@ function withRawData({ name, summary, file, declare, cited }: RawDataSuite, refe
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return shipped ?? `there is no ${file} in ${reference}`;
     throw error;
   }
-  return { name, summary, ...declare(text, path) };
+  return { name, summary, ...declare(text, path), rawData: text };
 }
 
-async function simulate(all: readonly Runs[], { change, onProgress, replications, ...options }: SuiteOptions) {
+/** @param suite what its own simulations depend on, besides their scenarios and the measurements that ship */
+async function simulate(
+  all: readonly Runs[],
+  { change, onProgress, replications, ...options }: SuiteOptions,
+  suite: unknown,
+) {
+  const measured = commandCache() && folderFingerprint(join(PACKAGE_ROOT, 'scenarios/reproduce/measured'), /\.\w+$/);
   const results = new Results();
   const scenarios: Record<string, string> = {};
   let before = 0;
@@ -99,7 +109,13 @@ async function simulate(all: readonly Runs[], { change, onProgress, replications
     scenarios[runs.scenario] = change?.(text) ?? text;
     const run = runs.simulate === undefined ? runClusters : runOwn;
     const jobs = options.jobs ?? availableParallelism();
-    await run(runs, scenarios[runs.scenario]!, { jobs, replications, results, onRun });
+    await run(runs, scenarios[runs.scenario]!, {
+      jobs,
+      replications,
+      results,
+      onRun,
+      question: ['suite', suite, measured, i],
+    });
     before += own;
   }
   return { results, scenarios };
@@ -110,6 +126,8 @@ interface RunOptions {
   readonly replications: number | undefined;
   readonly results: Results;
   readonly onRun: (done: number, total: number) => void;
+  /** Tells these runs from all others in the cache. */
+  readonly question: unknown;
 }
 
 async function runClusters(
@@ -133,14 +151,16 @@ async function runClusters(
 }
 
 /** Runs in this thread, because functions cannot be sent to others. */
-async function runOwn(runs: Runs, text: string, { results, onRun, ...asked }: RunOptions): Promise<void> {
+async function runOwn(runs: Runs, text: string, { results, onRun, question, ...asked }: RunOptions): Promise<void> {
   // Without a number of their own, all trials are in one run, and a second one would repeat them.
   const replications = runs.replications === undefined ? 1 : (asked.replications ?? runs.replications);
   const cells = cellsOf({ axes: axesOf(runs.axes ?? {}) });
   for (const [i, cell] of cells.entries()) {
     const scenario = shippedScenario(runs.scenario, { ...runs.set, ...cell }, text);
     for (let replication = 0; replication < replications; replication++) {
-      for (const sample of runs.simulate!(scenario, replication)) results.add(runs, cell, sample);
+      const compute = () => runs.simulate!(scenario, replication);
+      for (const sample of remembered(commandCache(), { scenario, replication, question }, compute))
+        results.add(runs, cell, sample);
       onRun(i * replications + replication + 1, cells.length * replications);
       // Lets Node handle an interrupt and draw the progress bar.
       await new Promise((resolve) => setImmediate(resolve));

@@ -13,6 +13,7 @@ import type { Session } from '../../cli/session.js';
 import { writeWhole } from '../../cli/whole-file.js';
 import type { RequestRecord } from '../../report/request-table.js';
 import type { RunFigureSpec } from '../../report/run-figure.js';
+import { commandCache } from '../../run/cache/cache.js';
 import type { Manifest, RunResult } from '../../run/result.js';
 import { runThread } from '../../run/tasks/thread.js';
 import { answerTo } from './answer.js';
@@ -52,6 +53,7 @@ export default async function run(
     plugIns: sound.plugIns,
     replication: 0,
     version: version(),
+    cache: commandCache(),
   };
   const {
     result,
@@ -122,8 +124,11 @@ async function printedInstead({ openmetrics, tla }: { openmetrics?: string; tla?
 
 /** Runs a scenario on this thread; with plug-ins, which may never return, on another one. */
 async function carryOut(order: RunOrder, read: ReadScenario): Promise<RunAnswer> {
-  if (order.plugIns.length === 0) return answerTo(order, read);
-  return runThread(new URL('./run-worker.js', import.meta.url), order, { files: order.plugIns });
+  const { result, ...rest } = await (order.plugIns.length === 0
+    ? answerTo(order, read)
+    : runThread<RunAnswer>(new URL('./run-worker.js', import.meta.url), order, { files: order.plugIns }));
+  // A run that was known may have been written in other words.
+  return { ...rest, result: { ...result, manifest: { ...result.manifest, scenario: read.document } } };
 }
 
 function withMetrics(result: RunResult, names: readonly string[]): RunResult {

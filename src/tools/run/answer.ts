@@ -1,18 +1,24 @@
 import type { RoleEvent } from '../../model/etcd/index.js';
 import { type RequestRecord, recordOf } from '../../report/request-table.js';
 import { leadershipsOf } from '../../run/leaderships.js';
-import { type Observer, observedRun } from '../../run/tasks/simulate.js';
+import { answerFrom, type Observer, type Question } from '../../run/tasks/simulate.js';
 import { numbered } from '../../run/tla/trace-line.js';
 import { withTrace } from '../../run/trace-file.js';
 import type { ReadScenario, RunAnswer, RunOrder } from './run-order.js';
 
 /** Runs a scenario without plug-ins, on this thread. */
 export async function answerTo(order: RunOrder, { scenario, document }: ReadScenario): Promise<RunAnswer> {
-  return observedRun(order, { scenario: withTrace(scenario, order.folder), document }, await observer(order));
+  return answerFrom(order, { scenario: withTrace(scenario, order.folder), document }, await questionOf(order));
+}
+
+export async function questionOf(order: RunOrder): Promise<Question<Promise<RunAnswer>>> {
+  // A report also tells the scenario's name and description.
+  const report = order.report && [order.text, order.fileName, order.set];
+  return { about: ['run', order.requests, report], observe: await observer(order) };
 }
 
 /** Sees what the command prints and writes. */
-export async function observer(order: RunOrder): Promise<Observer<Promise<RunAnswer>>> {
+async function observer(order: RunOrder): Promise<Observer<Promise<RunAnswer>>> {
   const recorder = order.report ? await import('./report.js') : undefined;
   return (observations, settings) => {
     const recording = recorder?.startRecording(settings, observations, order.plugIns.length === 0);

@@ -1,6 +1,6 @@
 import { answerOrder, simulate } from '../../run/index.js';
-import { observer } from './answer.js';
+import { questionOf } from './answer.js';
 import type { RunAnswer, RunOrder } from './run-order.js';
 
 /** The thread for scenarios with plug-ins, which may never return. */
-answerOrder<RunOrder, RunAnswer>(async (order, pulse) => simulate(order, await observer(order), pulse));
+answerOrder<RunOrder, RunAnswer>(async (order, pulse) => simulate(order, await questionOf(order), pulse));

@@ -9,6 +9,7 @@ import { OutFolder } from '../../cli/results.js';
 import { checkAgainstAxes, loadScenario, readScenario } from '../../cli/scenario-file.js';
 import type { Session } from '../../cli/session.js';
 import { promisedRuns, sweepManifest, wholeSweep } from '../../cli/whole-sweep.js';
+import { commandCache } from '../../run/cache/cache.js';
 import { MOST_REPLICATIONS } from '../../run/sweep/replicate-until.js';
 import type { sweepCommand } from './command.js';
 import type { SweepIdentity } from './identity.js';
@@ -86,7 +87,8 @@ export default async function sweep(
       if (journal && finished.runs === 0) await journal.discard();
       throw error;
     }
-    const kept = journal ? `kept in ${out.folder}; --resume goes on from there` : 'nothing is kept without --out';
+    const withoutOut = commandCache() ? 'the same command goes on from there' : 'nothing is kept without --out';
+    const kept = journal ? `kept in ${out.folder}; --resume goes on from there` : withoutOut;
     say(`interrupted: ${finished.runs === 0 ? 'no run' : `${finished.runs} of ${finished.of} runs`} done, ${kept}`);
     session.setExitCode(EXIT.interrupted);
   } finally {

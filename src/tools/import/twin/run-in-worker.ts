@@ -1,5 +1,5 @@
 import { sum } from 'd3-array';
-import { runThread, type SimulationTask } from '../../../run/index.js';
+import { commandCache, runThread, type SimulationTask } from '../../../run/index.js';
 import type { Setting } from '../../../scenario/settings.js';
 import type { ImportedCluster } from '../imported.js';
 
@@ -27,6 +27,13 @@ export function runTwin({ text, members }: ImportedCluster, changes: readonly Se
   );
   const seconds = Math.round(Math.min(Math.max(ENOUGH_REQUESTS / perSec, SHORTEST_SEC), LONGEST_SEC));
   const set = [{ path: 'stop.after', value: `${seconds}s` }, ...changes];
-  const order: SimulationTask = { text, fileName: 'the imported cluster', set, plugIns: [], replication: 0 };
+  const order: SimulationTask = {
+    text,
+    fileName: 'the imported cluster',
+    set,
+    plugIns: [],
+    replication: 0,
+    cache: commandCache(),
+  };
   return runThread(new URL('./worker.js', import.meta.url), order, { files: [] });
 }

@@ -1,0 +1,105 @@
+import { homedir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { readSize } from '../../engine/options/units.js';
+import { type Asked, keyOf } from './key.js';
+import { readEntry, type Store, writeEntry } from './store.js';
+
+/** The results of earlier runs. Plain data, which is sent to threads. */
+export interface Cache extends Store {
+  /** The `COUNTERS`, which all threads share. */
+  readonly counts: Int32Array;
+}
+
+const COUNTERS = { runs: 0, known: 1, unsaved: 2 } as const;
+
+const USUAL_LIMIT = '500MB';
+
+/** A variable of the environment has a value that makes no sense. */
+export class BadCacheSetting extends Error {
+  override readonly name = 'BadCacheSetting';
+}
+
+/**
+ * The cache in the platform's folder, or as `ETCDSIM_CACHE` and `ETCDSIM_CACHE_SIZE` say.
+ *
+ * @returns undefined if it is switched off
+ * @throws BadCacheSetting
+ */
+export function openCache(environment: NodeJS.ProcessEnv = process.env): Cache | undefined {
+  const named = environment['ETCDSIM_CACHE'];
+  if (named !== undefined && /^(?:off|no|false|0)$/i.test(named)) return undefined;
+  const size = environment['ETCDSIM_CACHE_SIZE'] || USUAL_LIMIT;
+  const limit = readSize(size);
+  if (!limit.ok) {
+    const hint = limit.hint ?? `without the variable, the limit is ${USUAL_LIMIT}`;
+    throw new BadCacheSetting(`ETCDSIM_CACHE_SIZE: expected ${limit.expected}, found "${size}"\nhint: ${hint}`);
+  }
+  const folder = named ? resolve(named) : platformFolder(environment);
+  if (folder === undefined) return undefined;
+  const memory = new SharedArrayBuffer(Object.keys(COUNTERS).length * Int32Array.BYTES_PER_ELEMENT);
+  return { folder, limitBytes: limit.value, counts: new Int32Array(memory) };
+}
+
+/** @returns undefined for a user without a home, as in some containers */
+function platformFolder({ XDG_CACHE_HOME, LOCALAPPDATA }: NodeJS.ProcessEnv): string | undefined {
+  if (XDG_CACHE_HOME) return resolve(XDG_CACHE_HOME, 'etcdsim');
+  if (process.platform === 'win32' && LOCALAPPDATA) return join(LOCALAPPDATA, 'etcdsim', 'Cache');
+  try {
+    return resolve(homedir(), process.platform === 'darwin' ? 'Library/Caches' : '.cache', 'etcdsim');
+  } catch {
+    return undefined;
+  }
+}
+
+/** How many runs were asked for, how many of them were known, and how many of the others could not be saved. */
+export function countsOf({ counts }: Cache): Readonly<Record<keyof typeof COUNTERS, number>> {
+  const read = (counter: number): number => Atomics.load(counts, counter);
+  return { runs: read(COUNTERS.runs), known: read(COUNTERS.known), unsaved: read(COUNTERS.unsaved) };
+}
+
+/**
+ * The answer that a run gave before; if there is none, computes it and keeps it. A run that fails is never kept.
+ *
+ * @param compute returns plain data, or a promise of it
+ */
+export function remembered<Answer>(cache: Cache | undefined, asked: Asked, compute: () => Answer): Answer {
+  if (cache === undefined) return compute();
+  const count = (counter: number): number => Atomics.add(cache.counts, counter, 1);
+  const key = keyOf(asked);
+  const known = key === undefined ? undefined : readEntry(cache, key);
+  if (known !== undefined) {
+    count(COUNTERS.runs);
+    count(COUNTERS.known);
+    const { answer, wasPromised } = known.value as Kept;
+    return (wasPromised ? Promise.resolve(answer) : answer) as Answer;
+  }
+  const keep = (kept: Kept): unknown => {
+    count(COUNTERS.runs);
+    try {
+      if (key !== undefined) writeEntry(cache, key, kept);
+    } catch (error) {
+      if (!('syscall' in Object(error))) throw error;
+      count(COUNTERS.unsaved);
+    }
+    return kept.answer;
+  };
+  const answer = compute();
+  if (answer instanceof Promise) return answer.then((later) => keep({ answer: later, wasPromised: true })) as Answer;
+  return keep({ answer, wasPromised: false }) as Answer;
+}
+
+interface Kept {
+  readonly answer: unknown;
+  readonly wasPromised: boolean;
+}
+
+let ofCommand: Cache | undefined;
+
+/** The cache of the command that is running; undefined with `--no-cache`, and in the library. */
+export function commandCache(): Cache | undefined {
+  return ofCommand;
+}
+
+export function setCommandCache(cache: Cache | undefined): void {
+  ofCommand = cache;
+}

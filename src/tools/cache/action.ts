@@ -1,0 +1,34 @@
+import type { OptionsOf } from '../../cli/command.js';
+import { say } from '../../cli/output.js';
+import { printResults } from '../../cli/results.js';
+import type { Session } from '../../cli/session.js';
+import { openCache } from '../../run/cache/cache.js';
+import { clear, usageOf } from '../../run/cache/store.js';
+import { counted, sizeText } from '../../words/number.js';
+import type { cacheCommand } from './command.js';
+
+export default async function showCache(
+  _: Session,
+  action: 'clear' | undefined,
+  { format }: OptionsOf<typeof cacheCommand>,
+): Promise<void> {
+  const cache = openCache();
+  if (cache === undefined) {
+    await printResults(format, {
+      data: { folder: null, runs: 0, bytes: 0, limitBytes: 0 },
+      text: () => 'No results are kept. ETCDSIM_CACHE names a folder for them.\n',
+    });
+    return;
+  }
+  if (action === 'clear') {
+    const { entries } = usageOf(cache);
+    clear(cache);
+    say(`deleted ${counted(entries, 'run')}`);
+  }
+  const { folder, limitBytes } = cache;
+  const { entries: runs, bytes } = usageOf(cache);
+  await printResults(format, {
+    data: { folder, runs, bytes, limitBytes },
+    text: () => `${folder}\n${counted(runs, 'run')}, ${sizeText(bytes)} of at most ${sizeText(limitBytes)}\n`,
+  });
+}

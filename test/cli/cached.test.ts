@@ -1,0 +1,168 @@
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { parseScenario, runScenario, runSweep } from '../../src/library.js';
+import { openCache } from '../../src/run/cache/cache.js';
+import { usageOf } from '../../src/run/cache/store.js';
+import { emptyFolder, invoke, type Outcome, resultsIn, start } from './invoke.js';
+
+let folder: string;
+beforeEach(() => {
+  folder = emptyFolder();
+  vi.stubEnv('ETCDSIM_CACHE', join(folder, 'cache'));
+});
+afterEach(() => vi.unstubAllEnvs());
+
+const SHORT = ['hello', '--set', 'workload.count=5'];
+const DELAY = 'network.members.egress.delay';
+const usage = () => usageOf(openCache()!);
+
+/** Runs a command with the cache and without. @returns what it said about the cache */
+async function sameBytes(...args: string[]): Promise<string | undefined> {
+  const [cached, computed] = [await invoke(...args), await invoke(...args, '--no-cache')];
+  expect([cached.exitCode, cached.stdout]).toEqual([0, computed.stdout]);
+  expect(computed.stderr).not.toContain('known');
+  return /^.* known$/m.exec(cached.stderr)?.[0];
+}
+
+describe('commands', () => {
+  test.each([
+    [['run', ...SHORT, '--format', 'json'], 'the run was known'],
+    [['run', ...SHORT, '--openmetrics', '-', '--start-time', '2026-01-01T00:00:00Z'], 'the run was known'],
+    [['sweep', ...SHORT, '--replications', '3', '--format', 'json'], '3 of 3 runs were known'],
+    [
+      ['compare', ...SHORT, '--vary', 'client.balancer=round-robin,random', '--replications', '2'],
+      '4 of 4 runs were known',
+    ],
+    [
+      ['drill', 'hello', '--failures', 'leader-dies', '--replications', '1', '--format', 'json'],
+      '2 of 2 runs were known',
+    ],
+    [
+      ['reproduce', 'paused', '--replications', '1', '--format', 'json'],
+      expect.stringMatching(/^(\d+) of \1 runs|the run/),
+    ],
+  ])('print the same with runs that are known: %j', { tags: 'long' }, async (args, line) => {
+    const first = await start(args).ended;
+    const second = await start(args).ended;
+    expect(second.stdout).toBe(first.stdout);
+    expect(/^.* known$/m.exec(second.stderr)?.[0]).toEqual(line);
+  });
+
+  test.each(['advise', 'import', 'forecast value'])('%s uses it too', async (command) => {
+    expect((await invoke(...command.split(' '), '--help')).stdout).toContain('--no-cache');
+  });
+
+  test('a run that is known under another name has its own manifest, and all its files', async () => {
+    await invoke('run', ...SHORT, '--out', join(folder, 'first'), '--requests');
+    const renamed = ['run', ...SHORT, '--set', 'name=other', '--requests', '--out'];
+    expect((await invoke(...renamed, join(folder, 'known'))).stderr).toContain('the run was known');
+    await invoke(...renamed, join(folder, 'computed'), '--no-cache');
+    expect(resultsIn(join(folder, 'known'))).toEqual(resultsIn(join(folder, 'computed')));
+  });
+
+  test('a sweep computes only what is new', async () => {
+    const sweep = (delays: string, ...more: string[]) =>
+      sameBytes('sweep', ...SHORT, '--vary', `${DELAY}=${delays}`, '--format', 'json', ...more);
+    expect(await sweep('1ms,2ms', '--replications', '2')).toBeUndefined();
+    expect(await sweep('1ms,2ms', '--replications', '3')).toBe('4 of 6 runs were known');
+    expect(await sweep('3ms,0.002s,1ms', '--replications', '3')).toBe('6 of 9 runs were known');
+    expect(await sweep('1ms', '--until', 'wait: 50%')).toBe('3 of 15 runs were known');
+    expect(await sweep('1ms', '--until', 'wait: 0.001%', '--replications', '20')).toBe('15 of 20 runs were known');
+  });
+
+  test('damaged entries are computed again, and replaced', async () => {
+    const sweep = ['sweep', ...SHORT, '--replications', '3'];
+    await invoke(...sweep);
+    const file = join(folder, 'cache/runs', readdirSync(join(folder, 'cache/runs')).sort()[0]!);
+    writeFileSync(file, readFileSync(file).subarray(0, -1));
+    expect([await sameBytes(...sweep), await sameBytes(...sweep)]).toEqual([
+      '2 of 3 runs were known',
+      '3 of 3 runs were known',
+    ]);
+  });
+
+  test('a plug-in that was edited runs again', { tags: 'long' }, async () => {
+    const file = join(folder, 'one.mjs');
+    const outcomes: Outcome[] = [];
+    for (const place of [0, 0, 1]) {
+      const pick = `() => ({ kind: 'complete', subconnection: ready[${place}] ?? ready[0] })`;
+      writeFileSync(file, `export default { name: 'one', summary: 'one', newPicker: (ready) => ({ pick: ${pick} }) };`);
+      outcomes.push(await invoke('run', ...SHORT, '--balancer', file));
+    }
+    expect(outcomes.map(({ stderr }) => stderr)).toEqual(['', 'the run was known\n', '']);
+    expect(outcomes.map(({ stdout }) => stdout === outcomes[0]!.stdout)).toEqual([true, true, false]);
+  });
+
+  test('work without a cache that they can write, and say so', async () => {
+    writeFileSync(join(folder, 'cache'), 'a file');
+    const { exitCode, stderr } = await invoke('run', ...SHORT);
+    expect([exitCode, stderr]).toEqual([0, expect.stringMatching(/^warning: one run could not be kept in .*cache; /)]);
+  });
+
+  test('refuse a limit that is none', async () => {
+    vi.stubEnv('ETCDSIM_CACHE_SIZE', 'plenty');
+    const { exitCode, stderr } = await invoke('run', ...SHORT);
+    expect([exitCode, stderr]).toEqual([
+      2,
+      expect.stringMatching(/^error: ETCDSIM_CACHE_SIZE: expected a size.*\nhint: /),
+    ]);
+  });
+
+  test('cache says where and how large it is, and clears it', async () => {
+    await invoke('run', ...SHORT, '--no-cache');
+    await invoke('sweep', ...SHORT, '--replications', '2');
+    const shown = async (...args: string[]) => JSON.parse((await invoke('cache', ...args, '--format', 'json')).stdout);
+    expect(await shown()).toEqual({ folder: join(folder, 'cache'), runs: 2, bytes: 8192, limitBytes: 500e6 });
+    expect(await shown('clear')).toMatchObject({ runs: 0, bytes: 0 });
+  });
+});
+
+describe('processes', { tags: 'long' }, () => {
+  const sweep = (replications: number) => ['sweep', ...SHORT, '--replications', `${replications}`, '--format', 'json'];
+
+  test('a sweep that was killed goes on where it was', async () => {
+    const { child, ended } = start(sweep(5000));
+    while (usage().entries < 5) await setTimeout(20);
+    child.kill('SIGKILL');
+    await ended;
+    const { stdout, stderr } = await start(sweep(3)).ended;
+    expect([stdout, stderr]).toEqual([(await invoke(...sweep(3), '--no-cache')).stdout, '3 of 3 runs were known\n']);
+  });
+
+  test('several at once get the right results from a cache that is too small for them, and keep its limit', async () => {
+    vi.stubEnv('ETCDSIM_CACHE_SIZE', '48KiB');
+    const outcomes = await Promise.all([1, 2, 3].map(() => start(sweep(40)).ended));
+    const { stdout } = await invoke(...sweep(40), '--no-cache');
+    expect(outcomes).toEqual(
+      outcomes.map(() => ({ exitCode: 0, stdout, stderr: expect.not.stringContaining('warning') })),
+    );
+    expect(usage().bytes).toBeGreaterThan(0);
+    expect(usage().bytes).toBeLessThanOrEqual(48 * 1024);
+  });
+});
+
+describe('the library', () => {
+  const TEXT = 'name: a\nworkload: { kind: sequential, operations: put, count: 5 }';
+
+  test('knows a run, and still has its registries', () => {
+    const renamed = parseScenario(TEXT, { set: { name: 'b' } });
+    const { registries, ...computed } = runScenario(renamed, { cache: false });
+    expect(usage().entries).toBe(0);
+    runScenario(parseScenario(TEXT));
+    const known = runScenario(renamed);
+    expect(Object.getOwnPropertyDescriptor(known, 'registries')?.get).toBeDefined();
+    expect(known).toMatchObject(computed);
+    expect(known.registries.map(({ member }) => member)).toEqual(registries.map(({ member }) => member));
+    expect(runScenario(renamed, { history: true }).history).toHaveLength(5);
+    expect(usage().entries).toBe(1);
+  });
+
+  test('shares the runs of a sweep with the command', async () => {
+    await runSweep(TEXT, { replications: 3, jobs: 1, cache: false });
+    await runSweep(TEXT, { replications: 2, jobs: 1 });
+    writeFileSync(join(folder, 'a.yaml'), TEXT);
+    expect(await sameBytes('sweep', join(folder, 'a.yaml'), '--replications', '3')).toBe('2 of 3 runs were known');
+  });
+});

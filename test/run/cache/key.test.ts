@@ -1,0 +1,124 @@
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { plugInFingerprint } from '../../../src/run/cache/fingerprints.js';
+import { keyOf } from '../../../src/run/cache/key.js';
+import { withTrace } from '../../../src/run/trace-file.js';
+import { InvalidScenario, parseScenario } from '../../../src/scenario/index.js';
+import { emptyFolder } from '../../empty-folder.js';
+
+function key(text: string, asked = {}, folder = 'scenarios') {
+  const parsed = parseScenario(text, 'a.yaml', { sweep: 'ignored' });
+  if (!parsed.ok) throw new InvalidScenario(parsed.errors);
+  return keyOf({ scenario: withTrace(parsed.scenario, folder), replication: 0, question: 'figures', ...asked });
+}
+
+const TEXT = `name: a
+network: { members: { egress: { delay: 10ms } } }
+client: { balancer: pick-leader }
+workload: { kind: open-loop, operations: put, rate: 50/s, count: 100 }
+faults: [{ at: 1s, action: slow-disk, target: m1, extra: 1s }]
+`;
+
+describe('the key of a run', () => {
+  test.each([
+    ['name: a', 'name: b\ndescription: another label # and a comment'],
+    ['name: a', 'name: a\nseed: 1\ncluster: { members: 3 }'],
+    ['name: a', "name: a\nexpect: ['errors = 0']\nsweep: { replications: 9 }"],
+    ['10ms', '0.01s'],
+    ['rate: 50/s, count: 100', 'count: 100, rate: 3000/min'],
+    ['extra: 1s', 'extra: 1000ms'],
+    ['balancer: pick-leader', 'balancer: { name: pick-leader, literal: false }'],
+  ])('is the same if %j is written as %j', (from, to) => {
+    expect(key(TEXT.replace(from, to))).toBe(key(TEXT));
+  });
+
+  test('differs with everything that a run depends on', () => {
+    const changes = [
+      ['name: a', 'name: a\nseed: 2'],
+      ['name: a', 'name: a\nstop: { after: 3s }'],
+      ['name: a', 'name: a\ncluster: { version: "3.5" }'],
+      ['10ms', '10.001ms'],
+      ['50/s', '51/s'],
+      ['extra: 1s', 'extra: 2s'],
+      ['m1', 'm2'],
+      ['pick-leader', 'round-robin'],
+      ['balancer: pick-leader', 'balancer: { name: pick-leader, literal: true }'],
+    ] as const;
+    const questions = [null, Number.NaN, Number.POSITIVE_INFINITY, new Set([1]), new Set([2])];
+    const keys = [
+      key(TEXT),
+      ...changes.map(([from, to]) => key(TEXT.replace(from, to))),
+      key(TEXT, { replication: 1 }),
+      ...questions.map((question) => key(TEXT, { question })),
+    ];
+    expect(new Set(keys).size).toBe(keys.length);
+  });
+
+  test('is missing if something cannot be compared', () => {
+    expect(key(TEXT, { question: () => 1 })).toBeUndefined();
+  });
+
+  test('exists for every scenario that ships', () => {
+    const names = readdirSync('scenarios').filter((name) => name.endsWith('.yaml'));
+    expect(names.length).toBeGreaterThan(20);
+    expect(names.filter((name) => key(readFileSync(join('scenarios', name), 'utf8')) === undefined)).toEqual([]);
+  });
+
+  test('follows the content of a recording and of a classifier', () => {
+    const folder = emptyFolder();
+    const model = join(folder, 'model.json');
+    const text = `name: a
+client: { balancer: { name: pick-leader-forecast, model: ${JSON.stringify(model)} } }
+workload: { kind: trace-replay, file: calls.jsonl }`;
+    const keys = ['a1', 'a2', 'b2', 'a1'].map(([name, content = '']) => {
+      writeFileSync(join(folder, 'calls.jsonl'), `${JSON.stringify({ t0: 0, t1: 1, c: 0, m: 'Range', key: name })}\n`);
+      writeFileSync(model, content);
+      return key(text, {}, folder);
+    });
+    expect(keys.map((each) => keys.indexOf(each))).toEqual([0, 1, 2, 0]);
+  });
+});
+
+describe('the fingerprint of a plug-in', () => {
+  function fingerprint(files: Record<string, string>) {
+    const folder = emptyFolder();
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+    return plugInFingerprint([join(folder, 'main.js')]);
+  }
+
+  test('follows its text and that of the files it imports, wherever they are', () => {
+    const files = {
+      'main.js': "import { sleep } from 'etcdsim';\nimport weight from './weight.js';",
+      'weight.js': "import './main.js';\nconst table = require('./table');",
+      'table.json': '[1]',
+    };
+    expect(fingerprint(files)).toMatch(/^[0-9a-f]{64}$/);
+    expect(fingerprint(files)).toBe(fingerprint(files));
+    expect(fingerprint({ ...files, 'table.json': '[2]' })).not.toBe(fingerprint(files));
+  });
+
+  test.each([
+    "import { readFileSync } from 'node:fs';",
+    "import sample from 'lodash/sample.js';",
+    "import './missing.js';",
+    'const other = await import(name);',
+    'const weight = process.env.WEIGHT;',
+    'const { env } = process;',
+    'const salt = Math.random();',
+    'console.log(member);',
+  ])('is missing with %s', (text) => {
+    expect(fingerprint({ 'main.js': text })).toBeUndefined();
+  });
+
+  test('exists for the examples', () => {
+    const examples = readdirSync('examples', { recursive: true, encoding: 'utf8' }).map((name) =>
+      join('examples', name),
+    );
+    const plugIns = examples.filter(
+      (file) => /\.[jt]s$/.test(file) && /^export default/m.test(readFileSync(file, 'utf8')),
+    );
+    expect(plugIns.length).toBeGreaterThan(3);
+    expect(plugIns.filter((file) => plugInFingerprint([file]) === undefined)).toEqual([]);
+  });
+});
