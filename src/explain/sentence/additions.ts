@@ -1,8 +1,9 @@
 import type { MenuChoice } from './control.js';
-import { type Described, memberNames, writtenAt, writtenTime } from './described.js';
+import { type Described, writtenAt, writtenTime } from './described.js';
 import { distancePath, distanceUs } from './distance-clause.js';
 import type { Edit } from './edit.js';
 import { endsOfFaults, newFaults } from './fault-clause.js';
+import { oneRegionChoice, regionsEdits } from './zones-clause.js';
 
 /** What else the scenario could have. */
 export function additionsTo(described: Described): readonly MenuChoice[] {
@@ -14,6 +15,7 @@ export function additionsTo(described: Described): readonly MenuChoice[] {
   const network: readonly Addition[] = [
     {
       text: 'the distance varies',
+      explanation: 'some messages take longer than others',
       isPossible: isNew(`${egress}.jitter`) && isNew(`${egress}.profile`) && !isFar,
       edits: [
         ...(delayUs === 0 ? [{ path: `${egress}.delay`, value: '10ms' }] : []),
@@ -22,30 +24,45 @@ export function additionsTo(described: Described): readonly MenuChoice[] {
     },
     {
       text: 'some packets are lost',
+      explanation: 'all the time; they have to be sent again',
       isPossible: isNew('network.members.egress.loss'),
       edits: [{ path: 'network.members.egress.loss', value: '1%' }],
     },
-    { text: 'the members are in different regions', isPossible: isNew('network.zones'), edits: regions(described) },
+    ...oneRegionChoice(described).map((choice) => ({
+      ...choice,
+      text: `the members are ${choice.text}`,
+      isPossible: isNew('network.zones'),
+    })),
+    {
+      text: 'the members are in different regions',
+      explanation: 'on both coasts of the USA and in Ireland',
+      isPossible: isNew('network.zones'),
+      edits: regionsEdits(described),
+    },
   ];
   const members: readonly Addition[] = [
     {
       text: 'their disks are slow',
+      explanation: 'hard disks instead of solid-state disks',
       isPossible: writtenAt(described, 'cluster.disk') !== 'slow',
       edits: [{ path: 'cluster.disk', value: 'slow' }],
     },
     {
       text: 'their databases are as full as usual',
+      explanation: 'with the pods and events that a cluster of this size has',
       isPossible:
         isNew('cluster.prefill') && settings.workload.kind === 'kubernetes' && !settings.workload.options['starts'],
       edits: [{ path: 'cluster.prefill', value: 'kubernetes' }],
     },
     {
       text: 'their databases are large',
+      explanation: '1.5 GB, which takes a while to read or to defragment',
       isPossible: isNew('cluster.prefill'),
       edits: [{ path: 'cluster.prefill', value: { size: '1.5GB', keys: 500_000 } }],
     },
     {
       text: 'they are patient with their leader',
+      explanation: 'they wait 5 s for a sign of life before they elect another',
       isPossible: isNew('cluster.raft'),
       edits: [
         { path: 'cluster.raft.heartbeat-interval', value: '500ms' },
@@ -55,7 +72,8 @@ export function additionsTo(described: Described): readonly MenuChoice[] {
   ];
   const clients: readonly Addition[] = [
     {
-      text: 'they do not wait for ever',
+      text: 'they give up after 5\u00a0s',
+      explanation: 'without a timeout, they wait for ever',
       isPossible: settings.client.requestTimeoutUs === 0 && isNew('workload.timeout'),
       edits: [{ path: 'client.request-timeout', value: '5s' }],
     },
@@ -63,7 +81,7 @@ export function additionsTo(described: Described): readonly MenuChoice[] {
   return [
     ...newFaults(described),
     ...endsOfFaults(described),
-    ...under('The network', network),
+    ...under('The network, all the time', network),
     ...under('The members', members),
     ...under('The clients', clients),
   ];
@@ -71,27 +89,13 @@ export function additionsTo(described: Described): readonly MenuChoice[] {
 
 interface Addition {
   readonly text: string;
+  readonly explanation?: string;
   readonly isPossible: boolean;
   readonly edits: readonly Edit[];
 }
 
 function under(heading: string, additions: readonly Addition[]): readonly MenuChoice[] {
-  return additions.flatMap(({ isPossible, text, edits }) =>
-    isPossible ? [{ heading, text, isChosen: false, edits }] : [],
+  return additions.flatMap(({ isPossible, ...choice }) =>
+    isPossible ? [{ ...choice, heading, isChosen: false }] : [],
   );
-}
-
-/** Places with published round trips, the clients beside the first member. */
-const REGIONS = ['us-east-1', 'us-west-2', 'eu-west-1'];
-
-function regions(described: Described): readonly Edit[] {
-  const names = memberNames(described);
-  const clients = described.settings.network.hosts.map(({ name }) => name).filter((name) => !names.includes(name));
-  const places = [
-    ...names.map((name, i) => [name, REGIONS[i % REGIONS.length]]),
-    ...clients.map((name) => [name, REGIONS[0]]),
-  ];
-  const value = { rtt: 'aws-regions', of: Object.fromEntries(places) as unknown };
-  // The regions' distance takes the place of the other.
-  return [{ path: 'network.members.egress' }, { path: 'network.clients.egress' }, { path: 'network.zones', value }];
 }

@@ -1,7 +1,14 @@
 import type { BalancerChoice } from '../../engine/index.js';
+import type { ResolvedScenario } from '../../scenario/index.js';
 import type { MenuChoice, SentencePart } from './control.js';
 import { type Described, memberNames } from './described.js';
+import { BALANCER_GROUPS, byHeading, headingIn, OTHERS } from './menus.js';
 import { type PhraseContext, phraseParts, phraseText } from './phrase.js';
+
+/** Whether there are requests, and more than one member that they could go to. */
+export function hasBalancer({ workload, cluster }: ResolvedScenario): boolean {
+  return workload.kind !== 'idle' && cluster.topology !== 'stacked' && cluster.members.length > 1;
+}
 
 /** Where requests go: `requests go to each in turn`. */
 export function balancerClause(described: Described): readonly SentencePart[] {
@@ -12,14 +19,16 @@ export function balancerClause(described: Described): readonly SentencePart[] {
   return ['requests go ', ...phraseParts(declared, contextOf(described, balancer, others))];
 }
 
-/** All balancers, each with its own words. */
-export function balancerChoices(described: Described): readonly MenuChoice[] {
+/** Balancers, each with its own words. */
+export function balancerChoices(described: Described, balancers = described.choices.balancers): readonly MenuChoice[] {
   const { balancer } = described.settings.client;
-  return described.choices.balancers.map((choice) => {
+  return byHeading(balancers, BALANCER_GROUPS).map((choice) => {
     const isChosen = choice.name === balancer.name;
     const context = contextOf(described, isChosen ? balancer : { name: choice.name, options: {} }, []);
     const edits = isChosen ? [] : [{ path: 'client.balancer', value: choice.name }];
-    return { text: phraseText(choice, context), explanation: choice.explanation ?? choice.summary, isChosen, edits };
+    const heading = headingIn(BALANCER_GROUPS, choice.name) ?? OTHERS;
+    const explanation = choice.explanation ?? choice.summary;
+    return { heading, text: phraseText(choice, context), explanation, isChosen, edits };
   });
 }
 

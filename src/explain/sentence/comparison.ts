@@ -1,10 +1,11 @@
 import { type ResolvedScenario, SHIPPED_CHOICES } from '../../scenario/index.js';
 import { durationText } from '../../words/duration.js';
-import { balancerChoices } from './balancer-clause.js';
+import { balancerChoices, hasBalancer } from './balancer-clause.js';
 import type { Control, MenuChoice, Sentence } from './control.js';
 import { type Described, writtenAt } from './described.js';
 import { distanceEdits, distancePath, distanceUs } from './distance-clause.js';
 import { sentenceOf } from './sentence.js';
+import { DISTANCES_US, distanceText, oneRegionChoice } from './zones-clause.js';
 
 /** How a scenario differs from another one that is kept beside it. */
 export interface Differences {
@@ -52,27 +53,28 @@ const RIVALS = ['round-robin', 'pick-leader', 'leader-aware'];
 /** What a run can be compared with at once. A choice without edits keeps it beside whatever is changed next. */
 export function comparisonsOf(described: Described): readonly MenuChoice[] {
   const { settings, choices } = described;
-  const isAsked = settings.workload.kind !== 'idle' && settings.cluster.topology === 'external';
-  const balancers = balancerChoices(described)
-    .filter(({ isChosen }, i) => isAsked && !isChosen && RIVALS.includes(choices.balancers[i]!.name))
+  const rivals = choices.balancers.filter(({ name }) => hasBalancer(settings) && RIVALS.includes(name));
+  const balancers = balancerChoices(described, rivals)
+    .filter(({ isChosen }) => !isChosen)
     .map((choice): MenuChoice => ({ heading: 'Requests go', text: choice.text, isChosen: false, edits: choice.edits }));
   const calm = { text: 'the same without failures', isChosen: false, edits: [{ path: 'faults', value: [] }] };
   const next: MenuChoice = { text: 'whatever I change next', isChosen: false, edits: [] };
   return [...(settings.faults.length === 0 ? [] : [calm]), next, ...distancesOf(described), ...balancers];
 }
 
-/** Next door, in the next region, and on another continent, µs. */
-const DISTANCES_US = [0, 10_000, 30_000, 100_000];
-
 function distancesOf(described: Described): readonly MenuChoice[] {
   const { hosts } = described.settings.network;
   const hasDistance = hosts.every(({ zone }) => zone === undefined);
   if (!hasDistance || writtenAt(described, 'network.members.egress.profile') !== undefined) return [];
-  return DISTANCES_US.filter((us) => us !== distanceUs(described)).map((us) => ({
+  const at = (us: number): readonly MenuChoice[] =>
+    us === distanceUs(described)
+      ? []
+      : [{ text: distanceText(us), isChosen: false, edits: distanceEdits(described, us) }];
+  return [...at(0), ...oneRegionChoice(described), ...DISTANCES_US.flatMap(at)].map(({ text, edits }) => ({
     heading: 'etcd is',
-    text: us === 0 ? 'next door' : `${us / 1000}\u00a0ms away`,
+    text,
     isChosen: false,
-    edits: distanceEdits(described, us),
+    edits,
   }));
 }
 

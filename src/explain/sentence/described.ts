@@ -12,6 +12,8 @@ export interface Described {
   readonly lengthUs: number;
   /** Whether the scenario is one of several at different distances, which one sentence describes. */
   readonly variesDistance?: boolean;
+  /** Places in `settings.faults`, in the order in which they are told; default: as they happen. */
+  readonly faultOrder?: readonly number[] | undefined;
 }
 
 /** What the scenario itself says at a path. */

@@ -4,6 +4,7 @@ import { type Control, type MenuChoice, removal, type SentencePart } from './con
 import { type Described, writtenAt, writtenTime } from './described.js';
 import type { Edit } from './edit.js';
 import { durationControl } from './number-control.js';
+import { oneRegionChoice } from './zones-clause.js';
 
 const MEMBERS = 'network.members.egress';
 const CLIENTS = 'network.clients.egress';
@@ -101,6 +102,7 @@ function togetherness(described: Described): readonly SentencePart[] {
       isChosen: sideBySide,
       edits: sideBySide ? [] : moved(described, MEMBERS, CLIENTS),
     },
+    ...oneRegionChoice(described),
   ];
   const text = options.find(({ isChosen }) => isChosen)!.text;
   return [', ', { id: 'togetherness', label: 'where the members are', text, input: { kind: 'choice', options } }];

@@ -2,17 +2,32 @@ import type { FaultConfig } from '../../model/faults/index.js';
 import { type Control, type MenuChoice, removal, type SentencePart } from './control.js';
 import { type Described, memberNames, roundTimeUs, writtenTime } from './described.js';
 import type { Edit } from './edit.js';
+import { byHeading, FAULT_GROUPS, headingIn, OPERATIONS } from './menus.js';
 import { durationControl } from './number-control.js';
 import { memberText } from './option-control.js';
 import { type PhraseContext, phraseParts, phraseText } from './phrase.js';
 
 type Fault = Described['choices']['faults'][number];
 
-const FAILURES = 'Something fails';
-const OPERATIONS = 'An operator \u2026';
+/** Places in the scenario's list of faults, in the order in which they happen. */
+export function inOrderOfTime(faults: readonly FaultConfig[]): readonly number[] {
+  return [...faults.keys()].sort((a, b) => faults[a]!.atUs - faults[b]!.atUs);
+}
 
-/** What fails and when: `after 8 s the leader dies for 10 s`. Or what is done: `after 8 s an operator restarts m1`. */
-export function faultClause(described: Described, fault: FaultConfig, i: number): readonly SentencePart[] {
+/** One clause per fault. */
+export function faultClauses(described: Described): readonly (readonly SentencePart[])[] {
+  const { faults } = described.settings;
+  const order = described.faultOrder ?? inOrderOfTime(faults);
+  return order.map((place, i) => faultClause(described, place, faults[order[i - 1] ?? -1]));
+}
+
+/**
+ * What fails and when: `after 8 s the leader dies for 10 s`. Or what is done: `after 8 s an operator restarts m1`.
+ *
+ * @param before the fault that has just been told
+ */
+function faultClause(described: Described, i: number, before: FaultConfig | undefined): readonly SentencePart[] {
+  const fault = described.settings.faults[i]!;
   const { faults } = described.choices;
   const id = `faults[${i}]`;
   const { action, atUs, everyUs, forUs, options } = fault;
@@ -26,13 +41,13 @@ export function faultClause(described: Described, fault: FaultConfig, i: number)
       maxUs: Math.max(roundTimeUs(described.lengthUs * 2), 10e6),
       edit: (value) => [{ path: `${id}.${key}`, value }],
     });
-  const others = faults.map((other) => otherFault(described, fault, i, other));
+  const others = byHeading(faults, FAULT_GROUPS).map((other) => otherFault(described, fault, i, other));
   const start = time('at', 'when it happens', atUs, 0);
   const repeats = everyUs === 0 ? [] : [' and every ', time('every', 'how often', everyUs, 1e5), ' from then on'];
   return [
-    ...startParts(start, atUs, described.settings.faults[i - 1]?.atUs),
+    ...startParts(start, atUs, before?.atUs),
     ...repeats,
-    declared.isOperation && !followsOperation(described, i) ? ' an operator ' : ' ',
+    declared.isOperation && !isOperation(described, before) ? ' an operator ' : ' ',
     ...phraseParts(declared, contextOf(described, { id, options, others, target: targetOf(described, fault, i) })),
     ...(forUs === 0 ? [] : [' for ', time('for', 'how long it lasts', forUs, 1e5)]),
     removal(id, [{ path: id }]),
@@ -40,9 +55,8 @@ export function faultClause(described: Described, fault: FaultConfig, i: number)
 }
 
 /** In `an operator restarts m1, and after 20 s restarts m2`, the second clause needs no subject. */
-function followsOperation({ settings, choices }: Described, i: number): boolean {
-  const before = settings.faults[i - 1]?.action;
-  return choices.faults.some(({ name, isOperation }) => name === before && isOperation);
+function isOperation({ choices }: Described, fault: FaultConfig | undefined): boolean {
+  return choices.faults.find(({ name }) => name === fault?.action)?.isOperation === true;
 }
 
 /** `after 2 s`; the same time as that of the fault before needs no number. */
@@ -108,8 +122,8 @@ function otherFault(described: Described, fault: FaultConfig, i: number, other: 
   return { heading: headingOf(other), text, explanation: explained(other), isChosen, edits: isChosen ? [] : edits };
 }
 
-function headingOf({ isOperation }: Fault): string {
-  return isOperation ? OPERATIONS : FAILURES;
+function headingOf({ name, isOperation }: Fault): string {
+  return headingIn(FAULT_GROUPS, name) ?? (isOperation ? OPERATIONS : 'Something else fails');
 }
 
 /** Without words of its own: the summary, except for what the sentence itself says. */
@@ -122,7 +136,7 @@ function explained({ explanation, summary }: Fault): string {
 export function newFaults(described: Described): readonly MenuChoice[] {
   const { settings, choices, lengthUs } = described;
   const i = settings.faults.length;
-  return choices.faults.map((fault) => {
+  return byHeading(choices.faults, FAULT_GROUPS).map((fault) => {
     const target = fault.whyNotLeader === undefined ? 'leader' : 'follower';
     const options = fault.example ?? {};
     const words = { id: '', options, others: [], target: targetOf(described, { action: fault.name, target }, i) };

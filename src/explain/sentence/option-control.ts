@@ -10,6 +10,8 @@ export interface OptionPlace {
   readonly id: string;
   readonly members: readonly string[];
   readonly edit: (value: unknown) => readonly Edit[];
+  /** Whether it follows the number 1. */
+  readonly isOne?: boolean;
 }
 
 const LONGEST_DRAGGED_US = 60e6;
@@ -66,7 +68,8 @@ export function optionControl(option: OptionDeclaration, written: unknown, place
     case 'weights': {
       const mix = (read ?? {}) as Readonly<Record<string, number>>;
       const options = mixes(option.words, mix).map((each) => choiceOfMix(each, mix, option, edit));
-      return { id, label, text: mixText(mix, option), input: { kind: 'choice', options } };
+      const text = place.isOne ? singular(mixText(mix, option)) : mixText(mix, option);
+      return { id, label, text, input: { kind: 'choice', options } };
     }
     case 'member': {
       const roles = option.roles ? ['leader', 'follower'] : [];
@@ -119,6 +122,11 @@ function mixText(mix: Mix, { inWords = {} }: OptionDeclaration): string {
   // The last share is what remains.
   const shares = sorted.slice(0, -1).map(([word, weight]) => `${share(weight / all)} ${inWords[word] ?? word}`);
   return `requests (${shares.join(', ')})`;
+}
+
+/** `write or read`; the shares in brackets stay as they are. */
+function singular(mix: string): string {
+  return mix.replace(/^[^(]+/, (kinds) => kinds.replace(/s\b/g, '').replace(' and ', ' or '));
 }
 
 function share(ratio: number): string {

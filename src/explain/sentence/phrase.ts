@@ -28,10 +28,11 @@ export function phraseParts(choice: NamedOptions, context: PhraseContext): reado
   const text = inNumber(context.length === undefined ? phrase.replace(LENGTH, '') : phrase, choice, context.written);
   const hasBrackets = text.includes('[');
   const parts: SentencePart[] = [];
-  for (const [piece, option, bracketed] of text.matchAll(PIECES)) {
+  for (const { 0: piece, 1: option, 2: bracketed, index } of text.matchAll(PIECES)) {
     if (option === 'target' && context.target !== undefined) parts.push(context.target);
     else if (option === 'length' && context.length !== undefined) parts.push(context.length);
-    else if (option !== undefined) parts.push(valuePart(option, choice, context));
+    else if (option !== undefined)
+      parts.push(valuePart({ name: option, before: text.slice(0, index) }, choice, context));
     else if (bracketed !== undefined) parts.push(choosing(bracketed, context));
     else if (hasBrackets || piece.trim() === '') parts.push(piece);
     else parts.push(...withSpaces(piece, (words) => choosing(words, context)));
@@ -68,22 +69,44 @@ function phraseOf({ phrase, options = {} }: NamedOptions, written: WrittenOption
   return phrase.find(fits) ?? phrase.at(-1);
 }
 
-/** Chooses between one and many: `{pods} new (pod|pods)`. */
-function inNumber(text: string, { options = {} }: NamedOptions, written: WrittenOptions): string {
+/** Chooses between one and many, by the last count before it: `{pods} new (pod|pods)`. */
+function inNumber(text: string, choice: NamedOptions, written: WrittenOptions): string {
   let isOne = false;
-  return text.replace(/\{([\w-]+)\}|\(([^()|]+)\|([^()|]+)\)/g, (piece, name?: string, one?: string, many?: string) => {
+  return text.replace(/\{([\w-]+)\}|\(([^()|]*)\|([^()|]*)\)/g, (piece, name?: string, one?: string, many?: string) => {
     if (name === undefined) return (isOne ? one : many)!;
-    const option = options[name];
-    const value = written[name] ?? option?.default;
-    isOne = option !== undefined && value !== undefined && readValue(option, value).value === 1;
+    const count = countOf(name, choice, written);
+    if (count !== undefined) isOne = count === 1;
     return piece;
   });
 }
 
-function valuePart(name: string, { options = {} }: NamedOptions, { written, place }: PhraseContext): SentencePart {
+const COUNTS: ReadonlySet<string> = new Set(['whole-number', 'number', 'rate']);
+
+/** The value of an option that counts something; undefined for all others. */
+function countOf(name: string, { options = {} }: NamedOptions, written: WrittenOptions): number | undefined {
   const option = options[name];
   const value = written[name] ?? option?.default;
-  return option === undefined || value === undefined ? name : optionControl(option, value, place(name));
+  if (option === undefined || value === undefined || !COUNTS.has(option.type)) return undefined;
+  return Number(readValue(option, value).value);
+}
+
+interface NamedOption {
+  readonly name: string;
+  /** The phrase up to here. In `{count} {operations}`, a count of 1 makes it `1 write`. */
+  readonly before: string;
+}
+
+function valuePart(
+  { name, before }: NamedOption,
+  choice: NamedOptions,
+  { written, place }: PhraseContext,
+): SentencePart {
+  const option = choice.options?.[name];
+  const value = written[name] ?? option?.default;
+  if (option === undefined || value === undefined) return name;
+  const counter = /\{([\w-]+)\} $/.exec(before)?.[1];
+  const isOne = counter !== undefined && countOf(counter, choice, written) === 1;
+  return optionControl(option, value, { ...place(name), isOne });
 }
 
 function choosing(text: string, { id, label, others }: PhraseContext): Control {

@@ -1,10 +1,10 @@
 import { type ResolvedScenario, SHIPPED_CHOICES } from '../../scenario/index.js';
 import { capital } from '../../words/list.js';
-import { balancerClause } from './balancer-clause.js';
+import { balancerClause, hasBalancer } from './balancer-clause.js';
 import { clusterDetails } from './cluster-details.js';
 import type { Sentence, SentencePart } from './control.js';
 import type { Described } from './described.js';
-import { faultClause } from './fault-clause.js';
+import { faultClauses } from './fault-clause.js';
 import { membersClause } from './members-clause.js';
 import { networkDetails } from './network-details.js';
 import { workloadClause } from './workload-clause.js';
@@ -18,12 +18,8 @@ export { plainText, type Sentence } from './control.js';
  */
 export function sentenceOf(settings: ResolvedScenario, more: Partial<Described> = {}): Sentence {
   const described: Described = { settings, data: {}, choices: SHIPPED_CHOICES, lengthUs: 10e6, ...more };
-  const { cluster, workload, faults } = settings;
-  const clauses = [
-    membersClause(described),
-    ...(workload.kind === 'idle' || cluster.topology === 'stacked' ? [] : [balancerClause(described)]),
-  ];
-  const failures = faults.map((fault, i) => faultClause(described, fault, i));
+  const clauses = [membersClause(described), ...(hasBalancer(settings) ? [balancerClause(described)] : [])];
+  const failures = faultClauses(described);
   // Several failures get a sentence of their own.
   const story = failures.length === 1 ? [[...clauses, ...failures]] : [clauses, failures];
   const details = [...networkDetails(described), ...clusterDetails(described)];
@@ -40,6 +36,11 @@ function listed(clauses: readonly (readonly SentencePart[])[]): readonly Sentenc
 }
 
 function asSentence([first = '', ...others]: readonly SentencePart[]): readonly SentencePart[] {
-  const start = typeof first === 'string' ? capital(first) : { ...first, text: capital(first.text) };
+  const start = typeof first === 'string' ? asStart(first) : { ...first, text: asStart(first.text) };
   return [start, ...others, '.'];
+}
+
+/** etcd and etcdctl never get a capital. */
+function asStart(words: string): string {
+  return words.startsWith('etcd') ? words : capital(words);
 }

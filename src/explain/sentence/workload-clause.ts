@@ -2,6 +2,7 @@ import type { OptionDeclaration, WrittenOptions } from '../../engine/index.js';
 import type { Control, MenuChoice, SentencePart } from './control.js';
 import { type Described, memberNames, writtenAt, writtenTime } from './described.js';
 import type { Edit } from './edit.js';
+import { byHeading, headingIn, OTHERS, WORKLOAD_GROUPS, WORKLOAD_WORDS } from './menus.js';
 import { durationControl } from './number-control.js';
 import { type PhraseContext, phraseParts, phraseText, saysLength } from './phrase.js';
 
@@ -12,7 +13,9 @@ export function workloadClause(described: Described): readonly SentencePart[] {
   const { settings, choices } = described;
   const { kind, options } = settings.workload;
   const workload = choices.workloads.find(({ name }) => name === kind) ?? { name: kind, summary: '' };
-  const others = choices.workloads.flatMap((other) => otherWorkload(described, other, other.name === kind));
+  const others = byHeading(choices.workloads, WORKLOAD_GROUPS).flatMap((other) =>
+    otherWorkload(described, other, other.name === kind),
+  );
   const length = lengthControl(described);
   const words = phraseParts(workload, { ...contextOf(described, options, others), length });
   if (length === undefined || saysLength(workload, options)) return words;
@@ -59,7 +62,9 @@ function otherWorkload(described: Described, workload: Workload, isChosen: boole
   if (workload.isEndless !== undefined && writtenAt(described, 'stop.after') === undefined) {
     edits.push({ path: 'stop.after', value: writtenTime(DEFAULT_LENGTH_US) });
   }
-  return [{ text, explanation: summary, isChosen, edits: isChosen ? [] : edits }];
+  const heading = headingIn(WORKLOAD_GROUPS, name) ?? OTHERS;
+  const explanation = WORKLOAD_WORDS[name] ?? summary.replaceAll('`', '');
+  return [{ heading, text, explanation, isChosen, edits: isChosen ? [] : edits }];
 }
 
 function isRequired({ default: otherwise, optional }: OptionDeclaration): boolean {

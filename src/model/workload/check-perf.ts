@@ -27,7 +27,7 @@ const VALUE_BYTES = 1024;
 export const checkPerf = workload({
   kind: 'check-perf',
   summary: '`etcdctl check perf`: writes for a minute, and says PASS or FAIL as the tool does',
-  phrase: 'etcdctl [checks] the performance with the load {load}',
+  phrase: 'etcdctl [checks] the performance with its {load} load',
   options: {
     load: {
       type: 'one-of',

@@ -7,7 +7,10 @@ import { workload } from './workload.js';
 export const openLoop = workload({
   kind: 'open-loop',
   summary: 'requests at a given rate, Poisson or evenly spaced, however many are in flight',
-  phrase: ['{count} {operations} [arrive], {rate} per second', '{rate} {operations} [arrive] per second'],
+  phrase: [
+    '{count} {operations} [(arrives|arrive)]( at a rate of|,) {rate} per second',
+    '{rate} {operations} [(arrives|arrive)] per second',
+  ],
   options: {
     ...OPERATION_OPTIONS,
     rate: { type: 'rate', help: 'rate of the requests' },

@@ -11,7 +11,7 @@ const LAST_EVENT_PATIENCE_US = 10_000_000;
 export const sequential = workload({
   kind: 'sequential',
   summary: 'one request in flight; watchers may measure when the events arrive',
-  phrase: ['one client [sends] {count} {operations}, one after another', 'one client [keeps sending] {operations}'],
+  phrase: ['one client [sends] {count} {operations}(|, one after another)', 'one client [keeps sending] {operations}'],
   options: {
     ...OPERATION_OPTIONS,
     'think-time': { type: 'duration', default: '0s', help: 'pause after each answer' },

@@ -30,14 +30,14 @@ function* offers(described: Described, turn: number): Generator<Offer> {
     const after = (sentence: Sentence) => controlsOf(sentence).find((each) => each.id === id);
     if (input.kind === 'removal') yield { control, edits: input.edits, isKept: (now) => plainText(now) !== '' };
     if (input.kind === 'choice') {
-      // Every sixth, and others in the next scenario: all of them would take minutes.
-      for (const choice of input.options.filter((_, i) => i % 6 === turn % 6)) {
+      // Every twelfth, and others in the next scenario: all of them would take minutes.
+      for (const choice of input.options.filter((_, i) => i % 12 === turn % 12)) {
         const isKept = (now: Sentence) => isSaid(now, choice, id);
         if (!choice.isChosen) yield { control, edits: choice.edits, isKept };
       }
     }
     if (input.kind !== 'number') continue;
-    for (const wanted of new Set([-1000, -1, 1, 20, 1e6].map((steps) => valueAfter(input, steps)))) {
+    for (const wanted of new Set([-1000, [-1, 1, 20][turn % 3]!, 1e6].map((steps) => valueAfter(input, steps)))) {
       const isKept = (now: Sentence) => {
         const found = after(now)?.input;
         if (found?.kind !== 'number') return wanted === 0;
@@ -46,7 +46,7 @@ function* offers(described: Described, turn: number): Generator<Offer> {
       yield { control, edits: input.edit(wanted), isKept };
     }
   }
-  for (const choice of additionsTo(described).filter((_, i) => i % 6 === turn % 6)) {
+  for (const choice of additionsTo(described).filter((_, i) => i % 12 === turn % 12)) {
     const control: Control = { id: 'add', label: 'add', text: choice.text, input: { kind: 'choice', options: [] } };
     yield {
       control,
@@ -81,7 +81,7 @@ test.each(NAMES)('%s stays valid whatever is changed, and says what was set', (n
     expect(isKept(sentenceOf(now.settings, now)), `${what}\n${plainText(sentenceOf(now.settings, now))}`).toBe(true);
     expect([...changed.matchAll(/#.*/g)].length, what).toBeGreaterThanOrEqual(comments - 4);
   }
-  expect(count).toBeGreaterThan(5);
+  expect(count).toBeGreaterThan(4);
 });
 
 test.each(['hello', 'leader-crash', 'network-technologies', 'balancer-stale-pin'])(

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { additionsTo } from '../../../src/explain/sentence/additions.js';
-import type { Control } from '../../../src/explain/sentence/control.js';
+import type { ChoiceInput, Control, NumberInput } from '../../../src/explain/sentence/control.js';
 import { applyEdits } from '../../../src/explain/sentence/edit.js';
 import { plainText, sentenceOf } from '../../../src/explain/sentence/sentence.js';
 import { balancers } from '../../../src/model/client/balancers/index.js';
@@ -14,11 +14,16 @@ function say(text: string): string {
   return plainText(sentenceOf(settings, { data })).replaceAll('\u00a0', ' ');
 }
 
+function controlsOf(text: string): readonly Control[] {
+  const { settings, data } = read(text);
+  return sentenceOf(settings, { data }).filter((part) => typeof part !== 'string');
+}
+
 const BASE = 'name: test\nworkload: { kind: kube-apiserver-init }\n';
 
 test.each([...SHIPPED.keys()])('%s says in plain words what it simulates', (name) => {
   const sentence = say(SHIPPED.get(name)!);
-  expect(sentence).toMatch(/^[A-Z0-9].*\.$/);
+  expect(sentence).toMatch(/^([A-Z0-9]|etcd).*\.$/);
   expect(sentence).not.toMatch(/undefined|NaN|null|object|[{}[\]]|\s\s|\s[.,]|\.\./);
   const names = [...balancers, ...faults].map((each) => each.name).filter((each) => each.includes('-'));
   const jargon = [...names, ...workloads.map(({ kind }) => kind).filter((kind) => kind.includes('-')), 'lget', 'sget'];
@@ -80,13 +85,64 @@ describe('a sentence', () => {
     );
   });
 
+  test('tells faults in the order in which they happen, and changes the right one', () => {
+    const text = `${BASE}faults: [{ at: 20s, action: crash, target: leader }, { at: 5s, action: pause, target: m2, for: 1s }]\n`;
+    expect(say(text)).toContain('After 5 s m2 hangs for 1 s, and after 20 s the leader dies.');
+    const first = controlsOf(text).find(({ label }) => label === 'when it happens')!;
+    const later = applyEdits(text, (first.input as NumberInput).edit(25));
+    expect(say(later)).toContain('After 20 s the leader dies, and after 25 s m2 hangs for 1 s.');
+  });
+
+  test.each([
+    ['{ kind: sequential, operations: put, count: 1 }', 'One client sends 1 write.'],
+    ['{ kind: sequential, operations: put, count: 2 }', 'One client sends 2 writes, one after another.'],
+    ['{ kind: open-loop, operations: { put: 1, lget: 1 }, rate: 1/s }', '1 write or read arrives per second for 9 s.'],
+    ['{ kind: open-loop, operations: put, rate: 1/s, count: 5 }', '5 writes arrive, 1 per second.'],
+    ['{ kind: closed-loop, operations: put, clients: 1, think-time: 1s }', '1 client sends writes and waits 1 s'],
+    ['{ kind: benchmark-range, total: 1 }', "etcd's benchmark reads 1 time with 1 client."],
+    ['{ kind: benchmark-put, clients: 2 }', "etcd's benchmark writes 10,000 values with 2 clients."],
+  ])('has the right number for %s', (workload, start) => {
+    expect(say(`name: test\nworkload: ${workload}\nstop: { after: 9s }\n`).slice(0, start.length)).toBe(start);
+  });
+
+  test('does not say where requests go if there is only one member', () => {
+    expect(say(`${BASE}cluster: { members: 1 }\n`)).toMatch(/starts\. The only member of etcd is next door\.$/);
+  });
+
+  test('offers the zones of one region, keeps new members in them, and leads back', () => {
+    const changed = (text: string, id: string, wanted: string | number): string => {
+      const { input } = controlsOf(text).find((control) => control.id === id)!;
+      if (input.kind === 'number') return applyEdits(text, input.edit(Number(wanted)));
+      return applyEdits(text, (input as ChoiceInput).options.find((each) => each.text === wanted)!.edits);
+    };
+    const far = `${BASE}network: { members: { egress: { delay: 30ms } } }\n`;
+    const zoned = changed(far, 'togetherness', 'in three zones of one region');
+    const five = changed(changed(zoned, 'cluster.members', 5), 'network.zones.rtt', 2);
+    expect(say(five)).toContain('The 5 members of etcd are in three zones of one region, with round trips of 2 ms');
+    const { hosts, config } = read(five).settings.network;
+    expect(hosts.map(({ zone, egress }) => `${zone!.at(-1)}${egress.delayUs}`).join(' ')).toBe('a0 b0 c0 a0 b0 a0');
+    expect(config.zoneLatencyUs['zone-c']).toEqual({ 'zone-a': 1000, 'zone-b': 1000 });
+    expect(say(changed(zoned, 'network.zones', '30\u00a0ms away'))).toBe(say(far));
+  });
+
+  test('has menus in which every entry has a heading, and no two have the same words', () => {
+    const described = { ...read(BASE), choices: SHIPPED_CHOICES, lengthUs: 30e6 };
+    const menus = controlsOf(BASE).filter(({ id }) => id === 'workload' || id === 'client.balancer');
+    for (const choices of [additionsTo(described), ...menus.map(({ input }) => (input as ChoiceInput).options)]) {
+      const words = choices.map(({ text }) => [...new Set(text.split(' '))].sort().join(' '));
+      expect(words.filter((each, i) => words.indexOf(each) !== i)).toEqual([]);
+      expect(choices.filter(({ heading = 'Others' }) => /Others|else/.test(heading))).toEqual([]);
+      for (const { text, explanation } of choices) expect(`${text} ${explanation}`).not.toMatch(/`|(^| )1 \w+s\b/);
+    }
+  });
+
   test('offers operations apart from failures', () => {
     const { settings, data } = read(BASE);
     const additions = additionsTo({ settings, data, choices: SHIPPED_CHOICES, lengthUs: 30e6 });
     for (const { isOperation, isMomentary, name } of faults) {
       const added = additions.find(({ edits }) => JSON.stringify(edits).includes(`"action":"${name}"`))!;
-      expect(added.heading === 'Something fails').toBe(!isOperation);
-      if (isMomentary && added.heading === 'Something fails') throw new Error(`${name} ends by itself: who does it?`);
+      expect(added.heading!.endsWith('fails')).toBe(!isOperation);
+      if (isMomentary && !isOperation) throw new Error(`${name} ends by itself: who does it?`);
     }
   });
 

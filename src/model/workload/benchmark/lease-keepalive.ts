@@ -9,7 +9,7 @@ const TTL_SEC = 100;
 export const benchmarkLeaseKeepalive = workload({
   kind: 'benchmark-lease-keepalive',
   summary: "etcd's `benchmark lease-keepalive`, with its flags and its figures",
-  phrase: "etcd's benchmark [renews] leases {total} times with {clients} clients",
+  phrase: "etcd's benchmark [renews] leases {total} (time|times) with {clients} (client|clients)",
   options: { ...COMMON_FLAGS, total: TOTAL },
   start(env, flags) {
     const tool = new BenchmarkTool(env, flags);

@@ -6,7 +6,7 @@ import { BenchmarkTool, toolKey } from './tool.js';
 export const benchmarkPut = workload({
   kind: 'benchmark-put',
   summary: "etcd's `benchmark put`, with its flags and its figures",
-  phrase: "etcd's benchmark [writes] {total} values with {clients} clients",
+  phrase: "etcd's benchmark [writes] {total} (value|values) with {clients} (client|clients)",
   options: {
     ...COMMON_FLAGS,
     total: TOTAL,

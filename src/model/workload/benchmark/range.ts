@@ -5,7 +5,7 @@ import { BenchmarkTool } from './tool.js';
 export const benchmarkRange = workload({
   kind: 'benchmark-range',
   summary: "etcd's `benchmark range`, with its flags and its figures",
-  phrase: "etcd's benchmark [reads] {total} times with {clients} clients",
+  phrase: "etcd's benchmark [reads] {total} (time|times) with {clients} (client|clients)",
   options: {
     ...COMMON_FLAGS,
     total: TOTAL,

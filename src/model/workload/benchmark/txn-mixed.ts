@@ -6,7 +6,7 @@ import { BenchmarkTool, toolKey } from './tool.js';
 export const benchmarkTxnMixed = workload({
   kind: 'benchmark-txn-mixed',
   summary: "etcd's `benchmark txn-mixed`, with its flags and its figures: reads of all keys, and writes",
-  phrase: "etcd's benchmark [reads and writes] {total} times with {clients} clients",
+  phrase: "etcd's benchmark [reads and writes] {total} (time|times) with {clients} (client|clients)",
   options: {
     ...COMMON_FLAGS,
     total: TOTAL,

@@ -6,7 +6,7 @@ import { BenchmarkTool, toolKey } from './tool.js';
 export const benchmarkTxnPut = workload({
   kind: 'benchmark-txn-put',
   summary: "etcd's `benchmark txn-put`, with its flags and its figures",
-  phrase: "etcd's benchmark [sends] {total} transactions with {clients} clients",
+  phrase: "etcd's benchmark [sends] {total} (transaction|transactions) with {clients} (client|clients)",
   options: {
     ...COMMON_FLAGS,
     total: TOTAL,

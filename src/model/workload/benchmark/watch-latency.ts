@@ -14,7 +14,7 @@ import { ToolReport } from './tool-report.js';
 export const benchmarkWatchLatency = workload({
   kind: 'benchmark-watch-latency',
   summary: "etcd's `benchmark watch-latency`, with its flags and its figures",
-  phrase: "etcd's benchmark [measures] {total} events with {clients} watchers",
+  phrase: "etcd's benchmark [measures] {total} (event|events) with {clients} (watcher|watchers)",
   options: {
     ...COMMON_FLAGS,
     total: TOTAL,

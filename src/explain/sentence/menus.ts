@@ -1,0 +1,86 @@
+/** The headings of a menu, each with the names that stand under it, the most common first. */
+export type Groups = Readonly<Record<string, readonly string[]>>;
+
+/** The heading of plug-ins, and of whatever else no group names. */
+export const OTHERS = 'Others';
+export const OPERATIONS = 'An operator \u2026';
+
+export const FAULT_GROUPS: Groups = {
+  'A member fails': ['crash', 'pause', 'power-off', 'torn-write', 'overload'],
+  'Its disk or clock fails': ['slow-disk', 'failing-disk', 'clock-drift', 'clock-jump'],
+  'Its network fails': [
+    'partition',
+    'cut-link',
+    'egress-delay',
+    'packet-loss',
+    'message-loss',
+    'message-reordering',
+    'message-duplication',
+  ],
+  [OPERATIONS]: [
+    'restart',
+    'rolling-restart',
+    'move-leader',
+    'replace-member',
+    'change-members',
+    'add-learner',
+    'promote-learner',
+    'defragment',
+    'defragment-all',
+    'compact',
+    'save-snapshot',
+    'delete-keys',
+    'disarm',
+  ],
+};
+
+export const BALANCER_GROUPS: Groups = {
+  'All members alike': ['round-robin', 'random', 'outlier-detection'],
+  'The leader first': ['pick-leader', 'leader-aware', 'writes-to-leader', 'pick-leader-forecast'],
+  'Quick members first': ['nearest', 'least-request', 'peak-ewma', 'weighted-round-robin'],
+  'One member for everything': ['pick-first', 'grpc-1.0', 'grpc-1.7', 'fixed'],
+};
+
+export const WORKLOAD_GROUPS: Groups = {
+  Kubernetes: ['kube-apiserver-init', 'kubernetes'],
+  'Plain clients': ['sequential', 'open-loop', 'closed-loop', 'mixed', 'trace-replay', 'idle'],
+  "etcd's own tools": [
+    'benchmark-put',
+    'benchmark-range',
+    'benchmark-txn-put',
+    'benchmark-txn-mixed',
+    'benchmark-watch-latency',
+    'benchmark-lease-keepalive',
+    'check-perf',
+  ],
+};
+
+/** What each workload is good for. Its summary is written for those who know the command line. */
+export const WORKLOAD_WORDS: Readonly<Record<string, string>> = {
+  'kube-apiserver-init': 'shows how long it takes until Kubernetes is ready',
+  kubernetes: 'shows what nodes, pods and controllers notice of etcd',
+  sequential: 'shows how long a single request takes',
+  'open-loop': 'they keep coming, whether or not etcd answers',
+  'closed-loop': 'each waits for its answer; shows how much etcd can take',
+  mixed: 'each kind at a rate of its own',
+  'trace-replay': 'requests as they were recorded',
+  idle: 'the members only keep in touch with each other',
+  'benchmark-put': 'like the command "benchmark put"',
+  'benchmark-range': 'like the command "benchmark range"',
+  'benchmark-txn-put': 'like the command "benchmark txn-put"',
+  'benchmark-txn-mixed': 'like the command "benchmark txn-mixed"',
+  'benchmark-watch-latency': 'like the command "benchmark watch-latency"',
+  'benchmark-lease-keepalive': 'like the command "benchmark lease-keepalive"',
+  'check-perf': 'writes for a minute, and says PASS or FAIL',
+};
+
+export function headingIn(groups: Groups, name: string): string | undefined {
+  return Object.keys(groups).find((heading) => groups[heading]!.includes(name));
+}
+
+/** In the order of the groups. What they do not name comes last. */
+export function byHeading<Named extends { readonly name: string }>(all: readonly Named[], groups: Groups): Named[] {
+  const names = Object.values(groups).flat();
+  const place = ({ name }: Named): number => (names.includes(name) ? names.indexOf(name) : names.length);
+  return [...all].sort((a, b) => place(a) - place(b));
+}

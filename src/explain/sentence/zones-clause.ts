@@ -1,0 +1,150 @@
+import type { HostConfig } from '../../model/network/types.js';
+import { countWord } from '../../words/number.js';
+import { type Control, type MenuChoice, removal, type SentencePart } from './control.js';
+import { type Described, memberNames, writtenAt, writtenTime } from './described.js';
+import type { Edit } from './edit.js';
+import { durationControl } from './number-control.js';
+
+const ZONES = 'network.zones';
+/** Places with published round trips. */
+const REGIONS = ['us-east-1', 'us-west-2', 'eu-west-1'];
+const ONE_REGION = ['zone-a', 'zone-b', 'zone-c'] as const;
+/** Zones of one region are up to 100 km apart. Light in a fibre needs this long for the way there and back. */
+const ONE_REGION_RTT_US = 1000;
+
+/** In the next region, across a continent, and on another one, µs. */
+export const DISTANCES_US: readonly number[] = [10_000, 30_000, 100_000];
+
+export function distanceText(us: number): string {
+  return us === 0 ? 'next door' : `${us / 1000}\u00a0ms away`;
+}
+
+/** Where the members are, if they have zones: `in three zones of one region, with round trips of 1 ms`. */
+export function zonesParts(described: Described): readonly SentencePart[] {
+  const rttUs = oneRegionRttUs(described);
+  if (rttUs === undefined) {
+    const isRemovable = writtenAt(described, `${ZONES}.of`) !== undefined && !hasOwnZones(described);
+    return ['in ', ...namedZones(described), ...(isRemovable ? [removal(ZONES, [{ path: ZONES }])] : [])];
+  }
+  const text = oneRegionText(described);
+  const elsewhere = (us: number): MenuChoice => ({
+    text: distanceText(us),
+    isChosen: false,
+    edits: [{ path: ZONES }, { path: 'network.members.egress.delay', value: writtenTime(us) }],
+  });
+  const options = [elsewhere(0), { text, isChosen: true, edits: [] }, ...DISTANCES_US.map(elsewhere)];
+  const roundTrip = durationControl({
+    id: `${ZONES}.rtt`,
+    label: 'from one zone to another and back',
+    us: rttUs,
+    minUs: 1000,
+    maxUs: 100e3,
+    edit: (value) => [{ path: `${ZONES}.rtt`, value: oneRegionMatrix(value) }],
+  });
+  const place: Control = { id: ZONES, label: 'where the members are', text, input: { kind: 'choice', options } };
+  return [place, ', with round trips of ', roundTrip];
+}
+
+/** Spreads the members over the zones of one region, as most clusters are; nothing for a single member. */
+export function oneRegionChoice(described: Described): readonly MenuChoice[] {
+  if (memberNames(described).length === 1) return [];
+  const edits = spreadOver(described, ONE_REGION, oneRegionMatrix(writtenTime(ONE_REGION_RTT_US)));
+  const explanation = 'separate data centres near each other, as is usual in a cloud';
+  return [{ text: oneRegionText(described), explanation, isChosen: false, edits }];
+}
+
+/** Spreads the members over two continents. */
+export function regionsEdits(described: Described): readonly Edit[] {
+  return spreadOver(described, REGIONS, 'aws-regions');
+}
+
+/** New members go to the zones that the others have, in turn. */
+export function zonesOfMembers(described: Described, added: readonly string[]): readonly Edit[] {
+  if (writtenAt(described, `${ZONES}.of`) === undefined) return [];
+  const { length } = memberNames(described);
+  const used = described.settings.network.hosts.slice(0, length).flatMap(({ zone }) => zone ?? []);
+  const zones = oneRegionRttUs(described) === undefined ? [...new Set(used)] : ONE_REGION;
+  if (zones.length === 0) return [];
+  return added.map((name, i) => ({ path: `${ZONES}.of.${name}`, value: zones[(length + i) % zones.length] }));
+}
+
+function oneRegionText(described: Described): string {
+  const zones = Math.min(ONE_REGION.length, memberNames(described).length);
+  return zones === 1 ? 'in one zone of a region' : `in ${countWord(zones)} zones of one region`;
+}
+
+function oneRegionMatrix(rtt: string): unknown {
+  const [a, b, c] = ONE_REGION;
+  return { [a]: { [b]: rtt, [c]: rtt }, [b]: { [c]: rtt } };
+}
+
+/** The round trip between any two zones, if the members are where `oneRegionChoice` has put them. */
+function oneRegionRttUs(described: Described): number | undefined {
+  const { hosts, config } = described.settings.network;
+  const { length } = memberNames(described);
+  const isSpread = hosts.every(({ zone }, i) => zone === ONE_REGION[i < length ? i % ONE_REGION.length : 0]);
+  const [oneWayUs, ...others] = new Set(Object.values(config.zoneLatencyUs).flatMap((row) => Object.values(row)));
+  const isEven = oneWayUs !== undefined && others.length === 0;
+  return isSpread && isEven && !hasOwnZones(described) ? 2 * oneWayUs : undefined;
+}
+
+/** Whether a host's zone is written beside its other settings. */
+function hasOwnZones(described: Described): boolean {
+  return described.settings.network.hosts.some(({ name }) => !zonePath(described, name).startsWith(ZONES));
+}
+
+/** The members go to the zones in turn, and the clients to the first. */
+function spreadOver(described: Described, zones: readonly string[], rtt: unknown): readonly Edit[] {
+  const { length } = memberNames(described);
+  const places = described.settings.network.hosts.map(({ name }, i) => [
+    name,
+    zones[i < length ? i % zones.length : 0],
+  ]);
+  const value = { rtt, of: Object.fromEntries(places) as unknown };
+  // The zones' distance takes the place of the other.
+  return [{ path: 'network.members.egress' }, { path: 'network.clients.egress' }, { path: ZONES, value }];
+}
+
+/** `us-east-1, us-west-1 and us-west-2, with the client in us-west-1`. */
+function namedZones(described: Described): readonly SentencePart[] {
+  const { settings } = described;
+  const { hosts } = settings.network;
+  const members = settings.cluster.members.length;
+  const parts: SentencePart[] = [];
+  for (const [i, host] of hosts.entries()) {
+    const isLast = i === members - 1;
+    if (i === members) parts.push(hosts.length === members + 1 ? ', with the client in ' : ', with the clients in ');
+    else if (i > 0) parts.push(isLast ? ' and ' : ', ');
+    parts.push(zoneControl(described, host));
+  }
+  return parts;
+}
+
+function zoneControl(described: Described, { name, zone }: HostConfig): Control {
+  const id = zonePath(described, name);
+  const { config, hosts } = described.settings.network;
+  const other = hosts.find((host) => host.name !== name && host.zone !== undefined && host.zone !== zone);
+  const options = Object.keys(config.zoneLatencyUs).map((each) => ({
+    text: each,
+    ...farFrom(other, config.zoneLatencyUs[each]),
+    isChosen: each === zone,
+    edits: [{ path: id, value: each }],
+  }));
+  const text = zone ?? 'no zone';
+  return { id: `zone of ${name}`, label: `where ${name} is`, text, input: { kind: 'choice', options } };
+}
+
+/** How far a zone is from another host. */
+function farFrom(other: HostConfig | undefined, latenciesUs: Readonly<Record<string, number>> = {}) {
+  const us = latenciesUs[other?.zone ?? ''];
+  if (other === undefined || us === undefined) return {};
+  return { explanation: `${Math.round((2 * us) / 1000)} ms to ${other.name} and back` };
+}
+
+/** Where the scenario says it, or the usual place. */
+function zonePath(described: Described, host: string): string {
+  const i = memberNames(described).indexOf(host);
+  const usual = `network.zones.of.${host}`;
+  const paths = [`network.hosts.${host}.zone`, usual, ...(i < 0 ? [] : [`cluster.members[${i}].zone`])];
+  return paths.find((path) => writtenAt(described, path) !== undefined) ?? usual;
+}
