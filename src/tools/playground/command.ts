@@ -1,8 +1,21 @@
-import { newCommand } from '../../cli/command.js';
+import { isIP } from 'node:net';
+import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
+import { newCommand, requireBeside } from '../../cli/command.js';
 import { checkOutFile, isStdout } from '../../cli/out-files.js';
 import { print, say } from '../../cli/output.js';
 import { builtPage, PAGE_PATH } from '../../cli/report-file.js';
+import { onInterrupt } from '../../cli/session.js';
 import { writeWhole } from '../../cli/whole-file.js';
+import type { Listening } from './server.js';
+
+const USUAL: Listening = { host: '127.0.0.1', port: 8379 };
+
+const EXAMPLES = `
+Examples:
+  etcdsim playground --open
+  etcdsim playground --out etcdsim.html
+  etcdsim playground --serve --host 0.0.0.0     # for everybody in your network
+`;
 
 /** `etcdsim playground`: the simulator as a page in the browser. */
 export const playgroundCommand = () =>
@@ -12,23 +25,67 @@ export const playgroundCommand = () =>
     )
     .option('--out <file>', 'copies the file there; it needs no server and no network (example: --out etcdsim.html)')
     .option('--open', 'opens it in your browser')
-    .addHelpText('after', '\nExamples:\n  etcdsim playground --open\n  etcdsim playground --out etcdsim.html\n')
-    .action(async ({ out, open }) => {
+    .addOption(new Option('--serve', 'gives it a web address, until you press Ctrl-C').conflicts('out'))
+    .option(
+      '--host <address>',
+      `with --serve: an IP address of this computer, or 0.0.0.0 for all of them (default: ${USUAL.host}, which only this computer can reach)`,
+      hostAddress,
+    )
+    .option('--port <number>', `with --serve: the port, or 0 for any free one (default: ${USUAL.port})`, portNumber)
+    .addHelpText('after', EXAMPLES)
+    .action(async ({ out, open = false, serve = false, host, port }) => {
+      requireBeside('--host', host !== undefined, '--serve', serve);
+      requireBeside('--port', port !== undefined, '--serve', serve);
       await checkOutFile('--out', out);
       const page = await builtPage();
+      if (serve) {
+        await serveUntilInterrupted(page, { host: host ?? USUAL.host, port: port ?? USUAL.port }, open);
+        return;
+      }
       if (out !== undefined) await writeWhole(out, page);
       const path = out ?? PAGE_PATH;
       if (!(await isStdout(out))) await print(`${path}\n`);
       if (open) await openInBrowser(path);
     });
 
-/** Where there is no browser, the path that was printed has to do. */
-async function openInBrowser(path: string): Promise<void> {
-  const { default: openFile } = await import('open');
+function hostAddress(text: string): string {
+  if (text === 'localhost') return USUAL.host;
+  if (isIP(text) !== 0) return text;
+  throw new InvalidArgumentError(
+    'Expected an IP address of this computer, such as 127.0.0.1, or 0.0.0.0 for all of them.',
+  );
+}
+
+function portNumber(text: string): number {
+  if (/^\d{1,5}$/.test(text) && Number(text) <= 65_535) return Number(text);
+  throw new InvalidArgumentError('Expected a whole number from 1 to 65535, or 0 for any free port.');
+}
+
+async function serveUntilInterrupted(page: string, listening: Listening, opens: boolean): Promise<void> {
+  const { servePage } = await import('./server.js');
+  const server = await servePage(page, listening);
   try {
-    const browser = await openFile(path);
-    browser.on('error', () => say('no browser was found; open the file yourself'));
+    const interrupted = new Promise<void>((resolve) => onInterrupt(resolve));
+    await print(server.addresses.map((address) => `${address}\n`).join(''));
+    say(
+      server.isLocal
+        ? 'Only this computer can open it; --host 0.0.0.0 lets others in your network in. Ctrl-C ends it.'
+        : 'Everybody who can reach this computer can open it. They get the page and nothing else. Ctrl-C ends it.',
+    );
+    if (opens) await openInBrowser(server.addresses[0]!);
+    await interrupted;
+  } finally {
+    await server.close();
+  }
+}
+
+/** Where there is no browser, the path or address that was printed has to do. */
+async function openInBrowser(place: string): Promise<void> {
+  const { default: open } = await import('open');
+  const regret = (): void => say('no browser was found; open it yourself');
+  try {
+    (await open(place)).on('error', regret);
   } catch {
-    say('no browser was found; open the file yourself');
+    regret();
   }
 }
