@@ -4,25 +4,19 @@ import type { Recording } from '../explain/recording/recording.js';
 import { applyEdits, type Edit } from '../explain/sentence/edit.js';
 import { withSoundSweep } from '../explain/sentence/mend.js';
 import type { Verdict } from '../explain/verdict/answer.js';
-import type { ResolvedScenario, ScenarioError } from '../scenario/index.js';
-import type { ReplayedSchedule, RunAnswer } from './simulate.js';
+import type { ScenarioError } from '../scenario/index.js';
+import type { FinishedRun, SoundScenario } from './known-runs.js';
+import type { ReplayedSchedule } from './simulate.js';
 import { SimulationThread } from './simulation-thread.js';
 
 /** A finished run with everything that the page shows of it. */
-export interface PlayedRun extends Omit<Extract<RunAnswer, { kind: 'ran' }>, 'kind' | 'recording'> {
+export interface PlayedRun extends Omit<FinishedRun, 'kind' | 'recording'> {
   /** The scenario; empty for a schedule of `check`. */
   readonly text: string;
   readonly schedule?: ReplayedSchedule;
   readonly recording: Recording;
   /** What was known of the run before the page opened; undefined if it happened here. */
   readonly known?: { readonly verdict: Verdict; readonly tookMs: number };
-}
-
-/** A scenario without mistakes. */
-export interface SoundScenario {
-  readonly settings: ResolvedScenario;
-  /** The scenario as it is written, as plain data. */
-  readonly data: unknown;
 }
 
 export interface Change {
@@ -44,6 +38,38 @@ const isRunning = ref(false);
 let before: PlayedRun | undefined;
 /** The texts before each change of the scenario, the newest last. */
 const past: string[] = [];
+/** A scenario that is to be pinned as soon as its run is there. */
+const toPin = shallowRef<SoundScenario>();
+/** Counts the orders, so that each knows whether it is still the newest. */
+let orders = 0;
+
+/** Undefined if the text has a mistake. */
+export function soundScenario(written: string): SoundScenario | undefined {
+  const parsed = readScenario(written);
+  return parsed.ok ? { text: written, settings: parsed.scenario, data: parsed.document } : undefined;
+}
+
+/** Takes a text as the present one. @returns undefined if it has a mistake */
+function read(written: string): SoundScenario | undefined {
+  text.value = written;
+  const parsed = readScenario(written);
+  errors.value = parsed.ok ? [] : parsed.errors;
+  if (!parsed.ok) return undefined;
+  sound.value = { text: written, settings: parsed.scenario, data: parsed.document };
+  return sound.value;
+}
+
+/** @returns undefined if the run failed, was stopped, or was replaced by a newer one */
+async function played(scenario: SoundScenario): Promise<PlayedRun | undefined> {
+  const answer = await thread.run({ scenario, replication: 0, record: true });
+  if (answer === undefined) return undefined;
+  if (answer.kind === 'invalid') errors.value = answer.errors;
+  failure.value = answer.kind === 'failed' ? answer.message : undefined;
+  const { recording } = answer.kind === 'ran' ? answer : {};
+  const ran = answer.kind === 'ran' && recording ? { ...answer, recording, text: scenario.text } : undefined;
+  if (toPin.value === scenario) [pinned.value, toPin.value] = [ran, undefined];
+  return ran;
+}
 
 /**
  * The scenario that the page is about, and its newest run.
@@ -64,6 +90,8 @@ export const session = {
   previous,
   /** A run that stays beside the current one until it is let go. */
   pinned,
+  /** Whether a run is pinned, or will be when it has been computed. */
+  isComparing: computed(() => pinned.value !== undefined || toPin.value !== undefined),
   /** What the current run is compared with. */
   compared: computed(() => pinned.value ?? previous.value),
   isRunning,
@@ -74,52 +102,41 @@ export const session = {
    * @param beside a scenario to pin
    */
   async open(newText: string, beside?: string): Promise<void> {
-    pinned.value = undefined;
+    session.letGo();
     past.length = 0;
-    if (beside !== undefined) {
-      await session.write(beside);
-      // Another scenario has been opened meanwhile.
-      if (text.value !== beside) return;
-      if (run.value?.text === beside) session.pin();
-    }
+    toPin.value = beside === undefined ? undefined : soundScenario(beside);
     await session.write(newText);
     if (text.value === newText) previous.value = undefined;
   },
 
   async write(newText: string, { continues = false }: Change = {}): Promise<void> {
-    text.value = newText;
-    const parsed = readScenario(newText);
-    errors.value = parsed.ok ? [] : parsed.errors;
-    if (!parsed.ok) return;
-    sound.value = { settings: parsed.scenario, data: parsed.document };
+    const scenario = read(newText);
+    if (scenario === undefined) return;
     // A schedule of `check` has no figures to compare with.
     if (!continues) before = run.value?.schedule === undefined ? run.value : undefined;
+    const order = ++orders;
     isRunning.value = true;
-    const answer = await thread.run({ text: newText, replication: 0, record: true });
+    if (toPin.value !== undefined) await played(toPin.value);
+    const ran = order === orders ? await played(scenario) : undefined;
+    if (order === orders) isRunning.value = false;
     // While a number is dragged, the answers to older texts are shown too.
-    if (newText === text.value) isRunning.value = false;
-    if (answer === undefined) return;
-    if (answer.kind === 'invalid') errors.value = answer.errors;
-    failure.value = answer.kind === 'failed' ? answer.message : undefined;
-    if (answer.kind !== 'ran' || answer.recording === undefined) return;
+    if (ran === undefined) return;
     previous.value = before;
-    run.value = { ...answer, recording: answer.recording, text: newText };
+    run.value = ran;
   },
 
   /** Shows a run that happened elsewhere. */
   show(shown: Omit<PlayedRun, 'settings'>): void {
-    text.value = shown.text;
-    const parsed = readScenario(shown.text);
-    errors.value = parsed.ok ? [] : parsed.errors;
-    if (!parsed.ok) return;
-    sound.value = { settings: parsed.scenario, data: parsed.document };
+    const scenario = read(shown.text);
+    if (scenario === undefined) return;
     previous.value = undefined;
-    run.value = { ...shown, settings: parsed.scenario };
+    run.value = { ...shown, settings: scenario.settings };
   },
 
   /** Shows a run of `check`, which has no scenario that could be changed. */
   async replay(schedule: ReplayedSchedule): Promise<void> {
-    pinned.value = undefined;
+    session.letGo();
+    orders++;
     text.value = '';
     isRunning.value = true;
     const answer = await thread.run({ counterexample: schedule });
@@ -149,14 +166,21 @@ export const session = {
 
   /** Ends the run under way. The page keeps showing the one before. */
   stop(): void {
+    orders++;
+    toPin.value = undefined;
+    isRunning.value = false;
     thread.stop();
   },
 
+  /** Keeps the run of the present scenario beside the next ones, also if it is still being computed. */
   pin(): void {
-    pinned.value = run.value;
+    const isUnderWay = isRunning.value && sound.value?.text !== run.value?.text;
+    pinned.value = isUnderWay ? undefined : run.value;
+    toPin.value = isUnderWay ? sound.value : undefined;
   },
 
   letGo(): void {
     pinned.value = undefined;
+    toPin.value = undefined;
   },
 };

@@ -1,11 +1,10 @@
 import { computed, ref, watch } from 'vue';
-import { distanceChange } from '../explain/sentence/comparison.js';
-import { differenceVerdict } from '../explain/verdict/difference.js';
 import { verdictOf } from '../explain/verdict/verdict.js';
 import { routesOf } from '../explain/why/routes.js';
 import { storyOf } from '../explain/why/story.js';
 import { session } from './session.js';
 import { Ways } from './stage/ways.js';
+import { headlineOf } from './verdict/headline.js';
 
 // What several parts of the page derive from the run that is shown, and what of it is explained right now.
 
@@ -20,13 +19,16 @@ export const runStory = computed(() => (recording.value === undefined ? [] : sto
 /** The routes that requests took: through the leader, or through a follower. */
 export const runRoutes = computed(() => (recording.value === undefined ? [] : routesOf(recording.value)));
 
-/** The verdict on the run, or on how it differs from the pinned one. */
+/** The verdict on the run by itself, whatever was asked. */
+export const plainVerdict = computed(() => {
+  const run = session.run.value;
+  return run && (run.known?.verdict ?? verdictOf(run));
+});
+
+/** The answer to the scenario's question, or how the run differs from the pinned one, or else the plain verdict. */
 export const presentVerdict = computed(() => {
   const [run, pinned] = [session.run.value, session.pinned.value];
-  if (run === undefined) return undefined;
-  const isCompared = pinned !== undefined && pinned.text !== run.text;
-  const subject = isCompared ? distanceChange(run.settings, pinned.settings) : undefined;
-  return (isCompared ? differenceVerdict(run, pinned, subject) : undefined) ?? run.known?.verdict ?? verdictOf(run);
+  return run && headlineOf(run, plainVerdict.value!, pinned?.text === run.text ? undefined : pinned);
 });
 
 /** When the leader was elected whose election is explained; undefined: none. */

@@ -1,5 +1,6 @@
+import { KnownRuns, keyOf, relabelled, type WantedRun } from './known-runs.js';
 import { content } from './report/content.js';
-import type { ReplayOrder, RunOrder } from './simulate.js';
+import type { ReplayOrder } from './simulate.js';
 import type { WorkerAnswer, WorkerOrder } from './worker.js';
 import SimulationWorker from './worker.js?worker&inline';
 
@@ -8,7 +9,10 @@ const PATIENCE_MS = 1000;
 /** Even a long run gets this time, so that a number that is being dragged does not start a thread with every step. */
 const LEAST_MS = 300;
 
-type Order = Omit<RunOrder, 'version'> | Omit<ReplayOrder, 'version'>;
+/** What all threads have computed. */
+export const knownRuns = new KnownRuns();
+
+type Order = WantedRun | Omit<ReplayOrder, 'version'>;
 
 interface Task {
   readonly order: Order;
@@ -18,7 +22,8 @@ interface Task {
 /**
  * Runs scenarios one after the other on a thread of its own, so that the page never waits for them.
  *
- * Only the newest order counts: it replaces one that waits, and ends one under way unless that is nearly done.
+ * Only the newest order counts: it replaces one that waits, and ends one under way unless that is nearly done. No run is
+ * computed twice: one that is known is answered at once, and one that is under way goes on for whoever asks again.
  */
 export class SimulationThread {
   private worker: Worker | undefined;
@@ -30,11 +35,23 @@ export class SimulationThread {
 
   /** @returns the answer, or undefined if a newer order or `stop` came first */
   run(order: Order): Promise<WorkerAnswer | undefined> {
+    this.waiting?.answer(undefined);
+    this.waiting = undefined;
     return new Promise((answer) => {
-      this.waiting?.answer(undefined);
-      this.waiting = { order, answer };
-      if (this.present === undefined) this.begin();
-      else this.giveUp ??= setTimeout(() => this.abandon(), this.patienceMs(this.present.sinceMs));
+      const { present } = this;
+      const known = 'scenario' in order ? knownRuns.find(order) : undefined;
+      if (present !== undefined && (known !== undefined || isSame(order, present.order))) {
+        // Its answer would come after the newer one.
+        present.answer(undefined);
+      }
+      if (known !== undefined) answer(known);
+      else if (present !== undefined && isSame(order, present.order)) {
+        this.present = { ...present, order, answer };
+        this.stopWaiting();
+        return;
+      } else this.waiting = { order, answer };
+      if (present === undefined) this.begin();
+      else this.giveUp ??= setTimeout(() => this.abandon(), this.patienceMs(present.sinceMs));
     });
   }
 
@@ -59,13 +76,21 @@ export class SimulationThread {
     this.end(undefined);
   }
 
-  private end(answer: WorkerAnswer | undefined): void {
+  private stopWaiting(): void {
     clearTimeout(this.giveUp);
     this.giveUp = undefined;
+  }
+
+  private end(answer: WorkerAnswer | undefined): void {
+    this.stopWaiting();
     const ended = this.present;
     this.present = undefined;
     this.begin();
-    ended?.answer(answer);
+    if (ended === undefined) return;
+    if (answer?.kind === 'ran' && 'scenario' in ended.order) {
+      knownRuns.keep(ended.order, answer);
+      ended.answer(relabelled(answer, ended.order.scenario));
+    } else ended.answer(answer);
   }
 
   private begin(): void {
@@ -75,7 +100,10 @@ export class SimulationThread {
     this.present = { ...task, sinceMs: performance.now() };
     this.worker ??= this.start();
     const { files, plugIns = [] } = content ?? {};
-    this.worker.postMessage({ ...task.order, version: __VERSION__, files, plugIns } satisfies WorkerOrder);
+    const { order } = task;
+    const what =
+      'scenario' in order ? { text: order.scenario.text, replication: order.replication, record: order.record } : order;
+    this.worker.postMessage({ ...what, version: __VERSION__, files, plugIns } satisfies WorkerOrder);
   }
 
   private start(): Worker {
@@ -90,4 +118,8 @@ export class SimulationThread {
     worker.onerror = ({ message }) => answer({ kind: 'failed', message });
     return worker;
   }
+}
+
+function isSame(one: Order, other: Order): boolean {
+  return 'scenario' in one && 'scenario' in other && one.record === other.record && keyOf(one) === keyOf(other);
 }

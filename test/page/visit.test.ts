@@ -59,7 +59,7 @@ describe.skipIf(CHROMIUM === undefined)('a visit', () => {
   test('by a shared link shows the same figures at the same moment', async () => {
     const text = first!.scenario.replace('30ms', '12ms');
     const { page, troubles } = await open(browser, { hash: await linkTo(text, 21.25) });
-    await page.locator('.verdict strong', { hasText: startTime(text) }).waitFor();
+    await page.locator('.verdict', { hasText: startTime(text) }).waitFor();
     await page.getByText('21.25 s').first().waitFor();
     await page.getByText('made by version 0.0.1').waitFor();
     expect(troubles).toEqual([]);
@@ -85,7 +85,7 @@ describe.skipIf(CHROMIUM === undefined)('a visit', () => {
     const file = `${await saved.path()}.html`;
     await saved.saveAs(file);
     const report = await open(browser, { file });
-    await report.page.locator('.verdict strong', { hasText: startTime(first!.scenario) }).waitFor();
+    await report.page.locator('.verdict', { hasText: startTime(first!.scenario) }).waitFor();
     expect(report.troubles).toEqual([]);
   });
 
@@ -97,7 +97,7 @@ describe.skipIf(CHROMIUM === undefined)('a visit', () => {
     await page.getByRole('button', { name: 'Share' }).click();
     await page.goto(`${page.url().split('#')[0]}#/run/1garbage`);
     await page.getByText('This link is damaged').waitFor();
-    await page.locator('.verdict strong', { hasText: startTime(first!.scenario) }).waitFor();
+    await page.locator('.verdict', { hasText: startTime(first!.scenario) }).waitFor();
     expect(await page.locator('img').count()).toBe(0);
     expect(troubles).toEqual([]);
   });

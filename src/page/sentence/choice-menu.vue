@@ -1,5 +1,6 @@
 <script setup lang="ts">
-import { computed, nextTick, ref } from 'vue';
+import { least } from 'd3-array';
+import { computed, nextTick, ref, shallowRef } from 'vue';
 import type { MenuChoice } from '../../explain/sentence/control.js';
 
 /** A word that opens a list of others. */
@@ -17,6 +18,15 @@ const groups = computed(() => {
   return [...found];
 });
 
+/** Longer lists stand in columns, so that one sees all of them. */
+const MOST_IN_A_COLUMN = 10;
+/** In still longer ones, only the entry that is pointed at is explained, below them. */
+const MOST_EXPLAINED = 20;
+const isWide = computed(() => choices.length > MOST_IN_A_COLUMN && groups.value.length > 1);
+const isDense = computed(() => choices.length > MOST_EXPLAINED);
+const pointed = shallowRef<MenuChoice>();
+const focused = shallowRef<MenuChoice>();
+
 const MARGIN_PX = 12;
 
 function place(): void {
@@ -27,9 +37,12 @@ function place(): void {
     MARGIN_PX,
     Math.min(word.left - MARGIN_PX, document.documentElement.clientWidth - width - MARGIN_PX),
   );
-  const isBelow = word.bottom + height + MARGIN_PX < innerHeight || word.top < height + MARGIN_PX;
+  const [below, above] = [innerHeight - word.bottom, word.top].map((room) => room - MARGIN_PX - 6) as [number, number];
+  const isBelow = height <= below || below >= above;
+  const shownHeight = Math.min(height, isBelow ? below : above);
   style.left = `${left + scrollX}px`;
-  style.top = `${(isBelow ? word.bottom + 6 : word.top - height - 6) + scrollY}px`;
+  style.top = `${(isBelow ? word.bottom + 6 : word.top - shownHeight - 6) + scrollY}px`;
+  style.maxHeight = `${shownHeight + 1}px`;
 }
 
 function items(): HTMLElement[] {
@@ -53,11 +66,26 @@ function choose(choice: MenuChoice): void {
   if (!choice.isChosen) emit('choose', choice);
 }
 
+/** The nearest entry of the next column; the same one if there is none. */
+function beside(all: readonly HTMLElement[], at: number, direction: 1 | -1): number {
+  const boxes = all.map((item) => item.getBoundingClientRect());
+  const { left, top } = boxes[Math.max(0, at)]!;
+  const distance = (i: number): number => 10 * Math.abs(boxes[i]!.left - left) + Math.abs(boxes[i]!.top - top);
+  return (
+    least(
+      [...all.keys()].filter((i) => (boxes[i]!.left - left) * direction > 1),
+      distance,
+    ) ?? at
+  );
+}
+
 function move(event: KeyboardEvent): void {
   const all = items();
   const at = all.indexOf(document.activeElement as HTMLElement);
   const steps: Record<string, number> = { ArrowDown: at + 1, ArrowUp: at - 1, Home: 0, End: all.length - 1 };
   let to = steps[event.key];
+  if (event.key === 'ArrowRight' || event.key === 'ArrowLeft')
+    to = beside(all, at, event.key === 'ArrowRight' ? 1 : -1);
   if (to === undefined && event.key.length === 1 && event.key !== ' ') {
     const starts = (item: HTMLElement) => item.textContent!.trim().toLowerCase().startsWith(event.key.toLowerCase());
     to = [...all.keys()].find((i) => i > at && starts(all[i]!)) ?? all.findIndex(starts);
@@ -82,27 +110,30 @@ function move(event: KeyboardEvent): void {
     v-if="isOpen"
     ref="list"
     popover
-    role="listbox"
-    :aria-label="label"
+    :class="{ wide: isWide, dense: isDense }"
     @toggle="isOpen = ($event as ToggleEvent).newState === 'open'"
-    @keydown="move"
   >
-    <span v-for="[heading, group] in groups" :key="heading" role="group" :aria-label="heading || label">
-      <span v-if="heading" class="heading" aria-hidden="true">{{ heading }}</span>
-      <span
-        v-for="choice in group"
-        :key="choice.text + choice.explanation"
-        role="option"
-        tabindex="-1"
-        :aria-selected="choice.isChosen"
-        @click="choose(choice)"
-        @keydown.enter.prevent="choose(choice)"
-        @keydown.space.prevent="choose(choice)"
-      >
-        {{ choice.text }}
-        <small v-if="choice.explanation">{{ choice.explanation }}</small>
+    <span role="listbox" :aria-label="label" @keydown="move">
+      <span v-for="[heading, group] in groups" :key="heading" role="group" :aria-label="heading || label">
+        <span v-if="heading" class="heading" aria-hidden="true">{{ heading }}</span>
+        <span
+          v-for="choice in group"
+          :key="choice.text + choice.explanation"
+          role="option"
+          :tabindex="choice === focused ? 0 : -1"
+          :aria-selected="choice.isChosen"
+          @click="choose(choice)"
+          @focus="focused = pointed = choice"
+          @pointermove="pointed = choice"
+          @keydown.enter.prevent="choose(choice)"
+          @keydown.space.prevent="choose(choice)"
+        >
+          {{ choice.text }}
+          <small v-if="choice.explanation">{{ choice.explanation }}</small>
+        </span>
       </span>
     </span>
+    <span v-if="isDense" class="explained" aria-hidden="true">{{ pointed?.explanation }}</span>
   </span>
 </template>
 
@@ -114,7 +145,6 @@ function move(event: KeyboardEvent): void {
   padding: 6px;
   width: max-content;
   max-width: min(440px, calc(100vw - 24px));
-  max-height: min(420px, 60vh);
   overflow: auto;
   background: var(--card);
   color: var(--ink);
@@ -127,8 +157,10 @@ function move(event: KeyboardEvent): void {
   font-weight: 400;
   white-space: normal;
 }
+[role="listbox"],
 [role="group"] {
   display: block;
+  break-inside: avoid;
 }
 .heading {
   display: block;
@@ -156,5 +188,50 @@ small {
   font-size: 12.5px;
   font-weight: 400;
   color: var(--soft);
+}
+.explained {
+  display: none;
+}
+@media (min-width: 861px) {
+  .wide {
+    width: 840px;
+    max-width: calc(100vw - 24px);
+  }
+  .wide [role="listbox"] {
+    columns: 2;
+    column-gap: 8px;
+  }
+  .wide [role="option"] {
+    padding-block: 5px;
+  }
+  .wide.dense {
+    width: 1120px;
+    font-size: 14px;
+  }
+  .wide.dense [role="listbox"] {
+    columns: 3;
+  }
+  .wide.dense [role="option"] {
+    position: relative;
+    padding-block: 3px;
+  }
+  /* Screen readers still read it. */
+  .wide.dense small {
+    position: absolute;
+    inset: 0;
+    overflow: hidden;
+    clip-path: inset(50%);
+  }
+  .wide .explained {
+    display: block;
+    position: sticky;
+    bottom: -6px;
+    min-height: 38px;
+    margin: 6px -6px -6px;
+    padding: 9px 18px;
+    border-top: 1px solid var(--line);
+    background: var(--card);
+    color: var(--soft);
+  }
 }
 </style>

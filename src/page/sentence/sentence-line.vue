@@ -1,21 +1,24 @@
 <script setup lang="ts">
-import { computed, ref } from 'vue';
+import { computed, onBeforeUpdate, onUpdated, ref, shallowRef } from 'vue';
 import { readScenario } from '../../explain/read-scenario.js';
 import { additionsTo } from '../../explain/sentence/additions.js';
 import { comparisonsOf, differencesOf } from '../../explain/sentence/comparison.js';
 import type { MenuChoice, NumberInput } from '../../explain/sentence/control.js';
 import type { Edit } from '../../explain/sentence/edit.js';
+import { inOrderOfTime } from '../../explain/sentence/fault-clause.js';
 import { plainText, sentenceOf } from '../../explain/sentence/sentence.js';
 import { SHIPPED_CHOICES } from '../../scenario/index.js';
 import { session } from '../session.js';
 import ChoiceMenu from './choice-menu.vue';
 import NumberWord from './number-word.vue';
 
-const { pinned, errors } = session;
+const { pinned, errors, isComparing } = session;
+/** While a time is dragged past another, its clause stays under the pointer. */
+const heldOrder = shallowRef<readonly number[]>();
 
 const described = computed(() => {
   const { startUs, endUs } = session.run.value!.recording;
-  return { ...session.sound.value!, choices: SHIPPED_CHOICES, lengthUs: endUs - startUs };
+  return { ...session.sound.value!, choices: SHIPPED_CHOICES, lengthUs: endUs - startUs, faultOrder: heldOrder.value };
 });
 const sentence = computed(() => sentenceOf(described.value.settings, described.value));
 /** Each control with the comma or full stop after it, which never begins a line. */
@@ -58,7 +61,18 @@ const heightPx = ref<number>();
 /** What stands below keeps its place while a number is dragged, even if the sentence gets shorter by a line. */
 function hold(isHeld: boolean): void {
   heightPx.value = isHeld ? line.value!.offsetHeight : undefined;
+  heldOrder.value = isHeld ? inOrderOfTime(described.value.settings.faults) : undefined;
 }
+
+// A word that moves to another place in the sentence would lose the focus.
+let focused: Element | null = null;
+onBeforeUpdate(() => {
+  focused = line.value?.contains(document.activeElement) ? document.activeElement : null;
+});
+onUpdated(() => {
+  if (focused instanceof HTMLElement && focused.isConnected && document.activeElement === document.body)
+    focused.focus();
+});
 
 function remove(edits: readonly Edit[]): void {
   void session.edit(edits);
@@ -105,7 +119,7 @@ function choose({ edits }: MenuChoice): void {
       <ChoiceMenu class="add screen-only" label="add to the scenario" :choices="additions" @choose="choose">add …</ChoiceMenu>
       <span class="gap" />
       <ChoiceMenu
-        v-if="pinned === undefined"
+        v-if="!isComparing"
         class="add screen-only"
         label="keep this run beside another"
         :choices="comparisons"
@@ -167,7 +181,8 @@ h1.long {
   font-size: 21px;
 }
 h1[inert] {
-  opacity: 0.5;
+  --control: var(--soft);
+  color: var(--soft);
 }
 .instead,
 .note {
@@ -183,12 +198,12 @@ h1[inert] {
 }
 .removal button {
   position: absolute;
-  left: -4px;
-  top: -12px;
-  width: 22px;
-  height: 22px;
+  left: -5px;
+  top: -14px;
+  width: 24px;
+  height: 24px;
   font-size: 16px;
-  line-height: 22px;
+  line-height: 24px;
   text-align: center;
   color: var(--soft);
   opacity: 0;

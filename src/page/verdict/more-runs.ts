@@ -1,18 +1,15 @@
-import { ref, shallowRef, watch } from 'vue';
+import { computed, onScopeDispose, ref, shallowRef, watch } from 'vue';
 import { applyEdits } from '../../explain/sentence/edit.js';
-import {
-  type Alternative,
-  alternativesOf,
-  type Comparison,
-  compare,
-  mostTelling,
-} from '../../explain/verdict/alternatives.js';
+import { alternativesOf, type Comparison, compare, mostTelling } from '../../explain/verdict/alternatives.js';
 import { chanceText } from '../../explain/verdict/difference.js';
 import { rangeText } from '../../explain/verdict/range.js';
 import type { KeyFigure } from '../../explain/verdict/verdict.js';
-import { type PlayedRun, session } from '../session.js';
-import { presentVerdict } from '../shown-run.js';
-import { SimulationThread } from '../simulation-thread.js';
+import type { RunResult } from '../../run/result.js';
+import { confidenceInterval } from '../../run/sweep/statistics.js';
+import type { SoundScenario } from '../known-runs.js';
+import { type PlayedRun, session, soundScenario } from '../session.js';
+import { plainVerdict, presentVerdict } from '../shown-run.js';
+import { knownRuns, SimulationThread } from '../simulation-thread.js';
 
 /** Runs of which the range is told, with the one that the page shows. */
 const RUNS = 20;
@@ -23,125 +20,155 @@ const PAIRS = 5;
 /** Longer scenarios get fewer runs, and very long ones none, on every machine alike. */
 const MOST_EVENTS = 500_000;
 const MOST_EVENTS_OF_ALL = 5_000_000;
-/** While somebody drags a number, nothing begins. */
+/** While somebody drags a number, nothing is computed. */
 const PAUSE_MS = 400;
 
 const thread = new SimulationThread();
 const range = ref('');
-const comparison = shallowRef<Comparison>();
+/** What the most telling alternative would have given, in the figure of `plainVerdict`. */
+export const comparison = shallowRef<Comparison>();
+/** Whether the difference from the pinned run may be chance. */
+const isChance = ref(false);
 
-/** What more runs say about the answer. They happen in the background, and end at once when the scenario changes. */
-export const moreRuns = {
-  /** How far apart they were; empty until it is known. */
-  range,
-  /** What the most telling alternative would have given. */
-  comparison,
-};
+/** The headline, as sure as the runs so far allow, and the line below it: how far apart they were. */
+export const presentAnswer = computed((): { readonly answer: string; readonly range: string } => {
+  const { answer = '', isDifference = false } = presentVerdict.value ?? {};
+  if (!isDifference) return { answer, range: range.value };
+  if (isChance.value) return { answer: 'There is no clear difference.', range: range.value };
+  return { answer, range: range.value || 'in this one run; others may differ' };
+});
 
-let timer: ReturnType<typeof setTimeout> | undefined;
+let present: MoreRuns | undefined;
 
-function stop(): void {
-  clearTimeout(timer);
-  thread.stop();
+/**
+ * Computes more runs in the background for every run that is shown, as long as the component lives that calls it. They end at
+ * once when the scenario changes.
+ */
+export function followWithMoreRuns(): void {
+  watch(session.text, stop, { flush: 'sync' });
+  watch(
+    [session.run, session.pinned],
+    ([run]) => {
+      stop();
+      range.value = '';
+      comparison.value = undefined;
+      isChance.value = false;
+      if (run === undefined || run.text !== session.text.value || run.events > MOST_EVENTS) return;
+      present = new MoreRuns(run);
+      void present.go();
+    },
+    { immediate: true },
+  );
+  onScopeDispose(stop);
 }
 
-watch(session.text, stop, { flush: 'sync' });
-
-watch(
-  [session.run, session.pinned],
-  ([run]) => {
-    stop();
-    range.value = '';
-    comparison.value = undefined;
-    const figure = presentVerdict.value?.figure;
-    if (run === undefined || figure === undefined || run.events > MOST_EVENTS) return;
-    timer = setTimeout(() => new MoreRuns(run, figure).go(), PAUSE_MS);
-  },
-  { immediate: true },
-);
+function stop(): void {
+  present = undefined;
+  thread.stop();
+}
 
 /** All runs that belong to one run of the page. */
 class MoreRuns {
   private readonly run: PlayedRun;
-  private readonly figure: KeyFigure;
-  /** By replication; undefined where the run did not get there. */
-  private readonly values: (number | undefined)[];
+  /** Of the scenario itself, by replication. */
+  private readonly results: RunResult[];
   private mostEvents: number;
+  private pause: Promise<void> | undefined;
 
-  constructor(run: PlayedRun, figure: KeyFigure) {
+  constructor(run: PlayedRun) {
     this.run = run;
-    this.figure = figure;
-    this.values = [run.result.metrics[figure.metric]?.value];
+    this.results = [run.result];
     this.mostEvents = run.events;
   }
 
   async go(): Promise<void> {
+    const { figure } = presentVerdict.value ?? {};
     const pinned = session.pinned.value;
+    if (figure === undefined) return;
     if (pinned !== undefined && pinned.text !== this.run.text) {
-      await this.holdAgainst(pinned);
+      await this.holdAgainst(pinned, figure);
       return;
     }
-    const comparisons: Comparison[] = [];
-    for (const alternative of alternativesOf(this.run.settings, this.figure)) {
-      const found = await this.compareWith(alternative);
-      if (!this.isWanted) return;
-      if (found !== undefined) comparisons.push(found);
-    }
-    comparison.value = mostTelling(comparisons);
+    await this.tryAlternatives();
     const runs = Math.min(RUNS, Math.floor(MOST_EVENTS_OF_ALL / this.mostEvents));
-    if (runs < LEAST_RUNS) return;
-    if (await this.fill(runs)) range.value = rangeText(this.values, this.figure);
+    if (runs >= LEAST_RUNS && (await this.fill(runs))) range.value = rangeText(this.values(figure), figure);
   }
 
   private get isWanted(): boolean {
-    return session.run.value === this.run && session.text.value === this.run.text;
+    return present === this;
+  }
+
+  private values({ metric }: KeyFigure): readonly (number | undefined)[] {
+    return this.results.map(({ metrics }) => metrics[metric]?.value);
   }
 
   /** Finds out whether the difference from the pinned run is more than chance. */
-  private async holdAgainst(pinned: PlayedRun): Promise<void> {
-    const others = await this.pairsOf(pinned.text);
-    if (others === undefined || session.pinned.value !== pinned) return;
-    range.value = chanceText(this.known, others, this.figure);
+  private async holdAgainst(pinned: PlayedRun, figure: KeyFigure): Promise<void> {
+    const pairs = await this.pairsWith(pinned.text, figure);
+    if (pairs === undefined) return;
+    const { ciLow, ciHigh } = confidenceInterval(pairs.own.map((value, i) => value - pairs.others[i]!));
+    isChance.value = ciLow < 0 && ciHigh > 0;
+    range.value =
+      ciLow === 0 && ciHigh === 0 ? 'the same in five pairs of runs' : chanceText(pairs.own, pairs.others, figure);
   }
 
-  private async compareWith(alternative: Alternative): Promise<Comparison | undefined> {
-    const others = await this.pairsOf(applyEdits(this.run.text, alternative.edits));
-    return others && compare(alternative, this.known, others);
+  private async tryAlternatives(): Promise<void> {
+    const { figure } = plainVerdict.value ?? {};
+    if (figure === undefined) return;
+    const comparisons: Comparison[] = [];
+    for (const alternative of alternativesOf(this.run.settings, figure)) {
+      // Working out the other scenario would hold up a number that is being dragged.
+      if (!this.isKnown(PAIRS - 1)) await this.paused();
+      if (!this.isWanted) return;
+      const pairs = await this.pairsWith(applyEdits(this.run.text, alternative.edits), figure);
+      if (pairs !== undefined) comparisons.push(compare(alternative, pairs.own, pairs.others));
+    }
+    if (this.isWanted) comparison.value = mostTelling(comparisons);
   }
 
-  /** The values of the first replications of the scenario itself. */
-  private get known(): readonly number[] {
-    return this.values.slice(0, PAIRS).filter((value) => value !== undefined);
-  }
-
-  /** The values of another scenario; undefined if one of the two did not always get there, or takes too long. */
-  private async pairsOf(text: string): Promise<readonly number[] | undefined> {
+  /** The first values of the scenario and of another; undefined if one did not always get there, or takes too long. */
+  private async pairsWith(text: string, figure: KeyFigure) {
+    const other = soundScenario(text);
     const others: number[] = [];
     for (let replication = 0; replication < PAIRS; replication++) {
-      const value = await this.valueOf(text, replication);
+      const value = (await this.resultOf(other, replication))?.metrics[figure.metric]?.value;
       if (value === undefined || this.mostEvents > 2 * MOST_EVENTS) return undefined;
       others.push(value);
     }
     if (!(await this.fill(PAIRS))) return undefined;
-    return this.known.length < PAIRS ? undefined : others;
+    const own = this.values(figure)
+      .slice(0, PAIRS)
+      .filter((value) => value !== undefined);
+    return own.length < PAIRS ? undefined : { own, others };
   }
 
-  /** Runs the scenario itself until so many values are there. @returns whether they are */
+  /** Runs the scenario itself until so many results are there. @returns whether they are */
   private async fill(count: number): Promise<boolean> {
-    while (this.values.length < count) {
-      const value = await this.valueOf(this.run.text, this.values.length);
-      if (!this.isWanted) return false;
-      this.values.push(value);
+    while (this.results.length < count) {
+      const result = await this.resultOf(session.sound.value, this.results.length);
+      if (result === undefined) return false;
+      this.results.push(result);
     }
-    return true;
+    return this.isWanted;
   }
 
-  /** The figure of one run; undefined if there is none, or if the run was stopped. */
-  private async valueOf(text: string, replication: number): Promise<number | undefined> {
+  private isKnown(replication: number, scenario = session.sound.value): boolean {
+    return scenario !== undefined && knownRuns.find({ scenario, replication, record: false }) !== undefined;
+  }
+
+  private paused(): Promise<void> {
+    this.pause ??= new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+    return this.pause;
+  }
+
+  /** Undefined if the run failed, or is no longer wanted. */
+  private async resultOf(scenario: SoundScenario | undefined, replication: number): Promise<RunResult | undefined> {
+    if (scenario === undefined) return undefined;
+    if (!this.isKnown(replication, scenario)) await this.paused();
     if (!this.isWanted) return undefined;
-    const answer = await thread.run({ text, replication, record: false });
-    if (answer?.kind !== 'ran') return undefined;
+    const answer = await thread.run({ scenario, replication, record: false });
+    if (answer?.kind !== 'ran' || !this.isWanted) return undefined;
     this.mostEvents = Math.max(this.mostEvents, answer.events);
-    return answer.result.metrics[this.figure.metric]?.value;
+    return answer.result;
   }
 }

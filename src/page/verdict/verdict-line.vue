@@ -3,16 +3,16 @@ import { computed } from 'vue';
 import { comparisonText } from '../../explain/verdict/alternatives.js';
 import { unbroken } from '../../words/number.js';
 import { session } from '../session.js';
-import { presentVerdict } from '../shown-run.js';
+import { plainVerdict, presentVerdict } from '../shown-run.js';
 import KeyFigures from './key-figures.vue';
-import { moreRuns } from './more-runs.js';
+import { comparison, followWithMoreRuns, presentAnswer } from './more-runs.js';
 
-const { range, comparison } = moreRuns;
+followWithMoreRuns();
 const verdict = computed(() => presentVerdict.value!);
 /** Whether the answer still belongs to the sentence before. */
 const isOld = computed(() => session.isRunning.value && session.run.value!.text !== session.text.value);
 const rest = computed(() => {
-  const { figure } = verdict.value;
+  const { figure } = plainVerdict.value!;
   return comparison.value && figure ? comparisonText(comparison.value, figure) : '';
 });
 </script>
@@ -21,8 +21,8 @@ const rest = computed(() => {
   <section aria-label="The answer" :aria-busy="isOld" :class="{ old: isOld }">
     <div class="verdict">
       <div class="answer">
-        <strong aria-live="polite">{{ verdict.answer }}</strong>
-        <p class="range"><span v-if="range" class="new">{{ unbroken(range) }}</span></p>
+        <strong aria-live="polite">{{ presentAnswer.answer }}</strong>
+        <p class="range"><span :key="presentAnswer.range" class="new">{{ unbroken(presentAnswer.range) }}</span></p>
       </div>
       <div class="reason">
         <p>{{ unbroken(verdict.reason) }}</p>
@@ -43,12 +43,11 @@ const rest = computed(() => {
 <style scoped>
 section {
   margin: 14px 0 16px;
-  transition: opacity 0.2s;
 }
-/* Only after a moment, since most answers come at once. */
+/* It turns grey, and stays readable. Only after a moment, since most answers come at once. */
 .old {
-  opacity: 0.35;
-  transition-delay: 0.15s;
+  color: var(--soft);
+  transition: color 0.2s 0.15s;
 }
 .verdict {
   display: flex;

@@ -12,7 +12,7 @@ describe.skipIf(CHROMIUM === undefined)('the sentence and the editor in Chromium
 
   const sentence = (page: Page) => page.locator('h1');
   const distance = (page: Page) => page.getByRole('spinbutton', { name: /on its way/ });
-  const answer = async (page: Page) => String(await page.locator('.verdict strong').textContent());
+  const answer = async (page: Page) => String(await page.locator('.verdict .reason p').first().textContent());
   const says = (page: Page, text: string | RegExp) => sentence(page).filter({ hasText: text }).waitFor();
 
   test('a number is dragged, and the answer follows', async () => {
@@ -25,7 +25,7 @@ describe.skipIf(CHROMIUM === undefined)('the sentence and the editor in Chromium
     for (let x = 0; x <= 80; x += 8) await page.mouse.move(box.x + 10 + x, y);
     await page.mouse.up();
     await says(page, '50\u00a0ms');
-    await page.locator('.verdict strong').filter({ hasNotText: before }).waitFor();
+    await page.locator('.verdict').filter({ hasNotText: before }).waitFor();
     expect(troubles).toEqual([]);
   });
 
@@ -58,7 +58,7 @@ describe.skipIf(CHROMIUM === undefined)('the sentence and the editor in Chromium
       .getByRole('option', { name: /^to each in turn what the etcd client does/ })
       .and(page.locator(':focus'))
       .waitFor();
-    await page.keyboard.press('ArrowDown');
+    for (let i = 0; i < 3; i++) await page.keyboard.press('ArrowDown');
     await page.keyboard.press('Enter');
     await says(page, 'to the leader only');
     expect(troubles).toEqual([]);

@@ -1,0 +1,108 @@
+import { LRUCache } from 'lru-cache';
+import { type NamedOptions, optionValues, type WrittenOptions } from '../engine/index.js';
+import { type ResolvedScenario, SHIPPED_CHOICES } from '../scenario/index.js';
+import type { RunAnswer } from './simulate.js';
+
+export type FinishedRun = Extract<RunAnswer, { kind: 'ran' }>;
+
+/** A scenario without mistakes. */
+export interface SoundScenario {
+  /** As YAML. */
+  readonly text: string;
+  readonly settings: ResolvedScenario;
+  /** The scenario as it is written, as plain data. */
+  readonly data: unknown;
+}
+
+/** One run of a scenario. */
+export interface WantedRun {
+  readonly scenario: SoundScenario;
+  readonly replication: number;
+  /** Whether it is to be looked at; otherwise only its metrics count. */
+  readonly record: boolean;
+}
+
+export interface Limits {
+  readonly recordedBytes: number;
+  readonly metricsBytes: number;
+}
+
+/** Room for dozens of runs like the first one of the page and for the metrics of thousands, which a phone can spare. */
+const LIMITS: Limits = { recordedBytes: 128e6, metricsBytes: 16e6 };
+
+/**
+ * The runs that the page has computed. The same settings and replication always give the same run, however they were written.
+ *
+ * When the memory is full, those go that were not asked for for the longest time. Metrics have a memory of their own, so that
+ * one large recording does not push out hundreds of them.
+ */
+export class KnownRuns {
+  private readonly recorded: LRUCache<string, FinishedRun>;
+  private readonly metrics: LRUCache<string, FinishedRun>;
+
+  constructor({ recordedBytes, metricsBytes }: Limits = LIMITS) {
+    const sizeCalculation = (run: FinishedRun, key: string): number => bytesOf(run) + bytesOf(key);
+    this.recorded = new LRUCache({ maxSize: recordedBytes, sizeCalculation });
+    this.metrics = new LRUCache({ maxSize: metricsBytes, sizeCalculation });
+  }
+
+  /** About how much memory they take. */
+  get bytes(): number {
+    return this.recorded.calculatedSize + this.metrics.calculatedSize;
+  }
+
+  find(wanted: WantedRun): FinishedRun | undefined {
+    const run = (wanted.record ? this.recorded : this.metrics).get(keyOf(wanted));
+    return run && relabelled(run, wanted.scenario);
+  }
+
+  keep(wanted: WantedRun, run: FinishedRun): void {
+    const key = keyOf(wanted);
+    if (wanted.record) this.recorded.set(key, run);
+    const result = { ...run.result, members: [], series: [], timeline: [] };
+    this.metrics.set(key, { ...run, result, recording: undefined });
+  }
+}
+
+/** Everything that decides how a run goes. Names, comments, sweeps, promises and the way to write a value do not. */
+export function keyOf({ scenario, replication }: Pick<WantedRun, 'scenario' | 'replication'>): string {
+  const { name, description, sweep, expect, workload, client, faults, ...others } = scenario.settings;
+  const { workloads, balancers, faults: knownFaults } = SHIPPED_CHOICES;
+  const understood = [
+    replication,
+    others,
+    { ...workload, options: valuesOf(workloads, workload.kind, workload.options) },
+    { ...client, balancer: [client.balancer.name, valuesOf(balancers, client.balancer.name, client.balancer.options)] },
+    faults.map((fault) => ({ ...fault, options: valuesOf(knownFaults, fault.action, fault.options) })),
+  ];
+  // JSON would write infinity as null.
+  return JSON.stringify(understood, (_, value: unknown) => (value === Number.POSITIVE_INFINITY ? 'infinite' : value));
+}
+
+/** Options as the model gets them; those of plug-ins as they are written. */
+function valuesOf(choices: readonly NamedOptions[], name: string, written: WrittenOptions): unknown {
+  const declared = choices.find((choice) => choice.name === name)?.options;
+  return declared === undefined ? written : optionValues(declared, written);
+}
+
+/** A run with the name and the wording of another scenario that has the same key. */
+export function relabelled(run: FinishedRun, { settings, data }: SoundScenario): FinishedRun {
+  return {
+    ...run,
+    settings: { ...settings, workload: { ...run.settings.workload, ...settings.workload } },
+    result: { ...run.result, manifest: { ...run.result.manifest, scenario: data } },
+  };
+}
+
+const BYTES_PER_OBJECT = 32;
+const BYTES_PER_VALUE = 16;
+
+/** An estimate on the high side. */
+function bytesOf(value: unknown): number {
+  if (typeof value === 'string') return BYTES_PER_VALUE + 2 * value.length;
+  if (typeof value !== 'object' || value === null) return BYTES_PER_VALUE;
+  if (ArrayBuffer.isView(value)) return BYTES_PER_OBJECT + value.buffer.byteLength;
+  let bytes = BYTES_PER_OBJECT;
+  for (const each of Array.isArray(value) ? value : Object.values(value)) bytes += bytesOf(each);
+  return bytes;
+}

@@ -1,0 +1,111 @@
+import { distanceChange } from '../../explain/sentence/comparison.js';
+import type { Verdict } from '../../explain/verdict/answer.js';
+import { differenceVerdict } from '../../explain/verdict/difference.js';
+import type { JudgedRun } from '../../explain/verdict/verdict.js';
+import { durationText } from '../../words/duration.js';
+import { electionsOf } from '../stage/elections.js';
+
+/** The verdict that stands on the page. */
+export interface Headline extends Verdict {
+  /** The name of the question on top of the page that it answers, if any. */
+  readonly question?: string;
+  /** Whether it is about the difference from the pinned run. */
+  readonly isDifference?: boolean;
+}
+
+/**
+ * Answers the question that a scenario is named after, for as long as it still asks it. Otherwise the verdict stays.
+ *
+ * @param verdict what would be said of the run without any question
+ * @param pinned another run that it is compared with
+ */
+export function headlineOf(run: JudgedRun, verdict: Verdict, pinned?: JudgedRun): Headline {
+  const question = run.settings.name;
+  if (pinned !== undefined) {
+    const subject = distanceChange(run.settings, pinned.settings);
+    const difference = differenceVerdict(run, pinned, subject);
+    if (difference === undefined) return verdict;
+    const answer = question === 'leader-only' ? isLeaderBetter(run, pinned) : undefined;
+    const isAsked = answer !== undefined || (question === 'distance' && subject === '30 ms more');
+    return { ...difference, ...(answer && { answer }), ...(isAsked && { question }), isDifference: true };
+  }
+  const own = ANSWERS.get(question)?.(run, verdict);
+  return own === undefined ? verdict : { ...own, question };
+}
+
+const ANSWERS = new Map<string, (run: JudgedRun, verdict: Verdict) => Verdict | undefined>([
+  ['leader-dies', whatHappens],
+  ['election', howLong],
+]);
+
+const NEW_LEADER = { metric: 'after_fault_new_leader', unit: 'time' } as const;
+
+/** What happens when the leader dies? */
+function whatHappens(run: JudgedRun, verdict: Verdict): Verdict | undefined {
+  const succession = successionIn(run);
+  const totalS = run.result.metrics['total']?.value;
+  // Any other verdict tells of more harm than a late start.
+  const isStart = verdict.figure?.metric === 'total' && totalS !== undefined;
+  if (succession === undefined || !isStart || run.settings.faults[0]?.action !== 'crash') return undefined;
+  const { lost, winner, struckUs, electedUs } = succession;
+  const failed = run.result.metrics['errors']?.value ?? 0;
+  const failures =
+    failed === 0 ? 'No request failed' : failed === 1 ? 'One request failed' : `${failed} requests failed`;
+  return {
+    answer: `${winner} takes over after ${durationText(electedUs - struckUs)}.`,
+    reason:
+      `The others noticed that ${lost} was silent, and held an election. ` +
+      `${failures}, and the control plane is up after ${durationText(totalS * 1e6)}.`,
+    figure: NEW_LEADER,
+  };
+}
+
+/** How long does an election take? */
+function howLong(run: JudgedRun, verdict: Verdict): Verdict | undefined {
+  const succession = successionIn(run);
+  if (succession === undefined || verdict.figure?.metric === 'acknowledged_writes_lost') return undefined;
+  const { lost, winner, struckUs, askedUs, electedUs } = succession;
+  return {
+    answer: `The election takes ${durationText(electedUs - struckUs)}.`,
+    reason:
+      `The others waited ${durationText(askedUs - struckUs)} to hear from ${lost}, ` +
+      `and then needed ${durationText(electedUs - askedUs)} to elect ${winner}. ${verdict.answer}`,
+    figure: NEW_LEADER,
+  };
+}
+
+interface Succession {
+  readonly lost: string;
+  readonly winner: string;
+  readonly struckUs: number;
+  /** When the first member asked for votes. */
+  readonly askedUs: number;
+  readonly electedUs: number;
+}
+
+/** Faults after which the others hear nothing more of a member. */
+const SILENCING: ReadonlySet<string> = new Set(['crash', 'torn-write', 'power-off', 'pause', 'partition']);
+
+/** How the leader was replaced, if the only fault of the run silenced it. */
+function successionIn({ recording }: JudgedRun): Succession | undefined {
+  const [strike, second] = recording.moments.filter((moment) => moment.kind === 'fault-struck');
+  if (strike?.kind !== 'fault-struck' || second !== undefined || !SILENCING.has(strike.fault)) return undefined;
+  const leader = recording.moments.findLast(({ kind, atUs }) => kind === 'became-leader' && atUs <= strike.atUs);
+  if (leader?.kind !== 'became-leader' || leader.member !== strike.member) return undefined;
+  const election = electionsOf(recording).find(({ toUs }) => toUs > strike.atUs);
+  if (election?.winner === undefined || election.winner === leader.member || election.fromUs < strike.atUs)
+    return undefined;
+  const { winner, fromUs: askedUs, toUs: electedUs } = election;
+  return { lost: leader.member, winner, struckUs: strike.atUs, askedUs, electedUs };
+}
+
+/** Is it better to send everything to the leader? Undefined if anything else differs too. */
+function isLeaderBetter(run: JudgedRun, pinned: JudgedRun): string | undefined {
+  const [own, other] = [run, pinned].map(({ settings: { cluster, network, client, workload, faults, stop } }) =>
+    JSON.stringify([cluster, network, { ...client, balancer: undefined }, workload, faults, stop]),
+  );
+  if (own !== other || run.settings.client.balancer.name !== 'pick-leader') return undefined;
+  const { answer = '' } = differenceVerdict(run, pinned, 'it') ?? {};
+  if (!answer.startsWith('it ')) return undefined;
+  return `${answer.startsWith('it saves') ? 'Yes' : 'No'}, ${answer}`;
+}

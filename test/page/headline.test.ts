@@ -1,0 +1,47 @@
+import { describe, expect, test } from 'vitest';
+import { verdictOf } from '../../src/explain/verdict/verdict.js';
+import { QUESTIONS } from '../../src/page/lessons/questions.js';
+import { headlineOf } from '../../src/page/verdict/headline.js';
+import { durationText } from '../../src/words/duration.js';
+import { recorded } from './recorded.js';
+
+function ask(name: string, settings: Readonly<Record<string, string>> = {}) {
+  const { scenario, pinned } = QUESTIONS.find((question) => question.name === name)!;
+  const run = recorded(scenario, settings);
+  const verdict = verdictOf(run);
+  const headline = headlineOf(run, verdict, pinned === undefined ? undefined : recorded(pinned));
+  const newLeader = durationText(1000 * (run.result.metrics['after_fault_new_leader']?.value ?? 0));
+  return { headline, verdict, newLeader };
+}
+
+describe('the questions on top of the page', () => {
+  test('are answered by their headlines', { tags: 'long' }, () => {
+    const dies = ask('leader-dies');
+    expect(dies.headline.answer).toMatch(new RegExp(`^m[23] takes over after ${dies.newLeader}\\.$`));
+    expect(ask('distance').headline).toMatchObject({
+      question: 'distance',
+      answer: expect.stringMatching(/^30 ms more costs \d+ s/),
+    });
+    expect(ask('leader-only').headline).toMatchObject({
+      question: 'leader-only',
+      answer: expect.stringMatching(/^Yes, it saves \d+ s/),
+    });
+  });
+
+  test.each([{}, { 'network.members.egress.delay': '80ms' }, { 'cluster.members': '5', 'faults[0].action': 'pause' }])(
+    'an election takes as long as the metric says, with %j',
+    (settings) => {
+      const { headline, verdict, newLeader } = ask('election', settings);
+      expect(headline.answer).toBe(`The election takes ${newLeader}.`);
+      expect(headline.reason).toContain(verdict.answer);
+    },
+  );
+
+  test.each([{ 'faults[0].target': 'follower' }, { faults: '[]' }, { 'cluster.members': '1' }, { name: 'mine' }])(
+    'give way to the plain verdict with %j',
+    (settings) => {
+      const { headline, verdict } = ask('election', { ...settings, 'allow-quorum-loss': 'true' });
+      expect(headline).toEqual(verdict);
+    },
+  );
+});
