@@ -7,10 +7,11 @@ import { fileURLToPath } from 'node:url';
 const USAGE = new URL('./usage-at-exit.mjs', import.meta.url).href;
 
 /** @returns `cpuUs` and `wallUs`, from the start of the process to its end, `peakBytes` of memory, and `stdout` */
-export async function runCommand(dist, args) {
+export async function runCommand(dist, args, environment = {}) {
   const main = fileURLToPath(`${dist}main.js`);
   const startMs = performance.now();
   const child = spawn(process.execPath, ['--import', USAGE, main, ...args], {
+    env: { ...process.env, ...environment },
     stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
   });
   const exited = new Promise((resolve) => child.once('close', resolve));

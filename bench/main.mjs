@@ -17,6 +17,8 @@ const NAMES = [
   'counts',
   'kubernetes',
   'kubernetes-large',
+  'kubernetes-large-7',
+  'again',
   'thesis-sweep',
   'short-cells',
   'frame',
@@ -49,11 +51,11 @@ if (against !== undefined) builds.against = distOf(resolve(against));
 
 const results = [];
 for (const name of names) {
-  const found = await measure(name, { builds, rounds, settings: { minutes } });
-  results.push(...found);
-  if (format === 'table') print(found, { isComparison: against !== undefined });
+  console.error(`measuring ${name}`);
+  results.push(...(await measure(name, { builds, rounds, settings: { minutes } })));
 }
 if (format === 'json') console.log(JSON.stringify(results, undefined, 2));
+else print(results, { isComparison: against !== undefined });
 
 function distOf(folder) {
   const dist = join(folder, 'dist');

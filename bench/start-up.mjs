@@ -2,7 +2,8 @@
 // does not depend on the machine. test/bench sets limits on the latter.
 
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { amount, seconds } from './figures.mjs';
@@ -33,14 +34,23 @@ export function prepare({ dist }) {
       const us = cpuUsOf([main, ...args]);
       return [seconds(name, us), amount(`${name}, compared with node -e 0`, 'times', us / emptyUs)];
     });
-    return [seconds('node -e 0', emptyUs), ...times, ...counts.flat()];
+    const cache = mkdtempSync(join(tmpdir(), 'etcdsim-bench-'));
+    const cached = ['an empty cache', 'the run in the cache'].map((state) => {
+      const us = cpuUsOf([main, ...COMMANDS['run hello']], { ETCDSIM_CACHE: cache });
+      return amount(`run hello with ${state}, compared with node -e 0`, 'times', us / emptyUs);
+    });
+    rmSync(cache, { recursive: true });
+    return [seconds('node -e 0', emptyUs), ...times, ...cached, ...counts.flat()];
   };
 }
 
 /** CPU time of a whole process, µs. Node itself does not know that of its children. */
-function cpuUsOf(args) {
+function cpuUsOf(args, environment = {}) {
   const script = 'TIMEFORMAT="%3U %3S"; time "$@" > /dev/null';
-  const { stderr, status } = spawnSync('bash', ['-c', script, 'bash', process.execPath, ...args], { encoding: 'utf8' });
+  const { stderr, status } = spawnSync('bash', ['-c', script, 'bash', process.execPath, ...args], {
+    encoding: 'utf8',
+    env: { ...process.env, ...environment },
+  });
   if (status !== 0) throw new Error(`${args.join(' ')} ended with exit code ${status}:\n${stderr}`);
   const [user, system] = stderr.trim().split('\n').at(-1).split(' ').map(Number);
   return (user + system) * 1e6;

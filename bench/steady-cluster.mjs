@@ -5,12 +5,13 @@ import { amount, speed } from './figures.mjs';
 const MINUTE_US = 60_000_000;
 
 /** @param nodes of the cluster; `podsPerSec` new pods per second */
-export async function prepareCluster({ dist, minutes = 12 }, { nodes, podsPerSec }) {
+export async function prepareCluster({ dist, minutes = 12 }, { nodes, podsPerSec, members = 3 }) {
   const { Simulator } = await import(`${dist}engine/index.js`);
   const { runScenario } = await import(`${dist}run/index.js`);
   const { parseScenario } = await import(`${dist}scenario/index.js`);
   const scenario = (length) => `
 name: bench
+cluster: { members: ${members} }
 workload: { kind: kubernetes, nodes: ${nodes}, pods: ${podsPerSec}/s }
 stop: { after: ${length}m }
 `;

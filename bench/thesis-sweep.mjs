@@ -1,4 +1,4 @@
-// The thesis's table with 30 replications per cell, as its users run it, with 1 worker and with 2.
+// The thesis's table with 200 replications per cell, as its users run it, with 1 worker and with 2.
 
 import { runCommand } from './command.mjs';
 import { amount, seconds } from './figures.mjs';
@@ -6,7 +6,7 @@ import { amount, seconds } from './figures.mjs';
 export const rounds = 3;
 
 export function prepare({ dist }) {
-  const sweep = ['sweep', 'thesis-init-time', '--replications', '30', '--format', 'json'];
+  const sweep = ['sweep', 'thesis-init-time', '--replications', '200', '--format', 'json'];
   return async () => {
     const one = await runCommand(dist, [...sweep, '--jobs', '1']);
     const two = await runCommand(dist, [...sweep, '--jobs', '2']);
