@@ -1,6 +1,14 @@
 import { Cpu, invariant, Program, Simulator, type WakeUp } from '../engine/index.js';
 import { balancers, ClientProgram, type PickerPolicy, RequestTrace } from '../model/client/index.js';
-import { clusterVersionOf, Disk, Member, type MemberConduct, MessageLog, prefilledState } from '../model/etcd/index.js';
+import {
+  clusterVersionOf,
+  Disk,
+  Member,
+  type MemberConduct,
+  MessageLog,
+  prefilledState,
+  SharedHistory,
+} from '../model/etcd/index.js';
 import { Network } from '../model/network/index.js';
 import { Observations } from '../model/observations.js';
 import type { MemberId } from '../model/raft/types.js';
@@ -79,9 +87,10 @@ export class Cluster {
     const clusterVersion = clusterVersionOf(
       cluster.members.filter((_, i) => !isSpare[i]).map(({ version }) => version),
     );
+    const history = new SharedHistory();
     this.members = cluster.members.map((config, i) => {
       const cpu = this.cpus.get(memberHosts[i]!)!;
-      const shared = { simulator, network: this.network, addresses, disk: sharedDisk, publish, messageLog };
+      const shared = { simulator, network: this.network, addresses, disk: sharedDisk, publish, messageLog, history };
       return new Member({ ...shared, cpu, config, clusterVersion, initialVoters, initialState, conduct });
     });
     const publishByClients = {

@@ -119,7 +119,7 @@ export class Applier {
   restore(state: StateSnapshot | undefined): void {
     if (state === undefined) return;
     this.parts.lessor.restore(state.leases);
-    this.parts.store.restore(state.store, this.parts.lessor);
+    this.parts.store.restore(state.store);
     this.parts.hub.restored();
     this.alarms = state.alarms;
   }
@@ -158,12 +158,12 @@ export class Applier {
 
   /** How many keys these entries change beyond one each. */
   private countFurtherKeys(entries: readonly Entry[]): number {
-    const { store, lessor } = this.parts;
+    const { store } = this.parts;
     let keys = 0;
     for (const { data } of entries) {
       const command = (data as Proposal | undefined)?.command;
       if (command?.kind === 'delete-range' && command.rangeEnd) keys += Math.max(store.count(command) - 1, 0);
-      else if (command?.kind === 'lease-revoke') keys += Math.max(lessor.keyCount(command.leaseId) - 1, 0);
+      else if (command?.kind === 'lease-revoke') keys += Math.max(store.keysOf(command.leaseId).length - 1, 0);
     }
     return keys;
   }
@@ -272,11 +272,11 @@ export class Applier {
         return { kind: 'lease', header: header(), leaseId, ttlSec: remainingTtlSec };
       }
       case 'lease-revoke': {
-        const keys = lessor.revoke(command.leaseId);
-        if ('kind' in keys) return ETCD_ERRORS.leaseNotFound;
+        const error = lessor.revoke(command.leaseId);
+        if (error !== undefined) return error;
         metrics.leasesRevoked.add();
         this.receivers.renewals.revoked(command.leaseId);
-        const deleted = store.deleteKeys(keys);
+        const deleted = store.deleteKeysOf(command.leaseId);
         metrics.deleteTotal.add(deleted.length);
         this.changed(deleted);
         return { kind: 'lease', header: header(), leaseId: command.leaseId, ttlSec: 0 };

@@ -20,3 +20,4 @@ export type {
 export { Member } from './member.js';
 export { MessageLog } from './message-log.js';
 export { clusterVersionOf, ETCD_RELEASES, ETCD_VERSIONS, refusedRelease } from './release.js';
+export { SharedHistory } from './storage/index.js';

@@ -28,13 +28,14 @@ import { ETCD_RELEASES } from './release.js';
 import { Roster } from './roster.js';
 import { Snapshotter } from './snapshotter.js';
 import { StepReporter } from './step-reporter.js';
-import { Lessor, MvccStore } from './storage/index.js';
+import { Lessor, MvccStore, type SharedHistory } from './storage/index.js';
 import { Wal } from './wal.js';
 import { WatchService } from './watch-service.js';
 
 interface ProcessOptions extends ProcessContext {
   readonly rules: RaftRules | undefined;
   readonly joinsAsLearner: boolean;
+  readonly history: SharedHistory;
   /** Ends the process. */
   readonly exit: () => void;
 }
@@ -95,6 +96,7 @@ export class MemberProcess implements RaftDriverOwner, ApplierOwner, PeersOwner 
     const { program, network, self } = this.options;
     program.kill();
     this.parts.peers.stop();
+    this.parts.store.close();
     network.resetHost(self.host, 'member');
   }
 
@@ -221,7 +223,7 @@ function buildParts(context: ProcessOptions) {
   const { raw } = driver;
   const leadership = new Leadership(withContext(context, { raft: raw.raft, driver, nameOf }));
 
-  const store = new MvccStore();
+  const store = new MvccStore(context.history);
   const lessor = new Lessor({
     electionTimeoutUs: config.raft.electionTimeoutUs,
     checkpointIntervalUs: decisions.leaseCheckpointUs,

@@ -15,7 +15,7 @@ import { MemberProcess } from './member-process.js';
 import type { MessageLog } from './message-log.js';
 import { MemberMetrics } from './metrics.js';
 import { fullVersionOf } from './release.js';
-import type { MvccStore } from './storage/index.js';
+import type { MvccStore, SharedHistory } from './storage/index.js';
 
 const ROLE_OF_STATE: Readonly<Record<RaftState, MemberRole>> = {
   StateFollower: 'follower',
@@ -33,6 +33,8 @@ export type MemberRole = 'leader' | 'follower' | 'learner' | 'pre-candidate' | '
 
 export interface MemberParts extends Pick<ProcessContext, 'simulator' | 'network' | 'config' | 'addresses'> {
   readonly cpu: Cpu;
+  /** The same for all members of the cluster. */
+  readonly history: SharedHistory;
   /** A disk that others use too. By default the member has its own. */
   readonly disk?: Disk | undefined;
   /** The initial configuration; by default all members. */
@@ -326,7 +328,7 @@ export class Member {
     const isRestart = this.started;
     if (isRestart) this.incarnations.push(this.newMetrics());
     this.started = true;
-    const { simulator, network, addresses, conduct, messageLog } = this.parts;
+    const { simulator, network, addresses, conduct, messageLog, history } = this.parts;
     const { config, metrics, disk, storage, file, publish } = this;
     this.running = new MemberProcess({
       simulator,
@@ -334,6 +336,7 @@ export class Member {
       config,
       addresses,
       messageLog,
+      history,
       metrics,
       disk,
       storage,

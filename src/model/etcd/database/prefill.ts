@@ -44,12 +44,10 @@ export function prefillOf(prefix: string, groups: readonly KeyGroup[], freeRatio
 /** What every member of a cluster with such a database has when it starts. */
 export function prefilledState(prefill: Prefill): StateSnapshot {
   const groups = (prefill.parts ?? [prefill]).map(groupOf);
-  return {
-    store: new MvccStore({ groups, firstRevision: 2 + prefill.history }).snapshot(),
-    leases: [],
-    alarms: [],
-    file: prefilledFile(prefill),
-  };
+  const store = MvccStore.populated({ groups, firstRevision: 2 + prefill.history });
+  const state = { store: store.snapshot(), leases: [], alarms: [], file: prefilledFile(prefill) };
+  store.close();
+  return state;
 }
 
 /** Negative if the file has no room for so many keys. */

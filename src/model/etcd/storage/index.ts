@@ -1,3 +1,4 @@
+export { SharedHistory } from './history.js';
 export { keyRange } from './key-range.js';
 export { Lessor } from './lessor.js';
 export { MvccStore, type StoreSnapshot } from './mvcc-store.js';

@@ -33,11 +33,6 @@ export class KeyIndex {
     return this.byKey.size;
   }
 
-  /** How many keys there are, with or without a record of their own. */
-  get keys(): number {
-    return this.byKey.size + (this.untouched?.left ?? 0);
-  }
-
   /** The record of a key, to be read only. */
   get(key: string): KeyRecord | undefined {
     const record = this.byKey.get(key);
@@ -85,14 +80,6 @@ export class KeyIndex {
       visit(record);
     });
     visitTo(end === undefined ? untouched.keys : untouched.countBefore(end));
-  }
-
-  /** The same, to change them. */
-  scanToChange(start: string, end: string | undefined, visit: (record: KeyRecord) => void): void {
-    const keys: string[] = [];
-    if (this.untouched !== undefined) this.scan(start, end, ({ key }) => keys.push(key));
-    for (const key of keys) this.getOrInsert(key);
-    this.scanOwn(start, end, visit);
   }
 
   /** Visits only keys that have a record of their own. */

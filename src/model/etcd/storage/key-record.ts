@@ -6,6 +6,10 @@ export function isTombstone(kv: KeyValue): boolean {
   return kv.version === 0;
 }
 
+export function unlessDeleted(kv: KeyValue | undefined): KeyValue | undefined {
+  return kv === undefined || isTombstone(kv) ? undefined : kv;
+}
+
 const NOTHING: readonly KeyValue[] = Object.freeze([]);
 
 /**
@@ -18,10 +22,9 @@ export class KeyRecord {
   /** The versions before `latest`, oldest first. Undefined for most keys, which are written only once. */
   older: KeyValue[] | undefined;
 
-  constructor(key: string, latest?: KeyValue, older?: KeyValue[]) {
+  constructor(key: string, latest?: KeyValue) {
     this.key = key;
     this.latest = latest;
-    this.older = older;
   }
 
   add(kv: KeyValue): void {
@@ -33,80 +36,57 @@ export class KeyRecord {
     this.latest = kv;
   }
 
+  /** The last write at or before `revision`, which may be a tombstone. */
+  lastAt(revision: number): KeyValue | undefined {
+    const { latest, older } = this;
+    if (latest === undefined || latest.modRevision <= revision) return latest;
+    if (older === undefined) return undefined;
+    // Most members are only a little behind the first one.
+    let place = older.length - 1;
+    if (older[place]!.modRevision > revision) place = countUpTo(older, revision) - 1;
+    return place < 0 ? undefined : older[place];
+  }
+
   /** The version that was current at `revision`; undefined if the key did not exist. */
   at(revision: number): KeyValue | undefined {
-    const { latest, older } = this;
-    if (latest === undefined) return undefined;
-    const found = latest.modRevision <= revision ? latest : older?.[countUpTo(older, revision) - 1];
-    return found === undefined || isTombstone(found) ? undefined : found;
+    return unlessDeleted(this.lastAt(revision));
+  }
+
+  /** The versions that a compaction at `revision` drops, after an earlier one at `earlier`. */
+  outdated({ earlier, revision }: { readonly earlier: number; readonly revision: number }): readonly KeyValue[] {
+    const { versions } = this;
+    return versions.slice(countOutdated(versions, earlier), countOutdated(versions, revision));
   }
 
   /**
-   * Drops the versions that no read at `revision` or later can see: all that are older than the one current then, and
-   * that one too if it is a tombstone. etcd: keyIndex.compact.
+   * Drops the versions that are outdated at `revision`.
    *
    * @returns the dropped versions; if none is left, `latest` is undefined afterwards
    */
   compact(revision: number): readonly KeyValue[] {
-    const { latest, older } = this;
-    if (latest === undefined) return NOTHING;
-    if (latest.modRevision <= revision) {
-      const dropped = older ?? NOTHING;
-      this.older = undefined;
-      if (!isTombstone(latest)) return dropped;
-      this.latest = undefined;
-      return [...dropped, latest];
-    }
-    if (older === undefined) return NOTHING;
-    let drop = countUpTo(older, revision) - 1;
-    const survivor = older[drop];
-    if (survivor === undefined) return NOTHING;
-    if (isTombstone(survivor)) drop++;
-    if (drop === 0) return NOTHING;
-    this.older = older.slice(drop);
-    return older.slice(0, drop);
+    const { versions } = this;
+    const count = countOutdated(versions, revision);
+    if (count === 0) return NOTHING;
+    this.older = versions.length - count > 1 ? versions.slice(count, -1) : undefined;
+    if (count === versions.length) this.latest = undefined;
+    return versions.slice(0, count);
   }
+
+  private get versions(): readonly KeyValue[] {
+    return this.latest === undefined ? NOTHING : [...(this.older ?? NOTHING), this.latest];
+  }
+}
+
+/**
+ * How many versions of a key no read at `revision` or later can see: all that are older than the one current then, and that one
+ * too if it is a tombstone. etcd: keyIndex.compact.
+ */
+function countOutdated(versions: readonly KeyValue[], revision: number): number {
+  const count = countUpTo(versions, revision);
+  return count === 0 || isTombstone(versions[count - 1]!) ? count : count - 1;
 }
 
 /** The number of versions at or before `revision`. @param versions in order of their revisions */
 export function countUpTo(versions: readonly KeyValue[], revision: number): number {
   return partitionPoint(versions, (version) => version.modRevision <= revision);
-}
-
-/** Members that are further apart than this many revisions do not share. */
-const REMEMBERED = 4096;
-
-/** The newest versions in all stores, by revision modulo REMEMBERED. */
-const remembered: (KeyValue | undefined)[] = new Array(REMEMBERED).fill(undefined);
-
-/**
- * A new version of a key. If another store has just made the same version, it is the same object.
- *
- * The members of a cluster store the same versions at about the same time, and history takes up most of a long run's
- * memory, so sharing saves much of it. It has no other effect, because versions are never changed.
- */
-export function sharedVersion(
-  key: string,
-  value: KeyValue['value'],
-  previous: KeyValue | undefined,
-  modRevision: number,
-  leaseId: number,
-): KeyValue {
-  const createRevision = previous === undefined ? modRevision : previous.createRevision;
-  const version = previous === undefined ? 1 : previous.version + 1;
-  const known = remembered[modRevision % REMEMBERED];
-  if (
-    known !== undefined &&
-    known.value === value &&
-    known.modRevision === modRevision &&
-    known.key === key &&
-    known.createRevision === createRevision &&
-    known.version === version &&
-    known.leaseId === leaseId
-  ) {
-    return known;
-  }
-  const kv: KeyValue = { key, value, createRevision, modRevision, version, leaseId };
-  remembered[modRevision % REMEMBERED] = kv;
-  return kv;
 }

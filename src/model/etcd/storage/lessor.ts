@@ -12,7 +12,7 @@ export interface LeaseCheckpoint {
   readonly remainingTtlSec: number;
 }
 
-/** A lease as it is in snapshots. Its keys are in the store. */
+/** A lease as it is in snapshots. */
 export interface LeaseInfo {
   readonly leaseId: number;
   /** The time that was granted, seconds. */
@@ -26,7 +26,6 @@ interface Lease {
   readonly leaseId: number;
   readonly ttlSec: number;
   remainingTtlSec: number;
-  readonly keys: Set<string>;
   expiryUs: number;
   /** When the lease is checked next: at its expiry, and then at every retry until its revoke is applied. */
   checkUs: number;
@@ -44,8 +43,8 @@ const REVOKES_PER_CHECK = REVOKES_PER_SEC / 2;
 const CHECKPOINTS_PER_CHECK = 1000;
 
 /**
- * The leases of one member. Grants, revokes and attached keys come through the log and are the same on all members.
- * Only on the primary, which is the leader, do leases expire.
+ * The leases of one member. Grants and revokes come through the log and are the same on all members. Only on the primary,
+ * which is the leader, do leases expire. The store knows their keys.
  *
  * Source: etcd server lease/lessor.go.
  */
@@ -71,7 +70,7 @@ export class Lessor {
     if (this.leases.has(leaseId)) return ETCD_ERRORS.leaseExists;
     // etcd: minLeaseTTL.
     const granted = Math.max(ttlSec, Math.ceil((3 * this.config.electionTimeoutUs) / 2 / SECOND_US));
-    const lease = { leaseId, ttlSec: granted, remainingTtlSec: 0, keys: new Set<string>(), ...STOPPED };
+    const lease = { leaseId, ttlSec: granted, remainingTtlSec: 0, ...STOPPED };
     this.leases.set(leaseId, lease);
     if (this.primary) {
       this.refresh(lease, nowUs);
@@ -80,12 +79,9 @@ export class Lessor {
     return granted;
   }
 
-  /** Ends a lease. @returns its keys, sorted, which are to be deleted in one revision */
-  revoke(leaseId: number): readonly string[] | ErrorResponse {
-    const lease = this.leases.get(leaseId);
-    if (lease === undefined) return ETCD_ERRORS.leaseNotFound;
-    this.leases.delete(leaseId);
-    return sorted(lease.keys);
+  /** Ends a lease. Its keys are then to be deleted from the store. */
+  revoke(leaseId: number): ErrorResponse | undefined {
+    return this.leases.delete(leaseId) ? undefined : ETCD_ERRORS.leaseNotFound;
   }
 
   /**
@@ -106,18 +102,6 @@ export class Lessor {
 
   has(leaseId: number): boolean {
     return this.leases.has(leaseId);
-  }
-
-  keyCount(leaseId: number): number {
-    return this.leases.get(leaseId)?.keys.size ?? 0;
-  }
-
-  attach(leaseId: number, key: string): void {
-    this.leases.get(leaseId)?.keys.add(key);
-  }
-
-  detach(leaseId: number, key: string): void {
-    this.leases.get(leaseId)?.keys.delete(key);
   }
 
   hasCheckpoint(leaseId: number): boolean {
@@ -192,11 +176,11 @@ export class Lessor {
     return this.inOrder().map(({ leaseId, ttlSec, remainingTtlSec }) => ({ leaseId, ttlSec, remainingTtlSec }));
   }
 
-  /** Takes over the leases of a snapshot, without their keys. Afterwards this member is not the primary. */
+  /** Takes over the leases of a snapshot. Afterwards this member is not the primary. */
   restore(snapshot: readonly LeaseInfo[]): void {
     this.demote();
     this.leases.clear();
-    for (const info of snapshot) this.leases.set(info.leaseId, { ...info, keys: new Set(), ...STOPPED });
+    for (const info of snapshot) this.leases.set(info.leaseId, { ...info, ...STOPPED });
   }
 
   private inOrder(): Lease[] {
@@ -249,9 +233,4 @@ export class Lessor {
       this.refresh(lease, nowUs, delayUs + extendUs);
     }
   }
-}
-
-/** By UTF-16 code units, as Array.sort compares strings without a comparator. */
-function sorted(keys: Set<string>): string[] {
-  return [...keys].sort();
 }

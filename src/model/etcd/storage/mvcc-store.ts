@@ -12,32 +12,30 @@ import {
   type TxnRequest,
   type WatchEvent,
 } from '../../api/index.js';
-import { KeyIndex } from './key-index.js';
+import { History, type HistoryContents, type Reader, SharedHistory } from './history.js';
 import { isSingleKey, type KeyRange, keyRange, rangeContains } from './key-range.js';
-import { isTombstone, KeyRecord, sharedVersion } from './key-record.js';
+import { isTombstone, type KeyRecord, unlessDeleted } from './key-record.js';
 import type { Lessor } from './lessor.js';
 import { type Population, Untouched } from './population.js';
 import type { Applied, DeleteRangeResult, PutResult, RangeResult, TxnOperationResult, TxnResult } from './results.js';
-import { RevisionLog, type RevisionLogSnapshot } from './revision-log.js';
+import { type HashState, RevisionHash } from './revision-hash.js';
 import { compareHolds } from './txn.js';
 
-/** Keeps track of which keys belong to which lease. */
-type LeaseBook = Pick<Lessor, 'has' | 'attach' | 'detach'>;
+/** Knows which leases exist. */
+type LeaseBook = Pick<Lessor, 'has'>;
 
-/** A store at one revision: what was there before its log begins, and the log. */
+/** A store at one revision. */
 export interface StoreSnapshot {
   readonly revision: number;
   readonly compactRevision: number;
   readonly sizeBytes: number;
-  readonly base: Base;
-  readonly log: RevisionLogSnapshot;
-}
-
-/** The versions that are older than the log. */
-interface Base {
-  /** In the order of their keys. */
-  readonly versions: readonly KeyValue[];
-  readonly untouched: Untouched | undefined;
+  readonly keys: number;
+  readonly position: number;
+  readonly hash: HashState;
+  readonly hashed: number;
+  readonly history: History;
+  /** For when the history has compacted more than the store had. */
+  readonly contents: HistoryContents;
 }
 
 const NO_EVENTS: readonly WatchEvent[] = Object.freeze([]);
@@ -48,42 +46,51 @@ const PUT_RESULT: PutResult = Object.freeze({ kind: 'put' });
  *
  * Every revision since the last compaction can be read. Source: etcd server mvcc, txn.
  *
+ * The versions are in a `History`, which the members of a cluster share: a store is only a position in it. Each store still
+ * executes every write itself. If it makes another write than the history has, as with a seeded bug, it branches off.
+ *
  * Model: changes within one transaction have no revisions of their own. They are not needed, because a transaction
  * cannot write a key twice.
  */
-export class MvccStore {
+export class MvccStore implements Reader {
   /** The revision of the newest write; 1 in an empty store. */
   revision = 1;
   /** Oldest revision that can be read; 0 before the first compaction. */
   compactRevision = 0;
   /** Size of all stored versions. */
   sizeBytes = 0;
-  private index: KeyIndex;
-  private log = new RevisionLog();
-  private untouched: Untouched | undefined;
-  /** Known from the first snapshot after a compaction until the next compaction. */
-  private base: Base | undefined;
+  /** How many keys there are, including deleted ones that no compaction has removed. */
+  keys = 0;
+  private readonly shared: SharedHistory;
+  private history: History;
+  /** How many writes it has made: where its next one is in the history's log. */
+  private position = 0;
+  private running = new RevisionHash();
+  /** How many writes are in the hash. The others are added when somebody asks for it, so that puts stay cheap. */
+  private hashed = 0;
 
-  /**
-   * @param population keys that are there from the start. Model: watchers that start in the past do not see how the
-   * keys of a prefilled database were written.
-   */
-  constructor(population?: Population) {
-    if (population !== undefined) {
-      this.untouched = new Untouched(population);
-      this.revision = population.firstRevision + this.untouched.keys - 1;
-      let first = 0;
-      for (const { keys } of population.groups) {
-        this.sizeBytes += keys * keyValueBytes(this.untouched.at(first)!);
-        first += keys;
-      }
-    }
-    this.index = new KeyIndex([], this.untouched);
+  /** An empty store. @param shared the same for all members of a cluster */
+  constructor(shared = new SharedHistory()) {
+    this.shared = shared;
+    this.history = shared.fromTheStart();
+    this.history.join(this);
   }
 
-  /** How many keys there are, including deleted ones that no compaction has removed. */
-  get keys(): number {
-    return this.index.keys;
+  /**
+   * A store that has these keys from the start.
+   *
+   * Model: watchers that start in the past do not see how the keys of a prefilled database were written.
+   */
+  static populated(population: Population): MvccStore {
+    const store = new MvccStore();
+    const untouched = new Untouched(population);
+    for (const { keys } of population.groups) {
+      store.sizeBytes += keys * keyValueBytes(untouched.at(store.keys)!);
+      store.keys += keys;
+    }
+    store.revision = population.firstRevision + store.keys - 1;
+    store.moveTo(History.begin(untouched));
+    return store;
   }
 
   /** @returns an error if the revision is compacted or in the future */
@@ -99,7 +106,7 @@ export class MvccStore {
   /**
    * Executes one write. All its changes get the same new revision; without changes, the revision stays.
    *
-   * @param leases told of every key that is attached to a lease or detached; without it, any lease id is accepted
+   * @param leases without it, any lease id is accepted
    * @returns an error, without any change, if the write names a lease or a revision that does not exist
    */
   apply(request: PutRequest, leases?: LeaseBook): Applied<PutResult>;
@@ -112,20 +119,22 @@ export class MvccStore {
     if (error !== undefined) return { response: error, events: NO_EVENTS };
     if (request.kind === 'put') {
       // The hot path: an array literal with one element takes far less memory than a `push` to an empty one.
-      const event = this.put(request, leases);
-      return this.close(putResult(request, event), [event]);
+      const event = this.put(request);
+      return this.finish(putResult(request, event), [event]);
     }
     const events: WatchEvent[] = [];
-    return this.close(this.delete(request, events, leases), events);
+    return this.finish(this.delete(request, events), events);
+  }
+
+  /** The keys that are attached to a lease, sorted by UTF-16 code units. */
+  keysOf(leaseId: number): string[] {
+    return this.history.keysOf(leaseId, this.revision).sort();
   }
 
   /** Deletes the keys of a revoked lease, in one revision. */
-  deleteKeys(keys: readonly string[], leases?: LeaseBook): readonly WatchEvent[] {
-    const events: WatchEvent[] = [];
-    for (const key of keys) {
-      if (this.index.get(key) !== undefined) this.deleteRecord(this.index.getOrInsert(key), events, leases);
-    }
-    return this.close(undefined, events).events;
+  deleteKeysOf(leaseId: number): readonly WatchEvent[] {
+    const events = this.keysOf(leaseId).map((key) => this.deleteVersion(this.current(key)!));
+    return this.finish(undefined, events).events;
   }
 
   /**
@@ -134,33 +143,39 @@ export class MvccStore {
    * @param dropped called for each of them
    */
   compact(revision: number, dropped?: (kv: KeyValue) => void): ErrorResponse | undefined {
-    if (revision <= this.compactRevision) return ETCD_ERRORS.compacted;
+    const earlier = this.compactRevision;
+    if (revision <= earlier) return ETCD_ERRORS.compacted;
     if (revision > this.revision) return ETCD_ERRORS.futureRevision;
-    // Only keys written since the last compaction can have versions that are no longer needed.
-    this.log.scan(0, revision + 1, ({ key }) => {
-      const record = this.index.get(key);
-      if (record === undefined) return;
-      for (const kv of record.compact(revision)) {
+    for (const record of this.history.written(earlier, revision)) {
+      const last = record.lastAt(this.revision);
+      for (const kv of record.outdated({ earlier, revision })) {
         this.sizeBytes -= keyValueBytes(kv);
+        if (kv === last) this.keys--;
         dropped?.(kv);
       }
-      if (record.latest === undefined) this.index.delete(key);
-    });
-    this.log.dropBefore(revision);
-    this.base = undefined;
+    }
     this.compactRevision = revision;
+    const fingerprint = {
+      compactRevision: revision,
+      revision: this.revision,
+      sizeBytes: this.sizeBytes,
+      hash: this.hash(),
+    };
+    this.moveTo(this.shared.afterCompaction(fingerprint, this.history));
+    this.history.compact(earlier);
     return undefined;
   }
 
   /** The events of a range with `from` <= revision <= `to`, in order. @param from >= compactRevision */
   events(range: KeyRange, from: number, to: number): WatchEvent[] {
     invariant(from >= this.compactRevision, 'compacted events asked for', { from, compacted: this.compactRevision });
+    const { log, index } = this.history;
     const events: WatchEvent[] = [];
-    this.log.scan(from, to + 1, (kv) => {
+    log.scan(from, Math.min(to, this.revision), (kv) => {
       if (!rangeContains(range, kv.key)) return;
       const before = kv.modRevision - 1;
       // etcd reads the key one revision earlier, and omits the previous version if that revision is compacted.
-      const previous = before >= this.compactRevision ? this.index.get(kv.key)?.at(before) : undefined;
+      const previous = before >= this.compactRevision ? index.get(kv.key)?.at(before) : undefined;
       events.push({ type: isTombstone(kv) ? 'delete' : 'put', kv, previous });
     });
     return events;
@@ -168,62 +183,64 @@ export class MvccStore {
 
   /** Whether a key was written or deleted at `revision`. @param revision >= compactRevision */
   changedAt(key: string, revision: number): boolean {
-    // Most callers ask about the key's last change.
-    if (this.index.get(key)?.latest?.modRevision === revision) return true;
-    let changed = false;
-    this.log.scan(revision, revision + 1, (kv) => {
-      changed ||= kv.key === key;
-    });
-    return changed;
+    if (revision > this.revision) return false;
+    const { index, log } = this.history;
+    // The index no longer has the deletes of the revision that was compacted.
+    return index.get(key)?.lastAt(revision)?.modRevision === revision || log.has({ key, modRevision: revision });
   }
 
   /** Hash of all writes ever, including compacted ones. Members that applied the same log have the same hash. */
   hash(): number {
-    return this.log.hash();
+    for (; this.hashed < this.position; this.hashed++) this.running.fold(this.history.log.at(this.hashed));
+    return this.running.value;
   }
 
-  /** Copies nothing that does not change. Only the first snapshot after a compaction is O(keys). */
   snapshot(): StoreSnapshot {
-    this.base ??= this.beforeLog();
-    const { revision, compactRevision, sizeBytes, base } = this;
-    return { revision, compactRevision, sizeBytes, base, log: this.log.snapshot() };
+    const { revision, compactRevision, sizeBytes, keys, position, hashed, history } = this;
+    const hash = this.running.state;
+    return {
+      revision,
+      compactRevision,
+      sizeBytes,
+      keys,
+      position,
+      hash,
+      hashed,
+      history,
+      contents: history.contents(),
+    };
   }
 
-  /** @param leases told of every key that is attached to a lease */
-  restore({ revision, compactRevision, sizeBytes, base, log }: StoreSnapshot, leases?: LeaseBook): void {
-    this.revision = revision;
-    this.compactRevision = compactRevision;
-    this.sizeBytes = sizeBytes;
-    this.base = base;
-    this.untouched = base.untouched?.copy();
-    this.index = new KeyIndex(
-      base.versions.map((kv) => new KeyRecord(kv.key, kv)),
-      this.untouched,
-    );
-    this.log = new RevisionLog(log);
-    this.log.scan(0, revision + 1, (kv) => {
-      // A compaction removes the deletes up to its revision, but the log still has those of that revision.
-      if (kv.modRevision > compactRevision || !isTombstone(kv)) this.index.getOrInsert(kv.key).add(kv);
-    });
-    if (leases === undefined) return;
-    this.index.scanOwn('', undefined, ({ key, latest }) => {
-      if (latest!.leaseId !== 0) leases.attach(latest!.leaseId, key);
-    });
+  restore(snapshot: StoreSnapshot): void {
+    this.revision = snapshot.revision;
+    this.compactRevision = snapshot.compactRevision;
+    this.sizeBytes = snapshot.sizeBytes;
+    this.keys = snapshot.keys;
+    this.position = snapshot.position;
+    this.running = new RevisionHash(snapshot.hash);
+    this.hashed = snapshot.hashed;
+    if (snapshot.history.compactRevision <= snapshot.compactRevision) this.moveTo(snapshot.history);
+    else this.branchOff(snapshot.contents);
   }
 
-  private beforeLog(): Base {
-    const versions: KeyValue[] = [];
-    this.index.scanOwn('', undefined, ({ latest, older }) => {
-      const oldest = older?.[0] ?? latest!;
-      if (!this.log.has(oldest)) versions.push(oldest);
-    });
-    return { versions, untouched: this.untouched?.copy() };
+  branchOff(contents = this.history.contents()): void {
+    this.moveTo(new History(contents, this.position));
+    this.history.revision = this.revision;
+  }
+
+  /** It is no longer used, so the history need not keep anything for it. */
+  close(): void {
+    this.history.leave(this);
+  }
+
+  private moveTo(history: History): void {
+    this.history.leave(this);
+    this.history = history;
+    history.join(this);
   }
 
   private applyTxn(txn: TxnRequest, leases: LeaseBook | undefined): Applied<TxnResult> {
-    const succeeded = txn.compares.every((compare) =>
-      compareHolds(compare, this.index.get(compare.key)?.at(this.revision)),
-    );
+    const succeeded = txn.compares.every((compare) => compareHolds(compare, this.current(compare.key)));
     const operations = succeeded ? txn.success : txn.failure;
     // All checks come before the first write: a transaction takes effect as a whole or not at all.
     for (const operation of operations) {
@@ -231,28 +248,29 @@ export class MvccStore {
       if (error !== undefined) return { response: error, events: NO_EVENTS };
     }
     const events: WatchEvent[] = [];
-    const responses = operations.map((operation) => this.execute(operation, events, leases));
-    return this.close<TxnResult>({ kind: 'txn', succeeded, responses }, events);
+    const responses = operations.map((operation) => this.execute(operation, events));
+    return this.finish<TxnResult>({ kind: 'txn', succeeded, responses }, events);
   }
 
-  private execute(operation: TxnOperation, events: WatchEvent[], leases: LeaseBook | undefined): TxnOperationResult {
+  private execute(operation: TxnOperation, events: WatchEvent[]): TxnOperationResult {
     switch (operation.kind) {
       case 'range':
-        return this.read(operation, events.length === 0 ? this.revision : this.revision + 1);
+        return this.read(operation, events);
       case 'put': {
-        const event = this.put(operation, leases);
+        const event = this.put(operation);
         events.push(event);
         return putResult(operation, event);
       }
       case 'delete-range':
-        return this.delete(operation, events, leases);
+        return this.delete(operation, events);
     }
   }
 
   /** Ends a write. The revision rises if something changed. */
-  private close<R>(response: R, events: readonly WatchEvent[]): Applied<R> {
+  private finish<R>(response: R, events: readonly WatchEvent[]): Applied<R> {
     if (events.length === 0) return { response, events: NO_EVENTS };
     this.revision++;
+    if (!this.history.finish(this.position, this.revision)) this.branchOff();
     return { response, events };
   }
 
@@ -267,69 +285,74 @@ export class MvccStore {
     return operation.revision < this.compactRevision ? ETCD_ERRORS.compacted : undefined;
   }
 
-  /** @param newest the current revision, or the one that is being written */
-  private read(request: RangeRequest, newest = this.revision): RangeResult {
-    const revision = request.revision || newest;
+  private current(key: string): KeyValue | undefined {
+    return this.history.index.get(key)?.at(this.revision);
+  }
+
+  /** @param changes what the transaction has written so far. The history may have the rest of it already. */
+  private read(request: RangeRequest, changes = NO_EVENTS): RangeResult {
+    const revision = request.revision || this.revision;
+    const changed =
+      request.revision || changes.length === 0 ? undefined : new Map(changes.map(({ kv }) => [kv.key, kv]));
     const limit = request.countOnly ? -1 : request.limit || Number.POSITIVE_INFINITY;
     const kvs: KeyValue[] = [];
     let count = 0;
-    const visit = (kv: KeyValue | undefined): void => {
+    const visit = (record: KeyRecord): void => {
+      const kv = unlessDeleted(changed?.get(record.key) ?? record.lastAt(revision));
       if (kv !== undefined && count++ < limit) kvs.push(request.keysOnly ? { ...kv, value: NO_VALUE } : kv);
     };
+    const { index } = this.history;
     if (isSingleKey(request.rangeEnd)) {
-      visit(this.index.get(request.key)?.at(revision));
+      const record = index.get(request.key);
+      if (record !== undefined) visit(record);
     } else {
       const { start, end } = keyRange(request.key, request.rangeEnd);
-      this.index.scan(start, end, (record) => visit(record.at(revision)));
+      index.scan(start, end, visit);
     }
     return { kind: 'range', kvs, count, more: !request.countOnly && count > limit };
   }
 
-  private put(request: PutRequest, leases: LeaseBook | undefined): WatchEvent {
-    const record = this.index.getOrInsert(request.key);
-    const { latest } = record;
-    const previous = latest === undefined || isTombstone(latest) ? undefined : latest;
-    const leaseId = request.leaseId ?? 0;
-    const kv = sharedVersion(record.key, request.value, previous, this.revision + 1, leaseId);
-    this.write(record, kv);
-    if (leases !== undefined) {
-      if (previous !== undefined && previous.leaseId !== 0) leases.detach(previous.leaseId, kv.key);
-      if (leaseId !== 0) leases.attach(leaseId, kv.key);
-    }
+  private put({ key, value, leaseId = 0 }: PutRequest): WatchEvent {
+    const last = this.history.index.get(key)?.lastAt(this.revision);
+    const previous = unlessDeleted(last);
+    if (previous === undefined && (last?.modRevision ?? 0) <= this.compactRevision) this.keys++;
+    const modRevision = this.revision + 1;
+    const createRevision = previous?.createRevision ?? modRevision;
+    const version = (previous?.version ?? 0) + 1;
+    // All versions have the same string as their key, however many equal ones clients have made.
+    const kv = this.write({ key: last?.key ?? key, value, createRevision, modRevision, version, leaseId });
     return { type: 'put', kv, previous };
   }
 
-  private delete(request: DeleteRangeRequest, events: WatchEvent[], leases: LeaseBook | undefined): DeleteRangeResult {
-    const before = events.length;
-    const visit = (record: KeyRecord): void => this.deleteRecord(record, events, leases);
-    if (isSingleKey(request.rangeEnd)) {
-      if (this.index.get(request.key) !== undefined) visit(this.index.getOrInsert(request.key));
-    } else {
-      const { start, end } = keyRange(request.key, request.rangeEnd);
-      this.index.scanToChange(start, end, visit);
-    }
-    const previous = request.previousKv ? events.slice(before).map((event) => event.previous!) : [];
-    return { kind: 'delete-range', deleted: events.length - before, previous };
+  private delete(request: DeleteRangeRequest, events: WatchEvent[]): DeleteRangeResult {
+    const { kvs } = this.read({ kind: 'range', key: request.key, rangeEnd: request.rangeEnd ?? '' }, events);
+    for (const kv of kvs) events.push(this.deleteVersion(kv));
+    return { kind: 'delete-range', deleted: kvs.length, previous: request.previousKv ? kvs : [] };
   }
 
-  private deleteRecord(record: KeyRecord, events: WatchEvent[], leases: LeaseBook | undefined): void {
-    const previous = record.latest;
-    if (previous === undefined || isTombstone(previous)) return;
+  private deleteVersion(previous: KeyValue): WatchEvent {
     const modRevision = this.revision + 1;
-    const kv: KeyValue = { key: record.key, value: NO_VALUE, createRevision: 0, modRevision, version: 0, leaseId: 0 };
-    this.write(record, kv);
-    if (previous.leaseId !== 0) leases?.detach(previous.leaseId, kv.key);
-    events.push({ type: 'delete', kv, previous });
+    const kv = this.write({
+      key: previous.key,
+      value: NO_VALUE,
+      createRevision: 0,
+      modRevision,
+      version: 0,
+      leaseId: 0,
+    });
+    return { type: 'delete', kv, previous };
   }
 
-  private write(record: KeyRecord, kv: KeyValue): void {
-    invariant(
-      record.latest === undefined || record.latest.modRevision < kv.modRevision,
-      'a key written twice in a txn',
-    );
-    record.add(kv);
-    this.log.push(kv);
-    this.sizeBytes += keyValueBytes(kv);
+  /** @returns the version as the history keeps it */
+  private write(kv: KeyValue): KeyValue {
+    const kept = this.history.write(this.position, kv);
+    if (kept === undefined) {
+      this.branchOff();
+      return this.write(kv);
+    }
+    this.position++;
+    this.sizeBytes += keyValueBytes(kept);
+    return kept;
   }
 }
 

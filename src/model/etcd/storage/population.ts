@@ -33,13 +33,11 @@ interface Placed {
 export class Untouched {
   /** How many keys the population has, taken or not. */
   readonly keys: number;
-  /** How many keys are untouched. */
-  left: number;
   private readonly of: Population;
   private readonly placed: readonly Placed[];
   private readonly taken: Uint8Array;
 
-  constructor(of: Population, taken?: Uint8Array, left?: number) {
+  constructor(of: Population, taken?: Uint8Array) {
     this.of = of;
     let from = 0;
     this.placed = of.groups.map((group) => {
@@ -49,12 +47,11 @@ export class Untouched {
       return placed;
     });
     this.keys = from;
-    this.left = left ?? from;
     this.taken = taken ?? new Uint8Array(Math.ceil(from / 8));
   }
 
   copy(): Untouched {
-    return new Untouched(this.of, this.taken.slice(), this.left);
+    return new Untouched(this.of, this.taken.slice());
   }
 
   /** The version of a key; undefined if the key is taken or does not belong here. */
@@ -69,7 +66,6 @@ export class Untouched {
     const found = number === undefined ? undefined : this.at(number);
     if (found === undefined) return undefined;
     this.taken[number! >>> 3]! |= 1 << (number! & 7);
-    this.left--;
     return found;
   }
 

@@ -128,15 +128,14 @@ describe('the keys of a lease', () => {
     for (const key of ['b', 'a', 'c', 'd']) store.apply({ kind: 'put', key, value, leaseId: 7 }, lessor);
     store.apply({ kind: 'put', key: 'c', value, leaseId: 8 }, lessor);
     store.apply({ kind: 'put', key: 'd', value }, lessor);
-    expect([lessor.keyCount(7), lessor.keyCount(8)]).toEqual([2, 1]);
+    expect([store.keysOf(7), store.keysOf(8)]).toEqual([['a', 'b'], ['c']]);
     store.apply({ kind: 'delete-range', key: 'b' }, lessor);
-    expect(lessor.keyCount(7)).toBe(1);
+    expect(store.keysOf(7)).toEqual(['a']);
     const { revision } = store;
-    const keys = lessor.revoke(8);
-    expect(keys).toEqual(['c']);
-    expect(store.deleteKeys(keys as string[], lessor)).toMatchObject([{ type: 'delete', kv: { key: 'c' } }]);
+    expect(lessor.revoke(8)).toBeUndefined();
+    expect(store.deleteKeysOf(8)).toMatchObject([{ type: 'delete', kv: { key: 'c' } }]);
     expect(store.revision).toBe(revision + 1);
-    expect(store.deleteKeys(['c'], lessor)).toEqual([]);
+    expect(store.deleteKeysOf(8)).toEqual([]);
     expect(lessor.revoke(8)).toBe(ETCD_ERRORS.leaseNotFound);
   });
 
@@ -165,22 +164,20 @@ describe('the keys of a lease', () => {
           sometimes.saw('put refused', response === ETCD_ERRORS.leaseNotFound);
         } else if (kind === 'revoke') {
           const expected = keysOf(id);
-          const keys = lessor.revoke(id);
-          if ('kind' in keys) continue;
-          expect(keys).toEqual(expected);
-          sometimes.saw('revoked with keys', keys.length > 0);
-          store.deleteKeys(keys, lessor);
+          if (lessor.revoke(id) !== undefined) continue;
+          expect(store.deleteKeysOf(id).map(({ kv }) => kv.key)).toEqual(expected);
+          sometimes.saw('revoked with keys', expected.length > 0);
         } else {
           sometimes.saw('restored', lessor.snapshot().length > 0);
           const copy = { lessor: new Lessor({ electionTimeoutUs: SEC }), store: new MvccStore() };
           copy.lessor.restore(lessor.snapshot());
-          copy.store.restore(store.snapshot(), copy.lessor);
+          copy.store.restore(store.snapshot());
           expect(copy.lessor.snapshot()).toEqual(lessor.snapshot());
           ({ lessor, store } = copy);
         }
         for (const leaseId of [1, 2, 3]) {
           const keys = keysOf(leaseId);
-          expect(lessor.keyCount(leaseId)).toBe(keys.length);
+          expect(store.keysOf(leaseId)).toEqual(keys);
           sometimes.saw('several keys', keys.length > 1);
         }
       }

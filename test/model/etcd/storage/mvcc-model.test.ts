@@ -46,7 +46,9 @@ function expectNothingElse(store: MvccStore, model: ModelStore): void {
     .filter(({ type }) => type === 'delete');
   const kept = [...visible, ...deletes.map(({ kv }) => kv)];
   expect(store.sizeBytes).toBe(kept.reduce((bytes, kv) => bytes + keyValueBytes(kv), 0));
-  expect(store.snapshot().log.length).toBe(model.eventsOf.slice(model.compactRevision).flat().length);
+  expect(store.keys).toBe(new Set(kept.map(({ key }) => key)).size);
+  const { position, contents } = store.snapshot();
+  expect(position - contents.log.start).toBe(model.eventsOf.slice(model.compactRevision).flat().length);
 }
 
 describe('the store against a map for every revision', () => {
@@ -125,6 +127,7 @@ describe('the store against a map for every revision', () => {
               'compaction between a snapshot and its restore',
               model.compactRevision > kept.model.compactRevision,
             );
+            store.close();
             store = new MvccStore();
             store.restore(kept.snapshot);
             model = kept.model.copy();

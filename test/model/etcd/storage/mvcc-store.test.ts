@@ -25,17 +25,6 @@ function kvOf(store: MvccStore, key: string, revision = 0) {
   return result.kind === 'error' ? result : result.kvs[0];
 }
 
-describe('memory', () => {
-  it('holds a version once for all members that store the same write, and only for them', () => {
-    const write = put('a');
-    const [one, two, other] = [storeWith('b'), storeWith('b'), storeWith('a')];
-    for (const store of [one, two, other]) store.apply(write);
-    expect(kvOf(two, 'a')).toBe(kvOf(one, 'a'));
-    expect(kvOf(one, 'a')).toMatchObject({ modRevision: 3, version: 1 });
-    expect(kvOf(other, 'a')).toMatchObject({ modRevision: 3, version: 2 });
-  });
-});
-
 describe('revisions', () => {
   it('start at 1 in an empty store', () => {
     expect(new MvccStore().revision).toBe(1);

@@ -40,7 +40,7 @@ describe('a population', () => {
   it.each(SEEDS)('behaves as if all its keys had been written one after the other (seed %i)', (seed) => {
     const sometimes = new Sometimes('deleted several', 'wrote to one', 'read some after a change');
     const run = fc.property(fc.array(step, { maxLength: 20 }), (steps) => {
-      let stores = [new MvccStore(POPULATION), written()];
+      let stores = [MvccStore.populated(POPULATION), written()];
       for (const request of steps) {
         const changed = stores[0]!.revision > KEYS + 1;
         const [one, other] = stores.map((store) => {
@@ -64,6 +64,7 @@ describe('a population', () => {
         sometimes.saw('deleted several', request.kind === 'delete-range' && events.length > 3);
         sometimes.saw('wrote to one', request.kind === 'put' && /^k\d\d$/.test(request.key));
       }
+      expect(stores[0]!.keys).toBe(stores[1]!.keys);
       expect(stores[0]!.sizeBytes).toBe(stores[1]!.sizeBytes);
     });
     fc.assert(run, { seed, numRuns: 300 });
