@@ -1,5 +1,8 @@
 <script setup lang="ts">
 import { sum } from 'd3-array';
+import { capital } from '../../words/list.js';
+import { unbroken } from '../../words/number.js';
+import type { Inaccuracy } from './accuracy.js';
 
 const { thesis, experiments, inaccuracies } = __ACCURACY__;
 const figures = sum(experiments.map((experiment) => experiment.figures));
@@ -9,6 +12,18 @@ const error = ({ measured, simulated }: { measured: number; simulated: number })
   const off = simulated / measured - 1;
   return `${off < 0 ? '−' : '+'}${percent(Math.abs(off))}`;
 };
+const asStart = (text: string): string => (text.startsWith('etcd') ? text : capital(text));
+
+function missText({ figures: all, misses, worstError }: Inaccuracy): string {
+  const [count, worst] = misses === 1 ? ['does', 'It'] : ['do', 'The worst'];
+  const size =
+    worstError >= 1
+      ? `${(1 + worstError).toFixed(1)} times as large as`
+      : `${percent(Math.abs(worstError))} ${worstError < 0 ? 'below' : 'above'}`;
+  const how =
+    worstError === -1 ? 'was measured, but does not happen in the simulation' : `is ${size} what was measured`;
+  return `${misses} of ${all} figures ${count} not agree. ${worst} ${how}.`;
+}
 const docs = __DOCS__;
 </script>
 
@@ -70,7 +85,7 @@ const docs = __DOCS__;
         </thead>
         <tbody>
           <tr v-for="experiment in experiments" :key="experiment.name">
-            <td>{{ experiment.summary }}</td>
+            <td>{{ asStart(experiment.summary) }}</td>
             <td>
               <b>{{ experiment.within }}</b> of {{ experiment.figures }}
             </td>
@@ -81,14 +96,22 @@ const docs = __DOCS__;
     </div>
 
     <h2>What is known to be off</h2>
+    <p>The other {{ figures - within }} figures belong to these experiments of the table.</p>
     <dl>
-      <template v-for="{ experiment, text } in inaccuracies" :key="experiment">
-        <dt>{{ experiment }}</dt>
-        <dd>{{ text }}</dd>
+      <template v-for="each in inaccuracies" :key="each.summary">
+        <dt>{{ asStart(each.summary) }}</dt>
+        <dd>
+          {{ unbroken(missText(each)) }}
+          <details v-if="each.reason">
+            <summary>What we know about it</summary>
+            {{ unbroken(asStart(each.reason)) }}
+          </details>
+        </dd>
       </template>
     </dl>
     <p>
-      What the model contains, its parameters and their sources, and what it leaves out is written down in
+      <a :href="`${docs}accuracy.md`">Accuracy</a> has each of these figures. What the model contains, its parameters and
+      their sources, and what it leaves out is written down in
       <a :href="`${docs}model.md`">The model</a>. <code>etcdsim reproduce</code> repeats every comparison on your own
       machine.
     </p>
@@ -153,23 +176,22 @@ thead tr:last-child:not(:first-child) th:first-child {
 .experiments td:first-child {
   white-space: normal;
 }
-.experiments td:first-child::first-letter {
-  text-transform: uppercase;
-}
 .soft {
   color: var(--soft);
 }
 dl {
-  display: grid;
-  grid-template-columns: max-content 1fr;
-  gap: 14px 24px;
+  max-width: 680px;
   margin: 14px 0 28px;
 }
 dt {
+  margin-top: 18px;
   font-weight: 600;
 }
-dd {
-  max-width: 680px;
+summary {
+  width: max-content;
+  line-height: 28px;
+  color: var(--control);
+  cursor: pointer;
 }
 a {
   color: var(--control);
@@ -177,13 +199,6 @@ a {
 @media (max-width: 860px) {
   h1 {
     font-size: 26px;
-  }
-  dl {
-    grid-template-columns: 1fr;
-    gap: 2px;
-  }
-  dd {
-    margin-bottom: 14px;
   }
   .experiments td:first-child {
     min-width: 220px;

@@ -11,7 +11,7 @@ export interface Experiment {
 export interface Accuracy {
   readonly thesis: readonly ThesisRow[];
   readonly experiments: readonly ExperimentSummary[];
-  /** What is known to be off, by experiment, as docs/accuracy.md explains it. */
+  /** The experiments in which not all figures agree, that with the most misses first. */
   readonly inaccuracies: readonly Inaccuracy[];
 }
 
@@ -37,8 +37,14 @@ export interface ExperimentSummary {
 }
 
 export interface Inaccuracy {
-  readonly experiment: string;
-  readonly text: string;
+  /** As in the experiment's summary. */
+  readonly summary: string;
+  readonly figures: number;
+  readonly misses: number;
+  /** The largest relative error among the misses; negative if the simulated value is too small. */
+  readonly worstError: number;
+  /** What docs/accuracy.md gives as the reason, as plain text; empty if it only refers to another place. */
+  readonly reason: string;
 }
 
 const DELAY = 'network.members.egress.delay';
@@ -49,7 +55,7 @@ export function accuracyOf(experiments: readonly Experiment[], page: string): Ac
   return {
     thesis: thesisRows(experiments.find(({ name }) => name === 'thesis-init')!.figures),
     experiments: experiments.map(summaryOf),
-    inaccuracies: inaccuraciesIn(page),
+    inaccuracies: inaccuraciesOf(experiments, reasonsIn(page)),
   };
 }
 
@@ -80,9 +86,27 @@ function summaryOf({ name, summary, figures }: Experiment): ExperimentSummary {
   };
 }
 
+function inaccuraciesOf(experiments: readonly Experiment[], reasons: ReadonlyMap<string, string>): Inaccuracy[] {
+  const all = experiments.flatMap(({ name, summary, figures }): Inaccuracy[] => {
+    const errors = figures.filter(({ status }) => status !== 'ok').map(({ error }) => error);
+    const [worstError] = errors.toSorted((a, b) => Math.abs(b) - Math.abs(a));
+    if (worstError === undefined) return [];
+    return [{ summary, figures: figures.length, misses: errors.length, worstError, reason: reasons.get(name) ?? '' }];
+  });
+  return all.sort((a, b) => b.misses - a.misses);
+}
+
 /** The list under "Known inaccuracies", whose items begin with the name of an experiment. */
-function inaccuraciesIn(page: string): Inaccuracy[] {
-  const [, section = ''] = page.split('\n## Known inaccuracies\n');
-  const items = section.matchAll(/^- `([\w-]+)`: (.*(?:\n {2}.*)*)/gm);
-  return Array.from(items, ([, experiment, text]) => ({ experiment: experiment!, text: text!.replace(/\s+/g, ' ') }));
+function reasonsIn(page: string): ReadonlyMap<string, string> {
+  const [section = ''] = page.split('\n## Known inaccuracies\n')[1]?.split('\n## ') ?? [];
+  const items = [...section.matchAll(/^- `([\w-]+)`: (.*(?:\n {2}.*)*)/gm)];
+  return new Map(items.filter(([, , text]) => !/^see /.test(text!)).map(([, name, text]) => [name!, plainText(text!)]));
+}
+
+function plainText(markdown: string): string {
+  return markdown
+    .replace(/\s+/g, ' ')
+    .replace(/\[([^\]]*)\]\([^)]*\)/g, '$1')
+    .replace(/[`*]/g, '')
+    .replace(/(\d) us\b/g, '$1 µs');
 }

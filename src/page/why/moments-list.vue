@@ -111,15 +111,18 @@ span {
     white-space: normal;
   }
 }
-@media (max-width: 860px) {
+@media (max-width: 1300px) {
   ol {
     --row: 42px;
+    height: auto;
+    min-height: calc(4 * var(--row));
+  }
+  button:first-child {
+    height: auto;
+    min-height: var(--row);
   }
   span {
-    display: -webkit-box;
     white-space: normal;
-    -webkit-box-orient: vertical;
-    -webkit-line-clamp: 2;
   }
 }
 </style>
