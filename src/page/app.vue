@@ -7,28 +7,35 @@ import { followAddress } from './navigation/open-place.js';
 import { isPlayground, place } from './navigation/place.js';
 import RunningNotice from './navigation/running-notice.vue';
 import SiteHeader from './navigation/site-header.vue';
+import PieceView from './piece/piece-view.vue';
 import PlaygroundView from './playground-view.vue';
 import PuzzleView from './puzzles/puzzle-view.vue';
 import { content } from './report/content.js';
 import { showsArticle, startReport } from './report/opened.js';
 import ReportArticle from './report/report-article.vue';
 import { session } from './session.js';
+import { restoreSaved } from './share/save.js';
 import SharePanel from './share/share-panel.vue';
 import { showsStory } from './story/full-screen.js';
 import StoryView from './story/story-view.vue';
 
 if (content === undefined) followAddress();
-else startReport();
+else {
+  restoreSaved();
+  startReport();
+}
 
 const isReady = computed(() => {
   if (showsArticle.value) return !content?.isOneRun;
+  // A piece sets the mark itself.
+  if (place.value.kind === 'piece') return false;
   const needsRun = isPlayground(place.value) || place.value.kind === 'lesson' || place.value.kind === 'puzzle';
   return !needsRun || session.run.value !== undefined;
 });
 </script>
 
 <template>
-  <template v-if="!showsStory">
+  <template v-if="!showsStory && place.kind !== 'piece'">
     <SiteHeader />
     <SharePanel />
   </template>
@@ -37,6 +44,7 @@ const isReady = computed(() => {
     <StoryView v-if="showsStory" />
     <ReportArticle v-else-if="showsArticle" />
     <PlaygroundView v-else-if="isPlayground(place)" />
+    <PieceView v-else-if="place.kind === 'piece'" :address="place.address" />
     <AccuracyView v-else-if="place.kind === 'accuracy'" />
     <LessonView v-else-if="place.kind === 'lesson'" :name="place.name" :step="place.stop" />
     <PuzzleView v-else-if="place.kind === 'puzzle'" :name="place.name" />

@@ -15,7 +15,14 @@ declare module 'gifenc' {
       index: Uint8Array,
       width: number,
       height: number,
-      options: { readonly palette: Palette; readonly delay: number },
+      options: {
+        /** Only the first frame needs one. */
+        readonly palette?: Palette;
+        readonly delay: number;
+        readonly dispose?: number;
+        readonly transparent?: boolean;
+        readonly transparentIndex?: number;
+      },
     ): void;
     finish(): void;
     bytes(): Uint8Array<ArrayBuffer>;

@@ -1,9 +1,12 @@
 <script setup lang="ts">
+import { computed, nextTick } from 'vue';
 import ChartsCard from './charts/charts-card.vue';
 import ClusterCard from './cluster/cluster-card.vue';
 import EditorPanel from './editor/editor-panel.vue';
+import { QUESTIONS } from './lessons/questions.js';
 import { notice } from './navigation/open-place.js';
 import { panel } from './navigation/panel.js';
+import { place } from './navigation/place.js';
 import QuestionList from './navigation/question-list.vue';
 import BackToReport from './report/back-to-report.vue';
 import { content } from './report/content.js';
@@ -12,12 +15,29 @@ import RecordedLine from './report/recorded-line.vue';
 import ViolationLine from './report/violation-line.vue';
 import SentenceLine from './sentence/sentence-line.vue';
 import { session } from './session.js';
+import { askedQuestion, isAnswerHidden } from './share/question.js';
 import TimeCard from './time/time-card.vue';
 import VerdictLine from './verdict/verdict-line.vue';
 import LeaderChangeDialog from './why/leader-change-dialog.vue';
 import RequestDialog from './why/request-dialog.vue';
 
 const { run, failure } = session;
+/** The questions on top stand out by themselves. */
+const question = computed(() => {
+  const isOnTop = content === undefined && QUESTIONS.some(({ text }) => text === askedQuestion.value);
+  return isOnTop ? '' : askedQuestion.value;
+});
+/** Of a scenario that ships with a sweep, since its question may be about all of that. */
+const sweepName = computed(() => {
+  const now = place.value;
+  return now.kind === 'scenario' && /^ {2}axes:/m.test(session.text.value) ? now.name : undefined;
+});
+
+async function reveal(): Promise<void> {
+  isAnswerHidden.value = false;
+  await nextTick();
+  document.querySelector<HTMLElement>('[aria-label="The answer"]')?.focus();
+}
 </script>
 
 <template>
@@ -29,17 +49,24 @@ const { run, failure } = session;
     <ViolationLine v-if="openedCounterexample" :counterexample="openedCounterexample" />
     <div v-else :class="{ beside: panel === 'yaml' }">
       <div>
+        <p v-if="question" class="question">{{ question }}</p>
+        <p v-if="question && sweepName" class="sweep">
+          This is one run. On the command line, <code>etcdsim sweep {{ sweepName }}</code> compares several settings.
+        </p>
         <SentenceLine />
-        <VerdictLine />
+        <button v-if="isAnswerHidden" type="button" class="main reveal" @click="reveal">Show the answer</button>
+        <VerdictLine v-else tabindex="-1" />
       </div>
       <EditorPanel />
     </div>
-    <RecordedLine />
-    <TimeCard class="whole" />
-    <div class="grid">
-      <ClusterCard />
-      <ChartsCard />
-    </div>
+    <template v-if="!isAnswerHidden">
+      <RecordedLine />
+      <TimeCard class="whole" />
+      <div class="grid">
+        <ClusterCard />
+        <ChartsCard />
+      </div>
+    </template>
     <RequestDialog />
     <LeaderChangeDialog />
   </template>
@@ -62,6 +89,27 @@ const { run, failure } = session;
   grid-template-columns: 1.08fr 1fr;
   gap: 20px;
   align-items: start;
+}
+.question {
+  max-width: 1200px;
+  margin: 4px 0 2px;
+  font-size: 21px;
+  font-weight: 600;
+  letter-spacing: -0.015em;
+  line-height: 1.35;
+  overflow-wrap: anywhere;
+}
+.sweep {
+  margin-bottom: 6px;
+  color: var(--soft);
+}
+.reveal {
+  min-height: 44px;
+  margin-top: 22px;
+  padding: 0 22px;
+}
+[tabindex="-1"]:focus {
+  outline: none;
 }
 .notice {
   margin: 0 0 14px;

@@ -16,7 +16,12 @@ describe('a link', () => {
       pinned: fc.option(fc.string({ minLength: 1 }), { nil: undefined }),
       version: fc.string({ maxLength: 40 }),
     });
-    const roundTrip = fc.asyncProperty(runs, async (run) => {
+    const questions = fc.record({
+      question: fc.string({ unit: 'grapheme', maxLength: 20 }),
+      hidesAnswer: fc.boolean(),
+    });
+    const roundTrip = fc.asyncProperty(runs, fc.option(questions), async (plain, asked) => {
+      const run = { ...plain, ...asked };
       const packed = await packRun(run);
       expect(packed).toMatch(/^[\w-]+$/);
       expect(await unpackRun(packed)).toEqual(run);
@@ -58,6 +63,7 @@ describe('a link', () => {
   test.each([
     ['made by a later version', '3abc', /later version/],
     ['too long', `1${'A'.repeat(40_000)}`, /too long/],
+    ['asking what is no text', pack(JSON.stringify(['1.0.0', 0, 'name: a', '', 7])), /damaged/],
     ['a bomb', pack(' '.repeat(20_000_000)), /too large/],
     ['a scenario of 10,000 faults', link(`faults:\n${'  - { at: 1s, action: crash }\n'.repeat(10_000)}`), /too large/],
     ['naming a plug-in', link('plug-ins: [./mine.js]'), /"\.\/mine\.js".*files/],

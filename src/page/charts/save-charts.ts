@@ -6,6 +6,7 @@ import { escapeXml, px, wrapText } from '../../report/figure-frame.js';
 import { memberColor } from '../member-color.js';
 import { session } from '../session.js';
 import { fileNameOf, saveFile } from '../share/save.js';
+import { imageOf, pageRules, pngOf } from '../share/svg-image.js';
 import { type Chart, calmLimit } from './chart.js';
 import { charts } from './charts.js';
 import { drawChart, MARGIN } from './draw.js';
@@ -26,7 +27,7 @@ async function chartsFile(format: 'svg' | 'png', chosen = mainCharts()): Promise
   const name = `${fileNameOf(run.settings.name)}-${subject}.${format}`;
   return format === 'svg'
     ? new File([svg], name, { type: 'image/svg+xml' })
-    : new File([await pngOf(svg)], name, { type: 'image/png' });
+    : new File([await rasterized(svg)], name, { type: 'image/png' });
 }
 
 /** Hands charts to the reader as a download. */
@@ -129,26 +130,12 @@ function inLight(svg: string): string {
 }
 
 /** An SVG as a PNG of the same size. Text is drawn in the page's font. */
-async function pngOf(svg: string): Promise<Blob> {
-  const image = new Image();
-  image.src = `data:image/svg+xml;charset=utf-8,${encodeURIComponent(withFont(svg))}`;
-  await image.decode();
+async function rasterized(svg: string): Promise<Blob> {
+  const font = pageRules((rule) => rule instanceof CSSFontFaceRule);
+  const image = await imageOf(svg.replace('>', `><style>${font}</style>`));
   const canvas = document.createElement('canvas');
   canvas.width = image.naturalWidth;
   canvas.height = image.naturalHeight;
   canvas.getContext('2d')!.drawImage(image, 0, 0);
-  return new Promise((resolve, reject) => {
-    canvas.toBlob(
-      (blob) => (blob === null ? reject(new Error('the picture is too large')) : resolve(blob)),
-      'image/png',
-    );
-  });
-}
-
-/** An image cannot use the fonts of the page around it, so it brings its own. */
-function withFont(svg: string): string {
-  const rules = [...document.styleSheets].flatMap((sheet) => [...sheet.cssRules]);
-  // The page's Latin letters and no others, to keep it small.
-  const latin = rules.find((rule) => rule instanceof CSSFontFaceRule && /U\+0+-0*FF/i.test(rule.cssText));
-  return latin === undefined ? svg : svg.replace('>', `><style>${latin.cssText}</style>`);
+  return pngOf(canvas);
 }

@@ -1,9 +1,12 @@
 import { ref, watch } from 'vue';
 import { QUESTIONS } from '../lessons/questions.js';
+import { pieceAt } from '../piece/piece.js';
 import { player } from '../player.js';
 import { session } from '../session.js';
-import { BadLink, packRun, unpackRun } from '../share/link.js';
+import { BadLink, packRun, type SharedRun, unpackRun } from '../share/link.js';
+import { shownRun, takeQuestion } from '../share/question.js';
 import { openingUs } from '../stage/elections.js';
+import { panel } from './panel.js';
 import { isPlayground, type Place, place, rename } from './place.js';
 import { SHIPPED } from './shipped.js';
 
@@ -21,73 +24,79 @@ let openings = 0;
 /** Keeps the playground and the address together. Call it once. */
 export function followAddress(): void {
   watch(place, open, { immediate: true });
-  watch([session.run, session.pinned, session.isRunning, player.isPlaying], writeAddress);
+  // A question is typed while the panel is open.
+  watch([session.run, session.pinned, session.isRunning, player.isPlaying, panel], writeAddress);
 }
 
-async function open(next: Place): Promise<void> {
-  if (!isPlayground(next) || (next.kind === 'run' && next.packed === written)) return;
-  notice.value = '';
+/** What a piece is about: a question, a scenario that ships, or a packed run. Undefined if it is none of them. */
+export function placeOfSource(source: string): Place | undefined {
+  if (QUESTIONS.some(({ name }) => name === source)) return { kind: 'question', name: source };
+  if (SHIPPED.has(source)) return { kind: 'scenario', name: source };
+  return /^\d/.test(source) ? { kind: 'run', packed: source } : undefined;
+}
+
+async function open(wanted: Place): Promise<void> {
+  const next = wanted.kind === 'piece' ? placeOfSource(pieceAt(wanted.address).source) : wanted;
+  if (wanted.kind === 'run' && wanted.packed === written) return;
+  // A lesson shows runs of its own, so the way back from it has to open the address again.
   written = '';
-  if (next.kind === 'run') {
-    await openLink(next.packed);
-    return;
-  }
-  const text = next.kind === 'scenario' ? SHIPPED.get(next.name) : undefined;
-  const name = next.kind === 'question' ? next.name : undefined;
-  const question = QUESTIONS.find((each) => each.name === name) ?? QUESTIONS[0]!;
-  const { scenario, pinned } = text === undefined ? question : { scenario: text, pinned: undefined };
-  opened = textsOf(scenario, pinned);
-  await openTexts(scenario, pinned);
-  const run = session.run.value;
-  if (run?.text === scenario) player.seek(openingUs(run.recording, player.elections.value));
-}
-
-async function openTexts(text: string, pinned: string | undefined): Promise<void> {
+  takeQuestion({});
+  if (next === undefined || !isPlayground(next)) return;
+  notice.value = '';
   openings++;
-  await session.open(text, pinned);
-  openings--;
-}
-
-async function openLink(packed: string): Promise<void> {
   try {
-    const { text, pinned, atS, version } = await unpackRun(packed);
-    opened = textsOf(text, pinned);
-    if (version !== __VERSION__) {
-      notice.value = `This link was made by version ${version} of etcdsim. This is version ${__VERSION__}, so some figures may differ.`;
-    }
-    await openTexts(text, pinned);
-    const { run, errors } = session;
-    const mistake = errors.value[0];
-    if (mistake !== undefined) throw new BadLink(`The scenario in this link has a mistake: ${mistake.message}`);
-    if (run.value?.text === text) player.seek(run.value.recording.startUs + atS * 1e6);
+    await (next.kind === 'run' ? openLink(next.packed) : openNamed(next));
   } catch (error) {
     if (!(error instanceof BadLink)) throw error;
     notice.value = error.message;
-    const { scenario } = QUESTIONS[0]!;
-    opened = textsOf(scenario, undefined);
-    await session.open(scenario);
+    // In somebody else's page, another run would pass for the one that was meant.
+    if (wanted.kind === 'piece') session.run.value = undefined;
+    else await openNamed({ kind: 'question', name: undefined });
+  } finally {
+    openings--;
   }
+}
+
+async function openNamed(next: Place): Promise<void> {
+  const name = 'name' in next ? next.name : undefined;
+  const question = name === undefined ? QUESTIONS[0] : QUESTIONS.find((each) => each.name === name);
+  const [text, pinned] = next.kind === 'scenario' ? [SHIPPED.get(next.name)] : [question?.scenario, question?.pinned];
+  if (text === undefined) throw new BadLink(`This version of etcdsim has no ${next.kind} called "${name}".`);
+  takeQuestion({});
+  opened = textsOf({ text, pinned });
+  await session.open(text, pinned);
+  const run = session.run.value;
+  if (run?.text === text) player.seek(openingUs(run.recording, player.elections.value));
+}
+
+async function openLink(packed: string): Promise<void> {
+  const shared = await unpackRun(packed);
+  const { text, pinned, atS, version } = shared;
+  opened = textsOf(shared);
+  takeQuestion(shared);
+  if (version !== __VERSION__) {
+    notice.value = `This link was made by version ${version} of etcdsim. This is version ${__VERSION__}, so some figures may differ.`;
+  }
+  await session.open(text, pinned);
+  const { run, errors } = session;
+  const mistake = errors.value[0];
+  if (mistake !== undefined) throw new BadLink(`The scenario in this link has a mistake: ${mistake.message}`);
+  if (run.value?.text === text) player.seek(run.value.recording.startUs + atS * 1e6);
 }
 
 /** The run that is shown, packed for a link. */
 export async function packShown(): Promise<string | undefined> {
-  const run = session.run.value;
-  if (run === undefined) return undefined;
-  return packRun({
-    text: run.text,
-    atS: player.nowS.value,
-    pinned: session.pinned.value?.text,
-    version: __VERSION__,
-  });
+  const shown = shownRun();
+  return shown && packRun(shown);
 }
 
 /** After a change of the scenario, the address holds the run itself. */
 async function writeAddress(): Promise<void> {
-  const run = session.run.value;
-  if (run === undefined || openings > 0 || session.isRunning.value || !isPlayground(place.value)) return;
-  if (written === '' && textsOf(run.text, session.pinned.value?.text) === opened) return;
-  const packed = await packShown();
-  if (packed === undefined || run !== session.run.value || !isPlayground(place.value)) return;
+  const [run, shown] = [session.run.value, shownRun()];
+  if (shown === undefined || openings > 0 || session.isRunning.value || !isPlayground(place.value)) return;
+  if (written === '' && textsOf(shown) === opened) return;
+  const packed = await packRun(shown);
+  if (run !== session.run.value || openings > 0 || !isPlayground(place.value)) return;
   // The first change gets an entry of its own, so that the back button undoes all of them.
   const newEntry = written === '';
   written = packed;
@@ -95,6 +104,6 @@ async function writeAddress(): Promise<void> {
   rename({ kind: 'run', packed }, { newEntry });
 }
 
-function textsOf(text: string, pinned: string | undefined): string {
-  return JSON.stringify([text, pinned]);
+function textsOf({ text, pinned, question, hidesAnswer }: Omit<SharedRun, 'atS' | 'version'>): string {
+  return JSON.stringify([text, pinned, question, hidesAnswer]);
 }

@@ -11,6 +11,8 @@ export type Place =
   | { readonly kind: 'lessons' }
   | { readonly kind: 'lesson'; readonly name: string; readonly stop: number }
   | { readonly kind: 'puzzle'; readonly name: string }
+  /** A part of the page for an iframe; `piece/piece.ts` reads the rest of its address. */
+  | { readonly kind: 'piece'; readonly address: string }
   | { readonly kind: 'accuracy' };
 
 function placeOf(hash: string): Place {
@@ -24,6 +26,8 @@ function placeOf(hash: string): Place {
       return name === '' ? { kind } : { kind: 'lesson', name, stop: Math.max(1, Math.trunc(Number(more)) || 1) };
     case 'puzzles':
       return name === '' ? { kind: 'lessons' } : { kind: 'puzzle', name };
+    case 'piece':
+      return { kind, address: hash.replace(/^#\/?piece\/?/, '') };
     case 'accuracy':
       return { kind };
     default:
@@ -37,6 +41,8 @@ export function hashOf(place: Place): string {
       return place.name === undefined ? '#/' : `#/ask/${place.name}`;
     case 'run':
       return `#/run/${place.packed}`;
+    case 'piece':
+      return `#/piece/${place.address}`;
     case 'scenario':
       return `#/scenario/${place.name}`;
     case 'lesson':

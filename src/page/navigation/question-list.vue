@@ -1,16 +1,20 @@
 <script setup lang="ts">
 import { useTemplateRef, watch } from 'vue';
+import { unbroken } from '../../words/number.js';
 import { QUESTIONS } from '../lessons/questions.js';
+import { askedQuestion } from '../share/question.js';
 import { place } from './place.js';
-import { SHIPPED_QUESTIONS } from './shipped.js';
+import { SHIPPED_TOPICS } from './shipped.js';
 
 const more = useTemplateRef<HTMLDetailsElement>('more');
 
-const isShown = (name: string, i: number): boolean =>
-  place.value.kind === 'question' && (place.value.name === name || (place.value.name === undefined && i === 0));
-
 function close(): void {
   if (more.value) more.value.open = false;
+}
+
+function giveUp(): void {
+  close();
+  more.value?.querySelector('summary')?.focus();
 }
 
 function leave(event: FocusEvent): void {
@@ -23,27 +27,32 @@ watch(place, close);
 <template>
   <nav class="questions screen-only" aria-label="questions">
     <a
-      v-for="({ name, text }, i) in QUESTIONS"
+      v-for="{ name, text } in QUESTIONS"
       :key="name"
       :href="`#/ask/${name}`"
-      :aria-current="isShown(name, i) ? 'true' : undefined"
+      :aria-current="text === askedQuestion ? 'true' : undefined"
       >{{ text }}</a
     >
-    <details ref="more" @focusout="leave" @keydown.esc="close">
+    <details ref="more" @focusout="leave" @keydown.esc="giveUp">
       <summary>More</summary>
-      <ul class="card">
-        <!-- A phone has no room for them outside. -->
-        <li v-for="{ name, text } in QUESTIONS" :key="name" class="first">
-          <a :href="`#/ask/${name}`">{{ text }}</a>
-        </li>
-        <li v-for="{ name, text } in SHIPPED_QUESTIONS" :key="name">
-          <a
-            :href="`#/scenario/${name}`"
-            :aria-current="place.kind === 'scenario' && place.name === name ? 'true' : undefined"
-            >{{ text }}</a
-          >
-        </li>
-      </ul>
+      <div class="card">
+        <div class="topics">
+          <!-- A phone has no room for them outside. -->
+          <ul class="first">
+            <li v-for="{ name, text } in QUESTIONS" :key="name">
+              <a :href="`#/ask/${name}`">{{ text }}</a>
+            </li>
+          </ul>
+          <div v-for="({ heading, questions }, i) in SHIPPED_TOPICS" :key="heading" class="topic">
+            <p :id="`topic-${i}`">{{ heading }}</p>
+            <ul :aria-labelledby="`topic-${i}`">
+              <li v-for="{ name, text } in questions" :key="name">
+                <a :href="`#/scenario/${name}`" :aria-current="text === askedQuestion ? 'true' : undefined">{{ unbroken(text) }}</a>
+              </li>
+            </ul>
+          </div>
+        </div>
+      </div>
     </details>
   </nav>
 </template>
@@ -78,20 +87,36 @@ a[aria-current] {
   color: var(--ink);
   font-weight: 600;
 }
-ul {
+.card {
   position: absolute;
-  inset: 100% 0 auto auto;
+  inset: 100% 0 auto;
   z-index: 10;
-  width: min(560px, calc(100vw - 36px));
-  max-height: 60vh;
+  max-height: calc(100vh - 130px);
   overflow-y: auto;
+  padding: 10px 24px;
+}
+.topics {
+  columns: 3 340px;
+  column-gap: 36px;
+}
+.topic {
+  break-inside: avoid;
+  padding: 8px 0;
+}
+p {
+  font-size: 13px;
+  font-weight: 600;
+}
+ul {
   list-style: none;
-  padding: 10px 20px;
+  padding: 0;
 }
 li a {
   display: block;
-  line-height: 1.4;
-  padding: 7px 0;
+  font-size: 14px;
+  line-height: 1.35;
+  padding: 5px 0;
+  text-wrap: pretty;
 }
 @media (min-width: 861px) {
   .first {

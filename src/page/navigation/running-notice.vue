@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { onBeforeUnmount, ref, watch } from 'vue';
 import { session } from '../session.js';
+import { place } from './place.js';
 
 /** A run that takes longer than this gets a notice, ms. */
 const LONG = 800;
@@ -43,7 +44,7 @@ onBeforeUnmount(clear);
     <template v-if="isLong">This scenario takes a while to simulate.</template>
     <template v-else>The simulation was stopped before its end.</template>
     <button v-if="isLong" type="button" @click="stop">Stop</button>
-    <a v-else href="#/">Back to the first question</a>
+    <a v-else-if="place.kind !== 'piece'" href="#/">Back to the first question</a>
   </p>
 </template>
 

@@ -1,3 +1,5 @@
+import { topicsOf } from './topics.js';
+
 const FILES = import.meta.glob<string>('../../../scenarios/*.yaml', {
   query: '?raw',
   import: 'default',
@@ -9,16 +11,10 @@ export const SHIPPED: ReadonlyMap<string, string> = new Map(
   Object.entries(FILES).map(([path, text]) => [path.split('/').at(-1)!.replace('.yaml', ''), text]),
 );
 
-export interface ShippedQuestion {
-  readonly name: string;
-  readonly text: string;
-}
+/** The questions that they ask, by what they are about. */
+export const SHIPPED_TOPICS = topicsOf(SHIPPED);
 
-/** The questions that the scenarios ask: the first sentence of their descriptions. Of two that ask the same, the first. */
-export const SHIPPED_QUESTIONS: readonly ShippedQuestion[] = [...SHIPPED]
-  .flatMap(([name, text]) => {
-    const description = /^description: >\n((?: {2}.*\n)+)/m.exec(text)?.[1]?.trim().replace(/\s+/g, ' ') ?? '';
-    const question = /^.*?[.?](?= |$)/.exec(description)?.[0];
-    return question?.endsWith('?') ? [{ name, text: question }] : [];
-  })
-  .filter(({ text }, i, all) => all.findIndex((other) => other.text === text) === i);
+/** The same by the scenario's name. */
+export const SHIPPED_QUESTIONS: ReadonlyMap<string, string> = new Map(
+  SHIPPED_TOPICS.flatMap(({ questions }) => questions.map(({ name, text }) => [name, text] as const)),
+);

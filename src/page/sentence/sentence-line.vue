@@ -12,6 +12,11 @@ import { session } from '../session.js';
 import ChoiceMenu from './choice-menu.vue';
 import NumberWord from './number-word.vue';
 
+const { only } = defineProps<{
+  /** In a piece: the id of the one word that can be changed; empty for none. */
+  only?: string;
+}>();
+
 const { pinned, errors, isComparing } = session;
 /** While a time is dragged past another, its clause stays under the pointer. */
 const heldOrder = shallowRef<readonly number[]>();
@@ -92,10 +97,11 @@ function choose({ edits }: MenuChoice): void {
     >
       <template v-for="({ part, after }, i) in pieces" :key="typeof part === 'string' ? i : part.id">
         <template v-if="typeof part === 'string'">{{ part }}</template>
-        <span v-else class="joined">
+        <span v-else :class="{ joined: only === undefined || part.id === only }">
           <span v-if="differences?.instead.has(part.id)" class="instead">{{ differences.instead.get(part.id) }} | </span>
+          <template v-if="only !== undefined && (part.id !== only || part.input.kind !== 'number')">{{ part.text }}</template>
           <NumberWord
-            v-if="part.input.kind === 'number'"
+            v-else-if="part.input.kind === 'number'"
             class="control"
             :label="part.label"
             :text="part.text"
@@ -115,18 +121,20 @@ function choose({ edits }: MenuChoice): void {
             <button type="button" :aria-label="part.label" :title="part.label" @click="remove(part.input.edits)">×</button>
           </span>{{ after }}</span>
       </template>
-      {{ ' ' }}
-      <ChoiceMenu class="add screen-only" label="add to the scenario" :choices="additions" @choose="choose">add …</ChoiceMenu>
-      <span class="gap" />
-      <ChoiceMenu
-        v-if="!isComparing"
-        class="add screen-only"
-        label="keep this run beside another"
-        :choices="comparisons"
-        @choose="compare"
-        >compare with …</ChoiceMenu
-      >
-      <button v-else class="add screen-only" type="button" @click="session.letGo()">stop comparing</button>
+      <template v-if="only === undefined">
+        {{ ' ' }}
+        <ChoiceMenu class="add screen-only" label="add to the scenario" :choices="additions" @choose="choose">add …</ChoiceMenu>
+        <span class="gap" />
+        <ChoiceMenu
+          v-if="!isComparing"
+          class="add screen-only"
+          label="keep this run beside another"
+          :choices="comparisons"
+          @choose="compare"
+          >compare with …</ChoiceMenu
+        >
+        <button v-else class="add screen-only" type="button" @click="session.letGo()">stop comparing</button>
+      </template>
     </h1>
     <p v-if="errors.length > 0" class="note" role="status">
       The YAML has a mistake in it. Until it is mended, this is the last scenario without one.

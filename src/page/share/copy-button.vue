@@ -11,10 +11,23 @@ const { text, what } = defineProps<{
 const state = ref<'idle' | 'copied' | 'refused'>('idle');
 let timer: ReturnType<typeof setTimeout> | undefined;
 
+/** Pages from a plain http address in a local network have no `navigator.clipboard`. */
+async function write(words: string): Promise<void> {
+  if (navigator.clipboard !== undefined) return navigator.clipboard.writeText(words);
+  const put = (event: ClipboardEvent): void => {
+    event.clipboardData?.setData('text/plain', words);
+    event.preventDefault();
+  };
+  document.addEventListener('copy', put);
+  const isCopied = document.execCommand('copy');
+  document.removeEventListener('copy', put);
+  if (!isCopied) throw new Error('the browser refuses to copy');
+}
+
 async function copy(): Promise<void> {
   clearTimeout(timer);
   try {
-    await navigator.clipboard.writeText(await text());
+    await write(await text());
     state.value = 'copied';
   } catch {
     state.value = 'refused';

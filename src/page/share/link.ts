@@ -4,7 +4,7 @@ import { namedFiles, parseScenario } from '../../scenario/parse.js';
 import { type Path, valueAt } from '../../scenario/path.js';
 
 /** What a link opens: a run, and a moment of it. */
-interface SharedRun {
+export interface SharedRun {
   /** The scenario as YAML. */
   readonly text: string;
   /** Seconds since the workload started. */
@@ -13,7 +13,14 @@ interface SharedRun {
   readonly pinned?: string | undefined;
   /** The version of etcdsim that made the link. */
   readonly version: string;
+  /** A question of whoever shares it. */
+  readonly question?: string;
+  /** With a question: whether the reader is to think first. */
+  readonly hidesAnswer?: boolean;
 }
+
+/** Characters of a question. */
+export const LONGEST_QUESTION = 200;
 
 /** A link that cannot be opened. The message is meant for whoever clicked it. */
 export class BadLink extends Error {
@@ -30,8 +37,10 @@ const FORMAT = '2';
 const FIRST_FORMAT = '1';
 
 /** Packs a run into characters that a URL may contain. */
-export async function packRun({ text, atS, pinned, version }: SharedRun): Promise<string> {
-  const content = JSON.stringify([version, Math.round(atS * 1000) / 1000, text, ...(pinned ? [pinned] : [])]);
+export async function packRun({ text, atS, pinned, version, question, hidesAnswer }: SharedRun): Promise<string> {
+  // Pages that know nothing of questions overlook what follows the pinned scenario, and pin no empty one.
+  const more = question === undefined ? (pinned ? [pinned] : []) : [pinned ?? '', question, hidesAnswer ? 1 : 0];
+  const content = JSON.stringify([version, Math.round(atS * 1000) / 1000, text, ...more]);
   const bytes = new TextEncoder().encode(content);
   const packed = await readAll(through(bytes, new CompressionStream('deflate')), Number.POSITIVE_INFINITY);
   return FORMAT + toBase64Url(packed);
@@ -75,15 +84,17 @@ function readContent(content: string): SharedRun {
   } catch {
     throw new BadLink(DAMAGED);
   }
-  const [version, atS, text, pinned] = Array.isArray(value) ? (value as unknown[]) : [];
+  const [version, atS, text, pinned, question, hidesAnswer] = Array.isArray(value) ? (value as unknown[]) : [];
   const isSound =
     typeof version === 'string' &&
     version.length <= 40 &&
     Number.isFinite(atS) &&
     typeof text === 'string' &&
-    (pinned === undefined || typeof pinned === 'string');
+    (pinned === undefined || typeof pinned === 'string') &&
+    (question === undefined || (typeof question === 'string' && question.length <= LONGEST_QUESTION));
   if (!isSound) throw new BadLink(DAMAGED);
-  return { version, atS: Number(atS), text, pinned };
+  const asked = question === undefined ? {} : { question, hidesAnswer: hidesAnswer === 1 };
+  return { version, atS: Number(atS), text, pinned: pinned || undefined, ...asked };
 }
 
 /** A file that a scenario names: a plug-in, a recording or a model. Models that ship have names without a dot. */

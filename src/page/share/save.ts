@@ -1,9 +1,20 @@
-import { ARTICLE_ID, CONTENT_ID } from '../../explain/report/content.js';
+import { watch } from 'vue';
+import { ARTICLE_ID, CONTENT_ID, type ReportContent } from '../../explain/report/content.js';
 import { reportDocument } from '../../explain/report/document.js';
 import { runArticle } from '../../explain/report/run-article.js';
-import { verdictOf } from '../../explain/verdict/verdict.js';
+import { player } from '../player.js';
 import { content } from '../report/content.js';
-import type { PlayedRun } from '../session.js';
+import { type PlayedRun, session } from '../session.js';
+import { plainVerdict } from '../shown-run.js';
+import { headlineOf } from '../verdict/headline.js';
+import type { SharedRun } from './link.js';
+import { shownRun, takeQuestion } from './question.js';
+
+/** A report that the page saves has all that a link would have. */
+interface SavedContent extends ReportContent {
+  readonly shared?: SharedRun | undefined;
+}
+
 /** Hands a file to the reader, as a download. */
 export function saveFile(name: string, content: Blob | string, type = 'text/plain'): void {
   const blob = typeof content === 'string' ? new Blob([content], { type }) : content;
@@ -22,7 +33,9 @@ export function fileNameOf(scenarioName: string): string {
 
 /** Saves a run as a report: this page with the scenario in it, which plays the run again wherever it is opened. */
 export function saveReport(run: PlayedRun): void {
-  const own = {
+  const shared = shownRun();
+  const own: SavedContent = {
+    shared,
     version: __BUILD__,
     scenarios: [run.text],
     runs: [{ scenario: 0, set: [] }],
@@ -30,13 +43,26 @@ export function saveReport(run: PlayedRun): void {
     plugIns: content?.plugIns ?? [],
     isOneRun: true,
   };
-  const title = `${run.settings.name}: etcdsim`;
+  const title = `${shared?.question ?? run.settings.name}: etcdsim`;
   const html = reportDocument(emptyPage(), {
     title,
-    articles: [runArticle(run, run.known?.verdict ?? verdictOf(run))],
+    // The article is seen before the page has started, which would give an exercise away.
+    articles: shared?.hidesAnswer ? [] : [runArticle(run, headlineOf(run, plainVerdict.value!))],
     content: own,
   });
   saveFile(`${fileNameOf(run.settings.name)}.html`, html, 'text/html');
+}
+
+/** If this file was saved from the page, shows the question, the comparison and the moment that it was saved with. */
+export function restoreSaved(): void {
+  const shared = (content as SavedContent | undefined)?.shared;
+  if (shared === undefined) return;
+  takeQuestion(shared);
+  const restore = async (): Promise<void> => {
+    if (shared.pinned !== undefined) await session.open(shared.text, shared.pinned);
+    player.seek(session.run.value!.recording.startUs + shared.atS * 1e6);
+  };
+  watch(session.run, restore, { once: true, flush: 'post' });
 }
 
 /** The page as it was before it showed anything. */

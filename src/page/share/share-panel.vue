@@ -2,12 +2,19 @@
 import { computed, nextTick, ref, useTemplateRef, watch } from 'vue';
 import { saveCharts } from '../charts/save-charts.js';
 import { animationOf } from '../cluster/animation.js';
+import { clusterView } from '../cluster/view.js';
 import { packShown } from '../navigation/open-place.js';
 import { panel } from '../navigation/panel.js';
-import { hashOf } from '../navigation/place.js';
+import { hashOf, isPlayground, place } from '../navigation/place.js';
 import { content } from '../report/content.js';
 import { session } from '../session.js';
 import CopyButton from './copy-button.vue';
+import EmbedForm from './embed-form.vue';
+import { LONGEST_QUESTION } from './link.js';
+import { linkReach, ownReach, pageAddress, webCopy } from './page-address.js';
+import { type PictureFormat, pictureOf } from './picture.js';
+import { askedQuestion, isAnswerHidden, isExercise, ownQuestion } from './question.js';
+import { isPrivate, webAddress } from './reach.js';
 import { fileNameOf, saveFile, saveReport } from './save.js';
 
 const { run } = session;
@@ -18,33 +25,66 @@ const text = (): string => run.value?.text ?? '';
 
 async function link(): Promise<string> {
   const packed = await packShown();
-  return `${location.href.split('#')[0]}${packed === undefined ? '' : hashOf({ kind: 'run', packed })}`;
+  return `${pageAddress.value}${packed === undefined ? '' : hashOf({ kind: 'run', packed })}`;
 }
 
-/** How long the animation lasts, s. */
+/** A report is a file of its own already. */
+const hasLinks = content === undefined;
+const linksArrive = computed(() => hasLinks && !isPrivate(linkReach.value));
+const isMistyped = computed(() => webCopy.value.trim() !== '' && webAddress(webCopy.value) === undefined);
+const embeds = ref(false);
+
+/** How long the animation of the cluster lasts, s. */
 const ANIMATED_S = 6;
-/** The share of the animation that is drawn; undefined if nothing is being drawn. */
-const drawn = ref<number>();
-async function saveAnimation(): Promise<void> {
-  drawn.value = 0;
+/** What is being drawn, and the share of it that is done. */
+const drawing = ref<{ readonly what: string; readonly share: number }>();
+const trouble = ref('');
+
+async function saveDrawn(
+  what: string,
+  draw: (progress: (share: number) => void) => Promise<Blob | undefined>,
+): Promise<void> {
+  if (drawing.value !== undefined) return;
+  const name = `${fileNameOf(run.value!.settings.name)}${what}`;
+  trouble.value = '';
+  drawing.value = { what, share: 0 };
   try {
-    const animation = await animationOf(ANIMATED_S, (share) => {
-      drawn.value = share;
+    const picture = await draw((share) => {
+      drawing.value = { what, share };
     });
-    saveFile(`${fileNameOf(run.value!.settings.name)}.gif`, animation);
+    if (picture === undefined)
+      trouble.value = 'The scenario was changed while the picture was drawn. Please try again.';
+    else saveFile(name, picture);
+  } catch (error) {
+    trouble.value = `The picture could not be drawn: ${error instanceof Error ? error.message : String(error)}`;
   } finally {
-    drawn.value = undefined;
+    drawing.value = undefined;
   }
 }
 
+const savePicture = (format: PictureFormat) =>
+  saveDrawn(`-answer.${format}`, (progress) => pictureOf(format, progress));
+const saveAnimation = () => saveDrawn('.gif', (progress) => animationOf(ANIMATED_S, progress));
+
+function labelOf(what: string, idle: string): string {
+  return drawing.value?.what === what ? `Drawing: ${Math.round(100 * drawing.value.share)} %` : idle;
+}
+
+let opener: Element | null = null;
+
 function close(): void {
   panel.value = undefined;
+  if (opener instanceof HTMLElement) opener.focus();
 }
 
 watch(panel, async (now) => {
   if (now !== 'share') return;
+  opener = document.activeElement;
   await nextTick();
-  (box.value?.querySelector<HTMLElement>('.main') ?? box.value?.querySelector('button'))?.focus();
+  box.value?.querySelector<HTMLElement>('.main')?.focus();
+});
+watch(place, (now) => {
+  if (panel.value === 'share' && !isPlayground(now)) panel.value = undefined;
 });
 </script>
 
@@ -56,36 +96,83 @@ watch(panel, async (now) => {
     aria-labelledby="share-title"
     @keydown.esc="close"
   >
-    <h2 id="share-title">Take it with you <button type="button" class="plain" @click="close">Close</button></h2>
-    <!-- A report is a file of its own already. -->
-    <CopyButton v-if="content === undefined" class="main" :text="link" what="the link">
-      Copy a link to this run and moment
-    </CopyButton>
+    <h2><span id="share-title">Take it with you</span> <button type="button" class="plain" @click="close">Close</button></h2>
+    <div class="field">
+      <label for="share-question">A question of your own, if you like</label>
+      <input id="share-question" v-model="ownQuestion" type="text" :maxlength="LONGEST_QUESTION" :placeholder="askedQuestion" autocomplete="off">
+      <label v-if="ownQuestion.trim() !== ''" class="check">
+        <input v-model="isExercise" type="checkbox"> Hide the answer until the reader asks for it
+      </label>
+    </div>
+    <CopyButton v-if="linksArrive" class="main" :text="link" what="the link">Copy a link to this run and moment</CopyButton>
+    <button v-else type="button" class="main" @click="saveReport(run)">Save as a file that plays</button>
+    <p v-if="hasLinks && linkReach === 'network'">The link works only in this network, and as long as the page is served.</p>
+    <div v-if="hasLinks && isPrivate(ownReach)" class="field reach">
+      <p v-if="!linksArrive">
+        This page {{ ownReach === 'disk' ? 'was opened from a disk' : 'is served to this computer only' }}, so a link
+        would work only here. Send the file instead: it plays in any browser.
+      </p>
+      <details :open="webCopy !== ''">
+        <summary>{{ linksArrive ? 'Links lead to another copy of the page' : 'How to get links that work elsewhere' }}</summary>
+        <div class="field">
+          <p v-if="!linksArrive">
+            For your network, run <code>etcdsim playground --serve --host 0.0.0.0</code>. For everybody, put this one
+            file on any web server.
+          </p>
+          <label for="share-address">The address that it has there</label>
+          <input id="share-address" v-model.lazy="webCopy" type="url" placeholder="https://example.org/etcdsim/" :aria-invalid="isMistyped">
+          <p v-if="isMistyped" class="trouble" role="alert">Expected an address that begins with https:// or http://.</p>
+        </div>
+      </details>
+    </div>
     <dl>
-      <dt>Report</dt>
-      <dd><button type="button" @click="saveReport(run)">Save as a file that plays</button></dd>
-      <dt>Charts</dt>
-      <dd>
-        <button type="button" @click="saveCharts('svg')">SVG</button>
-        <button type="button" @click="saveCharts('png')">PNG</button>
-      </dd>
-      <dt>Cluster</dt>
-      <dd>
-        <button type="button" :disabled="drawn !== undefined" @click="saveAnimation">
-          {{ drawn === undefined ? `Save the next ${ANIMATED_S} seconds as a GIF` : `Drawing: ${Math.round(100 * drawn)} %` }}
-        </button>
-      </dd>
+      <template v-if="linksArrive">
+        <dt>Report</dt>
+        <dd><button type="button" @click="saveReport(run)">Save as a file that plays</button></dd>
+      </template>
+      <template v-else-if="hasLinks">
+        <dt>Link</dt>
+        <dd><CopyButton :text="link" what="the link">Copy a link for this computer</CopyButton></dd>
+      </template>
+      <template v-if="!isAnswerHidden">
+        <dt>Answer</dt>
+        <dd>
+          <button type="button" @click="savePicture('png')">As one picture</button>
+          <button type="button" @click="savePicture('gif')">{{ labelOf('-answer.gif', 'As one that moves') }}</button>
+        </dd>
+        <dt>Charts</dt>
+        <dd>
+          <button type="button" @click="saveCharts('svg')">SVG</button>
+          <button type="button" @click="saveCharts('png')">PNG</button>
+        </dd>
+        <template v-if="clusterView === 'cluster'">
+          <dt>Cluster</dt>
+          <dd>
+            <button type="button" @click="saveAnimation">{{ labelOf('.gif', `The next ${ANIMATED_S} seconds as a GIF`) }}</button>
+          </dd>
+        </template>
+      </template>
       <dt>Scenario</dt>
       <dd>
         <button type="button" @click="saveFile(file, text(), 'application/yaml')">Save {{ file }}</button>
         <CopyButton :text="text" what="the scenario">Copy</CopyButton>
       </dd>
     </dl>
-    <p>With that file, the command line gives the same figures:</p>
-    <div class="command">
-      <code>{{ command }}</code>
-      <CopyButton :text="() => command" what="the command">Copy</CopyButton>
+    <p v-if="trouble" class="trouble" role="alert">{{ trouble }}</p>
+    <div>
+      <p>With that file, the command line gives the same figures:</p>
+      <div class="command">
+        <code>{{ command }}</code>
+        <CopyButton :text="() => command" what="the command">Copy</CopyButton>
+      </div>
     </div>
+    <details v-if="hasLinks" class="embedding" :open="embeds" @toggle="embeds = ($event.target as HTMLDetailsElement).open">
+      <summary>Embed a piece in a wiki or in slides</summary>
+      <div v-if="embeds" class="field">
+        <p v-if="!linksArrive">Like a link, this code works only on this computer.</p>
+        <EmbedForm />
+      </div>
+    </details>
   </section>
 </template>
 
@@ -94,27 +181,86 @@ watch(panel, async (now) => {
   position: absolute;
   z-index: 10;
   inset-inline-end: 40px;
-  width: min(430px, calc(100vw - 36px));
+  width: min(450px, calc(100vw - 36px));
   display: grid;
-  gap: 14px;
+  grid-template-columns: minmax(0, 1fr);
+  gap: 12px;
+  padding-top: 10px;
+  font-size: 14px;
+  box-shadow: 0 2px 6px #00000014, 0 16px 40px #0000001f;
 }
 h2 {
   align-items: center;
+  margin-bottom: -6px;
+}
+.main {
+  min-height: 36px;
+}
+.field {
+  display: grid;
+  grid-template-columns: minmax(0, 1fr);
+  gap: 4px;
+}
+input:not([type="checkbox"]) {
+  min-height: 34px;
+  padding: 0 10px;
+  font: inherit;
+  color: var(--ink);
+  background: var(--card);
+  border: 1px solid var(--soft);
+  border-radius: 8px;
+}
+input::placeholder {
+  color: var(--soft);
+}
+.check {
+  display: flex;
+  gap: 8px;
+  align-items: center;
+  min-height: 28px;
+  color: var(--ink);
+}
+.reach {
+  padding: 10px 14px;
+  border-radius: 10px;
+  background: color-mix(in srgb, var(--fill) 60%, var(--card));
+}
+.reach p,
+.reach label {
+  color: var(--ink);
+}
+summary {
+  color: var(--control);
+  line-height: 26px;
+  cursor: pointer;
+}
+.embedding {
+  padding-top: 10px;
+  border-top: 1px solid var(--line);
+}
+details > .field {
+  gap: 8px;
+  margin-top: 6px;
 }
 dl {
   display: grid;
-  grid-template-columns: max-content 1fr;
-  gap: 8px 20px;
-  align-items: center;
+  grid-template-columns: 72px minmax(0, 1fr);
+  gap: 8px 16px;
+  align-items: baseline;
 }
 dt,
+label,
 p {
   color: var(--soft);
+}
+.share .trouble {
+  color: var(--trouble);
 }
 dd {
   display: flex;
   flex-wrap: wrap;
   gap: 8px;
+  overflow-wrap: anywhere;
 }
 .command {
   display: flex;
@@ -123,9 +269,8 @@ dd {
   justify-content: space-between;
 }
 code {
-  overflow-x: auto;
-  white-space: nowrap;
   font-size: 13px;
+  overflow-wrap: anywhere;
 }
 @media (max-width: 860px) {
   .share {

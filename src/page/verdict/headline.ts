@@ -2,7 +2,7 @@ import { distanceChange } from '../../explain/sentence/comparison.js';
 import type { Verdict } from '../../explain/verdict/answer.js';
 import { differenceVerdict } from '../../explain/verdict/difference.js';
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
-import { durationText } from '../../words/duration.js';
+import { clockText, durationText } from '../../words/duration.js';
 import { electionsOf } from '../stage/elections.js';
 
 /** The verdict that stands on the page. */
@@ -54,7 +54,7 @@ function whatHappens(run: JudgedRun, verdict: Verdict): Verdict | undefined {
   return {
     answer: `${winner} takes over after ${durationText(electedUs - struckUs)}.`,
     reason:
-      `The others noticed that ${lost} was silent, and held an election. ` +
+      `${lost} was killed at ${clockText(struckUs - run.recording.startUs)}. ` +
       `${failures}, and the control plane is up after ${durationText(totalS * 1e6)}.`,
     figure: NEW_LEADER,
   };

@@ -43,17 +43,20 @@ let present: MoreRuns | undefined;
 /**
  * Computes more runs in the background for every run that is shown, as long as the component lives that calls it. They end at
  * once when the scenario changes.
+ *
+ * @param isForDifferences whether only a comparison with a pinned run gets any
  */
-export function followWithMoreRuns(): void {
+export function followWithMoreRuns({ isForDifferences = false } = {}): void {
   watch(session.text, stop, { flush: 'sync' });
   watch(
     [session.run, session.pinned],
-    ([run]) => {
+    ([run, pinned]) => {
       stop();
       range.value = '';
       comparison.value = undefined;
       isChance.value = false;
       if (run === undefined || run.text !== session.text.value || run.events > MOST_EVENTS) return;
+      if (isForDifferences && pinned === undefined) return;
       present = new MoreRuns(run);
       void present.go();
     },

@@ -1,0 +1,73 @@
+import { byHeading, type Groups, headingIn, OTHERS } from '../../explain/sentence/menus.js';
+
+export interface Topic {
+  readonly heading: string;
+  readonly questions: readonly { readonly name: string; readonly text: string }[];
+}
+
+/** The scenarios that ship, by what people ask, the most common first. */
+const TOPICS: Groups = {
+  'When something fails': [
+    'leader-crash',
+    'balancer-stale-pin',
+    'kubernetes-full-quota',
+    'full-database',
+    'slow-disk-phases',
+    'kubernetes-zone-returns',
+    'list-storm',
+    'forecast-thesis',
+  ],
+  Maintenance: ['etcd-upgrade', 'kubernetes-restart', 'kubernetes-defragment', 'backup', 'learner', 'month-of-growth'],
+  'Distance and speed': [
+    'control-plane-start',
+    'kubernetes-rolling-update',
+    'latency-sequential',
+    'latency-open-loop',
+    'network-technologies',
+    'apiserver-init-time',
+    'check-perf',
+    'hello',
+  ],
+  'How clients find a new leader': [
+    'balancer-dead-leader',
+    'balancer-lost-third',
+    'balancer-stale-view',
+    'balancer-recovery',
+    'balancer-late-reply',
+    'balancer-false-positive',
+  ],
+  'Which member to ask': [
+    'balancers',
+    'thesis-init-time',
+    'balancers-init',
+    'balancers-far-init',
+    'balancers-zones',
+    'balancers-zones-init',
+    'balancers-stacked',
+    'balancers-stacked-init',
+    'balancer-peer-bytes',
+  ],
+  'Seeing trouble coming': ['forecast-value', 'forecast-recorded'],
+};
+
+/**
+ * The questions that scenarios ask: the first sentence of their descriptions. Of two that ask the same, the first.
+ *
+ * @param scenarios their texts by name
+ */
+export function topicsOf(scenarios: ReadonlyMap<string, string>): readonly Topic[] {
+  const asked = [...scenarios].flatMap(([name, text]) => {
+    const description = /^description: >\n((?: {2}.*\n)+)/m.exec(text)?.[1]?.trim().replace(/\s+/g, ' ') ?? '';
+    const question = /^.*?[.?](?= |$)/.exec(description)?.[0];
+    return question?.endsWith('?') ? [{ name, text: question }] : [];
+  });
+  const sorted = byHeading(asked, TOPICS).filter(
+    ({ text }, i, all) => all.findIndex((other) => other.text === text) === i,
+  );
+  return [...Object.keys(TOPICS), OTHERS]
+    .map((heading) => ({
+      heading,
+      questions: sorted.filter(({ name }) => (headingIn(TOPICS, name) ?? OTHERS) === heading),
+    }))
+    .filter(({ questions }) => questions.length > 0);
+}

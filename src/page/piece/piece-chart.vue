@@ -1,0 +1,114 @@
+<script setup lang="ts">
+import { computed, onBeforeUnmount, onMounted, ref, useTemplateRef } from 'vue';
+import { differingWords } from '../../explain/sentence/comparison.js';
+import { type Chart, calmLimit } from '../charts/chart.js';
+import ChartPlot from '../charts/chart-plot.vue';
+import { MARGIN } from '../charts/draw.js';
+import { lengthS } from '../charts/time.js';
+import { memberTextColor } from '../member-color.js';
+import { session } from '../session.js';
+
+/** One chart, as high as there is room for. */
+const { chart } = defineProps<{ chart: Chart }>();
+
+const { pinned, previous } = session;
+const run = computed(() => session.run.value!);
+const panels = computed(() => (pinned.value === undefined ? [run.value] : [pinned.value, run.value]));
+const captions = computed(() => {
+  const [one, other] = panels.value.map(({ settings }) => settings);
+  return other === undefined ? [] : [differingWords(one!, other) || 'before', differingWords(other, one!) || 'now'];
+});
+const endS = computed<number>((before) =>
+  calmLimit(before, Math.max(...panels.value.map(({ recording }) => lengthS(recording)))),
+);
+const limit = computed<number>((before) =>
+  calmLimit(before, Math.max(...panels.value.map((each) => chart.highest(each, endS.value) ?? 1))),
+);
+
+/** The size for which the chart's labels are made, px. In a larger frame, all of it is enlarged. */
+const USUAL = { width: 860, height: 240 };
+const room = useTemplateRef('room');
+const size = ref({ width: 0, height: 0 });
+const observer = new ResizeObserver(([entry]) => {
+  size.value = { width: entry!.contentRect.width, height: entry!.contentRect.height };
+});
+onMounted(() => observer.observe(room.value!));
+onBeforeUnmount(() => observer.disconnect());
+const zoom = computed(() => Math.max(1, Math.min(size.value.width / USUAL.width, size.value.height / USUAL.height)));
+
+const sized = computed((): Chart => {
+  if (chart.highest(run.value, endS.value) === undefined) return chart;
+  return { ...chart, height: Math.max(40, Math.floor(size.value.height / zoom.value) - MARGIN.top - MARGIN.time) };
+});
+</script>
+
+<template>
+  <h2>
+    {{ chart.title }}
+    <small>
+      {{ chart.unit }}<template v-if="chart.byMember">, {{ chart.byMember }}:<b v-for="(name, i) in run.recording.members" :key="name" :style="{ color: memberTextColor(i) }">{{ name }}</b></template>
+    </small>
+  </h2>
+  <p v-if="captions.length > 0" class="panels captions">
+    <span v-for="(caption, i) in captions" :key="i">{{ caption }}</span>
+  </p>
+  <div ref="room" class="room">
+    <p v-if="panels.every((each) => chart.relevance(each) === 'none')" class="empty">This run has none.</p>
+    <div v-else class="panels plots" :style="{ width: `${100 / zoom}%`, scale: zoom }">
+      <ChartPlot
+        v-for="(panel, i) in panels"
+        :key="i"
+        :chart="sized"
+        :run="panel"
+        :before="pinned ? undefined : previous"
+        :end-s="endS"
+        :limit="limit"
+        has-time
+      />
+    </div>
+  </div>
+</template>
+
+<style scoped>
+h2 {
+  display: flex;
+  flex-wrap: wrap;
+  justify-content: space-between;
+  gap: 0 1em;
+  margin-top: 0.3em;
+  font-size: 0.85em;
+  font-weight: 600;
+}
+small {
+  font-size: inherit;
+  font-weight: 400;
+  color: var(--soft);
+}
+b {
+  margin-left: 0.35em;
+  font-weight: 600;
+}
+.room {
+  position: relative;
+  flex: 1;
+  min-height: 110px;
+}
+.panels {
+  display: grid;
+  grid-auto-flow: column;
+  grid-auto-columns: minmax(0, 1fr);
+  gap: 12px;
+}
+.captions {
+  font-size: 0.85em;
+  text-align: center;
+}
+.plots {
+  position: absolute;
+  transform-origin: 0 0;
+  font-size: 15px;
+}
+.empty {
+  color: var(--soft);
+}
+</style>

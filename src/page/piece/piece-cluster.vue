@@ -1,0 +1,110 @@
+<script setup lang="ts">
+import { computed, onBeforeUnmount, onMounted, ref, useTemplateRef } from 'vue';
+import { unbroken } from '../../words/number.js';
+import { lengthS } from '../charts/time.js';
+import { onKey } from '../cluster/keys.js';
+import MemberMenu from '../cluster/member-menu.vue';
+import StagePicture from '../cluster/stage-picture.vue';
+import { player } from '../player.js';
+import { session } from '../session.js';
+import { runStory } from '../shown-run.js';
+
+/** The cluster, what has just happened, and the least that is needed to play it. */
+const { isPlaying, nowUs, nowS } = player;
+const recording = computed(() => session.run.value!.recording);
+const happened = computed(() => runStory.value.findLast(({ atUs }) => atUs <= nowUs.value)?.text ?? '');
+const menu = useTemplateRef('menu');
+
+/** The stage is laid out for about this size, px, and then scaled to the room that there is. */
+const USUAL = { width: 600, height: 300 };
+const room = useTemplateRef('room');
+const widthPx = ref(USUAL.width);
+const observer = new ResizeObserver(([entry]) => {
+  const { width, height } = entry!.contentRect;
+  widthPx.value = Math.round(Math.min(width, Math.max(USUAL.width, (USUAL.height * width) / height), 760));
+});
+onMounted(() => {
+  observer.observe(room.value!);
+  addEventListener('keydown', onKey);
+});
+onBeforeUnmount(() => {
+  observer.disconnect();
+  removeEventListener('keydown', onKey);
+});
+
+function seek({ target }: Event): void {
+  player.seek(recording.value.startUs + (target as HTMLInputElement).valueAsNumber * 1e6);
+}
+</script>
+
+<template>
+  <div ref="room" class="room">
+    <StagePicture class="stage" :style="{ width: `${widthPx}px` }" @pick="(member, beside) => menu?.open(member, beside)" />
+  </div>
+  <p class="happened" :aria-live="isPlaying ? 'off' : 'polite'">{{ unbroken(happened) }}</p>
+  <div class="controls">
+    <button class="main" type="button" @click="player.toggle()">{{ isPlaying ? 'Pause' : 'Play' }}</button>
+    <input
+      type="range"
+      aria-label="time"
+      min="0"
+      :max="lengthS(recording)"
+      step="any"
+      :value="nowS"
+      :aria-valuetext="`${nowS.toFixed(2)} s`"
+      @input="seek"
+    >
+    <span>{{ nowS.toFixed(2) }} s</span>
+  </div>
+  <MemberMenu ref="menu" />
+</template>
+
+<style scoped>
+.room {
+  position: relative;
+  flex: 1;
+  min-height: 190px;
+  margin: 0.4em 0;
+}
+/* It only says for which width the drawing is laid out. The drawing itself fills the room. */
+.stage {
+  max-height: 0;
+  min-height: 0 !important;
+}
+.stage :deep(svg[data-stage]) {
+  position: absolute;
+  inset: 0;
+  width: 100%;
+  height: 100%;
+}
+.happened {
+  min-height: 1.4em;
+  line-height: 1.4;
+  text-align: center;
+}
+.controls {
+  display: flex;
+  align-items: center;
+  gap: 0.9em;
+}
+.main {
+  min-width: 4.6em;
+  min-height: 2.1em;
+}
+input {
+  flex: 1;
+  min-width: 0;
+  min-height: 24px;
+  accent-color: var(--ink);
+}
+span {
+  min-width: 4em;
+  text-align: right;
+  color: var(--soft);
+}
+@media (max-width: 640px) {
+  .happened {
+    min-height: 2.8em;
+  }
+}
+</style>

@@ -1,0 +1,150 @@
+<script setup lang="ts">
+import { computed, onBeforeUnmount, ref, watchEffect } from 'vue';
+import { sentenceOf } from '../../explain/sentence/sentence.js';
+import { eitherOf } from '../../words/list.js';
+import { unbroken } from '../../words/number.js';
+import { charts } from '../charts/charts.js';
+import { notice, packShown, placeOfSource } from '../navigation/open-place.js';
+import { hashOf } from '../navigation/place.js';
+import SentenceLine from '../sentence/sentence-line.vue';
+import { session } from '../session.js';
+import { askedQuestion, isAnswerHidden } from '../share/question.js';
+import { presentVerdict } from '../shown-run.js';
+import { followWithMoreRuns, presentAnswer } from '../verdict/more-runs.js';
+import { CLUSTER, pieceAt } from './piece.js';
+import PieceChart from './piece-chart.vue';
+import PieceCluster from './piece-cluster.vue';
+
+const props = defineProps<{ address: string }>();
+
+const { run, failure, sound } = session;
+const piece = computed(() => pieceAt(props.address));
+const chart = computed(() => charts.find(({ name }) => name === piece.value.shows));
+
+/** What is wrong with the address, for whoever wrote it. */
+const mistake = computed((): string | undefined => {
+  const { shows, source } = piece.value;
+  if (shows !== CLUSTER && chart.value === undefined) {
+    return `A piece cannot show "${shows}". It can show ${eitherOf([CLUSTER, ...charts.map(({ name }) => name)])}.`;
+  }
+  if (placeOfSource(source) === undefined) return `No question or scenario is called "${source}".`;
+  return run.value === undefined ? notice.value || failure.value : undefined;
+});
+
+const dragMistake = computed((): string | undefined => {
+  const { drag } = piece.value;
+  if (drag === undefined || sound.value === undefined) return undefined;
+  const numbers = sentenceOf(sound.value.settings, sound.value).flatMap((part) =>
+    typeof part !== 'string' && part.input.kind === 'number' ? part.id : [],
+  );
+  return numbers.includes(drag) ? undefined : `There is no number "${drag}" to drag, only ${eitherOf(numbers)}.`;
+});
+
+// A piece only needs them to tell a difference from chance. Its readers may not even look at it.
+followWithMoreRuns({ isForDifferences: true });
+
+const { dataset } = document.documentElement;
+watchEffect(() => {
+  if (piece.value.theme === undefined) delete dataset['theme'];
+  else dataset['theme'] = piece.value.theme;
+});
+onBeforeUnmount(() => delete dataset['theme']);
+
+/** The same run in the whole page, as the reader has changed it. */
+const whole = ref('#/');
+async function updateWhole(): Promise<void> {
+  const packed = await packShown();
+  if (packed !== undefined) whole.value = hashOf({ kind: 'run', packed });
+}
+watchEffect(() => {
+  if (run.value !== undefined) queueMicrotask(updateWhole);
+});
+</script>
+
+<template>
+  <article class="piece" :data-ready="mistake || run ? '' : undefined">
+    <h1 v-if="mistake" class="mistake">{{ mistake }}</h1>
+    <template v-else-if="run">
+      <p v-if="askedQuestion" class="question">{{ askedQuestion }}</p>
+      <SentenceLine :only="piece.drag ?? ''" />
+      <p v-if="failure || dragMistake" class="mistake" role="alert">{{ failure ?? dragMistake }}</p>
+      <button v-if="isAnswerHidden" type="button" class="main reveal" @click="isAnswerHidden = false">Show the answer</button>
+      <template v-else>
+        <p class="answer">
+          <strong aria-live="polite">{{ presentAnswer.answer }}</strong>
+          <span v-if="chart">{{ unbroken(presentVerdict?.isDifference ? presentAnswer.range : (presentVerdict?.reason ?? '')) }}</span>
+        </p>
+        <PieceChart v-if="chart" :chart="chart" />
+        <PieceCluster v-else />
+      </template>
+    </template>
+    <footer>
+      <span>{{ run && piece.drag && !dragMistake ? 'Drag the blue number.' : '' }}</span>
+      <a :href="whole" target="_blank" rel="noopener" @focus="updateWhole" @pointerenter="updateWhole">Open in etcdsim</a>
+    </footer>
+  </article>
+</template>
+
+<style scoped>
+/* It fills its frame, and everything in it grows with the frame, from a phone to a slide. */
+.piece {
+  position: fixed;
+  inset: 0;
+  display: flex;
+  flex-direction: column;
+  gap: 0.35em;
+  padding: 1em 1.25em 0.6em;
+  overflow: hidden auto;
+  background: var(--card);
+  border: 1px solid var(--line);
+  font-size: clamp(14px, min(1.9vw, 2.9vh), 30px);
+}
+.question {
+  font-weight: 600;
+  overflow-wrap: anywhere;
+}
+.piece :deep(h1) {
+  max-width: none;
+  font-size: 1em;
+  font-weight: 400;
+  line-height: 1.55;
+  letter-spacing: 0;
+}
+.answer {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: baseline;
+  gap: 0 1em;
+  color: var(--soft);
+}
+.answer span {
+  flex: 1 1 18em;
+  font-size: 0.88em;
+  line-height: 1.35;
+}
+strong {
+  color: var(--ink);
+  font-size: 1.6em;
+  font-weight: 600;
+  letter-spacing: -0.02em;
+  line-height: 1.3;
+}
+.reveal {
+  margin: auto;
+}
+.mistake {
+  color: var(--trouble);
+  overflow-wrap: anywhere;
+}
+footer {
+  display: flex;
+  justify-content: space-between;
+  margin-top: auto;
+  font-size: 0.85em;
+  line-height: 24px;
+  color: var(--soft);
+}
+a {
+  color: var(--control);
+}
+</style>

@@ -1,0 +1,180 @@
+import { applyPalette, GIFEncoder } from 'gifenc';
+import { createApp, nextTick } from 'vue';
+import { parse, stringify } from 'yaml';
+import { differingWords } from '../../explain/sentence/comparison.js';
+import { plainText, sentenceOf } from '../../explain/sentence/sentence.js';
+import { COLORS } from '../../report/colors.js';
+import { secondsAt } from '../charts/time.js';
+import StagePicture from '../cluster/stage-picture.vue';
+import { hashOf, place } from '../navigation/place.js';
+import { player } from '../player.js';
+import { content } from '../report/content.js';
+import { session } from '../session.js';
+import { presentVerdict, runStory, ways } from '../shown-run.js';
+import { presentAnswer } from '../verdict/more-runs.js';
+import { type DecisiveSeconds, decisiveSeconds, framesOf } from './decisive-seconds.js';
+import { packRun } from './link.js';
+import { linkReach, pageAddress } from './page-address.js';
+import { BLEED, PictureSheet, type PictureWords, STAGE } from './picture-sheet.js';
+import { askedQuestion, shownRun } from './question.js';
+import { isPrivate } from './reach.js';
+import { imageOf, pageRules, pngOf } from './svg-image.js';
+
+export type PictureFormat = 'gif' | 'png';
+
+const FRAMES = 90;
+const FRAME_MS = 80;
+/** The end stays for a while before it all begins again. */
+const LAST_FRAME_MS = 2500;
+
+/**
+ * Draws one picture to forward: question, answer, the decisive seconds and the link. In a GIF, the seconds play.
+ *
+ * @param progress is told the share that is done
+ * @returns undefined if the scenario was changed meanwhile
+ */
+export async function pictureOf(format: PictureFormat, progress: (share: number) => void): Promise<Blob | undefined> {
+  const run = session.run.value!;
+  const nowUs = player.nowUs.value;
+  const seconds = decisiveSeconds(run, { story: runStory.value, travelUs: ways.value!.typicalUs, nowUs });
+  const scale = format === 'png' ? 2 : 1;
+  const sheet = new PictureSheet(await wordsOf(seconds), scale);
+  player.isPlaying.value = false;
+  const stage = await hiddenStage(scale);
+  const draw = async (atUs: number): Promise<void> => {
+    player.seek(atUs);
+    await nextTick();
+    sheet.draw(player.nowS.value, await stage.image());
+  };
+  try {
+    if (format === 'png') {
+      await draw(seconds.stillUs);
+      return await pngOf(sheet.canvas);
+    }
+    const gif = new Animation(sheet);
+    for (const [frame, atUs] of framesOf(seconds, FRAMES).entries()) {
+      if (session.run.value !== run) return undefined;
+      await draw(atUs);
+      gif.add(frame === FRAMES - 1 ? LAST_FRAME_MS : FRAME_MS);
+      progress((frame + 1) / FRAMES);
+    }
+    return gif.finish();
+  } finally {
+    stage.remove();
+    player.seek(nowUs);
+  }
+}
+
+async function wordsOf({ events, stopsUs }: DecisiveSeconds): Promise<PictureWords> {
+  const { settings, recording } = session.run.value!;
+  const other = session.pinned.value?.settings;
+  const instead = other === undefined ? '' : differingWords(other, settings);
+  return {
+    question: askedQuestion.value,
+    ...presentAnswer.value,
+    reason: presentVerdict.value!.reason,
+    scenario: `${plainText(sentenceOf(settings, { data: session.sound.value?.data }))}${instead && ` Compared with: ${instead}.`}`,
+    events: events.map(({ atUs, text }) => ({ atS: secondsAt(recording, atUs), text })),
+    link: await shortLink(secondsAt(recording, stopsUs[0]!)),
+    version: __VERSION__,
+  };
+}
+
+/** The fewer characters, the larger the squares of its code. Undefined if nobody else could open it. */
+async function shortLink(atS: number): Promise<string | undefined> {
+  if (content !== undefined || isPrivate(linkReach.value)) return undefined;
+  const shown = shownRun()!;
+  if (place.value.kind !== 'run' && shown.question === undefined) return `${pageAddress.value}${hashOf(place.value)}`;
+  const bare = (text: string): string => stringify({ ...parse(text), description: undefined, sweep: undefined });
+  const packed = await packRun({
+    ...shown,
+    atS,
+    hidesAnswer: false,
+    text: bare(shown.text),
+    pinned: shown.pinned && bare(shown.pinned),
+  });
+  return `${pageAddress.value}${hashOf({ kind: 'run', packed })}`;
+}
+
+/** A cluster of its own, out of sight, so that the picture is the same on every screen and whatever the page shows. */
+async function hiddenStage(scale: number): Promise<{ image(): Promise<HTMLImageElement>; remove(): void }> {
+  const host = document.createElement('div');
+  host.style.cssText = `position: fixed; top: 0; left: -9999px; width: ${STAGE.width}px`;
+  host.inert = true;
+  document.body.append(host);
+  const app = createApp(StagePicture);
+  app.mount(host);
+  // It has measured its width after one frame.
+  await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
+  const rules = document.createElementNS('http://www.w3.org/2000/svg', 'style');
+  rules.textContent = pageRules();
+  return {
+    image() {
+      const svg = host.querySelector('svg')!.cloneNode(true) as SVGSVGElement;
+      const { width, height } = host.querySelector('svg')!.viewBox.baseVal;
+      svg.setAttribute('viewBox', `${-BLEED} ${-BLEED} ${width + 2 * BLEED} ${height + 2 * BLEED}`);
+      svg.setAttribute('width', String((STAGE.width + 2 * BLEED) * scale));
+      svg.setAttribute('height', String((STAGE.height + 2 * BLEED) * scale));
+      svg.setAttribute('style', "color-scheme: light; font-family: 'Inter Variable', sans-serif");
+      svg.prepend(rules);
+      return imageOf(new XMLSerializer().serializeToString(svg));
+    },
+    remove() {
+      app.unmount();
+      host.remove();
+    },
+  };
+}
+
+/** The last of a GIF's 256 colours, which the palette leaves free, means: as in the frame before. */
+const UNCHANGED = 255;
+/** Keeps a frame beneath the next one. */
+const KEEP = 1;
+
+/** Steps from white to a colour, for smooth edges. */
+const SHADES = 20;
+
+/** White, and the colours of the page on white. */
+const PALETTE: readonly (readonly number[])[] = [
+  [255, 255, 255],
+  ...Object.values(COLORS)
+    .filter((color) => color !== COLORS.card)
+    .map(({ light }) => [1, 3, 5].map((at) => Number.parseInt(light.slice(at, at + 2), 16)))
+    .flatMap((rgb) =>
+      Array.from({ length: SHADES }, (_, i) => rgb.map((part) => Math.round(255 - ((255 - part) * (i + 1)) / SHADES))),
+    ),
+];
+
+/** A GIF of what a sheet shows, one moment after the other. Only what changes is stored. */
+class Animation {
+  private readonly gif = GIFEncoder();
+  private readonly sheet: PictureSheet;
+  private before: Uint8Array | undefined;
+
+  constructor(sheet: PictureSheet) {
+    this.sheet = sheet;
+  }
+
+  add(delay: number): void {
+    const { before, sheet } = this;
+    const colors = applyPalette(sheet.pixels, PALETTE);
+    const { width, height } = sheet.canvas;
+    if (before === undefined) {
+      this.gif.writeFrame(colors, width, height, { palette: PALETTE, delay, dispose: KEEP });
+    } else {
+      const changes = colors.map((color, i) => (color === before[i] ? UNCHANGED : color));
+      this.gif.writeFrame(changes, width, height, {
+        delay,
+        dispose: KEEP,
+        transparent: true,
+        transparentIndex: UNCHANGED,
+      });
+    }
+    this.before = colors;
+  }
+
+  finish(): Blob {
+    this.gif.finish();
+    return new Blob([this.gif.bytes()], { type: 'image/gif' });
+  }
+}

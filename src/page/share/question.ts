@@ -1,0 +1,49 @@
+import { computed, ref } from 'vue';
+import { QUESTIONS } from '../lessons/questions.js';
+import { place } from '../navigation/place.js';
+import { SHIPPED_QUESTIONS } from '../navigation/shipped.js';
+import { player } from '../player.js';
+import { session } from '../session.js';
+import { presentVerdict } from '../shown-run.js';
+import type { SharedRun } from './link.js';
+
+/** The reader's own question, or that of whoever sent the link; empty if there is none. */
+export const ownQuestion = ref('');
+
+/** Whether links and files begin without the answer, as an exercise. */
+export const isExercise = ref(false);
+
+/** Whether the reader has still to ask for the answer. */
+export const isAnswerHidden = ref(false);
+
+/** Shows the question that came with a link or a file, or none. */
+export function takeQuestion({
+  question = '',
+  hidesAnswer = false,
+}: Pick<SharedRun, 'question' | 'hidesAnswer'>): void {
+  ownQuestion.value = question;
+  isExercise.value = hidesAnswer;
+  isAnswerHidden.value = hidesAnswer;
+}
+
+/** The question that the run answers, whoever asked it; empty if nobody did. */
+export const askedQuestion = computed((): string => {
+  const top = QUESTIONS.find(({ name }) => name === presentVerdict.value?.question);
+  const now = place.value;
+  const shipped = now.kind === 'scenario' ? SHIPPED_QUESTIONS.get(now.name) : undefined;
+  return ownQuestion.value.trim() || (top?.text ?? shipped ?? '');
+});
+
+/** The run and the moment that are shown, with the reader's question. */
+export function shownRun(): SharedRun | undefined {
+  const run = session.run.value;
+  if (run === undefined) return undefined;
+  const question = ownQuestion.value.trim();
+  return {
+    text: run.text,
+    atS: player.nowS.value,
+    pinned: session.pinned.value?.text,
+    version: __VERSION__,
+    ...(question !== '' && { question, hidesAnswer: isExercise.value }),
+  };
+}

@@ -1,0 +1,28 @@
+/** Who can open an address: nobody else, those in the same network, or everybody who is allowed to. */
+export type Reach = 'disk' | 'computer' | 'network' | 'web';
+
+const LOOPBACK = /^(127\.\d+\.\d+\.\d+|0\.0\.0\.0|\[::1?\]|(.+\.)?localhost)$/;
+const PRIVATE = /^((10\.\d+|192\.168|169\.254|172\.(1[6-9]|2\d|3[01]))\.\d+\.\d+|\[f[cd]\w\w:.*|.+\.local)$/;
+
+export function reachOf(address: string): Reach {
+  const { protocol, hostname } = new URL(address);
+  if (protocol !== 'http:' && protocol !== 'https:') return 'disk';
+  if (LOOPBACK.test(hostname)) return 'computer';
+  return PRIVATE.test(hostname) ? 'network' : 'web';
+}
+
+/** An address as somebody types or pastes it, without what follows `#`; undefined if it is none of the web. */
+export function webAddress(typed: string): string | undefined {
+  const text = typed.trim().replace(/#.*/s, '');
+  if (!/^https?:\/\/\S+$/i.test(text)) return undefined;
+  try {
+    return new URL(text).href;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Whether links would open on this computer only. */
+export function isPrivate(reach: Reach): boolean {
+  return reach === 'disk' || reach === 'computer';
+}

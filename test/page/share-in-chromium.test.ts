@@ -1,0 +1,146 @@
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { Browser, Locator, Page } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { emptyFolder } from '../cli/invoke.js';
+import { CHROMIUM, open, PLAYGROUND, startChromium } from './chromium.js';
+
+const QUESTION = 'Does <b>anybody</b> notice?';
+
+async function saved(page: Page, button: string): Promise<string> {
+  const [download] = await Promise.all([
+    page.waitForEvent('download'),
+    page.getByRole('button', { name: button }).click(),
+  ]);
+  const file = join(emptyFolder(), download.suggestedFilename());
+  await download.saveAs(file);
+  return file;
+}
+
+/** Presses a button as on a plain http address, where there is no `navigator.clipboard`. */
+async function copied(page: Page, button: string): Promise<string> {
+  await page.evaluate(`
+    Object.defineProperty(navigator, 'clipboard', { value: undefined, configurable: true });
+    globalThis.copied = new Promise((done) => addEventListener('copy', (event) => done(event.clipboardData.getData('text/plain'))));
+    0`);
+  await page.getByRole('button', { name: button }).click();
+  return page.evaluate<string>('copied');
+}
+
+/** Notes what the page orders from its threads: `0` for the run that is shown, others for those in the background. */
+async function noteOrders(page: Page): Promise<() => Promise<number[]>> {
+  await page.evaluate(`{
+    const post = Worker.prototype.postMessage;
+    globalThis.orders = [];
+    Worker.prototype.postMessage = function (order) { orders.push(order.replication); post.call(this, order); };
+  }`);
+  return () => page.evaluate<number[]>('orders.splice(0)');
+}
+
+const distance = (within: Pick<Locator, 'getByRole'>): Locator =>
+  within.getByRole('spinbutton', { name: /on its way/ });
+
+describe.skipIf(CHROMIUM === undefined)('sharing in Chromium', () => {
+  let browser: Browser;
+  beforeAll(async () => {
+    browser = await startChromium();
+  });
+  afterAll(() => browser?.close());
+
+  test('a link and a file carry question, comparison and moment; from a disk, the file comes first', async () => {
+    const { page, troubles } = await open(browser, { hash: '#/scenario/hello', reducedMotion: 'reduce' });
+    await page.getByRole('button', { name: 'compare with …' }).click();
+    await page.getByRole('option', { name: 'to the leader only' }).click();
+    await page.locator('.verdict strong', { hasText: 'saves' }).waitFor();
+    await page.getByRole('slider', { name: 'time', exact: true }).press('PageUp');
+    const moment = String(
+      await page
+        .locator('#cluster')
+        .getByText(/^at [\d.]+ s$/)
+        .textContent(),
+    );
+    await page.getByRole('button', { name: 'Share' }).click();
+    await page.getByText('a link would work only here').waitFor();
+    await page.getByRole('button', { name: 'Save as a file that plays' }).and(page.locator(':focus')).waitFor();
+    await page.getByLabel('A question of your own').fill(QUESTION);
+    await page.getByLabel('Hide the answer').check();
+    const file = await saved(page, 'Save as a file that plays');
+
+    await page.getByText('How to get links that work elsewhere').click();
+    await page.getByLabel('The address that it has there').fill('https://example.org/sim/');
+    await page.keyboard.press('Tab');
+    const link = new URL(await copied(page, 'Copy a link to this run'));
+    expect(link.href).toMatch(/^https:\/\/example\.org\/sim\/#\/run\/2/);
+    const picture = await readFile(await saved(page, 'As one picture'));
+    expect([picture.toString('latin1', 1, 4), picture.readUInt32BE(16)]).toEqual(['PNG', 2400]);
+
+    for (const where of [{ file }, { hash: link.hash }]) {
+      const reader = await open(browser, where);
+      await reader.page.getByText(QUESTION).waitFor();
+      await reader.page.locator('h1', { hasText: 'to each in turn | to the leader only' }).waitFor();
+      expect(await reader.page.locator('.verdict, #cluster').count()).toBe(0);
+      await reader.page.getByRole('button', { name: 'Show the answer' }).click();
+      await reader.page.locator('.verdict strong', { hasText: 'saves' }).waitFor();
+      await reader.page.getByText(moment, { exact: true }).waitFor();
+      expect(reader.troubles).toEqual([]);
+    }
+    expect(troubles).toEqual([]);
+  });
+
+  test('the code of a piece works in a sandbox of another page, and a wrong address says what is right', async () => {
+    const { page, troubles } = await open(browser, { hash: '#/scenario/hello' });
+    await page.getByRole('button', { name: 'Share' }).click();
+    await page.getByText('Embed a piece').click();
+    await page.getByLabel('Colours').selectOption('dark');
+    const code = await copied(page, 'Copy the code');
+    const wiki = join(emptyFolder(), 'wiki.html');
+    await writeFile(wiki, code.replace('<iframe', '<iframe sandbox="allow-scripts allow-same-origin"'));
+    await page.goto(String(pathToFileURL(wiki)));
+    const piece = page.frameLocator('iframe');
+    const before = String(await piece.locator('strong').textContent());
+    expect(await piece.getByRole('spinbutton').count()).toBe(1);
+    await distance(piece).press('PageUp');
+    await piece.locator('strong').filter({ hasNotText: before }).waitFor();
+    await piece
+      .locator('[data-theme=dark]')
+      .getByRole('slider', { name: /^Each request/ })
+      .waitFor();
+
+    for (const [address, words] of [
+      ['cluster/election', 'The election takes'],
+      ['cluster/election?drag=speed', /only workload\.count.*distance/],
+      ['pie/election', /cannot show "pie".*requests/],
+      ['cluster/nobody', 'No question or scenario is called "nobody"'],
+      ['cluster/2abc', 'This link is damaged'],
+    ] as const) {
+      await page.goto(`${pathToFileURL(PLAYGROUND)}#/piece/${address}`);
+      await page.getByText(words).waitFor();
+    }
+    expect(troubles).toEqual([]);
+  });
+
+  test('a setting that was tried is not computed again, nor are its twenty runs', async () => {
+    const { page, troubles } = await open(browser, { hash: '#/scenario/hello' });
+    const range = page.getByText(/in twenty runs$/);
+    const first = await range.textContent();
+    const orders = await noteOrders(page);
+    await distance(page).press('PageUp');
+    await range.filter({ hasNotText: first! }).waitFor();
+    expect((await orders()).length).toBeGreaterThanOrEqual(20);
+    await distance(page).press('PageDown');
+    await page.getByText(first!).waitFor();
+    expect(await orders()).toEqual([]);
+
+    // The comparison is chosen before the run of 11 ms can be there.
+    await page.getByRole('button', { name: 'compare with …' }).click();
+    await page.evaluate(`(async () => {
+      document.querySelector('[aria-label*="on its way"]').dispatchEvent(new KeyboardEvent('keydown', { key: 'ArrowUp' }));
+      await Promise.resolve();
+      [...document.querySelectorAll('[role=option]')].find((each) => each.textContent.includes('leader only')).click();
+    })()`);
+    await page.locator('.verdict strong', { hasText: 'saves' }).waitFor();
+    expect(await page.locator('h1 .instead').allTextContents()).toEqual(['to each in turn | ']);
+    expect(troubles).toEqual([]);
+  });
+});

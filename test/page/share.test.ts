@@ -1,0 +1,108 @@
+import { describe, expect, test } from 'vitest';
+import { storyOf } from '../../src/explain/why/story.js';
+import { accuracyOf } from '../../src/page/accuracy/accuracy.js';
+import { topicsOf } from '../../src/page/navigation/topics.js';
+import { addressOf, embedCode, pieceAt } from '../../src/page/piece/piece.js';
+import { decisiveSeconds, framesOf } from '../../src/page/share/decisive-seconds.js';
+import { reachOf, webAddress } from '../../src/page/share/reach.js';
+import type { ReproduceRow } from '../../src/run/result.js';
+import { SHIPPED } from '../explain/sentence/shipped.js';
+import { recorded } from './recorded.js';
+
+test.each([
+  ['file:///tmp/index.html', 'disk'],
+  ['content://downloads/1', 'disk'],
+  ['http://127.0.0.1:8379/', 'computer'],
+  ['http://localhost/', 'computer'],
+  ['http://[::1]:8379/', 'computer'],
+  ['http://192.168.1.7:8379/', 'network'],
+  ['http://172.20.0.1/', 'network'],
+  ['http://laptop.local/', 'network'],
+  ['https://example.org/etcdsim/', 'web'],
+  ['https://10.example.org/', 'web'],
+])('a link to %s reaches: %s', (address, reach) => {
+  expect(reachOf(address)).toBe(reach);
+});
+
+test('only an address of the web is taken for a copy of the page', () => {
+  expect(webAddress(' https://example.org/a.html#/run/2abc ')).toBe('https://example.org/a.html');
+  for (const typed of ['', 'example.org', 'ftp://example.org', 'https://', 'https://a b']) {
+    expect(webAddress(typed)).toBeUndefined();
+  }
+});
+
+describe('a piece', () => {
+  test('is read from the address that was written for it, and from one that was typed', () => {
+    const piece = { shows: 'errors', source: '2a-_b', drag: 'faults[0].at', theme: 'dark' } as const;
+    expect(pieceAt(addressOf(piece))).toEqual(piece);
+    expect(pieceAt('errors/2a-_b?theme=dark&drag=faults[0].at')).toEqual(piece);
+    expect(addressOf(pieceAt('cluster/hello?theme=pink'))).toBe('cluster/hello');
+  });
+
+  test('has code in which a question stays text', () => {
+    const code = embedCode('https://example.org/#/piece/a/b?drag=c&theme=dark', {
+      title: 'Is "<1 s" enough?',
+      heightPx: 9,
+    });
+    expect(code).toContain('drag=c&amp;theme=dark" title="Is &quot;&lt;1 s&quot; enough?"');
+  });
+});
+
+describe('the decisive seconds', () => {
+  const TEXT = `name: test
+cluster: { leader: m1 }
+network: { members: { egress: { delay: 10ms } } }
+workload: { kind: open-loop, operations: put, rate: 20/s, timeout: 1s }
+stop: { after: 9s }
+`;
+  function secondsOf(faults: string) {
+    const run = recorded(`${TEXT}faults: ${faults}\n`);
+    const { recording } = run;
+    const seconds = decisiveSeconds(run, { story: storyOf(recording), travelUs: 10_000, nowUs: recording.startUs });
+    const framesS = framesOf(seconds, 30).map((atUs) => (atUs - recording.startUs) / 1e6);
+    expect(framesS).toEqual([...new Set(framesS)].sort((a, b) => a - b));
+    return { kinds: seconds.events.map(({ moment }) => moment?.kind), fromS: framesS[0]!, toS: framesS.at(-1)! };
+  }
+
+  test('go from the fault that did the damage to the new leader', () => {
+    const { kinds, fromS, toS } = secondsOf(
+      '[{ at: 1s, action: pause, target: m2, for: 200ms }, { at: 4s, action: crash, target: m1 }]',
+    );
+    expect([kinds[0], kinds.at(-1)]).toEqual(['fault-struck', 'became-leader']);
+    expect(fromS).toBeCloseTo(3.95);
+    expect(toS).toBeGreaterThan(5);
+    expect(toS).toBeLessThan(7);
+  });
+
+  test('last as long as a fault that causes no election', () => {
+    const { fromS, toS } = secondsOf('[{ at: 2s, action: slow-disk, target: m2, extra: 300ms, for: 3s }]');
+    expect([fromS, toS]).toEqual([expect.closeTo(1.95), expect.closeTo(5.05)]);
+  });
+
+  test('show a few requests of a run in which nothing fails', () => {
+    expect(secondsOf('[]')).toEqual({ kinds: [], fromS: expect.closeTo(4.5, 0), toS: expect.closeTo(4.7, 0) });
+  });
+});
+
+test('questions stand under what they are about, failures first, and none twice', () => {
+  const mine = 'description: >\n  What if? Then this.\n';
+  const topics = topicsOf(new Map([['a-new-one', mine], ...SHIPPED]));
+  expect(topics[0]!.questions[0]!.name).toBe('leader-crash');
+  expect(topics.at(-1)!.questions[0]).toEqual({ name: 'a-new-one', text: 'What if?' });
+  const texts = topics.flatMap(({ questions }) => questions.map(({ text }) => text));
+  expect(new Set(texts).size).toBe(texts.length);
+});
+
+test('only experiments with a miss are called inaccurate, in words without marks', () => {
+  const figure = (status: ReproduceRow['status'], error: number) =>
+    ({ status, error, measured: 1, simulated: 1 + error }) as ReproduceRow;
+  const experiments = [
+    { name: 'thesis-init', summary: 'all agree', figures: [figure('ok', 0)] },
+    { name: 'pairs', summary: 'two miss', figures: [figure('ok', 0.9), figure('known', 0.2), figure('known', -0.4)] },
+  ];
+  const page =
+    '\n## Known inaccuracies\n- `thesis-init`: fine.\n- `pairs`: a `get` takes\n  360 us.\n## Other\n- `pairs`: not this.';
+  expect(accuracyOf(experiments, page).inaccuracies).toEqual([
+    { summary: 'two miss', figures: 3, misses: 2, worstError: -0.4, reason: 'a get takes 360 µs.' },
+  ]);
+});
