@@ -44,3 +44,28 @@ export function axisLabels(values: readonly string[]): readonly string[] {
   const short = values.map(axisLabel);
   return values.map((value, i) => (short.indexOf(short[i]!) === short.lastIndexOf(short[i]!) ? short[i]! : value));
 }
+
+/**
+ * Labels for people alone. Of a map, they have the first key and the innermost ones, without those that all values share:
+ * `{ fsync: { lognormal: { median: 3ms, sigma: 0.6 } } }` is `fsync median 3ms, sigma 0.6`.
+ */
+export function readableLabels(values: readonly string[]): readonly string[] {
+  const labels = axisLabels(values);
+  const leaves = labels.map((label) =>
+    /^[{[]/.test(label)
+      ? [...label.matchAll(/([\w-]+): *([^\s{}[\],][^{}[\],]*)/g)].map(([, key, value]) => `${key} ${value!.trim()}`)
+      : [],
+  );
+  const maps = leaves.filter((own) => own.length > 0);
+  const short = labels.map((label, i) => {
+    if (leaves[i]!.length === 0) return label;
+    const own = leaves[i]!.filter((leaf) => maps.length === 1 || !maps.every((other) => other.includes(leaf)));
+    const name = axisLabel(label) === label ? /^\{ *([\w-]+): *\{/.exec(label)?.[1] : axisLabel(label);
+    return (
+      [name ?? '', own.filter((leaf) => !/^(name|action) /.test(leaf) || name === undefined).join(', ')]
+        .join(' ')
+        .trim() || label
+    );
+  });
+  return new Set(short).size === short.length ? short : labels;
+}

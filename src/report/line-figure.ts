@@ -145,12 +145,12 @@ function apart(positions: readonly number[], gap: number): number[] {
   );
 }
 
-function isSound([x, y]: Point): boolean {
+export function isSound([x, y]: Point): boolean {
   return Number.isFinite(x) && Number.isFinite(y);
 }
 
 /** As d3's, but with a logarithm that is the same everywhere. */
-function logarithmicScale(values: readonly number[], range: readonly [number, number]) {
+export function logarithmicScale(values: readonly number[], range: readonly [number, number]) {
   const logs = values.map((value) => log(value));
   const [low, high] = [logs.reduce((a, b) => Math.min(a, b)), logs.reduce((a, b) => Math.max(a, b))];
   const scale = scaleLinear()
@@ -166,7 +166,7 @@ function logarithmicScale(values: readonly number[], range: readonly [number, nu
 }
 
 /** The range of an axis: it contains 0, and is never empty. */
-function extent(values: readonly number[]): [number, number] {
+export function extent(values: readonly number[]): [number, number] {
   const low = values.reduce((least, value) => Math.min(least, value), 0);
   const high = values.reduce((most, value) => Math.max(most, value), 0);
   return high > low ? [low, high] : [low, low + 1];
@@ -176,14 +176,14 @@ function extent(values: readonly number[]): [number, number] {
  * How far the vertical axis may go. The interval of a few runs may reach below 0, where a time or a number never is, and so far up that
  * the lines would lie flat.
  */
-function limitsOf(points: readonly Point[]): readonly [least: number, most: number] {
+export function limitsOf(points: readonly Point[]): readonly [least: number, most: number] {
   const highest = points.reduce((most, [, y]) => Math.max(most, y), 0);
   const isPositive = highest > 0 && points.every(([, y]) => y >= 0);
   return isPositive ? [0, 2 * highest] : [Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY];
 }
 
 /** The ends of a point's interval; the value itself if it has none. */
-function bandOf([, value, low = value, high = value]: Point): readonly [low: number, high: number] {
+export function bandOf([, value, low = value, high = value]: Point): readonly [low: number, high: number] {
   return Number.isFinite(low) && Number.isFinite(high) ? [low, high] : [value, value];
 }
 

@@ -56,11 +56,11 @@ export function plotArea(heading: Heading, { ticks, beside }: { ticks: readonly 
   return { left: edge + widest + 10, right: width - edge - beside, top, bottom: top + height };
 }
 
-function edgeOf(width: number): number {
+export function edgeOf(width: number): number {
   return width < WIDTH ? 18 : 28;
 }
 
-function headingHeight(heading: Heading): number {
+export function headingHeight(heading: Heading): number {
   const rows = keyPlaces(heading).at(-1)?.row ?? -1;
   return belowTitle(heading) + (subtitleOf(heading) === '' ? 0 : 20) + (rows + 1) * KEY_LINE;
 }
@@ -110,23 +110,31 @@ export function tickTexts(texts: readonly string[], unit: string): string[] {
   return texts.map((text, i) => (i === texts.length - 1 && unit !== '' ? `${text} ${unit}` : text));
 }
 
-export function plotDocument(
-  heading: Heading,
-  { area, x, y, below = 0 }: { area: PlotArea; x: readonly Tick[]; y: readonly Tick[]; below?: number },
-  data: readonly string[],
-): string {
-  const { title, aside, xLabel, keys, width } = heading;
+/** Title, subtitle and keys. They end at `headingHeight`. */
+export function headingParts(heading: Heading): string[] {
+  const { aside, keys, width } = heading;
   const edge = edgeOf(width);
   const subtitle = subtitleOf(heading);
   const titleEnd = belowTitle(heading);
   const keysTop = titleEnd + (subtitle === '' ? 17 : 37);
   const places = keyPlaces(heading);
   const hasAside = aside !== undefined && isBeside(heading);
-  return svgDocument({ width, height: area.bottom + (xLabel === '' ? 46 : 68) + below, title }, [
+  return [
     ...titleLines(heading).map((line, i) => textAt(edge, edge + 14 + i * TITLE_LINE, line, TITLE)),
     ...(hasAside ? [textAt(width - edge, edge + 14, aside, { anchor: 'end', color: SOFT })] : []),
     ...(subtitle === '' ? [] : [textAt(edge, titleEnd + 12, subtitle, { color: SOFT })]),
     ...keys.map((key, i) => keyAt(key, places[i]!.x, keysTop + places[i]!.row * KEY_LINE)),
+  ];
+}
+
+export function plotDocument(
+  heading: Heading,
+  { area, x, y, below = 0 }: { area: PlotArea; x: readonly Tick[]; y: readonly Tick[]; below?: number },
+  data: readonly string[],
+): string {
+  const { title, xLabel, width } = heading;
+  return svgDocument({ width, height: area.bottom + (xLabel === '' ? 46 : 68) + below, title }, [
+    ...headingParts(heading),
     ...y.map(
       ({ at, text }) =>
         `<path d="M${px(area.left)},${px(at)}H${px(area.right)}" stroke="${GRID}"/>` +

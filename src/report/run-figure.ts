@@ -1,7 +1,7 @@
 import { sum } from 'd3-array';
 import { scaleLinear } from 'd3-scale';
 import type { Leadership } from '../run/leaderships.js';
-import type { RunResult } from '../run/result.js';
+import type { FigureSpec, RunResult } from '../run/result.js';
 import { colorOfMember } from './colors.js';
 import { px, SOFT, TROUBLE, textAt, textWidth } from './figure-frame.js';
 import { type Heading, plotArea, plotDocument, tickTexts, WIDTH } from './plot-frame.js';
@@ -79,6 +79,22 @@ export function runFigureSvg({ startUs, endUs, series, leaderships }: RunFigureS
       ...spans,
     ],
   );
+}
+
+/** More points than these blur a line of a column's width. */
+const MOST_POINTS = 120;
+
+/** For a paper: the requests that each member received, as lines. */
+export function runPaperFigure({ startUs, endUs, series }: RunFigureSpec): FigureSpec {
+  const endS = Math.max(1, (endUs - startUs) / 1e6);
+  const widthS = WIDTHS_S.find((each) => endS / each <= MOST_POINTS) ?? WIDTHS_S.at(-1)!;
+  return {
+    ...{ title: 'Requests per second', xLabel: 'time', xUnit: 's', yLabel: 'requests (1/s)' },
+    series: series.map(({ name, points }) => ({
+      name: name.replace(/^requests /, ''),
+      points: perSecond(points, widthS, endS).map((rate, i) => [Math.min(endS, (i + 1) * widthS), rate]),
+    })),
+  };
 }
 
 const LABEL = { size: 12, bold: true } as const;

@@ -5,9 +5,11 @@ interface Named {
   readonly measured?: boolean;
 }
 
-const SERIES_COLORS = Object.entries(COLORS)
-  .filter(([name]) => name.startsWith('member-'))
-  .map(([, { light }]) => light);
+/** So many lines can be told apart. */
+export const SERIES_COLORS: readonly string[] = [
+  ...Object.entries(COLORS).flatMap(([name, { light }]) => (name.startsWith('member-') ? [light] : [])),
+  COLORS.ink.light,
+];
 
 /** A colour for each series. A measured one has the colour of its simulated counterpart. */
 export function colorsByName(series: readonly Named[]): ReadonlyMap<string, string> {

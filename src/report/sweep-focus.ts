@@ -1,30 +1,152 @@
 import { groupBy } from '../engine/index.js';
 import { inReadingOrder, isHeadline } from '../run/metrics.js';
 import type { CellResult } from '../run/sweep/cell.js';
+import { isShown, readTogether } from '../run/sweep/many-comparisons.js';
+import { pairedDifferences } from '../run/sweep/paired-differences.js';
+import { mean } from '../run/sweep/statistics.js';
 import type { Cell } from './cells.js';
 
-/**
- * The figure that a sweep is about, unless somebody says otherwise: the first of the important ones that every cell has and that
- * is not the same in all of them.
- */
-export function mainMetric(cells: readonly CellResult[]): string {
-  const names = Object.keys(cells[0]?.metrics ?? {}).filter(isHeadline);
-  const shared = inReadingOrder(names).filter((name) => cells.every(({ metrics }) => name in metrics));
-  const plain = shared.filter((name) => !/_(median|p95|p99|min|max|count)$/.test(name));
-  return firstThatDiffers(cells, plain) ?? 'virtual_time';
+/** A finished sweep, and what its user has chosen. */
+export interface Swept {
+  readonly axes: readonly Axis[];
+  readonly cells: readonly CellResult[];
+  /** The figure that it is about; default: the most important one that differs. */
+  readonly metric?: string | undefined;
+  /** The axis whose values are compared; default: the balancers, or the first that is not a number. */
+  readonly axis?: string | undefined;
 }
 
-/** The first of these figures that is not the same in all runs; if all are, the first. Every run must have them. */
-export function firstThatDiffers(cells: readonly CellResult[], metrics: readonly string[]): string | undefined {
-  const valueIn = ({ metrics: measured }: CellResult, metric: string): number => measured[metric]!.value;
-  return (
-    metrics.find((metric) => cells.some((cell) => valueIn(cell, metric) !== valueIn(cells[0]!, metric))) ?? metrics[0]
-  );
+/** What the headline, the chart and the first table of a sweep are about. */
+export interface Focus {
+  readonly metric: string;
+  /** The other important figures that differ, in the order in which people read them. */
+  readonly alsoDifferent: readonly string[];
+  /** The axis whose values are compared with each other; undefined for a single axis of numbers, and for samples. */
+  readonly compared: string | undefined;
+  /** The same, or else the single axis of numbers; with its value that does best in the figure. */
+  readonly ranked: { readonly axis: string; readonly best: string } | undefined;
+}
+
+/** Smaller differences do not matter to anybody, however certain they are. */
+export const LEAST_SHARE = 0.01;
+/** A figure that differs by less yields to a less important one that differs by more. */
+const CLEAR_SHARE = 0.1;
+/** Whoever runs such a workload asks for this figure first. */
+const ASKED_FOR = ['total', 'rollout', 'benchmark_requests_per_second'];
+/** Neither more nor less of these is better, or they repeat another figure. */
+const NEUTRAL = /^(operations|etcd_requests|warm_up|steady|benchmark_(stddev|fastest))$|_(median|p95|min|max|count)$/;
+const MORE_IS_BETTER = /^(throughput|operations|check_passed|forecast_right|benchmark_requests_per_second)/;
+
+export function isMoreBetter(metric: string): boolean {
+  return MORE_IS_BETTER.test(metric);
+}
+
+export function focusOf({ axes, cells, metric: chosen, axis: wanted }: Swept): Focus {
+  const comparable = comparableAxes(axes, cells);
+  const compared = comparedAxis(comparable, wanted)?.path;
+  const axis = compared ?? comparable[0]?.path;
+  const candidates = importantMetrics(cells);
+  const spreadsAlong = (path: string | undefined) => candidates.map((name) => spreadOf(cells, name, path));
+  const spreads = spreadsAlong(axis);
+  const metric =
+    chosen ??
+    mostTelling(spreads) ??
+    (comparable.length > 1 ? mostTelling(spreadsAlong(undefined)) : undefined) ??
+    candidates.find((name) => cells.some(({ metrics }) => metrics[name]?.value !== 0)) ??
+    'virtual_time';
+  return {
+    metric,
+    alsoDifferent: spreads
+      .filter(({ name, share, isSure }) => name !== metric && isSure && share >= CLEAR_SHARE)
+      .map(({ name }) => name),
+    compared,
+    ranked: axis === undefined ? undefined : { axis, best: bestValue(cells, metric, axis) },
+  };
+}
+
+/** Those that every run has, the most important first. Tails come last: they need more runs than means. */
+function importantMetrics(cells: readonly CellResult[]): readonly string[] {
+  const names = Object.keys(cells[0]?.metrics ?? {}).filter((name) => isHeadline(name) && !NEUTRAL.test(name));
+  const shared = inReadingOrder(names.filter((name) => cells.every(({ metrics }) => name in metrics)).sort());
+  const rank = (name: string): number => (ASKED_FOR.includes(name) ? 0 : name.endsWith('_p99') ? 2 : 1);
+  return [...shared].sort((a, b) => rank(a) - rank(b));
+}
+
+interface Spread {
+  readonly name: string;
+  /** The largest difference between two means, as a share of the greater one. */
+  readonly share: number;
+  /** Whether it is more than chance. Single runs show what they show, unless it is a handful of events. */
+  readonly isSure: boolean;
+}
+
+/** So many events more or less may be chance in a single run. */
+const HANDFUL = 5;
+
+/** @param axis the one along which cells are compared; undefined: all with all */
+function spreadOf(cells: readonly CellResult[], name: string, axis: string | undefined): Spread {
+  const ends = meansOf(cells, name, axis).map((means) => {
+    const values = [...means.values()];
+    return [values.reduce((a, b) => Math.min(a, b)), values.reduce((a, b) => Math.max(a, b))] as const;
+  });
+  const share = ends.reduce((most, [low, high]) => Math.max(most, high === 0 ? 0 : (high - low) / Math.abs(high)), 0);
+  if (share < LEAST_SHARE) return { name, share, isSure: false };
+  if (axis === undefined || cells.every(({ replication }) => replication === cells[0]!.replication)) {
+    const isCount = cells[0]!.metrics[name]!.unit === 'count' && !/lost|not_ready/.test(name);
+    return { name, share, isSure: !isCount || ends.some(([low, high]) => high - low > HANDFUL) };
+  }
+  const rows = pairedDifferences('', cells, { axis, baseline: bestValue(cells, name, axis), metrics: [name] });
+  return { name, share, isSure: readTogether(rows).some(isShown) };
+}
+
+function mostTelling(spreads: readonly Spread[]): string | undefined {
+  const isClear = ({ name, share }: Spread): boolean => share >= (ASKED_FOR.includes(name) ? LEAST_SHARE : CLEAR_SHARE);
+  const tests: readonly ((spread: Spread) => boolean)[] = [
+    (spread) => spread.isSure && isClear(spread),
+    (spread) => spread.isSure,
+    // A count that is mostly 0 differs by all of itself for no reason.
+    (spread) => isClear(spread) && spread.share < 1,
+  ];
+  return tests.map((test) => spreads.find(test)).find((found) => found !== undefined)?.name;
+}
+
+/** For each combination of the other axes, the mean at each value of this one. Without an axis, the mean of each cell. */
+function meansOf(
+  cells: readonly CellResult[],
+  metric: string,
+  axis: string | undefined,
+): readonly ReadonlyMap<string, number>[] {
+  const measured = cells.filter(({ metrics }) => metric in metrics);
+  const groups = groupBy(measured, ({ cell }) => (axis === undefined ? '' : JSON.stringify({ ...cell, [axis]: '' })));
+  return [...groups.values()].map((group) => {
+    const values = groupBy(group, ({ cell }) => (axis === undefined ? JSON.stringify(cell) : cell[axis]!));
+    return new Map([...values].map(([value, own]) => [value, mean(own.map(({ metrics }) => metrics[metric]!.value))]));
+  });
+}
+
+/** The value of an axis that is least behind the best one, on average over the other axes; of equals, the first. */
+function bestValue(cells: readonly CellResult[], metric: string, axis: string): string {
+  const behind = new Map<string, number[]>();
+  for (const means of meansOf(cells, metric, axis)) {
+    const values = [...means.values()];
+    const [low, high] = [values.reduce((a, b) => Math.min(a, b)), values.reduce((a, b) => Math.max(a, b))];
+    for (const [value, own] of means) {
+      if (!behind.has(value)) behind.set(value, []);
+      behind.get(value)!.push((isMoreBetter(metric) ? high - own : own - low) / (Math.abs(high) || 1));
+    }
+  }
+  const ranked = [...behind].map(([value, shares]) => ({ value, share: mean(shares) }));
+  return ranked.sort((a, b) => a.share - b.share)[0]?.value ?? cells[0]!.cell[axis]!;
 }
 
 interface Axis {
   readonly path: string;
-  readonly values: readonly unknown[];
+  readonly values: readonly string[];
+}
+
+/** Whether the values of an axis lie on a scale. Those of versions only look like it. */
+function isOfNumbers({ path, values }: Axis): boolean {
+  return !path.endsWith('version') && values.every((value) => /^-?\.?\d/.test(value));
 }
 
 /**
@@ -34,26 +156,19 @@ interface Axis {
  * @param wanted is taken if the sweep has it
  * @returns undefined if there is only one axis, and that is of numbers
  */
-export function comparedAxis<Of extends Axis>(
-  axes: readonly Of[],
-  isNumeric: (axis: Of) => boolean,
-  wanted = 'client.balancer',
-): Of | undefined {
+function comparedAxis(axes: readonly Axis[], wanted = 'client.balancer'): Axis | undefined {
   const several = axes.filter(({ values }) => values.length > 1);
   const longest = several.reduce((most, axis) => Math.max(most, axis.values.length), 0);
   const along = several.find(({ values }) => values.length === longest);
   return (
     several.find(({ path }) => path === wanted) ??
-    several.find((axis) => !isNumeric(axis)) ??
+    several.find((axis) => !isOfNumbers(axis)) ??
     several.find((axis) => axis !== along)
   );
 }
 
 /** The axes in which alone some cells differ. Samples differ in all of theirs at once, so these cannot be compared. */
-export function comparableAxes<Of extends Axis>(
-  axes: readonly Of[],
-  cells: readonly { readonly cell: Cell }[],
-): readonly Of[] {
+function comparableAxes(axes: readonly Axis[], cells: readonly { readonly cell: Cell }[]): readonly Axis[] {
   const distinct = [...new Map(cells.map(({ cell }) => [JSON.stringify(cell), cell])).values()];
   return axes.filter(({ path }) => {
     const others = groupBy(distinct, (cell) => JSON.stringify({ ...cell, [path]: '' }));

@@ -1,6 +1,7 @@
 import Table from 'cli-table3';
 import { createColors } from 'picocolors';
 import { cleanText } from './clean-text.js';
+import { wrapText } from './figure-frame.js';
 
 interface TableData {
   readonly head: readonly string[];
@@ -39,4 +40,20 @@ export function renderTable({ head, rows, right }: TableData, color: Colors): st
     .map((line) => line.trimEnd())
     .filter((line) => line !== '')
     .join('\n');
+}
+
+/** Columns of the terminal that everybody has. */
+const TERMINAL = 80;
+
+/** A paragraph in lines that fit every terminal. */
+export function terminalLines(text: string): string {
+  return wrapText(cleanText(text), { width: TERMINAL, size: 1 / 0.56 }).join('\n');
+}
+
+/** An answer in bold, and below it the reason. */
+export function answerLines(
+  { answer, reason }: { readonly answer: string; readonly reason: string },
+  color: Colors,
+): string {
+  return color.bold(terminalLines(answer)) + (reason === '' ? '' : `\n${terminalLines(reason)}`);
 }

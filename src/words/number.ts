@@ -36,3 +36,8 @@ export function trimmed(value: number): string {
 export function unbroken(text: string): string {
   return text.replace(/(\d) (?=(?:ms|s|min|%)\b|%)/g, '$1\u00a0');
 }
+
+/** The size of a database: `17 MB`, `4.3 GB`. */
+export function roughSize(bytes: number): string {
+  return bytes < 999_500_000 ? `${Math.max(1, Math.round(bytes / 1e6))} MB` : `${trimmed(bytes / 1e9)} GB`;
+}

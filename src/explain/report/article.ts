@@ -11,7 +11,9 @@ export interface Article {
   readonly reason: string;
   readonly figure?: Figure | undefined;
   readonly table?: ArticleTable | undefined;
-  /** Paragraphs below the table. */
+  /** Lines to copy into a terminal or a file, below the table. */
+  readonly commands?: readonly string[];
+  /** Paragraphs below these. */
   readonly notes: readonly string[];
 }
 
@@ -50,12 +52,13 @@ export function articlesHtml(articles: readonly Article[], { version, runs }: Re
 }
 
 function articleHtml(article: Article, heading: 'h1' | 'h2', isOpen: boolean): string {
-  const { question, answer, reason, figure, table, notes } = article;
+  const { question, answer, reason, figure, table, commands = [], notes } = article;
   const words = question.map((part) =>
     typeof part === 'string' ? escapeXml(part) : `<b>${escapeXml(part.setting)}</b>`,
   );
   const beside = [
     ...(table === undefined ? [] : [tableHtml(table, isOpen)]),
+    ...commands.map((line) => `<p class="command"><code>${escapeXml(line)}</code></p>`),
     ...notes.map((note) => `<p class="note">${escapeXml(note)}</p>`),
   ];
   return [

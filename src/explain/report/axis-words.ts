@@ -1,4 +1,4 @@
-import { axisLabel, shortNames } from '../../report/cells.js';
+import { readableLabels, shortNames } from '../../report/cells.js';
 import type { Choices } from '../../scenario/choices.js';
 import type { ResolvedScenario, SweepAxis } from '../../scenario/config.js';
 import { parseScenario } from '../../scenario/parse.js';
@@ -47,14 +47,57 @@ export interface WordedValue {
   readonly number: number | undefined;
 }
 
+export const DISTANCE = 'network.members.egress.delay';
+
 /** Names of the axes that most sweeps have; the others are called by their paths. */
 const NAMES: Readonly<Record<string, Pick<WordedAxis, 'name' | 'quantity'>>> = {
-  'network.members.egress.delay': { name: 'etcd away', quantity: 'the distance of etcd' },
-  'client.balancer': { name: 'requests go', quantity: 'where requests go' },
+  [DISTANCE]: { name: 'etcd away', quantity: 'the distance of etcd' },
+  'client.balancer': { name: 'balancer', quantity: 'the balancer' },
   'cluster.members': { name: 'members', quantity: 'the number of members' },
-  faults: { name: 'what fails', quantity: 'what fails' },
+  faults: { name: 'fault', quantity: 'the fault' },
   workload: { name: 'workload', quantity: 'the workload' },
 };
+
+/** The balancers whose words everybody understands, as subjects of a sentence. */
+const BALANCERS: Readonly<Record<string, string>> = {
+  'pick-leader': 'asking only the leader',
+  'round-robin': 'asking each in turn',
+};
+
+export function labelOf({ values }: WordedAxis, value: string | undefined): string {
+  return values.find((each) => each.value === value)?.label ?? value ?? '';
+}
+
+/** A value that can be read without its axis: `10 ms`, `100 clients`, `pre-vote true`, `ssd`. */
+export function settingOf(axis: WordedAxis, value: string | undefined): string {
+  const label = labelOf(axis, value);
+  if (axis.path === 'faults' && label === 'none') return 'no fault';
+  if (/^[\d,]+$/.test(label) && axis.name.endsWith('s')) {
+    return `${label} ${label === '1' ? axis.name.slice(0, -1) : axis.name}`;
+  }
+  return /^(-?\.?\d|true$|false$)/.test(label) && axis.path !== DISTANCE ? `${axis.name} ${label}` : label;
+}
+
+/** A value as the subject of a sentence, in the singular: `asking only the leader`, `a cluster of 5`, `ssd`. */
+export function subjectOf(axis: WordedAxis, value: string): string {
+  const label = labelOf(axis, value);
+  if (axis.path === 'client.balancer' && axis.values.every((each) => each.value in BALANCERS)) return BALANCERS[value]!;
+  if (axis.path === 'cluster.members' && /^\d+$/.test(label)) return `a cluster of ${label}`;
+  if (axis.path === DISTANCE) return `a distance of ${label}`;
+  if (axis.path === 'faults') return label === 'none' ? 'the run without a fault' : `the run with "${label}"`;
+  if (axis.path.endsWith('version')) return `version ${label}`;
+  if (/^(-?\.?\d|true$|false$)/.test(label)) return `setting ${axis.name} to ${label}`;
+  return value.startsWith('{') && !/^\{ ?name:/.test(value) ? `the ${axis.name} with ${label}` : label;
+}
+
+/** The axes as tables name them, for a paper: `delay`, `round-robin`. */
+export function plainAxes(axes: readonly SweepAxis[]): readonly WordedAxis[] {
+  const short = shortNames(axes.map(({ path }) => path));
+  return axes.map((axis, i) => {
+    const { path, isLogarithmic = false } = axis;
+    return { path, name: short[i]!, quantity: short[i]!, isLogarithmic, ...plainValues(axis) };
+  });
+}
 
 /** What a sweep asks, as one sentence, and its axes in the same words. */
 export function wordsOf(scenario: VariedScenario): {
@@ -75,13 +118,16 @@ export function wordsOf(scenario: VariedScenario): {
     const at = new Set(controls.flatMap((found) => (found === undefined ? [] : [...found.keys()])));
     const [place] = at;
     if (place === undefined || at.size > 1 || controls.includes(undefined)) {
-      const plain = { path, ...names, ...plainValues(values) };
+      const plain = { path, ...names, ...plainValues({ path, values }) };
       unsaid.push(plain);
       return plain;
     }
     const own = controls.map((found) => found!.get(place) ?? (first[place] as Control));
     changed.set(place, own);
     const unit = commonUnit(own);
+    // Beside a chart, the names that people typed are shorter than the sentence's words, and cannot be confused.
+    const isWorded = unit !== undefined || values.every((value) => value in BALANCERS);
+    if (!isWorded) return { path, ...names, ...plainValues({ path, values }) };
     return {
       path,
       ...names,
@@ -97,10 +143,10 @@ export function wordsOf(scenario: VariedScenario): {
     const controls = changed.get(place);
     return controls === undefined ? [part.text] : [{ setting: rangeOf(controls) }];
   });
-  const rest = unsaid.flatMap(({ name, values }): readonly QuestionPart[] => [
-    ` Compared: ${name} `,
+  const rest = unsaid.flatMap(({ name, values }, i): readonly QuestionPart[] => [
+    `${i === 0 ? ' Compared:' : ''} ${name} `,
     { setting: namedOrCounted(values.map(({ label }) => label)) },
-    '.',
+    i === unsaid.length - 1 ? '.' : ';',
   ]);
   return { question: [...sentence, ...rest], axes: worded };
 }
@@ -160,8 +206,10 @@ function namedOrCounted(labels: readonly string[]): string {
 const NUMBER = /^(-?\d+(?:\.\d+)?) ?([a-zA-Zµ%/]*)$/;
 
 /** Values that no sentence mentions. Their numbers are in the largest of their units: `500us` is 0.5 beside `2ms`. */
-function plainValues(values: readonly string[]): Pick<WordedAxis, 'values' | 'unit'> {
-  const parts = values.map((value) => NUMBER.exec(value));
+function plainValues(axis: SweepAxis): Pick<WordedAxis, 'values' | 'unit'> {
+  const { values } = axis;
+  const labels = readableLabels(values);
+  const parts = values.map((value) => (axis.path.endsWith('version') ? null : NUMBER.exec(value)));
   const quantities = readQuantities(values);
   const sizes = parts.map((part, i) => (quantities?.[i]?.value ?? 0) / Number(part?.[1] ?? 1));
   const largest = sizes.reduce((most, size, i) => (size > (sizes[most] || 0) ? i : most), 0);
@@ -169,7 +217,7 @@ function plainValues(values: readonly string[]): Pick<WordedAxis, 'values' | 'un
     unit: parts[largest]?.[2] ?? '',
     values: values.map((value, i) => {
       const [, digits, unit] = parts[i] ?? [];
-      if (digits === undefined) return { value, label: axisLabel(value), number: undefined };
+      if (digits === undefined) return { value, label: labels[i]!, number: undefined };
       // `30 ms`, but `20/s`
       const gap = unit === '' || unit?.startsWith('/') ? '' : ' ';
       const number = quantities === undefined ? Number(digits) : quantities[i]!.value / (sizes[largest] || 1);

@@ -1,7 +1,10 @@
 import { groupBy } from '../../engine/index.js';
+import { significant } from '../../report/numbers.js';
+import { isMoreBetter, LEAST_SHARE } from '../../report/sweep-focus.js';
 import type { DifferenceRow } from '../../run/result.js';
-import { capital, listed } from '../../words/list.js';
-import { countWord } from '../../words/number.js';
+import { mean } from '../../run/sweep/statistics.js';
+import { capital, listed, sentences } from '../../words/list.js';
+import { counted, countText, countWord } from '../../words/number.js';
 import type { MetricWords } from './metric-words.js';
 
 export interface Answer {
@@ -9,95 +12,206 @@ export interface Answer {
   readonly reason: string;
 }
 
-interface Words extends MetricWords {
-  /** What differs, as the subject of a sentence: `The leader alone`. */
-  readonly subject: (value: string) => string;
-  /** The value that the others are compared with. */
+/** How to speak of the figure, of the values that are compared, and of the places where they were. */
+export interface ComparisonWords extends MetricWords {
+  /** What follows a value: ` ms`. */
+  readonly unit: string;
+  /** The value that the rows are differences to. */
   readonly baseline: string;
+  /** A value as the subject of a sentence: `asking only the leader`. */
+  readonly subject: (value: string) => string;
   /** Where a row was measured: `at 15 ms`; empty if there is only one place. */
   readonly place: (row: DifferenceRow) => string;
   /** The place as a number, for rows along an axis of numbers. */
   readonly distance: (row: DifferenceRow) => number | undefined;
 }
 
-/** Smaller differences do not matter to anybody, however certain they are. */
-const LEAST_SHARE = 0.01;
-
-type Effect = 'lower' | 'higher' | 'none';
+type Effect = 'better' | 'worse' | 'none';
 
 /** Whether a difference is shown and matters. A single pair of runs shows what it shows. */
-export function effectOf({ difference, baselineMean, ciLow, ciHigh }: DifferenceRow): Effect {
+function effectOf({ difference, baselineMean, ciLow, ciHigh, metric }: DifferenceRow): Effect {
   if (ciLow <= 0 && ciHigh >= 0) return 'none';
   if (Math.abs(difference) < LEAST_SHARE * Math.abs(baselineMean)) return 'none';
-  return difference < 0 ? 'lower' : 'higher';
+  return difference > 0 === isMoreBetter(metric) ? 'better' : 'worse';
+}
+
+function those(rows: readonly DifferenceRow[], effect: Effect): readonly DifferenceRow[] {
+  return rows.filter((row) => effectOf(row) === effect);
+}
+
+export function isAnyDifferent(rows: readonly DifferenceRow[]): boolean {
+  return rows.some((row) => effectOf(row) !== 'none');
+}
+
+/** If nothing differs: how far apart the means are, and whether more runs might tell. */
+export function samenessAnswer(rows: readonly DifferenceRow[], words: ComparisonWords): Answer {
+  if (rows.length === 0) return { answer: 'There is nothing to compare.', reason: '' };
+  const range = rangeText(
+    rows.flatMap((row) => [row.mean, row.baselineMean]),
+    words.unit,
+  );
+  const runs = counted(runsOf(rows), 'run');
+  const mayDiffer = rows.some(({ difference, baselineMean }) => Math.abs(difference) > 0.03 * Math.abs(baselineMean));
+  const doubt = mayDiffer ? `With ${runs} each, that may be chance: more replications would tell.` : '';
+  return { answer: 'No difference is shown.', reason: sentences(`${words.title}: ${range}.`, doubt) };
 }
 
 /**
- * Says which value of an axis is better than the one it is compared with, and where.
+ * Says by how much one value beats another, and where.
  *
- * @param rows differences of one metric, of which less is better
+ * @param rows differences of the better value to the other one; some are shown
  */
-export function differenceAnswer(rows: readonly DifferenceRow[], words: Words): Answer {
-  const values = [...groupBy(rows, ({ value }) => value).values()];
-  if (values.length === 0) return { answer: 'There is nothing to compare.', reason: '' };
-  // The value that helps most often, and most.
-  const score = (own: readonly DifferenceRow[]): number =>
-    own.reduce((sum, row) => {
-      const effect = effectOf(row);
-      return sum + (effect === 'none' ? 0 : (effect === 'lower' ? 1 : -1) + shareOf(row) * -0.1);
-    }, 0);
-  const best = values.reduce((a, b) => (score(b) > score(a) ? b : a));
-  // If nothing beats the value that the others are compared with, the worst of them says most.
-  const isBeaten = best.some((row) => effectOf(row) === 'lower');
-  const told = isBeaten ? best : values.reduce((a, b) => (score(b) < score(a) ? b : a));
-  const { answer, reason } = answerFor(told, words);
-  const runs = Math.max(...rows.map(({ n }) => n));
-  const doubt = runs > 1 ? '' : 'One pair of runs each: more replications would say how certain this is.';
-  const winner = isBeaten ? 'It' : words.subject(words.baseline);
-  // With the one that they are compared with.
-  const count = countWord(values.length + 1);
-  const others = values.length > 1 && answer !== NONE ? `${winner} is the best of the ${count} compared.` : '';
-  return { answer, reason: [reason, others, doubt].filter((text) => text !== '').join(' ') };
+export function pairAnswer(rows: readonly DifferenceRow[], words: ComparisonWords): Answer {
+  const [better, worse, none] = [those(rows, 'better'), those(rows, 'worse'), those(rows, 'none')];
+  const told = better.length > 0 ? better : worse;
+  const [own, other] = [told.map((row) => row.mean), told.map((row) => row.baselineMean)];
+  const against = `against ${rangeText(other, words.unit)} for ${words.subject(words.baseline)}`;
+  const exception =
+    better.length > 0 && worse.length > 0 ? `But ${placesText(worse, words)} it ${effectText(worse, words)}.` : '';
+  return {
+    answer: `${subjectAtStart(rows[0]!.value, words)} ${effectText(told, words)}.`,
+    reason: sentences(
+      `${words.title}: ${rangeText(own, words.unit)}, ${against}.`,
+      exception || elsewhereText(told, none, words),
+      doubtText(rows),
+    ),
+  };
 }
 
-const NONE = 'No difference is shown.';
-
-function answerFor(rows: readonly DifferenceRow[], words: Words): Answer {
-  const subject = words.subject(rows[0]!.value);
-  const of = (effect: Effect): readonly DifferenceRow[] => rows.filter((row) => effectOf(row) === effect);
-  const [lower, higher, none] = [of('lower'), of('higher'), of('none')];
-  const changed = lower.length > 0 ? lower : higher;
-  if (changed.length === 0) {
-    return { answer: NONE, reason: `${subject} gives the same within the intervals.` };
-  }
-  const word = lower.length > 0 ? words.lower : words.higher;
-  const answer = `${subject} is ${sharesText(changed)} ${word}.`;
-  if (lower.length > 0 && higher.length > 0) {
-    return { answer, reason: `But ${placesText(higher, words)} it is ${sharesText(higher)} ${words.higher}.` };
-  }
-  if (none.length === 0) return { answer, reason: '' };
+/** Where there is no difference. */
+function elsewhereText(told: readonly DifferenceRow[], none: readonly DifferenceRow[], words: ComparisonWords): string {
+  if (none.length === 0) return '';
   const distances = (some: readonly DifferenceRow[]) => some.map((row) => words.distance(row) ?? Number.NaN);
-  const isFromThere = Math.max(...distances(none)) < Math.min(...distances(changed));
-  const from = isFromThere ? `From ${words.place(changed[0]!).replace(/^at /, '')} on. ` : '';
-  return { answer, reason: `${from}${capital(placesText(none, words))} it makes no difference.` };
+  const same = `${placesText(none, words)} no difference is shown`;
+  if (!(Math.max(...distances(none)) < Math.min(...distances(told)))) return `${capital(same)}.`;
+  return `That holds from ${words.place(told[0]!).replace(/^(at|with) /, '')} on; ${same}.`;
+}
+
+/** So many values are named one by one, and so long may an answer be. */
+const MOST_NAMED = 2;
+const MOST_LETTERS = 60;
+
+/**
+ * Says which of three or more values is the best, and how far the others are behind.
+ *
+ * @param rows differences of all others to the best; some are shown
+ */
+export function rankingAnswer(rows: readonly DifferenceRow[], words: ComparisonWords): Answer {
+  const { baseline, subject, isSpeed } = words;
+  const values = [...groupBy(rows, ({ value }) => value).values()];
+  const behind = values.filter((own) => those(own, 'worse').length > 0).sort((a, b) => gapOf(a) - gapOf(b));
+  const equals = [baseline, ...values.filter((own) => !behind.includes(own)).map((own) => own[0]!.value)];
+  const beaten = those(rows, 'better');
+  const [verb, verbs] = isSpeed ? ['is the fastest', 'are the fastest'] : ['does best', 'do best'];
+  const overall = beaten.length > 0 ? ' overall' : '';
+  const names = listed([subjectAtStart(baseline, words), ...equals.slice(1).map(subject)]);
+  const named = `${names} ${equals.length === 1 ? verb : verbs}${overall}.`;
+  const isNamed = equals.length === 1 || named.length <= MOST_LETTERS;
+  const counts = `${capital(countWord(equals.length))} of the ${countWord(values.length + 1)}`;
+  const best = rangeText(
+    rows.map((row) => row.baselineMean),
+    words.unit,
+  );
+  return {
+    answer: isNamed ? named : `${counts} share first place.`,
+    reason: sentences(
+      isNamed ? '' : `No difference is shown between ${listed(equals.map(subject))}.`,
+      `${words.title}: ${best}${equals.length === 1 ? '' : ` for ${subject(baseline)}`}.`,
+      behindText(behind, words),
+      exceptionText(beaten, words),
+      doubtText(rows),
+    ),
+  };
+}
+
+/** @param behind the rows of each value that is worse than the best, the worst last */
+function behindText(behind: readonly (readonly DifferenceRow[])[], words: ComparisonWords): string {
+  const worst = behind.at(-1);
+  if (worst === undefined) return '';
+  const isInShares = hasShares(behind.flat(), words);
+  const amount = (rows: readonly DifferenceRow[]): string => {
+    if (!isInShares)
+      return rangeText(
+        those(rows, 'worse').map((row) => row.mean),
+        words.unit,
+      );
+    const worse = those(rows, 'worse');
+    return `${worse.length < rows.length ? `up to ${sharesText([largest(worse)])}` : sharesText(worse)} slower`;
+  };
+  const verb = isInShares ? 'is' : 'has';
+  if (behind.length > MOST_NAMED) {
+    const others = `The other ${countWord(behind.length)} ${isInShares ? 'are' : 'have'} ${amount(behind.flat())}`;
+    return `${others}; the ${isInShares ? 'slowest' : 'worst'} is ${words.subject(worst[0]!.value)}.`;
+  }
+  const [first, second] = behind as readonly [readonly DifferenceRow[], (readonly DifferenceRow[])?];
+  const more = second === undefined ? '' : `, and ${words.subject(second[0]!.value)} ${verb} ${amount(second)}`;
+  return `${subjectAtStart(first[0]!.value, words)} ${verb} ${amount(first)}${more}.`;
+}
+
+/** Where the best is beaten by most. */
+function exceptionText(beaten: readonly DifferenceRow[], words: ComparisonWords): string {
+  if (beaten.length === 0) return '';
+  const row = largest(beaten);
+  const others = new Set(beaten.map(words.place)).size - 1;
+  const more = others === 0 ? '' : ` There ${others === 1 ? 'is' : 'are'} ${counted(others, 'more such case')}.`;
+  return `But ${words.place(row)}, ${words.subject(row.value)} ${effectText([row], words)}.${more}`;
+}
+
+function doubtText(rows: readonly DifferenceRow[]): string {
+  return runsOf(rows) > 1 ? '' : 'This is from one run each: more replications would say how certain it is.';
+}
+
+function runsOf(rows: readonly DifferenceRow[]): number {
+  return rows.reduce((most, { n }) => Math.max(most, n), 0);
+}
+
+/** Names such as `ssd` and `round-robin` keep their small letters. */
+function subjectAtStart(value: string, { subject }: ComparisonWords): string {
+  const text = subject(value);
+  return /^(an?|the|asking|setting|version) /.test(text) ? capital(text) : text;
+}
+
+/** `is 14 to 19 % faster`, `does worse`. @param rows with the same effect */
+function effectText(rows: readonly DifferenceRow[], words: ComparisonWords): string {
+  if (!hasShares(rows, words)) return `does ${effectOf(rows[0]!)}`;
+  return `is ${sharesText(rows)} ${effectOf(rows[0]!) === 'better' ? 'faster' : 'slower'}`;
+}
+
+/** Nothing is a share of 0, and a share of a count says less than the count. */
+function hasShares(rows: readonly DifferenceRow[], { isSpeed }: MetricWords): boolean {
+  return isSpeed && rows.every((row) => row.baselineMean > 0 && row.mean > 0);
 }
 
 /** `14 to 19 %`. */
 function sharesText(rows: readonly DifferenceRow[]): string {
-  const shares = rows.map((row) => Math.max(1, Math.round(Math.abs(shareOf(row)) * 100)));
-  const [least, most] = [Math.min(...shares), Math.max(...shares)];
+  const shares = rows.map((row) => Math.max(1, Math.round(shareOf(row) * 100)));
+  const [least, most] = endsOf(shares).map(countText);
   return least === most ? `${most} %` : `${least} to ${most} %`;
 }
 
-/** The difference as a share of what it is compared with. */
-export function shareOf({ difference, baselineMean }: DifferenceRow): number {
-  return baselineMean === 0 ? Math.sign(difference) : difference / baselineMean;
+/** The size of a difference as a share of what it is compared with. */
+function shareOf({ difference, baselineMean }: DifferenceRow): number {
+  return Math.abs(baselineMean === 0 ? difference : difference / baselineMean);
 }
 
-const MOST_PLACES = 3;
+function gapOf(rows: readonly DifferenceRow[]): number {
+  return mean(rows.map((row) => (effectOf(row) === 'worse' ? shareOf(row) : 0)));
+}
 
-function placesText(rows: readonly DifferenceRow[], { place }: Words): string {
-  const places = rows.map(place);
-  if (places.length > MOST_PLACES) return `in ${places.length} other cases`;
-  return listed(places);
+function largest(rows: readonly DifferenceRow[]): DifferenceRow {
+  return rows.reduce((a, b) => (shareOf(b) > shareOf(a) ? b : a));
+}
+
+function endsOf(values: readonly number[]): readonly [number, number] {
+  return [values.reduce((a, b) => Math.min(a, b)), values.reduce((a, b) => Math.max(a, b))];
+}
+
+/** `9.30 to 16.5 ms`. @param unit what follows a value */
+export function rangeText(values: readonly number[], unit: string): string {
+  const [least, most] = endsOf(values).map((value) => (value < 1000 ? significant(value, 3) : countText(value)));
+  return least === most ? `${most}${unit}` : `${least} to ${most}${unit}`;
+}
+
+function placesText(rows: readonly DifferenceRow[], { place }: ComparisonWords): string {
+  return rows.length > MOST_NAMED ? `in ${countWord(rows.length)} other cases` : listed(rows.map(place));
 }

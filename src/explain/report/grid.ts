@@ -1,13 +1,12 @@
 import { groupBy } from '../../engine/index.js';
 import { significant } from '../../report/numbers.js';
-import type { BarFigureSpec, FigureSeries, FigureSpec } from '../../run/result.js';
+import { isMoreBetter, LEAST_SHARE } from '../../report/sweep-focus.js';
 import type { CellResult } from '../../run/sweep/cell.js';
 import { confidenceInterval, type Interval } from '../../run/sweep/statistics.js';
+import { countText } from '../../words/number.js';
 import type { ArticleCell, ArticleRow, ArticleTable } from './article.js';
-import type { VariedScenario, WordedAxis } from './axis-words.js';
-import { metricWords } from './metric-words.js';
+import { labelOf, settingOf, type VariedScenario, type WordedAxis } from './axis-words.js';
 import type { RunList } from './run-list.js';
-import { dotsOf, mostTellingAxis, numberOf } from './scatter.js';
 
 /** One figure of every cell of a sweep. */
 export interface Grid {
@@ -17,26 +16,33 @@ export interface Grid {
   readonly metric: string;
   /** The axis whose values are beside each other; undefined: there is only one value in each row. */
   readonly compared: WordedAxis | undefined;
+  /** Its value that does best over all. */
+  readonly best: string | undefined;
+  /** How often the interval of a difference may miss; default: 5 %. */
+  readonly error?: number | undefined;
   /** What was measured on real machines, where it was. */
   readonly measured?: ((cell: CellResult['cell']) => number | undefined) | undefined;
 }
 
-interface GridCell {
+export interface GridCell {
   readonly cell: CellResult['cell'];
   readonly interval: Interval;
+  /** By replication. */
+  readonly values: ReadonlyMap<number, number>;
   readonly measured: number | undefined;
 }
 
 /** More values than these stand below each other. */
 const MOST_COLUMNS = 4;
-const MOST_LINES = 8;
 
 /** The metric's mean in each cell, in the order of the sweep. */
 export function gridCells({ cells, metric, measured }: Grid): readonly GridCell[] {
   return [...groupBy(cells, ({ cell }) => JSON.stringify(cell)).values()].flatMap((own) => {
     const { cell } = own[0]!;
-    const values = own.flatMap(({ metrics }) => metrics[metric]?.value ?? []);
-    return values.length === 0 ? [] : [{ cell, interval: confidenceInterval(values), measured: measured?.(cell) }];
+    const runs = own.filter(({ metrics }) => metric in metrics);
+    const values = new Map(runs.map(({ replication, metrics }) => [replication, metrics[metric]!.value]));
+    if (values.size === 0) return [];
+    return [{ cell, values, interval: confidenceInterval([...values.values()]), measured: measured?.(cell) }];
   });
 }
 
@@ -48,18 +54,17 @@ export function alongOf(axes: readonly WordedAxis[], compared: WordedAxis | unde
     .sort((a, b) => b.values.length - a.values.length)[0];
 }
 
-export function labelOf({ values }: WordedAxis, value: string | undefined): string {
-  return values.find((each) => each.value === value)?.label ?? value ?? '';
-}
-
 /** One row per combination of the axes that are not compared; each value opens its run. */
 export function gridTable(grid: Grid, runs: RunList): ArticleTable {
   const { scenario, axes, compared } = grid;
   const all = gridCells(grid);
-  const across = compared !== undefined && compared.values.length <= MOST_COLUMNS ? compared : undefined;
-  const down = axes.filter((axis) => axis !== across);
+  const varied = axes.filter(({ values }) => values.length > 1);
   const hasMeasured = all.some(({ measured }) => measured !== undefined);
-  const unit = unitOf(grid);
+  const fitting = varied.length > 1 && compared ? varied.filter(({ values }) => values.length <= MOST_COLUMNS) : [];
+  const across = fitting.find((axis) => axis === compared) ?? fitting[0];
+  const down = axes.filter((axis) => axis !== across);
+  const unit = unitText(grid, grid.metric);
+  const leaders = leadersOf(grid, all);
   const open = ({ cell }: GridCell): number => {
     const values = Object.entries(cell).map(([path, value]) => ({ path, value }));
     return runs.add(scenario.text, [...scenario.set, ...values]);
@@ -68,111 +73,70 @@ export function gridTable(grid: Grid, runs: RunList): ArticleTable {
     if (found === undefined) return hasMeasured ? ['', ''] : [''];
     const text = `${significant(found.interval.mean, 3)}${unit}`;
     const beside = found.measured === undefined ? '' : significant(found.measured, 3);
-    return [{ text, run: open(found) }, ...(hasMeasured ? [{ text: beside, look: 'soft' as const }] : [])];
+    const isBest = across !== undefined && !isPair && leaders.get(found)?.interval.mean === found.interval.mean;
+    const look = isBest ? { look: 'strong' as const } : {};
+    return [{ text, run: open(found), ...look }, ...(hasMeasured ? [{ text: beside, look: 'soft' as const }] : [])];
   };
-  const columns = across?.values ?? [undefined];
+  // Of two, the better one comes second, so that the difference is the one in the answer.
+  const isPair = across === compared && across?.values.length === 2;
+  const values = across?.values ?? [undefined];
+  const columns = isPair && values[0]!.value === grid.best ? [...values].reverse() : values;
   const heads = columns.flatMap((value): ArticleCell[] => [
-    value?.label.replace(/^to (the )?/, '') ?? 'mean',
+    value === undefined ? grid.metric : settingOf(across!, value.value).replace(/^to (the )?/, ''),
     ...(hasMeasured ? [{ text: 'measured', look: 'soft' as const }] : []),
   ]);
+  const isList = compared !== undefined && across === undefined;
   const rowsOf = groupBy(all, ({ cell }) => JSON.stringify(down.map(({ path }) => cell[path])));
-  const hasGain = columns.length === 2;
   const rows = [...rowsOf.values()].map((own): ArticleRow => {
-    const { cell } = own[0]!;
-    const of = (value: string | undefined): GridCell | undefined =>
-      own.find((each) => across === undefined || each.cell[across.path] === value);
-    const found = columns.map((value) => of(value?.value));
+    const first = own[0]!;
+    const found = columns.map((value) => own.find(({ cell }) => !across || cell[across.path] === value!.value));
+    const leader = leaders.get(first);
+    const behind = leader === first ? { text: 'the best', look: 'strong' as const } : gainText(leader, first, grid);
     return {
       cells: [
-        ...(down.length === 0 ? [''] : down.map((axis) => labelOf(axis, cell[axis.path]))),
+        ...(down.length === 0 ? [''] : down.map((axis) => labelOf(axis, first.cell[axis.path]))),
         ...found.flatMap(valueCells),
-        ...(hasGain ? [{ text: gainText(found[0], found[1]), look: 'strong' as const }] : []),
+        ...(isPair ? [{ text: gainText(found[0], found[1], grid), look: 'strong' as const }] : isList ? [behind] : []),
       ],
     };
   });
   const names = down.length === 0 ? [''] : down.map(({ name }) => name);
-  return { head: [...names, ...heads, ...(hasGain ? ['difference'] : [])], rows };
+  return { head: [...names, ...heads, ...(isPair ? ['difference'] : isList ? ['against the best'] : [])], rows };
 }
 
-function gainText(first: GridCell | undefined, second: GridCell | undefined): string {
-  if (first === undefined || second === undefined) return '';
-  const { mean } = first.interval;
-  const percent = mean === 0 ? Number.NaN : Math.round((100 * (second.interval.mean - mean)) / mean);
-  if (Number.isNaN(percent)) return second.interval.mean === mean ? 'the same' : '';
-  if (percent === 0 || Math.abs(second.interval.mean - mean) < 0.01 * mean) return 'the same';
-  return `${percent < 0 ? '−' : '+'}${Math.abs(percent)} %`;
-}
-
-function unitOf({ cells, metric }: Grid): string {
-  const unit = cells.find(({ metrics }) => metric in metrics)?.metrics[metric]?.unit ?? '';
-  return unit === 'count' || unit === 'ratio' || unit === '' ? '' : ` ${unit}`;
-}
-
-/** Lines along an axis of numbers, or else bars. */
-export function gridFigure(grid: Grid): FigureSpec | BarFigureSpec | undefined {
-  const { axes, compared, metric } = grid;
-  const all = gridCells(grid);
-  if (all.length < 2) return undefined;
-  const unit = unitOf(grid).trim();
-  const { title } = metricWords(metric, unit);
-  const most = all.reduce((count, { interval }) => Math.max(count, interval.n), 1);
-  const yLabel = `${most > 1 ? `mean of ${most} runs` : 'one run each'}${unit === '' ? '' : ` (${unit})`}`;
-  const along = alongOf(axes, compared);
-  if (along === undefined) return { ...bars(grid, all), title, yLabel, aside: '' };
-  const others = axes.filter((axis) => axis !== along);
-  const nameOf = ({ cell }: GridCell): string => others.map((axis) => labelOf(axis, cell[axis.path])).join(', ');
-  const lines = [...groupBy(all, nameOf)];
-  const alongAxis = (axis: WordedAxis, series: readonly FigureSeries[]): FigureSpec => {
-    return {
-      title,
-      aside: `by ${axis.quantity}`,
-      xLabel: axis.quantity,
-      xUnit: axis.unit,
-      ...(axis.isLogarithmic && { isLogarithmic: true }),
-      yLabel,
-      series,
-    };
-  };
-  // Of samples, no two differ in one axis alone.
-  if (lines.length > 1 && lines.every(([, own]) => own.length === 1)) {
-    const telling = mostTellingAxis(
-      axes.filter((axis) => axis !== compared),
-      all,
-    )!;
-    const label = (cell: GridCell['cell']): string =>
-      compared === undefined ? '' : labelOf(compared, cell[compared.path]);
-    return alongAxis(telling, dotsOf(telling, all, label));
-  }
-  return alongAxis(
-    along,
-    lines.slice(0, MOST_LINES).flatMap(([name, own]) => lineOf(along, name, own)),
+/** For each cell, the best of those that differ from it in the compared axis alone. */
+export function leadersOf({ compared, metric }: Grid, all: readonly GridCell[]): ReadonlyMap<GridCell, GridCell> {
+  if (compared === undefined) return new Map();
+  const sign = isMoreBetter(metric) ? -1 : 1;
+  const groups = groupBy(all, ({ cell }) => JSON.stringify({ ...cell, [compared.path]: '' }));
+  return new Map(
+    [...groups.values()].flatMap((own) => {
+      const best = own.reduce((a, b) => (sign * b.interval.mean < sign * a.interval.mean ? b : a));
+      return own.map((each) => [each, best] as const);
+    }),
   );
 }
 
-function lineOf(along: WordedAxis, name: string, own: readonly GridCell[]) {
-  const at = ({ cell }: GridCell): number => numberOf(along, cell[along.path]);
-  const sorted = [...own].sort((a, b) => at(a) - at(b));
-  const measured = sorted.flatMap((each) => (each.measured === undefined ? [] : [[at(each), each.measured] as const]));
-  const line: FigureSeries = {
-    name,
-    points: sorted.map((each) => [at(each), each.interval.mean, each.interval.ciLow, each.interval.ciHigh] as const),
-  };
-  return measured.length === 0 ? [line] : [line, { name: `${name}, measured`, points: measured, measured: true }];
+/** `−14 %`; in brackets if it may be chance. */
+function gainText(first: GridCell | undefined, second: GridCell | undefined, grid: Grid): string {
+  if (first === undefined || second === undefined) return '';
+  const { mean } = first.interval;
+  const difference = second.interval.mean - mean;
+  if (Math.abs(difference) <= LEAST_SHARE * Math.abs(mean)) return 'the same';
+  const size = Math.abs(difference);
+  const amount =
+    mean === 0 ? `${significant(size, 3)}${unitText(grid, grid.metric)}` : `${countText((100 * size) / mean)} %`;
+  const text = `${difference < 0 ? '−' : '+'}${amount}`;
+  const pairs = [...second.values].flatMap(([run, value]) =>
+    first.values.has(run) ? value - first.values.get(run)! : [],
+  );
+  const { ciLow, ciHigh } = confidenceInterval(pairs, grid.error);
+  return pairs.length > 1 && ciLow <= 0 && ciHigh >= 0 ? `(${text})` : text;
 }
 
-function bars({ axes, compared }: Grid, all: readonly GridCell[]): Pick<BarFigureSpec, 'groups' | 'series'> {
-  const groups = axes.filter((axis) => axis !== compared);
-  const groupOf = ({ cell }: GridCell): string => groups.map((axis) => labelOf(axis, cell[axis.path])).join(', ');
-  const names = [...new Set(all.map(groupOf))].slice(0, MOST_LINES);
-  const series = (compared?.values ?? []).map(({ value, label }) => ({
-    name: label,
-    values: names.map((name) => {
-      const found = all.find((each) => groupOf(each) === name && each.cell[compared!.path] === value);
-      return found?.interval.mean ?? 0;
-    }),
-  }));
-  if (names.length > 1 || compared === undefined) return { groups: names, series };
-  // Alone, the compared values are the groups.
-  const values = series.map(({ values: [value] }) => value!);
-  return { groups: series.map(({ name }) => name), series: [{ name: 'simulated', values }] };
+/** What follows a value of a figure: ` ms`, `/s`, or nothing. */
+export function unitText({ cells }: Pick<Grid, 'cells'>, metric: string): string {
+  const unit = cells.find(({ metrics }) => metric in metrics)?.metrics[metric]?.unit ?? '';
+  if (unit === '1/s') return '/s';
+  return unit === 'count' || unit === 'ratio' || unit === '' ? '' : ` ${unit}`;
 }

@@ -1,28 +1,45 @@
+import type { PaperFigure } from '../../report/figure.js';
 import { significant } from '../../report/numbers.js';
-import { comparableAxes, comparedAxis, mainMetric } from '../../report/sweep-focus.js';
+import { type Focus, focusOf, LEAST_SHARE, type Swept } from '../../report/sweep-focus.js';
+import type { DifferenceRow } from '../../run/result.js';
 import type { CellResult } from '../../run/sweep/cell.js';
 import { errorForAll, withError } from '../../run/sweep/many-comparisons.js';
 import { pairedDifferences } from '../../run/sweep/paired-differences.js';
-import { confidenceInterval } from '../../run/sweep/statistics.js';
+import { mean } from '../../run/sweep/statistics.js';
+import { capital, listed, sentences } from '../../words/list.js';
 import type { Article } from './article.js';
-import { type VariedScenario, type WordedAxis, wordsOf } from './axis-words.js';
-import { type Answer, differenceAnswer } from './difference-answer.js';
+import {
+  DISTANCE,
+  labelOf,
+  plainAxes,
+  settingOf,
+  subjectOf,
+  type VariedScenario,
+  type WordedAxis,
+  wordsOf,
+} from './axis-words.js';
+import {
+  type Answer,
+  type ComparisonWords,
+  isAnyDifferent,
+  pairAnswer,
+  rangeText,
+  rankingAnswer,
+  samenessAnswer,
+} from './difference-answer.js';
 import type { ReportOfCommand } from './document.js';
-import { alongOf, type Grid, gridCells, gridFigure, gridTable, labelOf } from './grid.js';
+import { alongOf, type Grid, type GridCell, gridCells, gridTable, unitText } from './grid.js';
+import { gridFigure } from './grid-figure.js';
 import { metricWords } from './metric-words.js';
 import { RunList } from './run-list.js';
-import { mostTellingAxis } from './scatter.js';
+import { mostTellingAxis, numberOf } from './scatter.js';
 
-export interface SweptScenario extends VariedScenario, Pick<Grid, 'measured'> {
+export interface SweptScenario extends VariedScenario, Pick<Grid, 'measured'>, Pick<Swept, 'metric' | 'axis'> {
   /** Where the measurements are from. */
   readonly source?: string | undefined;
   readonly name: string;
   readonly cells: readonly CellResult[];
-  /** The figure that the report is about; default: the most important one that was measured. */
-  readonly metric?: string | undefined;
-  /** The axis that the answer compares; default: the balancers, or the first that is not a number. */
-  readonly axis?: string | undefined;
-  /** The value that the others are compared with; default: the first. */
+  /** The value that the best one is compared with; default: all others. */
   readonly baseline?: string | undefined;
   /** How often the interval of a difference may miss; default: as `errorForAll` says for those of the report. */
   readonly error?: number | undefined;
@@ -37,108 +54,228 @@ export function sweepReport(...sweeps: readonly SweptScenario[]): ReportOfComman
   return { title: `${sweeps[0]!.name}: ${articles[0]!.answer}`, articles, content };
 }
 
-/** The figure alone, for those who need no report: with thousands of cells, the rest takes long. */
-export function sweepFigure(swept: SweptScenario): Article['figure'] {
-  return gridFigure(gridOf(swept, wordsOf(swept).axes));
+/** The answer alone, for a terminal. */
+export function sweepAnswer(swept: SweptScenario): Answer & { readonly focus: Focus } {
+  const { grid, focus } = studyOf(swept);
+  return { ...answerOf(grid, swept, focus), focus };
 }
 
-function gridOf(swept: SweptScenario, axes: readonly WordedAxis[]): Grid {
+/** The figure alone, for those who need no report: with thousands of cells, the rest takes long. */
+export function sweepFigure(swept: SweptScenario): PaperFigure | undefined {
+  const { grid } = studyOf(swept);
+  const unit = unitOf(grid);
+  const { title } = metricWords(grid.metric, unit);
+  return gridFigure(grid, { title, label: `${title}${bracketed(unit === '1/s' ? '/s' : unit)}` });
+}
+
+/** The same figure in the names of the tables: `wait_mean`, `delay`, `round-robin`. */
+export function sweepPaperFigure(swept: SweptScenario): PaperFigure | undefined {
+  const grid = gridOf(swept, plainAxes(swept.axes), studyOf(swept).focus);
+  return gridFigure(grid, { title: grid.metric, label: `${grid.metric}${bracketed(unitOf(grid))}` });
+}
+
+function bracketed(unit: string): string {
+  return ['', 'count', 'ratio'].includes(unit) ? '' : ` (${unit})`;
+}
+
+interface Study {
+  readonly question: Article['question'];
+  readonly focus: Focus;
+  readonly grid: Grid;
+}
+
+/** Text, figures and report of a sweep all begin with the same work. */
+const studies = new WeakMap<SweptScenario, Study>();
+
+function studyOf(swept: SweptScenario): Study {
+  if (!studies.has(swept)) {
+    const { question, axes } = wordsOf(swept);
+    const focus = focusOf(swept);
+    studies.set(swept, { question, focus, grid: gridOf(swept, axes, focus) });
+  }
+  return studies.get(swept)!;
+}
+
+function gridOf(swept: SweptScenario, axes: readonly WordedAxis[], { metric, compared, ranked }: Focus): Grid {
+  // A single axis may look like numbers and have none, as `1s` beside `1MB`.
+  const path = compared ?? (alongOf(axes, undefined) === undefined ? ranked?.axis : undefined);
   const { cells, measured } = swept;
-  const metric = swept.metric ?? mainMetric(cells);
-  const compared = comparedAxis(comparableAxes(axes, cells), isOfNumbers, swept.axis);
-  return { scenario: swept, axes, cells, metric, compared, measured };
+  const found = axes.find((axis) => axis.path === path);
+  return { scenario: swept, axes, cells, metric, compared: found, best: ranked?.best, measured };
+}
+
+function unitOf({ cells, metric }: Grid): string {
+  return cells.find(({ metrics }) => metric in metrics)?.metrics[metric]?.unit ?? '';
 }
 
 function sweepArticle(swept: SweptScenario, runs: RunList): Article {
-  const { question, axes } = wordsOf(swept);
-  const grid = gridOf(swept, axes);
-  const { compared } = grid;
+  const { question, grid, focus } = studyOf(swept);
   const { cells, source } = swept;
-  const { answer, reason } = compared === undefined ? courseAnswer(grid) : comparisonAnswer(grid, compared, swept);
-  const table = gridTable(grid, runs);
+  const figure = sweepFigure(swept);
   const replications = new Set(cells.map(({ replication }) => replication)).size;
+  const table = gridTable({ ...grid, error: swept.error ?? errorForAll(differencesTo(grid.best, grid)) }, runs);
+  const texts = table.rows.map((row) => row.cells.at(-1)!).map((cell) => (typeof cell === 'string' ? cell : cell.text));
+  const chance = texts.some((text) => text.startsWith('(')) ? 'Differences in brackets may be chance.' : '';
   const notes = [
     'Each value opens as a run that you can play, stop and change.',
     replications > 1
-      ? `Simulated values are means of ${replications} runs; the bands show their 95 % intervals.`
+      ? sentences(`Simulated values are means of ${replications} runs.`, intervalsText(grid, figure), chance)
       : 'Each value comes from one run.',
+    ...(focus.alsoDifferent.length === 0 ? [] : [alsoDifferentText(grid, focus)]),
     ...(source === undefined ? [] : [`Measured on real machines: ${source}.`]),
     ...(swept.notes ?? []),
   ];
-  return { question, answer, reason, figure: gridFigure(grid), table, notes };
+  return { question, ...answerOf(grid, swept, focus), figure, table, notes };
 }
 
-function isOfNumbers({ values }: WordedAxis): boolean {
-  return values.every(({ number }) => number !== undefined);
+/** An interval below this share of the highest value hides behind its line. */
+const THIN = 0.02;
+
+function intervalsText(grid: Grid, figure: PaperFigure | undefined): string {
+  if (figure === undefined || ('series' in figure && figure.series.some(({ hasDots }) => hasDots))) return '';
+  const intervals = gridCells(grid).map(({ interval }) => interval);
+  const highest = intervals.reduce((most, each) => Math.max(most, each.mean), 0);
+  if (intervals.every(({ ciLow, ciHigh }) => ciHigh - ciLow <= THIN * highest)) {
+    return 'Their 95 % intervals are too narrow to be seen.';
+  }
+  return `The ${'rows' in figure ? 'whiskers' : 'bands'} show their 95 % intervals.`;
 }
 
-/** Balancers that do something rather than are something. */
-const SUBJECTS: Readonly<Record<string, string>> = {
-  'pick-leader': 'Asking only the leader',
-  'round-robin': 'Asking each in turn',
-  'pick-first': 'Asking the first in the list',
-};
+const MOST_OTHERS = 5;
 
-function comparisonAnswer(grid: Grid, compared: WordedAxis, { name, baseline, error }: SweptScenario): Answer {
-  const { cells, metric, axes } = grid;
-  const base = baseline ?? compared.values[0]!.value;
-  const differences = pairedDifferences(name, cells, { axis: compared.path, baseline: base, metrics: [metric] });
-  const rows = withError(differences, error ?? errorForAll(differences));
-  const along = alongOf(axes, compared);
-  const others = axes.filter((axis) => axis !== compared && axis.values.length > 1);
-  return differenceAnswer(rows, {
-    ...metricWords(metric, rows[0]?.unit ?? ''),
-    baseline: base,
-    subject: (value) => SUBJECTS[value] ?? labelOf(compared, value),
-    place: ({ cell }) => {
-      const isNextDoor = along?.path === 'network.members.egress.delay' && Number.parseFloat(cell[along.path]!) === 0;
-      if (isNextDoor && others.length === 1) return 'with etcd next door';
-      const labels = others.map((axis) => labelOf(axis, cell[axis.path]));
-      return labels.length === 0 ? '' : `at ${labels.join(', ')}`;
-    },
-    distance: ({ cell }) => along?.values.find(({ value }) => value === cell[along.path])?.number,
+function alsoDifferentText(grid: Grid, { alsoDifferent }: Focus): string {
+  const others = alsoDifferent.slice(0, MOST_OTHERS).map((metric) => {
+    const means = gridCells({ ...grid, metric }).map(({ interval }) => interval.mean);
+    return `${metric} (${rangeText(means, unitText(grid, metric))})`;
   });
+  const left = alsoDifferent.length - others.length;
+  const all = listed(left === 0 ? others : [...others, `${left} more`]);
+  return `Also different: ${all}. With --metrics NAME, the report is about that figure.`;
 }
 
-/** How the figure changes along the only axis, or what it is if there is none. */
-function courseAnswer(grid: Grid): Answer {
+function differencesTo(baseline: string | undefined, { compared, cells, metric }: Grid): readonly DifferenceRow[] {
+  if (compared === undefined || baseline === undefined) return [];
+  return pairedDifferences('', cells, { axis: compared.path, baseline, metrics: [metric] });
+}
+
+function answerOf(grid: Grid, swept: SweptScenario, { ranked }: Focus): Answer {
+  const { compared, best } = grid;
+  if (compared === undefined || best === undefined) return courseAnswer(grid, ranked === undefined);
+  const against = (baseline: string): readonly DifferenceRow[] => {
+    const rows = differencesTo(baseline, grid);
+    return withError(rows, swept.error ?? errorForAll(rows));
+  };
+  const values = compared.values.map(({ value }) => value);
+  const other = values.length === 2 ? values.find((value) => value !== best) : swept.baseline;
+  if (other !== undefined && other !== best) {
+    const pair = against(other).filter(({ value }) => value === best);
+    if (isAnyDifferent(pair)) return pairAnswer(pair, wordsFor(grid, compared, other));
+  }
+  const rows = against(best);
+  const words = wordsFor(grid, compared, best);
+  if (isAnyDifferent(rows)) return rankingAnswer(rows, words);
+  const others = grid.axes.filter((axis) => axis !== compared && axis.values.length > 1);
+  const same = samenessAnswer(rows, words);
+  if (others.length !== 1 || alongOf(others, undefined) === undefined) return same;
+  // What does make a difference says more than what does not.
+  const cells = grid.cells.filter(({ cell }) => cell[compared.path] === best);
+  if (isFlat(gridCells({ ...grid, cells }))) return same;
+  const { answer, reason } = courseAnswer({ ...grid, axes: others, cells }, false);
+  return { answer, reason: sentences(reason, `No difference is shown for ${compared.quantity}.`) };
+}
+
+function wordsFor(grid: Grid, compared: WordedAxis, baseline: string): ComparisonWords {
+  const others = grid.axes.filter((axis) => axis !== compared && axis.values.length > 1);
+  const along = others.length === 1 ? alongOf(others, undefined) : undefined;
+  return {
+    ...metricWords(grid.metric, unitOf(grid)),
+    unit: unitText(grid, grid.metric),
+    baseline,
+    subject: (value) => subjectOf(compared, value),
+    place: ({ cell }) => placeOf(others, cell),
+    distance: ({ cell }) => along && numberOf(along, cell[along.path]),
+  };
+}
+
+/** `at 15 ms`, `with etcd next door`, `at 15 ms with 100 clients`. */
+function placeOf(axes: readonly WordedAxis[], cell: GridCell['cell']): string {
+  const distance = axes.find(({ path }) => path === DISTANCE);
+  const settings = axes.filter((axis) => axis !== distance).map((axis) => settingOf(axis, cell[axis.path]));
+  if (distance === undefined) return settings.length === 0 ? '' : `with ${listed(settings)}`;
+  if (numberOf(distance, cell[DISTANCE]) === 0) return `with ${listed(['etcd next door', ...settings])}`;
+  return `at ${settingOf(distance, cell[DISTANCE])}${settings.length === 0 ? '' : ` with ${listed(settings)}`}`;
+}
+
+function isFlat(all: readonly GridCell[]): boolean {
+  const first = all[0]?.interval.mean ?? 0;
+  return all.every(({ interval }) => Math.abs(interval.mean - first) <= LEAST_SHARE * Math.abs(first));
+}
+
+/** How the figure changes along the only axis or between samples, or what it is if there is neither. */
+function courseAnswer(grid: Grid, areSamples: boolean): Answer {
   const all = gridCells(grid);
-  const unit = grid.cells[0]?.metrics[grid.metric]?.unit ?? '';
-  const text = (value: number): string => `${significant(value, 3)}${unit === 'count' ? '' : ` ${unit}`}`;
-  const [first, last] = [all[0], all.at(-1)];
+  const unit = unitText(grid, grid.metric);
+  const { title } = metricWords(grid.metric, unitOf(grid));
+  if (all.length === 0) return { answer: 'Nothing was measured.', reason: '' };
+  const range = rangeText(
+    all.map(({ interval }) => interval.mean),
+    unit,
+  );
+  if (all.length === 1) {
+    const { ciLow, ciHigh, n } = all[0]!.interval;
+    const interval = n > 1 ? `The 95 % interval of ${n} runs is ${rangeText([ciLow, ciHigh], unit)}.` : '';
+    return { answer: `${range}.`, reason: sentences(`${title}.`, interval) };
+  }
   const along = alongOf(grid.axes, undefined);
-  if (first === undefined || last === undefined) return { answer: 'Nothing was measured.', reason: '' };
-  const { title } = metricWords(grid.metric, unit);
-  if (along === undefined || all.length < 2) {
-    const { mean, ciLow, ciHigh, n } = first.interval;
-    const range = n > 1 ? `95 % interval of ${n} runs: ${text(ciLow)} to ${text(ciHigh)}.` : '';
-    return { answer: `${text(mean)}.`, reason: `${title}. ${range}` };
+  if (along === undefined || areSamples) {
+    const telling = isFlat(all) ? undefined : mostTellingAxis(grid.axes, all);
+    const most = telling && `Of what differs between them, ${telling.quantity} matters most.`;
+    return { answer: `${range}.`, reason: sentences(`${title}, in ${all.length} samples.`, most) };
   }
-  if (comparableAxes(grid.axes, grid.cells).length === 0) {
-    const means = all.map(({ interval }) => interval.mean);
-    const telling = mostTellingAxis(grid.axes, all)!;
-    return {
-      answer: `${text(Math.min(...means))} to ${text(Math.max(...means))}.`,
-      reason: `${title}, in ${all.length} samples. Of what differs between them, ${telling.quantity} matters most.`,
-    };
+  if (isFlat(all)) {
+    const name = along.quantity.startsWith('the ') ? capital(along.quantity) : `Changing ${along.quantity}`;
+    return { answer: `${name} makes no difference.`, reason: `${title}: ${range}.` };
   }
-  const place = ({ cell }: typeof first): string => labelOf(along, cell[along.path]);
-  const answer = `${text(first.interval.mean)} at ${place(first)}, ${text(last.interval.mean)} at ${place(last)}.`;
-  return { answer, reason: slopeText(grid, along) ?? `${title}.` };
+  const at = ({ cell }: GridCell): number => numberOf(along, cell[along.path]);
+  const sorted = [...all].sort((a, b) => at(a) - at(b));
+  const text = ({ cell, interval }: GridCell): string => {
+    const value = cell[along.path];
+    const place = along.unit === '' ? `with ${settingOf(along, value)}` : `at ${labelOf(along, value)}`;
+    return `${rangeText([interval.mean], unit)} ${place}`;
+  };
+  const turn = turnOf(sorted);
+  const points = sorted.map((each) => ({ x: at(each), y: each.interval.mean }));
+  return {
+    answer: `${text(sorted[0]!)}, ${text(sorted.at(-1)!)}.`,
+    reason: sentences(
+      `${title}, by ${along.quantity}.`,
+      turn === undefined ? slopeText(points, along, unit) : `It is ${turn.word} in between: ${text(turn.at)}.`,
+    ),
+  };
 }
 
-/** `Each 10 ms more cost 17.4 s.`, if the figure grows steadily. */
-function slopeText(grid: Grid, along: WordedAxis): string | undefined {
-  const points = gridCells(grid).map(({ cell, interval }) => ({
-    x: along.values.find(({ value }) => value === cell[along.path])!.number!,
-    y: interval.mean,
-  }));
+/** A value that lies this much outside of those at both ends is worth a word. */
+const TURN = 1.1;
+
+/** The peak or the valley that the two ends hide. */
+function turnOf(sorted: readonly GridCell[]): { readonly word: string; readonly at: GridCell } | undefined {
+  const ends = [sorted[0]!, sorted.at(-1)!].map(({ interval }) => interval.mean);
+  const inOrder = [...sorted].sort((a, b) => a.interval.mean - b.interval.mean);
+  const [lowest, highest] = [inOrder[0]!, inOrder.at(-1)!];
+  if (highest.interval.ciLow > TURN * Math.max(...ends)) return { word: 'highest', at: highest };
+  return lowest.interval.ciHigh * TURN < Math.min(...ends) ? { word: 'lowest', at: lowest } : undefined;
+}
+
+/** `A step of 10 ms adds 17 s.`, if the figure changes steadily. */
+function slopeText(
+  points: readonly { readonly x: number; readonly y: number }[],
+  along: WordedAxis,
+  unit: string,
+): string {
   const slopes = points.slice(1).map(({ x, y }, i) => (y - points[i]!.y) / (x - points[i]!.x));
-  const { mean } = confidenceInterval(slopes);
-  const isSteady = slopes.every((slope) => Math.abs(slope - mean) < 0.2 * Math.abs(mean));
-  if (!isSteady || slopes.length < 2) return undefined;
-  const step = 10 ** Math.floor(Math.log10(Math.max(1e-9, along.values.at(-1)!.number! / 2)));
-  const unit = grid.cells[0]!.metrics[grid.metric]!.unit;
-  const shown = `${significant(Math.abs(mean) * step, 2)}${unit === 'count' ? '' : ` ${unit}`}`;
-  return `Each ${significant(step)} ${along.unit} more ${mean > 0 ? 'cost' : 'save'} ${shown}.`;
+  const usual = mean(slopes);
+  if (slopes.length < 2 || !slopes.every((slope) => Math.abs(slope - usual) < 0.2 * Math.abs(usual))) return '';
+  const step = 10 ** Math.floor(Math.log10(Math.max(1e-9, points.at(-1)!.x / 2)));
+  const more = `${significant(step)}${along.unit === '' || along.unit.startsWith('/') ? '' : ' '}${along.unit}`;
+  return `A step of ${more} ${usual > 0 ? 'adds' : 'takes away'} ${significant(Math.abs(usual) * step, 2)}${unit}.`;
 }

@@ -10,12 +10,13 @@ import { Destination } from '../../cli/results.js';
 import { checkAgainstAxes, loadScenario, readScenario, type SoundScenario } from '../../cli/scenario-file.js';
 import { interruption, type Session } from '../../cli/session.js';
 import { promisedRuns, sweepManifest, sweptScenario, wholeSweep } from '../../cli/whole-sweep.js';
-import { type SweptScenario, sweepReport } from '../../explain/report/sweep-report.js';
+import { type SweptScenario, sweepAnswer, sweepPaperFigure, sweepReport } from '../../explain/report/sweep-report.js';
 import { axisLabel } from '../../report/cells.js';
 import { type ComparedWith, differenceCsv, differenceText } from '../../report/difference-text.js';
+import { paperSvg } from '../../report/figure.js';
 import { toJson } from '../../report/json.js';
-import { firstThatDiffers } from '../../report/sweep-focus.js';
-import { colors } from '../../report/table.js';
+import { focusOf } from '../../report/sweep-focus.js';
+import { answerLines, colors } from '../../report/table.js';
 import {
   type CellResult,
   type Comparison,
@@ -33,7 +34,10 @@ import { differenceMap } from './difference-map.js';
 import { differenceSummary } from './difference-summary.js';
 
 /** The metrics that are printed, so that the table fits on a screen. */
-const PRINTED = ['total', 'wait_mean', 'wait_p99', 'put_latency_mean', 'lget_latency_mean', 'errors'];
+const PRINTED = [
+  ...['total', 'wait_mean', 'wait_p99', 'put_latency_mean', 'lget_latency_mean', 'errors'],
+  ...['api_latency_mean', 'api_latency_p99', 'api_calls_failed', 'leases_lost'],
+];
 
 export default async function compare(
   session: Session,
@@ -67,6 +71,7 @@ export default async function compare(
   }[] = [];
   const manifests: object[] = [];
   const sweeps: SweptScenario[] = [];
+  const mainMetrics: string[] = [];
   for (const { name, sound, baseline, promises } of compared) {
     const { scenario } = sound;
     const replications = options.replications ?? scenario.sweep.replications;
@@ -79,16 +84,15 @@ export default async function compare(
     );
     const cells = results.sort((a, b) => a.index - b.index);
     const measured = [...new Set(cells.flatMap(({ metrics }) => Object.keys(metrics)))].sort();
-    const metrics = chosenMetrics(measured, options.metrics ?? METRICS, {
-      isDefault: options.metrics === undefined,
-    });
+    const asked = chosenMetrics(measured, options.metrics ?? METRICS, { isDefault: options.metrics === undefined });
+    const about = options.metrics && asked.find((metric) => cells.every((cell) => metric in cell.metrics));
+    const swept = { ...sweptScenario(readScenario(name), sound, cells, about), axis, baseline: options.baseline };
+    const main = cells.length === 0 || options.metrics ? [] : [focusOf(swept).metric];
+    const metrics = [...new Set([...asked, ...main])];
     finished.push({ name: scenario.name, cells, comparison: { axis, baseline, metrics } });
     manifests.push(sweepManifest(sound, replications));
-    if (cells.length > 0) {
-      const everywhere = metrics.filter((metric) => cells.every((cell) => metric in cell.metrics));
-      const about = options.metrics === undefined ? firstThatDiffers(cells, everywhere) : everywhere[0];
-      sweeps.push({ ...sweptScenario(readScenario(name), sound, cells, about), axis, baseline });
-    }
+    mainMetrics.push(...main);
+    if (cells.length > 0) sweeps.push(swept);
     if (signal.aborted) break;
     kept.push(await keptBy(scenario.name, promises, promisedRuns(readScenario(name), sound, cells)));
   }
@@ -104,7 +108,7 @@ export default async function compare(
     ...(!signal.aborted && {
       files() {
         const least = finished.flatMap(({ name, cells, comparison }) => leastValues(name, cells, comparison, error));
-        return comparisonFiles({ rows, least, comparison, manifests });
+        return { ...comparisonFiles({ rows, least, comparison, manifests }), ...paperFiles(sweeps) };
       },
     }),
     ...(sweeps.length > 0 && {
@@ -123,11 +127,37 @@ export default async function compare(
     data: rows.map(published),
     csv: () => differenceCsv(rows, comparison),
     text(color) {
-      const printed = options.metrics ? rows : rows.filter(({ metric }) => PRINTED.includes(metric));
-      return differenceText(printed.length > 0 ? printed : rows, comparison, color);
+      const answers = sweeps.map((swept) => {
+        const { answer, reason } = sweepAnswer({ ...swept, error });
+        return `${answerLines({ answer: sweeps.length > 1 ? `${swept.name}: ${answer}` : answer, reason }, color)}\n\n`;
+      });
+      return (
+        answers.join('') + differenceText(options.metrics ? rows : printedRows(rows, mainMetrics), comparison, color)
+      );
     },
   });
   if (!signal.aborted) await conclude(session, kept, options);
+}
+
+/** What the answers are about comes first. Figures without any difference are left out. */
+function printedRows(rows: readonly DifferenceRow[], main: readonly string[]): readonly DifferenceRow[] {
+  const differing = PRINTED.filter((metric) => rows.some((row) => row.metric === metric && row.difference !== 0));
+  return [...new Set([...main, ...differing])].flatMap((metric) => rows.filter((row) => row.metric === metric));
+}
+
+/** One figure for a paper per scenario. */
+function paperFiles(sweeps: readonly SweptScenario[]): Record<string, string> {
+  const files = sweeps.flatMap((swept) => {
+    const figure = sweepPaperFigure(swept);
+    const name = sweeps.length === 1 ? 'paper' : `paper-${fileName(swept.name)}`;
+    return figure === undefined ? [] : [[`${name}.svg`, paperSvg(figure)]];
+  });
+  return Object.fromEntries(files);
+}
+
+/** The names of scenarios and of a plug-in's metrics may contain any character. */
+function fileName(name: string): string {
+  return name.replace(/[^\w.-]+/g, '-');
 }
 
 function baselineOf(scenario: SoundScenario['scenario'], axis: string, wanted: string | undefined): string {
@@ -177,8 +207,7 @@ function comparisonFiles({ rows, least, comparison, manifests }: ComparisonResul
     const own = rows.filter((row) => row.metric === metric);
     const title = `${metric} (${own[0]!.unit}): difference to ${base}, with the intervals of paired runs`;
     const figure = differenceFigure(own, title);
-    // The names of a plug-in's metrics may contain any character.
-    if (figure !== undefined) files[`${metric.replace(/[^\w.-]+/g, '-')}.svg`] = figure;
+    if (figure !== undefined) files[`${fileName(metric)}.svg`] = figure;
   }
   return files;
 }

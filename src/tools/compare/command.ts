@@ -29,6 +29,11 @@ export const METRICS = [
   'errors',
   'request_share_*',
   'peer_sent',
+  'api_latency_mean',
+  'api_latency_p99',
+  'api_calls_failed',
+  'pod_start_mean',
+  'leases_lost',
 ];
 
 /** `etcdsim compare SCENARIO...`: compares the values of an axis with one of them, in pairs of runs. */
@@ -37,7 +42,10 @@ export const compareCommand = () =>
     .description('Says which of several balancers (or of the values of any other axis) is better, and by how much.')
     .argument('<scenario...>', 'files, or names of scenarios that ship (example: balancers)')
     .option('--axis <path>', 'what is compared (example: --axis network.members.egress.delay)', 'client.balancer')
-    .option('--baseline <value>', "what the others are compared with; default: the axis's first value")
+    .option(
+      '--baseline <value>',
+      "what the others are compared with; default: the best value in the answer, and the axis's first in the tables",
+    )
     .addOption(metricsOption(`${METRICS.join(',')}`))
     .option(
       '--replications <n>',
@@ -55,7 +63,9 @@ export const compareCommand = () =>
     .addOption(invariantOption())
     .addOption(formatOption())
     .addOption(
-      outOption('summary.md and .svg, differences.csv and .txt, one figure per metric, manifest.json and machine.json'),
+      outOption(
+        'summary.md and .svg, differences.csv and .txt, one figure per metric, paper.svg, manifest.json and machine.json',
+      ),
     )
     .addOption(expectOption())
     .addOption(junitOption())

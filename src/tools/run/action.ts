@@ -136,17 +136,20 @@ function withMetrics(result: RunResult, names: readonly string[]): RunResult {
 }
 
 async function filesOf(shown: RunResult, figure: RunFigureSpec): Promise<Readonly<Record<string, string>>> {
-  const [{ manifestJson }, { runCsv, seriesCsv }, { runFigureSvg }, { toJson }] = await Promise.all([
-    import('../../cli/manifest.js'),
-    import('../../report/csv.js'),
-    import('../../report/run-figure.js'),
-    import('../../report/json.js'),
-  ]);
+  const [{ manifestJson }, { runCsv, seriesCsv }, { runFigureSvg, runPaperFigure }, { paperSvg }, { toJson }] =
+    await Promise.all([
+      import('../../cli/manifest.js'),
+      import('../../report/csv.js'),
+      import('../../report/run-figure.js'),
+      import('../../report/figure.js'),
+      import('../../report/json.js'),
+    ]);
   return {
     'run.json': toJson(shown),
     'metrics.csv': runCsv(shown),
     'series.csv': seriesCsv(shown),
     'run.svg': runFigureSvg(figure),
+    'paper.svg': paperSvg(runPaperFigure(figure)),
     'manifest.json': manifestJson('run', shown.manifest),
   };
 }

@@ -28,7 +28,7 @@ export const runCommand = () =>
     .addOption(invariantOption())
     .addOption(metricsOption('the most important ones'))
     .addOption(formatOption())
-    .addOption(outOption('run.json, metrics.csv, series.csv, run.svg, manifest.json and machine.json'))
+    .addOption(outOption('run.json, metrics.csv, series.csv, run.svg, paper.svg, manifest.json and machine.json'))
     .option('--requests', 'writes every single request into --out, too: requests.csv and requests.parquet')
     .addOption(openMetricsOption())
     .addOption(scrapeIntervalOption())

@@ -44,7 +44,7 @@ export const sweepCommand = () =>
     .addOption(formatOption())
     .addOption(
       outOption(
-        'sweep.json, .csv and .svg, the single runs (runs.csv, .parquet, cells.jsonl), manifest.json and machine.json',
+        'sweep.json, .csv and .svg, paper.svg, the single runs (runs.csv, .parquet, cells.jsonl), manifest.json and machine.json',
       ),
     )
     .addOption(expectOption())

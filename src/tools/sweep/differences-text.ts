@@ -1,9 +1,9 @@
 import { groupBy } from '../../engine/index.js';
 import { metricWords } from '../../explain/report/metric-words.js';
 import type { SweptScenario } from '../../explain/report/sweep-report.js';
-import { axisLabel, shortNames } from '../../report/cells.js';
+import { readableLabels, shortNames, valuesOf } from '../../report/cells.js';
 import { decimalsFor, significant } from '../../report/numbers.js';
-import { comparableAxes, comparedAxis, mainMetric } from '../../report/sweep-focus.js';
+import type { Focus } from '../../report/sweep-focus.js';
 import { type Colors, renderTable } from '../../report/table.js';
 import type { DifferenceRow } from '../../run/result.js';
 import { isShown, readTogether } from '../../run/sweep/many-comparisons.js';
@@ -13,41 +13,42 @@ import { pairedDifferences } from '../../run/sweep/paired-differences.js';
 const MOST_LINES = 20;
 
 /**
- * Says in words how the cells of a sweep differ from those with the first value of one axis. All cells have the same random numbers,
+ * Says in words how the cells of a sweep differ from those with the best value of one axis. All cells have the same random numbers,
  * so differences are taken pair by pair.
  *
  * @returns an empty text where there is nothing to compare, or only one run of each cell
  */
-export function differencesText(
-  { name, axes, cells, metric = mainMetric(cells) }: SweptScenario,
-  color: Colors,
-): string {
-  const isNumeric = ({ values }: (typeof axes)[number]): boolean => values.every((value) => /^\.?\d/.test(value));
-  const comparable = comparableAxes(axes, cells);
-  const compared = comparedAxis(comparable, isNumeric) ?? comparable[0];
-  if (compared === undefined) return '';
-  const { path: axis, values } = compared;
-  const baseline = values[0]!;
+export function differencesText({ name, cells }: SweptScenario, { metric, ranked }: Focus, color: Colors): string {
+  if (ranked === undefined) return '';
+  const { axis, best: baseline } = ranked;
   const rows = readTogether(pairedDifferences(name, cells, { axis, baseline, metrics: [metric] }));
   if (rows.every(({ n }) => n < 2)) return '';
   const others = Object.keys(rows[0]!.cell).filter((path) => path !== axis);
-  const title = `${metric} compared with ${axisLabel(baseline)}`;
+  const labelOf = labelsOf(cells);
+  const title = `${metric} compared with ${labelOf(axis, baseline)}, the best`;
   const [own, ...names] = shortNames([axis, ...others]);
   const table =
     rows.length > MOST_LINES
       ? {
           head: [own!, title],
-          rows: [...groupBy(rows, ({ value }) => value)].map(([value, all]) => [axisLabel(value), sumText(all)]),
+          rows: [...groupBy(rows, ({ value }) => value)].map(([value, all]) => [labelOf(axis, value), sumText(all)]),
         }
       : {
           head: [own!, ...names, title],
           rows: rows.map((row) => [
-            axisLabel(row.value),
-            ...others.map((path) => axisLabel(row.cell[path]!)),
+            labelOf(axis, row.value),
+            ...others.map((path) => labelOf(path, row.cell[path]!)),
             differenceWords(row),
           ]),
         };
   return `${renderTable({ ...table, right: [] }, color)}\n\n${color.dim(noteFor(rows))}\n`;
+}
+
+function labelsOf(cells: SweptScenario['cells']): (axis: string, value: string) => string {
+  return (axis, value) => {
+    const values = valuesOf(cells, axis);
+    return readableLabels(values)[values.indexOf(value)]!;
+  };
 }
 
 function noteFor({ length }: readonly DifferenceRow[]): string {

@@ -10,14 +10,16 @@ import type { ScenarioSource, SoundScenario } from '../../cli/scenario-file.js';
 import { sweptScenario } from '../../cli/whole-sweep.js';
 import type { SweptScenario } from '../../explain/report/sweep-report.js';
 import type { AxisColumn } from '../../report/axis-columns.js';
+import type { Colors } from '../../report/table.js';
 import type { CellResult } from '../../run/index.js';
+import type { SweepRow } from '../../run/result.js';
 import type { SweepIdentity } from './identity.js';
 import type { SweepJournal } from './journal.js';
 import type { ScenarioCopy } from './scenario-copy.js';
 
 /** The files that `publish` writes into the folder. */
 export const RESULTS = [
-  ...['sweep.json', 'sweep.csv', 'sweep.svg', 'runs.csv', 'runs.parquet'],
+  ...['sweep.json', 'sweep.csv', 'sweep.svg', 'paper.svg', 'runs.csv', 'runs.parquet'],
   ...['manifest.json', 'machine.json'],
 ];
 
@@ -46,21 +48,18 @@ export async function publish(
   const measured = new Set(cells.flatMap(({ metrics }) => Object.keys(metrics)));
   const names = options.metrics && chosenMetrics([...measured].sort(), options.metrics);
   const shown = { [Symbol.iterator]: () => summaries(cells, names) };
-  const [{ axisColumns }, { sweepCsv }, { jsonPieces }, { sweepText }, { differencesText }] = await Promise.all([
+  const [{ axisColumns }, { sweepCsv }, { jsonPieces }] = await Promise.all([
     import('../../report/axis-columns.js'),
     import('../../report/csv.js'),
     import('../../report/json.js'),
-    import('./text.js'),
-    import('./differences-text.js'),
   ]);
   const axes = () => axisColumns({ ...sound, axes: sound.scenario.sweep.axes });
   const swept = sweptScenario(source, sound, cells, names?.[0]);
   if (out.folder !== undefined) {
-    const figure = cells.length === 0 ? undefined : await figureOf(swept);
     await out.write({
       'sweep.json': jsonPieces(shown),
       'sweep.csv': sweepCsv(shown, axes()),
-      ...(figure && { 'sweep.svg': figure }),
+      ...(cells.length > 0 && (await figuresOf(swept))),
       ...(await runFiles(cells, { sound, axes: axes(), metrics: names, version: identity.version })),
       'manifest.json': manifestJson('sweep', missing === 0 ? identity : { ...identity, missing }),
     });
@@ -75,20 +74,37 @@ export async function publish(
   await printResults(options.format, {
     data: shown,
     csv: () => [...sweepCsv(shown, axes())].join(''),
-    text: (color) =>
-      [sweepText(shown, color, { all: names !== undefined }), differencesText(swept, color)]
-        .filter((text) => text !== '')
-        .join('\n'),
+    text: options.format === 'table' ? await textOf(swept, shown, names !== undefined) : () => '',
   });
 }
 
-async function figureOf(swept: SweptScenario): Promise<string | undefined> {
-  const [{ sweepFigure }, { figureSvg }] = await Promise.all([
+/** The answer, the table of the most important figures, and how the cells differ from the best. */
+async function textOf(swept: SweptScenario, rows: Iterable<SweepRow>, all: boolean) {
+  const [{ sweepText }, { differencesText }, { sweepAnswer }, { answerLines }] = await Promise.all([
+    import('./text.js'),
+    import('./differences-text.js'),
+    import('../../explain/report/sweep-report.js'),
+    import('../../report/table.js'),
+  ]);
+  return (color: Colors): string => {
+    if (swept.cells.length === 0) return sweepText(rows, color);
+    const { focus, ...answer } = sweepAnswer(swept);
+    const parts = [
+      swept.axes.length === 0 ? '' : `${answerLines(answer, color)}\n`,
+      sweepText(rows, color, { all, first: [focus.metric, ...focus.alsoDifferent] }),
+      differencesText(swept, focus, color),
+    ];
+    return parts.filter((text) => text !== '').join('\n');
+  };
+}
+
+async function figuresOf(swept: SweptScenario): Promise<Readonly<Record<string, string>>> {
+  const [{ sweepFigure, sweepPaperFigure }, { figureSvg, paperSvg }] = await Promise.all([
     import('../../explain/report/sweep-report.js'),
     import('../../report/figure.js'),
   ]);
-  const figure = sweepFigure(swept);
-  return figure && figureSvg(figure);
+  const [figure, paper] = [sweepFigure(swept), sweepPaperFigure(swept)];
+  return figure && paper ? { 'sweep.svg': figureSvg(figure), 'paper.svg': paperSvg(paper) } : {};
 }
 
 async function sayShortfalls(cells: readonly CellResult[], until: readonly string[]): Promise<void> {

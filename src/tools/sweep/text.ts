@@ -1,5 +1,5 @@
 import { groupBy } from '../../engine/index.js';
-import { axesOf, axisLabel, axisLabels, shortNames, valuesOf } from '../../report/cells.js';
+import { axesOf, axisLabel, readableLabels, shortNames, valuesOf } from '../../report/cells.js';
 import { significant, withInterval } from '../../report/numbers.js';
 import { type Colors, renderTable } from '../../report/table.js';
 import type { Shortfall } from '../../run/index.js';
@@ -9,14 +9,24 @@ import type { SweepRow } from '../../run/result.js';
 /** The number of values of an axis that fit side by side. */
 const MOST_COLUMNS = 6;
 
+interface Shown {
+  /** Shows every metric; otherwise only the most important ones, and of distributions only the mean. */
+  readonly all?: boolean;
+  /** The metric that the sweep is about, and others that stand at the top if they are shown. */
+  readonly first?: readonly string[];
+}
+
 /**
  * The results of a sweep as a table with one line per metric and cell. The values of one axis are side by side if they fit.
  * Metrics that are the same in every cell are listed once, below the table.
- *
- * @param all shows every metric; otherwise only the most important ones, and of distributions only the mean
  */
-export function sweepText(everything: Iterable<SweepRow>, color: Colors, { all = false } = {}): string {
-  const isShown = (metric: string) => all || (isHeadline(metric) && !/_(min|max|median|p95|p99|count)$/.test(metric));
+export function sweepText(
+  everything: Iterable<SweepRow>,
+  color: Colors,
+  { all = false, first = [] }: Shown = {},
+): string {
+  const isShown = (metric: string) =>
+    all || metric === first[0] || (isHeadline(metric) && !/_(min|max|median|p95|p99|count)$/.test(metric));
   const names = new Map<string, boolean>();
   const rows: SweepRow[] = [];
   for (const row of everything) {
@@ -33,7 +43,7 @@ export function sweepText(everything: Iterable<SweepRow>, color: Colors, { all =
   const cells = new Map(rows.map((row) => [placeIn(row.cell, undefined), row.cell]));
   const labels = new Map(down.map((axis) => [axis, labelsOf(rows, axis)]));
   const metrics = inReadingOrder([...names.keys()]);
-  const shown = metrics.filter((metric) => names.get(metric));
+  const shown = [...new Set([...first, ...metrics])].filter((metric) => names.get(metric));
   const isLong = cells.size > MOST_CELLS_LISTED;
   const same: string[] = [];
   const body = (isLong ? [] : shown).flatMap((metric) => {
@@ -62,7 +72,7 @@ export function sweepText(everything: Iterable<SweepRow>, color: Colors, { all =
   const head = [
     across === undefined ? '' : `${nameOf(across)}:`,
     ...down.map(nameOf),
-    ...(across === undefined ? ['mean'] : axisLabels(columns)),
+    ...(across === undefined ? ['mean'] : readableLabels(columns)),
   ];
   const right = columns.map((_, i) => down.length + 1 + i);
   const table = isLong ? rangeText(rows, shown, color) : renderTable({ head, rows: body, right }, color);
@@ -93,7 +103,7 @@ function replicationsOf(rows: readonly SweepRow[]) {
 
 function labelsOf(rows: readonly SweepRow[], axis: string): ReadonlyMap<string, string> {
   const values = valuesOf(rows, axis);
-  const labels = axisLabels(values);
+  const labels = readableLabels(values);
   return new Map(values.map((value, i) => [value, labels[i]!]));
 }
 

@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { sweepReport } from '../../../src/explain/report/sweep-report.js';
 import type { CellResult } from '../../../src/run/index.js';
 import type { FigureSpec } from '../../../src/run/result.js';
@@ -28,7 +28,7 @@ function swept(balancers: readonly string[] = []) {
 
 test('a report of samples says what matters most, and draws a dot for each along it', () => {
   const [article] = sweepReport(swept()).articles;
-  expect(article!.answer).toBe('3.01 ms to 36.1 ms.');
+  expect(article!.answer).toBe('3.01 to 36.1 ms.');
   expect(article!.reason).toContain('in 12 samples. Of what differs between them, the distance of etcd matters most.');
   const { series, xLabel } = article!.figure as FigureSpec;
   expect(xLabel).toBe('the distance of etcd');
@@ -40,34 +40,4 @@ test('balancers are compared in each sample', () => {
   expect(article!.answer).toMatch(/^Asking only the leader is .* faster\.$/);
   const { series } = article!.figure as FigureSpec;
   expect(series.map(({ points }) => points.length)).toEqual([12, 12]);
-});
-
-describe('a sweep of disks in which no lease is lost', () => {
-  const DISK = 'cluster.disk';
-  const disks = (times: Readonly<Record<string, number>>) => ({
-    ...{ name: 'disks', text: TEXT, set: [], axes: [{ path: DISK, values: Object.keys(times) }] },
-    cells: Object.entries(times).flatMap(([disk, ms]) =>
-      [0, 1, 2].map(
-        (replication): CellResult => ({
-          ...{ index: 0, cell: { [DISK]: disk }, replication },
-          metrics: {
-            leases_lost: { value: 0, unit: 'count' },
-            api_latency_mean: { value: ms + replication / 10, unit: 'ms' },
-          },
-        }),
-      ),
-    ),
-  });
-
-  test('is about the latency, which differs', () => {
-    const [article] = sweepReport(disks({ ssd: 10, hdd: 20 })).articles;
-    expect(article!.answer).toMatch(/ (99|100) % slower\.$/);
-  });
-
-  test('names the worst if the first one is the best', () => {
-    const [article] = sweepReport(disks({ ssd: 10, gp3: 11, hdd: 20 })).articles;
-    expect(article!.answer).toMatch(/ (99|100) % slower\.$/);
-    expect(article!.reason).toMatch(/is the best of the three compared\./);
-    expect(article!.reason).not.toMatch(/^It is/);
-  });
 });

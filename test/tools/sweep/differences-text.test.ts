@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { focusOf } from '../../../src/report/sweep-focus.js';
 import { colors } from '../../../src/report/table.js';
 import type { CellResult } from '../../../src/run/index.js';
 import { differencesText } from '../../../src/tools/sweep/differences-text.js';
@@ -30,23 +31,25 @@ function swept(differences: Readonly<Record<string, number>>, runs = NOISE.lengt
   return { name: 'test', text: '', set: [], axes, cells };
 }
 
-test('a sweep says in words how its cells differ, though runs vary much more than cells', () => {
-  const text = differencesText(swept({ 'pick-leader': -15, random: 0, 'grpc-1.0': 3 }), colors(false));
-  expect(text).toMatch(/^balancer +delay +wait_mean compared with round-robin\n/);
-  expect(text).toMatch(/pick-leader +0ms +15\.0 ms faster \(± 0\.\d\)\n/);
-  expect(text).toMatch(/random +10ms +no difference shown\n/);
-  expect(text).toMatch(/grpc-1\.0 +10ms +3\.0 ms slower \(± 0\.\d\)\n/);
+const textOf = (sweep: ReturnType<typeof swept>): string => differencesText(sweep, focusOf(sweep), colors(false));
+
+test('a sweep says in words how its cells differ from the best, though runs vary much more than cells', () => {
+  const text = textOf(swept({ 'pick-leader': -15, random: 0, 'grpc-1.0': 3 }));
+  expect(text).toMatch(/^balancer +delay +wait_mean compared with pick-leader, the best\n/);
+  expect(text).toMatch(/round-robin +0ms +15\.0 ms slower \(± 0\.\d\)\n/);
+  expect(text).toMatch(/grpc-1\.0 +10ms +18 ms slower\n/);
+  expect(textOf(swept({ random: 0.01 }))).toMatch(/random +10ms +no difference shown\n/);
 });
 
 test('many cells are summed up', () => {
   const many = Object.fromEntries(Array.from({ length: 15 }, (_, i) => [`own-${i}`, i === 0 ? 0 : 9]));
-  const text = differencesText(swept(many), colors(false));
+  const text = textOf(swept(many));
   expect(text).toMatch(/own-0 +no difference shown in 2 cells\n/);
   expect(text).toMatch(/own-1 +slower in 2 cells\n/);
 });
 
 test('single runs and single cells say nothing', () => {
-  expect(differencesText(swept({ random: 5 }, 1), colors(false))).toBe('');
+  expect(textOf(swept({ random: 5 }, 1))).toBe('');
   const { cells, ...rest } = swept({});
-  expect(differencesText({ ...rest, cells, axes: [] }, colors(false))).toBe('');
+  expect(textOf({ ...rest, cells, axes: [] })).toBe('');
 });

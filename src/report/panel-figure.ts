@@ -1,0 +1,241 @@
+import { scaleLinear } from 'd3-scale';
+import { area, line } from 'd3-shape';
+import type { FigureSeries, FigureSpec } from '../run/result.js';
+import { sentences } from '../words/list.js';
+import { CARD, GRID, INK, px, SOFT, textAt, textWidth } from './figure-frame.js';
+import { bandOf, extent, isSound, limitsOf, logarithmicScale } from './line-figure.js';
+import { type PlotArea, tickTexts, unitOf, WIDTH } from './plot-frame.js';
+import { colorsByName } from './series-names.js';
+import { OWN_SCALES, pageSheet, paperSheet, type Sheet, sharesScale, wrapTitle } from './sheet.js';
+
+/** Small multiples: more lines than one figure can hold, in panels with the same axes. */
+export interface PanelFigureSpec extends Omit<FigureSpec, 'series'> {
+  readonly panels: readonly LinePanel[];
+  readonly note?: string | undefined;
+}
+
+export interface LinePanel {
+  /** Above it; empty: nothing. */
+  readonly title: string;
+  /** A name has the same look in all panels. A series without one needs no key. */
+  readonly series: readonly FigureSeries[];
+  /** Drawn behind them in grey, for comparison. */
+  readonly others?: readonly FigureSeries[];
+}
+
+type Point = FigureSeries['points'][number];
+
+const LINE = 16;
+const GAP = 16;
+
+/** With the colours, these keep lines apart where a paper is printed in grey. */
+const DASHES = ['', '7 3', '2 2.5', '8 3 2 3', '', '7 3', '2 2.5', '8 3 2 3'] as const;
+/** Outlines around 0,0: a circle, a square, two triangles and a diamond. The sixth line has the first again, but hollow. */
+const MARKS = [
+  'm-3.4,0a3.4,3.4 0 1,0 6.8,0a3.4,3.4 0 1,0 -6.8,0',
+  'm-3,-3h6v6h-6z',
+  'm0,-4l4,7h-8z',
+  'm0,-4.2l4.2,4.2l-4.2,4.2l-4.2,-4.2z',
+  'm0,4l4,-7h-8z',
+] as const;
+
+interface Look {
+  readonly color: string;
+  /** Its place among the names. */
+  readonly number: number;
+}
+
+export function panelFigureSvg(figure: PanelFigureSpec, width = WIDTH): string {
+  const looks = looksOf(figure);
+  const keys = [...looks].flatMap(([name, { color }]) => (name === '' ? [] : [{ name, color, isMeasured: false }]));
+  const sheet = pageSheet({ title: figure.title, aside: figure.aside, keys, note: noteOf(figure) }, width);
+  return draw(figure, sheet, { mostColumns: width < WIDTH ? 2 : figure.panels.length > 9 ? 4 : 3, top: sheet.top });
+}
+
+export function panelPaperSvg(figure: PanelFigureSpec): string {
+  const isWide = figure.panels.length > 2;
+  const sheet = paperSheet({ note: noteOf(figure) }, isWide ? 2 : 1);
+  const keys: string[] = [];
+  let [x, y] = [sheet.left, sheet.top + 8];
+  for (const [name, look] of looksOf(figure)) {
+    if (name === '') continue;
+    const width = 34 + textWidth(name);
+    if (x > sheet.left && x + width > sheet.right) [x, y] = [sheet.left, y + LINE + 2];
+    const hasLine = !figure.panels.some(({ series }) => series.some((each) => each.hasDots));
+    const sample = hasLine ? strokeOf(`M${px(x)},${px(y)}h28`, look, true) : '';
+    keys.push(sample + markAt(x + 14, y, look) + textAt(x + 33, y + 4.5, name));
+    x += width + 8;
+  }
+  return draw(figure, sheet, { mostColumns: isWide ? 4 : 2, top: keys.length === 0 ? sheet.top : y + 14 }, keys);
+}
+
+function noteOf(figure: PanelFigureSpec): string {
+  return sentences(hasOneScale(figure) ? '' : OWN_SCALES, figure.note);
+}
+
+function looksOf({ panels }: PanelFigureSpec): ReadonlyMap<string, Look> {
+  const colors = colorsByName(panels.flatMap(({ series }) => series));
+  return new Map([...colors].map(([name, color], number) => [name, { color, number }]));
+}
+
+function pointsOf({ series, others = [] }: LinePanel): readonly Point[] {
+  return [...series, ...others].flatMap(({ points }) => points.filter(isSound));
+}
+
+function hasOneScale({ panels }: PanelFigureSpec): boolean {
+  return sharesScale(panels.map((panel) => pointsOf(panel).reduce((most, [, y]) => Math.max(most, y), 0)));
+}
+
+function verticalScale(points: readonly Point[], ticks: number) {
+  const [lowest, highest] = limitsOf(points);
+  // Panels are low, so wide intervals are cut off sooner than in a figure of one.
+  const top = 0.7 * highest;
+  const ys = points.flatMap((point) => bandOf(point).map((value) => Math.min(top, Math.max(lowest, value))));
+  return scaleLinear()
+    .domain(extent(ys))
+    .nice(2 * ticks)
+    .clamp(true);
+}
+
+interface Layout {
+  readonly mostColumns: number;
+  readonly top: number;
+}
+
+function draw(figure: PanelFigureSpec, sheet: Sheet, layout: Layout, keys: readonly string[] = []): string {
+  const { panels, xLabel, xUnit, yLabel, isLogarithmic = false } = figure;
+  const { isPaper, soft } = sheet;
+  const columns = Math.ceil(panels.length / Math.ceil(panels.length / layout.mostColumns));
+  // In a paper, the name of the vertical axis stands at the left.
+  const left = sheet.left + (isPaper ? 20 : 0);
+  const width = (sheet.right - left + GAP) / columns - GAP;
+  const height = Math.min(190, Math.max(100, 0.6 * width));
+  const count = width > 300 ? 5 : 3;
+  const all = panels.flatMap(pointsOf);
+  const isShared = hasOneScale(figure);
+  const scales = panels.map((panel) => verticalScale(isShared ? all : pointsOf(panel), count));
+  const yTexts = scales.map((y) => tickTexts(y.ticks(count).map(y.tickFormat(count)), isPaper ? '' : unitOf(yLabel)));
+  const ticksWidth = Math.max(...yTexts.flat().map((text) => textWidth(text, { size: 12 }))) + 6;
+  const xs = [...new Set(all.map(([x]) => x))].sort((a, b) => a - b);
+  const looks = looksOf(figure);
+  const titles = panels.map(({ title }) => wrapTitle(title, width));
+  const parts = [...keys];
+  let bottom = layout.top - 30;
+  for (let first = 0; first < panels.length; first += columns) {
+    const lines = Math.max(...titles.slice(first, first + columns).map((each) => each.length));
+    const top = bottom + 30 + lines * LINE + 12;
+    bottom = top + height;
+    for (let i = first; i < Math.min(panels.length, first + columns); i++) {
+      const from = left + (i - first) * (width + GAP);
+      const frame: PlotArea = { left: from + ticksWidth, right: from + width - 12, top, bottom };
+      const range = [frame.left, frame.right] as const;
+      const x = isLogarithmic ? logarithmicScale(xs, range) : scaleLinear().domain(extent(xs)).range(range);
+      const y = scales[i]!.range([bottom, top]);
+      const xTicks = withRoom(xs.length <= count + 2 ? xs : x.ticks(count), x);
+      const xTexts = tickTexts(xTicks.map(tickText), isPaper ? '' : xUnit);
+      const above = top - 14 - (titles[i]!.length - 1) * LINE;
+      const small = { size: 12, color: soft };
+      parts.push(
+        ...titles[i]!.map((text, k) =>
+          isPaper
+            ? textAt(from + (width + ticksWidth - 12) / 2, above + k * LINE + 4, text, { anchor: 'middle' })
+            : textAt(from, above + k * LINE, text, { bold: true }),
+        ),
+        ...y.ticks(count).map((value, k) => {
+          const grid = `<path d="M${px(frame.left)},${px(y(value))}H${px(frame.right)}" stroke="${GRID}"/>`;
+          return grid + textAt(frame.left - 6, y(value) + 4, yTexts[i]![k]!, { ...small, anchor: 'end' });
+        }),
+        ...xTicks.map((value, k) => textAt(x(value), bottom + 17, xTexts[k]!, { ...small, anchor: 'middle' })),
+        ...(isPaper ? [axesOf(frame, xTicks.map(x))] : []),
+        ...panelParts(panels[i]!, { x, y, looks, isPaper }),
+      );
+    }
+  }
+  if (!isPaper) return sheet.finish(bottom + 30, parts);
+  return sheet.finish(bottom + 38, [
+    ...parts,
+    textAt((left + sheet.right) / 2, bottom + 35, xUnit === '' ? xLabel : `${xLabel} (${xUnit})`, { anchor: 'middle' }),
+    textAt(sheet.left + 11, (layout.top + 12 + bottom) / 2, yLabel, { anchor: 'middle', turn: -90 }),
+  ]);
+}
+
+function tickText(value: number): string {
+  return String(Number(value.toPrecision(6)));
+}
+
+/** Leaves out ticks whose texts would run into those of the next. The last one stays, since it has the unit. */
+function withRoom(ticks: readonly number[], x: (value: number) => number): readonly number[] {
+  const kept: number[] = [];
+  for (const value of [...ticks].reverse()) {
+    const [next] = kept;
+    const needed =
+      next === undefined ? 0 : textWidth(tickText(value) + tickText(next)) / 2 + (kept.length > 1 ? 6 : 16);
+    if (next === undefined || x(next) - x(value) >= needed) kept.unshift(value);
+  }
+  return kept;
+}
+
+function axesOf({ left, right, top, bottom }: PlotArea, ticks: readonly number[]): string {
+  const marks = ticks.map((at) => `M${px(at)},${px(bottom)}v4`).join('');
+  return `<path d="M${px(left)},${px(top)}V${px(bottom)}H${px(right)}${marks}" fill="none" stroke="${INK}"/>`;
+}
+
+interface Pen {
+  readonly x: (value: number) => number;
+  readonly y: (value: number) => number;
+  readonly looks: ReadonlyMap<string, Look>;
+  readonly isPaper: boolean;
+}
+
+/** More points than these get a band instead of whiskers, and no marks. */
+const MOST_MARKED = 15;
+
+function panelParts({ series, others = [] }: LinePanel, { x, y, looks, isPaper }: Pen): readonly string[] {
+  const pathOf = line<Point>(
+    ([at]) => x(at),
+    ([, value]) => y(value),
+  ).digits(1);
+  const bandAround = area<Point>(
+    ([at]) => x(at),
+    (point) => y(bandOf(point)[0]),
+    (point) => y(bandOf(point)[1]),
+  ).digits(1);
+  const behind = others.map(
+    ({ points }) => `<path d="${pathOf(points.filter(isSound))}" fill="none" stroke="${SOFT}" stroke-opacity="0.25"/>`,
+  );
+  const own = series.map(({ name, points: all, hasDots = false }) => {
+    const points = all.filter(isSound);
+    const look = looks.get(name)!;
+    const isMarked = hasDots || points.length === 1 || (isPaper && points.length <= MOST_MARKED);
+    const uncertain = points.filter((point) => bandOf(point)[1] > bandOf(point)[0]);
+    const whiskers = uncertain.map((point) => {
+      const [low, high] = bandOf(point);
+      const at = x(point[0]);
+      // A whisker that is cut off has no cap.
+      const caps = [low, high]
+        .filter((end) => y(end) !== y(end * 1.001))
+        .map((end) => `M${px(at - 3)},${px(y(end))}h6`);
+      return `${caps.join('')}M${px(at)},${px(y(low))}V${px(y(high))}`;
+    });
+    const interval = isMarked
+      ? `<path d="${whiskers.join('')}" stroke="${look.color}"/>`
+      : `<path d="${bandAround(points)}" fill="${look.color}" fill-opacity="0.18"/>`;
+    return [
+      uncertain.length > 0 ? interval : '',
+      hasDots ? '' : strokeOf(pathOf(points) ?? '', look, isPaper),
+      ...(isMarked ? points.map(([at, value]) => markAt(x(at), y(value), look)) : []),
+    ].join('');
+  });
+  return [...behind, ...own];
+}
+
+function strokeOf(path: string, { color, number }: Look, isPaper: boolean): string {
+  const dashes = isPaper ? DASHES[number % DASHES.length] : '';
+  const dashed = dashes === '' ? '' : ` stroke-dasharray="${dashes}"`;
+  return `<path d="${path}" fill="none" stroke="${color}" stroke-width="${isPaper ? 1.6 : 2.2}" stroke-linejoin="round"${dashed}/>`;
+}
+
+function markAt(x: number, y: number, { color, number }: Look): string {
+  const fill = number < MARKS.length ? color : CARD;
+  return `<path d="M${px(x)},${px(y)}${MARKS[number % MARKS.length]}" fill="${fill}" stroke="${color}"/>`;
+}

@@ -1,0 +1,140 @@
+import { scaleLinear } from 'd3-scale';
+import { sentences } from '../words/list.js';
+import { COLORS } from './colors.js';
+import { GRID, INK, px, textAt, textWidth, wrapText } from './figure-frame.js';
+import { significant } from './numbers.js';
+import { unitOf, WIDTH } from './plot-frame.js';
+import { OWN_SCALES, pageSheet, paperSheet, type Sheet, sharesScale, wrapTitle } from './sheet.js';
+
+/** Things without a natural order, one below the other, each with a bar. Their names may be as long as they like. */
+export interface RankFigureSpec {
+  readonly title: string;
+  readonly aside?: string | undefined;
+  readonly rows: readonly string[];
+  /** The same rows under different conditions, or with different figures. */
+  readonly panels: readonly RankPanel[];
+  readonly note?: string | undefined;
+}
+
+export interface RankPanel {
+  /** Above it; empty: nothing. */
+  readonly title: string;
+  /** What the bars show, with its unit in brackets. */
+  readonly label: string;
+  /** One for each row, with the ends of its whisker; undefined where nothing was measured. */
+  readonly values: readonly (readonly [value: number, low?: number, high?: number] | undefined)[];
+  /** The rows that stand out, since they are the best. */
+  readonly best?: readonly number[];
+}
+
+const LINE = 16;
+const GAP = 22;
+const BAR = COLORS['member-1'].light;
+
+export function rankFigureSvg(figure: RankFigureSpec, width = WIDTH): string {
+  return draw(figure, pageSheet({ ...figure, keys: [], note: noteOf(figure) }, width), width < WIDTH ? 1 : 3);
+}
+
+export function rankPaperSvg(figure: RankFigureSpec): string {
+  const isWide = figure.panels.length > 1;
+  return draw(figure, paperSheet({ note: noteOf(figure) }, isWide ? 2 : 1), isWide ? 4 : 1);
+}
+
+function noteOf({ panels, note }: RankFigureSpec): string {
+  const isMixed = panels.every(({ label }) => label === panels[0]!.label) && !hasOneScale(panels);
+  return sentences(isMixed ? OWN_SCALES : '', note);
+}
+
+function hasOneScale(panels: readonly RankPanel[]): boolean {
+  return panels.every(({ label }) => label === panels[0]!.label) && sharesScale(panels.map(highestOf));
+}
+
+function highestOf({ values }: RankPanel): number {
+  return Math.max(0, ...values.map((each) => each?.[0] ?? 0));
+}
+
+/** The end of the scale. The interval of a few runs may reach so far that the bars would vanish. */
+function reachOf(panel: RankPanel): number {
+  const furthest = Math.max(0, ...panel.values.map((each) => each?.[2] ?? each?.[0] ?? 0));
+  return Math.min(furthest, 3 * highestOf(panel) || furthest);
+}
+
+function draw({ rows, panels }: RankFigureSpec, sheet: Sheet, mostColumns: number): string {
+  const { left, right } = sheet;
+  const names = rows.map((name) => wrapText(name, { width: 0.42 * (right - left), size: 13 }));
+  const namesWidth = Math.max(...names.flat().map((line) => textWidth(line))) + 8;
+  const padding = sheet.isPaper ? 3 : rows.length * panels.length > 8 ? 7 : 20;
+  const heights = names.map((lines) => lines.length * LINE + padding);
+  const offsets = heights.map((_, i) => heights.slice(0, i).reduce((sum, each) => sum + each, 0));
+  // Four panels are two and two, not three and one.
+  const columns = Math.ceil(panels.length / Math.ceil(panels.length / mostColumns));
+  const width = (right - left - namesWidth + GAP) / columns - GAP;
+  const shared = hasOneScale(panels) ? Math.max(...panels.map(reachOf)) : undefined;
+  const parts: string[] = [];
+  let top = sheet.top;
+  for (let first = 0; first < panels.length; first += columns) {
+    const beside = panels.slice(first, first + columns);
+    const titles = beside.map(({ title }) => wrapTitle(title, width));
+    const rowsTop = top + Math.max(...titles.map((lines) => lines.length)) * LINE + 6;
+    const middles = offsets.map((offset, i) => rowsTop + offset + heights[i]! / 2);
+    const bottom = rowsTop + offsets.at(-1)! + heights.at(-1)!;
+    for (const [row, lines] of names.entries()) {
+      const y = middles[row]! + 4.5 - ((lines.length - 1) * LINE) / 2;
+      parts.push(...lines.map((line, i) => textAt(left + namesWidth - 8, y + i * LINE, line, { anchor: 'end' })));
+    }
+    for (const [i, panel] of beside.entries()) {
+      const from = left + namesWidth + i * (width + GAP);
+      const above = rowsTop - 8 - (titles[i]!.length - 1) * LINE;
+      parts.push(...titles[i]!.map((line, k) => textAt(from, above + k * LINE, line, { bold: true })));
+      const place = { from, width, top: rowsTop, bottom, middles, thickness: Math.min(22, LINE + padding - 6) };
+      parts.push(...panelParts(panel, { ...place, reach: shared ?? reachOf(panel) }, sheet));
+    }
+    top = bottom + (sheet.isPaper ? 42 : 34);
+  }
+  return sheet.finish(top, parts);
+}
+
+interface Place {
+  readonly from: number;
+  readonly width: number;
+  readonly top: number;
+  readonly bottom: number;
+  /** Of each row. */
+  readonly middles: readonly number[];
+  readonly thickness: number;
+  /** The greatest value on the scale. */
+  readonly reach: number;
+}
+
+function panelParts({ values, label, best = [] }: RankPanel, place: Place, { isPaper, soft }: Sheet): string[] {
+  const { from, width, top, bottom, middles, thickness, reach } = place;
+  const unit = unitOf(label);
+  const isRoomy = width > 300;
+  const texts = values.map((each) =>
+    each === undefined || isPaper ? '' : `${significant(each[0], 3)}${isRoomy && unit !== '' ? ` ${unit}` : ''}`,
+  );
+  const end = from + width - Math.max(14, ...texts.map((text) => textWidth(text, { size: 12 }) + 6));
+  const count = isRoomy ? 5 : width > 150 ? 3 : 2;
+  const x = scaleLinear()
+    .domain([0, reach > 0 ? reach : 1])
+    .range([from, end])
+    .clamp(true);
+  const ticks = x.ticks(count).map((value, i, all) => {
+    const text = `${x.tickFormat(count)(value)}${!isPaper && unit !== '' && i === all.length - 1 ? ` ${unit}` : ''}`;
+    const line = `<path d="M${px(x(value))},${px(top)}V${px(bottom)}" stroke="${value === 0 ? soft : GRID}"/>`;
+    return line + textAt(x(value), bottom + 16, text, { anchor: 'middle', color: soft });
+  });
+  const bars = values.map((each, row) => {
+    const y = middles[row]!;
+    if (each === undefined) return textAt(from + 6, y + 4, 'not measured', { size: 12, color: soft });
+    const [value, low = value, high = value] = each;
+    const opacity = best.length === 0 ? 0.6 : best.includes(row) ? 0.95 : 0.4;
+    const bar = `<rect x="${px(from)}" y="${px(y - thickness / 2)}" width="${px(x(value) - from)}" height="${thickness}" fill="${BAR}" fill-opacity="${opacity}"/>`;
+    const caps = [low, high].filter((at) => at >= 0 && at <= reach).map((at) => `M${px(x(at))},${px(y - 3.5)}v7`);
+    const whisker =
+      high > low ? `<path d="M${px(x(low))},${px(y)}H${px(x(high))}${caps.join('')}" stroke="${INK}"/>` : '';
+    const look = { size: 12, bold: best.includes(row), halo: true };
+    return bar + whisker + (isPaper ? '' : textAt(x(Math.max(value, high)) + 6, y + 4, texts[row]!, look));
+  });
+  return [...ticks, ...bars, ...(isPaper ? [textAt((from + end) / 2, bottom + 34, label, { anchor: 'middle' })] : [])];
+}

@@ -1,0 +1,158 @@
+import { describe, expect, test } from 'vitest';
+import { sweepAnswer, sweepFigure, sweepPaperFigure, sweepReport } from '../../../src/explain/report/sweep-report.js';
+import { figureSvg, type PaperFigure, paperSvg } from '../../../src/report/figure.js';
+import { BALANCER, DELAY, DISK, madeUpSweep } from './made-up-sweep.js';
+
+const NOISE = [0.3, -0.4, 0.1];
+
+describe('the figure that a sweep is about', () => {
+  const about = (figures: (isSlow: number, noise: number) => Readonly<Record<string, number>>): string => {
+    const sweep = madeUpSweep({ [DISK]: ['ssd', 'gp3'] }, ([disk], run) =>
+      disk === 'ssd' ? figures(0, 0) : figures(1, NOISE[run]!),
+    );
+    return sweepAnswer(sweep).focus.metric;
+  };
+
+  test('is not one that is the same everywhere, differs by little, or differs by chance', () => {
+    const metric = about((isSlow, noise) => ({
+      leases_lost: noise > 0.2 ? 1 : 0,
+      nodes_not_ready: 0,
+      pod_start_mean: 1 + 0.02 * isSlow,
+      api_latency_mean: 9 + 7 * isSlow + noise,
+      api_latency_p99: 20 + 30 * isSlow,
+    }));
+    expect(metric).toBe('api_latency_mean');
+  });
+
+  test('is the worst thing that happens, if it always does', () => {
+    expect(about((isSlow) => ({ leases_lost: isSlow, api_latency_mean: 9 + 7 * isSlow }))).toBe('leases_lost');
+  });
+
+  test('is a tail if only that differs', () => {
+    expect(about((isSlow) => ({ wait_mean: 10, wait_p99: 20 + 30 * isSlow }))).toBe('wait_p99');
+  });
+
+  test('is the time of a start as soon as that differs at all', () => {
+    expect(about((isSlow) => ({ total: 60 + 2 * isSlow, wait_mean: 9 + 7 * isSlow }))).toBe('total');
+  });
+
+  test('differs between the values that are compared, not only along the other axis', () => {
+    const sweep = madeUpSweep({ [DELAY]: ['1ms', '9ms'], [BALANCER]: ['random', 'nearest'] }, ([delay, balancer]) => ({
+      wait_mean: Number.parseFloat(delay!),
+      errors: balancer === 'random' ? 40 : 0,
+    }));
+    expect(sweepAnswer(sweep)).toMatchObject({ answer: 'nearest does better.', focus: { metric: 'errors' } });
+  });
+});
+
+describe('the answer and the table of a sweep', () => {
+  const TIMES: Readonly<Record<string, number>> = { ssd: 10, gp3: 11, gp2: 17.5 };
+  const disks = (names: readonly string[]) =>
+    madeUpSweep({ [DISK]: names }, ([disk]) => ({ wait_mean: TIMES[disk!]! }));
+
+  test.each([
+    ['ssd', 'gp3', 'gp2'],
+    ['gp2', 'gp3', 'ssd'],
+    ['gp3', 'ssd', 'gp2'],
+  ])('compare with the best, wherever it stands: %s, %s, %s', (...names) => {
+    const [{ answer, reason, table }] = sweepReport(disks(names)).articles as [
+      ReturnType<typeof sweepReport>['articles'][0],
+    ];
+    expect(answer).toBe('ssd is the fastest.');
+    expect(reason).toContain('gp3 is 10 % slower, and gp2 is 75 % slower.');
+    expect(table!.rows[names.indexOf('gp2')]!.cells.at(-1)).toBe('+75 %');
+  });
+
+  test('compare with a baseline that was asked for', () => {
+    expect(sweepAnswer({ ...disks(['ssd', 'gp3', 'gp2']), baseline: 'gp3' }).answer).toBe('ssd is 9 % faster.');
+  });
+
+  test('know that more answers per second are better', () => {
+    const sweep = madeUpSweep({ [DISK]: ['gp3', 'ssd'] }, ([disk]) => ({ throughput: 1100 / TIMES[disk!]! }));
+    expect(sweepAnswer(sweep).answer).toBe('ssd is 10 % faster.');
+  });
+
+  test('put a difference in brackets that may be chance', () => {
+    const sweep = madeUpSweep({ [DISK]: ['ssd', 'gp3'] }, ([disk], run) => ({
+      wait_mean: disk === 'ssd' ? 10 : 11 + 10 * NOISE[run]!,
+    }));
+    const [article] = sweepReport(sweep).articles;
+    expect(article!.answer).toBe('No difference is shown.');
+    expect(article!.table!.rows[1]!.cells.at(-1)).toBe('(+10 %)');
+  });
+});
+
+describe('the picture of a sweep', () => {
+  const numbers = (count: number, unit = ''): string[] => Array.from({ length: count }, (_, i) => `${i + 1}${unit}`);
+  const BALANCERS = ['round-robin', 'pick-leader', 'leader-aware', 'writes-to-leader', 'grpc-1.0', 'random'].concat([
+    'least-request',
+    'peak-ewma',
+    'weighted-round-robin',
+    'nearest',
+    'grpc-1.7',
+    'pick-first',
+  ]);
+  /** Every cell has a value of its own. */
+  function counting(axes: Readonly<Record<string, readonly string[]>>) {
+    let value = 0;
+    return madeUpSweep(axes, () => ({ wait_mean: ++value }), 1);
+  }
+
+  function valuesIn(figure: PaperFigure): readonly number[] {
+    if ('rows' in figure) return figure.panels.flatMap(({ values }) => values.flatMap((each) => each?.[0] ?? []));
+    const series = 'panels' in figure ? figure.panels.flatMap((panel) => panel.series) : figure.series;
+    return series.flatMap(({ points }) => points.map(([, y]) => y));
+  }
+
+  test.each([
+    ['eight lines', { [DELAY]: numbers(3, 'ms'), [BALANCER]: BALANCERS.slice(0, 8) }],
+    ['twelve lines', { [DELAY]: numbers(3, 'ms'), [BALANCER]: BALANCERS }],
+    ['twelve balancers with two disks', { [DELAY]: numbers(3, 'ms'), [BALANCER]: BALANCERS, [DISK]: ['ssd', 'gp3'] }],
+    [
+      'four axes',
+      {
+        [DELAY]: numbers(4, 'ms'),
+        'workload.clients': numbers(3),
+        'workload.value-size': numbers(3, 'kB'),
+        [BALANCER]: BALANCERS.slice(0, 2),
+      },
+    ],
+    ['twelve bars', { [BALANCER]: BALANCERS }],
+    ['bars in panels', { [BALANCER]: BALANCERS, [DISK]: ['ssd', 'gp3'], 'cluster.version': ['"3.4"', '"3.5"'] }],
+  ])('has every cell: %s', (_, axes) => {
+    const sweep = counting(axes);
+    for (const figure of [sweepFigure(sweep)!, sweepPaperFigure(sweep)!]) {
+      expect(new Set(valuesIn(figure)).size).toBe(sweep.cells.length);
+      for (const svg of [figureSvg(figure), figureSvg(figure, 344), paperSvg(figure)]) {
+        expect(svg).not.toMatch(/NaN|undefined|Infinity|="-/);
+        const names = axes[BALANCER].length > 2 ? axes[BALANCER] : [];
+        expect(names.filter((name) => !svg.includes(`>${name}`))).toEqual([]);
+      }
+    }
+  });
+
+  test('gives each of eight lines a colour of its own', () => {
+    const svg = figureSvg(sweepFigure(counting({ [DELAY]: numbers(3, 'ms'), [BALANCER]: BALANCERS.slice(0, 8) }))!);
+    expect(new Set(svg.match(/fill="none" stroke="#\w+"/g)).size).toBe(8);
+  });
+
+  test('says what it leaves out', () => {
+    const sweep = counting({
+      [DELAY]: numbers(10, 'ms'),
+      'workload.clients': numbers(9),
+      'workload.count': numbers(9),
+    });
+    expect(figureSvg(sweepFigure(sweep)!)).toContain('These are the first 36 of 81 panels.');
+  });
+
+  test('for a paper has the names of the tables, the width of a column, texts of 8 pt and no title', () => {
+    const svg = paperSvg(sweepPaperFigure(counting({ [DELAY]: numbers(3, 'ms'), [BALANCER]: BALANCERS.slice(0, 2) }))!);
+    const words = [...svg.matchAll(/>([^<\d\n][^<]*)</g)].map(([, text]) => text);
+    expect(words).toEqual(['round-robin', 'pick-leader', 'delay (ms)', 'wait_mean (ms)']);
+    const [, millimetres, units] = /width="([\d.]+)mm".*viewBox="0 0 ([\d.]+)/.exec(svg)!;
+    expect(Number(millimetres)).toBe(85);
+    expect(((13 * 85) / Number(units) / 25.4) * 72).toBeCloseTo(8, 1);
+    // In grey, too, the lines differ.
+    expect(svg).toContain('stroke-dasharray');
+  });
+});
