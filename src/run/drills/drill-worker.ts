@@ -1,3 +1,4 @@
+import type { ComponentEvent } from '../../model/workload/events.js';
 import { type Observer, pooledRuns, type SimulationTask } from '../tasks/simulate.js';
 import { type Course, courseOf } from './course.js';
 import { type Impact, impactOf } from './impact.js';
@@ -32,20 +33,27 @@ export default pooledRuns(
 );
 
 function seenByUsers({ failure, replication }: DrillTask): Observer<DrillAnswer> {
-  return (observations) => {
+  return (observations, { cluster }) => {
     const log = new RequestLog(observations, failure?.goneApiservers ?? []);
     const electedUs: number[] = [];
     observations.subscribe('roles', ({ kind, atUs }) => {
       if (kind === 'became-leader') electedUs.push(atUs);
     });
-    return ({ startUs, endUs }) => {
+    const components: ComponentEvent[] = [];
+    observations.subscribe('workload', (event) => {
+      if ('component' in event) components.push(event);
+    });
+    return ({ startUs, endUs, result }) => {
       const requests = log.requests(endUs).filter(({ sentUs }) => sentUs >= startUs);
-      if (failure === undefined) return { replication, usual: usualOf(requests) };
+      if (failure === undefined) {
+        const databaseBytes = result.metrics[`database_${cluster.leader}`]?.value;
+        return { replication, usual: { ...usualOf(requests), databaseBytes } };
+      }
       const times = { strikeUs: startUs + STRIKE_US, endUs };
       return {
         replication,
         drill: failure.name,
-        impact: impactOf({ requests, electedUs, ...times }, failure.usual),
+        impact: impactOf({ requests, electedUs, components, ...times }, failure.usual),
         course: courseOf(requests, times, failure.usual),
       };
     };

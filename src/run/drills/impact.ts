@@ -1,4 +1,6 @@
 import { sum } from 'd3-array';
+import { groupBy } from '../../engine/index.js';
+import type { ComponentEvent } from '../../model/workload/events.js';
 import type { SeenRequest } from './request-log.js';
 import { isBad, slowness, type Usual, type Waiting, waitingOf } from './usual.js';
 
@@ -13,7 +15,11 @@ export interface Impact {
   /** From the failure until everything was as before; if that is at once or never, until the end of the run. */
   readonly during: Waiting | undefined;
   readonly leaderChanges: number;
-  /** From the failure until latency and success rate were as before, s; undefined: not within the run. */
+  /** How long Kubernetes had no controller manager or no scheduler, whichever was longer, s; undefined for other workloads. */
+  readonly withoutControllersSec?: number | undefined;
+  /** Whether one of them was still missing when the run ended. */
+  readonly isStillAbsent?: boolean;
+  /** From the failure until latency, success rate and controllers were as before, s; undefined: not within the run. */
   readonly recoverySec: number | undefined;
   /** How long the run went on after the failure, s. */
   readonly watchedSec: number;
@@ -25,26 +31,30 @@ interface Watched {
   readonly requests: readonly SeenRequest[];
   /** When members became the leader. */
   readonly electedUs: readonly number[];
+  /** When the processes of a control plane began and stopped to work, in the order of time. */
+  readonly components?: readonly ComponentEvent[];
   readonly strikeUs: number;
   readonly endUs: number;
 }
 
-export function impactOf({ requests, electedUs, strikeUs, endUs }: Watched, usual: Usual): Impact {
+export function impactOf({ requests, electedUs, components = [], strikeUs, endUs }: Watched, usual: Usual): Impact {
   const after = requests.filter(({ endedUs }) => endedUs >= strikeUs);
   const span = { fromUs: strikeUs, endUs };
-  const outages = silences(after, span, usual);
+  const outages = silences({ requests: after, electedUs }, span, usual);
   const troubleUs = troubleEndUs(after, span, usual);
   const endOfTroubleUs = Math.max(troubleUs ?? strikeUs, outages.at(-1)?.endUs ?? strikeUs);
   const during = endOfTroubleUs > strikeUs ? after.filter(({ sentUs }) => sentUs <= endOfTroubleUs) : after;
+  const absences = absencesOf(components, span);
+  const backUs = Math.max(endOfTroubleUs, ...absences.flat().map((absence) => absence.endUs));
   return {
-    withoutWritesSec: requests.some(({ isWrite }) => isWrite)
-      ? sum(outages, ({ fromUs, endUs }) => endUs - fromUs) / 1e6
-      : undefined,
+    withoutWritesSec: requests.some(({ isWrite }) => isWrite) ? secondsOf(outages) : undefined,
     failedRequests: after.filter(({ outcome }) => outcome !== 'succeeded').length,
     before: usual.waiting,
     during: waitingOf(during),
     leaderChanges: electedUs.filter((atUs) => atUs >= strikeUs).length,
-    recoverySec: endOfTroubleUs >= endUs ? undefined : (endOfTroubleUs - strikeUs) / 1e6,
+    withoutControllersSec: absences.length === 0 ? undefined : Math.max(...absences.map(secondsOf)),
+    isStillAbsent: absences.flat().some((absence) => absence.endUs >= endUs),
+    recoverySec: backUs >= endUs ? undefined : (backUs - strikeUs) / 1e6,
     watchedSec: (endUs - strikeUs) / 1e6,
   };
 }
@@ -52,6 +62,27 @@ export function impactOf({ requests, electedUs, strikeUs, endUs }: Watched, usua
 interface Span {
   readonly fromUs: number;
   readonly endUs: number;
+}
+
+function secondsOf(spans: readonly Span[]): number {
+  return sum(spans, ({ fromUs, endUs }) => endUs - fromUs) / 1e6;
+}
+
+/** For each component, the times after the failure in which none of its processes worked. */
+function absencesOf(events: readonly ComponentEvent[], { fromUs, endUs }: Span): readonly (readonly Span[])[] {
+  return [...groupBy(events, ({ component }) => component).values()].map((own) => {
+    const found: Span[] = [];
+    let working: number | undefined;
+    for (const [i, { kind, machine, atUs }] of own.entries()) {
+      if (kind === 'component-began') working = machine;
+      else if (machine === working) {
+        working = undefined;
+        const backUs = own.slice(i).find((later) => later.kind === 'component-began')?.atUs ?? endUs;
+        if (atUs >= fromUs) found.push({ fromUs: atUs, endUs: backUs });
+      }
+    }
+    return found;
+  });
 }
 
 /** Requests that waited for the end of a silence are answered within this time after it, µs. */
@@ -65,26 +96,41 @@ const LEAST_US = 200_000;
  * A silence begins with the oldest of the late requests that were sent since the last success and ended with the silence.
  * Those that have waited for longer, for a member without power for example, do not count, since others succeeded meanwhile.
  *
- * @param requests in the order in which they ended
+ * While there is no leader, every late request counts, whenever it ends: a write that was passed on to a dead leader is never
+ * answered. If nobody else waits, such a silence ends with the election, since the next write may come at any time after it.
+ *
  * @returns in the order of time
  */
-function silences(requests: readonly SeenRequest[], { fromUs, endUs }: Span, usual: Usual): readonly Span[] {
+function silences(
+  { requests, electedUs }: Pick<Watched, 'requests' | 'electedUs'>,
+  { fromUs, endUs }: Span,
+  usual: Usual,
+): readonly Span[] {
   // Where all requests have become slower, one must wait for much longer than the others to be late.
   const lateUs = Math.max(LEAST_US, 3000 * (waitingOf(requests)?.medianMs ?? 0));
+  const isLate = (request: SeenRequest): boolean =>
+    isBad(request, usual) && (request.outcome !== 'succeeded' || request.endedUs - request.sentUs >= lateUs);
   const found: Span[] = [];
   let successUs = fromUs;
   /** Place of the first request that ended after the last successful write. */
   let next = 0;
+  /** Since when late requests of this silence had waited, of those that ended by then; Infinity without any. */
+  const waitedSinceUs = (endedByUs: number): number => {
+    let sinceUs = Number.POSITIVE_INFINITY;
+    for (let i = next; i < requests.length && requests[i]!.endedUs <= endedByUs; i++) {
+      const { sentUs } = requests[i]!;
+      if (sentUs >= successUs - LEAST_US && isLate(requests[i]!)) sinceUs = Math.min(sinceUs, sentUs);
+    }
+    return Math.max(sinceUs, successUs);
+  };
   const close = (untilUs: number): void => {
     if (untilUs - successUs < LEAST_US) return;
-    let sinceUs = untilUs;
-    for (let i = next; i < requests.length && requests[i]!.endedUs <= untilUs + ECHO_US; i++) {
-      const { sentUs, endedUs, outcome } = requests[i]!;
-      const isLate = isBad(requests[i]!, usual) && (outcome !== 'succeeded' || endedUs - sentUs >= lateUs);
-      if (isLate && sentUs >= successUs - LEAST_US) sinceUs = Math.min(sinceUs, sentUs);
-    }
-    sinceUs = Math.max(sinceUs, successUs);
-    if (untilUs - sinceUs >= LEAST_US) found.push({ fromUs: sinceUs, endUs: untilUs });
+    const felt: Span = { fromUs: waitedSinceUs(untilUs + ECHO_US), endUs: untilUs };
+    const electionUs = electedUs.findLast((atUs) => atUs > successUs && atUs <= untilUs);
+    const leaderless = electionUs === undefined ? [] : [{ fromUs: waitedSinceUs(endUs), endUs: electionUs }];
+    const spans = [felt, ...leaderless].filter((span) => span.fromUs < span.endUs);
+    const whole = { fromUs: Math.min(...spans.map((span) => span.fromUs)), endUs: spans[0]?.endUs ?? 0 };
+    if (whole.endUs - whole.fromUs >= LEAST_US) found.push(whole);
   };
   for (const [i, { isWrite, outcome, endedUs }] of requests.entries()) {
     if (!isWrite || outcome !== 'succeeded') continue;

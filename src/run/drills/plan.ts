@@ -21,6 +21,8 @@ const LOOK_US = 8_000_000;
 const CALM_US = 5_000_000;
 /** etcd gives up a proposal after this time and two election timeouts. Source: etcd, ServerConfig.ReqTimeout. */
 const PROPOSAL_US = 5_000_000;
+/** By then another controller manager or scheduler has taken over: a lease lasts for 15 s, and the others look every few seconds. */
+const TAKEOVER_US = 24_000_000;
 
 /** A scenario without its own faults, with traffic that goes on, and with a leader who is known. */
 export interface Drilled {
@@ -128,10 +130,11 @@ export function planDrill(drill: Drill, { scenario, set }: Drilled): DrillPlan |
 }
 
 /** How long the run goes on after the failure. */
-function watchUs({ stays, lastsUs = 0, patienceUs = 0 }: Strike, { cluster }: DrilledScenario): number {
+function watchUs({ stays, lastsUs = 0, patienceUs = 0 }: Strike, { cluster, workload }: DrilledScenario): number {
   if (stays) return LOOK_US;
   const electionUs = Math.max(...cluster.members.map(({ raft }) => raft.electionTimeoutMaxUs));
-  return lastsUs + patienceUs + PROPOSAL_US + 2 * electionUs + CALM_US;
+  const requestsUs = lastsUs + patienceUs + PROPOSAL_US + 2 * electionUs + CALM_US;
+  return workload.kind === 'kubernetes' ? Math.max(requestsUs, TAKEOVER_US) : requestsUs;
 }
 
 type WorkloadConfig = ResolvedScenario['workload'];

@@ -9,6 +9,8 @@ export interface Usual {
   /** What takes longer is unusual, µs, by kind of request. */
   readonly limitsUs: Readonly<Record<string, number>>;
   readonly failedRatio: number;
+  /** Size of the leader's database file at the end of the run; undefined if it is almost empty. */
+  readonly databaseBytes?: number | undefined;
 }
 
 /** How often a request took as long as is usual at most; more than 1 is unusual. 0 if nothing like it is known. */

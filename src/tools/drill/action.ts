@@ -10,14 +10,14 @@ import { filesFor } from '../../cli/report-file.js';
 import { Destination } from '../../cli/results.js';
 import { loadScenario, readScenario } from '../../cli/scenario-file.js';
 import { interruption, type Session } from '../../cli/session.js';
-import { figureSvg } from '../../report/figure.js';
+import { figureSvg, paperSvg } from '../../report/figure.js';
 import { toJson } from '../../report/json.js';
 import { colors } from '../../report/table.js';
 import { drills, type Impact, runDrills } from '../../run/drills/index.js';
 import { DRILL_FIGURES } from '../../run/promises.js';
 import type { MetricValue } from '../../run/result.js';
 import type { drillCommand } from './command.js';
-import { drillReport } from './report.js';
+import { drillFigure, drillPaperFigure, drillReport } from './report.js';
 import { summaryOf } from './summary.js';
 import { drillCsv, drillText } from './text.js';
 
@@ -55,12 +55,12 @@ export default async function drill(
   const kept = [await keptBy(sound.scenario.name, promises, runs)];
   await destination.deliver({
     files() {
-      const figure = drillReport(text, output).articles[0]?.figure;
+      const figure = drillFigure(output);
       return {
         'drill.txt': drillText(rows, output, colors(false)),
         'drill.csv': drillCsv(rows),
         'drill.json': toJson(rows),
-        ...(figure && { 'drill.svg': figureSvg(figure) }),
+        ...(figure && { 'drill.svg': figureSvg(figure), 'paper.svg': paperSvg(drillPaperFigure(rows)) }),
         'manifest.json': manifestJson('drill', {
           version: version(),
           seed: output.drilled.scenario.seed,

@@ -34,7 +34,7 @@ export const drillCommand = () =>
     .addOption(setOption())
     .addOption(seedOption())
     .addOption(formatOption())
-    .addOption(outOption('drill.txt, drill.csv, drill.json, drill.svg, manifest.json and machine.json'))
+    .addOption(outOption('drill.txt, drill.csv, drill.json, drill.svg, paper.svg, manifest.json and machine.json'))
     .addOption(expectOption('drill.leader-dies.no_writes < 3s'))
     .addOption(junitOption())
     .addOption(reportOption('the answer, a picture and a table whose failures open as runs'))

@@ -2,9 +2,10 @@ import { sum } from 'd3-array';
 import type { ReportOfCommand } from '../../explain/report/document.js';
 import { RunList } from '../../explain/report/run-list.js';
 import type { BandFigureSpec } from '../../report/band-figure.js';
+import type { RankFigureSpec, RankPanel } from '../../report/rank-figure.js';
 import type { Counts, DrillOutput, DrillRow } from '../../run/drills/index.js';
-import { latencyText, secondsText, summaryOf } from './summary.js';
-import { cellsOf, HEAD, notesOf } from './text.js';
+import { type DrillSummary, type Figures, latencyText, secondsDigits, summaryOf } from './summary.js';
+import { databaseBytesOf, drillTable, notesOf } from './text.js';
 import { drillVerdict } from './verdict.js';
 
 /** The verdict, the picture and a table whose rows open as runs. @param text the scenario's */
@@ -12,13 +13,14 @@ export function drillReport(text: string, output: DrillOutput): ReportOfCommand 
   const { rows, drilled } = output;
   const { name } = drilled.scenario;
   const summaries = rows.map(summaryOf);
-  const { answer, reason } = drillVerdict(summaries);
+  const { answer, reason } = drillVerdict(summaries, databaseBytesOf(output));
   const content = new RunList();
+  const { head, rows: texts } = drillTable(summaries);
   const table = {
-    head: HEAD,
-    rows: summaries.map((summary, i) => {
+    head,
+    rows: texts.map((cells, i) => {
       const run = content.add(text, rows[i]!.plan.set);
-      return { cells: cellsOf(summary).map((cell, column) => (column === 0 ? { text: cell, run } : cell)) };
+      return { cells: cells.map((cell, column) => (column === 0 ? { text: cell, run } : cell)) };
     }),
   };
   return {
@@ -28,7 +30,10 @@ export function drillReport(text: string, output: DrillOutput): ReportOfCommand 
         question: ['What do the users of ', { setting: name }, ' see when something fails?'],
         answer,
         reason,
-        figure: rows.length === 0 ? undefined : pictureOf(rows, { title: answer, subtitle: subtitleOf(name) }),
+        figure:
+          rows.length === 0
+            ? undefined
+            : pictureOf(rows, { title: 'What becomes of the requests', subtitle: SUBTITLE }),
         table,
         notes: ['Each failure opens as a run that you can play, stop and change.', ...notesOf(summaries, output)],
       },
@@ -37,8 +42,37 @@ export function drillReport(text: string, output: DrillOutput): ReportOfCommand 
   };
 }
 
-function subtitleOf(name: string): string {
-  return `${name}: what becomes of the requests that are sent at each moment. The failure strikes at 0 s.`;
+const SUBTITLE =
+  'By the time at which they are sent. The failure strikes at 0 s. Where a band turns pale, its run had ended.';
+
+/** The picture by itself, with the answer as its title; undefined without any failure. */
+export function drillFigure(output: DrillOutput): BandFigureSpec | undefined {
+  const { rows, drilled } = output;
+  if (rows.length === 0) return undefined;
+  const { answer } = drillVerdict(rows.map(summaryOf), databaseBytesOf(output));
+  return pictureOf(rows, {
+    title: answer,
+    subtitle: `What becomes of the requests of ${drilled.scenario.name}. ${SUBTITLE}`,
+  });
+}
+
+/** For a paper: the medians of `drill.csv` under its names, with whiskers from the best run to the worst. */
+export function drillPaperFigure(rows: readonly DrillSummary[]): RankFigureSpec {
+  const panel = (label: string, of: (row: DrillSummary) => Figures | undefined): RankPanel => ({
+    title: '',
+    label,
+    values: rows.map(of).map((found) => found && [found.median, found.least, found.most]),
+  });
+  const panels = [
+    panel('without_writes (s)', (row) => row.withoutWritesSec),
+    panel('failed_requests', (row) => row.failedRequests),
+    panel('p99_during (ms)', (row) => row.p99DuringMs),
+  ];
+  return {
+    title: 'What the failures cost',
+    rows: rows.map(({ failure }) => failure),
+    panels: panels.filter(({ values }) => values.some((value) => value !== undefined)),
+  };
 }
 
 const SHARES = [
@@ -69,8 +103,8 @@ function pictureOf(
 
 function asideOf(row: DrillRow): string {
   const { withoutWritesSec, p99DuringMs } = summaryOf(row);
-  if (withoutWritesSec !== undefined && withoutWritesSec.most > 0)
-    return `${secondsText(withoutWritesSec)} without writes`;
+  if (withoutWritesSec !== undefined && withoutWritesSec.median > 0)
+    return `${secondsDigits(withoutWritesSec.median)} s without writes`;
   return `99 % within ${latencyText(p99DuringMs)}`;
 }
 

@@ -1,9 +1,10 @@
 import type { DrillRow, Impact, Seen } from '../../run/drills/index.js';
-import { confidenceInterval, type Interval } from '../../run/sweep/statistics.js';
+import { confidenceInterval, type Interval, median } from '../../run/sweep/statistics.js';
 import { durationText } from '../../words/duration.js';
 
 /** One figure over all replications. */
 export interface Figures extends Interval {
+  readonly median: number;
   readonly least: number;
   readonly most: number;
 }
@@ -19,8 +20,18 @@ export interface DrillSummary {
   readonly p99BeforeMs: Figures | undefined;
   readonly p99DuringMs: Figures | undefined;
   readonly leaderChanges: Figures | undefined;
+  /** Only for Kubernetes workloads. */
+  readonly withoutControllersSec: Figures | undefined;
+  /** Whether a machine of the control plane is gone too. */
+  readonly takesApiserver: boolean;
+  /** In how many replications a controller manager or scheduler was missing. */
+  readonly lostControllers: number;
+  /** Whether one was still missing at the end of a run, so that nobody knows for how long. */
+  readonly isStillAbsent: boolean;
   /** Over the replications in which everything was as before when the run ended. */
   readonly recoverySec: Figures | undefined;
+  /** The median of all replications; undefined if half of them or more did not recover. */
+  readonly usualRecoverySec: number | undefined;
   readonly recovered: number;
   readonly replications: number;
   /** Whether conditions stay different, so that nothing has to recover. */
@@ -30,6 +41,9 @@ export interface DrillSummary {
 
 export function summaryOf({ plan, seen }: DrillRow): DrillSummary {
   const figures = (of: (impact: Impact) => number | undefined): Figures | undefined => figuresOf(seen, of);
+  const recoveries = seen.map(({ impact }) => impact.recoverySec ?? Number.MAX_SAFE_INTEGER);
+  const usualRecoverySec = median(recoveries);
+  const recovered = seen.filter(({ impact }) => impact.recoverySec !== undefined).length;
   return {
     failure: plan.drill,
     title: plan.title,
@@ -39,8 +53,13 @@ export function summaryOf({ plan, seen }: DrillRow): DrillSummary {
     p99BeforeMs: figures(({ before }) => before?.p99Ms),
     p99DuringMs: figures(({ during }) => during?.p99Ms),
     leaderChanges: figures(({ leaderChanges }) => leaderChanges),
+    withoutControllersSec: figures(({ withoutControllersSec }) => withoutControllersSec),
+    takesApiserver: plan.goneApiservers.length > 0,
+    lostControllers: seen.filter(({ impact }) => (impact.withoutControllersSec ?? 0) > 0).length,
+    isStillAbsent: seen.some(({ impact }) => impact.isStillAbsent === true),
     recoverySec: figures(({ recoverySec }) => recoverySec),
-    recovered: seen.filter(({ impact }) => impact.recoverySec !== undefined).length,
+    usualRecoverySec: 2 * recovered > seen.length ? usualRecoverySec : undefined,
+    recovered,
     replications: seen.length,
     stays: plan.stays,
     watchedSec: seen[0]?.impact.watchedSec ?? 0,
@@ -50,41 +69,58 @@ export function summaryOf({ plan, seen }: DrillRow): DrillSummary {
 function figuresOf(seen: readonly Seen[], of: (impact: Impact) => number | undefined): Figures | undefined {
   const values = seen.map(({ impact }) => of(impact)).filter((value) => value !== undefined);
   if (values.length === 0) return undefined;
-  return { ...confidenceInterval(values), least: Math.min(...values), most: Math.max(...values) };
+  return {
+    ...confidenceInterval(values),
+    median: median(values),
+    least: Math.min(...values),
+    most: Math.max(...values),
+  };
 }
 
-/** As the table, the picture and the sentences show it, like the figures below: the range over all runs, with the digits that are known. */
+/** With the digits that are known: `1.2`, `17`. */
+export function secondsDigits(seconds: number): string {
+  return seconds < 0.05 ? '0' : seconds.toFixed(seconds < 9.95 ? 1 : 0);
+}
+
+/** `1.2 s (1.8)`: the median, and the worst run if that reads differently. */
 export function secondsText(figures: Figures | undefined): string {
-  return rangeText(figures, (value) => (value < 9.95 ? value.toFixed(1) : value.toFixed(0)), 's');
+  return withWorst(figures, secondsDigits, ' s');
 }
 
 export function countsText(figures: Figures | undefined): string {
-  return rangeText(figures, (value) => value.toFixed(0), '');
+  return withWorst(figures, (value) => value.toFixed(0), '');
 }
 
-/** The mean: for a tail of latencies, a range over runs says little more. */
+/** The median alone: a tail of latencies is a worst case already. */
 export function latencyText(figures: Figures | undefined): string {
-  return figures === undefined ? '-' : durationText(figures.mean * 1000);
+  return figures === undefined ? '-' : durationText(figures.median * 1000);
+}
+
+export function absenceText({ withoutControllersSec: figures, isStillAbsent }: DrillSummary): string {
+  if (figures === undefined || !isStillAbsent) return secondsText(figures);
+  const [usual, worst] = [figures.median, figures.most].map(secondsDigits);
+  return usual === worst ? `over ${worst} s` : `${usual} s (>${worst})`;
 }
 
 export function recoveryText(row: DrillSummary): string {
-  const { recoverySec, recovered, replications, stays, watchedSec } = row;
-  if (stays && isLasting(row)) return 'lasts';
-  if (recovered === 0) return `over ${watchedSec.toFixed(0)} s`;
-  const most = recoverySec?.most ?? 0;
-  if (recovered === replications) return most < 0.05 ? 'at once' : secondsText(recoverySec);
-  // One run that never got there says little about the others.
-  const others = most < 0.05 ? 'at once' : `in ${secondsText({ ...recoverySec!, least: most })}`;
-  return `${recovered} of ${replications} ${others}`;
+  const { recoverySec, usualRecoverySec, recovered, replications, stays, watchedSec } = row;
+  if (stays && (usualRecoverySec === undefined || isSlower(row))) return 'lasts';
+  if (usualRecoverySec === undefined) return `over ${watchedSec.toFixed(0)} s`;
+  if (recovered < replications) return `${secondsDigits(usualRecoverySec)} s (>${watchedSec.toFixed(0)})`;
+  return recoverySec!.most < 0.05 ? 'at once' : secondsText(recoverySec);
 }
 
-/** Whether users have to live with it: requests are slower by half, or some fail until the end. */
-function isLasting({ p99BeforeMs, p99DuringMs, recovered, replications }: DrillSummary): boolean {
-  return recovered < replications || (p99DuringMs?.mean ?? 0) > 1.5 * (p99BeforeMs?.mean ?? Number.POSITIVE_INFINITY);
+/** Nobody notices a 99th percentile that grows by less than this share, or by less than this many ms. */
+const NOTICED = { share: 0.25, ms: 2 } as const;
+
+/** Whether requests take noticeably longer in most runs. */
+export function isSlower({ p99BeforeMs, p99DuringMs }: DrillSummary): boolean {
+  if (p99BeforeMs === undefined || p99DuringMs === undefined) return false;
+  return p99DuringMs.median - p99BeforeMs.median > Math.max(NOTICED.ms, NOTICED.share * p99BeforeMs.median);
 }
 
-function rangeText(figures: Figures | undefined, text: (value: number) => string, unit: string): string {
+function withWorst(figures: Figures | undefined, text: (value: number) => string, unit: string): string {
   if (figures === undefined || figures.most === 0) return '-';
-  const [least, most] = [text(figures.least), text(figures.most)];
-  return `${least === most ? most : `${least}-${most}`}${unit === '' ? '' : ` ${unit}`}`;
+  const [usual, worst] = [text(figures.median), text(figures.most)];
+  return `${usual}${unit}${usual === worst ? '' : ` (${worst})`}`;
 }

@@ -1,76 +1,85 @@
 import { csvOf } from '../../report/csv.js';
-import { wrapText } from '../../report/figure-frame.js';
-import { type Colors, renderTable } from '../../report/table.js';
+import { answerLines, type Colors, renderTable, terminalLines } from '../../report/table.js';
 import type { DrillOutput } from '../../run/drills/index.js';
-import { countsText, type DrillSummary, type Figures, latencyText, recoveryText, secondsText } from './summary.js';
+import { roughSize } from '../../words/number.js';
+import {
+  absenceText,
+  countsText,
+  type DrillSummary,
+  type Figures,
+  latencyText,
+  recoveryText,
+  secondsText,
+} from './summary.js';
 import { drillVerdict } from './verdict.js';
 
-/** Columns of the terminal that everybody has. */
-const WIDTH = 80;
+/** The columns after the name of the failure. */
+const COLUMNS: Readonly<Record<string, (row: DrillSummary) => string>> = {
+  'without writes': (row) => secondsText(row.withoutWritesSec),
+  'failed requests': (row) => countsText(row.failedRequests),
+  'p99 during': (row) => latencyText(row.p99DuringMs),
+  'leader changes': (row) => countsText(row.leaderChanges),
+  'without controller': absenceText,
+  'full recovery': recoveryText,
+};
 
-export const HEAD = [
-  '',
-  'without writes',
-  'failed requests',
-  'p99 before',
-  'p99 during',
-  'leader changes',
-  'full recovery',
-];
-
-export function cellsOf(row: DrillSummary): readonly string[] {
-  return [
-    row.title,
-    secondsText(row.withoutWritesSec),
-    countsText(row.failedRequests),
-    latencyText(row.p99BeforeMs),
-    latencyText(row.p99DuringMs),
-    countsText(row.leaderChanges),
-    recoveryText(row),
-  ];
+/** One row per failure. Controllers only have a column if some were gone. @param isNarrow lets them replace the leader changes */
+export function drillTable(
+  rows: readonly DrillSummary[],
+  isNarrow = false,
+): { readonly head: readonly string[]; readonly rows: readonly (readonly string[])[] } {
+  const hasControllers = rows.some(({ lostControllers }) => lostControllers > 0);
+  const left = !hasControllers ? 'without controller' : isNarrow ? 'leader changes' : undefined;
+  const columns = Object.entries(COLUMNS).filter(([name]) => name !== left);
+  return {
+    head: ['', ...columns.map(([name]) => name)],
+    rows: rows.map((row) => [row.title, ...columns.map(([, text]) => text(row))]),
+  };
 }
 
+type Setting = Pick<DrillOutput, 'drilled' | 'leftOut' | 'usual'>;
+
 /** The verdict and one table, which fit a terminal of 80 columns and 24 lines. */
-export function drillText(
-  rows: readonly DrillSummary[],
-  output: Pick<DrillOutput, 'drilled' | 'leftOut'>,
-  color: Colors,
-): string {
-  const { answer, reason } = drillVerdict(rows);
-  const parts = [color.bold(lines(answer)) + (reason === '' ? '' : `\n${lines(reason)}`)];
+export function drillText(rows: readonly DrillSummary[], output: Setting, color: Colors): string {
+  const parts = [answerLines(drillVerdict(rows, databaseBytesOf(output)), color)];
   if (rows.length > 0) {
+    const table = drillTable(rows, true);
     // Two lines, since the words are longer than the numbers.
-    const head = HEAD.map((text) => text.split(' '));
-    const table = {
-      head: head.map(([first]) => first!),
-      rows: [head.map(([, second = '']) => color.bold(second)), ...rows.map(cellsOf)],
-      right: HEAD.map((_, i) => i).slice(1),
-    };
-    parts.push(renderTable(table, color));
+    const head = table.head.map((text) => text.split(' '));
+    const seconds = head.map(([, second = '']) => color.bold(second));
+    const right = head.map((_, i) => i).slice(1);
+    parts.push(renderTable({ head: head.map(([first]) => first!), rows: [seconds, ...table.rows], right }, color));
   }
-  parts.push(color.dim(notesOf(rows, output).map(lines).join('\n')));
+  parts.push(color.dim(terminalLines(notesOf(rows, output).join(' '))));
   return `${parts.join('\n\n')}\n`;
 }
 
+export function databaseBytesOf({ usual }: Pick<DrillOutput, 'usual'>): number | undefined {
+  return usual[0]?.databaseBytes;
+}
+
 /** What a reader has to know about the table. */
-export function notesOf(
-  rows: readonly DrillSummary[],
-  { drilled, leftOut }: Pick<DrillOutput, 'drilled' | 'leftOut'>,
-): readonly string[] {
-  const runs = rows[0]?.replications ?? 0;
-  const range = runs > 1 ? `Ranges are those of ${runs} runs` : 'One run each';
+export function notesOf(rows: readonly DrillSummary[], output: Setting): readonly string[] {
+  const { drilled, leftOut } = output;
+  const [first] = rows;
+  const runs = first?.replications ?? 0;
+  const usual = first?.p99BeforeMs === undefined ? '' : ` Without a failure, p99 is ${latencyText(first.p99BeforeMs)}.`;
   return [
-    `${range}. ${drilled.scenario.cluster.leader} leads, and is the one that is struck.`,
-    ...(rows.some(({ recovered, replications }) => recovered > 0 && recovered < replications)
-      ? [`The others had not recovered after ${rows[0]!.watchedSec.toFixed(0)} s.`]
-      : []),
+    `${runs > 1 ? `Medians of ${runs} runs, with the worst in brackets` : 'One run each'}.${usual}`,
+    `The failures strike ${drilled.scenario.cluster.leader}, which leads.${databaseNote(output)}`,
     ...drilled.notes,
     ...leftOut.map(({ title, whyNot }) => `Left out: ${title}, since ${whyNot}.`),
   ];
 }
 
-function lines(text: string): string {
-  return wrapText(text, { width: WIDTH, size: 1 / 0.56 }).join('\n');
+/** An empty database is defragmented and opened in no time, which says nothing about a real one. */
+function databaseNote(output: Setting): string {
+  const bytes = databaseBytesOf(output);
+  const { cluster, workload } = output.drilled.scenario;
+  const size = bytes === undefined ? 'is almost empty' : `holds ${roughSize(bytes)}`;
+  if (cluster.prefill !== undefined) return ` Its database ${size}.`;
+  const value = workload.kind === 'kubernetes' ? 'kubernetes' : "'{size: 1GB, keys: 100000}'";
+  return ` Its database ${size}; to fill it: --set cluster.prefill=${value}.`;
 }
 
 export function drillCsv(rows: readonly DrillSummary[]): string {
@@ -81,6 +90,7 @@ export function drillCsv(rows: readonly DrillSummary[]): string {
     ['p99_during', 'ms', 'p99DuringMs'],
     ['leader_changes', 'count', 'leaderChanges'],
     ['full_recovery', 's', 'recoverySec'],
+    ['without_controllers', 's', 'withoutControllersSec'],
   ] as const;
   const all = rows.flatMap((row) =>
     figures.flatMap(([metric, unit, key]) => {
@@ -99,5 +109,6 @@ export function drillCsv(rows: readonly DrillSummary[]): string {
     least: ({ found }) => found.least,
     most: ({ found }) => found.most,
     n: ({ found }) => found.n,
+    median: ({ found }) => found.median,
   });
 }

@@ -30,6 +30,29 @@ describe('the impact of a failure', () => {
     expect(seen.recoverySec).toBeCloseTo(1.51, 2);
   });
 
+  it('is an outage until the election, although the few writes of that time are never answered', () => {
+    const lost = [1050, 1600, 4000].map((atMs) => sentAt(atMs, { tookMs: 7000, outcome: 'failed' }));
+    const seen = impact([sentAt(900), ...lost, sentAt(3000), sentAt(6000), sentAt(11_500)], [2_300_000]);
+    // Between 4 and 6 s, too, a write waited and none succeeded. But the cluster had a leader, and another would have.
+    expect(seen.withoutWritesSec).toBeCloseTo(1.25, 3);
+  });
+
+  it('is not over until the controllers work again', () => {
+    const components = (
+      [
+        [0, 'component-began', 0],
+        [1_000_000, 'component-stopped', 0],
+        [9_000_000, 'component-began', 1],
+      ] as const
+    ).map(([atUs, kind, machine]) => ({ atUs, kind, machine, component: 'scheduler' }));
+    const watched = { requests: steadily(0, 12_000), electedUs: [], strikeUs: 1_000_000, endUs: 12_000_000 };
+    const seen = (count: number) => impactOf({ ...watched, components: components.slice(0, count) }, USUAL);
+    expect(seen(3)).toMatchObject({ withoutControllersSec: 8, recoverySec: 8 });
+    expect(seen(2)).toMatchObject({ withoutControllersSec: 11, recoverySec: undefined });
+    expect(seen(1)).toMatchObject({ withoutControllersSec: 0, recoverySec: 0 });
+    expect(seen(0).withoutControllersSec).toBeUndefined();
+  });
+
   it('is no outage if nobody wants to write', () => {
     const reads = steadily(0, 12_000, { isWrite: false });
     expect(impact([sentAt(500), ...reads, sentAt(11_000)]).withoutWritesSec).toBe(0);

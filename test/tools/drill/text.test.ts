@@ -1,15 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import { colors } from '../../../src/report/table.js';
-import { type DrillRow, drills, type Impact } from '../../../src/run/drills/index.js';
+import { type DrillRow, drills, type Impact, type Usual } from '../../../src/run/drills/index.js';
 import { drilled, planDrill } from '../../../src/run/drills/plan.js';
 import { summaryOf } from '../../../src/tools/drill/summary.js';
 import { drillCsv, drillText } from '../../../src/tools/drill/text.js';
 import { drillVerdict } from '../../../src/tools/drill/verdict.js';
+import { USUAL } from '../../run/drills/requests.js';
 
 const scenario = drilled({
   text: 'name: test\ncluster: { members: 3 }\nworkload: { kind: open-loop, operations: put, rate: 50/s }\nfaults: [{ at: 1s, action: crash, target: leader, for: 1s }]',
   fileName: 'test.yaml',
 });
+const SETTING = { drilled: scenario, leftOut: [], usual: [] };
 const waiting = { medianMs: 2, p99Ms: 4.2 };
 const CALM: Impact = {
   withoutWritesSec: 0,
@@ -37,7 +39,7 @@ describe('the table of a drill', () => {
       { withoutWritesSec: 1.04, failedRequests: 104, during: { medianMs: 300, p99Ms: 12_000 }, recoverySec: 1.3 },
       { withoutWritesSec: 9.9, failedRequests: 9120, during: { medianMs: 900, p99Ms: 19_000 }, recoverySec: 11 },
     ).map(summaryOf);
-    const lines = drillText(rows, { drilled: scenario, leftOut: [] }, colors(false)).trimEnd().split('\n');
+    const lines = drillText(rows, SETTING, colors(false)).trimEnd().split('\n');
     expect(lines.length).toBeLessThan(24);
     expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(80);
     for (const { title } of rows) expect(lines.some((line) => line.startsWith(title))).toBe(true);
@@ -45,7 +47,7 @@ describe('the table of a drill', () => {
 
   it('tells a failure that is never over from one that is', () => {
     const [lasting, over] = [rowsWith({ recoverySec: undefined }), rowsWith({ recoverySec: 1.5 })].map((rows) =>
-      drillText(rows.slice(0, 1).map(summaryOf), { drilled: scenario, leftOut: [] }, colors(false)),
+      drillText(rows.slice(0, 1).map(summaryOf), SETTING, colors(false)),
     );
     expect(lasting).toContain('over 14 s');
     expect(over).toContain('1.5 s');
@@ -53,17 +55,41 @@ describe('the table of a drill', () => {
 
   it('does not let one run speak for all', () => {
     const [first] = rowsWith({}, { recoverySec: 1.5 }, { recoverySec: undefined }).map(summaryOf);
-    const text = drillText([first!], { drilled: scenario, leftOut: [] }, colors(false));
-    expect(text).toContain('2 of 3 in 1.5 s');
-    expect(text).toContain('The others had not recovered');
+    const text = drillText([first!], SETTING, colors(false));
+    expect(text).toContain('1.5 s (>14)');
+  });
+
+  it('gives the median, and the worst run in brackets', () => {
+    const [first] = rowsWith(...[1.1, 1.2, 7.1].map((withoutWritesSec) => ({ withoutWritesSec }))).map(summaryOf);
+    const text = drillText([first!], SETTING, colors(false));
+    expect(text).toContain('costs 1.2 s of writes.');
+    expect(text).toContain('1.2 s (7.1)');
+  });
+
+  it('says how full the database is, and how to fill an empty one', () => {
+    const rows = rowsWith({}).map(summaryOf).slice(3, 5);
+    const text = (usual: readonly Usual[]) => drillText(rows, { ...SETTING, usual }, colors(false)).replace(/\n/g, ' ');
+    expect(text([USUAL])).toMatch(/defragmenting an almost empty database.*--set cluster\.prefill=/);
+    expect(text([{ ...USUAL, databaseBytes: 1.5e9 }])).toMatch(/the leader's 1\.5 GB.*holds 1\.5 GB/);
+  });
+
+  it('tells of controllers that were gone, also in few runs', () => {
+    const [first] = rowsWith(...[0, 0, 17.7].map((withoutControllersSec) => ({ withoutControllersSec }))).map(
+      summaryOf,
+    );
+    const text = drillText([first!], SETTING, colors(false));
+    expect(text.replace(/\n/g, ' ')).toContain(
+      'In one of three runs, Kubernetes has no controller manager or no scheduler for 18 s.',
+    );
+    expect(text).toContain('0 s (18)');
   });
 
   it('has the interval of every figure as CSV', () => {
     const [head, first] = drillCsv(rowsWith({ withoutWritesSec: 1 }, { withoutWritesSec: 2 }).map(summaryOf)).split(
       '\n',
     );
-    expect(head).toBe('failure,strikes,metric,unit,mean,ci_low,ci_high,least,most,n');
-    expect(first).toMatch(/^leader-dies,m1,without_writes,s,1\.5,.*,1,2,2$/);
+    expect(head).toBe('failure,strikes,metric,unit,mean,ci_low,ci_high,least,most,n,median');
+    expect(first).toMatch(/^leader-dies,m1,without_writes,s,1\.5,.*,1,2,2,1\.5$/);
   });
 });
 
@@ -76,6 +102,18 @@ describe('the verdict of a drill', () => {
     const { answer, reason } = drillVerdict(rows);
     expect(answer).toMatch(/machine.*5 failed/);
     expect(reason).toMatch(/worst.*partition.*90 failed/);
+  });
+
+  it('does not call a higher 99th percentile unnoticed, nor one unlucky run a slowdown', () => {
+    const answer = (...impacts: readonly Partial<Impact>[]) =>
+      drillVerdict(
+        rowsWith(...impacts)
+          .map(summaryOf)
+          .slice(7, 8),
+      ).answer;
+    const slower = { before: { medianMs: 45, p99Ms: 53 }, during: { medianMs: 60, p99Ms: 73 } };
+    expect(answer(slower)).toBe('A region 10 ms away raises p99 from 53 ms to 73 ms.');
+    expect(answer({}, {}, { recoverySec: undefined })).toBe('Nobody notices a region 10 ms away.');
   });
 
   it('is calm if nobody notices anything', () => {
