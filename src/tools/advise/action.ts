@@ -7,6 +7,7 @@ import { settingsOf } from '../../cli/options.js';
 import { say } from '../../cli/output.js';
 import { version } from '../../cli/package-info.js';
 import { startProgress } from '../../cli/progress.js';
+import { filesFor } from '../../cli/report-file.js';
 import { Destination } from '../../cli/results.js';
 import { loadScenario, readScenario } from '../../cli/scenario-file.js';
 import { interruption, type Session } from '../../cli/session.js';
@@ -17,6 +18,7 @@ import type { Document } from '../../scenario/change.js';
 import { advise, advisedDocument } from './advise.js';
 import type { adviseCommand } from './command.js';
 import { Laboratory } from './laboratory.js';
+import { adviceReport } from './report.js';
 import { adviceText } from './text.js';
 import { calmDocument } from './variant.js';
 
@@ -42,12 +44,17 @@ export default async function giveAdvice(
     progress.stop();
     await pool.close();
   });
+  const today = calmDocument(document);
   await destination.deliver({
     files: () => ({
       'advice.txt': adviceText(advice, colors(false)),
       'advice.json': toJson(advice),
-      'advised.yaml': stringify(advisedDocument(calmDocument(document), advice.changes)),
+      'advised.yaml': stringify(advisedDocument(today, advice.changes)),
       'manifest.json': manifestJson('advice', { version: version(), seed: scenario.seed, goal, scenario: document }),
+    }),
+    report: async () => ({
+      ...adviceReport(advice, { document: today, scenario }),
+      ...(await filesFor(source, sound)),
     }),
     data: advice,
     text: (color) => adviceText(advice, color),

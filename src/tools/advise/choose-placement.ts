@@ -109,7 +109,7 @@ async function measure(laboratory: Laboratory, checked: Checked, count: number):
 }
 
 /** Five members instead of three, or three instead of five. */
-function otherSize({ document, scenario }: Checked): readonly (readonly [count: number, document: Document])[] {
+export function otherSize({ document, scenario }: Checked): readonly (readonly [count: number, document: Document])[] {
   const { members, leader } = scenario.cluster;
   if (members.length === 3) return [[5, withTwoMore(document)]];
   if (members.length !== 5) return [];

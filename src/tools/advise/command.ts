@@ -1,6 +1,7 @@
 import { Option } from '@commander-js/extra-typings';
 import { newCommand } from '../../cli/command.js';
 import { checkFormatOption, jobsOption, outOption, seedOption, setOption } from '../../cli/options.js';
+import { reportOption } from '../../cli/report-file.js';
 import { GOALS } from './advice.js';
 
 /** `etcdsim advise SCENARIO`: what a cluster should set, and what it gains. */
@@ -25,13 +26,14 @@ export const adviseCommand = () =>
     .addOption(
       outOption('advice.txt, advice.json, the changed scenario (advised.yaml), manifest.json and machine.json'),
     )
+    .addOption(reportOption('the advice, the flags to paste, and what was tried, which opens as runs'))
     .addHelpText(
       'after',
       `
 It tries each change in simulations of the cluster, without the faults of the scenario.
 
 Examples:
-  etcdsim advise my-cluster.yaml
+  etcdsim advise my-cluster.yaml --report advice.html
   etcdsim advise balancers-zones --goal latency
 `,
     );

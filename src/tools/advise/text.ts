@@ -41,15 +41,23 @@ function nameOf({ kind, to }: Change): string {
   return `${kind} ${to}`;
 }
 
+export const MEASURES = { outage: 'time without a leader', latency: 'time of a request' } as const;
+
+/** Whether the difference is more than chance. */
+export function isShown({ difference }: Change): boolean {
+  return difference.ciLow > 0 || difference.ciHigh < 0;
+}
+
 function effectOf(change: Change): string {
   const { measure, before, after, needless } = change;
   const unit = measure === 'outage' ? 's' : 'ms';
   const what = measure === 'outage' ? 'a dead leader is replaced after' : 'requests take';
   const saves = needless ? `needless elections: ${frequency(needless.after)}, not ${frequency(needless.before)}; ` : '';
+  if (!isShown(change)) return `${saves}no difference is shown in the ${MEASURES[measure]} (${differenceOf(change)})`;
   return `${saves}${what} ${significant(after, 3)} ${unit}, not ${significant(before, 3)} (${differenceOf(change)})`;
 }
 
-function differenceOf({ measure, difference }: Change): string {
+export function differenceOf({ measure, difference }: Change): string {
   const { mean, ciLow, ciHigh } = difference;
   const half = (ciHigh - ciLow) / 2;
   const decimals = Math.abs(mean) >= 10 ? 1 : 2;
@@ -80,16 +88,16 @@ function timeoutsTable(rows: readonly TimeoutsRow[], color: Colors): readonly st
   return table.split('\n');
 }
 
-function needlessText({ needlessPerMonth, survivesPause }: TimeoutsRow): string {
+export function needlessText({ needlessPerMonth, survivesPause }: TimeoutsRow): string {
   return needlessPerMonth * 12 >= 1 || survivesPause ? frequency(needlessPerMonth) : 'after each pause of 0.3 s';
 }
 
-function frequency(perMonth: number): string {
+export function frequency(perMonth: number): string {
   if (perMonth * 12 < 1) return 'less than 1 a year';
   return perMonth < 2 ? `${Math.round(perMonth * 12)} a year` : `${Math.round(perMonth)} a month`;
 }
 
-function pasteLines(changes: readonly Change[]): readonly string[] {
+export function pasteLines(changes: readonly Change[]): readonly string[] {
   return changes.flatMap(({ kind, to, timeouts }) => {
     if (kind === 'leader') return [`etcdctl move-leader MEMBER_ID_OF_${to}`];
     if (timeouts === undefined) return [];

@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { contentOf, emptyFolder, interrupt, invoke } from '../../cli/invoke.js';
@@ -26,7 +26,10 @@ describe('advise', PATIENCE, () => {
   it('moves the leader to where the clients are, and says that faults are left out', async () => {
     const out = join(emptyFolder(), 'advice');
     const path = file(FAR_LEADER);
-    const { exitCode, stdout, stderr } = await invoke('advise', path, '--goal', 'latency', '--jobs', '2', '--out', out);
+    const report = join(emptyFolder(), 'advice.html');
+    const files = ['--out', out, '--report', report];
+    const { exitCode, stdout, stderr } = await invoke('advise', path, '--goal', 'latency', '--jobs', '2', ...files);
+    expect(readFileSync(report, 'utf8')).toMatch(/<strong>Let m[12] lead\.<\/strong>/);
     expect(exitCode).toBe(0);
     expect(stderr).toContain('faults are left out');
     expect(stdout).toMatch(/^1\. .*leader m[12]/m);

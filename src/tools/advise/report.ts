@@ -1,0 +1,162 @@
+import { stringify } from 'yaml';
+import type { Article, ArticleRow } from '../../explain/report/article.js';
+import type { ReportOfCommand } from '../../explain/report/document.js';
+import { RunList } from '../../explain/report/run-list.js';
+import { significant } from '../../report/numbers.js';
+import type { RankFigureSpec } from '../../report/rank-figure.js';
+import { changed, type Document } from '../../scenario/change.js';
+import { capital, sentences } from '../../words/list.js';
+import { countText } from '../../words/number.js';
+import type { Advice, Change, TimeoutsRow } from './advice.js';
+import { advisedDocument } from './advise.js';
+import { type Checked, otherSize } from './choose-placement.js';
+import { differenceOf, frequency, isShown, MEASURES, needlessText, pasteLines } from './text.js';
+import { type Timeouts, withTimeouts } from './variant.js';
+
+/** The advice with all that was tried, and then how some timeouts do. @param today the scenario without its faults */
+export function adviceReport(advice: Advice, today: Checked): ReportOfCommand {
+  const content = new RunList();
+  const open = (document: Document): number => content.add(stringify(document), []);
+  const first = changesArticle(advice, today, open);
+  const second = advice.timeouts.length < 2 ? [] : [timeoutsArticle(advice, today.document, open)];
+  return { title: `${advice.scenario}: ${first.answer}`, articles: [first, ...second], content };
+}
+
+/** Adds a scenario to the runs of the report. @returns its number */
+type Open = (document: Document) => number;
+
+function changesArticle(advice: Advice, today: Checked, open: Open): Article {
+  const { scenario, changes, rejected, size, runs } = advice;
+  const leader = changes.filter(({ kind }) => kind === 'leader');
+  const documentOf = (change: Change): Document => {
+    if (change.timeouts) return withDeath(today.document, change.timeouts);
+    if (change.kind === 'members') return otherSize(today)[0]![1];
+    // The balancer was chosen for the new leader.
+    return advisedDocument(today.document, [...leader, change]);
+  };
+  const row = (change: Change, verdict: string): ArticleRow => ({
+    cells: [
+      { text: shortName(change), run: open(documentOf(change)) },
+      { text: MEASURES[change.measure], look: 'text' },
+      valueText(change, change.before),
+      valueText(change, change.after),
+      differenceOf(change),
+      changes.includes(change) ? { text: verdict, look: 'strong' } : verdict,
+    ],
+  });
+  const rows = [
+    ...changes.map((change) => row(change, 'yes')),
+    ...rejected.map((change) => row(change, 'no')),
+    ...(size === undefined ? [] : [row(size, 'your choice')]),
+  ];
+  const [best, ...others] = changes;
+  return {
+    question: ['What should ', { setting: scenario }, ' change, and what does it gain?'],
+    answer: best === undefined ? 'Leave everything as it is.' : `${capital(orderOf(best))}.`,
+    reason:
+      best === undefined
+        ? 'Nothing that was tried gains enough to be worth a change.'
+        : sentences(gainText(best), ...others.map((change) => `Also ${orderOf(change)}. ${gainText(change)}`)),
+    table:
+      rows.length === 0
+        ? undefined
+        : { head: ['', { text: 'figure', look: 'text' }, 'before', 'after', 'difference', 'worth it'], rows },
+    commands: pasteLines(changes).map((line) => line.replace(/ +\(.*\)$/, '')),
+    notes: [
+      sentences(...changes.map((change) => catchText(change, leader[0])), size && sizeText(size)),
+      `This is from ${countText(runs)} runs without the scenario's faults. Differences have their 95 % intervals. Each change opens as a run that you can play, stop and change.`,
+    ].filter((note) => note !== ''),
+  };
+}
+
+/** What to do, as the start of a sentence. */
+function orderOf({ kind, to, timeouts }: Change): string {
+  if (timeouts) return `set the election timeout to ${timeouts.electionMs} ms`;
+  return kind === 'leader' ? `let ${to} lead` : `use the balancer ${to}`;
+}
+
+function shortName({ kind, to, timeouts }: Change): string {
+  if (timeouts) return `timeouts of ${timeoutsText(timeouts)}`;
+  if (kind === 'members') return `${to} members`;
+  return kind === 'leader' ? `${to} leads` : `balancer ${to}`;
+}
+
+function gainText(change: Change): string {
+  const { measure, before, after, needless, timeouts } = change;
+  const instead = `${valueText(change, after)} instead of ${valueText(change, before)}`;
+  if (measure === 'latency') return `A request then takes ${instead}.`;
+  return sentences(
+    needless && `Needless elections fall from ${frequency(needless.before)} to ${frequency(needless.after)}.`,
+    timeouts && isShown(change)
+      ? `With heartbeats every ${timeouts.heartbeatMs} ms, a dead leader is replaced after ${instead}.`
+      : '',
+  );
+}
+
+function catchText({ kind }: Change, leader: Change | undefined): string {
+  if (kind === 'leader') return 'A leader that was moved stays until the next election.';
+  if (kind !== 'balancer') return '';
+  const needs = 'The balancer needs a client that has it: kube-apiserver has no flag for this.';
+  return sentences(needs, leader && `It was tried with ${leader.to} as the leader.`);
+}
+
+function sizeText({ to }: Change): string {
+  return to === '5' ? 'Of five members two may fail, not just one.' : 'Of three members only one may fail, not two.';
+}
+
+function valueText({ measure }: Change, value: number): string {
+  return `${significant(value, 3)} ${measure === 'outage' ? 's' : 'ms'}`;
+}
+
+function timeoutsArticle({ timeouts, changes }: Advice, today: Document, open: Open): Article {
+  const isAdvised = changes.some(({ kind }) => kind === 'timeouts');
+  // Today's come first, and then the best that were found, which may not be worth a change.
+  const rows = timeouts.map((row) =>
+    isAdvised ? row : { ...row, whose: row.whose.replace('advice', 'the best tried') },
+  );
+  const chosen = rows[isAdvised ? 1 : 0]!;
+  const took = ({ outage }: TimeoutsRow): string => `${outage.mean.toFixed(2)} s`;
+  const figure: RankFigureSpec = {
+    title: 'Time without a leader after it died',
+    aside: 'by heartbeat / election timeout',
+    rows: rows.map(timeoutsText),
+    panels: [
+      {
+        ...{ title: '', label: 'time (s)', best: [rows.indexOf(chosen)] },
+        values: rows.map(({ outage }) => [outage.mean, outage.ciLow, outage.ciHigh]),
+      },
+    ],
+  };
+  return {
+    question: ['How long does it take to replace a dead leader, with ', { setting: 'other timeouts' }, '?'],
+    answer: isAdvised ? `${took(chosen)} as advised, ${took(rows[0]!)} today.` : `${took(chosen)} today.`,
+    reason: 'Shorter timeouts replace a dead leader sooner, but also one that is only slow for a moment.',
+    figure,
+    table: {
+      head: ['heartbeat / election', { text: 'whose', look: 'text' }, { text: 'needless elections', look: 'text' }],
+      rows: rows.map((row) => ({
+        cells: [
+          { text: timeoutsText(row), run: open(withDeath(today, row)) },
+          { text: row.whose, look: 'text' },
+          { text: needlessText(row), look: 'text' },
+        ],
+      })),
+    },
+    notes: ['Each row opens as a run in which the leader dies. The whiskers show 95 % intervals.'],
+  };
+}
+
+function timeoutsText({ heartbeatMs, electionMs }: Timeouts): string {
+  return `${heartbeatMs} / ${electionMs} ms`;
+}
+
+/** A run that shows what the timeouts do: a few writes per second, and a leader that dies. */
+function withDeath(document: Document, timeouts: Timeouts): Document {
+  return changed(withTimeouts(document, timeouts), {
+    'cluster.prefill': undefined,
+    expect: undefined,
+    workload: { kind: 'open-loop', operations: 'put', rate: '20/s' },
+    faults: [{ at: '3s', action: 'crash', target: 'leader' }],
+    stop: { after: `${Math.ceil(12 + (4 * timeouts.electionMs) / 1000)}s` },
+  });
+}
