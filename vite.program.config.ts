@@ -131,6 +131,8 @@ export default defineConfig({
       checks: { ineffectiveDynamicImport: false, ineffectiveChunkOptimization: false },
       output: {
         format: 'cjs',
+        // V8 builds the value of a `const` into the code, but has to look up a `var` each time.
+        topLevelVar: false,
         sourcemapExcludeSources: true,
         comments: { legal: true, annotation: false, jsdoc: false },
         entryFileNames: '[name].cjs',

@@ -27,7 +27,7 @@ const TURN_BYTES = 1024 * 1024;
  */
 export class BatchWriter<Frame> {
   /** The frame that found the writer idle, and is written alone. */
-  private alone: Frame | undefined;
+  private alone: Frame | undefined = undefined;
   private aloneBytes = 0;
   private readonly waiting = new Fifo<Frame>();
   /** Of the frames in `waiting`. */

@@ -35,7 +35,7 @@ export class Cpu {
   private period = 0;
   private usedUs = 0;
   /** When the quota was found used up, µs; undefined while work may run. */
-  private throttledSinceUs: number | undefined;
+  private throttledSinceUs: number | undefined = undefined;
   private running = 0;
   private fullUs = 0;
   private fullSinceUs = 0;

@@ -86,7 +86,7 @@ class Run<R> {
   /** Whether a start is being called, so that its answer has to wait until it returns. */
   private isStarting = false;
   private isAnswered = false;
-  private answer: unknown;
+  private answer: unknown = undefined;
 
   constructor(process: Process<R>, finished: ((result: R) => void) | undefined) {
     this.process = process;

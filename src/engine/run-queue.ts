@@ -55,7 +55,7 @@ export class RunQueue {
   private readonly line = new Fifo<Task>();
   /** Tasks that have used up their slice; they continue after all others. */
   private readonly continued = new Fifo<Task>();
-  private spare: Task | undefined;
+  private spare: Task | undefined = undefined;
   /** When the last piece of work ended, µs. */
   idleSinceUs = 0;
   readonly wakeUp: WakeUp;

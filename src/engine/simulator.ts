@@ -44,7 +44,7 @@ export class Simulator {
   private readonly end = new Listed();
   private listed = 0;
   /** The first object that can be used again. */
-  private spare: Listed | undefined;
+  private spare: Listed | undefined = undefined;
   private readonly queue = new EventQueue();
   /** Time of the first event in the queue. It lies after those of all events in the list. */
   private queuedUs = Number.POSITIVE_INFINITY;

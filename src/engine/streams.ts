@@ -28,7 +28,7 @@ export class Streams {
 export class Stream {
   private readonly fullName: string;
   /** Made for the first draw, since most streams are never drawn from. */
-  private generator: (() => number) | undefined;
+  private generator: (() => number) | undefined = undefined;
   private spareNormal = Number.NaN;
 
   /** @param fullName the run's seed and the stream's name */

@@ -5,7 +5,7 @@ import type { Observations } from '../model/observations.js';
 export class Timeline {
   readonly entries: { readonly timeMs: number; readonly text: string }[] = [];
   private readonly clock: () => number;
-  private startUs: number | undefined;
+  private startUs: number | undefined = undefined;
 
   /** @param clock virtual time, µs */
   constructor(observations: Observations, clock: () => number) {

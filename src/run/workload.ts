@@ -29,9 +29,9 @@ export class RunningWorkload {
   private readonly env: WorkloadEnv;
   private readonly restarts: (() => void)[] = [];
   private readonly endings: (() => void)[] = [];
-  private switchSiteOff: ((loss: PowerLoss) => () => void) | undefined;
+  private switchSiteOff: ((loss: PowerLoss) => () => void) | undefined = undefined;
   /** Undefined until the workload is ready. */
-  private beginning: (() => void) | undefined;
+  private beginning: (() => void) | undefined = undefined;
   private hasBegun = false;
 
   /** Runs the cluster until there is what the workload expects to have existed for long. */

@@ -58,11 +58,11 @@ export class Channel {
   readonly endpoints: readonly string[];
   private readonly parts: ChannelParts;
   private readonly subconnections: readonly Subconnection[];
-  private picker: Picker | undefined;
+  private picker: Picker | undefined = undefined;
   private readyKey = '';
   private queue: Queued[] = [];
   private waitingForReady: (() => void)[] = [];
-  private memory: ChannelMemory | undefined;
+  private memory: ChannelMemory | undefined = undefined;
   private nextId = 1;
   private connecting = false;
   private closed = false;

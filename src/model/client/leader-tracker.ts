@@ -32,7 +32,7 @@ export interface TrackerSettings {
  * Within a generation the higher term wins, since a deposed leader may not know yet.
  */
 export class LeaderTracker implements LeaderHint {
-  leader: string | undefined;
+  leader: string | undefined = undefined;
   private readonly env: PolicyEnv;
   private readonly settings: TrackerSettings;
   private term = 0;

@@ -21,14 +21,14 @@ interface Answer {
  * Otherwise the next round begins after the refresh time. Source: etcd pull request 22328.
  */
 export class StatusTracker implements LeaderHint {
-  leader: string | undefined;
+  leader: string | undefined = undefined;
   private readonly env: PolicyEnv;
   private readonly settings: TrackerSettings;
   private readonly draws: Stream;
   /** When the current hint was published. Calls sent earlier do not affect it. */
   private hintSinceUs = 0;
   /** The answers to the current round so far. */
-  private round: readonly Answer[] | undefined;
+  private round: readonly Answer[] | undefined = undefined;
   private askedUs = Number.NEGATIVE_INFINITY;
   /** Number of the newest timer, which replaces all earlier ones. */
   private timer = 0;

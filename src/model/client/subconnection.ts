@@ -53,7 +53,7 @@ export class Subconnection implements PickableSubconnection {
   state: ConnectivityState = 'IDLE';
   private readonly env: SubconnectionEnv;
   private readonly remoteHost: string;
-  private end: ConnectionEnd<ClientFrame, ServerFrame> | undefined;
+  private end: ConnectionEnd<ClientFrame, ServerFrame> | undefined = undefined;
   private readonly writer: BatchWriter<ClientFrame>;
   private readonly arrived = new Fifo<ServerFrame>();
   /** CPU time still needed for the bytes of the frames in `arrived`, µs. */

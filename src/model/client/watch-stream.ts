@@ -56,7 +56,7 @@ export class WatchStream {
   private readonly parts: WatchStreamParts;
   /** Messages are processed in order of arrival, whichever core finishes first. */
   private readonly arrived = new Fifo<{ readonly streamId: number; readonly message: WatchResponse }>();
-  private subconnection: Subconnection | undefined;
+  private subconnection: Subconnection | undefined = undefined;
   private streamId = 0;
   private opening = false;
   /** Watches that the member does not know yet. They are created one after another, and the first is under way. */

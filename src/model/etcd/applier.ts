@@ -83,7 +83,7 @@ export class Applier {
   /** Members whose database is full. While there are any, no member takes writes that make it larger. */
   alarms: readonly MemberId[] = [];
   private readonly queue = new Fifo<CommittedBatch>();
-  private current: CommittedBatch | undefined;
+  private current: CommittedBatch | undefined = undefined;
   private readonly parts: ApplierParts;
   // Set by `start`.
   private owner!: ApplierOwner;

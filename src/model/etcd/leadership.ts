@@ -14,9 +14,9 @@ export class Leadership {
   /** NONE while no leader is known. */
   lead: MemberId = NONE;
   private state: RaftState = 'StateFollower';
-  private lastLeader: string | undefined;
+  private lastLeader: string | undefined = undefined;
   /** The cause of the last campaign that was published. */
-  private campaignCause: RoleCause | undefined;
+  private campaignCause: RoleCause | undefined = undefined;
   /** The last term in which this member led; 0 if it never did. */
   private ledTerm = 0;
   /** When the last heartbeat left for each peer, since the last change of leadership. */

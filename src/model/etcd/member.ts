@@ -69,9 +69,9 @@ export class Member {
   private storage: MemoryStorage;
   private readonly disk: Disk;
   private file = new DatabaseFile();
-  private running: MemberProcess | undefined;
+  private running: MemberProcess | undefined = undefined;
   /** A process that is reading its database. */
-  private opening: Program | undefined;
+  private opening: Program | undefined = undefined;
   private readonly onOpened = (program: Program): void => this.begin(program);
   private readonly disturbances = new Disturbances(UNDISTURBED, WORSE_FOR_MEMBERS, () => this.adapt());
   /** Its operator wants it to run. It does, unless a disturbance prevents it. */

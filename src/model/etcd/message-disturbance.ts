@@ -20,7 +20,7 @@ export class MessageDisturbance {
   /** Whether there is anything to do. If not, messages need not come here. */
   isActive = false;
   private readonly parts: DisturbanceParts;
-  private draws: Stream | undefined;
+  private draws: Stream | undefined = undefined;
   private readonly deliver = (message: Message): void => this.parts.peers.sendRaft(message);
 
   constructor(parts: DisturbanceParts) {

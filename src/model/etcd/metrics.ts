@@ -105,7 +105,7 @@ export class MemberMetrics {
   readonly notApplied = new Labelled((op) => this.applyTimes(op, false));
   readonly calls = new CallMetrics(this.registry);
 
-  private clusterVersion: Gauge | undefined;
+  private clusterVersion: Gauge | undefined = undefined;
 
   /** @param of whose metrics they are. Labels name the members by their ids, as far as they are given here. */
   constructor({

@@ -238,7 +238,7 @@ class PeerStream {
   private readonly parts: PeersParts;
   private readonly host: string;
   private readonly writer: BatchWriter<PeerFrame>;
-  private end: OutgoingEnd | undefined;
+  private end: OutgoingEnd | undefined = undefined;
   private openedUs = 0;
   private stopped = false;
   private readonly onRedial = (): void => this.dial();

@@ -66,15 +66,15 @@ export class RaftDriver {
   private taking = 0;
   private readonly stepAll = (): void => this.takeMessages();
 
-  private ready: Ready | undefined;
+  private ready: Ready | undefined = undefined;
   private messages: readonly Message[] = [];
   private readyBusy = false;
-  private batch: CommittedBatch | undefined;
+  private batch: CommittedBatch | undefined = undefined;
   private leads = false;
   private waitsForApply = false;
   private readonly startReady = (): void => this.handleReady();
 
-  private electionTimer: ElectionTimer | undefined;
+  private electionTimer: ElectionTimer | undefined = undefined;
   private readonly onElectionTimeout = (): void => this.campaign();
   /** Turns of the node loop that have to wait for the end of a write. */
   private held: (() => void)[] = [];

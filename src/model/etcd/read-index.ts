@@ -35,7 +35,7 @@ interface Round {
  */
 export class ReadIndexLoop {
   private waiting: ReadDone[] = [];
-  private round: Round | undefined;
+  private round: Round | undefined = undefined;
   private timer: Timer = NO_TIMER;
   private retryTimer: Timer = NO_TIMER;
   private readonly parts: ReadIndexParts;

@@ -17,7 +17,7 @@ export class Wal {
   /** Of a slow-disk fault. */
   slowdown: DiskSlowdown = { factor: 1, extraUs: 0 };
   /** Set by a failing-disk fault, and called when a write would have ended. */
-  failed: (() => void) | undefined;
+  failed: (() => void) | undefined = undefined;
   private readonly parts: WalParts;
   private readonly countsTwice: boolean;
   /** Of the current batch. */

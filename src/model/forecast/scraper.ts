@@ -22,7 +22,7 @@ type Done = (values: ScrapeAnswer['values'] | undefined) => void;
  */
 export class Scraper {
   private readonly parts: ScraperParts;
-  private end: End | undefined;
+  private end: End | undefined = undefined;
   private dialling = false;
   private readonly open = new Map<number, Done>();
   private nextId = 1;

@@ -102,8 +102,8 @@ export class MetricRegistry {
 export class Labelled<Metric> {
   protected readonly byValue = new Map<string, Metric>();
   /** The value that was asked for last, since the same one tends to follow. */
-  private lastValue: string | undefined;
-  private last: Metric | undefined;
+  private lastValue: string | undefined = undefined;
+  private last: Metric | undefined = undefined;
   private readonly create: (value: string) => Metric;
 
   constructor(create: (value: string) => Metric) {

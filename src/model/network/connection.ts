@@ -28,19 +28,19 @@ export class End implements ConnectionEnd<unknown, unknown>, Mortal, Receiver {
   onMessage: (message: unknown) => void = ignore;
   onClose: (reason: CloseReason) => void = ignore;
   /** See `DialOptions`. */
-  unacknowledgedUs: number | undefined;
+  unacknowledgedUs: number | undefined = undefined;
   private readonly simulator: Simulator;
   readonly host: Host;
   private readonly direction: Direction;
   private readonly clean: CleanSender;
-  private recovery: Recovery | undefined;
+  private recovery: Recovery | undefined = undefined;
   private readonly turns = new Turns();
   /** The other end; `pair` sets it before anything can be sent. */
   private peer!: End;
   /** The kernel no longer knows this end and answers packets for it with a reset. */
   private forgotten = false;
   /** Messages that arrived before the dial was complete; undefined once the owner knows of the connection. */
-  private early: unknown[] | undefined;
+  private early: unknown[] | undefined = undefined;
 
   private constructor(simulator: Simulator, direction: Direction, owner: Owner) {
     const { path } = direction;

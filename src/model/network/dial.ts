@@ -31,7 +31,7 @@ export class Dial<Outgoing, Incoming> implements Mortal {
   private over = false;
   private retry: Timer = NO_TIMER;
   private readonly giveUp: Timer;
-  private dialling: End | undefined;
+  private dialling: End | undefined = undefined;
 
   constructor(
     simulator: Simulator,

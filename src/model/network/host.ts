@@ -31,7 +31,7 @@ export class Host {
   /** How many power cuts last. */
   outages = 0;
   /** Called when the host sends to another host, but only once for everything that is sent at the same time. */
-  tap: ((from: string) => void) | undefined;
+  tap: ((from: string) => void) | undefined = undefined;
   /** Increases whenever the host's connections die, so that a dial notices a restart during its handshake. */
   incarnation = 0;
 

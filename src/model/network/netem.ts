@@ -40,8 +40,8 @@ export class Netem {
   private readonly backlog = new Backlog();
   private config: NetemConfig;
   private reorders = false;
-  private table: Float64Array | undefined;
-  private delays: Stream | undefined;
+  private table: Float64Array | undefined = undefined;
+  private delays: Stream | undefined = undefined;
   private lastDelayVariate = 0.5;
   private lastLossVariate = 0.5;
   private inBadState = false;

@@ -45,7 +45,7 @@ export class Path {
   copyUs = LOST;
   private readonly blocks = new Disturbances({ isBlocked: false }, { isBlocked: either }, () => this.refresh());
   private tappedUs = -1;
-  private link: Netem | undefined;
+  private link: Netem | undefined = undefined;
   /** True if neither a discipline nor the interface delays anything. */
   private idle = true;
   private readonly simulator: Simulator;

@@ -33,8 +33,8 @@ export class MemoryStorage implements Storage {
   /** Raft sees no entries before this index, although they are still stored. */
   private firstSeen = 0;
   /** Stands for a newer snapshot that is made only when somebody needs it. It has no data. */
-  private promisedSnapshot: Snapshot | undefined;
-  private owner: StorageOwner | undefined;
+  private promisedSnapshot: Snapshot | undefined = undefined;
+  private owner: StorageOwner | undefined = undefined;
 
   /** @param voters initial configuration, at index 0, as if every member had known it from the start */
   constructor(voters: readonly MemberId[] = []) {

@@ -23,9 +23,9 @@ export interface RaftHooks {
 export class Raft extends MemberState {
   readonly rules: RaftRules;
   /** Publishes a step, if anybody listens. Set after the start, so that steps of the start itself are not published. */
-  publish: ((step: RaftStep) => void) | undefined;
+  publish: ((step: RaftStep) => void) | undefined = undefined;
   /** Why it last campaigned, or last became a follower. */
-  cause: RoleCause | undefined;
+  cause: RoleCause | undefined = undefined;
 
   /** Messages to send at once. Never addressed to this member. */
   messages: readonly Message[] = NO_MESSAGES;

@@ -23,7 +23,7 @@ export class EventLatency {
   private readonly env: WorkloadEnv;
   private readonly watchers: readonly Watcher[];
   private readonly pending = new Map<string, PendingWrite>();
-  private whenSeen: (() => void) | undefined;
+  private whenSeen: (() => void) | undefined = undefined;
 
   constructor(env: WorkloadEnv, watchers: readonly Watcher[]) {
     this.env = env;

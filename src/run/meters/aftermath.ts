@@ -14,7 +14,7 @@ interface Struck {
  */
 class Aftermath implements Meter {
   private readonly run: MeasuredRun;
-  private struck: Struck | undefined;
+  private struck: Struck | undefined = undefined;
   private readonly figures = new Map<string, { readonly unit: string; readonly value: number }>();
   private readonly operations = { succeeded: 0, failed: 0 };
   private stepDowns = 0;

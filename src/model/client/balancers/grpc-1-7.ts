@@ -39,7 +39,7 @@ export const grpc17 = balancer({
 });
 
 class OnePinned {
-  pinned: PickableSubconnection | undefined;
+  pinned: PickableSubconnection | undefined = undefined;
   readonly channel: ChannelControl;
   private readonly env: PolicyEnv;
   private readonly unhealthyUs: number;

@@ -38,7 +38,7 @@ export class History {
   private readonly byLease = new Map<number, Set<KeyValue>>();
   private readonly readers = new Set<Reader>();
   /** Known from the first snapshot after a compaction until the next compaction. */
-  private base: Omit<HistoryContents, 'log'> | undefined;
+  private base: Omit<HistoryContents, 'log'> | undefined = undefined;
 
   /** @param end the position in the log up to which the contents are taken over */
   constructor({ compactRevision, base, untouched, log }: HistoryContents, end = log.end) {
@@ -202,7 +202,7 @@ interface Fingerprint {
 export class SharedHistory {
   private history = History.begin();
   /** Of the first store that made the newest compaction. It went on in `history`. */
-  private newest: Fingerprint | undefined;
+  private newest: Fingerprint | undefined = undefined;
 
   /** The history for an empty store. */
   fromTheStart(): History {

@@ -20,7 +20,7 @@ export class KeyRecord {
   /** undefined before the first write, or when all versions have been compacted. */
   latest: KeyValue | undefined;
   /** The versions before `latest`, oldest first. Undefined for most keys, which are written only once. */
-  older: KeyValue[] | undefined;
+  older: KeyValue[] | undefined = undefined;
 
   constructor(key: string, latest?: KeyValue) {
     this.key = key;
