@@ -40,12 +40,18 @@ export class BatchWriter<Frame> {
   /** CPU time of the next round, µs: to wake up, and to encode the frames that are not in the current one. */
   private nextCostUs: number;
   private readonly program: Program;
-  private readonly settings: BatchWriterSettings<Frame>;
+  private readonly wakeUs: number;
+  private readonly write: BatchWriterSettings<Frame>['write'];
+  private readonly outUsPerByte: number;
+  private readonly place: 'line' | 'next';
 
-  constructor(program: Program, settings: BatchWriterSettings<Frame>) {
+  constructor(program: Program, { wakeUs, write, outUsPerByte = 0, next = false }: BatchWriterSettings<Frame>) {
     this.program = program;
-    this.settings = settings;
-    this.nextCostUs = settings.wakeUs;
+    this.wakeUs = wakeUs;
+    this.write = write;
+    this.outUsPerByte = outUsPerByte;
+    this.place = next ? 'next' : 'line';
+    this.nextCostUs = wakeUs;
   }
 
   get length(): number {
@@ -72,21 +78,20 @@ export class BatchWriter<Frame> {
     this.sizes.drain();
     this.batch = 0;
     this.unpaidBytes = 0;
-    this.nextCostUs = this.settings.wakeUs;
+    this.nextCostUs = this.wakeUs;
   }
 
   private begin(): void {
     this.busy = true;
     this.batch = this.waiting.length;
     const costUs = this.nextCostUs;
-    this.nextCostUs = this.settings.wakeUs;
-    if (this.settings.next) this.program.runNext(costUs, this.written, undefined);
+    this.nextCostUs = this.wakeUs;
+    if (this.place === 'next') this.program.runNext(costUs, this.written, undefined);
     else this.program.run(costUs, this.written, undefined);
   }
 
   private readonly written = (): void => {
-    const { write, outUsPerByte = 0 } = this.settings;
-    const { alone } = this;
+    const { write, alone } = this;
     let outBytes = 0;
     if (alone !== undefined) {
       this.alone = undefined;
@@ -98,20 +103,20 @@ export class BatchWriter<Frame> {
       write(this.waiting.shift()!, bytes);
       outBytes += bytes;
     }
-    if (outUsPerByte === 0) this.goOn();
-    else this.finish(outUsPerByte, outBytes);
+    if (this.outUsPerByte === 0) this.goOn();
+    else this.finish(outBytes);
   };
 
   /** Pays for the bytes that have been written; after each turn, frames that wait meanwhile are written first. */
-  private finish(outUsPerByte: number, bytes: number): void {
+  private finish(bytes: number): void {
     const turnBytes = Math.min(this.unpaidBytes + bytes, TURN_BYTES);
     this.unpaidBytes += bytes - turnBytes;
-    this.program.run(outUsPerByte * turnBytes, this.goOn, undefined);
+    this.program.run(this.outUsPerByte * turnBytes, this.goOn, undefined);
   }
 
   private readonly goOn = (): void => {
     if (this.waiting.length > 0) this.begin();
-    else if (this.unpaidBytes > 0) this.finish(this.settings.outUsPerByte!, 0);
+    else if (this.unpaidBytes > 0) this.finish(0);
     else this.busy = false;
   };
 }

@@ -1,6 +1,6 @@
-import { invariant } from './invariant.js';
+import { invariant, violated } from './invariant.js';
 import { GOROUTINE_SLICE_US, type RunQueue, type Task } from './run-queue.js';
-import type { Simulator } from './simulator.js';
+import { type Handler, SimEvent, type Simulator } from './simulator.js';
 
 /** How many cores a program may use under a quota below one. Source: Go 1.25, runtime.defaultGOMAXPROCS (at least two). */
 const CORES_UNDER_QUOTA = 2;
@@ -44,6 +44,8 @@ export class Cpu {
   private mostStintUs = UNLIMITED_US;
   /** The lowest `accountUs` of any program with work, µs; never decreases. */
   private leastUs = 0;
+  /** False if no work waits for a core. */
+  private mayBeWanted = false;
 
   /**
    * @param cores > 0; a value below 1 is a quota on two cores, which stop for the rest of each period once the period's
@@ -70,11 +72,6 @@ export class Cpu {
     return this.running < this.cores && this.hasQuota();
   }
 
-  /** The lowest `accountUs` that a program can have when it wakes up, µs. */
-  get wakerAccountUs(): number {
-    return this.leastUs - SLEEPER_CREDIT_US;
-  }
-
   /** How long at least one core has been free so far, µs. */
   get idleUs(): number {
     const fullUs = this.running === this.cores ? this.nowUs - this.fullSinceUs : 0;
@@ -99,74 +96,105 @@ export class Cpu {
     this.mostStintUs = queues.length > 1 ? STINT_US : UNLIMITED_US;
   }
 
-  /** Runs a new piece of work at once if a core is free and nothing of its program waits. @returns false if it has to wait */
-  start(task: Task): boolean {
-    const { queue } = task;
-    if (this.running >= this.cores || queue.state !== 'running' || queue.waiting > 0 || !this.hasQuota()) return false;
+  /**
+   * Takes a new piece of work of a program, and runs it at once if a core is free and nothing else of the program waits.
+   *
+   * @param costUs on a core of speed 1
+   * @returns the work if it has to wait: for `enqueue`
+   */
+  start(queue: RunQueue, costUs: number, handler: Handler<never>, payload: unknown): Task | undefined {
+    if (queue.state === 'killed') return undefined;
+    const timeUs = Math.round((costUs + queue.wakeUpCostUs(this.nowUs)) / this.speed);
+    if (!(timeUs >= 0)) refuseCost(costUs);
+    const wakerUs = this.leastUs - SLEEPER_CREDIT_US;
+    if (queue.open === 0 && queue.accountUs < wakerUs && !queue.goesFirst) queue.accountUs = wakerUs;
+    const task = queue.task(timeUs, handler, payload);
+    if (this.running >= this.cores || queue.waiting > 0 || queue.state !== 'running' || !this.hasQuota()) return task;
     this.occupy(task);
-    return true;
+    return undefined;
   }
 
+  /** @param place at the end of its program's line, or ahead of that */
+  enqueue(task: Task, place: 'line' | 'next'): void {
+    if (place === 'next') task.queue.pushNext(this.cores, task);
+    else task.queue.push(task);
+    this.offer(task.queue);
+  }
+
+  /** Some work waits in this queue. Runs the first piece if a core is free. */
   offer(queue: RunQueue): void {
+    this.mayBeWanted = true;
     if (this.running >= this.cores || !this.hasQuota()) return;
     const task = queue.take();
     if (task !== undefined) this.occupy(task);
   }
 
+  /** Gives a free core to a piece of work. */
   private occupy(task: Task): void {
-    this.beginThread(task.queue);
-    if (++this.running === this.cores) this.fullSinceUs = this.nowUs;
+    const { nowUs } = this.simulator;
+    this.beginThread(task.queue, nowUs - this.fullUs);
+    if (++this.running === this.cores) this.fullSinceUs = nowUs;
     this.startSlice(task, 0);
   }
 
-  private beginThread(queue: RunQueue): void {
-    if (!queue.spins) return;
-    const spunUs = queue.beginThread(this.idleUs);
+  private beginThread(queue: RunQueue, idleUs: number): void {
+    if (queue.spinUs === 0) return;
+    const spunUs = queue.beginThread(idleUs);
     if (this.hasQuotaLimit) this.usedUs += spunUs;
   }
 
-  private endThread(queue: RunQueue): void {
-    if (queue.spins) queue.endThread(this.idleUs);
-  }
-
   private release(queue: RunQueue): void {
-    this.endThread(queue);
-    if (this.running-- === this.cores) this.fullUs += this.nowUs - this.fullSinceUs;
+    const { nowUs } = this.simulator;
+    if (this.running-- === this.cores) this.fullUs += nowUs - this.fullSinceUs;
+    if (queue.spinUs > 0) queue.endThread(nowUs - this.fullUs);
   }
 
   private startSlice(task: Task, stintUs: number): void {
     let sliceUs = Math.min(task.leftUs, GOROUTINE_SLICE_US - task.ranUs, this.mostStintUs - stintUs);
-    if (this.hasQuotaLimit) {
-      sliceUs = Math.min(sliceUs, Math.max(this.quotaUs - this.usedUs, 0));
-      this.usedUs += sliceUs;
-    }
+    if (this.hasQuotaLimit) sliceUs = this.takeFromQuota(sliceUs);
     task.leftUs -= sliceUs;
     task.ranUs += sliceUs;
     task.stintUs = stintUs + sliceUs;
     task.queue.charge(sliceUs, this.cores);
-    this.simulator.schedule(sliceUs, this.endSlice, task);
+    if (task.sliceEnd === undefined) task.sliceEnd = new SimEvent(this.endSlice, task);
+    this.simulator.scheduleOwn(sliceUs, task.sliceEnd);
+  }
+
+  /** @returns as much of the time as the quota has left */
+  private takeFromQuota(wantedUs: number): number {
+    const us = Math.min(wantedUs, Math.max(this.quotaUs - this.usedUs, 0));
+    this.usedUs += us;
+    return us;
   }
 
   private readonly endSlice = (task: Task): void => {
-    const { queue, stintUs } = task;
-    const done = queue.putBack(task);
-    // The usual case: nothing else wants the core.
-    if (done && !this.hasQuotaLimit && !this.isWanted()) {
-      this.release(queue);
-      queue.finish(task, this.nowUs);
+    const { queue } = task;
+    if (this.mayBeWanted || this.hasQuotaLimit || task.leftUs > 0 || queue.state !== 'running') {
+      this.passOn(task);
       return;
     }
+    // The usual case: the work is done, and nothing else wants the core.
+    this.release(queue);
+    queue.finish(task, this.nowUs);
+  };
+
+  /** A slice has ended. Its core goes to whatever has the best claim. */
+  private passOn(task: Task): void {
+    const { queue, stintUs } = task;
+    const done = queue.putBack(task);
     const next = this.hasQuota() ? this.takeNext(queue, stintUs) : undefined;
+    this.mayBeWanted = this.isWanted();
     if (next === undefined) this.release(queue);
     else {
       if (next.queue !== queue) {
-        this.endThread(queue);
-        this.beginThread(next.queue);
+        const { idleUs } = this;
+        if (queue.spinUs > 0) queue.endThread(idleUs);
+        this.beginThread(next.queue, idleUs);
       }
       this.startSlice(next, next.queue === queue && stintUs < STINT_US ? stintUs : 0);
     }
     if (done) queue.finish(task, this.nowUs);
-  };
+  }
 
   /** Whether any work waits for a core. */
   private isWanted(): boolean {
@@ -177,7 +205,10 @@ export class Cpu {
 
   /** True if work may run now; otherwise schedules it to resume in the next period. */
   private hasQuota(): boolean {
-    if (!this.hasQuotaLimit) return true;
+    return !this.hasQuotaLimit || this.hasQuotaLeft();
+  }
+
+  private hasQuotaLeft(): boolean {
     const period = Math.floor(this.nowUs / this.quotaPeriodUs);
     if (period !== this.period) {
       this.period = period;
@@ -223,4 +254,8 @@ export class Cpu {
     }
     return next.take();
   }
+}
+
+function refuseCost(costUs: number): never {
+  violated('work must not take a negative time', { costUs });
 }

@@ -1,5 +1,5 @@
 import type { Cpu } from './cpu.js';
-import { NO_WAKE_UP, RunQueue, type WakeUp } from './run-queue.js';
+import { NO_WAKE_UP, RunQueue } from './run-queue.js';
 import type { Handler } from './simulator.js';
 
 /**
@@ -10,13 +10,11 @@ import type { Handler } from './simulator.js';
  */
 export class Program {
   private readonly cpu: Cpu;
-  private readonly wakeUp: WakeUp;
   private readonly queue: RunQueue;
 
   /** @param goesFirst whether it gets a core before all other programs, however much CPU time it has had */
   constructor(cpu: Cpu, wakeUp = NO_WAKE_UP, { goesFirst = false } = {}) {
     this.cpu = cpu;
-    this.wakeUp = wakeUp;
     this.queue = new RunQueue(cpu.cores, wakeUp, goesFirst);
     cpu.join(this.queue);
   }
@@ -45,11 +43,8 @@ export class Program {
    * @param costUs on a core of speed 1, >= 0; rounded to whole µs
    */
   run<T>(costUs: number, handler: Handler<T>, payload: T): void {
-    if (!this.alive) return;
-    const task = this.queue.task(this.coreTimeUs(costUs), handler as Handler<never>, payload);
-    if (this.cpu.start(task)) return;
-    this.queue.push(task);
-    this.cpu.offer(this.queue);
+    const waiting = this.cpu.start(this.queue, costUs, handler as Handler<never>, payload);
+    if (waiting !== undefined) this.cpu.enqueue(waiting, 'line');
   }
 
   /**
@@ -62,12 +57,8 @@ export class Program {
    * @param costUs as for `run`, µs
    */
   runNext<T>(costUs: number, handler: Handler<T>, payload: T): void {
-    if (!this.alive) return;
-    const { cpu, queue } = this;
-    const task = queue.task(this.coreTimeUs(costUs), handler as Handler<never>, payload);
-    if (cpu.start(task)) return;
-    queue.pushNext(cpu.cores, task);
-    cpu.offer(queue);
+    const waiting = this.cpu.start(this.queue, costUs, handler as Handler<never>, payload);
+    if (waiting !== undefined) this.cpu.enqueue(waiting, 'next');
   }
 
   /**
@@ -75,7 +66,8 @@ export class Program {
    * core is free, otherwise when its turn comes. Must be called from an event of its own, not from within other work.
    */
   wake<T>(handler: Handler<T>, payload: T): void {
-    if (this.queue.state === 'running' && this.cpu.idleCore && this.wakeUpCostUs() === 0) handler(payload);
+    const { cpu, queue } = this;
+    if (queue.state === 'running' && cpu.idleCore && queue.wakeUpCostUs(cpu.nowUs) === 0) handler(payload);
     else this.run(0, handler, payload);
   }
 
@@ -93,18 +85,5 @@ export class Program {
     if (!this.alive) return;
     this.queue.kill();
     this.cpu.leave(this.queue);
-  }
-
-  /** How long a new piece of work takes on one of these cores, µs. Wakes the program up if it has no other work. */
-  private coreTimeUs(costUs: number): number {
-    const { cpu, queue } = this;
-    const timeUs = Math.round((costUs + this.wakeUpCostUs()) / cpu.speed);
-    if (queue.open === 0 && !queue.goesFirst) queue.accountUs = Math.max(queue.accountUs, cpu.wakerAccountUs);
-    return timeUs;
-  }
-
-  private wakeUpCostUs(): number {
-    const { afterUs, costUs } = this.wakeUp;
-    return this.queue.open === 0 && this.cpu.nowUs - this.queue.idleSinceUs >= afterUs ? costUs : 0;
   }
 }

@@ -1,5 +1,5 @@
 import { Fifo } from './fifo.js';
-import type { Handler } from './simulator.js';
+import type { Handler, SimEvent } from './simulator.js';
 
 /** What it costs a program to resume work after being idle. */
 export interface WakeUp {
@@ -30,6 +30,8 @@ export interface Task {
   handler: Handler<never>;
   payload: unknown;
   readonly queue: RunQueue;
+  /** The end of its current slice. `Cpu` makes it. */
+  sliceEnd: SimEvent | undefined;
   /** The next one in the list of tasks that can be used again. */
   nextSpare: Task | undefined;
 }
@@ -59,9 +61,8 @@ export class RunQueue {
   /** When the last piece of work ended, µs. */
   idleSinceUs = 0;
   readonly wakeUp: WakeUp;
-  /** Whether threads without work look for more before they sleep. If not, `beginThread` and `endThread` need not be called. */
-  readonly spins: boolean;
-  private readonly spinUs: number;
+  /** `WakeUp.spinUs`, in whole µs. If it is 0, `beginThread` and `endThread` need not be called. */
+  readonly spinUs: number;
   /** How many threads of the program have a core. */
   private threads = 0;
   /**
@@ -81,12 +82,11 @@ export class RunQueue {
     if (goesFirst) this.accountUs = Number.NEGATIVE_INFINITY;
     this.wakeUp = wakeUp;
     this.spinUs = Math.round(wakeUp.spinUs);
-    this.spins = this.spinUs > 0;
     this.idleUsAtEnd = new Float64Array(cores).fill(Number.NEGATIVE_INFINITY);
   }
 
   get ready(): boolean {
-    return this.state === 'running' && this.waiting > 0;
+    return this.waiting > 0 && this.state === 'running';
   }
 
   /** CPU time that the work in the queue needs, without what is running, µs. */
@@ -97,6 +97,11 @@ export class RunQueue {
       for (let i = 0; i < tasks.length; i++) us += tasks.at(i).leftUs;
     }
     return us;
+  }
+
+  /** CPU time that the program needs to get going at this time, µs: none unless it has fallen asleep. */
+  wakeUpCostUs(nowUs: number): number {
+    return this.open === 0 && nowUs - this.idleSinceUs >= this.wakeUp.afterUs ? this.wakeUp.costUs : 0;
   }
 
   push(task: Task): void {
@@ -187,16 +192,25 @@ export class RunQueue {
   /** A new piece of work, which then has to start or to enter the queue. */
   task(leftUs: number, handler: Handler<never>, payload: unknown): Task {
     this.open++;
-    const task = this.spare;
-    if (task === undefined) {
-      return { leftUs, ranUs: 0, stintUs: 0, handler, payload, queue: this, nextSpare: undefined };
-    }
+    const task = this.spare ?? this.newTask();
     this.spare = task.nextSpare;
     task.leftUs = leftUs;
     task.ranUs = 0;
-    task.stintUs = 0;
     task.handler = handler;
     task.payload = payload;
     return task;
+  }
+
+  private newTask(): Task {
+    return {
+      leftUs: 0,
+      ranUs: 0,
+      stintUs: 0,
+      handler: () => {},
+      payload: undefined,
+      queue: this,
+      sliceEnd: undefined,
+      nextSpare: undefined,
+    };
   }
 }

@@ -1,5 +1,5 @@
 import { EVENT_ID_LIMIT, EventQueue } from './event-queue.js';
-import { invariant } from './invariant.js';
+import { invariant, violated } from './invariant.js';
 import { Streams } from './streams.js';
 
 /** Handle of a running timer; never equal to NO_TIMER. */
@@ -18,13 +18,20 @@ const MOST_LISTED = 16;
 /** How many of them stay there, at most, when it has become longer. */
 const KEPT_LISTED = 8;
 
-/** An event in the list. The objects are used again. */
-class Listed {
+/** An event in the list. The objects are used again: by the simulator, or by whoever has made one for `scheduleOwn`. */
+export class SimEvent {
   // Not a whole number at first, so that V8 keeps it as a double from the start.
   timeUs = Number.POSITIVE_INFINITY;
-  handler: Handler<never> = () => {};
-  payload: unknown = undefined;
-  after: Listed | undefined = undefined;
+  handler: Handler<never>;
+  payload: unknown;
+  after: SimEvent | undefined = undefined;
+  /** Whether it goes back to the simulator's spare ones when it has left the list. */
+  isLent = false;
+
+  constructor(handler: Handler<never> = () => {}, payload?: unknown) {
+    this.handler = handler;
+    this.payload = payload;
+  }
 }
 
 /**
@@ -39,12 +46,12 @@ export class Simulator {
   private ran = 0;
   private stopping = false;
   /** Stands before the first event of the list. */
-  private readonly start = new Listed();
+  private readonly start = new SimEvent();
   /** Stands after the last one. */
-  private readonly end = new Listed();
+  private readonly end = new SimEvent();
   private listed = 0;
   /** The first object that can be used again. */
-  private spare: Listed | undefined = undefined;
+  private spare: SimEvent | undefined = undefined;
   private readonly queue = new EventQueue();
   /** Time of the first event in the queue. It lies after those of all events in the list. */
   private queuedUs = Number.POSITIVE_INFINITY;
@@ -84,8 +91,18 @@ export class Simulator {
   /** As `schedule`, at an absolute virtual time >= now. */
   scheduleAt<T>(timeUs: number, handler: Handler<T>, payload: T): void {
     this.check(timeUs);
-    if (timeUs < this.queuedUs) this.list(timeUs, handler as Handler<never>, payload);
+    if (timeUs < this.queuedUs) this.list(timeUs, this.lend(handler as Handler<never>, payload));
     else this.enqueue(timeUs, handler as Handler<never>, payload);
+  }
+
+  /**
+   * As `schedule`, for an event that happens again and again, such as the end of a piece of work. That saves copying its handler
+   * and its payload. The caller makes sure that the delay is valid, and that the event is not pending.
+   */
+  scheduleOwn(delayUs: number, event: SimEvent): void {
+    const timeUs = this.now + delayUs;
+    if (timeUs < this.queuedUs) this.list(timeUs, event);
+    else this.enqueue(timeUs, event.handler, event.payload);
   }
 
   /** As `schedule`, but returns a handle for `cancel`. */
@@ -125,26 +142,33 @@ export class Simulator {
    * Unless it was stopped, the clock then stands at `untilUs`, if that is finite.
    */
   run(untilUs = Number.POSITIVE_INFINITY): void {
-    const { start, end } = this;
+    const { start } = this;
     // With infinite time, all events run, and the clock stays at the last one.
     const lastUs = Math.min(untilUs, Number.MAX_VALUE);
     this.stopping = false;
     while (!this.stopping) {
       const event = start.after!;
-      if (event === end) {
+      const { timeUs } = event;
+      // The end of the list lies at Infinity.
+      if (timeUs > lastUs) {
         if (this.queuedUs > lastUs) break;
         this.runQueued();
         continue;
       }
-      const { timeUs, handler, payload } = event;
-      if (timeUs > lastUs) break;
       start.after = event.after;
-      this.recycle(event);
+      this.listed--;
       this.now = timeUs;
       this.ran++;
-      (handler as Handler<unknown>)(payload);
+      if (event.isLent) this.runLent(event);
+      else (event.handler as Handler<unknown>)(event.payload);
     }
     if (!this.stopping && untilUs !== Number.POSITIVE_INFINITY) this.now = untilUs;
+  }
+
+  private runLent(event: SimEvent): void {
+    const { handler, payload } = event;
+    this.takeBack(event);
+    (handler as Handler<unknown>)(payload);
   }
 
   private runQueued(): void {
@@ -166,18 +190,16 @@ export class Simulator {
   }
 
   private check(timeUs: number): void {
-    // Math.floor, because % calls into the C library. NaN fails the first check, Infinity the second.
-    if (!(timeUs >= this.now) || timeUs === Number.POSITIVE_INFINITY || Math.floor(timeUs) !== timeUs) {
-      invariant(false, 'an event must lie in the future, on a whole µs', { timeUs, nowUs: this.now });
-    }
+    // Math.floor, because % calls into the C library. NaN and Infinity fail the second check.
+    if (timeUs < this.now || timeUs - Math.floor(timeUs) !== 0) this.refuse(timeUs);
   }
 
-  private list(timeUs: number, handler: Handler<never>, payload: unknown): void {
-    const event = this.spare ?? new Listed();
-    this.spare = event.after;
+  private refuse(timeUs: number): never {
+    violated('an event must lie in the future, on a whole µs', { timeUs, nowUs: this.now });
+  }
+
+  private list(timeUs: number, event: SimEvent): void {
     event.timeUs = timeUs;
-    event.handler = handler;
-    event.payload = payload;
     let before = this.start;
     // The end of the list lies at Infinity.
     while (before.after!.timeUs <= timeUs) before = before.after!;
@@ -203,14 +225,22 @@ export class Simulator {
     while (event !== this.end) {
       this.enqueue(event.timeUs, event.handler, event.payload);
       const after = event.after!;
-      this.recycle(event);
+      this.listed--;
+      if (event.isLent) this.takeBack(event);
       event = after;
     }
   }
 
-  /** An event has left the list. */
-  private recycle(event: Listed): void {
-    this.listed--;
+  private lend(handler: Handler<never>, payload: unknown): SimEvent {
+    const event = this.spare ?? new SimEvent();
+    this.spare = event.after;
+    event.isLent = true;
+    event.handler = handler;
+    event.payload = payload;
+    return event;
+  }
+
+  private takeBack(event: SimEvent): void {
     event.payload = undefined;
     event.after = this.spare;
     this.spare = event;
