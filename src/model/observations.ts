@@ -57,7 +57,7 @@ export class Observations {
     const listeners = (this.listeners[topic] ?? []) as readonly Listener<T>[];
     if (listeners.length < 2) return listeners[0];
     return (event) => {
-      for (const listener of listeners) listener(event);
+      for (let i = 0; i < listeners.length; i++) listeners[i]!(event);
     };
   }
 }

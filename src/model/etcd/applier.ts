@@ -7,6 +7,7 @@ import {
   type ResponseHeader,
   type WatchEvent,
 } from '../api/index.js';
+import { payloadBytesOf } from '../raft/entry-size.js';
 import type { Entry, MemberId, Snapshot } from '../raft/types.js';
 import type { Backend } from './backend.js';
 import { APPLIED_AS, countOperations } from './change-metrics.js';
@@ -160,8 +161,8 @@ export class Applier {
   private countFurtherKeys(entries: readonly Entry[]): number {
     const { store } = this.parts;
     let keys = 0;
-    for (const { data } of entries) {
-      const command = (data as Proposal | undefined)?.command;
+    for (let i = 0; i < entries.length; i++) {
+      const command = (entries[i]!.data as Proposal | undefined)?.command;
       if (command?.kind === 'delete-range' && command.rangeEnd) keys += Math.max(store.count(command) - 1, 0);
       else if (command?.kind === 'lease-revoke') keys += Math.max(store.keysOf(command.leaseId).length - 1, 0);
     }
@@ -179,13 +180,12 @@ export class Applier {
     const stalledUs = Math.max(simulator.nowUs - this.startedUs - ownUs, 0);
     // etcd times each entry. A stall in a batch belongs to one of them.
     this.entryUs = config.cpu.applyUs + stalledUs;
-    let bytes = 0;
-    for (const entry of batch.entries) {
-      this.applyEntry(entry);
-      bytes += entry.dataBytes;
+    const { entries } = batch;
+    for (let i = 0; i < entries.length; i++) {
+      this.applyEntry(entries[i]!);
       this.entryUs = config.cpu.applyUs;
     }
-    backend.add(batch.entries.length + this.furtherKeys, bytes);
+    backend.add(entries.length + this.furtherKeys, payloadBytesOf(entries));
     metrics.proposalsApplied.value = this.appliedIndex;
     if (stalledUs > SLOW_APPLY_US) metrics.slowApply.add();
     batch.applied = true;

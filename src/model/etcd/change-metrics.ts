@@ -28,7 +28,8 @@ export function countOperations(
   kind: TxnRequest['kind'] | 'put' | 'delete-range',
   { response, events }: Applied,
 ): void {
-  for (const { type, kv } of events) {
+  for (let i = 0; i < events.length; i++) {
+    const { type, kv } = events[i]!;
     if (type === 'put') metrics.putBytes.value += kv.key.length + kv.value.sizeBytes;
   }
   if (kind === 'put') metrics.putTotal.add();

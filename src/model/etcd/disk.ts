@@ -40,7 +40,8 @@ const nothing = (): void => {};
  * gradually.
  */
 export class Disk {
-  private waiting: Request[] = [];
+  /** Empty while a queue is free. */
+  private readonly waiting: Request[] = [];
   private freeQueues: number;
   private readonly parts: DiskParts;
   private readonly flushUs: Sampler;
@@ -63,21 +64,18 @@ export class Disk {
   /** Calls `done` once `bytes` written before now are durable; `begunUs` is when the disk started on them. */
   flush(bytes: number, slowdown: DiskSlowdown, done: (begunUs: number) => void): void {
     const request = { bytes, slowdown, done };
-    // Most flushes have one request, and an array literal takes less memory than a `push` to an empty array.
-    if (this.waiting.length === 0) this.waiting = [request];
+    if (this.freeQueues > 0) this.begin([request]);
     else this.waiting.push(request);
-    if (this.freeQueues > 0) this.begin();
   }
 
-  private begin(): void {
+  private begin(requests: readonly Request[]): void {
     this.freeQueues--;
-    const requests = this.waiting;
-    this.waiting = [];
     const { simulator, config } = this.parts;
     const drawnUs = this.flushUs();
     let flushUs = 0;
     let bytes = 0;
-    for (const { slowdown, bytes: requestBytes } of requests) {
+    for (let i = 0; i < requests.length; i++) {
+      const { slowdown, bytes: requestBytes } = requests[i]!;
       flushUs = Math.max(flushUs, Math.round(drawnUs * slowdown.factor + slowdown.extraUs));
       bytes += requestBytes;
     }
@@ -89,8 +87,8 @@ export class Disk {
 
   private flushed({ requests, begunUs }: Flush): void {
     this.freeQueues++;
-    if (this.waiting.length > 0) this.begin();
-    for (const { done } of requests) done(begunUs);
+    if (this.waiting.length > 0) this.begin(this.waiting.splice(0));
+    for (let i = 0; i < requests.length; i++) requests[i]!.done(begunUs);
   }
 }
 

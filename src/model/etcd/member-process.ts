@@ -179,7 +179,8 @@ export class MemberProcess implements RaftDriverOwner, ApplierOwner, PeersOwner 
     else this.parts.renewals.receive(frame);
   }
 
-  private receiveRaft(message: Message): void {
+  /** Another member's raft has sent something. */
+  receiveRaft(message: Message): void {
     const { driver, roster, peers } = this.parts;
     if (roster.ignores(message, driver.raw)) {
       this.options.messageLog?.dropped(message, 'sender-removed');

@@ -6,9 +6,15 @@ import type { PeerAddress } from './config.js';
 import type { ProcessContext } from './context.js';
 import { distrusts, startHandshakesOfProbes, tlsCosts } from './tls.js';
 
+interface RaftFrame {
+  readonly kind: 'raft';
+  readonly message: Message;
+  readonly bytes: number;
+}
+
 /** What members send each other. */
 export type PeerFrame =
-  | { readonly kind: 'raft'; readonly from: MemberId; readonly message: Message; readonly bytes: number }
+  | RaftFrame
   /** A follower forwards a lease's keep-alive to the leader. In the answer a negative `ttlSec` means: I do not lead. */
   | { readonly kind: 'renew'; readonly from: MemberId; readonly id: number; readonly leaseId: number }
   | { readonly kind: 'renewed'; readonly from: MemberId; readonly id: number; readonly ttlSec: number }
@@ -43,6 +49,7 @@ type PeersParts = Pick<
 /** The process that talks to its peers: `MemberProcess`. */
 export interface PeersOwner {
   receive(frame: PeerFrame): void;
+  receiveRaft(message: Message): void;
   /** A message to this peer was dropped. */
   unreachable(id: MemberId): void;
   snapshotSent(id: MemberId, ok: boolean): void;
@@ -62,7 +69,8 @@ type IncomingEnd = ConnectionEnd<never, PeerFrame>;
  */
 export class Peers {
   private readonly parts: PeersParts;
-  private readonly byId = new Map<MemberId, Peer>();
+  /** At the place of their ids. */
+  private readonly byId: (Peer | undefined)[] = [];
 
   constructor(parts: PeersParts) {
     this.parts = parts;
@@ -77,11 +85,11 @@ export class Peers {
       if (frame.kind === 'raft' && frame.message.type === 'MsgSnap') end.close();
     };
     // A snapshot is a whole database, which has to be on the disk before raft hears of it.
-    const save = (bytes: number, saved: () => void): void => {
+    const save = (frame: RaftFrame, end: IncomingEnd): void => {
       const startUs = simulator.nowUs;
-      disk.flush(bytes, NOT_SLOWED, () => {
+      disk.flush(frame.bytes, NOT_SLOWED, () => {
         metrics.snapshotSaved.observe((simulator.nowUs - startUs) / 1e6);
-        saved();
+        program.run(0, take, { frame, end });
       });
     };
     const others = addresses.filter(({ id }) => id !== self.id);
@@ -97,49 +105,56 @@ export class Peers {
       if (handshakeUs > 0) program.run(handshakeUs, nothing, undefined);
       const bytes = metrics.peerReceivedBytes.of(nameOfHost.get(end.remoteHost) ?? end.remoteHost);
       end.onMessage = (frame) => {
-        bytes.add(frameBytes(frame));
-        if (frame.kind === 'raft') messageLog?.arrived(frame.message);
+        if (frame.kind !== 'raft') {
+          bytes.add(MESSAGE_BYTES);
+          program.run(0, take, { frame, end });
+          return;
+        }
+        bytes.add(frame.bytes);
+        messageLog?.arrived(frame.message);
         // The driver has a queue of its own for raft messages, and must get them in the order of their arrival.
-        if (frame.kind === 'raft' && frame.message.type !== 'MsgSnap') owner.receive(frame);
-        else if (frame.kind !== 'raft') program.run(0, take, { frame, end });
-        else save(frameBytes(frame), () => program.run(0, take, { frame, end }));
+        if (frame.message.type !== 'MsgSnap') owner.receiveRaft(frame.message);
+        else save(frame, end);
       };
     });
-    for (const other of others) this.byId.set(other.id, new Peer(this.parts, other, owner));
+    this.byId.push(
+      undefined,
+      ...addresses.map((to) => (to.id === self.id ? undefined : new Peer(this.parts, to, owner))),
+    );
   }
 
   /** Sends to the member that `message.to` names, unless that one has been removed. A dead process sends nothing. */
   sendRaft(message: Message): void {
-    if (this.parts.program.alive) this.byId.get(message.to)?.sendRaft(message);
+    if (this.parts.program.alive) this.byId[message.to]?.sendRaft(message);
   }
 
   /** @returns false if the peer cannot be reached */
   send(to: MemberId, frame: PeerFrame): boolean {
-    return this.byId.get(to)?.send(frame) ?? false;
+    return this.byId[to]?.send(frame) ?? false;
   }
 
   /** To how many other members. */
   get connectedCount(): number {
     let count = 0;
-    for (const peer of this.byId.values()) if (peer.isConnected) count++;
+    for (const peer of this.byId) if (peer?.isConnected) count++;
     return count;
   }
 
   isConnected(id: MemberId): boolean {
-    return this.byId.get(id)?.isConnected ?? false;
+    return this.byId[id]?.isConnected ?? false;
   }
 
   /** Whether this member has been connected to the leader (if it leads, to a quorum) since before `sinceUs`. */
   connectedSince(leader: MemberId, sinceUs: number): boolean {
     const { self, addresses } = this.parts;
-    const isConnected = (id: MemberId): boolean => this.byId.get(id)?.connectedSince(sinceUs) ?? false;
+    const isConnected = (id: MemberId): boolean => this.byId[id]?.connectedSince(sinceUs) ?? false;
     if (leader !== self.id) return isConnected(leader);
     return 1 + addresses.filter(({ id }) => isConnected(id)).length > Math.floor(addresses.length / 2);
   }
 
   /** The process is dead, and its kernel has reset its connections. */
   stop(): void {
-    for (const peer of this.byId.values()) peer.stop();
+    for (const peer of this.byId) peer?.stop();
   }
 }
 
@@ -161,20 +176,20 @@ class Peer {
   }
 
   sendRaft(message: Message): void {
-    const frame: PeerFrame = { kind: 'raft', from: this.parts.self.id, message, bytes: messageBytes(message) };
-    if (message.type === 'MsgSnap') {
-      this.sendSnapshot(message, frame);
-      return;
-    }
+    const frame: RaftFrame = { kind: 'raft', message, bytes: messageBytes(message) };
     const stream = message.type === 'MsgApp' ? this.appends : this.others;
-    if (stream.send(frame, frameBytes(frame))) return;
+    if (message.type === 'MsgSnap') this.sendSnapshot(frame);
+    else if (!stream.send(frame, frame.bytes, message)) this.drop(message, stream);
+  }
+
+  private drop(message: Message, stream: PeerStream): void {
     this.parts.metrics.peerSentFailures.of(this.address.name).add();
     this.parts.messageLog?.dropped(message, stream.connected ? 'buffer-full' : 'not-connected');
     this.owner.unreachable(this.address.id);
   }
 
   send(frame: PeerFrame): boolean {
-    return this.others.send(frame, frameBytes(frame));
+    return this.others.send(frame, MESSAGE_BYTES, undefined);
   }
 
   get isConnected(): boolean {
@@ -190,8 +205,8 @@ class Peer {
     this.others.stop();
   }
 
-  private sendSnapshot(message: Message, frame: PeerFrame): void {
-    const bytes = frameBytes(frame);
+  private sendSnapshot(frame: RaftFrame): void {
+    const { message, bytes } = frame;
     const { messageLog, metrics, simulator } = this.parts;
     const { id, name } = this.address;
     const startUs = simulator.nowUs;
@@ -263,15 +278,16 @@ class PeerStream {
     parts.simulator.schedule(STALL_TIMEOUT_US, this.onCheck, undefined);
   }
 
-  send(frame: PeerFrame, bytes: number): boolean {
+  /** @param message the frame's, if it is one of raft */
+  send(frame: PeerFrame, bytes: number, message: Message | undefined): boolean {
     const { end } = this;
     if (end === undefined || this.writer.length >= STREAM_BUFFER) return false;
     // Counting the bytes that are not acknowledged takes time, and there cannot be more of them than this.
     const mostUnsentBytes = this.sentBytes - this.acknowledgedAtCheck;
     if (mostUnsentBytes > STREAM_BUFFER_BYTES && end.unsentBytes > STREAM_BUFFER_BYTES) return false;
     const { messageLog, config } = this.parts;
-    if (frame.kind === 'raft') messageLog?.carried(frame.message, end);
-    const entries = frame.kind === 'raft' ? frame.message.entries.length : 0;
+    if (message !== undefined) messageLog?.carried(message, end);
+    const entries = message === undefined ? 0 : message.entries.length;
     this.writer.push(frame, bytes, config.cpu.sendUs + config.cpu.entryUs * entries);
     this.accepted.add(bytes);
     return true;
@@ -367,10 +383,6 @@ function dial(
     opened,
     failed: done.failed,
   });
-}
-
-function frameBytes(frame: PeerFrame): number {
-  return frame.kind === 'raft' ? frame.bytes : MESSAGE_BYTES;
 }
 
 function messageBytes({ entries, snapshot }: Message): number {

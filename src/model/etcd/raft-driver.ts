@@ -1,5 +1,6 @@
 import { Fifo, type Program, type Stream } from '../../engine/index.js';
 import { defaultRaftConfig } from '../raft/config.js';
+import { payloadBytesOf } from '../raft/entry-size.js';
 import type { RaftHooks } from '../raft/raft.js';
 import { RawNode } from '../raft/raw-node.js';
 import { type Entry, type Message, NONE, type Ready, type SoftState } from '../raft/types.js';
@@ -64,15 +65,12 @@ export class RaftDriver {
   private stepping = false;
   /** How many messages of the inbox the node loop is processing in this turn. */
   private taking = 0;
-  private readonly stepAll = (): void => this.takeMessages();
 
   private ready: Ready | undefined = undefined;
-  private messages: readonly Message[] = [];
   private readyBusy = false;
   private batch: CommittedBatch | undefined = undefined;
   private leads = false;
   private waitsForApply = false;
-  private readonly startReady = (): void => this.handleReady();
 
   private electionTimer: ElectionTimer | undefined = undefined;
   private readonly onElectionTimeout = (): void => this.campaign();
@@ -159,7 +157,7 @@ export class RaftDriver {
   kick(): void {
     if (this.readyBusy || !this.raw.hasReady()) return;
     this.readyBusy = true;
-    this.program.runNext(this.costs.readyUs, this.startReady, undefined);
+    this.program.runNext(this.costs.readyUs, this.handleReady, undefined);
   }
 
   /** The node loop gets a core and processes all messages that are waiting before it gives the core back. */
@@ -169,11 +167,11 @@ export class RaftDriver {
     const { loopUs, receiveUs, entryUs } = this.costs;
     let costUs = loopUs;
     for (let i = 0; i < this.taking; i++) costUs += receiveUs + entryUs * this.inbox.at(i).entries.length;
-    this.program.run(costUs, this.stepAll, undefined);
+    this.program.run(costUs, this.takeMessages, undefined);
   }
 
-  private takeMessages(): void {
-    if (this.holds(this.stepAll)) return;
+  private readonly takeMessages = (): void => {
+    if (this.holds(this.takeMessages)) return;
     for (; this.taking > 0; this.taking--) {
       const message = this.inbox.shift()!;
       if (message.from === this.raw.lead) this.leaderHeardUs = this.parts.simulator.nowUs;
@@ -184,7 +182,7 @@ export class RaftDriver {
     }
     if (this.inbox.length > 0) this.wakeNode();
     else this.stepping = false;
-  }
+  };
 
   /** @param message the one that the node loop has just processed, if any */
   private afterTurn(message?: Message): void {
@@ -234,7 +232,7 @@ export class RaftDriver {
     for (const turn of turns) turn();
   }
 
-  private handleReady(): void {
+  private readonly handleReady = (): void => {
     if (!this.raw.hasReady()) {
       this.readyBusy = false;
       this.release();
@@ -252,15 +250,14 @@ export class RaftDriver {
       this.batch = { entries: ready.committedEntries, snapshot: ready.snapshot, onDisk: false, applied: false };
       this.receivers.applier.add(this.batch);
     }
-    this.messages = withoutOlderAppendAnswers(ready.messages);
-    if (this.leads || !this.decisions.answersAfterSaved()) this.send();
+    if (this.leads || !this.decisions.answersAfterSaved()) this.send(ready);
     if (ready.entries.length > 0 || ready.hardState !== undefined || ready.snapshot !== undefined) {
       if (this.votesInNewTerm(ready)) this.parts.wal.save(WAL_RECORD_OVERHEAD_BYTES, true, this.onTermSaved);
       else this.save(ready);
     } else {
       this.onSaved();
     }
-  }
+  };
 
   private save(ready: Ready): void {
     this.parts.wal.save(walBytes(ready), ready.mustSync, this.onSaved);
@@ -316,7 +313,7 @@ export class RaftDriver {
   }
 
   private endReady(): void {
-    if (!this.leads && this.decisions.answersAfterSaved()) this.send();
+    if (!this.leads && this.decisions.answersAfterSaved()) this.send(this.ready!);
     this.ready = undefined;
     this.batch = undefined;
     this.raw.advance();
@@ -338,8 +335,9 @@ export class RaftDriver {
     return entries;
   }
 
-  private send(): void {
-    for (const message of this.messages) this.owner.dispatch(message);
+  private send({ messages }: Ready): void {
+    const sent = messages.length < 2 ? messages : withoutOlderAppendAnswers(messages);
+    for (let i = 0; i < sent.length; i++) this.owner.dispatch(sent[i]!);
   }
 }
 
@@ -350,12 +348,11 @@ function isConfChange({ type }: Entry): boolean {
 /** etcd sends only the last MsgAppResp of a Ready, since it covers the others. */
 function withoutOlderAppendAnswers(messages: readonly Message[]): readonly Message[] {
   let answers = 0;
-  for (const message of messages) if (message.type === 'MsgAppResp') answers++;
+  for (let i = 0; i < messages.length; i++) if (messages[i]!.type === 'MsgAppResp') answers++;
   return answers < 2 ? messages : messages.filter(({ type }) => type !== 'MsgAppResp' || --answers === 0);
 }
 
-function walBytes(ready: Ready): number {
-  let bytes = ready.hardState === undefined ? 0 : WAL_RECORD_OVERHEAD_BYTES;
-  for (const entry of ready.entries) bytes += WAL_RECORD_OVERHEAD_BYTES + entry.dataBytes;
-  return bytes;
+function walBytes({ hardState, entries }: Ready): number {
+  const records = entries.length + (hardState === undefined ? 0 : 1);
+  return records * WAL_RECORD_OVERHEAD_BYTES + payloadBytesOf(entries);
 }

@@ -102,7 +102,7 @@ export class MetricRegistry {
 export class Labelled<Metric> {
   protected readonly byValue = new Map<string, Metric>();
   /** The value that was asked for last, since the same one tends to follow. */
-  private lastValue: string | undefined = undefined;
+  private lastValue = '';
   private last: Metric | undefined = undefined;
   private readonly create: (value: string) => Metric;
 
@@ -111,7 +111,10 @@ export class Labelled<Metric> {
   }
 
   of(value: string): Metric {
-    if (value === this.lastValue) return this.last!;
+    return value === this.lastValue && this.last !== undefined ? this.last : this.find(value);
+  }
+
+  private find(value: string): Metric {
     let metric = this.byValue.get(value);
     if (metric === undefined) {
       metric = this.create(value);

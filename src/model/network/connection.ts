@@ -9,7 +9,7 @@ import { Turns } from './turns.js';
 import type { CloseReason, ConnectionEnd, Owner } from './types.js';
 
 /** The last message of an end that has closed. */
-const FIN = Symbol('FIN');
+const FIN = { kind: 'FIN' };
 
 function ignore(): void {}
 
@@ -79,9 +79,13 @@ export class End implements ConnectionEnd<unknown, unknown>, Mortal, Receiver {
 
   send(message: unknown, sizeBytes: number, stream?: number): boolean {
     if (!this.open) return false;
-    const isBusy = this.clean.isBusy || (this.recovery?.hasUnsent ?? false);
-    this.transmit(message, sizeBytes, stream !== undefined && this.turns.goesAhead(stream, sizeBytes, isBusy));
+    this.transmit(message, sizeBytes, stream !== undefined && this.turns.goesAhead(stream, sizeBytes, this.isBusy));
     return true;
+  }
+
+  /** Whether earlier messages still wait to be sent. */
+  private get isBusy(): boolean {
+    return this.clean.isBusy || (this.recovery?.hasUnsent ?? false);
   }
 
   close(): void {
@@ -159,7 +163,11 @@ export class End implements ConnectionEnd<unknown, unknown>, Mortal, Receiver {
   }
 
   private transmit(message: unknown, sizeBytes: number, goesAhead = false): void {
-    if (!this.recovery?.busy && this.clean.send(message, sizeBytes, goesAhead)) return;
+    if (this.recovery?.busy || !this.clean.send(message, sizeBytes, goesAhead))
+      this.recover(message, sizeBytes, goesAhead);
+  }
+
+  private recover(message: unknown, sizeBytes: number, goesAhead: boolean): void {
     this.recovery ??= new Recovery(this.simulator, this.direction, {
       receiver: this.peer,
       gaveUp: () => this.breakOff('timed-out'),

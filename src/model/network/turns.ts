@@ -14,7 +14,8 @@ export class Turns {
   /** @param isBusy whether earlier messages still wait to be sent */
   goesAhead(stream: number, sizeBytes: number, isBusy: boolean): boolean {
     const { long } = this;
-    if (!isBusy) long.length = 0;
+    // Setting the length is a call into V8's runtime, even if it stays.
+    if (!isBusy && long.length > 0) long.length = 0;
     const isShort = sizeBytes <= TURN_BYTES;
     const goes = isShort && long.length > 0 && !long.includes(stream);
     if (!isShort) long.push(stream);

@@ -92,8 +92,10 @@ export class RaftLog {
     if (lo < this.firstIndex()) return 'compacted';
     const cut = Math.min(hi, entries.offset);
     const stable = this.storage.entries(lo, cut, maxBytes);
-    if (stable === 'compacted') return stable;
-    if (stable === 'unavailable') violated('storage lacks entries that it must hold', { index: lo, hi: cut });
+    if (typeof stable === 'string') {
+      if (stable === 'unavailable') violated('storage lacks entries that it must hold', { index: lo, hi: cut });
+      return stable;
+    }
     if (hi <= entries.offset || stable.length < cut - lo) return stable;
     const rest = maxBytes - encodedBytesOf(stable);
     if (rest <= 0) return stable;
@@ -171,8 +173,10 @@ export class RaftLog {
   }
 
   hasNextCommitted(allowUnstable: boolean): boolean {
-    if (this.applyingPaused || this.unstable.snapshot !== undefined) return false;
-    return this.applying < this.maxAppliable(allowUnstable);
+    if (this.applying >= this.committed) return false;
+    return (
+      !this.applyingPaused && this.unstable.snapshot === undefined && this.applying < this.maxAppliable(allowUnstable)
+    );
   }
 
   /** Committed entries not handed out yet, within the size limit. */
@@ -180,7 +184,7 @@ export class RaftLog {
     if (!this.hasNextCommitted(allowUnstable)) return NO_ENTRIES;
     const room = this.maxApplyingBytes - this.applyingBytes;
     const entries = this.slice(this.applying + 1, this.maxAppliable(allowUnstable) + 1, room);
-    if (entries === 'compacted')
+    if (typeof entries === 'string')
       violated('entries were compacted before they were applied', { index: this.applying + 1 });
     return entries;
   }

@@ -1,15 +1,21 @@
 import { type Entry, type MemberId, type Message, type MessageType, NONE } from './types.js';
 
-export const NO_ENTRIES: readonly Entry[] = [];
-export const NO_MESSAGES: readonly Message[] = [];
+export const NO_ENTRIES = emptyList<Entry>();
+export const NO_MESSAGES = emptyList<Message>();
+
+/** V8 takes `[]` for a list of small integers. Code that meets both it and lists of objects has to tell them apart each time. */
+function emptyList<T>(): readonly T[] {
+  return [{} as T].slice(1);
+}
 
 /**
  * Adds a message to a list that nobody else has, or to `NO_MESSAGES`.
  *
- * Most lists have one message. An array literal with it takes 24 bytes, and a `push` to an empty array 150.
+ * Most lists have one message or two. An array literal takes 8 bytes for each, and the first `push` reserves 150.
  */
 export function withMessage(messages: readonly Message[], message: Message): readonly Message[] {
   if (messages.length === 0) return [message];
+  if (messages.length === 1) return [messages[0]!, message];
   (messages as Message[]).push(message);
   return messages;
 }

@@ -230,7 +230,8 @@ export class RawNode {
       if (!this.isAwaiting) violated('advance() came without ready()', raft.facts());
       this.isAwaiting = false;
       // In this order: own votes and acknowledgements, what is stored, what is applied.
-      for (const response of awaited.ownResponses) step(raft, response);
+      const { ownResponses } = awaited;
+      for (let i = 0; i < ownResponses.length; i++) step(raft, ownResponses[i]!);
       handleStored(raft, awaited);
       entriesApplied(raft, awaited.applied);
     } catch (error) {
@@ -301,17 +302,24 @@ type Mutable<T> = { -readonly [Field in keyof T]: T[Field] };
 
 /** Moves the responses that wait for storage to the messages, except this node's own. The rest goes into `awaited`. */
 function takeAcknowledgement(raft: Raft, awaited: Acknowledgement): void {
-  const { log } = raft;
-  awaited.ownResponses = NO_MESSAGES;
-  for (const response of raft.messagesAfterAppend) {
-    if (response.to === raft.id) awaited.ownResponses = withMessage(awaited.ownResponses, response);
+  const { entries } = raft.log.unstable;
+  awaited.ownResponses = raft.messagesAfterAppend.length === 0 ? NO_MESSAGES : releaseResponses(raft);
+  awaited.term = raft.term;
+  awaited.index = entries.length === 0 ? 0 : entries.end - 1;
+  awaited.logTerm = entries.length === 0 ? 0 : entries.at(entries.end - 1).term;
+}
+
+/** @returns those of the node to itself */
+function releaseResponses(raft: Raft): readonly Message[] {
+  const responses = raft.messagesAfterAppend;
+  raft.messagesAfterAppend = NO_MESSAGES;
+  let own = NO_MESSAGES;
+  for (let i = 0; i < responses.length; i++) {
+    const response = responses[i]!;
+    if (response.to === raft.id) own = withMessage(own, response);
     else raft.messages = withMessage(raft.messages, response);
   }
-  raft.messagesAfterAppend = NO_MESSAGES;
-  const hasUnstable = log.unstable.entries.length > 0;
-  awaited.term = raft.term;
-  awaited.index = hasUnstable ? log.lastIndex() : 0;
-  awaited.logTerm = hasUnstable ? log.lastTerm() : 0;
+  return own;
 }
 
 /**

@@ -1,4 +1,4 @@
-import { invariant, violated } from '../../engine/index.js';
+import { violated } from '../../engine/index.js';
 import { describeConfChange } from './confchange/conf-change.js';
 import { payloadBytesOf } from './entry-size.js';
 import type { RaftLog } from './log.js';
@@ -21,7 +21,7 @@ import { type Entry, hex, type MemberId, type Message, NONE, type StepError } fr
  * @param proposals their term and index are ignored
  */
 export function propose(raft: Raft, from: MemberId, proposals: readonly Entry[]): StepError {
-  invariant(proposals.length > 0, 'a MsgProp came without entries', raft.facts());
+  if (proposals.length === 0) violated('a MsgProp came without entries', raft.facts());
   if (raft.state !== 'StateLeader') return forward(raft, from, proposals);
   if (raft.tracker.progress(raft.id) === undefined) return 'raft proposal dropped';
   if (raft.leadTransferee !== NONE) {
@@ -153,7 +153,7 @@ export function maybeSendAppend(raft: Raft, to: MemberId, peer: Progress, evenIf
   // Even with a full window, a message may carry the commit index.
   if (peer.state !== 'StateReplicate' || !peer.inflights.full) {
     const found = log.entriesFrom(peer.next, raft.config.maxSizePerMsg);
-    if (found === 'compacted') return evenIfEmpty && sendSnapshot(raft, to, peer);
+    if (typeof found === 'string') return evenIfEmpty && sendSnapshot(raft, to, peer);
     entries = found;
   }
   if (entries.length === 0 && !evenIfEmpty) return false;

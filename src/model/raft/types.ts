@@ -129,8 +129,11 @@ export type MessageType =
 
 /** Whether a node sends such messages only to itself. Receiving one from the network is an error. */
 export function isLocal(type: MessageType): type is LocalMessageType {
-  // Asked for every message: comparing names is faster than looking them up in a set.
+  // Asked for every message: comparing names is faster than looking them up in a set. The usual ones come first.
   switch (type) {
+    case 'MsgApp':
+    case 'MsgAppResp':
+      return false;
     case 'MsgHup':
     case 'MsgBeat':
     case 'MsgUnreachable':

@@ -27,7 +27,10 @@ export class ProgressTracker {
   }
 
   progress(id: MemberId): Progress | undefined {
-    return this.byId.get(id);
+    // There are so few that this is faster than the map.
+    const { ids } = this;
+    for (let i = 0; i < ids.length; i++) if (ids[i] === id) return this.peers[i];
+    return undefined;
   }
 
   get isSingleton(): boolean {
