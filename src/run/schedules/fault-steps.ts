@@ -4,10 +4,13 @@ import { faults } from '../../model/faults/index.js';
 import type { Cluster } from '../cluster.js';
 import type { FaultStep, Target } from './schedule.js';
 
+/** Hears of every fault that strikes or ends. */
+type FaultListener = (kind: 'fault-struck' | 'fault-ended', fault: string, member: string) => void;
+
 /** Starts the faults of a schedule, and ends them all when the cluster is to be healed. */
 export class FaultSteps {
   private readonly cluster: Cluster;
-  private readonly struck: (fault: string, member: string) => void;
+  private readonly tell: FaultListener;
   private readonly waiting: { readonly step: FaultStep; left: number }[] = [];
   /** The functions that end the active faults, apart from the lasting ones. */
   private readonly ends = new Set<() => void>();
@@ -16,10 +19,9 @@ export class FaultSteps {
   private lastLeader: Member | undefined;
   private healed = false;
 
-  /** @param struck called for every fault that strikes */
-  constructor(cluster: Cluster, struck: (fault: string, member: string) => void) {
+  constructor(cluster: Cluster, tell: FaultListener) {
     this.cluster = cluster;
-    this.struck = struck;
+    this.tell = tell;
   }
 
   schedule(step: FaultStep): void {
@@ -58,13 +60,15 @@ export class FaultSteps {
     invariant(fault !== undefined, 'a schedule must name faults that exist', { action });
     const written = lasting && action === 'partition' ? {} : step.options;
     const options = optionValues(fault.options ?? {}, written);
-    this.struck(action, target.name);
+    this.tell('fault-struck', action, target.name);
     const undo = fault.strike(this.cluster, target, options);
     if (lasting) this.held.add(target);
     // A change of membership lasts unless the step says how long.
     if (undo === undefined || lasting || (action === 'change-members' && forMs === 0)) return;
     const end = (): void => {
-      if (this.ends.delete(end)) undo();
+      if (!this.ends.delete(end)) return;
+      this.tell('fault-ended', action, target.name);
+      undo();
     };
     this.ends.add(end);
     if (forMs > 0) this.cluster.simulator.schedule(forMs * 1000, end, undefined);
