@@ -106,15 +106,20 @@ watch(session.run, (run, before) => {
   player.seek(isOther ? openingUs(run.recording, elections.value) : run.recording.startUs + sinceStartUs);
 });
 
-/** How long the way to a stop should take to watch, s. */
-const WATCHED_S = 3.5;
+/** How long the way to a stop should take to watch at least, s. The next speed may take over twice as long. */
+const WATCHED_S = 1.6;
 
 const goalUs = ref<number>();
+
+/** The moment at which the player stands, or at which it will stop by itself. */
+export const headingForUs = computed(() => goalUs.value ?? nowUs.value);
 
 /** Plays from a little before a moment up to it, slowly enough to follow. With reduced motion, it goes there at once. */
 export function playTo(atUs: number, leadUs: number): void {
   player.isPlaying.value = false;
-  if (matchMedia('(prefers-reduced-motion: reduce)').matches) {
+  goalUs.value = undefined;
+  if (leadUs <= 0 || matchMedia('(prefers-reduced-motion: reduce)').matches) {
+    player.slowDownByItself();
     player.seek(atUs);
     return;
   }
@@ -136,5 +141,7 @@ watch(player.nowUs, (nowUs) => {
 
 // Whoever stops on the way goes on from there without a goal.
 watch(player.isPlaying, (isPlaying) => {
-  if (!isPlaying) goalUs.value = undefined;
+  if (isPlaying || goalUs.value === undefined) return;
+  goalUs.value = undefined;
+  player.slowDownByItself();
 });

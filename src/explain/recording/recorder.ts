@@ -98,6 +98,7 @@ export class Recorder {
         break;
       case 'crashed':
         become('down');
+        state.timerEnd.set(atUs, 0);
         state.leader.set(atUs, -1);
         break;
       case 'campaigned':
@@ -281,7 +282,7 @@ class StepRecorder {
   }
 }
 
-const FIELDS = ['role', 'term', 'leader', 'vote', 'stored', 'committed', 'applied', 'cpu'] as const;
+const FIELDS = ['role', 'term', 'leader', 'vote', 'stored', 'committed', 'applied', 'cpu', 'timerEnd'] as const;
 
 /** The states of one member. */
 class StateRecorder implements Record<keyof MemberStates, StepRecorder> {
@@ -293,6 +294,7 @@ class StateRecorder implements Record<keyof MemberStates, StepRecorder> {
   readonly committed = new StepRecorder();
   readonly applied = new StepRecorder();
   readonly cpu = new StepRecorder();
+  readonly timerEnd = new StepRecorder();
 
   finished(): MemberStates {
     return Object.fromEntries(FIELDS.map((field) => [field, this[field].finished()])) as unknown as MemberStates;

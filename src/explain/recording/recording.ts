@@ -48,6 +48,8 @@ export interface MemberStates {
   readonly applied: Steps;
   /** Cores that it kept busy, on average since the step before. */
   readonly cpu: Steps;
+  /** When it will stand for election unless it hears something first; 0 if its election timer does not run. */
+  readonly timerEnd: Steps;
 }
 
 export const REQUEST_COLUMNS = [

@@ -10,7 +10,7 @@ const STEADY = ['stored', 'committed', 'applied', 'cpu'] as const;
 /**
  * A recording with less in it, for runs that are too long to be kept whole.
  *
- * What happens to members stays. Messages stay around elections, faults and the slowest request.
+ * What happens to members stays. Messages and election timers stay around elections, faults and the slowest request.
  *
  * @param factor one of so many answered requests is kept; failed ones are all kept
  */
@@ -29,7 +29,7 @@ export function thinnedRecording(recording: Recording, factor: number): Recordin
     isThinned: true,
     states: states.map((state): MemberStates => {
       const steady = STEADY.map((field) => [field, thinnedSteps(state[field], stepUs)] as const);
-      return { ...state, ...Object.fromEntries(steady) };
+      return { ...state, ...Object.fromEntries(steady), timerEnd: timerDuring(state.timerEnd, isEventful) };
     }),
     requests: {
       ...requests,
@@ -90,6 +90,12 @@ function thinnedSteps(steps: Steps, leastUs: number): Steps {
     lastUs = atUs;
     return true;
   });
+}
+
+/** An old value would show a timer that runs out, so between the spans there is none. */
+function timerDuring({ atUs, values }: Steps, isEventful: (atUs: number) => boolean): Steps {
+  const kept = values.map((value, row) => (isEventful(atUs[row]!) ? value : 0));
+  return rowsOf({ atUs, values: kept }, (row) => kept[row] !== kept[row - 1]);
 }
 
 function rowsOf<Name extends string>(table: Columns<Name>, isKept: (row: number) => boolean): Columns<Name> {

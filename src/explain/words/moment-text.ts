@@ -63,6 +63,24 @@ export function momentText(moment: Moment): string | undefined {
   }
 }
 
+/** A sentence for any moment, even one that is too small for a list of what happens. */
+export function minorMomentText(moment: Moment): string | undefined {
+  switch (moment.kind) {
+    case 'crashed':
+      return `${moment.member} stops.`;
+    case 'leader-changed':
+      if (moment.leader === undefined) return `${moment.member} no longer knows of a leader.`;
+      if (moment.leader === moment.member) return `${moment.member} begins its work as leader.`;
+      return `${moment.member} hears from ${moment.leader}, and follows it.`;
+    case 'component-lost-lease':
+      return `The ${moment.component} loses its lease.`;
+    case 'component-began':
+      return `The ${moment.component} begins its work.`;
+    default:
+      return momentText(moment);
+  }
+}
+
 /** A few words for a mark on the time line: `m1 killed`, `m2 leads`; undefined for a moment that needs no mark. */
 export function momentMark(moment: Moment): string | undefined {
   switch (moment.kind) {

@@ -2,6 +2,8 @@
 import { onBeforeUnmount, onMounted, ref } from 'vue';
 import { player } from '../player.js';
 import { session } from '../session.js';
+import type { StageLook } from '../stage/layout.js';
+import { beginStory, canBeStory } from '../story/full-screen.js';
 import MomentsList from '../why/moments-list.vue';
 import { onKey } from './keys.js';
 import MemberMenu from './member-menu.vue';
@@ -10,6 +12,12 @@ import PlayControls from './play-controls.vue';
 import SpeedChoice from './speed-choice.vue';
 import StagePicture from './stage-picture.vue';
 import { clusterView as view } from './view.js';
+
+defineProps<{
+  look?: StageLook | undefined;
+  /** Whether somebody else tells what happens, so that the card does not give it away. */
+  isTold?: boolean;
+}>();
 
 const { nowS } = player;
 const menu = ref<InstanceType<typeof MemberMenu>>();
@@ -27,12 +35,18 @@ onBeforeUnmount(() => removeEventListener('keydown', onKey));
         <button type="button" :aria-pressed="view === 'messages'" @click="view = 'messages'">Its messages</button>
         <span class="time">at {{ nowS.toFixed(2) }} s</span>
       </span>
-      <SpeedChoice />
+      <span class="ways">
+        <SpeedChoice />
+        <button v-if="canBeStory" type="button" class="full screen-only" title="as a story, one sentence at a time (F)" @click="beginStory()">
+          <svg viewBox="0 0 12 12" aria-hidden="true"><path d="M1 4.5V1h3.5M7.5 1H11v3.5M11 7.5V11H7.5M4.5 11H1V7.5" /></svg>
+          Full screen
+        </button>
+      </span>
     </h2>
-    <StagePicture v-if="view === 'cluster'" @pick="(member, beside) => menu?.open(member, beside)" />
+    <StagePicture v-if="view === 'cluster'" :look="look" @pick="(member, beside) => menu?.open(member, beside)" />
     <MessagesDiagram v-else @point="(sentence) => { pointed = sentence; }" />
     <PlayControls :pointed="pointed" />
-    <MomentsList />
+    <MomentsList v-if="!isTold" />
     <!-- A counterexample has no scenario to change. -->
     <MemberMenu v-if="session.text.value !== ''" ref="menu" />
   </section>
@@ -42,6 +56,31 @@ onBeforeUnmount(() => removeEventListener('keydown', onKey));
 /* Below the time bar. */
 .card {
   scroll-margin: 112px 0 12px;
+}
+h2 {
+  flex-wrap: wrap;
+  align-items: center;
+  margin: -4px 0 4px;
+}
+.ways {
+  display: flex;
+  gap: 14px;
+  align-items: center;
+}
+.full {
+  display: flex;
+  gap: 6px;
+  align-items: center;
+  min-height: 26px;
+  padding: 0 10px;
+  font-weight: 500;
+  white-space: nowrap;
+}
+.full svg {
+  width: 12px;
+  fill: none;
+  stroke: currentColor;
+  stroke-width: 1.5;
 }
 .views {
   display: flex;

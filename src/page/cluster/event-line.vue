@@ -2,20 +2,21 @@
 import { computed } from 'vue';
 import { player } from '../player.js';
 import { session } from '../session.js';
-import { ways } from '../shown-run.js';
-import { happeningAt } from '../stage/ways.js';
+import { runStory, ways } from '../shown-run.js';
+import { happeningAt } from '../stage/happening.js';
 import { clusterView } from './view.js';
 
 /** `pointed`: what the pointer is at, in words. */
-const props = defineProps<{ pointed: string | undefined }>();
+const props = defineProps<{ pointed: string | undefined; isFixed: boolean }>();
 const { nowUs, isPlaying } = player;
 const text = computed(() => {
   if (props.pointed !== undefined) return props.pointed;
-  const event = isPlaying.value ? undefined : happeningAt(ways.value!, nowUs.value);
+  const run = { recording: session.run.value!.recording, ways: ways.value!, story: runStory.value };
+  const event = isPlaying.value ? undefined : happeningAt(run, nowUs.value);
   if (event !== undefined) return event;
   if (clusterView.value === 'messages') return 'Point at a line to read it. Drag to move in time.';
   // A counterexample has no scenario to change.
-  return session.text.value === '' ? '' : 'Click a member to stop it, cut it off or slow it down.';
+  return props.isFixed || session.text.value === '' ? '' : 'Click a member to stop it, cut it off or slow it down.';
 });
 </script>
 
@@ -37,7 +38,7 @@ p {
   -webkit-box-orient: vertical;
   -webkit-line-clamp: 2;
 }
-@media (max-width: 560px) {
+@container (max-width: 540px) {
   p {
     order: 1;
     flex-basis: 100%;

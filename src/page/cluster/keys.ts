@@ -1,11 +1,13 @@
 import { player } from '../player.js';
 import { session } from '../session.js';
+import { beginStory, canBeStory } from '../story/full-screen.js';
 
 /** The keys that work all over the page, as its help lists them. */
 export const KEYS: readonly { readonly keys: string; readonly text: string }[] = [
   { keys: 'space', text: 'play or pause' },
   { keys: '← →', text: 'one event back or forward' },
   { keys: 'Shift ← →', text: 'previous or next election' },
+  { keys: 'F', text: 'full screen' },
   { keys: 'Ctrl Z', text: 'take back the last change' },
   { keys: 'Home End', text: 'start or end of the run' },
   { keys: 'Page Up Page Down', text: 'a twentieth of the time bar, when it has the focus' },
@@ -49,6 +51,8 @@ function actionOf(key: string, isShifted: boolean): (() => void) | undefined {
       return () => (isShifted ? player.goToElection(-1) : player.step(-1));
     case 'ArrowRight':
       return () => (isShifted ? player.goToElection(1) : player.step(1));
+    case 'f':
+      return canBeStory.value ? () => beginStory() : undefined;
     case 'Home':
       return () => player.seek(Number.NEGATIVE_INFINITY);
     case 'End':

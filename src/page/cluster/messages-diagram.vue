@@ -21,7 +21,8 @@ const lineOf = (role: Role) => MEMBER_LINES[role === 'pre-candidate' ? 'candidat
 const frame = ref<SVGSVGElement>();
 const width = ref(600);
 const observer = new ResizeObserver(([entry]) => {
-  width.value = Math.round(entry!.contentRect.width);
+  // A diagram that is being hidden has no width.
+  if (entry!.contentRect.width > 0) width.value = Math.round(entry!.contentRect.width);
 });
 
 const { nowUs } = player;

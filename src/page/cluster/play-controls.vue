@@ -7,6 +7,8 @@ import { KEYS } from './keys.js';
 defineProps<{
   /** What the pointer is at, in words. */
   pointed: string | undefined;
+  /** Whether a click on a member offers no faults. */
+  isFixed?: boolean;
 }>();
 const { isPlaying } = player;
 </script>
@@ -39,13 +41,17 @@ const { isPlaying } = player;
         ›
       </button>
     </span>
-    <EventLine :pointed="pointed" />
-    <button class="keys" type="button" popovertarget="keys" aria-label="keys" title="keys, and what the squares mean">?</button>
+    <EventLine :pointed="pointed" :is-fixed="isFixed" />
+    <button class="keys" type="button" popovertarget="keys" aria-label="keys" title="keys, and what rings and squares mean">?</button>
     <dl id="keys" popover>
       <template v-for="{ keys, text } in KEYS" :key="keys">
         <dt>{{ keys }}</dt>
         <dd>{{ text }}</dd>
       </template>
+      <dd class="legend">
+        The ring around a member is its election timer. Each message from the leader fills it; when it is empty, the member
+        asks for votes.
+      </dd>
       <dd class="legend">The squares beside a member are the newest changes that clients asked for.</dd>
       <template v-for="(text, entry) in LOG_WORDS" :key="entry">
         <dt><i :class="entry" /></dt>
@@ -57,6 +63,7 @@ const { isPlaying } = player;
 
 <style scoped>
 .controls {
+  container-type: inline-size;
   display: flex;
   flex-wrap: wrap;
   gap: 8px;
@@ -84,6 +91,7 @@ const { isPlaying } = player;
   cursor: default;
 }
 .keys {
+  margin-inline-start: auto;
   min-height: 24px;
   width: 24px;
   padding: 0;
@@ -95,6 +103,7 @@ dl:popover-open {
   display: grid;
   grid-template-columns: auto 1fr;
   gap: 8px 20px;
+  max-width: min(640px, calc(100vw - 24px));
   margin: auto;
   padding: 22px 26px;
   border: 1px solid var(--line);

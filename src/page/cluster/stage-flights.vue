@@ -50,7 +50,7 @@ const labelled = computed(() => props.flights.filter(({ label }) => label !== un
   opacity: 0.4;
 }
 .quiet {
-  opacity: 0.55;
+  opacity: 0.65;
 }
 .lost {
   fill: var(--trouble);
@@ -63,7 +63,9 @@ const labelled = computed(() => props.flights.filter(({ label }) => label !== un
   stroke-width: 4px;
 }
 .label.vote,
-.label.entries {
+.label.entries,
+.label.client,
+.label.answer {
   fill: var(--ink);
   font-weight: 600;
 }

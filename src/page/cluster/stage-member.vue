@@ -1,6 +1,6 @@
 <script setup lang="ts">
-import { computed, ref } from 'vue';
-import { memberColor } from '../member-color.js';
+import { computed, ref, useId } from 'vue';
+import { memberColor, memberTextColor } from '../member-color.js';
 import type { Layout } from '../stage/layout.js';
 import { LOG_WORDS, type MemberWords } from '../stage/member-words.js';
 import type { MemberScene } from '../stage/scene.js';
@@ -13,103 +13,140 @@ const props = defineProps<{
   cpuShare: number;
   number: number;
   layout: Layout;
+  /** The time that a full ring stands for. */
+  fullRingUs: number;
+  hidesLog?: boolean;
+  pointsAtLog?: boolean;
 }>();
 const emit = defineEmits<{ pick: [beside: DOMRect] }>();
 
-/** Roles are told by the weight of the circle, beside the words. */
-const WEIGHTS = { down: 2, follower: 2, 'pre-candidate': 3.5, candidate: 3.5, leader: 5.5, learner: 2 } as const;
 const SQUARE = 10;
+const MOST_LETTERS = 18;
 
 const spot = computed(() => props.layout.members[props.number]!);
-const isBeside = computed(() => props.layout.words === 'beside');
-const isDown = computed(() => props.scene.downSinceUs !== undefined);
+const side = computed(() => props.layout.sides[props.number]!);
+const isBeside = computed(() => side.value === 'left' || side.value === 'right');
+const colors = computed(() => ({ '--member': memberColor(props.number), '--solid': memberTextColor(props.number) }));
+/** The election timer. A leader has none, and takes its room. */
+const ring = computed(() => {
+  const width = props.layout.radius < 20 ? 3.5 : 5;
+  const share = Math.min(1, (props.scene.patienceUs ?? 0) / props.fullRingUs);
+  return { width, radius: props.layout.radius - width / 2, share: share.toFixed(4) };
+});
+const bodyRadius = computed(
+  () => props.layout.radius - (props.scene.patienceUs === undefined ? 1 : ring.value.width + 2),
+);
+/** What the ring says, as a number where there is room for one. */
+const patience = computed(() => {
+  const { patienceUs } = props.scene;
+  if (patienceUs === undefined || props.layout.radius < 27) return '';
+  return `${(patienceUs / 1e6).toFixed(props.fullRingUs < 1e6 ? 2 : 1)} s`;
+});
+const hasLog = computed(() => !props.hidesLog && props.layout.isRoomy && props.scene.role !== 'down');
 /** Where the words begin, and how they are aligned. */
 const text = computed(() => {
   const { radius } = props.layout;
-  return isBeside.value
-    ? { x: spot.value.x + radius + 11, y: spot.value.y - 5, anchor: 'start' as const }
-    : { x: spot.value.x, y: spot.value.y + radius + 17, anchor: 'middle' as const };
+  const { x, y } = spot.value;
+  return {
+    left: { x: x - radius - 11, y: y - 5, anchor: 'end' },
+    right: { x: x + radius + 11, y: y - 5, anchor: 'start' },
+    above: { x, y: y - radius - (hasLog.value ? 21 : 7), anchor: 'middle' },
+    below: { x, y: y + radius + 17, anchor: 'middle' },
+  }[side.value];
 });
 const squares = computed(() => {
-  const left = isBeside.value ? text.value.x : spot.value.x - (props.scene.log.length * SQUARE) / 2 + 1;
-  const top = text.value.y + (isBeside.value ? 26 : 8);
+  if (!hasLog.value) return [];
+  const width = props.scene.log.length * SQUARE - 2;
+  const left = text.value.x - { left: width, right: 0, above: width / 2, below: width / 2 }[side.value];
+  const top = text.value.y + (isBeside.value ? 25 : 7);
   return props.scene.log.map((entry, i) => ({ entry, x: left + i * SQUARE, y: top }));
 });
-/** In a crowd, only what is special is said. */
-const line = computed(() => {
-  const { role, detail, isTrouble } = props.words;
-  if (props.layout.isRoomy) return isTrouble ? `${role} ${detail}` : `${role}, ${detail}`;
-  return role === 'follower' ? '' : role;
+/** The words, and how far below the first each line stands. In a crowd, only what is special is said. */
+const lines = computed(() => {
+  const { role, detail, isStopped, trouble, busy } = props.words;
+  const look = isStopped ? 'trouble' : 'role';
+  const note = { text: trouble || busy, look: trouble ? 'trouble' : '' };
+  const logHeight = hasLog.value ? 15 : 0;
+  if (isBeside.value) {
+    return [
+      { text: role, look, down: 0 },
+      { text: detail, look: '', down: 16 },
+      { ...note, down: 33 + logHeight },
+    ];
+  }
+  if (props.layout.isRoomy) {
+    // Neighbours stand too close for more letters than these.
+    const both = `${role}${isStopped ? '' : ','} ${detail}`;
+    return [
+      { text: both.length > MOST_LETTERS ? role : both, look, down: 0 },
+      { ...note, down: side.value === 'above' ? -14 : 15 + logHeight },
+    ];
+  }
+  return [trouble ? { ...note, down: 0 } : { text: role === 'follower' ? '' : role, look, down: 0 }];
 });
 const description = computed(() => {
   const { words, scene } = props;
   const log = `${scene.stored} log entries, ${scene.committed} of them committed and ${scene.applied} applied`;
-  return `${props.name}: ${words.role}, ${words.detail}${words.busy && `, ${words.busy}`}. ${log}.`;
+  return `${props.name}: ${[words.role, words.detail, words.trouble, words.busy].filter(Boolean).join(', ')}. ${log}.`;
 });
-const body = ref<SVGCircleElement>();
+const whole = ref<SVGCircleElement>();
 function pick(): void {
-  emit('pick', body.value!.getBoundingClientRect());
+  emit('pick', whole.value!.getBoundingClientRect());
 }
-const clip = computed(() => `cpu-${props.number}`);
+const clip = useId();
 </script>
 
 <template>
-  <g
-    class="member"
-    :class="{ down: isDown }"
-    role="button"
-    tabindex="0"
-    aria-haspopup="dialog"
-    :aria-label="`${description} Change it.`"
-    :style="{ '--member': memberColor(number) }"
-    @click="pick"
-    @keydown.enter.prevent="pick"
-    @keydown.space.prevent.stop="pick"
-  >
-    <title>{{ description }}</title>
-    <circle :cx="spot.x" :cy="spot.y" :r="layout.radius + 8" class="halo" />
-    <circle ref="body" :cx="spot.x" :cy="spot.y" :r="layout.radius" class="body" :stroke-width="WEIGHTS[scene.role]" />
-    <clipPath :id="clip">
-      <rect
-        :x="spot.x - layout.radius"
-        :y="spot.y + layout.radius * (1 - 2 * cpuShare)"
-        :width="2 * layout.radius"
-        :height="2 * layout.radius * cpuShare"
-      />
-    </clipPath>
-    <circle :cx="spot.x" :cy="spot.y" :r="layout.radius - 3" class="cpu" :clip-path="`url(#${clip})`" />
-    <text :x="spot.x" :y="spot.y + 5" text-anchor="middle" class="name">{{ name }}</text>
-    <template v-if="isBeside">
-      <text :x="text.x" :y="text.y" class="role" :class="{ trouble: words.isTrouble }">{{ words.role }}</text>
-      <text :x="text.x" :y="text.y + 17">{{ words.detail }}</text>
-      <text :x="text.x" :y="text.y + 51">{{ words.busy }}</text>
-    </template>
-    <template v-else>
-      <text :x="text.x" :y="text.y" text-anchor="middle" class="role" :class="{ trouble: words.isTrouble }">
-        {{ line }}
-      </text>
-      <text v-if="layout.isRoomy" :x="text.x" :y="text.y + 31" text-anchor="middle">{{ words.busy }}</text>
-    </template>
-    <template v-if="layout.isRoomy && !isDown">
-      <rect
-        v-for="(square, i) in squares"
+  <g class="member" :class="[scene.role, { stopped: words.isStopped }]" :style="colors" @click="pick">
+    <g
+      class="disc"
+      role="button"
+      tabindex="0"
+      aria-haspopup="dialog"
+      :aria-label="`${description} Change it.`"
+      :transform="`translate(${spot.x} ${spot.y})`"
+      @keydown.enter.prevent.stop="pick"
+      @keydown.space.prevent.stop="pick"
+    >
+      <circle :r="layout.radius + 5" class="halo" />
+      <circle ref="whole" :r="layout.radius" class="paper" />
+      <g v-if="scene.patienceUs !== undefined" class="ring" :stroke-width="ring.width" transform="rotate(-90)">
+        <circle :r="ring.radius" class="track" />
+        <circle data-ring :r="ring.radius" pathLength="1" :stroke-dasharray="`${ring.share} 2`" />
+      </g>
+      <circle :r="bodyRadius" class="body" />
+      <clipPath :id="clip">
+        <rect :x="-bodyRadius" :y="bodyRadius * (1 - 2 * cpuShare)" :width="2 * bodyRadius" :height="2 * bodyRadius * cpuShare" />
+      </clipPath>
+      <circle :r="bodyRadius" class="cpu" :clip-path="`url(#${clip})`" />
+      <text :y="patience ? 1 : 5" text-anchor="middle" class="name" :class="{ small: layout.radius < 20 }">{{ name }}</text>
+    </g>
+    <g class="words" aria-hidden="true">
+      <text v-if="patience" :x="spot.x" :y="spot.y + 14" text-anchor="middle" class="patience">{{ patience }}</text>
+      <text
+        v-for="(line, i) in lines"
         :key="i"
-        :x="square.x"
-        :y="square.y"
-        width="8"
-        height="8"
-        rx="2"
-        :class="square.entry"
+        :x="text.x"
+        :y="text.y + line.down"
+        :text-anchor="text.anchor"
+        class="line"
+        :class="line.look"
       >
+        {{ line.text }}
+      </text>
+      <rect v-if="pointsAtLog && squares.length > 0" class="pointer" :x="squares[0]!.x - 4" :y="squares[0]!.y - 3.5" :width="squares.length * SQUARE + 6" height="15" rx="5" />
+      <rect v-for="(square, i) in squares" :key="i" :x="square.x" :y="square.y" width="8" height="8" rx="2" :class="square.entry">
         <title>{{ LOG_WORDS[square.entry] }}</title>
       </rect>
-    </template>
+    </g>
   </g>
 </template>
 
 <style scoped>
 .member {
   cursor: pointer;
+}
+.disc {
   outline: none;
 }
 .halo {
@@ -118,51 +155,94 @@ const clip = computed(() => `cpu-${props.number}`);
 .member:hover .halo {
   fill: var(--fill);
 }
-.member:focus-visible .halo {
+.disc:focus-visible .halo {
   stroke: var(--control);
   stroke-width: 2;
 }
-.body {
+.paper {
   fill: var(--card);
+}
+.ring {
+  fill: none;
   stroke: var(--member);
+}
+.track {
+  opacity: 0.16;
+}
+.body {
+  fill: color-mix(in srgb, var(--member) 13%, var(--card));
+}
+.candidate .body,
+.pre-candidate .body,
+.learner .body {
+  stroke: var(--member);
+  stroke-width: 1.5;
+}
+.leader .body {
+  fill: var(--solid);
 }
 .cpu {
   fill: var(--member);
-  opacity: 0.16;
+  opacity: 0.22;
+}
+.leader .cpu {
+  fill: var(--ink);
 }
 .name {
   fill: var(--ink);
-  font-weight: 600;
+  font-weight: 650;
   font-size: 15px;
 }
-.role {
-  fill: var(--ink);
+.name.small {
+  font-size: 11px;
 }
-.role.trouble {
-  fill: var(--trouble);
+.leader .name {
+  fill: var(--card);
 }
-text {
+.stopped .body {
+  fill: var(--card);
+  stroke: var(--soft);
+  stroke-width: 1.5;
+  stroke-dasharray: 4 4;
+}
+.stopped .name {
+  fill: var(--soft);
+}
+.stopped .ring {
+  opacity: 0.4;
+}
+.patience {
+  font-size: 10.5px;
+  pointer-events: none;
+}
+.line {
   paint-order: stroke;
   stroke: var(--card);
   stroke-width: 4px;
   stroke-linejoin: round;
 }
-.down .body {
-  stroke-dasharray: 5 5;
+.role {
+  fill: var(--ink);
 }
-.down .body,
-.down .name {
-  opacity: 0.5;
+.leader .role {
+  font-weight: 650;
+}
+.trouble {
+  fill: var(--trouble);
+  font-weight: 600;
+}
+.pointer {
+  fill: var(--marker);
+  stroke: var(--pointer);
 }
 .committed {
   fill: var(--member);
-  opacity: 0.8;
 }
 .waiting {
   fill: var(--card);
   stroke: var(--member);
 }
 .missing {
-  fill: var(--fill);
+  fill: var(--line);
 }
 </style>

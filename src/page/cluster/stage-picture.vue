@@ -1,17 +1,24 @@
 <script setup lang="ts">
-import { computed, onBeforeUnmount, onMounted, ref } from 'vue';
+import { computed, onBeforeUnmount, onMounted, ref, shallowRef, watch } from 'vue';
 import { isPlayground, place } from '../navigation/place.js';
 import { player } from '../player.js';
 import { session } from '../session.js';
 import { ways } from '../shown-run.js';
-import { arrange } from '../stage/arrange.js';
+import { arrange, zoomFor } from '../stage/arrange.js';
 import { drawFlights, endsOf } from '../stage/drawn-flights.js';
-import { isSilent, memberWords } from '../stage/member-words.js';
-import { Scenes } from '../stage/scene.js';
-import type { WayPoint } from '../stage/ways.js';
+import type { Spot, StageLook } from '../stage/layout.js';
+import { type Link, linksOf } from '../stage/links.js';
+import { memberWords } from '../stage/member-words.js';
+import { fullRingUs, Scenes } from '../stage/scene.js';
+import { useBox } from './box.js';
 import StageFlights from './stage-flights.vue';
 import StageMember from './stage-member.vue';
 
+const props = defineProps<{
+  /** Whether it fills the box that it stands in, with everything as large as there is room for. */
+  fills?: boolean;
+  look?: StageLook | undefined;
+}>();
 const emit = defineEmits<{ pick: [member: number, beside: DOMRect] }>();
 
 /** Heights of the stage, and of what surrounds it on the first screen of the playground, px. */
@@ -22,42 +29,44 @@ const AROUND = 616;
 const GLANCE_S = 0.12;
 /** What lasts a shorter time than this on the screen cannot be read, s. */
 const READABLE_S = 0.25;
-/** With more members than this, only the leader's links are drawn. */
-const MOST_LINKED = 5;
 
-const frame = ref<HTMLElement>();
-const width = ref(600);
+const box = useBox('frame');
+/** Without `fills`, the height of the box follows from the layout, and must not lead to a new one. */
+const boxWidth = computed(() => box.value.width);
 const windowHeight = ref(innerHeight);
 const measure = (): void => {
   windowHeight.value = innerHeight;
 };
-const observer = new ResizeObserver(([entry]) => {
-  width.value = Math.round(entry!.contentRect.width);
-});
-onMounted(() => {
-  observer.observe(frame.value!);
-  addEventListener('resize', measure);
-});
-onBeforeUnmount(() => {
-  observer.disconnect();
-  removeEventListener('resize', measure);
-});
+onMounted(() => addEventListener('resize', measure));
+onBeforeUnmount(() => removeEventListener('resize', measure));
 
 const { nowUs, isPlaying, speed } = player;
 const run = computed(() => session.run.value!);
 const stage = computed(() => new Scenes(run.value.recording, ways.value!));
+/** A stage that fills its box is drawn small and then magnified, so that its words grow with it. */
+const zoom = computed(() => (props.fills ? zoomFor(run.value.settings, box.value) : 1));
+const width = computed(() => boxWidth.value / zoom.value);
 /** On a low screen, the cluster leaves room for the sentence, the answer and the time bar. */
 const height = computed(() => {
+  if (props.fills) return box.value.height / zoom.value;
   if (width.value < 480) return run.value.settings.cluster.members.length > 3 ? 430 : 340;
   return Math.round(Math.max(LOWEST, Math.min(HIGHEST, windowHeight.value - (isPlayground(place.value) ? AROUND : 0))));
 });
-const layout = computed(() => arrange(run.value.settings, { width: width.value, height: height.value }));
+const isBare = computed(() => props.look?.isBare === true);
+const layout = computed(() =>
+  arrange(run.value.settings, { width: width.value, height: height.value }, { hasClients: !isBare.value }),
+);
 const shortestUs = computed(() => (isPlaying.value ? READABLE_S * 1e6 * speed.value : 0));
 const scene = computed(() => {
   const trailUs = isPlaying.value ? GLANCE_S * 1e6 * speed.value : 0;
   return stage.value.at({ atUs: nowUs.value, sinceUs: nowUs.value - trailUs });
 });
-const flights = computed(() => drawFlights(scene.value.flights, layout.value, shortestUs.value));
+const flights = computed(() => {
+  const all = scene.value.flights;
+  const shown = isBare.value ? all.filter(({ way }) => way.from.kind === 'member' && way.to.kind === 'member') : all;
+  return drawFlights(shown, layout.value, shortestUs.value);
+});
+const ringUs = computed(() => fullRingUs(run.value.settings));
 const members = computed(() =>
   scene.value.members.map((member, i) => {
     const { name, cores } = run.value.settings.cluster.members[i]!;
@@ -71,35 +80,31 @@ const clients = computed(() =>
   layout.value.clients.map((spot, i) => {
     const count = scene.value.waiting[i] ?? 0;
     const name = layout.value.clients.length === 1 ? 'apiserver' : `apiserver ${i + 1}`;
-    const waiting = count === 1 ? '1 request waits' : `${count} requests wait`;
+    const waiting = count === 1 ? '1 request waits' : `${count || 'no'} requests wait`;
     return { spot, name, waiting: isLow.value ? `${count} wait` : waiting };
   }),
 );
 
-/** The ways that messages take. They change only with the leader and with what is silent. */
-const leader = computed(() => scene.value.members.findIndex(({ role }) => role === 'leader'));
-const silent = computed(() => scene.value.members.map((member) => (isSilent(member) ? 1 : 0)).join(''));
-const links = computed(() => {
-  const { members: spots, clients: boxes } = layout.value;
-  const isStacked = run.value.settings.cluster.topology === 'stacked';
-  const member = (number: number): WayPoint => ({ kind: 'member', number });
-  const pairs: [WayPoint, WayPoint][] = [];
-  for (const i of spots.keys()) {
-    for (let j = i + 1; j < spots.length; j++) {
-      if (spots.length <= MOST_LINKED || i === leader.value || j === leader.value) pairs.push([member(i), member(j)]);
-    }
-    if (!isStacked) for (const number of boxes.keys()) pairs.push([{ kind: 'client', number }, member(i)]);
-  }
-  return pairs.map(([from, to]) => {
-    const [a, b] = endsOf(from, to, layout.value);
-    const isOff = [from, to].some(({ kind, number }) => kind === 'member' && silent.value[number] === '1');
-    return { a, b, isOff };
-  });
-});
+/** The ways that messages take change only with roles and faults. */
+const situation = computed(() =>
+  scene.value.members.map(({ role, conditions }) => `${role} ${conditions.map(({ fromUs }) => fromUs)}`).join(),
+);
+const links = shallowRef<readonly (Link & { readonly a: Spot; readonly b: Spot })[]>([]);
+watch(
+  [situation, layout, run],
+  () => {
+    const apart = run.value.settings.cluster.topology === 'stacked' ? 0 : layout.value.clients.length;
+    links.value = linksOf(run.value, scene.value.members, apart).map((link) => {
+      const [a, b] = endsOf(link.from, link.to, layout.value);
+      return { ...link, a, b };
+    });
+  },
+  { immediate: true },
+);
 </script>
 
 <template>
-  <div ref="frame" :style="{ minHeight: `${height}px` }">
+  <div ref="frame" :class="{ fills }" :style="fills ? {} : { minHeight: `${height}px` }">
     <svg data-stage :viewBox="`0 0 ${layout.width} ${layout.height}`" role="group" aria-label="the cluster">
       <g v-memo="[layout, links]">
         <g v-for="zone in layout.zones" :key="zone.name" class="zone">
@@ -120,7 +125,7 @@ const links = computed(() => {
           :x2="link.b.x"
           :y2="link.b.y"
           class="link"
-          :class="{ off: link.isOff }"
+          :class="[link.state, { minor: link.isMinor }]"
         />
         <text
           v-for="(distance, i) in layout.distances"
@@ -133,7 +138,7 @@ const links = computed(() => {
           {{ distance.text }}
         </text>
       </g>
-      <g v-for="client in clients" :key="client.name" class="client">
+      <g v-for="client in clients" :key="client.name" class="client" :class="{ pointed: look?.pointsAt === 'clients' }">
         <rect
           :x="client.spot.x - layout.clientSize.width / 2"
           :y="client.spot.y - layout.clientSize.height / 2"
@@ -154,6 +159,9 @@ const links = computed(() => {
         v-bind="member"
         :number="i"
         :layout="layout"
+        :full-ring-us="ringUs"
+        :hides-log="isBare"
+        :points-at-log="look?.pointsAt === 'log'"
         @pick="(beside) => emit('pick', i, beside)"
       />
     </svg>
@@ -172,12 +180,30 @@ svg {
   stroke: var(--line);
   stroke-width: 1.5;
 }
-.link.off {
-  stroke-dasharray: 3 5;
+.link.minor {
+  opacity: 0.4;
+}
+.link.idle {
+  stroke-dasharray: 2 6;
+}
+.link.cut {
+  stroke: var(--trouble);
+  stroke-dasharray: 7 6;
+  opacity: 0.7;
+}
+.fills {
+  position: relative;
+  height: 100%;
+}
+.fills svg {
+  position: absolute;
+  height: 100%;
 }
 .zone rect {
   fill: var(--fill);
-  opacity: 0.55;
+  fill-opacity: 0.6;
+  stroke: var(--line);
+  stroke-opacity: 0.6;
 }
 .distance {
   paint-order: stroke;
@@ -188,6 +214,11 @@ svg {
   fill: var(--card);
   stroke: var(--soft);
   stroke-width: 1.3;
+}
+.pointed rect {
+  fill: var(--marker);
+  stroke: var(--pointer);
+  stroke-width: 2.5;
 }
 .name {
   fill: var(--ink);

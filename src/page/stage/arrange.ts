@@ -9,15 +9,15 @@ const NARROW = 480;
 const SAME_US = 1000;
 
 /** Places members and apiservers: evenly if all are equally far apart, otherwise by their round trips. */
-export function arrange({ cluster, network }: ResolvedScenario, size: Size): Layout {
+export function arrange({ cluster, network }: ResolvedScenario, size: Size, { hasClients = true } = {}): Layout {
   const hosts = network.hosts.map(({ name }) => name);
   const members = hosts.slice(0, cluster.members.length);
   const isStacked = cluster.topology === 'stacked';
-  const clients = isStacked ? members.slice(0, cluster.apiservers) : hosts.slice(members.length);
+  const apiservers = isStacked ? members.slice(0, cluster.apiservers) : hosts.slice(members.length);
   const zones = new Map(network.hosts.map(({ name, zone }) => [name, zone]));
   const cast: Cast = {
     members,
-    clients,
+    clients: hasClients ? apiservers : [],
     isStacked,
     roundTrip: (one, other) => roundTripUs(network, one, other),
     zoneOf: (host) => zones.get(host),
@@ -25,6 +25,21 @@ export function arrange({ cluster, network }: ResolvedScenario, size: Size): Lay
     isNarrow: size.width < NARROW,
   };
   return areEquallyFar(cast) ? evenLayout(cast) : zoneLayout(cast);
+}
+
+/** How much a stage can be magnified in a box before its things get in each other's way. */
+export function zoomFor({ cluster, network }: ResolvedScenario, { width, height }: Size): number {
+  const count = cluster.members.length;
+  const needsRoom = cluster.topology === 'stacked' || network.hosts.some(({ zone }) => zone !== undefined);
+  const least =
+    count > 5
+      ? { width: 720, height: 400 }
+      : count > 3 || needsRoom
+        ? { width: 640, height: 320 }
+        : { width: 540, height: 260 };
+  const zoom = Math.min(width / least.width, height / least.height);
+  // A phone has a layout of its own if it stands upright, and too little height if it lies on its side.
+  return width < NARROW ? Math.min(1, height / (count > 3 ? 430 : 340)) : zoom;
 }
 
 function areEquallyFar({ members, clients, isStacked, roundTrip }: Cast): boolean {

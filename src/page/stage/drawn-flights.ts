@@ -15,6 +15,7 @@ const TAIL = 0.13;
 const LABEL_HEIGHT = 16;
 const CHARACTER = 6.7;
 const MOST_LABELS = 5;
+const ROUTINE: readonly Flight['way']['kind'][] = ['heartbeat', 'other'];
 
 /**
  * Places what is on its way.
@@ -34,9 +35,17 @@ export function drawFlights(flights: readonly Flight[], layout: Layout, shortest
   const taken = obstacles(layout);
   const said = new Set<string>();
   const labels = new Map<DrawnFlight, DrawnFlight['label']>();
-  const readable = drawn
-    .filter(({ flight }) => flight.travelUs >= shortestUs && flight.progress < 1)
-    .sort((a, b) => b.flight.way.rank - a.flight.way.rank || (a.flight.way.key < b.flight.way.key ? -1 : 1));
+  // What is held up lies in one heap, and what is routine would hide what is news.
+  const moving = drawn.filter(({ flight }) => flight.travelUs >= shortestUs && flight.progress < 1 && !flight.isHeldUp);
+  const hasNews = moving.some(({ flight }) => !ROUTINE.includes(flight.way.kind));
+  const readable = moving
+    .filter(({ flight }) => !hasNews || !ROUTINE.includes(flight.way.kind))
+    .sort(
+      (a, b) =>
+        b.flight.way.rank - a.flight.way.rank ||
+        Number(a.flight.isLost) - Number(b.flight.isLost) ||
+        (a.flight.way.key < b.flight.way.key ? -1 : 1),
+    );
   for (const each of readable) {
     if (labels.size === MOST_LABELS) break;
     const { head } = each;
@@ -84,15 +93,22 @@ interface Box {
   readonly bottom: number;
 }
 
-function obstacles({ members, clients, radius, clientSize, words }: Layout): Box[] {
-  const besideCircle = words === 'beside' ? 100 : 0;
+function obstacles({ members, clients, radius, clientSize, sides, zones, distances }: Layout): Box[] {
   return [
-    ...members.map(({ x, y }) => ({
-      left: x - radius,
-      right: x + radius + besideCircle,
-      top: y - radius,
-      bottom: y + radius + (words === 'below' ? 30 : 0),
-    })),
+    ...members.map(({ x, y }) => ({ left: x - radius, right: x + radius, top: y - radius, bottom: y + radius })),
+    ...members.map(
+      ({ x, y }, i): Box =>
+        ({
+          left: { left: x - radius - 100, right: x, top: y - 18, bottom: y + 32 },
+          right: { left: x, right: x + radius + 100, top: y - 18, bottom: y + 32 },
+          above: { left: x - 50, right: x + 50, top: y - radius - 34, bottom: y },
+          below: { left: x - 50, right: x + 50, top: y, bottom: y + radius + 34 },
+        })[sides[i]!],
+    ),
+    ...zones.map(({ x, y, height, name }) => centredBox({ x, y: y - height / 2 + 13 }, name)),
+    ...distances.map((each) =>
+      each.anchor === 'start' ? boxOf({ ...each, anchor: 'start' }, each.text) : centredBox(each, each.text),
+    ),
     ...clients.map(({ x, y }) => ({
       left: x - clientSize.width / 2,
       right: x + clientSize.width / 2,
@@ -128,6 +144,10 @@ function boxOf({ x, y, anchor }: NonNullable<DrawnFlight['label']>, text: string
   return { left, right: left + width, top: y - LABEL_HEIGHT + 4, bottom: y + 4 };
 }
 
+function centredBox({ x, y }: Spot, text: string): Box {
+  return boxOf({ x: x - (text.length * CHARACTER) / 2, y, anchor: 'start' }, text);
+}
+
 /** All dots of one colour, as two paths: browsers draw a few large shapes much faster than hundreds of small ones. */
 interface FlightShape {
   readonly key: string;
@@ -139,7 +159,7 @@ interface FlightShape {
   readonly tails: string;
 }
 
-const RADII = { vote: 6, entries: 5, client: 4, other: 3, heartbeat: 2.5, request: 3.5, answer: 3.5 } as const;
+const RADII = { vote: 6, entries: 5, client: 4, other: 3, heartbeat: 3.2, request: 4, answer: 4 } as const;
 
 /** Dots with tails that grow towards them. Lost messages have none. */
 export function flightShapes(drawn: readonly DrawnFlight[]): readonly FlightShape[] {

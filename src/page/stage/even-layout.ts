@@ -1,14 +1,22 @@
 import { durationText } from '../../words/duration.js';
-import type { Cast, Layout, Size, Spot } from './layout.js';
+import type { Cast, Layout, Side, Size, Spot } from './layout.js';
+
+/** From this height on, there is room for words above the highest members, px. */
+const TALL = 300;
 
 /** Members on a ring, apiservers in a column before it, or above it on a phone. */
 export function evenLayout(cast: Cast): Layout {
   const { members, clients, isStacked, roundTrip, size, isNarrow } = cast;
   const look = lookOf(cast);
-  const { radius, words, clientSize } = look;
+  const { radius, clientSize } = look;
+  const words = members.length <= 3 && !isNarrow && !isStacked ? 'beside' : 'below';
+  // Words stand on the outside of the ring, where no way crosses them, if there is room and no apiserver.
+  const goesLeft = words === 'beside' && clients.length === 0;
+  const goesAbove =
+    words === 'below' && look.isRoomy && !isStacked && size.height >= TALL && (!isNarrow || clients.length === 0);
   const room = { left: 0, right: size.width, top: 4, bottom: size.height };
   const standing: Spot[] = [];
-  if (!isStacked) {
+  if (!isStacked && clients.length > 0) {
     const middle = (i: number, length: number): number => ((i + 0.5) * length) / clients.length;
     for (const i of clients.keys()) {
       standing.push(
@@ -22,16 +30,23 @@ export function evenLayout(cast: Cast): Layout {
   }
   const [first, second] = members;
   const [client] = isStacked ? [] : clients;
-  const distances = distanceTexts(
-    client === undefined ? 0 : roundTrip(client, first!),
-    second === undefined ? undefined : roundTrip(first!, second),
-  );
+  const distances =
+    clients.length === 0
+      ? []
+      : distanceTexts(
+          client === undefined ? 0 : roundTrip(client, first!),
+          second === undefined ? undefined : roundTrip(first!, second),
+        );
   // What stands around each circle needs room, too.
   const wordsHalf = look.isRoomy ? 62 : 30;
   const around = {
-    left: Math.max(radius, isStacked ? clientSize.width / 2 : 0, words === 'below' ? wordsHalf : 0),
+    left: Math.max(
+      radius + (goesLeft ? 104 : 0),
+      isStacked ? clientSize.width / 2 : 0,
+      words === 'below' ? wordsHalf : 0,
+    ),
     right: words === 'beside' ? radius + 104 : wordsHalf,
-    top: radius + (isStacked ? clientSize.height + 8 : 0),
+    top: radius + (isStacked ? clientSize.height + 8 : 0) + (goesAbove ? 34 : 0),
     bottom:
       radius + (words === 'below' ? (look.isRoomy ? 46 : 20) : 2) + (isNarrow ? 16 * Math.max(1, distances.length) : 0),
   };
@@ -41,12 +56,21 @@ export function evenLayout(cast: Cast): Layout {
     width: Math.min((room.right - around.right - room.left - around.left) / 2, members.length <= 3 ? 150 : 250),
     height: (room.bottom - around.bottom - room.top - around.top) / 2,
   };
+  const sideOf = ({ x, y }: Spot): Side => {
+    if (words === 'beside') return goesLeft && x < ring.x - 1 ? 'left' : 'right';
+    return goesAbove && y < ring.y - 1 ? 'above' : 'below';
+  };
   const places = onRing(members.length, ring, {
     clients: standing,
     areLinked: members.length <= 5,
     circle: radius + 10,
     wordsAt: ({ x, y }) =>
-      words === 'beside' ? { x: x + radius + 42, y: y + 3, clear: 24 } : { x, y: y + radius + 22, clear: 18 },
+      ({
+        left: { x: x - radius - 42, y: y + 3, clear: 0 },
+        right: { x: x + radius + 42, y: y + 3, clear: goesLeft ? 0 : 24 },
+        above: { x, y: y - radius - 22, clear: 18 },
+        below: { x, y: y + radius + 22, clear: 18 },
+      })[sideOf({ x, y })],
   });
   const placesOfClients = isStacked
     ? places.slice(0, clients.length).map(({ x, y }) => ({ x, y: y - radius - clientSize.height / 2 - 6 }))
@@ -55,6 +79,7 @@ export function evenLayout(cast: Cast): Layout {
     ...size,
     ...look,
     members: places,
+    sides: places.map(sideOf),
     clients: placesOfClients,
     zones: [],
     distances: distances.map((text, i, { length }) => ({
@@ -79,11 +104,10 @@ export function lookOf({ members, clients, isStacked, isNarrow }: Cast) {
   const isRoomy = members.length <= (isNarrow ? 5 : 7);
   const few = isNarrow ? 24 : members.length <= 3 ? 33 : 28;
   const radius = isRoomy ? few : isNarrow ? 15 : 19;
-  const words = members.length <= 3 && !isNarrow && !isStacked ? ('beside' as const) : ('below' as const);
-  if (isStacked) return { isRoomy, radius, words, clientSize: { width: isRoomy ? 92 : 58, height: 22 } };
+  if (isStacked) return { isRoomy, radius, clientSize: { width: isRoomy ? 92 : 58, height: 22 } };
   const isCrowded = clients.length > (isNarrow ? 2 : 4);
   const width = isNarrow ? Math.min(120, 300 / clients.length - 6) : 122;
-  return { isRoomy, radius, words, clientSize: { width, height: isCrowded ? 30 : 58 } };
+  return { isRoomy, radius, clientSize: { width, height: isCrowded ? 30 : 58 } };
 }
 
 /** The middle of a ring, and the half of its width and height. */

@@ -17,8 +17,8 @@ export interface Layout extends Size {
   /** Radius of a member's circle. */
   readonly radius: number;
   readonly members: readonly Spot[];
-  /** Whether the description of a member stands beside its circle, or below it. */
-  readonly words: 'beside' | 'below';
+  /** On which side of its circle the description of each member stands. */
+  readonly sides: readonly Side[];
   /** Whether there is room for everything about a member. */
   readonly isRoomy: boolean;
   /** The middle of each apiserver's box. */
@@ -28,6 +28,8 @@ export interface Layout extends Size {
   readonly distances: readonly DistanceText[];
 }
 
+export type Side = 'left' | 'right' | 'above' | 'below';
+
 interface ZoneArea extends Area {
   readonly name: string;
 }
@@ -36,6 +38,14 @@ interface ZoneArea extends Area {
 export interface DistanceText extends Spot {
   readonly text: string;
   readonly anchor: 'start' | 'middle';
+}
+
+/** What a lesson wants of the stage. */
+export interface StageLook {
+  /** Whether there are only the members: no apiserver, and no squares for their logs. */
+  readonly isBare?: boolean | undefined;
+  /** What is marked, because the text is about it. */
+  readonly pointsAt?: 'clients' | 'log' | undefined;
 }
 
 /** What has to be placed. */

@@ -2,11 +2,13 @@ import { durationText } from '../../words/duration.js';
 import type { MemberScene } from './scene.js';
 
 export interface MemberWords {
-  /** `leader`, or what is wrong with it: `killed`. */
+  /** `leader`, or what has stopped it: `killed`. */
   readonly role: string;
-  readonly isTrouble: boolean;
-  /** `term 3`, or since when something is wrong. */
+  readonly isStopped: boolean;
+  /** `term 3`, or since when it has been stopped. */
   readonly detail: string;
+  /** What is wrong with a member that still runs: `cut off`; usually nothing. */
+  readonly trouble: string;
   /** What it is busy with; often nothing. */
   readonly busy: string;
 }
@@ -33,27 +35,20 @@ export function memberWords(
   { atUs, shortestUs, cores }: { readonly atUs: number; readonly shortestUs: number; readonly cores: number },
 ): MemberWords {
   const worst = conditions.find(({ fault }) => STOPS.includes(fault)) ?? conditions[0];
-  const since = (us: number): string => `${durationText(atUs - us)} ago`;
+  const stoppedUs = downSinceUs ?? (worst?.fault === 'pause' ? worst.fromUs : undefined);
+  if (stoppedUs !== undefined) {
+    const detail = atUs === stoppedUs ? 'just now' : `${durationText(atUs - stoppedUs)} ago`;
+    return { role: worst?.text ?? ROLE_WORDS.down, isStopped: true, detail, trouble: '', busy: '' };
+  }
   const busy = [
     ...(writeUs > 0 && writeUs >= shortestUs ? ['writes to disk'] : []),
     ...(cpu >= BUSY * cores ? [`CPU ${Math.min(100, Math.round((100 * cpu) / cores))} %`] : []),
   ].join(', ');
-  if (downSinceUs !== undefined) {
-    return { role: worst?.text ?? ROLE_WORDS.down, isTrouble: true, detail: since(downSinceUs), busy: '' };
-  }
-  if (worst === undefined) return { role: ROLE_WORDS[role], isTrouble: false, detail: `term ${term}`, busy };
-  // A member that still works keeps its role.
-  const name = STOPS.includes(worst.fault) || role === 'follower' ? worst.text : `${ROLE_WORDS[role]}, ${worst.text}`;
-  return { role: name, isTrouble: true, detail: since(worst.fromUs), busy };
+  return { role: ROLE_WORDS[role], isStopped: false, detail: `term ${term}`, trouble: worst?.text ?? '', busy };
 }
 
-/** Whether the others do not hear from this member. */
-export function isSilent({ downSinceUs, conditions }: MemberScene): boolean {
-  return downSinceUs !== undefined || conditions.some(({ fault }) => STOPS.includes(fault));
-}
-
-/** Faults after which the others no longer hear from a member. */
-const STOPS = ['crash', 'torn-write', 'failing-disk', 'pause', 'partition'];
+/** Faults after which a member does nothing. */
+const STOPS = ['crash', 'torn-write', 'failing-disk', 'power-off', 'pause'];
 
 /** What the small squares beside a member mean. Each is one of the newest changes that clients asked for. */
 export const LOG_WORDS = {

@@ -2,6 +2,7 @@ import { lastUntil, Spans, valueAt } from '../../explain/recording/lookup.js';
 import { type Recording, ROLES, type Role } from '../../explain/recording/recording.js';
 import { faultSpans } from '../../explain/why/fault-spans.js';
 import { wordsOfFault } from '../../explain/words/fault-words.js';
+import type { ResolvedScenario } from '../../scenario/config.js';
 import type { Way, Ways } from './ways.js';
 
 /** Everything that the stage shows at one moment. */
@@ -28,6 +29,8 @@ export interface MemberScene {
   readonly writeUs: number;
   /** Cores that it keeps busy. */
   readonly cpu: number;
+  /** How much longer it waits before it stands for election; undefined if its election timer does not run. */
+  readonly patienceUs: number | undefined;
 }
 
 type LogEntry = 'committed' | 'waiting' | 'missing';
@@ -74,6 +77,12 @@ export class Scenes {
       if (index > stored) return 'missing';
       return index <= committed ? 'committed' : 'waiting';
     });
+    const conditions = this.conditions.filter(
+      ({ member, fromUs, toUs }) => member === i && fromUs <= atUs && atUs < toUs,
+    );
+    // A process that hangs counts no ticks.
+    const countedUs = conditions.find(({ fault }) => fault === 'pause')?.fromUs ?? atUs;
+    const timerEndUs = valueAt(state.timerEnd, atUs);
     return {
       role,
       term: valueAt(state.term, atUs),
@@ -81,10 +90,11 @@ export class Scenes {
       stored,
       committed,
       applied: valueAt(state.applied, atUs),
-      conditions: this.conditions.filter(({ member, fromUs, toUs }) => member === i && fromUs <= atUs && atUs < toUs),
+      conditions,
       downSinceUs: role === 'down' ? state.role.atUs[lastUntil(state.role.atUs, atUs)] : undefined,
       writeUs,
       cpu: valueAt(state.cpu, atUs),
+      patienceUs: timerEndUs === 0 ? undefined : Math.max(0, timerEndUs - countedUs),
     };
   }
 
@@ -100,8 +110,17 @@ export class Scenes {
   }
 }
 
+/** The longest time that any member may wait for a leader. It is a full ring for all, so that their rings can be compared. */
+export function fullRingUs({ cluster }: ResolvedScenario): number {
+  return Math.max(
+    ...cluster.members.map(({ raft }) =>
+      raft.electionTimer === 'ticks' ? 2 * raft.electionTimeoutUs : raft.electionTimeoutMaxUs,
+    ),
+  );
+}
+
 /** A fault that acts on a member for a while. */
-interface Condition {
+export interface Condition {
   /** Place in `Recording.members`. */
   readonly member: number;
   /** Name of the fault: `slow-disk`. */
@@ -140,6 +159,8 @@ export interface Flight {
   /** How long the whole way takes, µs. */
   readonly travelUs: number;
   readonly isLost: boolean;
+  /** Whether it waits half-way, as it does while the network is cut. */
+  readonly isHeldUp: boolean;
 }
 
 /** A moment, and how far back the eye still sees what moved. */
@@ -153,12 +174,14 @@ const HELD_UP = 3;
 
 function flightAt(way: Way, { atUs, sinceUs }: Glance): Flight {
   const travelUs = way.arrivedUs - way.sentUs;
+  const progress = progressAt(way, atUs);
   return {
     way,
-    progress: progressAt(way, atUs),
+    progress,
     before: progressAt(way, sinceUs),
     travelUs: Number.isNaN(travelUs) ? way.usualUs : travelUs,
     isLost: atUs >= way.lostUs,
+    isHeldUp: progress === 0.5 && atUs - way.sentUs > way.usualUs,
   };
 }
 

@@ -219,23 +219,3 @@ function shorten(times: Map<number, number>, way: number, travelUs: number): voi
   // Times of different attempts do not belong together, and may even be negative.
   if (travelUs > 0 && !(travelUs >= (times.get(way) ?? Number.POSITIVE_INFINITY))) times.set(way, travelUs);
 }
-
-/** More than this does not happen at one moment. */
-const MOST_AT_ONCE = 100;
-
-/** What leaves, arrives or gets lost exactly at this moment, in words; undefined if nothing does. */
-export function happeningAt(ways: Ways, atUs: number): string | undefined {
-  const near = [...ways.between(atUs - 1, atUs, MOST_AT_ONCE), ...ways.ofClients(atUs - 1, atUs, MOST_AT_ONCE).ways];
-  const happening = near.flatMap((way) => {
-    const word = wordOf(way, atUs);
-    return word === undefined || way.kind === 'heartbeat' ? [] : [{ word, way }];
-  });
-  const first = happening.sort((a, b) => b.way.rank - a.way.rank)[0];
-  return first && `${first.word}: ${first.way.sentence}`;
-}
-
-function wordOf({ sentUs, arrivedUs, lostUs }: Way, atUs: number): string | undefined {
-  if (arrivedUs === atUs) return 'Arrives';
-  if (sentUs === atUs) return 'Leaves';
-  return lostUs === atUs ? 'Lost' : undefined;
-}

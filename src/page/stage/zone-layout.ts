@@ -51,7 +51,7 @@ export function zoneLayout(cast: Cast): Layout {
     ...size,
     radius,
     isRoomy,
-    words: 'below',
+    sides: members.map(() => 'below'),
     clientSize,
     members: circles,
     clients: isStacked
@@ -208,7 +208,7 @@ function fitted(spots: readonly Spot[], sizes: readonly Size[], { width, height 
 
 /** Ways between things should be at least this long, px. */
 const VISIBLE_WAY = 70;
-const MOST_STRETCH = 2.2;
+const MOST_STRETCH = 4;
 
 function areClose(spots: readonly Spot[], sizes: readonly Size[]): boolean {
   return spots.some((one, i) =>

@@ -6,11 +6,13 @@ import { showsArticle } from '../report/opened.js';
 /** A report has addresses of its own, so a story of one of its runs has none. */
 const isToldInReport = ref(false);
 
-/** Whether a run or a lesson is shown as a story, which fills the window. */
-export const showsStory = computed((): boolean => {
-  if (content !== undefined) return isToldInReport.value && !showsArticle.value;
-  return asksForStory.value && (isPlayground(place.value) || place.value.kind === 'lesson');
-});
+/** Runs and lessons can be shown as stories. */
+export const canBeStory = computed((): boolean =>
+  content === undefined ? isPlayground(place.value) || place.value.kind === 'lesson' : !showsArticle.value,
+);
+
+/** Whether a story fills the window. */
+export const showsStory = computed((): boolean => canBeStory.value && (asksForStory.value || isToldInReport.value));
 
 /** Whether the browser has given the page the whole screen. */
 export const fillsScreen = ref(false);

@@ -22,6 +22,8 @@ const RANKS: Readonly<Partial<Record<Moment['kind'], number>>> = {
   'fault-ended': 1,
 };
 const TROUBLE = 4;
+/** From this rank on, a mark should not go without its label. */
+export const NEWS = 3;
 /** As important, but no trouble. */
 const OPERATION = 3.5;
 const OPERATIONS: ReadonlySet<string> = new Set(
@@ -49,6 +51,7 @@ export interface PlacedMark {
 
 const CHARACTER = 6.9;
 const GAP = 10;
+const MOST_JOINED = 3;
 
 /** Places marks and their labels so that no label covers another. */
 export function placeMarks(
@@ -59,13 +62,13 @@ export function placeMarks(
   const labels = new Map<TimeMark, PlacedMark['label']>();
   const shown = marks.filter(({ atUs }) => x(atUs) >= 0 && x(atUs) <= width);
   // Two marks on the same pixel look like one.
-  const seen = new Map<string, TimeMark>();
+  const seen = new Map<string, TimeMark[]>();
   for (const mark of shown) {
     const key = `${Math.round(x(mark.atUs) / 3)} ${mark.member}`;
-    const other = seen.get(key);
-    if (other === undefined || other.rank < mark.rank) seen.set(key, mark);
+    if (seen.has(key)) seen.get(key)!.push(mark);
+    else seen.set(key, [mark]);
   }
-  const visible = [...seen.values()];
+  const visible = [...seen.values()].map(joined);
   for (const mark of visible.toSorted((a, b) => b.rank - a.rank || a.atUs - b.atUs)) {
     const at = x(mark.atUs);
     const length = mark.text.length * CHARACTER;
@@ -82,6 +85,15 @@ export function placeMarks(
     }
   }
   return visible.map((mark) => ({ mark, x: x(mark.atUs), label: labels.get(mark) }));
+}
+
+/** One mark for several at the same place. It names those that matter most: `m2 killed, m1 killed`. */
+function joined(marks: readonly TimeMark[]): TimeMark {
+  const rank = marks.reduce((highest, mark) => Math.max(highest, mark.rank), 0);
+  const chief = marks.filter((mark) => mark.rank === rank);
+  const texts = [...new Set(chief.map(({ text }) => text))];
+  const named = texts.length > MOST_JOINED ? [texts[0], `${texts.length - 1} more`] : texts;
+  return { ...chief[0]!, text: named.join(', ') };
 }
 
 /** The times at which requests failed, in ascending order. */

@@ -2,10 +2,15 @@
 import { computed, onBeforeUnmount, onMounted, ref, watch } from 'vue';
 import { lastUntil } from '../../explain/recording/lookup.js';
 import { memberColor, memberTextColor } from '../member-color.js';
-import { player } from '../player.js';
+import { headingForUs, player } from '../player.js';
 import { session } from '../session.js';
-import { failuresOf, marksOf, moved, phasesOf, placeMarks, showing, type TimeView, zoomed } from './time-bar.js';
+import { failuresOf, marksOf, moved, NEWS, phasesOf, placeMarks, showing, type TimeView, zoomed } from './time-bar.js';
 import TimeCursor from './time-cursor.vue';
+
+const props = defineProps<{
+  /** Whether it names only what has happened by now, for a reader who is to guess the rest. */
+  hidesFuture?: boolean;
+}>();
 
 /** Room for the cursor at both ends, px. */
 const EDGE = 11;
@@ -37,7 +42,11 @@ watch(nowUs, (atUs) => {
 });
 
 const isPhone = computed(() => width.value < PHONE);
-const rows = computed(() => (isPhone.value ? 2 : 1));
+/** A second row of labels is there only if one is not enough for the faults and new leaders. */
+const rows = computed(() => {
+  const inOne = placeMarks(allMarks.value, { x, width: width.value, rows: 1 });
+  return isPhone.value || inOne.some(({ mark, label }) => label === undefined && mark.rank >= NEWS) ? 2 : 1;
+});
 const bar = computed(() => ({ y: 12 + 16 * rows.value, height: isPhone.value ? 18 : 12 }));
 const height = computed(() => bar.value.y + bar.value.height + (isPhone.value ? 26 : 28));
 const pxPerUs = computed(() => (width.value - 2 * EDGE) / (view.value.toUs - view.value.fromUs));
@@ -49,13 +58,16 @@ const scale = computed(() => {
 const x = (atUs: number): number => scale.value(atUs);
 const timeAt = (px: number): number => view.value.fromUs + (px - EDGE) / pxPerUs.value;
 
-const marks = computed(() => marksOf(recording.value));
+const knownUs = computed(() => (props.hidesFuture ? headingForUs.value : Number.POSITIVE_INFINITY));
+const allMarks = computed(() => marksOf(recording.value));
+const marks = computed(() => allMarks.value.filter(({ atUs }) => atUs <= knownUs.value));
 const placed = computed(() => placeMarks(marks.value, { x, width: width.value, rows: rows.value }));
 const allPhases = computed(() => phasesOf(recording.value));
 const phases = computed(() => {
-  const shown = allPhases.value.map((phase, i) => {
+  const begun = allPhases.value.filter(({ fromUs }) => fromUs <= knownUs.value);
+  const shown = begun.map((phase, i) => {
     const left = Math.max(0, x(phase.fromUs));
-    const right = Math.min(width.value, x(phase.toUs));
+    const right = Math.min(width.value, x(i === begun.length - 1 ? allPhases.value.at(-1)!.toUs : phase.toUs));
     return { ...phase, left, right, opacity: [0.22, 0.34, 0.46][i % 3]! };
   });
   return shown.filter(({ left, right }) => right > left);
@@ -65,7 +77,10 @@ const failures = computed(() => failuresOf(recording.value));
 const failed = computed(() => {
   const places = new Set<number>();
   const times = failures.value;
-  for (let i = lastUntil(times, view.value.fromUs) + 1; i < times.length && times[i]! <= view.value.toUs; ) {
+  for (
+    let i = lastUntil(times, view.value.fromUs) + 1;
+    i < times.length && times[i]! <= Math.min(view.value.toUs, knownUs.value);
+  ) {
     const place = Math.floor(x(times[i]!) / 3) * 3;
     places.add(place);
     // All others of this place add nothing.

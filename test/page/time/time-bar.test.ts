@@ -43,3 +43,11 @@ test('labels never cover each other, and faults get theirs first', () => {
     }
   }
 });
+
+test('two faults at almost the same time are both named', () => {
+  const marks = ['m2 killed', 'm1 killed'].map(
+    (text, i): TimeMark => ({ atUs: 300 + i / 2, text, member: undefined, rank: 4 }),
+  );
+  const placed = placeMarks(marks, { x: (us) => us, width: 720, rows: 1 });
+  expect(placed).toMatchObject([{ mark: { text: 'm2 killed, m1 killed' }, label: { row: 0 } }]);
+});

@@ -1,0 +1,70 @@
+import { describe, expect, test } from 'vitest';
+import type { Recording } from '../../../src/explain/recording/recording.js';
+import { forgottenVote } from '../../../src/page/lessons/forgotten-vote.js';
+import { replay } from '../../../src/page/simulate.js';
+import { type FaultyRun, linksOf } from '../../../src/page/stage/links.js';
+import { Scenes } from '../../../src/page/stage/scene.js';
+import { Ways } from '../../../src/page/stage/ways.js';
+import type { FaultStep } from '../../../src/run/schedules/schedule.js';
+import { recorded } from '../recorded.js';
+
+/** The links that are not up so long after the start: `m1-m3 cut`. */
+function brokenAt(run: FaultyRun & { readonly recording: Recording }, s: number): readonly string[] {
+  const { recording } = run;
+  const atUs = recording.startUs + s * 1e6;
+  const { members } = new Scenes(recording, new Ways(recording)).at({ atUs, sinceUs: atUs });
+  return linksOf(run, members, 1)
+    .filter(({ state }) => state !== 'up')
+    .map(
+      ({ from, to, state }) =>
+        `${from.kind === 'client' ? 'client' : `m${from.number + 1}`}-m${to.number + 1} ${state}`,
+    );
+}
+
+test('each fault breaks the links that it really takes away', () => {
+  const run = recorded(`
+name: links
+cluster: { members: 3, leader: m1 }
+workload: { kind: idle }
+faults:
+  - { at: 1s, action: partition, target: m3, for: 500ms }
+  - { at: 2s, action: partition, target: m3, from: clients, for: 500ms }
+  - { at: 3s, action: partition, target: m3, from: all, for: 500ms }
+  - { at: 4s, action: cut-link, target: m3, peer: m2, for: 500ms }
+  - { at: 5s, action: pause, target: m2, for: 500ms }
+stop: { after: 6s }
+`);
+  expect([1.2, 1.7, 2.2, 3.2, 4.2, 5.2].map((s) => brokenAt(run, s))).toEqual([
+    ['m1-m3 cut', 'm2-m3 cut'],
+    [],
+    ['client-m3 cut'],
+    ['m1-m3 cut', 'm2-m3 cut', 'client-m3 cut'],
+    ['m2-m3 cut'],
+    ['m1-m2 idle', 'm2-m3 idle', 'client-m2 idle'],
+  ]);
+});
+
+describe('in a run of check, a partition', () => {
+  const CUT = ['m1-m3 cut', 'm2-m3 cut'];
+
+  test.each<[string, Partial<FaultStep>, readonly string[], readonly string[]]>([
+    ['ends after its time', { forMs: 300 }, [], []],
+    ['ends when everything is healed', { forMs: 0 }, CUT, []],
+    ['stays if it is for good', { forMs: 0, lasting: true }, CUT, CUT],
+  ])('%s', (_, how, later, healed) => {
+    const step: FaultStep = {
+      kind: 'fault',
+      atMs: 100,
+      action: 'partition',
+      target: 'm3',
+      forMs: 0,
+      options: {},
+      ...how,
+    };
+    const schedule = { schedule: { ...forgottenVote.schedule.schedule, runMs: 1000, steps: [step] } };
+    const answer = replay({ counterexample: schedule, version: 'test' });
+    if (answer.kind !== 'ran') throw new Error('the schedule does not run');
+    const run = { ...answer, recording: answer.recording!, schedule };
+    expect([0.2, 0.8, 1].map((s) => brokenAt(run, s))).toEqual([CUT, later, healed]);
+  });
+});
