@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { applyEdits } from '../../src/explain/sentence/edit.js';
 import type { JudgedRun } from '../../src/explain/verdict/verdict.js';
-import { LESSONS } from '../../src/page/lessons/index.js';
-import type { Lesson } from '../../src/page/lessons/lesson.js';
+import { isFound, LESSONS } from '../../src/page/lessons/index.js';
+import { type Lesson, stepsOf } from '../../src/page/lessons/lesson.js';
 import { QUESTIONS } from '../../src/page/lessons/questions.js';
 import { missingWrites, staleRead } from '../../src/page/lessons/stale-read.js';
 import { type ReplayedSchedule, type RunAnswer, replay, simulate } from '../../src/page/simulate.js';
@@ -22,20 +22,45 @@ function repeat(counterexample: ReplayedSchedule): JudgedRun {
   return judged(replay({ counterexample, version: 'test' }));
 }
 
-/** The run that a lesson explains. */
-function originalOf(lesson: Lesson): JudgedRun {
-  return 'schedule' in lesson ? repeat(lesson.schedule) : run(lesson.scenario);
+/** Each lesson's own run, and the run after what it lets the reader try. */
+const RUNS = new Map(
+  LESSONS.map((lesson: Lesson) => {
+    if ('schedule' in lesson) return [lesson.name, [repeat(lesson.schedule), repeat(lesson.attempt.schedule)]] as const;
+    const original = run(lesson.scenario);
+    return [lesson.name, [original, run(applyEdits(lesson.scenario, lesson.attempt.edits(original)))]] as const;
+  }),
+);
+const told = (name: string): JudgedRun => RUNS.get(name)![0];
+const tried = (name: string): JudgedRun => RUNS.get(name)![1];
+
+/** The text of each step of a lesson. */
+function textsOf(lesson: Lesson): readonly string[] {
+  return stepsOf(lesson).map((step) => {
+    if (step.kind === 'question') return step.guess.question;
+    return step.kind === 'stop' ? step.stop.text(told(lesson.name)) : lesson.attempt.outcome(tried(lesson.name));
+  });
 }
 
-/** The run after what the lesson lets the reader try. */
-function triedOf(lesson: Lesson, original = originalOf(lesson)): JudgedRun {
-  if ('schedule' in lesson) return repeat(lesson.attempt.schedule);
-  return run(applyEdits(lesson.scenario, lesson.attempt.edits(original)));
-}
+/** What the runs answer to the questions of each lesson. The texts that follow the questions rely on it. */
+const ANSWERS: Readonly<Record<string, readonly string[]>> = {
+  election: [expect.stringMatching(/m[23]/), 'The new leader'],
+  'split-vote': ['No', 'No'],
+  majority: ['Yes', 'No'],
+  'three-delays': ['300 ms', '500 ms', '300 ms'],
+  'slow-network': ['No', 'Yes'],
+  'slow-disk': ['No', 'Yes'],
+  'split-brain': ['Only the new leader', 'During the partition'],
+  partition: ['No', 'Yes'],
+  'stale-read': ['Yes', 'No'],
+  'lost-write': ['No', 'At once'],
+  witness: ['Yes', 'No'],
+  'in-turn': ['About 50 s'],
+  bug: ['Two', 'One'],
+};
 
 describe.each(LESSONS)('the lesson $name', (lesson) => {
   const { stops, attempt } = lesson;
-  const original = originalOf(lesson);
+  const original = told(lesson.name);
 
   test('finds its moments, one after the other', () => {
     const { startUs, endUs } = original.recording;
@@ -44,26 +69,48 @@ describe.each(LESSONS)('the lesson $name', (lesson) => {
     for (const atUs of times) expect(startUs <= atUs && atUs <= endUs).toBe(true);
   });
 
-  test('says something about each of them', () => {
-    for (const { text } of stops) expect(text(original)).not.toMatch(/undefined|NaN|nobody leads|\b0 ms/);
+  test('says something at each step that fits on a projector', () => {
+    for (const text of textsOf(lesson)) {
+      expect(text).not.toMatch(/undefined|NaN|nobody leads|\b0 ms/);
+      expect(text.length, text).toBeLessThanOrEqual(160);
+    }
+  });
+
+  test('asks first, and lets the run answer', () => {
+    const answers = stepsOf(lesson).flatMap((step) => {
+      if (step.kind !== 'question') return [];
+      const { options, answer } = step.guess;
+      return [options[answer(step.guess === attempt.guess ? tried(lesson.name) : original)]];
+    });
+    expect(answers).toEqual(ANSWERS[lesson.name]);
   });
 
   test('notices what the reader has tried', () => {
     expect(attempt.isDone(original)).toBe(false);
-    const changed = triedOf(lesson, original);
+    const changed = tried(lesson.name);
     expect(attempt.isDone(changed)).toBe(true);
     const { startUs, endUs } = changed.recording;
     const atUs = attempt.atUs(changed) ?? Number.NaN;
     expect(startUs <= atUs && atUs <= endUs).toBe(true);
-    expect(attempt.outcome(changed)).not.toMatch(/undefined|NaN/);
   });
 });
 
-const named = (name: string) => LESSONS.find((each) => each.name === name)!;
-const told = (name: string) => originalOf(named(name));
-const tried = (name: string) => triedOf(named(name));
-const leaders = ({ recording }: JudgedRun): number =>
-  electionsOf(recording).filter(({ winner }) => winner !== undefined).length;
+test('the course explains each word once', () => {
+  const words = LESSONS.flatMap(textsOf).flatMap((text) => text.match(/\*[^*]+\*/g) ?? []);
+  expect(words).toEqual(expect.arrayContaining(['*apiserver*', '*log*', '*quorum*', '*control plane*']));
+  expect(words).toEqual([...new Set(words)]);
+});
+
+test.each([
+  ['partition', ['split-brain', 'partition']],
+  ['Split-Brain', ['split-brain']],
+  ['quorum', ['majority']],
+  ['stale reads', ['stale-read']],
+  ['pre-vote', ['partition']],
+  ['paxos', []],
+])('a search for "%s" finds %j', (search, names) => {
+  expect(LESSONS.filter((lesson) => isFound(search, lesson)).map(({ name }) => name)).toEqual(names);
+});
 
 describe('what the lessons claim', () => {
   test('the split vote is one: two members stood before anybody won', () => {
@@ -76,24 +123,20 @@ describe('what the lessons claim', () => {
     expect(missingWrites(stale, staleRead(stale)!)).toBeGreaterThanOrEqual(3);
   });
 
-  test('a second death leaves no leader', () => {
-    expect(leaders(told('election'))).toBe(1);
-    expect(electionsOf(tried('election').recording).at(-1)!.winner).toBeUndefined();
+  test('in the split brain, the old leader still leads when the new one is elected', () => {
+    const { moments, startUs } = told('split-brain').recording;
+    const changes = moments.filter(
+      ({ kind, atUs }) => atUs > startUs && (kind === 'became-leader' || kind === 'stepped-down'),
+    );
+    expect(changes.map(({ kind }) => kind)).toEqual(['became-leader', 'stepped-down']);
   });
 
-  test('PreVote prevents the election that the partition caused', () => {
-    expect(leaders(told('partition'))).toBe(1);
-    expect(leaders(tried('partition'))).toBe(0);
-  });
-
-  test('a very slow disk topples the leader, a slightly slow one does not', () => {
-    expect(leaders(told('slow-disk'))).toBe(1);
-    expect(leaders(tried('slow-disk'))).toBe(0);
-  });
-
-  test('without the witness nobody can lead', () => {
-    expect(leaders(told('witness'))).toBe(1);
-    expect(leaders(tried('witness'))).toBe(0);
+  test('the member that is cut off asks in vain more than once', () => {
+    const { moments, startUs } = told('partition').recording;
+    const healed = moments.findIndex(({ kind }) => kind === 'fault-ended');
+    expect(
+      moments.slice(0, healed).filter(({ kind, atUs }) => kind === 'campaigned' && atUs > startUs).length,
+    ).toBeGreaterThan(1);
   });
 
   test('a forgotten vote gives one term two leaders, a remembered one does not', () => {

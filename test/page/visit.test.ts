@@ -114,27 +114,12 @@ describe.skipIf(CHROMIUM === undefined)('a visit', () => {
     await page.getByText('was stopped before its end').waitFor();
   });
 
-  test('to a lesson goes from start to end by keyboard', async () => {
-    const { page, troubles } = await open(browser, { hash: '#/lessons/election', reducedMotion: 'reduce' });
-    const told = page.locator('.told h1');
-    for (const words of ['Three computers', 'is dead', 'gives', 'majority']) {
-      await told.filter({ hasText: words }).waitFor();
-      await page.keyboard.press('Enter');
-    }
-    await told.filter({ hasText: 'What if a second member dies?' }).waitFor();
-    await page.keyboard.press('Shift+Tab');
-    await page.keyboard.press('Shift+Tab');
-    await page.keyboard.press('Enter');
-    await told.filter({ hasText: 'One member is left' }).waitFor();
-    expect(troubles).toEqual([]);
-  });
-
   test.each(['light', 'dark'] as const)('has no serious fault of accessibility in %s colours', async (colorScheme) => {
     const { page } = await open(browser, { colorScheme, reducedMotion: 'reduce' });
     expect(await faults(page)).toEqual([]);
     for (const [hash, shown] of [
       ['#/lessons', 'An election'],
-      ['#/lessons/election/2', 'is dead'],
+      ['#/lessons/election/2', 'still there'],
       ['#/accuracy', 'figures agree'],
     ] as const) {
       await page.goto(`${page.url().split('#')[0]}${hash}`);

@@ -1,7 +1,8 @@
+import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { durationText } from '../../words/duration.js';
 import { decisiveVoteUs, electionsOf } from '../stage/elections.js';
 import type { ScenarioLesson } from './lesson.js';
-import { electedUs, firstMoment, newLeader, struckUs } from './moments.js';
+import { afterStrike, electedUs, firstMoment, halfWayUs, leaderAt, newLeader, struckUs } from './moments.js';
 
 const SCENARIO = `\
 name: election
@@ -16,14 +17,8 @@ network:
   members:
     egress: { delay: 30ms }
 
-client:
-  request-timeout: 5s
-
 workload:
-  kind: open-loop
-  operations: put
-  rate: 5/s
-  arrivals: even
+  kind: idle
 
 faults:
   - { at: 2s, action: crash, target: m1 }
@@ -34,52 +29,91 @@ stop:
   after: 7s
 `;
 
+const FOLLOWERS = ['m2', 'm3'];
+
+const heartbeatAfter =
+  (sinceStartUs: number) =>
+  ({ recording }: JudgedRun): number | undefined =>
+    halfWayUs(recording, { type: 'MsgHeartbeat', afterUs: recording.startUs + sinceStartUs });
+
 export const election: ScenarioLesson = {
   name: 'election',
   title: 'An election',
-  summary: 'How the others find a new leader when theirs has died, and why there is never a second one.',
+  summary: 'How the others find a new leader when theirs has died, and why each term has only one.',
+  topics: ['leader', 'heartbeat', 'term', 'vote', 'crash'],
+  isBare: true,
   scenario: SCENARIO,
   stops: [
     {
-      atUs: (run) => (struckUs(run) ?? Number.NaN) - 100_000,
-      leadUs: 700_000,
+      atUs: (run) => (heartbeatAfter(400_000)(run) ?? Number.NaN) + 60_000,
       text: () =>
-        'Three computers keep copies of the same data. One of them, m1, is the *leader*: every change goes through it. Ten times a second it tells m2 and m3 that it is still there.',
+        'Three computers, the *members*, keep copies of the same data. One of them, m1, is the *leader*: every change goes through it.',
     },
     {
-      atUs: (run) => firstMoment(run, 'campaigned')?.atUs,
+      atUs: heartbeatAfter(600_000),
+      leadUs: 130_000,
+      text: () =>
+        'Ten times a second, the leader tells its *followers* that it is still there. This is the *heartbeat*.',
+    },
+    {
+      atUs: heartbeatAfter(1_100_000),
+      leadUs: 450_000,
+      text: () =>
+        'The ring around a follower is its patience. It runs down all the time, and each heartbeat tops it up.',
+    },
+    {
+      atUs: afterStrike(400_000),
+      leadUs: 800_000,
+      text: () => 'Now m1 dies. Nobody announces that. The heartbeats just stop, and nothing tops up the rings.',
+    },
+    {
+      guess: {
+        question: 'Each follower has drawn the length of its patience at random. Who will run out first?',
+        options: FOLLOWERS,
+        answer: (run) => FOLLOWERS.indexOf(firstMoment(run, 'campaigned')?.member ?? ''),
+      },
+      atUs: (run) => (firstMoment(run, 'campaigned')?.atUs ?? Number.NaN) - 1000,
+      leadUs: 2e6,
       text: (run) => {
         const { atUs = 0, member } = firstMoment(run, 'campaigned') ?? {};
-        return `m1 is dead. Nobody announces that: the others only notice the silence. After ${durationText(atUs - (struckUs(run) ?? 0))}, ${member} has waited long enough. It wants to lead, and asks for votes.`;
+        return `After ${durationText(atUs - (struckUs(run) ?? 0))} of silence, the ring of ${member} is empty. It has had enough.`;
       },
     },
     {
+      atUs: (run) => halfWayUs(run.recording, { type: 'MsgVote', afterUs: struckUs(run) ?? Number.NaN }),
+      text: (run) =>
+        `${newLeader(run)} calls an election, which starts a new *term*. It votes for itself, and asks the others for their votes.`,
+    },
+    {
       atUs: ({ recording }) => decisiveVoteUs(recording, electionsOf(recording)),
-      leadUs: 30_000,
       text: (run) => {
         const winner = newLeader(run);
-        const voter = run.recording.members.find((name) => name !== winner && name !== 'm1');
-        return `${voter} has not heard from m1 either, and gives ${winner} its vote, which is on the way now. Every member has one vote per election, and may not take it back.`;
+        const voter = FOLLOWERS.find((name) => name !== winner);
+        return `${voter} gives ${winner} its vote. Every member has one vote per term, and may not take it back.`;
       },
     },
     {
       atUs: electedUs,
-      leadUs: 20_000,
       text: (run) =>
-        `With its own vote, ${newLeader(run)} has two out of three. That is a *majority*, so it leads. Nobody else can win this election: another majority would need one of the same members, and they have no vote left.`,
+        `Two votes out of three are a *majority*, so ${newLeader(run)} leads. Nobody else can win this term: there are not enough votes left.`,
     },
   ],
   attempt: {
-    text: 'What if a second member dies? Click one of the two that are left and kill it, or use the button.',
-    button: 'Kill the new leader, too',
-    edits: (run) => {
-      const atS = ((electedUs(run) ?? 0) - run.recording.startUs) / 1e6 + 0.3;
-      const fault = { at: `${atS.toFixed(1)}s`, action: 'crash', target: newLeader(run) };
-      return [{ path: `faults[${run.settings.faults.length}]`, value: fault }];
+    guess: {
+      question: 'Suppose that m1 is started again. It was the leader when it died. Who leads then?',
+      options: ['m1 again', 'The new leader'],
+      answer: (run) => (leaderAt(run, run.recording.endUs) === 'm1' ? 0 : 1),
     },
-    isDone: ({ settings }) => settings.faults.filter(({ action }) => action === 'crash').length > 1,
-    atUs: ({ recording }) => recording.endUs,
-    outcome: () =>
-      'One member is left, and it can ask for votes as often as it likes: one out of three is no majority. Nothing can be written until another member is back. The data is safe, but the cluster stands still.',
+    button: 'Start m1 again',
+    edits: () => [{ path: 'faults[0].for', value: '3s' }],
+    isDone: ({ settings }) => settings.faults[0]?.forUs !== 0,
+    atUs: ({ recording }) => recording.endUs - 1e6,
+    leadUs: 1_600_000,
+    outcome: (run) => {
+      const leader = leaderAt(run, run.recording.endUs);
+      return leader === 'm1'
+        ? 'm1 was back in time to stand for election itself, and has won. It leads by its new votes, not by its old ones.'
+        : `Every member starts as a follower. m1 hears a heartbeat from a newer term, and follows ${leader}. A leader has no right to its old job.`;
+    },
   },
 };

@@ -1,5 +1,5 @@
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
-import type { CheckLesson } from './lesson.js';
+import { type CheckLesson, estimate } from './lesson.js';
 import { firstMoment, halfWayUs } from './moments.js';
 
 /** What `etcdsim check --mutant vote-not-remembered` finds, as short as it gets: three members start, and nothing else. */
@@ -27,10 +27,14 @@ function winnersOf({ recording }: JudgedRun): number {
   return recording.moments.filter(({ kind }) => kind === 'became-leader').length;
 }
 
+const LEADERS = { None: 0, One: 1, Two: 2 };
+
 export const forgottenVote: CheckLesson = {
   name: 'bug',
   title: 'A bug in Raft, found by a test',
   summary: 'What goes wrong when a member forgets that it has voted.',
+  topics: ['testing', 'safety', 'simulation', 'two leaders'],
+  isBare: true,
   schedule: { schedule: SCHEDULE, mutant: 'vote-not-remembered' },
   stops: [
     {
@@ -41,7 +45,7 @@ export const forgottenVote: CheckLesson = {
       leadUs: 55_000,
       text: (run) => {
         const { first, second, voter } = rolesIn(run);
-        return `Three members have just started, and there is no leader yet. ${first} and ${second} both want to lead, and each votes for itself. So ${voter} decides. ${first} asked it first; the question from ${second} is still on its way.`;
+        return `Three members have just started. ${first} and ${second} both want to lead, so ${voter} decides. ${first} has asked it first; the question from ${second} is on its way.`;
       },
     },
     {
@@ -52,20 +56,25 @@ export const forgottenVote: CheckLesson = {
       leadUs: 11_000,
       text: (run) => {
         const { first, second, voter } = rolesIn(run);
-        return `${voter} has voted for ${first}. It should now refuse ${second}, since every member has one vote per election. But we have built in a *bug*: ${voter} forgets that it has voted, and votes again.`;
+        return `${voter} has voted for ${first}, and should refuse ${second}. But we have built in a *bug*: ${voter} forgets that it has voted, and votes again.`;
       },
     },
     {
+      guess: estimate('How many leaders will this term have?', LEADERS, winnersOf),
       atUs: ({ recording }) => recording.endUs,
       leadUs: 6_000,
       text: (run) => {
         const { first, second } = rolesIn(run);
-        return `${first} and ${second} have two votes out of three each. So both lead, and the copies of the data will soon differ. A test that tries one random run after another has found this one, and stops it here.`;
+        return `${first} and ${second} have two votes each, so both lead in the same term. A test that tries one random run after another has found this one, and stops it here.`;
       },
     },
   ],
   attempt: {
-    text: 'The same run can be repeated exactly, as often as you like. What happens if the members remember their votes?',
+    guess: estimate(
+      'A simulated run can be repeated exactly. How many leaders does it have if the members remember their votes?',
+      LEADERS,
+      winnersOf,
+    ),
     button: 'Repeat it without the bug',
     schedule: { schedule: SCHEDULE },
     isDone: (run) => winnersOf(run) === 1,
@@ -76,7 +85,7 @@ export const forgottenVote: CheckLesson = {
     leadUs: 25_000,
     outcome: (run) => {
       const { first, second, voter } = rolesIn(run);
-      return `${voter} has refused ${second}, which is left with its own vote. ${first} leads alone, and ${second} follows it. The same run that showed the bug now shows that it is gone.`;
+      return `${voter} has refused ${second}, and ${first} leads alone. The same run that showed the bug now shows that it is gone.`;
     },
   },
 };

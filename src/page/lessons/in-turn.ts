@@ -1,6 +1,6 @@
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { durationText } from '../../words/duration.js';
-import type { ScenarioLesson } from './lesson.js';
+import { estimate, type ScenarioLesson } from './lesson.js';
 import { firstRequest, halfWayUs } from './moments.js';
 
 const SCENARIO = `\
@@ -33,44 +33,53 @@ function detourUs(run: JudgedRun): number | undefined {
   return request && halfWayUs(recording, { type: 'MsgProp', afterUs: request.proposedUs });
 }
 
-function startText({ result }: JudgedRun): string {
-  return durationText((result.metrics['total']?.value ?? 0) * 1e6);
-}
+const startUs = ({ result }: JudgedRun): number => (result.metrics['total']?.value ?? Number.NaN) * 1e6;
 
 export const inTurn: ScenarioLesson = {
   name: 'in-turn',
   title: 'To each in turn, or to the leader only?',
-  summary: 'What a Kubernetes control plane gains when its requests take no detour.',
+  summary: 'What Kubernetes gains when its requests take no detour.',
+  topics: ['Kubernetes', 'control plane', 'load balancing', 'round robin'],
   scenario: SCENARIO,
   stops: [
     {
-      atUs: ({ recording }) => recording.startUs + 16e6,
-      leadUs: 3e6,
-      shows: 'charts',
+      atUs: ({ recording }) => recording.startUs + 2e6,
+      leadUs: 1e6,
       text: () =>
-        'A Kubernetes control plane starts, with etcd 30 ms away. It sends its requests to m1, m2 and m3 in turn. Every dot is one request. Most lie on two lines: about 90 ms, and about 150 ms.',
+        'The *control plane* is the part of Kubernetes that decides what runs where. Here one starts up: its apiserver fills etcd, which is 30 ms away.',
     },
     {
       atUs: detourUs,
       leadUs: 20_000,
       text: () =>
-        'This is why: m1 leads. A request that reaches another member is passed on to m1, and its result comes back the same way. That happens to two requests out of three.',
+        'It sends its requests to m1, m2 and m3 in turn. So two in three reach a follower, and take the detour to the leader.',
+    },
+    {
+      atUs: ({ recording }) => recording.startUs + 20e6,
+      leadUs: 3e6,
+      shows: 'charts',
+      text: () =>
+        'Every dot is one request. Most lie on two lines: about 90 ms through the leader, and about 150 ms through a follower.',
     },
     {
       atUs: ({ recording }) => recording.endUs,
-      leadUs: 4e6,
+      leadUs: 3e6,
       shows: 'charts',
       text: (run) =>
-        `A control plane sends hundreds of requests, and many of them wait for the one before. So the detours add up. It is ready after ${startText(run)}.`,
+        `There are hundreds of requests, and many wait for the one before. So the detours add up. The start takes ${durationText(startUs(run))}.`,
     },
   ],
   attempt: {
-    text: 'The client can find out who leads. Let it send everything there.',
+    guess: estimate(
+      'The apiserver can find out who leads, and send everything there. How long does the start take then?',
+      { 'About 30 s': 30e6, 'About 50 s': 50e6, 'As long as before': 65e6 },
+      startUs,
+    ),
     button: 'Send everything to the leader',
     edits: () => [{ path: 'client.balancer', value: 'pick-leader' }],
     isDone: ({ settings }) => settings.client.balancer.name !== 'round-robin',
     atUs: ({ recording }) => recording.endUs,
     outcome: (run) =>
-      `Now it is ready after ${startText(run)}. The upper line is almost gone. With many more clients the answer can be different: then the leader has to do all the work alone.`,
+      `It takes ${durationText(startUs(run))}, and the upper line is almost gone. With many more clients that can change: then the leader has all the work to do alone.`,
   },
 };

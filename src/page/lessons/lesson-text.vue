@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue';
+import { unbroken } from '../../words/number.js';
 import { memberTextColor } from '../member-color.js';
 import { session } from '../session.js';
 
@@ -8,14 +9,16 @@ const { text } = defineProps<{ text: string }>();
 
 const parts = computed(() => {
   const members = session.run.value?.recording.members ?? [];
-  return text.split(/(\*[^*]+\*|\b[a-z]\d?\b)/).map((part) => {
-    const member = members.indexOf(part);
-    return {
-      text: part.replaceAll('*', ''),
-      isNew: part.startsWith('*'),
-      color: member < 0 ? undefined : memberTextColor(member),
-    };
-  });
+  return unbroken(text)
+    .split(/(\*[^*]+\*|(?<![\w'])[a-z]\d*\b)/)
+    .map((part) => {
+      const member = members.indexOf(part);
+      return {
+        text: part.replaceAll('*', ''),
+        isNew: part.startsWith('*'),
+        color: member < 0 ? undefined : memberTextColor(member),
+      };
+    });
 });
 </script>
 
@@ -33,6 +36,8 @@ b {
 }
 dfn {
   font-style: normal;
+  text-decoration: underline 0.09em var(--pointer);
+  text-underline-offset: 0.18em;
   font-weight: 600;
 }
 </style>

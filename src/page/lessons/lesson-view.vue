@@ -1,117 +1,63 @@
 <script setup lang="ts">
-import { computed, shallowRef, useTemplateRef, watch } from 'vue';
+import { onBeforeUnmount, onMounted, toRef, useTemplateRef, watch } from 'vue';
 import ChartsCard from '../charts/charts-card.vue';
 import ClusterCard from '../cluster/cluster-card.vue';
 import { packShown } from '../navigation/open-place.js';
 import { goTo } from '../navigation/place.js';
-import { playTo } from '../player.js';
-import { session } from '../session.js';
+import { beginStory } from '../story/full-screen.js';
 import TimeCard from '../time/time-card.vue';
-import { LESSONS } from './index.js';
-import type { Lesson } from './lesson.js';
+import GuessLine from './guess-line.vue';
 import LessonText from './lesson-text.vue';
+import { useWalk } from './walk.js';
 
 const props = defineProps<{ name: string; step: number }>();
 
-const { run } = session;
-const number = computed(() =>
-  Math.max(
-    0,
-    LESSONS.findIndex(({ name }) => name === props.name),
-  ),
-);
-const lesson = computed(() => LESSONS[number.value]!);
-const following = computed(() => LESSONS[number.value + 1]);
-/** The last step is the attempt. */
-const steps = computed(() => lesson.value.stops.length + 1);
-const reached = computed(() => Math.min(props.step, steps.value));
-const stop = computed(() => lesson.value.stops[reached.value - 1]);
-/** The run that the lesson explains. It stays the same whatever the reader tries. */
-const original = shallowRef<typeof run.value>();
-const hasTried = computed(
-  () => run.value !== undefined && run.value !== original.value && lesson.value.attempt.isDone(run.value),
-);
-const shows = computed(() => (stop.value ?? lesson.value.stops.at(-1)!).shows ?? 'cluster');
-const onward = computed(() => {
-  if (stop.value !== undefined) return { text: 'Next', href: addressOf(reached.value + 1) };
-  if (following.value === undefined) return { text: 'To the playground', href: '#/' };
-  return { text: `Next lesson: ${following.value.title}`, href: `#/lessons/${following.value.name}` };
-});
+const { lesson, steps, reached, text, guess, solution, shows, look, onward, backHref, hasRun, choose, repeat } =
+  useWalk(toRef(() => props));
 const next = useTemplateRef('next');
-
-async function show(): Promise<void> {
-  const shownLesson = lesson.value;
-  const { stops } = shownLesson;
-  if (!isOriginal(shownLesson)) {
-    if ('schedule' in shownLesson) await session.replay(shownLesson.schedule);
-    else await session.open(shownLesson.scenario);
-  }
-  // Another lesson has been opened meanwhile.
-  if (run.value === undefined || !isOriginal(shownLesson)) return;
-  original.value = run.value;
-  const shown = stop.value ?? stops.at(-1)!;
-  const atUs = shown.atUs(run.value);
-  if (atUs !== undefined) playTo(atUs, stop.value === undefined ? 0 : (shown.leadUs ?? 300_000));
-}
-
-function isOriginal(shown: Lesson): boolean {
-  return 'schedule' in shown ? run.value?.schedule === shown.schedule : run.value?.text === shown.scenario;
-}
-
-function tryIt(): void {
-  const tried = lesson.value;
-  if ('schedule' in tried) void session.replay(tried.attempt.schedule);
-  else void session.edit(tried.attempt.edits(original.value ?? run.value!));
-}
 
 async function openPlayground(): Promise<void> {
   const packed = await packShown();
   if (packed !== undefined) goTo({ kind: 'run', packed });
 }
 
-function addressOf(to: number): string {
-  return `#/lessons/${lesson.value.name}/${to}`;
+function onDigit({ key, ctrlKey, metaKey, altKey, target }: KeyboardEvent): void {
+  if (!(ctrlKey || metaKey || altKey || target instanceof HTMLSelectElement)) choose(Number(key) - 1);
 }
+onMounted(() => addEventListener('keydown', onDigit));
+onBeforeUnmount(() => removeEventListener('keydown', onDigit));
 
-watch([() => props.name, reached], show, { immediate: true });
-watch(hasTried, (isDone) => {
-  if (!isDone) return;
-  const { attempt } = lesson.value;
-  const atUs = attempt.atUs(run.value!);
-  if (atUs !== undefined) playTo(atUs, attempt.leadUs ?? 1_000_000);
-});
 // Enter leads on from here, again and again.
-watch(next, (link) => link?.focus({ preventScroll: true }), { flush: 'post' });
+watch([next, reached], ([link]) => link?.focus({ preventScroll: true }), { flush: 'post' });
 </script>
 
 <template>
-  <article v-if="original" class="lesson">
+  <article v-if="hasRun" class="lesson">
     <section class="told">
       <p class="where">
         <a href="#/lessons">Lessons</a>
         <span>{{ lesson.title }}</span>
       </p>
-      <h1 aria-live="polite">
-        <LessonText v-if="stop" :text="stop.text(original)" />
-        <LessonText v-else-if="hasTried" :text="lesson.attempt.outcome(run!)" />
-        <LessonText v-else :text="lesson.attempt.text" />
-      </h1>
-      <p v-if="!stop" class="attempt">
-        <button type="button" class="control" @click="tryIt">{{ lesson.attempt.button }}</button>
+      <div class="words">
+        <h1 aria-live="polite"><LessonText :text="text ?? '…'" /></h1>
+        <GuessLine class="guess" :guess="guess" :solution="solution" @choose="choose" />
+      </div>
+      <nav aria-label="steps of the lesson">
+        <a ref="next" class="button main" :href="onward.href">{{ onward.text }}</a>
+        <a v-if="reached > 1" class="button quiet" :href="backHref">Back</a>
+        <span class="dots" role="img" :aria-label="`step ${reached} of ${steps.length}`">
+          <i v-for="i in steps.length" :key="i" :class="{ now: i === reached }"></i>
+        </span>
+      </nav>
+      <p class="more">
+        <button v-if="reached === steps.length && lesson.attempt.repeats" type="button" class="plain" @click="repeat">Once more</button>
+        <button type="button" class="plain" @click="beginStory()">Show in full screen</button>
         <button v-if="'scenario' in lesson" type="button" class="plain" @click="openPlayground">Open in the playground</button>
       </p>
-      <nav aria-label="steps of the lesson">
-        <!-- Always the same element, so that it keeps the focus of whoever walks through by keyboard. -->
-        <a ref="next" class="button main" :href="onward.href">{{ onward.text }}</a>
-        <a v-if="reached > 1" class="button quiet" :href="addressOf(reached - 1)">Back</a>
-        <ol class="dots" :aria-label="`step ${reached} of ${steps}`">
-          <li v-for="i in steps" :key="i" :class="{ now: i === reached }"></li>
-        </ol>
-      </nav>
     </section>
     <ChartsCard v-if="shows === 'charts'" />
-    <ClusterCard v-else />
-    <TimeCard class="time" />
+    <ClusterCard v-else :look="look" is-told />
+    <TimeCard class="time" hides-future />
   </article>
 </template>
 
@@ -147,12 +93,20 @@ h1 {
   line-height: 1.5;
   letter-spacing: -0.012em;
   text-wrap: pretty;
-  min-height: 9em;
 }
-.attempt {
+/* As high as the longest text, so that the buttons stay under the pointer. */
+.words {
+  min-height: 244px;
+}
+.guess {
+  margin-top: 16px;
+  font-size: 17px;
+}
+.more {
+  margin-inline: -4px;
   display: flex;
   flex-wrap: wrap;
-  gap: 8px 16px;
+  gap: 0 16px;
 }
 nav {
   display: flex;
@@ -178,19 +132,12 @@ nav {
   background: none;
   color: var(--soft);
 }
-.control {
-  min-height: 40px;
-  color: var(--control);
-  font-weight: 500;
-}
 .dots {
   display: flex;
   gap: 7px;
-  list-style: none;
-  padding: 0;
   margin-inline-start: auto;
 }
-.dots li {
+.dots i {
   width: 7px;
   height: 7px;
   border-radius: 50%;
@@ -213,7 +160,13 @@ nav {
   }
   h1 {
     font-size: 18px;
-    min-height: 0;
+  }
+  .words {
+    min-height: 190px;
+  }
+  .guess {
+    margin-top: 10px;
+    font-size: 15px;
   }
 }
 </style>

@@ -1,6 +1,7 @@
 import type { Edit } from '../../explain/sentence/edit.js';
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import type { ReplayedSchedule } from '../simulate.js';
+import type { StageLook } from '../stage/layout.js';
 
 /** A minute or two about one idea: a run, a few moments of it, and something to try. */
 export type Lesson = ScenarioLesson | CheckLesson;
@@ -11,6 +12,10 @@ interface Told {
   readonly title: string;
   /** What the reader will know afterwards, for the list of lessons. */
   readonly summary: string;
+  /** The words of the field that it explains. The list shows them, and finds the lesson by them. */
+  readonly topics: readonly string[];
+  /** Whether the picture has only the members, without apiserver and logs. */
+  readonly isBare?: boolean;
   readonly stops: readonly Stop[];
 }
 
@@ -28,20 +33,34 @@ export interface CheckLesson extends Told {
 
 /** A moment that the lesson explains. It is found by what happens there, so that it stays right when the model changes. */
 export interface Stop {
+  /** What the reader is asked before this is shown. */
+  readonly guess?: Guess;
   readonly atUs: (run: JudgedRun) => number | undefined;
   /** Explains the picture that the reader sees. `*word*` marks a word that is new. */
   readonly text: (run: JudgedRun) => string;
-  /** How long before the moment the picture begins to move, µs; default 0.3 s. */
+  /** How long before the moment the picture begins to move, µs; default 0.3 s. It never goes back behind the last stop. */
   readonly leadUs?: number;
   /** What stands beside the text; default the cluster. */
   readonly shows?: 'cluster' | 'charts';
+  readonly pointsAt?: StageLook['pointsAt'];
 }
 
-/** Something that the reader changes. */
+/** A question that the run answers. */
+export interface Guess {
+  readonly question: string;
+  readonly options: readonly string[];
+  /** The place of the option that has come true. */
+  readonly answer: (run: JudgedRun) => number;
+}
+
+/** A change of the run, with which the lesson ends. */
 export interface Attempt {
-  readonly text: string;
+  /** Its answer comes from the changed run. */
+  readonly guess: Guess;
   /** Says what the button does. In a scenario, the reader may also do it by hand. */
   readonly button: string;
+  /** Whether doing it again gives yet another run. */
+  readonly repeats?: boolean;
   /** Whether a run shows that the reader has done it. */
   readonly isDone: (run: JudgedRun) => boolean;
   /** What came of it. */
@@ -50,4 +69,37 @@ export interface Attempt {
   readonly atUs: (run: JudgedRun) => number | undefined;
   /** How long before that moment the picture begins to move, µs; default 1 s. */
   readonly leadUs?: number;
+}
+
+/** What is on the screen between two presses of "next". `stop` has the picture: while a question is asked, the last one. */
+export type Step =
+  | { readonly kind: 'stop'; readonly stop: Stop }
+  | { readonly kind: 'question'; readonly stop: Stop; readonly guess: Guess }
+  | { readonly kind: 'outcome'; readonly stop: Stop };
+
+export function stepsOf({ stops, attempt }: Lesson): readonly Step[] {
+  const told = stops.flatMap((stop, i): readonly Step[] => [
+    ...(stop.guess === undefined ? [] : [{ kind: 'question', stop: stops[i - 1]!, guess: stop.guess } as const]),
+    { kind: 'stop', stop },
+  ]);
+  const stop = stops.at(-1)!;
+  return [...told, { kind: 'question', stop, guess: attempt.guess }, { kind: 'outcome', stop }];
+}
+
+/** A question whose options are "Yes" and "No". */
+export function yesOrNo(question: string, isYes: (run: JudgedRun) => boolean): Guess {
+  return { question, options: ['Yes', 'No'], answer: (run) => (isYes(run) ? 0 : 1) };
+}
+
+/** A question for a number. The option that comes closest is right. */
+export function estimate(
+  question: string,
+  options: Readonly<Record<string, number>>,
+  measure: (run: JudgedRun) => number,
+): Guess {
+  const answer = (run: JudgedRun): number => {
+    const misses = Object.values(options).map((value) => Math.abs(value - measure(run)));
+    return misses.indexOf(Math.min(...misses));
+  };
+  return { question, options: Object.keys(options), answer };
 }

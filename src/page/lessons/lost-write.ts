@@ -1,7 +1,7 @@
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { durationText } from '../../words/duration.js';
-import type { ScenarioLesson } from './lesson.js';
-import { electedUs, firstRequest, newLeader, type SeenRequest, struckUs } from './moments.js';
+import { estimate, type ScenarioLesson, yesOrNo } from './lesson.js';
+import { electedUs, firstRequest, newLeader, type SeenRequest, struckUs, tookUs } from './moments.js';
 
 const SCENARIO = `\
 name: lost-write
@@ -34,45 +34,50 @@ stop:
 /** The first write that never got an answer. */
 const lost = (run: JudgedRun): SeenRequest | undefined => firstRequest(run, ({ error }) => error >= 0);
 
+/** How long after the crash the client learnt of it. */
+const noticedUs = (run: JudgedRun): number => (lost(run)?.endedUs ?? Number.NaN) - (struckUs(run) ?? Number.NaN);
+
 export const lostWrite: ScenarioLesson = {
   name: 'lost-write',
   title: 'The write that went to a dead leader',
   summary: 'Why a client can wait for seconds although the cluster works again.',
+  topics: ['request timeout', 'lost write', 'retry'],
   scenario: SCENARIO,
   stops: [
     {
-      atUs: (run) => {
-        const request = lost(run);
-        return request && request.proposedUs + 60_000;
-      },
+      atUs: (run) => (lost(run)?.proposedUs ?? Number.NaN) + 60_000,
       leadUs: 60_000,
       text: () =>
-        'A client writes through m2. m2 does not lead, so it passes the write on to m1. But m1 has just died. m2 does not notice: it has done its part, and waits for the result.',
+        'The apiserver writes through m2, which forwards the write to m1. But m1 has just died. m2 has done its part, and waits for the result.',
     },
     {
-      atUs: electedUs,
-      leadUs: 60_000,
-      text: (run) =>
-        `${newLeader(run)} has been elected, and the cluster works again. The write that was passed on to m1 is lost. Nobody knows of it except the client, which is still waiting.`,
+      atUs: (run) => (electedUs(run) ?? Number.NaN) + 50_000,
+      leadUs: 2e6,
+      text: (run) => `${newLeader(run)} has been elected, and the cluster works again. One request still waits.`,
     },
     {
+      guess: yesOrNo(
+        'Will the new leader finish that write?',
+        (run) => (firstRequest(run, () => true)?.error ?? 0) < 0,
+      ),
       atUs: (run) => lost(run)?.endedUs,
-      leadUs: 500_000,
-      text: (run) => {
-        const { issuedUs = 0, endedUs = 0 } = lost(run) ?? {};
-        return `After ${durationText(endedUs - issuedUs)} the client gives up. It cannot tell whether its write was stored. The cluster has been fine for ${durationText(endedUs - (electedUs(run) ?? 0))}.`;
-      },
+      leadUs: 3e6,
+      text: (run) =>
+        `The write is in no log, and nobody sends it again. After ${durationText(tookUs(lost(run)))} the apiserver gives up. It cannot even tell whether the value was stored.`,
     },
   ],
   attempt: {
-    text: 'Let the client write to the leader itself. When that dies, the connection breaks, and the client notices at once.',
+    guess: estimate(
+      'Let the apiserver write to the leader itself. When does it learn that its write is in trouble?',
+      { 'At once': 0, 'After the election': 1.5e6, 'After 5 s again': 5e6 },
+      noticedUs,
+    ),
     button: 'Send everything to the leader',
     edits: () => [{ path: 'client.balancer', value: 'pick-leader' }],
     isDone: ({ settings }) => settings.client.balancer.name !== 'fixed',
     atUs: (run) => lost(run)?.endedUs,
-    outcome: (run) => {
-      const { endedUs = 0 } = lost(run) ?? {};
-      return `The client gets an error ${durationText(endedUs - (struckUs(run) ?? 0))} after the death of the leader, not 5 s later. It still has to find out whether its write was stored, but it can begin at once.`;
-    },
+    leadUs: 300_000,
+    outcome: (run) =>
+      `The connection breaks, so the error comes ${durationText(noticedUs(run))} after the crash. The apiserver must still find out whether the value was stored, but it can begin now.`,
   },
 };

@@ -1,14 +1,23 @@
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { durationText } from '../../words/duration.js';
-import type { ScenarioLesson } from './lesson.js';
-import { firstRequest, halfWayUs, type SeenRequest, struckUs } from './moments.js';
+import { type ScenarioLesson, yesOrNo } from './lesson.js';
+import {
+  answeringUs,
+  firstRequest,
+  halfWayUs,
+  lastStruckUs,
+  type SeenRequest,
+  struckUs,
+  tookUs,
+  writesAfter,
+} from './moments.js';
 
 const SCENARIO = `\
 name: majority
 
 cluster:
   version: "3.5"
-  members: 3
+  members: 5
   leader: m1
 
 network:
@@ -25,7 +34,8 @@ workload:
   think-time: 300ms
 
 faults:
-  - { at: 3s, action: crash, target: m3 }
+  - { at: 3s, action: crash, target: m4 }
+  - { at: 3s, action: crash, target: m5 }
 
 allow-quorum-loss: true
 
@@ -33,59 +43,73 @@ stop:
   after: 8s
 `;
 
-const firstWrite = (run: JudgedRun): SeenRequest | undefined => firstRequest(run, () => true);
+/** A write while all is well. */
+const earlyWrite = (run: JudgedRun): SeenRequest | undefined =>
+  firstRequest(run, ({ issuedUs }) => issuedUs > run.recording.startUs + 1e6);
 
-/** The first write after m3 died. */
+/** The first write after two members died. */
 const lateWrite = (run: JudgedRun): SeenRequest | undefined =>
   firstRequest(run, ({ issuedUs }) => issuedUs > (struckUs(run) ?? Number.NaN));
 
-const halfWay = (run: JudgedRun, type: string, request = firstWrite(run)): number | undefined =>
+const halfWay = (run: JudgedRun, type: string, request = earlyWrite(run)): number | undefined =>
   halfWayUs(run.recording, { type, afterUs: request?.proposedUs ?? Number.NaN });
+
+const stillWrites = (run: JudgedRun): boolean => writesAfter(run, lastStruckUs(run));
 
 export const majority: ScenarioLesson = {
   name: 'majority',
-  title: 'Why a write needs a majority',
-  summary: 'Why one copy is too few, three are not needed, and two of three are just right.',
+  title: 'Quorum: why a write needs a majority',
+  summary: 'Why one copy is too few, five are not needed, and three of five are just right.',
+  topics: ['quorum', 'log', 'commit', 'replication', 'apiserver'],
   scenario: SCENARIO,
   stops: [
     {
-      atUs: (run) => halfWay(run, 'MsgApp'),
-      leadUs: 90_000,
+      atUs: (run) => (earlyWrite(run)?.proposedUs ?? Number.NaN) + 15_000,
+      leadUs: 40_000,
+      pointsAt: 'clients',
       text: () =>
-        'A client has sent a new value to m1, the leader. So far m1 alone has it. If m1 said "saved" now and then died, the value would be lost. So it sends copies to m2 and m3 first.',
+        'This is the *apiserver*, which keeps the data of Kubernetes in etcd. It has sent a new value to m1, and its request waits for an answer.',
+    },
+    {
+      atUs: (run) => halfWay(run, 'MsgApp'),
+      pointsAt: 'log',
+      text: () =>
+        "The little squares are each member's *log*, its list of changes. Only m1 has the newest one. It is hollow: if m1 died now, it might be lost.",
     },
     {
       atUs: (run) => halfWay(run, 'MsgAppResp'),
-      leadUs: 90_000,
       text: () =>
-        'm2 and m3 have the copy and say so. As soon as one of them is heard, two of three have the value: a *majority*. That is enough, because a new leader needs the votes of two members as well. Any two of three include one that has the value, and it refuses its vote to anybody who lacks it.',
+        'The others store their copies and say so. m1 needs only two answers: three of five are a majority, also called a *quorum*.',
     },
     {
-      atUs: (run) => {
-        const { executedUs = Number.NaN, endedUs = Number.NaN } = firstWrite(run) ?? {};
-        return (executedUs + endedUs) / 2;
-      },
-      leadUs: 90_000,
-      text: () => 'Now m1 says "saved". Whichever single member dies from here on, the value survives.',
+      atUs: (run) => answeringUs(earlyWrite(run)),
+      text: () => 'Now the change is *committed*: m1 fills its square, and answers "saved".',
     },
     {
-      atUs: (run) => halfWay(run, 'MsgAppResp', lateWrite(run)),
-      text: (run) => {
-        const { issuedUs = 0, endedUs = 0 } = lateWrite(run) ?? {};
-        return `m3 has died, and nobody who writes notices: m1 and m2 are still two of three. This write takes ${durationText(endedUs - issuedUs)}, as before. If all three copies were required, everything would stand still now.`;
-      },
+      atUs: (run) => (earlyWrite(run)?.endedUs ?? Number.NaN) + 20_000,
+      text: () =>
+        'Why three? A new leader needs three votes, too. Any three members include one that has the change, and it votes for nobody who lacks it.',
+    },
+    {
+      guess: yesOrNo('Five members, two die. Can one still write?', stillWrites),
+      atUs: (run) => answeringUs(lateWrite(run)),
+      leadUs: 900_000,
+      text: (run) =>
+        `m1, m2 and m3 are still a quorum. The apiserver notices nothing: this write takes ${durationText(tookUs(lateWrite(run)))}, as before.`,
     },
   ],
   attempt: {
-    text: 'What if m2 dies as well? Click it and kill it, or use the button.',
-    button: 'Kill m2, too',
+    guess: yesOrNo('A third member dies, but the leader lives. Can one still write?', stillWrites),
+    button: 'Kill m3, too',
     edits: ({ settings }) => [
-      { path: `faults[${settings.faults.length}]`, value: { at: '5s', action: 'crash', target: 'm2' } },
+      { path: `faults[${settings.faults.length}]`, value: { at: '5s', action: 'crash', target: 'm3' } },
     ],
-    isDone: ({ settings }) => new Set(settings.faults.map(({ target }) => target)).size > 1,
-    atUs: ({ recording }) => recording.endUs,
-    leadUs: 3_000_000,
-    outcome: () =>
-      'm1 is alive and has the new value, but it is the only one. It may not say "saved", so the client waits, and after a while m1 even stops leading. Nothing that was confirmed is lost: when one of the others comes back, work goes on.',
+    isDone: ({ settings }) => new Set(settings.faults.map(({ target }) => target)).size > 2,
+    atUs: (run) => Math.min(run.recording.endUs, lastStruckUs(run) + 900_000),
+    leadUs: 1_200_000,
+    outcome: (run) =>
+      stillWrites(run)
+        ? 'Three members are at work again, and that is a quorum. Writes go on.'
+        : 'Two of five are no quorum. The last square stays hollow and the request waits. Nothing confirmed is lost, but all stands still until a third is back.',
   },
 };

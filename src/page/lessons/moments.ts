@@ -24,6 +24,16 @@ export function struckUs(run: JudgedRun): number | undefined {
   return firstMoment(run, 'fault-struck')?.atUs;
 }
 
+/** A time that lies so long after the first fault. */
+export function afterStrike(laterUs: number): (run: JudgedRun) => number {
+  return (run) => (struckUs(run) ?? Number.NaN) + laterUs;
+}
+
+/** When the last fault struck. */
+export function lastStruckUs({ recording }: JudgedRun): number {
+  return recording.moments.findLast(({ kind }) => kind === 'fault-struck')?.atUs ?? Number.NaN;
+}
+
 /** When the first new leader was elected. */
 export function electedUs(run: JudgedRun): number | undefined {
   return firstMoment(run, 'became-leader')?.atUs;
@@ -54,6 +64,23 @@ export function firstRequest(
     if (fits(request)) return request;
   }
   return undefined;
+}
+
+/** How long a client waited for the end of a request, µs. */
+export function tookUs(request: SeenRequest | undefined): number {
+  return (request?.endedUs ?? Number.NaN) - (request?.issuedUs ?? Number.NaN);
+}
+
+/** When the answer to a request was half way back. */
+export function answeringUs(request: SeenRequest | undefined): number | undefined {
+  return request && Math.round((request.executedUs + request.endedUs) / 2);
+}
+
+/** Whether a write succeeded that was made after this time. */
+export function writesAfter(run: JudgedRun, afterUs: number): boolean {
+  return (
+    firstRequest(run, ({ issuedUs, entry, error }) => issuedUs > afterUs && entry > 0 && error === -1) !== undefined
+  );
 }
 
 /** When a message was half way: the first one of these types sent after `afterUs`. */

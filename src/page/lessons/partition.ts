@@ -1,6 +1,7 @@
+import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { durationText } from '../../words/duration.js';
-import type { ScenarioLesson } from './lesson.js';
-import { electedUs, firstMoment, newLeader, struckUs } from './moments.js';
+import { type ScenarioLesson, yesOrNo } from './lesson.js';
+import { electedUs, firstMoment, newLeader } from './moments.js';
 
 const SCENARIO = `\
 name: partition
@@ -25,53 +26,67 @@ workload:
   arrivals: even
 
 faults:
-  - { at: 1s, action: partition, target: m3, for: 3s }
+  - { at: 1s, action: partition, target: m3, for: 4s }
 
 stop:
   after: 14s
 `;
 
+const stepDown = (run: JudgedRun) => firstMoment(run, 'stepped-down', ({ member }) => member === 'm1');
+const keepsLeader = (run: JudgedRun): boolean => stepDown(run) === undefined;
+
 export const partition: ScenarioLesson = {
   name: 'partition',
-  title: 'The member that came back too loudly',
-  summary: 'How a member without contact can bring down a healthy leader, and how PreVote prevents it.',
+  title: 'Back from a partition, too loudly',
+  summary: 'How a follower that was cut off brings down a healthy leader, and how PreVote prevents it.',
+  topics: ['partition', 'PreVote', 'disruptive member'],
   scenario: SCENARIO,
   stops: [
     {
-      atUs: (run) => firstMoment(run, 'campaigned')?.atUs,
+      atUs: (run) => (firstMoment(run, 'campaigned')?.atUs ?? Number.NaN) + 12_000,
+      leadUs: 2e6,
       text: () =>
-        'm3 is cut off from m1 and m2. It cannot tell whether they are dead or only out of reach. So it does what it always does when the leader is silent: it asks for votes. Nobody hears it.',
+        'This time a follower is cut off. m3 cannot tell a dead leader from one that is out of reach, so it asks for votes. Nobody hears it.',
     },
     {
-      atUs: (run) => firstMoment(run, 'fault-ended')?.atUs,
-      leadUs: 300_000,
-      text: () =>
-        'Elections are numbered; the number is called the *term*. Each time m3 asks in vain, its term grows. m1 and m2 have worked on without it. Now the connection is back.',
+      atUs: (run) => (firstMoment(run, 'fault-ended')?.atUs ?? Number.NaN) - 1000,
+      leadUs: 2e6,
+      text: () => 'Each time m3 asks in vain, its term grows. m1 and m2 are a quorum, and work on in the old term.',
     },
     {
-      atUs: (run) => firstMoment(run, 'stepped-down', ({ member }) => member === 'm1')?.atUs,
-      leadUs: 100_000,
+      guess: yesOrNo(
+        'Now the network is repaired. Nothing was ever wrong with m1. Does it simply go on leading?',
+        keepsLeader,
+      ),
+      atUs: (run) => stepDown(run)?.atUs,
+      leadUs: 1e6,
       text: () =>
-        'm1 hears from m3 and sees a higher term than its own. It must assume that a newer leader exists somewhere, and gives up, although nothing was wrong with it.',
+        'm1 hears from m3, and sees a higher term than its own. It must assume that there is a newer leader somewhere, and gives up.',
     },
     {
       atUs: electedUs,
-      leadUs: 100_000,
+      leadUs: 2e6,
       text: (run) => {
-        const downUs = firstMoment(run, 'stepped-down')?.atUs ?? 0;
-        return `Until ${newLeader(run)} was elected, nobody could write for ${durationText((electedUs(run) ?? 0) - downUs)}. A member that was not even needed has interrupted everybody.`;
+        const winner = newLeader(run);
+        const gap = durationText((electedUs(run) ?? 0) - (stepDown(run)?.atUs ?? 0));
+        return `Until ${winner} was elected${winner === 'm1' ? ' again' : ''}, nobody could write for ${gap}. A member that was not even needed has interrupted everybody.`;
       },
     },
   ],
   attempt: {
-    text: 'The remedy is called *PreVote*: a member first asks whether it would get votes, and raises its term only then.',
+    guess: yesOrNo(
+      'With *PreVote*, a member first asks whether it would get votes, and raises its term only then. Does m1 go on leading now?',
+      keepsLeader,
+    ),
     button: 'Turn on PreVote',
     edits: () => [{ path: 'cluster.raft.pre-vote', value: true }],
     isDone: ({ settings }) => settings.cluster.members.every(({ raft }) => raft.preVote),
-    atUs: (run) => (struckUs(run) ?? Number.NaN) + 4e6,
+    atUs: (run) =>
+      firstMoment(run, 'leader-changed', ({ member, leader }) => member === 'm3' && leader !== undefined)?.atUs,
+    leadUs: 3e6,
     outcome: (run) =>
-      electedUs(run) === undefined
-        ? 'm3 came back quietly. It had asked, got no promise, and kept its term. m1 has led all the time, and m3 follows it again. etcd does this by default since version 3.5.'
+      keepsLeader(run)
+        ? 'm3 asked, got no promise, and kept its term. So it comes back quietly. etcd does this by default since version 3.5.'
         : 'There was an election all the same: PreVote does not help against everything.',
   },
 };

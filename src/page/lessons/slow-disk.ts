@@ -1,7 +1,7 @@
+import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { durationText } from '../../words/duration.js';
-import { electionsOf } from '../stage/elections.js';
-import type { ScenarioLesson } from './lesson.js';
-import { electedUs, firstMoment, newLeader, struckUs } from './moments.js';
+import { type ScenarioLesson, yesOrNo } from './lesson.js';
+import { afterStrike, electedUs, firstMoment, newLeader, struckUs } from './moments.js';
 
 const SCENARIO = `\
 name: slow-disk
@@ -32,47 +32,46 @@ stop:
   after: 9s
 `;
 
+const keepsLeader = (run: JudgedRun): boolean => electedUs(run) === undefined;
+
 export const slowDisk: ScenarioLesson = {
   name: 'slow-disk',
   title: 'A slow disk topples a leader',
   summary: 'Why a computer that works, but answers late, is treated like a dead one.',
+  topics: ['fsync', 'WAL', 'grey failure'],
   scenario: SCENARIO,
   stops: [
     {
-      atUs: (run) => (struckUs(run) ?? Number.NaN) + 400_000,
-      leadUs: 700_000,
+      atUs: afterStrike(120_000),
+      leadUs: 500_000,
       text: () =>
-        'Every member writes a change to its disk before it counts as stored. Now the disk of m1, the leader, gets into trouble: each write to it takes 3 s longer. m1 itself is fine, and waits.',
+        "A change counts as stored only when it is on the disk. Now m1's disk gets into trouble: each write to it takes 3 s longer.",
     },
     {
+      guess: yesOrNo('m1 itself is fine, and so is its network. Will it stay the leader?', keepsLeader),
       atUs: (run) => firstMoment(run, 'campaigned')?.atUs,
+      leadUs: 2e6,
       text: (run) => {
         const { atUs = 0, member } = firstMoment(run, 'campaigned') ?? {};
-        return `While m1 waits for its disk, it does not tell the others that it is still there. They cannot know the reason. ${durationText(atUs - (struckUs(run) ?? 0))} after the trouble began, ${member} asks for votes.`;
+        return `While m1 waits for its disk, it sends no heartbeats. To the others, that looks just like death. After ${durationText(atUs - (struckUs(run) ?? 0))}, ${member} asks for votes.`;
       },
     },
     {
       atUs: electedUs,
-      leadUs: 50_000,
       text: (run) =>
-        `${newLeader(run)} leads. The cluster does not wait for its slowest member: a majority with good disks is enough to go on.`,
-    },
-    {
-      atUs: (run) => firstMoment(run, 'stepped-down', ({ member }) => member === 'm1')?.atUs,
-      leadUs: 200_000,
-      text: (run) =>
-        `m1's disk has answered at last. m1 still believes that it leads, until it hears of the newer election. It gives up at once and follows ${newLeader(run)}. At no time could both of them confirm writes.`,
+        `${newLeader(run)} leads. The cluster does not wait for its slowest member: a quorum with good disks is enough to go on.`,
     },
   ],
   attempt: {
-    text: 'How much trouble does a leader survive? Let each write take only 0.3 s longer.',
+    guess: yesOrNo('Let each write to the disk take only 0.3 s longer. Does m1 stay the leader now?', keepsLeader),
     button: 'Make the disk a little slow',
     edits: () => [{ path: 'faults[0].extra', value: '300ms' }],
     isDone: ({ settings }) => settings.faults[0]?.options['extra'] !== '3s',
-    atUs: (run) => (struckUs(run) ?? Number.NaN) + 2e6,
+    atUs: afterStrike(2e6),
+    leadUs: 2e6,
     outcome: (run) =>
-      electionsOf(run.recording).length === 0
-        ? 'm1 stays the leader: the others hear from it before they lose patience. That is not only good. Now every write waits for the slow disk, and nobody takes over.'
+      keepsLeader(run)
+        ? 'The heartbeats come late, but before the rings are empty. That is not only good: now every write waits for the slow disk, and nobody takes over.'
         : 'That is still too slow: the others lose patience and elect a new leader.',
   },
 };

@@ -2,8 +2,8 @@ import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { durationText } from '../../words/duration.js';
 import { countWord } from '../../words/number.js';
 import { electionsOf } from '../stage/elections.js';
-import type { ScenarioLesson } from './lesson.js';
-import { electedUs, firstMoment, halfWayUs, newLeader } from './moments.js';
+import { type ScenarioLesson, yesOrNo } from './lesson.js';
+import { afterStrike, electedUs, firstMoment, halfWayUs, newLeader } from './moments.js';
 
 const SCENARIO = `\
 name: split-vote
@@ -35,47 +35,62 @@ stop:
   after: 7s
 `;
 
+const campaignsIn = ({ recording }: JudgedRun): number => electionsOf(recording)[0]?.campaigns ?? 0;
+
 export const splitVote: ScenarioLesson = {
   name: 'split-vote',
   title: 'A split vote',
   summary: 'What happens when two members want to lead at the same time, and how chance settles it.',
+  topics: ['candidate', 'random timeout', 'tie'],
+  isBare: true,
   scenario: SCENARIO,
   stops: [
     {
-      atUs: (run) => secondCandidate(run)?.atUs,
+      atUs: afterStrike(500_000),
+      leadUs: 800_000,
+      text: () => 'The leader has died again. But this time, by chance, the two rings are almost the same length.',
+    },
+    {
+      atUs: (run) => (secondCandidate(run)?.atUs ?? Number.NaN) + 4000,
       text: (run) => {
         const [first, second] = [firstMoment(run, 'campaigned'), secondCandidate(run)];
         const gapUs = (second?.atUs ?? 0) - (first?.atUs ?? 0);
-        return `m1 has died. ${first?.member} has asked for votes, but its question is still on the way. Only ${durationText(gapUs)} later, ${second?.member} loses patience and asks as well.`;
+        return `${first?.member} asks for votes. Only ${durationText(gapUs)} later, before the question has arrived, ${second?.member} asks as well. Now there are two *candidates*.`;
       },
-      leadUs: 150_000,
+      leadUs: 2e6,
     },
     {
+      guess: yesOrNo(
+        'Will one of them win this term?',
+        (run) => firstMoment(run, 'became-leader')?.term === secondCandidate(run)?.term,
+      ),
       atUs: (run) =>
         halfWayUs(run.recording, { type: 'MsgVoteResp', afterUs: secondCandidate(run)?.atUs ?? Number.NaN }),
-      leadUs: 30_000,
       text: () =>
-        'Each of them has already voted for itself and has no vote left, so both refuse. One vote out of three each: nobody has a majority. This is a *split vote*.',
+        'Each has already voted for itself, so both refuse. One vote each is no majority. This is a *split vote*.',
     },
     {
       atUs: electedUs,
-      leadUs: 120_000,
+      leadUs: 2e6,
       text: (run) =>
-        `If both tried again at once, they would get in each other's way for ever. So each waits for a time that it draws at random. ${newLeader(run)} was ready first, was alone this time, and won.`,
+        `If both waited equally long, they would tie for ever. So each has drawn a new ring at random. ${newLeader(run)} had the shorter one, and won the next term.`,
     },
   ],
   attempt: {
-    text: 'Is this rare? Run it again with other random numbers, a few times.',
+    guess: yesOrNo(
+      'The same crash, with other random numbers. Will the vote be split again?',
+      (run) => campaignsIn(run) > 1,
+    ),
     button: 'Other random numbers',
+    repeats: true,
     edits: ({ settings }) => [{ path: 'seed', value: Number(settings.seed) + 1 }],
     isDone: ({ settings }) => settings.seed !== '11',
     atUs: electedUs,
-    outcome: ({ recording }) => {
-      const { campaigns } = electionsOf(recording)[0] ?? { campaigns: 0 };
-      return campaigns === 1
-        ? 'This time one member was early enough to be alone, as usual. The waiting times differ by up to a second, and a question arrives after 30 ms, so votes are seldom split.'
-        : `This time it took ${countWord(campaigns)} requests for votes until somebody won. It does happen, but seldom.`;
-    },
+    leadUs: 2e6,
+    outcome: (run) =>
+      campaignsIn(run) === 1
+        ? 'One member was early enough to be alone, as usual. The rings differ by up to a second, and a question arrives after 30 ms.'
+        : `This time it took ${countWord(campaignsIn(run))} requests for votes until somebody won. It does happen, but seldom.`,
   },
 };
 

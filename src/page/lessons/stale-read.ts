@@ -1,8 +1,8 @@
 import { valueAt } from '../../explain/recording/lookup.js';
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { counted, countWord } from '../../words/number.js';
-import type { ScenarioLesson } from './lesson.js';
-import { firstMoment, firstRequest, type SeenRequest, struckUs } from './moments.js';
+import { type ScenarioLesson, yesOrNo } from './lesson.js';
+import { afterStrike, answeringUs, firstMoment, firstRequest, type SeenRequest, struckUs } from './moments.js';
 
 const SCENARIO = `\
 name: stale-read
@@ -57,27 +57,35 @@ export function staleRead(run: JudgedRun): SeenRequest | undefined {
   );
 }
 
+/** Whether the member without contact answered a read before it was connected again. */
+function answersAlone(run: JudgedRun): boolean {
+  const [fromUs, toUs] = [struckUs(run) ?? Number.NaN, firstMoment(run, 'fault-ended')?.atUs ?? Number.NaN];
+  const isAnswered = ({ member, issuedUs, endedUs, error }: SeenRequest): boolean =>
+    member === CUT_OFF && error < 0 && issuedUs > fromUs && endedUs < toUs;
+  return firstRequest(run, isAnswered) !== undefined;
+}
+
 export const staleReadLesson: ScenarioLesson = {
   name: 'stale-read',
-  title: 'Old answers',
+  title: 'Stale reads: quick answers may be old',
   summary: 'Why a fast read may return old data, and what it costs to be sure.',
+  topics: ['stale read', 'linearizable', 'serializable', 'CAP', 'consistency'],
   scenario: SCENARIO,
   stops: [
     {
-      atUs: (run) => (struckUs(run) ?? Number.NaN) + 400_000,
-      leadUs: 500_000,
+      atUs: afterStrike(650_000),
+      leadUs: 1e6,
+      pointsAt: 'log',
       text: () =>
-        'm3 has lost contact with m1 and m2, but clients still reach it. The other two are a majority and go on storing new values. m3 learns nothing of them: its row of changes stands still.',
+        'm3 has lost contact with m1 and m2, but the apiserver still reaches it. The other two go on storing changes, and the log of m3 falls behind.',
     },
     {
-      atUs: (run) => {
-        const { executedUs = Number.NaN, endedUs = Number.NaN } = staleRead(run) ?? {};
-        return (executedUs + endedUs) / 2;
-      },
+      guess: yesOrNo('The apiserver asks m3 for a value, with the quick kind of read. Does m3 answer?', answersAlone),
+      atUs: (run) => answeringUs(staleRead(run)),
       leadUs: 40_000,
       text: (run) => {
         const read = staleRead(run);
-        return `A client reads from m3, and gets an answer at once. But m3 lacks the last ${countWord(read ? missingWrites(run, read) : 0)} writes. This is a *stale read*: quick, perhaps old, and nothing in the answer says so.`;
+        return `It answers at once, although it lacks the last ${countWord(read ? missingWrites(run, read) : 0)} writes. This is a *stale read*, and nothing in the answer says so.`;
       },
     },
     {
@@ -88,21 +96,25 @@ export const staleReadLesson: ScenarioLesson = {
       },
       leadUs: 100_000,
       text: () =>
-        'm3 is connected again and receives everything that it missed. From now on its answers are as new as those of the others, until the next time.',
+        'm3 is connected again and receives what it has missed. Its answers are as new as those of the others, until the next time.',
     },
   ],
   attempt: {
-    text: 'A client can ask for a read that is never old. The member then asks the leader first how much it must know.',
+    guess: yesOrNo(
+      'A *linearizable* read is never old: the member first asks the leader how much it must know. Does m3 answer those while it is cut off?',
+      answersAlone,
+    ),
     button: 'Ask for reads that are never old',
     edits: () => [{ path: 'workload.operations', value: { put: 1, lget: 1 } }],
     isDone: ({ recording }) => !recording.requests.kinds.includes('stale read'),
-    atUs: (run) => (struckUs(run) ?? Number.NaN) + 1.5e6,
+    atUs: afterStrike(2.5e6),
+    leadUs: 2.5e6,
     outcome: (run) => {
       const { columns, kinds } = run.recording.requests;
       const late = columns.kind.filter(
         (kind, row) => kinds[kind] === 'read' && !(columns.endedUs[row]! - columns.issuedUs[row]! < 500_000),
       ).length;
-      return `No answer is old now. But while m3 had no contact, it could not answer at all: ${counted(late, 'read')} had to wait or failed. Fresh, or always available: during a partition, a read cannot be both.`;
+      return `No answer is old now, but ${counted(late, 'read')} had to wait or failed. Always fresh, or always available: during a partition, a read cannot be both.`;
     },
   },
 };

@@ -1,7 +1,7 @@
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { durationText } from '../../words/duration.js';
-import type { ScenarioLesson } from './lesson.js';
-import { firstRequest, halfWayUs, type SeenRequest } from './moments.js';
+import { estimate, type ScenarioLesson } from './lesson.js';
+import { answeringUs, firstRequest, halfWayUs, type SeenRequest, tookUs } from './moments.js';
 
 const SCENARIO = `\
 name: three-delays
@@ -29,55 +29,57 @@ workload:
 const through = (run: JudgedRun, member: 'leader' | 'follower'): SeenRequest | undefined =>
   firstRequest(run, (request) => (request.member === 0) === (member === 'leader'));
 
-const tookText = (request: SeenRequest | undefined): string =>
-  durationText((request?.endedUs ?? 0) - (request?.issuedUs ?? 0));
+const meanUs = ({ result }: JudgedRun): number => (result.metrics['wait_mean']?.value ?? Number.NaN) * 1000;
+
+const SHORT = { '100 ms': 100_000, '200 ms': 200_000, '300 ms': 300_000 };
+const LONG = { '300 ms': 300_000, '400 ms': 400_000, '500 ms': 500_000 };
 
 export const threeDelays: ScenarioLesson = {
   name: 'three-delays',
-  title: 'Why a write takes three delays, or five',
-  summary: 'Which messages a write waits for, and what a detour costs.',
+  title: 'How long a write takes',
+  summary: 'Which messages a write waits for, and what a detour through a follower costs.',
+  topics: ['latency', 'round trip', 'forwarding'],
   scenario: SCENARIO,
   stops: [
     {
-      atUs: (run) =>
-        halfWayUs(run.recording, { type: 'MsgApp', afterUs: through(run, 'leader')?.proposedUs ?? Number.NaN }),
-      leadUs: 50_000,
+      atUs: (run) => (through(run, 'leader')?.proposedUs ?? Number.NaN) + 15_000,
+      leadUs: 15_000,
       text: () =>
-        'A client has sent a new value to m1, the leader. If m1 confirmed it now and then died, the value would be lost. So it sends copies to m2 and m3 first. Every message from a member takes 100 ms here.',
+        'These members are far away: whatever they send takes 100 ms to arrive. A write has just reached m1, the leader.',
     },
     {
+      guess: estimate('How long until the apiserver has its answer?', SHORT, (run) => tookUs(through(run, 'leader'))),
+      atUs: (run) => answeringUs(through(run, 'leader')),
+      text: (run) =>
+        `The copy, the reply to it, and the answer: three messages, one after another. That makes ${durationText(tookUs(through(run, 'leader')))}.`,
+    },
+    {
+      guess: estimate('The next write goes to m2, a follower. How long will that one take?', LONG, (run) =>
+        tookUs(through(run, 'follower')),
+      ),
       atUs: (run) =>
-        halfWayUs(run.recording, { type: 'MsgAppResp', afterUs: through(run, 'leader')?.proposedUs ?? Number.NaN }),
-      leadUs: 90_000,
-      text: () =>
-        'Both have stored the copy and say so. One answer would be enough: with m1, two of three would have the value, a *majority*. Whoever leads next needs votes from a majority, too, so at least one voter will know the value.',
-    },
-    {
-      atUs: (run) => {
-        const { executedUs = Number.NaN, endedUs = Number.NaN } = through(run, 'leader') ?? {};
-        return (executedUs + endedUs) / 2;
-      },
-      leadUs: 90_000,
-      text: (run) =>
-        `Only now does m1 confirm. Copy, answer, confirmation: three messages one after another, ${tookText(through(run, 'leader'))} in all. That is the price of a value that survives the death of any one member.`,
-    },
-    {
-      atUs: (run) => {
-        const request = through(run, 'follower');
-        return halfWayUs(run.recording, { type: 'MsgProp', afterUs: request?.proposedUs ?? Number.NaN });
-      },
+        halfWayUs(run.recording, { type: 'MsgProp', afterUs: through(run, 'follower')?.proposedUs ?? Number.NaN }),
       leadUs: 50_000,
+      text: () => 'A follower may not decide anything, so m2 *forwards* the write to m1. That is one message more.',
+    },
+    {
+      atUs: (run) => answeringUs(through(run, 'follower')),
+      leadUs: 400_000,
       text: (run) =>
-        `The next write goes to m2. It may not decide anything, so it passes the write on to m1, and it is also the last to learn that the write is safe. That makes five messages instead of three, and ${tookText(through(run, 'follower'))}.`,
+        `And m2 may only answer when m1 has told it that the write is committed. Five messages instead of three: ${durationText(tookUs(through(run, 'follower')))}.`,
     },
   ],
   attempt: {
-    text: 'Two of three writes take the detour. Let the client send everything to the leader.',
+    guess: estimate(
+      'Two writes in three take this detour, so the average is 430 ms. What is it if all go straight to the leader?',
+      SHORT,
+      meanUs,
+    ),
     button: 'Send everything to the leader',
     edits: () => [{ path: 'client.balancer', value: 'pick-leader' }],
     isDone: ({ settings }) => settings.client.balancer.name !== 'round-robin',
     atUs: ({ recording }) => recording.endUs,
-    outcome: ({ result }) =>
-      `Now a write takes ${durationText((result.metrics['wait_mean']?.value ?? 0) * 1000)} on average, three messages each time.`,
+    outcome: (run) =>
+      `Now a write takes ${durationText(meanUs(run))} on average. No trick gets below three messages: they are the price of a quorum.`,
   },
 };

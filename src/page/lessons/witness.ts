@@ -1,6 +1,7 @@
+import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { durationText } from '../../words/duration.js';
-import type { ScenarioLesson } from './lesson.js';
-import { electedUs, newLeader, struckUs } from './moments.js';
+import { type ScenarioLesson, yesOrNo } from './lesson.js';
+import { afterStrike, electedUs, lastStruckUs, newLeader, struckUs, writesAfter } from './moments.js';
 
 const SCENARIO = `\
 name: witness
@@ -36,38 +37,42 @@ stop:
   after: 8s
 `;
 
+const writesAgain = (run: JudgedRun): boolean => writesAfter(run, lastStruckUs(run));
+
 export const witness: ScenarioLesson = {
   name: 'witness',
   title: 'Two data centres and a witness',
   summary: 'Why two places are not enough to survive the loss of one.',
+  topics: ['zone', 'region', 'disaster', 'tie-breaker'],
   scenario: SCENARIO,
   stops: [
     {
-      atUs: (run) => (struckUs(run) ?? Number.NaN) - 50_000,
+      atUs: afterStrike(-50_000),
       leadUs: 600_000,
       text: () =>
-        'Two data centres, north and south, have two members each. A fifth member, w, stands in a third place. If one data centre fails, its vote helps the other to a majority: it is a *witness*.',
+        'Two data centres, north and south, have two members each. A fifth member, w, stands alone in a third place. It is the *witness*.',
     },
     {
-      atUs: (run) => (struckUs(run) ?? Number.NaN) + 300_000,
-      leadUs: 350_000,
-      text: () =>
-        'The north loses its power, and a1, the leader, with it. Three of five members are left: b1, b2 and w. That is still a majority.',
+      guess: yesOrNo('The north will lose its power, and the leader with it. Can one write afterwards?', writesAgain),
+      atUs: afterStrike(400_000),
+      leadUs: 450_000,
+      text: () => 'The north is gone. Three of five members are left: b1, b2 and w. That is still a quorum.',
     },
     {
       atUs: electedUs,
-      leadUs: 60_000,
+      leadUs: 2e6,
       text: (run) =>
-        `${newLeader(run)} has three votes, one of them from w, and leads. ${durationText((electedUs(run) ?? 0) - (struckUs(run) ?? 0))} after the loss of a whole data centre, writes work again.`,
+        `${newLeader(run)} has all three votes, and leads. ${durationText((electedUs(run) ?? 0) - (struckUs(run) ?? 0))} after the loss of a whole data centre, writes work again.`,
     },
   ],
   attempt: {
-    text: 'Is the witness worth a third place? Take it away, and let the north fail again.',
+    guess: yesOrNo('A third place costs money. Without the witness, can the south go on alone?', writesAgain),
     button: 'Remove the witness',
     edits: () => [{ path: 'cluster.members', value: ['a1', 'a2', 'b1', 'b2'] }, { path: 'network.zones.of.w' }],
     isDone: ({ settings }) => settings.cluster.members.length < 5,
-    atUs: ({ recording }) => recording.endUs,
+    atUs: afterStrike(3e6),
+    leadUs: 3_200_000,
     outcome: () =>
-      'Two of four members are left. Two is not more than half, so nobody may lead, and nothing can be written. From the south, a dead north looks the same as a cut cable: if each half went on alone, there would be two truths.',
+      'Two of four are not more than half. From the south, a dead north looks the same as a cut cable: if each half went on alone, there would be two truths.',
   },
 };

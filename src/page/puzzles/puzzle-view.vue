@@ -1,7 +1,255 @@
 <script setup lang="ts">
-defineProps<{ name: string }>();
+import { computed, onBeforeUnmount, onMounted, ref, shallowRef, watch } from 'vue';
+import { counted } from '../../words/number.js';
+import { onKey } from '../cluster/keys.js';
+import PlayControls from '../cluster/play-controls.vue';
+import StagePicture from '../cluster/stage-picture.vue';
+import LessonText from '../lessons/lesson-text.vue';
+import { player, playTo } from '../player.js';
+import { type PlayedRun, session } from '../session.js';
+import TimeCard from '../time/time-card.vue';
+import { PUZZLES } from './index.js';
+import { type Choice, type Finding, firstChoice, gradeOf, type Knob, type Trial } from './puzzle.js';
+import PuzzleKnob from './puzzle-knob.vue';
+import { markSolved } from './solved.js';
+
+const props = defineProps<{ name: string }>();
+
+const number = computed(() =>
+  Math.max(
+    0,
+    PUZZLES.findIndex(({ name }) => name === props.name),
+  ),
+);
+const puzzle = computed(() => PUZZLES[number.value]!);
+const following = computed(() => PUZZLES[number.value + 1]);
+const choice = shallowRef<Choice>(firstChoice(puzzle.value));
+const trials = computed(() => puzzle.value.trials(choice.value));
+/** Undefined until the present choice has been run. */
+const results = shallowRef<readonly (Trial & Finding)[]>();
+const isJudging = ref(false);
+const grade = computed(() => results.value && gradeOf(puzzle.value, choice.value, results.value));
+const headline = computed(() => {
+  const { cost } = puzzle.value;
+  if (grade.value === 'wasteful')
+    return `That works, but it can be done with fewer than ${counted(cost!.of(choice.value), cost!.unit)}.`;
+  return grade.value === 'solved' ? 'Solved.' : 'Not yet.';
+});
+const hasStage = computed(() => session.run.value?.settings.name === puzzle.value.name && trials.value.length > 0);
+
+/** Counts what has been begun, so that whatever has been overtaken can tell. */
+let turn = 0;
+
+/** @returns undefined if something else has been opened meanwhile */
+async function open({ scenario }: Trial, own: number): Promise<PlayedRun | undefined> {
+  player.isPlaying.value = false;
+  if (session.run.value?.text !== scenario || session.text.value !== scenario) await session.open(scenario);
+  return own === turn && session.run.value?.text === scenario ? session.run.value : undefined;
+}
+
+async function preview(): Promise<void> {
+  const own = ++turn;
+  results.value = undefined;
+  isJudging.value = false;
+  const run = trials.value[0] && (await open(trials.value[0], own));
+  if (run !== undefined) playTo(run.recording.startUs + puzzle.value.previewUs, 0);
+}
+
+async function judge(): Promise<void> {
+  const own = ++turn;
+  isJudging.value = true;
+  const found: (Trial & Finding)[] = [];
+  for (const trial of trials.value) {
+    const run = await open(trial, own);
+    if (run === undefined) break;
+    found.push({ ...trial, ...puzzle.value.judge(run) });
+  }
+  if (own !== turn) return;
+  isJudging.value = false;
+  if (found.length < trials.value.length) return;
+  results.value = found;
+  if (grade.value === 'solved') markSolved(puzzle.value.name);
+  await watchTrial(found.find(({ isPassed }) => !isPassed) ?? found[0]!);
+}
+
+async function watchTrial(result: Trial & Finding): Promise<void> {
+  if ((await open(result, ++turn)) !== undefined) playTo(result.toUs, result.toUs - result.fromUs);
+}
+
+function pick({ name, options, picksMembers }: Knob, value: string): void {
+  const chosen = choice.value[name]!;
+  const toggled = Object.keys(options).filter((each) => chosen.includes(each) !== (each === value));
+  choice.value = { ...choice.value, [name]: picksMembers ? toggled : [value] };
+}
+
+function pickMember(member: number): void {
+  const knob = puzzle.value.knobs.find(({ picksMembers }) => picksMembers);
+  if (knob !== undefined) pick(knob, session.run.value!.recording.members[member]!);
+}
+
+watch(puzzle, (now) => (choice.value = firstChoice(now)), { flush: 'sync' });
+watch(choice, preview, { immediate: true });
+onMounted(() => addEventListener('keydown', onKey));
+onBeforeUnmount(() => {
+  turn++;
+  removeEventListener('keydown', onKey);
+});
 </script>
 
 <template>
-  <p>There is no puzzle "{{ name }}". <a href="#/lessons">To the lessons</a></p>
+  <article class="puzzle">
+    <section class="task">
+      <p class="where">
+        <a href="#/lessons">Lessons</a>
+        <span>Puzzle {{ number + 1 }} of {{ PUZZLES.length }}: {{ puzzle.title }}</span>
+      </p>
+      <h1><LessonText :text="puzzle.task" /></h1>
+      <form :key="puzzle.name" @submit.prevent="judge">
+        <PuzzleKnob v-for="knob in puzzle.knobs" :key="knob.name" :knob="knob" :chosen="choice[knob.name]!" @pick="(value) => pick(knob, value)" />
+        <div class="run">
+          <button type="submit" class="main" :disabled="trials.length === 0">{{ isJudging ? 'Running …' : 'Run it' }}</button>
+          <details>
+            <summary>A hint</summary>
+            {{ puzzle.hint }}
+          </details>
+        </div>
+      </form>
+      <div class="result" role="status">
+        <template v-if="results">
+          <h2 :class="grade">{{ headline }}</h2>
+          <ul>
+            <li v-for="result in results" :key="result.name" :class="result.isPassed ? 'passed' : 'failed'">
+              <svg viewBox="0 0 12 12" role="img" :aria-label="result.isPassed ? 'passed' : 'failed'">
+                <path :d="result.isPassed ? 'M1.5 6.5l3 3 6-7' : 'M2 2l8 8M10 2l-8 8'" />
+              </svg>
+              <span><b v-if="result.name">{{ result.name }}.</b> {{ result.text }}</span>
+              <button type="button" class="plain" :aria-label="`watch: ${result.name || 'the run'}`" @click="watchTrial(result)">watch</button>
+            </li>
+          </ul>
+          <template v-if="grade === 'solved'">
+            <p>{{ puzzle.moral }}</p>
+            <a v-if="following" :href="`#/puzzles/${following.name}`">Next puzzle: {{ following.title }}</a>
+            <a v-else href="#/">That was the last one. Now ask your own questions in the playground</a>
+          </template>
+        </template>
+      </div>
+    </section>
+    <section class="card" aria-label="the cluster of the puzzle">
+      <template v-if="hasStage">
+        <StagePicture :look="{ isBare: puzzle.isBare }" @pick="pickMember" />
+        <PlayControls v-if="results" :pointed="undefined" is-fixed />
+      </template>
+      <p v-else class="empty">{{ trials.length === 0 ? 'A cluster needs at least one member.' : '' }}</p>
+    </section>
+    <TimeCard v-if="hasStage && results" class="time" />
+  </article>
 </template>
+
+<style scoped>
+.puzzle {
+  display: grid;
+  grid-template-columns: minmax(0, 1fr) minmax(0, 1.25fr);
+  gap: 0 48px;
+  align-items: start;
+}
+.puzzle .time {
+  grid-column: 1 / -1;
+  position: static;
+}
+.task,
+form,
+.result {
+  display: grid;
+  gap: 12px;
+}
+.task {
+  gap: 20px;
+}
+.where {
+  display: flex;
+  gap: 16px;
+  font-weight: 600;
+}
+.where a {
+  color: var(--soft);
+  font-weight: 400;
+}
+h1 {
+  font-size: 25px;
+  font-weight: 400;
+  line-height: 1.4;
+  letter-spacing: -0.012em;
+  text-wrap: pretty;
+}
+.run {
+  display: flex;
+  gap: 20px;
+  align-items: baseline;
+  margin-top: 6px;
+}
+.main {
+  flex: none;
+  min-width: 112px;
+  min-height: 40px;
+  border-radius: 10px;
+}
+.main:disabled {
+  opacity: 0.4;
+}
+summary {
+  color: var(--soft);
+  cursor: pointer;
+}
+h2 {
+  font-size: 22px;
+  font-weight: 650;
+  line-height: 1.3;
+  letter-spacing: -0.015em;
+}
+.solved,
+.passed svg {
+  color: var(--right);
+}
+.failed svg {
+  color: var(--trouble);
+}
+ul {
+  list-style: none;
+  padding: 0;
+}
+li {
+  display: flex;
+  gap: 8px;
+  align-items: baseline;
+}
+li b {
+  font-weight: 600;
+}
+li svg {
+  flex: none;
+  width: 12px;
+  fill: none;
+  stroke: currentColor;
+  stroke-width: 2;
+  stroke-linecap: round;
+}
+.result a {
+  color: var(--control);
+  font-weight: 500;
+}
+.empty {
+  display: grid;
+  place-content: center;
+  height: 340px;
+  color: var(--soft);
+}
+@media (max-width: 860px) {
+  .puzzle {
+    grid-template-columns: minmax(0, 1fr);
+    gap: 18px;
+  }
+  h1 {
+    font-size: 18px;
+  }
+}
+</style>

@@ -1,0 +1,82 @@
+import { valueAt } from '../../explain/recording/lookup.js';
+import { type Recording, ROLES } from '../../explain/recording/recording.js';
+import type { Told } from '../../explain/why/story.js';
+
+/** A moment of a run with its sentence. */
+export interface Slide {
+  readonly atUs: number;
+  readonly text: string;
+}
+
+/** How long before the first fault the cluster is shown as it was, µs. */
+const BEFORE_US = 300_000;
+/** A member that asks in vain again and again is heard so many times. */
+const MOST_CAMPAIGNS = 2;
+/** What happens within this time is one moment to the eye, µs. */
+const AT_ONCE_US = 1500;
+/** More sentences than this do not fit on the screen. */
+const MOST_SENTENCES = 2;
+
+/**
+ * Any run as a story: what happened in it, a moment at a time, and its result. Each slide is later than the one before.
+ *
+ * @param ending what the run has shown
+ */
+export function slidesOf(recording: Recording, story: readonly Told[], ending: string): readonly Slide[] {
+  const moments: { atUs: number; texts: string[] }[] = [];
+  const told = [...withoutVainCampaigns(story), ...calmBefore(recording, story)].sort((a, b) => a.atUs - b.atUs);
+  for (const { atUs, text } of told) {
+    const last = moments.at(-1);
+    const joins =
+      last !== undefined &&
+      (atUs === last.atUs || (atUs - last.atUs < AT_ONCE_US && last.texts.length < MOST_SENTENCES));
+    if (joins) moments[moments.length - 1] = { atUs, texts: [...new Set([...last.texts, text])] };
+    else moments.push({ atUs, texts: [text] });
+  }
+  // A run often ends with what it waited for, or with what went wrong.
+  const closing = moments.at(-1)?.atUs === recording.endUs ? moments.pop()!.texts : [];
+  return [...moments, { atUs: recording.endUs, texts: [...closing, ending] }].map(({ atUs, texts }) => ({
+    atUs,
+    text: texts.join(' '),
+  }));
+}
+
+/** Without a majority, members ask for votes until the run ends. The first times say it all. */
+function withoutVainCampaigns(story: readonly Told[]): readonly Slide[] {
+  let campaigns = new Map<string, number>();
+  let isRepeated = false;
+  const winning = new Set(
+    story.flatMap(({ moment }, i) => (moment?.kind === 'became-leader' ? campaignBefore(story, i, moment.member) : [])),
+  );
+  return story.filter((told) => {
+    const { moment } = told;
+    if (moment?.kind === 'campaigned') {
+      if (moment.cause.kind === 'pre-vote-won') return !isRepeated;
+      campaigns.set(moment.member, (campaigns.get(moment.member) ?? 0) + 1);
+      isRepeated = campaigns.get(moment.member)! > MOST_CAMPAIGNS && !winning.has(told);
+      return !isRepeated;
+    }
+    // The answers to a campaign that is left out go with it.
+    if (moment === undefined) return !(isRepeated && /\bvote\b/.test(told.text));
+    if (moment.kind === 'became-leader' || moment.kind === 'fault-struck') campaigns = new Map();
+    return true;
+  });
+}
+
+/** The event with which a member began the campaign that it has won at this place of the story. */
+function campaignBefore(story: readonly Told[], place: number, winner: string): readonly Told[] {
+  for (let i = place - 1; i >= 0; i--) {
+    const { moment } = story[i]!;
+    if (moment?.kind === 'campaigned' && moment.member === winner && moment.cause.kind !== 'pre-vote-won')
+      return [story[i]!];
+  }
+  return [];
+}
+
+/** The cluster just before its first fault, which is also where the rings are explained. */
+function calmBefore({ startUs, members, states }: Recording, story: readonly Told[]): readonly Slide[] {
+  const atUs = (story.find(({ moment }) => moment?.kind === 'fault-struck')?.atUs ?? startUs) - BEFORE_US;
+  const leader = members.find((_, i) => ROLES[valueAt(states[i]!.role, atUs)] === 'leader');
+  if (atUs <= startUs || leader === undefined || members.length === 1) return [];
+  return [{ atUs, text: `${leader} leads. Its heartbeats keep the rings of the others from running down.` }];
+}

@@ -1,0 +1,45 @@
+import { expect, test } from 'vitest';
+import { PUZZLES } from '../../src/page/puzzles/index.js';
+import { type Choice, firstChoice, type Grade, gradeOf, type Puzzle } from '../../src/page/puzzles/puzzle.js';
+import { recorded } from './recorded.js';
+
+const [stopWrites, lostZone, fastApi] = PUZZLES as [Puzzle, Puzzle, Puzzle];
+
+function graded(puzzle: Puzzle, choice: Choice): Grade {
+  const findings = puzzle.trials(choice).map(({ scenario }) => puzzle.judge(recorded(scenario)));
+  for (const { text, fromUs, toUs } of findings)
+    expect([text, toUs > fromUs]).toEqual([expect.not.stringMatching(/NaN|undefined/), true]);
+  return gradeOf(puzzle, choice, findings);
+}
+
+test.each<[string, Grade]>([
+  ['', 'failed'],
+  ['m1', 'failed'],
+  ['m1 m2', 'failed'],
+  ['m5 m6', 'failed'],
+  ['m1 m2 m3', 'solved'],
+  ['m4 m5 m6', 'solved'],
+  ['m1 m2 m3 m4 m5 m6', 'wasteful'],
+])('stopping all writes by killing "%s": %s', (killed, grade) => {
+  expect(graded(stopWrites, { killed: killed.split(' ').filter(Boolean) })).toBe(grade);
+});
+
+test.each<[string, Grade]>([
+  ['000', 'failed'],
+  ['001', 'failed'],
+  ['020', 'failed'],
+  ['101', 'failed'],
+  ['211', 'failed'],
+  ['111', 'solved'],
+  ['221', 'wasteful'],
+])('surviving a lost zone with %s members in the zones: %s', ([a, b, c], grade) => {
+  expect(graded(lostZone, { a: [a!], b: [b!], c: [c!] })).toBe(grade);
+});
+
+test('a fast API needs both the healthy leader and requests that go only there', { tags: 'long' }, () => {
+  const gradeWith = (leader: string, balancer: string): Grade =>
+    graded(fastApi, { ...firstChoice(fastApi), leader: [leader], balancer: [balancer] });
+  expect(gradeWith('m3', 'pick-leader')).toBe('solved');
+  expect(gradeWith('m2', 'pick-leader')).toBe('failed');
+  expect(gradeWith('m3', 'writes-to-leader')).toBe('failed');
+});

@@ -1,0 +1,107 @@
+import axe from 'axe-core';
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { election } from '../../src/page/lessons/election.js';
+import { stepsOf } from '../../src/page/lessons/lesson.js';
+import { CHROMIUM, open, startChromium } from './chromium.js';
+
+/** Everything that axe finds, in both themes. */
+async function faults(page: Page): Promise<string[]> {
+  const found: string[] = [];
+  await page.evaluate(axe.source);
+  for (const colorScheme of ['light', 'dark'] as const) {
+    await page.emulateMedia({ colorScheme });
+    const { violations } = await page.evaluate(() =>
+      (globalThis as unknown as { axe: typeof axe }).axe.run({
+        rules: { 'label-content-name-mismatch': { enabled: true } },
+      }),
+    );
+    found.push(...violations.map(({ id, nodes }) => `${colorScheme}, ${id}: ${nodes[0]!.html.slice(0, 160)}`));
+  }
+  return found;
+}
+
+const sees = (page: Page, text: string | RegExp): Promise<void> =>
+  page.locator('main').getByText(text).first().waitFor();
+
+describe.skipIf(CHROMIUM === undefined)('teaching', () => {
+  let browser: Browser;
+  beforeAll(async () => {
+    browser = await startChromium();
+  });
+  afterAll(() => browser?.close());
+
+  test('with a projector and a clicker: a run and a lesson as stories', async () => {
+    const { page, troubles } = await open(browser, { viewport: { width: 1024, height: 768 }, reducedMotion: 'reduce' });
+    await page.getByRole('button', { name: 'Full screen', exact: true }).click();
+    await sees(page, 'Its heartbeats keep the rings');
+    await page.keyboard.press('PageDown');
+    await sees(page, /m1.*killed/);
+    expect(await page.evaluate('document.fullscreenElement !== null')).toBe(true);
+    await page.evaluate('document.exitFullscreen()');
+    // The playground is where the story was.
+    await sees(page, 'at 20.00 s');
+
+    await page.getByRole('link', { name: /Raft as a story/ }).click();
+    const steps = stepsOf(election).length;
+    for (let step = 1; step < steps; step++) {
+      await sees(page, `${step} of ${steps}`);
+      for (const box of await Promise.all(
+        ['[data-stage]', '.sentence'].map((part) => page.locator(part).boundingBox()),
+      )) {
+        expect([box!.y >= 0, box!.y + box!.height <= 768]).toEqual([true, true]);
+      }
+      await page.keyboard.press('PageDown');
+    }
+    await sees(page, 'The answer: The new leader');
+    await page.keyboard.press('PageUp');
+    await sees(page, 'Who leads then?');
+    expect(await faults(page)).toEqual([]);
+    await page.keyboard.press('1');
+    await sees(page, 'You guessed: m1 again');
+    await page.keyboard.press('PageDown');
+    await sees(page, 'A split vote');
+    expect(page.url()).toContain('#/story/lessons/split-vote/1');
+    expect(troubles).toEqual([]);
+  });
+
+  test('oneself, by keyboard: finding a lesson, guessing, and solving a puzzle', async () => {
+    const { page, troubles } = await open(browser, { hash: '#/lessons', reducedMotion: 'reduce' });
+    await page.getByRole('searchbox').pressSequentially('quorum');
+    await page.keyboard.press('Tab');
+    await page.keyboard.press('Enter');
+    for (const words of [
+      'keeps the data of Kubernetes',
+      'little squares',
+      'only two answers',
+      'fills its square',
+      'Why three?',
+    ]) {
+      await sees(page, words);
+      await page.keyboard.press('Enter');
+    }
+    await sees(page, 'Five members, two die.');
+    expect(await page.locator('main').textContent()).not.toContain('killed');
+    await page.keyboard.press('1');
+    await sees(page, 'You are right: Yes');
+    await page.keyboard.press('Enter');
+    // By hand instead of with the button.
+    await sees(page, 'A third member dies');
+    await page.getByRole('button', { name: /^m2:/ }).press('Enter');
+    await page.getByRole('button', { name: 'Kill it' }).press('Enter');
+    await sees(page, 'Two of five are no quorum');
+    expect(await faults(page)).toEqual([]);
+
+    await page.evaluate("location.hash = '#/puzzles/stop-writes'");
+    for (const name of ['m1', 'm2']) await page.getByRole('checkbox', { name }).press('Space');
+    await page.getByRole('button', { name: 'Run it' }).press('Enter');
+    await sees(page, 'Writes work again after');
+    await page.getByRole('button', { name: /^m6:/ }).press('Enter');
+    await page.getByRole('button', { name: 'Run it' }).press('Enter');
+    await sees(page, 'Solved.');
+    expect(await faults(page)).toEqual([]);
+    await page.evaluate("location.hash = '#/lessons'");
+    await page.getByRole('listitem').filter({ hasText: 'Stop all writes' }).getByText('Solved').waitFor();
+    expect(troubles).toEqual([]);
+  });
+});
