@@ -71,7 +71,7 @@ const lines = computed(() => {
     return [
       { text: role, look, down: 0 },
       { text: detail, look: '', down: 16 },
-      { ...note, down: 33 + logHeight },
+      { ...note, down: trouble ? -16 : 33 + logHeight },
     ];
   }
   if (props.layout.isRoomy) {

@@ -63,8 +63,12 @@ const scene = computed(() => {
 });
 const flights = computed(() => {
   const all = scene.value.flights;
-  const shown = isBare.value ? all.filter(({ way }) => way.from.kind === 'member' && way.to.kind === 'member') : all;
-  return drawFlights(shown, layout.value, shortestUs.value);
+  if (!isBare.value) return drawFlights(all, layout.value, shortestUs.value);
+  const amongMembers = all.filter(({ way }) => way.from.kind === 'member' && way.to.kind === 'member');
+  // Without logs, the words for their entries would mean nothing.
+  return drawFlights(amongMembers, layout.value, shortestUs.value).map((drawn) =>
+    ['vote', 'heartbeat'].includes(drawn.flight.way.kind) ? drawn : { ...drawn, label: undefined },
+  );
 });
 const ringUs = computed(() => fullRingUs(run.value.settings));
 const members = computed(() =>

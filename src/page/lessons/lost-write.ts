@@ -51,7 +51,7 @@ export const lostWrite: ScenarioLesson = {
         'The apiserver writes through m2, which forwards the write to m1. But m1 has just died. m2 has done its part, and waits for the result.',
     },
     {
-      atUs: (run) => (electedUs(run) ?? Number.NaN) + 50_000,
+      atUs: (run) => (electedUs(run) ?? Number.NaN) + 150_000,
       leadUs: 2e6,
       text: (run) => `${newLeader(run)} has been elected, and the cluster works again. One request still waits.`,
     },

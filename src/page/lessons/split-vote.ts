@@ -64,8 +64,7 @@ export const splitVote: ScenarioLesson = {
         'Will one of them win this term?',
         (run) => firstMoment(run, 'became-leader')?.term === secondCandidate(run)?.term,
       ),
-      atUs: (run) =>
-        halfWayUs(run.recording, { type: 'MsgVoteResp', afterUs: secondCandidate(run)?.atUs ?? Number.NaN }),
+      atUs: bothRefuseUs,
       text: () =>
         'Each has already voted for itself, so both refuse. One vote each is no majority. This is a *split vote*.',
     },
@@ -98,4 +97,10 @@ export const splitVote: ScenarioLesson = {
 function secondCandidate(run: JudgedRun) {
   const first = firstMoment(run, 'campaigned');
   return firstMoment(run, 'campaigned', ({ member }) => member !== first?.member, first?.atUs);
+}
+
+/** When both refusals are on their way: the later one has just left. */
+function bothRefuseUs(run: JudgedRun): number {
+  const { atUs: afterUs = Number.NaN, member: to = '' } = secondCandidate(run) ?? {};
+  return (halfWayUs(run.recording, { type: 'MsgVoteResp', afterUs, to }) ?? Number.NaN) - 9000;
 }

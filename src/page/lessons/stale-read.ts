@@ -92,9 +92,10 @@ export const staleReadLesson: ScenarioLesson = {
       atUs: (run) => {
         const healedUs = firstMoment(run, 'fault-ended')?.atUs ?? Number.NaN;
         const { applied } = run.recording.states[CUT_OFF]!;
-        return applied.atUs.find((atUs) => atUs > healedUs);
+        const missed = valueAt(run.recording.states[0]!.applied, healedUs);
+        return applied.atUs.find((_, i) => applied.values[i]! >= missed);
       },
-      leadUs: 100_000,
+      leadUs: 400_000,
       text: () =>
         'm3 is connected again and receives what it has missed. Its answers are as new as those of the others, until the next time.',
     },

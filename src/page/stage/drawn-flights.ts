@@ -99,8 +99,8 @@ function obstacles({ members, clients, radius, clientSize, sides, zones, distanc
     ...members.map(
       ({ x, y }, i): Box =>
         ({
-          left: { left: x - radius - 100, right: x, top: y - 18, bottom: y + 32 },
-          right: { left: x, right: x + radius + 100, top: y - 18, bottom: y + 32 },
+          left: { left: x - radius - 100, right: x, top: y - 30, bottom: y + 32 },
+          right: { left: x, right: x + radius + 100, top: y - 30, bottom: y + 32 },
           above: { left: x - 50, right: x + 50, top: y - radius - 34, bottom: y },
           below: { left: x - 50, right: x + 50, top: y, bottom: y + radius + 34 },
         })[sides[i]!],

@@ -63,8 +63,16 @@ export class Scenes {
     return {
       members: states.map((_, i) => this.memberAt(i, atUs, { newest, writeUs: writes[i]! })),
       waiting,
-      flights: [...messages, ...requests].map((way) => flightAt(way, glance)),
+      flights: [...messages, ...requests].map((way) => flightAt(this.slowed(way), glance)),
     };
+  }
+
+  /** What a member sends over a slow network is not held up: it is slow all along its way. */
+  private slowed(way: Way): Way {
+    const { from, sentUs, arrivedUs } = way;
+    const isSlow = ({ fault, member, fromUs, toUs }: Condition): boolean =>
+      fault === 'egress-delay' && from.kind === 'member' && member === from.number && fromUs <= sentUs && sentUs < toUs;
+    return arrivedUs > sentUs && this.conditions.some(isSlow) ? { ...way, usualUs: arrivedUs - sentUs } : way;
   }
 
   private memberAt(i: number, atUs: number, { newest, writeUs }: { newest: number; writeUs: number }): MemberScene {
