@@ -45,7 +45,7 @@ async function list(what: Exclude<Listable, 'suites'>): Promise<readonly Listed[
 }
 
 async function describeScenario(name: string): Promise<Listed> {
-  const { scenario } = await loadScenario(readScenario(name));
+  const { scenario } = await loadScenario(readScenario(name), { sweep: 'ignored' });
   // The first sentence is the question.
   const summary = /^.*?[.?!](?=\s|$)/s.exec(scenario.description)?.[0] ?? scenario.description;
   return { name, summary: summary.replace(/\s+/g, ' ') };
