@@ -33,6 +33,11 @@ export default defineConfig(({ mode }) => ({
     hookTimeout: 120_000,
     // By default one core has nothing to do, which is half of a small machine.
     maxWorkers: availableParallelism(),
+    // As in src/program.ts. The threads that tests start then find the program's compiled code, which depends on these flags.
+    execArgv: [
+      '--heap-growing-percent=50',
+      ...(process.versions.v8.startsWith('11.') ? ['--interrupt-budget=200000'] : []),
+    ],
     // Test files share the modules of src/, which takes less time than loading them for each.
     isolate: false,
     tags: [{ name: 'long', description: 'takes over two seconds of CPU time; `npm run test:quick` leaves it out' }],
