@@ -41,7 +41,7 @@ export interface Inaccuracy {
   readonly summary: string;
   readonly figures: number;
   readonly misses: number;
-  /** The largest relative error among the misses; negative if the simulated value is too small. */
+  /** The relative error of the miss that is off by the largest factor; negative if the simulated value is too small. */
   readonly worstError: number;
   /** What docs/accuracy.md gives as the reason, as plain text; empty if it only refers to another place. */
   readonly reason: string;
@@ -89,7 +89,7 @@ function summaryOf({ name, summary, figures }: Experiment): ExperimentSummary {
 function inaccuraciesOf(experiments: readonly Experiment[], reasons: ReadonlyMap<string, string>): Inaccuracy[] {
   const all = experiments.flatMap(({ name, summary, figures }): Inaccuracy[] => {
     const errors = figures.filter(({ status }) => status !== 'ok').map(({ error }) => error);
-    const [worstError] = errors.toSorted((a, b) => Math.abs(b) - Math.abs(a));
+    const [worstError] = errors.toSorted((a, b) => Math.abs(Math.log1p(b)) - Math.abs(Math.log1p(a)));
     if (worstError === undefined) return [];
     return [{ summary, figures: figures.length, misses: errors.length, worstError, reason: reasons.get(name) ?? '' }];
   });

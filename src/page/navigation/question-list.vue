@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { useTemplateRef, watch } from 'vue';
+import { onBeforeUnmount, onMounted, useTemplateRef, watch } from 'vue';
 import { unbroken } from '../../words/number.js';
 import { QUESTIONS } from '../lessons/questions.js';
 import { askedQuestion } from '../share/question.js';
@@ -21,7 +21,13 @@ function leave(event: FocusEvent): void {
   if (event.relatedTarget !== null && !more.value?.contains(event.relatedTarget as Node)) close();
 }
 
+function pressed({ target }: PointerEvent): void {
+  if (!more.value?.contains(target as Node)) close();
+}
+
 watch(place, close);
+onMounted(() => addEventListener('pointerdown', pressed));
+onBeforeUnmount(() => removeEventListener('pointerdown', pressed));
 </script>
 
 <template>
@@ -34,7 +40,7 @@ watch(place, close);
       >{{ text }}</a
     >
     <details ref="more" @focusout="leave" @keydown.esc="giveUp">
-      <summary>More</summary>
+      <summary>More<span class="first"> questions</span></summary>
       <div class="card">
         <div class="topics">
           <!-- A phone has no room for them outside. -->

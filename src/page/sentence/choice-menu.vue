@@ -114,7 +114,7 @@ function move(event: KeyboardEvent): void {
     @toggle="isOpen = ($event as ToggleEvent).newState === 'open'"
   >
     <span role="listbox" :aria-label="label" @keydown="move">
-      <span v-for="[heading, group] in groups" :key="heading" role="group" :aria-label="heading || label">
+      <span v-for="[heading, group] in groups" :key="heading" role="group" :class="{ long: group.length > MOST_IN_A_COLUMN }" :aria-label="heading || label">
         <span v-if="heading" class="heading" aria-hidden="true">{{ heading }}</span>
         <span
           v-for="choice in group"
@@ -189,8 +189,30 @@ small {
   font-weight: 400;
   color: var(--soft);
 }
+.dense {
+  scroll-padding-bottom: 60px;
+}
+.dense [role="option"] {
+  position: relative;
+}
+/* Screen readers still read it. */
+.dense small {
+  position: absolute;
+  inset: 0;
+  overflow: hidden;
+  clip-path: inset(50%);
+}
 .explained {
-  display: none;
+  display: block;
+  position: sticky;
+  bottom: -6px;
+  min-height: 38px;
+  margin: 6px -6px -6px;
+  padding: 9px 18px;
+  border-top: 1px solid var(--line);
+  background: var(--card);
+  color: var(--soft);
+  font-size: 14px;
 }
 @media (min-width: 861px) {
   .wide {
@@ -205,33 +227,17 @@ small {
     padding-block: 5px;
   }
   .wide.dense {
-    width: 1120px;
+    width: 1160px;
     font-size: 14px;
   }
   .wide.dense [role="listbox"] {
     columns: 3;
   }
   .wide.dense [role="option"] {
-    position: relative;
     padding-block: 3px;
   }
-  /* Screen readers still read it. */
-  .wide.dense small {
-    position: absolute;
-    inset: 0;
-    overflow: hidden;
-    clip-path: inset(50%);
-  }
-  .wide .explained {
-    display: block;
-    position: sticky;
-    bottom: -6px;
-    min-height: 38px;
-    margin: 6px -6px -6px;
-    padding: 9px 18px;
-    border-top: 1px solid var(--line);
-    background: var(--card);
-    color: var(--soft);
+  .long {
+    break-after: column;
   }
 }
 </style>

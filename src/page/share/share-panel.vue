@@ -116,8 +116,8 @@ watch(place, (now) => {
         <summary>{{ linksArrive ? 'Links lead to another copy of the page' : 'How to get links that work elsewhere' }}</summary>
         <div class="field">
           <p v-if="!linksArrive">
-            For your network, run <code>etcdsim playground --serve --host 0.0.0.0</code>. For everybody, put this one
-            file on any web server.
+            For your own network: <code class="own-line">etcdsim playground --serve --host 0.0.0.0</code> For
+            everybody: put this one file on any web server.
           </p>
           <label for="share-address">The address that it has there</label>
           <input id="share-address" v-model.lazy="webCopy" type="url" placeholder="https://example.org/etcdsim/" :aria-invalid="isMistyped">
@@ -267,6 +267,11 @@ dd {
   gap: 8px;
   align-items: center;
   justify-content: space-between;
+}
+.own-line {
+  display: block;
+  margin-bottom: 6px;
+  font-size: 12px;
 }
 code {
   font-size: 13px;
