@@ -37,6 +37,10 @@ describe('the questions on top of the page', () => {
     },
   );
 
+  test('say so if the run ends before the leader dies', () => {
+    expect(ask('election', { 'workload.count': '4' }).headline.reason).toMatch(/ended before .* at 3 s\.$/);
+  });
+
   test.each([{ 'faults[0].target': 'follower' }, { faults: '[]' }, { 'cluster.members': '1' }, { name: 'mine' }])(
     'give way to the plain verdict with %j',
     (settings) => {

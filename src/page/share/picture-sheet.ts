@@ -12,6 +12,8 @@ export interface PictureWords {
   readonly reason: string;
   readonly scenario: string;
   readonly events: readonly { readonly atS: number; readonly text: string }[];
+  /** They stand where events and link leave room. */
+  readonly figures: readonly { readonly label: string; readonly text: string }[];
   /** Undefined if there is none that others could open. */
   readonly link: string | undefined;
   readonly version: string;
@@ -88,7 +90,9 @@ export class PictureSheet {
     if (stage !== undefined)
       context.drawImage(stage, EDGE - BLEED, top - BLEED, STAGE.width + 2 * BLEED, STAGE.height + 2 * BLEED);
     this.write(`${nowS.toFixed(2)} s`, { ...EVENT, weight: 600 }, { ...left, y: top });
-    const right = this.drawEvents(nowS, top);
+    let right = this.drawEvents(nowS, top);
+    if (words.events.length === 0) right = this.drawFigures(top);
+    else if (this.code.length === 0) right = this.drawFigures(right + 20);
     y = this.write(words.scenario, NOTE, { ...left, y: top + STAGE.height + 18 });
     y = this.write(this.source, { ...NOTE, color: 'ink', weight: 600 }, { ...left, y: y + 8 });
     const module = Math.max(2, Math.min(4, Math.floor(230 / this.code.length)));
@@ -117,10 +121,6 @@ export class PictureSheet {
   private drawEvents(nowS: number, top: number): number {
     const { events } = this.words;
     const column = { x: RIGHT + 84, width: WIDTH - EDGE - RIGHT - 84 };
-    if (events.length === 0) {
-      const calm = 'Nothing fails in this run. The dots are its messages, on their way.';
-      return this.write(calm, { ...EVENT, color: 'soft' }, { x: RIGHT, width: WIDTH - EDGE - RIGHT, y: top });
-    }
     let y = top;
     for (const [i, { atS, text }] of events.entries()) {
       const isPresent = i === events.findLastIndex((event) => event.atS <= nowS);
@@ -130,6 +130,16 @@ export class PictureSheet {
       }
       this.write(`${atS.toFixed(2)} s`, { ...EVENT, color: 'soft' }, { x: RIGHT, width: 200, y });
       y = this.write(text, { ...EVENT, color: atS <= nowS ? 'ink' : 'soft' }, { ...column, y }) + 8;
+    }
+    return y;
+  }
+
+  /** @returns where they end */
+  private drawFigures(top: number): number {
+    let y = top;
+    for (const { label, text } of this.words.figures) {
+      this.write(text, { ...EVENT, weight: 600 }, { x: WIDTH - EDGE - 110, width: 110, y });
+      y = this.write(label, { ...EVENT, color: 'soft' }, { x: RIGHT, width: WIDTH - EDGE - RIGHT - 126, y }) + 8;
     }
     return y;
   }

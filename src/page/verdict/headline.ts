@@ -30,7 +30,15 @@ export function headlineOf(run: JudgedRun, verdict: Verdict, pinned?: JudgedRun)
     return { ...difference, ...(answer && { answer }), ...(isAsked && { question }), isDifference: true };
   }
   const own = ANSWERS.get(question)?.(run, verdict);
-  return own === undefined ? verdict : { ...own, question };
+  return own === undefined ? withLateFault(run, verdict) : { ...own, question };
+}
+
+/** The sentence says that something fails, so the reader should know if the run never got there. */
+function withLateFault({ settings, recording }: JudgedRun, verdict: Verdict): Verdict {
+  const lateUs = settings.faults.map(({ atUs }) => atUs).filter((atUs) => atUs > recording.endUs - recording.startUs);
+  if (lateUs.length === 0) return verdict;
+  const late = `The run ended before what was to happen at ${clockText(Math.min(...lateUs))}.`;
+  return { ...verdict, reason: `${verdict.reason} ${late}`.trim() };
 }
 
 const ANSWERS = new Map<string, (run: JudgedRun, verdict: Verdict) => Verdict | undefined>([
