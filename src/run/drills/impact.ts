@@ -114,20 +114,26 @@ function silences(
   let successUs = fromUs;
   /** Place of the first request that ended after the last successful write. */
   let next = 0;
-  /** Since when late requests of this silence had waited, of those that ended by then; Infinity without any. */
-  const waitedSinceUs = (endedByUs: number): number => {
-    let sinceUs = Number.POSITIVE_INFINITY;
+  /** The late requests of this silence, of those that ended by then. */
+  const witnesses = (endedByUs: number): readonly SeenRequest[] => {
+    const late: SeenRequest[] = [];
     for (let i = next; i < requests.length && requests[i]!.endedUs <= endedByUs; i++) {
-      const { sentUs } = requests[i]!;
-      if (sentUs >= successUs - LEAST_US && isLate(requests[i]!)) sinceUs = Math.min(sinceUs, sentUs);
+      if (requests[i]!.sentUs >= successUs - LEAST_US && isLate(requests[i]!)) late.push(requests[i]!);
     }
-    return Math.max(sinceUs, successUs);
+    return late;
   };
+  const sinceUs = (late: readonly SeenRequest[]): number =>
+    Math.max(
+      successUs,
+      late.reduce((first, { sentUs }) => Math.min(first, sentUs), Number.POSITIVE_INFINITY),
+    );
   const close = (untilUs: number): void => {
     if (untilUs - successUs < LEAST_US) return;
-    const felt: Span = { fromUs: waitedSinceUs(untilUs + ECHO_US), endUs: untilUs };
+    const late = witnesses(untilUs + ECHO_US);
+    const felt: Span = { fromUs: sinceUs(late), endUs: untilUs };
     const electionUs = electedUs.findLast((atUs) => atUs > successUs && atUs <= untilUs);
-    const leaderless = electionUs === undefined ? [] : [{ fromUs: waitedSinceUs(endUs), endUs: electionUs }];
+    if (electionUs === undefined && isChance(felt, late)) return;
+    const leaderless = electionUs === undefined ? [] : [{ fromUs: sinceUs(witnesses(endUs)), endUs: electionUs }];
     const spans = [felt, ...leaderless].filter((span) => span.fromUs < span.endUs);
     const whole = { fromUs: Math.min(...spans.map((span) => span.fromUs)), endUs: spans[0]?.endUs ?? 0 };
     if (whole.endUs - whole.fromUs >= LEAST_US) found.push(whole);
@@ -140,6 +146,14 @@ function silences(
   }
   close(endUs);
   return found;
+}
+
+/** A silence that is longer, or in which more requests fail, is no chance. */
+const SURE = { us: 1_000_000, requests: 10 } as const;
+
+/** Where writes are few, all of a moment may happen to go to a member that is gone, while the others would have answered. */
+function isChance({ fromUs, endUs }: Span, late: readonly SeenRequest[]): boolean {
+  return endUs - fromUs < SURE.us && late.length < SURE.requests && late.every(({ outcome }) => outcome === 'failed');
 }
 
 /** What one bad request counts at most: an error, or a wait of five times what is usual. */

@@ -33,7 +33,10 @@ export function drillReport(text: string, output: DrillOutput): ReportOfCommand 
         figure:
           rows.length === 0
             ? undefined
-            : pictureOf(rows, { title: 'What becomes of the requests', subtitle: SUBTITLE }),
+            : pictureOf(rows, {
+                title: 'What becomes of the requests that are sent at each moment',
+                subtitle: SUBTITLE,
+              }),
         table,
         notes: ['Each failure opens as a run that you can play, stop and change.', ...notesOf(summaries, output)],
       },
@@ -43,7 +46,7 @@ export function drillReport(text: string, output: DrillOutput): ReportOfCommand 
 }
 
 const SUBTITLE =
-  'By the time at which they are sent. The failure strikes at 0 s. Where a band turns pale, its run had ended.';
+  'The failure strikes at 0 s. In a gap, all clients wait and send nothing. Where a band turns pale, its run has ended.';
 
 /** The picture by itself, with the answer as its title; undefined without any failure. */
 export function drillFigure(output: DrillOutput): BandFigureSpec | undefined {
@@ -52,7 +55,7 @@ export function drillFigure(output: DrillOutput): BandFigureSpec | undefined {
   const { answer } = drillVerdict(rows.map(summaryOf), databaseBytesOf(output));
   return pictureOf(rows, {
     title: answer,
-    subtitle: `What becomes of the requests of ${drilled.scenario.name}. ${SUBTITLE}`,
+    subtitle: `${drilled.scenario.name}: what becomes of the requests that are sent at each moment. ${SUBTITLE}`,
   });
 }
 

@@ -1,4 +1,4 @@
-import { capital, eitherOf, listed } from '../../words/list.js';
+import { capital, eitherOf, listed, sentences } from '../../words/list.js';
 import { counted, countText, countWord, roughSize } from '../../words/number.js';
 import { type DrillSummary, isSlower, latencyText, secondsDigits } from './summary.js';
 
@@ -22,14 +22,18 @@ export function drillVerdict(rows: readonly DrillSummary[], databaseBytes?: numb
   const others = rows.filter((row) => row !== first);
   const harmless = others.filter(isHarmless);
   const isAll = harmless.length === others.length && others.length > 2;
-  const sentences = [
+  const absent = first.lostControllers > 0 ? [] : others.filter(({ lostControllers }) => lostControllers > 0);
+  const texts = [
     controllersText(first),
     worst === first || isHarmless(worst) ? '' : `The worst is ${noun(worst)}, which ${effectOf(worst)}.`,
+    absent.length === 0
+      ? ''
+      : `${capital(eitherOf(absent.map(noun)))} can leave Kubernetes without its controller manager or scheduler.`,
     harmless.length === 0 ? '' : `Nobody notices ${isAll ? 'the other failures' : eitherOf(harmless.map(noun))}.`,
   ];
   return {
     answer: isHarmless(first) ? `Nobody notices ${noun(first)}.` : `${capital(noun(first))} ${effectOf(first)}.`,
-    reason: sentences.filter((text) => text !== '').join(' '),
+    reason: sentences(...texts),
   };
 }
 

@@ -1,0 +1,28 @@
+import { type DrillRow, drills, type Impact } from '../../../src/run/drills/index.js';
+import { drilled, planDrill } from '../../../src/run/drills/plan.js';
+
+const scenario = drilled({
+  text: 'name: test\ncluster: { members: 3 }\nworkload: { kind: open-loop, operations: put, rate: 50/s }\nfaults: [{ at: 1s, action: crash, target: leader, for: 1s }]',
+  fileName: 'test.yaml',
+});
+export const SETTING = { drilled: scenario, leftOut: [], usual: [] };
+const waiting = { medianMs: 2, p99Ms: 4.2 };
+const CALM: Impact = {
+  withoutWritesSec: 0,
+  failedRequests: 0,
+  before: waiting,
+  during: waiting,
+  leaderChanges: 0,
+  recoverySec: 0,
+  watchedSec: 14,
+};
+
+/** All failures, each with these impacts in its replications. */
+export function rowsWith(...impacts: readonly Partial<Impact>[]): readonly DrillRow[] {
+  return drills.flatMap((drill) => {
+    const plan = planDrill(drill, scenario);
+    if ('whyNot' in plan) return [];
+    const course = { fromSec: -2, stepSec: 0.25, intervals: [] };
+    return [{ plan, seen: impacts.map((impact) => ({ impact: { ...CALM, ...impact }, course })) }];
+  });
+}
