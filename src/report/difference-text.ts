@@ -2,7 +2,7 @@ import { groupBy } from '../engine/index.js';
 import type { DifferenceRow } from '../run/result.js';
 import { isShown } from '../run/sweep/many-comparisons.js';
 import { published } from '../run/sweep/statistics.js';
-import { axisLabel, axisLabels, shortNames } from './cells.js';
+import { axisLabel, readableLabels, shortNames } from './cells.js';
 import { cellColumns, csvOf } from './csv.js';
 import { significant } from './numbers.js';
 import { type Colors, renderTable } from './table.js';
@@ -37,7 +37,7 @@ export function differenceText(
     const of = (value: string, metric: string) => cell.find((row) => row.value === value && row.metric === metric);
     const units = metrics.map((metric) => `${metric} (${cell.find((row) => row.metric === metric)!.unit})`);
     const first = metrics.map((metric) => significant(cell.find((row) => row.metric === metric)!.baselineMean));
-    const [base, ...labels] = axisLabels([baseline, ...values]);
+    const [base, ...labels] = readableLabels([baseline, ...values]);
     const body = values.map((value, i) => [labels[i]!, ...metrics.map((metric) => shown(of(value, metric)))]);
     const table = {
       head: [axis, ...units],

@@ -64,7 +64,7 @@ export function panelPaperSvg(figure: PanelFigureSpec): string {
     const hasLine = !figure.panels.some(({ series }) => series.some((each) => each.hasDots));
     const sample = hasLine ? strokeOf(`M${px(x)},${px(y)}h28`, look, true) : '';
     keys.push(sample + markAt(x + 14, y, look) + textAt(x + 33, y + 4.5, name));
-    x += width + 8;
+    x += width + 14;
   }
   return draw(figure, sheet, { mostColumns: isWide ? 4 : 2, top: keys.length === 0 ? sheet.top : y + 14 }, keys);
 }

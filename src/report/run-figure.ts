@@ -85,8 +85,9 @@ export function runFigureSvg({ startUs, endUs, series, leaderships }: RunFigureS
 const MOST_POINTS = 120;
 
 /** For a paper: the requests that each member received, as lines. */
-export function runPaperFigure({ startUs, endUs, series }: RunFigureSpec): FigureSpec {
-  const endS = Math.max(1, (endUs - startUs) / 1e6);
+export function runPaperFigure({ series }: RunFigureSpec): FigureSpec {
+  // Nothing was counted for the part of a second at the end.
+  const endS = Math.max(1, (series[0]?.points.at(-1)?.[0] ?? 0) / 1000);
   const widthS = WIDTHS_S.find((each) => endS / each <= MOST_POINTS) ?? WIDTHS_S.at(-1)!;
   return {
     ...{ title: 'Requests per second', xLabel: 'time', xUnit: 's', yLabel: 'requests (1/s)' },

@@ -1,6 +1,7 @@
 import { type Figure, figureSvg } from '../../report/figure.js';
 import { escapeXml } from '../../report/figure-frame.js';
 import { NARROW } from '../../report/plot-frame.js';
+import { unbroken } from '../../words/number.js';
 import { ARTICLE_ID, type ReportContent } from './content.js';
 
 /** The part of a report that reads without scripts: a question, the answer, a figure and a table. */
@@ -59,7 +60,7 @@ function articleHtml(article: Article, heading: 'h1' | 'h2', isOpen: boolean): s
   const beside = [
     ...(table === undefined ? [] : [tableHtml(table, isOpen)]),
     ...commands.map((line) => `<p class="command"><code>${escapeXml(line)}</code></p>`),
-    ...notes.map((note) => `<p class="note">${escapeXml(note)}</p>`),
+    ...notes.map((note) => `<p class="note">${escapeXml(unbroken(note))}</p>`),
   ];
   return [
     `<${heading}>${words.join('')}</${heading}>`,

@@ -5,6 +5,7 @@ import { parseScenario } from '../../scenario/parse.js';
 import type { Setting } from '../../scenario/settings.js';
 import { readQuantities } from '../../scenario/sweep/quantity.js';
 import { eitherOf } from '../../words/list.js';
+import { countWord } from '../../words/number.js';
 import { type Sentence, sentenceOf } from '../sentence/sentence.js';
 import type { QuestionPart } from './article.js';
 
@@ -68,10 +69,16 @@ export function labelOf({ values }: WordedAxis, value: string | undefined): stri
   return values.find((each) => each.value === value)?.label ?? value ?? '';
 }
 
+/** Whether a label says what it counts, as those from the sentence may: `3 members`. */
+function hasNoun({ unit }: WordedAxis, label: string): boolean {
+  return /^[\d,.]+ [a-z]{4}/.test(label) && !label.endsWith(` ${unit}`);
+}
+
 /** A value that can be read without its axis: `10 ms`, `100 clients`, `pre-vote true`, `ssd`. */
 export function settingOf(axis: WordedAxis, value: string | undefined): string {
   const label = labelOf(axis, value);
   if (axis.path === 'faults' && label === 'none') return 'no fault';
+  if (hasNoun(axis, label)) return label;
   if (/^[\d,]+$/.test(label) && axis.name.endsWith('s')) {
     return `${label} ${label === '1' ? axis.name.slice(0, -1) : axis.name}`;
   }
@@ -82,9 +89,10 @@ export function settingOf(axis: WordedAxis, value: string | undefined): string {
 export function subjectOf(axis: WordedAxis, value: string): string {
   const label = labelOf(axis, value);
   if (axis.path === 'client.balancer' && axis.values.every((each) => each.value in BALANCERS)) return BALANCERS[value]!;
-  if (axis.path === 'cluster.members' && /^\d+$/.test(label)) return `a cluster of ${label}`;
+  if (axis.path === 'cluster.members' && /^\d+$/.test(value)) return `a cluster of ${countWord(Number(value))}`;
   if (axis.path === DISTANCE) return `a distance of ${label}`;
   if (axis.path === 'faults') return label === 'none' ? 'the run without a fault' : `the run with "${label}"`;
+  if (hasNoun(axis, label)) return `the run with ${label}`;
   if (axis.path.endsWith('version')) return `version ${label}`;
   if (/^(-?\.?\d|true$|false$)/.test(label)) return `setting ${axis.name} to ${label}`;
   return value.startsWith('{') && !/^\{ ?name:/.test(value) ? `the ${axis.name} with ${label}` : label;

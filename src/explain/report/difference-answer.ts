@@ -66,12 +66,13 @@ export function pairAnswer(rows: readonly DifferenceRow[], words: ComparisonWord
   const told = better.length > 0 ? better : worse;
   const [own, other] = [told.map((row) => row.mean), told.map((row) => row.baselineMean)];
   const against = `against ${rangeText(other, words.unit)} for ${words.subject(words.baseline)}`;
+  const where = told.length === 1 && rows.length > 1 ? ` ${words.place(told[0]!)}` : '';
   const exception =
     better.length > 0 && worse.length > 0 ? `But ${placesText(worse, words)} it ${effectText(worse, words)}.` : '';
   return {
     answer: `${subjectAtStart(rows[0]!.value, words)} ${effectText(told, words)}.`,
     reason: sentences(
-      `${words.title}: ${rangeText(own, words.unit)}, ${against}.`,
+      `${words.title}${where}: ${rangeText(own, words.unit)}, ${against}.`,
       exception || elsewhereText(told, none, words),
       doubtText(rows),
     ),

@@ -22,7 +22,7 @@ const TITLES: Readonly<Record<string, string>> = {
   txn_latency: 'Time of a transaction',
   delete_latency: 'Time of a delete',
   errors: 'Failed requests',
-  throughput: 'Answers per second',
+  throughput: 'Throughput',
   api_latency: 'Time of an API call',
   api_calls_failed: 'Failed API calls',
   api_calls_over_1s: 'API calls over a second',
@@ -38,7 +38,7 @@ const TITLES: Readonly<Record<string, string>> = {
   after_fault_errors: 'Failed requests after the fault',
   leader_changes: 'Changes of leader',
   acknowledged_writes_lost: 'Lost writes',
-  benchmark_requests_per_second: 'Requests per second',
+  benchmark_requests_per_second: 'Throughput of the benchmark',
   benchmark_average: 'Time of a request',
   benchmark_total: 'Time of the benchmark',
 };

@@ -240,6 +240,7 @@ function courseAnswer(grid: Grid, areSamples: boolean): Answer {
   const sorted = [...all].sort((a, b) => at(a) - at(b));
   const text = ({ cell, interval }: GridCell): string => {
     const value = cell[along.path];
+    if (along.path === DISTANCE && numberOf(along, value) === 0) return `${rangeText([interval.mean], unit)} next door`;
     const place = along.unit === '' ? `with ${settingOf(along, value)}` : `at ${labelOf(along, value)}`;
     return `${rangeText([interval.mean], unit)} ${place}`;
   };

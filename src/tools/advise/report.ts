@@ -6,7 +6,7 @@ import { significant } from '../../report/numbers.js';
 import type { RankFigureSpec } from '../../report/rank-figure.js';
 import { changed, type Document } from '../../scenario/change.js';
 import { capital, sentences } from '../../words/list.js';
-import { countText } from '../../words/number.js';
+import { countText, unbroken } from '../../words/number.js';
 import type { Advice, Change, TimeoutsRow } from './advice.js';
 import { advisedDocument } from './advise.js';
 import { type Checked, otherSize } from './choose-placement.js';
@@ -123,7 +123,7 @@ function timeoutsArticle({ timeouts, changes }: Advice, today: Document, open: O
     panels: [
       {
         ...{ title: '', label: 'time (s)', best: [rows.indexOf(chosen)] },
-        values: rows.map(({ outage }) => [outage.mean, outage.ciLow, outage.ciHigh]),
+        values: rows.map(({ outage }) => [outage.mean]),
       },
     ],
   };
@@ -136,13 +136,13 @@ function timeoutsArticle({ timeouts, changes }: Advice, today: Document, open: O
       head: ['heartbeat / election', { text: 'whose', look: 'text' }, { text: 'needless elections', look: 'text' }],
       rows: rows.map((row) => ({
         cells: [
-          { text: timeoutsText(row), run: open(withDeath(today, row)) },
+          { text: timeoutsText(row).replaceAll(' ', '\u00a0'), run: open(withDeath(today, row)) },
           { text: row.whose, look: 'text' },
-          { text: needlessText(row), look: 'text' },
+          { text: unbroken(needlessText(row)), look: 'text' },
         ],
       })),
     },
-    notes: ['Each row opens as a run in which the leader dies. The whiskers show 95 % intervals.'],
+    notes: ['Each row opens as a run in which the leader dies.'],
   };
 }
 
