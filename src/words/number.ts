@@ -17,6 +17,11 @@ export function counted(count: number, one: string, many = `${one}s`): string {
   return `${countWord(count)} ${count === 1 ? one : many}`;
 }
 
+/** `once`, `twice`, `three times`. */
+export function timesText(count: number): string {
+  return count === 1 ? 'once' : count === 2 ? 'twice' : `${countWord(count)} times`;
+}
+
 /** `45 %`, `2.3 %`: two digits are more than anybody needs. */
 export function percentText(share: number): string {
   return `${Number((share * 100).toPrecision(2))} %`;

@@ -1,7 +1,7 @@
 import { confidenceInterval } from '../../run/sweep/statistics.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import { durationText } from '../../words/duration.js';
-import { countText } from '../../words/number.js';
+import { countText, countWord } from '../../words/number.js';
 import type { Edit } from '../sentence/edit.js';
 import type { KeyFigure } from './answer.js';
 
@@ -75,11 +75,13 @@ export function mostTelling(comparisons: readonly Comparison[]): Comparison | un
 /** The rest of the sentence, after the phrase: `, it is up after 60 s.` */
 export function comparisonText({ isChance, value }: Comparison, { metric, unit }: KeyFigure): string {
   if (unit === 'rate') {
-    return isChance ? ', there are about as many.' : `, there are ${countText(Number(value.toPrecision(2)))}.`;
+    return isChance
+      ? ', there are about as many.'
+      : `, there are ${countText(Number(value.toPrecision(2)))} per second.`;
   }
   if (unit === 'count') {
     if (isChance) return ', about as many fail.';
-    return value === 0 ? ', none fails.' : `, ${countText(value)} fail.`;
+    return value <= 1 ? `, ${value === 0 ? 'none' : 'one'} fails.` : `, ${countWord(value)} fail.`;
   }
   if (isChance) return ', it takes about as long.';
   // Start-ups are measured in seconds, everything else in milliseconds.

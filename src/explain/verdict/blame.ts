@@ -5,7 +5,7 @@ import type { FaultSpan } from '../why/fault-spans.js';
 import { forwardedTo, type Harm } from '../why/harm.js';
 import { type Facts, needsMajority } from './facts.js';
 
-/** What one fault did to the clients. Strikes of the same kind that begin together count as one. */
+/** What one fault did to the clients. Strikes of the same kind that begin together count as one, and so do repetitions. */
 export interface Cause {
   /** Its first strike. */
   readonly fault: FaultSpan;
@@ -18,6 +18,10 @@ export interface Cause {
 export interface Blame {
   /** Faults that did damage worth a word, the worst first. */
   readonly causes: readonly Cause[];
+  /** How many others did some. */
+  readonly minor: number;
+  /** What no fault explains, if that is a large part of the damage. */
+  readonly unexplained: readonly Harm[];
   /** Faults that did none, and changed nothing for those that did. */
   readonly harmless: readonly FaultSpan[];
   /** Share of the damage that fits several faults about as well, and these faults. */
@@ -38,6 +42,8 @@ const ELECTION_US = 10_000_000;
 /** Shares of the damage: from here on a cause is named, and up to here a fault did no harm. */
 const NAMED_SHARE = 0.15;
 const HARMLESS_SHARE = 0.02;
+/** From here on, it is worth looking for a cause that is not a fault. */
+const UNEXPLAINED_SHARE = 0.3;
 /** Many requests that suffered a little are worth a word, too. */
 const NAMED_COUNT = 0.3;
 
@@ -77,13 +83,17 @@ export function blameFor(facts: Facts, harms: readonly Harm[]): Blame {
   const groups = groupsOf(facts).map((spans) => spans.map((span) => suspect(facts, span)));
   const bills = groups.map(() => ({ cost: 0, harms: [] as Harm[] }));
   const suspects = new Set<FaultSpan>();
+  const unexplained: Harm[] = [];
   let [total, doubtful] = [0, 0];
   for (const harm of harms) {
     const cost = costOf([harm]);
     total += cost;
-    const evidence = groups.map((suspects) => Math.max(...suspects.map((each) => evidenceOf(facts, each, harm))));
+    const evidence = groups.map((own) => own.reduce((most, each) => Math.max(most, evidenceOf(facts, each, harm)), 0));
     const sum = evidence.reduce((all, each) => all + each, 0);
-    if (sum === 0) continue;
+    if (sum === 0) {
+      unexplained.push(harm);
+      continue;
+    }
     const best = evidence.indexOf(Math.max(...evidence));
     bills[best]!.harms.push(harm);
     const rivals = evidence.flatMap((each, i) => (each > RIVAL * evidence[best]! ? [i] : []));
@@ -101,13 +111,14 @@ export function blameFor(facts: Facts, harms: readonly Harm[]): Blame {
   const all = groups.map(([first], i): Cause => ({ fault: first!.span, ...bills[i]! }));
   const isCause = ({ cost, harms: own }: Cause): boolean =>
     cost > 0 && (cost > NAMED_SHARE * total || own.length > NAMED_COUNT * harms.length);
+  const isHarmless = ({ cost, harms: own }: Cause): boolean => cost <= HARMLESS_SHARE * total && !own.some(hasFailed);
   return {
+    minor: all.filter((cause) => !isCause(cause) && !isHarmless(cause)).length,
+    unexplained: costOf(unexplained) > UNEXPLAINED_SHARE * total ? unexplained : [],
     causes: all.filter(isCause).sort((a, b) => b.cost - a.cost),
     harmless: [
-      ...all
-        .filter((cause) => !isCause(cause) && cause.cost <= HARMLESS_SHARE * total && !cause.harms.some(hasFailed))
-        .map(({ fault }) => fault),
-      ...grouped([...facts.acquitted]).map(([first]) => first!),
+      ...all.filter((cause) => !isCause(cause) && isHarmless(cause)).map(({ fault }) => fault),
+      ...grouped(facts, [...facts.acquitted]).map(([first]) => first!),
       // Who leads decides whom the next fault hurts.
     ].filter((fault) => electionAfter(facts, fault) === undefined),
     doubt: total === 0 ? 0 : doubtful / total,
@@ -120,17 +131,21 @@ function hasFailed({ kind }: Harm): boolean {
 }
 
 /** The strikes that may be to blame: without those of faults that another run has acquitted. */
-function groupsOf({ faults, acquitted }: Facts): readonly (readonly FaultSpan[])[] {
-  return grouped(faults.filter((span) => !acquitted.has(span)));
+function groupsOf(facts: Facts): readonly (readonly FaultSpan[])[] {
+  return grouped(
+    facts,
+    facts.faults.filter((span) => !facts.acquitted.has(span)),
+  );
 }
 
-/** Strikes of one kind that began together. */
-export function grouped(spans: readonly FaultSpan[]): readonly (readonly FaultSpan[])[] {
+/** Strikes of one kind that began together, or that repeat each other. */
+export function grouped(facts: Facts, spans: readonly FaultSpan[]): readonly (readonly FaultSpan[])[] {
   const groups: FaultSpan[][] = [];
   for (const span of spans) {
-    const group = groups.find(
-      ([first]) => first!.fault === span.fault && Math.abs(first!.fromUs - span.fromUs) < TOGETHER_US,
-    );
+    const place = facts.isRepeated(span) ? facts.placeOf(span) : undefined;
+    const group =
+      groups.find((own) => place !== undefined && own.some((each) => facts.placeOf(each) === place)) ??
+      groups.find(([first]) => first!.fault === span.fault && Math.abs(first!.fromUs - span.fromUs) < TOGETHER_US);
     if (group === undefined) groups.push([span]);
     else group.push(span);
   }
@@ -195,12 +210,18 @@ function weightOf(
   const isMajorityNeeded = needsMajority(requests.kinds[kind[row]!]!);
   // If too few of the others are well, they need each one that is not.
   const troubled = facts.faults.filter(({ fromUs, toUs }) => fromUs <= atUs && atUs < toUs).map((each) => each.member);
-  if (isMajorityNeeded && troubled.includes(span.member) && new Set(troubled).size * 2 >= members.length) return 1;
+  if (isMajorityNeeded && troubled.includes(span.member) && areNeeded(facts, troubled, atUs)) return 1;
   // A client without a member found none that answered.
   const asked = members[member[row]!];
   const isLeader = atUs < missedUntilUs || ledAt(facts, span.member, atUs);
   const isNeeded = EVERYWHERE.has(span.fault) || asked === span.member || asked === undefined;
   return isNeeded || (isMajorityNeeded && isLeader) ? power : ELSEWHERE;
+}
+
+/** Whether the others are too few without these. */
+function areNeeded(facts: Facts, members: readonly string[], atUs: number): boolean {
+  const voters = facts.votersAt(atUs);
+  return voters.filter((name) => members.includes(name)).length * 2 >= voters.length;
 }
 
 function ledAt({ recording }: Facts, name: string, atUs: number): boolean {

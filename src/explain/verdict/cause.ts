@@ -1,153 +1,182 @@
-import { clockText, durationText } from '../../words/duration.js';
-import { capital, listed } from '../../words/list.js';
-import { counted, countWord } from '../../words/number.js';
+import { sentences } from '../../words/list.js';
 import type { FaultSpan } from '../why/fault-spans.js';
-import { wordsOfFault } from '../words/fault-words.js';
-import { blameFor, blameOf, endsByItself, grouped, TOGETHER_US } from './blame.js';
+import * as say from '../words/cause-words.js';
+import { backgroundCause } from './background.js';
+import { blameFor, blameOf, type Cause, endsByItself, grouped, TOGETHER_US } from './blame.js';
 import type { Facts, Outage } from './facts.js';
 
 /** Clients that need this much longer than the cluster are worth a sentence, µs. */
 const LAG_US = 500_000;
-
-/** Why an outage began and how it ended: `m1 was killed at 10 s; m3 was elected 1.4 s later.` */
-export function causeOfOutage(facts: Facts, outage: Outage): string {
-  const { fromUs, toUs, isOver } = outage;
-  const election = facts.elections.findLast(({ atUs }) => atUs > fromUs && atUs <= toUs);
-  const fault = faultBehind(facts, outage);
-  const missing = missingMajority(facts, (fromUs + toUs) / 2);
-  if (fault === undefined) return missing ?? restlessText(facts);
-  const others = otherCauses(facts, fault);
-  const struck = sentence(strikeText(facts, fault), fault);
-  if (missing !== undefined) return `${struck} ${missing}${others}`;
-  // An election before the fault has nothing to do with it.
-  const elected = election !== undefined && election.atUs > fault.fromUs ? election : undefined;
-  const readyUs = elected?.atUs ?? fault.toUs;
-  const lagUs = toUs - readyUs;
-  const isLate = isOver && lagUs > LAG_US && lagUs > (readyUs - fault.fromUs) / 2;
-  const lag = isLate ? ` The clients needed another ${durationText(lagUs)} to get through.` : '';
-  if (elected === undefined) return `${sentence(spanText(facts, fault), fault)}${lag}${others}`;
-  const afterUs = elected.atUs - fault.fromUs;
-  return `${struck.slice(0, -1)}; ${elected.leader === fault.member && fault.fault === 'move-leader' ? 'it' : elected.leader} was elected ${durationText(afterUs)} later.${lag}${others}`;
-}
-
-/** Why nothing works although nothing failed: the members are too far apart to keep a leader. Empty for other reasons. */
-function restlessText({ recording, settings, elections }: Facts): string {
-  const { sentUs, arrivedUs } = recording.messages.columns;
-  const times = arrivedUs.map((atUs, row) => atUs - sentUs[row]!).filter((us) => us > 0);
-  if (times.length === 0) return '';
-  const typicalUs = times.sort()[times.length >> 1]!;
-  const patienceUs = settings.cluster.members[0]!.raft.electionTimeoutUs;
-  if (typicalUs < patienceUs / 4) return '';
-  const leaders = elections.length === 0 ? 'No member could win an election' : 'No leader lasted';
-  return `${leaders}: messages take ${durationText(typicalUs)}, and members lose patience after ${durationText(patienceUs)}.`;
-}
-
 /** So many faults are named one by one. */
 const MOST_NAMED = 2;
 
 /**
- * What the clients suffered from, the worst first, and what did them no harm. Empty without faults.
+ * Why an outage began and how it ended, and what else did damage: `m1 was killed at 10 s; m3 was elected 1.4 s later.`
  *
- * `m1 was killed at 20 s. m2 defragmented its database at 10 s, which did no harm.`
+ * @param detail stands before the other faults
  */
-export function causesText(facts: Facts): string {
-  const { causes, harmless } = blameOf(facts);
-  if (causes.length === 0) return faultsText(facts);
+export function causeOfOutage(facts: Facts, outage: Outage, detail = ''): string {
+  const { fromUs, toUs } = outage;
+  const fault = faultBehind(facts, outage);
+  const missing = missingMajority(facts, (fromUs + toUs) / 2);
+  if (fault === undefined) return sentences(missing ?? backgroundCause(facts), detail);
+  if (missing === undefined) {
+    return sentences(
+      endOfOutage(facts, outage, fault),
+      againText(facts, fault),
+      detail,
+      otherCauses(facts, [fault], outage),
+    );
+  }
+  const told = faultsOfMissing(facts, (fromUs + toUs) / 2, fault);
+  const struck = told.map((each) => say.struck(strikesOf(facts, each)));
+  return sentences(...struck, missing, againText(facts, fault), detail, otherCauses(facts, told, outage));
+}
+
+function endOfOutage(facts: Facts, { fromUs, toUs, isOver }: Outage, fault: FaultSpan): string {
+  // An election before the fault has nothing to do with it.
+  const elected = facts.elections.findLast(({ atUs }) => atUs > Math.max(fromUs, fault.fromUs) && atUs <= toUs);
+  const readyUs = elected?.atUs ?? fault.toUs;
+  const lagUs = toUs - readyUs;
+  const isLate = isOver && lagUs > LAG_US && lagUs > (readyUs - fault.fromUs) / 2;
+  const strikes = strikesOf(facts, fault);
+  return sentences(
+    elected === undefined ? say.lasted(strikes) : say.struckAndElected(strikes, elected.leader, readyUs - fault.fromUs),
+    isLate ? say.clientsLagged(lagUs) : '',
+  );
+}
+
+/** One strike for each group of those that kept members away at that time, in their order. */
+export function faultsOfMissing(facts: Facts, atUs: number, otherwise: FaultSpan): readonly FaultSpan[] {
+  const lost = facts.lostAt(atUs);
+  const lasting = facts.faults.filter(
+    (each) => lost.includes(each.member) && each.fromUs <= atUs && atUs < each.toUs && facts.silences(each),
+  );
+  const firsts = lasting.filter((each, i) => !lasting.slice(0, i).some((other) => areTogether(each, other)));
+  return firsts.length === 0 ? [otherwise] : firsts;
+}
+
+function againText(facts: Facts, fault: FaultSpan): string {
+  return say.happenedAgain(allStrikesOf(facts, fault).times ?? 1);
+}
+
+/**
+ * What the clients suffered from, in the order of time, and what did them no harm. Empty if nothing is known.
+ *
+ * `m1 was down from 20 to 30 s. m2 defragmented its database at 10 s, which did no harm.`
+ *
+ * @param detail follows a single cause
+ */
+export function causesText(facts: Facts, detail = ''): string {
+  const { causes, minor, unexplained } = blameOf(facts);
+  const background = unexplained.length > 0 && facts.isDamaged ? backgroundCause(facts, unexplained) : '';
+  if (causes.length === 0) return sentences(background, faultsText(facts), detail);
   const worst = causes.slice(0, MOST_NAMED).sort((a, b) => a.fault.fromUs - b.fault.fromUs);
-  const named = worst.map(({ fault, harms }) => {
-    const failed = harms.filter(({ kind }) => kind === 'failed').length;
-    // With two causes, each has its own share of the failures.
-    const share = worst.length === 1 || failed === 0 ? '' : `, and ${counted(failed, 'request')} failed`;
-    return sentence(`${spanText(facts, fault)}${share}`, fault);
-  });
-  return `${named.join(' ')}${harmlessText(facts, harmless)}`;
+  const isJoint = worst.length > 1 && worst.every((cause) => isShared(facts, cause));
+  const named = worst.map((cause) =>
+    sentences(say.lasted(allStrikesOf(facts, cause.fault)), worst.length === 1 ? detail : damageText(facts, cause)),
+  );
+  const joint = isJoint ? say.damageDoneTogether(damageOf(worst.flatMap(({ harms }) => harms))) : '';
+  const more = say.moreCauses(causes.length - worst.length + minor);
+  return sentences(...named, joint, more, background, harmlessText(facts));
 }
 
-/** All faults of a run in which nobody suffered from them. */
+/** Whether much of the damage fits this fault and another one equally well, so that it has no share of its own. */
+function isShared(facts: Facts, { fault }: Cause): boolean {
+  const { doubt, suspects } = blameOf(facts);
+  return doubt > 0.5 && suspects.includes(fault);
+}
+
+function damageText(facts: Facts, cause: Cause): string {
+  return isShared(facts, cause) ? '' : say.damageDone(damageOf(cause.harms));
+}
+
+function damageOf(harms: Cause['harms']): say.Damage {
+  const failed = harms.filter(({ kind }) => kind === 'failed').length;
+  return { failed, delayed: harms.length - failed };
+}
+
+/** All faults of a run, if none stands out. */
 function faultsText(facts: Facts): string {
-  const strikes = grouped(facts.faults).map(([first]) => first!);
-  const named = strikes.slice(0, MOST_NAMED).map((fault) => sentence(spanText(facts, fault), fault));
-  const left = strikes.length - named.length;
-  return `${named.join(' ')}${left === 0 ? '' : ` ${capital(counted(left, 'more fault'))} followed.`}`;
+  const firsts = grouped(facts, facts.faults).map(([first]) => first!);
+  const named = firsts.slice(0, MOST_NAMED).map((fault) => say.lasted(allStrikesOf(facts, fault)));
+  return sentences(...named, say.moreFaults(firsts.length - named.length));
 }
 
-function harmlessText(facts: Facts, harmless: readonly FaultSpan[]): string {
-  const [first] = harmless;
-  if (first === undefined) return '';
-  if (harmless.length > 1) return ` The other ${countWord(harmless.length)} faults did no harm.`;
-  return ` ${sentence(`${strikeText(facts, first)}, which did no harm`, first)}`;
+/** @param told faults that have been named as causes already */
+export function harmlessText(facts: Facts, told: readonly FaultSpan[] = []): string {
+  const harmless = blameOf(facts).harmless.filter((fault) => !isAmong(facts, fault, told));
+  return say.didNoHarm(harmless.map((fault) => allStrikesOf(facts, fault)));
 }
 
-/** Causes beside the one that has been told: ` m2 was cut off from 20 to 30 s, and another 59 requests failed.` */
-function otherCauses(facts: Facts, told: FaultSpan): string {
-  const { causes, harmless } = blameOf(facts);
-  const isTold = ({ fault, fromUs }: FaultSpan): boolean =>
-    fault === told.fault && Math.abs(fromUs - told.fromUs) < TOGETHER_US;
-  const other = causes.find(({ fault }) => !isTold(fault));
-  if (other === undefined) return harmlessText(facts, harmless);
-  const failed = other.harms.filter(({ kind }) => kind === 'failed').length;
-  const what = failed > 0 ? `${counted(failed, 'more request')} failed` : 'requests took longer than usual';
-  return ` Then ${spanText(facts, other.fault)}, and ${what}.`;
+function isAmong(facts: Facts, fault: FaultSpan, told: readonly FaultSpan[]): boolean {
+  return groupOf(facts, fault).some((each) => told.includes(each));
+}
+
+/** Causes beside those that have been told: `Later, m2 was cut off from 20 to 30 s. That made 59 requests fail.` */
+function otherCauses(facts: Facts, told: readonly FaultSpan[], outage: Outage): string {
+  const [other, ...more] = blameOf(facts).causes.filter(({ fault }) => !isAmong(facts, fault, told));
+  if (other === undefined) return harmlessText(facts, told);
+  const { fromUs, toUs } = other.fault;
+  const when = toUs <= told[0]!.fromUs ? 'before' : fromUs >= outage.toUs ? 'later' : 'meanwhile';
+  const named = say.anotherCause(allStrikesOf(facts, other.fault), when);
+  return sentences(named, damageText(facts, other), say.moreCauses(more.length));
 }
 
 /** Says so if too few members were there to agree on anything. */
 export function missingMajority(facts: Facts, atUs: number): string | undefined {
-  const all = facts.recording.members.length;
+  const all = facts.votersAt(atUs).length;
   const lost = facts.lostAt(atUs).length;
-  if (lost === 0 || lost * 2 < all) return undefined;
-  return `${missingText(lost, all)}, and nothing works without a majority.`;
+  return lost === 0 || lost * 2 < all ? undefined : say.noMajority(lost, all);
 }
 
-function missingText(lost: number, all: number): string {
-  if (all === 1) return 'The only member was missing';
-  if (lost === all) return `${all === 2 ? 'Both' : `All ${countWord(all)}`} members were missing`;
-  return `${capital(countWord(lost))} of ${countWord(all)} members ${lost === 1 ? 'was' : 'were'} missing`;
-}
-
-/** The fault that did most to the requests that waited during an outage; without any, the one that began closest to its start. */
-function faultBehind(facts: Facts, { fromUs, toUs }: Outage): FaultSpan | undefined {
+/** The strike that did most to the requests that waited in that time; without any, the one that began closest to its start. */
+export function faultBehind(facts: Facts, { fromUs, toUs }: Pick<Outage, 'fromUs' | 'toUs'>): FaultSpan | undefined {
   const waited = facts.harms.filter((harm) => harm.fromUs < toUs && harm.toUs > fromUs);
-  const { causes } = blameFor(facts, waited);
-  const [worst] = causes;
-  if (worst !== undefined) return worst.fault;
+  const [worst] = blameFor(facts, waited).causes;
+  const suspects =
+    worst === undefined
+      ? facts.faults.filter((fault) => !facts.acquitted.has(fault) && fault.toUs > fromUs - TOGETHER_US)
+      : groupOf(facts, worst.fault);
   const distance = (fault: FaultSpan): number => Math.abs(fault.fromUs - fromUs);
-  return facts.faults
-    .filter((fault) => !facts.acquitted.has(fault) && fault.fromUs < toUs && fault.toUs > fromUs - TOGETHER_US)
-    .reduce<FaultSpan | undefined>(
-      (nearest, fault) => (nearest === undefined || distance(fault) < distance(nearest) ? fault : nearest),
-      undefined,
-    );
+  const [nearest] = suspects.filter((fault) => fault.fromUs < toUs).sort((a, b) => distance(a) - distance(b));
+  return nearest ?? worst?.fault;
 }
 
-/** `m1 was killed at 10 s`, with the other members that suffered the same. */
-export function strikeText(facts: Facts, fault: FaultSpan): string {
-  return `${wordsOfFault(fault.fault).struck(fault.member)} at ${clockText(facts.sinceStart(fault.fromUs))}${companions(facts, fault)}`;
+function areTogether(a: FaultSpan, b: FaultSpan): boolean {
+  return a.fault === b.fault && Math.abs(a.fromUs - b.fromUs) < TOGETHER_US;
 }
 
-/** The same with its end: `m1 was down from 5 to 15 s`, `m1 defragmented its database at 10 s, which took 23 s`. */
-export function spanText(facts: Facts, fault: FaultSpan): string {
-  const { fromUs, toUs, fault: name, member } = fault;
-  if (!Number.isFinite(toUs) || toUs <= fromUs) return strikeText(facts, fault);
-  if (endsByItself(name)) {
-    const took = toUs - fromUs < 1000 ? '' : `, which took ${durationText(toUs - fromUs)}`;
-    return `${strikeText(facts, fault)}${took}`;
-  }
-  const [from, to] = [fromUs, toUs].map((atUs) => clockText(facts.sinceStart(atUs))) as [string, string];
-  // One unit is enough for both: `from 5 to 15 s`.
-  const since = from.endsWith(' s') && to.endsWith(' s') ? from.slice(0, -' s'.length) : from;
-  return `${wordsOfFault(name).lasted(member)} from ${since} to ${to}${companions(facts, fault)}`;
+function groupOf(facts: Facts, fault: FaultSpan): readonly FaultSpan[] {
+  return grouped(facts, facts.faults).find((group) => group.includes(fault)) ?? [fault];
 }
 
-/** Names of members keep their small letters. */
-export function sentence(text: string, { member }: FaultSpan): string {
-  return `${text.startsWith(member) ? text : capital(text)}.`;
+/** One strike, with those that hit other members at the same time. */
+export function strikesOf(facts: Facts, fault: FaultSpan): say.Strikes {
+  const together = facts.faults.filter((other) => areTogether(fault, other));
+  // Of each member only one: a fault may come again within a moment.
+  const own = [fault, ...together].filter(
+    (each, i, all) => all.findIndex(({ member }) => member === each.member) === i,
+  );
+  const isSameEnd = own.every(({ toUs }) => Math.abs(toUs - fault.toUs) < TOGETHER_US);
+  return {
+    fault: fault.fault,
+    members: membersOf(facts, own),
+    fromUs: facts.sinceStart(Math.min(...own.map(({ fromUs }) => fromUs))),
+    toUs: isSameEnd ? facts.sinceStart(fault.toUs) : undefined,
+    isOperation: endsByItself(fault.fault),
+  };
 }
 
-/** `, and the same happened to m2 and m3`; empty if it struck one member alone. */
-function companions(facts: Facts, { fault, member, fromUs }: FaultSpan): string {
-  const others = facts.faults
-    .filter((other) => other.fault === fault && Math.abs(other.fromUs - fromUs) < TOGETHER_US)
-    .map((other) => other.member)
-    .filter((other, i, all) => other !== member && all.indexOf(other) === i);
-  return others.length === 0 ? '' : `, and the same happened to ${listed(others)}`;
+/** The same with its repetitions. */
+function allStrikesOf(facts: Facts, fault: FaultSpan): say.Strikes {
+  const group = groupOf(facts, fault);
+  const times = group.filter((each) => facts.placeOf(each) === facts.placeOf(fault)).length;
+  const isRepeated = times > 1 && facts.isRepeated(fault);
+  return { ...strikesOf(facts, group[0]!), ...(isRepeated && { times, members: membersOf(facts, group) }) };
+}
+
+function membersOf({ recording }: Facts, spans: readonly FaultSpan[]): readonly string[] {
+  const place = (name: string): number => recording.members.indexOf(name);
+  return [...new Set(spans.map(({ member }) => member))].sort((a, b) => place(a) - place(b));
 }

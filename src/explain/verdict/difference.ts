@@ -1,6 +1,7 @@
 import { confidenceInterval } from '../../run/sweep/statistics.js';
 import { durationText } from '../../words/duration.js';
-import { countText } from '../../words/number.js';
+import { capital } from '../../words/list.js';
+import { countText, countWord } from '../../words/number.js';
 import type { KeyFigure, Verdict } from './answer.js';
 import { metricText } from './figures.js';
 import { rangeText } from './range.js';
@@ -33,12 +34,15 @@ export function differenceVerdict(run: JudgedRun, other: JudgedRun, subject = 'T
   };
 }
 
-function differenceText(difference: number, { metric, unit }: KeyFigure, subject: string): string {
+export function differenceText(difference: number, { metric, unit }: KeyFigure, subject: string): string {
   const isMore = difference > 0;
   const size = Math.abs(difference);
-  if (unit === 'count') return `${countText(size)} ${isMore ? 'more' : 'fewer'} requests fail.`;
-  if (unit === 'rate')
-    return `${countText(Number(size.toPrecision(2)))} ${isMore ? 'more' : 'fewer'} answers per second.`;
+  const more = isMore ? 'more' : 'fewer';
+  if (unit === 'count') {
+    const noun = metric.startsWith('api_') ? 'API call' : 'request';
+    return size === 1 ? `One ${more} ${noun} fails.` : `${capital(countWord(size))} ${more} ${noun}s fail.`;
+  }
+  if (unit === 'rate') return `${countText(Number(size.toPrecision(2)))} ${more} answers per second.`;
   const verb = isMore ? 'costs' : 'saves';
   if (metric === 'total') return `${subject} ${verb} ${durationText(size * 1e6)} at the start.`;
   const per = metric === 'put_latency_mean' ? ' per write' : /latency|wait/.test(metric) ? ' per request' : '';

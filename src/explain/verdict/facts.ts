@@ -4,6 +4,7 @@ import type { RunResult } from '../../run/result.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import { valueAt } from '../recording/lookup.js';
 import { type Recording, ROLES } from '../recording/recording.js';
+import { votersAt } from '../why/blocked-writes.js';
 import { type FaultSpan, faultSpans } from '../why/fault-spans.js';
 import { type Harm, harmsOf } from '../why/harm.js';
 import { type Route, routesOf } from '../why/routes.js';
@@ -96,12 +97,28 @@ export class Facts {
     return atUs - this.recording.startUs;
   }
 
-  /** The members that took no part at this time: dead, frozen or cut off. */
+  /** Size of the largest database file at the end; undefined if all are almost empty. */
+  get databaseBytes(): number | undefined {
+    const sizes = this.recording.members.flatMap((name) => this.metric(`database_${name}`) ?? []);
+    return sizes.length === 0 ? undefined : Math.max(...sizes);
+  }
+
+  /** Whether requests failed, or waited for a second or more. */
+  get isDamaged(): boolean {
+    return this.harms.some(({ kind, lostUs }) => kind !== 'slow' || lostUs > 1_000_000);
+  }
+
+  /** The members that count for a majority at this time. */
+  votersAt(atUs: number): readonly string[] {
+    return votersAt(this.recording, atUs);
+  }
+
+  /** Those of them that took no part: dead, frozen or cut off. */
   lostAt(atUs: number): readonly string[] {
     const { members, states } = this.recording;
-    return members.filter(
-      (name, i) =>
-        ROLES[valueAt(states[i]!.role, atUs)] === 'down' ||
+    return this.votersAt(atUs).filter(
+      (name) =>
+        ROLES[valueAt(states[members.indexOf(name)]!.role, atUs)] === 'down' ||
         this.faults.some(
           (fault) => fault.member === name && fault.fromUs <= atUs && atUs < fault.toUs && this.silences(fault),
         ),
@@ -114,6 +131,11 @@ export class Facts {
     const written = this.settings.faults[this.placeOf(span)];
     if (fault?.disablesMember === undefined || written === undefined) return false;
     return fault.disablesMember(optionValues(fault.options ?? {}, written.options));
+  }
+
+  /** Whether it is one of the strikes of a fault that comes again and again. */
+  isRepeated(span: FaultSpan): boolean {
+    return (this.settings.faults[this.placeOf(span)]?.everyUs ?? 0) > 0;
   }
 
   /** The place in the scenario's list of the fault that struck then; -1 if it is not from there. */

@@ -17,10 +17,13 @@ interface FigureKind {
   readonly label: string;
   readonly help: string;
   /** Whether the value says something. Most figures always do. */
-  readonly matters?: (value: number) => boolean;
+  readonly matters?: (value: number, metrics: RunResult['metrics']) => boolean;
 }
 
 const isAboveZero = (value: number): boolean => value > 0;
+/** The time of a pod begins with its creation. Without a controller manager, pods are not even created, so it would look fine. */
+const arePodsCreated = (_: number, metrics: RunResult['metrics']): boolean =>
+  (metrics['without_controller_manager']?.value ?? 0) === 0;
 
 /** In the order in which they are offered. A run shows the first ones that it has. */
 const KINDS: readonly FigureKind[] = [
@@ -47,6 +50,12 @@ const KINDS: readonly FigureKind[] = [
     matters: isAboveZero,
   },
   {
+    metric: 'api_calls_failed',
+    label: 'API calls failed',
+    help: 'Calls of the Kubernetes API that ended with an error or timed out.',
+    matters: isAboveZero,
+  },
+  {
     metric: 'api_calls_over_1s',
     label: 'API calls over 1 s',
     help: 'Calls of the Kubernetes API that took longer than a second, whoever made them.',
@@ -55,11 +64,13 @@ const KINDS: readonly FigureKind[] = [
     metric: 'pod_start_median',
     label: 'half of the pods run after',
     help: 'From the creation of a pod until its status says that it runs.',
+    matters: arePodsCreated,
   },
   {
     metric: 'pod_start_p99',
     label: '99 of 100 after',
     help: 'Only one pod in a hundred took longer than this to run.',
+    matters: arePodsCreated,
   },
   {
     metric: 'after_fault_new_leader',
@@ -84,7 +95,7 @@ const KINDS: readonly FigureKind[] = [
   {
     metric: 'throughput',
     label: 'answers per second',
-    help: 'Successful requests per second, over the whole run.',
+    help: 'Successful requests per second, from when the clients had connected until the end.',
   },
   {
     metric: 'forecast_right',
@@ -110,7 +121,7 @@ const MOST = 4;
 export function figuresOf({ metrics }: RunResult, answered: string | undefined): readonly Figure[] {
   return KINDS.filter(({ metric, matters }) => {
     const value = metrics[metric]?.value;
-    return value !== undefined && metric !== answered && (matters?.(value) ?? true);
+    return value !== undefined && metric !== answered && (matters?.(value, metrics) ?? true);
   })
     .slice(0, MOST)
     .map(({ metric, label, help }) => ({ metric, label, help, text: metricText({ metrics }, metric)! }));
@@ -129,6 +140,7 @@ export function metricText({ metrics }: Pick<RunResult, 'metrics'>, metric: stri
     case 'ratio':
       return `${Math.round(value * 100)} %`;
     default:
-      return countText(value < 100 ? value : Number(value.toPrecision(3)));
+      // A count is exact, and the verdict may name a part of it.
+      return countText(value < 100 || unit === 'count' ? value : Number(value.toPrecision(3)));
   }
 }

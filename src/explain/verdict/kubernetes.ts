@@ -1,11 +1,10 @@
-import { durationText } from '../../words/duration.js';
-import { capital, listed } from '../../words/list.js';
-import { counted, countText, countWord } from '../../words/number.js';
+import { sentences } from '../../words/list.js';
 import { type Absence, absencesOf } from '../why/component-shifts.js';
-import type { FaultSpan } from '../why/fault-spans.js';
+import { lasted, leasesLost, struck, tookOver, wentWithMachine } from '../words/cause-words.js';
+import * as say from '../words/verdict-words.js';
 import type { Verdict } from './answer.js';
-import { blameFor } from './blame.js';
-import { causesText, sentence, strikeText } from './cause.js';
+import { backgroundCause } from './background.js';
+import { causesText, faultBehind, faultsOfMissing, harmlessText, missingMajority, strikesOf } from './cause.js';
 import type { Facts } from './facts.js';
 
 /** A lease is lost when it could not be renewed for so long. client-go: RenewDeadline. */
@@ -19,59 +18,54 @@ export function kubernetesVerdict(facts: Facts): Verdict | undefined {
     const verdict = judge(facts);
     if (verdict !== undefined) return verdict;
   }
-  const rate = countText(facts.metric('etcd_requests') ?? 0);
+  const load = say.kubernetesLoad(facts.metric('etcd_requests') ?? 0, facts.databaseBytes);
   return {
     answer: 'The cluster notices nothing.',
-    reason: `${causesText(facts)} It sends ${rate} requests per second to etcd.`.trim(),
+    reason: sentences(facts.faults.length === 0 ? '' : causesText(facts), load, emptinessText(facts)),
     figure: undefined,
   };
+}
+
+/** What an empty cluster does not notice says little about a real one. */
+function emptinessText({ settings: { cluster, workload } }: Facts): string {
+  const isEmpty = cluster.prefill === undefined && Number(workload.options['deployments'] ?? 0) === 0;
+  return isEmpty ? say.hardlyAnyPods() : '';
 }
 
 /** Nobody watches the controllers' leases closely, but new pods wait while one has no holder. */
 function absenceVerdict(facts: Facts): Verdict | undefined {
   const absences = absencesOf(facts.recording);
-  const longest = absences.reduce<Absence | undefined>(
-    (most, each) => (most === undefined || lengthUs(each) > lengthUs(most) ? each : most),
-    undefined,
-  );
+  const [longest] = [...absences].sort((a, b) => lengthUs(b) - lengthUs(a));
   if (longest === undefined) return undefined;
   // The other component usually goes at the same time, for the same reason.
   const together = absences.filter(({ fromUs, toUs }) => fromUs < longest.toUs && toUs > longest.fromUs);
   const names = [...new Set(together.map(({ component }) => component))].sort();
-  const took = durationText(lengthUs(longest));
+  const failed = say.callsFailed(facts.metric('api_calls_failed') ?? 0);
   return {
-    answer:
-      names.length === 1 ? `The cluster has no ${names[0]} for ${took}.` : `No ${names.join(' and no ')} for ${took}.`,
-    reason: `${causeOf(facts, longest, names)}${failedCalls(facts)}${latePods(facts)}`,
+    answer: say.noComponents(names, lengthUs(longest)),
+    reason: sentences(say.leftUndone(names), causeOf(facts, longest, names), failed, latePods(facts)),
     figure: undefined,
   };
 }
 
-function causeOf(facts: Facts, { cause, fromUs }: Absence, names: readonly string[]): string {
-  const who = `the ${listed(names)}`;
+function causeOf(facts: Facts, { cause, fromUs, isOver }: Absence, names: readonly string[]): string {
   if (cause === 'stopped') {
     // The machine on which it ran.
-    const fault = facts.faults.findLast((each) => each.fromUs <= fromUs && each.toUs >= fromUs);
-    if (fault === undefined) return `${capital(who)} stopped. Others took over when the leases had expired.`;
-    return sentence(
-      `${strikeText(facts, fault)}, and ${who} went with it. Others took over when the leases had expired`,
-      fault,
-    );
+    const fault = facts.faults.findLast((each) => each.fromUs <= fromUs && each.toUs >= fromUs && facts.silences(each));
+    const stopped = wentWithMachine(fault && strikesOf(facts, fault), names);
+    return sentences(stopped, missingMajority(facts, fromUs), tookOver(names.length, isOver));
   }
-  const leases = names.length === 1 ? 'its lease' : 'their leases';
-  const could = `${capital(who)} could not renew ${leases} for 10 s and had to restart.`;
-  const fault = faultBetween(facts, fromUs - RENEW_DEADLINE_US, fromUs);
-  if (fault === undefined) return could;
-  const tookUs = fault.toUs - fault.fromUs;
-  const took = fault.toUs < facts.recording.endUs && tookUs > 0 ? `, which took ${durationText(tookUs)}` : '';
-  return `${sentence(`${strikeText(facts, fault)}${took}`, fault)} ${could}`;
-}
-
-/** The fault that did most to the requests that waited between the two; without any, the last one. */
-function faultBetween(facts: Facts, fromUs: number, toUs: number): FaultSpan | undefined {
-  const waited = facts.harms.filter((harm) => harm.fromUs < toUs && harm.toUs > fromUs);
-  const [worst] = blameFor(facts, waited).causes;
-  return worst?.fault ?? facts.faults.findLast((fault) => fault.fromUs <= toUs && fault.toUs >= fromUs);
+  const lost = sentences(leasesLost(names), isOver ? '' : tookOver(names.length, false));
+  const fault = faultBehind(facts, { fromUs: fromUs - RENEW_DEADLINE_US, toUs: fromUs });
+  if (fault === undefined) return sentences(backgroundCause(facts), lost);
+  const middleUs = fromUs - RENEW_DEADLINE_US / 2;
+  const missing = missingMajority(facts, middleUs);
+  if (missing === undefined) return sentences(lasted(strikesOf(facts, fault)), lost, harmlessText(facts, [fault]));
+  return sentences(
+    ...faultsOfMissing(facts, middleUs, fault).map((each) => struck(strikesOf(facts, each))),
+    missing,
+    lost,
+  );
 }
 
 function lengthUs({ fromUs, toUs }: Absence): number {
@@ -83,19 +77,14 @@ const MUCH_LONGER = 3;
 
 function latePods(facts: Facts): string {
   const [most, usual] = [facts.metric('pod_start_max') ?? 0, facts.metric('pod_start_median') ?? 0];
-  return most < MUCH_LONGER * usual || most < 1 ? '' : ` A new pod waited for up to ${durationText(most * 1e6)}.`;
+  return most < MUCH_LONGER * usual || most < 1 ? '' : say.podWaited(most * 1e6);
 }
 
 function silentNodesVerdict(facts: Facts): Verdict | undefined {
   const silent = facts.metric('nodes_not_ready') ?? 0;
   if (silent === 0) return undefined;
-  const lasted = facts.metric('nodes_not_ready_time') ?? 0;
-  return {
-    answer: `${capital(counted(silent, 'node is', 'nodes are'))} marked NotReady.`,
-    reason:
-      `${causesText(facts)} It took ${durationText(lasted * 1e6)} until the last mark was gone${isOver(facts) ? '' : ', and some are left'}.`.trim(),
-    figure: undefined,
-  };
+  const ready = say.nodesReadyAgain(silent, (facts.metric('nodes_not_ready_time') ?? 0) * 1e6, isOver(facts));
+  return { answer: say.nodesNotReady(silent), reason: sentences(causesText(facts), ready), figure: undefined };
 }
 
 /** Whether all nodes were Ready at the end. */
@@ -105,16 +94,16 @@ function isOver({ recording }: Facts): boolean {
 
 function rollOutVerdict(facts: Facts): Verdict | undefined {
   const { options } = facts.settings.workload;
-  const tookSec = facts.metric('rollout');
   if (options['roll-out-at'] === undefined) return undefined;
-  const deployments = Number(options['deployments'] ?? 0);
-  const reason = `${causesText(facts)} ${capital(counted(deployments, 'Deployment gets', 'Deployments get'))} it at once.`;
+  const tookSec = facts.metric('rollout');
   return {
-    answer:
-      tookSec === undefined
-        ? 'The new version does not run everywhere yet.'
-        : `The new version runs after ${durationText(tookSec * 1e6)}.`,
-    reason: `${reason}${latePods(facts)}`.trim(),
+    answer: say.rolledOut(tookSec && tookSec * 1e6),
+    reason: sentences(
+      say.deploymentsGetIt(Number(options['deployments'] ?? 0)),
+      facts.faults.length === 0 ? '' : causesText(facts),
+      say.callsFailed(facts.metric('api_calls_failed') ?? 0),
+      latePods(facts),
+    ),
     figure: undefined,
   };
 }
@@ -124,22 +113,16 @@ function callsVerdict(facts: Facts): Verdict | undefined {
     (name) => facts.metric(name) ?? 0,
   ) as [number, number, number];
   if (failed === 0 && slow === 0) return undefined;
-  const slowText = `${capital(countWord(slow))} of ${countText(all)} API calls took over a second.`;
+  const slowText = say.callsSlow(slow, all);
   return {
-    answer: failed === 0 ? slowText : failedCalls(facts).trim(),
-    reason: `${causesText(facts)}${failed === 0 || slow === 0 ? '' : ` ${slowText}`}${latePods(facts)}`.trim(),
+    answer: failed === 0 ? slowText : say.callsFailed(failed),
+    reason: sentences(causesText(facts), failed === 0 ? '' : slowText, latePods(facts)),
     figure: failed === 0 ? undefined : { metric: 'api_calls_failed', unit: 'count' },
   };
 }
 
-/** ` 173 API calls failed.`; empty if none did. */
-function failedCalls(facts: Facts): string {
-  const failed = facts.metric('api_calls_failed') ?? 0;
-  return failed === 0 ? '' : ` ${capital(counted(failed, 'API call'))} failed.`;
-}
-
 /** All went well but for some pods. */
 function latePodsVerdict(facts: Facts): Verdict | undefined {
-  const late = latePods(facts).trim();
+  const late = latePods(facts);
   return late === '' ? undefined : { answer: late, reason: causesText(facts), figure: undefined };
 }

@@ -1,11 +1,12 @@
 import { durationRange } from '../../words/duration.js';
-import { countText, countWord } from '../../words/number.js';
+import { counted, countText, countWord } from '../../words/number.js';
 import type { KeyFigure } from './answer.js';
 
 /** How far apart several runs of one scenario were: `1.1 to 2.0 s in twenty runs`. */
 export function rangeText(values: readonly (number | undefined)[], { metric, unit }: KeyFigure): string {
   const known = values.filter((value) => value !== undefined);
-  const runs = `${countWord(values.length)} runs`;
+  const runs = counted(values.length, 'run');
+  if (known.length === 0) return `It did not get there in ${values.length === 1 ? 'the only run' : `any of ${runs}`}.`;
   if (known.length < values.length) {
     return `It did not get there in ${countWord(values.length - known.length)} of ${runs}.`;
   }

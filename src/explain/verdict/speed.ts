@@ -1,7 +1,7 @@
-import { durationText } from '../../words/duration.js';
-import { capital } from '../../words/list.js';
-import { counted, countText } from '../../words/number.js';
+import { sentences } from '../../words/list.js';
+import * as say from '../words/verdict-words.js';
 import type { Verdict } from './answer.js';
+import { causesText } from './cause.js';
 import { type Facts, isWrite } from './facts.js';
 
 const NOUNS: Readonly<Record<string, string>> = {
@@ -38,33 +38,38 @@ export function speedVerdict(facts: Facts): Verdict | undefined {
   const inFlight = (perSecond * waitMs) / 1000;
   if (facts.settings.workload.kind === 'closed-loop' && inFlight >= CROWD) {
     return {
-      answer: `${countText(roundedTo2(perSecond))} ${noun}s per second.`,
-      reason: `${capital(counted(Math.round(inFlight), 'request'))} are under way at any time, and each takes ${durationText(waitMs * 1000)}.${busiest(facts)}`,
+      answer: say.perSecond(noun, roundedTo2(perSecond)),
+      reason: sentences(causesText(facts), say.underWay(Math.round(inFlight), waitMs * 1000), busiest(facts)),
       figure: { metric: 'throughput', unit: 'rate' },
     };
   }
   const metric = kinds.length === 1 ? LATENCIES[kinds[0]!] : undefined;
   const tookMs = (metric === undefined ? undefined : facts.metric(metric)) ?? waitMs;
   return {
-    answer: `A ${noun} takes ${durationText(tookMs * 1000)}.`,
-    reason: waysText(facts),
+    answer: say.takes(noun, tookMs * 1000),
+    reason: sentences(waysText(facts, tookMs * 1000), causesText(facts)),
     figure: { metric: metric !== undefined && facts.metric(metric) !== undefined ? metric : 'wait_mean', unit: 'time' },
   };
 }
 
-/** `32 ms if it goes to the leader, and 52 ms if it goes to a follower.` */
-function waysText({ routes }: Facts): string {
+/** A mean that is this much above the usual times would seem to contradict them. */
+const UNLIKE = 1.3;
+
+/** `32 ms through the leader, 53 ms through a follower.` @param meanUs what the answer says */
+function waysText(facts: Facts, meanUs: number): string {
+  const { routes } = facts;
   const main = routes.find(({ kind }) => kind !== 'stale read') ?? routes[0]!;
-  const other = routes.find(
-    ({ kind, isThroughLeader }) => kind === main.kind && isThroughLeader !== main.isThroughLeader,
+  const [leaderUs, followerUs] = [true, false].map(
+    (way) => routes.find(({ kind, isThroughLeader }) => kind === main.kind && isThroughLeader === way)?.medianUs,
   );
   const stale = main.kind === 'stale read' ? undefined : routes.find(({ kind }) => kind === 'stale read');
-  const quick = stale === undefined ? '' : ` Reads that may be stale take ${durationText(stale.medianUs)}.`;
-  if (other === undefined) {
-    return `${main.isThroughLeader ? 'All of them go to the leader.' : 'All of them go through a follower.'}${quick}`;
+  const [medianMs, tailMs] = [facts.metric('wait_median'), facts.metric('wait_p99')];
+  const usual = [leaderUs, followerUs].filter((us) => us !== undefined);
+  const isUnlike = meanUs > UNLIKE * Math.max(...usual) || meanUs * UNLIKE < Math.min(...usual);
+  if (isUnlike && stale === undefined && medianMs !== undefined && tailMs !== undefined) {
+    return say.meanOfUnlike(medianMs * 1000, tailMs * 1000);
   }
-  const [leader, follower] = main.isThroughLeader ? [main, other] : [other, main];
-  return `${durationText(leader.medianUs)} through the leader, ${durationText(follower.medianUs)} through a follower.${quick}`;
+  return sentences(say.ways(leaderUs, followerUs), stale && say.staleReadsTake(stale.medianUs));
 }
 
 /** Names the member whose processor is the limit, if one is. */
@@ -74,10 +79,10 @@ function busiest(facts: Facts): string {
   const cpu = (name: string): number => (facts.metric(`cpu_${name}`) ?? 0) / seconds;
   if (sharedCores !== undefined) {
     const all = members.reduce((sum, { name }) => sum + cpu(name), cpu('clients'));
-    return all > 0.85 * sharedCores ? ' The processor that all share is busy all the time.' : '';
+    return all > 0.85 * sharedCores ? say.alwaysBusy(undefined) : '';
   }
   const full = members.find(({ name, cores }) => cpu(name) > 0.85 * cores);
-  return full === undefined ? '' : ` The processor of ${full.name} is busy all the time.`;
+  return full === undefined ? '' : say.alwaysBusy(full.name);
 }
 
 function roundedTo2(value: number): number {

@@ -1,81 +1,66 @@
 import { median } from '../../run/sweep/statistics.js';
-import { durationRange, durationText } from '../../words/duration.js';
-import { capital } from '../../words/list.js';
-import { counted, countText, countWord, percentText } from '../../words/number.js';
-import type { Recording } from '../recording/recording.js';
-import { forwardedTo } from '../why/harm.js';
+import { sentences } from '../../words/list.js';
+import type { Harm } from '../why/harm.js';
+import { emptyDatabase, struck } from '../words/cause-words.js';
+import * as say from '../words/verdict-words.js';
 import type { Verdict } from './answer.js';
 import { blameOf } from './blame.js';
-import { causeOfOutage, causesText, missingMajority } from './cause.js';
-import { type Facts, needsMajority } from './facts.js';
+import { causeOfOutage, causesText, missingMajority, strikesOf } from './cause.js';
+import { type Facts, needsMajority, type Outage } from './facts.js';
+import { failuresText, fateOf, longestWaitUs, waitingText } from './failures.js';
 
 /** What the clients noticed of faults, or of a cluster that could not work. */
 export function troubleVerdict(facts: Facts): Verdict | undefined {
-  const { outage, ended, failedRows, noun, recording } = facts;
-  if (outage !== undefined && isOutageWorthTelling(facts)) {
-    const tookUs = outage.toUs - outage.fromUs;
-    const waited = waitedInVain(facts, tookUs);
-    if (waited !== undefined) {
-      return {
-        answer: waited,
-        reason: `${causeOfOutage(facts, outage)} ${failuresText(facts)}`.trim(),
-        figure: undefined,
-      };
-    }
-    const isWhole = recording.requests.columns.error.every((error) => error !== -1);
-    return {
-      answer: isWhole ? `No ${noun} succeeds.` : `No ${noun} succeeded for ${durationText(tookUs)}.`,
-      reason: `${causeOfOutage(facts, outage)} ${failuresText(facts)}`.trim(),
-      figure: gapFigure(facts, tookUs),
-    };
-  }
+  const { outage, ended, failedRows, waiting } = facts;
+  if (outage !== undefined && isOutageWorthTelling(facts)) return outageVerdict(facts, outage);
   const failures = failedRows.length;
-  if (failures === 0 && facts.waiting.length === 0) return undefined;
+  if (failures === 0 && waiting.length === 0) return undefined;
   const tail = tailVerdict(facts);
   // A few failures matter less than seconds of waiting for many.
-  if (tail !== undefined && failures + facts.waiting.length < tail.slow / 10) return tail.verdict;
-  const went = whereSent(facts);
-  const sent =
-    went === undefined || blameOf(facts).causes.length > 1 ? '' : ` ${capital(went.replace(/^it /, 'the request '))}.`;
-  const stillWaiting = failures === 0 ? '' : waitingText(facts);
+  if (tail !== undefined && failures + waiting.length < tail.slow / 10) return tail.verdict;
+  if (failures === 0) return { answer: waitingText(facts), reason: causesText(facts), figure: undefined };
   return {
-    answer:
-      failures === 0
-        ? `${capital(counted(facts.waiting.length, 'request still waits', 'requests still wait'))}.`
-        : `${shareFailed(failures, ended)} failed.`,
-    reason: `${causesText(facts)}${sent}${stillWaiting}`.trim(),
-    figure: failures === 0 ? undefined : { metric: 'errors', unit: 'count' },
+    answer: say.failed(failures, ended),
+    reason: sentences(causesText(facts, say.fateOfFailed(failures, fateOf(facts))), waitingText(facts)),
+    figure: { metric: 'errors', unit: 'count' },
   };
-}
-
-/** `All seven requests`, `2 of 1,500 requests`. */
-function shareFailed(failed: number, ended: number): string {
-  if (failed < ended) return `${countText(failed)} of ${countText(ended)} requests`;
-  return ended === 1 ? 'The only request' : `All ${countWord(ended)} requests`;
-}
-
-/** ` 75 requests still wait, the first for 9.7 min.`; empty if none does. */
-function waitingText({ waiting }: Facts): string {
-  if (waiting.length === 0) return '';
-  const longestUs = most(waiting.map(({ fromUs, toUs }) => toUs - fromUs));
-  if (waiting.length === 1) return ` One request still waits, after ${durationText(longestUs)}.`;
-  return ` ${capital(countWord(waiting.length))} requests still wait, the first for ${durationText(longestUs)}.`;
 }
 
 /** By how much a client must have waited longer than the outage lasted. */
 const MUCH_LONGER = 1.5;
 
-/**
- * `Three writes got no answer for 5 s.`
- *
- * Some clients wait long after the cluster works again, and that hurts them more than the outage.
- */
-function waitedInVain({ recording, failedRows, noun }: Facts, outageUs: number): string | undefined {
-  const { issuedUs, endedUs } = recording.requests.columns;
+function outageVerdict(facts: Facts, outage: Outage): Verdict {
+  const { recording, failedRows, ended, noun } = facts;
+  const { issuedUs, endedUs, error } = recording.requests.columns;
+  const tookUs = outage.toUs - outage.fromUs;
+  const cause = (detail?: string): string => causeOfOutage(facts, outage, detail);
+  const reason = sentences(cause(), failuresText(facts));
+  if (error.every((each) => each !== -1)) return { answer: say.noneSucceeds(noun), reason, figure: undefined };
+  // Some clients wait long after the cluster works again, and that hurts them more than the outage.
   const longestUs = longestWaitUs(recording, failedRows);
-  if (longestUs < MUCH_LONGER * outageUs) return undefined;
-  const count = failedRows.filter((row) => endedUs[row]! - issuedUs[row]! > 0.95 * longestUs).length;
-  return `${capital(counted(count, noun))} got no answer for ${durationText(longestUs)}.`;
+  if (longestUs >= MUCH_LONGER * tookUs) {
+    const waitedFor = (us: number): number => failedRows.filter((row) => endedUs[row]! - issuedUs[row]! >= us).length;
+    const count = waitedFor(0.95 * longestUs);
+    const fate = fateOf(facts);
+    // The longest wait does not speak for many others that are long too.
+    if (count < 0.75 * waitedFor(tookUs)) {
+      return {
+        answer: say.failed(failedRows.length, ended),
+        reason: sentences(cause(say.fateOfFailed(failedRows.length, fate)), waitingText(facts)),
+        figure: { metric: 'errors', unit: 'count' },
+      };
+    }
+    const rest = [say.othersSucceeded(ended - count), waitingText(facts)];
+    return {
+      answer: say.gotNoAnswer(count, noun, longestUs),
+      reason: count === failedRows.length ? sentences(cause(say.fateOfThese(count, noun, fate)), ...rest) : reason,
+      figure: undefined,
+    };
+  }
+  if (!outage.isOver) {
+    return { answer: say.noneSucceedsAfter(noun, facts.sinceStart(outage.fromUs)), reason, figure: undefined };
+  }
+  return { answer: say.noneSucceededFor(noun, tookUs), reason, figure: gapFigure(facts, tookUs) };
 }
 
 /** Whether clients waited much longer for a success than they usually wait for an answer. */
@@ -85,12 +70,16 @@ export function isOutageWorthTelling({ outage, routes, ended, failedRows, harms 
     ({ kind, fromUs, toUs }) => kind === 'slow' && (toUs <= outage.fromUs || fromUs >= outage.toUs),
   );
   // Where many requests take about as long anyway, the outage is not what hurts.
-  const slowUs = outside.length > harms.length / 2 ? median(outside.map(({ fromUs, toUs }) => toUs - fromUs)) : 0;
+  const slowUs = outside.length > harms.length / 2 ? median(outside.map(lengthOf)) : 0;
   if (outage.toUs - outage.fromUs < 2 * slowUs) return false;
   const usualUs = Math.max(0, ...routes.map(({ medianUs }) => medianUs));
   // Short gaps matter less than many failures.
   const leastUs = failedRows.length > 0.05 * ended ? 1_000_000 : 300_000;
   return outage.toUs - outage.fromUs > Math.max(leastUs, 4 * usualUs);
+}
+
+function lengthOf({ fromUs, toUs }: Harm): number {
+  return toUs - fromUs;
 }
 
 /** The metric is about all kinds of requests. It fits if it says the same. */
@@ -99,87 +88,11 @@ function gapFigure(facts: Facts, tookUs: number): Verdict['figure'] {
   return Math.abs(gapUs - tookUs) < 0.1 * tookUs ? { metric: 'longest_gap', unit: 'time' } : undefined;
 }
 
-/** `31 of 3,029 requests failed: 28 had been forwarded to m1 and were lost.` */
-export function failuresText(facts: Facts): string {
-  const { ended, failedRows } = facts;
-  const failed = failedRows.length;
-  if (failed === 0) return `No request failed.${waitingText(facts)}`;
-  const why = whereSent(facts) ?? withoutMember(facts) ?? whereLost(facts);
-  return `${shareFailed(failed, ended)} failed${why === undefined ? '' : `: ${why}`}.${waitingText(facts)}`;
-}
-
-/** Says so if most failed requests never had a member to go to. */
-function withoutMember({ recording, failedRows }: Facts): string | undefined {
-  const { member } = recording.requests.columns;
-  const rows = failedRows.filter((row) => Number.isNaN(member[row]!));
-  if (rows.length <= failedRows.length / 2) return undefined;
-  const who = rows.length === failedRows.length ? (rows.length === 1 ? 'it' : 'they') : countWord(rows.length);
-  return `${who} found no member to ask and waited for up to ${durationText(longestWaitUs(recording, rows))}`;
-}
-
-/** Says so if all failed requests had been sent to one member, and others had not. */
-function whereSent({ recording, failedRows, faults }: Facts): string | undefined {
-  const { member } = recording.requests.columns;
-  const first = member[failedRows[0]!]!;
-  const name = recording.members[first];
-  const isStruck = faults.some((fault) => fault.member === name);
-  if (name === undefined || !isStruck || failedRows.some((row) => member[row] !== first)) return undefined;
-  return `${failedRows.length === 1 ? 'it' : 'all'} had been sent to ${name}`;
-}
-
-const LEAST_LOST = 0.1;
-const LEAST_WAIT_US = 100_000;
-
-/**
- * Writes that a follower had forwarded to a leader that was gone, and what became of the others.
- *
- * Nobody proposes forwarded writes again, so their clients wait until they give up.
- */
-function whereLost(facts: Facts): string | undefined {
-  const { recording, failedRows } = facts;
-  const forwarded = new Set<number>();
-  let leader = -1;
-  for (const row of failedRows) {
-    const to = forwardedTo(recording, row);
-    if (to === undefined || (leader !== -1 && leader !== to)) continue;
-    leader = to;
-    forwarded.add(row);
-  }
-  const name = recording.members[leader];
-  const { size: lost } = forwarded;
-  // A few of many explain nothing, and neither does what took no time.
-  if (name === undefined || lost < LEAST_LOST * failedRows.length) return undefined;
-  if (longestWaitUs(recording, [...forwarded]) < LEAST_WAIT_US) return undefined;
-  const who =
-    lost === 1 ? (failedRows.length === 1 ? 'it' : 'one') : lost === failedRows.length ? 'all' : countWord(lost);
-  const waited = durationText(longestWaitUs(recording, [...forwarded]));
-  const clients = lost === 1 ? `its client waited ${waited}` : `clients waited up to ${waited}`;
-  const others = failedRows.filter((row) => !forwarded.has(row));
-  return `${who} had been forwarded to ${name} and got lost, so ${clients}${othersText(recording, others, leader)}`;
-}
-
-/** `; the other six had been sent to m1 itself, and failed within 100 ms`; empty without others. */
-function othersText(recording: Recording, rows: readonly number[], leader: number): string {
-  if (rows.length === 0) return '';
-  const { member } = recording.requests.columns;
-  const who = rows.length === 1 ? 'the other one' : `the other ${countWord(rows.length)}`;
-  const within = `failed within ${durationText(longestWaitUs(recording, rows))}`;
-  const wereSentThere = rows.every((row) => member[row] === leader);
-  return wereSentThere
-    ? `; ${who} had been sent to ${recording.members[leader]} itself and ${within}`
-    : `; ${who} ${within}`;
-}
-
-function longestWaitUs({ requests }: Recording, rows: readonly number[]): number {
-  const { issuedUs, endedUs } = requests.columns;
-  return rows.reduce((most, row) => Math.max(most, endedUs[row]! - issuedUs[row]!), 0);
-}
-
 /** Faults that stopped no request: some made requests slower, others did nothing. */
 export function hardlyNoticedVerdict(facts: Facts): Verdict | undefined {
   if (facts.faults.length === 0) return undefined;
   if (facts.ended === 0) return electionVerdict(facts);
-  return tailVerdict(facts)?.verdict ?? slowerVerdict(facts) ?? unharmedVerdict(facts);
+  return tailVerdict(facts)?.verdict ?? comparedVerdict(facts);
 }
 
 /** From this share of late requests on, or with a single one that waited this much longer than usual, clients notice. */
@@ -188,56 +101,53 @@ const NOTICED_US = 1_000_000;
 /** If nearly all requests of a time are late, their median tells more than their number. */
 const NEARLY_ALL = 0.9;
 
-/** What a median hides: `A third of the writes took 0.5 to 2.4 s.` */
+/** What a median hides: `For 5 s, a third of the writes took 0.5 to 2.4 s.` */
 function tailVerdict(facts: Facts): { readonly slow: number; readonly verdict: Verdict } | undefined {
   const { recording, noun, ended } = facts;
-  const cause = blameOf(facts).causes[0];
-  if (cause === undefined) return undefined;
-  const slow = cause.harms.filter(({ kind }) => kind === 'slow');
+  const byCause = blameOf(facts).causes.map(({ harms }) => harms.filter(({ kind }) => kind === 'slow'));
+  const slow = byCause.flat();
   const isNoticed = slow.length > NOTICED_SHARE * ended || slow.some(({ lostUs }) => lostUs > NOTICED_US);
   if (slow.length === 0 || !isNoticed) return undefined;
-  const [fromUs, toUs] = [slow[0]!.fromUs, slow.at(-1)!.fromUs];
+  const times = joined(byCause.flatMap((own) => (own.length === 0 ? [] : [[own[0]!.fromUs, own.at(-1)!.fromUs]])));
   const { issuedUs } = recording.requests.columns;
-  const meanwhile = facts.rows.filter((row) => issuedUs[row]! >= fromUs && issuedUs[row]! <= toUs).length;
-  const share = slow.length / meanwhile;
-  const took = slow.map((each) => each.toUs - each.fromUs);
-  const usualUs = median(slow.map((each) => each.toUs - each.fromUs - each.lostUs));
-  const isForAll = slow.length > 2 && share > NEARLY_ALL;
-  const usual = durationText(usualUs);
-  const [causes, failures] = [causesText(facts), failuresText(facts)];
+  const meanwhile = facts.rows.filter((row) =>
+    times.some(([from, to]) => issuedUs[row]! >= from && issuedUs[row]! <= to),
+  );
+  const took = Float64Array.from(slow, lengthOf).sort();
+  const tail = {
+    ...{ count: slow.length, share: slow.length / meanwhile.length, leastUs: took[0]!, mostUs: took.at(-1)! },
+    forUs: times.reduce((sum, [from, to]) => sum + to - from, 0),
+  };
+  const usualUs = median(slow.map((each) => lengthOf(each) - each.lostUs));
+  const isForAll = tail.count >= say.FEW && tail.share > NEARLY_ALL;
   return {
     slow: slow.length,
     verdict: {
-      answer: isForAll
-        ? `A ${noun} took ${durationText(median(took))} instead of ${usual}.`
-        : `${shareText(slow.length, share, noun)} took ${durationRange(least(took), most(took))}.`,
-      reason: isForAll ? `${causes} ${failures}` : `${causes} Usually a ${noun} takes ${usual}. ${failures}`,
+      answer: isForAll ? say.allTook(noun, { tookUs: median(took), usualUs }) : say.someTook(tail, noun),
+      reason: sentences(causesText(facts), isForAll ? '' : say.usuallyTakes(noun, usualUs), failuresText(facts)),
       figure: undefined,
     },
   };
 }
 
-// Runs may have more requests than a function takes arguments.
-const least = (values: readonly number[]): number => values.reduce((a, b) => Math.min(a, b));
-const most = (values: readonly number[]): number => values.reduce((a, b) => Math.max(a, b));
+type Times = readonly (readonly [fromUs: number, toUs: number])[];
 
-/** Shares that have a name. */
-const FRACTIONS: readonly (readonly [share: number, name: string])[] = [
-  [1 / 4, 'A quarter'],
-  [1 / 3, 'A third'],
-  [1 / 2, 'Half'],
-  [2 / 3, 'Two thirds'],
-];
-
-/** `A third of the writes`, `12 % of the writes`, `Seven writes`. */
-function shareText(count: number, share: number, noun: string): string {
-  if (count < 20) return capital(counted(count, noun));
-  const name = FRACTIONS.find(([each]) => Math.abs(share - each) < 0.04)?.[1];
-  return `${name ?? percentText(Number(share.toFixed(2)))} of the ${noun}s`;
+/** The same times without overlaps. */
+function joined(times: Times): Times {
+  const found: [number, number][] = [];
+  for (const [fromUs, toUs] of [...times].sort(([a], [b]) => a - b)) {
+    const last = found.at(-1);
+    if (last !== undefined && fromUs <= last[1]) last[1] = Math.max(last[1], toUs);
+    else found.push([fromUs, toUs]);
+  }
+  return found;
 }
 
-/** Requests that took longer while a fault lasted. */
-function slowerVerdict(facts: Facts): Verdict | undefined {
+/** So many requests say how long one takes. */
+const ENOUGH = 5;
+
+/** Compares the requests that met a fault with the others. Without others, nobody can say whether clients noticed. */
+function comparedVerdict(facts: Facts): Verdict | undefined {
   const { faults, recording, noun } = facts;
   const { issuedUs, endedUs, error, kind } = recording.requests.columns;
   const isWanted = recording.requests.kinds.map(needsMajority);
@@ -248,38 +158,46 @@ function slowerVerdict(facts: Facts): Verdict | undefined {
     const isStruck = faults.some(({ fromUs, toUs }) => issuedUs[row]! >= fromUs && issuedUs[row]! < toUs);
     (isStruck ? during : otherwise).push(endedUs[row]! - issuedUs[row]!);
   }
-  if (during.length < 5 || otherwise.length < 5) return undefined;
-  const [slowUs, usualUs] = [median(during), median(otherwise)];
-  if (slowUs < 1.25 * usualUs || slowUs - usualUs < 1000) return undefined;
+  if (during.length > 0 && otherwise.length < ENOUGH) return undefined;
+  const [tookUs, usualUs] = [median(during), median(otherwise)];
+  if (during.length >= ENOUGH && tookUs >= 1.25 * usualUs && tookUs - usualUs >= 1000) {
+    const reason = sentences(causesText(facts), failuresText(facts));
+    return { answer: say.allTook(noun, { tookUs, usualUs }), reason, figure: undefined };
+  }
+  const waitMs = facts.metric('wait_mean');
   return {
-    answer: `A ${noun} took ${durationText(slowUs)} instead of ${durationText(usualUs)}.`,
-    reason: `${causesText(facts)} ${failuresText(facts)}`,
-    figure: undefined,
+    answer: 'The clients hardly noticed.',
+    reason: sentences(causesText(facts), say.allSucceeded(facts.ended, waitMs && waitMs * 1000), emptinessText(facts)),
+    figure: waitMs === undefined ? undefined : { metric: 'wait_mean', unit: 'time' },
   };
 }
 
-function unharmedVerdict(facts: Facts): Verdict {
-  const waitMs = facts.metric('wait_mean');
-  const speed = waitMs === undefined ? '' : `, in ${durationText(waitMs * 1000)} on average`;
-  return {
-    answer: 'The clients hardly noticed.',
-    reason: `${causesText(facts)} All ${countWord(facts.ended)} requests succeeded${speed}.`,
-    figure: waitMs === undefined ? undefined : { metric: 'wait_mean', unit: 'time' },
-  };
+/** Operations whose length depends on the size of the database. */
+const BY_SIZE = new Set(['defragment', 'defragment-all', 'save-snapshot', 'replace-member', 'add-learner']);
+
+/** That nobody notices the defragmentation of nothing is no news. */
+function emptinessText(facts: Facts): string {
+  return facts.databaseBytes === undefined && facts.faults.some(({ fault }) => BY_SIZE.has(fault))
+    ? emptyDatabase()
+    : '';
 }
 
 /** A cluster without clients: how long it had no leader. */
 function electionVerdict(facts: Facts): Verdict | undefined {
   const missing = missingMajority(facts, facts.recording.endUs);
   if (missing !== undefined) {
-    return { answer: 'There is no leader.', reason: `${causesText(facts)} ${missing}`, figure: undefined };
+    return { answer: 'There is no leader.', reason: sentences(causesText(facts), missing), figure: undefined };
   }
-  const afterMs = facts.metric('after_fault_new_leader');
   const election = facts.elections.at(-1);
-  if (afterMs === undefined || election === undefined) return undefined;
+  const before = facts.faults.filter(({ fromUs }) => fromUs < (election?.atUs ?? 0));
+  const fault = before.findLast((each) => facts.silences(each)) ?? before.at(-1);
+  if (election === undefined || fault === undefined) return undefined;
+  // The metric counts from the last fault of all.
+  const isMeasured =
+    fault.fromUs === facts.faults.at(-1)!.fromUs && facts.metric('after_fault_new_leader') !== undefined;
   return {
-    answer: `A new leader after ${durationText(afterMs * 1000)}.`,
-    reason: `${causesText(facts)} The others elected ${election.leader}.`,
-    figure: { metric: 'after_fault_new_leader', unit: 'time' },
+    answer: say.newLeaderAfter(election.atUs - fault.fromUs),
+    reason: sentences(struck(strikesOf(facts, fault)), say.nowLeads(election.leader)),
+    figure: isMeasured ? { metric: 'after_fault_new_leader', unit: 'time' } : undefined,
   };
 }

@@ -1,9 +1,8 @@
-import { durationText } from '../../words/duration.js';
-import { capital } from '../../words/list.js';
-import { counted, countText } from '../../words/number.js';
+import { sentences } from '../../words/list.js';
 import { valueAt } from '../recording/lookup.js';
 import { ROLES } from '../recording/recording.js';
 import { refusedWritesOf } from '../why/blocked-writes.js';
+import * as say from '../words/verdict-words.js';
 import type { Verdict } from './answer.js';
 import { causesText } from './cause.js';
 import { Facts, type JudgedRun } from './facts.js';
@@ -41,18 +40,17 @@ export function verdictOf(run: JudgedRun): Verdict {
 function dangerVerdict(facts: Facts): Verdict | undefined {
   const lost = facts.metric('acknowledged_writes_lost') ?? 0;
   if (lost > 0) {
-    const stored = lost === 1 ? 'it was' : 'they were';
     return {
-      answer: `${capital(counted(lost, 'write'))} got lost.`,
-      reason: `etcd had told the clients that ${stored} stored. ${causesText(facts)}`.trim(),
+      answer: say.writesLost(lost),
+      reason: sentences(say.hadBeenStored(lost), causesText(facts)),
       figure: { metric: 'acknowledged_writes_lost', unit: 'count' },
     };
   }
   const crash = facts.recording.moments.find((moment) => moment.kind === 'program-panicked');
   if (crash === undefined) return undefined;
   return {
-    answer: `The client crashed after ${durationText(facts.sinceStart(crash.atUs))}.`,
-    reason: `Its last words were "${crash.text}". ${causesText(facts)}`.trim(),
+    answer: say.clientCrashed(facts.sinceStart(crash.atUs)),
+    reason: sentences(say.lastWords(crash.text), causesText(facts)),
     figure: undefined,
   };
 }
@@ -62,28 +60,30 @@ function fullDatabaseVerdict(facts: Facts): Verdict | undefined {
   const refused = refusedWritesOf(facts.recording);
   if (refused === undefined) return undefined;
   const { fromUs, toUs, count, isOver } = refused;
-  const since = durationText(facts.sinceStart(fromUs));
+  const atUs = facts.sinceStart(fromUs);
   const quotaBytes = facts.settings.cluster.members[0]!.raft.quotaBackendBytes;
-  const quota =
-    quotaBytes < 1e9 ? `${Math.round(quotaBytes / 1e6)} MB` : `${Number((quotaBytes / 1e9).toPrecision(2))} GB`;
   const { kinds } = facts.recording.requests;
-  const reads = kinds.includes('read') || kinds.includes('stale read') ? ', while reads went on' : '';
-  const writes = `${countText(count)} ${count === 1 ? 'write was' : 'writes were'} refused`;
+  const hasReads = kinds.includes('read') || kinds.includes('stale read');
   return {
-    answer: isOver ? `Writes were refused for ${durationText(toUs - fromUs)}.` : `No write succeeds after ${since}.`,
-    reason: `The databases reached their quota of ${quota} after ${since}. ${writes}${reads}.`,
+    answer: isOver ? say.writesRefused(toUs - fromUs) : say.noneSucceedsAfter('write', atUs),
+    reason: say.databasesFull({ quotaBytes, atUs, refused: count, hasReads }),
     figure: undefined,
   };
 }
 
 /** A cluster that nobody asks for anything. */
-function quietVerdict({ recording, settings }: Facts): Verdict {
+function quietVerdict(facts: Facts): Verdict {
+  const { recording, settings } = facts;
   const { members, states, endUs } = recording;
   const leader = members.find((_, i) => ROLES[valueAt(states[i]!.role, endUs)] === 'leader');
   if (leader === undefined) {
-    return { answer: 'There is no leader.', reason: 'The members cannot agree on one.', figure: undefined };
+    return {
+      answer: 'There is no leader.',
+      reason: causesText(facts) || 'The members cannot agree on one.',
+      figure: undefined,
+    };
   }
-  const beat = durationText(settings.cluster.members[0]!.raft.heartbeatIntervalUs);
-  const others = members.length === 1 ? '' : ` and tells the others so every ${beat}`;
-  return { answer: 'Nobody asks for anything.', reason: `${leader} leads${others}.`, figure: undefined };
+  const beatUs = settings.cluster.members[0]!.raft.heartbeatIntervalUs;
+  const leads = say.keepsLeading(leader, facts.votersAt(endUs).length, beatUs);
+  return { answer: 'Nobody asks for anything.', reason: sentences(causesText(facts), leads), figure: undefined };
 }

@@ -1,5 +1,5 @@
 import { countWord } from '../../words/number.js';
-import { valueAt } from '../recording/lookup.js';
+import { lastUntil, valueAt } from '../recording/lookup.js';
 import { type Recording, ROLES } from '../recording/recording.js';
 import { faultSpans } from './fault-spans.js';
 
@@ -43,10 +43,19 @@ interface StuckWrites {
 /** Faults after which a member may answer nobody. */
 export const SILENCING = new Set(['crash', 'torn-write', 'failing-disk', 'pause', 'partition', 'power-off']);
 
-/** The members that answered nobody at this time. */
-export function silencedAt({ members, moments }: Recording, atUs: number): readonly string[] {
-  const faults = faultSpans(moments).filter(({ fault }) => SILENCING.has(fault));
-  return members.filter((name) =>
+/** The members that count for a majority at this time: no spares that have never run, and no learners. */
+export function votersAt({ members, states }: Recording, atUs: number): readonly string[] {
+  return members.filter((_, i) => {
+    const { atUs: times, values } = states[i]!.role;
+    const last = values.subarray(0, lastUntil(times, atUs) + 1).findLast((role) => ROLES[role] !== 'down');
+    return last !== undefined && ROLES[last] !== 'learner';
+  });
+}
+
+/** Those of them that answered nobody. */
+export function silencedAt(recording: Recording, atUs: number): readonly string[] {
+  const faults = faultSpans(recording.moments).filter(({ fault }) => SILENCING.has(fault));
+  return votersAt(recording, atUs).filter((name) =>
     faults.some((each) => each.member === name && each.fromUs <= atUs && atUs < each.toUs),
   );
 }
@@ -57,17 +66,18 @@ export function stuckWritesOf(recording: Recording): readonly StuckWrites[] {
   const faults = faultSpans(moments).filter(({ fault }) => SILENCING.has(fault));
   return faults.flatMap(({ fromUs, member }): readonly StuckWrites[] => {
     const missing = silencedAt(recording, fromUs);
-    const hadMajority = missing.filter((name) => name !== member).length * 2 < members.length;
+    const voters = votersAt(recording, fromUs).length;
+    const hadMajority = missing.filter((name) => name !== member).length * 2 < voters;
     const leader = states.findIndex(({ role }) => ROLES[valueAt(role, fromUs)] === 'leader');
     const name = members[leader];
     if (fromUs < startUs || name === undefined || missing.includes(name)) return [];
-    if (!hadMajority || missing.length * 2 < members.length) return [];
+    if (!hadMajority || missing.length * 2 < voters) return [];
     // Writes are stuck if entries wait, and none of them is committed as long as the members are missing.
     const toUs = Math.min(endUs, ...faults.map((fault) => fault.toUs).filter((us) => us > fromUs));
     const { stored, committed } = states[leader]!;
     const isStuck = valueAt(stored, toUs - 1) > valueAt(committed, toUs - 1);
     if (!isStuck) return [];
-    const lost = `${countWord(missing.length)} of ${countWord(members.length)} members are missing`;
+    const lost = `${countWord(missing.length)} of ${countWord(voters)} members ${missing.length === 1 ? 'is' : 'are'} missing`;
     return [{ atUs: fromUs, text: `Writes wait: ${name} still leads, but ${lost}, and a write needs a majority.` }];
   });
 }

@@ -1,6 +1,6 @@
 import { median } from '../../run/sweep/statistics.js';
 import { valueAt } from '../recording/lookup.js';
-import type { Recording } from '../recording/recording.js';
+import { type Recording, ROLES } from '../recording/recording.js';
 import type { FaultSpan } from './fault-spans.js';
 import { isThroughLeader } from './routes.js';
 
@@ -88,11 +88,16 @@ function usualIn(times: number[] | undefined): Usual | undefined {
   return { medianUs, lateUs: Math.max(2 * medianUs, 1.25 * tailUs, medianUs + LEAST_US) };
 }
 
-/** The member that a follower passed a write on to, if it never became an entry there. */
+/** The member that a follower passed a write on to, if it had not become an entry by the time that its client gave up. */
 export function forwardedTo({ states, requests }: Recording, row: number): number | undefined {
-  const { member, proposedUs, entry } = requests.columns;
+  const { member, proposedUs, endedUs, entry } = requests.columns;
   const number = member[row]!;
-  if (Number.isNaN(proposedUs[row]!) || !Number.isNaN(entry[row]!)) return undefined;
+  if (Number.isNaN(proposedUs[row]!)) return undefined;
+  // What has waited in a connection may still arrive, long after anybody cares.
+  const untilUs = Number.isNaN(endedUs[row]!) ? Number.POSITIVE_INFINITY : endedUs[row]!;
+  // If its own member died, the client learned of that and did not wait for the leader.
+  if (ROLES[valueAt(states[number]!.role, untilUs)] === 'down') return undefined;
+  if (states.some(({ stored }) => valueAt(stored, untilUs) >= entry[row]!)) return undefined;
   const to = valueAt(states[number]!.leader, proposedUs[row]!, -1);
   return to === -1 || to === number ? undefined : to;
 }

@@ -1,120 +1,203 @@
-import { durationText } from '../../words/duration.js';
-import { capital } from '../../words/list.js';
-import { countWord } from '../../words/number.js';
-import { lastUntil } from '../recording/lookup.js';
+import { groupBy } from '../../engine/index.js';
+import { lastUntil, valueAt } from '../recording/lookup.js';
 import type { Recording } from '../recording/recording.js';
-import { wordsOfFault } from '../words/fault-words.js';
-import { SILENCING, silencedAt } from './blocked-writes.js';
-import { faultSpans } from './fault-spans.js';
+import * as say from '../words/why-words.js';
+import { SILENCING, silencedAt, votersAt } from './blocked-writes.js';
+import { type FaultSpan, faultSpans } from './fault-spans.js';
 import type { Stage } from './stages.js';
 
 /** An answer takes less, µs. What a member does when its client gives up has nothing to do with it. */
 const LATE_US = 1_000_000;
 
+/** A time in which a request waited, and the members that it waited for. */
+interface Wait {
+  readonly fromUs: number;
+  readonly toUs: number;
+  /** Places of members: first the one that took the request. */
+  readonly involved: readonly number[];
+  readonly isRead: boolean;
+}
+
 /**
- * Why a member that had a request never answered it: it was cut off, or too few others were there.
+ * Why a member that had a request never answered it: it was cut off, too few others were there, or something took too long.
  *
- * @returns sentences; undefined if the recording does not show it
+ * @returns undefined if the recording does not show it
  */
 export function whyUnanswered(recording: Recording, row: number): string | undefined {
   const { members, requests } = recording;
-  const { member, issuedUs, endedUs, receivedUs, executedUs, kind } = requests.columns;
+  const { member, issuedUs, endedUs, receivedUs, executedUs } = requests.columns;
   const name = members[member[row]!]!;
-  const endUs = Number.isNaN(endedUs[row]!) ? recording.endUs : endedUs[row]!;
-  const lasting = faultSpans(recording.moments).filter(
-    (fault) => fault.member === name && fault.fromUs < endUs && fault.toUs > issuedUs[row]!,
+  const [fromUs, toUs] = [issuedUs[row]!, Number.isNaN(endedUs[row]!) ? recording.endUs : endedUs[row]!];
+  const wait = waitOf(recording, row, { fromUs, toUs, member: undefined });
+  const own = faultSpans(recording.moments).findLast(
+    (fault) => fault.member === name && fault.fromUs <= toUs && fault.toUs > fromUs,
   );
-  const own = lasting.at(-1);
-  const what = own === undefined ? undefined : wordsOfFault(own.fault).lasted(name);
-  if (Number.isNaN(receivedUs[row]!)) return what && `It never reached ${name}: ${what}.`;
-  if (own?.fault === 'partition') {
-    const isRead = requests.kinds[kind[row]!] === 'read';
-    const could = isRead ? 'could not make sure that it knew the newest state' : 'could not get a majority to store it';
-    return `${what}, so it ${could}.`;
+  if (Number.isNaN(receivedUs[row]!)) {
+    const earlier = own === undefined ? justOver(recording, name, fromUs) : undefined;
+    return earlier === undefined ? say.neverReached(name, own) : say.oldConnection(earlier);
   }
-  if (own !== undefined && silencedAt(recording, Math.max(own.fromUs, issuedUs[row]!)).includes(name)) {
-    return `${what} before it could answer.`;
-  }
-  // Members may come back just before the client gives up.
-  const missing = silencedAt(recording, Math.max(issuedUs[row]!, (issuedUs[row]! + endUs) / 2));
-  if (missing.length * 2 < members.length) {
-    const wasDone = executedUs[row]! < endUs - LATE_US;
-    return wasDone ? `${name} did it, but the answer never reached the client.` : undefined;
-  }
-  const were = `${countWord(missing.length)} of ${countWord(members.length)} members ${missing.length === 1 ? 'was' : 'were'}`;
-  return `${name} waited for a majority, but ${were} missing.`;
+  if (own?.fault === 'partition') return say.wasCutOff(name, wait.isRead);
+  if (own !== undefined && SILENCING.has(own.fault)) return say.stoppedBefore(own);
+  if (executedUs[row]! < toUs - LATE_US) return majorityText(recording, wait) ?? say.answerLost(name);
+  return obstacleText(recording, wait);
 }
 
-/**
- * What held up a stage that took too long, where its own name does not say it: a slow disk, or messages that were lost.
- *
- * @param asked the place of the member that took the request
- */
-export function whyLong(recording: Recording, stage: Stage, asked: number): string | undefined {
-  return absenceText(recording, stage, asked) ?? diskText(recording, stage) ?? lossText(recording, stage, asked);
+/** A client's old connection leads nowhere for a while after its member is back, µs. */
+const STALE_US = 10_000_000;
+
+function justOver({ moments }: Recording, name: string, atUs: number): FaultSpan | undefined {
+  return faultSpans(moments).findLast(
+    ({ fault, member, toUs }) => member === name && SILENCING.has(fault) && toUs <= atUs && toUs > atUs - STALE_US,
+  );
 }
 
-/** A member that took no part for most of the stage: `m1 was cut off.` */
-function absenceText(
-  { members, moments }: Recording,
-  { member, fromUs, toUs }: Stage,
-  asked: number,
-): string | undefined {
-  const names = [members[asked], member === undefined ? undefined : members[member]];
-  const fault = faultSpans(moments).find(
+/** What held up a stage of a request that took too long, where the stage's own name does not say it. */
+export function whyLong(recording: Recording, row: number, stage: Stage): string | undefined {
+  const wait = waitOf(recording, row, stage);
+  // The client may have tried any member before.
+  const tried = stage.name === 'client' ? [...recording.members.keys()] : [];
+  return obstacleText(recording, { ...wait, involved: [...new Set([...wait.involved, ...tried])] });
+}
+
+function waitOf(
+  { requests, states }: Recording,
+  row: number,
+  { fromUs, toUs, member }: Pick<Stage, 'fromUs' | 'toUs' | 'member'>,
+): Wait {
+  const asked = requests.columns.member[row]!;
+  const leader = valueAt(states[asked]!.leader, fromUs, -1);
+  const involved = [...new Set([asked, member ?? asked, leader === -1 ? asked : leader])];
+  return { fromUs, toUs, involved, isRead: requests.kinds[requests.columns.kind[row]!] === 'read' };
+}
+
+/** From the causes that explain everything else to those that may be mere consequences. */
+const OBSTACLES: readonly ((recording: Recording, wait: Wait) => string | undefined)[] = [
+  majorityText,
+  (recording, wait) => faultText(recording, wait, SILENCING),
+  diskText,
+  lossText,
+  (recording, wait) => faultText(recording, wait, HINDERING),
+  latenessText,
+  leaderlessText,
+];
+
+/** Faults with which a member still takes part, but slowly or not all the time. */
+const HINDERING = new Set([
+  ...['egress-delay', 'packet-loss', 'cut-link', 'message-reordering', 'overload', 'slow-disk'],
+  ...['defragment', 'restart', 'replace-member', 'change-members', 'defragment-all', 'rolling-restart'],
+]);
+/** These strike one member after the other, whichever they name. */
+const EVERYWHERE = new Set(['defragment-all', 'rolling-restart']);
+
+function obstacleText(recording: Recording, wait: Wait): string | undefined {
+  for (const obstacle of OBSTACLES) {
+    const text = obstacle(recording, wait);
+    if (text !== undefined) return text;
+  }
+  return undefined;
+}
+
+/** Members may come back just before the client gives up, so the middle of the wait tells. */
+function majorityText(recording: Recording, { fromUs, toUs, involved }: Wait): string | undefined {
+  const atUs = (fromUs + toUs) / 2;
+  const [missing, voters] = [silencedAt(recording, atUs), votersAt(recording, atUs)];
+  const name = recording.members[involved[0]!]!;
+  if (missing.length * 2 < voters.length || missing.includes(name)) return undefined;
+  return say.waitedForMajority(name, missing.length, voters.length);
+}
+
+/** Connections take a while to recover, so a fault need not last for most of a wait to explain it. */
+const LEAST_SHARE = 0.2;
+
+function faultText(recording: Recording, wait: Wait, kinds: ReadonlySet<string>): string | undefined {
+  const { fromUs, toUs, involved } = wait;
+  const names = involved.map((place) => recording.members[place]);
+  const fault = faultSpans(recording.moments).find(
     (each) =>
-      SILENCING.has(each.fault) &&
-      names.includes(each.member) &&
-      Math.min(each.toUs, toUs) - Math.max(each.fromUs, fromUs) > (toUs - fromUs) / 2,
+      kinds.has(each.fault) &&
+      (names.includes(each.member) || EVERYWHERE.has(each.fault)) &&
+      Math.min(each.toUs, toUs) - Math.max(each.fromUs, fromUs) > LEAST_SHARE * (toUs - fromUs),
   );
-  return fault && `${wordsOfFault(fault.fault).lasted(fault.member)}.`;
+  return fault && say.waitedBecause(fault);
 }
 
-/** Writes that kept the member busy for most of the stage: it does one thing at a time. */
-function diskText({ disks, members }: Recording, { member, fromUs, toUs }: Stage): string | undefined {
-  if (member === undefined) return undefined;
+/** Writes that kept a member busy for most of the wait: it does one thing at a time. */
+function diskText({ disks, members }: Recording, { fromUs, toUs, involved }: Wait): string | undefined {
   const { askedUs, endedUs, isBackend, member: writers } = disks;
-  let busyUs = 0;
-  let untilUs = fromUs;
+  const busy = members.map(() => ({ us: 0, untilUs: fromUs, longestUs: 0 }));
   for (let row = 0; row < askedUs.length; row++) {
-    if (writers[row] !== member || isBackend[row] === 1 || askedUs[row]! > toUs || endedUs[row]! < untilUs) continue;
+    const own = busy[writers[row]!]!;
+    if (isBackend[row] === 1 || askedUs[row]! > toUs || endedUs[row]! < own.untilUs) continue;
     const endUs = Math.min(endedUs[row]!, toUs);
-    busyUs += endUs - Math.max(askedUs[row]!, untilUs);
-    untilUs = endUs;
+    own.us += endUs - Math.max(askedUs[row]!, own.untilUs);
+    own.untilUs = endUs;
+    own.longestUs = Math.max(own.longestUs, endedUs[row]! - askedUs[row]!);
   }
-  return busyUs < (toUs - fromUs) / 2
-    ? undefined
-    : `${members[member]} waited for its disk for ${durationText(busyUs)}.`;
+  // A disk that does many quick writes for others is busy too, but keeps nobody waiting.
+  const isBusy = (place: number): boolean =>
+    busy[place]!.us >= (toUs - fromUs) / 2 && busy[place]!.longestUs >= (toUs - fromUs) / 20;
+  const others = members.map((_, place) => place).filter(isBusy);
+  const slow = involved.find(isBusy) ?? (others.length * 2 >= members.length ? others[0] : undefined);
+  return slow === undefined ? undefined : say.waitedForDisk(members[slow]!, busy[slow]!.us);
 }
 
 /** What a lost message was, after the name of its sender. */
-const LOST: Readonly<Record<string, string>> = {
-  MsgApp: 'copy',
-  MsgAppResp: 'confirmation',
-  MsgProp: 'request to the leader',
-  MsgReadIndex: 'question to the leader',
-  MsgReadIndexResp: 'answer',
-  MsgHeartbeat: 'question who leads',
-  MsgHeartbeatResp: 'answer',
+const LOST: Readonly<Record<'read' | 'write', Readonly<Record<string, string>>>> = {
+  write: { MsgApp: 'copy', MsgAppResp: 'confirmation', MsgProp: 'request to the leader' },
+  read: {
+    MsgReadIndex: 'question to the leader',
+    MsgReadIndexResp: 'answer',
+    MsgHeartbeat: 'heartbeat',
+    MsgHeartbeatResp: 'answer',
+  },
 };
 
-function lossText(
-  { messages, members }: Recording,
-  { member, fromUs, toUs }: Stage,
-  asked: number,
-): string | undefined {
-  const { sentUs, droppedUs, from, to, type } = messages.columns;
-  const lost = new Map<string, number>();
-  const isInvolved = (place: number): boolean => place === member || place === asked;
+/** Rows of the messages that members sent each other meanwhile, if the request waited for one of the two. */
+function messagesOf({ messages }: Recording, { fromUs, toUs, involved }: Wait): readonly number[] {
+  const { sentUs, from, to } = messages.columns;
+  const isInvolved = (row: number): boolean =>
+    involved.length > 1
+      ? involved.includes(from[row]!) && involved.includes(to[row]!)
+      : involved.includes(from[row]!) || involved.includes(to[row]!);
+  const rows: number[] = [];
   for (let row = lastUntil(sentUs, fromUs - 1) + 1; row < sentUs.length && sentUs[row]! <= toUs; row++) {
-    if (Number.isNaN(droppedUs[row]!) || !(isInvolved(from[row]!) || isInvolved(to[row]!))) continue;
-    const what = LOST[messages.types[type[row]!]!];
-    if (what === undefined) continue;
-    const text = `${members[from[row]!]}'s ${what}`;
-    lost.set(text, (lost.get(text) ?? 0) + 1);
+    if (isInvolved(row)) rows.push(row);
   }
-  const [most] = [...lost].sort((a, b) => b[1] - a[1]);
-  return most === undefined
-    ? undefined
-    : `${capital(most[0])} got lost${most[1] === 1 ? '' : most[1] === 2 ? ' twice' : ` ${countWord(most[1])} times`}, and had to be sent again.`;
+  return rows;
+}
+
+/** Messages that got lost on a connection that works. Those to a member that is gone say nothing. */
+function lossText(recording: Recording, wait: Wait): string | undefined {
+  const { messages, members } = recording;
+  const { droppedUs, from, type, reason } = messages.columns;
+  const lost = messagesOf(recording, wait).flatMap((row) => {
+    const what = LOST[wait.isRead ? 'read' : 'write'][messages.types[type[row]!]!];
+    const isLost = !Number.isNaN(droppedUs[row]!) && messages.reasons[reason[row]!] === 'fault';
+    return isLost && what !== undefined ? [{ sender: members[from[row]!]!, what }] : [];
+  });
+  const [most] = [...groupBy(lost, ({ sender, what }) => `${sender} ${what}`).values()].sort(
+    (a, b) => b.length - a.length,
+  );
+  return most && say.messageLost(most[0]!.sender, most[0]!.what, most.length);
+}
+
+/** No network is this slow unless something is wrong with it, or it goes round the world, µs. */
+const LATE_MESSAGE_US = 200_000;
+
+function latenessText(recording: Recording, wait: Wait): string | undefined {
+  const { sentUs, arrivedUs, from, to } = recording.messages.columns;
+  const tookUs = (row: number): number => arrivedUs[row]! - sentUs[row]! || 0;
+  const [slowest] = [...messagesOf(recording, wait)].sort((a, b) => tookUs(b) - tookUs(a));
+  if (slowest === undefined || tookUs(slowest) < Math.max(LATE_MESSAGE_US, (wait.toUs - wait.fromUs) / 20))
+    return undefined;
+  return say.messageLate(recording.members[from[slowest]!]!, recording.members[to[slowest]!]!, tookUs(slowest));
+}
+
+function leaderlessText({ states, members }: Recording, { fromUs, toUs, involved }: Wait): string | undefined {
+  const { atUs, values } = states[involved[0]!]!.leader;
+  let withoutUs = 0;
+  for (const [i, sinceUs] of atUs.entries()) {
+    if (values[i] === -1) withoutUs += Math.max(0, Math.min(atUs[i + 1] ?? toUs, toUs) - Math.max(sinceUs, fromUs));
+  }
+  return withoutUs > LEAST_SHARE * (toUs - fromUs) ? say.hadNoLeader(members[involved[0]!]!, withoutUs) : undefined;
 }

@@ -1,8 +1,10 @@
 import { sum } from 'd3-array';
-import { durationText } from '../../words/duration.js';
-import { capital } from '../../words/list.js';
+import { sentences } from '../../words/list.js';
 import { valueAt } from '../recording/lookup.js';
 import { type Recording, ROLES } from '../recording/recording.js';
+import * as say from '../words/why-words.js';
+import { silencedAt } from './blocked-writes.js';
+import { forwardedTo } from './harm.js';
 import { whyLong, whyUnanswered } from './held-up.js';
 import { isThroughLeader, type Route } from './routes.js';
 import { type Stage, type StageName, stagesOf } from './stages.js';
@@ -34,7 +36,7 @@ const LEAST_SHARE = 0.01;
 /** From this many times the usual wait on, a request is worth an explanation. */
 const SLOW = 1.25;
 
-const NOUNS: Readonly<Record<string, string>> = { read: 'read', 'stale read': 'read that may be stale' };
+const NOUNS: Readonly<Record<string, string>> = { read: 'read', 'stale read': 'stale read' };
 
 export function requestStory(recording: Recording, routes: readonly Route[], row: number): RequestStory {
   const { requests, members } = recording;
@@ -51,15 +53,18 @@ export function requestStory(recording: Recording, routes: readonly Route[], row
   const isSlow = route === undefined || tookUs > SLOW * route.medianUs;
   const member = members[columns.member[row]!];
   const noun = NOUNS[kind] ?? 'write';
-  const way = member === undefined ? '' : ` through ${member}`;
-  const hasAnswer = columns.error[row] === -1;
-  const outcome = hasAnswer ? 'took' : 'got no answer for';
+  const outcome = columns.error[row] === -1 ? 'answered' : Number.isNaN(columns.endedUs[row]!) ? 'waiting' : 'failed';
+  const answeredText = (): string => {
+    if (!isSlow) return say.isNormal(noun, route.isThroughLeader);
+    const stage = say.stageTook(stageText(unusual, members), durationOf([unusual]), usualOf(unusual.name));
+    return whyLong(recording, row, unusual) ?? stage;
+  };
   return {
-    title: `A ${noun}${way} ${outcome} ${durationText(tookUs)}.`,
-    reason: hasAnswer
-      ? ((isSlow ? whyLong(recording, unusual, columns.member[row]!) : undefined) ??
-        reasonOf(unusual, { isSlow, usualUs: usualOf(unusual.name), route, noun, members }))
-      : failureText(recording, row),
+    title: say.title(noun, member, outcome, tookUs),
+    reason:
+      outcome === 'answered'
+        ? answeredText()
+        : sentences(failureText(recording, row), outcome === 'waiting' ? say.stillWaiting() : ''),
     rows: stages
       .filter((stage) => durationOf([stage]) >= LEAST_SHARE * tookUs)
       .map((stage) => ({
@@ -85,45 +90,26 @@ function usualRoute(routes: readonly Route[], way: Pick<Route, 'kind' | 'isThrou
   return same !== undefined && same.medianUs > TROUBLED * best!.medianUs ? best : (same ?? best);
 }
 
-function reasonOf(
-  unusual: Stage,
-  of: {
-    readonly isSlow: boolean;
-    readonly usualUs: number;
-    readonly route: Route | undefined;
-    readonly noun: string;
-    readonly members: readonly string[];
-  },
-): string {
-  const { isSlow, usualUs, route, noun, members } = of;
-  if (!isSlow) {
-    const way = route!.isThroughLeader ? 'through the leader' : 'through a follower';
-    return `That is normal for a ${noun} ${way}.`;
-  }
-  const took = `${capital(stageText(unusual, members))} took ${durationText(durationOf([unusual]))}`;
-  return usualUs < 500 ? `${took}. Normally there is no such wait.` : `${took} instead of ${durationText(usualUs)}.`;
-}
-
-/** Why nothing came back. */
-function failureText(recording: Recording, row: number): string {
+/** Why nothing came back; undefined if that is not known of a request that still waits. */
+function failureText(recording: Recording, row: number): string | undefined {
   const { requests, members, states } = recording;
-  const { member, receivedUs, begunUs, proposedUs, entry, error, endedUs } = requests.columns;
-  const number = member[row]!;
-  const name = members[number];
-  if (name === undefined) return 'The client found no member that it could ask.';
-  const isWaiting = Number.isNaN(endedUs[row]!) ? ' It was still waiting when the run ended.' : '';
-  if (Number.isNaN(receivedUs[row]!))
-    return `${whyUnanswered(recording, row) ?? `It never reached ${name}.`}${isWaiting}`;
-  if (Number.isNaN(begunUs[row]!)) return `${name} received it and did nothing.`;
-  const leader = valueAt(states[number]!.leader, proposedUs[row]!, -1);
-  if (!Number.isNaN(proposedUs[row]!) && Number.isNaN(entry[row]!) && leader !== -1 && leader !== number) {
-    const wasDown = ROLES[valueAt(states[leader]!.role, proposedUs[row]!)] === 'down';
-    const fate = wasDown ? ', which was dead' : ', where it got lost';
-    return `${name} passed it on to ${members[leader]}${fate}. Nobody does that again, so the client waited until it gave up.`;
+  const { member, receivedUs, begunUs, proposedUs, error, endedUs } = requests.columns;
+  const name = members[member[row]!];
+  if (name === undefined) return say.foundNoMember();
+  const ending = Number.isNaN(endedUs[row]!) ? undefined : say.endedWith(requests.errors[error[row]!]!);
+  const leader = ending === undefined ? undefined : forwardedTo(recording, row);
+  const roleOf = (place: number, atUs: number) => ROLES[valueAt(states[place]!.role, atUs)];
+  // A leader that still leads when the client gives up may only be slow.
+  const isGone = (place: number): boolean =>
+    roleOf(place, endedUs[row]!) !== 'leader' ||
+    valueAt(states[place]!.term, endedUs[row]!) !== valueAt(states[place]!.term, proposedUs[row]!) ||
+    silencedAt(recording, (proposedUs[row]! + endedUs[row]!) / 2).includes(members[place]!) ||
+    silencedAt(recording, proposedUs[row]!).includes(members[place]!);
+  if (leader !== undefined && isGone(leader) && !silencedAt(recording, proposedUs[row]!).includes(name)) {
+    return say.passedOn(name, members[leader]!, roleOf(leader, proposedUs[row]!) === 'down');
   }
-  const why = whyUnanswered(recording, row);
-  if (why !== undefined) return `${why}${isWaiting}`;
-  return isWaiting === '' ? `It ended with "${requests.errors[error[row]!]}".` : isWaiting.trim();
+  const isIgnored = !Number.isNaN(receivedUs[row]!) && Number.isNaN(begunUs[row]!);
+  return whyUnanswered(recording, row) ?? (isIgnored ? say.neverBegun(name) : ending);
 }
 
 function excess(stage: Stage, usualOf: (name: StageName) => number): number {
@@ -147,7 +133,7 @@ function stageText({ name, member }: Stage, members: readonly string[]): string 
     case 'round':
       return 'waiting for earlier reads';
     case 'forward':
-      return `the way on to ${m}, the leader`;
+      return `passing it on to ${m}`;
     case 'election':
       return 'waiting for a new leader';
     case 'prepare':
@@ -163,9 +149,9 @@ function stageText({ name, member }: Stage, members: readonly string[]): string 
     case 'commit':
       return `counting the answers at ${m}`;
     case 'tell':
-      return `the good news to ${m}`;
+      return `the leader's go-ahead to ${m}`;
     case 'execute':
-      return `doing it at ${m}`;
+      return `carrying it out at ${m}`;
     case 'answer':
       return 'the answer to the client';
     case 'nothing':

@@ -7,13 +7,14 @@ import type { FaultSpan } from '../../../src/explain/why/fault-spans.js';
 import { faults as knownFaults } from '../../../src/model/faults/index.js';
 import { recorded } from '../../page/recorded.js';
 import { falseClaims } from './claims.js';
+import { MISLEADING } from './misleading-situations.js';
 import { SITUATIONS } from './situations.js';
 
 const run = (text: string, faults: readonly string[]) =>
   recorded(text, { faults: `[${faults.map((fault) => `{ ${fault} }`).join(', ')}]` });
 
 describe('the cause that a verdict names is the one without which the damage is gone', () => {
-  test.each(SITUATIONS)('$name', ({ text, faults, says }) => {
+  test.each([...SITUATIONS, ...MISLEADING])('$name', ({ text, faults, says }) => {
     const found = run(text, faults);
     const { answer, reason } = verdictOf(found);
     for (const each of says) expect(`${answer} ${reason}`).toMatch(each);
@@ -21,8 +22,8 @@ describe('the cause that a verdict names is the one without which the damage is 
     if (faults.length < 2) return;
 
     const facts = new Facts(found);
-    /** What is left of the damage and of the failures if this fault, and all that struck with it, had not happened. */
-    const leftWithout = (fault: FaultSpan): readonly [damage: number, failures: number] => {
+    /** What is left of the damage, of the failures and of all requests that suffered if this fault, and all that struck with it, had not happened. */
+    const leftWithout = (fault: FaultSpan): readonly [damage: number, failures: number, requests: number] => {
       const struckWith = facts.faults.filter(
         (each) => each.fault === fault.fault && Math.abs(each.fromUs - fault.fromUs) < TOGETHER_US,
       );
@@ -31,7 +32,8 @@ describe('the cause that a verdict names is the one without which the damage is 
       const without = new Facts(run(text, others));
       return [
         costOf(without.harms) / costOf(facts.harms),
-        without.failedRows.length / Math.max(1, facts.failedRows.length),
+        facts.failedRows.length === 0 ? 1 : without.failedRows.length / facts.failedRows.length,
+        without.harms.length / facts.harms.length,
       ];
     };
     const { causes, harmless } = blameOf(facts);

@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import { verdictOf } from '../../../src/explain/verdict/verdict.js';
 import { durationText } from '../../../src/words/duration.js';
-import { countText } from '../../../src/words/number.js';
+import { countText, countWord } from '../../../src/words/number.js';
 import type { recorded } from '../../page/recorded.js';
 
 export type Run = ReturnType<typeof recorded>;
@@ -20,12 +20,22 @@ export function falseClaims(run: Run): readonly string[] {
     ['has a figure that the run knows', figure === undefined || metrics[figure.metric] !== undefined],
     [
       'says that nothing failed only if it is so',
-      !/No request failed|requests succeeded/.test(text) || value('errors') === 0,
+      !/No request failed|(?<!other) requests? succeeded[,.]/.test(text) || value('errors') === 0,
     ],
   ];
+  const missing = /(\w+) of (\w+) members \w+ missing/.exec(text);
+  if (missing !== null) {
+    const voters = run.settings.cluster.members.filter(({ spare }) => !spare).length;
+    const isChanged = run.settings.faults.some(({ action }) => /learner|members/.test(action));
+    claims.push(['counts only members that vote', isChanged || missing[2] === countWord(voters)]);
+  }
+  const others = /All ([\d,]+) other requests succeeded/.exec(text);
+  if (others !== null && run.settings.workload.kind === 'open-loop') {
+    claims.push(['counts the successes', others[1] === countText(value('operations'))]);
+  }
   const up = /up after (.+)\.$/.exec(answer);
   if (up !== null) claims.push(['tells the time until everything is up', up[1] === durationText(value('total') * 1e6)]);
-  const failed = /([\d,]+) of [\w,]+ requests? failed/.exec(text);
+  const failed = /([\d,]+) of [\d,]+ requests failed/.exec(text);
   if (failed !== null) claims.push(['counts the failures', failed[1] === countText(value('errors'))]);
   const outage = /No \w+ succeeded for (.+)\.$/.exec(answer);
   if (outage !== null) {
@@ -44,7 +54,7 @@ export function falseClaims(run: Run): readonly string[] {
     const isTrue = issuedUs.some((us, row) => error[row]! >= 0 && durationText(endedUs[row]! - us) === unanswered[1]);
     claims.push(['tells how long a client waited in vain', isTrue]);
   }
-  for (const [, leader, later] of text.matchAll(/(\w+) was elected (.+?) later/g)) {
+  for (const [, leader, later] of text.matchAll(/(\w+) was elected (?:again )?(.+?) later/g)) {
     const elected = run.recording.moments.some(
       (moment) =>
         moment.kind === 'became-leader' &&

@@ -1,31 +1,4 @@
-/** A cluster with a workload and faults, and what its verdict must and must not say. */
-export interface Situation {
-  readonly name: string;
-  readonly text: string;
-  readonly faults: readonly string[];
-  readonly says: readonly RegExp[];
-}
-
-const FRAME = `
-name: situation
-cluster: { leader: m1 }
-network: { members: { egress: { delay: 5ms } } }
-allow-quorum-loss: true
-`;
-const load = (workload: string, { members = 3, after = 25, more = '' } = {}): string =>
-  `${FRAME.replace('m1 }', `m1, members: ${members}${more} }`)}workload: ${workload}\nstop: { after: ${after}s }\n`;
-const open = (operations: string): string =>
-  load(`{ kind: open-loop, operations: ${operations}, rate: 40/s, count: 600 }`);
-const PUTS = '{ kind: open-loop, operations: put, rate: 40/s, count: 600 }';
-const puts = (members = 3, more = ''): string => load(PUTS, { members, more });
-const tool = (flags: string): string => load(`{ kind: benchmark-${flags}, clients: 4, conns: 4 }`);
-const KUBERNETES = load('{ kind: kubernetes, nodes: 20 }', { after: 40 }).replace('delay: 5ms', 'delay: 0ms');
-const START = load('{ kind: kube-apiserver-init }', { after: 300 }).replace('delay: 5ms', 'delay: 0ms');
-const BIG = ', prefill: { size: 300MB, keys: 20000 }';
-
-const of = (name: string, text: string, faults: readonly string[], ...says: readonly RegExp[]): Situation => ({
-  ...{ name, text, faults, says },
-});
+import { BIG, KUBERNETES, load, of, open, PUTS, puts, type Situation, START, tool } from './situation.js';
 
 /** Every fault, every workload that sends something, one to seven members, one fault and several. */
 export const SITUATIONS: readonly Situation[] = [
@@ -53,7 +26,7 @@ export const SITUATIONS: readonly Situation[] = [
     "a follower's disk is slow",
     puts(),
     ['at: 4s, action: slow-disk, target: follower, extra: 500ms, for: 5s'],
-    ...[/^A third of the writes took \d+ ms to 2\.\d s/, /m2's disk was slow from 4 to 9 s/],
+    ...[/^For 5 s, a third of the writes took \d+ ms to 2\.\d s/, /m2's disk was slow from 4 to 9 s/],
   ),
   of(
     "the leader's disk is slow",
@@ -65,19 +38,25 @@ export const SITUATIONS: readonly Situation[] = [
     'the leader hangs, and later another member is cut off',
     puts(),
     ['at: 3s, action: pause, target: m1, for: 3s', 'at: 9s, action: partition, target: m2, for: 4s'],
-    ...[/m1 hung at 3 s/, /m2 was cut off from 9 to 13 s, and \d+ more requests failed/],
+    ...[
+      /m1 hung at 3 s/,
+      /Later, m2 was cut off from 9 to 13 s\. That (delayed \d+ requests and )?made \d+( requests)? fail/,
+    ],
   ),
   of(
     'a slow leader, and a dead follower',
     puts(),
     ['at: 3s, action: slow-disk, target: m1, extra: 500ms, for: 9s', 'at: 6s, action: crash, target: m2, for: 4s'],
-    ...[/^\d+ % of the writes took .* s\. m1's disk was slow/, /m2 was down from 6 to 10 s, and 15 requests failed/],
+    ...[
+      /^A write took \d+ ms instead of .* m1's disk was slow from 3 to 12 s\. That delayed \d+ requests\./,
+      /m2 was down from 6 to 10 s\. That .*made 15( requests)? fail/,
+    ],
   ),
   of(
     'three of seven die',
     puts(7),
     ['m2', 'm4', 'm6'].map((target) => `at: 5s, action: crash, target: ${target}, for: 6s`),
-    /m2 was down from 5 to 11 s, and the same happened to m4 and m6/,
+    /m2, m4 and m6 were down from 5 to 11 s/,
   ),
   of(
     'four of seven die',
@@ -89,13 +68,17 @@ export const SITUATIONS: readonly Situation[] = [
     'all die for good',
     puts(),
     ['m1', 'm2', 'm3'].map((target) => `at: 5s, action: crash, target: ${target}`),
-    ...[/^No write succeeded for 20 s/, /All three members were missing/, /requests still wait, the first for 20 s/],
+    ...[
+      /^No write succeeds after the first 5 s/,
+      /All three members were missing/,
+      /requests are still waiting, the first for 20 s/,
+    ],
   ),
   of(
     'two of three die for good',
     puts(),
     ['at: 5s, action: crash, target: m2', 'at: 5.5s, action: crash, target: m3'],
-    ...[/^No write succeeded/, /Two of three members were missing/],
+    ...[/^No write succeeds after/, /Two of three members were missing/],
   ),
   of(
     'the leader is cut off',
@@ -152,7 +135,7 @@ export const SITUATIONS: readonly Situation[] = [
     'all restart',
     puts(),
     ['at: 3s, action: rolling-restart, target: m1, pause: 2s'],
-    /restarted one by one at 3 s, which took/,
+    /restarted one by one from 3 to /,
   ),
   of(
     'a member is replaced',
@@ -203,7 +186,7 @@ export const SITUATIONS: readonly Situation[] = [
     'large databases are defragmented',
     puts(3, BIG),
     ['at: 4s, action: defragment-all, target: m1'],
-    /of the writes took .* defragmented one by one at 4 s/,
+    /of the writes took .* defragmented one by one from 4 to /,
   ),
   of(
     'a member leaves for a while',
@@ -227,7 +210,7 @@ export const SITUATIONS: readonly Situation[] = [
     'reads while a member is cut off',
     open('lget'),
     ['at: 4s, action: partition, target: m2, for: 4s', 'at: 4s, action: slow-disk, target: m2, extra: 50ms, for: 4s'],
-    ...[/^A third of the reads took .* m2 was cut off from 4 to 8 s/, /became slow at 4 s, which did no harm/],
+    ...[/, a third of the reads took .* m2 was cut off from 4 to 8 s/, /became slow at 4 s, which did no harm/],
   ),
   of('reads that may be stale', open('sget'), ['at: 4s, action: crash, target: leader, for: 4s'], /hardly noticed/),
   of(
@@ -309,7 +292,7 @@ export const SITUATIONS: readonly Situation[] = [
     'nobody asks',
     load('{ kind: idle }'),
     ['at: 4s, action: crash, target: leader, for: 4s'],
-    /^A new leader after .* m1 was down from 4 to 8 s/,
+    /^A new leader is elected after .* m1 was killed at 4 s/,
   ),
   of(
     'a control plane starts',
@@ -333,7 +316,7 @@ export const SITUATIONS: readonly Situation[] = [
     'a backup is saved',
     puts(3, BIG),
     ['at: 4s, action: save-snapshot, target: leader'],
-    /hardly noticed\. m1's database was saved at 4 s/,
+    /hardly noticed\. m1's database was backed up at 4 s/,
   ),
   of(
     'a clock jumps, and then the leader dies',
@@ -345,6 +328,6 @@ export const SITUATIONS: readonly Situation[] = [
     'a learner joins and is promoted',
     load(PUTS).replace('leader: m1, members: 3', 'leader: m1, members: [m1, m2, m3, { name: m4, spare: true }]'),
     ['at: 4s, action: add-learner, target: m4, promote: false', 'at: 8s, action: promote-learner, target: m4'],
-    /hardly noticed\. m4 was added as a learner at 4 s.* m4 was to be promoted at 8 s/,
+    /hardly noticed\. m4 was added as a learner at 4 s.* An operator asked to promote m4 at 8 s/,
   ),
 ];

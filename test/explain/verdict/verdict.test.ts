@@ -36,9 +36,14 @@ describe('the verdict', () => {
   });
 
   test.each([
-    ['availsim', {}, /^A new leader after \d+ ms\.$/, 'm3 was killed at 5 s.'],
+    ['availsim', {}, /^A new leader is elected after \d+ ms\.$/, 'm3 was killed at 5 s.'],
     ['balancers', { 'network.members.egress.delay': '600ms' }, 'No request succeeds.', '600 ms'],
-    ['full-database', { faults: '[]', 'stop.after': '30s' }, /^No write succeeds after \d+ s\.$/, 'quota of 268 MB'],
+    [
+      'full-database',
+      { faults: '[]', 'stop.after': '30s' },
+      /^No write succeeds after the first \d+ s\.$/,
+      'quota of 268 MB',
+    ],
   ])('sums up %s %o', (name, settings, answer, reason) => {
     expectVerdict(recorded(SHIPPED.get(name)!, settings), [answer, reason]);
   });

@@ -23,20 +23,33 @@ test.each([
     '{ at: 2s, action: partition, target: m1, for: 9s }',
     /^m1 was cut off, so it could not/,
   ],
-  ['its reads', READS, '{ at: 2s, action: partition, target: m1, for: 9s }', /^m1 was cut off/],
+  ['its reads', READS, '{ at: 2s, action: partition, target: m1, for: 9s }', /m1 was cut off/],
   ['a missing majority', {}, dead('m2', 'm3'), /^m1 waited for a majority, but two of three members were missing/],
   ['four of seven', { 'cluster.members': '7' }, dead('m2', 'm3', 'm4', 'm5'), /majority, but four of seven members/],
   [
     'a slow disk',
     {},
     '{ at: 2s, action: slow-disk, target: m1, extra: 600ms, for: 3s }',
-    /^m1 waited for its disk for \d/,
+    /^m1 waited [\d.]+ m?s for its disk/,
+  ],
+  ['a disk that is always slow', { 'cluster.disk': '{ fsync: 4s }' }, '', /^m1 waited .* for its disk/],
+  [
+    'a long way',
+    {},
+    '{ at: 2s, action: egress-delay, target: m1, delay: 200ms, for: 2s }',
+    /m1's messages were delayed/,
+  ],
+  [
+    'a defragmentation',
+    { 'cluster.prefill': '{ size: 300MB, keys: 2000 }' },
+    '{ at: 2s, action: defragment, target: m1 }',
+    /because m1 defragmented/,
   ],
   [
     'lost messages',
     { ...READS, 'client.balancer': '{ name: fixed, to: m3 }', 'workload.rate': '2/s', 'workload.count': '30' },
     '{ at: 0s, action: message-loss, target: m1, ratio: 0.4 }',
-    /^m\d's .* got lost.*, and had to be sent again/,
+    /^m\d's .* got lost.* and had to be sent again/,
   ],
 ])('names %s', (_, settings, faults, reason) => {
   const { recording } = recorded(WRITES, { ...settings, faults: `[${faults}]` });

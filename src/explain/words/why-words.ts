@@ -1,0 +1,106 @@
+import { durationText } from '../../words/duration.js';
+import { capital } from '../../words/list.js';
+import { timesText } from '../../words/number.js';
+import { missingClause } from './cause-words.js';
+import { wordsOfFault } from './fault-words.js';
+
+/* The sentences about a single request. Each function is a whole pattern; test/explain/words prints them all. */
+
+export type Outcome = 'answered' | 'failed' | 'waiting';
+
+/** An error that comes sooner is a refusal, not a wait in vain, µs. */
+const AT_ONCE_US = 1_000_000;
+
+/** @param member undefined if it never had one */
+export function title(noun: string, member: string | undefined, outcome: Outcome, tookUs: number): string {
+  const waited = outcome === 'failed' && tookUs < AT_ONCE_US ? 'failed after' : 'got no answer for';
+  const way = member === undefined ? '' : ` through ${member}`;
+  return `A ${noun}${way} ${outcome === 'answered' ? 'took' : waited} ${durationText(tookUs)}.`;
+}
+
+export function isNormal(noun: string, isThroughLeader: boolean): string {
+  return `That is normal for a ${noun} through ${isThroughLeader ? 'the leader' : 'a follower'}.`;
+}
+
+/** @param stage `waiting at m1` */
+export function stageTook(stage: string, tookUs: number, usualUs: number): string {
+  const took = `${capital(stage)} took ${durationText(tookUs)}`;
+  return usualUs < 500 ? `${took}. Normally there is no such wait.` : `${took} instead of ${durationText(usualUs)}.`;
+}
+
+/** A fault at a member, without its time. */
+interface Struck {
+  readonly fault: string;
+  readonly member: string;
+}
+
+function lasted({ fault, member }: Struck): string {
+  return wordsOfFault(fault).lasted(member);
+}
+
+export function waitedBecause(struck: Struck): string {
+  return `It had to wait, because ${lasted(struck)}.`;
+}
+
+export function foundNoMember(): string {
+  return 'The client found no member that it could ask.';
+}
+
+export function neverReached(member: string, struck: Struck | undefined): string {
+  return `It never reached ${member}${struck === undefined ? '' : `: ${lasted(struck)}`}.`;
+}
+
+export function oldConnection(struck: Struck): string {
+  return `It never reached ${struck.member}: its connection was from before ${wordsOfFault(struck.fault).struck(struck.member)}.`;
+}
+
+export function neverBegun(member: string): string {
+  return `${member} received it, but never began to work on it.`;
+}
+
+export function passedOn(member: string, leader: string, wasDown: boolean): string {
+  const fate = wasDown ? 'which was dead' : 'where it got lost';
+  return `${member} passed it on to ${leader}, ${fate}. etcd does not send it again, so the client waited until it gave up.`;
+}
+
+export function wasCutOff(member: string, isRead: boolean): string {
+  const could = isRead ? 'make sure that it knew the newest state' : 'get a majority to store it';
+  return `${member} was cut off, so it could not ${could}.`;
+}
+
+export function stoppedBefore({ fault, member }: Struck): string {
+  return `${wordsOfFault(fault).struck(member)} before it could answer.`;
+}
+
+export function waitedForMajority(member: string, missing: number, all: number): string {
+  return `${member} waited for a majority, but ${missingClause(missing, all)}.`;
+}
+
+export function answerLost(member: string): string {
+  return `${member} did it, but the answer never reached the client.`;
+}
+
+export function waitedForDisk(member: string, us: number): string {
+  return `${member} waited ${durationText(us)} for its disk.`;
+}
+
+export function hadNoLeader(member: string, us: number): string {
+  return `${member} had no leader for ${durationText(us)}.`;
+}
+
+/** @param what `answer`, `copy` */
+export function messageLost(sender: string, what: string, times: number): string {
+  return `${sender}'s ${what} got lost${times === 1 ? '' : ` ${timesText(times)}`} and had to be sent again.`;
+}
+
+export function messageLate(from: string, to: string, us: number): string {
+  return `A message from ${from} to ${to} took ${durationText(us)}.`;
+}
+
+export function endedWith(error: string): string {
+  return `It ended with "${error}".`;
+}
+
+export function stillWaiting(): string {
+  return 'It was still waiting when the run ended.';
+}

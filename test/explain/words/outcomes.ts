@@ -1,0 +1,105 @@
+import type { SweptScenario } from '../../../src/explain/report/sweep-report.js';
+import type { Impact } from '../../../src/run/drills/index.js';
+import { summaryOf } from '../../../src/tools/drill/summary.js';
+import { drillVerdict } from '../../../src/tools/drill/verdict.js';
+import { rowsWith } from '../../tools/drill/made-up-drill.js';
+import { BALANCER, DELAY, DISK, madeUpSweep } from '../report/made-up-sweep.js';
+
+const TWO = ['round-robin', 'pick-leader'];
+const DELAYS = ['0ms', '10ms', '20ms'];
+const DISKS = ['ssd', 'gp3', 'gp2', 'slow', 'memory', 'virtual-disk'];
+const KILL = '[{ at: 1s, action: crash, target: leader, for: 2s }]';
+
+/** A sweep whose cells have these values of one figure, in their order. */
+function giving(
+  axes: Readonly<Record<string, readonly string[]>>,
+  values: readonly number[],
+  metric = 'wait_mean',
+  runs = 3,
+) {
+  let run = 0;
+  return madeUpSweep(axes, () => ({ [metric]: values[Math.floor(run++ / runs)]! }), runs);
+}
+
+/** Sweeps with every kind of answer. */
+export function sweeps(): Readonly<Record<string, SweptScenario>> {
+  const disks = (values: readonly number[], metric?: string) =>
+    giving({ [DISK]: DISKS.slice(0, values.length) }, values, metric);
+  const both = (values: readonly number[]) => giving({ [DELAY]: DELAYS, [BALANCER]: TWO }, values);
+  return {
+    'no axis': madeUpSweep({}, (_, run) => ({ wait_mean: 45 + run })),
+    'two values, one run each': giving({ [BALANCER]: TWO }, [45, 32], 'wait_mean', 1),
+    'two values, the first better': disks([10, 20], 'api_latency_p99'),
+    'two values and a count': disks([12, 0], 'errors'),
+    'two values and a rate': disks([12_000, 9000], 'throughput'),
+    'two equal values': disks([10, 10]),
+    'two values that scatter': madeUpSweep(
+      { [DISK]: DISKS.slice(0, 2) },
+      ([disk], run) => ({ wait_mean: disk === 'ssd' ? 10 : 9 + 3 * run }),
+      2,
+    ),
+    'better from some distance on': both([2, 2, 45, 32, 88, 60]),
+    'better but for one distance': both([2, 2.2, 45, 32, 88, 60]),
+    'better at one distance': both([2, 2, 45, 32, 88, 88]),
+    'only the distance matters': both([2, 2, 45, 45, 88, 88]),
+    'three values': disks([10, 11, 17.5]),
+    'three values, two of them best': disks([10, 10, 17.5]),
+    'three values and a count': disks([3, 0, 40], 'api_calls_failed'),
+    'many values': disks([10, 11, 12, 30, 9, 14]),
+    'many values, most of them best': disks([10, 10, 10, 30, 10, 10]),
+    'the best is beaten once': giving(
+      { [DELAY]: DELAYS, [DISK]: DISKS.slice(0, 3) },
+      [2, 1.8, 3, 20, 30, 40, 40, 60, 80],
+    ),
+    'the best is beaten twice': giving(
+      { [DELAY]: DELAYS, [DISK]: DISKS.slice(0, 3) },
+      [2, 1.9, 3, 20, 19, 40, 40, 60, 80],
+    ),
+    'members are compared': giving({ [DELAY]: DELAYS, 'cluster.members': ['3', '5'] }, [2, 3, 20, 22, 40, 44]),
+    'a setting is compared': giving({ 'cluster.raft.pre-vote': ['false', 'true'] }, [4, 1], 'leader_changes'),
+    'faults are compared': giving({ faults: ['[]', KILL] }, [10, 200]),
+    'a map is compared': giving({ [DISK]: ['ssd', '{ fsync: 3ms }'] }, [10, 8]),
+    'a steady rise': giving({ [DELAY]: DELAYS }, [26, 43, 61], 'total'),
+    'a peak': giving({ 'workload.clients': ['1', '10', '100'] }, [40, 900, 300], 'throughput'),
+    'a flat line': giving({ [DELAY]: DELAYS }, [5, 5, 5]),
+  };
+}
+
+/** Drills with every kind of answer. */
+export function drillVerdicts(): Readonly<Record<string, ReturnType<typeof drillVerdict>>> {
+  const outage = { withoutWritesSec: 1.2, failedRequests: 31, recoverySec: 2 };
+  const gone = (withoutControllersSec: number) => ({ ...outage, withoutControllersSec });
+  const slower = { during: { medianMs: 20, p99Ms: 42 } };
+  /** @param runs of each failure that ran, by its name */
+  const drill = (runs: Readonly<Record<string, readonly Partial<Impact>[]>>, databaseBytes?: number) => {
+    const rows = Object.entries(runs).flatMap(([name, impacts]) =>
+      rowsWith(...impacts).filter(({ plan }) => plan.drill === name),
+    );
+    return drillVerdict(rows.map(summaryOf), databaseBytes);
+  };
+  return {
+    'no failure': drill({}),
+    'nothing happens': drill({ 'leader-defragmented': [{}] }, 17e6),
+    'nothing ever happens': drillVerdict(rowsWith({}).map(summaryOf)),
+    'one request fails': drill({
+      'leader-dies': [{ failedRequests: 1 }],
+      'leader-defragmented': [{}],
+      'twice-the-load': [{}],
+    }),
+    'only one run suffers': drill({ 'member-restarts': [{}, {}, { failedRequests: 2 }] }),
+    'requests are slower': drill({ 'slow-disk': [slower], 'region-10ms': [{ during: { medianMs: 30, p99Ms: 73 } }] }),
+    'another failure is worse': drill({
+      'zone-gone': [outage],
+      'leader-cut-off': [{ ...outage, failedRequests: 1200 }],
+      upgrade: [{}],
+    }),
+    'controllers in the only run': drill({ 'zone-gone': [gone(17.7)] }),
+    'controllers in one run': drill({ 'zone-gone': [gone(0), gone(17.7)] }),
+    'controllers in every run': drill({ 'zone-gone': [gone(15), gone(17.7)] }),
+    'controllers until the end': drill({ 'zone-gone': [gone(0), gone(15), { ...gone(24), isStillAbsent: true }] }),
+    'controllers after another failure': drill(
+      { 'zone-gone': [gone(0)], 'leader-defragmented': [{ withoutControllersSec: 19 }] },
+      4.3e9,
+    ),
+  };
+}
