@@ -1,3 +1,5 @@
+const NOWHERE = -1;
+
 /**
  * What is under way, by number: calls without an answer, proposals that are not applied yet.
  *
@@ -10,6 +12,11 @@ export class ByNumber<T> {
   /** Both have the same length, a power of two. A place without an item is free, whatever its number. */
   private numbers: number[] = new Array<number>(8).fill(0);
   private items: (T | undefined)[] = new Array<T | undefined>(8).fill(undefined);
+  /**
+   * No item is further than this from its own place. Consecutive numbers lie side by side, each at its own place, so without it
+   * every search would go through all of them.
+   */
+  private reach = 0;
 
   /** @param number a whole number that is not in use */
   add(number: number, item: T): void {
@@ -19,26 +26,29 @@ export class ByNumber<T> {
   }
 
   get(number: number): T | undefined {
-    return this.items[this.placeOf(number)];
+    const place = this.placeOf(number);
+    return place === NOWHERE ? undefined : this.items[place];
   }
 
   /** Removes an item and returns it; undefined if there is none. */
   take(number: number): T | undefined {
-    const { numbers, items } = this;
+    const { numbers, items, reach } = this;
     const last = items.length - 1;
     let free = this.placeOf(number);
+    if (free === NOWHERE) return undefined;
     const item = items[free];
-    if (item === undefined) return undefined;
     for (let place = (free + 1) & last; items[place] !== undefined; place = (place + 1) & last) {
+      const way = (place - free) & last;
+      if (way > reach) break;
       // An item must not move to a place before its own.
       const ownPlace = numbers[place]! & last;
-      if (((place - ownPlace) & last) < ((place - free) & last)) continue;
+      if (((place - ownPlace) & last) < way) continue;
       numbers[free] = numbers[place]!;
       items[free] = items[place];
       free = place;
     }
     items[free] = undefined;
-    this.size--;
+    if (--this.size === 0) this.reach = 0;
     return item;
   }
 
@@ -48,17 +58,23 @@ export class ByNumber<T> {
     return numbers.sort((a, b) => a - b).map((number) => this.take(number)!);
   }
 
-  /** The place of an item, or the free one where it would be. */
   private placeOf(number: number): number {
     const { numbers, items } = this;
     const last = items.length - 1;
-    let place = number & last;
-    while (items[place] !== undefined && numbers[place] !== number) place = (place + 1) & last;
-    return place;
+    for (let way = 0; way <= this.reach; way++) {
+      const place = (number + way) & last;
+      if (items[place] === undefined) break;
+      if (numbers[place] === number) return place;
+    }
+    return NOWHERE;
   }
 
   private put(number: number, item: T): void {
-    const place = this.placeOf(number);
+    const last = this.items.length - 1;
+    let way = 0;
+    while (this.items[(number + way) & last] !== undefined) way++;
+    this.reach = Math.max(this.reach, way);
+    const place = (number + way) & last;
     this.numbers[place] = number;
     this.items[place] = item;
   }
@@ -67,6 +83,7 @@ export class ByNumber<T> {
     const { numbers, items } = this;
     this.numbers = new Array<number>(2 * items.length).fill(0);
     this.items = new Array<T | undefined>(2 * items.length).fill(undefined);
+    this.reach = 0;
     items.forEach((item, place) => {
       if (item !== undefined) this.put(numbers[place]!, item);
     });
