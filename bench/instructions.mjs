@@ -1,0 +1,50 @@
+// node bench/instructions.mjs [FOLDER]: machine instructions per put, in this checkout or in another one that is built.
+//
+// Valgrind counts them. They hardly depend on what else the machine does, but take a few minutes, so `npm run bench` leaves them out.
+
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { WRITES } from './writes.mjs';
+
+/** After so many puts, V8 has optimised what it is going to. */
+const PUTS_BEFORE = 30_000;
+const PUTS_COUNTED = 10_000;
+
+/** count-instructions.mjs calls these two functions to mark the puts that count. */
+const CALLGRIND_FLAGS = ['--instr-atstart=no', '--zero-before=uv_uptime', '--dump-before=uv_loadavg'];
+/**
+ * Under valgrind, V8 would take the program for idle, and shrink the young generation. Full collections are left out: they are
+ * so rare that it would be chance whether one is counted.
+ */
+const NODE_FLAGS = ['--single-threaded', '--min-semi-space-size=16', '--initial-old-space-size=1024'];
+
+const folder = resolve(process.argv[2] ?? join(import.meta.dirname, '..'));
+if (!existsSync(join(folder, 'dist/main.js'))) fail(`${folder} has no dist/main.js; run npm run build there first`);
+if (spawnSync('valgrind', ['--version']).error !== undefined) fail('valgrind is not installed');
+for (const name of Object.keys(WRITES)) {
+  const count = instructionsPerPut(pathToFileURL(join(folder, 'dist/')).href, name);
+  console.log(`${name}: ${count.toLocaleString('en')} instructions per put`);
+}
+
+function instructionsPerPut(dist, name) {
+  const file = join(import.meta.dirname, 'count-instructions.mjs');
+  const program = [process.execPath, ...NODE_FLAGS, file, dist, name, PUTS_BEFORE, PUTS_COUNTED];
+  const cwd = mkdtempSync(join(tmpdir(), 'etcdsim-'));
+  try {
+    const flags = ['--tool=callgrind', '--callgrind-out-file=counts', ...CALLGRIND_FLAGS];
+    const { status, stderr } = spawnSync('valgrind', [...flags, ...program], { cwd, encoding: 'utf8' });
+    if (status !== 0) throw new Error(`counting ended with exit code ${status}:\n${stderr}`);
+    const [, total] = /^totals: (\d+)/m.exec(readFileSync(join(cwd, 'counts.1'), 'utf8'));
+    return Math.round(Number(total) / PUTS_COUNTED);
+  } finally {
+    rmSync(cwd, { recursive: true });
+  }
+}
+
+function fail(message) {
+  console.error(`error: ${message}`);
+  process.exit(2);
+}
