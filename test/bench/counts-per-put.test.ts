@@ -6,7 +6,7 @@ import { countsPerPut } from '../../bench/counts.mjs';
  * limits when it becomes faster: they should be some 5 % above what `npm run bench -- counts` prints.
  */
 const LIMITS = [
-  { writes: 'sequential', events: 55, bytes: 10_750 },
+  { writes: 'sequential', events: 55, bytes: 9_700 },
   { writes: 'clients', events: 11.2, bytes: 8_300 },
 ] as const;
 
