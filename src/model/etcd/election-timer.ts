@@ -84,10 +84,13 @@ const PATIENCE_US = 5_000_000;
  *
  * @param members how many members the cluster has, as far as this one knows at its start
  */
-export function skipFirstTicks({ simulator, program, config, driver, peers }: FirstTicksParts, members: number): void {
+export function skipFirstTicks(parts: FirstTicksParts, members: number, isRestart: boolean): void {
+  const { simulator, program, config, driver, peers } = parts;
   const { electionTimer, electionTimeoutUs, heartbeatIntervalUs } = config.raft;
   if (electionTimer !== 'ticks') return;
-  const ticks = Math.round(electionTimeoutUs / heartbeatIntervalUs);
+  // A new process ticks for the first time after a whole interval. The driver's first tick comes sooner, and only gives the member
+  // its phase, so it is one of those that are skipped.
+  const ticks = Math.round(electionTimeoutUs / heartbeatIntervalUs) - (isRestart ? 1 : 0);
   const skip = (kept: number): void => program.run(0, () => driver.skipTicks(Math.max(ticks - kept, 0)), undefined);
   if (members === 1) {
     skip(1);

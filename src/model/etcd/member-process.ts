@@ -66,7 +66,7 @@ export class MemberProcess implements RaftDriverOwner, ApplierOwner, PeersOwner 
     server.listen(this.parts);
     serveMetrics(this.options, () => this.measure());
     peers.start(this);
-    skipFirstTicks({ ...this.options, driver, peers }, this.knownMembers(isRestart));
+    skipFirstTicks({ ...this.options, driver, peers }, this.knownMembers(isRestart), isRestart);
     keeper.start();
     compactor.start();
     startAutoCompaction(config.raft.autoCompaction, { ...this.options, ...this.parts });

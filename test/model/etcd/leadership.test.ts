@@ -362,3 +362,21 @@ test.each(SEEDS)('no term ever has two leaders, whatever happens to the network 
   // Sometimes: the leader changed.
   expect(new Set(cluster.reigns.map(({ member }) => member)).size).toBeGreaterThan(1);
 });
+
+describe('when all members start again at once', () => {
+  test('the first one stands after two heartbeat intervals at the earliest, and after four to five on average', () => {
+    const electedUs = Array.from({ length: 30 }, (_, seed) => {
+      const cluster = TestCluster.settled({ seed });
+      for (const member of cluster.members) member.crash();
+      for (const member of cluster.members) member.start();
+      expect(cluster.runUntil(() => cluster.members.every(({ up }) => up))).toBe(true);
+      const startUs = cluster.nowUs;
+      expect(cluster.runUntil(() => cluster.leader !== undefined)).toBe(true);
+      return cluster.nowUs - startUs;
+    });
+    expect(Math.min(...electedUs)).toBeGreaterThanOrEqual(200_000);
+    const meanUs = electedUs.reduce((sum, each) => sum + each) / electedUs.length;
+    expect(meanUs).toBeGreaterThan(380_000);
+    expect(meanUs).toBeLessThan(600_000);
+  });
+});
