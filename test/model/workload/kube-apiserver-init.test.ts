@@ -228,6 +228,24 @@ describe('kube-apiserver-init of a newer release', () => {
     expect(new Set(health.map(resourceOf)).size).toBe(2);
   });
 
+  it('starts the controller manager anew if it cannot renew its lease, once that has expired', () => {
+    const isRenewal = ({ request }: Call): boolean =>
+      request.kind === 'txn' && request.compares[0]!.key.endsWith('/kube-controller-manager');
+    const calm = run(SLOW, TODAY);
+    const fromUs = 1e6 * (figure(calm, 'kcm_lease') + 1);
+    const fails = (call: Call): boolean => isRenewal(call) && call.startUs > fromUs && call.startUs < fromUs + 12e6;
+    const result = run({ ...SLOW, fails }, TODAY);
+    expect(result.done).toBe(true);
+    expect(result.notes.filter((text) => text.includes('loses'))).toEqual([
+      'the controller manager loses its lease and restarts',
+    ]);
+    expect(figure(result, 'kcm_lease')).toBe(figure(calm, 'kcm_lease'));
+    expect(figure(result, 'total') - figure(calm, 'total')).toBeGreaterThan(15);
+    // The second process finds the accounts of the first.
+    const accounts = (each: WorkloadRun): number => created(each, '/registry/serviceaccounts/kube-system/').length;
+    expect(accounts(result)).toBe(accounts(calm));
+  });
+
   it('gives no account a secret', () => {
     expect(created(run(SLOW, TODAY), '/registry/secrets/')).toHaveLength(0);
   });

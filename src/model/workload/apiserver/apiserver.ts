@@ -71,10 +71,10 @@ export class Apiserver {
   /** Fires when every post-start hook has run: from then on, /readyz answers that the apiserver is ready. */
   readonly hooksDone = new Signal();
   readonly admission: Admission;
+  readonly tally: Tally;
   private readonly parts: ApiserverParts;
   private readonly env: WorkloadEnv;
   private readonly program: ClientProgram;
-  private readonly tally: Tally;
   private readonly clients = new Map<string, EtcdClient>();
   /** When each health check last asked etcd, µs. */
   private readonly checkedUs = new Map<string, number>();

@@ -5,7 +5,15 @@ import { Signal } from '../signal.js';
 import type { Apiserver, WrittenObject } from './apiserver.js';
 import { follow } from './follower.js';
 import type { Machine } from './machine.js';
-import type { ChainSteps, Condition, Group, ProgramSteps, Step } from './recording.js';
+import {
+  type ChainSteps,
+  type Condition,
+  type Group,
+  type Lease,
+  leaseOf,
+  type ProgramSteps,
+  type Step,
+} from './recording.js';
 import { keyOf } from './resource-keys.js';
 import { BURSTS, type CPU, TIMER_RANGES, TIMERS_US } from './timing.js';
 
@@ -21,8 +29,6 @@ export interface ChainOwner {
   milestone(name: string): Signal;
   /** Does the steps of another chain. What they start goes on after their end. */
   run(chain: string): Process;
-  /** Whether a chain that repeats itself shall end before its next round. */
-  isStopped(chain: string): boolean;
   /** Begins to react to objects, those included that came before. */
   react(reaction: string): void;
 }
@@ -34,6 +40,8 @@ export interface ProgramParts {
   readonly conditions: Readonly<Record<Condition, boolean>>;
   /** Limits the program's calls of the API. */
   readonly limit?: RateLimitClock;
+  /** Ends when the program holds this lease. Only components have one. */
+  readonly elect?: (lease: Lease) => Process;
   readonly observe?: (metric: string, latencyUs: number) => void;
 }
 
@@ -101,7 +109,7 @@ export class Chain {
     const { simulator } = this.program.parts.machine;
     const periodUs = timer === 'forever' ? 0 : timerUs(timer);
     let tickUs = -1;
-    while (!this.program.isStopped(this.name)) {
+    for (;;) {
       const startUs = simulator.nowUs;
       yield* this.all(steps);
       if (until === undefined) {
@@ -151,6 +159,9 @@ export class Chain {
         break;
       case 'reach':
         program.milestone(what).fire();
+        break;
+      case 'elect':
+        yield* program.parts.elect!(leaseOf(text));
         break;
       case 'react':
         program.react(what);

@@ -1,7 +1,7 @@
 import { all, type Process, wait } from '../../../engine/index.js';
 import type { Outcome } from '../../api/index.js';
 import type { WorkloadEnv } from '../workload.js';
-import { type Follower, type Recording, type Step, stepsFor } from './recording.js';
+import { commandsOf, type Follower, type Recording, stepsFor } from './recording.js';
 
 /** Writers at once. */
 const WRITERS = 50;
@@ -11,19 +11,16 @@ const FLEETING = /^(?:events|masterleases|peerserverleases)\//;
 /** The objects that a start leaves behind: their keys, and their sizes after the last write, bytes. */
 export function objectsOf({ programs }: Recording): ReadonlyMap<string, number> {
   const objects = new Map<string, number>();
-  const visit = (step: Step): void => {
-    if (typeof step !== 'string') {
-      for (const each of step.steps) visit(each);
-      return;
-    }
+  const visit = (step: string): void => {
     const [verb, key = '', bytes] = step.split(' ');
-    const isWrite = ['create', 'ensure', 'keep', 'update', 'write'].includes(verb!);
+    const isWrite = ['create', 'elect', 'ensure', 'keep', 'update', 'write'].includes(verb!);
     if (isWrite && !FLEETING.test(key)) objects.set(key.replace('{id}', '1'.padStart(26, 'a')), Number(bytes));
   };
   for (const { chains, reactions = {}, followers = {} } of Object.values(programs)) {
-    for (const { steps } of Object.values(chains)) for (const step of steps) visit(step);
+    for (const { steps } of Object.values(chains)) for (const step of commandsOf(steps)) visit(step);
     for (const reaction of Object.values(reactions)) {
-      for (const object of Object.keys(reaction.sizes)) for (const step of stepsFor(reaction, object)) visit(step);
+      for (const object of Object.keys(reaction.sizes))
+        for (const step of commandsOf(stepsFor(reaction, object))) visit(step);
     }
     for (const { resource, objects: sizes } of Object.values<Follower>(followers)) {
       for (const [name, { bytes }] of Object.entries(sizes)) objects.set(`${resource}/${name}`, bytes.at(-1)!);

@@ -9,7 +9,6 @@ export class RecordedProgram implements ChainOwner {
   readonly parts: ProgramParts;
   private readonly milestones = new Map<string, Signal>();
   private readonly reactions = new Map<string, WorkQueue>();
-  private readonly stopped = new Set<string>();
 
   constructor(parts: ProgramParts) {
     this.parts = parts;
@@ -33,15 +32,6 @@ export class RecordedProgram implements ChainOwner {
     const chain = this.parts.steps.chains[name];
     invariant(chain !== undefined, 'a chain that was not recorded', { name });
     return new Chain(this, name, chain).run();
-  }
-
-  /** Ends a chain that repeats itself before its next round. */
-  stop(name: string): void {
-    this.stopped.add(name);
-  }
-
-  isStopped(name: string): boolean {
-    return this.stopped.has(name);
   }
 
   /** Begins to react to objects, those included that came before. */

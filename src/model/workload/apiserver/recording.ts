@@ -40,6 +40,24 @@ export interface ChainSteps {
   readonly steps: readonly Step[];
 }
 
+/** What a component holds while it leads. */
+export interface Lease {
+  /** `kube-system/kube-scheduler` */
+  readonly name: string;
+  readonly sizeBytes: number;
+}
+
+/** The lease that a step `elect` names. */
+export function leaseOf(step: string): Lease {
+  const [, key = '', bytes] = step.split(' ');
+  return { name: key.slice('leases/'.length), sizeBytes: Number(bytes) };
+}
+
+/** The commands among these steps, those of groups included. */
+export function commandsOf(steps: readonly Step[]): readonly string[] {
+  return steps.flatMap((step) => (typeof step === 'string' ? [step] : commandsOf(step.steps)));
+}
+
 /** A controller that does the same for every new object of a resource. */
 export interface Reaction {
   readonly on: string;

@@ -49,8 +49,6 @@ export const CPU = {
   apiServer: spread(650, 0.4),
   /** Building the next controller and its client. */
   controllerBuild: spread(1_700, 0.35),
-  leaseClient: spread(2_000, 0.5),
-  leaseServer: spread(2_000, 0.4),
   /** From an account's watch event to its get; from that to its secret; from that to its update. */
   tokenGet: spread(2_400, 0.3),
   tokenSecret: spread(5_000, 0.25),
@@ -94,8 +92,6 @@ export const CPU_1_34: typeof CPU = {
   controllerClient: spread(700, 0.4),
   controllerServer: spread(800, 0.4),
   controllerBuild: spread(600, 0.35),
-  leaseClient: spread(1_300, 0.5),
-  leaseServer: spread(1_300, 0.4),
 };
 
 /** CPU time from a client's list to its count. */
@@ -124,7 +120,6 @@ export const TIMERS_US = {
   bootstrapCheck: 60_000_000,
   /** Between two checks of the ranges of addresses and ports. Source: pkg/controlplane/controller.go (ServiceClusterIPInterval). */
   rangeCheck: 180_000_000,
-  leaseRetry: 2_000_000,
   cronJobs: 10_000_000,
   /** How long a create waits for its namespace to appear in the cache. Source: namespace/lifecycle/admission.go. */
   missingNamespace: 50_000,
@@ -159,6 +154,9 @@ export const TIMER_RANGES = {
   /** Between two renewals of an apiserver's own lease. Source: pkg/controlplane/apiserver (IdentityLeaseRenewIntervalPeriod). */
   identityLease: between(10_000_000, 10_400_000),
 } satisfies Readonly<Record<string, DurationDistribution>>;
+
+/** The deadline of an API call in the apiserver. Source: apiserver/pkg/server/config.go (RequestTimeout). */
+export const API_TIMEOUT_US = 60_000_000;
 
 export const CACHE_LIST_LIMIT = 10_000;
 export const CLIENT_LIST_LIMIT = 500;

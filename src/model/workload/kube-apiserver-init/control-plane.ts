@@ -1,12 +1,10 @@
 import { all, type Process, sleep, spawn } from '../../../engine/index.js';
 import { Apiserver, type ApiserverParts } from '../apiserver/apiserver.js';
 import { construct, recordedApiserver } from '../apiserver/construction.js';
-import { Machine } from '../apiserver/machine.js';
-import { RecordedProgram } from '../apiserver/recorded-program.js';
 import { newTally } from '../apiserver/tally.js';
-import { CONTROLLER_LIMIT, RateLimitClock } from '../rate-limit.js';
 import { Signal } from '../signal.js';
 import type { WorkloadEnv } from '../workload.js';
+import { type ComponentName, type Leader, StartingComponent } from './component.js';
 import { awaitDefaultAccounts, awaitReady, awaitServing } from './starter.js';
 
 /**
@@ -24,18 +22,10 @@ interface StartOptions {
   readonly compactionIntervalUs: number;
 }
 
-/** A component that has started and holds its lease. */
-export interface StartedComponent {
-  readonly machine: Machine;
-  /** Leaves the lease to somebody else. */
-  readonly stopRenewing: () => void;
-}
-
 /** A control plane that starts, step by step. */
 export class ControlPlane {
   readonly apiservers: readonly Apiserver[];
-  /** The controller manager and the scheduler, once they hold their leases. */
-  readonly components: StartedComponent[] = [];
+  private readonly components: StartingComponent[] = [];
   private readonly env: WorkloadEnv;
   private readonly config: StartOptions;
   private readonly startUs: number;
@@ -87,9 +77,7 @@ export class ControlPlane {
       yield* awaitServing(apiserver);
       if (apiserver.index === 0) {
         this.reached('serving');
-        for (const name of ['controller-manager', 'scheduler'] as const) {
-          spawn(this.component(name, apiserver).run('renewals'));
-        }
+        for (const name of ['controller-manager', 'scheduler'] as const) this.component(name, apiserver).goOn();
       }
       yield* awaitReady(apiserver);
     };
@@ -97,6 +85,11 @@ export class ControlPlane {
     this.reached('readyz');
     this.reached('total');
     this.tallyAtTotal = { ...this.tally };
+  }
+
+  /** Leaves the components to somebody else. @returns those that hold their lease; the others have ended */
+  handOver(): readonly Leader[] {
+    return this.components.flatMap((component) => component.handOver() ?? []);
   }
 
   private *startApiserver(apiserver: Apiserver): Process {
@@ -108,22 +101,21 @@ export class ControlPlane {
 
   /** One controller manager and one scheduler, beside the first apiserver. */
   private *controllers(apiserver: Apiserver, ready: Signal): Process {
-    const manager = this.component('controller-manager', apiserver, new RateLimitClock(CONTROLLER_LIMIT));
+    const manager = this.component('controller-manager', apiserver);
+    const scheduler = this.component('scheduler', apiserver);
     const accounts = new Set<string>();
     apiserver.listen('serviceaccounts', ({ kv }) => accounts.add(kv.key));
     yield* ready.wait();
-    spawn(manager.run('main'));
-    const [lease, started, synced] = ['lease', 'controllers', 'caches'].map((name) => manager.milestone(name));
-    if (this.config.leaderElection) lease!.whenFired(() => this.holdsLease(manager, 'kcm_lease'));
-    started!.whenFired(() => this.reached('controllers_started'));
-    synced!.whenFired(() => this.reached('caches_synced'));
-    yield* all([synced!.wait(), this.scheduler(apiserver), this.defaultAccounts(apiserver, accounts, started!)]);
-  }
-
-  private *scheduler(apiserver: Apiserver): Process {
-    const scheduler = this.component('scheduler', apiserver);
-    yield* scheduler.run('main');
-    if (this.config.leaderElection) this.holdsLease(scheduler, 'scheduler_lease');
+    manager.start();
+    scheduler.start();
+    if (this.config.leaderElection) {
+      manager.reached.lease.whenFired(() => this.reached('kcm_lease'));
+      scheduler.reached.lease.whenFired(() => this.reached('scheduler_lease'));
+    }
+    const { controllers, caches } = manager.reached;
+    controllers.whenFired(() => this.reached('controllers_started'));
+    caches.whenFired(() => this.reached('caches_synced'));
+    yield* all([caches.wait(), scheduler.reached.lease.wait(), this.defaultAccounts(apiserver, accounts, controllers)]);
   }
 
   private *defaultAccounts(apiserver: Apiserver, accounts: ReadonlySet<string>, after: Signal): Process {
@@ -132,25 +124,11 @@ export class ControlPlane {
     this.reached('default_service_accounts');
   }
 
-  private component(name: 'controller-manager' | 'scheduler', apiserver: Apiserver, limit?: RateLimitClock) {
-    const { env, config } = this;
-    const { cpuScale } = config;
-    const { release } = apiserver;
-    return new RecordedProgram({
-      steps: release.recording.programs[name],
-      apiserver,
-      machine: new Machine(
-        { name: `kube-${name}`, program: env.newProgram(apiserver.index), cpuScale, release },
-        env.simulator,
-      ),
-      conditions: { elected: config.leaderElection, published: true },
-      ...(limit && { limit }),
-    });
-  }
-
-  private holdsLease(program: RecordedProgram, step: string): void {
-    this.components.push({ machine: program.parts.machine, stopRenewing: () => program.stop('lease') });
-    this.reached(step);
+  private component(name: ComponentName, apiserver: Apiserver): StartingComponent {
+    const { cpuScale, leaderElection } = this.config;
+    const component = new StartingComponent({ env: this.env, name, apiserver, cpuScale, leaderElection });
+    this.components.push(component);
+    return component;
   }
 
   private reached(step: string): void {

@@ -1,5 +1,6 @@
+import type { Answer, ApiCall } from '../apiserver/api-call.js';
+import type { CallObserver } from '../apiserver/api-client.js';
 import type { WorkloadEnv } from '../workload.js';
-import type { Answer, ApiCall } from './api-call.js';
 import { SLOW_CALL_US } from './timing.js';
 
 /** HTTP's status codes. */
@@ -12,7 +13,7 @@ const CODES: Readonly<Record<Answer['kind'], number>> = {
 };
 
 /** How the API did for its callers. Counts from `begin` on. */
-export class ApiRecord {
+export class ApiRecord implements CallObserver {
   private readonly env: WorkloadEnv;
   private isCounting = false;
   private calls = 0;
@@ -27,7 +28,6 @@ export class ApiRecord {
     this.isCounting = true;
   }
 
-  /** @param tookUs from the call's arrival at the apiserver to its answer */
   ended({ apiserver, about }: ApiCall, answer: Answer['kind'], tookUs: number): void {
     if (about !== undefined) {
       const code = about.verb === 'POST' && answer === 'ok' ? 201 : CODES[answer];

@@ -1,6 +1,6 @@
 import { type OptionValues, type Process, sleep } from '../../../engine/index.js';
+import { ApiClient } from '../apiserver/api-client.js';
 import type { PowerLoss, WorkloadEnv } from '../workload.js';
-import { ApiClient } from './api-client.js';
 import { ControlPlaneMachines } from './control-plane.js';
 import { openCustomResources, operate } from './custom-resources.js';
 import { Nodes } from './nodes.js';

@@ -1,13 +1,14 @@
 import { type Process, sleep, spawn } from '../../../engine/index.js';
+import { ApiClient } from '../apiserver/api-client.js';
 import type { Apiserver } from '../apiserver/apiserver.js';
+import { LeaderElector, RESTART_US } from '../apiserver/leader-elector.js';
 import { Machine } from '../apiserver/machine.js';
 import type { CPU } from '../apiserver/timing.js';
+import type { Leader } from '../kube-apiserver-init/component.js';
 import type { WorkloadEnv } from '../workload.js';
-import { ApiClient } from './api-client.js';
 import type { ApiRecord } from './api-record.js';
-import { LeaderElector } from './leader-elector.js';
 import type { LeaderRecord } from './leader-record.js';
-import { CONTROLLERS_START_US, RESTART_US } from './timing.js';
+import { CONTROLLERS_START_US } from './timing.js';
 
 /** What is special about one component. */
 export interface ComponentKind {
@@ -69,12 +70,10 @@ export class Component {
   }
 
   /** Continues with a process that holds the lease already. */
-  adopt(machine: Machine): void {
+  adopt({ machine, lost }: Leader): void {
     this.machine = machine;
-    const elector = this.elector(machine);
-    elector.holdsAlready();
     const run = function* (this: Component): Process {
-      if (yield* this.leadUntilLost(machine, elector)) yield* this.run();
+      if (yield* this.leadUntilLost(machine, lost.wait())) yield* this.run();
     };
     spawn(run.call(this));
   }
@@ -88,8 +87,8 @@ export class Component {
   }
 
   private *run(): Process {
-    const { env, index, cpuScale, apiserver } = this.parts;
-    const { name, startWork } = this.kind;
+    const { env, index, cpuScale, apiserver, api: record } = this.parts;
+    const { name, startWork, leaseBytes: sizeBytes } = this.kind;
     for (;;) {
       const identity = `${name}/${index + 1}/${++this.starts}`;
       const { release } = apiserver();
@@ -97,20 +96,20 @@ export class Component {
       const machine = new Machine(parts, env.simulator);
       this.machine = machine;
       yield* machine.worker(startWork, 'main')();
-      const elector = this.elector(machine);
+      const elector = new LeaderElector({ machine, apiserver, record, name: `kube-system/${name}`, sizeBytes });
       yield* elector.acquire();
-      if (!(yield* this.leadUntilLost(machine, elector))) return;
+      if (!(yield* this.leadUntilLost(machine, elector.hold()))) return;
     }
   }
 
   /** @returns whether the process has ended alone, so that another one may start; false: the whole machine has */
-  private *leadUntilLost(machine: Machine, elector: LeaderElector): Process<boolean> {
+  private *leadUntilLost(machine: Machine, untilLost: Process): Process<boolean> {
     const { leaders } = this.parts;
     const { name } = this.kind;
     if (!machine.isUp) return false;
     leaders.took(name, machine.name);
     spawn(this.beginToLead(machine));
-    yield* elector.hold();
+    yield* untilLost;
     if (!machine.isUp) return false;
     leaders.lost(name, machine.name);
     machine.stop();
@@ -128,20 +127,6 @@ export class Component {
       machine,
       apiserver: apiserver(),
       newClient: () => new ApiClient({ simulator, record, machine, limit, apiserver }),
-    });
-  }
-
-  private elector(machine: Machine): LeaderElector {
-    const { simulator } = machine;
-    const { name, leaseBytes } = this.kind;
-    return new LeaderElector({
-      // Renewals have a client of their own, so nothing else delays them.
-      client: new ApiClient({ simulator, record: this.parts.api, machine, apiserver: this.parts.apiserver }),
-      simulator,
-      pauses: simulator.streams.stream(`workload/kubernetes/${machine.name}/election`),
-      name: `kube-system/${name}`,
-      sizeBytes: leaseBytes,
-      identity: machine.name,
     });
   }
 }

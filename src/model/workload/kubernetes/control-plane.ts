@@ -62,14 +62,11 @@ export class ControlPlaneMachines {
     this.pool.apiservers.push(...controlPlane.apiservers);
     yield* controlPlane.run();
     this.components = this.newComponents();
+    const leaders = controlPlane.handOver();
     for (const component of this.components) {
-      const started = controlPlane.components.find(({ machine }) => machine.name === component.name);
-      if (component.index > 0 || started === undefined) {
-        component.start();
-        continue;
-      }
-      started.stopRenewing();
-      component.adopt(started.machine);
+      const leader = leaders.find((each) => each.component === component.name);
+      if (component.index > 0 || leader === undefined) component.start();
+      else component.adopt(leader);
     }
   }
 

@@ -1,6 +1,6 @@
 import { type Process, sleep, spawn } from '../../../engine/index.js';
+import type { ApiClient } from '../apiserver/api-client.js';
 import type { Apiserver } from '../apiserver/apiserver.js';
-import type { ApiClient } from './api-client.js';
 import { NAMESPACES, writeObjects } from './objects-at-start.js';
 
 /** An operator's resource. Like every resource, it has an etcd client of its own. */

@@ -1,7 +1,7 @@
 import type { Process } from '../../../engine/index.js';
 import type { KeyValue } from '../../api/index.js';
-import type { Answer } from './api-call.js';
-import type { ApiClient } from './api-client.js';
+import type { Answer } from '../apiserver/api-call.js';
+import type { ApiClient } from '../apiserver/api-client.js';
 import { EventRecorder } from './event-recorder.js';
 import type { Informer } from './informer.js';
 import { type DeploymentState, type ReplicaSetState, SIZE_BYTES, stateOf } from './object-state.js';

@@ -1,7 +1,7 @@
 import { Fifo, type Process, spawn } from '../../../engine/index.js';
+import type { Answer, ApiCall } from '../apiserver/api-call.js';
+import type { ApiClient } from '../apiserver/api-client.js';
 import type { WrittenObject } from '../apiserver/apiserver.js';
-import type { Answer, ApiCall } from './api-call.js';
-import type { ApiClient } from './api-client.js';
 import { EventCorrelator } from './event-correlator.js';
 import { EVENT_BYTES, type EventReason } from './object-state.js';
 

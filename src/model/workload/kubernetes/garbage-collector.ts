@@ -1,5 +1,5 @@
 import type { Process } from '../../../engine/index.js';
-import type { ApiClient } from './api-client.js';
+import type { ApiClient } from '../apiserver/api-client.js';
 import type { Informer } from './informer.js';
 import { type PodState, stateOf } from './object-state.js';
 import { deletePod, PODS } from './pods.js';

@@ -1,9 +1,9 @@
 import { type Process, type Simulator, type Stream, sleep, spawn } from '../../../engine/index.js';
 import type { KeyValue } from '../../api/index.js';
+import type { Answer, ApiCall } from '../apiserver/api-call.js';
+import { ApiClient } from '../apiserver/api-client.js';
 import type { Apiserver } from '../apiserver/apiserver.js';
 import type { Release } from '../apiserver/release.js';
-import type { Answer, ApiCall } from './api-call.js';
-import { ApiClient } from './api-client.js';
 import type { ApiRecord } from './api-record.js';
 import type { ApiserverPool } from './apiserver-pool.js';
 import { EventRecorder } from './event-recorder.js';

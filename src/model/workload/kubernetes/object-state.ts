@@ -1,13 +1,9 @@
-import type { KeyValue, Value } from '../../api/index.js';
+import type { KeyValue } from '../../api/index.js';
+import type { ApiObject } from '../apiserver/api-call.js';
 
 /*
  * Kubernetes' objects as values in etcd. The simulation needs their sizes, and their controllers need a few of their fields.
  */
-
-/** A value with the fields that controllers read. */
-export interface ApiObject<State> extends Value {
-  readonly state: State;
-}
 
 /** The fields of an object that a caller of this workload has written. */
 export function stateOf<State>(kv: KeyValue): State {

@@ -1,9 +1,9 @@
 import { all, type Process, sleep } from '../../../engine/index.js';
+import { ApiCall, type NewObject } from '../apiserver/api-call.js';
 import type { Apiserver } from '../apiserver/apiserver.js';
-import { ApiCall, type NewObject } from './api-call.js';
+import { API_TIMEOUT_US } from '../apiserver/timing.js';
 import { leaseName, type NodeStatus, nodeName } from './kubelet.js';
 import { type DeploymentState, type PodState, type ReplicaSetState, SIZE_BYTES } from './object-state.js';
-import { API_TIMEOUT_US } from './timing.js';
 
 type Written = NewObject<unknown> & { readonly resource: string };
 

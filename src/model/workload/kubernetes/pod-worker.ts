@@ -1,7 +1,7 @@
 import { type Process, type Simulator, sleep, spawn } from '../../../engine/index.js';
 import type { KeyValue } from '../../api/index.js';
+import type { ApiClient } from '../apiserver/api-client.js';
 import { Signal } from '../signal.js';
-import type { ApiClient } from './api-client.js';
 import type { ApiRecord } from './api-record.js';
 import type { EventRecorder } from './event-recorder.js';
 import { type PodState, SIZE_BYTES, stateOf } from './object-state.js';

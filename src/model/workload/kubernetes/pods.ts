@@ -1,6 +1,6 @@
 import type { Process } from '../../../engine/index.js';
-import type { Answer, ApiCall } from './api-call.js';
-import type { ApiClient } from './api-client.js';
+import type { Answer, ApiCall } from '../apiserver/api-call.js';
+import type { ApiClient } from '../apiserver/api-client.js';
 import { type PodState, SIZE_BYTES } from './object-state.js';
 
 export const PODS = '/registry/pods/';

@@ -1,6 +1,6 @@
 import { all, type Process } from '../../../engine/index.js';
 import type { KeyValue } from '../../api/index.js';
-import type { ApiClient } from './api-client.js';
+import type { ApiClient } from '../apiserver/api-client.js';
 import { EventRecorder } from './event-recorder.js';
 import type { Informer } from './informer.js';
 import { type PodState, type ReplicaSetState, type ReplicaSetStatus, SIZE_BYTES, stateOf } from './object-state.js';

@@ -1,6 +1,6 @@
 import { type Process, spawn } from '../../../engine/index.js';
+import type { ApiClient } from '../apiserver/api-client.js';
 import type { WorkloadEnv } from '../workload.js';
-import type { ApiClient } from './api-client.js';
 import { type DeploymentState, SIZE_BYTES, stateOf } from './object-state.js';
 import { standingName } from './objects-at-start.js';
 

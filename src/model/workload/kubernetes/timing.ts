@@ -2,18 +2,6 @@
  * Timers, limits and deadlines of a running cluster. Those of the apiserver itself are in ../apiserver/timing.ts.
  */
 
-/** Leader election of the controller manager and the scheduler. Source: client-go and component-base's defaults. */
-export const ELECTION = {
-  leaseUs: 15_000_000,
-  renewDeadlineUs: 10_000_000,
-  retryUs: 2_000_000,
-  /** A component that waits for the lease waits up to this much longer between two tries. */
-  retryJitterRatio: 1.2,
-} as const;
-
-/** From the end of a component's process until its successor starts. Source: the measured control plane. */
-export const RESTART_US = 1_000_000;
-
 /** Source: kubelet/apis/config/v1beta1/defaults.go. */
 export const KUBELET = {
   leaseIntervalUs: 10_000_000,
@@ -35,8 +23,6 @@ export const KUBELET = {
 /** How often the controller manager looks at the nodes. Source: controller/nodelifecycle. */
 export const NODE_MONITOR_US = 5_000_000;
 
-/** Deadlines in the apiserver. Source: apiserver/pkg/server/config.go (RequestTimeout). */
-export const API_TIMEOUT_US = 60_000_000;
 /** An API call that takes longer counts as slow: the objective of Kubernetes' scalability tests. */
 export const SLOW_CALL_US = 1_000_000;
 

@@ -1,8 +1,8 @@
 import { type Process, sleep, spawn } from '../../../engine/index.js';
+import type { Answer, ApiCall } from '../apiserver/api-call.js';
+import type { ApiClient } from '../apiserver/api-client.js';
 import { CLIENT_LIST_LIMIT } from '../apiserver/timing.js';
 import type { WorkloadEnv } from '../workload.js';
-import type { Answer, ApiCall } from './api-call.js';
-import type { ApiClient } from './api-client.js';
 import { type DeploymentState, type JobState, SIZE_BYTES } from './object-state.js';
 import { NAMESPACES } from './objects-at-start.js';
 import { createPod, deletePod } from './pods.js';

@@ -1,16 +1,21 @@
 import { type Process, type Simulator, sleep, wait } from '../../../engine/index.js';
-import type { Apiserver } from '../apiserver/apiserver.js';
-import type { Machine } from '../apiserver/machine.js';
 import { RateLimitClock } from '../rate-limit.js';
 import { type Answer, ApiCall } from './api-call.js';
-import type { ApiRecord } from './api-record.js';
+import type { Apiserver } from './apiserver.js';
+import type { Machine } from './machine.js';
 import { API_TIMEOUT_US } from './timing.js';
+
+/** Learns how each API call has ended. */
+export interface CallObserver {
+  /** @param tookUs from the call's arrival at the apiserver to its answer */
+  ended(call: ApiCall, answer: Answer['kind'], tookUs: number): void;
+}
 
 interface ApiClientParts {
   readonly simulator: Simulator;
   /** The apiserver that gets the next call. */
   readonly apiserver: () => Apiserver;
-  readonly record: ApiRecord;
+  readonly record: CallObserver;
   /** Whether the caller has power and a network; default: always. */
   readonly isOn?: () => boolean;
   /** The program that calls, if its CPU work shares the apiserver's machine. */

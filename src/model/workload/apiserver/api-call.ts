@@ -1,8 +1,12 @@
 import type { Process } from '../../../engine/index.js';
-import type { KeyValue, Outcome, RangeResponse, Request, TxnRequest } from '../../api/index.js';
-import type { Apiserver } from '../apiserver/apiserver.js';
-import { keyOf } from '../apiserver/resource-keys.js';
-import type { ApiObject } from './object-state.js';
+import type { KeyValue, Outcome, RangeResponse, Request, TxnRequest, Value } from '../../api/index.js';
+import type { Apiserver } from './apiserver.js';
+import { keyOf } from './resource-keys.js';
+
+/** A value with the fields that controllers read. */
+export interface ApiObject<State> extends Value {
+  readonly state: State;
+}
 
 /** How an API call ends. `conflict`: somebody else has changed the object since the caller read it. */
 export type Answer =
@@ -147,9 +151,10 @@ export class ApiCall {
     return outcome.kind === 'range' ? (outcome.kvs[0] ?? 'missing') : 'failed';
   }
 
-  private *send(resource: string, kind: string, request: Request): Process<Sent> {
+  private *send(resource: string, kind: 'get' | 'create' | 'update' | 'delete', request: Request): Process<Sent> {
     const leftUs = this.deadlineUs - this.apiserver.nowUs;
     if (leftUs <= 0) return { kind: 'late' };
+    if (kind !== 'delete') this.apiserver.tally[kind]++;
     return yield* this.apiserver.send(resource, kind, request, leftUs);
   }
 }

@@ -1,0 +1,128 @@
+import { type Process, type Stream, sleep } from '../../../engine/index.js';
+import type { Answer, ApiObject } from './api-call.js';
+import { ApiClient, type CallObserver } from './api-client.js';
+import type { Apiserver } from './apiserver.js';
+import type { Machine } from './machine.js';
+import type { Lease } from './recording.js';
+import { keyOf } from './resource-keys.js';
+
+/** Leader election of the controller manager and the scheduler. Source: client-go and component-base's defaults. */
+const ELECTION = {
+  leaseUs: 15_000_000,
+  renewDeadlineUs: 10_000_000,
+  retryUs: 2_000_000,
+  /** A component that waits for the lease waits up to this much longer between two tries. */
+  retryJitterRatio: 1.2,
+} as const;
+
+/** From the end of a component's process until its successor starts. Source: the measured control plane. */
+export const RESTART_US = 1_000_000;
+
+interface LeaseState {
+  readonly holder: string;
+}
+
+interface LeaderElectorParts extends Lease {
+  /** The process that wants to hold the lease. Its name is unique among all processes that ever did. */
+  readonly machine: Machine;
+  readonly apiserver: () => Apiserver;
+  readonly record: CallObserver;
+}
+
+/**
+ * One process's part in the election of a leader among the processes of a component.
+ *
+ * It trusts only its own clock: a lease has expired when it has not changed for 15 s. Source: client-go/tools/leaderelection.
+ */
+export class LeaderElector {
+  private readonly parts: LeaderElectorParts;
+  /** Renewals have a client of their own, so nothing else delays them. */
+  private readonly client: ApiClient;
+  /** Draws the pauses between two tries to get the lease. */
+  private readonly pauses: Stream;
+  /** The version of the lease that was seen last, and when it was first seen. */
+  private observed = { revision: 0, holder: '', atUs: 0 };
+
+  constructor(parts: LeaderElectorParts) {
+    const { machine, apiserver, record } = parts;
+    const { simulator } = machine;
+    this.parts = parts;
+    this.client = new ApiClient({ simulator, record, machine, apiserver });
+    this.pauses = simulator.streams.stream(`workload/kubernetes/${machine.name}/election`);
+  }
+
+  /** This process has held the lease since before the run. Nobody has written that into the lease. */
+  holdsAlready(): void {
+    const { machine, apiserver, name } = this.parts;
+    const revision = apiserver().cache('leases').get(keyOf('leases', name))?.modRevision ?? 0;
+    this.observed = { revision, holder: machine.name, atUs: machine.simulator.nowUs };
+  }
+
+  /** Ends when this process holds the lease. */
+  *acquire(): Process {
+    const { simulator } = this.client;
+    while (!(yield* this.acquireOrRenew(Number.POSITIVE_INFINITY))) {
+      yield* sleep(simulator, Math.round(ELECTION.retryUs * (1 + ELECTION.retryJitterRatio * this.pauses.uniform())));
+    }
+  }
+
+  /** Renews the lease every 2 s, and ends when this has not succeeded for 10 s. */
+  *hold(): Process {
+    const { simulator } = this.client;
+    while (yield* this.renew()) yield* sleep(simulator, ELECTION.retryUs);
+  }
+
+  /** Tries again every 2 s. Ticks that pass during a try are skipped. Source: wait.PollImmediateUntil. */
+  private *renew(): Process<boolean> {
+    const { simulator } = this.client;
+    const startUs = simulator.nowUs;
+    const deadlineUs = startUs + ELECTION.renewDeadlineUs;
+    for (;;) {
+      if (yield* this.acquireOrRenew(deadlineUs)) return true;
+      const ticks = Math.floor((simulator.nowUs - startUs) / ELECTION.retryUs) + 1;
+      const nextUs = startUs + ticks * ELECTION.retryUs;
+      yield* sleep(simulator, Math.max(Math.min(nextUs, deadlineUs) - simulator.nowUs, 0));
+      if (simulator.nowUs >= deadlineUs) return false;
+    }
+  }
+
+  private *acquireOrRenew(deadlineUs: number): Process<boolean> {
+    const { client } = this;
+    const { simulator } = client;
+    const { machine, name, sizeBytes } = this.parts;
+    const identity = machine.name;
+    // Each call has a limit, even while the process only waits for the lease.
+    const patienceUs = (): number => Math.min(deadlineUs - simulator.nowUs, client.apiserver.release.leaseCallUs);
+    const state: LeaseState = { holder: identity };
+    const write = function* (this: LeaderElector, seen: number): Process<boolean> {
+      const change = { seen, change: () => state, sizeOf: () => sizeBytes };
+      return this.took(yield* client.call((call) => call.update<LeaseState>('leases', name, change), patienceUs()));
+    }.bind(this);
+    const known = this.observed;
+    const isValid = known.holder === identity && simulator.nowUs - known.atUs < ELECTION.leaseUs;
+    if (client.apiserver.release.renewsWithoutGet && isValid && known.revision > 0) {
+      if (yield* write(known.revision)) return true;
+    }
+    const present = yield* client.call((call) => call.get('leases', name), patienceUs());
+    if (present.kind === 'not-found') {
+      return this.took(yield* client.call((call) => call.create('leases', { name, state, sizeBytes }), patienceUs()));
+    }
+    if (present.kind !== 'ok') return false;
+    const { modRevision } = present.object;
+    if (modRevision !== this.observed.revision) {
+      const holder = (present.object.value as Partial<ApiObject<LeaseState>>).state?.holder ?? this.observed.holder;
+      this.observed = { revision: modRevision, holder, atUs: simulator.nowUs };
+    }
+    const { holder, atUs } = this.observed;
+    if (holder !== identity && simulator.nowUs - atUs < ELECTION.leaseUs) return false;
+    return yield* write(modRevision);
+  }
+
+  /** Whether a write of the lease has succeeded. */
+  private took(answer: Answer): boolean {
+    if (answer.kind !== 'ok') return false;
+    const { name: holder, simulator } = this.parts.machine;
+    this.observed = { revision: answer.object.modRevision, holder, atUs: simulator.nowUs };
+    return true;
+  }
+}

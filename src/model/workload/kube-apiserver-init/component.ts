@@ -1,0 +1,123 @@
+import { type Process, sleep, spawn } from '../../../engine/index.js';
+import type { CallObserver } from '../apiserver/api-client.js';
+import type { Apiserver } from '../apiserver/apiserver.js';
+import { LeaderElector, RESTART_US } from '../apiserver/leader-elector.js';
+import { Machine } from '../apiserver/machine.js';
+import { RecordedProgram } from '../apiserver/recorded-program.js';
+import { commandsOf, type Lease, leaseOf, type ProgramName, type ProgramSteps } from '../apiserver/recording.js';
+import { CONTROLLER_LIMIT, RateLimitClock } from '../rate-limit.js';
+import { Signal } from '../signal.js';
+import type { WorkloadEnv } from '../workload.js';
+
+export type ComponentName = Exclude<ProgramName, 'apiserver'>;
+
+/** A process that holds the lease of its component. */
+export interface Leader {
+  /** `kube-scheduler` */
+  readonly component: string;
+  readonly machine: Machine;
+  /** Fires when it could not renew the lease. */
+  readonly lost: Signal;
+}
+
+interface ComponentParts {
+  readonly env: WorkloadEnv;
+  readonly name: ComponentName;
+  readonly apiserver: Apiserver;
+  readonly cpuScale: number;
+  readonly leaderElection: boolean;
+}
+
+/**
+ * The controller manager or the scheduler of a control plane that starts.
+ *
+ * A process that loses its lease ends. The next one has to wait until that lease has expired, and then begins from the beginning.
+ */
+export class StartingComponent {
+  /** Each fires when the first process has come that far. */
+  readonly reached = { lease: new Signal(), controllers: new Signal(), caches: new Signal() };
+  private readonly parts: ComponentParts;
+  private readonly steps: ProgramSteps;
+  private readonly record: CallObserver;
+  private machine: Machine | undefined;
+  private leader: Leader | undefined;
+  private starts = 0;
+  private isHandedOver = false;
+
+  constructor(parts: ComponentParts) {
+    const { release, tally } = parts.apiserver;
+    this.parts = parts;
+    this.steps = release.recording.programs[parts.name];
+    this.record = {
+      ended: (_, answer) => {
+        if (answer === 'failed') tally.errors++;
+      },
+    };
+  }
+
+  /** Starts a process. */
+  start(): void {
+    const { name, apiserver, leaderElection } = this.parts;
+    const machine = this.newMachine();
+    const program = new RecordedProgram({
+      steps: this.steps,
+      apiserver,
+      machine,
+      conditions: { elected: leaderElection, published: true },
+      elect: (lease) => this.elect(machine, lease),
+      ...(name === 'controller-manager' && { limit: new RateLimitClock(CONTROLLER_LIMIT) }),
+    });
+    for (const [milestone, signal] of Object.entries(this.reached)) program.milestone(milestone).whenFired(signal.fire);
+    spawn(program.run('main'));
+  }
+
+  /** Continues a process that has long been the leader, and only renews its lease. */
+  goOn(): void {
+    const machine = this.newMachine();
+    const step = commandsOf(this.steps.chains['main']!.steps).find((each) => each.startsWith('elect '))!;
+    const elector = this.elector(machine, leaseOf(step));
+    elector.holdsAlready();
+    spawn(this.lead(machine, elector));
+  }
+
+  /** From now on, no process is started. @returns the present one, if it leads; otherwise it ends */
+  handOver(): Leader | undefined {
+    this.isHandedOver = true;
+    if (this.leader === undefined) this.machine?.stop();
+    return this.leader;
+  }
+
+  private *elect(machine: Machine, lease: Lease): Process {
+    const elector = this.elector(machine, lease);
+    yield* elector.acquire();
+    spawn(this.lead(machine, elector));
+  }
+
+  private *lead(machine: Machine, elector: LeaderElector): Process {
+    const { env, name } = this.parts;
+    const lost = new Signal();
+    this.leader = { component: `kube-${name}`, machine, lost };
+    yield* elector.hold();
+    this.leader = undefined;
+    if (this.isHandedOver) {
+      lost.fire();
+      return;
+    }
+    env.note(`the ${name.replace('-', ' ')} loses its lease and restarts`);
+    machine.stop();
+    yield* sleep(env.simulator, RESTART_US);
+    if (!this.isHandedOver) this.start();
+  }
+
+  private elector(machine: Machine, lease: Lease): LeaderElector {
+    return new LeaderElector({ ...lease, machine, apiserver: () => this.parts.apiserver, record: this.record });
+  }
+
+  private newMachine(): Machine {
+    const { env, apiserver, cpuScale } = this.parts;
+    const { index, release } = apiserver;
+    const name = `kube-${this.parts.name}${++this.starts === 1 ? '' : `/${index + 1}/start-${this.starts}`}`;
+    this.machine = new Machine({ name, program: env.newProgram(index), cpuScale, release }, env.simulator);
+    return this.machine;
+  }
+}
