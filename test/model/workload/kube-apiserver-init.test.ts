@@ -254,6 +254,8 @@ describe('kube-apiserver-init of a newer release', () => {
     const result = run(SLOW, { ...TODAY, restart: true });
     expect(result.done).toBe(true);
     expect(figure(result, 'requests_create')).toBe(0);
+    const written = result.calls.flatMap(({ request }) => (request.kind === 'txn' ? [request.compares[0]!.key] : []));
+    expect(written.filter((key) => !/leases\//.test(key) && !key.includes('/flowschemas/'))).toEqual([]);
     // Recorded at D = 30 ms: 145.
     expect(Math.abs(figure(result, 'requests_get') - 145)).toBeLessThanOrEqual(4);
     expect(figure(result, 'total')).toBeLessThan(0.6 * figure(run(SLOW, TODAY), 'readyz'));

@@ -187,7 +187,11 @@ export class Chain {
     const { apiserver } = this.program.parts;
     const key = keyAt(apiserver, what);
     const [, resource = '', name = ''] = KEY.exec(key) ?? [];
-    if (verb === 'keep' && apiserver.finds(resource, name)) return;
+    const kept = verb === 'keep' ? apiserver.cache(resource).get(keyOf(resource, name)) : undefined;
+    if (kept !== undefined) {
+      this.seen.set(key, kept);
+      return;
+    }
     const object = (): WrittenObject => ({ name, ...namespaceOf(resource, name), valueBytes: Number(first) });
     if (this.isRested && this.chain.thinks !== 'call') this.isRested = false;
     else yield* this.think();

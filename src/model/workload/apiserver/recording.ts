@@ -11,7 +11,7 @@ export interface Group {
   /** These steps are another chain's, with work and random numbers of its own. */
   readonly as?: string;
   readonly thinks?: string;
-  /** Only if this object existed when the chain read it, or if it did not. */
+  /** Only if this object existed when the chain read it or found it in the cache, or if it did not. */
   readonly given?: string;
   readonly unless?: string;
   /** Only where this holds. */
