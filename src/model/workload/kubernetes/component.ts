@@ -8,7 +8,6 @@ import type { Leader } from '../kube-apiserver-init/component.js';
 import type { WorkloadEnv } from '../workload.js';
 import type { ApiRecord } from './api-record.js';
 import type { LeaderRecord } from './leader-record.js';
-import { CONTROLLERS_START_US } from './timing.js';
 
 /** What is special about one component. */
 export interface ComponentKind {
@@ -19,6 +18,8 @@ export interface ComponentKind {
   readonly startWork: keyof typeof CPU;
   /** Rate limit of each of its clients, requests per second and at once. */
   readonly limit: { readonly perSec: number; readonly burst: number };
+  /** What a process does between its lease and its work. @param isSuccessor it takes over from a leader that has ended */
+  readonly prepare?: (process: ComponentProcess, isSuccessor: boolean) => Process;
   /** Starts what only the leader does. It ends with the process. */
   readonly lead: (process: ComponentProcess) => void;
 }
@@ -107,8 +108,9 @@ export class Component {
     const { leaders } = this.parts;
     const { name } = this.kind;
     if (!machine.isUp) return false;
+    const isSuccessor = leaders.isVacant(name);
     leaders.took(name, machine.name);
-    spawn(this.beginToLead(machine));
+    spawn(this.beginToLead(machine, isSuccessor));
     yield* untilLost;
     if (!machine.isUp) return false;
     leaders.lost(name, machine.name);
@@ -117,16 +119,16 @@ export class Component {
     return this.machine === machine;
   }
 
-  private *beginToLead(machine: Machine): Process {
+  private *beginToLead(machine: Machine, isSuccessor: boolean): Process {
     const { simulator } = machine;
     const { apiserver, api: record } = this.parts;
-    const { lead, limit } = this.kind;
-    yield* sleep(simulator, CONTROLLERS_START_US);
-    if (!machine.isUp) return;
-    lead({
+    const { prepare, lead, limit } = this.kind;
+    const process = (): ComponentProcess => ({
       machine,
       apiserver: apiserver(),
       newClient: () => new ApiClient({ simulator, record, machine, limit, apiserver }),
     });
+    if (prepare !== undefined) yield* prepare(process(), isSuccessor);
+    if (machine.isUp) lead(process());
   }
 }

@@ -8,7 +8,7 @@ import { ControlPlane, MEMBERS } from '../kube-apiserver-init/control-plane.js';
 import type { WorkloadEnv } from '../workload.js';
 import { ApiserverPool } from './apiserver-pool.js';
 import { Component, type ComponentKind } from './component.js';
-import { startControllers } from './controllers.js';
+import { buildControllers, startControllers } from './controllers.js';
 import { Informer } from './informer.js';
 import { monitorNodes } from './node-monitor.js';
 import type { OPTIONS } from './options.js';
@@ -118,6 +118,7 @@ export class ControlPlaneMachines {
       startWork: 'controllerManagerStart',
       // --kube-api-burst is one and a half times --kube-api-qps by default.
       limit: { perSec, burst: Math.round(1.5 * perSec) },
+      prepare: buildControllers,
       lead: (process) => {
         startControllers(process);
         monitorNodes(process, nodes, records.nodes);
@@ -128,6 +129,7 @@ export class ControlPlaneMachines {
       leaseBytes: LEASE_BYTES.scheduler,
       startWork: 'schedulerStart',
       limit: CLIENT_LIMITS.scheduler,
+      // It has filled its caches while it waited for the lease. Source: cmd/kube-scheduler/app/server.go (Run).
       lead: ({ machine, apiserver, newClient }) => {
         new Scheduler({ client: newClient(), machine, pods: new Informer(machine, apiserver, 'pods'), nodes });
       },

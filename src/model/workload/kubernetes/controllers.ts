@@ -1,6 +1,8 @@
-import { type Process, sleep, spawn } from '../../../engine/index.js';
+import { all, type Process, sleep, spawn } from '../../../engine/index.js';
 import type { Apiserver } from '../apiserver/apiserver.js';
+import { RecordedProgram } from '../apiserver/recorded-program.js';
 import { CLIENT_LIST_LIMIT, TIMERS_US } from '../apiserver/timing.js';
+import { CONTROLLER_LIMIT, RateLimitClock } from '../rate-limit.js';
 import type { ComponentProcess } from './component.js';
 import { DeploymentController } from './deployment-controller.js';
 import { EndpointsController } from './endpoints-controller.js';
@@ -8,6 +10,27 @@ import { GarbageCollector } from './garbage-collector.js';
 import { Informer } from './informer.js';
 import { JobController } from './job-controller.js';
 import { ReplicaSetController } from './replica-set-controller.js';
+import { CONTROLLERS_START_US } from './timing.js';
+
+/** The resources whose caches have to be full before a Deployment gets its pods. */
+const NEEDED_FIRST = ['deployments', 'replicasets', 'pods'];
+
+/**
+ * What a controller manager that takes over does first, as in a start: it reads the accounts of its controllers one after another,
+ * and then fills its caches. That takes long if etcd is far away or a member hangs.
+ *
+ * Model: in 1.20, a controller manager that takes over always needs 3 s until its controllers work.
+ */
+export function* buildControllers({ machine, apiserver }: ComponentProcess, isSuccessor: boolean): Process {
+  const steps = apiserver.release.recording.programs['controller-manager'];
+  if (!isSuccessor || !('informers' in steps.chains)) return yield* sleep(machine.simulator, CONTROLLERS_START_US);
+  const conditions = { elected: true, published: true };
+  const limit = new RateLimitClock(CONTROLLER_LIMIT);
+  const program = new RecordedProgram({ steps, apiserver, machine, conditions, limit });
+  yield* program.run('controllers');
+  spawn(program.run('informers'));
+  yield* all(NEEDED_FIRST.map((resource) => program.milestone(resource).wait()));
+}
 
 /** Starts the controllers of a controller manager that has just become the leader. Each has a client of its own. */
 export function startControllers(process: ComponentProcess): void {

@@ -31,7 +31,7 @@ export class DeploymentController {
     this.replicaSets = replicaSets;
     this.events = new EventRecorder(client);
     const { simulator } = client;
-    const queue = requeueing(simulator, WORKERS.deployments, (key) => this.synchronise(key));
+    const queue = requeueing(simulator, { workers: WORKERS.deployments }, (key) => this.synchronise(key));
     deployments.onEvent(({ kv }) => queue.add(kv.key));
     replicaSets.onEvent((_, last) => queue.add(stateOf<ReplicaSetState>(last).owner));
     for (const { key } of deployments.all()) queue.add(key);

@@ -31,8 +31,8 @@ export class EndpointsController {
     this.parts = parts;
     const { client, services, replicaSets, pods } = parts;
     const queues = [
-      requeueing(client.simulator, WORKERS.endpoints, (key) => this.writeEndpoints(key, endpoints)),
-      requeueing(client.simulator, WORKERS.endpoints, (key) => this.writeSlices(key, slices)),
+      requeueing(client.simulator, { workers: WORKERS.endpoints }, (key) => this.writeEndpoints(key, endpoints)),
+      requeueing(client.simulator, { workers: WORKERS.endpoints }, (key) => this.writeSlices(key, slices)),
     ];
     const add = (key: string): void => queues.forEach((queue: WorkQueue) => void queue.add(key));
     services.onEvent(({ kv }) => add(kv.key));

@@ -15,7 +15,7 @@ export class GarbageCollector {
   constructor(client: ApiClient, informers: readonly Informer[]) {
     this.client = client;
     this.informers = informers;
-    const queue = requeueing(client.simulator, WORKERS.garbageCollector, (key) => this.collect(key));
+    const queue = requeueing(client.simulator, { workers: WORKERS.garbageCollector }, (key) => this.collect(key));
     for (const owners of informers) {
       owners.onEvent(({ type, kv }) => {
         if (type !== 'delete') return;

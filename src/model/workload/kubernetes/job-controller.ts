@@ -35,7 +35,7 @@ export class JobController {
     this.jobs = jobs;
     this.pods = pods;
     this.events = new EventRecorder(client);
-    const queue = requeueing(client.simulator, WORKERS.jobs, (key) => this.synchronise(key));
+    const queue = requeueing(client.simulator, { workers: WORKERS.jobs }, (key) => this.synchronise(key));
     jobs.onEvent(({ type, kv }) => {
       if (type === 'delete') this.begun.delete(kv.key);
       else queue.add(kv.key);

@@ -218,7 +218,7 @@ export class Kubelet {
       simulator,
       record,
       runtimeUs,
-      nextTick: (periodUs) => sleep(simulator, periodUs - ((simulator.nowUs + this.phaseUs) % periodUs)),
+      untilTickUs: (periodUs) => periodUs - ((simulator.nowUs + this.phaseUs) % periodUs),
     };
   }
 }

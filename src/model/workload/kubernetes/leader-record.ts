@@ -40,6 +40,11 @@ export class LeaderRecord {
     this.startUs = this.env.simulator.nowUs;
   }
 
+  /** Whether the component's leader has ended, and nobody has followed yet. */
+  isVacant(component: string): boolean {
+    return this.components.get(component)!.endedUs !== undefined;
+  }
+
   took(component: string, identity: string): void {
     const leadership = this.components.get(component)!;
     leadership.leader = identity;

@@ -1,4 +1,4 @@
-import { type Process, type Simulator, sleep, spawn } from '../../../engine/index.js';
+import { type Process, type Simulator, sleep, spawn, wait } from '../../../engine/index.js';
 import type { KeyValue } from '../../api/index.js';
 import type { ApiClient } from '../apiserver/api-client.js';
 import { Signal } from '../signal.js';
@@ -15,8 +15,8 @@ export interface PodHost {
   readonly simulator: Simulator;
   readonly record: ApiRecord;
   readonly runtimeUs: number;
-  /** Waits until the next tick of one of the kubelet's timers. */
-  readonly nextTick: (periodUs: number) => Process;
+  /** The time until the next tick of one of the kubelet's timers, µs. */
+  readonly untilTickUs: (periodUs: number) => number;
 }
 
 /**
@@ -34,6 +34,12 @@ export class PodWorker {
   private readonly deleting = new Signal();
   private state: PodState | undefined;
   private isGone = false;
+  /** The status as the kubelet knows it; a new object with every change. */
+  private status: Partial<PodState> = {};
+  /** Fires when the status is written, or the pod is gone; undefined: nothing is left to write. */
+  private written: Signal | undefined;
+  /** Ends the pause after a write that has failed. */
+  private tryAgain: (() => void) | undefined;
 
   constructor(key: string, host: PodHost) {
     this.key = key;
@@ -64,12 +70,13 @@ export class PodWorker {
     spawn(this.report({ phase: 'starting' }));
     yield* sleep(simulator, KUBELET.volumePollUs + runtimeUs);
     for (const reason of ['pulled', 'created', 'started'] as const) this.host.events.record(this.key, reason);
-    yield* this.host.nextTick(KUBELET.relistUs);
+    yield* this.nextTick(KUBELET.relistUs);
     yield* this.report({ phase: 'running' });
+    if (this.isGone) return;
     record.podStarted(simulator.nowUs - createdUs);
     if (runsForUs === undefined) return;
     yield* sleep(simulator, runsForUs);
-    yield* this.host.nextTick(KUBELET.relistUs);
+    yield* this.nextTick(KUBELET.relistUs);
     yield* this.report({ phase: 'succeeded' });
   }
 
@@ -78,13 +85,13 @@ export class PodWorker {
     this.host.events.record(this.key, 'killing');
     yield* this.get();
     yield* sleep(this.host.simulator, this.host.runtimeUs);
-    yield* this.host.nextTick(KUBELET.relistUs);
+    yield* this.nextTick(KUBELET.relistUs);
     yield* this.report({ isStopped: true });
     let waits = !this.host.client.apiserver.release.deletesPodsAtOnce;
     if (waits) yield* this.get();
     for (; !this.isGone; waits = true) {
       if (waits) {
-        yield* this.host.nextTick(KUBELET.statusSweepUs);
+        yield* this.nextTick(KUBELET.statusSweepUs);
         if (!(yield* this.get())) return;
       }
       const answer = yield* this.host.client.call((call) =>
@@ -98,19 +105,59 @@ export class PodWorker {
     }
   }
 
-  /** Writes the pod's status. The status manager reads the pod before each write. */
-  private *report(change: Partial<PodState>): Process {
+  /** Ends when the pod's status is written, or the pod is gone. */
+  private report(change: Partial<PodState>): Process {
+    this.status = { ...this.status, ...change };
+    this.tryAgain?.();
+    if (this.written !== undefined) return this.written.wait();
+    const written = new Signal();
+    this.written = written;
+    spawn(this.writeStatus(), () => {
+      this.written = undefined;
+      written.fire();
+    });
+    return written.wait();
+  }
+
+  /**
+   * The status manager reads the pod, and writes the newest status. What has failed is tried again with the next change or the next
+   * sweep: at once, if one of them came meanwhile.
+   *
+   * Model: each pod's status is written on its own. A real kubelet writes one after another, so a call that hangs also holds up
+   * the other pods of its node.
+   */
+  private *writeStatus(): Process {
+    const { client, simulator, untilTickUs } = this.host;
     while (!this.isGone) {
-      if (!(yield* this.get())) return;
-      const answer = yield* this.host.client.call((call) =>
-        call.update<PodState>('pods', this.name, {
-          change: (state) => ({ ...state, ...change }),
-          sizeOf: SIZE_BYTES.pod,
-        }),
-      );
-      if (answer.kind !== 'failed') return;
-      yield* this.host.nextTick(KUBELET.statusSweepUs);
+      const { status } = this;
+      const sweepUs = simulator.nowUs + untilTickUs(KUBELET.statusSweepUs);
+      let answer = yield* client.call((call) => call.get('pods', this.name));
+      if (answer.kind === 'ok') {
+        const change = (state: PodState): PodState => ({ ...state, ...status });
+        answer = yield* client.call((call) => call.update('pods', this.name, { change, sizeOf: SIZE_BYTES.pod }));
+      }
+      if (answer.kind === 'not-found') this.gone();
+      else if (this.status !== status) continue;
+      else if (answer.kind === 'ok') return;
+      else if (simulator.nowUs < sweepUs) yield* this.pauseUntil(sweepUs);
     }
+  }
+
+  private nextTick(periodUs: number): Process {
+    return sleep(this.host.simulator, this.host.untilTickUs(periodUs));
+  }
+
+  private pauseUntil(endUs: number): Process {
+    const { simulator } = this.host;
+    return wait<void>((done) => {
+      const end = (): void => {
+        simulator.cancel(timer);
+        this.tryAgain = undefined;
+        done();
+      };
+      const timer = simulator.startTimer(endUs - simulator.nowUs, end, undefined);
+      this.tryAgain = end;
+    });
   }
 
   /** @returns false if the pod does not exist any more */

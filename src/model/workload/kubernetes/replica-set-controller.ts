@@ -32,7 +32,7 @@ export class ReplicaSetController {
     this.pods = pods;
     this.events = new EventRecorder(client);
     const { simulator } = client;
-    const queue = requeueing(simulator, WORKERS.replicaSets, (key) => this.synchronise(key));
+    const queue = requeueing(simulator, { workers: WORKERS.replicaSets }, (key) => this.synchronise(key));
     replicaSets.onEvent(({ type, kv }) => {
       if (type === 'delete') this.expected.delete(kv.key);
       queue.add(kv.key);

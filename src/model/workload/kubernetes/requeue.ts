@@ -11,14 +11,14 @@ import { REQUEUE } from './timing.js';
  */
 export function requeueing(
   simulator: Simulator,
-  workers: number,
+  { workers, firstUs = REQUEUE.firstUs, maxUs = REQUEUE.maxUs }: { workers: number; firstUs?: number; maxUs?: number },
   synchronise: (key: string) => Process<boolean>,
 ): WorkQueue {
   const failures = new Map<string, number>();
   const comeBack = function* (key: string): Process {
     const times = failures.get(key) ?? 0;
     failures.set(key, times + 1);
-    yield* sleep(simulator, Math.min(REQUEUE.firstUs * 2 ** times, REQUEUE.maxUs));
+    yield* sleep(simulator, Math.min(firstUs * 2 ** times, maxUs));
     queue.add(key);
   };
   const queue: WorkQueue = new WorkQueue(workers, function* (key): Process {

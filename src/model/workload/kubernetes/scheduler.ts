@@ -8,6 +8,7 @@ import type { Informer } from './informer.js';
 import { type PodState, SIZE_BYTES, stateOf } from './object-state.js';
 import { PODS } from './pods.js';
 import { requeueing } from './requeue.js';
+import { BINDING_BACKOFF } from './timing.js';
 
 interface SchedulerParts {
   readonly client: ApiClient;
@@ -34,7 +35,9 @@ export class Scheduler {
     this.parts = parts;
     this.events = new EventRecorder(client, 'events.v1');
     this.choose = machine.worker('controllerClient', 'scheduling');
-    const bindings = requeueing(machine.simulator, Number.POSITIVE_INFINITY, (key) => this.bind(key));
+    const bindings = requeueing(machine.simulator, { workers: Number.POSITIVE_INFINITY, ...BINDING_BACKOFF }, (key) =>
+      this.bind(key),
+    );
     this.queue = new WorkQueue(
       1,
       function* (this: Scheduler, key: string): Process {

@@ -36,6 +36,8 @@ export const WORKERS = { deployments: 5, replicaSets: 5, endpoints: 5, jobs: 5, 
 
 /** An object that could not be synchronised comes back after 5 ms, and after twice as long each further time. */
 export const REQUEUE = { firstUs: 5_000, maxUs: 1_000_000_000 } as const;
+/** The same for a pod that could not be bound. Source: scheduler/apis/config/v1/defaults.go (PodInitialBackoffSeconds). */
+export const BINDING_BACKOFF = { firstUs: 1_000_000, maxUs: 10_000_000 } as const;
 
 /**
  * CPU time for an event on its way from the apiserver's cache to a component. Together with CACHE_EVENT_US, it is as much as for
@@ -43,7 +45,7 @@ export const REQUEUE = { firstUs: 5_000, maxUs: 1_000_000_000 } as const;
  */
 export const INFORMER_EVENT_US = 1_100;
 
-/** From a new leader's lease until its controllers work: discovery, caches. Source: the recorded starts. */
+/** From a new controller manager's lease until its controllers work: discovery, caches. Source: the recorded starts. */
 export const CONTROLLERS_START_US = 3_000_000;
 
 /** The apiserver's etcd clients. Source: apiserver/pkg/storage/storagebackend/factory/etcd3.go. */
