@@ -39,24 +39,20 @@ export function monitorNodes(
     while (machine.isUp) {
       yield* sleep(machine.simulator, NODE_MONITOR_US);
       if (!machine.isUp) return;
-      const silent: string[] = [];
-      const back: string[] = [];
-      const lastUs = machine.simulator.nowUs - apiserver.release.nodeGraceUs;
+      // Each node is judged when its turn comes. That may be much later than the first one's, because calls are limited.
       for (const [lease, atUs] of heardUs) {
-        if (atUs < lastUs) {
-          if (!givenUp.has(lease)) silent.push(lease);
-        } else if (givenUp.size > 0 && givenUp.has(lease)) back.push(lease);
+        const isSilent = machine.simulator.nowUs - atUs > apiserver.release.nodeGraceUs;
+        if (isSilent && !givenUp.has(lease)) {
+          givenUp.add(lease);
+          record.gaveUp(lease);
+          // The status first, then the taint that keeps new pods away; when the node is back, the taint goes.
+          yield* mark(lease, true);
+          yield* mark(lease, true);
+        } else if (!isSilent && givenUp.size > 0 && givenUp.delete(lease)) {
+          yield* mark(lease, false);
+          if (givenUp.size === 0) record.allBack();
+        }
       }
-      for (const lease of silent) givenUp.add(lease);
-      for (const lease of back) givenUp.delete(lease);
-      record.gaveUp(silent);
-      // The status first, then the taint that keeps new pods away; when the node is back, the taint goes.
-      for (const lease of silent) {
-        yield* mark(lease, true);
-        yield* mark(lease, true);
-      }
-      for (const lease of back) yield* mark(lease, false);
-      if (back.length > 0 && givenUp.size === 0) record.allBack();
     }
   };
   spawn(run());

@@ -17,11 +17,12 @@ export class NodeRecord {
     this.isCounting = true;
   }
 
-  gaveUp(names: readonly string[]): void {
-    if (!this.isCounting || names.length === 0) return;
-    this.sinceUs ??= this.env.simulator.nowUs;
-    for (const name of names) this.givenUp.add(name);
-    this.env.note(names.length === 1 ? '1 node is marked NotReady' : `${names.length} nodes are marked NotReady`);
+  gaveUp(node: string): void {
+    if (!this.isCounting) return;
+    this.givenUp.add(node);
+    if (this.sinceUs !== undefined) return;
+    this.sinceUs = this.env.simulator.nowUs;
+    this.env.note('the first node is marked NotReady');
   }
 
   /** No node is marked any more. */
