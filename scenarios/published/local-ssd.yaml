@@ -3,8 +3,8 @@
 #   etcdsim run published/local-ssd
 name: local-ssd
 description: >
-  How many writes do a thousand clients get? Far fewer were measured than we expect. Reads were as slow, so it was neither the
-  disk nor Raft.
+  How many writes do a thousand clients get? They are far away: even the fastest serializable read took 22.8 ms. So we expect
+  that neither the disk nor Raft is the limit, but the thousand requests that can be under way at a time.
 
 seed: 1
 
@@ -19,6 +19,8 @@ cluster:
 
 network:
   base-latency: 154us
+  clients:
+    egress: { delay: 22ms } # with the above and a member's work, a read takes as long as the fastest that was reported
 
 workload: { kind: closed-loop, operations: put, key-size: 8B, value-size: 256B, clients: 1000, connections: 100 }
 

@@ -141,10 +141,11 @@ export const reports: readonly Report[] = [
   {
     name: 'etcd#13053',
     source: `${ISSUES}/13053`,
-    machines: 'Google Cloud: 16 CPUs per member, a local SSD with 1.3 ms per fsync, TLS; nothing about the clients',
+    machines:
+      'Google Cloud: 16 CPUs per member, a local SSD with 1.3 ms per fsync, TLS; clients 22.8 ms away, as their fastest read shows',
     figures: [
       {
-        ...{ name: '1000 clients write, with TLS', measured: 26_709, unit: '1/s', tolerance: 0.25, known: true },
+        ...{ name: '1000 clients write, with TLS', measured: 26_709, unit: '1/s', tolerance: 0.25 },
         of: [cluster('local-ssd'), 'throughput'],
       },
       {
@@ -159,7 +160,7 @@ export const reports: readonly Report[] = [
       },
     ],
     reason:
-      'writes and serializable reads were equally slow, and the members nearly idle. So the limit was in the clients or their machine, of which nothing is known',
+      'a thousand clients at that distance can read 44,000 times per second at most. Reads took 9 ms longer on average, while the members were nearly idle; of the machine of the clients nothing is known',
   },
   {
     name: 'witness site',
