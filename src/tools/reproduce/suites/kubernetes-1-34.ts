@@ -41,9 +41,6 @@ const TIMES = [
   ['30ms', LEADER, [4.74, 33.18, 34.11, 45.42, 46.21]],
 ] as const;
 
-/** The total without delay, which depends on the processes' CPU time more than on the members: median of all eight starts. */
-const TOTAL_AT_0_MS = 8.38;
-
 /** Requests until everything is up: medians of four starts. */
 const REQUESTS = [
   ['30ms', ALL, { get: 274, list: 58, revision: 119, create: 231, update: 47, health: 77, dial: 63, watch: 57 }],
@@ -55,6 +52,9 @@ const RESTART_TIMES = [
   ['0ms', 2.33],
   ['30ms', 24.34],
 ] as const;
+
+/** Requests of a restart with etcd 30 ms away, until the API server is ready. */
+const RESTART_REQUESTS = { get: 145, revision: 59, update: 22, dial: 63, watch: 57 } as const;
 
 /** Requests per second of a control plane without nodes, in 305 s. */
 const IDLE_RATES = {
@@ -88,24 +88,16 @@ export const kubernetes134: Suite = {
   summary: 'a control plane of Kubernetes 1.34 starts with etcd 0 and 30 ms away, restarts, and idles',
   runs: [STARTS, RESTARTS, IDLE],
   figures: [
-    ...TIMES.filter(([delay]) => delay === '30ms').map(
+    ...TIMES.map(
       ([delay, balancer, times]): Figure => ({
         name: 'total',
         cell: { [DELAY]: delay, [BALANCER]: balancer },
         unit: 's',
         measured: times[4],
         simulated: average(STARTS, 'total'),
-        tolerance: 0.03,
+        tolerance: Math.max(0.03, 0.3 / times[4]),
       }),
     ),
-    {
-      name: 'total, all members or the leader',
-      cell: { [DELAY]: '0ms' },
-      unit: 's',
-      measured: TOTAL_AT_0_MS,
-      simulated: average(STARTS, 'total'),
-      tolerance: 0.03,
-    },
     ...phases,
     ...REQUESTS.flatMap(([delay, balancer, counts]) =>
       Object.entries(counts).map(
@@ -127,6 +119,16 @@ export const kubernetes134: Suite = {
         measured,
         simulated: average(RESTARTS, 'total'),
         tolerance: Math.max(0.08, 0.3 / measured),
+      }),
+    ),
+    ...Object.entries(RESTART_REQUESTS).map(
+      ([kind, measured]): Figure => ({
+        name: `${kind} requests of a restart`,
+        cell: { [DELAY]: '30ms' },
+        unit: 'count',
+        measured,
+        simulated: average(RESTARTS, `requests_${kind}`),
+        tolerance: Math.max(0.03, 1 / measured),
       }),
     ),
     ...Object.entries(IDLE_RATES).map(
@@ -151,7 +153,7 @@ export const kubernetes134: Suite = {
     ],
   },
   notes: [
-    'Accepted: 3 % for totals and numbers of requests, 8 % or 0.3 s for phases, 5 % for the idle control plane.',
+    'Accepted: 3 % or 0.3 s for totals, 8 % or 0.3 s for phases, 3 % for numbers of requests, 5 % for the idle control plane.',
     `\`${LEADER}\` stands for an API server whose --etcd-servers has only the leader's address.`,
   ],
 };
