@@ -11,7 +11,7 @@ seed: 1
 
 cluster:
   members: 3
-  version: "3.5"
+  version: "3.6"
   leader: m1
   disk: ssd
 
@@ -25,6 +25,7 @@ client:
 
 workload:
   kind: kube-apiserver-init
+  version: "1.36"
   leader-election: false
 
 faults: []

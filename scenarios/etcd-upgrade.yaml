@@ -20,6 +20,7 @@ cluster:
 
 workload:
   kind: kubernetes
+  version: "1.36"
   nodes: 30
   pods: 1/s
 

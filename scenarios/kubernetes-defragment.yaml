@@ -5,7 +5,7 @@
 #   etcdsim run kubernetes-defragment --set cluster.prefill.size=1GiB          short enough to do no harm
 name: kubernetes-defragment
 description: >
-  What happens to a cluster of 500 nodes when the leader of its etcd is defragmented? It answers nothing for 23 s, and
+  What happens to a cluster of 500 nodes when the leader of its etcd is defragmented? It answers nothing for 22 s, and
   nobody replaces it, since it still sends heartbeats. A controller manager or scheduler that gets no answer for 10 s
   loses its lease, and for 20 s more nobody does its work. Defragmenting a follower does the same,
   because a third of all requests go to it. With 1 GiB instead of 4, it is over before anybody gives up.
@@ -14,7 +14,7 @@ seed: 1
 
 cluster:
   members: 3
-  version: "3.5"
+  version: "3.6"
   disk: ssd
   leader: m1
   raft: { quota-backend-bytes: 8GiB }
@@ -22,7 +22,7 @@ cluster:
 
 workload:
   kind: kubernetes
-  version: "1.20"
+  version: "1.36"
   nodes: 500
   pods: 1/s
 

@@ -10,13 +10,13 @@ description: >
   nothing can be written any more, and a lease has to be. So within 12 s, the controller manager and the scheduler both
   lose theirs, and new pods are refused. No node is marked NotReady, although none can renew its lease: the mark would be a
   write too. Once the events are deleted, the databases compacted and defragmented, and the alarm has ended, everything is
-  back within 3 s.
+  back within 5 s.
 
 seed: 1
 
 cluster:
   members: 3
-  version: "3.5"
+  version: "3.6"
   leader: m1
   disk: ssd
   raft: { quota-backend-bytes: 128MiB }
@@ -24,7 +24,7 @@ cluster:
 
 workload:
   kind: kubernetes
-  version: "1.20"
+  version: "1.36"
   nodes: 100
   pods: 2/s
 
@@ -35,4 +35,4 @@ faults: # what an operator does, a minute later
   - { at: 85s, action: disarm, target: m1 }
 
 stop:
-  after: 2m
+  after: 95s

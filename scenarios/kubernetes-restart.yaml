@@ -13,7 +13,7 @@ seed: 1
 
 cluster:
   members: 3
-  version: "3.5"
+  version: "3.6"
   disk: ssd
   prefill: kubernetes # as many pods and events as such clusters have
   topology: stacked # each machine has a member, an API server, a controller manager and a scheduler
@@ -21,7 +21,7 @@ cluster:
 
 workload:
   kind: kubernetes
-  version: "1.20"
+  version: "1.36"
   nodes: 30
   pods: 1/s
 

@@ -1,19 +1,19 @@
-# 200 Deployments get a new version at the same time, with etcd 30 ms away.
+# 100 Deployments get a new version at the same time, with etcd 30 ms away.
 #
 #   etcdsim run kubernetes-rolling-update
 #   etcdsim sweep kubernetes-rolling-update                         near and far, with the usual limit and a higher one
-#   etcdsim run kubernetes-rolling-update --set workload.replicas=10
+#   etcdsim run kubernetes-rolling-update --set workload.replicas=10 --set stop.after=10m
 name: kubernetes-rolling-update
 description: >
-  Does a rolling update of 200 Deployments take longer if etcd is 30 ms away? No: it takes three and a half minutes
-  either way, because each controller may make only 20 calls per second. With --kube-api-qps=100, it takes less than a
-  minute with etcd nearby, and two minutes from 30 ms away.
+  Does a rolling update of 100 Deployments take longer if etcd is 30 ms away? No: it takes nearly two minutes
+  either way, because each controller may make only 20 calls per second. With --kube-api-qps=100, it takes 20 s with etcd
+  nearby, and a minute from 30 ms away.
 
 seed: 1
 
 cluster:
   members: 3
-  version: "3.5"
+  version: "3.6"
   disk: ssd
   prefill: kubernetes # as many pods and events as such clusters have
   leader: m1
@@ -24,16 +24,16 @@ network:
 
 workload:
   kind: kubernetes
-  version: "1.20"
-  nodes: 100
-  deployments: 200
+  version: "1.36"
+  nodes: 50
+  deployments: 100
   replicas: 3
   services: true
   roll-out-at: 5s
   kube-api-qps: 20/s # the default of kube-controller-manager
 
 stop:
-  after: 4m
+  after: 2m
 
 sweep:
   axes:

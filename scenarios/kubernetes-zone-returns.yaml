@@ -1,19 +1,20 @@
-# One of three zones loses power for a minute: a member of etcd, an API server, and a third of 5000 nodes.
+# One of three zones loses power for a minute: a member of etcd, an API server, and a third of 3000 nodes.
 #
 #   etcdsim run kubernetes-zone-returns
 #   etcdsim run kubernetes-zone-returns --set workload.kube-api-qps=100/s
-#   etcdsim run kubernetes-zone-returns --set faults[0].for=3m --set stop.after=8m     all 1667 nodes are marked
+#   etcdsim run kubernetes-zone-returns --set faults[0].for=3m --set stop.after=6m     all 1000 nodes are marked
+#   etcdsim run kubernetes-zone-returns --set workload.nodes=5000                     the most that Kubernetes supports
 name: kubernetes-zone-returns
 description: >
-  Does etcd survive the moment when 1667 nodes come back at once? Easily: leases of 5000 nodes are 500 small writes per
+  Does etcd survive the moment when 1000 nodes come back at once? Easily: leases of 3000 nodes are 300 small writes per
   second, whether all nodes are there or not. What takes its time is the controller manager. It may make 20 calls per
-  second, so it still marks nodes NotReady when they have long been back, and takes the marks away one by one.
+  second, so it has marked fewer than one in four of the nodes NotReady when they are back, and takes the marks away one by one.
 
 seed: 1
 
 cluster:
   members: 3
-  version: "3.5"
+  version: "3.6"
   disk: ssd
   prefill: kubernetes # as many pods and events as such clusters have
   topology: stacked
@@ -21,11 +22,11 @@ cluster:
 
 workload:
   kind: kubernetes
-  version: "1.20"
-  nodes: 5000
+  version: "1.36"
+  nodes: 3000
 
 faults:
-  - { at: 10s, action: power-off, target: m2, zone: true, for: 60s }
+  - { at: 5s, action: power-off, target: m2, zone: true, for: 60s }
 
 stop:
-  after: 2m
+  after: 95s

@@ -11,7 +11,7 @@ seed: 1
 
 cluster:
   members: 3
-  version: "3.5"
+  version: "3.6"
   topology: stacked
   apiservers: 3
   leader: m1
@@ -21,7 +21,7 @@ cluster:
 
 workload:
   kind: kubernetes
-  version: "1.20"
+  version: "1.36"
   nodes: 200
 
 faults:

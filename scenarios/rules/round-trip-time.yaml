@@ -12,11 +12,12 @@ seed: 1
 
 cluster:
   members: 3
-  version: "3.5"
+  version: "3.6"
   topology: stacked # each API server runs beside a member, as kubeadm and OpenShift install them
   apiservers: 3
   leader: m1
   disk: ssd
+  prefill: kubernetes # as many pods and events as such clusters have
 
 network:
   members:
@@ -24,7 +25,7 @@ network:
 
 workload:
   kind: kubernetes
-  version: "1.20"
+  version: "1.36"
   nodes: 200
   pods: 2/s
 

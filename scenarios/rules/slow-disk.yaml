@@ -13,15 +13,16 @@ seed: 1
 
 cluster:
   members: 3
-  version: "3.5"
+  version: "3.6"
   topology: stacked
   apiservers: 3
   leader: m1
+  prefill: kubernetes # as many pods and events as such clusters have
   disk: { fsync: { lognormal: { median: 2.4ms, sigma: 0.5 } } } # 99 % take less than four times the median
 
 workload:
   kind: kubernetes
-  version: "1.20"
+  version: "1.36"
   nodes: 200
   pods: 2/s
 

@@ -24,13 +24,14 @@ describe('the shipped scenarios of a Kubernetes cluster', () => {
     expect(figure('acknowledged_writes_lost')).toBe(0);
   });
 
-  it('kubernetes-zone-returns: etcd stays fast, and marks outlast the outage', () => {
+  it('kubernetes-zone-returns: etcd stays fast, few nodes are marked, and the marks outlast the outage', () => {
     const { figure, timeline } = run('kubernetes-zone-returns');
     expect(figure('api_latency_p99')).toBeLessThan(20);
     expect(figure('api_calls_over_1s')).toBe(0);
-    expect(figure('nodes_not_ready')).toBeGreaterThan(300);
+    expect(figure('nodes_not_ready')).toBeGreaterThan(100);
+    expect(figure('nodes_not_ready')).toBeLessThan(300);
     const back = timeline.find(({ text }) => text === 'all nodes are Ready again')!;
-    expect(back.timeMs).toBeGreaterThan(70_000 + 20_000);
+    expect(back.timeMs).toBeGreaterThan(65_000 + 10_000);
   });
 
   it('kubernetes-rolling-update: the limit of the controllers decides, then the distance', () => {
@@ -41,10 +42,10 @@ describe('the shipped scenarios of a Kubernetes cluster', () => {
         'workload.kube-api-qps': qps,
         'stop.after': after,
       }).figure('rollout');
-    const [near, far] = [seconds('0ms', '20/s', '4m'), run('kubernetes-rolling-update').figure('rollout')];
+    const [near, far] = [seconds('0ms', '20/s', '2m'), run('kubernetes-rolling-update').figure('rollout')];
     expect(Math.abs(far / near - 1)).toBeLessThan(0.1);
-    const [quickNear, quickFar] = [seconds('0ms', '100/s', '70s'), seconds('30ms', '100/s', '160s')];
-    expect(quickNear).toBeLessThan(60);
+    const [quickNear, quickFar] = [seconds('0ms', '100/s', '30s'), seconds('30ms', '100/s', '75s')];
+    expect(quickNear).toBeLessThan(25);
     expect(quickFar).toBeGreaterThan(2 * quickNear);
     expect(quickFar).toBeLessThan(0.7 * far);
   });
@@ -84,7 +85,7 @@ describe('the shipped scenarios of a Kubernetes cluster', () => {
     const [cured] = times(/^end of disarm/);
     const back = times(/has a (scheduler|controller manager) again/);
     expect(back).toHaveLength(2);
-    for (const timeMs of back) expect(timeMs - cured!).toBeLessThan(3_500);
+    for (const timeMs of back) expect(timeMs - cured!).toBeLessThan(5_000);
     expect(times(/is full/).every((timeMs) => timeMs < cured!)).toBe(true);
   });
 
