@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { newSetSize, removable, surgeOf } from '../../../src/model/workload/kubernetes/rolling-update.js';
+import { newSetSize, removable, surgeOf } from '../../../src/model/workload/kubernetes/deployment-controller.js';
 
 const deployment = (replicas: number) => ({
   template: 2,

@@ -1,4 +1,4 @@
-import { type Process, spawn } from '../../../engine/index.js';
+import { type Process, type Simulator, sleep, spawn } from '../../../engine/index.js';
 
 /**
  * A controller's queue of keys to synchronise. A key that waits already is not added again, and no two workers synchronise the
@@ -44,4 +44,34 @@ export class WorkQueue {
     for (const key of this.waiting) if (!this.busy.has(key)) return key;
     return undefined;
   }
+}
+
+/** An object that could not be synchronised comes back after 5 ms, and after twice as long each further time. */
+const REQUEUE = { firstUs: 5_000, maxUs: 1_000_000_000 } as const;
+
+/**
+ * A controller's work queue. An object whose synchronisation fails comes back later, each time after twice as long.
+ *
+ * Source: client-go/util/workqueue (ItemExponentialFailureRateLimiter).
+ *
+ * @param synchronise returns whether it succeeded
+ */
+export function requeueing(
+  simulator: Simulator,
+  { workers, firstUs = REQUEUE.firstUs, maxUs = REQUEUE.maxUs }: { workers: number; firstUs?: number; maxUs?: number },
+  synchronise: (key: string) => Process<boolean>,
+): WorkQueue {
+  const failures = new Map<string, number>();
+  const comeBack = function* (key: string): Process {
+    const times = failures.get(key) ?? 0;
+    failures.set(key, times + 1);
+    yield* sleep(simulator, Math.min(firstUs * 2 ** times, maxUs));
+    queue.add(key);
+  };
+  const queue: WorkQueue = new WorkQueue(workers, function* (key): Process {
+    if (yield* synchronise(key)) failures.delete(key);
+    else spawn(comeBack(key));
+  });
+  queue.start();
+  return queue;
 }

@@ -2,10 +2,10 @@ import { all, type Process, sleep, spawn } from '../../../engine/index.js';
 import { Apiserver, type ApiserverParts } from '../apiserver/apiserver.js';
 import { construct, recordedApiserver } from '../apiserver/construction.js';
 import { newTally } from '../apiserver/tally.js';
+import { TIMERS_US } from '../apiserver/timing.js';
 import { Signal } from '../signal.js';
 import type { WorkloadEnv } from '../workload.js';
 import { type ComponentName, type Leader, StartingComponent } from './component.js';
-import { awaitDefaultAccounts, awaitReady, awaitServing } from './starter.js';
 
 /**
  * How many members an apiserver asks for the size of their database: one call per member every half minute.
@@ -134,5 +134,50 @@ export class ControlPlane {
   private reached(step: string): void {
     this.env.report(step, 's', (this.env.simulator.nowUs - this.startUs) / 1e6);
     this.env.note(step.replaceAll('_', ' '));
+  }
+}
+
+/*
+ * The script that starts a control plane: it polls until each part is up. Its polls are short-lived programs, and their CPU
+ * work is counted as the apiserver's.
+ */
+
+/** Polls over HTTPS until the apiserver accepts connections. */
+function* awaitServing(apiserver: Apiserver): Process {
+  const poll = apiserver.machine.worker('poll', 'starter/serving');
+  while (!apiserver.listening.fired) yield* sleep(apiserver.machine.simulator, TIMERS_US.starterPoll);
+  yield* poll();
+}
+
+/**
+ * Polls /livez and then /readyz until both succeed.
+ *
+ * In the recordings, these polls reach etcd only once all hooks have run.
+ */
+function* awaitReady(apiserver: Apiserver): Process {
+  const poll = apiserver.machine.worker('poll', 'starter/ready');
+  for (;;) {
+    yield* poll();
+    if (apiserver.hooksDone.fired) break;
+    yield* sleep(apiserver.machine.simulator, TIMERS_US.starterPoll);
+  }
+  yield* apiserver.health();
+  yield* poll();
+  yield* apiserver.readiness();
+}
+
+/**
+ * Polls until the account `default` exists in `default` and in `kube-system`.
+ *
+ * @param known keys of the accounts in the apiserver's cache, which answers these polls
+ */
+function* awaitDefaultAccounts(apiserver: Apiserver, known: ReadonlySet<string>): Process {
+  const poll = apiserver.machine.worker('poll', 'starter/accounts');
+  for (const namespace of ['default', 'kube-system']) {
+    for (;;) {
+      yield* poll();
+      if (known.has(`/registry/serviceaccounts/${namespace}/default`)) break;
+      yield* sleep(apiserver.machine.simulator, TIMERS_US.accountPoll);
+    }
   }
 }

@@ -3,14 +3,12 @@ import { ApiClient } from '../apiserver/api-client.js';
 import type { PowerLoss, WorkloadEnv } from '../workload.js';
 import { ControlPlaneMachines } from './control-plane.js';
 import { openCustomResources, operate } from './custom-resources.js';
-import { Nodes } from './nodes.js';
+import { Nodes } from './kubelet.js';
 import { deploymentObjects, namespaceObjects, nodeObjects, writeObjects } from './objects-at-start.js';
 import type { OPTIONS } from './options.js';
-import { Outages } from './outages.js';
 import { Records } from './records.js';
-import { rollOut } from './roll-out.js';
 import { CONTROLLERS_START_US, SETTLE_US } from './timing.js';
-import { Users } from './user.js';
+import { rollOut, Users } from './user.js';
 
 /** A Kubernetes cluster: its control plane, its nodes, and the people who use it. */
 export class KubernetesCluster {
@@ -99,6 +97,26 @@ export class KubernetesCluster {
     return () => {
       switchMachineOn();
       switchNodesOn?.();
+    };
+  }
+}
+
+/** Outages of the same thing may overlap: it stops with the first one, and starts again when the last one has ended. */
+class Outages {
+  private readonly open = new Map<string, { count: number; readonly start: () => void }>();
+
+  /**
+   * @param stop stops the thing, and returns a function that starts it again
+   * @returns a function that ends this outage
+   */
+  begin(thing: string, stop: () => () => void): () => void {
+    const outage = this.open.get(thing) ?? { count: 0, start: stop() };
+    outage.count++;
+    this.open.set(thing, outage);
+    return () => {
+      if (--outage.count > 0) return;
+      this.open.delete(thing);
+      outage.start();
     };
   }
 }

@@ -6,8 +6,7 @@ import { Machine } from '../apiserver/machine.js';
 import type { CPU } from '../apiserver/timing.js';
 import type { Leader } from '../kube-apiserver-init/component.js';
 import type { WorkloadEnv } from '../workload.js';
-import type { ApiRecord } from './api-record.js';
-import type { LeaderRecord } from './leader-record.js';
+import type { ApiRecord, LeaderRecord } from './records.js';
 
 /** What is special about one component. */
 export interface ComponentKind {

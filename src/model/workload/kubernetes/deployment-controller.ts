@@ -2,11 +2,10 @@ import type { Process } from '../../../engine/index.js';
 import type { KeyValue } from '../../api/index.js';
 import type { Answer } from '../apiserver/api-call.js';
 import type { ApiClient } from '../apiserver/api-client.js';
+import { requeueing } from '../apiserver/work-queue.js';
 import { EventRecorder } from './event-recorder.js';
 import type { Informer } from './informer.js';
 import { type DeploymentState, type ReplicaSetState, SIZE_BYTES, stateOf } from './object-state.js';
-import { requeueing } from './requeue.js';
-import { newSetSize, removable } from './rolling-update.js';
 import { WORKERS } from './timing.js';
 
 const DEPLOYMENTS = '/registry/deployments/';
@@ -131,4 +130,47 @@ export class DeploymentController {
       call.update('deployments', name, { seen: seen.modRevision, change, sizeOf: SIZE_BYTES.deployment }),
     );
   }
+}
+
+/** A ReplicaSet as the rules of a rolling update see it. */
+type Set = Pick<ReplicaSetState, 'replicas' | 'status'>;
+
+/** How many pods a Deployment may have above its number while it is updated: 25 %, rounded up. */
+export function surgeOf(replicas: number): number {
+  return Math.ceil(replicas / 4);
+}
+
+/** How many of its pods may be missing meanwhile: 25 %, rounded down. */
+function unavailableOf(replicas: number): number {
+  return Math.floor(replicas / 4);
+}
+
+/**
+ * The size that the ReplicaSet of the newest template should have now.
+ *
+ * Source: controller/deployment/util (NewRSNewReplicas).
+ *
+ * @param present its size; 0 if it does not exist yet
+ */
+export function newSetSize({ replicas }: DeploymentState, present: number, old: readonly Set[]): number {
+  const all = present + total(old);
+  const room = replicas + surgeOf(replicas) - all;
+  return room <= 0 ? present : Math.min(present + room, replicas);
+}
+
+/**
+ * How many pods of the old ReplicaSets may go now.
+ *
+ * Source: controller/deployment/rolling.go (reconcileOldReplicaSets).
+ */
+export function removable({ replicas }: DeploymentState, newest: Set, old: readonly Set[]): number {
+  const least = replicas - unavailableOf(replicas);
+  const notReady = newest.replicas - newest.status.ready;
+  if (newest.replicas + total(old) - least - notReady <= 0) return 0;
+  const ready = [newest, ...old].reduce((sum, { status }) => sum + status.ready, 0);
+  return Math.max(ready - least, 0);
+}
+
+function total(sets: readonly Set[]): number {
+  return sets.reduce((sum, { replicas }) => sum + replicas, 0);
 }

@@ -1,10 +1,9 @@
 import type { Process } from '../../../engine/index.js';
 import type { KeyValue } from '../../api/index.js';
 import type { ApiClient } from '../apiserver/api-client.js';
-import type { WorkQueue } from '../apiserver/work-queue.js';
+import { requeueing, type WorkQueue } from '../apiserver/work-queue.js';
 import type { Informer } from './informer.js';
 import { type EndpointsState, type PodState, type ReplicaSetState, SIZE_BYTES, stateOf } from './object-state.js';
-import { requeueing } from './requeue.js';
 import { ENDPOINTS_PER_SLICE, WORKERS } from './timing.js';
 
 const SERVICES = '/registry/services/specs/';

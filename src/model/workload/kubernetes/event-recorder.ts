@@ -2,7 +2,6 @@ import { Fifo, type Process, spawn } from '../../../engine/index.js';
 import type { Answer, ApiCall } from '../apiserver/api-call.js';
 import type { ApiClient } from '../apiserver/api-client.js';
 import type { WrittenObject } from '../apiserver/apiserver.js';
-import { EventCorrelator } from './event-correlator.js';
 import { EVENT_BYTES, type EventReason } from './object-state.js';
 
 interface RecordedEvent {
@@ -61,4 +60,87 @@ export class EventRecorder {
     yield* apiserver.recordEvent(event, this.resource, isRepeated);
     return { kind: 'exists' };
   }
+}
+
+/** A recorder remembers this many objects. */
+const REMEMBERED_OBJECTS = 4096;
+/** From the tenth event of one reason on, events are combined into one. After ten quiet minutes, counting begins again. */
+const SIMILAR = { events: 10, quietUs: 600_000_000 } as const;
+/** A source may send this many events about an object at once, and then one more every five minutes. */
+const BUDGET = { burst: 25, refillUs: 300_000_000 } as const;
+
+interface Similar {
+  readonly reason: string;
+  count: number;
+  lastUs: number;
+  /** Name of the event that stands for all further ones. */
+  combined: string | undefined;
+}
+
+interface About {
+  budget: number;
+  budgetUs: number;
+  /** One per reason, and there are only a few. */
+  readonly similar: Similar[];
+}
+
+/** What becomes of an event. `repeat`: the event of that name is changed instead. */
+type Correlated = { readonly kind: 'create' | 'drop' } | { readonly kind: 'repeat'; readonly name: string };
+
+const CREATE: Correlated = { kind: 'create' };
+const DROP: Correlated = { kind: 'drop' };
+
+/**
+ * Keeps a component from flooding the cluster with events about one object, such as a ReplicaSet with many pods.
+ *
+ * Source: client-go/tools/record/events_cache.go (EventCorrelator).
+ *
+ * Two events about an object never have the same text here, which would make the second one a repetition as well.
+ */
+export class EventCorrelator {
+  private readonly objects = new Map<string, About>();
+
+  /** @param name what the event will be called if it is created */
+  correlate(
+    event: { readonly about: string; readonly reason: string; readonly name: string },
+    nowUs: number,
+  ): Correlated {
+    const { about, reason, name } = event;
+    const object = this.touch(about, nowUs);
+    let similar = object.similar.find((each) => each.reason === reason);
+    if (similar === undefined) {
+      similar = { reason, count: 0, lastUs: nowUs, combined: undefined };
+      object.similar.push(similar);
+    }
+    if (nowUs - similar.lastUs > SIMILAR.quietUs) similar.count = 0;
+    similar.lastUs = nowUs;
+    const isCombined = ++similar.count >= SIMILAR.events;
+    const combined = isCombined ? similar.combined : undefined;
+    if (isCombined) similar.combined ??= name;
+    object.budget = Math.min(object.budget + (nowUs - object.budgetUs) / BUDGET.refillUs, BUDGET.burst);
+    object.budgetUs = nowUs;
+    if (object.budget < 1) return DROP;
+    object.budget--;
+    return combined === undefined ? CREATE : { kind: 'repeat', name: combined };
+  }
+
+  /** The object that was used least recently makes room for a new one, sooner if nothing would be different without it. */
+  private touch(about: string, nowUs: number): About {
+    const known = this.objects.get(about);
+    if (known !== undefined) this.objects.delete(about);
+    else {
+      const [oldest] = this.objects;
+      const isFull = this.objects.size === REMEMBERED_OBJECTS;
+      if (oldest !== undefined && (isFull || isAsNew(oldest[1], nowUs))) this.objects.delete(oldest[0]);
+    }
+    const object = known ?? { budget: BUDGET.burst, budgetUs: nowUs, similar: [] };
+    this.objects.set(about, object);
+    return object;
+  }
+}
+
+function isAsNew({ budget, budgetUs, similar }: About, nowUs: number): boolean {
+  const quietUs = nowUs - budgetUs;
+  if (quietUs <= SIMILAR.quietUs || budget + quietUs / BUDGET.refillUs < BUDGET.burst) return false;
+  return similar.every(({ combined }) => combined === undefined);
 }

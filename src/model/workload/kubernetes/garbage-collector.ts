@@ -1,9 +1,9 @@
 import type { Process } from '../../../engine/index.js';
 import type { ApiClient } from '../apiserver/api-client.js';
+import { requeueing } from '../apiserver/work-queue.js';
 import type { Informer } from './informer.js';
 import { type PodState, stateOf } from './object-state.js';
 import { deletePod, PODS } from './pods.js';
-import { requeueing } from './requeue.js';
 import { WORKERS } from './timing.js';
 
 /** Deletes objects whose owner is gone. Source: pkg/controller/garbagecollector, Kubernetes 1.20. */

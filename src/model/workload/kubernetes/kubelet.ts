@@ -4,14 +4,15 @@ import type { Answer, ApiCall } from '../apiserver/api-call.js';
 import { ApiClient } from '../apiserver/api-client.js';
 import type { Apiserver } from '../apiserver/apiserver.js';
 import type { Release } from '../apiserver/release.js';
-import type { ApiRecord } from './api-record.js';
+import type { PowerLoss, WorkloadEnv } from '../workload.js';
 import type { ApiserverPool } from './apiserver-pool.js';
 import { EventRecorder } from './event-recorder.js';
-import { SIZE_BYTES, stateOf } from './object-state.js';
+import { type PodState, SIZE_BYTES, stateOf } from './object-state.js';
 import { type PodHost, PodWorker } from './pod-worker.js';
+import type { ApiRecord } from './records.js';
 import { KUBELET } from './timing.js';
 
-export interface NodeState {
+interface NodeState {
   /** The node's number. */
   readonly node: number;
 }
@@ -21,7 +22,7 @@ export interface NodeStatus extends NodeState {
   readonly isUnknown: boolean;
 }
 
-export interface KubeletParts {
+interface KubeletParts {
   readonly simulator: Simulator;
   readonly pool: ApiserverPool;
   readonly record: ApiRecord;
@@ -43,7 +44,7 @@ const leaseBytes = (): number => SIZE_BYTES.nodeLease;
  * Model: kubelets, and the network between nodes and apiservers, take no time. On a real node, pods start a little
  * later.
  */
-export class Kubelet {
+class Kubelet {
   readonly number: number;
   private isUp = true;
   private readonly parts: KubeletParts;
@@ -219,6 +220,50 @@ export class Kubelet {
       record,
       runtimeUs,
       untilTickUs: (periodUs) => periodUs - ((simulator.nowUs + this.phaseUs) % periodUs),
+    };
+  }
+}
+
+interface NodesParts {
+  readonly env: WorkloadEnv;
+  readonly pool: ApiserverPool;
+  readonly api: ApiRecord;
+  readonly count: number;
+  /** Time that the container runtime needs for a pod, µs. */
+  readonly runtimeUs: number;
+}
+
+/** All nodes of the cluster, spread evenly over the zones. */
+export class Nodes {
+  private readonly kubelets: readonly Kubelet[];
+
+  constructor({ env, pool, api, count, runtimeUs }: NodesParts) {
+    const { simulator } = env;
+    const phases = simulator.streams.stream('workload/kubernetes/kubelets');
+    const parts = { simulator, pool, record: api, release: pool.any.release, phases, runtimeUs };
+    this.kubelets = Array.from({ length: count }, (_, node) => new Kubelet(node, parts));
+  }
+
+  start(): void {
+    for (const kubelet of this.kubelets) kubelet.start();
+  }
+
+  /** Tells the nodes whose watches are at this apiserver about their pods. */
+  watch(apiserver: Apiserver): void {
+    apiserver.listen('pods', ({ type, kv, previous }) => {
+      const known = type === 'put' ? kv : previous;
+      const node = known === undefined ? undefined : stateOf<PodState>(known).node;
+      const kubelet = node === undefined ? undefined : this.kubelets[node];
+      if (kubelet?.isAt(apiserver)) kubelet.podChanged(kv.key, type === 'put' ? kv : undefined);
+    });
+  }
+
+  /** @returns a function that switches the same nodes on again */
+  switchOff({ site, sites }: PowerLoss): () => void {
+    const here = this.kubelets.filter(({ number }) => number % sites === site);
+    for (const kubelet of here) kubelet.switchOff();
+    return () => {
+      for (const kubelet of here) kubelet.switchOn();
     };
   }
 }

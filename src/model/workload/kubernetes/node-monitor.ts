@@ -1,8 +1,8 @@
 import { type Process, sleep, spawn } from '../../../engine/index.js';
 import type { ComponentProcess } from './component.js';
 import { type NodeStatus, nodeName } from './kubelet.js';
-import type { NodeRecord } from './node-record.js';
 import { SIZE_BYTES } from './object-state.js';
+import type { NodeRecord } from './records.js';
 import { NODE_MONITOR_US } from './timing.js';
 
 const LEASES = '/registry/leases/kube-node-lease/';

@@ -1,11 +1,11 @@
 import { all, type Process } from '../../../engine/index.js';
 import type { KeyValue } from '../../api/index.js';
 import type { ApiClient } from '../apiserver/api-client.js';
+import { requeueing } from '../apiserver/work-queue.js';
 import { EventRecorder } from './event-recorder.js';
 import type { Informer } from './informer.js';
 import { type PodState, type ReplicaSetState, type ReplicaSetStatus, SIZE_BYTES, stateOf } from './object-state.js';
 import { createPod, deletePod } from './pods.js';
-import { requeueing } from './requeue.js';
 import { WORKERS } from './timing.js';
 
 const REPLICA_SETS = '/registry/replicasets/';

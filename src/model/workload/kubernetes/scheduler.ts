@@ -2,12 +2,11 @@ import type { Process } from '../../../engine/index.js';
 import type { KeyValue } from '../../api/index.js';
 import type { ApiClient } from '../apiserver/api-client.js';
 import type { Machine } from '../apiserver/machine.js';
-import { WorkQueue } from '../apiserver/work-queue.js';
+import { requeueing, WorkQueue } from '../apiserver/work-queue.js';
 import { EventRecorder } from './event-recorder.js';
 import type { Informer } from './informer.js';
 import { type PodState, SIZE_BYTES, stateOf } from './object-state.js';
 import { PODS } from './pods.js';
-import { requeueing } from './requeue.js';
 import { BINDING_BACKOFF } from './timing.js';
 
 interface SchedulerParts {

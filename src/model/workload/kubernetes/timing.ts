@@ -34,9 +34,7 @@ export const CLIENT_LIMITS = {
 /** Workers of the controllers. Source: each controller's config/v1alpha1/defaults.go. */
 export const WORKERS = { deployments: 5, replicaSets: 5, endpoints: 5, jobs: 5, garbageCollector: 20 } as const;
 
-/** An object that could not be synchronised comes back after 5 ms, and after twice as long each further time. */
-export const REQUEUE = { firstUs: 5_000, maxUs: 1_000_000_000 } as const;
-/** The same for a pod that could not be bound. Source: scheduler/apis/config/v1/defaults.go (PodInitialBackoffSeconds). */
+/** The pauses before a pod that could not be bound is tried again. Source: scheduler/apis/config/v1/defaults.go (PodInitialBackoffSeconds). */
 export const BINDING_BACKOFF = { firstUs: 1_000_000, maxUs: 10_000_000 } as const;
 
 /**

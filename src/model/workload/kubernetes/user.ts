@@ -3,11 +3,11 @@ import type { Answer, ApiCall } from '../apiserver/api-call.js';
 import type { ApiClient } from '../apiserver/api-client.js';
 import { CLIENT_LIST_LIMIT } from '../apiserver/timing.js';
 import type { WorkloadEnv } from '../workload.js';
-import { type DeploymentState, type JobState, SIZE_BYTES } from './object-state.js';
-import { NAMESPACES } from './objects-at-start.js';
+import { type DeploymentState, type JobState, SIZE_BYTES, stateOf } from './object-state.js';
+import { NAMESPACES, standingName } from './objects-at-start.js';
 import { createPod, deletePod } from './pods.js';
 
-export interface ChurnOptions {
+interface ChurnOptions {
   readonly podsPerSec: number | undefined;
   /** Lists of all pods. */
   readonly podListsPerSec: number | undefined;
@@ -94,7 +94,7 @@ function* listPods({ apiserver }: ApiCall): Process<Answer> {
 }
 
 /** Creates a Deployment, and a Service before it. */
-export function* createDeployment(
+function* createDeployment(
   client: ApiClient,
   name: string,
   { replicas, hasService }: { readonly replicas: number; readonly hasService: boolean },
@@ -105,4 +105,35 @@ export function* createDeployment(
   const status = { observed: 0, replicas: 0, updated: 0, ready: 0 };
   const state: DeploymentState = { template: 1, replicas, revision: 0, status };
   yield* client.insist((call) => call.create('deployments', { name, state, sizeBytes: SIZE_BYTES.deployment(state) }));
+}
+
+/** Gives all standing Deployments a new template at once, and reports how long it takes until only new pods run. */
+export function rollOut(env: WorkloadEnv, client: ApiClient, deployments: number): void {
+  const startUs = env.simulator.nowUs;
+  const left = new Set(Array.from({ length: deployments }, (_, i) => `/registry/deployments/${standingName(i)}`));
+  env.atEnd(() => env.report('rollout_left', 'count', left.size));
+  client.apiserver.listen('deployments', ({ type, kv }) => {
+    if (type === 'delete' || !left.has(kv.key)) return;
+    const { template, replicas, status } = stateOf<DeploymentState>(kv);
+    const isDone =
+      template > 1 &&
+      status.observed === template &&
+      status.updated === replicas &&
+      status.replicas === replicas &&
+      status.ready === replicas;
+    if (!isDone) return;
+    left.delete(kv.key);
+    if (left.size > 0) return;
+    env.report('rollout', 's', (env.simulator.nowUs - startUs) / 1e6);
+    env.note('every Deployment runs its new version');
+  });
+  const update = (number: number): Process<unknown> =>
+    client.insist((call) =>
+      call.update<DeploymentState>('deployments', standingName(number), {
+        change: (state) => ({ ...state, template: state.template + 1 }),
+        sizeOf: SIZE_BYTES.deployment,
+      }),
+    );
+  env.note(`${deployments} Deployments get a new version`);
+  for (let i = 0; i < deployments; i++) spawn(update(i));
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { EventCorrelator } from '../../../src/model/workload/kubernetes/event-correlator.js';
+import { EventCorrelator } from '../../../src/model/workload/kubernetes/event-recorder.js';
 
 /** What becomes of `count` events of one reason about one object, all at once. */
 function send(correlator: EventCorrelator, count: number, nowUs = 0, about = 'web'): string[] {
