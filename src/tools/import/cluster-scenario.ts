@@ -1,8 +1,6 @@
 import { apiserverRate, apiserverStreams } from './facts/apiserver-requests.js';
-import { databaseOf } from './facts/database.js';
-import { copyCosts } from './facts/defragmentation.js';
-import { diskOf, diskWithPhases } from './facts/disk.js';
-import { testedDisk } from './facts/disk-test.js';
+import { copyCosts, databaseOf } from './facts/database.js';
+import { diskOf, diskWithPhases, testedDisk } from './facts/disk.js';
 import { flagsOf } from './facts/flags.js';
 import { leaderOf } from './facts/leader.js';
 import { linksOf } from './facts/links.js';

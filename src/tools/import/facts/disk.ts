@@ -1,11 +1,14 @@
+import { basename } from 'node:path';
 import { sum } from 'd3-array';
 import type { HistogramBucket } from '../../../engine/index.js';
 import { median } from '../../../run/sweep/statistics.js';
 import { measuredDisk } from '../../../scenario/disks.js';
+import { durationText } from '../../../words/duration.js';
 import type { MeasuredMember } from '../members.js';
 import { type Noted, noted } from '../noted.js';
-import { type DiskHistory, type DiskStep, type Reading, readingsOf } from '../reading.js';
+import { type DiskHistory, type DiskStep, type DiskTest, type Reading, readingsOf } from '../reading.js';
 import { Samples } from '../samples.js';
+import { memberCalled } from '../table-names.js';
 
 export const FSYNC = 'etcd_disk_wal_fsync_duration_seconds';
 
@@ -101,3 +104,27 @@ function fsyncsIn(steps: readonly DiskStep[]): readonly HistogramBucket[] {
 
 const inSec = (seconds: number): string => `${Math.max(Math.round(seconds), 1)}s`;
 const inMs = (seconds: number): string => `${Number((seconds * 1000).toPrecision(2))} ms`;
+
+/** The member that a test is about, by the name of its host, job or file; undefined if it may be any. */
+export function testedMember(
+  { names, source }: DiskTest,
+  members: readonly MeasuredMember[],
+): MeasuredMember | undefined {
+  const byName = names.map((name) => memberCalled(name, members)).find((member) => member !== undefined);
+  return byName ?? members.find(({ name }) => basename(source).includes(name));
+}
+
+/** The disk of a member as a test saw it: its own, or one that may be any member's. */
+export function testedDisk(
+  member: MeasuredMember,
+  members: readonly MeasuredMember[],
+  readings: readonly Reading[],
+): Noted | undefined {
+  const tests = readingsOf(readings, 'disk-test');
+  const test =
+    tests.find((each) => testedMember(each, members) === member) ??
+    tests.find((each) => testedMember(each, members) === undefined);
+  if (test === undefined) return undefined;
+  const mean = `${durationText(test.meanUs)} on average`;
+  return noted(measuredDisk(test.fsyncs, 'virtual-disk'), `${test.source}: fdatasync took ${mean}`);
+}

@@ -1,4 +1,8 @@
+import { millisecondsText } from '../../../../words/duration.js';
+import { percentText } from '../../../../words/number.js';
 import { type ClusterVitals, type MemberVitals, sumOf } from '../vitals.js';
+import type { Cause } from './cause.js';
+import { standstillOf } from './standstill.js';
 
 /** Go lets one task run for so long while others wait. Source: Go, runtime/proc.go: forcePreemptNS. */
 const SLICE_MS = 10;
@@ -17,7 +21,7 @@ const BATCH = 2.5;
 const FREE = 0.3;
 
 /** How long requests wait for the processors of the busiest member, as in a queue with one server. */
-export function cpuWaitMs({ members }: ClusterVitals): number {
+function cpuWaitMs({ members }: ClusterVitals): number {
   const share = Math.min(Math.max(...members.map(({ cpuShare }) => cpuShare)), 0.99);
   return (SLICE_MS * share) / (1 - share);
 }
@@ -39,7 +43,48 @@ function isBatching({ fsync, writes, seconds }: MemberVitals): boolean {
 }
 
 /** The share of the members' processor time that goes into long answers. */
-export function answersShare({ members }: ClusterVitals): number {
+function answersShare({ members }: ClusterVitals): number {
   const cpuSec = sumOf(members, (member) => member.cpuSec);
   return cpuSec === 0 ? 0 : Math.min((sumOf(members, ({ sentBytes }) => sentBytes) * SEC_PER_BYTE) / cpuSec, 1);
 }
+
+/** Below this, something else needs most of the time. */
+const MUCH = 0.3;
+
+export const largeLists: Cause = {
+  name: 'large-lists',
+  find(cluster, unexplainedMs) {
+    const { members, seconds } = cluster;
+    if (answersShare(cluster) < MUCH) return undefined;
+    const megabytes = sumOf(members, ({ sentBytes }) => sentBytes) / seconds / 1e6;
+    return {
+      waitMs: Math.max(cpuWaitMs(cluster), unexplainedMs),
+      what: 'Clients read very much at once, and everybody else waits for a processor.',
+      evidence: [
+        `Members send ${Math.round(megabytes)} MB per second to clients (etcd_network_client_grpc_sent_bytes_total).`,
+        `The busiest one uses ${percentText(Math.max(...members.map(({ cpuShare }) => cpuShare)))} of its cores (process_cpu_seconds_total).`,
+      ],
+      helps: 'Find the client that lists everything. It should watch for changes instead, or list less often.',
+    };
+  },
+};
+
+export const busyCpu: Cause = {
+  name: 'busy-cpu',
+  find(cluster, unexplainedMs) {
+    // Requests to a member that stands still pile up, too.
+    if (largeLists.find(cluster, unexplainedMs) !== undefined || standstillOf(cluster) !== undefined) return undefined;
+    const { members } = cluster;
+    const slowMs = isSlowInMemory(cluster) ? unexplainedMs : 0;
+    const pending = sumOf(members, (member) => member.pending);
+    return {
+      waitMs: Math.max(cpuWaitMs(cluster), slowMs),
+      what: 'The members wait for processors: their cores are busy, or their CPU limit is too low.',
+      evidence: [
+        `Requests take some ${millisecondsText(slowMs)} longer than disks and network explain: ${Math.round(pending)} writes were under way at a time (etcd_server_proposals_pending).`,
+        `The busiest member uses ${percentText(Math.max(...members.map(({ cpuShare }) => cpuShare)))} of the cores that it sees; other programs or a limit may take the rest.`,
+      ],
+      helps: 'Raise the CPU limit of etcd, or move other programs to other machines.',
+    };
+  },
+};

@@ -1,6 +1,6 @@
 import { millisecondsText } from '../../../../words/duration.js';
 import type { ClusterVitals, MemberVitals } from '../vitals.js';
-import type { Finding } from './cause.js';
+import type { Cause, Finding } from './cause.js';
 import { standstillOf } from './standstill.js';
 
 /** If requests wait so many times longer than a usual fsync takes, a few very slow ones are the reason. */
@@ -9,7 +9,7 @@ const CHANGING = 20;
 /** Source: etcd's FAQ wants 99 % of all fsyncs below 10 ms. */
 const GOOD_MS = 10;
 
-export interface SlowDisk {
+interface SlowDisk {
   readonly member: MemberVitals;
   readonly isLeader: boolean;
   readonly isAll: boolean;
@@ -24,7 +24,7 @@ export interface SlowDisk {
  *
  * What slows down the fsyncs of all members alike, although most of them are fast, is no disk: they wait for processors.
  */
-export function slowestDisk(cluster: ClusterVitals): SlowDisk | undefined {
+function slowestDisk(cluster: ClusterVitals): SlowDisk | undefined {
   const { members, leader } = cluster;
   const still = standstillOf(cluster)?.member;
   const sorted = members.filter((each) => each !== still).sort((a, b) => b.fsync.waitMs - a.fsync.waitMs);
@@ -39,7 +39,7 @@ export function slowestDisk(cluster: ClusterVitals): SlowDisk | undefined {
   return { member, isLeader, isAll, isChanging, waitMs: member.fsync.waitMs - usualMs };
 }
 
-export function evidenceOf({ members }: ClusterVitals, { member, isChanging }: SlowDisk): Finding['evidence'] {
+function evidenceOf({ members }: ClusterVitals, { member, isChanging }: SlowDisk): Finding['evidence'] {
   const { meanMs, medianMs, longestMs } = member.fsync;
   const others = members
     .filter((other) => other !== member)
@@ -55,3 +55,50 @@ export function evidenceOf({ members }: ClusterVitals, { member, isChanging }: S
       : []),
   ];
 }
+
+export const slowLeaderDisk: Cause = {
+  name: 'slow-leader-disk',
+  find(cluster) {
+    const disk = slowestDisk(cluster);
+    if (disk === undefined || !disk.isLeader || disk.isChanging) return undefined;
+    return {
+      waitMs: disk.waitMs,
+      what: disk.isAll
+        ? 'The disks of all members are slow, and every write waits for two of them.'
+        : `The disk of the leader, ${disk.member.name}, is slow, and every write waits for it.`,
+      evidence: evidenceOf(cluster, disk),
+      helps: disk.isAll
+        ? 'Give the members disks with faster fsyncs, such as SSDs of their own.'
+        : 'Hand leadership to a member with a good disk (etcdctl move-leader), then replace the disk.',
+    };
+  },
+};
+
+export const slowFollowerDisk: Cause = {
+  name: 'slow-follower-disk',
+  find(cluster) {
+    const disk = slowestDisk(cluster);
+    if (disk === undefined || disk.isLeader || disk.isChanging) return undefined;
+    return {
+      waitMs: disk.waitMs,
+      what: `The disk of a follower, ${disk.member.name}, is slow. Only the clients that are connected to it wait.`,
+      evidence: evidenceOf(cluster, disk),
+      helps: 'Replace the disk. Until then, take the member out of the endpoints of your clients.',
+    };
+  },
+};
+
+export const noisyNeighbour: Cause = {
+  name: 'noisy-neighbour',
+  find(cluster) {
+    const disk = slowestDisk(cluster);
+    if (disk === undefined || !disk.isChanging) return undefined;
+    return {
+      waitMs: disk.waitMs,
+      what: `The disk of ${disk.member.name} is good most of the time, and very slow at others.`,
+      evidence: evidenceOf(cluster, disk),
+      helps:
+        'Look for what else writes to it: backups, logs, other virtual machines, or the burst credits of a volume.',
+    };
+  },
+};

@@ -3,7 +3,7 @@ import { sumOf } from '../vitals.js';
 import { type Cause, FAILED_MS } from './cause.js';
 import { isSlowInMemory } from './cpu.js';
 import { majorityTripMs } from './distance.js';
-import { changesOf, leaderlessShare, shortElectionTimeout } from './short-election-timeout.js';
+import { changesOf, leaderlessShare, shortElectionTimeout } from './elections.js';
 import { standstillOf } from './standstill.js';
 
 export const lossyNetwork: Cause = {

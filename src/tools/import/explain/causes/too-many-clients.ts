@@ -1,6 +1,6 @@
 import { sumOf } from '../vitals.js';
 import { type Cause, FAILED_MS } from './cause.js';
-import { fullQuota } from './full-quota.js';
+import { fullQuota } from './database.js';
 
 export const tooManyClients: Cause = {
   name: 'too-many-clients',

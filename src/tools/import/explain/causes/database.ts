@@ -1,0 +1,69 @@
+import { millisecondsText } from '../../../../words/duration.js';
+import { percentText } from '../../../../words/number.js';
+import { type ClusterVitals, sumOf } from '../vitals.js';
+import { type Cause, FAILED_MS } from './cause.js';
+
+/** Writes are refused until someone makes room, even if the file is a little below the quota. */
+const FULL = 0.98;
+
+export const fullQuota: Cause = {
+  name: 'full-quota',
+  find({ members }) {
+    const fullest = [...members].sort((a, b) => b.databaseBytes / b.quotaBytes - a.databaseBytes / a.quotaBytes)[0]!;
+    if (fullest.quotaBytes <= 0 || fullest.databaseBytes < FULL * fullest.quotaBytes) return undefined;
+    const refused = sumOf(members, (member) => member.refused);
+    const share =
+      refused /
+      Math.max(
+        sumOf(members, ({ requests }) => requests),
+        1,
+      );
+    return {
+      // Even if nobody has tried to write yet.
+      waitMs: Math.max(share, 0.1) * FAILED_MS,
+      what: `The database of ${fullest.name} is full, so etcd refuses all writes.`,
+      evidence: [
+        `It has ${percentText(fullest.databaseBytes / fullest.quotaBytes)} of its quota (etcd_mvcc_db_total_size_in_bytes).`,
+        ...(refused > 0 ? [`Members refused ${refused} requests (ResourceExhausted).`] : []),
+      ],
+      helps: 'Delete what fills it, compact, defragment every member, and end the alarm, in this order.',
+    };
+  },
+};
+
+export const defragmentation: Cause = {
+  name: 'defragmentation',
+  find({ members, size }: ClusterVitals) {
+    const longest = [...members].sort((a, b) => b.defragmentation.waitMs - a.defragmentation.waitMs)[0]!;
+    const { count, meanMs, waitMs } = longest.defragmentation;
+    if (count === 0) return undefined;
+    const times = count === 1 ? 'once' : `${count} times`;
+    return {
+      // Only those requests wait that come during a defragmentation. Those to other members need the leader.
+      waitMs: (waitMs - meanMs) * (longest.isLeader ? 1 : 1 / size),
+      what: `${longest.name} was defragmented, and answers nothing meanwhile.`,
+      evidence: [
+        `That happened ${times} and took ${millisecondsText(meanMs)} (etcd_disk_backend_defrag_duration_seconds).`,
+        ...(longest.slowRequests > 0 ? [`${longest.slowRequests} of its requests were slow.`] : []),
+      ],
+      helps: 'Defragment rarely, one member after the other, and the leader last, after it has handed over its role.',
+    };
+  },
+};
+
+export const compaction: Cause = {
+  name: 'compaction',
+  find({ members, size }) {
+    const longest = [...members].sort((a, b) => b.compaction.waitMs - a.compaction.waitMs)[0]!;
+    const { count, meanMs, p99Ms, waitMs } = longest.compaction;
+    if (count === 0) return undefined;
+    return {
+      waitMs: (waitMs - meanMs) * (longest.isLeader ? 1 : 1 / size),
+      what: `Compactions hold up the requests to ${longest.name}.`,
+      evidence: [
+        `They held its database ${count} times, for up to ${millisecondsText(p99Ms)} (etcd_debugging_mvcc_db_compaction_pause_duration_milliseconds).`,
+      ],
+      helps: 'Compact more often, so that each compaction has less to do.',
+    };
+  },
+};
