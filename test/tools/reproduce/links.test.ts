@@ -1,8 +1,7 @@
 // @module-tag long
 import { expect, test } from 'vitest';
 import { runSuite, shippedScenario } from '../../../src/tools/reproduce/runner.js';
-import { probe } from '../../../src/tools/reproduce/suites/link-metrics.js';
-import { erlangB, links } from '../../../src/tools/reproduce/suites/links.js';
+import { erlangB, links, probe } from '../../../src/tools/reproduce/suites/links.js';
 
 test("Erlang's B: a printed table's values", () => {
   expect(erlangB(1, 1)).toBeCloseTo(0.5, 9);
