@@ -39,7 +39,8 @@ export class StartingComponent {
   private readonly parts: ComponentParts;
   private readonly steps: ProgramSteps;
   private readonly record: CallObserver;
-  private machine: Machine | undefined;
+  /** The present process. */
+  private machine: Machine;
   private leader: Leader | undefined;
   private starts = 0;
   private isHandedOver = false;
@@ -48,6 +49,7 @@ export class StartingComponent {
     const { release, tally } = parts.apiserver;
     this.parts = parts;
     this.steps = release.recording.programs[parts.name];
+    this.machine = this.newMachine();
     this.record = {
       ended: (_, answer) => {
         if (answer === 'failed') tally.errors++;
@@ -55,10 +57,10 @@ export class StartingComponent {
     };
   }
 
-  /** Starts a process. */
+  /** Lets the present process begin. */
   start(): void {
     const { name, apiserver, leaderElection } = this.parts;
-    const machine = this.newMachine();
+    const { machine } = this;
     const program = new RecordedProgram({
       steps: this.steps,
       apiserver,
@@ -73,7 +75,7 @@ export class StartingComponent {
 
   /** Continues a process that has long been the leader, and only renews its lease. */
   goOn(): void {
-    const machine = this.newMachine();
+    const { machine } = this;
     const step = commandsOf(this.steps.chains['main']!.steps).find((each) => each.startsWith('elect '))!;
     const elector = this.elector(machine, leaseOf(step));
     elector.holdsAlready();
@@ -83,7 +85,7 @@ export class StartingComponent {
   /** From now on, no process is started. @returns the present one, if it leads; otherwise it ends */
   handOver(): Leader | undefined {
     this.isHandedOver = true;
-    if (this.leader === undefined) this.machine?.stop();
+    if (this.leader === undefined) this.machine.stop();
     return this.leader;
   }
 
@@ -106,7 +108,9 @@ export class StartingComponent {
     env.note(`the ${name.replace('-', ' ')} loses its lease and restarts`);
     machine.stop();
     yield* sleep(env.simulator, RESTART_US);
-    if (!this.isHandedOver) this.start();
+    if (this.isHandedOver) return;
+    this.machine = this.newMachine();
+    this.start();
   }
 
   private elector(machine: Machine, lease: Lease): LeaderElector {
@@ -117,7 +121,6 @@ export class StartingComponent {
     const { env, apiserver, cpuScale } = this.parts;
     const { index, release } = apiserver;
     const name = `kube-${this.parts.name}${++this.starts === 1 ? '' : `/${index + 1}/start-${this.starts}`}`;
-    this.machine = new Machine({ name, program: env.newProgram(index), cpuScale, release }, env.simulator);
-    return this.machine;
+    return new Machine({ name, program: env.newProgram(index), cpuScale, release }, env.simulator);
   }
 }

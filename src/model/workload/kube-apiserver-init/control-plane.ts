@@ -102,11 +102,11 @@ export class ControlPlane {
   /** One controller manager and one scheduler, beside the first apiserver. */
   private *controllers(apiserver: Apiserver, ready: Signal): Process {
     const manager = this.component('controller-manager', apiserver);
-    const scheduler = this.component('scheduler', apiserver);
     const accounts = new Set<string>();
     apiserver.listen('serviceaccounts', ({ kv }) => accounts.add(kv.key));
     yield* ready.wait();
     manager.start();
+    const scheduler = this.component('scheduler', apiserver);
     scheduler.start();
     if (this.config.leaderElection) {
       manager.reached.lease.whenFired(() => this.reached('kcm_lease'));
