@@ -27,6 +27,7 @@ client:
 
 workload:
   kind: kube-apiserver-init
+  version: "1.20"
   leader-election: true # controller manager and scheduler take their leases first
 
 stop:

@@ -34,6 +34,7 @@ client:
 
 workload:
   kind: kube-apiserver-init
+  version: "1.20"
   leader-election: false # local-up-cluster.sh turns it off for controller manager and scheduler
   local-steps: 1s # the script's own first steps, which touch no etcd: certificates, configuration files
 
