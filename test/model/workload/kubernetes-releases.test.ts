@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import type { ApiObject } from '../../../src/model/workload/apiserver/api-call.js';
+import type { PodState } from '../../../src/model/workload/kubernetes/object-state.js';
 import { runScenario } from '../../../src/run/index.js';
 import { OPTIONS, resolved } from '../../run/scenarios.js';
 
@@ -75,6 +77,60 @@ describe('a newer Kubernetes', () => {
     const updates = (version: string) =>
       run(version, { 'workload.jobs': '1/s', 'workload.job-duration': '3s' }).figure('etcd_requests: update jobs');
     expect(updates('1.34') - updates('1.20')).toBeCloseTo(1, 0);
+  });
+
+  it('has a new controller manager read its accounts before it makes pods, for longer if etcd is far', {
+    tags: 'long',
+  }, () => {
+    const firstPodAfterUs = (delay: string): number => {
+      const { history } = run('1.36', {
+        cluster: '{members: 3, leader: m1, disk: ssd, topology: stacked, apiservers: 3}',
+        'network.members.egress.delay': delay,
+        workload: '{kind: kubernetes, nodes: 3, pods: 1/s, pod-lifetime: 1s}',
+        faults:
+          '[{at: 1s, action: power-off, target: m1, for: 1s}, {at: 1s, action: power-off, target: m2, for: 1s}, {at: 1s, action: power-off, target: m3, for: 1s}]',
+        'stop.after': '55s',
+      });
+      const keyOf = ({ request }: (typeof history)[number]): string =>
+        request.kind === 'txn' ? request.compares[0]!.key : 'key' in request ? request.key : '';
+      const account = history.find(
+        (each) => each.request.kind === 'range' && keyOf(each).startsWith('/registry/serviceaccounts/kube-system/'),
+      )!;
+      const pod = history.find(
+        (each) =>
+          each.invokedUs > account.invokedUs &&
+          each.request.kind === 'txn' &&
+          keyOf(each).startsWith('/registry/replicasets/'),
+      )!;
+      return pod.invokedUs - account.invokedUs;
+    };
+    // Some fifty reads: near, the last twenty wait for the rate limit; far, each takes its round trips.
+    const nearUs = firstPodAfterUs('0ms');
+    expect(nearUs).toBeGreaterThan(800_000);
+    expect(nearUs).toBeLessThan(2_000_000);
+    expect(firstPodAfterUs('30ms')).toBeGreaterThan(3_000_000);
+  });
+
+  it('never takes the status of a pod back, even if its writes fail', { tags: 'long' }, () => {
+    const { history, figure } = run('1.36', {
+      'workload.pods': '2/s',
+      'workload.replicas': '0',
+      'workload.pod-lifetime': '30s',
+      'workload.nodes': '3',
+      faults: '[{at: 1s, action: partition, target: m2, from: peers, for: 20s}]',
+      'stop.after': '40s',
+    });
+    const running = new Set<string>();
+    const done = history.filter(({ outcome }) => outcome.kind === 'txn' && outcome.succeeded);
+    for (const { request } of done.sort((a, b) => a.returnedUs - b.returnedUs)) {
+      const put = request.kind === 'txn' ? request.success[0]! : undefined;
+      if (put?.kind !== 'put' || !put.key.startsWith('/registry/pods/')) continue;
+      const { phase } = (put.value as ApiObject<PodState>).state;
+      if (running.has(put.key)) expect(phase).toBe('running');
+      if (phase === 'running') running.add(put.key);
+    }
+    expect(figure('api_calls_failed')).toBeGreaterThan(10);
+    expect(running.size).toBeGreaterThan(50);
   });
 
   it('starts from nothing', () => {
