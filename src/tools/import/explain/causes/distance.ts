@@ -2,7 +2,6 @@ import { median } from '../../../../run/sweep/statistics.js';
 import { millisecondsText } from '../../../../words/duration.js';
 import type { ClusterVitals, MemberVitals } from '../vitals.js';
 import type { Cause } from './cause.js';
-import { standstillOf } from './standstill.js';
 
 /** The round trip that every write takes: from the leader to the nearest members that are a majority with it. */
 export function majorityTripMs({ leader, members, size }: ClusterVitals): number {
@@ -49,27 +48,6 @@ export const distantMembers: Cause = {
       what: `The members are far apart: every write takes at least ${millisecondsText(tripMs)} for a round trip.`,
       evidence: [`That is the way to a majority and back (etcd_network_peer_round_trip_time_seconds).`],
       helps: 'Put a majority of the members close to each other, or send requests to the leader only.',
-    };
-  },
-};
-
-export const farMember: Cause = {
-  name: 'far-member',
-  find(cluster) {
-    const far = farMemberOf(cluster);
-    if (far === undefined || far.member.keepsWaiting || far.member === standstillOf(cluster)?.member) return undefined;
-    const { member, tripMs, usualMs } = far;
-    return {
-      waitMs: tripMs,
-      what: member.isLeader
-        ? `The leader, ${member.name}, is far from all others, and every write waits for the way to one of them.`
-        : `${member.name} is far from all others. Only the clients that are connected to it wait.`,
-      evidence: [
-        `A packet takes ${millisecondsText(tripMs)} from there to the nearest member and back, and ${millisecondsText(usualMs)} between the others (etcd_network_peer_round_trip_time_seconds).`,
-      ],
-      helps: member.isLeader
-        ? 'Hand leadership to a member that is close to another one (etcdctl move-leader).'
-        : 'If it should be close, look at its network (mtr). Otherwise send requests to the other members.',
     };
   },
 };

@@ -1,0 +1,25 @@
+import { millisecondsText } from '../../../../words/duration.js';
+import type { Cause } from './cause.js';
+import { farMemberOf } from './distance.js';
+import { standstillOf } from './standstill.js';
+
+export const farMember: Cause = {
+  name: 'far-member',
+  find(cluster) {
+    const far = farMemberOf(cluster);
+    if (far === undefined || far.member.keepsWaiting || far.member === standstillOf(cluster)?.member) return undefined;
+    const { member, tripMs, usualMs } = far;
+    return {
+      waitMs: tripMs,
+      what: member.isLeader
+        ? `The leader, ${member.name}, is far from all others, and every write waits for the way to one of them.`
+        : `${member.name} is far from all others. Only the clients that are connected to it wait.`,
+      evidence: [
+        `A packet takes ${millisecondsText(tripMs)} from there to the nearest member and back, and ${millisecondsText(usualMs)} between the others (etcd_network_peer_round_trip_time_seconds).`,
+      ],
+      helps: member.isLeader
+        ? 'Hand leadership to a member that is close to another one (etcdctl move-leader).'
+        : 'If it should be close, look at its network (mtr). Otherwise send requests to the other members.',
+    };
+  },
+};
