@@ -72,8 +72,11 @@ describe.skipIf(CHROMIUM === undefined)('sharing in Chromium', () => {
     await page.keyboard.press('Tab');
     const link = new URL(await copied(page, 'Copy a link to this run'));
     expect(link.href).toMatch(/^https:\/\/example\.org\/sim\/#\/run\/2/);
+    await page.getByText(/pairs of runs$/).waitFor();
     const picture = await readFile(await saved(page, 'As one picture'));
     expect([picture.toString('latin1', 1, 4), picture.readUInt32BE(16)]).toEqual(['PNG', 2400]);
+    await page.emulateMedia({ colorScheme: 'dark' });
+    expect(picture.equals(await readFile(await saved(page, 'As one picture')))).toBe(true);
 
     for (const where of [{ file }, { hash: link.hash }]) {
       const reader = await open(browser, where);

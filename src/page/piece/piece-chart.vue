@@ -1,10 +1,11 @@
 <script setup lang="ts">
-import { computed, onBeforeUnmount, onMounted, ref, useTemplateRef } from 'vue';
+import { computed } from 'vue';
 import { differingWords } from '../../explain/sentence/comparison.js';
 import { type Chart, calmLimit } from '../charts/chart.js';
 import ChartPlot from '../charts/chart-plot.vue';
 import { MARGIN } from '../charts/draw.js';
 import { lengthS } from '../charts/time.js';
+import { useBox } from '../cluster/box.js';
 import { memberTextColor } from '../member-color.js';
 import { session } from '../session.js';
 
@@ -27,13 +28,7 @@ const limit = computed<number>((before) =>
 
 /** The size for which the chart's labels are made, px. In a larger frame, all of it is enlarged. */
 const USUAL = { width: 860, height: 240 };
-const room = useTemplateRef('room');
-const size = ref({ width: 0, height: 0 });
-const observer = new ResizeObserver(([entry]) => {
-  size.value = { width: entry!.contentRect.width, height: entry!.contentRect.height };
-});
-onMounted(() => observer.observe(room.value!));
-onBeforeUnmount(() => observer.disconnect());
+const size = useBox('room');
 const zoom = computed(() => Math.max(1, Math.min(size.value.width / USUAL.width, size.value.height / USUAL.height)));
 
 const sized = computed((): Chart => {

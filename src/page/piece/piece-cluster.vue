@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, onBeforeUnmount, onMounted, ref, useTemplateRef } from 'vue';
+import { computed, onBeforeUnmount, onMounted, useTemplateRef } from 'vue';
 import { unbroken } from '../../words/number.js';
 import { lengthS } from '../charts/time.js';
 import { onKey } from '../cluster/keys.js';
@@ -15,22 +15,8 @@ const recording = computed(() => session.run.value!.recording);
 const happened = computed(() => runStory.value.findLast(({ atUs }) => atUs <= nowUs.value)?.text ?? '');
 const menu = useTemplateRef('menu');
 
-/** The stage is laid out for about this size, px, and then scaled to the room that there is. */
-const USUAL = { width: 600, height: 300 };
-const room = useTemplateRef('room');
-const widthPx = ref(USUAL.width);
-const observer = new ResizeObserver(([entry]) => {
-  const { width, height } = entry!.contentRect;
-  widthPx.value = Math.round(Math.min(width, Math.max(USUAL.width, (USUAL.height * width) / height), 760));
-});
-onMounted(() => {
-  observer.observe(room.value!);
-  addEventListener('keydown', onKey);
-});
-onBeforeUnmount(() => {
-  observer.disconnect();
-  removeEventListener('keydown', onKey);
-});
+onMounted(() => addEventListener('keydown', onKey));
+onBeforeUnmount(() => removeEventListener('keydown', onKey));
 
 function seek({ target }: Event): void {
   player.seek(recording.value.startUs + (target as HTMLInputElement).valueAsNumber * 1e6);
@@ -38,8 +24,8 @@ function seek({ target }: Event): void {
 </script>
 
 <template>
-  <div ref="room" class="room">
-    <StagePicture class="stage" :style="{ width: `${widthPx}px` }" @pick="(member, beside) => menu?.open(member, beside)" />
+  <div class="room">
+    <StagePicture fills class="stage" @pick="(member, beside) => menu?.open(member, beside)" />
   </div>
   <p class="happened" :aria-live="isPlaying ? 'off' : 'polite'">{{ unbroken(happened) }}</p>
   <div class="controls">
@@ -66,16 +52,9 @@ function seek({ target }: Event): void {
   min-height: 190px;
   margin: 0.4em 0;
 }
-/* It only says for which width the drawing is laid out. The drawing itself fills the room. */
-.stage {
-  max-height: 0;
-  min-height: 0 !important;
-}
-.stage :deep(svg[data-stage]) {
+.room .stage {
   position: absolute;
   inset: 0;
-  width: 100%;
-  height: 100%;
 }
 .happened {
   min-height: 1.4em;

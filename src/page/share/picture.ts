@@ -101,12 +101,12 @@ async function shortLink(atS: number): Promise<string | undefined> {
 /** A cluster of its own, out of sight, so that the picture is the same on every screen and whatever the page shows. */
 async function hiddenStage(scale: number): Promise<{ image(): Promise<HTMLImageElement>; remove(): void }> {
   const host = document.createElement('div');
-  host.style.cssText = `position: fixed; top: 0; left: -9999px; width: ${STAGE.width}px`;
+  host.style.cssText = `position: fixed; top: 0; left: -9999px; width: ${STAGE.width}px; height: ${STAGE.height}px`;
   host.inert = true;
   document.body.append(host);
-  const app = createApp(StagePicture);
+  const app = createApp(StagePicture, { fills: true });
   app.mount(host);
-  // It has measured its width after one frame.
+  // It has measured its size after one frame.
   await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
   const rules = document.createElementNS('http://www.w3.org/2000/svg', 'style');
   rules.textContent = pageRules();
@@ -117,7 +117,8 @@ async function hiddenStage(scale: number): Promise<{ image(): Promise<HTMLImageE
       svg.setAttribute('viewBox', `${-BLEED} ${-BLEED} ${width + 2 * BLEED} ${height + 2 * BLEED}`);
       svg.setAttribute('width', String((STAGE.width + 2 * BLEED) * scale));
       svg.setAttribute('height', String((STAGE.height + 2 * BLEED) * scale));
-      svg.setAttribute('style', "color-scheme: light; font-family: 'Inter Variable', sans-serif");
+      svg.setAttribute('data-theme', 'light');
+      svg.setAttribute('style', "font-family: 'Inter Variable', sans-serif");
       svg.prepend(rules);
       return imageOf(new XMLSerializer().serializeToString(svg));
     },
