@@ -135,7 +135,8 @@ li a {
     margin-top: 0;
   }
   /* One question and the way to the others: the rest of the screen is for the answer. */
-  .questions > a:not([aria-current]) {
+  .questions > a:not([aria-current]),
+  .questions > a[aria-current] ~ details summary span {
     display: none;
   }
 }
