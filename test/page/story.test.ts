@@ -18,7 +18,7 @@ allow-quorum-loss: true
 stop: { after: ${after} }
 `);
   const story = storyOf(recording);
-  return { recording, story, slides: slidesOf(recording, story, 'The end.') };
+  return { recording, story, slides: slidesOf(recording, story, { ending: 'The end.', travelUs: 20_000 }) };
 }
 
 const CRASH = '{ at: 2s, action: crash, target: m1 }';
@@ -28,7 +28,7 @@ describe('the story of a run', () => {
     const { recording, slides } = told(CRASH);
     const textAt = (kind: string) => {
       const { atUs } = recording.moments.find((moment) => moment.kind === kind && moment.atUs > recording.startUs)!;
-      return slides.find((slide) => slide.atUs >= atUs && slide.atUs < atUs + 2000)?.text;
+      return slides.find((slide) => slide.atUs >= atUs && slide.atUs < atUs + 12_000)?.text;
     };
     expect(textAt('fault-struck')).toMatch(/m1.*killed/);
     expect(textAt('campaigned')).toMatch(/heard nothing from m1/);

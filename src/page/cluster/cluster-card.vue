@@ -104,5 +104,16 @@ h2 {
   .time {
     display: none;
   }
+  .full {
+    gap: 0;
+    padding: 0 7px;
+    font-size: 0;
+  }
+  .ways {
+    gap: 8px;
+  }
+  .card h2 {
+    gap: 0 6px;
+  }
 }
 </style>

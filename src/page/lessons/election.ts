@@ -93,7 +93,7 @@ export const election: ScenarioLesson = {
       },
     },
     {
-      atUs: electedUs,
+      atUs: (run) => (electedUs(run) ?? Number.NaN) + 15_000,
       text: (run) =>
         `Two votes out of three are a *majority*, so ${newLeader(run)} leads. Nobody else can win this term: there are not enough votes left.`,
     },

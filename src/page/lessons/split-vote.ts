@@ -102,5 +102,5 @@ function secondCandidate(run: JudgedRun) {
 /** When both refusals are on their way: the later one has just left. */
 function bothRefuseUs(run: JudgedRun): number {
   const { atUs: afterUs = Number.NaN, member: to = '' } = secondCandidate(run) ?? {};
-  return (halfWayUs(run.recording, { type: 'MsgVoteResp', afterUs, to }) ?? Number.NaN) - 9000;
+  return (halfWayUs(run.recording, { type: 'MsgVoteResp', afterUs, to }) ?? Number.NaN) - 12_000;
 }

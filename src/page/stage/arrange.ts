@@ -39,7 +39,8 @@ export function zoomFor({ cluster, network }: ResolvedScenario, { width, height 
         : { width: 540, height: 260 };
   const zoom = Math.min(width / least.width, height / least.height);
   // A phone has a layout of its own if it stands upright, and too little height if it lies on its side.
-  return width < NARROW ? Math.min(1, height / (count > 3 ? 430 : 340)) : zoom;
+  if (width >= NARROW) return zoom;
+  return count > 3 || needsRoom ? Math.min(1, height / 430) : Math.min(width / 300, height / 340);
 }
 
 function areEquallyFar({ members, clients, isStacked, roundTrip }: Cast): boolean {

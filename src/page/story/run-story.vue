@@ -4,7 +4,7 @@ import { violationArticle } from '../../explain/report/violation-article.js';
 import { headingForUs, playTo } from '../player.js';
 import { openedCounterexample } from '../report/opened.js';
 import { session } from '../session.js';
-import { presentVerdict, runStory } from '../shown-run.js';
+import { presentVerdict, runStory, ways } from '../shown-run.js';
 import { slidesOf } from './slides.js';
 import StoryFrame from './story-frame.vue';
 
@@ -14,9 +14,14 @@ const LONGEST_LEAD_US = 2_000_000;
 const run = computed(() => session.run.value!);
 const ending = computed(() => {
   const found = openedCounterexample.value;
-  return found === undefined ? presentVerdict.value!.answer : violationArticle(found).answer;
+  if (found === undefined) return presentVerdict.value!;
+  // The first sentence of a violation is the one for everybody.
+  const { answer = '', reason = '' } = violationArticle(found);
+  return { answer, reason: reason.split(/(?<=\.) /)[0] };
 });
-const slides = computed(() => slidesOf(run.value.recording, runStory.value, ending.value));
+const slides = computed(() =>
+  slidesOf(run.value.recording, runStory.value, { ending: ending.value.answer, travelUs: ways.value!.typicalUs }),
+);
 /** The story has no place of its own: it is where the player is, so that the reader can also play, or strike a member. */
 const place = computed(() =>
   Math.max(
@@ -47,7 +52,7 @@ function back(): void {
     @next="next"
     @back="back"
   >
-    <p class="reason">{{ isLast && !openedCounterexample ? presentVerdict?.reason : '' }}</p>
+    <p class="reason">{{ isLast ? ending.reason : '' }}</p>
   </StoryFrame>
 </template>
 

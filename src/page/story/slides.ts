@@ -21,28 +21,47 @@ const MOST_SENTENCES = 2;
  * Any run as a story: what happened in it, a moment at a time, and its result. Each slide is later than the one before.
  *
  * @param ending what the run has shown
+ * @param travelUs how long a message between members takes
  */
-export function slidesOf(recording: Recording, story: readonly Told[], ending: string): readonly Slide[] {
-  const moments: { atUs: number; texts: string[] }[] = [];
-  const told = [...withoutVainCampaigns(story), ...calmBefore(recording, story)].sort((a, b) => a.atUs - b.atUs);
-  for (const { atUs, text } of told) {
+export function slidesOf(
+  recording: Recording,
+  story: readonly Told[],
+  { ending, travelUs }: { readonly ending: string; readonly travelUs: number },
+): readonly Slide[] {
+  const moments: { atUs: number; texts: string[]; sends: boolean }[] = [];
+  // The last milestone of a workload is what the ending says, too.
+  const news = story.filter(
+    ({ atUs, moment }) => moment?.kind !== 'milestone-reached' || atUs < recording.endUs - AT_ONCE_US,
+  );
+  const told = [...withoutVainCampaigns(news), ...calmBefore(recording, story)].sort((a, b) => a.atUs - b.atUs);
+  for (const each of told) {
+    const { atUs, text } = each;
+    const sends = each.moment?.kind === 'campaigned' || isVote(each);
     const last = moments.at(-1);
     const joins =
       last !== undefined &&
       (atUs === last.atUs || (atUs - last.atUs < AT_ONCE_US && last.texts.length < MOST_SENTENCES));
-    if (joins) moments[moments.length - 1] = { atUs, texts: [...new Set([...last.texts, text])] };
-    else moments.push({ atUs, texts: [text] });
+    if (joins)
+      moments[moments.length - 1] = { atUs, texts: [...new Set([...last.texts, text])], sends: sends && last.sends };
+    else moments.push({ atUs, texts: [text], sends });
   }
   // A run often ends with what it waited for, or with what went wrong.
   const closing = moments.at(-1)?.atUs === recording.endUs ? moments.pop()!.texts : [];
-  return [...moments, { atUs: recording.endUs, texts: [...closing, ending] }].map(({ atUs, texts }) => ({
-    atUs,
-    text: texts.join(' '),
-  }));
+  const slides = moments.map(({ atUs, texts, sends }, i): Slide => {
+    // A question or a vote is best seen on its way.
+    const roomUs = (moments[i + 1]?.atUs ?? recording.endUs) - atUs;
+    return { atUs: atUs + (sends ? Math.floor(Math.min(travelUs, roomUs) / 2) : 0), text: texts.join(' ') };
+  });
+  return [...slides, { atUs: recording.endUs, text: [...closing, ending].join(' ') }];
+}
+
+/** Whether it is an answer to a member that asks for votes. Those are the only events without a moment that speak of votes. */
+function isVote({ moment, text }: Told): boolean {
+  return moment === undefined && /\bvote\b/.test(text);
 }
 
 /** Without a majority, members ask for votes until the run ends. The first times say it all. */
-function withoutVainCampaigns(story: readonly Told[]): readonly Slide[] {
+function withoutVainCampaigns(story: readonly Told[]): readonly Told[] {
   let campaigns = new Map<string, number>();
   let isRepeated = false;
   const winning = new Set(
@@ -57,7 +76,7 @@ function withoutVainCampaigns(story: readonly Told[]): readonly Slide[] {
       return !isRepeated;
     }
     // The answers to a campaign that is left out go with it.
-    if (moment === undefined) return !(isRepeated && /\bvote\b/.test(told.text));
+    if (moment === undefined) return !(isRepeated && isVote(told));
     if (moment.kind === 'became-leader' || moment.kind === 'fault-struck') campaigns = new Map();
     return true;
   });
@@ -74,9 +93,15 @@ function campaignBefore(story: readonly Told[], place: number, winner: string): 
 }
 
 /** The cluster just before its first fault, which is also where the rings are explained. */
-function calmBefore({ startUs, members, states }: Recording, story: readonly Told[]): readonly Slide[] {
+function calmBefore({ startUs, members, states }: Recording, story: readonly Told[]): readonly Told[] {
   const atUs = (story.find(({ moment }) => moment?.kind === 'fault-struck')?.atUs ?? startUs) - BEFORE_US;
   const leader = members.find((_, i) => ROLES[valueAt(states[i]!.role, atUs)] === 'leader');
   if (atUs <= startUs || leader === undefined || members.length === 1) return [];
-  return [{ atUs, text: `${leader} leads. Its heartbeats keep the rings of the others from running down.` }];
+  return [
+    {
+      atUs,
+      text: `${leader} leads. Its heartbeats keep the rings of the others from running down.`,
+      moment: undefined,
+    },
+  ];
 }

@@ -166,7 +166,7 @@ h1 {
   font-weight: 600;
 }
 .picture {
-  margin: 0.25em 0 0.45em;
+  margin: 0.25em 0 0.6em;
 }
 /* As high as the longest text, so that the picture never moves. */
 .words {
