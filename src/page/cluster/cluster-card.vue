@@ -57,8 +57,10 @@ onBeforeUnmount(() => removeEventListener('keydown', onKey));
 .card {
   scroll-margin: 112px 0 12px;
 }
-h2 {
-  flex-wrap: wrap;
+.card h2 {
+  container-type: inline-size;
+  gap: 6px;
+  white-space: nowrap;
   align-items: center;
   margin: -4px 0 4px;
 }
@@ -104,6 +106,9 @@ h2 {
   .time {
     display: none;
   }
+}
+/* The heading stays on one line, so that the stage does not jump when the speed changes. */
+@container (max-width: 470px) {
   .full {
     gap: 0;
     padding: 0 7px;
@@ -111,9 +116,6 @@ h2 {
   }
   .ways {
     gap: 8px;
-  }
-  .card h2 {
-    gap: 0 6px;
   }
 }
 </style>

@@ -146,6 +146,16 @@ nav {
 .dots .now {
   background: var(--ink);
 }
+/* The stage keeps the width that its large members need. */
+@media (max-width: 1200px) {
+  .lesson {
+    grid-template-columns: minmax(0, 1fr) minmax(0, 1.4fr);
+    column-gap: 28px;
+  }
+  h1 {
+    font-size: 22px;
+  }
+}
 @media (max-width: 860px) {
   .lesson {
     grid-template-columns: minmax(0, 1fr);

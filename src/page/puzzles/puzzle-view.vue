@@ -243,6 +243,16 @@ li svg {
   height: 340px;
   color: var(--soft);
 }
+/* The stage keeps the width that its large members need. */
+@media (max-width: 1200px) {
+  .puzzle {
+    grid-template-columns: minmax(0, 1fr) minmax(0, 1.4fr);
+    column-gap: 28px;
+  }
+  h1 {
+    font-size: 22px;
+  }
+}
 @media (max-width: 860px) {
   .puzzle {
     grid-template-columns: minmax(0, 1fr);

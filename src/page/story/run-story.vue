@@ -61,5 +61,9 @@ function back(): void {
   color: var(--soft);
   line-height: 1.3;
   text-wrap: balance;
+  overflow: hidden;
+  display: -webkit-box;
+  -webkit-box-orient: vertical;
+  -webkit-line-clamp: 4;
 }
 </style>
