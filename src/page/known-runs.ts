@@ -22,12 +22,14 @@ export interface WantedRun {
   readonly record: boolean;
 }
 
+type Figures = Pick<FinishedRun, 'result' | 'events'>;
+
 export interface Limits {
   readonly recordedBytes: number;
   readonly metricsBytes: number;
 }
 
-/** Room for dozens of runs like the first one of the page and for the metrics of thousands, which a phone can spare. */
+/** Room for a hundred runs like the first one of the page, each with its twenty more, which a phone can spare. */
 const LIMITS: Limits = { recordedBytes: 128e6, metricsBytes: 16e6 };
 
 /**
@@ -38,12 +40,13 @@ const LIMITS: Limits = { recordedBytes: 128e6, metricsBytes: 16e6 };
  */
 export class KnownRuns {
   private readonly recorded: LRUCache<string, FinishedRun>;
-  private readonly metrics: LRUCache<string, FinishedRun>;
+  /** All replications of a scenario share one key, which is longer than their metrics. */
+  private readonly metrics: LRUCache<string, Readonly<Record<number, Figures>>>;
 
   constructor({ recordedBytes, metricsBytes }: Limits = LIMITS) {
-    const sizeCalculation = (run: FinishedRun, key: string): number => bytesOf(run) + bytesOf(key);
-    this.recorded = new LRUCache({ maxSize: recordedBytes, sizeCalculation });
-    this.metrics = new LRUCache({ maxSize: metricsBytes, sizeCalculation });
+    const sizeCalculation = (kept: unknown, key: string): number => bytesOf(kept) + bytesOf(key);
+    this.recorded = new LRUCache<string, FinishedRun>({ maxSize: recordedBytes, sizeCalculation });
+    this.metrics = new LRUCache<string, Readonly<Record<number, Figures>>>({ maxSize: metricsBytes, sizeCalculation });
   }
 
   /** About how much memory they take. */
@@ -52,15 +55,23 @@ export class KnownRuns {
   }
 
   find(wanted: WantedRun): FinishedRun | undefined {
-    const run = (wanted.record ? this.recorded : this.metrics).get(keyOf(wanted));
-    return run && relabelled(run, wanted.scenario);
+    const { scenario, replication, record } = wanted;
+    if (record) {
+      const run = this.recorded.get(keyOf(wanted));
+      return run && relabelled(run, scenario);
+    }
+    const figures = this.metrics.get(keyOf({ scenario, replication: 0 }))?.[replication];
+    return (
+      figures && relabelled({ ...figures, kind: 'ran', settings: scenario.settings, recording: undefined }, scenario)
+    );
   }
 
   keep(wanted: WantedRun, run: FinishedRun): void {
-    const key = keyOf(wanted);
-    if (wanted.record) this.recorded.set(key, run);
-    const result = { ...run.result, members: [], series: [], timeline: [] };
-    this.metrics.set(key, { ...run, result, recording: undefined });
+    if (wanted.record) this.recorded.set(keyOf(wanted), run);
+    const { metrics, manifest } = run.result;
+    const result = { metrics, members: [], series: [], timeline: [], manifest: { ...manifest, scenario: null } };
+    const key = keyOf({ scenario: wanted.scenario, replication: 0 });
+    this.metrics.set(key, { ...this.metrics.get(key), [wanted.replication]: { result, events: run.events } });
   }
 }
 

@@ -41,6 +41,15 @@ describe('the runs that the page knows', () => {
     expect(new Set(keys).size).toBe(keys.length);
   });
 
+  test('need little room for the twenty more runs', () => {
+    const known = new KnownRuns();
+    const more = wanted(TEXT, { record: false });
+    for (let replication = 0; replication < 20; replication++)
+      known.keep({ ...more, replication }, { ...run, events: replication });
+    expect([7, 19, 20].map((replication) => known.find({ ...more, replication })?.events)).toEqual([7, 19, undefined]);
+    expect(known.bytes).toBeLessThan(300_000);
+  });
+
   test('stay within their memory: the one that was not asked for for the longest time goes', () => {
     const one = new KnownRuns({ recordedBytes: 1e9, metricsBytes: 1 });
     one.keep(wanted(TEXT), run);
@@ -54,7 +63,10 @@ describe('the runs that the page knows', () => {
     known.keep(third!, run);
     expect([first, second, third].map((each) => known.find(each!) !== undefined)).toEqual([true, false, true]);
     expect(known.find({ ...second!, record: false })).toBeDefined();
-    for (let replication = 0; replication < 200; replication++) known.keep({ ...first!, replication }, run);
+    const { scenario } = first!;
+    for (let seed = 0; seed < 200; seed++) {
+      known.keep({ ...first!, scenario: { ...scenario, settings: { ...scenario.settings, seed: `${seed}` } } }, run);
+    }
     expect(known.bytes).toBeLessThanOrEqual(limits.recordedBytes + limits.metricsBytes);
   });
 });
