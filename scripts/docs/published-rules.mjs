@@ -109,7 +109,7 @@ export const RULES = [
     checkedWith: ['latency', 'stability'],
     because: [
       [
-        'But not for the reason given: even 400 ms do not cause elections. It is the API calls that get slow.',
+        'The reason given is elections, but even 400 ms cause none. It is the API calls that get slow.',
         (at) => at(400).leader_changes === 0 && at(400).api_latency_p99 > 2 * at(50).api_latency_p99,
       ],
     ],
@@ -121,7 +121,7 @@ export const RULES = [
     checkedWith: ['latency', 'stability'],
     because: [
       [
-        'This is close to where API calls get too slow.',
+        'At about twice the distance, API calls get too slow.',
         (at) => at(66).api_latency_p99 > 500 && at(100).api_latency_p99 > 900,
       ],
     ],
@@ -133,7 +133,7 @@ export const RULES = [
     checkedWith: ['latency', 'stability'],
     because: [
       [
-        'etcd itself works well at this distance, but API calls need many round trips.',
+        'This is close to where API calls get too slow, since each of them needs several round trips.',
         (at) => at(100).leader_changes === 0 && at(100).api_calls_failed === 0,
       ],
     ],
