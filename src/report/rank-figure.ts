@@ -23,6 +23,8 @@ export interface RankPanel {
   readonly label: string;
   /** One for each row, with the ends of its whisker; undefined where nothing was measured. */
   readonly values: readonly (readonly [value: number, low?: number, high?: number] | undefined)[];
+  /** Whether the whiskers reach to real runs. Otherwise they are intervals, which may be cut off. */
+  readonly isRange?: boolean;
   /** The rows that stand out, since they are the best. */
   readonly best?: readonly number[];
 }
@@ -56,7 +58,7 @@ function highestOf({ values }: RankPanel): number {
 /** The end of the scale. The interval of a few runs may reach so far that the bars would vanish. */
 function reachOf(panel: RankPanel): number {
   const furthest = Math.max(0, ...panel.values.map((each) => each?.[2] ?? each?.[0] ?? 0));
-  return Math.min(furthest, 3 * highestOf(panel) || furthest);
+  return panel.isRange ? furthest : Math.min(furthest, 1.5 * highestOf(panel) || furthest);
 }
 
 function draw({ rows, panels }: RankFigureSpec, sheet: Sheet, mostColumns: number): string {
@@ -108,10 +110,10 @@ interface Place {
 
 function panelParts({ values, label, best = [] }: RankPanel, place: Place, { isPaper, soft }: Sheet): string[] {
   const { from, width, top, bottom, middles, thickness, reach } = place;
-  const unit = unitOf(label);
+  const unit = unitOf(label).replace(/^(?=\w)/, ' ');
   const isRoomy = width > 300;
   const texts = values.map((each) =>
-    each === undefined || isPaper ? '' : `${significant(each[0], 3)}${isRoomy && unit !== '' ? ` ${unit}` : ''}`,
+    each === undefined || isPaper ? '' : `${significant(each[0], 3)}${isRoomy ? unit : ''}`,
   );
   const end = from + width - Math.max(14, ...texts.map((text) => textWidth(text, { size: 12 }) + 6));
   const count = isRoomy ? 5 : width > 150 ? 3 : 2;
@@ -120,7 +122,7 @@ function panelParts({ values, label, best = [] }: RankPanel, place: Place, { isP
     .range([from, end])
     .clamp(true);
   const ticks = x.ticks(count).map((value, i, all) => {
-    const text = `${x.tickFormat(count)(value)}${!isPaper && unit !== '' && i === all.length - 1 ? ` ${unit}` : ''}`;
+    const text = `${x.tickFormat(count)(value)}${!isPaper && i === all.length - 1 ? unit : ''}`;
     const line = `<path d="M${px(x(value))},${px(top)}V${px(bottom)}" stroke="${value === 0 ? soft : GRID}"/>`;
     return line + textAt(x(value), bottom + 16, text, { anchor: 'middle', color: soft });
   });

@@ -64,11 +64,12 @@ export function focusOf({ axes, cells, metric: chosen, axis: wanted }: Swept): F
   };
 }
 
-/** Those that every run has, the most important first. Tails come last: they need more runs than means. */
+/** Those that every run has, the most important first. Tails come last, as they need more runs, and so does what follows from the waits. */
 function importantMetrics(cells: readonly CellResult[]): readonly string[] {
   const names = Object.keys(cells[0]?.metrics ?? {}).filter((name) => isHeadline(name) && !NEUTRAL.test(name));
   const shared = inReadingOrder(names.filter((name) => cells.every(({ metrics }) => name in metrics)).sort());
-  const rank = (name: string): number => (ASKED_FOR.includes(name) ? 0 : name.endsWith('_p99') ? 2 : 1);
+  const rank = (name: string): number =>
+    ASKED_FOR.includes(name) ? 0 : /_p99$|^(throughput|longest_gap)$/.test(name) ? 2 : 1;
   return [...shared].sort((a, b) => rank(a) - rank(b));
 }
 

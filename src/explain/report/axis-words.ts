@@ -225,7 +225,7 @@ function plainValues(axis: SweepAxis): Pick<WordedAxis, 'values' | 'unit'> {
     unit: parts[largest]?.[2] ?? '',
     values: values.map((value, i) => {
       const [, digits, unit] = parts[i] ?? [];
-      if (digits === undefined) return { value, label: labels[i]!, number: undefined };
+      if (digits === undefined) return { value, label: labels[i]!.replace(/^"(.*)"$/, '$1'), number: undefined };
       // `30 ms`, but `20/s`
       const gap = unit === '' || unit?.startsWith('/') ? '' : ' ';
       const number = quantities === undefined ? Number(digits) : quantities[i]!.value / (sizes[largest] || 1);

@@ -43,6 +43,21 @@ export function isAnyDifferent(rows: readonly DifferenceRow[]): boolean {
   return rows.some((row) => effectOf(row) !== 'none');
 }
 
+/** Means that are this far apart are not called equal, whatever their intervals say. */
+const FAR_SHARE = 0.15;
+
+/** Whether the means are further apart than this share, on average. */
+function mayDiffer(rows: readonly DifferenceRow[], share: number): boolean {
+  const sizes = rows.map(
+    (row) => Math.abs(row.difference) / (Math.max(Math.abs(row.mean), Math.abs(row.baselineMean)) || 1),
+  );
+  return mean(sizes) > share;
+}
+
+function tooFewText(rows: readonly DifferenceRow[]): string {
+  return `${counted(runsOf(rows), 'run is', 'runs are')} too few to tell`;
+}
+
 /** If nothing differs: how far apart the means are, and whether more runs might tell. */
 export function samenessAnswer(rows: readonly DifferenceRow[], words: ComparisonWords): Answer {
   if (rows.length === 0) return { answer: 'There is nothing to compare.', reason: '' };
@@ -50,10 +65,12 @@ export function samenessAnswer(rows: readonly DifferenceRow[], words: Comparison
     rows.flatMap((row) => [row.mean, row.baselineMean]),
     words.unit,
   );
-  const runs = counted(runsOf(rows), 'run');
-  const mayDiffer = rows.some(({ difference, baselineMean }) => Math.abs(difference) > 0.03 * Math.abs(baselineMean));
-  const doubt = mayDiffer ? `With ${runs} each, that may be chance: more replications would tell.` : '';
-  return { answer: 'No difference is shown.', reason: sentences(`${words.title}: ${range}.`, doubt) };
+  const figure = `${words.title}: ${range}.`;
+  if (mayDiffer(rows, FAR_SHARE)) {
+    return { answer: `${capital(tooFewText(rows))}.`, reason: `${figure} That may be chance: try more replications.` };
+  }
+  const doubt = mayDiffer(rows, 0.03) ? 'More replications may show one.' : '';
+  return { answer: 'No difference is shown.', reason: sentences(figure, doubt) };
 }
 
 /**
@@ -101,9 +118,16 @@ export function rankingAnswer(rows: readonly DifferenceRow[], words: ComparisonW
   const { baseline, subject, isSpeed } = words;
   const values = [...groupBy(rows, ({ value }) => value).values()];
   const behind = values.filter((own) => those(own, 'worse').length > 0).sort((a, b) => gapOf(a) - gapOf(b));
-  const equals = [baseline, ...values.filter((own) => !behind.includes(own)).map((own) => own[0]!.value)];
+  const rest = values.filter((own) => !behind.includes(own));
+  // With few runs, a value may be far behind and still not be shown to be.
+  const unsure = rest.filter((own) => mayDiffer(own, FAR_SHARE)).map((own) => own[0]!.value);
+  const equals = [baseline, ...rest.map((own) => own[0]!.value).filter((value) => !unsure.includes(value))];
   const beaten = those(rows, 'better');
-  const [verb, verbs] = isSpeed ? ['is the fastest', 'are the fastest'] : ['does best', 'do best'];
+  const sure = isSpeed ? ['is the fastest', 'are the fastest'] : ['does best', 'do best'];
+  const likely = isSpeed
+    ? ['seems to be the fastest', 'seem to be the fastest']
+    : ['seems to do best', 'seem to do best'];
+  const [verb, verbs] = unsure.length === 0 ? sure : likely;
   const overall = beaten.length > 0 ? ' overall' : '';
   const names = listed([subjectAtStart(baseline, words), ...equals.slice(1).map(subject)]);
   const named = `${names} ${equals.length === 1 ? verb : verbs}${overall}.`;
@@ -120,6 +144,7 @@ export function rankingAnswer(rows: readonly DifferenceRow[], words: ComparisonW
       `${words.title}: ${best}${equals.length === 1 ? '' : ` for ${subject(baseline)}`}.`,
       behindText(behind, words),
       exceptionText(beaten, words),
+      unsure.length === 0 ? '' : `For ${listed(unsure.map(subject))}, ${tooFewText(rows)}.`,
       doubtText(rows),
     ),
   };
@@ -141,7 +166,7 @@ function behindText(behind: readonly (readonly DifferenceRow[])[], words: Compar
   };
   const verb = isInShares ? 'is' : 'has';
   if (behind.length > MOST_NAMED) {
-    const others = `The other ${countWord(behind.length)} ${isInShares ? 'are' : 'have'} ${amount(behind.flat())}`;
+    const others = `${capital(countWord(behind.length))} others ${isInShares ? 'are' : 'have'} ${amount(behind.flat())}`;
     return `${others}; the ${isInShares ? 'slowest' : 'worst'} is ${words.subject(worst[0]!.value)}.`;
   }
   const [first, second] = behind as readonly [readonly DifferenceRow[], (readonly DifferenceRow[])?];

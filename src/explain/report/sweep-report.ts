@@ -200,7 +200,12 @@ function wordsFor(grid: Grid, compared: WordedAxis, baseline: string): Compariso
 /** `at 15 ms`, `with etcd next door`, `at 15 ms with 100 clients`. */
 function placeOf(axes: readonly WordedAxis[], cell: GridCell['cell']): string {
   const distance = axes.find(({ path }) => path === DISTANCE);
-  const settings = axes.filter((axis) => axis !== distance).map((axis) => settingOf(axis, cell[axis.path]));
+  const settings = axes
+    .filter((axis) => axis !== distance)
+    .map((axis) => {
+      const setting = settingOf(axis, cell[axis.path]);
+      return axis.path === 'faults' && setting !== 'no fault' ? `the fault "${setting}"` : setting;
+    });
   if (distance === undefined) return settings.length === 0 ? '' : `with ${listed(settings)}`;
   if (numberOf(distance, cell[DISTANCE]) === 0) return `with ${listed(['etcd next door', ...settings])}`;
   return `at ${settingOf(distance, cell[DISTANCE])}${settings.length === 0 ? '' : ` with ${listed(settings)}`}`;

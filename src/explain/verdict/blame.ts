@@ -18,8 +18,8 @@ export interface Cause {
 export interface Blame {
   /** Faults that did damage worth a word, the worst first. */
   readonly causes: readonly Cause[];
-  /** How many others did some. */
-  readonly minor: number;
+  /** The others that did some. */
+  readonly minor: readonly Cause[];
   /** What no fault explains, if that is a large part of the damage. */
   readonly unexplained: readonly Harm[];
   /** Faults that did none, and changed nothing for those that did. */
@@ -37,6 +37,8 @@ const FAILURE_US = 1_000_000;
 const AT_ONCE_US = 200_000;
 /** Clients connect again, and work through what has piled up, µs. */
 const ECHO_US = 2_000_000;
+/** Clients try a member again within this time, µs. */
+const AVOIDED_US = 6_000_000;
 /** An election that comes this long after a fault has other reasons, µs. */
 const ELECTION_US = 10_000_000;
 /** Shares of the damage: from here on a cause is named, and up to here a fault did no harm. */
@@ -113,7 +115,7 @@ export function blameFor(facts: Facts, harms: readonly Harm[]): Blame {
     cost > 0 && (cost > NAMED_SHARE * total || own.length > NAMED_COUNT * harms.length);
   const isHarmless = ({ cost, harms: own }: Cause): boolean => cost <= HARMLESS_SHARE * total && !own.some(hasFailed);
   return {
-    minor: all.filter((cause) => !isCause(cause) && !isHarmless(cause)).length,
+    minor: all.filter((cause) => !isCause(cause) && !isHarmless(cause)),
     unexplained: costOf(unexplained) > UNEXPLAINED_SHARE * total ? unexplained : [],
     causes: all.filter(isCause).sort((a, b) => b.cost - a.cost),
     harmless: [
@@ -177,7 +179,9 @@ function electionAfter(
 function evidenceOf(facts: Facts, suspected: Suspect, { row, kind, fromUs, toUs }: Harm): number {
   const { span, untilUs } = suspected;
   const sinceUs = Math.max(fromUs, span.fromUs);
-  const overlapUs = Math.min(toUs, untilUs) - sinceUs;
+  // A client may avoid a member for long after it is back.
+  const isAvoided = toUs < span.toUs + AVOIDED_US && hasSearched(facts, row) && facts.silences(span);
+  const overlapUs = (isAvoided ? toUs : Math.min(toUs, untilUs)) - sinceUs;
   if (overlapUs <= 0) return 0;
   const { members, requests } = facts.recording;
   // A write that was passed on to a leader that was gone is lost, whatever happens to others while its client waits.
@@ -194,6 +198,12 @@ function evidenceOf(facts: Facts, suspected: Suspect, { row, kind, fromUs, toUs 
   return overlapUs * weightOf(facts, suspected, { row, atUs: sinceUs });
 }
 
+/** Whether its client spent most of the wait looking for a member. */
+function hasSearched({ recording }: Facts, row: number): boolean {
+  const { issuedUs, sentUs, endedUs } = recording.requests.columns;
+  return sentUs[row]! - issuedUs[row]! > (endedUs[row]! - issuedUs[row]!) / 2;
+}
+
 /** Operations during which a member answers nothing. */
 const BLOCKING = new Set('defragment defragment-all restart rolling-restart replace-member move-leader'.split(' '));
 /** What happens to all members, one after the other or at once. */
@@ -207,6 +217,8 @@ function weightOf(
 ): number {
   const { members, requests } = facts.recording;
   const { member, kind } = requests.columns;
+  // A client that has long looked for a member could have used any that it did not reach.
+  if (span.fault === 'partition' && !facts.silences(span) && hasSearched(facts, row)) return 1;
   const isMajorityNeeded = needsMajority(requests.kinds[kind[row]!]!);
   // If too few of the others are well, they need each one that is not.
   const troubled = facts.faults.filter(({ fromUs, toUs }) => fromUs <= atUs && atUs < toUs).map((each) => each.member);

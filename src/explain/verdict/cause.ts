@@ -71,13 +71,16 @@ export function causesText(facts: Facts, detail = ''): string {
   const { causes, minor, unexplained } = blameOf(facts);
   const background = unexplained.length > 0 && facts.isDamaged ? backgroundCause(facts, unexplained) : '';
   if (causes.length === 0) return sentences(background, faultsText(facts), detail);
-  const worst = causes.slice(0, MOST_NAMED).sort((a, b) => a.fault.fromUs - b.fault.fromUs);
+  // However few requests fail, somebody will ask why.
+  const failing = minor.filter(({ harms }) => damageOf(harms).failed > 0);
+  const main = causes.slice(0, MOST_NAMED).sort((a, b) => a.fault.fromUs - b.fault.fromUs);
+  const worst = [...main, ...failing].slice(0, MOST_NAMED);
   const isJoint = worst.length > 1 && worst.every((cause) => isShared(facts, cause));
   const named = worst.map((cause) =>
     sentences(say.lasted(allStrikesOf(facts, cause.fault)), worst.length === 1 ? detail : damageText(facts, cause)),
   );
   const joint = isJoint ? say.damageDoneTogether(damageOf(worst.flatMap(({ harms }) => harms))) : '';
-  const more = say.moreCauses(causes.length - worst.length + minor);
+  const more = say.moreCauses(causes.length + minor.length - worst.length);
   return sentences(...named, joint, more, background, harmlessText(facts));
 }
 
@@ -106,6 +109,8 @@ function faultsText(facts: Facts): string {
 /** @param told faults that have been named as causes already */
 export function harmlessText(facts: Facts, told: readonly FaultSpan[] = []): string {
   const harmless = blameOf(facts).harmless.filter((fault) => !isAmong(facts, fault, told));
+  // If no request is known to have suffered, nothing says which fault was behind an outage.
+  if (facts.harms.length === 0) return '';
   return say.didNoHarm(harmless.map((fault) => allStrikesOf(facts, fault)));
 }
 
@@ -130,14 +135,15 @@ export function missingMajority(facts: Facts, atUs: number): string | undefined 
   return lost === 0 || lost * 2 < all ? undefined : say.noMajority(lost, all);
 }
 
-/** The strike that did most to the requests that waited in that time; without any, the one that began closest to its start. */
+/** Of the strikes that did most to the requests that waited in that time, or else of all, the one closest to its start. */
 export function faultBehind(facts: Facts, { fromUs, toUs }: Pick<Outage, 'fromUs' | 'toUs'>): FaultSpan | undefined {
   const waited = facts.harms.filter((harm) => harm.fromUs < toUs && harm.toUs > fromUs);
-  const [worst] = blameFor(facts, waited).causes;
+  const { causes } = blameFor(facts, waited);
+  const [worst] = causes;
   const suspects =
     worst === undefined
       ? facts.faults.filter((fault) => !facts.acquitted.has(fault) && fault.toUs > fromUs - TOGETHER_US)
-      : groupOf(facts, worst.fault);
+      : causes.filter(({ cost }) => cost > worst.cost / 2).flatMap(({ fault }) => groupOf(facts, fault));
   const distance = (fault: FaultSpan): number => Math.abs(fault.fromUs - fromUs);
   const [nearest] = suspects.filter((fault) => fault.fromUs < toUs).sort((a, b) => distance(a) - distance(b));
   return nearest ?? worst?.fault;

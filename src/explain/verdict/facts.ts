@@ -64,7 +64,9 @@ export class Facts {
     );
     this.routes = routesOf(recording).filter(({ kind }) => !UNSEEN.has(kind));
     const { kind, client, error, endedUs } = requests.columns;
-    const isSeen = requests.kinds.map((name) => !UNSEEN.has(name));
+    const isMeasured = (name: string): boolean =>
+      name === 'lease-keep-alive' && settings.workload.kind.endsWith('keepalive');
+    const isSeen = requests.kinds.map((name) => !UNSEEN.has(name) || isMeasured(name));
     const isUpkeep = requests.clients.map((name) => UPKEEP.test(name));
     let ended = 0;
     const failedRows: number[] = [];
@@ -83,7 +85,7 @@ export class Facts {
     this.waiting = this.harms.filter((harm) => harm.kind === 'waiting');
     this.acquitted = new Set(this.faults.filter((span) => acquitted.includes(this.placeOf(span))));
     const [writes, reads] = [requests.kinds.some(isWrite), requests.kinds.includes('read')];
-    this.noun = writes && reads ? 'request' : writes ? 'write' : 'read';
+    this.noun = (writes && reads) || requests.kinds.some(isMeasured) ? 'request' : writes ? 'write' : 'read';
     this.outage = longestOutage(recording, needsMajority);
   }
 

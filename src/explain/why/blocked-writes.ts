@@ -1,7 +1,7 @@
 import { countWord } from '../../words/number.js';
 import { lastUntil, valueAt } from '../recording/lookup.js';
 import { type Recording, ROLES } from '../recording/recording.js';
-import { faultSpans } from './fault-spans.js';
+import { type FaultSpan, faultSpans } from './fault-spans.js';
 
 /** What etcd answers to writes while its alarm NOSPACE is raised. */
 const NO_SPACE = /database space exceeded/;
@@ -56,8 +56,30 @@ export function votersAt({ members, states }: Recording, atUs: number): readonly
 export function silencedAt(recording: Recording, atUs: number): readonly string[] {
   const faults = faultSpans(recording.moments).filter(({ fault }) => SILENCING.has(fault));
   return votersAt(recording, atUs).filter((name) =>
-    faults.some((each) => each.member === name && each.fromUs <= atUs && atUs < each.toUs),
+    faults.some(
+      (each) => each.member === name && each.fromUs <= atUs && atUs < each.toUs && !isHeard(recording, each, atUs),
+    ),
   );
+}
+
+/** Members send each other something within this time, µs. */
+const NEAR_US = 500_000;
+
+/** A member may be cut off from the clients alone. Then the others still hear from it. */
+function isHeard(
+  { members, messages, moments }: Recording,
+  { fault, member, fromUs, toUs }: FaultSpan,
+  atUs: number,
+): boolean {
+  if (fault !== 'partition') return false;
+  const { sentUs, arrivedUs, from, to } = messages.columns;
+  const cutOff = faultSpans(moments).filter((each) => each.fault === fault && each.fromUs <= atUs && atUs < each.toUs);
+  const endUs = Math.min(toUs, atUs + NEAR_US);
+  for (let row = lastUntil(sentUs, Math.max(fromUs, atUs - NEAR_US)) + 1; sentUs[row]! < endUs; row++) {
+    const isOutside = cutOff.every((each) => each.member !== members[to[row]!]);
+    if (members[from[row]!] === member && isOutside && arrivedUs[row]! < endUs) return true;
+  }
+  return false;
 }
 
 /** Finds leaders that lost their majority and had writes that waited for it. */

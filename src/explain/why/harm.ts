@@ -52,12 +52,20 @@ export function harmsOf(recording: Recording, rows: readonly number[], faults: r
     push(quiet, way, tookUs);
     push(quiet, kindOnly, tookUs);
   }
+  // One in a hundred is always slow. Without any quiet time, those that suffered are among the others, and may be many.
+  const normalShare = quiet.size === 0 ? 0.6 : 0.99;
   const known = new Map<number, Usual | undefined>();
   const usualOf = (row: number): Usual | undefined => {
     const way = wayOf(row);
     if (!known.has(way)) {
       const found = [quiet.get(way), quiet.get(-1 - kind[row]!), all.get(way)];
-      known.set(way, usualIn(found.find((times) => (times?.length ?? 0) >= ENOUGH)));
+      known.set(
+        way,
+        usualIn(
+          found.find((times) => (times?.length ?? 0) >= ENOUGH),
+          normalShare,
+        ),
+      );
     }
     return known.get(way);
   };
@@ -79,12 +87,12 @@ function push(lists: Map<number, number[]>, key: number, value: number): void {
   else list.push(value);
 }
 
-function usualIn(times: number[] | undefined): Usual | undefined {
+/** @param share of the times that are taken to be normal */
+function usualIn(times: number[] | undefined, share: number): Usual | undefined {
   if (times === undefined) return undefined;
   const medianUs = median(times);
   const sorted = times.sort((a, b) => a - b);
-  // One in a hundred is always slow. Of fewer requests, the slowest may be that one.
-  const tailUs = sorted[Math.floor(0.99 * (sorted.length - 1))]!;
+  const tailUs = sorted[Math.floor(share * (sorted.length - 1))]!;
   return { medianUs, lateUs: Math.max(2 * medianUs, 1.25 * tailUs, medianUs + LEAST_US) };
 }
 

@@ -86,6 +86,8 @@ const HINDERING = new Set([
   ...['egress-delay', 'packet-loss', 'cut-link', 'message-reordering', 'overload', 'slow-disk'],
   ...['defragment', 'restart', 'replace-member', 'change-members', 'defragment-all', 'rolling-restart'],
 ]);
+/** What is sent while one of these lasts is sent again only long after its end. */
+const CUTTING = new Set(['partition', 'cut-link', 'power-off']);
 /** These strike one member after the other, whichever they name. */
 const EVERYWHERE = new Set(['defragment-all', 'rolling-restart']);
 
@@ -112,12 +114,12 @@ const LEAST_SHARE = 0.2;
 function faultText(recording: Recording, wait: Wait, kinds: ReadonlySet<string>): string | undefined {
   const { fromUs, toUs, involved } = wait;
   const names = involved.map((place) => recording.members[place]);
-  const fault = faultSpans(recording.moments).find(
-    (each) =>
-      kinds.has(each.fault) &&
-      (names.includes(each.member) || EVERYWHERE.has(each.fault)) &&
-      Math.min(each.toUs, toUs) - Math.max(each.fromUs, fromUs) > LEAST_SHARE * (toUs - fromUs),
-  );
+  const overlapUs = (each: FaultSpan): number => Math.min(each.toUs, toUs) - Math.max(each.fromUs, fromUs);
+  const wasThere = (each: FaultSpan): boolean => each.fromUs <= fromUs && each.toUs > fromUs;
+  const [fault] = faultSpans(recording.moments)
+    .filter((each) => kinds.has(each.fault) && (names.includes(each.member) || EVERYWHERE.has(each.fault)))
+    .filter((each) => overlapUs(each) > LEAST_SHARE * (toUs - fromUs) || (wasThere(each) && CUTTING.has(each.fault)))
+    .sort((a, b) => names.indexOf(a.member) - names.indexOf(b.member) || a.fromUs - b.fromUs);
   return fault && say.waitedBecause(fault);
 }
 

@@ -98,7 +98,7 @@ export function failed(count: number, all: number, fate?: Fate): string {
 /** For failures that the answer has counted already. */
 export function fateOfFailed(count: number, fate: Fate | undefined): string {
   if (fate === undefined) return '';
-  const all = count === 1 ? 'the request' : ofThose(count, count);
+  const all = count === 1 ? 'the request' : fate.kind === 'sent' ? ofThose(count, count) : 'the failed requests';
   return `${capital(fateClause(fate, count, fate.count < count ? `${countWord(fate.count)} of the failed requests` : all))}.`;
 }
 

@@ -64,6 +64,7 @@ export function drillPaperFigure(rows: readonly DrillSummary[]): RankFigureSpec 
   const panel = (label: string, of: (row: DrillSummary) => Figures | undefined): RankPanel => ({
     title: '',
     label,
+    isRange: true,
     values: rows.map(of).map((found) => found && [found.median, found.least, found.most]),
   });
   const panels = [

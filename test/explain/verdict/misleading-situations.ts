@@ -1,4 +1,4 @@
-import { KUBERNETES, load, of, PUTS, puts, type Situation } from './situation.js';
+import { BIG, KUBERNETES, load, of, PUTS, puts, type Situation } from './situation.js';
 
 const IDLE = load('{ kind: idle }', { members: 5 });
 const impatient = (text: string): string => `${text}client: { request-timeout: 1s }\n`;
@@ -46,6 +46,12 @@ export const MISLEADING: readonly Situation[] = [
     `${puts()}client: { balancer: pick-leader }\n`,
     ['at: 4s, action: crash, target: m3, for: 6s', 'at: 5s, action: egress-delay, target: m2, delay: 150ms, for: 4s'],
     /m3 was down from 4 to 10 s\. m2's messages were delayed from 5 to 9 s\. Together, they delayed/,
+  ),
+  of(
+    'the one failure comes from the smaller fault',
+    puts(3, BIG.replace('300MB', '600MB')),
+    ['at: 3s, action: defragment, target: m1', 'at: 9s, action: crash, target: m3, for: 3s'],
+    /m1 defragmented .* That delayed \d+ requests\. m3 was down from 9 to 12 s\. That made one request fail/,
   ),
   of(
     'three faults do damage',

@@ -44,6 +44,8 @@ describe('the verdict', () => {
       /^No write succeeds after the first \d+ s\.$/,
       'quota of 268 MB',
     ],
+    // Its client reaches no other member, so neither fault would have done harm alone.
+    ['balancer-false-positive', {}, 'No request succeeded for 5 s.', 'Meanwhile, m2 and m3 were cut off'],
   ])('sums up %s %o', (name, settings, answer, reason) => {
     expectVerdict(recorded(SHIPPED.get(name)!, settings), [answer, reason]);
   });

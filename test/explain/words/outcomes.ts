@@ -45,6 +45,17 @@ export function sweeps(): Readonly<Record<string, SweptScenario>> {
     'three values': disks([10, 11, 17.5]),
     'three values, two of them best': disks([10, 10, 17.5]),
     'three values and a count': disks([3, 0, 40], 'api_calls_failed'),
+    'three values, one of which scatters': madeUpSweep(
+      { [DISK]: DISKS.slice(0, 3) },
+      ([disk], run) => ({ wait_mean: disk === 'gp2' ? 11 + 90 * run : disk === 'gp3' ? 12 : 10 }),
+      2,
+    ),
+    'two values that scatter widely': madeUpSweep(
+      { [DISK]: DISKS.slice(0, 2) },
+      ([disk], run) => ({ wait_mean: disk === 'ssd' ? 10 : 11 + 90 * run }),
+      2,
+    ),
+    'better unless something fails': giving({ faults: ['[]', KILL], [BALANCER]: TWO }, [45, 32, 200, 200]),
     'many values': disks([10, 11, 12, 30, 9, 14]),
     'many values, most of them best': disks([10, 10, 10, 30, 10, 10]),
     'the best is beaten once': giving(
