@@ -62,6 +62,11 @@ describe.skipIf(CHROMIUM === undefined)('teaching', () => {
     await page.keyboard.press('PageDown');
     await sees(page, 'A split vote');
     expect(page.url()).toContain('#/story/lessons/split-vote/1');
+    // Presses that come faster than the page can draw all count.
+    await page.evaluate(`(async () => {
+      for (let i = 0; i < 3; i++) await document.body.dispatchEvent(new KeyboardEvent('keydown', { key: 'PageDown', bubbles: true }));
+    })()`);
+    await sees(page, 'This is a split vote');
     expect(troubles).toEqual([]);
   });
 

@@ -162,10 +162,17 @@ export function useWalk(address: Readonly<Ref<{ readonly name: string; readonly 
     choose(option) {
       if (guess.value?.options[option] === undefined) return;
       chosen.value = { guess: guess.value, option };
-      location.hash = hrefOfStep(reached.value + 1);
+      goAtOnce(hrefOfStep(reached.value + 1));
     },
     repeat: attempt,
   };
+}
+
+/** Browsers announce a new address a little later, and a second press of a key before that would take the same step again. */
+export function goAtOnce(href: string | undefined): void {
+  if (href === undefined) return;
+  location.hash = href;
+  dispatchEvent(new HashChangeEvent('hashchange'));
 }
 
 /** Whether the run that is shown is the lesson's own, and no other is on its way. */

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { toRef } from 'vue';
 import GuessLine from '../lessons/guess-line.vue';
-import { useWalk } from '../lessons/walk.js';
+import { goAtOnce, useWalk } from '../lessons/walk.js';
 import StoryChart from './story-chart.vue';
 import StoryFrame from './story-frame.vue';
 
@@ -10,10 +10,6 @@ const props = defineProps<{ name: string; step: number }>();
 const { lesson, steps, reached, text, guess, solution, shows, look, onward, backHref, hasRun, choose } = useWalk(
   toRef(() => props),
 );
-
-function go(href: string | undefined): void {
-  if (href !== undefined) location.hash = href;
-}
 </script>
 
 <template>
@@ -26,8 +22,8 @@ function go(href: string | undefined): void {
     :onward="onward.text"
     :goes-back="backHref !== undefined"
     :look="look"
-    @next="go(onward.href)"
-    @back="go(backHref)"
+    @next="goAtOnce(onward.href)"
+    @back="goAtOnce(backHref)"
     @digit="(digit) => choose(digit - 1)"
   >
     <template v-if="shows === 'charts'" #picture><StoryChart /></template>
