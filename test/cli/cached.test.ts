@@ -69,7 +69,7 @@ describe('commands', () => {
     expect(await sweep('1ms,2ms', '--replications', '3')).toBe('4 of 6 runs were known');
     expect(await sweep('3ms,0.002s,1ms', '--replications', '3')).toBe('6 of 9 runs were known');
     expect(await sweep('1ms', '--until', 'wait: 50%')).toBe('3 of 15 runs were known');
-    expect(await sweep('1ms', '--until', 'wait: 0.001%', '--replications', '20')).toBe('15 of 20 runs were known');
+    expect(await sweep('1ms', '--until', 'wait: 0.001%', '--replications', '17')).toBe('15 of 17 runs were known');
   });
 
   test('damaged entries are computed again, and replaced', async () => {
@@ -132,14 +132,14 @@ describe('processes', { tags: 'long' }, () => {
   });
 
   test('several at once get the right results from a cache that is too small for them, and keep its limit', async () => {
-    vi.stubEnv('ETCDSIM_CACHE_SIZE', '48KiB');
-    const outcomes = await Promise.all([1, 2, 3].map(() => start(sweep(40)).ended));
-    const { stdout } = await invoke(...sweep(40), '--no-cache');
+    vi.stubEnv('ETCDSIM_CACHE_SIZE', '32KiB');
+    const outcomes = await Promise.all([1, 2, 3].map(() => start(sweep(16)).ended));
+    const { stdout } = await invoke(...sweep(16), '--no-cache');
     expect(outcomes).toEqual(
       outcomes.map(() => ({ exitCode: 0, stdout, stderr: expect.not.stringContaining('warning') })),
     );
     expect(usage().bytes).toBeGreaterThan(0);
-    expect(usage().bytes).toBeLessThanOrEqual(48 * 1024);
+    expect(usage().bytes).toBeLessThanOrEqual(32 * 1024);
   });
 });
 

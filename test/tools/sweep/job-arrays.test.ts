@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { resultsIn, start } from '../../cli/invoke.js';
+import { resultsIn } from '../../cli/invoke.js';
 import { isInstalled, until } from '../import/real-servers.js';
 import { RealKubernetes } from './real-kubernetes.js';
 import { RealSlurm } from './real-slurm.js';
@@ -19,6 +19,8 @@ const SCENARIO = 'scenario.yaml';
 
 const folder = mkdtempSync(join(tmpdir(), 'etcdsim-scale-'));
 const env = { ...process.env, PATH: [join(folder, 'bin'), process.env['PATH']].join(delimiter) };
+/** Has the runs of the whole sweep. Parts that are to be killed must do without, or they would end too soon. */
+const cache = { ETCDSIM_CACHE: join(folder, 'cache') };
 let whole: Record<string, string>;
 
 const example = (name: string): string => readFileSync(join(ROOT, 'examples/scale', name), 'utf8');
@@ -37,7 +39,7 @@ beforeAll(async () => {
   const command = `#!/bin/sh\nexec '${process.execPath}' '${join(ROOT, 'dist/main.js')}' "$@"\n`;
   writeFileSync(join(folder, 'bin/etcdsim'), command, { mode: 0o755 });
   const cwd = workplace('whole');
-  await start(['sweep', SCENARIO, '--out', 'results'], { cwd }).ended;
+  await promisify(execFile)('etcdsim', ['sweep', SCENARIO, '--out', 'results'], { cwd, env: { ...env, ...cache } });
   whole = resultsIn(join(cwd, 'results'));
 });
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -125,7 +127,7 @@ describe('a sweep in parts, one of which is killed, gives what one machine gives
       const command = steps[0]
         .slice('npx '.length)
         .replace(/\$\{\{ (\S+) \}\}/g, (_: string, name: string) => values[name]);
-      await promisify(execFile)('bash', ['-e', '-c', command], { cwd, env });
+      await promisify(execFile)('bash', ['-e', '-c', command], { cwd, env: { ...env, ...cache } });
     };
     for (let part = 1; part <= PARTS; part++) {
       await run(sweep, { 'matrix.part': part, 'strategy.job-total': PARTS });
