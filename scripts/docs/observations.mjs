@@ -61,6 +61,9 @@ const MEANINGS = {
   'raft-readied': 'Raft handed out a batch of work (a Ready): entries to store and apply, messages to send.',
   'raft-stored': 'The entries and the vote of that batch are on disk.',
 
+  'timer-set':
+    'The member will stand for election at `endsUs` unless it hears something first. A leader has no `endsUs`.',
+
   'fault-struck': 'A fault began.',
   'fault-ended': 'A fault ended.',
   'fault-missed': 'A fault had no member to strike, for example because there was no leader.',

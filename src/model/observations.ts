@@ -1,7 +1,7 @@
 import { invariant } from '../engine/index.js';
 import type { RequestEvent } from './api/index.js';
 import type { ClientEvent } from './client/index.js';
-import type { DiskEvent, MessageEvent, RaftEvent, RoleEvent, StepEvent, UsageEvent } from './etcd/index.js';
+import type { DiskEvent, MessageEvent, RaftEvent, RoleEvent, StepEvent, TimerEvent, UsageEvent } from './etcd/index.js';
 import type { FaultEvent } from './faults/index.js';
 import type { WorkloadEvent } from './workload/index.js';
 
@@ -21,6 +21,8 @@ export interface Topics {
   readonly requests: RequestEvent;
   /** The steps of every member's Raft state machine, with what it knew. */
   readonly raft: RaftEvent;
+  /** When the members' election timers will end. */
+  readonly timers: TimerEvent;
   /** Faults that begin and end. */
   readonly faults: FaultEvent;
   /** The members' processor time. */

@@ -79,6 +79,7 @@ export class Cluster {
       disks: observations.publisher('disks'),
       requests: observations.publisher('requests'),
       raft: observations.publisher('raft'),
+      timers: observations.publisher('timers'),
     };
     const publishMessage = observations.publisher('messages');
     const names = addresses.map(({ name }) => name);

@@ -53,6 +53,7 @@ export class Recorder {
     observations.subscribe('usage', ({ atUs, member, busyUs, intervalUs }) => {
       this.stateOf(member).cpu.set(atUs, busyUs / intervalUs);
     });
+    observations.subscribe('timers', ({ atUs, member, endsUs = 0 }) => this.stateOf(member).timerEnd.set(atUs, endsUs));
     observations.subscribe('faults', (event) => {
       // A run of `check` says so even if nothing was broken.
       const isNews = event.kind !== 'all-healed' || this.moments.some(({ kind }) => kind === 'fault-struck');

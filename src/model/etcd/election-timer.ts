@@ -3,6 +3,7 @@ import type { RawNode } from '../raft/raw-node.js';
 import type { Message } from '../raft/types.js';
 import type { RaftSettings } from './config.js';
 import type { ProcessContext } from './context.js';
+import type { TimerChange } from './events.js';
 
 export interface ElectionTimerParts {
   readonly simulator: Simulator;
@@ -26,6 +27,7 @@ export class ElectionTimer {
   private led = false;
   /** It has ended and has not been restarted since. */
   due = false;
+  endsUs = 0;
   private readonly onEnd = (): void => {
     this.due = true;
     this.parts.expired();
@@ -44,7 +46,9 @@ export class ElectionTimer {
     const drawnUs = minUs + draws.uniform() * (maxUs - minUs);
     // Source: LogCabin, Core/Random.cc: randomRange rounds, so the two ends of the range are half as likely as the rest.
     const timeoutUs = settings.electionTimer === 'milliseconds' ? 1000 * Math.round(drawnUs / 1000) : drawnUs;
-    this.timer = simulator.startTimer(Math.round(timeoutUs / clockRate), this.onEnd, undefined);
+    const lengthUs = Math.round(timeoutUs / clockRate);
+    this.endsUs = simulator.nowUs + lengthUs;
+    this.timer = simulator.startTimer(lengthUs, this.onEnd, undefined);
   }
 
   /** Whether the message (or, without one, the tick) that `raw` has just processed restarts the timer. */
@@ -64,6 +68,39 @@ export class ElectionTimer {
       default:
         return false;
     }
+  }
+}
+
+/** A member's raft with its ticks: `RaftDriver`. */
+interface Ticked {
+  readonly raw: RawNode;
+  readonly tickedUs: number;
+  readonly clockRate: number;
+}
+
+/** A tick waits for a core, now a little longer and now a little shorter. Less than this share of a tick is no news. */
+const TICK_JITTER = 0.02;
+
+/** Publishes when a member's election timer will end, whenever that changes. */
+export class TimerReporter {
+  private readonly publish: (change: TimerChange) => void;
+  private readonly tickUs: number;
+  /** As last published; 0: never. */
+  private endsUs = 0;
+
+  constructor(publish: (change: TimerChange) => void, settings: Pick<RaftSettings, 'heartbeatIntervalUs'>) {
+    this.publish = publish;
+    this.tickUs = settings.heartbeatIntervalUs;
+  }
+
+  /** @param timer undefined if the member counts ticks */
+  turned({ raw: { raft }, tickedUs, clockRate }: Ticked, timer: ElectionTimer | undefined): void {
+    const runs = raft.state !== 'StateLeader' && raft.rules.isPromotable(raft);
+    const ticksLeft = Math.max(1, raft.electionTimeout - raft.electionElapsed);
+    const endsUs = runs ? (timer?.endsUs ?? tickedUs + ticksLeft * Math.round(this.tickUs / clockRate)) : 0;
+    if (Math.abs(endsUs - this.endsUs) < TICK_JITTER * this.tickUs) return;
+    this.endsUs = endsUs;
+    this.publish({ kind: 'timer-set', endsUs: runs ? endsUs : undefined });
   }
 }
 

@@ -123,6 +123,14 @@ export type UsageEvent = OnMember<{ readonly kind: 'cpu-used'; readonly busyUs: 
 /** A step of a member's raft, with what it knew at that moment. */
 export type RaftEvent = OnMember<RaftFacts & RaftStep>;
 
+/** The member will stand for election at `endsUs` unless it hears something first; undefined: it will not, as a leader or learner. */
+export interface TimerChange {
+  readonly kind: 'timer-set';
+  readonly endsUs: number | undefined;
+}
+
+export type TimerEvent = OnMember<TimerChange>;
+
 /** What members publish. A kind without a listener is undefined, and its events are never put together. */
 export interface MemberPublishers {
   readonly roles?: ((event: RoleEvent) => void) | undefined;
@@ -130,6 +138,7 @@ export interface MemberPublishers {
   readonly disks?: ((event: DiskEvent) => void) | undefined;
   readonly requests?: ((event: RequestEvent) => void) | undefined;
   readonly raft?: ((event: RaftEvent) => void) | undefined;
+  readonly timers?: ((event: TimerEvent) => void) | undefined;
 }
 
 /** The same for one member: time and member are added. */
@@ -144,5 +153,6 @@ export function ownPublishers(publish: MemberPublishers, member: string, clock: 
     disks: own<DiskWrite>(publish.disks),
     requests: own<{ readonly id: number } & ServerStage>(publish.requests),
     raft: own<RaftFacts & RaftStep>(publish.raft),
+    timers: own<TimerChange>(publish.timers),
   };
 }

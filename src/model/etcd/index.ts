@@ -14,6 +14,7 @@ export type {
   RoleChange,
   RoleEvent,
   StepEvent,
+  TimerEvent,
   UsageEvent,
   VoterSet,
 } from './events.js';

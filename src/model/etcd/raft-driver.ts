@@ -8,7 +8,7 @@ import type { Applier, CommittedBatch } from './applier.js';
 import type { CpuCosts } from './config.js';
 import type { ProcessContext } from './context.js';
 import type { MemberDecisions } from './decisions.js';
-import { ElectionTimer } from './election-timer.js';
+import { ElectionTimer, TimerReporter } from './election-timer.js';
 import type { ReadIndexLoop } from './read-index.js';
 import type { StepReporter } from './step-reporter.js';
 import { WAL_RECORD_OVERHEAD_BYTES, type Wal } from './wal.js';
@@ -20,6 +20,7 @@ export interface RaftDriverParts
   /** How far the state machine has applied the log. */
   readonly appliedIndex: number;
   readonly hooks?: RaftHooks;
+  readonly publish?: ProcessContext['publish'];
 }
 
 /** The process that the driver is a part of: `MemberProcess`. */
@@ -73,6 +74,7 @@ export class RaftDriver {
   private waitsForApply = false;
 
   private electionTimer: ElectionTimer | undefined = undefined;
+  private readonly timerReporter: TimerReporter | undefined;
   private readonly onElectionTimeout = (): void => this.campaign();
   /** Turns of the node loop that have to wait for the end of a write. */
   private held: (() => void)[] = [];
@@ -118,6 +120,7 @@ export class RaftDriver {
           : Number.POSITIVE_INFINITY,
     });
     this.raw = new RawNode(raftConfig, parts.hooks);
+    this.timerReporter = parts.publish?.timers && new TimerReporter(parts.publish.timers, settings);
   }
 
   /** Starts ticks and election timeouts. */
@@ -188,6 +191,7 @@ export class RaftDriver {
   private afterTurn(message?: Message): void {
     const { electionTimer } = this;
     if (electionTimer?.restartsAfter(message, this.raw)) electionTimer.restart(this.clockRate);
+    this.timerReporter?.turned(this, electionTimer);
     this.owner.turned();
     this.kick();
   }
