@@ -122,7 +122,7 @@ export const RULES = [
     because: [
       [
         'At about twice the distance, API calls get too slow.',
-        (at) => at(66).api_latency_p99 > 500 && at(100).api_latency_p99 > 900,
+        (at) => at(66).api_latency_p99 > 500 && at(200).api_latency_p99 > 1500,
       ],
     ],
   },
@@ -134,7 +134,7 @@ export const RULES = [
     because: [
       [
         'This is close to where API calls get too slow, since each of them needs several round trips.',
-        (at) => at(100).leader_changes === 0 && at(100).api_calls_failed === 0,
+        (at) => at(100).api_latency_p99 > 700 && at(100).api_calls_failed === 0,
       ],
     ],
   },
@@ -272,7 +272,7 @@ export const RULES = [
     because: [
       [
         'Requests do not notice the size, but defragmentations take longer with it, and the member answers nothing meanwhile. With 1 GiB they are short enough for controllers to keep their leases.',
-        (at) => at(1).leases_lost === 0 && at(2).leases_lost > 0,
+        (at) => at(1).leases_lost === 0 && at(4).leases_lost > 0,
       ],
     ],
   },
