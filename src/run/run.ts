@@ -111,7 +111,9 @@ function run(scenario: ResolvedScenario, options: RunOptions): RunOutput {
 
   const startUs = simulator.nowUs;
   timeline.start();
-  note(isSettled ? `start: ${cluster.leader!.name} leads` : 'start: no leader that all members follow');
+  // The leader may have been lost again while the workload prepared itself.
+  const leader = isSettled ? cluster.leader : undefined;
+  note(leader ? `start: ${leader.name} leads` : 'start: no leader that all members follow');
   const contents = scenario.cluster.prefill && databaseContents(scenario.cluster.prefill);
   if (contents !== undefined) note(`the databases have ${contents}`);
   for (const meter of running) meter.start?.();

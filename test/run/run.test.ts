@@ -18,6 +18,17 @@ describe('a run', () => {
     }
   });
 
+  it('starts without a leader if that was lost while the workload prepared itself', () => {
+    const restless = resolved(PUTS, {
+      cluster: '{ raft: { heartbeat-interval: 5ms, election-timeout: 50ms } }',
+      'network.members.egress.delay': '40ms',
+      workload: '{ kind: kubernetes, nodes: 1 }',
+      'stop.after': '1s',
+    });
+    const { timeline } = runScenario(restless, OPTIONS).result;
+    expect(timeline[0]).toEqual({ timeMs: 0, text: 'start: no leader that all members follow' });
+  });
+
   it('counts what each member received since the start, polls apart', () => {
     const { result } = runScenario(resolved(PUTS, { 'client.balancer': 'pick-leader' }), OPTIONS);
     const [leader, ...followers] = result.members;
