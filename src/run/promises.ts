@@ -27,6 +27,7 @@ export const DRILL_FIGURES = [
   { name: 'p99', unit: 'ms' },
   { name: 'leader_changes', unit: 'count' },
   { name: 'recovery', unit: 's' },
+  { name: 'no_controllers', unit: 's' },
 ] as const;
 
 const DRILL = /^drill\.([^.]+)\.([^.]+)$/;

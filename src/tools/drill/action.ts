@@ -86,6 +86,7 @@ function promisedFigures(failure: string, impact: Impact): Readonly<Record<strin
     p99: impact.during?.p99Ms,
     leader_changes: impact.leaderChanges,
     recovery: impact.recoverySec,
+    no_controllers: impact.withoutControllersSec,
   };
   return Object.fromEntries(
     DRILL_FIGURES.flatMap(({ name, unit }) => {
