@@ -62,6 +62,7 @@ function pictureOf(stage: SVGSVGElement, { width, height, style }: Look): string
   const picture = stage.cloneNode(true) as SVGSVGElement;
   const [fullWidth, fullHeight] = [width + 2 * EDGE, height + 2 * EDGE + CAPTION];
   picture.setAttribute('xmlns', SVG);
+  picture.setAttribute('data-theme', 'light');
   picture.setAttribute('viewBox', `${-EDGE} ${-EDGE - CAPTION} ${fullWidth} ${fullHeight}`);
   picture.setAttribute('width', String(fullWidth * SCALE));
   picture.setAttribute('height', String(fullHeight * SCALE));
