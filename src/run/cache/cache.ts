@@ -25,7 +25,8 @@ export class BadCacheSetting extends Error {
  * @returns undefined if it is switched off
  * @throws BadCacheSetting
  */
-export function openCache(environment: NodeJS.ProcessEnv = process.env): Cache | undefined {
+export function openCache(): Cache | undefined {
+  const environment = process.env;
   const named = environment['ETCDSIM_CACHE'];
   if (named !== undefined && /^(?:off|no|false|0)$/i.test(named)) return undefined;
   const size = environment['ETCDSIM_CACHE_SIZE'] || USUAL_LIMIT;
@@ -34,14 +35,15 @@ export function openCache(environment: NodeJS.ProcessEnv = process.env): Cache |
     const hint = limit.hint ?? `without the variable, the limit is ${USUAL_LIMIT}`;
     throw new BadCacheSetting(`ETCDSIM_CACHE_SIZE: expected ${limit.expected}, found "${size}"\nhint: ${hint}`);
   }
-  const folder = named ? resolve(named) : platformFolder(environment);
+  const folder = named ? resolve(named) : platformFolder();
   if (folder === undefined) return undefined;
   const memory = new SharedArrayBuffer(Object.keys(COUNTERS).length * Int32Array.BYTES_PER_ELEMENT);
   return { folder, limitBytes: limit.value, counts: new Int32Array(memory) };
 }
 
 /** @returns undefined for a user without a home, as in some containers */
-function platformFolder({ XDG_CACHE_HOME, LOCALAPPDATA }: NodeJS.ProcessEnv): string | undefined {
+function platformFolder(): string | undefined {
+  const { XDG_CACHE_HOME, LOCALAPPDATA } = process.env;
   if (XDG_CACHE_HOME) return resolve(XDG_CACHE_HOME, 'etcdsim');
   if (process.platform === 'win32' && LOCALAPPDATA) return join(LOCALAPPDATA, 'etcdsim', 'Cache');
   try {
