@@ -1,5 +1,5 @@
 # The same as balancers-init, with longer delays. There are no failures, because four seconds of them hardly matter in a
-# start that takes 80 to 260 s.
+# start that takes 70 to 210 s.
 #
 #   etcdsim compare balancers-far-init
 name: balancers-far-init
