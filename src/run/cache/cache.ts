@@ -26,10 +26,9 @@ export class BadCacheSetting extends Error {
  * @throws BadCacheSetting
  */
 export function openCache(): Cache | undefined {
-  const environment = process.env;
-  const named = environment['ETCDSIM_CACHE'];
+  const named = process.env['ETCDSIM_CACHE'];
   if (named !== undefined && /^(?:off|no|false|0)$/i.test(named)) return undefined;
-  const size = environment['ETCDSIM_CACHE_SIZE'] || USUAL_LIMIT;
+  const size = process.env['ETCDSIM_CACHE_SIZE'] || USUAL_LIMIT;
   const limit = readSize(size);
   if (!limit.ok) {
     const hint = limit.hint ?? `without the variable, the limit is ${USUAL_LIMIT}`;

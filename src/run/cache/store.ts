@@ -17,8 +17,8 @@ import { deserialize, serialize } from 'node:v8';
 /*
  * Values on disk, one file per key, for any number of processes at once and without locks.
  *
- * No library fits. cacache has no limit of size and cannot be used from a synchronous function; LMDB and SQLite are native modules
- * for Node 20, and a damaged LMDB file crashes the process.
+ * No library fits. cacache has no limit of size and cannot be used from a synchronous function; LMDB and SQLite need native
+ * modules in Node 20.
  */
 
 export interface Store {
@@ -34,14 +34,14 @@ const CHECKSUM_BYTES = 32;
 /** An entry, or one that is being written. Nothing else is ever deleted: the folder may be one that people use for more. */
 const ENTRY = /^[0-9a-f]{64}(?:\.[0-9a-f-]{36})?$/;
 
-const entriesOf = ({ folder }: Store): string => join(folder, 'runs');
+const runsFolder = ({ folder }: Store): string => join(folder, 'runs');
 /** A file with one byte per block in the store. Every process can append to it at any time, and its length is their sum. */
-const tallyOf = (store: Store): string => join(entriesOf(store), 'tally');
+const tallyOf = (store: Store): string => join(runsFolder(store), 'tally');
 const blocksOf = (bytes: number): number => Math.floor(bytes / BLOCK_BYTES) + 1;
 
 /** @param key 64 hexadecimal digits @returns undefined if there is no such entry, or if it is damaged */
 export function readEntry(store: Store, key: string): { readonly value: unknown } | undefined {
-  const file = join(entriesOf(store), key);
+  const file = join(runsFolder(store), key);
   try {
     const bytes = readFileSync(file);
     const content = bytes.subarray(CHECKSUM_BYTES);
@@ -77,9 +77,9 @@ export function writeEntry(store: Store, key: string, value: unknown): void {
   const content = serialize(value);
   const blocks = blocksOf(CHECKSUM_BYTES + content.length);
   if (blocks * BLOCK_BYTES > store.limitBytes * (1 - KEPT_RATIO)) return;
-  mkdirSync(entriesOf(store), { recursive: true, mode: 0o700 });
-  const file = join(entriesOf(store), key);
-  // Nothing is flushed: what a power cut tears fails its checksum.
+  mkdirSync(runsFolder(store), { recursive: true, mode: 0o700 });
+  const file = join(runsFolder(store), key);
+  // Nothing is flushed: a file that a power cut has damaged fails its checksum.
   const temporary = `${file}.${randomUUID()}`;
   try {
     writeFileSync(temporary, Buffer.concat([checksum(key, content), content]));
@@ -102,7 +102,7 @@ function talliedBlocks(store: Store): number {
 function shrink(store: Store, toBytes: number): void {
   const before = talliedBlocks(store);
   let kept = 0;
-  for (const { file, blocks } of listed(store).sort((a, b) => b.usedMs - a.usedMs)) {
+  for (const { file, blocks } of entriesOf(store).sort((a, b) => b.usedMs - a.usedMs)) {
     if ((kept + blocks) * BLOCK_BYTES <= toBytes) kept += blocks;
     else rmSync(file, { force: true });
   }
@@ -117,8 +117,8 @@ interface Entry {
   readonly usedMs: number;
 }
 
-function listed(store: Store): Entry[] {
-  const folder = entriesOf(store);
+function entriesOf(store: Store): Entry[] {
+  const folder = runsFolder(store);
   if (statSync(folder, { throwIfNoEntry: false }) === undefined) return [];
   return readdirSync(folder).flatMap((name) => {
     const file = join(folder, name);
@@ -129,7 +129,7 @@ function listed(store: Store): Entry[] {
 
 /** How many entries there are, and the room that they take on a disk. */
 export function usageOf(store: Store): { readonly entries: number; readonly bytes: number } {
-  const entries = listed(store);
+  const entries = entriesOf(store);
   return { entries: entries.length, bytes: entries.reduce((bytes, { blocks }) => bytes + blocks * BLOCK_BYTES, 0) };
 }
 

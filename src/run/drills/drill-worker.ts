@@ -1,5 +1,6 @@
 import type { ComponentEvent } from '../../model/workload/events.js';
-import { type Observer, pooledRuns, type SimulationTask } from '../tasks/simulate.js';
+import { type Observer, type SimulationTask, simulate } from '../tasks/simulate.js';
+import { pooled } from '../tasks/task.js';
 import { type Course, courseOf } from './course.js';
 import { type Impact, impactOf } from './impact.js';
 import { STRIKE_US } from './plan.js';
@@ -27,8 +28,8 @@ export interface Seen {
 }
 
 /** Runs one replication of one failure. */
-export default pooledRuns(
-  (task: DrillTask) => ({ about: ['drill', task.failure], observe: seenByUsers(task) }),
+export default pooled<DrillTask, DrillAnswer>(
+  (task, pulse) => simulate(task, { about: ['drill', task.failure], observe: seenByUsers(task) }, pulse),
   ({ failure, replication }) => `${failure?.name ?? 'the run without a failure'}, replication ${replication}`,
 );
 

@@ -5,7 +5,6 @@ import { plugInFingerprint } from '../cache/fingerprints.js';
 import { choicesWith, description, loadPlugIns, type PlugIn, PlugInUse, type Pulse } from '../plug-ins/index.js';
 import { type RunOptions, type RunOutput, runScenario } from '../run.js';
 import { withTrace } from '../trace-file.js';
-import { pooled, type Work } from './task.js';
 
 /** One run of a scenario. Plain data, which is sent to threads. */
 export interface SimulationTask extends Pick<RunOptions, 'replication' | 'scrape' | 'tla'> {
@@ -55,18 +54,6 @@ export async function simulate<Answer>(
 ): Promise<Answer> {
   const loaded = await loadedPlugIns(task, pulse);
   return await answerFrom(task, read(task, loaded.plugIns), question, { ...loaded, pulse });
-}
-
-/**
- * Makes the default export of a module whose tasks are runs.
- *
- * @param title as for `pooled`
- */
-export function pooledRuns<Task extends SimulationTask, Answer extends object>(
-  question: (task: Task) => Question<Answer>,
-  title: (task: Task) => string,
-): Work<Task, Answer> {
-  return pooled((task, pulse) => simulate(task, question(task), pulse), title);
 }
 
 interface LoadedPlugIns {
