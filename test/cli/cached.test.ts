@@ -123,7 +123,8 @@ describe('processes', { tags: 'long' }, () => {
   const sweep = (replications: number) => ['sweep', ...SHORT, '--replications', `${replications}`, '--format', 'json'];
 
   test('a sweep that was killed goes on where it was', async () => {
-    const { child, ended } = start(sweep(5000));
+    // One job, so that the runs end in their order: of two threads, either may be far ahead.
+    const { child, ended } = start([...sweep(5000), '--jobs', '1']);
     while (usage().entries < 5) await setTimeout(20);
     child.kill('SIGKILL');
     await ended;
