@@ -40,6 +40,14 @@ export class EventQueue {
     return this.rootIsOpen ? Math.min(times[2]!, times[3]!) : times[1]!;
   }
 
+  /** The id of the earliest event, if no other has the same time; otherwise -1. */
+  get aloneFirst(): number {
+    if (this.rootIsOpen) this.closeRoot();
+    const { times } = this;
+    const firstUs = times[1]!;
+    return firstUs < times[2]! && firstUs < times[3]! ? idOf(this.tickets[1]!) : -1;
+  }
+
   /** @param id a whole number in [0, EVENT_ID_LIMIT) */
   push(timeUs: number, id: number): void {
     if (this.nextSequence === SEQUENCE_LIMIT) this.renumber();

@@ -13,9 +13,9 @@ const NO_SLOT = 0;
 /** A timer is `serial * EVENT_ID_LIMIT + slot`, exact in a double. */
 const SERIAL_LIMIT = 2 ** 53 / EVENT_ID_LIMIT;
 const PURGE_FLOOR = 1024;
-/** How many events the list of the next ones may have. It is searched one by one. */
-const MOST_LISTED = 16;
-/** How many of them stay there, at most, when it has become longer. */
+/** The list of the next events is searched one by one. It is too long if a new event has to pass more than so many. */
+const MOST_PASSED = 16;
+/** How many events stay in it then, at most. */
 const KEPT_LISTED = 8;
 
 /** An event in the list. The objects are used again: by the simulator, or by whoever has made one for `scheduleOwn`. */
@@ -44,12 +44,13 @@ export class Simulator {
   readonly streams: Streams;
   private now = 0;
   private ran = 0;
+  /** What `ran` would be if no event had gone straight to the list since the last `refill`. */
+  private ranFromQueue = 0;
   private stopping = false;
   /** Stands before the first event of the list. */
   private readonly start = new SimEvent();
   /** Stands after the last one. */
   private readonly end = new SimEvent();
-  private listed = 0;
   /** The first object that can be used again. */
   private spare: SimEvent | undefined = undefined;
   private readonly queue = new EventQueue();
@@ -80,7 +81,9 @@ export class Simulator {
   }
 
   get pendingCount(): number {
-    return this.listed + this.queue.size - this.cancelled;
+    let count = this.queue.size - this.cancelled;
+    for (let event = this.start.after!; event !== this.end; event = event.after!) count++;
+    return count;
   }
 
   /** Runs `handler(payload)` in `delayUs` (whole µs, >= 0). Cannot be cancelled; see `startTimer`. */
@@ -156,7 +159,6 @@ export class Simulator {
         continue;
       }
       start.after = event.after;
-      this.listed--;
       this.now = timeUs;
       this.ran++;
       if (event.isLent) this.runLent(event);
@@ -185,8 +187,27 @@ export class Simulator {
     handlers[slot] = undefined;
     payloads[slot] = undefined;
     this.now = queuedUs;
-    this.ran++;
+    if (++this.ran > ++this.ranFromQueue) this.refill();
     (handler as Handler<unknown>)(payload);
+  }
+
+  /**
+   * Moves the next events from the queue to the empty list. Otherwise, what they schedule would go to the queue as well, and so on.
+   * Timers stay, since only there they can be cancelled. It does not pay while all events come from the queue anyway.
+   */
+  private refill(): void {
+    const { queue, handlers, payloads } = this;
+    this.ranFromQueue = this.ran;
+    for (let moved = 0; moved < KEPT_LISTED; moved++) {
+      const slot = queue.aloneFirst;
+      if (slot === -1 || this.timers[slot] !== NO_TIMER) return;
+      this.list(this.queuedUs, this.lend(handlers[slot]!, payloads[slot]));
+      handlers[slot] = undefined;
+      payloads[slot] = undefined;
+      this.free(queue.pop());
+      this.ranFromQueue++;
+      this.queuedUs = queue.nextTimeUs;
+    }
   }
 
   private check(timeUs: number): void {
@@ -201,11 +222,16 @@ export class Simulator {
   private list(timeUs: number, event: SimEvent): void {
     event.timeUs = timeUs;
     let before = this.start;
+    let after = before.after!;
+    let passed = 0;
     // The end of the list lies at Infinity.
-    while (before.after!.timeUs <= timeUs) before = before.after!;
-    event.after = before.after;
+    for (; after.timeUs <= timeUs; passed++) {
+      before = after;
+      after = after.after!;
+    }
+    event.after = after;
     before.after = event;
-    if (++this.listed > MOST_LISTED) this.shorten();
+    if (passed > MOST_PASSED) this.shorten();
   }
 
   private shorten(): void {
@@ -225,7 +251,6 @@ export class Simulator {
     while (event !== this.end) {
       this.enqueue(event.timeUs, event.handler, event.payload);
       const after = event.after!;
-      this.listed--;
       if (event.isLent) this.takeBack(event);
       event = after;
     }
