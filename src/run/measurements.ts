@@ -39,8 +39,8 @@ export class Measurements {
   }
 }
 
-/** Observations are gathered here and sorted in one go. */
-const BUFFER = 16_384;
+/** So many different values are counted in a map, which takes more memory, before they are sorted in. */
+const MOST_FRESH = 16_384;
 
 /**
  * A sample with its exact quantiles, in memory that grows with the number of different values, not of observations.
@@ -50,16 +50,18 @@ const BUFFER = 16_384;
 export class Sample {
   count = 0;
   private sum = 0;
-  private buffer = new Float64Array(64);
-  private buffered = 0;
+  /** How often each value was observed since the last `merge`. */
+  private readonly fresh = new Map<number, { count: number }>();
   /** Ascending, each once. */
   private values = new Float64Array(0);
   /** How many observations are up to `values[i]`. */
   private upTo = new Float64Array(0);
 
   add(value: number): void {
-    if (this.buffered === this.buffer.length) this.makeRoom();
-    this.buffer[this.buffered++] = value;
+    const { fresh } = this;
+    const seen = fresh.get(value);
+    if (seen !== undefined) seen.count++;
+    else if (fresh.set(value, { count: 1 }).size === MOST_FRESH) this.merge();
     this.count++;
     this.sum += value;
   }
@@ -90,34 +92,25 @@ export class Sample {
     return this.values[low]!;
   }
 
-  private makeRoom(): void {
-    if (this.buffer.length === BUFFER) {
-      this.merge();
-      return;
-    }
-    const larger = new Float64Array(this.buffer.length * 4);
-    larger.set(this.buffer);
-    this.buffer = larger;
-  }
-
   private merge(): void {
-    if (this.buffered === 0) return;
-    const fresh = this.buffer.subarray(0, this.buffered).sort();
-    const { values, upTo } = this;
-    const merged = new Float64Array(values.length + fresh.length);
+    const { fresh, values, upTo } = this;
+    if (fresh.size === 0) return;
+    const sorted = Float64Array.from(fresh.keys()).sort();
+    const merged = new Float64Array(values.length + sorted.length);
     const mergedUpTo = new Float64Array(merged.length);
     let length = 0;
     let old = 0;
     let next = 0;
-    while (old < values.length || next < fresh.length) {
-      const value = next === fresh.length || values[old]! <= fresh[next]! ? values[old]! : fresh[next]!;
+    let freshUpTo = 0;
+    while (old < values.length || next < sorted.length) {
+      const value = next === sorted.length || values[old]! <= sorted[next]! ? values[old]! : sorted[next]!;
       if (values[old] === value) old++;
-      while (fresh[next] === value) next++;
+      if (sorted[next] === value) freshUpTo += fresh.get(sorted[next++]!)!.count;
       merged[length] = value;
-      mergedUpTo[length++] = (old === 0 ? 0 : upTo[old - 1]!) + next;
+      mergedUpTo[length++] = (old === 0 ? 0 : upTo[old - 1]!) + freshUpTo;
     }
     this.values = merged.slice(0, length);
     this.upTo = mergedUpTo.slice(0, length);
-    this.buffered = 0;
+    fresh.clear();
   }
 }

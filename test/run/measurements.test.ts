@@ -1,3 +1,4 @@
+import { serialize } from 'node:v8';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Sample } from '../../src/run/measurements.js';
@@ -28,14 +29,14 @@ describe('a sample', () => {
     fc.assert(run, { numRuns: 300 });
   });
 
+  it('has them also with more different values than it counts at a time', () => {
+    const many = Array.from({ length: 100_000 }, (_, i) => ((i * 7919) % 40_000) / 1000);
+    const [sample, sorted] = [sampleOf(many), Float64Array.from(many).sort()];
+    for (const q of [0, 0.01, 0.5, 0.99, 1]) expect(sample.quantile(q)).toBe(quantile(sorted, q));
+  });
+
   it('takes no more memory for many observations of a thousand values than for a few', () => {
     const many = Array.from({ length: 200_000 }, (_, i) => ((i * 7919) % 1000) / 1000);
-    const sample = sampleOf(many);
-    const bytes = Object.values(sample).reduce(
-      (sum, each) => sum + (ArrayBuffer.isView(each) ? each.byteLength : 0),
-      0,
-    );
-    expect(bytes).toBeLessThan(200_000);
-    expect(sample.quantile(0.5)).toBe(quantile(Float64Array.from(many).sort(), 0.5));
+    expect(serialize({ ...sampleOf(many) }).length).toBeLessThan(40_000);
   });
 });
