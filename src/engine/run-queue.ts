@@ -137,11 +137,14 @@ export class RunQueue {
    */
   beginThread(idleUs: number): number {
     const sinceUs = this.idleUsAtEnd[this.threads++]!;
-    const endUs = Math.min(sinceUs + this.spinUs, idleUs);
+    const tiredUs = sinceUs + this.spinUs;
+    // biome-ignore lint/complexity/useMathMinMax: they look out for NaN and -0, which shows in code that runs this often.
+    const endUs = tiredUs < idleUs ? tiredUs : idleUs;
     const { spunToUs } = this;
     if (endUs <= spunToUs) return 0;
     this.spunToUs = endUs;
-    const spunUs = endUs - Math.max(sinceUs, spunToUs);
+    // biome-ignore lint/complexity/useMathMinMax: as above.
+    const spunUs = endUs - (sinceUs > spunToUs ? sinceUs : spunToUs);
     if (spunUs <= 0) return 0;
     this.busyUs += spunUs;
     return spunUs;

@@ -176,7 +176,7 @@ class InFlight {
     while (this.head < sent.length && sent.firstAt(this.head) <= atUs) {
       const size = sent.secondAt(this.head);
       window.acknowledged(size);
-      window.grow(size, this.bytes);
+      if (window.mayGrow) window.grow(size, this.bytes);
       this.bytes -= size;
       this.head++;
     }

@@ -72,6 +72,11 @@ export class Window {
     this.ackedBytes += sizeBytes;
   }
 
+  /** False while the window is in slow start and hardly used, as that of most connections always is. */
+  get mayGrow(): boolean {
+    return this.cwndBytes >= this.ssthreshBytes || this.cwndBytes < 2 * this.mostInFlightBytes;
+  }
+
   /**
    * Grows the window, but only as far as it is used, like Linux: in slow start up to twice the most that was in flight,
    * later only while there is no room for another packet.

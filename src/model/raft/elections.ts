@@ -124,7 +124,7 @@ function runCampaign(raft: Raft, campaign: Campaign): void {
   for (const id of jointIds(raft.tracker.configuration.voters)) {
     if (id === raft.id) {
       // This member's own vote counts once it is stored, like any other.
-      raft.sendAfterAppend(newMessage(`${type}Resp`, raft.id, id, term));
+      raft.sendAfterAppend(newMessage(type === 'MsgVote' ? 'MsgVoteResp' : 'MsgPreVoteResp', raft.id, id, term));
       continue;
     }
     raft.info?.(`[logterm: ${logTerm}, index: ${index}] sent ${type} request to ${hex(id)} at term ${raft.term}`);

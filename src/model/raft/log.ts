@@ -66,7 +66,8 @@ export class RaftLog {
   }
 
   matches(index: number, term: number): boolean {
-    return this.term(index) === term;
+    const own = this.term(index);
+    return typeof own === 'number' && own === term;
   }
 
   /** Whether a log that ends in (index, term) is at least as new as this one. Source: Raft paper §5.4.1. */

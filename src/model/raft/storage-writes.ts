@@ -60,7 +60,7 @@ export function handleStored(raft: Raft, { term, index, logTerm, snapshot }: Sto
 export function entriesApplied(raft: Raft, entries: readonly Entry[]): void {
   if (entries.length === 0) return;
   appliedTo(raft, entries[entries.length - 1]!.index, encodedBytesOf(entries));
-  raft.uncommittedBytes = Math.max(0, raft.uncommittedBytes - payloadBytesOf(entries));
+  if (raft.uncommittedBytes > 0) raft.uncommittedBytes = Math.max(0, raft.uncommittedBytes - payloadBytesOf(entries));
 }
 
 /**
