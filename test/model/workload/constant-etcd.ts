@@ -82,7 +82,10 @@ export function runOnConstantEtcd<Declared extends OptionDeclarations>(
     programs: programs as unknown as WorkloadEnv['programs'],
     ...(options.recording && { recording: options.recording }),
     newProgram: () => new Program(cpu),
-    observe: (metric, _, value) => void samples.set(metric, [...(samples.get(metric) ?? []), value]),
+    observe: (metric, _, value) => {
+      if (!samples.has(metric)) samples.set(metric, []);
+      samples.get(metric)!.push(value);
+    },
     report: (metric, _, value) => void figures.set(metric, value),
     note: (text) => void notes.push(text),
     atEnd: (run) => void endings.push(run),
