@@ -133,6 +133,32 @@ describe('a newer Kubernetes', () => {
     expect(running.size).toBeGreaterThan(50);
   });
 
+  it.each(['m1', 'm2', 'm3'])('keeps all apiservers up to date while %s is cut off from its peers', (target) => {
+    const { history, figure } = run('1.36', {
+      'cluster.apiservers': '3',
+      faults: `[{at: 1s, action: partition, target: ${target}, from: peers, for: 1h}]`,
+    });
+    const renewals = history.filter(
+      ({ request, outcome }) =>
+        request.kind === 'txn' &&
+        request.compares[0]!.key.includes('/kube-node-lease/') &&
+        request.compares[0]!.operand !== 0 &&
+        outcome.kind === 'txn' &&
+        outcome.succeeded,
+    );
+    // Each apiserver hears of each renewal. Those of the first seconds may come together.
+    expect((figure('watch_responses: leases/kube-node-lease') * 60) / renewals.length).toBeGreaterThan(2.7);
+  });
+
+  it('tries its watches again for 30 s while etcd has no leader, and then lists anew', { tags: 'long' }, () => {
+    const listed = (outage: string): boolean => {
+      const faults = ['m2', 'm3'].map((target) => `{at: 1s, action: crash, target: ${target}, for: ${outage}}`);
+      const set = { faults: `[${faults}]`, 'workload.nodes': '3', 'network.members.egress.delay': '20ms' };
+      return run('1.36', set).figure('etcd_requests: list minions') > 0;
+    };
+    expect([listed('25s'), listed('45s')]).toEqual([false, true]);
+  });
+
   it('starts from nothing', () => {
     const { figure } = run('1.36', { 'workload.starts': 'true', 'workload.pods': '1/s' });
     expect(figure('leases_lost')).toBe(0);

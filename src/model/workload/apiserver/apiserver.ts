@@ -16,11 +16,12 @@ import type { WorkloadEnv } from '../workload.js';
 import { Admission } from './admission.js';
 import { EventLeases } from './event-leases.js';
 import { Machine } from './machine.js';
+import { Reflector } from './reflector.js';
 import { KUBERNETES_1_20, type Release } from './release.js';
 import { ProgressRequester, ResourceCache } from './resource-cache.js';
 import { keyOf, prefixOf } from './resource-keys.js';
 import type { Tally } from './tally.js';
-import { CACHE_EVENT_US, TIMERS_US } from './timing.js';
+import { TIMERS_US } from './timing.js';
 
 /** An object to write. If `namespace` is given, the namespace's quotas are checked before the object is created. */
 export interface WrittenObject {
@@ -296,50 +297,11 @@ export class Apiserver {
     this.watching.add(client);
     const cache = this.cache(client);
     cache.moveTo(revision);
-    this.progress.set(client, new ProgressRequester(this.env.simulator, this.client(client), cache));
-    this.follow(client, revision);
-  }
-
-  private follow(client: string, revision: number): void {
-    this.tally.watch++;
-    const key = prefixOf(client);
-    const cache = this.cache(client);
-    let seen = revision;
-    // Source: Kubernetes, apiserver/pkg/storage/etcd3/watcher.go: WithPrevKV, WithRequireLeader.
-    this.client(client).watch(
-      {
-        key,
-        rangeEnd: prefixRangeEnd(key),
-        startRevision: revision + 1,
-        previousKv: true,
-        progressNotify: this.release.listsFromCache,
-        requiresLeader: true,
-      },
-      {
-        events: (events) => {
-          seen = events.at(-1)!.kv.modRevision;
-          this.parts.traffic?.watched(client, events);
-          this.machine.workThen(CACHE_EVENT_US, () => {
-            for (const event of events) cache.apply(event);
-            cache.moveTo(events.at(-1)!.kv.modRevision);
-          });
-        },
-        progress: (now) => this.machine.workThen(CACHE_EVENT_US, () => cache.moveTo(now)),
-        leaderLost: () => {
-          if (this.release.resumesWatches) this.follow(client, seen);
-          else spawn(this.startOver(client));
-        },
-      },
-    );
-  }
-
-  /** After a pause, lists everything anew, and watches from there. */
-  private *startOver(client: string): Process {
-    yield* sleep(this.env.simulator, TIMERS_US.errorPause);
-    const tellDifferences = this.cache(client).startOver();
-    const revision = yield* this.list(client);
-    tellDifferences();
-    this.follow(client, revision);
+    const { simulator } = this.env;
+    const etcd = this.client(client);
+    this.progress.set(client, new ProgressRequester(simulator, etcd, cache));
+    const watched = (events: readonly WatchEvent[]): void => this.parts.traffic?.watched(client, events);
+    new Reflector({ apiserver: this, name: client, etcd, watched }).follow(revision);
   }
 
   /** Calls `listener` with every event that reaches the client's cache. */

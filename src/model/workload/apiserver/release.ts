@@ -50,8 +50,8 @@ export interface Release {
    */
   readonly countsInCache: boolean;
   /**
-   * Whether a watch that ends because its member has no leader goes on at another member. Before 1.25, the apiserver lists
-   * everything anew. Source: apiserver/pkg/storage/cacher/cacher.go (MaxInternalErrorRetryDuration).
+   * Whether a watch that ends because its member has no leader is tried again for a while. Before 1.25, the apiserver lists
+   * everything anew at once. Source: apiserver/pkg/storage/cacher/cacher.go (MaxInternalErrorRetryDuration).
    */
   readonly resumesWatches: boolean;
   /** Whether it reads everything again every five minutes, to check its cache (DetectCacheInconsistency). Source: cacher/delegator.go. */

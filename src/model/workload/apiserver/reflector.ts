@@ -1,0 +1,101 @@
+import { type Process, sleep, spawn } from '../../../engine/index.js';
+import { prefixRangeEnd, type WatchEvent } from '../../api/index.js';
+import type { EtcdClient } from '../../client/index.js';
+import type { Machine } from './machine.js';
+import type { Release } from './release.js';
+import type { ResourceCache } from './resource-cache.js';
+import { prefixOf } from './resource-keys.js';
+import type { Tally } from './tally.js';
+import { CACHE_EVENT_US, TIMERS_US } from './timing.js';
+
+/** What a reflector needs of its `Apiserver`. */
+interface Host {
+  readonly machine: Machine;
+  readonly release: Release;
+  readonly tally: Tally;
+  cache(name: string): ResourceCache;
+  /** @returns the store's revision */
+  list(name: string): Process<number>;
+}
+
+interface ReflectorParts {
+  readonly apiserver: Host;
+  /** Of the apiserver's client, which is named after its resource. */
+  readonly name: string;
+  readonly etcd: EtcdClient;
+  /** Learns of events as they arrive. */
+  readonly watched: (events: readonly WatchEvent[]) => void;
+}
+
+/**
+ * For so long after the first error, a watch is tried again at once. An error is the first if there was none for a minute.
+ * Source: client-go/tools/cache/retry_with_deadline.go; apiserver/pkg/storage/cacher/cacher.go.
+ */
+const RETRY_US = 30_000_000;
+const FORGET_US = 60_000_000;
+
+/** Keeps an apiserver's cache of one resource up to date with a watch, which ends whenever its member has no leader. */
+export class Reflector {
+  private readonly parts: ReflectorParts;
+  private firstErrorUs = 0;
+  private lastErrorUs = Number.NEGATIVE_INFINITY;
+
+  constructor(parts: ReflectorParts) {
+    this.parts = parts;
+  }
+
+  /** Watches what comes after `revision`. */
+  follow(revision: number): void {
+    const { apiserver, name, etcd, watched } = this.parts;
+    const { machine, release } = apiserver;
+    apiserver.tally.watch++;
+    const key = prefixOf(name);
+    const cache = apiserver.cache(name);
+    let seen = revision;
+    // Source: Kubernetes, apiserver/pkg/storage/etcd3/watcher.go: WithPrevKV, WithRequireLeader.
+    etcd.watch(
+      {
+        key,
+        rangeEnd: prefixRangeEnd(key),
+        startRevision: revision + 1,
+        previousKv: true,
+        progressNotify: release.listsFromCache,
+        requiresLeader: true,
+      },
+      {
+        events: (events) => {
+          seen = events.at(-1)!.kv.modRevision;
+          watched(events);
+          machine.workThen(CACHE_EVENT_US, () => {
+            for (const event of events) cache.apply(event);
+            cache.moveTo(events.at(-1)!.kv.modRevision);
+          });
+        },
+        progress: (now) => machine.workThen(CACHE_EVENT_US, () => cache.moveTo(now)),
+        leaderLost: () => {
+          if (release.resumesWatches && this.mayRetry()) this.follow(seen);
+          else spawn(this.startOver());
+        },
+      },
+    );
+  }
+
+  /** Notes an error that has just happened. */
+  private mayRetry(): boolean {
+    const { nowUs } = this.parts.apiserver.machine.simulator;
+    if (nowUs - this.lastErrorUs >= FORGET_US) this.firstErrorUs = nowUs;
+    this.lastErrorUs = nowUs;
+    return nowUs - this.firstErrorUs <= RETRY_US;
+  }
+
+  /** After a pause, lists everything anew, and watches from there. */
+  private *startOver(): Process {
+    const { apiserver, name } = this.parts;
+    this.lastErrorUs = Number.NEGATIVE_INFINITY;
+    yield* sleep(apiserver.machine.simulator, TIMERS_US.errorPause);
+    const tellDifferences = apiserver.cache(name).startOver();
+    const revision = yield* apiserver.list(name);
+    tellDifferences();
+    this.follow(revision);
+  }
+}
