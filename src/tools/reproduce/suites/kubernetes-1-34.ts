@@ -26,6 +26,18 @@ const RESTARTS: Runs = {
   axes: { [DELAY]: ['0ms', '30ms'], [BALANCER]: [ALL] },
   replications: 4,
 };
+const oneSlow = (member: string, delays: readonly string[]) => {
+  const path = `network.hosts.${member}.egress.delay`;
+  const runs: Runs = {
+    scenario: 'control-plane-start',
+    set: { ...TESTBED, 'cluster.version': '3.4' },
+    axes: { [DELAY]: ['0ms'], [BALANCER]: [ALL], [path]: ['0ms', ...delays] },
+    replications: 3,
+  };
+  return { path, runs };
+};
+const SLOW_LEADER = oneSlow('m1', ['30ms']);
+const SLOW_FOLLOWER = oneSlow('m3', ['30ms', '100ms']);
 const IDLE: Runs = {
   scenario: 'reproduce/kubernetes',
   set: { 'workload.version': '1.34', 'workload.nodes': '0', 'workload.loopback': 'false', 'stop.after': '305s' },
@@ -45,6 +57,13 @@ const TIMES = [
 const REQUESTS = [
   ['30ms', ALL, { get: 274, list: 58, revision: 119, create: 231, update: 47, health: 77, dial: 63, watch: 57 }],
   ['30ms', LEADER, { get: 273, list: 58, revision: 117, create: 231, update: 41, health: 55, dial: 63, watch: 57 }],
+] as const;
+
+/** Seconds that one member adds to a start if it alone is far away: differences of medians of seven starts, on etcd 3.4.23. */
+const ONE_SLOW_TIMES = [
+  ['leader', SLOW_LEADER, '30ms', 21.49],
+  ['follower', SLOW_FOLLOWER, '30ms', 6.31],
+  ['follower', SLOW_FOLLOWER, '100ms', 24],
 ] as const;
 
 /** Seconds until the API server is ready again, with the objects of a cluster in etcd. */
@@ -85,8 +104,8 @@ const phases = TIMES.flatMap(([delay, balancer, times]) =>
 /** A control plane of Kubernetes 1.34.3 on etcd 3.5.30, which nothing else disturbed. */
 export const kubernetes134: Suite = {
   name: 'kubernetes-1-34',
-  summary: 'a control plane of Kubernetes 1.34 starts with etcd 0 and 30 ms away, restarts, and idles',
-  runs: [STARTS, RESTARTS, IDLE],
+  summary: 'a control plane of Kubernetes 1.34 starts with all of etcd or one member far away, restarts, and idles',
+  runs: [STARTS, SLOW_LEADER.runs, SLOW_FOLLOWER.runs, RESTARTS, IDLE],
   figures: [
     ...TIMES.map(
       ([delay, balancer, times]): Figure => ({
@@ -110,6 +129,19 @@ export const kubernetes134: Suite = {
           tolerance: 0.03,
         }),
       ),
+    ),
+    ...ONE_SLOW_TIMES.map(
+      ([role, { path, runs }, delay, measured]): Figure => ({
+        name: `added by one slow ${role}`,
+        cell: { [path]: delay },
+        unit: 's',
+        measured,
+        simulated: (results, cell) => {
+          const without = results.mean(runs, 'total', { [path]: '0ms' });
+          return average(runs, (run) => run['total']! - without)(results, cell);
+        },
+        tolerance: Math.max(0.08, 1 / measured),
+      }),
     ),
     ...RESTART_TIMES.map(
       ([delay, measured]): Figure => ({
@@ -155,5 +187,6 @@ export const kubernetes134: Suite = {
   notes: [
     'Accepted: 3 % or 0.3 s for totals, 8 % or 0.3 s for phases, 3 % for numbers of requests, 5 % for the idle control plane.',
     `\`${LEADER}\` stands for an API server whose --etcd-servers has only the leader's address.`,
+    'Starts with one slow member were measured on a slower and busier machine, where those of one cell were 1.4 to 5 s apart. Accepted: 8 % or 1 s.',
   ],
 };
