@@ -24,6 +24,13 @@ const LONELY_LEADER = [
   ...Array.from({ length: 8 }, (_, i) => ({ ...PUT, atMs: 1500 + 20 * i, client: i % 2 })),
 ];
 
+/** A follower falls behind the leader's log, and dies before the leader has noticed. So its snapshot finds nobody there. */
+const LOST_SNAPSHOT = [
+  { ...CUT_OFF, atMs: 300, target: 'follower', forMs: 50 },
+  ...Array.from({ length: 12 }, (_, i) => ({ ...PUT, atMs: 305 + 15 * i, client: i % 2 })),
+  { kind: 'fault', action: 'crash', atMs: 420, target: 'follower', forMs: 300, options: {} },
+];
+
 /** Bugs in the log: appending, acknowledging, committing, and snapshots. */
 export const replicationMutants: readonly Mutant[] = [
   {
@@ -239,6 +246,7 @@ export const replicationMutants: readonly Mutant[] = [
     aim: {
       settings: { snapshotCount: 3, catchUpEntries: 1 },
       actions: ['message-loss', 'crash', 'partition', 'cut-link', 'failing-disk'],
+      sketch: LOST_SNAPSHOT,
     },
   },
 ];

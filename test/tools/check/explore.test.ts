@@ -22,6 +22,7 @@ const QUICK = [
   'acknowledges-before-the-fsync',
   'installed-index-without-data',
   'progress-stuck-in-probe',
+  'progress-stuck-in-snapshot',
   'removed-leader-still-heartbeats',
   'watch-loses-events',
   'reads-served-locally',
