@@ -105,6 +105,10 @@ export function conflictsWithAxes(set: readonly Setting[], axes: readonly SweepA
       return startsWith(setting.path, varied) || inside(setting, varied) !== undefined;
     });
     if (axis === undefined) return [];
+    if (!startsWith(setting.path, parsePath(axis.path)!)) {
+      const problem = `does not count for ${axis.path}, which the sweep varies`;
+      return [doubt(setting, problem, 'the rest of it counts; leave that part out')];
+    }
     const hint = `leave it out, or give it with each value of --vary ${axis.path}`;
     return [doubt(setting, `does not count, since the sweep varies ${axis.path}`, hint)];
   });

@@ -58,4 +58,11 @@ describe('a setting and an axis', () => {
     }
     expect(conflictsWithAxes(set('client.request-timeout=1s', 'client={request-timeout: 1s}'), axes)).toEqual([]);
   });
+
+  it('counts for the rest, if the axis replaces only a part of it', () => {
+    const [found] = conflictsWithAxes(set('client={balancer: random, request-timeout: 1s}'), [
+      { path: 'client.balancer', values: ['random'] },
+    ]);
+    expect(found!.message).toMatch(/does not count for client\.balancer, which the sweep varies/);
+  });
 });
