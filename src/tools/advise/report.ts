@@ -63,7 +63,7 @@ function changesArticle(advice: Advice, today: Checked, open: Open): Article {
         : { head: ['', { text: 'figure', look: 'text' }, 'before', 'after', 'difference', 'worth it'], rows },
     commands: pasteLines(changes).map((line) => line.replace(/ +\(.*\)$/, '')),
     notes: [
-      sentences(...changes.map((change) => catchText(change, leader[0])), size && sizeText(size)),
+      sentences(...changes.map((change) => catchText(change, leader[0])), size && membersText(size)),
       `This is from ${countText(runs)} runs without the scenario's faults. Differences have their 95 % intervals. Each change opens as a run that you can play, stop and change.`,
     ].filter((note) => note !== ''),
   };
@@ -100,7 +100,7 @@ function catchText({ kind }: Change, leader: Change | undefined): string {
   return sentences(needs, leader && `It was tried with ${leader.to} as the leader.`);
 }
 
-function sizeText({ to }: Change): string {
+function membersText({ to }: Change): string {
   return to === '5' ? 'Of five members two may fail, not just one.' : 'Of three members only one may fail, not two.';
 }
 
