@@ -33,9 +33,10 @@ export default defineConfig(({ mode }) => ({
     hookTimeout: 120_000,
     // By default one core has nothing to do, which is half of a small machine.
     maxWorkers: availableParallelism(),
-    // As in src/program.ts. The threads that tests start then find the program's compiled code, which depends on these flags.
+    // A larger young generation saves a tenth of the CPU time. src/program.ts explains the budget.
     execArgv: [
-      '--heap-growing-percent=50',
+      '--min-semi-space-size=64',
+      '--max-semi-space-size=64',
       ...(process.versions.v8.startsWith('11.') ? ['--interrupt-budget=200000'] : []),
     ],
     // Test files share the modules of src/, which takes less time than loading them for each.

@@ -139,12 +139,14 @@ describe('the package as it is published', () => {
     project = projectWith('module', packed());
   }, 300_000);
 
-  test('does the main job', () => {
-    const figures = JSON.parse(
-      run(project, 'npx', 'etcdsim', 'reproduce', 'thesis-init', '--replications', '2', '--format', 'json'),
-    );
-    expect(figures.map(({ status }: { status: string }) => status)).toContain('ok');
-  }, 300_000);
+  // A sample of results/. `npm run results -- --check` checks all of it.
+  test('does the main job, and gives the files in results/', () => {
+    run(project, 'npx', 'etcdsim', 'reproduce', 'thesis-init', '--out', 'made');
+    for (const file of ['thesis-init.csv', 'thesis-init.json', 'thesis-init.svg', 'thesis-init-shares.svg']) {
+      const kept = readFileSync(join(ROOT, 'results/reproduce', file), 'utf8');
+      expect(readFileSync(join(project, 'made', file), 'utf8')).toBe(kept);
+    }
+  }, 600_000);
 
   test('is the same when it is installed from a git repository', () => {
     const cloned = projectWith('commonjs', repository());

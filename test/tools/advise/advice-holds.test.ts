@@ -20,7 +20,7 @@ const TABLE = process.env['ADVICE_TABLE'];
 describe('advice for generated clusters', () => {
   let pool: CellPool;
   beforeAll(async () => {
-    pool = await openCellPool({ threads: 2, signal: new AbortController().signal });
+    pool = await openCellPool({ threads: CLUSTERS > 1 ? 2 : 1 });
   });
   afterAll(() => pool.close());
 
