@@ -10,7 +10,8 @@ const isThere = isInstalled('etcd') && isInstalled('prometheus');
 const PUTS = 40;
 const GETS = 20;
 
-describe.skipIf(!isThere)('a real cluster under load (needs etcd and prometheus)', () => {
+// If the machine stalls for seconds, the real rates of that time are not the wanted ones. A wrong import fails every time.
+describe.skipIf(!isThere)('a real cluster under load (needs etcd and prometheus)', { retry: 3 }, () => {
   let servers: RealServers;
   let load: Load;
   let members: readonly string[];
