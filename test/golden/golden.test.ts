@@ -44,7 +44,7 @@ const EXPECTED_VERDICTS = new Map<string, readonly [answer: string | RegExp, rea
 ]);
 
 /** Longer runs take several seconds, and are not repeated. */
-const FEW_EVENTS = 500_000;
+const FEW_EVENTS = 1_000_000;
 
 describe.each(names)('%s', (name) => {
   it('gives what it gave, watched or not, and its verdict says nothing false', async () => {

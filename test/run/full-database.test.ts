@@ -12,9 +12,7 @@ const [CURED_S, END_S] = [110, 120];
 
 /** What became of the writes and reads between two times of a run, s. */
 function run(faults: string | undefined) {
-  // As full, with fewer and larger events: deleting them is most of the work. test/golden runs the scenario as it is.
-  const set = [{ path: 'cluster.prefill.keys', value: '19000' }];
-  if (faults !== undefined) set.push({ path: 'faults', value: faults });
+  const set = faults === undefined ? [] : [{ path: 'faults', value: faults }];
   const parsed = parseScenario(TEXT, 'full-database.yaml', { set });
   if (!parsed.ok) throw new Error(parsed.errors.map(({ message }) => message).join('\n'));
   const calls: { readonly atUs: number; readonly kind: string; readonly error: string | undefined }[] = [];

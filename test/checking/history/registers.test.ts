@@ -90,16 +90,16 @@ describe('registers', () => {
   });
 
   it('copes with many operations without an answer', () => {
-    // Thirty lost writes and swaps, any of which may have happened at any time: 2^30 ways without the counting.
+    // Forty lost writes and swaps, any of which may have happened at any time: 2^40 ways without the counting.
     const lines: string[] = [];
-    for (let i = 0; i < 30; i++) {
+    for (let i = 0; i < 40; i++) {
       const what = i % 2 === 0 ? `:write\t${i % 5}` : `:cas\t[${i % 5} ${(i * 3) % 5}]`;
       lines.push(`${100 + i}\t:invoke\t${what}`, `${100 + i}\t:info\t${what.split('\t')[0]}\t:timed-out`);
     }
     for (let i = 0; i < 120; i++) lines.push(`0\t:invoke\t:read\tnil`, `0\t:ok\t:read\t${(i * 7) % 5}`);
-    // Fifteen writes and some swaps cannot give 120 changes.
+    // Twenty writes and some swaps cannot give 120 changes.
     expect(judgeRegisters(readJepsenLog(lines.join('\n'))).verdict).toBe('not-linearizable');
-    expect(judgeRegisters(readJepsenLog(lines.slice(0, 80).join('\n'))).verdict).toBe('linearizable');
+    expect(judgeRegisters(readJepsenLog(lines.slice(0, 100).join('\n'))).verdict).toBe('linearizable');
   });
 
   it('says undecided when the limit is reached', () => {
