@@ -107,7 +107,7 @@ export function conflictsWithAxes(set: readonly Setting[], axes: readonly SweepA
     if (axis === undefined) return [];
     if (!startsWith(setting.path, parsePath(axis.path)!)) {
       const problem = `does not count for ${axis.path}, which the sweep varies`;
-      return [doubt(setting, problem, 'the rest of it counts; leave that part out')];
+      return [doubt(setting, problem, 'leave that part out; anything else in it counts')];
     }
     const hint = `leave it out, or give it with each value of --vary ${axis.path}`;
     return [doubt(setting, `does not count, since the sweep varies ${axis.path}`, hint)];
