@@ -33,7 +33,8 @@ export default defineConfig(({ mode }) => ({
     hookTimeout: 120_000,
     // By default one core has nothing to do, which is half of a small machine.
     maxWorkers: availableParallelism(),
-    // A larger young generation saves a tenth of the CPU time. src/program.ts explains the budget.
+    // With a larger young generation, tests that simulate take a tenth less CPU time. The few that start threads take a tenth more:
+    // the program's compiled code fits only its own flags. src/program.ts explains the budget.
     execArgv: [
       '--min-semi-space-size=64',
       '--max-semi-space-size=64',

@@ -41,7 +41,7 @@ export class EventQueue {
   }
 
   /** The id of the earliest event, if no other has the same time; otherwise -1. */
-  get aloneFirst(): number {
+  get soleFirstId(): number {
     if (this.rootIsOpen) this.closeRoot();
     const { times } = this;
     const firstUs = times[1]!;

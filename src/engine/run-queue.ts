@@ -137,9 +137,9 @@ export class RunQueue {
    */
   beginThread(idleUs: number): number {
     const sinceUs = this.idleUsAtEnd[this.threads++]!;
-    const tiredUs = sinceUs + this.spinUs;
-    // biome-ignore lint/complexity/useMathMinMax: they look out for NaN and -0, which shows in code that runs this often.
-    const endUs = tiredUs < idleUs ? tiredUs : idleUs;
+    const spinEndUs = sinceUs + this.spinUs;
+    // biome-ignore lint/complexity/useMathMinMax: Math.min checks for NaN and -0, and this runs for most events.
+    const endUs = spinEndUs < idleUs ? spinEndUs : idleUs;
     const { spunToUs } = this;
     if (endUs <= spunToUs) return 0;
     this.spunToUs = endUs;

@@ -13,9 +13,9 @@ const NO_SLOT = 0;
 /** A timer is `serial * EVENT_ID_LIMIT + slot`, exact in a double. */
 const SERIAL_LIMIT = 2 ** 53 / EVENT_ID_LIMIT;
 const PURGE_FLOOR = 1024;
-/** The list of the next events is searched one by one. It is too long if a new event has to pass more than so many. */
+/** The list of the next events is searched one by one, and is shortened when a new event has passed more than this many. */
 const MOST_PASSED = 16;
-/** How many events stay in it then, at most. */
+/** How many events are in it, at most, after it was shortened or refilled. */
 const KEPT_LISTED = 8;
 
 /** An event in the list. The objects are used again: by the simulator, or by whoever has made one for `scheduleOwn`. */
@@ -192,14 +192,16 @@ export class Simulator {
   }
 
   /**
-   * Moves the next events from the queue to the empty list. Otherwise, what they schedule would go to the queue as well, and so on.
-   * Timers stay, since only there they can be cancelled. It does not pay while all events come from the queue anyway.
+   * Moves the next events from the queue to the empty list. While they wait in the queue, every later event has to go there too.
+   *
+   * It stops at a timer, which can be cancelled only in the queue, and at events with equal times, which would change their order if
+   * some of them went back. It is not worth calling while no event goes straight to the list.
    */
   private refill(): void {
     const { queue, handlers, payloads } = this;
     this.ranFromQueue = this.ran;
     for (let moved = 0; moved < KEPT_LISTED; moved++) {
-      const slot = queue.aloneFirst;
+      const slot = queue.soleFirstId;
       if (slot === -1 || this.timers[slot] !== NO_TIMER) return;
       this.list(this.queuedUs, this.lend(handlers[slot]!, payloads[slot]));
       handlers[slot] = undefined;

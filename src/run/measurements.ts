@@ -39,7 +39,7 @@ export class Measurements {
   }
 }
 
-/** So many different values are counted in a map, which takes more memory, before they are sorted in. */
+/** New values are counted in a map. When it has this many, they move into the sorted arrays, which take less memory. */
 const MOST_FRESH = 16_384;
 
 /**

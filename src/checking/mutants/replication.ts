@@ -24,7 +24,7 @@ const LONELY_LEADER = [
   ...Array.from({ length: 8 }, (_, i) => ({ ...PUT, atMs: 1500 + 20 * i, client: i % 2 })),
 ];
 
-/** A follower falls behind the leader's log, and dies before the leader has noticed. So its snapshot finds nobody there. */
+/** A follower falls behind the leader's log, and dies before the leader has noticed. So the snapshot for it is lost. */
 const LOST_SNAPSHOT = [
   { ...CUT_OFF, atMs: 300, target: 'follower', forMs: 50 },
   ...Array.from({ length: 12 }, (_, i) => ({ ...PUT, atMs: 305 + 15 * i, client: i % 2 })),

@@ -72,7 +72,7 @@ export class Window {
     this.ackedBytes += sizeBytes;
   }
 
-  /** False while the window is in slow start and hardly used, as that of most connections always is. */
+  /** False while the window is in slow start and hardly used. Most connections never leave that state. */
   get mayGrow(): boolean {
     return this.cwndBytes >= this.ssthreshBytes || this.cwndBytes < 2 * this.mostInFlightBytes;
   }

@@ -28,7 +28,7 @@ interface ReflectorParts {
 }
 
 /**
- * For so long after the first error, a watch is tried again at once. An error is the first if there was none for a minute.
+ * A watch is retried without a pause for 30 s after its first error. After a minute without errors, the 30 s begin anew.
  * Source: client-go/tools/cache/retry_with_deadline.go; apiserver/pkg/storage/cacher/cacher.go.
  */
 const RETRY_US = 30_000_000;

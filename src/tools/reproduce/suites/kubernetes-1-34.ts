@@ -101,7 +101,7 @@ const phases = TIMES.flatMap(([delay, balancer, times]) =>
   }),
 );
 
-/** A control plane of Kubernetes 1.34.3 on etcd 3.5.30, which nothing else disturbed. */
+/** A control plane of Kubernetes 1.34.3 on etcd 3.5.30, which nothing else disturbed; but see the notes for one slow member. */
 export const kubernetes134: Suite = {
   name: 'kubernetes-1-34',
   summary: 'a control plane of Kubernetes 1.34 starts with all of etcd or one member far away, restarts, and idles',
