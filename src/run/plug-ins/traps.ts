@@ -7,17 +7,9 @@ export class OutOfBounds extends Error {
  * The machine's time, random numbers, timers and input. Traps around these catch mistakes. They are no protection against a
  * hostile plug-in, which can import any module.
  */
-const MACHINE: readonly (readonly [owner: object, key: string])[] = [
-  [globalThis, 'Date'],
-  [globalThis, 'performance'],
-  [globalThis, 'crypto'],
-  [globalThis, 'setTimeout'],
-  [globalThis, 'setInterval'],
-  [globalThis, 'setImmediate'],
-  [globalThis, 'queueMicrotask'],
-  [globalThis, 'process'],
-  [globalThis, 'fetch'],
-  [Math, 'random'],
+const MACHINE = [
+  ...['Date', 'performance', 'crypto', 'process', 'fetch'],
+  ...['setTimeout', 'setInterval', 'setImmediate', 'queueMicrotask'],
 ];
 
 /** Depth of nested calls of plug-ins in this thread. */
@@ -28,13 +20,13 @@ let trapped = false;
 export function setTraps(): void {
   if (trapped) return;
   trapped = true;
-  for (const [owner, key] of MACHINE) {
-    let value: unknown = Reflect.get(owner, key);
-    Object.defineProperty(owner, key, {
+  for (const key of MACHINE) {
+    let value: unknown = Reflect.get(globalThis, key);
+    Object.defineProperty(globalThis, key, {
       configurable: true,
-      enumerable: Object.getOwnPropertyDescriptor(owner, key)?.enumerable ?? false,
+      enumerable: Object.getOwnPropertyDescriptor(globalThis, key)?.enumerable ?? false,
       get() {
-        if (inside > 0) throw new OutOfBounds(`${owner === Math ? 'Math.' : ''}${key}, which differs from run to run`);
+        refuseInPlugIn(key);
         return value;
       },
       set(other: unknown) {
@@ -42,6 +34,24 @@ export function setTraps(): void {
       },
     });
   }
+  trapRandom();
+}
+
+let trappedRandom: (() => number) | undefined;
+
+/** A function, since a getter on `Math` has V8 look up all of its functions by name, and every run takes a third longer. */
+function trapRandom(): void {
+  const { random } = Math;
+  if (random === trappedRandom) return;
+  trappedRandom = () => {
+    refuseInPlugIn('Math.random');
+    return random();
+  };
+  Math.random = trappedRandom;
+}
+
+function refuseInPlugIn(name: string): void {
+  if (inside > 0) throw new OutOfBounds(`${name}, which differs from run to run`);
 }
 
 /** Arms the traps until `leavePlugIn`. */
@@ -92,6 +102,8 @@ const BUILT_INS = [
  * Loops by index, since `for ... of` runs functions that may have been replaced.
  */
 export function restoreBuiltIns(): string | undefined {
+  // A plug-in may have put another function in its place.
+  if (trapped) trapRandom();
   let changed: string | undefined;
   for (let i = 0; i < BUILT_INS.length; i++) {
     const { name, owner, keys, before } = BUILT_INS[i]!;

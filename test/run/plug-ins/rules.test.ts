@@ -107,6 +107,8 @@ const BREAKERS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'the machine’s clock': workload("env.report('now', 'ms', Date.now()); env.done();"),
     'the machine’s clock, later': later("env.report('now', 'ms', performance.now()); env.done();"),
     'the machine’s chance, in a fault': fault('if (Math.random() < 2) target.disturb({ isPaused: true });'),
+    'the machine’s chance, kept while it loads': `const { random } = Math; ${workload('random();')}`,
+    'the machine’s chance, replaced while it loads': `Math.random = () => 0; ${workload('Math.random();')}`,
     'the machine’s timers': workload('setTimeout(() => {}, 1);'),
     'the process': later('process.exit(0);'),
     'the machine’s clock, in an invariant': invariant('return { after: () => (Date.now() < 0 ? "x" : undefined) };'),
