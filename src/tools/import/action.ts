@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
 import { type OptionsOf, requireBeside } from '../../cli/command.js';
-import { endAtOnce, UsageError } from '../../cli/failure.js';
+import { UsageError } from '../../cli/failure.js';
 import { checkOutFile, isStdout } from '../../cli/out-files.js';
 import { print, say, wantsColor } from '../../cli/output.js';
 import type { Session } from '../../cli/session.js';
@@ -19,13 +19,13 @@ import { readFiles } from './sources/files.js';
 import { readPrometheus } from './sources/prometheus.js';
 import { accountLines, summary } from './summary.js';
 import { compareWithTwin } from './twin/comparison.js';
-import { runTwin } from './twin/run-in-worker.js';
 import { comparisonText } from './twin/text.js';
+import { runTwin } from './twin/twin.js';
 
 type ImportOptions = OptionsOf<typeof importCommand>;
 
 export default async function importSources(
-  session: Session,
+  _session: Session,
   sources: readonly string[],
   options: ImportOptions,
 ): Promise<void> {
@@ -33,7 +33,6 @@ export default async function importSources(
   const out = (await isStdout(options.out)) ? undefined : options.out;
   requireBeside('--match', options.match !== undefined, '--prometheus', options.prometheus !== undefined);
   requireBeside('--range', options.range !== undefined, '--prometheus', options.prometheus !== undefined);
-  session.onInterrupt(endAtOnce);
   const readings = await readAll(sources, options);
   const cluster = await (options.run ? importOnBusyCores : importCluster)(readings, {
     name: nameFor(options),

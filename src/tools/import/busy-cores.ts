@@ -6,7 +6,7 @@ import { FSYNC } from './facts/disk.js';
 import type { CpuUse } from './facts/machine.js';
 import { type ImportedCluster, type ImportOptions, importCluster } from './imported.js';
 import type { Reading } from './reading.js';
-import { runTwin } from './twin/run-in-worker.js';
+import { runTwin } from './twin/twin.js';
 
 const CPU_TIME = 'process_cpu_seconds_total';
 const ENTRIES = 'etcd_server_proposals_committed_total';

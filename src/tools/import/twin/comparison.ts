@@ -3,7 +3,7 @@ import { SIZE } from '../facts/database.js';
 import { FSYNC } from '../facts/disk.js';
 import type { ImportedCluster } from '../imported.js';
 import type { Labels, Samples } from '../samples.js';
-import type { TwinAnswer } from './run-in-worker.js';
+import type { TwinAnswer } from './twin.js';
 
 /** What a member did in some time. */
 interface Measured {

@@ -2,8 +2,44 @@ import { sum } from 'd3-array';
 import type { Request } from '../../../model/api/index.js';
 import type { Observations } from '../../../model/observations.js';
 import { metricsPage } from '../../../report/open-metrics.js';
-import { answerOrder, type RunOutput, type SimulationTask, simulate } from '../../../run/index.js';
-import type { TwinAnswer } from './run-in-worker.js';
+import { commandCache, type RunOutput, type SimulationTask, simulate } from '../../../run/index.js';
+import type { Setting } from '../../../scenario/settings.js';
+import type { ImportedCluster } from '../imported.js';
+
+export interface TwinAnswer {
+  readonly seconds: number;
+  /** By member: its /metrics page at the end. */
+  readonly pages: Readonly<Record<string, string>>;
+  /** Entries of the log that its members wrote with one fsync, on average, without those before the workload. */
+  readonly entriesPerFsync: number;
+}
+
+/** With so many requests, means are known, and nobody has to wait for long. */
+const ENOUGH_REQUESTS = 20_000;
+const LONGEST_SEC = 60;
+const SHORTEST_SEC = 5;
+
+/**
+ * Runs the imported cluster.
+ *
+ * @param changes settings that differ from the file
+ */
+export function runTwin({ text, members }: ImportedCluster, changes: readonly Setting[] = []): Promise<TwinAnswer> {
+  const perSec = sum(
+    members.map(({ gained, seconds }) => (gained.value('grpc_server_started_total') ?? 0) / (seconds ?? LONGEST_SEC)),
+  );
+  const seconds = Math.round(Math.min(Math.max(ENOUGH_REQUESTS / perSec, SHORTEST_SEC), LONGEST_SEC));
+  const set = [{ path: 'stop.after', value: `${seconds}s` }, ...changes];
+  const task: SimulationTask = {
+    text,
+    fileName: 'the imported cluster',
+    set,
+    plugIns: [],
+    replication: 0,
+    cache: commandCache(),
+  };
+  return simulate(task, { about: ['twin'], observe }, undefined);
+}
 
 /** As gRPC calls them. */
 const METHODS: Partial<Record<Request['kind'], string>> = {
@@ -58,9 +94,6 @@ class HandlingTimes {
 
 /** The CPU time of the run alone, and handling times that include the wait for the CPU. */
 const MEASURED_HERE = /^(?:process_cpu_seconds_total|grpc_server_handling_seconds)/;
-
-/** The worker of `run-in-worker.ts`. */
-answerOrder<SimulationTask, TwinAnswer>((order, pulse) => simulate(order, { about: ['twin'], observe }, pulse));
 
 function observe(observations: Observations): (output: RunOutput) => TwinAnswer {
   const times = new HandlingTimes(observations);
