@@ -27,8 +27,8 @@ export async function openPool<Task, Result extends object>(
 ): Promise<WorkerPool<Task, Result>> {
   const { threads, plugIns = [], signal, cache = commandCache(), littleWorkMs = LITTLE_WORK_MS } = options;
   const isAlone = threads <= 1 && signal === undefined;
-  /** How much more work is little, as CPU time in ms of optimised code. */
-  let leftMs = plugIns.length > 0 ? 0 : isAlone ? Number.POSITIVE_INFINITY : littleWorkMs;
+  /** How much more work is little, as CPU time in ms of optimised code. One other thread would be no faster than this one. */
+  let leftMs = plugIns.length > 0 ? 0 : threads <= 1 ? Number.POSITIVE_INFINITY : littleWorkMs;
   let spentMs = 0;
   let pool: WorkerPool<Task, Result> | undefined;
 

@@ -40,22 +40,26 @@ describe('a pool', () => {
     expect(await runAll(CELLS, { threads: 2, signal, littleWorkMs: 1e9 })).toEqual(here);
   });
 
-  test('starts threads when the tasks of several calls add up to much work', async () => {
+  test.each([
+    ['starts threads when the tasks of several calls add up to much work', 2, [0]],
+    ['does short tasks itself, however many, if it may use only one thread', 1, [0, 1, 2, 3, 4, 5]],
+  ])('%s', async (_what, threads, expected) => {
     const here: number[] = [];
     const cells: WorkerModule<CellTask, CellResult> = {
       url: new URL('../../../src/run/sweep/cell-worker.js', import.meta.url),
       load: async () => ({
-        default(task, pulse) {
+        default(task) {
           here.push(task.index);
-          return runCell(task, pulse);
+          // Without the pulse, which ends a task that is slow on this machine.
+          return runCell(task);
         },
       }),
     };
-    pool = await openPool(cells, { threads: 2, signal, littleWorkMs: 0.001 });
+    pool = await openPool(cells, { threads, signal, littleWorkMs: 0.001 });
     const done: number[] = [];
     for (const task of CELLS) await pool.runAll([task], ({ index }) => done.push(index));
     expect(done).toEqual(CELLS.map(({ index }) => index));
-    expect(here).toEqual([0]);
+    expect(here).toEqual(expected);
   });
 
   test('gives a long task to another thread, so that the calling one reacts to signals', async () => {
