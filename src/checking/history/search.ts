@@ -73,7 +73,7 @@ class Search<Op, State> {
   private readonly limit: number;
   private steps = 0;
   /** By edge, then by state and done operations: `used` of each configuration tried there. */
-  private readonly met = new Map<number, Map<string, (readonly number[])[]>>();
+  private readonly met = new Map<number, Map<string, Use[]>>();
   private readonly frames: Frame<State>[] = [];
   private deepestEdge = -1;
 
@@ -199,12 +199,13 @@ class Search<Op, State> {
 
   /** Whether a configuration that covers this one was tried at this edge. If not, this one is remembered. */
   private isMet(edge: number, { state, done, used }: Configuration<State>): boolean {
-    const here = this.met.get(edge) ?? new Map<string, (readonly number[])[]>();
+    const here = this.met.get(edge) ?? new Map<string, Use[]>();
     this.met.set(edge, here);
     const key = `${this.model.stateKey(state)}|${done.join(' ')}`;
     const met = here.get(key) ?? [];
-    if (met.some((other) => isWithin(other, used))) return true;
-    here.set(key, [...met.filter((other) => !isWithin(used, other)), used]);
+    const use = useOf(used);
+    if (met.some((other) => isWithin(other, use))) return true;
+    here.set(key, [...met.filter((other) => !isWithin(use, other)), use]);
     return false;
   }
 
@@ -224,8 +225,22 @@ function orderOf(trail: Trail | undefined): number[] {
   return order.reverse();
 }
 
-function isWithin(small: readonly number[], large: readonly number[]): boolean {
-  for (let id = 0; id < small.length; id++) if (small[id]! > (large[id] ?? 0)) return false;
+/** A configuration's `used`, with bits that tell at once that most others do not cover it. */
+interface Use {
+  readonly used: readonly number[];
+  /** A higher count has all the bits of a lower one. */
+  readonly bits: number;
+}
+
+function useOf(used: readonly number[]): Use {
+  let bits = 0;
+  for (let id = 0; id < used.length; id++) bits |= ((1 << Math.min(used[id]!, 3)) - 1) << (3 * (id % 10));
+  return { used, bits };
+}
+
+function isWithin(small: Use, large: Use): boolean {
+  if ((small.bits & ~large.bits) !== 0) return false;
+  for (let id = 0; id < small.used.length; id++) if (small.used[id]! > (large.used[id] ?? 0)) return false;
   return true;
 }
 
