@@ -43,9 +43,13 @@ export function optionValues<const Declared extends OptionDeclarations>(
   return value as OptionValues<Declared>;
 }
 
+/** There are only as many names as options were declared, and every scenario asks for hundreds. */
+const camelCases = new Map<string, string>();
+
 /** `poll-interval` of type duration -> `pollIntervalUs`; `max-request-bytes` of type size stays `maxRequestBytes`. */
 export function valueName(name: string, { type }: OptionType): string {
-  const camelCase = name.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
+  const camelCase = camelCases.get(name) ?? name.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
+  camelCases.set(name, camelCase);
   const suffix = type in UNIT_SUFFIX ? UNIT_SUFFIX[type as keyof typeof UNIT_SUFFIX] : '';
   return camelCase.endsWith(suffix) ? camelCase : camelCase + suffix;
 }
@@ -73,7 +77,7 @@ function readMap(
     if (given === undefined && (isLayer || option.optional !== undefined)) continue;
     const reading = readValue(option, given);
     if (reading.problems.length === 0) values[valueName(name, option)] = reading.value;
-    problems.push(...below(name, reading.problems));
+    else problems.push(...below(name, reading.problems));
   }
   return { value: values, problems };
 }
