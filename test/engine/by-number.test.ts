@@ -1,4 +1,5 @@
 // @module-tag long
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ByNumber } from '../../src/engine/index.js';
@@ -16,11 +17,11 @@ test.each(SEEDS)('what is under way behaves like a Map, whatever comes and goes 
       const items = new ByNumber<string>();
       const model = new Map<number, string>();
       for (const { number, adds } of steps) {
-        expect(items.get(number)).toBe(model.get(number));
+        assert.equal(items.get(number), model.get(number));
         if (!adds) {
           if (model.has(number)) seen.taken++;
           else seen.missing++;
-          expect(items.take(number)).toBe(model.get(number));
+          assert.equal(items.take(number), model.get(number));
           model.delete(number);
         } else if (!model.has(number)) {
           // Both stand for the same place in a small table.
@@ -28,7 +29,7 @@ test.each(SEEDS)('what is under way behaves like a Map, whatever comes and goes 
           items.add(number, `item ${number}`);
           model.set(number, `item ${number}`);
         }
-        expect(items.size).toBe(model.size);
+        assert.equal(items.size, model.size);
       }
       if (model.size > 1) seen.drained++;
       const inOrder = [...model].sort(([a], [b]) => a - b).map(([, item]) => item);

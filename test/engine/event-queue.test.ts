@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { EVENT_ID_LIMIT, EventQueue } from '../../src/engine/event-queue.js';
@@ -35,8 +36,8 @@ describe.each([
             model.sort((a, b) => a.timeUs - b.timeUs);
             if (model.length > 1 && model[0]!.timeUs === model[1]!.timeUs) seen.tie++;
             if (model.length === 0) seen.empty++;
-            expect(queue.nextTimeUs).toBe(model[0]?.timeUs ?? Number.POSITIVE_INFINITY);
-            expect(queue.pop()).toBe(model.shift()?.id ?? -1);
+            assert.equal(queue.nextTimeUs, model[0]?.timeUs ?? Number.POSITIVE_INFINITY);
+            assert.equal(queue.pop(), model.shift()?.id ?? -1);
           } else if ('push' in step) {
             const id = nextId++;
             queue.push(step.push, id);
@@ -48,11 +49,11 @@ describe.each([
             model = model.filter((event) => !dies(event.id));
             if (model.length < before) seen.purged++;
           }
-          expect(queue.size).toBe(model.length);
+          assert.equal(queue.size, model.length);
         }
         model.sort((a, b) => a.timeUs - b.timeUs);
-        for (const { id } of model) expect(queue.pop()).toBe(id);
-        expect(queue.pop()).toBe(-1);
+        for (const { id } of model) assert.equal(queue.pop(), id);
+        assert.equal(queue.pop(), -1);
       }),
       { seed, numRuns: 60 },
     );

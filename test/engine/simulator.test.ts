@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { InvariantError, NO_TIMER, Simulator, type Timer } from '../../src/engine/index.js';
@@ -34,7 +35,7 @@ describe('events', () => {
               const chosen = timers[action.which % Math.max(timers.length, 1)];
               if (chosen === undefined) continue;
               const waits = model.some((event) => event.name === chosen.name);
-              expect(simulator.cancel(chosen.timer)).toBe(waits);
+              assert.equal(simulator.cancel(chosen.timer), waits);
               if (waits) seen.cancelled++;
               else seen.refused++;
               model = model.filter((event) => event.name !== chosen.name);
@@ -50,7 +51,7 @@ describe('events', () => {
           expect({ timeUs: simulator.nowUs, name }).toEqual(model.shift());
           if (place < script.length) seen.nested++;
           act();
-          expect(simulator.pendingCount).toBe(model.length);
+          assert.equal(simulator.pendingCount, model.length);
         };
         while (place < script.length) {
           act();

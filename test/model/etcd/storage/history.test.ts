@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { KeyValue } from '../../../../src/model/api/index.js';
@@ -106,7 +107,7 @@ describe('stores that share a history', () => {
             saved !== undefined && historyOf(members[who].store) !== saved.snapshot.history,
           );
         }
-        for (const each of members) expect(seenIn(each.store)).toBe(seenIn(each.alone));
+        for (const each of members) assert.equal(seenIn(each.store), seenIn(each.alone));
         if (kind !== 'apply' && kind !== 'stray') continue;
         const isShared = historyOf(store) === historyOf(other.store);
         sometimes.saw('shared', isShared && store.compactRevision > 0);
@@ -115,7 +116,7 @@ describe('stores that share a history', () => {
         sometimes.saw('left behind', historyOf(other.store) !== othersHistory);
         sometimes.saw('joined again', !wasShared && isShared);
       }
-      for (const { store, alone } of members) expect(store.hash()).toBe(alone.hash());
+      for (const { store, alone } of members) assert.equal(store.hash(), alone.hash());
     });
     fc.assert(run, { seed, numRuns: 60 });
     expect(sometimes.missing()).toEqual([]);

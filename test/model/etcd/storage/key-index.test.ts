@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { KeyIndex } from '../../../../src/model/etcd/storage/key-index.js';
@@ -40,7 +41,7 @@ describe('the key index', () => {
           for (const key of one.keys) {
             model.add(key);
             const record = index.getOrInsert(key);
-            expect(index.getOrInsert(key)).toBe(record);
+            assert.equal(index.getOrInsert(key), record);
           }
         } else if (one.kind === 'delete') {
           for (const key of one.keys) {

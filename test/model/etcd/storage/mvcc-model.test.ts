@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { keyValueBytes } from '../../../../src/model/api/index.js';
@@ -16,8 +17,8 @@ const step = fc.oneof(
 
 /** What every read of every revision that is left gives. */
 function expectSame(store: MvccStore, model: ModelStore): void {
-  expect(store.revision).toBe(model.revision);
-  expect(store.compactRevision).toBe(model.compactRevision);
+  assert.equal(store.revision, model.revision);
+  assert.equal(store.compactRevision, model.compactRevision);
   for (let revision = Math.max(1, model.compactRevision); revision <= model.revision; revision++) {
     const all = { kind: 'range', key: '\0', rangeEnd: '\0', revision } as const;
     expect(store.range(all)).toEqual(model.range(all));
@@ -29,8 +30,8 @@ function expectSame(store: MvccStore, model: ModelStore): void {
   for (const [i, event] of events.entries()) {
     const known = event.kv.modRevision - 1 >= model.compactRevision;
     expect(event.previous).toEqual(known ? expected[i]!.previous : undefined);
-    expect(store.changedAt(event.kv.key, event.kv.modRevision)).toBe(true);
-    expect(store.changedAt('never written', event.kv.modRevision)).toBe(false);
+    assert.equal(store.changedAt(event.kv.key, event.kv.modRevision), true);
+    assert.equal(store.changedAt('never written', event.kv.modRevision), false);
   }
   expectNothingElse(store, model);
 }
@@ -45,10 +46,13 @@ function expectNothingElse(store: MvccStore, model: ModelStore): void {
     .flat()
     .filter(({ type }) => type === 'delete');
   const kept = [...visible, ...deletes.map(({ kv }) => kv)];
-  expect(store.sizeBytes).toBe(kept.reduce((bytes, kv) => bytes + keyValueBytes(kv), 0));
-  expect(store.keys).toBe(new Set(kept.map(({ key }) => key)).size);
+  assert.equal(
+    store.sizeBytes,
+    kept.reduce((bytes, kv) => bytes + keyValueBytes(kv), 0),
+  );
+  assert.equal(store.keys, new Set(kept.map(({ key }) => key)).size);
   const { position, contents } = store.snapshot();
-  expect(position - contents.log.start).toBe(model.eventsOf.slice(model.compactRevision).flat().length);
+  assert.equal(position - contents.log.start, model.eventsOf.slice(model.compactRevision).flat().length);
 }
 
 describe('the store against a map for every revision', () => {
@@ -85,7 +89,7 @@ describe('the store against a map for every revision', () => {
             const expected = model.apply(request);
             const got = store.apply(request);
             expect(got).toEqual(expected);
-            expect(store.revision).toBe(model.revision);
+            assert.equal(store.revision, model.revision);
             if (got.response.kind === 'txn') sometimes.saw(got.response.succeeded ? 'txn success' : 'txn failure');
             sometimes.saw('txn refused at a read', got.response.kind === 'error');
             sometimes.saw('write without a change', got.response.kind !== 'error' && got.events.length === 0);
@@ -131,7 +135,7 @@ describe('the store against a map for every revision', () => {
             store = new MvccStore();
             store.restore(kept.snapshot);
             model = kept.model.copy();
-            expect(store.hash()).toBe(kept.hash);
+            assert.equal(store.hash(), kept.hash);
             expectSame(store, model);
             break;
           }
