@@ -182,7 +182,7 @@ function shippedText(name: string): string {
 
 /** A scenario that ships, with some settings replaced. @throws InvalidScenario */
 export function shippedScenario(name: string, set?: Cell, text = shippedText(name)): ResolvedScenario {
-  const parsed = parseScenario(text, `${name}.yaml`, { set: settings(set) });
+  const parsed = parseScenario(text, `${name}.yaml`, { set: settings(set), sweep: 'ignored' });
   if (!parsed.ok) throw new InvalidScenario(parsed.errors);
   return parsed.scenario;
 }

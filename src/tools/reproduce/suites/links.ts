@@ -70,7 +70,10 @@ const LINK_METRICS = {
 } satisfies Record<string, LinkMetric>;
 
 function delaysMs(probes: readonly Probe[]): number[] {
-  return probes.flatMap(({ delaysUs }) => delaysUs.map((us) => us / 1000));
+  // For a million packets, `flatMap` takes as long as simulating them.
+  const all: number[] = [];
+  for (const { delaysUs } of probes) for (const us of delaysUs) all.push(us / 1000);
+  return all;
 }
 
 function share(probes: readonly Probe[], holds: (probe: Probe) => boolean): number {
