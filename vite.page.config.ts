@@ -54,5 +54,7 @@ export default defineConfig({
     target: 'es2022',
     chunkSizeWarningLimit: 3000,
     reportCompressedSize: false,
+    // On a slow machine, the bundler would warn that it has taken a while.
+    rolldownOptions: { checks: { bundlerTimings: false } },
   },
 });

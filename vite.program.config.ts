@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type Plugin } from 'vite';
+import { copyingSpreads } from './scripts/spreads.js';
 
 const ROOT = fileURLToPath(new URL('.', import.meta.url));
 const SRC = `${ROOT}src`;
@@ -113,7 +114,7 @@ const firstRun: Plugin = {
  * It consists of CommonJS files, since only of these can Node 20 keep the compiled code: see src/cli/compiled-code.ts.
  */
 export default defineConfig({
-  plugins: [urls, noChildProcess, lazyNodeModules, ascii, earlierPlace, firstRun],
+  plugins: [urls, copyingSpreads, noChildProcess, lazyNodeModules, ascii, earlierPlace, firstRun],
   define: { IS_BUNDLED: 'true' },
   // Piscina starts threads from files of its own.
   ssr: { noExternal: true, external: ['piscina'] },
@@ -128,7 +129,7 @@ export default defineConfig({
     license: { fileName: 'licenses.md' },
     rolldownOptions: {
       input: { program: `${SRC}/program.ts`, library: `${SRC}/index.ts` },
-      checks: { ineffectiveDynamicImport: false, ineffectiveChunkOptimization: false },
+      checks: { bundlerTimings: false, ineffectiveDynamicImport: false, ineffectiveChunkOptimization: false },
       output: {
         format: 'cjs',
         // V8 builds the value of a `const` into the code, but has to look up a `var` each time.

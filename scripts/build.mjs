@@ -4,10 +4,9 @@
  * npm builds when it installs (`prepare`), and again before it starts, tests or packs. Only the first of these has something to do.
  */
 import { spawnSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { filesIn, hashOf } from './file-hashes.mjs';
 
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 
@@ -20,6 +19,7 @@ const SOURCES = [
   'results/reproduce',
   'scenarios',
   'scripts/build.mjs',
+  'scripts/spreads.ts',
   'src',
   'tsconfig.build.json',
   'tsconfig.json',
@@ -29,22 +29,8 @@ const SOURCES = [
 /** Holds the hash of what dist/ was built from. */
 const STAMP = 'dist/.built-from';
 
-function filesIn(path) {
-  if (!statSync(path).isDirectory()) return [path];
-  const files = readdirSync(path, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
-  return files.map((file) => join(file.parentPath, file.name)).sort();
-}
-
 /** A run of the main job leaves reports among the results, which the build does not read. */
 const isRead = (file) => !/^results.*(machine\.json|\.html)$/.test(file);
-
-function hashOfSources() {
-  const hash = createHash('sha256');
-  // The page links to the repository that publishes it.
-  hash.update(process.env.GITHUB_REPOSITORY ?? '');
-  for (const file of SOURCES.flatMap(filesIn).filter(isRead)) hash.update(`${file}\0`).update(readFileSync(file));
-  return hash.digest('hex');
-}
 
 function run(script) {
   const { status } = spawnSync(`npm run --silent ${script}`, { stdio: 'inherit', shell: true });
@@ -71,7 +57,8 @@ if (isInstallation && !existsSync('node_modules/typescript')) {
 mkdirSync('dist', { recursive: true });
 writeFileSync('dist/commit', commit());
 
-const hash = hashOfSources();
+// The page links to the repository that publishes it.
+const hash = hashOf(SOURCES.flatMap(filesIn).filter(isRead), process.env.GITHUB_REPOSITORY);
 if (!existsSync(STAMP) || readFileSync(STAMP, 'utf8') !== hash) {
   rmSync(STAMP, { force: true });
   for (const script of ['modules', 'program', 'page']) run(script);
