@@ -48,6 +48,8 @@ function repository(): string {
   const git = (...args: readonly string[]) =>
     run(ROOT, 'git', '--git-dir', join(folder, '.git'), '--work-tree', ROOT, ...args);
   run(folder, 'git', 'init', '--quiet');
+  // Packing the files takes longer than copying them.
+  for (const setting of ['core.compression', 'pack.window']) git('config', setting, '0');
   git('add', '--all');
   git('-c', 'user.name=test', '-c', 'user.email=test@localhost', 'commit', '--quiet', '--message', 'as it is here');
   return `git+file://${folder}`;
@@ -141,7 +143,7 @@ describe('the package as it is published', () => {
 
   // A sample of results/. `npm run results -- --check` checks all of it.
   test('does the main job, and gives the files in results/', () => {
-    run(project, 'npx', 'etcdsim', 'reproduce', 'thesis-init', '--out', 'made');
+    run(project, 'npx', 'etcdsim', 'reproduce', 'thesis-init', '--jobs', '1', '--out', 'made');
     for (const file of ['thesis-init.csv', 'thesis-init.json', 'thesis-init.svg', 'thesis-init-shares.svg']) {
       const kept = readFileSync(join(ROOT, 'results/reproduce', file), 'utf8');
       expect(readFileSync(join(project, 'made', file), 'utf8')).toBe(kept);

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { parseScenario, runScenario, runSweep } from '../../src/library.js';
 import { openCache } from '../../src/run/cache/cache.js';
 import { usageOf } from '../../src/run/cache/store.js';
-import { emptyFolder, invoke, type Outcome, resultsIn, start } from './invoke.js';
+import { emptyFolder, invoke, invokeBuilt, type Outcome, resultsIn, start } from './invoke.js';
 
 let folder: string;
 beforeEach(() => {
@@ -44,7 +44,7 @@ describe('commands', () => {
       expect.stringMatching(/^(\d+) of \1 runs|the run/),
     ],
   ])('print the same with runs that are known: %j', { tags: 'long' }, async (args, line) => {
-    const first = await start(args).ended;
+    const first = await invokeBuilt(args);
     const second = await start(args).ended;
     expect(second.stdout).toBe(first.stdout);
     expect(/^.* known$/m.exec(second.stderr)?.[0]).toEqual(line);

@@ -1,5 +1,6 @@
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { constants } from 'node:os';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
@@ -18,15 +19,39 @@ export interface Outcome {
 
 /** The command line in this process. */
 export async function invoke(...args: readonly string[]): Promise<Outcome> {
-  return inProcess(args, () => {});
+  return inProcess(() => etcdsim(args, () => {}));
 }
 
 /** The same, interrupted as soon as the command has had time to begin its work. */
 export async function interrupt(...args: readonly string[]): Promise<Outcome> {
-  return inProcess(args, (stop) => setTimeout(stop, 500));
+  return inProcess(() => etcdsim(args, (stop) => setTimeout(stop, 500)));
 }
 
-async function inProcess(args: readonly string[], onInterrupt: (stop: () => void) => void): Promise<Outcome> {
+const PROGRAM = fileURLToPath(new URL('../../dist/program/', import.meta.url));
+
+/** The program as it ships, but in this process. In one of its own, V8 has to optimise everything again, which takes longer than most runs. */
+export async function invokeBuilt(args: readonly string[], { cwd = '.' } = {}): Promise<Outcome> {
+  const file = readdirSync(PROGRAM).find((name) => /^commands-.*\.cjs$/.test(name));
+  const built: typeof etcdsim = createRequire(import.meta.url)(PROGRAM + file).commands_exports.etcdsim;
+  const before = process.cwd();
+  process.chdir(cwd);
+  try {
+    return await inProcess(() => built(args, () => {}));
+  } finally {
+    process.chdir(before);
+  }
+}
+
+/** The same for a line of a script: `etcdsim`, words that may be in single quotes, and perhaps `> FILE`. */
+export async function typed(line: string, cwd: string): Promise<Outcome> {
+  const [command, file] = line.split(' > ');
+  const [, ...args] = [...command!.matchAll(/'(.*?)'|\S+/g)].map(([word, quoted]) => quoted ?? word);
+  const outcome = await invokeBuilt(args, { cwd });
+  if (file !== undefined) writeFileSync(join(cwd, file), outcome.stdout);
+  return outcome;
+}
+
+async function inProcess(command: () => Promise<number>): Promise<Outcome> {
   let stdout = '';
   let stderr = '';
   const out = vi.spyOn(process.stdout, 'write').mockImplementation((chunk, ...rest) => {
@@ -39,7 +64,7 @@ async function inProcess(args: readonly string[], onInterrupt: (stop: () => void
     return true;
   });
   try {
-    const exitCode = await etcdsim(args, onInterrupt);
+    const exitCode = await command();
     return { exitCode, stdout, stderr };
   } finally {
     out.mockRestore();
@@ -55,9 +80,9 @@ export function start(args: readonly string[], { cwd }: { cwd?: string } = {}) {
 }
 
 /** A shell's command, in which `$ETCDSIM` is the command line. */
-export function inShell(command: string): Promise<Outcome> {
+export function inShell(command: string, { cwd }: { cwd?: string } = {}): Promise<Outcome> {
   const env = { ...process.env, ETCDSIM: `${process.execPath} ${MAIN}` };
-  return outcomeOf(spawn('bash', ['-c', command], { env, stdio: ['ignore', 'pipe', 'pipe'] })).ended;
+  return outcomeOf(spawn('bash', ['-c', command], { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] })).ended;
 }
 
 function outcomeOf(child: ChildProcessByStdio<null, Readable, Readable>) {

@@ -2,7 +2,7 @@ import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { emptyFolder, inShell, invoke } from './invoke.js';
+import { emptyFolder, invoke, typed } from './invoke.js';
 
 const SCENARIO = `
 name: promised
@@ -84,9 +84,9 @@ test('one in a scenario is shown in its line', async () => {
   expect(stderr).toMatch(/expect\[0\]: expected a figure of a run/);
 });
 
-/** The commands of a build, with etcdsim as it is here. */
+/** The commands of a build. */
 const commandsIn = (lines: readonly string[]): readonly string[] =>
-  lines.filter((line) => line.startsWith('npx etcdsim ')).map((line) => line.replace('npx etcdsim', '$ETCDSIM'));
+  lines.filter((line) => line.startsWith('npx etcdsim ')).map((line) => line.slice('npx '.length));
 
 test('the builds in docs/ci.md pass', async () => {
   const folder = emptyFolder();
@@ -98,7 +98,7 @@ test('the builds in docs/ci.md pass', async () => {
   expect(commands).toHaveLength(2);
   // Both builds run the same.
   expect(commandsIn(gitlab).map((line) => line.replace(' || broken=1', ''))).toEqual(commands);
-  const { exitCode, stderr } = await inShell(`cd '${folder}' && ${commands.join(' && ')}`);
-  expect(stderr.match(/^kept: .*/gm)).toHaveLength(4);
-  expect(exitCode).toBe(0);
+  const outcomes = [await typed(commands[0]!, folder), await typed(commands[1]!, folder)];
+  expect(outcomes.flatMap(({ stderr }) => stderr.match(/^kept: .*/gm) ?? [])).toHaveLength(4);
+  expect(outcomes.map(({ exitCode }) => exitCode)).toEqual([0, 0]);
 });

@@ -20,7 +20,7 @@ const names = readdirSync(`${ROOT}scenarios`)
 
 /** The same run, with nobody who watches it. */
 function unwatched(name: string): RunResult {
-  const parsed = parseScenario(readFileSync(`${ROOT}scenarios/${name}.yaml`), `${name}.yaml`);
+  const parsed = parseScenario(readFileSync(`${ROOT}scenarios/${name}.yaml`), `${name}.yaml`, { sweep: 'ignored' });
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.errors));
   return runScenario(parsed.scenario, { replication: 0, document: parsed.document, version: 'golden' }).result;
 }

@@ -1,8 +1,8 @@
-import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, describe, expect, test } from 'vitest';
+import { inShell, typed } from '../cli/invoke.js';
 import { commandsIn, filesIn, projectOf, RELEASES } from './released.js';
 import { shapeOf } from './shape.js';
 
@@ -29,11 +29,13 @@ describe.each(RELEASES)('what worked with %s', (release) => {
   const printed = [...filesIn(release, 'printed'), ...filesIn(release, 'stored/sweep')];
   const before = new Map(printed.map((file) => [file, contentOf(join(project, file))]));
 
-  test.each(commandsIn(release, 'commands.sh'))('%s', (command) => {
+  test.each(commandsIn(release, 'commands.sh'))('%s', async (command) => {
     for (const file of made(command, printed)) rmSync(join(project, file));
-    const env = { ...process.env, PATH: `${project}/bin:${process.env['PATH']}` };
-    const { status, stderr } = spawnSync('bash', ['-c', command], { cwd: project, env, encoding: 'utf8' });
-    expect({ status, stderr: status === 0 ? '' : stderr }).toEqual({ status: 0, stderr: '' });
+    const needsShell = !command.startsWith('etcdsim ') || command.includes(' | ');
+    const { exitCode, stderr } = await (needsShell
+      ? inShell(command.replace(/^etcdsim /, '$ETCDSIM '), { cwd: project })
+      : typed(command, project));
+    expect(exitCode, stderr).toBe(0);
     const missing = made(command, printed).flatMap((file) => {
       if (!existsSync(join(project, file))) return [file];
       const format = /\.(json|csv)\b/.exec(file)?.[1] as 'json' | 'csv' | undefined;

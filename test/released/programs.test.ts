@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { afterAll, expect, test } from 'vitest';
 import { projectOf, RELEASES, textOf } from './released.js';
 
 /*
@@ -19,22 +19,28 @@ const STRICT = [
   'node',
 ];
 
-describe.each(RELEASES)('a program written for %s', (release) => {
-  const project = projectOf(release);
-  afterAll(() => rmSync(project, { recursive: true, force: true }));
+const projects = RELEASES.map((release) => ({ release, project: projectOf(release) }));
+afterAll(() => {
+  for (const { project } of projects) rmSync(project, { recursive: true, force: true });
+});
 
-  const node = (...args: readonly string[]) => {
-    const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd: project, encoding: 'utf8' });
-    return { status, printed: stdout + stderr };
-  };
+function node(cwd: string, ...args: readonly string[]) {
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' });
+  return { status, printed: stdout + stderr };
+}
 
-  test('runs, in JavaScript', () => {
-    expect(node('program.mjs')).toEqual({ status: 0, printed: textOf(release, 'program.mjs.out') });
-  });
+test('programs in JavaScript run', () => {
+  for (const { release, project } of projects) {
+    expect(node(project, 'program.mjs'), release).toEqual({ status: 0, printed: textOf(release, 'program.mjs.out') });
+  }
+});
 
-  test('compiles and runs, in TypeScript', { timeout: 300_000 }, () => {
-    const target = ['--target', 'es2022', '--module', 'nodenext'];
-    expect(node(TSC, ...STRICT, ...target, 'program.ts')).toEqual({ status: 0, printed: '' });
-    expect(node(join(project, 'program.js'))).toEqual({ status: 0, printed: textOf(release, 'program.ts.out') });
-  });
+test('programs in TypeScript compile and run', { timeout: 300_000 }, () => {
+  const target = ['--target', 'es2022', '--module', 'nodenext'];
+  // All at once, since most of the time goes into reading the types.
+  const programs = projects.map(({ project }) => join(project, 'program.ts'));
+  expect(node(projects[0]!.project, TSC, ...STRICT, ...target, ...programs)).toEqual({ status: 0, printed: '' });
+  for (const { release, project } of projects) {
+    expect(node(project, 'program.js'), release).toEqual({ status: 0, printed: textOf(release, 'program.ts.out') });
+  }
 });

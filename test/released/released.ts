@@ -18,10 +18,6 @@ export function projectOf(release: Release): string {
   symlinkSync(ROOT, join(project, 'node_modules/etcdsim'));
   symlinkSync(join(ROOT, 'node_modules/@types/node'), join(project, 'node_modules/@types/node'));
   writeFileSync(join(project, 'package.json'), '{ "private": true, "type": "module" }\n');
-  // `etcdsim`, as a shell finds it.
-  mkdirSync(join(project, 'bin'));
-  const program = `#!/bin/sh\nexec "${process.execPath}" "${ROOT}dist/main.js" "$@"\n`;
-  writeFileSync(join(project, 'bin/etcdsim'), program, { mode: 0o755 });
   return project;
 }
 

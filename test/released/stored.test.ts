@@ -1,8 +1,8 @@
-import { spawnSync } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { unpackRun } from '../../src/page/share/link.js';
+import { invokeBuilt } from '../cli/invoke.js';
 import { commandsIn, filesIn, projectOf, RELEASES, textOf } from './released.js';
 
 /*
@@ -12,8 +12,7 @@ import { commandsIn, filesIn, projectOf, RELEASES, textOf } from './released.js'
 describe.each(RELEASES)('what %s stored', (release) => {
   const project = projectOf(release);
   afterAll(() => rmSync(project, { recursive: true, force: true }));
-  const etcdsim = (...args: readonly string[]) =>
-    spawnSync(join(project, 'bin/etcdsim'), args, { cwd: project, encoding: 'utf8' });
+  const etcdsim = (...args: readonly string[]) => invokeBuilt(args, { cwd: project });
 
   /** The runs in a sweep's folder. */
   const runsIn = (folder: string): readonly { readonly index: number; readonly metrics: object }[] =>
@@ -22,18 +21,18 @@ describe.each(RELEASES)('what %s stored', (release) => {
       .filter((line) => line.startsWith('{') && line.includes('"index"') && line.endsWith('}'))
       .map((line) => JSON.parse(line));
 
-  test('a finished sweep: all of its figures', () => {
-    const { status, stdout, stderr } = etcdsim('merge', 'stored/sweep', '--metrics', '*', '--format', 'json');
-    expect({ status, stderr: status === 0 ? '' : stderr }).toEqual({ status: 0, stderr: '' });
+  test('a finished sweep: all of its figures', async () => {
+    const { exitCode, stdout, stderr } = await etcdsim('merge', 'stored/sweep', '--metrics', '*', '--format', 'json');
+    expect(exitCode, stderr).toBe(0);
     const rows = (text: string) =>
       JSON.parse(text).map(({ cell, metric, mean }: object & Record<string, unknown>) => ({ cell, metric, mean }));
     expect(rows(stdout)).toEqual(rows(textOf(release, 'stored/sweep/sweep.json')));
   });
 
-  test.each(['interrupted', 'own-plug-ins'])('an interrupted sweep (%s): what is finished', (name) => {
+  test.each(['interrupted', 'own-plug-ins'])('an interrupted sweep (%s): what is finished', async (name) => {
     const folder = `stored/${name}`;
     const before = readFileSync(join(project, folder, 'cells.jsonl'), 'utf8');
-    const { status, stdout, stderr } = etcdsim(
+    const { exitCode, stdout, stderr } = await etcdsim(
       'merge',
       folder,
       '--partial',
@@ -42,7 +41,7 @@ describe.each(RELEASES)('what %s stored', (release) => {
       '--format',
       'json',
     );
-    expect({ status, stderr: status === 0 ? '' : stderr }).toEqual({ status: 0, stderr: '' });
+    expect(exitCode, stderr).toBe(0);
     const runs = JSON.parse(stdout).reduce((sum: number, { n }: { n: number }) => sum + n, 0);
     expect([runs > 0, runs]).toEqual([true, runsIn(folder).length]);
 
@@ -50,8 +49,8 @@ describe.each(RELEASES)('what %s stored', (release) => {
     const typed = commandsIn(release, 'data.sh').find((command) => command.endsWith(folder))!;
     const args = typed.slice(typed.indexOf('sweep ')).split(' ');
     for (const more of [[], ['--resume']]) {
-      const again = etcdsim(...args, ...more);
-      expect(again.status).toBe(2);
+      const again = await etcdsim(...args, ...more);
+      expect(again.exitCode).toBe(2);
       expect(again.stderr).toMatch(/0\.1\.0/);
       expect(again.stderr).toMatch(/etcdsim merge/);
       expect(again.stderr).not.toMatch(/delete/);
@@ -59,16 +58,16 @@ describe.each(RELEASES)('what %s stored', (release) => {
     }
   });
 
-  test.each(filesIn(release, 'stored/counterexamples'))('%s', (file) => {
-    const { stdout, stderr } = etcdsim('replay', file);
+  test.each(filesIn(release, 'stored/counterexamples'))('%s', async (file) => {
+    const { stdout, stderr } = await etcdsim('replay', file);
     expect(stderr).toMatch(/the same as recorded|written by etcdsim 0\.1\.0/);
     expect(`${stdout}${stderr}`).not.toMatch(/error:|internal error/);
   });
 
-  test('a data set and models: the same verdicts', () => {
+  test('a data set and models: the same verdicts', async () => {
     const evaluate = commandsIn(release, 'commands.sh').find((command) => command.includes('forecast evaluate'))!;
     const [command, file] = evaluate.split(' > ');
-    const { stdout } = etcdsim(...command!.split(' ').slice(1));
+    const { stdout } = await etcdsim(...command!.split(' ').slice(1));
     expect(stdout).toBe(textOf(release, file!));
   });
 });

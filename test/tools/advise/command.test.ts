@@ -65,8 +65,7 @@ describe('advise', PATIENCE, () => {
       'outage',
       '--set',
       'cluster.raft.election-timeout=2s',
-      '--format',
-      'json',
+      ...['--jobs', '1', '--format', 'json'],
     );
     const { changes } = JSON.parse(stdout);
     expect(changes).toMatchObject([{ kind: 'timeouts', timeouts: { heartbeatMs: 50, electionMs: 500 } }]);

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { parse } from 'yaml';
-import { resultsIn } from '../../cli/invoke.js';
+import { invokeBuilt, resultsIn } from '../../cli/invoke.js';
 import { isInstalled, until } from '../import/real-servers.js';
 import { RealKubernetes } from './real-kubernetes.js';
 import { RealSlurm } from './real-slurm.js';
@@ -19,8 +19,8 @@ const SCENARIO = 'scenario.yaml';
 
 const folder = mkdtempSync(join(tmpdir(), 'etcdsim-scale-'));
 const env = { ...process.env, PATH: [join(folder, 'bin'), process.env['PATH']].join(delimiter) };
-/** Has the runs of the whole sweep. Parts that are to be killed must do without, or they would end too soon. */
-const cache = { ETCDSIM_CACHE: join(folder, 'cache') };
+/** Has the runs of the whole sweep. */
+const CACHE = join(folder, 'cache');
 let whole: Record<string, string>;
 
 const example = (name: string): string => readFileSync(join(ROOT, 'examples/scale', name), 'utf8');
@@ -36,10 +36,14 @@ function workplace(name: string): string {
 
 beforeAll(async () => {
   mkdirSync(join(folder, 'bin'));
-  const command = `#!/bin/sh\nexec '${process.execPath}' '${join(ROOT, 'dist/main.js')}' "$@"\n`;
+  // The part that is killed does without the cache, or it would end too soon.
+  const choice = `case "$*" in *part-2*) ETCDSIM_CACHE=off ;; *) ETCDSIM_CACHE='${CACHE}' ;; esac; export ETCDSIM_CACHE`;
+  const command = `#!/bin/sh\n${choice}\nexec '${process.execPath}' '${join(ROOT, 'dist/main.js')}' "$@"\n`;
   writeFileSync(join(folder, 'bin/etcdsim'), command, { mode: 0o755 });
   const cwd = workplace('whole');
-  await promisify(execFile)('etcdsim', ['sweep', SCENARIO, '--out', 'results'], { cwd, env: { ...env, ...cache } });
+  vi.stubEnv('ETCDSIM_CACHE', CACHE);
+  await invokeBuilt(['sweep', SCENARIO, '--jobs', '1', '--out', 'results'], { cwd });
+  vi.unstubAllEnvs();
   whole = resultsIn(join(cwd, 'results'));
 });
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -127,7 +131,7 @@ describe('a sweep in parts, one of which is killed, gives what one machine gives
       const command = steps[0]
         .slice('npx '.length)
         .replace(/\$\{\{ (\S+) \}\}/g, (_: string, name: string) => values[name]);
-      await promisify(execFile)('bash', ['-e', '-c', command], { cwd, env: { ...env, ...cache } });
+      await promisify(execFile)('bash', ['-e', '-c', command], { cwd, env });
     };
     for (let part = 1; part <= PARTS; part++) {
       await run(sweep, { 'matrix.part': part, 'strategy.job-total': PARTS });
