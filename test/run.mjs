@@ -3,14 +3,16 @@
  * some were; those are named above it. Lint counts as a test, and so do the types of each part.
  *
  *   node test/run.mjs [what vitest takes, such as a part of a path]
- *   node test/run.mjs --quick    leaves out long tests, and what needs a build, a thread, a browser or a server
+ *   node test/run.mjs --quick    leaves out long tests, further seeds, and what needs a build, a thread, a browser or a server
  */
 import { spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { filesIn, hashOf } from '../scripts/file-hashes.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const packages = createRequire(import.meta.url);
@@ -27,24 +29,16 @@ const failed = [];
 const skipped = [];
 const long = [];
 
-/** Checks that need one core each, side by side. Their output comes when each has ended. */
-async function check(steps) {
-  const ends = Object.entries(steps).map(([name, args]) => {
-    const child = spawn(process.execPath, args, { cwd: root, stdio: ['ignore', 'pipe', 'pipe'] });
-    const output = [];
-    for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => output.push(text));
-    return new Promise((resolve) => child.on('close', (status) => resolve({ name, status, output })));
-  });
-  for (const end of ends) {
-    const { name, status, output } = await end;
-    console.log(`\n${name}\n${Buffer.concat(output)}`);
-    if (status === 0) {
-      count.passed++;
-    } else {
-      count.failed++;
-      failed.push(name);
-    }
-  }
+/** Runs a check beside whatever else runs. Its output comes when it has ended. @returns whether it passed */
+async function check(name, args) {
+  const child = spawn(process.execPath, args, { cwd: root, stdio: ['ignore', 'pipe', 'pipe'] });
+  const output = [];
+  for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => output.push(text));
+  const [status] = await once(child, 'close');
+  console.log(`\n${name}\n${Buffer.concat(output)}`);
+  count[status === 0 ? 'passed' : 'failed']++;
+  if (status !== 0) failed.push(name);
+  return status === 0;
 }
 
 const NEEDS_MORE = /dist\/|child_process|worker_threads|playwright/;
@@ -63,7 +57,7 @@ function needsMore(path, seen = new Set()) {
 /** Files of which all tests are long. Single tests have `{ tags: 'long' }`. */
 const IS_LONG = /@module-tag long\b/;
 /** The longest tests over this are named after a quick run, so that nobody has to know about the mark before. */
-const LONG_MS = 3000;
+const LONG_MS = 2000;
 
 function quickTests() {
   const all = readdirSync('test', { recursive: true }).map((name) => join('test', name));
@@ -80,6 +74,7 @@ async function vitest(args) {
     const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${file}`];
     const run = spawn(process.execPath, [script('vitest'), 'run', '--mode', 'compiled', ...reporters, ...args], {
       stdio: 'inherit',
+      env: { ...process.env, ETCDSIM_TEST_QUICK: isQuick ? '1' : '' },
     });
     const status = await new Promise((resolve) => run.on('close', resolve));
     const before = count.failed;
@@ -126,15 +121,33 @@ const TSC = script('typescript-7', 'tsc');
 const isQuick = process.argv[2] === '--quick';
 const filters = isQuick ? quickTests() : process.argv.slice(2);
 const isWhole = isQuick || filters.length === 0;
-// The tests run what this compiles to dist/.
-const sources = { 'types of src/': [TSC, '-p', 'tsconfig.build.json'] };
-const lint = { lint: [script('@biomejs/biome', 'biome'), 'check', '--error-on-warnings', '.'] };
-await check(isWhole ? { ...sources, ...lint } : sources);
-const others = {
-  'types of the tests': [TSC, '--noEmit', '-p', 'tsconfig.json'],
-  'types of the page': [script('vue-tsc'), '--noEmit', '-p', 'tsconfig.page.json'],
-};
-const checked = isWhole ? check(others) : undefined;
+
+/** With these, the checker of the page takes a third less time. */
+const SHORT_LIVED = ['--min-semi-space-size=128', '--max-semi-space-size=128', '--no-turbo-inlining'];
+
+/** Holds the hash of what the page's types were last found right with. */
+const PAGE_CHECKED = 'node_modules/.cache/page-checked';
+
+async function checkTypes() {
+  // The page is checked against the types that this writes.
+  await check('types of src/', [TSC, '-p', 'tsconfig.build.json']);
+  await Promise.all([check('types of the tests', [TSC, '--noEmit', '-p', 'tsconfig.json']), checkPage()]);
+}
+
+/** This takes as long as a quarter of the quick tests, so they do without if neither the page nor the types of src/ have changed. */
+async function checkPage() {
+  const read = ['src/page', 'dist/types', 'package-lock.json', 'tsconfig.json', 'tsconfig.page.json'];
+  const hash = hashOf(read.filter(existsSync).flatMap(filesIn));
+  if (isQuick && existsSync(PAGE_CHECKED) && readFileSync(PAGE_CHECKED, 'utf8') === hash) {
+    count.passed++;
+    return;
+  }
+  const args = [...SHORT_LIVED, script('vue-tsc'), '--noEmit', '-p', 'tsconfig.page.json'];
+  if (await check('types of the page', args)) writeFileSync(PAGE_CHECKED, hash);
+}
+
+const lint = [script('@biomejs/biome', 'biome'), 'check', '--error-on-warnings', '.'];
+const checked = isWhole ? Promise.all([checkTypes(), check('lint', lint)]) : undefined;
 await vitest(isQuick ? ['--tags-filter', '!long', ...filters] : filters);
 await checked;
 

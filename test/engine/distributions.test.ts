@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { type DurationDistribution, InvariantError, meanUs, Streams, sampler } from '../../src/engine/index.js';
+import { SEEDS } from '../seeds.js';
 import { draw, moments, quantiles } from './moments.js';
-import { SEEDS } from './seeds.js';
 
 const COUNT = 100_000;
 const SHARES = [0.05, 0.25, 0.5, 0.75, 0.95, 0.99];

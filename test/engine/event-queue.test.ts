@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { EVENT_ID_LIMIT, EventQueue } from '../../src/engine/event-queue.js';
-import { SEEDS } from './seeds.js';
+import { SEEDS } from '../seeds.js';
 
 type Step = { readonly push: number } | 'pop' | { readonly purgeUpTo: number };
 

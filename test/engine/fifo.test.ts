@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Fifo } from '../../src/engine/index.js';
-import { SEEDS } from './seeds.js';
+import { SEEDS } from '../seeds.js';
 
 describe('a Fifo', () => {
   test.each(SEEDS)('is a list whose first leaves first (seed %i)', (seed) => {

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { NumberPairs } from '../../src/engine/index.js';
-import { SEEDS } from './seeds.js';
+import { SEEDS } from '../seeds.js';
 
 const step = fc.oneof(
   { weight: 6, arbitrary: fc.record({ push: fc.nat(30) }) },

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { InvariantError, NO_TIMER, Simulator, type Timer } from '../../src/engine/index.js';
-import { SEEDS } from './seeds.js';
+import { SEEDS } from '../seeds.js';
 
 type Action =
   | { readonly kind: 'schedule' | 'timer'; readonly delayUs: number }

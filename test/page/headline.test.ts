@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, test } from 'vitest';
 import { verdictOf } from '../../src/explain/verdict/verdict.js';
 import { QUESTIONS } from '../../src/page/lessons/questions.js';
@@ -15,7 +16,7 @@ function ask(name: string, settings: Readonly<Record<string, string>> = {}) {
 }
 
 describe('the questions on top of the page', () => {
-  test('are answered by their headlines', { tags: 'long' }, () => {
+  test('are answered by their headlines', () => {
     const dies = ask('leader-dies');
     expect(dies.headline.answer).toMatch(new RegExp(`^m[23] takes over after ${dies.newLeader}\\.$`));
     expect(ask('distance').headline).toMatchObject({

@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, test } from 'vitest';
 import { applyEdits } from '../../src/explain/sentence/edit.js';
 import type { JudgedRun } from '../../src/explain/verdict/verdict.js';

@@ -1,3 +1,4 @@
+// @module-tag long
 import { expect, test } from 'vitest';
 import { PUZZLES } from '../../src/page/puzzles/index.js';
 import { type Choice, firstChoice, type Grade, gradeOf, type Puzzle } from '../../src/page/puzzles/puzzle.js';
@@ -36,7 +37,7 @@ test.each<[string, Grade]>([
   expect(graded(lostZone, { a: [a!], b: [b!], c: [c!] })).toBe(grade);
 });
 
-test('a fast API needs both the healthy leader and requests that go only there', { tags: 'long' }, () => {
+test('a fast API needs both the healthy leader and requests that go only there', () => {
   const gradeWith = (leader: string, balancer: string): Grade =>
     graded(fastApi, { ...firstChoice(fastApi), leader: [leader], balancer: [balancer] });
   expect(gradeWith('m3', 'pick-leader')).toBe('solved');

@@ -40,6 +40,3 @@ client: { request-timeout: 1s }
 workload: { kind: open-loop, operations: { put: 1, lget: 1 }, rate: 40/s, count: 160 }
 stop: { after: 20s }
 `;
-
-/** Known seeds, and a new one each time. A failure prints its seed and the smallest settings that show it. */
-export const SEEDS = [1, 2, Date.now() % 1e9];

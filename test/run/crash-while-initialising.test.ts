@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { Streams } from '../../src/engine/index.js';
 import { runScenario } from '../../src/run/index.js';
+import { SEEDS } from '../seeds.js';
 import { OPTIONS, resolved } from './scenarios.js';
 
 const INIT = `
@@ -14,10 +15,7 @@ workload: { kind: kube-apiserver-init }
 stop: { after: 10m }
 `;
 
-const fresh = Number(process.env['ETCDSIM_TEST_SEED'] ?? Math.floor(Math.random() * 0x7fffffff));
-console.info(`experiment: ETCDSIM_TEST_SEED=${fresh}`);
-
-describe.each([1, 20_240_607, fresh])('the leader dies while a control plane comes up (seed %d)', (seed) => {
+describe.each(SEEDS)('the leader dies while a control plane comes up (seed %d)', (seed) => {
   const draws = new Streams(String(seed)).stream('test/crash');
   const run = (balancer: string, faults: string) =>
     runScenario(resolved(INIT, { seed: String(seed), 'client.balancer': balancer, faults }), OPTIONS).result;

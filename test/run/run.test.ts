@@ -18,7 +18,7 @@ describe('a run', () => {
     }
   });
 
-  it('starts without a leader if that was lost while the workload prepared itself', () => {
+  it('starts without a leader if that was lost while the workload prepared itself', { tags: 'long' }, () => {
     const restless = resolved(PUTS, {
       cluster: '{ raft: { heartbeat-interval: 5ms, election-timeout: 50ms } }',
       'network.members.egress.delay': '40ms',

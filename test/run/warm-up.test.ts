@@ -1,8 +1,10 @@
+// @module-tag long
 import { describe, expect, it, test } from 'vitest';
 import { Fifo, Simulator, sampler } from '../../src/engine/index.js';
 import { runScenario, runSweep } from '../../src/run/index.js';
 import { confidenceInterval } from '../../src/run/sweep/statistics.js';
 import { SteadyState } from '../../src/run/warm-up.js';
+import { FRESH_SEED } from '../seeds.js';
 import { OPTIONS, resolved } from './scenarios.js';
 
 /** For ten seconds, all members get as many requests; then the balancer knows that one of them is far away. */
@@ -44,7 +46,7 @@ describe('a warm-up', () => {
     expect(rest('request_share_m2')!).toBeLessThan(0.7 * all('request_share_m2')!);
   });
 
-  it('is found, once for all replications', { tags: 'long' }, () => {
+  it('is found, once for all replications', () => {
     const [first, second] = [figures('auto'), figures('auto', 1)];
     expect(first('steady')).toBe(1);
     expect(first('warm_up')).toBeGreaterThan(9);
@@ -54,7 +56,7 @@ describe('a warm-up', () => {
     expect(figures()('wait_mean')! / first('wait_mean')!).toBeGreaterThan(1.1);
   });
 
-  it('is the same with any number of workers', { tags: 'long' }, async () => {
+  it('is the same with any number of workers', async () => {
     const text = `${LEARNING}\nwarm-up: auto\nsweep: { axes: { workload.rate: [20/s, 50/s] }, replications: 2 }`;
     const options = { text, fileName: 'learning.yaml', version: 'test' };
     const [one, two] = await Promise.all([runSweep({ ...options, jobs: 1 }), runSweep({ ...options, jobs: 2 })]);
@@ -129,17 +131,15 @@ function coverage(seed: string, experiments: number): number {
 }
 
 describe("the 95 % interval of a queue's waiting time", () => {
-  test('covers the truth in 93 to 97 % of 1000 experiments', { tags: 'long' }, () => {
+  test('covers the truth in 93 to 97 % of 1000 experiments', () => {
     const share = coverage('mm1', 1000);
     expect(share).toBeGreaterThanOrEqual(0.93);
     expect(share).toBeLessThanOrEqual(0.97);
   });
 
-  test('does so with other seeds', { tags: 'long' }, () => {
-    const seed = process.env['ETCDSIM_TEST_SEED'] ?? String(Math.floor(Math.random() * 1e9));
-    console.log(`queue: ETCDSIM_TEST_SEED=${seed}`);
+  test('does so with other seeds', () => {
     // Chance alone leaves these bounds once in ten thousand times.
-    const share = coverage(seed, 200);
+    const share = coverage(String(FRESH_SEED), 200);
     expect(share).toBeGreaterThan(0.88);
     expect(share).toBeLessThanOrEqual(0.995);
   });

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { formatScenarioError, parseScenario } from '../../src/scenario/index.js';
-import { SEEDS } from './seeds.js';
+import { SEEDS } from '../seeds.js';
 
 const FOLDER = new URL('../../scenarios/', import.meta.url);
 const SHIPPED = readdirSync(FOLDER)

@@ -39,6 +39,8 @@ export function sourceAt(path: string): Source | undefined {
   }
 }
 
+const WITHOUT_COMMENTS = { languageVersion: ts.ScriptTarget.ES2022, jsDocParsingMode: ts.JSDocParsingMode.ParseNone };
+
 const parsed = new WeakMap<Source, ts.SourceFile>();
 
 /** Its syntax tree; parsed once, which is what takes the checks their time. */
@@ -46,7 +48,7 @@ export function parse(source: Source): ts.SourceFile {
   let file = parsed.get(source);
   if (file === undefined) {
     const text = source.path.endsWith('.vue') ? scriptOf(source.text) : source.text;
-    file = ts.createSourceFile(source.path, text, ts.ScriptTarget.ES2022, true);
+    file = ts.createSourceFile(source.path, text, WITHOUT_COMMENTS, true);
     parsed.set(source, file);
   }
   return file;

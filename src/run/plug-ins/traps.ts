@@ -39,7 +39,7 @@ export function setTraps(): void {
 
 let trappedRandom: (() => number) | undefined;
 
-/** A function, since a getter on `Math` has V8 look up all of its functions by name, and every run takes a third longer. */
+/** A function, since a getter on `Math` would have V8 look up all of its functions by name. */
 function trapRandom(): void {
   const { random } = Math;
   if (random === trappedRandom) return;

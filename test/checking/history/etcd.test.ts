@@ -8,7 +8,7 @@ import {
   readJsonHistory,
 } from '../../../src/checking/index.js';
 import { MvccStore } from '../../../src/model/etcd/storage/index.js';
-import { SEEDS, Sometimes } from '../seeds.js';
+import { SEEDS, Sometimes } from '../../seeds.js';
 import { isLinearizableByForce } from './brute-force.js';
 import { answerOf, plan, runSequentially, withoutRevisions } from './etcd-histories.js';
 

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { explanationText, judgeRegisters, type RegisterRecord, readJepsenLog } from '../../../src/checking/index.js';
-import { SEEDS, Sometimes } from '../seeds.js';
+import { SEEDS, Sometimes } from '../../seeds.js';
 import { isLinearizableByForce } from './brute-force.js';
 
 type RegisterOp = RegisterRecord['op'];
@@ -30,6 +30,15 @@ const record = fc
     return { client: '0', key: '', op, invoked, returned };
   });
 
+/** It takes three operations to explain this, which some seeds never come up with. */
+const STALE_READ = (
+  [
+    { kind: 'write', value: '1' },
+    { kind: 'write', value: '2' },
+    { kind: 'read', value: '1' },
+  ] as const
+).map((op, i): RegisterRecord => ({ client: '0', key: '', op, invoked: 2 * i, returned: 2 * i + 1 }));
+
 describe('registers', () => {
   it.each(SEEDS)('are judged as by trying all orders (seed %i)', (seed) => {
     const sometimes = new Sometimes('linearizable', 'not linearizable', 'one operation to blame', 'three to blame');
@@ -48,7 +57,7 @@ describe('registers', () => {
         sometimes.saw('one operation to blame', explanation.operations.length === 1);
         sometimes.saw('three to blame', explanation.operations.length === 3);
       }),
-      { seed, numRuns: 1500 },
+      { seed, numRuns: 1501, examples: [[STALE_READ]] },
     );
     expect(sometimes.missing()).toEqual([]);
   });

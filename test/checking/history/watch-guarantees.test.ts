@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { judgeWatches, type RecordedWatch, type WatchObservation } from '../../../src/checking/index.js';
 import type { WatchEvent } from '../../../src/model/api/index.js';
-import { SEEDS, Sometimes } from '../seeds.js';
+import { SEEDS, Sometimes } from '../../seeds.js';
 
 const put = (revision: number, key = 'a', text = `v${revision}`): WatchEvent => ({
   type: 'put',

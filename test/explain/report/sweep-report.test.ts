@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, test } from 'vitest';
 import { sweepAnswer, sweepFigure, sweepPaperFigure, sweepReport } from '../../../src/explain/report/sweep-report.js';
 import { figureSvg, type PaperFigure, paperSvg } from '../../../src/report/figure.js';

@@ -3,8 +3,9 @@ import { readdirSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { verdictOf } from '../../../src/explain/verdict/verdict.js';
-import { randomSettings, SEEDS, SMALL } from '../../page/random-runs.js';
+import { randomSettings, SMALL } from '../../page/random-runs.js';
 import { recorded } from '../../page/recorded.js';
+import { SEEDS } from '../../seeds.js';
 import { SHIPPED } from '../sentence/shipped.js';
 import { expectVerdict, falseClaims, type Run } from './claims.js';
 

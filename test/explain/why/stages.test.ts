@@ -1,11 +1,13 @@
+// @module-tag long
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Recording } from '../../../src/explain/recording/recording.js';
 import { requestStory } from '../../../src/explain/why/request-story.js';
 import { routesOf, slowestRequest } from '../../../src/explain/why/routes.js';
 import { stagesOf } from '../../../src/explain/why/stages.js';
-import { randomSettings, SEEDS, SMALL } from '../../page/random-runs.js';
+import { randomSettings, SMALL } from '../../page/random-runs.js';
 import { recorded } from '../../page/recorded.js';
+import { SEEDS } from '../../seeds.js';
 import { SHIPPED } from '../sentence/shipped.js';
 
 /** Requests whose stages leave gaps, run backwards, or do not add up to the time that the client waited. */
@@ -25,7 +27,7 @@ describe('the stages of a request', () => {
     expect(brokenRows(recorded(SHIPPED.get(name)!).recording)).toEqual([]);
   });
 
-  test.each(SEEDS)('add up whatever fails (seed %i)', { tags: 'long' }, (seed) => {
+  test.each(SEEDS)('add up whatever fails (seed %i)', (seed) => {
     fc.assert(
       fc.property(randomSettings, (settings) => {
         let recording: Recording;

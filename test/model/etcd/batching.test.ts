@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, test } from 'vitest';
 import { get, put, TestCluster, textOf } from './cluster-fixture.js';
 

@@ -1,7 +1,7 @@
 // @module-tag long
 import { expect, test } from 'vitest';
 import { Streams } from '../../../src/engine/index.js';
-import { SEEDS, Sometimes } from '../../checking/seeds.js';
+import { SEEDS, Sometimes } from '../../seeds.js';
 import { TestCluster } from '../etcd/cluster-fixture.js';
 import { randomSchedule, SCHEDULE_US, stateOf, stateUnder, strikeAll } from './schedules.js';
 

@@ -3,7 +3,7 @@ import { Streams } from '../../../src/engine/index.js';
 import { NETEM_OFF, type NetemConfig } from '../../../src/model/network/index.js';
 import { LOST, Netem } from '../../../src/model/network/netem.js';
 import { correlation, draw, moments, quantiles } from '../../engine/moments.js';
-import { SEEDS } from './seeds.js';
+import { SEEDS } from '../../seeds.js';
 
 const COUNT = 60_000;
 /** Packets come so far apart that none waits for another. */

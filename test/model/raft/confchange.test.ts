@@ -11,7 +11,7 @@ import { restore } from '../../../src/model/raft/confchange/restore.js';
 import { EMPTY_CONFIGURATION, toConfState } from '../../../src/model/raft/tracker/configuration.js';
 import { Inflights } from '../../../src/model/raft/tracker/inflights.js';
 import type { ConfChangeSingle, ConfState } from '../../../src/model/raft/types.js';
-import { SEEDS } from './seeds.js';
+import { SEEDS } from '../../seeds.js';
 import { id, ids } from './test-node.js';
 
 const context: ChangeContext = { lastIndex: 10, newInflights: () => new Inflights(16, Number.POSITIVE_INFINITY) };

@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { InvariantError } from '../../../src/engine/index.js';
 import { Inflights } from '../../../src/model/raft/tracker/inflights.js';
-import { SEEDS } from './seeds.js';
+import { SEEDS } from '../../seeds.js';
 
 /** Add a message of some bytes, free up to some index, or forget all. */
 const operation = fc.oneof(

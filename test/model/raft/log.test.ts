@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { RaftLog } from '../../../src/model/raft/log.js';
 import { MemoryStorage } from '../../../src/model/raft/memory-storage.js';
-import { SEEDS } from './seeds.js';
+import { SEEDS } from '../../seeds.js';
 import { entriesOf, indexesOf, snapshotAt, termsOf } from './test-node.js';
 
 interface Contents {

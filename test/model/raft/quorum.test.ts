@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { jointCommitted, jointVote } from '../../../src/model/raft/quorum/joint.js';
 import { majorityCommitted, majorityVote } from '../../../src/model/raft/quorum/majority.js';
 import type { MemberId } from '../../../src/model/raft/types.js';
-import { SEEDS } from './seeds.js';
+import { SEEDS } from '../../seeds.js';
 import { ids } from './test-node.js';
 
 const members = fc.uniqueArray(fc.integer({ min: 1, max: 9 }), { maxLength: 7 }).map((numbers) => ids(...numbers));

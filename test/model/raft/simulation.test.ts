@@ -1,8 +1,9 @@
+// @module-tag long
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { mutants } from '../../../src/checking/mutants/index.js';
 import { etcdRules, type RaftRules } from '../../../src/model/raft/rules.js';
-import { SEEDS } from './seeds.js';
+import { SEEDS } from '../../seeds.js';
 import { ACTIONS, type Action, Cluster, EVENTS } from './simulation/cluster.js';
 
 /** How often each comes up: enough quiet work between the faults that something happens at all. */

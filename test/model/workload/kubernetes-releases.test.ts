@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, it } from 'vitest';
 import type { ApiObject } from '../../../src/model/workload/apiserver/api-call.js';
 import type { PodState } from '../../../src/model/workload/kubernetes/object-state.js';
@@ -29,7 +30,7 @@ describe('a newer Kubernetes', () => {
     expect(run(undefined).figure('etcd_requests: update peerserverleases')).toBeCloseTo(0.1, 1);
   });
 
-  it('writes as many events as 1.20, in a namespace that exists', { tags: 'long' }, () => {
+  it('writes as many events as 1.20, in a namespace that exists', () => {
     const set = { 'workload.pods': '2/s', 'stop.after': '20s' };
     const [old, now] = [run('1.20', set), run('1.36', set)];
     expect(old.figure('etcd_requests: create events')).toBeGreaterThan(5);
@@ -57,7 +58,7 @@ describe('a newer Kubernetes', () => {
     expect(now.figure('etcd_requests: update leases/kube-system')).toBeCloseTo(1.07, 1);
   });
 
-  it('counts objects in its cache, but reads all of them again every five minutes', { tags: 'long' }, () => {
+  it('counts objects in its cache, but reads all of them again every five minutes', () => {
     const set = { 'stop.after': '10m', 'workload.nodes': '3' };
     const old = run('1.20', set);
     expect(old.figure('etcd_requests: count')).toBeGreaterThan(0.5);
@@ -68,20 +69,18 @@ describe('a newer Kubernetes', () => {
     expect(now.figure('etcd_requests: update peerserverleases')).toBeCloseTo(0.1, 1);
   });
 
-  it('reads a pod once before it deletes it, not twice', { tags: 'long' }, () => {
+  it('reads a pod once before it deletes it, not twice', () => {
     const gets = (version: string) => run(version, { 'workload.pods': '2/s' }).figure('etcd_requests: get pods');
     expect(gets('1.34')).toBeLessThan(gets('1.20') - 1);
   });
 
-  it('notes the end of a job before the job is complete', { tags: 'long' }, () => {
+  it('notes the end of a job before the job is complete', () => {
     const updates = (version: string) =>
       run(version, { 'workload.jobs': '1/s', 'workload.job-duration': '3s' }).figure('etcd_requests: update jobs');
     expect(updates('1.34') - updates('1.20')).toBeCloseTo(1, 0);
   });
 
-  it('has a new controller manager read its accounts before it makes pods, for longer if etcd is far', {
-    tags: 'long',
-  }, () => {
+  it('has a new controller manager read its accounts before it makes pods, for longer if etcd is far', () => {
     const firstPodAfterUs = (delay: string): number => {
       const { history } = run('1.36', {
         cluster: '{members: 3, leader: m1, disk: ssd, topology: stacked, apiservers: 3}',
@@ -111,7 +110,7 @@ describe('a newer Kubernetes', () => {
     expect(firstPodAfterUs('30ms')).toBeGreaterThan(3_000_000);
   });
 
-  it('never takes the status of a pod back, even if its writes fail', { tags: 'long' }, () => {
+  it('never takes the status of a pod back, even if its writes fail', () => {
     const { history, figure } = run('1.36', {
       'workload.pods': '2/s',
       'workload.replicas': '0',
@@ -150,7 +149,7 @@ describe('a newer Kubernetes', () => {
     expect((figure('watch_responses: leases/kube-node-lease') * 60) / renewals.length).toBeGreaterThan(2.7);
   });
 
-  it('tries its watches again for 30 s while etcd has no leader, and then lists anew', { tags: 'long' }, () => {
+  it('tries its watches again for 30 s while etcd has no leader, and then lists anew', () => {
     const listed = (outage: string): boolean => {
       const faults = ['m2', 'm3'].map((target) => `{at: 1s, action: crash, target: ${target}, for: ${outage}}`);
       const set = { faults: `[${faults}]`, 'workload.nodes': '3', 'network.members.egress.delay': '20ms' };

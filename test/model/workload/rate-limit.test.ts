@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { CONTROLLER_LIMIT, RateLimitClock } from '../../../src/model/workload/rate-limit.js';
-import { SEEDS } from './seeds.js';
+import { SEEDS } from '../../seeds.js';
 
 const { burst } = CONTROLLER_LIMIT;
 

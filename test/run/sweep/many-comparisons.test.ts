@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, it } from 'vitest';
 import { type Stream, Streams } from '../../../src/engine/index.js';
 import { errorForAll, isShown, readTogether, withError } from '../../../src/run/index.js';

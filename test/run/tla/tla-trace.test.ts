@@ -1,3 +1,4 @@
+// @module-tag long
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { Observations } from '../../../src/model/observations.js';
@@ -8,7 +9,7 @@ import { parseScenario } from '../../../src/scenario/index.js';
 import { schedules } from '../../../src/tools/check/arbitraries.js';
 import type { Schedule } from '../../../src/tools/check/index.js';
 import { runSchedule } from '../../../src/tools/check/index.js';
-import { SEEDS } from '../../checking/seeds.js';
+import { SEEDS } from '../../seeds.js';
 import { checkTrace } from './trace-checker.js';
 
 vi.setConfig({ testTimeout: 60_000 });
@@ -102,21 +103,17 @@ faults: [{ at: 10ms, action: crash, target: follower, for: 200ms }]
   });
 
   // The last one: a candidate asks for pre-votes before its own vote has come, and a left-out vote makes a leader.
-  it.each([...SEEDS, 1_022_580_618])(
-    'is one that the specification takes, whatever happens (seed %i)',
-    { tags: 'long' },
-    (seed) => {
-      let whole = 0;
-      let refused = 0;
-      for (const schedule of fc.sample(schedules(fc, { settings: { spares: 0 } }), { seed, numRuns: 12 })) {
-        const trace = traced(schedule);
-        if (trace === undefined) refused++;
-        else if (trace.end === undefined) whole++;
-        if (trace !== undefined) checkTrace(numbered(trace.lines).join('\n'));
-      }
-      expect(whole, `${refused} refused`).toBeGreaterThan(0);
-    },
-  );
+  it.each([...SEEDS, 1_022_580_618])('is one that the specification takes, whatever happens (seed %i)', (seed) => {
+    let whole = 0;
+    let refused = 0;
+    for (const schedule of fc.sample(schedules(fc, { settings: { spares: 0 } }), { seed, numRuns: 12 })) {
+      const trace = traced(schedule);
+      if (trace === undefined) refused++;
+      else if (trace.end === undefined) whole++;
+      if (trace !== undefined) checkTrace(numbered(trace.lines).join('\n'));
+    }
+    expect(whole, `${refused} refused`).toBeGreaterThan(0);
+  });
 });
 
 /** Undefined if the run does what cannot stand in a trace. */

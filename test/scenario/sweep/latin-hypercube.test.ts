@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, it } from 'vitest';
 import { Streams } from '../../../src/engine/index.js';
 import { mean } from '../../../src/run/sweep/statistics.js';

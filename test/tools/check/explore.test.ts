@@ -11,7 +11,7 @@ import {
   replaySchedule,
 } from '../../../src/tools/check/index.js';
 import { mermaidText, shivizLog, spaceTimeSvg } from '../../../src/tools/check/space-time.js';
-import { SEEDS } from '../../checking/seeds.js';
+import { SEEDS } from '../../seeds.js';
 
 /** Found within a few runs, so that the tests stay short; `etcdsim check --mutant all` looks for all of them. */
 const QUICK = [

@@ -7,10 +7,9 @@ import { planSessions } from '../../../src/run/forecast/plan.js';
 import { type DataSet, makeDataSet } from '../../../src/tools/forecast/data-set.js';
 import { evaluate, verdictsOf } from '../../../src/tools/forecast/evaluation.js';
 import { chosenWindows, readDataSet, samplesOf } from '../../../src/tools/forecast/samples.js';
+import { FRESH_SEED } from '../../seeds.js';
 
 const REFERENCE = process.env['ETCDSIM_REFERENCE'];
-const fresh = Math.floor(Math.random() * 0x7fffffff);
-console.info(`forecast data set: seed ${fresh}`);
 
 function setting(name: string): EpisodeSetting {
   return EPISODE_SETTINGS.find((each) => each.name === name)!;
@@ -27,7 +26,7 @@ const RECORDED_COLUMNS =
   'etcd_server_heartbeat_send_failures_rate_per_s_5s,etcd_server_slow_apply_rate_per_s_5s,window_clean,window_nonoverlap';
 
 describe('the plan of a data set', () => {
-  test.each(['1', String(fresh)])('has every state equally often, within its severities (seed %s)', (seed) => {
+  test.each(['1', String(FRESH_SEED)])('has every state equally often, within its severities (seed %s)', (seed) => {
     for (const { name, delayMs, clients, episodesPerSession } of EPISODE_SETTINGS.filter(
       (each) => each.regimes.length === 0,
     )) {

@@ -12,11 +12,8 @@ import {
   verdictsOf,
 } from '../../../src/tools/forecast/evaluation.js';
 import { fitThresholds } from '../../../src/tools/forecast/training/thresholds.js';
+import { SEEDS } from '../../seeds.js';
 import { samplesOf } from './samples.js';
-
-const fresh = Math.floor(Math.random() * 0x7fffffff);
-console.info(`forecast: seed ${fresh}`);
-const SEEDS = ['1', '20240607', String(fresh)];
 
 test('scores, worked out by hand', () => {
   const truth = [0, 0, 0, 1, 1, 2] as const;
@@ -46,7 +43,7 @@ test('persistence is wrong once a change, and once at the beginning if that is n
   expect(wrong).toHaveLength(7);
 });
 
-describe.each(SEEDS)('seed %s', (seed) => {
+describe.each(SEEDS.map(String))('seed %s', (seed) => {
   const streams = new Streams(seed);
   const samples = samplesOf(streams.stream('samples'));
 

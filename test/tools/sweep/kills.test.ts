@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Streams } from '../../../src/engine/index.js';
 import { invoke, resultsIn, start } from '../../cli/invoke.js';
+import { FRESH_SEED } from '../../seeds.js';
 
 /*
  * Processes that are killed in the middle of a sweep: what they leave is resumed and merged, to the same files as if nothing had
@@ -57,8 +58,4 @@ test('most kills came before the end', () => {
   expect(inTime).toBeGreaterThan(5);
 });
 
-test('nor does one at a moment that nobody has tried', async () => {
-  const seed = `${Date.now()}`;
-  console.log(`killAndMerge('${seed}')`);
-  await killAndMerge(seed);
-});
+test('nor does one at a moment that nobody has tried', () => killAndMerge(String(FRESH_SEED)));

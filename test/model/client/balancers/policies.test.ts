@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, it } from 'vitest';
 import { type RunResult, runScenario } from '../../../../src/run/index.js';
 import { parseScenario } from '../../../../src/scenario/index.js';

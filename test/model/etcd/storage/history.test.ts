@@ -10,8 +10,8 @@ import {
   SharedHistory,
   type StoreSnapshot,
 } from '../../../../src/model/etcd/storage/index.js';
+import { SEEDS, Sometimes } from '../../../seeds.js';
 import { revisionOf, type Write, withRevisions, write } from './operations.js';
-import { SEEDS, Sometimes } from './seeds.js';
 
 type Command = Write | { readonly kind: 'compact'; readonly share: number } | { readonly kind: 'revoke' };
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { KeyIndex } from '../../../../src/model/etcd/storage/key-index.js';
-import { SEEDS, Sometimes } from './seeds.js';
+import { SEEDS, Sometimes } from '../../../seeds.js';
 
 const key = fc.integer({ min: 0, max: 2000 }).map((n) => `k${n}`);
 

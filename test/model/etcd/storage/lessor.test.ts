@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ETCD_ERRORS } from '../../../../src/model/api/index.js';
 import { Lessor, MvccStore } from '../../../../src/model/etcd/storage/index.js';
-import { SEEDS, Sometimes } from './seeds.js';
+import { SEEDS, Sometimes } from '../../../seeds.js';
 
 const SEC = 1_000_000;
 const EXTEND_US = SEC;

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MvccStore, type RangeResult } from '../../../../src/model/etcd/storage/index.js';
-import { SEEDS, Sometimes } from './seeds.js';
+import { SEEDS, Sometimes } from '../../../seeds.js';
 
 const GROUPS = [
   { prefix: 'k', keys: 25, valueBytes: 7 },

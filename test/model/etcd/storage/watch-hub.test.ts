@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ETCD_ERRORS } from '../../../../src/model/api/index.js';
+import { SEEDS, Sometimes } from '../../../seeds.js';
 import { key, keys, revisionOf, revisionShare, write } from './operations.js';
-import { SEEDS, Sometimes } from './seeds.js';
 import { WatchedStore } from './watch-client.js';
 
 const put = (key: string, text = 'v') => ({ kind: 'put', key, value: { text, sizeBytes: text.length } }) as const;

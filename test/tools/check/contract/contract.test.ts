@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, it } from 'vitest';
 import { balancers } from '../../../../src/model/client/balancers/index.js';
 import { roundRobin } from '../../../../src/model/client/balancers/round-robin.js';
@@ -5,7 +6,7 @@ import type { PickerPolicy } from '../../../../src/model/client/index.js';
 import { checkPolicy, RULE_IDS } from '../../../../src/tools/check/contract/suite.js';
 import { contractOf } from './contract.js';
 
-describe.each(balancers.map((policy) => [policy.name, policy] as const))('%s', { tags: 'long' }, (_name, policy) => {
+describe.each(balancers.map((policy) => [policy.name, policy] as const))('%s', (_name, policy) => {
   contractOf(policy);
 });
 
@@ -15,7 +16,7 @@ describe.each([
   ['outlier-detection', { child: 'grpc-1.0', interval: '1s', 'base-ejection': '2s' }],
   ['outlier-detection', { child: 'leader-aware', interval: '1s', 'base-ejection': '2s' }],
   ['weighted-round-robin', { blackout: '0s' }],
-])('%s with %j', { tags: 'long' }, (name, options) => {
+])('%s with %j', (name, options) => {
   contractOf(
     balancers.find((policy) => policy.name === name),
     { options, randomPlans: 1 },
