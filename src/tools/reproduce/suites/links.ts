@@ -70,7 +70,7 @@ const LINK_METRICS = {
 } satisfies Record<string, LinkMetric>;
 
 function delaysMs(probes: readonly Probe[]): number[] {
-  // For a million packets, `flatMap` takes as long as simulating them.
+  // `flatMap` would take a quarter of the suite's time.
   const all: number[] = [];
   for (const { delaysUs } of probes) for (const us of delaysUs) all.push(us / 1000);
   return all;
