@@ -48,8 +48,11 @@ const camelCases = new Map<string, string>();
 
 /** `poll-interval` of type duration -> `pollIntervalUs`; `max-request-bytes` of type size stays `maxRequestBytes`. */
 export function valueName(name: string, { type }: OptionType): string {
-  const camelCase = camelCases.get(name) ?? name.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
-  camelCases.set(name, camelCase);
+  let camelCase = camelCases.get(name);
+  if (camelCase === undefined) {
+    camelCase = name.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
+    camelCases.set(name, camelCase);
+  }
   const suffix = type in UNIT_SUFFIX ? UNIT_SUFFIX[type as keyof typeof UNIT_SUFFIX] : '';
   return camelCase.endsWith(suffix) ? camelCase : camelCase + suffix;
 }
