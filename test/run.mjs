@@ -122,10 +122,10 @@ const isQuick = process.argv[2] === '--quick';
 const filters = isQuick ? quickTests() : process.argv.slice(2);
 const isWhole = isQuick || filters.length === 0;
 
-/** With these, the checker of the page takes a third less time. */
+/** V8 flags that speed up vue-tsc, which ends before most optimising has paid off. */
 const SHORT_LIVED = ['--min-semi-space-size=128', '--max-semi-space-size=128', '--no-turbo-inlining'];
 
-/** Holds the hash of what the page's types were last found right with. */
+/** Holds the hash of the files with which the page's types last passed. */
 const PAGE_CHECKED = 'node_modules/.cache/page-checked';
 
 async function checkTypes() {
@@ -134,11 +134,12 @@ async function checkTypes() {
   await Promise.all([check('types of the tests', [TSC, '--noEmit', '-p', 'tsconfig.json']), checkPage()]);
 }
 
-/** This takes as long as a quarter of the quick tests, so they do without if neither the page nor the types of src/ have changed. */
+/** The slowest check. The quick run does not repeat it if neither the page nor the types of src/ have changed. */
 async function checkPage() {
   const read = ['src/page', 'dist/types', 'package-lock.json', 'tsconfig.json', 'tsconfig.page.json'];
   const hash = hashOf(read.filter(existsSync).flatMap(filesIn));
   if (isQuick && existsSync(PAGE_CHECKED) && readFileSync(PAGE_CHECKED, 'utf8') === hash) {
+    console.log('\ntypes of the page\nunchanged since they passed');
     count.passed++;
     return;
   }

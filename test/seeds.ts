@@ -1,12 +1,12 @@
-/** One that no run had before, from vitest.config.ts. Set ETCDSIM_TEST_SEED to the printed one to have it again. */
+/** Drawn anew for each test run, in vitest.config.ts. To repeat a run, set ETCDSIM_TEST_SEED to the printed value. */
 export const FRESH_SEED = Number(process.env['ETCDSIM_TEST_SEED']);
 
 console.info(`ETCDSIM_TEST_SEED=${FRESH_SEED}`);
 
-/** Two for ever, and the fresh one. */
+/** Two fixed seeds, and the fresh one. */
 export const THREE_SEEDS: readonly number[] = [1, 20_240_607, FRESH_SEED];
 
-/** What properties are tried with: all three, or in `npm run test:quick` only the first. */
+/** The seeds of property tests: all three, or only the first in `npm run test:quick`. */
 export const SEEDS = process.env['ETCDSIM_TEST_QUICK'] ? THREE_SEEDS.slice(0, 1) : THREE_SEEDS;
 
 /** Counts what happened in a property's runs: an idle property must not pass. */

@@ -5,8 +5,8 @@ import { build, type Plugin } from 'vite';
 import { copyingSpreads } from '../../scripts/spreads.js';
 
 /*
- * With `--mode compiled`, tests get src/ bundled as the program is, except that every module can be imported. Node loads that ten times
- * faster than vitest loads the sources, and it runs much faster.
+ * With `--mode compiled`, tests get src/ bundled as the program is, except that every module can be imported. The bundle loads and runs
+ * faster than the sources do in vitest.
  */
 
 const SRC = fileURLToPath(new URL('../../src/', import.meta.url));

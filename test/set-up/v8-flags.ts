@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-/** In MB. With a larger heap, tests that simulate take a tenth less CPU time. */
+/** In MB. A larger heap needs fewer garbage collections. */
 export const HEAP = { '--min-semi-space-size': 64, '--max-semi-space-size': 64, '--initial-old-space-size': 800 };
 
 /** Tests go from one kind of run to the next, so V8 optimises the same functions many times. That is cheaper if it inlines less. */
@@ -10,7 +10,7 @@ export const LESS_INLINING = ['--max-inlined-bytecode-size=80', '--max-inlined-b
 
 const MAIN = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
 
-/** Compiled code only fits the flags that it was made with. This leaves some for the threads that tests start. */
+/** Runs the program once with the tests' flags, so that their threads find compiled code that fits. */
 export function setup(): void {
   if (!existsSync(MAIN)) return;
   const env = { ...process.env, ETCDSIM_CACHE: 'off' };
