@@ -62,6 +62,8 @@ export class Recovery implements Sender {
   private readonly segments: Segment[] = [];
   /** Index in `segments` of the oldest unacknowledged one. Those before it are removed from time to time. */
   private oldest = 0;
+  /** Number of the latest segment that was acknowledged or counted as lost. All later ones are on their first way. */
+  private latestDecided = -1;
   private nextNumber = 0;
   /** Number of the next segment that the receiver is waiting for. */
   private expected = 0;
@@ -135,7 +137,7 @@ export class Recovery implements Sender {
   /** Sends what the window has room for: lost segments first, then new data. */
   private pump(): void {
     const { segments } = this;
-    for (let i = this.oldest; i < segments.length; i++) {
+    for (let i = this.oldest, last = this.lastDecidedIndex; i <= last; i++) {
       const segment = segments[i]!;
       if (!segment.lost || segment.acked) continue;
       if (!this.hasRoomFor(segment.bytes)) return;
@@ -276,6 +278,7 @@ export class Recovery implements Sender {
   private acknowledge(segment: Segment): number {
     if (segment.acked) return 0;
     segment.acked = true;
+    this.latestDecided = Math.max(this.latestDecided, segment.number);
     segment.lost = false;
     this.unacknowledgedBytes -= segment.bytes;
     this.direction.window.acknowledged(segment.bytes);
@@ -294,7 +297,7 @@ export class Recovery implements Sender {
     const { segments } = this;
     let overtaken = 0;
     let found = false;
-    for (let i = segments.length - 1; i >= this.oldest; i--) {
+    for (let i = this.lastDecidedIndex; i >= this.oldest; i--) {
       const segment = segments[i]!;
       if (segment.acked) overtaken += packetsOf(segment.bytes);
       else if (
@@ -318,8 +321,14 @@ export class Recovery implements Sender {
     return found;
   }
 
+  /** Where in `segments` the search for lost ones can end; negative if there is nothing to search. */
+  private get lastDecidedIndex(): number {
+    return this.segments.length === 0 ? -1 : this.latestDecided - this.segments[0]!.number;
+  }
+
   private loses(segment: Segment): void {
     segment.lost = true;
+    this.latestDecided = Math.max(this.latestDecided, segment.number);
     segment.flying = false;
     this.flyingBytes -= segment.bytes;
   }
