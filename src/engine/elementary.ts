@@ -33,8 +33,8 @@ export function log(x: number): number {
   const z = s * s;
   const half = (f * f) / 2;
   // The rest of the series: 1/3 + z/5 + z^2/7 + ... to z^10/23.
-  let rest = 1 / 23;
-  for (let n = 21; n >= 3; n -= 2) rest = 1 / n + z * rest;
+  const tail = 1 / 15 + z * (1 / 17 + z * (1 / 19 + z * (1 / 21 + z * (1 / 23))));
+  const rest = 1 / 3 + z * (1 / 5 + z * (1 / 7 + z * (1 / 9 + z * (1 / 11 + z * (1 / 13 + z * tail)))));
   return k * LN2_HIGH - (half - (s * (half + 2 * z * rest) + k * LN2_LOW) - f);
 }
 

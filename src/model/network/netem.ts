@@ -42,6 +42,7 @@ export class Netem {
   private reorders = false;
   private table: Float64Array | undefined = undefined;
   private delays: Stream | undefined = undefined;
+  private losses: Stream | undefined = undefined;
   private lastDelayVariate = 0.5;
   private lastLossVariate = 0.5;
   private inBadState = false;
@@ -71,6 +72,7 @@ export class Netem {
     this.reorders = config.jitterUs > 0 || config.reorderRatio > 0;
     this.table = config.jitterUs > 0 ? jitterTable(config.distribution) : undefined;
     if (config.jitterUs > 0) this.delays = this.streams.stream(`${this.name}/delay`);
+    if (config.lossRatio > 0) this.losses = this.streams.stream(`${this.name}/loss`);
   }
 
   get current(): NetemConfig {
@@ -197,7 +199,7 @@ export class Netem {
       if (chances.chance(bad ? gilbertElliott.lossInBad : gilbertElliott.lossInGood)) return true;
     }
     if (lossRatio === 0) return false;
-    const chances = this.streams.stream(`${this.name}/loss`);
+    const chances = this.losses!;
     if (lossCorrelation === 0) return chances.chance(lossRatio);
     // sch_netem: correlation pulls the variate towards the middle, so a small ratio loses fewer packets than it says.
     this.lastLossVariate = (1 - lossCorrelation) * chances.uniform() + lossCorrelation * this.lastLossVariate;
