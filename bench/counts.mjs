@@ -5,11 +5,8 @@ import { fileURLToPath } from 'node:url';
 import { amount } from './figures.mjs';
 import { WRITES } from './writes.mjs';
 
-/**
- * No garbage is collected while a run takes place, so that the heap grows by what was allocated. On several threads, the
- * bytes would depend on when the compiler is ready.
- */
-const FLAGS = ['--expose-gc', '--single-threaded', '--min-semi-space-size=256', '--max-semi-space-size=256'];
+/** On several threads, the bytes would depend on when the compiler is ready. */
+const FLAGS = ['--single-threaded', '--min-semi-space-size=64', '--max-semi-space-size=64'];
 
 export const rounds = 1;
 

@@ -6,8 +6,8 @@ import { countsPerPut } from '../../bench/counts.mjs';
  * limits when it becomes faster: they should be some 5 % above what `npm run bench -- counts` prints.
  */
 const LIMITS = [
-  { writes: 'sequential', events: 55, bytes: 9_700 },
-  { writes: 'clients', events: 11.2, bytes: 8_300 },
+  { writes: 'sequential', events: 55, bytes: 8_800 },
+  { writes: 'clients', events: 11.2, bytes: 8_100 },
 ] as const;
 
 const DIST = new URL('../../dist/', import.meta.url).href;
