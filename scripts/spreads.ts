@@ -1,7 +1,7 @@
 import { type Plugin, parseSync, Visitor } from 'vite';
 
-/** Finds the files that are worth parsing. */
-const MAY_BEGIN_WITH_SPREAD = /\{\s*(?:\/[/*]|\.\.\.)/;
+/** Finds the files that are worth parsing: `{`, any spaces and comments, and `...`. */
+const MAY_BEGIN_WITH_SPREAD = /\{(?:\s|\/\/.*\r?\n|\/\*(?:[^*]|\*(?!\/))*\*\/)*\.\.\./;
 
 /**
  * Writes `{ __proto__: Object.prototype, ...old, more }` for `{ ...old, more }`, which means the same.

@@ -117,21 +117,24 @@ function readReport(file) {
 }
 
 process.chdir(root);
-const TSC = script('typescript-7', 'tsc');
+/** Its threads would repeat each other's work, and the tests keep all cores busy anyway. */
+const TSC = [script('typescript-7', 'tsc'), '--singleThreaded'];
 const isQuick = process.argv[2] === '--quick';
 const filters = isQuick ? quickTests() : process.argv.slice(2);
 const isWhole = isQuick || filters.length === 0;
 
 /** V8 flags that speed up vue-tsc, which ends before most optimising has paid off. */
 const SHORT_LIVED = ['--min-semi-space-size=128', '--max-semi-space-size=128', '--no-turbo-inlining'];
+// Later versions of Node wait for longer by themselves, and do not know this flag.
+if (process.versions.v8.startsWith('11.')) SHORT_LIVED.push('--interrupt-budget=300000');
 
 /** Holds the hash of the files with which the page's types last passed. */
 const PAGE_CHECKED = 'node_modules/.cache/page-checked';
 
 async function checkTypes() {
   // The page is checked against the types that this writes.
-  await check('types of src/', [TSC, '-p', 'tsconfig.build.json']);
-  await Promise.all([check('types of the tests', [TSC, '--noEmit', '-p', 'tsconfig.json']), checkPage()]);
+  await check('declarations of src/', [...TSC, '-p', 'tsconfig.build.json']);
+  await Promise.all([check('types of src/ and the tests', [...TSC, '--noEmit', '-p', 'tsconfig.json']), checkPage()]);
 }
 
 /** The slowest check. The quick run does not repeat it if neither the page nor the types of src/ have changed. */
