@@ -6,11 +6,10 @@ const NOT_SHOWN = '–';
 
 /** The only row that agrees with `wanted`: exact text, or a test of it, by column. */
 function findRow(rows, wanted) {
-  const agrees = (row) =>
-    Object.entries(wanted).every(([column, value]) =>
-      typeof value === 'function' ? value(row[column]) : row[column] === value,
-    );
-  const found = rows.filter(agrees);
+  let found = rows;
+  for (const [column, value] of Object.entries(wanted)) {
+    found = found.filter((row) => (typeof value === 'function' ? value(row[column]) : row[column] === value));
+  }
   if (found.length !== 1) throw new Error(`${found.length} rows with ${Object.values(wanted).join(', ')}`);
   return found[0];
 }

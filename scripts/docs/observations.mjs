@@ -82,7 +82,8 @@ const MEANINGS = {
 
 /** One table per topic, with a line per kind of event: when it happens, and what it holds. */
 export function observationsTable() {
-  const program = ts.createProgram([FILE], { strict: true, module: ts.ModuleKind.NodeNext, types: [] });
+  const options = { strict: true, module: ts.ModuleKind.NodeNext, types: [], lib: ['lib.es5.d.ts'] };
+  const program = ts.createProgram([FILE], options);
   const checker = program.getTypeChecker();
   const topics = program
     .getSourceFile(FILE)
