@@ -4,7 +4,7 @@ import { dirname, resolve } from 'node:path';
 import { defineConfig, type Plugin } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { bundled } from './test/set-up/bundle.js';
-import { HEAP, LESS_INLINING } from './test/set-up/v8-flags.js';
+import { HEAP, V8_FLAGS } from './test/set-up/v8-flags.js';
 
 /** Gives tests the modules of test/set-up/bundle.ts in place of those in src/. */
 const compiled: Plugin = {
@@ -36,18 +36,23 @@ export default defineConfig(({ mode }) => ({
       // What a test runs is computed, unless it names a cache of its own.
       ETCDSIM_CACHE: 'off',
       ETCDSIM_TEST_SEED: process.env['ETCDSIM_TEST_SEED'] ?? String(randomInt(2 ** 31)),
+      // Each new process would read these certificates, which can take longer than the rest of its start. Only npm needs them.
+      NODE_EXTRA_CA_CERTS: '',
+      ETCDSIM_TEST_CERTIFICATES: process.env['NODE_EXTRA_CA_CERTS'] ?? '',
     },
     // A busy machine may take its time; what hangs fails all the same.
     testTimeout: 120_000,
     hookTimeout: 120_000,
     // By default one core has nothing to do, which is half of a small machine.
     maxWorkers: availableParallelism(),
-    execArgv: [...Object.entries(HEAP).map(([flag, size]) => `${flag}=${size}`), ...LESS_INLINING],
+    execArgv: [...Object.entries(HEAP).map(([flag, size]) => `${flag}=${size}`), ...V8_FLAGS],
     setupFiles: ['test/set-up/each-file.ts'],
     // Test files share the modules of src/, which takes less time than loading them for each.
     isolate: false,
     sequence: { sequencer: TamperingLast },
     tags: [{ name: 'long', description: 'simulates for about a second or more; `npm run test:quick` leaves it out' }],
+    // With this, each use of an imported name would go through a proxy.
+    deps: { interopDefault: false },
     server: { deps: { external: [/\/dist\//] } },
   },
 }));

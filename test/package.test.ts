@@ -31,7 +31,10 @@ function run(folder: string, program: string, ...args: readonly string[]): strin
 function projectWith(type: 'module' | 'commonjs', ...packages: readonly string[]): string {
   const project = newFolder();
   writeFileSync(join(project, 'package.json'), JSON.stringify({ private: true, type }));
-  run(project, 'npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', ...packages);
+  // The registry may need the certificates that vitest.config.ts keeps from other programs.
+  const env = { ...process.env, NODE_EXTRA_CA_CERTS: process.env['ETCDSIM_TEST_CERTIFICATES'] };
+  const args = ['install', '--prefer-offline', '--no-audit', '--no-fund', ...packages];
+  execFileSync('npm', args, { cwd: project, env, stdio: 'pipe' });
   return project;
 }
 
