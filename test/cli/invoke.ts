@@ -33,16 +33,20 @@ const PROGRAM = fileURLToPath(new URL('../../dist/program/', import.meta.url));
 export async function invokeBuilt(args: readonly string[], { cwd = '.' } = {}): Promise<Outcome> {
   const file = readdirSync(PROGRAM).find((name) => /^commands-.*\.cjs$/.test(name));
   const built: typeof etcdsim = createRequire(import.meta.url)(PROGRAM + file).commands_exports.etcdsim;
+  return inFolder(cwd, () => inProcess(() => built(args, () => {})));
+}
+
+export async function inFolder(folder: string, command: () => Promise<Outcome>): Promise<Outcome> {
   const before = process.cwd();
-  process.chdir(cwd);
+  process.chdir(folder);
   try {
-    return await inProcess(() => built(args, () => {}));
+    return await command();
   } finally {
     process.chdir(before);
   }
 }
 
-/** The same for a line of a script: `etcdsim`, words that may be in single quotes, and perhaps `> FILE`. */
+/** `invokeBuilt` for a line of a script: `etcdsim`, words that may be in single quotes, and perhaps `> FILE`. */
 export async function typed(line: string, cwd: string): Promise<Outcome> {
   const [command, file] = line.split(' > ');
   const [, ...args] = [...command!.matchAll(/'(.*?)'|\S+/g)].map(([word, quoted]) => quoted ?? word);

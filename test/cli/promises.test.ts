@@ -2,7 +2,7 @@ import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { emptyFolder, invoke, typed } from './invoke.js';
+import { emptyFolder, inFolder, invoke } from './invoke.js';
 
 const SCENARIO = `
 name: promised
@@ -98,7 +98,11 @@ test('the builds in docs/ci.md pass', async () => {
   expect(commands).toHaveLength(2);
   // Both builds run the same.
   expect(commandsIn(gitlab).map((line) => line.replace(' || broken=1', ''))).toEqual(commands);
-  const outcomes = [await typed(commands[0]!, folder), await typed(commands[1]!, folder)];
+  const [run, drill] = commands.map((command) => command.split(' ').slice(1));
+  const outcomes = [
+    await inFolder(folder, () => invoke(...run!)),
+    await inFolder(folder, () => invoke(...drill!, '--jobs', '1')),
+  ];
   expect(outcomes.flatMap(({ stderr }) => stderr.match(/^kept: .*/gm) ?? [])).toHaveLength(4);
   expect(outcomes.map(({ exitCode }) => exitCode)).toEqual([0, 0]);
 });

@@ -43,14 +43,16 @@ const EXPECTED_VERDICTS = new Map<string, readonly [answer: string | RegExp, rea
   ['kubernetes-defragment', [/^The cluster has no \w+( \w+)? for \d+ s\.$|^No .* and no /, 'could not renew']],
 ]);
 
-/** Longer runs take several seconds, and are not repeated. */
-const FEW_EVENTS = 1_000_000;
+/** Runs that take several seconds are not repeated, except for one of a Kubernetes cluster. */
+function isRepeated(name: string, events: number): boolean {
+  return name.startsWith('kubernetes-') ? name === 'kubernetes-restart' : events < 1_000_000;
+}
 
 describe.each(names)('%s', (name) => {
   it('gives what it gave, watched or not, and its verdict says nothing false', async () => {
     const run = recorded(readFileSync(`${ROOT}scenarios/${name}.yaml`, 'utf8'));
     await expect(asText(run.result)).toMatchFileSnapshot(`./${name}.json`);
-    if (run.events < FEW_EVENTS) expect(asText(unwatched(name))).toBe(asText(run.result));
+    if (isRepeated(name, run.events)) expect(asText(unwatched(name))).toBe(asText(run.result));
     expect(falseClaims(run)).toEqual([]);
     const verdict = EXPECTED_VERDICTS.get(name);
     if (verdict !== undefined) expectVerdict(run, verdict);

@@ -10,8 +10,15 @@ import { CHROMIUM, open, startChromium } from './chromium.js';
 
 const [first] = QUESTIONS;
 
+const startTimes = new Map<string, string>();
+
 /** How long the control plane takes to start, as the page says it. */
 function startTime(text: string): string {
+  if (!startTimes.has(text)) startTimes.set(text, simulatedStartTime(text));
+  return startTimes.get(text)!;
+}
+
+function simulatedStartTime(text: string): string {
   const answer = simulate({ text, replication: 0, version: 'test', record: false });
   if (answer.kind !== 'ran') throw new Error('the scenario has mistakes');
   return `${Math.round(answer.result.metrics['total']!.value)} s`;

@@ -36,7 +36,7 @@ test('programs in JavaScript run', () => {
 });
 
 test('programs in TypeScript compile and run', { timeout: 300_000 }, () => {
-  const target = ['--target', 'es2022', '--module', 'nodenext'];
+  const target = ['--target', 'es2022', '--lib', 'es2022', '--module', 'nodenext'];
   // All at once, since most of the time goes into reading the types.
   const programs = projects.map(({ project }) => join(project, 'program.ts'));
   expect(node(projects[0]!.project, TSC, ...STRICT, ...target, ...programs)).toEqual({ status: 0, printed: '' });

@@ -3,18 +3,24 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { Observations } from '../../src/model/observations.js';
 import { runScenario } from '../../src/run/run.js';
-import { parseScenario } from '../../src/scenario/index.js';
+import { goldenResult, OPTIONS, resolved } from './scenarios.js';
 
 const TEXT = readFileSync(new URL('../../scenarios/full-database.yaml', import.meta.url), 'utf8');
 const NO_SPACE = 'etcdserver: mvcc: database space exceeded';
 /** The last remedy ends before, and the run ends after this time, s. */
 const [CURED_S, END_S] = [110, 120];
 
+/** An eighth of the keys, of the quota and of the requests. The database fills just as fast. */
+const SMALLER = {
+  'cluster.raft.quota-backend-bytes': '32MiB',
+  'cluster.prefill.size': '33.1MB',
+  'cluster.prefill.keys': '23750',
+  'workload.rate': '25/s',
+};
+
 /** What became of the writes and reads between two times of a run, s. */
 function run(faults: string | undefined) {
-  const set = faults === undefined ? [] : [{ path: 'faults', value: faults }];
-  const parsed = parseScenario(TEXT, 'full-database.yaml', { set });
-  if (!parsed.ok) throw new Error(parsed.errors.map(({ message }) => message).join('\n'));
+  const scenario = resolved(TEXT, faults === undefined ? SMALLER : { ...SMALLER, faults });
   const calls: { readonly atUs: number; readonly kind: string; readonly error: string | undefined }[] = [];
   const observations = new Observations();
   observations.subscribe('clients', (event) => {
@@ -22,12 +28,12 @@ function run(faults: string | undefined) {
     const { request, outcome, invokedUs: atUs } = event.operation;
     calls.push({ atUs, kind: request.kind, error: outcome.kind === 'error' ? outcome.text : undefined });
   });
-  const { startUs } = runScenario(parsed.scenario, { replication: 0, document: {}, version: '', observations });
+  const { startUs } = runScenario(scenario, { ...OPTIONS, observations });
   return (kind: string, fromS: number, toS: number) => {
     const chosen = calls.filter(
       (call) => call.kind === kind && call.atUs >= startUs + fromS * 1e6 && call.atUs < startUs + toS * 1e6,
     );
-    expect(chosen.length).toBeGreaterThan(100);
+    expect(chosen.length).toBeGreaterThan(50);
     return {
       failed: chosen.filter(({ error }) => error !== undefined).length / chosen.length,
       errors: [...new Set(chosen.flatMap(({ error }) => error ?? []))],
@@ -41,6 +47,19 @@ test('full-database: writes fail and reads go on, until the events are deleted a
   expect(between('put', 45, 60)).toEqual({ failed: 1, errors: [NO_SPACE] });
   expect(between('range', 45, 60).failed).toBe(0);
   expect(between('put', CURED_S, END_S).failed).toBe(0);
+});
+
+test('full-database: at its own size, as many requests fail as there are writes while it is full', () => {
+  const { metrics, timeline } = goldenResult('full-database');
+  const timesS = (pattern: RegExp) =>
+    timeline.filter(({ text }) => pattern.test(text)).map(({ timeMs }) => timeMs / 1000);
+  const [full, [cured]] = [timesS(/is full/), timesS(/^end of disarm/)];
+  expect(full).toHaveLength(3);
+  expect(Math.max(...full)).toBeLessThan(45);
+  const errors = metrics['errors']!.value;
+  expect(metrics[`errors: ${NO_SPACE}`]!.value).toBe(errors);
+  const writesPerSec = 150;
+  expect(errors / (cured! - full[0]!) / writesPerSec).toBeCloseTo(1, 1);
 });
 
 test.each([

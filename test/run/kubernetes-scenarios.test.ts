@@ -13,6 +13,10 @@ function run(name: string, set?: Record<string, string>) {
   return { figure: (metric: string): number => metrics[metric]!.value, timeline };
 }
 
+/** It begins at 10 s, and is over half a minute later. */
+const defragmented = (set: Record<string, string>) =>
+  run('kubernetes-defragment', { ...set, 'stop.after': '40s' }).figure;
+
 describe('the shipped scenarios of a Kubernetes cluster', () => {
   it('kubernetes-restart: the controllers are away for much longer than the leader of etcd', () => {
     const { figure } = run('kubernetes-restart');
@@ -56,14 +60,14 @@ describe('the shipped scenarios of a Kubernetes cluster', () => {
     expect(large.figure('leases_lost')).toBeGreaterThan(0);
     expect(large.figure('leader_changes')).toBe(0);
     expect(large.figure('without_scheduler') + large.figure('without_controller_manager')).toBeGreaterThan(15);
-    expect(run('kubernetes-defragment', { 'faults[0].target': 'follower' }).figure('leases_lost')).toBeGreaterThan(0);
-    expect(run('kubernetes-defragment', { 'cluster.prefill.size': '1GiB' }).figure('leases_lost')).toBe(0);
+    expect(defragmented({ 'faults[0].target': 'follower' })('leases_lost')).toBeGreaterThan(0);
+    expect(defragmented({ 'cluster.prefill.size': '1GiB' })('leases_lost')).toBe(0);
   });
 
   // Source: issues 1061 and 1052 of gardener/etcd-backup-restore. Neither says what disks these were, or how many keys.
   it('kubernetes-defragment: two incidents that were reported', () => {
     const incident = (prefill: string, disk: string) =>
-      run('kubernetes-defragment', { 'cluster.prefill': prefill, 'cluster.disk': disk }).figure;
+      defragmented({ 'cluster.prefill': prefill, 'cluster.disk': disk });
     const large = incident('{size: 3840MB, keys: 700000, free: 44.8%}', 'gp3');
     expect(large('operation_time_defragment_m1')).toBeGreaterThan(17 / 1.5);
     expect(large('operation_time_defragment_m1')).toBeLessThan(21 * 1.5);

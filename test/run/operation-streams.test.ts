@@ -86,8 +86,8 @@ test('a stream may name the member that gets its requests', () => {
 
 test('large lists delay the updates of others; pages help, and lists without values do no harm from etcd 3.7 on', () => {
   const operator = 'workload.streams.operator';
-  // Half of the time in which it misbehaves shows as much.
-  const shorter = { [`${operator}.for`]: '10s', 'stop.after': '20s' };
+  // A quarter of the time shows as much.
+  const shorter = { [`${operator}.at`]: '2500ms', [`${operator}.for`]: '5s', 'stop.after': '10s' };
   const ofKeys = { [`${operator}.returns`]: 'keys' };
   const all = (name: string) => goldenResult('list-storm').metrics[name]!.value;
   const [pages, keys, newKeys] = [

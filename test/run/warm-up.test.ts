@@ -1,6 +1,6 @@
 // @module-tag long
 import { describe, expect, it, test } from 'vitest';
-import { Fifo, Simulator, sampler } from '../../src/engine/index.js';
+import { Fifo, Simulator, Streams, sampler } from '../../src/engine/index.js';
 import { runScenario, runSweep } from '../../src/run/index.js';
 import { confidenceInterval } from '../../src/run/sweep/statistics.js';
 import { SteadyState } from '../../src/run/warm-up.js';
@@ -61,9 +61,7 @@ describe('a warm-up', () => {
     const options = { text, fileName: 'learning.yaml', version: 'test' };
     const [one, two] = await Promise.all([runSweep({ ...options, jobs: 1 }), runSweep({ ...options, jobs: 2 })]);
     expect(JSON.stringify(two)).toBe(JSON.stringify(one));
-    expect(one.cells[3]!.metrics['warm_up']).toEqual(
-      figures('auto')('warm_up') && { value: figures('auto')('warm_up'), unit: 's' },
-    );
+    expect(one.cells[3]!.metrics['warm_up']).toEqual({ value: figures('auto')('warm_up'), unit: 's' });
   });
 
   it('that finds no steady state says so', () => {
@@ -82,11 +80,31 @@ const LOAD = 0.5;
 const WAIT_US = (SERVICE_US * LOAD) / (1 - LOAD);
 const CUSTOMERS = 2000;
 
-/** One server, to whom customers come at random. Calls `waited` for each, in order. */
+/** The gaps between customers, and how long their service takes. */
+function drawsOf(streams: Streams) {
+  return {
+    gap: sampler({ kind: 'exponential', meanUs: SERVICE_US / LOAD }, streams.stream('arrivals')),
+    service: sampler({ kind: 'exponential', meanUs: SERVICE_US }, streams.stream('service')),
+  };
+}
+
+/** One server, to whom customers come at random: Lindley's recursion. Calls `waited` for each, in order. */
 function runQueue(seed: string, waited: (us: number, atUs: number) => void): void {
+  const { gap, service } = drawsOf(new Streams(seed));
+  let arrivalUs = 0;
+  let freeUs = 0;
+  for (let i = 0; i < CUSTOMERS; i++) {
+    const beginUs = Math.max(arrivalUs, freeUs);
+    waited(beginUs - arrivalUs, beginUs);
+    freeUs = beginUs + service();
+    arrivalUs += gap();
+  }
+}
+
+/** The same, event by event, which takes longer. */
+function simulateQueue(seed: string, waited: (us: number, atUs: number) => void): void {
   const simulator = new Simulator(seed);
-  const gap = sampler({ kind: 'exponential', meanUs: SERVICE_US / LOAD }, simulator.streams.stream('arrivals'));
-  const service = sampler({ kind: 'exponential', meanUs: SERVICE_US }, simulator.streams.stream('service'));
+  const { gap, service } = drawsOf(simulator.streams);
   const arrivals = new Fifo<number>();
   let served = 0;
   const serve = (): void => {
@@ -129,6 +147,16 @@ function coverage(seed: string, experiments: number): number {
   for (let i = 0; i < experiments; i++) if (covers(`${seed}/${i}`)) covered++;
   return covered / experiments;
 }
+
+test("the engine's queue has exactly the waiting times of Lindley's recursion", () => {
+  const [computed, simulated] = [runQueue, simulateQueue].map((queue) => {
+    const waits: [us: number, atUs: number][] = [];
+    queue(String(FRESH_SEED), (...wait) => waits.push(wait));
+    return waits;
+  });
+  expect(computed).toHaveLength(CUSTOMERS);
+  expect(simulated).toEqual(computed);
+});
 
 describe("the 95 % interval of a queue's waiting time", () => {
   test('covers the truth in 93 to 97 % of 1000 experiments', () => {

@@ -24,7 +24,8 @@ function describe(text: string): Described {
 /** Everything that a person can do to a scenario with one click or one number. */
 function* offers(described: Described, turn: number): Generator<Offer> {
   const controlsOf = (sentence: Sentence) => sentence.filter((part): part is Control => typeof part !== 'string');
-  const controls = controlsOf(sentenceOf(described.settings, described));
+  const before = sentenceOf(described.settings, described);
+  const controls = controlsOf(before);
   for (const control of controls) {
     const { id, input } = control;
     const after = (sentence: Sentence) => controlsOf(sentence).find((each) => each.id === id);
@@ -51,7 +52,7 @@ function* offers(described: Described, turn: number): Generator<Offer> {
     yield {
       control,
       edits: choice.edits,
-      isKept: (now) => plainText(now) !== plainText(sentenceOf(described.settings, described)),
+      isKept: (now) => plainText(now) !== plainText(before),
     };
   }
 }
@@ -78,7 +79,8 @@ test.each(NAMES)('%s stays valid whatever is changed, and says what was set', (n
     const what = `${name}: ${control.label} (${control.text}): ${JSON.stringify(edits)}`;
     const changed = applyEdits(text, edits);
     const now = describe(changed);
-    expect(isKept(sentenceOf(now.settings, now)), `${what}\n${plainText(sentenceOf(now.settings, now))}`).toBe(true);
+    const sentence = sentenceOf(now.settings, now);
+    expect(isKept(sentence), `${what}\n${plainText(sentence)}`).toBe(true);
     expect([...changed.matchAll(/#.*/g)].length, what).toBeGreaterThanOrEqual(comments - 4);
   }
   expect(count).toBeGreaterThan(4);

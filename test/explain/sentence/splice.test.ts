@@ -91,9 +91,8 @@ test.each([...SHIPPED])('%s: any value can be written and taken out, and nothing
     expect(parse(withWritten(text, at, 'other')), formatPath(at)).toEqual(changed.data);
     const without = parse(withoutValue(text, at)) as unknown;
     expect(JSON.stringify(without).length, formatPath(at)).toBeLessThan(JSON.stringify(data).length);
-    for (const other of leaves(data)) {
-      if (other[0] !== at[0]) expect(valueAt(without, other), formatPath(at)).toEqual(valueAt(data, other));
-    }
+    const otherSections = (all: unknown) => Object.entries(all as object).filter(([section]) => section !== at[0]);
+    expect(otherSections(without), formatPath(at)).toEqual(otherSections(data));
   }
 });
 

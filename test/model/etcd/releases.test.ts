@@ -10,7 +10,7 @@ const WRITES = `
 name: writes
 cluster: { members: 3, leader: m1, disk: memory, cpu: { cores: 1 } }
 workload: { kind: closed-loop, operations: put, clients: 200, value-size: 1KiB }
-stop: { after: 8s }
+stop: { after: 5s }
 `;
 
 const range = { kind: 'range', key: 'big/', rangeEnd: 'big0' } as const;

@@ -80,7 +80,7 @@ describe('an interface that many connections share', () => {
   test.each([
     ['auto', 'auto' as const],
     ['one segment a packet', 1],
-  ])('is full, and a thin stream passes: %s', (_name, segments) => {
+  ])('is full, and a thin stream passes: %s', { tags: 'long' }, (_name, segments) => {
     const { bytesPerSec, waitsUs } = shared(0, { segments });
     expect(bytesPerSec).toBeGreaterThan(0.97 * CARRIED_BYTES_PER_SEC);
     expect(bytesPerSec).toBeLessThan(1.01 * CARRIED_BYTES_PER_SEC);

@@ -139,8 +139,9 @@ describe('a Kubernetes cluster', () => {
       run({ seed, 'workload.pods': '2/s', 'stop.after': '20s' }).history.map(
         ({ client, invokedUs, returnedUs }) => `${client} ${invokedUs} ${returnedUs}`,
       );
-    expect(log('7')).toEqual(log('7'));
-    expect(log('7')).not.toEqual(log('8'));
+    const first = log('7');
+    expect(log('7')).toEqual(first);
+    expect(log('8')).not.toEqual(first);
   });
 
   it('may start from nothing first', () => {

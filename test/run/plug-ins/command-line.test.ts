@@ -10,6 +10,8 @@ const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 const MAIN = `${ROOT}dist/main.js`;
 const BAD = `${ROOT}test/run/plug-ins/bad/`;
 const sticky = `${ROOT}examples/sticky-balancer.js`;
+/** With a plug-in, each command starts threads, in which the simulator is slow at first. */
+const SHORT = ['hello', '--set', 'workload.count=30'];
 
 describe('etcdsim check --balancer', () => {
   it('prints one verdict per rule', async () => {
@@ -57,7 +59,7 @@ describe('etcdsim run', () => {
   });
 
   it('takes a balancer from a file', async () => {
-    const { exitCode, stdout } = await invoke('run', 'hello', '--balancer', sticky, '--format', 'json');
+    const { exitCode, stdout } = await invoke('run', ...SHORT, '--balancer', sticky, '--format', 'json');
     expect(exitCode).toBe(0);
     expect(JSON.parse(stdout).metrics.request_share_m1.value).toBe(1);
   });
@@ -91,7 +93,7 @@ describe('an option of a balancer from a file', () => {
     const file = join(emptyFolder(), 'placed.mjs');
     writeFileSync(file, balancer);
     const given = flags.map((flag) => flag.replace('FILE', file));
-    const { stdout, stderr } = await invoke('run', 'hello', ...given, '--format', 'json');
+    const { stdout, stderr } = await invoke('run', ...SHORT, ...given, '--format', 'json');
     expect(stderr).toBe('');
     expect(JSON.parse(stdout).metrics[metric].value).toBeGreaterThan(0.9);
   });
@@ -99,8 +101,8 @@ describe('an option of a balancer from a file', () => {
   it('can be varied', async () => {
     const file = join(emptyFolder(), 'placed.mjs');
     writeFileSync(file, balancer);
-    const vary = ['--vary', 'client.balancer.place=0,1'];
-    const { stdout } = await invoke('sweep', 'hello', '--balancer', file, ...vary, '--format', 'json');
+    const vary = ['--vary', 'client.balancer.place=0,1', '--jobs', '1'];
+    const { stdout } = await invoke('sweep', ...SHORT, '--balancer', file, ...vary, '--format', 'json');
     const ofFirst = JSON.parse(stdout).filter(({ metric }: { metric: string }) => metric === 'request_share_m1');
     expect(ofFirst.map(({ mean }: { mean: number }) => mean)).toEqual([1, expect.closeTo(0, 1)]);
   });
@@ -256,7 +258,7 @@ describe('plug-ins of the command line', () => {
   it('strike at the scenario’s time, if it has one', async () => {
     const faults = 'faults=[{at: 20ms, action: flapping, target: m3}]';
     const flags = ['--fault', `${ROOT}examples/flapping-fault.js`, '--set', faults, '--format', 'json'];
-    const { stdout } = await invoke('run', 'hello', ...flags);
+    const { stdout } = await invoke('run', ...SHORT, ...flags);
     const { timeline } = JSON.parse(stdout) as { timeline: { text: string }[] };
     expect(timeline.filter(({ text }) => text.startsWith('flapping'))).toEqual([{ timeMs: 20, text: 'flapping m3' }]);
   });
@@ -301,7 +303,7 @@ describe('etcdsim compare', () => {
   it('compares a balancer from a file', async () => {
     const vary = `client.balancer=round-robin,${sticky}`;
     const flags = ['--vary', vary, '--replications', '3', '--metrics', 'request_share_m1', '--format', 'json'];
-    const { exitCode, stdout } = await invoke('compare', 'hello', ...flags);
+    const { exitCode, stdout } = await invoke('compare', 'hello', ...flags, '--jobs', '1');
     expect(exitCode).toBe(0);
     expect(JSON.parse(stdout)).toMatchObject([{ value: 'sticky', metric: 'request_share_m1', n: 3 }]);
     expect(JSON.parse(stdout)[0].mean).toBeGreaterThan(0.99);
@@ -337,7 +339,7 @@ describe('etcdsim sweep', () => {
 
   it('takes a balancer from a file among the values of an axis', async () => {
     const vary = `client.balancer=round-robin,${sticky}`;
-    const { exitCode, stdout } = await invoke('sweep', 'hello', '--vary', vary, '--jobs', '2', '--format', 'json');
+    const { exitCode, stdout } = await invoke('sweep', ...SHORT, '--vary', vary, '--jobs', '2', '--format', 'json');
     expect(exitCode).toBe(0);
     const shares = JSON.parse(stdout).filter(({ metric }: { metric: string }) => metric === 'request_share_m1');
     expect(shares.map(({ cell }: { cell: unknown }) => cell)).toEqual([

@@ -52,7 +52,8 @@ describe.skipIf(!isThere)('a real cluster under load (needs etcd and prometheus)
   });
 
   it('is imported from a Prometheus', async () => {
-    const { written } = await importing('--prometheus', prometheus, '--match', 'job="etcd"', '--range', '8s');
+    const chosen = ['--match', 'job="etcd"', '--range', '8s'];
+    const { written } = await importing('--prometheus', prometheus, ...chosen, '--no-run');
     expect(written.cluster.members).toHaveLength(3);
     hasTheRates(written.workload);
   });

@@ -66,7 +66,8 @@ describe('merge', () => {
     for (const name of readdirSync(here).filter((file) => /^(burst|flapping|sticky)/.test(file))) {
       copyFileSync(join(here, name), join(own, name));
     }
-    const command = ['sweep', join(own, 'burst.yaml'), '--vary', 'workload.size=2,5', '--set', 'workload.bursts=2'];
+    const small = ['--set', 'workload.bursts=2', '--jobs', '1'];
+    const command = ['sweep', join(own, 'burst.yaml'), '--vary', 'workload.size=2,5', ...small];
     const report = (name: string) => ['--out', join(folder, name), '--report', join(folder, `${name}.html`)];
     const whole = await invoke(...command, ...report('whole'));
     const parts = [await shard(folder, 1, 2, command), await shard(folder, 2, 2, command)];
