@@ -119,6 +119,7 @@ export class TlaTrace {
         return;
       case 'StateLeader':
         node.removed.clear();
+        node.matches.clear();
         this.write(node, 'BecomeLeader');
         return;
       case 'StateFollower':
@@ -200,6 +201,11 @@ export class TlaTrace {
     node.isLeftOut = traced?.place !== 'sent' || leaseHeld || votesForNobody(raft, message);
     node.before = fingerprint(raft);
     node.linesBefore = (node.held ?? this.lines).length;
+    if (raisesMatch(node, message)) {
+      // Nothing else may change at once, but the leader's next heartbeat would show it.
+      if (node.isLeftOut) this.stop(leftOutMatters(raft.id));
+      node.matches.set(message.from, message.index);
+    }
     if (node.isLeftOut || traced === undefined) return;
     traced.place = 'received';
     this.write(node, name, { msg: traced.shown });
@@ -211,7 +217,7 @@ export class TlaTrace {
     if (node.isLeftOut && fingerprint(raft) !== node.before) {
       // The lines of this step follow from a message that is not in the trace.
       (node.held ?? this.lines).length = node.linesBefore;
-      this.stop(`m${raft.id} processes a message that the specification no longer has`);
+      this.stop(leftOutMatters(raft.id));
     }
     node.stepping = undefined;
     node.isLeftOut = false;
@@ -295,6 +301,16 @@ export class TlaTrace {
   private stop(reason: string): void {
     this.end ??= { atUs: this.nowUs, reason };
   }
+}
+
+function leftOutMatters(id: MemberId): string {
+  return `m${id} processes a message that the specification no longer has`;
+}
+
+/** Whether a leader learns that a member holds more of its log. */
+function raisesMatch({ facts, matches }: TracedNode, { type, term, from, index, reject }: Message): boolean {
+  const isAcknowledgement = type === 'MsgAppResp' && !reject && facts.state === 'StateLeader' && term === facts.term;
+  return isAcknowledgement && index > (matches.get(from) ?? 0);
 }
 
 /** etcd: a member that follows the leader of this term grants no vote, even if it has not voted in this term. */

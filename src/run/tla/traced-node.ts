@@ -38,6 +38,8 @@ export class TracedNode {
   pendingChange = 0;
   /** The members that it has removed as the leader of this term. */
   readonly removed = new Set<number>();
+  /** The last index that each member has acknowledged to this leader, as far as the trace shows. */
+  readonly matches = new Map<number, number>();
   /** The entries that were committed when it started are applied again. */
   readonly replaysTo: number;
 
