@@ -60,7 +60,6 @@ export async function setup(): Promise<void> {
         onLog: (level, log, print) => log.code === 'EMPTY_BUNDLE' || print(level, log),
         output: {
           format: 'cjs',
-          exports: 'named',
           topLevelVar: false,
           sourcemapExcludeSources: true,
           comments: false,
