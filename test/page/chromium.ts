@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core';
 import { onTestFinished } from 'vitest';
+import { packRun } from '../../src/page/share/link.js';
 
 /** The headless shell is Chromium without its windows and menus, which take more time than most pages. */
 const PLACES = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome'].map(
@@ -27,6 +28,22 @@ export const PLAYGROUND = fileURLToPath(new URL('../../dist/playground/index.htm
 export function startChromium(): Promise<Browser> {
   return chromium.launch({ executablePath: CHROMIUM!, args: QUIET });
 }
+
+/** The hash of a link to a scenario. */
+export async function linkTo(text: string, atS = 0): Promise<string> {
+  return `#/run/${await packRun({ text, atS, version: '0.0.1' })}`;
+}
+
+/** Like what a visitor sees first, but with few requests: the page repeats each run twenty times in the background. */
+export const SMALL_RUN = await linkTo(`name: small
+cluster: { members: 3, leader: m1 }
+network: { members: { egress: { delay: 30ms } } }
+client:
+  balancer: round-robin
+workload: { kind: sequential, operations: put, count: 20 }
+faults:
+  - { at: 1s, action: crash, target: leader }
+`);
 
 export interface OpenedPage {
   readonly page: Page;

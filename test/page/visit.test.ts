@@ -4,9 +4,8 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { election } from '../../src/page/lessons/election.js';
 import { QUESTIONS } from '../../src/page/lessons/questions.js';
-import { packRun } from '../../src/page/share/link.js';
 import { simulate } from '../../src/page/simulate.js';
-import { CHROMIUM, open, startChromium } from './chromium.js';
+import { CHROMIUM, linkTo, open, SMALL_RUN, startChromium } from './chromium.js';
 
 const [first] = QUESTIONS;
 
@@ -23,9 +22,6 @@ function simulatedStartTime(text: string): string {
   if (answer.kind !== 'ran') throw new Error('the scenario has mistakes');
   return `${Math.round(answer.result.metrics['total']!.value)} s`;
 }
-
-const linkTo = async (text: string, atS = 0): Promise<string> =>
-  `#/run/${await packRun({ text, atS, version: '0.0.1' })}`;
 
 /** The serious faults that axe finds. */
 async function faults(page: Page): Promise<string[]> {
@@ -115,7 +111,7 @@ describe.skipIf(CHROMIUM === undefined)('a visit', () => {
       'workload: { kind: closed-loop, operations: put, clients: 1000 }',
       'stop: { after: 100h }',
     ].join('\n');
-    const { page } = await open(browser);
+    const { page } = await open(browser, { hash: SMALL_RUN });
     await page.goto(`${page.url().split('#')[0]}${await linkTo(endless)}`);
     await page.getByRole('button', { name: 'Stop' }).click();
     await page.getByText('was stopped before its end').waitFor();

@@ -70,7 +70,8 @@ describe('a newer Kubernetes', () => {
   });
 
   it('reads a pod once before it deletes it, not twice', () => {
-    const gets = (version: string) => run(version, { 'workload.pods': '2/s' }).figure('etcd_requests: get pods');
+    const gets = (version: string) =>
+      run(version, { 'workload.pods': '2/s', 'stop.after': '40s' }).figure('etcd_requests: get pods');
     expect(gets('1.34')).toBeLessThan(gets('1.20') - 1);
   });
 

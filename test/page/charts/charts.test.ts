@@ -1,17 +1,12 @@
 import { readFileSync } from 'node:fs';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { packRun } from '../../../src/page/share/link.js';
-import { CHROMIUM, open, startChromium } from '../chromium.js';
+import { CHROMIUM, linkTo, open, SMALL_RUN, startChromium } from '../chromium.js';
 
 const chart = (page: Page, title: string): Locator => page.getByRole('slider', { name: new RegExp(`^${title}\\.`) });
 
 async function nowOf(page: Page): Promise<number> {
   return Number(await chart(page, 'Who leads').last().getAttribute('aria-valuenow'));
-}
-
-async function linkTo(text: string): Promise<string> {
-  return `#/run/${await packRun({ text, atS: 0, version: 'test' })}`;
 }
 
 /** A busy machine may take its time. */
@@ -64,7 +59,7 @@ describe.skipIf(CHROMIUM === undefined)('charts in Chromium', () => {
   });
 
   test('stand side by side on the same axes when a run is pinned', async () => {
-    const { page, troubles } = await open(browser);
+    const { page, troubles } = await open(browser, { hash: SMALL_RUN });
     await page.getByText('compare with …').click();
     await page.getByRole('option').first().click();
     await chart(page, 'Each request').nth(1).waitFor();

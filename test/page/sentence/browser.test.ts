@@ -1,7 +1,7 @@
 import axe from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { CHROMIUM, open, startChromium } from '../chromium.js';
+import { CHROMIUM, open, SMALL_RUN, startChromium } from '../chromium.js';
 
 describe.skipIf(CHROMIUM === undefined)('the sentence and the editor in Chromium', () => {
   let browser: Browser;
@@ -16,7 +16,7 @@ describe.skipIf(CHROMIUM === undefined)('the sentence and the editor in Chromium
   const says = (page: Page, text: string | RegExp) => sentence(page).filter({ hasText: text }).waitFor();
 
   test('a number is dragged, and the answer follows', async () => {
-    const { page, troubles } = await open(browser);
+    const { page, troubles } = await open(browser, { hash: SMALL_RUN });
     const before = await answer(page);
     const box = (await distance(page).boundingBox())!;
     const y = box.y + box.height / 2;
@@ -30,7 +30,7 @@ describe.skipIf(CHROMIUM === undefined)('the sentence and the editor in Chromium
   });
 
   test('a number is typed, and changed with the arrow keys', async () => {
-    const { page, troubles } = await open(browser);
+    const { page, troubles } = await open(browser, { hash: SMALL_RUN });
     await distance(page).click();
     await page.keyboard.type('12');
     await page.keyboard.press('Enter');
@@ -41,7 +41,7 @@ describe.skipIf(CHROMIUM === undefined)('the sentence and the editor in Chromium
   });
 
   test('Ctrl+Z takes back the last change', async () => {
-    const { page, troubles } = await open(browser);
+    const { page, troubles } = await open(browser, { hash: SMALL_RUN });
     await distance(page).focus();
     await page.keyboard.press('ArrowUp');
     await says(page, '31\u00a0ms');
@@ -51,7 +51,7 @@ describe.skipIf(CHROMIUM === undefined)('the sentence and the editor in Chromium
   });
 
   test('another balancer is chosen with the keyboard', async () => {
-    const { page, troubles } = await open(browser);
+    const { page, troubles } = await open(browser, { hash: SMALL_RUN });
     await page.getByRole('button', { name: 'to each in turn' }).focus();
     await page.keyboard.press('Enter');
     await page
@@ -65,7 +65,7 @@ describe.skipIf(CHROMIUM === undefined)('the sentence and the editor in Chromium
   });
 
   test('a failure is added and taken back', async () => {
-    const { page, troubles } = await open(browser);
+    const { page, troubles } = await open(browser, { hash: SMALL_RUN });
     await page.getByRole('button', { name: 'add …' }).click();
     await page.getByRole('option', { name: /^the leader hangs/ }).click();
     await says(page, 'the leader hangs');
@@ -75,7 +75,7 @@ describe.skipIf(CHROMIUM === undefined)('the sentence and the editor in Chromium
   });
 
   test('a run stays beside the next one, and the sentence says what differs', async () => {
-    const { page, troubles } = await open(browser);
+    const { page, troubles } = await open(browser, { hash: SMALL_RUN });
     await page.getByRole('button', { name: 'compare with …' }).click();
     await page.getByRole('option', { name: 'to the leader only' }).click();
     await says(page, /to each in turn \| to the leader only/);
@@ -85,7 +85,7 @@ describe.skipIf(CHROMIUM === undefined)('the sentence and the editor in Chromium
   });
 
   test('a mistake in the text is shown in its place, and mended', async () => {
-    const { page, troubles } = await open(browser);
+    const { page, troubles } = await open(browser, { hash: SMALL_RUN });
     await page.getByRole('button', { name: 'YAML' }).click();
     const line = page.locator('.cm-line', { hasText: 'balancer: round-robin' });
     await line.click();
@@ -104,7 +104,7 @@ describe.skipIf(CHROMIUM === undefined)('the sentence and the editor in Chromium
   });
 
   test('axe finds nothing serious, with a menu and the editor open', async () => {
-    const { page } = await open(browser);
+    const { page } = await open(browser, { hash: SMALL_RUN });
     await page.getByRole('button', { name: 'YAML' }).click();
     await page.locator('.cm-content').waitFor();
     await page.getByRole('button', { name: 'to each in turn' }).click();
