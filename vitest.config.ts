@@ -51,7 +51,7 @@ export default defineConfig(({ mode }) => ({
     isolate: false,
     sequence: { sequencer: TamperingLast },
     tags: [{ name: 'long', description: 'simulates for about a second or more; `npm run test:quick` leaves it out' }],
-    // With this, each use of an imported name would go through a proxy.
+    // By default, each use of an imported name goes through a proxy, which is slow in loops.
     deps: { interopDefault: false },
     server: { deps: { external: [/\/dist\//] } },
   },

@@ -62,7 +62,7 @@ export class Recovery implements Sender {
   private readonly segments: Segment[] = [];
   /** Index in `segments` of the oldest unacknowledged one. Those before it are removed from time to time. */
   private oldest = 0;
-  /** Number of the latest segment that was acknowledged or counted as lost. All later ones are on their first way. */
+  /** Number of the latest segment that was acknowledged or counted as lost. All later ones were sent once, and are under way. */
   private latestDecided = -1;
   private nextNumber = 0;
   /** Number of the next segment that the receiver is waiting for. */
