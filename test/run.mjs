@@ -5,9 +5,9 @@
  *   node test/run.mjs [what vitest takes, such as a part of a path]
  *   node test/run.mjs --quick    leaves out long tests, further seeds, and what needs a build, a thread, a browser or a server
  */
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
@@ -150,8 +150,31 @@ async function checkPage() {
   if (await check('types of the page', args)) writeFileSync(PAGE_CHECKED, hash);
 }
 
-const lint = [script('@biomejs/biome', 'biome'), 'check', '--error-on-warnings', '.'];
-const checked = isWhole ? Promise.all([checkTypes(), check('lint', lint)]) : undefined;
+/** Holds the hash of each file with which lint last passed. */
+const LINTED = 'node_modules/.cache/linted.json';
+/** If one of these has changed, so may the rules. */
+const LINT_RULES = ['biome.json', 'package-lock.json'];
+/** More names may not fit into a command line. */
+const MOST_NAMED = 100;
+
+/** The quick run looks only at files that have changed since lint passed. */
+async function lint() {
+  const listed = spawnSync('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], {
+    encoding: 'utf8',
+  });
+  const files = listed.status === 0 ? listed.stdout.split('\0').filter(existsSync) : [];
+  const hashes = Object.fromEntries(files.map((file) => [file, hashOf([file])]));
+  const before = isQuick && existsSync(LINTED) ? JSON.parse(readFileSync(LINTED, 'utf8')) : {};
+  const changed = files.filter((file) => hashes[file] !== before[file]);
+  const isAll = files.length === 0 || changed.length > MOST_NAMED || changed.some((file) => LINT_RULES.includes(file));
+  // With one file that is always there, since no name at all means all files.
+  const chosen = isAll ? ['.'] : ['package.json', ...changed];
+  if (!(await check('lint', [script('@biomejs/biome', 'biome'), 'check', '--error-on-warnings', ...chosen]))) return;
+  mkdirSync(dirname(LINTED), { recursive: true });
+  writeFileSync(LINTED, JSON.stringify(hashes));
+}
+
+const checked = isWhole ? Promise.all([checkTypes(), lint()]) : undefined;
 await vitest(isQuick ? ['--tags-filter', '!long', ...filters] : filters);
 await checked;
 

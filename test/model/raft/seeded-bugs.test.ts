@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, test } from 'vitest';
 import { mutants } from '../../../src/checking/mutants/index.js';
 import { etcdRules, type RaftRules } from '../../../src/model/raft/rules.js';
