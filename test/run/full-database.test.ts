@@ -33,7 +33,7 @@ function run(faults: string | undefined) {
     const chosen = calls.filter(
       (call) => call.kind === kind && call.atUs >= startUs + fromS * 1e6 && call.atUs < startUs + toS * 1e6,
     );
-    expect(chosen.length).toBeGreaterThan(50);
+    expect(chosen.length).toBeGreaterThan(100);
     return {
       failed: chosen.filter(({ error }) => error !== undefined).length / chosen.length,
       errors: [...new Set(chosen.flatMap(({ error }) => error ?? []))],
@@ -43,9 +43,9 @@ function run(faults: string | undefined) {
 
 test('full-database: writes fail and reads go on, until the events are deleted and the space is given back', () => {
   const between = run(undefined);
-  expect(between('put', 0, 5).failed).toBe(0);
+  expect(between('put', 0, 10).failed).toBe(0);
   expect(between('put', 45, 60)).toEqual({ failed: 1, errors: [NO_SPACE] });
-  expect(between('range', 45, 60).failed).toBe(0);
+  expect(between('range', 30, 60).failed).toBe(0);
   expect(between('put', CURED_S, END_S).failed).toBe(0);
 });
 

@@ -90,11 +90,11 @@ describe('--report', () => {
   test('of a counterexample says which property is violated', async () => {
     const folder = emptyFolder();
     const file = join(folder, 'bug.html');
-    await invoke('check', '--mutant', 'second-vote-in-a-term', '--out', folder, '--report', file);
+    await invoke('check', '--mutant', 'duplicate-votes-counted', '--out', folder, '--report', file);
     const { content, article } = read(file);
-    expect(article).toContain('One Vote per Term is violated');
+    expect(article).toContain('Election Safety is violated');
     const again = join(folder, 'again.html');
-    await invoke('replay', join(folder, 'second-vote-in-a-term.json'), '--report', again);
+    await invoke('replay', join(folder, 'duplicate-votes-counted.json'), '--report', again);
     expect(read(again).content).toEqual(content);
   });
 
