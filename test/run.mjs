@@ -7,7 +7,16 @@
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
@@ -125,7 +134,7 @@ const isWhole = isQuick || filters.length === 0;
 
 /** V8 flags that speed up vue-tsc, which ends before most optimising has paid off. */
 const SHORT_LIVED = ['--min-semi-space-size=128', '--max-semi-space-size=128', '--no-turbo-inlining'];
-// Later versions of Node wait for longer by themselves, and do not know this flag.
+// Only for Node 20, as in src/cli/v8-flags.ts.
 if (process.versions.v8.startsWith('11.')) SHORT_LIVED.push('--interrupt-budget=300000');
 
 /** Holds the hash of the files with which the page's types last passed. */
@@ -162,12 +171,14 @@ async function lint() {
   const listed = spawnSync('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], {
     encoding: 'utf8',
   });
-  const files = listed.status === 0 ? listed.stdout.split('\0').filter(existsSync) : [];
+  const names = listed.status === 0 ? listed.stdout.split('\0') : [];
+  // Git also lists deleted files, and other repositories inside this one.
+  const files = names.filter((name) => existsSync(name) && statSync(name).isFile());
   const hashes = Object.fromEntries(files.map((file) => [file, hashOf([file])]));
   const before = isQuick && existsSync(LINTED) ? JSON.parse(readFileSync(LINTED, 'utf8')) : {};
   const changed = files.filter((file) => hashes[file] !== before[file]);
   const isAll = files.length === 0 || changed.length > MOST_NAMED || changed.some((file) => LINT_RULES.includes(file));
-  // With one file that is always there, since no name at all means all files.
+  // Without any name, Biome would check all files.
   const chosen = isAll ? ['.'] : ['package.json', ...changed];
   if (!(await check('lint', [script('@biomejs/biome', 'biome'), 'check', '--error-on-warnings', ...chosen]))) return;
   mkdirSync(dirname(LINTED), { recursive: true });
