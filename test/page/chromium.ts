@@ -34,7 +34,7 @@ export async function linkTo(text: string, atS = 0): Promise<string> {
   return `#/run/${await packRun({ text, atS, version: '0.0.1' })}`;
 }
 
-/** Like what a visitor sees first, but with few requests: the page repeats each run twenty times in the background. */
+/** Like what a visitor sees first, but with few requests: the page repeats each run up to twenty times in the background. */
 export const SMALL_RUN = await linkTo(`name: small
 cluster: { members: 3, leader: m1 }
 network: { members: { egress: { delay: 30ms } } }

@@ -13,7 +13,7 @@ function run(name: string, set?: Record<string, string>) {
   return { figure: (metric: string): number => metrics[metric]!.value, timeline };
 }
 
-/** It begins at 10 s, and is over half a minute later. */
+/** The defragmentation begins at 10 s, and is over within half a minute. */
 const defragmented = (set: Record<string, string>) =>
   run('kubernetes-defragment', { ...set, 'stop.after': '40s' }).figure;
 

@@ -98,7 +98,7 @@ export const MISLEADING: readonly Situation[] = [
   ),
   of(
     'Kubernetes without a majority until the end',
-    // The apiserver's watches try again as fast as they are refused, so a little distance makes the run much shorter.
+    // The apiserver's watches try again as fast as they are refused, so a little distance saves many events.
     KUBERNETES.replace('40s', '24s').replace('delay: 0ms', 'delay: 5ms'),
     ['m1', 'm2'].map((target) => `at: 8s, action: crash, target: ${target}`),
     /m1 and m2 were killed at 8 s\. Two of three members were missing.* Nobody had taken over/,

@@ -70,7 +70,7 @@ const LINK_METRICS = {
 } satisfies Record<string, LinkMetric>;
 
 function delaysMs(probes: readonly Probe[]): number[] {
-  // `flatMap` would take a quarter of the suite's time.
+  // `flatMap` is slow for this many packets.
   const all: number[] = [];
   for (const { delaysUs } of probes) for (const us of delaysUs) all.push(us / 1000);
   return all;
