@@ -91,15 +91,15 @@ export async function loadScenario(
   const given = [...set.map(({ value }) => value), ...vary.flatMap(({ values }) => values)];
   const fileProblem = await fileReader(dirname(source.path), [new TextDecoder().decode(source.bytes), ...given]);
   const files = new Map<string, 'recording' | 'classifier'>();
-  const promiseProblem = given.concat(new TextDecoder().decode(source.bytes)).some((text) => text.includes('expect'))
-    ? await promiseReader(named.plugIns.length > 0)
+  const assertionProblem = given.concat(new TextDecoder().decode(source.bytes)).some((text) => text.includes('expect'))
+    ? await assertionReader(named.plugIns.length > 0)
     : undefined;
   const parsed = parseScenario(source.bytes, source.shownAs, {
     fileProblem(holds, file) {
       files.set(file, holds === 'recording' ? holds : 'classifier');
       return fileProblem?.(holds, file);
     },
-    promiseProblem,
+    assertionProblem,
     ...options,
     set,
     vary,
@@ -112,15 +112,15 @@ export async function loadScenario(
 }
 
 /** Checks what a scenario expects of its runs. */
-async function promiseReader(hasPlugIns: boolean): Promise<ParseOptions['promiseProblem']> {
-  const [{ readPromise }, { drills }] = await Promise.all([
-    import('../run/promises.js'),
+async function assertionReader(hasPlugIns: boolean): Promise<ParseOptions['assertionProblem']> {
+  const [{ readAssertion }, { drills }] = await Promise.all([
+    import('../run/assertions.js'),
     import('../run/drills/drills.js'),
   ]);
   const failures = drills.map(({ name }) => name);
   return (text) => {
-    const promise = readPromise(text, { failures, hasPlugIns });
-    return 'expected' in promise ? { message: `expected ${promise.expected}`, hint: promise.hint } : undefined;
+    const assertion = readAssertion(text, { failures, hasPlugIns });
+    return 'expected' in assertion ? { message: `expected ${assertion.expected}`, hint: assertion.hint } : undefined;
   };
 }
 

@@ -2,9 +2,9 @@ import { availableParallelism } from 'node:os';
 import { dirname } from 'node:path';
 import type { SweptScenario } from '../explain/report/sweep-report.js';
 import type { CellResult, SweepOptions, SweepOutput } from '../run/index.js';
+import type { RepeatableRun } from './assertions.js';
 import { version } from './package-info.js';
 import { startProgress } from './progress.js';
-import type { PromisedRun } from './promises.js';
 import type { ScenarioSource, SoundScenario } from './scenario-file.js';
 
 interface WholeSweepOptions
@@ -41,12 +41,12 @@ export async function wholeSweep(
   return sweep.finally(() => progress.stop());
 }
 
-/** The runs of a sweep as promises see them. */
-export function promisedRuns(
+/** The runs of a sweep as assertions see them. */
+export function repeatableRuns(
   source: ScenarioSource,
   { set, plugIns }: SoundScenario,
   cells: readonly CellResult[],
-): readonly PromisedRun[] {
+): readonly RepeatableRun[] {
   const text = new TextDecoder().decode(source.bytes);
   return cells.map(({ cell, replication, metrics }) => {
     const values = Object.entries(cell);

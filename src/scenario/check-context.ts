@@ -9,8 +9,8 @@ import type { SoundFile } from './schema.js';
 /** Looks at a file that the scenario names, and says what is wrong with it. Left out where nobody can read files. */
 export type FileProblem = (holds: FileContent, name: string) => string | undefined;
 
-/** Says what is wrong with a promise. Left out where nobody looks at the figures of a run. */
-export type PromiseProblem = (text: string) => Pick<Problem, 'message' | 'hint'> | undefined;
+/** Says what is wrong with an assertion. Left out where nobody looks at the figures of a run. */
+export type AssertionProblem = (text: string) => Pick<Problem, 'message' | 'hint'> | undefined;
 
 /** What the checks look at, and where they report what they found. */
 export interface CheckContext {

@@ -1,5 +1,5 @@
 import { checkCluster } from './check-cluster.js';
-import { checkContext, type FileProblem, type PromiseProblem } from './check-context.js';
+import { type AssertionProblem, checkContext, type FileProblem } from './check-context.js';
 import { checkFaults, checkQuorum } from './check-faults.js';
 import { checkNetwork } from './check-network.js';
 import { checkSpares } from './check-spares.js';
@@ -14,7 +14,7 @@ export interface Checks {
   /** What may be named; default: what ships. */
   readonly choices?: Choices | undefined;
   readonly fileProblem?: FileProblem | undefined;
-  readonly promiseProblem?: PromiseProblem | undefined;
+  readonly assertionProblem?: AssertionProblem | undefined;
 }
 
 interface CheckedData {
@@ -26,7 +26,7 @@ interface CheckedData {
 /** Reads every section of a scenario, then checks the meaning of all that could be read. */
 export function checkData(
   written: unknown,
-  { choices = SHIPPED_CHOICES, fileProblem, promiseProblem }: Checks,
+  { choices = SHIPPED_CHOICES, fileProblem, assertionProblem }: Checks,
 ): CheckedData {
   const data = inCurrentForm(written, choices.workloads);
   const reading = readSections(data);
@@ -41,8 +41,8 @@ export function checkData(
   checkSpares(context);
   checkUpgrades(context);
   checkWarmUp(context);
-  for (const [i, promise] of (context.file.expect ?? []).entries()) {
-    const problem = promise === undefined ? undefined : promiseProblem?.(promise);
+  for (const [i, assertion] of (context.file.expect ?? []).entries()) {
+    const problem = assertion === undefined ? undefined : assertionProblem?.(assertion);
     if (problem !== undefined) context.add({ path: ['expect', i], ...problem });
   }
   return { problems, file: reading.file };

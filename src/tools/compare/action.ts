@@ -1,15 +1,22 @@
+import {
+  assertionsOf,
+  checkJunit,
+  conclude,
+  type JudgedScenario,
+  judged,
+  withAssertions,
+} from '../../cli/assertions.js';
 import type { OptionsOf } from '../../cli/command.js';
 import { EXIT, UsageError } from '../../cli/failure.js';
 import { withFormat } from '../../cli/manifest.js';
 import { checkMetricNames, chosenMetrics } from '../../cli/metric-choice.js';
 import { ownFilesOf, settingsOf } from '../../cli/options.js';
 import { say } from '../../cli/output.js';
-import { checkJunit, conclude, type JudgedScenario, keptBy, promisesOf, withPromises } from '../../cli/promises.js';
 import { embeddedPlugIns, filesFor } from '../../cli/report-file.js';
 import { Destination } from '../../cli/results.js';
 import { checkAgainstAxes, loadScenario, readScenario, type SoundScenario } from '../../cli/scenario-file.js';
 import { interruption, type Session } from '../../cli/session.js';
-import { promisedRuns, sweepManifest, sweptScenario, wholeSweep } from '../../cli/whole-sweep.js';
+import { repeatableRuns, sweepManifest, sweptScenario, wholeSweep } from '../../cli/whole-sweep.js';
 import { type SweptScenario, sweepAnswer, sweepPaperFigure, sweepReport } from '../../explain/report/sweep-report.js';
 import { axisLabel } from '../../report/cells.js';
 import { type ComparedWith, differenceCsv, differenceText } from '../../report/difference-text.js';
@@ -17,6 +24,7 @@ import { paperSvg } from '../../report/figure.js';
 import { toJson } from '../../report/json.js';
 import { focusOf } from '../../report/sweep-focus.js';
 import { answerLines, colors } from '../../report/table.js';
+import type { Assertion } from '../../run/assertions.js';
 import {
   type CellResult,
   type Comparison,
@@ -26,7 +34,6 @@ import {
   published,
   withError,
 } from '../../run/index.js';
-import type { Expectation } from '../../run/promises.js';
 import type { DifferenceRow, LeastRow } from '../../run/result.js';
 import { type compareCommand, METRICS } from './command.js';
 import { differenceFigure } from './difference-figure.js';
@@ -52,7 +59,7 @@ export default async function compare(
     readonly name: string;
     readonly sound: SoundScenario;
     readonly baseline: string;
-    readonly promises: readonly Expectation[];
+    readonly assertions: readonly Assertion[];
   }[] = [];
   const kept: JudgedScenario[] = [];
   for (const name of names) {
@@ -60,8 +67,8 @@ export default async function compare(
     const sound = await loadScenario(source, { set, vary, where, own: ownFilesOf(options) });
     await checkAgainstAxes(set, sound);
     checkMetricNames(options.metrics, sound.plugIns.length > 0);
-    const promises = await promisesOf(sound, options);
-    compared.push({ name, sound, baseline: baselineOf(sound.scenario, axis, options.baseline), promises });
+    const assertions = await assertionsOf(sound, options);
+    compared.push({ name, sound, baseline: baselineOf(sound.scenario, axis, options.baseline), assertions });
   }
   const signal = interruption(session);
   const finished: {
@@ -72,7 +79,7 @@ export default async function compare(
   const manifests: object[] = [];
   const sweeps: SweptScenario[] = [];
   const mainMetrics: string[] = [];
-  for (const { name, sound, baseline, promises } of compared) {
+  for (const { name, sound, baseline, assertions } of compared) {
     const { scenario } = sound;
     const replications = options.replications ?? scenario.sweep.replications;
     const results: CellResult[] = [];
@@ -94,7 +101,7 @@ export default async function compare(
     mainMetrics.push(...main);
     if (cells.length > 0) sweeps.push(swept);
     if (signal.aborted) break;
-    kept.push(await keptBy(scenario.name, promises, promisedRuns(readScenario(name), sound, cells)));
+    kept.push(await judged(scenario.name, assertions, repeatableRuns(readScenario(name), sound, cells)));
   }
   const differences = finished.flatMap(({ name, cells, comparison }) => pairedDifferences(name, cells, comparison));
   const error = errorForAll(differences);
@@ -121,7 +128,7 @@ export default async function compare(
           files,
           ...embeddedPlugIns([...described.values()]),
         };
-        return withPromises(page, kept);
+        return withAssertions(page, kept);
       },
     }),
     data: rows.map(published),

@@ -1,4 +1,5 @@
 import { positiveCount } from '../../cli/arguments.js';
+import { expectOption, junitOption } from '../../cli/assertions.js';
 import { newCommand } from '../../cli/command.js';
 import { metricsOption } from '../../cli/metric-choice.js';
 import {
@@ -14,7 +15,6 @@ import {
   whereOption,
   workloadOption,
 } from '../../cli/options.js';
-import { expectOption, junitOption } from '../../cli/promises.js';
 import { reportOption } from '../../cli/report-file.js';
 
 /** The metrics that are compared unless somebody chooses others. */

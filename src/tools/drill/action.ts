@@ -1,11 +1,11 @@
 import { availableParallelism } from 'node:os';
 import { dirname } from 'node:path';
+import { assertionsOf, checkJunit, conclude, judged, withAssertions } from '../../cli/assertions.js';
 import type { OptionsOf } from '../../cli/command.js';
 import { manifestJson } from '../../cli/manifest.js';
 import { settingsOf } from '../../cli/options.js';
 import { version } from '../../cli/package-info.js';
 import { startProgress } from '../../cli/progress.js';
-import { checkJunit, conclude, keptBy, promisesOf, withPromises } from '../../cli/promises.js';
 import { filesFor } from '../../cli/report-file.js';
 import { Destination } from '../../cli/results.js';
 import { loadScenario, readScenario } from '../../cli/scenario-file.js';
@@ -13,8 +13,8 @@ import { interruption, type Session } from '../../cli/session.js';
 import { figureSvg, paperSvg } from '../../report/figure.js';
 import { toJson } from '../../report/json.js';
 import { colors } from '../../report/table.js';
+import { DRILL_FIGURES } from '../../run/assertions.js';
 import { drills, type Impact, runDrills } from '../../run/drills/index.js';
-import { DRILL_FIGURES } from '../../run/promises.js';
 import type { MetricValue } from '../../run/result.js';
 import type { drillCommand } from './command.js';
 import { drillFigure, drillPaperFigure, drillReport } from './report.js';
@@ -30,7 +30,7 @@ export default async function drill(
   const source = readScenario(name);
   const sound = await loadScenario(source, { set: settingsOf(options), sweep: 'ignored' });
   await checkJunit(options);
-  const promises = await promisesOf(sound, options, 'drill');
+  const assertions = await assertionsOf(sound, options, 'drill');
   const signal = interruption(session);
   const progress = await startProgress('runs');
   const text = new TextDecoder().decode(source.bytes);
@@ -48,11 +48,11 @@ export default async function drill(
   const runs = output.rows.flatMap(({ plan, seen }) =>
     seen.map(({ impact }, replication) => ({
       name: `${plan.drill}, replication ${replication}`,
-      metrics: promisedFigures(plan.drill, impact),
+      metrics: drillMetrics(plan.drill, impact),
       task: { ...order, set: plan.set, replication },
     })),
   );
-  const kept = [await keptBy(sound.scenario.name, promises, runs)];
+  const kept = [await judged(sound.scenario.name, assertions, runs)];
   await destination.deliver({
     files() {
       const figure = drillFigure(output);
@@ -70,7 +70,7 @@ export default async function drill(
         }),
       };
     },
-    report: async () => withPromises({ ...drillReport(text, output), ...(await filesFor(source, sound)) }, kept),
+    report: async () => withAssertions({ ...drillReport(text, output), ...(await filesFor(source, sound)) }, kept),
     data: rows,
     csv: () => drillCsv(rows),
     text: (color) => drillText(rows, output, color),
@@ -78,8 +78,8 @@ export default async function drill(
   await conclude(session, kept, options);
 }
 
-/** What one run measured of a failure, under the names that promises use. */
-function promisedFigures(failure: string, impact: Impact): Readonly<Record<string, MetricValue>> {
+/** What one run measured of a failure, under the names that assertions use. */
+function drillMetrics(failure: string, impact: Impact): Readonly<Record<string, MetricValue>> {
   const values = {
     no_writes: impact.withoutWritesSec,
     failed_requests: impact.failedRequests,

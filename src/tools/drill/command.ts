@@ -1,8 +1,8 @@
 import { InvalidArgumentError } from '@commander-js/extra-typings';
 import { positiveCount } from '../../cli/arguments.js';
+import { expectOption, junitOption } from '../../cli/assertions.js';
 import { newCommand } from '../../cli/command.js';
 import { formatOption, jobsOption, outOption, seedOption, setOption } from '../../cli/options.js';
-import { expectOption, junitOption } from '../../cli/promises.js';
 import { reportOption } from '../../cli/report-file.js';
 import { nearest } from '../../engine/index.js';
 import type { Drill } from '../../run/drills/drill.js';

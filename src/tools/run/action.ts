@@ -1,11 +1,11 @@
 import { dirname } from 'node:path';
+import { assertionsOf, checkJunit, conclude, judged, withAssertions } from '../../cli/assertions.js';
 import { type OptionsOf, requireBeside } from '../../cli/command.js';
 import { checkMetricNames, chosenMetrics } from '../../cli/metric-choice.js';
 import { ownFilesOf, settingsOf } from '../../cli/options.js';
 import { checkOutFile, isStdout } from '../../cli/out-files.js';
 import { print, say } from '../../cli/output.js';
 import { version } from '../../cli/package-info.js';
-import { checkJunit, conclude, keptBy, promisesOf, withPromises } from '../../cli/promises.js';
 import { filesFor, ReportFile } from '../../cli/report-file.js';
 import { OutFolder, printResults } from '../../cli/results.js';
 import { loadScenario, readScenario } from '../../cli/scenario-file.js';
@@ -42,7 +42,7 @@ export default async function run(
   const sound = await loadScenario(source, { set, own: ownFilesOf(options) });
   checkMetricNames(chosen, sound.plugIns.length > 0);
   await checkJunit(options);
-  const promises = await promisesOf(sound, options);
+  const assertions = await assertionsOf(sound, options);
 
   const text = new TextDecoder().decode(source.bytes);
   const task = {
@@ -73,7 +73,7 @@ export default async function run(
     sound,
   );
   const { metrics: measured } = result;
-  const kept = [await keptBy(sound.scenario.name, promises, [{ name: 'the run', metrics: measured, task }])];
+  const kept = [await judged(sound.scenario.name, assertions, [{ name: 'the run', metrics: measured, task }])];
   const names = chosen && chosenMetrics(Object.keys(result.metrics), chosen);
   const shown = names === undefined ? result : withMetrics(result, names);
   if (out.folder !== undefined) {
@@ -102,7 +102,7 @@ export default async function run(
         isOneRun: true,
       },
     };
-    await report.write(withPromises(page, kept));
+    await report.write(withAssertions(page, kept));
   }
   if (options.openmetrics === '-' && page !== undefined) {
     for (const part of page) await print(part, { isFile: true });

@@ -1,4 +1,5 @@
 import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
+import { expectOption, junitOption } from '../../cli/assertions.js';
 import { newCommand } from '../../cli/command.js';
 import { metricsOption } from '../../cli/metric-choice.js';
 import {
@@ -11,7 +12,6 @@ import {
   setOption,
   workloadOption,
 } from '../../cli/options.js';
-import { expectOption, junitOption } from '../../cli/promises.js';
 import { reportOption } from '../../cli/report-file.js';
 import { readValue } from '../../engine/index.js';
 

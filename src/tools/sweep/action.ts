@@ -1,14 +1,14 @@
+import { assertionsOf, checkJunit, conclude, judged } from '../../cli/assertions.js';
 import { type OptionsOf, requireBeside } from '../../cli/command.js';
 import { EXIT } from '../../cli/failure.js';
 import { checkMetricNames } from '../../cli/metric-choice.js';
 import { ownFilesOf, settingsOf } from '../../cli/options.js';
 import { say } from '../../cli/output.js';
-import { checkJunit, conclude, keptBy, promisesOf } from '../../cli/promises.js';
 import { ReportFile } from '../../cli/report-file.js';
 import { OutFolder } from '../../cli/results.js';
 import { checkAgainstAxes, loadScenario, readScenario } from '../../cli/scenario-file.js';
 import type { Session } from '../../cli/session.js';
-import { promisedRuns, sweepManifest, wholeSweep } from '../../cli/whole-sweep.js';
+import { repeatableRuns, sweepManifest, wholeSweep } from '../../cli/whole-sweep.js';
 import { commandCache } from '../../run/cache/cache.js';
 import { MOST_REPLICATIONS } from '../../run/sweep/replicate-until.js';
 import type { sweepCommand } from './command.js';
@@ -31,7 +31,7 @@ export default async function sweep(
   await checkAgainstAxes(set, sound);
   checkMetricNames(options.metrics, sound.plugIns.length > 0);
   await checkJunit(options);
-  const promises = await promisesOf(sound, options);
+  const assertions = await assertionsOf(sound, options);
   const { until } = options;
   const precise = until?.map(({ metric }) => metric);
   checkMetricNames(precise, sound.plugIns.length > 0, '--until');
@@ -78,7 +78,7 @@ export default async function sweep(
     });
     const made = journal ? journal.identity : identity;
     if (made.version !== identity.version) say(`these are the finished results of etcdsim ${made.version}`);
-    const kept = [await keptBy(sound.scenario.name, promises, promisedRuns(source, sound, cells))];
+    const kept = [await judged(sound.scenario.name, assertions, repeatableRuns(source, sound, cells))];
     await publish(cells, { source, sound, files: copy.files, identity: made, journal, out, report, options, kept });
     await conclude(session, kept, options);
   } catch (error) {

@@ -1,4 +1,5 @@
 import { positiveCount, shard } from '../../cli/arguments.js';
+import { expectOption, junitOption } from '../../cli/assertions.js';
 import { newCommand } from '../../cli/command.js';
 import { metricsOption } from '../../cli/metric-choice.js';
 import {
@@ -16,7 +17,6 @@ import {
   whereOption,
   workloadOption,
 } from '../../cli/options.js';
-import { expectOption, junitOption } from '../../cli/promises.js';
 import { reportOption } from '../../cli/report-file.js';
 
 /** `etcdsim sweep SCENARIO`: runs every combination of the axes' values, with several replications. */

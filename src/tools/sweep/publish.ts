@@ -1,9 +1,9 @@
 import type { Format } from '../../cli/arguments.js';
+import { type JudgedScenario, withAssertions } from '../../cli/assertions.js';
 import { manifestJson } from '../../cli/manifest.js';
 import { chosenMetrics } from '../../cli/metric-choice.js';
 import type { FileContent } from '../../cli/out-stream.js';
 import { say } from '../../cli/output.js';
-import { type JudgedScenario, withPromises } from '../../cli/promises.js';
 import type { ReportFile } from '../../cli/report-file.js';
 import { type OutFolder, printResults } from '../../cli/results.js';
 import type { ScenarioSource, SoundScenario } from '../../cli/scenario-file.js';
@@ -34,7 +34,7 @@ interface Publication {
   readonly journal: SweepJournal | undefined;
   readonly out: OutFolder;
   readonly report: ReportFile | undefined;
-  /** What became of the promises; default: there are none. */
+  /** What became of the assertions; default: there are none. */
   readonly kept?: readonly JudgedScenario[];
   readonly options: { readonly metrics?: readonly string[] | undefined; readonly format: Format };
 }
@@ -67,7 +67,7 @@ export async function publish(
   if (journal) await journal.finish(cells, { isWhole: missing === 0 });
   if (report !== undefined && cells.length > 0) {
     const { sweepReport } = await import('../../explain/report/sweep-report.js');
-    await report.write(withPromises({ ...sweepReport(swept), ...files }, kept));
+    await report.write(withAssertions({ ...sweepReport(swept), ...files }, kept));
   }
   if (identity.until !== undefined) await sayShortfalls(cells, identity.until);
   if (report?.isPrinted) return;

@@ -3,7 +3,7 @@ import { declarationOf, matches, namesOf, RUN_METRICS } from './metrics.js';
 import type { MetricValue } from './result.js';
 
 /** What every run has to keep: `put_latency_p99 < 100ms`. */
-export interface Expectation {
+export interface Assertion {
   /** As written. */
   readonly text: string;
   readonly metric: string;
@@ -14,8 +14,8 @@ export interface Expectation {
 
 type Comparison = '<' | '<=' | '=' | '>=' | '>';
 
-/** Why a promise cannot be read. */
-export interface PromiseProblem {
+/** Why an assertion cannot be read. */
+export interface AssertionProblem {
   readonly expected: string;
   readonly hint?: string | undefined;
 }
@@ -35,15 +35,15 @@ const SHAPE = /^\s*([^\s<>=]+)\s*(<=|>=|==|<|>|=)\s*([^<>=]+?)\s*$/;
 const EXAMPLE = 'a figure, a comparison and a value, as in errors = 0 or put_latency_p99 < 100ms';
 
 /**
- * Reads a promise.
+ * Reads an assertion.
  *
  * @param failures that `etcdsim drill` knows
  * @param hasPlugIns allows every name, since plug-ins may report figures of their own
  */
-export function readPromise(
+export function readAssertion(
   text: string,
   { failures, hasPlugIns = false }: { readonly failures: readonly string[]; readonly hasPlugIns?: boolean },
-): Expectation | PromiseProblem {
+): Assertion | AssertionProblem {
   const match = SHAPE.exec(text);
   if (match === null) return { expected: EXAMPLE, hint: 'etcdsim list metrics names the figures' };
   const [, name, sign, amount] = match as unknown as readonly [string, string, string, string];
@@ -57,7 +57,7 @@ export function readPromise(
   return typeof limit === 'number' ? { text: text.trim(), metric, comparison, limit } : limit;
 }
 
-function unitOf(metric: string, failures: readonly string[]): string | PromiseProblem {
+function unitOf(metric: string, failures: readonly string[]): string | AssertionProblem {
   if (metric.startsWith('drill.')) {
     const [, failure, figure] = DRILL.exec(metric) ?? [];
     const known = DRILL_FIGURES.find(({ name }) => name === figure);
@@ -89,7 +89,7 @@ const UNITS: Readonly<Record<string, readonly [type: OptionType, size: number]>>
   ratio: [{ type: 'ratio' }, 1],
 };
 
-function readAmount(text: string, unit: string): number | PromiseProblem {
+function readAmount(text: string, unit: string): number | AssertionProblem {
   const [type, size] = UNITS[unit] ?? [{ type: 'number' }, 1];
   const plain = Number(text);
   // Nothing is nothing in every unit.
@@ -111,16 +111,16 @@ export interface JudgedFigures {
   readonly metrics: Readonly<Record<string, MetricValue>>;
 }
 
-/** Whether the runs kept a promise. */
+/** Whether the runs kept an assertion. */
 export interface Judgement<Run extends JudgedFigures = JudgedFigures> {
-  readonly promise: Expectation;
+  readonly assertion: Assertion;
   readonly runs: number;
   /** The runs that broke it, the worst first, with what they measured; undefined: nothing. */
   readonly broken: readonly { readonly run: Run; readonly found: MetricValue | undefined }[];
 }
 
-export function judge<Run extends JudgedFigures>(promise: Expectation, runs: readonly Run[]): Judgement<Run> {
-  const { metric, comparison, limit: written } = promise;
+export function judge<Run extends JudgedFigures>(assertion: Assertion, runs: readonly Run[]): Judgement<Run> {
+  const { metric, comparison, limit: written } = assertion;
   const off = ({ value, unit }: MetricValue): number => {
     const limit = typeof written === 'number' ? written : readAmount(written, unit);
     // An amount in another unit than the figure's compares with nothing.
@@ -134,7 +134,7 @@ export function judge<Run extends JudgedFigures>(promise: Expectation, runs: rea
     .map((each) => ({ ...each, off: each.found === undefined ? Number.POSITIVE_INFINITY : off(each.found) }))
     .filter((each) => each.off >= 0)
     .sort((a, b) => (a.off === b.off ? 0 : b.off - a.off));
-  return { promise, runs: runs.length, broken: broken.map(({ run, found }) => ({ run, found })) };
+  return { assertion, runs: runs.length, broken: broken.map(({ run, found }) => ({ run, found })) };
 }
 
 function holds(value: number, comparison: Comparison, limit: number): boolean {
