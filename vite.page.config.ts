@@ -1,13 +1,14 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import vue from '@vitejs/plugin-vue';
-import { defineConfig, type Plugin } from 'vite';
+import { defineConfig, normalizePath, type Plugin } from 'vite';
 import { viteSingleFile } from 'vite-plugin-singlefile';
 import { accuracyOf } from './src/page/accuracy/accuracy.js';
 import type { SuiteResult } from './src/run/result.js';
 import { suites } from './src/tools/reproduce/index.js';
 
-const ROOT = fileURLToPath(new URL('.', import.meta.url));
+/** With forward slashes on every system, as in the bundler's module ids. */
+const ROOT = normalizePath(fileURLToPath(new URL('.', import.meta.url)));
 const { version } = JSON.parse(readFileSync(`${ROOT}package.json`, 'utf8')) as { version: string };
 /** As scripts/build.mjs found it. */
 const commit = existsSync(`${ROOT}dist/commit`) ? readFileSync(`${ROOT}dist/commit`, 'utf8') : '';
@@ -20,7 +21,7 @@ const modelsFromThePage: Plugin = {
   name: 'models-from-the-page',
   enforce: 'pre',
   resolveId(source, importer) {
-    const isLoader = source === './models.js' && importer?.endsWith('/run/forecast/loop.ts');
+    const isLoader = source === './models.js' && normalizePath(importer ?? '').endsWith('/run/forecast/loop.ts');
     return isLoader ? `${ROOT}src/page/models.ts` : null;
   },
 };
