@@ -1,89 +1,12 @@
-import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join, relative, resolve } from 'node:path';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { defineConfig, type Plugin } from 'vite';
-import { copyingSpreads } from './scripts/spreads.js';
+import { defineConfig, normalizePath, type Plugin } from 'vite';
+import { moduleUrls } from './scripts/bundling/module-urls.js';
 
-const ROOT = fileURLToPath(new URL('.', import.meta.url));
+/** With forward slashes on every system, as in the bundler's module ids. */
+const ROOT = normalizePath(fileURLToPath(new URL('.', import.meta.url)));
 const SRC = `${ROOT}src`;
 const OUT = `${ROOT}dist/program`;
-
-const THREAD = 'thread:';
-
-/**
- * A file that a thread runs, `new URL('./cell-worker.js', import.meta.url)`, gets a bundle of its own. All other paths start
- * from where tsc puts the module, as if it were not bundled.
- */
-const urls: Plugin = {
-  name: 'urls',
-  enforce: 'pre',
-  transform(code, id) {
-    if (!id.startsWith(SRC) || !code.includes('import.meta.url')) return undefined;
-    const place = (file: string) => relative(SRC, file).replace(/\.ts$/, '.js');
-    const bundled = code.replace(/(?:new URL\('(\.\/[\w-]+)\.js', )?import\.meta\.url/g, (found, path?: string) => {
-      const file = resolve(dirname(id), `${path}.ts`);
-      if (path === undefined || !existsSync(file)) {
-        return found.replace('import.meta.url', `new URL('../${place(id)}', import.meta.url).href`);
-      }
-      const fileName = place(file).replaceAll('/', '-').replace(/js$/, 'cjs');
-      this.emitFile({ type: 'chunk', id: THREAD + file, fileName });
-      return `new URL('./${fileName}', import.meta.url`;
-    });
-    // Lines stay where they are, so their map does not change.
-    return { code: bundled, map: null };
-  },
-  resolveId: (id) => (id.startsWith(THREAD) ? id : null),
-  load(id) {
-    if (!id.startsWith(THREAD)) return null;
-    // Piscina looks for the default export of an ES module.
-    return `
-      import { useCompiledCode } from '${SRC}/cli/compiled-code.ts';
-      useCompiledCode();
-      const thread = import('${id.slice(THREAD.length)}');
-      export default async (task) => (await thread).default(task);
-      export const __esModule = true;
-    `;
-  },
-};
-
-/** Loads Node's modules when they are first used. `node:crypto` alone takes as long as all of the program that help needs. */
-const lazyNodeModules: Plugin = {
-  name: 'lazy-node-modules',
-  renderChunk: (code) => ({
-    code: code.replace(/^let (\w+) = require\("(node:[\w/]+)"\);$/gm, (declared, name: string, module: string) =>
-      // What needs the default export copies the whole module.
-      code.includes(`\n${name} = `)
-        ? declared
-        : `let ${name} = new Proxy({}, { get: (_, key) => require("${module}")[key] });`,
-    ),
-    map: null,
-  }),
-};
-
-/** Text without other letters can be read without being decoded. */
-const ascii: Plugin = {
-  name: 'ascii',
-  generateBundle(_, bundle) {
-    for (const file of Object.values(bundle)) {
-      if (file.type !== 'chunk') continue;
-      file.code = file.code.replace(
-        /[^\0-\x7f]/g,
-        (letter) => `\\u${letter.charCodeAt(0).toString(16).padStart(4, '0')}`,
-      );
-    }
-  },
-};
-
-/** Commander loads this module, which takes a while, for a feature that etcdsim does not use: commands that are programs of their own. */
-const noChildProcess: Plugin = {
-  name: 'no-child-process',
-  enforce: 'pre',
-  resolveId: (id, importer) =>
-    id === 'node:child_process' && importer?.includes('/node_modules/commander/') ? '\0no-child-process' : null,
-  load: (id) => (id === '\0no-child-process' ? 'module.exports = {};' : null),
-};
 
 /** Where the program was in the first release. Scripts may still name that file. */
 const earlierPlace: Plugin = {
@@ -94,27 +17,13 @@ const earlierPlace: Plugin = {
   },
 };
 
-/** Runs a first command, since the next ones find its compiled code. */
-const firstRun: Plugin = {
-  name: 'first-run',
-  closeBundle() {
-    const cache = mkdtempSync(join(tmpdir(), 'etcdsim-'));
-    try {
-      const env = { ...process.env, ETCDSIM_CACHE: cache, ETCDSIM_CACHE_SIZE: '' };
-      execFileSync(process.execPath, [`${OUT}/program.cjs`, 'run', 'hello'], { env });
-    } finally {
-      rmSync(cache, { recursive: true });
-    }
-  },
-};
-
 /**
  * Bundles the command line for Node. Loading hundreds of modules one by one would take longer than most commands.
  *
- * It consists of CommonJS files, since only of these can Node 20 keep the compiled code: see src/cli/compiled-code.ts.
+ * It consists of CommonJS files, so that `require` and `import` get the same library.
  */
 export default defineConfig({
-  plugins: [urls, copyingSpreads, noChildProcess, lazyNodeModules, ascii, earlierPlace, firstRun],
+  plugins: [moduleUrls(SRC), earlierPlace],
   define: { IS_BUNDLED: 'true' },
   // Piscina starts threads from files of its own.
   ssr: { noExternal: true, external: ['piscina'] },
@@ -141,10 +50,8 @@ export default defineConfig({
         // A file with everything that a module needs. What is in an earlier one is not repeated.
         codeSplitting: {
           groups: [
-            { name: 'start', test: /\/src\/cli\/compiled-code\.ts$/, priority: 4 },
-            { name: 'import-file', test: /\/src\/run\/plug-ins\/import-file\.ts$/, priority: 3 },
-            { name: 'commands', test: /\/src\/commands\.ts$/, priority: 2 },
-            { name: 'simulator', test: /\/src\/(?:run|scenario)\/index\.ts$/, priority: 1 },
+            { name: 'commands', test: /[\\/]src[\\/]commands\.ts$/, priority: 2 },
+            { name: 'simulator', test: /[\\/]src[\\/](?:run|scenario)[\\/]index\.ts$/, priority: 1 },
           ],
         },
       },

@@ -31,7 +31,7 @@ export default defineConfig(({ mode }) => ({
   // Without `--mode compiled`, tests use src/ as it is.
   plugins: mode === 'compiled' ? [compiled] : [],
   test: {
-    globalSetup: ['test/set-up/v8-flags.ts', ...(mode === 'compiled' ? ['test/set-up/bundle.ts'] : [])],
+    globalSetup: mode === 'compiled' ? ['test/set-up/bundle.ts'] : [],
     env: {
       // What a test runs is computed, unless it names a cache of its own.
       ETCDSIM_CACHE: 'off',
@@ -53,6 +53,6 @@ export default defineConfig(({ mode }) => ({
     tags: [{ name: 'long', description: 'simulates for about a second or more; `npm run test:quick` leaves it out' }],
     // By default, each use of an imported name goes through a proxy, which is slow in loops.
     deps: { interopDefault: false },
-    server: { deps: { external: [/\/dist\//] } },
+    server: { deps: { external: [/[\\/]dist[\\/]/] } },
   },
 }));

@@ -22,7 +22,7 @@ export const rounds = 11;
 export function prepare({ dist }) {
   const main = fileURLToPath(`${dist}main.js`);
   const commands = Object.entries(COMMANDS);
-  // The first time, V8 compiles the code and keeps it.
+  // The first run reads the files from the disk.
   for (const [, args] of commands) cpuUsOf([main, ...args]);
   const counts = commands.map(([name, args]) => {
     const { modules, builtIns } = loadedBy(dist, args);
@@ -56,22 +56,23 @@ function cpuUsOf(args, environment = {}) {
   return (user + system) * 1e6;
 }
 
+const REQUIRED_BUILT_IN = /(?<=require\(["']node:)[\w/]+/g;
 const LOADED_AT_EXIT = fileURLToPath(new URL('./loaded-at-exit.cjs', import.meta.url));
 
 /**
  * @returns the number of source `modules` in the files that a command loads, and that of the `builtIns`: modules of Node that
- *   an empty process does not load
+ *   these files require. What those load in turn depends on the release of Node, and is not counted.
  */
 export function loadedBy(dist, args) {
-  const empty = loaded(['-e', '0']);
-  const { files, builtIns } = loaded([fileURLToPath(`${dist}main.js`), ...args]);
+  const files = loaded([fileURLToPath(`${dist}main.js`), ...args]);
   const sources = files.flatMap((file) => {
     const map = `${file}.map`;
     // A file without a map is a module itself, or the few lines with which the bundler joins the others.
     if (!existsSync(map)) return file;
     return JSON.parse(readFileSync(map, 'utf8')).sources.map((source) => join(dirname(map), source));
   });
-  return { modules: new Set(sources).size, builtIns: builtIns.filter((name) => !empty.builtIns.includes(name)).length };
+  const builtIns = files.flatMap((file) => readFileSync(file, 'utf8').match(REQUIRED_BUILT_IN) ?? []);
+  return { modules: new Set(sources).size, builtIns: new Set(builtIns).size };
 }
 
 function loaded(args) {

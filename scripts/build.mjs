@@ -19,7 +19,7 @@ const SOURCES = [
   'results/reproduce',
   'scenarios',
   'scripts/build.mjs',
-  'scripts/spreads.ts',
+  'scripts/bundling',
   'src',
   'tsconfig.build.json',
   'tsconfig.json',

@@ -1,4 +1,3 @@
-import { useCompiledCode } from './cli/compiled-code.js';
 import { setV8Flags } from './cli/v8-flags.js';
 
 setV8Flags();
@@ -7,8 +6,7 @@ setV8Flags();
 process.stdout.on('error', () => {});
 process.stderr.on('error', () => {});
 
-// After the flags, on which compiled code depends. Everything else is loaded after that.
-process.on('exit', useCompiledCode());
+// Everything else is loaded after the flags are set.
 void import('./commands.js')
   .then(({ etcdsim }) => etcdsim(process.argv.slice(2)))
   .then((exitCode) => {

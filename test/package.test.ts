@@ -63,15 +63,12 @@ function etcdsim(project: string, ...args: readonly string[]): string {
   return run(project, join(project, 'node_modules/.bin/etcdsim'), ...args);
 }
 
-/**
- * The names of what is installed, without the hashes in those of bundles. The program adds compiled code when it runs, and an
- * older build may have left types.
- */
+/** The names of what is installed, without the hashes in those of bundles. An older build may have left types. */
 function contentsOf(project: string): readonly string[] {
   const folder = join(project, 'node_modules/etcdsim');
   const names = readdirSync(folder, { recursive: true, encoding: 'utf8' });
   return names
-    .filter((name) => !/^dist\/(program\/compiled|types)\b/.test(name))
+    .filter((name) => !/^dist\/types\b/.test(name))
     .map((name) => name.replace(/-[\w-]{8}(?=\.cjs)/, ''))
     .sort();
 }
@@ -203,6 +200,12 @@ describe('the package as it is published', () => {
     expect(etcdsim(project, 'list', 'scenarios')).toMatch(/^thesis-init-time /m);
     etcdsim(project, 'playground', '--out', 'page.html');
     expect(readFileSync(join(project, 'page.html'), 'utf8')).toContain('<title>etcdsim</title>');
+  });
+
+  test('writes nothing into its installation', () => {
+    const before = contentsOf(project);
+    etcdsim(project, 'atlas', '--members', '2', '--replications', '1');
+    expect(contentsOf(project)).toEqual(before);
   });
 
   test('says how to cite this version', () => {

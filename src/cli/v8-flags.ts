@@ -1,6 +1,6 @@
 import { setFlagsFromString } from 'node:v8';
 
-/** Tunes V8 for simulations. Call it before anything else is loaded, since compiled code depends on the flags. */
+/** Tunes V8 for simulations. Call it before anything else is loaded. */
 export function setV8Flags(): void {
   // Node lets a large heap grow to four times what is in use before it collects garbage: an hour of a busy cluster then
   // takes more than 1 GB. Half as much again is enough, and takes no more CPU time.

@@ -2,7 +2,6 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { build, type Plugin } from 'vite';
-import { copyingSpreads } from '../../scripts/spreads.js';
 
 /*
  * With `--mode compiled`, tests get src/ bundled as the program is, except that every module can be imported. The bundle loads and runs
@@ -13,13 +12,13 @@ const SRC = fileURLToPath(new URL('../../src/', import.meta.url));
 const OUT = fileURLToPath(new URL('../../dist/for-tests/', import.meta.url));
 
 /** The page has a build of its own, and the others start something as soon as they are loaded. */
-const LEFT_OUT = /^page\/|^(?:main|program)\.ts$|\.d\.ts$/;
+const LEFT_OUT = /^page[\\/]|^(?:main|program)\.ts$|\.d\.ts$/;
 
 /** The bundle's file for each module of src/, without its extension. */
 const NAMES = new Map(
   readdirSync(SRC, { recursive: true, encoding: 'utf8' })
     .filter((path) => path.endsWith('.ts') && !LEFT_OUT.test(path))
-    .map((path) => [join(SRC, path), path.replace(/\.ts$/, '').replaceAll('/', '.')]),
+    .map((path) => [join(SRC, path), path.replace(/\.ts$/, '').replace(/[\\/]/g, '.')]),
 );
 
 /** The file to load in place of a source; undefined if there is none. */
@@ -46,7 +45,7 @@ export async function setup(): Promise<void> {
   await build({
     configFile: false,
     logLevel: 'warn',
-    plugins: [urls, copyingSpreads],
+    plugins: [urls],
     build: {
       ssr: true,
       outDir: OUT,
@@ -65,7 +64,9 @@ export async function setup(): Promise<void> {
           comments: false,
           entryFileNames: '[name].cjs',
           chunkFileNames: '[name]-[hash].cjs',
-          codeSplitting: { groups: [{ name: 'simulator', test: /\/src\/(?:engine|model|scenario|run\/run\.ts)/ }] },
+          codeSplitting: {
+            groups: [{ name: 'simulator', test: /[\\/]src[\\/](?:engine|model|scenario|run[\\/]run\.ts)/ }],
+          },
         },
       },
     },
