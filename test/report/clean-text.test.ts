@@ -48,6 +48,13 @@ describe('text of others', () => {
     expect(markdownText('<script>a | b</script>\nc')).toBe('&lt;script>a \\| b&lt;/script> c');
   });
 
+  test('is no emphasis, formula or escape in Markdown', () => {
+    expect(markdownText('x*y*z _a_ __b__ ~~c~~ $d$ e\\| #')).toBe(
+      String.raw`x\*y\*z \_a\_ \_\_b\_\_ \~\~c\~\~ \$d\$ e\\\| \#`,
+    );
+    expect(markdownText('put_latency_p99')).toBe('put_latency_p99');
+  });
+
   test('is valid XML', () => {
     expect(escapeXml('<a b="&">\u0000\ud800\uffff')).toBe('&lt;a b=&quot;&amp;&quot;&gt;\\u0000\ufffd\ufffd');
   });

@@ -20,7 +20,7 @@ export function differenceSummary(
   const runs = Math.max(0, ...rows.map(({ n }) => n));
   const base = markdownText(axisLabel(baseline));
   return [
-    `# ${axis}: which is better where`,
+    `# ${markdownText(axis)}: which is better where`,
     '',
     `Differences to ${base}, pair by pair of ${runs} runs with the same random numbers. Less is better in every column.`,
     `A difference counts where its interval leaves 0 out. ${HOW_CERTAIN}`,
