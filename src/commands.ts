@@ -3,6 +3,7 @@ import { CommanderError, loaded, newCommand } from './cli/command.js';
 import { EXIT, explain } from './cli/failure.js';
 import { ReaderGone, say } from './cli/output.js';
 import { build } from './cli/package-info.js';
+import { hideSecrets } from './cli/secrets.js';
 import { onInterrupt, type Session } from './cli/session.js';
 import { adviseCommand } from './tools/advise/command.js';
 import { atlasCommand } from './tools/atlas/command.js';
@@ -79,14 +80,16 @@ export async function etcdsim(
   whenInterrupted: Session['onInterrupt'] = onInterrupt,
 ): Promise<number> {
   let exitCode: number = EXIT.fine;
+  const { args: hidden, revealed } = hideSecrets(args);
   const session: Session = {
+    revealed,
     onInterrupt: whenInterrupted,
     setExitCode(code) {
       exitCode = code;
     },
   };
   try {
-    await commands(session).parseAsync(args, { from: 'user' });
+    await commands(session).parseAsync(hidden, { from: 'user' });
     return exitCode;
   } catch (error) {
     // commander's own code for bad arguments is 1; to us they are bad input.

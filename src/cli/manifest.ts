@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { toJson } from '../report/json.js';
 import { commit, version } from './package-info.js';
+import { hideSecrets } from './secrets.js';
 
 /** The number of each format in which commands write results into a folder. docs/stability.md lists all formats. */
 const NUMBERS = {
@@ -38,7 +39,7 @@ export function withFormat<Content extends object>(
 /** The content of `machine.json`: all that depends on the machine and the time, which the other files leave out. */
 export function machineJson(startedMs: number, more: Readonly<Record<string, unknown>> = {}): string {
   return toJson({
-    command: ['etcdsim', ...process.argv.slice(2)],
+    command: ['etcdsim', ...hideSecrets(process.argv.slice(2)).args],
     version: version(),
     commit: commit(),
     node: process.version,

@@ -1,4 +1,5 @@
 import { cleanText } from '../report/clean-text.js';
+import { withoutSecrets } from '../words/address.js';
 
 /** The reader of our output has closed the pipe, which is not an error. */
 export class ReaderGone extends Error {
@@ -23,9 +24,9 @@ export async function print(text: string, { isFile = false } = {}): Promise<void
   });
 }
 
-/** Prints a message on stderr. */
+/** Prints a message on stderr, without the secrets of URLs that it quotes from files. */
 export function say(text: string): void {
-  const clean = cleanText(text, { keepColors: wantsColor(process.stderr) });
+  const clean = cleanText(withoutSecrets(text), { keepColors: wantsColor(process.stderr) });
   process.stderr.write(clean.endsWith('\n') ? clean : `${clean}\n`);
 }
 

@@ -6,6 +6,8 @@ export interface Session {
   onInterrupt(stop: () => void): void;
   /** Sets the exit code for the end of the command; 0 by default. */
   setExitCode(code: number): void;
+  /** Commands get URLs without their secrets. This gives such an argument as it was typed, to send a request. */
+  revealed(value: string): string;
 }
 
 /** Aborts when the user interrupts the command. From then on, an interrupt no longer ends the process at once. */

@@ -1,3 +1,5 @@
+import { withoutSecrets } from '../words/address.js';
+
 export interface ScenarioError {
   readonly place: ErrorPlace;
   /** Path in the scenario: `network.links[2].loss`; '' for the whole file. */
@@ -53,8 +55,11 @@ export function formatScenarioError(error: ScenarioError, word: 'error' | 'doubt
   return `${head}${excerpt(place.source, place.line, place.column)}${hint}`;
 }
 
-function excerpt(source: string | undefined, line: number, column: number): string {
-  if (source === undefined) return '';
+function excerpt(written: string | undefined, line: number, at: number): string {
+  if (written === undefined) return '';
+  // Before the line is cut, which could leave half a URL.
+  const source = withoutSecrets(written);
+  const column = withoutSecrets(written.slice(0, at - 1)).length + 1 + Math.max(0, at - 1 - written.length);
   // Long lines are cut around the caret.
   const from = source.length <= EXCERPT_WIDTH ? 0 : Math.max(0, column - 1 - Math.floor(EXCERPT_WIDTH / 2));
   const shown = printable(source.slice(from, from + EXCERPT_WIDTH)).trimEnd();

@@ -1,4 +1,5 @@
 import { nearest, type OptionProblem } from '../engine/index.js';
+import { withoutSecrets } from '../words/address.js';
 import { printable, type ScenarioError } from './error.js';
 import { formatPath, type Path, valueAt } from './path.js';
 
@@ -40,7 +41,7 @@ function describe(value: unknown): string {
   if (Array.isArray(value)) return value.length === 0 ? 'an empty list' : 'a list';
   if (typeof value === 'object') return Object.keys(value).length === 0 ? 'an empty map' : 'a map';
   if (typeof value !== 'string') return String(value);
-  const text = printable(value);
+  const text = printable(withoutSecrets(value));
   return `"${text.length > 60 ? `${text.slice(0, 57)}...` : text}"`;
 }
 

@@ -25,7 +25,7 @@ import { runTwin } from './twin/twin.js';
 type ImportOptions = OptionsOf<typeof importCommand>;
 
 export default async function importSources(
-  _session: Session,
+  session: Session,
   sources: readonly string[],
   options: ImportOptions,
 ): Promise<void> {
@@ -33,7 +33,7 @@ export default async function importSources(
   const out = (await isStdout(options.out)) ? undefined : options.out;
   requireBeside('--match', options.match !== undefined, '--prometheus', options.prometheus !== undefined);
   requireBeside('--range', options.range !== undefined, '--prometheus', options.prometheus !== undefined);
-  const readings = await readAll(sources, options);
+  const readings = await readAll(session, sources, options);
   const cluster = await (options.run ? importOnBusyCores : importCluster)(readings, {
     name: nameFor(options),
     isAnonymous: options.anonymous === true,
@@ -62,7 +62,11 @@ export default async function importSources(
 const WATCH_SEC = 60;
 const RANGE_SEC = 3600;
 
-async function readAll(sources: readonly string[], options: ImportOptions): Promise<readonly Reading[]> {
+async function readAll(
+  { revealed }: Session,
+  sources: readonly string[],
+  options: ImportOptions,
+): Promise<readonly Reading[]> {
   if (sources.length === 0 && options.prometheus === undefined) {
     throw new UsageError('nothing to import', 'name files or addresses, or a Prometheus with --prometheus');
   }
@@ -72,14 +76,14 @@ async function readAll(sources: readonly string[], options: ImportOptions): Prom
     (source, why = 'import does not know what it is') => skipped.push({ kind: 'unused', source, why }),
   );
   const forSec = options.for ?? WATCH_SEC;
-  const running = await readAddresses(sources.filter(isAddress), {
+  const running = await readAddresses(sources.filter(isAddress).map(revealed), {
     seconds: forSec,
     begins: () => say(`watching the cluster for ${forSec} s`),
   });
   if (options.prometheus === undefined) return [...files, ...skipped, ...running];
   const recorded = await readPrometheus({
-    address: options.prometheus,
-    match: options.match ?? '',
+    address: revealed(options.prometheus),
+    match: revealed(options.match ?? ''),
     rangeSec: options.range ?? RANGE_SEC,
     endSec: Math.floor(Date.now() / 1000),
   });

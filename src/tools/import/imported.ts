@@ -1,5 +1,6 @@
 import { UsageError } from '../../cli/failure.js';
 import { parseScenario } from '../../scenario/index.js';
+import { withoutSecrets } from '../../words/address.js';
 import { spanText } from '../../words/duration.js';
 import { type Account, accountsOf, accountText } from './accounts.js';
 import { clusterScenario, missingRequests } from './cluster-scenario.js';
@@ -65,7 +66,7 @@ export function importCluster(sources: readonly Reading[], options: ImportOption
   );
   const { doubt } = elapsedBetween(untimed, betweenSec);
   const missing = missingRequests({ members, readings, betweenSec });
-  const text = scenarioText(content, heading(members));
+  const text = withoutSecrets(scenarioText(content, heading(members)));
   checkSound(text);
   return {
     members,

@@ -1,5 +1,6 @@
 import { basename, dirname } from 'node:path';
 import { groupBy } from '../../engine/index.js';
+import { addressParts } from '../../words/address.js';
 import { elapsedBetween, uptimeSec } from './elapsed.js';
 import type { ListedMember, MemberPage, MemberStatus, Reading } from './reading.js';
 import { Samples } from './samples.js';
@@ -203,7 +204,7 @@ function stem(source: string): string {
 
 /** `https://10.0.0.1:2379` and `10.0.0.1:2381` are the same host. With several members on one host, the port tells them apart. */
 export function hostOf(endpoint = ''): string {
-  return endpoint.replace(/^\w+:\/\//, '').replace(/\/.*$/, '');
+  return addressParts(endpoint)?.place.replace(/\/.*$/, '') ?? '';
 }
 
 /** The first part of a host's name; a number says less than `m1` does. */

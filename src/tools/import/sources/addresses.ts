@@ -1,7 +1,8 @@
 import { UsageError } from '../../../cli/failure.js';
+import { hiddenAddress } from '../../../words/address.js';
 import type { Reading } from '../reading.js';
 import { readText } from './files.js';
-import { fetchText } from './http.js';
+import { Address } from './http.js';
 
 export const isAddress = (source: string): boolean => /^https?:\/\//i.test(source);
 
@@ -28,25 +29,24 @@ export async function readAddresses(addresses: readonly string[], pause: Pause):
 }
 
 /** `http://10.0.0.1:2381` means its /metrics page. */
-function pageAt(address: string): URL {
-  if (!URL.canParse(address)) {
-    throw new UsageError(`${address}: is no address`, 'an example of one: http://10.0.0.1:2381/metrics');
+function pageAt(text: string): Address {
+  const address = Address.read(text);
+  if (address === undefined) {
+    throw new UsageError(`${hiddenAddress(text)}: is no address`, 'an example of one: http://10.0.0.1:2381/metrics');
   }
-  const url = new URL(address);
-  if (url.pathname === '/') url.pathname = '/metrics';
-  return url;
+  return address.path === '/' ? address.at('/metrics') : address;
 }
 
-async function readAll(urls: readonly URL[]): Promise<readonly Reading[]> {
+async function readAll(urls: readonly Address[]): Promise<readonly Reading[]> {
   const all = await Promise.all(
     urls.map(async (url) => {
-      const text = await fetchText(url);
+      const text = await url.fetchText();
       const atSec = Date.now() / 1000;
       const readings = readText(text, url.host);
       if (!readings?.some(({ kind }) => kind === 'member-page' || kind === 'apiserver-page')) {
         const isPrometheus = readings?.some(({ kind }) => kind === 'recorded-metrics');
         const hint = isPrometheus ? `for a Prometheus, say --prometheus ${url.origin}` : undefined;
-        throw new UsageError(`${url.href}: is no /metrics page of etcd or of a kube-apiserver`, hint);
+        throw new UsageError(`${url}: is no /metrics page of etcd or of a kube-apiserver`, hint);
       }
       return readings.map((reading) => ({ ...reading, atSec, endpoint: url.host }) as Reading);
     }),

@@ -1,34 +1,98 @@
 import { UsageError } from '../../../cli/failure.js';
+import { addressParts, HIDDEN, hiddenAddress } from '../../../words/address.js';
 
 const PATIENCE_MS = 30_000;
 
-/**
- * Gets a text over HTTP. A user and a password may stand in the address.
- *
- * @throws UsageError if there is no answer, or one that says no
- */
-export async function fetchText(url: URL): Promise<string> {
-  const { username, password } = url;
-  const plain = new URL(url);
-  plain.username = '';
-  plain.password = '';
-  const login = Buffer.from(`${decodeURIComponent(username)}:${decodeURIComponent(password)}`).toString('base64');
-  const headers: Record<string, string> = username === '' ? {} : { authorization: `Basic ${login}` };
-  try {
-    const answer = await fetch(plain, { headers, signal: AbortSignal.timeout(PATIENCE_MS) });
-    const text = await answer.text();
-    if (answer.ok) return text;
-    throw new UsageError(`${shown(plain)}: answers ${answer.status} ${answer.statusText}`.trim(), text.slice(0, 300));
-  } catch (error) {
-    if (error instanceof UsageError) throw error;
-    const reason = reasonOf(error);
-    throw new UsageError(`${shown(plain)}: ${reason}`, tlsHint(plain, reason));
+/** A URL that the user gave. As a text, it is origin and path alone. */
+export class Address {
+  /** Without the login. */
+  private readonly url: URL;
+  /** User name and password, percent-decoded. */
+  private readonly login: Buffer | undefined;
+  private readonly secrets: readonly string[];
+
+  private constructor(url: URL, login: Buffer | undefined, secrets: readonly string[]) {
+    this.url = url;
+    this.login = login;
+    this.secrets = secrets;
+  }
+
+  /**
+   * @returns undefined if the text is no HTTP or HTTPS URL
+   * @throws UsageError if it cannot be told where its password ends
+   */
+  static read(text: string): Address | undefined {
+    const parts = addressParts(text);
+    if (parts === undefined) {
+      throw new UsageError(
+        `${hiddenAddress(text)}: expected a URL in which it is clear where the password ends`,
+        'in a password or a path, write @ as %40, / as %2F, ? as %3F and # as %23',
+      );
+    }
+    const { scheme, login, place, tail } = parts;
+    if (!/^https?:/i.test(scheme) || !URL.canParse(scheme + place + tail)) return undefined;
+    const url = new URL(scheme + place + tail);
+    const pair = login ? decoded(login.includes(':') ? login : `${login}:`) : undefined;
+    const values = tail.replace(/[?&#][^=&#]*=(?=[^=&])/g, ' ');
+    const forms = [login, pair?.toString(), pair?.toString('base64'), values, decoded(values).toString()];
+    // A server that repeats a secret may escape it, which leaves its letters and digits as they are.
+    const words = forms.flatMap((form) => form?.match(/[\p{L}\d]{3,}/gu) ?? []);
+    const secrets = words.filter((word) => !place.includes(word));
+    return new Address(url, pair, secrets);
+  }
+
+  get host(): string {
+    return this.url.host;
+  }
+
+  get origin(): string {
+    return this.url.origin;
+  }
+
+  get path(): string {
+    return this.url.pathname;
+  }
+
+  /** Another path of the same server, with the same login. @param query replaces that of this address */
+  at(path: string, query?: Readonly<Record<string, string>>): Address {
+    const url = new URL(this.url);
+    url.pathname = path;
+    if (query !== undefined) url.search = new URLSearchParams(query).toString();
+    return new Address(url, this.login, this.secrets);
+  }
+
+  toString(): string {
+    return this.origin + this.path.replace(/^\/$/, '');
+  }
+
+  /** @throws UsageError if there is no response, or one with an error */
+  async fetchText(): Promise<string> {
+    const headers: Record<string, string> = this.login
+      ? { authorization: `Basic ${this.login.toString('base64')}` }
+      : {};
+    try {
+      const response = await fetch(this.url, { headers, signal: AbortSignal.timeout(PATIENCE_MS) });
+      const text = await response.text();
+      if (response.ok) return text;
+      const status = `${response.status} ${this.quoted(response.statusText)}`.trim();
+      throw new UsageError(`${this}: answers ${status}`, this.quoted(text).slice(0, 300) || undefined);
+    } catch (error) {
+      if (error instanceof UsageError) throw error;
+      const reason = this.quoted(reasonOf(error));
+      throw new UsageError(`${this}: ${reason}`, tlsHint(this, reason));
+    }
+  }
+
+  /** What a server said, without the words that repeat a secret. */
+  private quoted(text: string): string {
+    return text.replace(/\S+/g, (word) => (this.secrets.some((secret) => word.includes(secret)) ? HIDDEN : word));
   }
 }
 
-/** Queries are long. */
-function shown({ origin, pathname }: URL): string {
-  return `${origin}${pathname}`;
+/** `%40` is `@`. A `%` without two hexadecimal digits stands for itself. */
+function decoded(text: string): Buffer {
+  const pieces = text.split(/%([\da-f]{2})/i);
+  return Buffer.concat(pieces.map((piece, i) => Buffer.from(piece, i % 2 === 0 ? 'utf8' : 'hex')));
 }
 
 function reasonOf(error: unknown): string {
@@ -37,10 +101,10 @@ function reasonOf(error: unknown): string {
   return cause?.message || cause?.code || (error as Error).message;
 }
 
-function tlsHint({ href }: URL, reason: string): string | undefined {
+function tlsHint(address: Address, reason: string): string | undefined {
   if (!/certificate|tls|ssl/i.test(reason)) return undefined;
   return [
     "for a certificate authority of your own, set NODE_EXTRA_CA_CERTS; if the server wants a client's certificate, let curl read it:",
-    `  curl --cacert ca.crt --cert client.crt --key client.key ${href} > m1.txt`,
+    `  curl --cacert ca.crt --cert client.crt --key client.key ${address} > m1.txt`,
   ].join('\n');
 }

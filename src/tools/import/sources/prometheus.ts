@@ -1,9 +1,10 @@
 import { UsageError } from '../../../cli/failure.js';
 import { groupBy } from '../../../engine/index.js';
+import { hiddenAddress } from '../../../words/address.js';
 import { seriesIn } from '../formats/prometheus-answer.js';
 import type { DiskHistory, Reading } from '../reading.js';
 import { instanceOf, type RecordedSeries, recordedIn, stepsIn, withRecordedPages } from '../recorded.js';
-import { fetchText } from './http.js';
+import { Address } from './http.js';
 
 export interface PrometheusQuery {
   /** Such as `http://10.0.0.9:9090`. */
@@ -28,14 +29,11 @@ const EXAMPLE = 'an example of one: http://10.0.0.9:9090';
  * @throws UsageError if there is no such Prometheus, or it knows no member
  */
 export async function readPrometheus(query: PrometheusQuery): Promise<readonly Reading[]> {
-  if (!/^https?:/.test(query.address) || !URL.canParse(query.address)) {
-    throw new UsageError(`--prometheus ${query.address}: expected an address`, EXAMPLE);
-  }
   const last = await pagesAt(query, query.endSec);
   if (!last.some(({ kind }) => kind === 'member-page')) {
     const matching = query.match === '' ? '' : ` that match ${query.match}`;
     const hint = `its page /targets shows which jobs it has`;
-    throw new UsageError(`${query.address}: has no metrics of etcd${matching}`, hint);
+    throw new UsageError(`${serverOf(query)}: has no metrics of etcd${matching}`, hint);
   }
   const [first, disks] = await Promise.all([earliestPages(query), diskHistories(query)]);
   return [...first, ...last, ...disks];
@@ -91,14 +89,20 @@ async function range(query: PrometheusQuery, expression: string, stepSec: number
 
 /** Source: Prometheus, "HTTP API". */
 async function ask(
-  { address }: PrometheusQuery,
+  query: PrometheusQuery,
   kind: 'query' | 'query_range',
   parameters: Readonly<Record<string, string>>,
 ): Promise<readonly RecordedSeries[]> {
-  const asked = new URL(address);
-  asked.pathname = `${asked.pathname.replace(/\/$/, '')}/api/v1/${kind}`;
-  asked.search = new URLSearchParams(parameters).toString();
-  const series = seriesIn(await fetchText(asked));
-  if (series === undefined) throw new UsageError(`${address}: is no Prometheus`, EXAMPLE);
+  const server = serverOf(query);
+  const asked = server.at(`${server.path.replace(/\/$/, '')}/api/v1/${kind}`, parameters);
+  const series = seriesIn(await asked.fetchText());
+  if (series === undefined) throw new UsageError(`${server}: is no Prometheus`, EXAMPLE);
   return series;
+}
+
+function serverOf({ address }: PrometheusQuery): Address {
+  const server = Address.read(address);
+  if (server === undefined)
+    throw new UsageError(`--prometheus ${hiddenAddress(address)}: expected an address`, EXAMPLE);
+  return server;
 }
