@@ -1,8 +1,9 @@
 import { randomInt } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { dirname, resolve } from 'node:path';
-import { defineConfig, type Plugin } from 'vitest/config';
+import { defineConfig, type Plugin, type TestTagDefinition } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { missingPrograms, OPTIONAL_PROGRAMS } from './scripts/optional-programs.mjs';
 import { bundled } from './test/set-up/bundle.js';
 import { HEAP, V8_FLAGS } from './test/set-up/v8-flags.js';
 
@@ -27,11 +28,19 @@ class TamperingLast extends BaseSequencer {
   }
 }
 
+/** A tag per optional program. It skips its tests if the program is not installed. */
+function programTags(): TestTagDefinition[] {
+  const missing = missingPrograms();
+  // Not `skip: false`, which would overrule a test's other tags.
+  return Object.keys(OPTIONAL_PROGRAMS).map((name) => (missing.includes(name) ? { name, skip: true } : { name }));
+}
+
 export default defineConfig(({ mode }) => ({
   // Without `--mode compiled`, tests use src/ as it is.
   plugins: mode === 'compiled' ? [compiled] : [],
   test: {
-    globalSetup: mode === 'compiled' ? ['test/set-up/bundle.ts'] : [],
+    globalSetup: ['test/set-up/program-tags.ts', ...(mode === 'compiled' ? ['test/set-up/bundle.ts'] : [])],
+    runner: 'test/set-up/runner.ts',
     env: {
       // What a test runs is computed, unless it names a cache of its own.
       ETCDSIM_CACHE: 'off',
@@ -50,7 +59,10 @@ export default defineConfig(({ mode }) => ({
     // Test files share the modules of src/, which takes less time than loading them for each.
     isolate: false,
     sequence: { sequencer: TamperingLast },
-    tags: [{ name: 'long', description: 'simulates for about a second or more; `npm run test:quick` leaves it out' }],
+    tags: [
+      { name: 'long', description: 'simulates for about a second or more; `npm run test:quick` leaves it out' },
+      ...programTags(),
+    ],
     // By default, each use of an imported name goes through a proxy, which is slow in loops.
     deps: { interopDefault: false },
     server: { deps: { external: [/[\\/]dist[\\/]/] } },

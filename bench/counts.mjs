@@ -21,7 +21,11 @@ export function prepare({ dist }) {
 /** @returns `events` and allocated `bytes` per put of one of the `WRITES` */
 export function countsPerPut(dist, name) {
   const file = fileURLToPath(new URL('./count-allocations.mjs', import.meta.url));
-  const { stdout, stderr, status } = spawnSync(process.execPath, [...FLAGS, file, dist, name], { encoding: 'utf8' });
+  const { stdout, stderr, status } = spawnSync(process.execPath, [...FLAGS, file, dist, name], {
+    encoding: 'utf8',
+    timeout: 600_000,
+    killSignal: 'SIGKILL',
+  });
   if (status !== 0) throw new Error(`counting ended with exit code ${status}:\n${stderr}`);
   return JSON.parse(stdout);
 }

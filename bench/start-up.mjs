@@ -19,6 +19,8 @@ export const COMMANDS = {
 
 export const rounds = 11;
 
+const TIMEOUT_MS = 600_000;
+
 export function prepare({ dist }) {
   const main = fileURLToPath(`${dist}main.js`);
   const commands = Object.entries(COMMANDS);
@@ -49,6 +51,8 @@ function cpuUsOf(args, environment = {}) {
   const script = 'TIMEFORMAT="%3U %3S"; time "$@" > /dev/null';
   const { stderr, status } = spawnSync('bash', ['-c', script, 'bash', process.execPath, ...args], {
     encoding: 'utf8',
+    timeout: TIMEOUT_MS,
+    killSignal: 'SIGKILL',
     env: { ...process.env, ...environment },
   });
   if (status !== 0) throw new Error(`${args.join(' ')} ended with exit code ${status}:\n${stderr}`);
@@ -78,6 +82,8 @@ export function loadedBy(dist, args) {
 function loaded(args) {
   const { output, status } = spawnSync(process.execPath, ['--require', LOADED_AT_EXIT, ...args], {
     encoding: 'utf8',
+    timeout: TIMEOUT_MS,
+    killSignal: 'SIGKILL',
     stdio: ['ignore', 'ignore', 'pipe', 'pipe'],
   });
   if (status !== 0) throw new Error(`${args.join(' ')} ended with exit code ${status}:\n${output[2]}`);

@@ -3,8 +3,9 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { hasJupyter, pythonOutputs } from './notebooks/python.mjs';
+import { pythonOutputs } from './notebooks/python.mjs';
 import { typeScriptOutputs } from './notebooks/typescript.mjs';
+import { pathOf } from './optional-programs.mjs';
 
 const FOLDER = fileURLToPath(new URL('../notebooks/', import.meta.url));
 
@@ -18,9 +19,9 @@ export function readNotebook(file) {
   return JSON.parse(readFileSync(join(FOLDER, file), 'utf8'));
 }
 
-/** Whether a notebook can be executed here. Those in Python need Jupyter. */
-export function isExecutable(notebook) {
-  return languageOf(notebook) === 'typescript' || hasJupyter();
+/** The optional programs that a notebook needs. */
+export function programsFor(notebook) {
+  return languageOf(notebook) === 'typescript' ? [] : ['jupyter'];
 }
 
 /** What each code cell shows when it is executed, as a notebook stores it. */
@@ -39,7 +40,7 @@ export function codeCells({ cells }) {
 export function refresh() {
   for (const file of notebooks()) {
     const notebook = readNotebook(file);
-    if (!isExecutable(notebook)) {
+    if (!programsFor(notebook).every(pathOf)) {
       console.log(`notebooks/${file}: left as it is, because Jupyter is not installed (notebooks/README.md)`);
       continue;
     }

@@ -1,13 +1,13 @@
 // npm run screenshots: takes the pictures and the recordings of the page that README.md shows. It needs Chromium.
 
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { chromium } from 'playwright-core';
+import { pathOf } from './optional-programs.mjs';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
-const PLACES = ['/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome'];
-const executablePath = process.env.ETCDSIM_CHROMIUM ?? PLACES.find((path) => existsSync(path));
+const executablePath = pathOf('chromium');
 if (executablePath === undefined) {
   console.error('no Chromium found; set ETCDSIM_CHROMIUM to its path');
   process.exit(2);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 // @ts-expect-error: a plain script
-import { codeCells, isExecutable, notebooks, outputsOf, readNotebook } from '../scripts/notebooks.mjs';
+import { codeCells, notebooks, outputsOf, programsFor, readNotebook } from '../scripts/notebooks.mjs';
 
 interface Output {
   readonly execution_count?: number;
@@ -17,7 +17,7 @@ function comparable(outputs: readonly Output[]): readonly Output[] {
 describe.each(notebooks() as string[])('%s', (file) => {
   const notebook = readNotebook(file);
 
-  it.skipIf(!isExecutable(notebook))('shows what its cells give when they are executed', { timeout: 600_000 }, () => {
+  it('shows what its cells give when they are executed', { tags: programsFor(notebook), timeout: 600_000 }, () => {
     const shown: readonly (readonly Output[])[] = codeCells(notebook).map(
       (cell: { outputs: Output[] }) => cell.outputs,
     );

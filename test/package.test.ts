@@ -1,10 +1,10 @@
-import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { execFileSync, spawnSync } from './processes.js';
 
 /*
  * The package as people install it: from the registry, and from a git URL, where npm builds a clone. Both must hold the same.
@@ -150,7 +150,7 @@ describe('the package as it is published', () => {
     }
   }, 600_000);
 
-  test('is the same when it is installed from a git repository', () => {
+  test('is the same when it is installed from a git repository', { tags: 'git', timeout: 900_000 }, () => {
     const cloned = projectWith('commonjs', repository());
     expect(contentsOf(cloned)).toEqual(contentsOf(project));
     expect(etcdsim(cloned, 'run', 'hello')).toBe(etcdsim(project, 'run', 'hello'));
@@ -160,7 +160,7 @@ describe('the package as it is published', () => {
       console.log(runScenario(parseScenario(text)).result.metrics.operations.value);
     `;
     expect(run(cloned, 'node', '--eval', program)).toBe('5\n');
-  }, 900_000);
+  });
 
   test('has types for ES modules and CommonJS, and for every example in the documentation', () => {
     mkdirSync(join(project, 'commonjs'));

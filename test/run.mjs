@@ -22,6 +22,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { filesIn, hashOf } from '../scripts/file-hashes.mjs';
+import { missingPrograms } from '../scripts/optional-programs.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const packages = createRequire(import.meta.url);
@@ -37,10 +38,19 @@ const count = { passed: 0, failed: 0, skipped: 0 };
 const failed = [];
 const skipped = [];
 const long = [];
+const missing = missingPrograms();
+
+/** Lint and type checks take a minute or two, even beside the tests. */
+const CHECK_TIMEOUT_MS = 900_000;
 
 /** Runs a check beside whatever else runs. Its output comes when it has ended. @returns whether it passed */
 async function check(name, args) {
-  const child = spawn(process.execPath, args, { cwd: root, stdio: ['ignore', 'pipe', 'pipe'] });
+  const child = spawn(process.execPath, args, {
+    cwd: root,
+    stdio: ['ignore', 'pipe', 'pipe'],
+    timeout: CHECK_TIMEOUT_MS,
+    killSignal: 'SIGKILL',
+  });
   const output = [];
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => output.push(text));
   const [status] = await once(child, 'close');
@@ -50,7 +60,7 @@ async function check(name, args) {
   return status === 0;
 }
 
-const NEEDS_MORE = /dist\/|child_process|worker_threads|playwright/;
+const NEEDS_MORE = /dist\/|\/processes\.js|child_process|worker_threads|playwright/;
 
 /** Whether a test, or what it imports from its neighbours, uses a build, a thread, a browser or a server. */
 function needsMore(path, seen = new Set()) {
@@ -99,7 +109,8 @@ async function vitest(args) {
           failed.push(title);
         } else if (!isQuick || !test.tags.includes('long')) {
           count.skipped++;
-          skipped.push(title);
+          const needed = test.tags.filter((tag) => missing.includes(tag));
+          skipped.push(needed.length > 0 ? `${title} (not installed: ${needed.join(', ')})` : title);
         }
       }
       // A file that does not load has no tests, and has failed.
@@ -170,6 +181,7 @@ const MOST_NAMED = 100;
 async function lint() {
   const listed = spawnSync('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], {
     encoding: 'utf8',
+    timeout: CHECK_TIMEOUT_MS,
   });
   const names = listed.status === 0 ? listed.stdout.split('\0') : [];
   // Git also lists deleted files, and other repositories inside this one.

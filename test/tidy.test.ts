@@ -3,6 +3,7 @@ import { importCircles } from './tidy/circles.js';
 import { indeterminacies, isSimulated } from './tidy/determinism.js';
 import { badNames, machinePaths, tooLong } from './tidy/files.js';
 import { forbiddenImports, layerOf } from './tidy/imports.js';
+import { processesWithoutDeadline, scriptsUsedBy } from './tidy/processes.js';
 import { sourceAt, sourcesBelow } from './tidy/source.js';
 
 const sources = sourcesBelow('src', ['.ts', '.vue']);
@@ -52,6 +53,13 @@ describe('the project', () => {
 
   test('takes time, chance and arithmetic from the engine', () => {
     expect(sources.filter((source) => isSimulated(source.path)).flatMap(indeterminacies)).toEqual([]);
+  });
+
+  test('gives every process that a test starts a deadline', () => {
+    const scripts = ['bench', 'scripts'].flatMap((folder) => sourcesBelow(folder, ['.mjs']));
+    const used = scriptsUsedBy(tests, scripts);
+    expect(used.map(({ path }) => path)).toContain('scripts/notebooks/python.mjs');
+    expect([...tests, ...used].flatMap(processesWithoutDeadline)).toEqual([]);
   });
 
   test('has short files', () => {
@@ -198,6 +206,20 @@ describe('the determinism check', () => {
     ['src/index.ts', false],
   ])('holds in %s: %s', (path, expected) => {
     expect(isSimulated(path)).toBe(expected);
+  });
+});
+
+describe('the deadline check', () => {
+  const IMPORT = `import { spawnSync } from 'node:child_process';`;
+
+  test.each([
+    ['test/a.test.ts', IMPORT, 1],
+    ['test/a.test.ts', `import { spawnSync } from './processes.js'; spawnSync('node', []);`, 0],
+    ['bench/a.mjs', `${IMPORT} spawnSync('node', [], { encoding: 'utf8' });`, 1],
+    ['bench/a.mjs', `import * as all from 'child_process'; all.fork('a.mjs');`, 1],
+    ['bench/a.mjs', `${IMPORT} spawnSync('node', [], { timeout: 1000 });`, 0],
+  ])('in %s: %s', (path, text, findings) => {
+    expect(processesWithoutDeadline({ path, text })).toHaveLength(findings);
   });
 });
 

@@ -1,22 +1,17 @@
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
+import { pathOf } from '../optional-programs.mjs';
 
-/** The system's Python, for which Debian's packages are. */
-export const PYTHON = '/usr/bin/python3';
-
-let found;
-
-/** Whether Jupyter and the libraries that the notebooks use are installed. */
-export function hasJupyter() {
-  // The first import of pyplot may print that it collects fonts. In a notebook, that would be part of the output.
-  found ??= spawnSync(PYTHON, ['-c', 'import ipykernel, nbconvert, pandas, matplotlib.pyplot']).status === 0;
-  return found;
-}
+const TIMEOUT_MS = 600_000;
 
 /** Executes a notebook in its folder. @returns the outputs of each code cell */
 export function pythonOutputs(path) {
+  const python = pathOf('jupyter');
+  // The first import of pyplot may print that it collects fonts. In a notebook, that would be part of the output.
+  execFileSync(python, ['-c', 'import matplotlib.pyplot'], { stdio: 'ignore', timeout: TIMEOUT_MS });
   const options = ['--to', 'notebook', '--execute', '--stdout', '--ExecutePreprocessor.record_timing=False'];
-  const executed = execFileSync(PYTHON, ['-m', 'nbconvert', ...options, path], {
+  const executed = execFileSync(python, ['-m', 'nbconvert', ...options, path], {
     encoding: 'utf8',
+    timeout: TIMEOUT_MS,
     maxBuffer: 2 ** 26,
     stdio: ['ignore', 'pipe', 'pipe'],
   });

@@ -15,7 +15,7 @@ export function typeScriptOutputs({ cells }, folder) {
   try {
     const program = join(temporary, 'cells.mjs');
     writeFileSync(program, ts.transpileModule(source, { compilerOptions }).outputText);
-    const printed = execFileSync(process.execPath, [program], { cwd: folder, encoding: 'utf8' });
+    const printed = execFileSync(process.execPath, [program], { cwd: folder, encoding: 'utf8', timeout: 600_000 });
     return printed
       .split(`${MARK}\n`)
       .slice(0, -1)

@@ -38,13 +38,13 @@ test('an interrupted run ends with 130 and writes nothing', async () => {
   expect(existsSync(out)).toBe(false);
 });
 
-test('a full disk ends a command with the name of what could not be written', async () => {
+test('a full disk ends a command with the name of what could not be written', { tags: 'bash' }, async () => {
   if (!existsSync('/dev/full')) return;
   const toFull = await inShell(`$ETCDSIM schema > /dev/full`);
   expect(toFull).toEqual({ exitCode: 2, stdout: '', stderr: 'error: stdout: no space left\n' });
 });
 
-test('a sweep ends at the first result that it cannot keep, and keeps the others', async () => {
+test('a sweep ends at the first result that it cannot keep, and keeps the others', { tags: 'bash' }, async () => {
   const out = join(emptyFolder(), 'sweep');
   // Files of more than 8 blocks are refused, as on a full disk.
   const command = `sweep hello --set workload.count=5 --replications 400 --jobs 1 --out ${out}`;
@@ -70,7 +70,7 @@ test('no command: help on stderr, exit code 2', async () => {
   expect(stderr).toMatch(/^Usage: etcdsim/);
 });
 
-test('an internal error ends with 3, and its stack names the places in the source code', async () => {
+test('an internal error ends with 3, and its stack names the places in the source code', { tags: 'bash' }, async () => {
   // A bug in the middle of the simulation.
   const bug = join(emptyFolder(), 'bug.cjs');
   writeFileSync(

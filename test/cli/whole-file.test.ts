@@ -1,4 +1,3 @@
-import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {
   chmodSync,
@@ -16,6 +15,7 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { writeWhole } from '../../src/cli/whole-file.js';
+import { execFileSync, spawn } from '../processes.js';
 import { emptyFolder, inShell, invoke, start } from './invoke.js';
 
 /* Every node, pipe and link here is the test's own, in a folder of its own. */
@@ -43,7 +43,7 @@ function makeDevice(path: string, minor: number): boolean {
   }
 }
 
-describe('a device', () => {
+describe('a device', { tags: 'bash' }, () => {
   test.runIf(isRoot)('gets the content, and stays a device', async () => {
     const device = join(emptyFolder(), 'null');
     if (!makeDevice(device, 3)) return;
@@ -66,7 +66,7 @@ describe('a device', () => {
   });
 });
 
-describe('a named pipe', () => {
+describe('a named pipe', { tags: 'bash' }, () => {
   function makePipe(): string {
     const pipe = join(emptyFolder(), 'pipe');
     execFileSync('mkfifo', [pipe]);
@@ -102,7 +102,7 @@ describe('a named pipe', () => {
   });
 });
 
-describe('an open file of the process', () => {
+describe('an open file of the process', { tags: 'bash' }, () => {
   test('as a shell makes it for >(...)', async () => {
     const file = join(emptyFolder(), 'a.gz');
     const { exitCode, stderr } = await inShell(
@@ -219,7 +219,7 @@ describe('an existing file', () => {
     expect(readFileSync(file, 'utf8')).toBe('final');
   });
 
-  test('stays whole if the new content cannot be finished', async () => {
+  test('stays whole if the new content cannot be finished', { tags: 'bash' }, async () => {
     const folder = emptyFolder();
     const file = join(folder, 'report.html');
     writeFileSync(file, 'old');

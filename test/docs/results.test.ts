@@ -1,15 +1,15 @@
-import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { DuckDBInstance } from '@duckdb/node-api';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-// @ts-expect-error: a plain script
-import { hasJupyter, PYTHON } from '../../scripts/notebooks/python.mjs';
+import { pathOf } from '../../scripts/optional-programs.mjs';
 import { inShell } from '../cli/invoke.js';
+import { spawnSync } from '../processes.js';
 
 /* What docs/results.md tells people to type, typed. */
+// @module-tag bash
 
 const page = readFileSync(fileURLToPath(new URL('../../docs/results.md', import.meta.url)), 'utf8');
 const command = /^ {4}etcdsim .*(?<=\\)\n.*$/m.exec(page)![0];
@@ -70,8 +70,11 @@ describe('docs/results.md', () => {
     expect(await query(`(${csv}) EXCEPT ALL (${parquet})`)).toEqual([]);
   });
 
-  test.skipIf(!hasJupyter())('pandas prints what DuckDB finds', async () => {
-    const { stdout, stderr } = spawnSync(PYTHON, ['-c', example('python')], { cwd: folder, encoding: 'utf8' });
+  test('pandas prints what DuckDB finds', { tags: 'jupyter' }, async () => {
+    const { stdout, stderr } = spawnSync(pathOf('jupyter')!, ['-c', example('python')], {
+      cwd: folder,
+      encoding: 'utf8',
+    });
     expect(stderr).toBe('');
     const printed = stdout
       .trim()
@@ -82,8 +85,11 @@ describe('docs/results.md', () => {
     expect(printed).toEqual(found.map((row) => row.map((value) => expect.closeTo(value, 3))));
   });
 
-  test.skipIf(!hasJupyter())('matplotlib draws a figure for a paper', () => {
-    const { status, stderr } = spawnSync(PYTHON, ['-c', examples('python')[1]!], { cwd: folder, encoding: 'utf8' });
+  test('matplotlib draws a figure for a paper', { tags: 'jupyter' }, () => {
+    const { status, stderr } = spawnSync(pathOf('jupyter')!, ['-c', examples('python')[1]!], {
+      cwd: folder,
+      encoding: 'utf8',
+    });
     expect([status, stderr]).toEqual([0, '']);
     expect(readFileSync(join(folder, 'puts.pdf'), 'latin1')).toMatch(/^%PDF/);
   });

@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
@@ -6,6 +5,7 @@ import { type RunResult, runScenario } from '../../src/run/index.js';
 import { parseScenario } from '../../src/scenario/index.js';
 import { expectVerdict, falseClaims } from '../explain/verdict/claims.js';
 import { recorded } from '../page/recorded.js';
+import { execFileSync } from '../processes.js';
 
 /*
  * Whole runs, byte for byte: what each shipped scenario gives with its own seed. After a change that is meant to change

@@ -1,8 +1,8 @@
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { CHROMIUM, open, startChromium } from './chromium.js';
+import { open, startChromium } from './chromium.js';
 
-describe.skipIf(CHROMIUM === undefined)('the answer in Chromium', () => {
+describe('the answer in Chromium', { tags: 'chromium' }, () => {
   let browser: Browser;
   beforeAll(async () => {
     browser = await startChromium();

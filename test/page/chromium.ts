@@ -1,16 +1,9 @@
-import { existsSync } from 'node:fs';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core';
 import { onTestFinished } from 'vitest';
+import { pathOf } from '../../scripts/optional-programs.mjs';
 import { packRun } from '../../src/page/share/link.js';
-
-/** The headless shell is Chromium without its windows and menus, which take more time than most pages. */
-const PLACES = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome'].map(
-  (name) => `/usr/bin/${name}`,
-);
-
-/** The browser that the tests drive; undefined where none is installed. */
-export const CHROMIUM = process.env['ETCDSIM_CHROMIUM'] ?? PLACES.find((path) => existsSync(path));
+import { checkTagFor } from '../set-up/program-tags.js';
 
 const QUIET = [
   '--no-sandbox',
@@ -26,7 +19,8 @@ export const PLAYGROUND = fileURLToPath(new URL('../../dist/playground/index.htm
 
 /** Starts Chromium. The caller closes it. */
 export function startChromium(): Promise<Browser> {
-  return chromium.launch({ executablePath: CHROMIUM!, args: QUIET });
+  checkTagFor('chromium');
+  return chromium.launch({ executablePath: pathOf('chromium')!, args: QUIET });
 }
 
 /** The hash of a link to a scenario. */

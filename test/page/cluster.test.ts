@@ -1,7 +1,7 @@
 import axe from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { CHROMIUM, open, startChromium } from './chromium.js';
+import { open, startChromium } from './chromium.js';
 
 /** Seconds since the workload started, as the time bar tells them to a screen reader. */
 async function nowOf(page: Page): Promise<number> {
@@ -15,7 +15,7 @@ function cursorOf(page: Page) {
 /** A run takes longer on a busy machine. */
 const PATIENT = { timeout: 20_000 };
 
-describe.skipIf(CHROMIUM === undefined)('the cluster, moving', () => {
+describe('the cluster, moving', { tags: 'chromium' }, () => {
   let browser: Browser;
   beforeAll(async () => {
     browser = await startChromium();

@@ -4,7 +4,7 @@ import { pathToFileURL } from 'node:url';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { emptyFolder } from '../cli/invoke.js';
-import { CHROMIUM, open, PLAYGROUND, startChromium } from './chromium.js';
+import { open, PLAYGROUND, startChromium } from './chromium.js';
 
 const QUESTION = 'Does <b>anybody</b> notice?';
 
@@ -41,7 +41,7 @@ async function noteOrders(page: Page): Promise<() => Promise<number[]>> {
 const distance = (within: Pick<Locator, 'getByRole'>): Locator =>
   within.getByRole('spinbutton', { name: /on its way/ });
 
-describe.skipIf(CHROMIUM === undefined)('sharing in Chromium', () => {
+describe('sharing in Chromium', { tags: 'chromium' }, () => {
   let browser: Browser;
   beforeAll(async () => {
     browser = await startChromium();

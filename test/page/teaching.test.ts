@@ -3,7 +3,7 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { election } from '../../src/page/lessons/election.js';
 import { stepsOf } from '../../src/page/lessons/lesson.js';
-import { CHROMIUM, open, startChromium } from './chromium.js';
+import { open, startChromium } from './chromium.js';
 
 /** Everything that axe finds, in both themes. */
 async function faults(page: Page): Promise<string[]> {
@@ -24,7 +24,7 @@ async function faults(page: Page): Promise<string[]> {
 const sees = (page: Page, text: string | RegExp): Promise<void> =>
   page.locator('main').getByText(text).first().waitFor();
 
-describe.skipIf(CHROMIUM === undefined)('teaching', () => {
+describe('teaching', { tags: 'chromium' }, () => {
   let browser: Browser;
   beforeAll(async () => {
     browser = await startChromium();

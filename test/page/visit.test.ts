@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { election } from '../../src/page/lessons/election.js';
 import { QUESTIONS } from '../../src/page/lessons/questions.js';
 import { simulate } from '../../src/page/simulate.js';
-import { CHROMIUM, linkTo, open, SMALL_RUN, startChromium } from './chromium.js';
+import { linkTo, open, SMALL_RUN, startChromium } from './chromium.js';
 
 const [first] = QUESTIONS;
 
@@ -37,7 +37,7 @@ async function faults(page: Page): Promise<string[]> {
     .map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html.slice(0, 160)).join(' | ')}`);
 }
 
-describe.skipIf(CHROMIUM === undefined)('a visit', () => {
+describe('a visit', { tags: 'chromium' }, () => {
   let browser: Browser;
   beforeAll(async () => {
     browser = await startChromium();

@@ -29,23 +29,35 @@ describe.each(RELEASES)('what worked with %s', (release) => {
   const printed = [...filesIn(release, 'printed'), ...filesIn(release, 'stored/sweep')];
   const before = new Map(printed.map((file) => [file, contentOf(join(project, file))]));
 
-  test.each(commandsIn(release, 'commands.sh'))('%s', async (command) => {
-    for (const file of made(command, printed)) rmSync(join(project, file));
-    const needsShell = !command.startsWith('etcdsim ') || command.includes(' | ');
-    const { exitCode, stderr } = await (needsShell
-      ? inShell(command.replace(/^etcdsim /, '$ETCDSIM '), { cwd: project })
-      : typed(command, project));
-    expect(exitCode, stderr).toBe(0);
-    const missing = made(command, printed).flatMap((file) => {
-      if (!existsSync(join(project, file))) return [file];
-      const format = /\.(json|csv)\b/.exec(file)?.[1] as 'json' | 'csv' | undefined;
-      if (format === undefined) return [];
-      const now = shapeOf(contentOf(join(project, file)), format);
-      return [...shapeOf(before.get(file)!, format)].filter((line) => !now.has(line)).map((line) => `${file}: ${line}`);
+  for (const command of commandsIn(release, 'commands.sh')) {
+    test(command, { tags: programsFor(command) }, async () => {
+      for (const file of made(command, printed)) rmSync(join(project, file));
+      const { exitCode, stderr } = await (needsShell(command)
+        ? inShell(command.replace(/^etcdsim /, '$ETCDSIM '), { cwd: project })
+        : typed(command, project));
+      expect(exitCode, stderr).toBe(0);
+      const missing = made(command, printed).flatMap((file) => {
+        if (!existsSync(join(project, file))) return [file];
+        const format = /\.(json|csv)\b/.exec(file)?.[1] as 'json' | 'csv' | undefined;
+        if (format === undefined) return [];
+        const now = shapeOf(contentOf(join(project, file)), format);
+        return [...shapeOf(before.get(file)!, format)]
+          .filter((line) => !now.has(line))
+          .map((line) => `${file}: ${line}`);
+      });
+      expect(missing.filter((line) => !REPLACED.some((replaced) => replaced.test(line)))).toEqual([]);
     });
-    expect(missing.filter((line) => !REPLACED.some((replaced) => replaced.test(line)))).toEqual([]);
-  });
+  }
 });
+
+function needsShell(command: string): boolean {
+  return !command.startsWith('etcdsim ') || command.includes(' | ');
+}
+
+/** The optional programs that a command needs. */
+function programsFor(command: string): string[] {
+  return [...(needsShell(command) ? ['bash'] : []), ...(command.includes('--model xgboost') ? ['xgboost'] : [])];
+}
 
 /** The kept files that a command writes: the one behind `>`, or all in its folder. */
 function made(command: string, printed: readonly string[]): readonly string[] {

@@ -1,8 +1,8 @@
-import { spawnSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { spawnSync } from '../processes.js';
 import { projectOf, RELEASES, textOf } from './released.js';
 
 /*

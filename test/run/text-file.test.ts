@@ -1,10 +1,10 @@
-import { execFileSync, spawn } from 'node:child_process';
 import { mkdirSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { readTextFile } from '../../src/run/text-file.js';
 import { emptyFolder } from '../cli/invoke.js';
+import { execFileSync, spawn } from '../processes.js';
 
 const TEXT = 'name: hello\n# 10 µs\n';
 
@@ -55,7 +55,7 @@ describe('refuses, with the file and what it is,', () => {
   });
 });
 
-test('a pipe is read to its end, or to the limit', () => {
+test('a pipe is read to its end, or to the limit', { tags: 'bash' }, () => {
   const pipe = join(emptyFolder(), 'pipe');
   execFileSync('mkfifo', [pipe]);
   const write = (bytes: number) => spawn('sh', ['-c', `head -c ${bytes} /dev/zero | tr '\\0' x > ${pipe}`]);

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { CHROMIUM, linkTo, open, SMALL_RUN, startChromium } from '../chromium.js';
+import { linkTo, open, SMALL_RUN, startChromium } from '../chromium.js';
 
 const chart = (page: Page, title: string): Locator => page.getByRole('slider', { name: new RegExp(`^${title}\\.`) });
 
@@ -26,7 +26,7 @@ async function countDrawings(page: Page): Promise<() => Promise<number>> {
   return () => page.evaluate('drawings');
 }
 
-describe.skipIf(CHROMIUM === undefined)('charts in Chromium', () => {
+describe('charts in Chromium', { tags: 'chromium' }, () => {
   let browser: Browser;
   beforeAll(async () => {
     browser = await startChromium();

@@ -8,7 +8,7 @@ import { reportDocument } from '../../../src/explain/report/document.js';
 import { textOfRun } from '../../../src/explain/report/run-list.js';
 import { simulate } from '../../../src/page/simulate.js';
 import { emptyFolder, invoke } from '../../cli/invoke.js';
-import { CHROMIUM, open, PLAYGROUND, startChromium } from '../chromium.js';
+import { open, PLAYGROUND, startChromium } from '../chromium.js';
 
 const SMALL = ['--set', 'workload.count=20'];
 
@@ -34,7 +34,7 @@ const LISTEN = `
     }
   };`;
 
-describe.skipIf(CHROMIUM === undefined)('a report in Chromium', () => {
+describe('a report in Chromium', { tags: 'chromium' }, () => {
   let browser: Browser;
   beforeAll(async () => {
     browser = await startChromium();

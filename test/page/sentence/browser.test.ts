@@ -1,9 +1,9 @@
 import axe from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { CHROMIUM, open, SMALL_RUN, startChromium } from '../chromium.js';
+import { open, SMALL_RUN, startChromium } from '../chromium.js';
 
-describe.skipIf(CHROMIUM === undefined)('the sentence and the editor in Chromium', () => {
+describe('the sentence and the editor in Chromium', { tags: 'chromium' }, () => {
   let browser: Browser;
   beforeAll(async () => {
     browser = await startChromium();

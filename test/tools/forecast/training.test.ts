@@ -1,5 +1,3 @@
-import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { Streams } from '../../../src/engine/index.js';
@@ -13,14 +11,12 @@ import { samplesOf } from './samples.js';
 /* The trainers need their libraries; what they made is tested without them in predictions.test.ts. */
 
 const TRAINING = fileURLToPath(new URL('../../../training', import.meta.url));
-const hasXgboost = spawnSync('xgboost', ['--version']).status === 0;
-const hasTensorFlow = existsSync(`${TRAINING}/node_modules/@tensorflow/tfjs`);
 
 const streams = new Streams('1');
 const samples = samplesOf(streams.stream('samples'), { episodes: 24, blur: 0.5 });
 const { training, unseen } = splitByEpisode(samples, 0.25, streams.stream('split'));
 
-describe.skipIf(!hasXgboost)("XGBoost's command line (apt-get install xgboost)", () => {
+describe("XGBoost's command line (apt-get install xgboost)", { tags: 'xgboost' }, () => {
   test('trains the same bytes twice; our evaluator says what it says, to 1e-6', () => {
     const text = trainXgboost(training);
     expect(trainXgboost(training)).toBe(text);
@@ -36,7 +32,7 @@ describe.skipIf(!hasXgboost)("XGBoost's command line (apt-get install xgboost)",
   });
 });
 
-describe.skipIf(!hasTensorFlow)('TensorFlow.js (npm install --prefix training)', () => {
+describe('TensorFlow.js (npm install --prefix training)', { tags: 'tensorflow' }, () => {
   test('trains the same bytes twice; our forward pass says what it says, to 1e-6', { timeout: 120_000 }, async () => {
     const settings = { epochs: 8, batch: 32, learningRate: 0.003, seed: 1 };
     const { model: text, predict } = await trainNetwork(training, TRAINING, settings);

@@ -3,15 +3,13 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { emptyFolder, invoke } from '../../cli/invoke.js';
-import { isInstalled, Load, RealServers } from './real-servers.js';
-
-const isThere = isInstalled('etcd') && isInstalled('prometheus');
+import { Load, RealServers } from './real-servers.js';
 
 const PUTS = 40;
 const GETS = 20;
 
 // If the machine stalls for seconds, the real rates of that time are not the wanted ones. A wrong import fails every time.
-describe.skipIf(!isThere)('a real cluster under load (needs etcd and prometheus)', { retry: 3 }, () => {
+describe('a real cluster under load', { tags: ['etcd', 'prometheus'], retry: 3 }, () => {
   let servers: RealServers;
   let load: Load;
   let members: readonly string[];

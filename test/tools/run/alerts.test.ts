@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { invoke } from '../../cli/invoke.js';
-import { HAS_PROMETHEUS, Prometheus } from './prometheus.js';
+import { Prometheus } from './prometheus.js';
 
 interface Rule {
   readonly alert: string;
@@ -30,7 +30,7 @@ function announced(file: string): readonly string[] {
   return [...new Set(comment.match(/\betcd[A-Z]\w+/g) ?? [])].sort();
 }
 
-describe.skipIf(!HAS_PROMETHEUS)("etcd's published alerts, in a real Prometheus", () => {
+describe("etcd's published alerts, in a real Prometheus", { tags: 'prometheus' }, () => {
   let prometheus: Prometheus;
 
   beforeAll(async () => {

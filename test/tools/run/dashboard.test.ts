@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { invoke } from '../../cli/invoke.js';
-import { HAS_PROMETHEUS, Prometheus } from './prometheus.js';
+import { Prometheus } from './prometheus.js';
 
 interface Panel {
   readonly title: string;
@@ -14,7 +14,7 @@ const { panels } = JSON.parse(readFileSync('docs/observability/dashboard.json', 
 const [requests] = panels;
 const STARTS = { 'round-robin': '2026-01-01T00:00:00Z', 'pick-leader': '2026-01-03T00:00:00Z' };
 
-describe.skipIf(!HAS_PROMETHEUS)("the start of a control plane on Grafana's dashboard, in a real Prometheus", () => {
+describe("the start of a control plane on Grafana's dashboard, in a real Prometheus", { tags: 'prometheus' }, () => {
   let prometheus: Prometheus;
 
   beforeAll(async () => {

@@ -1,14 +1,8 @@
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-
-const folders = (process.env['PATH'] ?? '').split(':');
-const isInstalled = (program: string): boolean => folders.some((folder) => existsSync(join(folder, program)));
-
-/** Whether there is a real Prometheus with its tool (Debian: `prometheus`). */
-export const HAS_PROMETHEUS = isInstalled('prometheus') && isInstalled('promtool');
+import { type ChildProcess, execFileSync, spawn } from '../../processes.js';
 
 export interface RangeResult {
   readonly metric: Readonly<Record<string, string>>;

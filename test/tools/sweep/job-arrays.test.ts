@@ -1,13 +1,12 @@
-import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { parse } from 'yaml';
 import { invokeBuilt, resultsIn } from '../../cli/invoke.js';
-import { isInstalled, until } from '../import/real-servers.js';
+import { execFile } from '../../processes.js';
+import { until } from '../import/real-servers.js';
 import { RealKubernetes } from './real-kubernetes.js';
 import { RealSlurm } from './real-slurm.js';
 
@@ -18,7 +17,8 @@ const PARTS = 4;
 const SCENARIO = 'scenario.yaml';
 
 const folder = mkdtempSync(join(tmpdir(), 'etcdsim-scale-'));
-const env = { ...process.env, PATH: [join(folder, 'bin'), process.env['PATH']].join(delimiter) };
+/** A function, since PATH depends on the tags of the running test. */
+const environment = () => ({ ...process.env, PATH: [join(folder, 'bin'), process.env['PATH']].join(delimiter) });
 /** Has the runs of the whole sweep. */
 const CACHE = join(folder, 'cache');
 let whole: Record<string, string>;
@@ -57,25 +57,27 @@ async function killPart(cwd: string, part: number): Promise<void> {
 }
 
 /** Stopping Slurm alone may take a minute, if a job is slow to end. */
-const PATIENCE = { timeout: 300_000 };
+const TIMEOUT_MS = 300_000;
 
-describe('a sweep in parts, one of which is killed, gives what one machine gives', PATIENCE, () => {
-  test.skipIf(!isInstalled('parallel'))('with GNU parallel', async () => {
+describe('a sweep in parts, one of which is killed, gives what one machine gives', {
+  tags: 'bash',
+  timeout: TIMEOUT_MS,
+}, () => {
+  test('with GNU parallel', { tags: 'parallel' }, async () => {
     const cwd = workplace('parallel');
     writeFileSync(join(cwd, 'parallel.sh'), example('parallel.sh').replace('of=20', `of=${PARTS}`), { mode: 0o755 });
-    const run = promisify(execFile)('./parallel.sh', [SCENARIO], { cwd, env });
+    const run = execFile('./parallel.sh', [SCENARIO], { cwd, env: environment() });
     await killPart(cwd, 2);
     const { stderr } = await run;
     expect(stderr).toContain('written: results\n');
     expect(resultsIn(join(cwd, 'results'))).toEqual(whole);
   });
 
-  const canRunSlurm = isInstalled('slurmctld') && isInstalled('slurmd') && process.getuid?.() === 0;
-  test.skipIf(!canRunSlurm)('with Slurm', async () => {
+  test.runIf(process.getuid?.() === 0)('with Slurm (needs root)', { tags: 'slurm' }, async () => {
     const cwd = workplace('slurm');
     const script = example('slurm.sh').replace('of=20', `of=${PARTS}`).replace('1-20', `1-${PARTS}`);
     writeFileSync(join(cwd, 'slurm.sh'), script);
-    const slurm = new RealSlurm(env);
+    const slurm = new RealSlurm(environment());
     try {
       await slurm.start();
       const merge = async (job: string): Promise<string> => {
@@ -96,19 +98,18 @@ describe('a sweep in parts, one of which is killed, gives what one machine gives
     }
   });
 
-  const kubernetes = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kubectl'];
-  test.skipIf(!kubernetes.every(isInstalled))('with an Indexed Job of Kubernetes', async ({ signal }) => {
+  test('with an Indexed Job of Kubernetes', { tags: ['etcd', 'kubernetes'] }, async ({ signal }) => {
     const cwd = workplace('kubernetes');
     for (const name of ['kubernetes.yaml', 'kubernetes-merge.yaml']) {
       const file = example(name).replace('completions: 20', `completions: ${PARTS}`).replace('/20', `/${PARTS}`);
       writeFileSync(join(cwd, name), file);
     }
     const commands = example('kubernetes.yaml').match(/(?<=^# {3})kubectl .*$/gm)!;
-    const cluster = new RealKubernetes(env);
+    const cluster = new RealKubernetes(environment());
     const results = join(cwd, 'volumes/results');
     try {
       await cluster.start(join(cwd, 'volumes'));
-      const all = promisify(execFile)('bash', ['-e', '-c', commands.join('\n')], { cwd, env: cluster.env, signal });
+      const all = execFile('bash', ['-e', '-c', commands.join('\n')], { cwd, env: cluster.env, signal });
       await killPart(results, 2);
       await all;
       await cluster.kubectl('wait', '--for=condition=complete', '--timeout=60s', 'job/merge');
@@ -131,13 +132,13 @@ describe('a sweep in parts, one of which is killed, gives what one machine gives
       const command = steps[0]
         .slice('npx '.length)
         .replace(/\$\{\{ (\S+) \}\}/g, (_: string, name: string) => values[name]);
-      await promisify(execFile)('bash', ['-e', '-c', command], { cwd, env });
+      await execFile('bash', ['-e', '-c', command], { cwd, env: environment() });
     };
     for (let part = 1; part <= PARTS; part++) {
       await run(sweep, { 'matrix.part': part, 'strategy.job-total': PARTS });
       // What uploading and downloading does.
       mkdirSync(join(cwd, 'parts'), { recursive: true });
-      await promisify(execFile)('mv', ['part', `parts/part-${part}`], { cwd });
+      await execFile('mv', ['part', `parts/part-${part}`], { cwd });
     }
     await run(merge, {});
     expect(resultsIn(join(cwd, 'results'))).toEqual(whole);

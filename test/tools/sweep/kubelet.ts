@@ -1,8 +1,8 @@
-import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { type Outcome, start } from '../../cli/invoke.js';
+import { type ChildProcess, spawn } from '../../processes.js';
 import type { RealKubernetes } from './real-kubernetes.js';
 
 /** What is read of a pod, whose only container runs etcdsim. */

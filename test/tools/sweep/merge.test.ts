@@ -88,7 +88,9 @@ describe('merge', () => {
     expect(html('merged') === html('whole')).toBe(true);
   });
 
-  test('says what is missing, and the commands that make it; writes nothing until it is there', async () => {
+  test('says what is missing, and the commands that make it; writes nothing until it is there', {
+    tags: 'bash',
+  }, async () => {
     const folder = emptyFolder();
     const parts = [1, 2, 3, 4].map((index) => join(folder, `part-${index}`));
     // Processes of their own, since machine.json says how they were started.

@@ -1,9 +1,8 @@
-import { execFile } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
+import { execFile } from '../../processes.js';
 import { freePorts, RealServers, until } from '../import/real-servers.js';
 import { Kubelet } from './kubelet.js';
 
@@ -54,7 +53,7 @@ export class RealKubernetes {
 
   /** @returns what kubectl prints */
   async kubectl(...args: readonly string[]): Promise<string> {
-    const { stdout } = await promisify(execFile)('kubectl', args, { env: this.env });
+    const { stdout } = await execFile('kubectl', args, { env: this.env });
     return stdout.trim();
   }
 

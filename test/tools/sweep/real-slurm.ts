@@ -1,9 +1,8 @@
-import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
+import { type ChildProcess, execFile, spawn } from '../../processes.js';
 import { freePorts, until } from '../import/real-servers.js';
 
 /** A Slurm cluster with one node, at 127.0.0.1. */
@@ -58,7 +57,7 @@ export class RealSlurm {
 
   /** Runs one of Slurm's commands. @returns what it prints */
   async run(command: string, args: readonly string[], { cwd }: { cwd?: string } = {}): Promise<string> {
-    const { stdout } = await promisify(execFile)(command, args, { env: this.env, cwd });
+    const { stdout } = await execFile(command, args, { env: this.env, cwd });
     return stdout.trim();
   }
 

@@ -5,9 +5,7 @@ import { explain } from '../../../../src/tools/import/explain/explain.js';
 import { explanationText } from '../../../../src/tools/import/explain/text.js';
 import { measuredMembers } from '../../../../src/tools/import/members.js';
 import { readAddresses } from '../../../../src/tools/import/sources/addresses.js';
-import { freePorts, isInstalled, Load, type RealMember, RealServers } from '../real-servers.js';
-
-const isThere = isInstalled('etcd') && isInstalled('strace');
+import { freePorts, Load, type RealMember, RealServers } from '../real-servers.js';
 
 /** With so many processes for each core, members do not answer in time, whatever is wrong with one of them. */
 const isOverloaded = loadavg()[0]! > 4 * availableParallelism();
@@ -31,8 +29,9 @@ const DELAY_MS = 100;
 const WATCH_SEC = 12;
 
 /** Three clusters at the same time, whose third member has a trouble of its own. */
-describe.skipIf(!isThere || isOverloaded)(
-  'real members (needs etcd, strace and a machine that is not overloaded)',
+describe.skipIf(isOverloaded)(
+  'real members (needs a machine that is not overloaded)',
+  { tags: ['bash', 'etcd', 'strace'] },
   () => {
     const servers = new RealServers();
     const loads: Load[] = [];

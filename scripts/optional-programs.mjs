@@ -1,0 +1,74 @@
+// The programs that tests and scripts use if they are installed. A test that needs one has its name as a tag.
+
+import { spawnSync } from 'node:child_process';
+import { accessSync, constants, existsSync, statSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+const TENSORFLOW = fileURLToPath(new URL('../training/node_modules/@tensorflow/tfjs', import.meta.url));
+
+/** Looks for the libraries that the notebooks use. Importing them would take seconds. */
+const HAS_LIBRARIES = `
+from importlib.util import find_spec
+assert all(map(find_spec, ['ipykernel', 'nbconvert', 'pandas', 'matplotlib']))
+`;
+
+/** optional-programs.d.mts explains the fields. */
+export const OPTIONAL_PROGRAMS = {
+  bash: {
+    commands: ['bash', 'sh', 'cat', 'gzip', 'head', 'mkfifo', 'mknod', 'mv', 'seq', 'sleep', 'tr'],
+    debian: ['bash', 'coreutils', 'gzip'],
+    isUsedByNpm: true,
+  },
+  chromium: {
+    // The headless shell is Chromium without its windows and menus, which take more time than most pages.
+    commands: ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome'],
+    debian: ['chromium-headless-shell'],
+    find: (commands) => process.env.ETCDSIM_CHROMIUM || commands.flatMap(onPath)[0],
+  },
+  etcd: { commands: ['etcd'], debian: ['etcd-server'] },
+  git: { commands: ['git'], debian: ['git'], isUsedByNpm: true },
+  jupyter: {
+    commands: ['python3'],
+    debian: ['jupyter-nbconvert', 'python3-ipykernel', 'python3-pandas', 'python3-matplotlib'],
+    find: () =>
+      onPath('python3').find((python) => spawnSync(python, ['-c', HAS_LIBRARIES], { timeout: 60_000 }).status === 0),
+  },
+  kubernetes: { commands: ['kube-apiserver', 'kube-controller-manager', 'kubectl'], debian: [] },
+  parallel: { commands: ['parallel'], debian: ['parallel'] },
+  prometheus: { commands: ['prometheus', 'promtool'], debian: ['prometheus'] },
+  slurm: { commands: ['slurmctld', 'slurmd', 'sbatch', 'scancel', 'sinfo', 'squeue'], debian: ['slurm-wlm'] },
+  strace: { commands: ['strace'], debian: ['strace'] },
+  tensorflow: { commands: [], debian: [], find: () => (existsSync(TENSORFLOW) ? TENSORFLOW : undefined) },
+  xgboost: { commands: ['xgboost'], debian: ['xgboost'] },
+};
+
+export function pathOf(name) {
+  const { commands, find = findAll } = OPTIONAL_PROGRAMS[name];
+  return find(commands);
+}
+
+export function missingPrograms() {
+  return Object.keys(OPTIONAL_PROGRAMS).filter((name) => pathOf(name) === undefined);
+}
+
+/** The path of the first command, if all are installed. */
+function findAll(commands) {
+  const paths = commands.map((command) => onPath(command)[0]);
+  return paths.includes(undefined) ? undefined : paths[0];
+}
+
+/** Every executable file of this name in the folders of PATH, in their order. */
+function onPath(command) {
+  const folders = (process.env.PATH ?? '').split(delimiter).filter((folder) => folder !== '');
+  return folders.map((folder) => join(folder, command)).filter(isExecutable);
+}
+
+function isExecutable(path) {
+  try {
+    accessSync(path, constants.X_OK);
+    return statSync(path).isFile();
+  } catch {
+    return false;
+  }
+}

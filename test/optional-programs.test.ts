@@ -1,0 +1,61 @@
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { expect, test } from 'vitest';
+import { OPTIONAL_PROGRAMS, pathOf } from '../scripts/optional-programs.mjs';
+import { emptyFolder } from './empty-folder.js';
+import { execFile } from './processes.js';
+
+/*
+ * Runs set-up/uses-programs.ts with the project's vitest configuration, on a machine with none of the optional programs and on one
+ * with all. Together, the two runs show that a missing program fails no test: one with its tag is skipped, and one without its tag
+ * cannot use it anywhere.
+ */
+
+const ROOT = fileURLToPath(new URL('..', import.meta.url));
+
+const RUN = `
+  import { startVitest } from 'vitest/node';
+  await startVitest('test', [], { include: ['test/set-up/uses-programs.ts'], watch: false, reporters: ['json'], outputFile: process.env.REPORT });
+`;
+
+interface Reported {
+  readonly fullName: string;
+  readonly status: string;
+}
+
+/** @returns the status of each test, by its name */
+async function statusesWith(commands: readonly string[]): Promise<Readonly<Record<string, string>>> {
+  const folder = emptyFolder();
+  const [bin, report] = [join(folder, 'bin'), join(folder, 'report.json')];
+  mkdirSync(bin);
+  for (const command of commands) writeFileSync(join(bin, command), '#!/bin/sh\n', { mode: 0o755 });
+  const env = { ...process.env, PATH: bin + delimiter, ETCDSIM_CHROMIUM: '', REPORT: report };
+  // Tests that fail end it with exit code 1.
+  await execFile(process.execPath, ['--input-type=module', '-e', RUN], { cwd: ROOT, env }).catch(() => {});
+  const tests: readonly Reported[] = JSON.parse(readFileSync(report, 'utf8')).testResults[0].assertionResults;
+  return Object.fromEntries(tests.map(({ fullName, status }) => [fullName, status]));
+}
+
+function expected(whenTagged: string): Readonly<Record<string, string>> {
+  return Object.fromEntries(
+    Object.entries(OPTIONAL_PROGRAMS).flatMap(([name, { commands, isUsedByNpm }]) => {
+      // A library is not looked for on PATH.
+      const isLibrary = commands.length === 0;
+      const status = isLibrary ? (pathOf(name) === undefined ? 'skipped' : 'passed') : whenTagged;
+      const tagged = ['on the test', 'on the suite'].map((place) => [`${name} with the tag ${place}`, status]);
+      if (isLibrary) return tagged;
+      const indirectly = isUsedByNpm ? [] : [[`${name} without the tag, through another process`, 'failed']];
+      return [...tagged, [`${name} without the tag`, 'failed'], ...indirectly];
+    }),
+  );
+}
+
+test('a test with the tag of a missing program is skipped', async () => {
+  expect(await statusesWith([])).toEqual(expected('skipped'));
+});
+
+test('a test can use an installed program only if it has its tag', { tags: 'bash' }, async () => {
+  const all = Object.values(OPTIONAL_PROGRAMS).flatMap(({ commands }) => commands);
+  expect(await statusesWith(all)).toEqual(expected('passed'));
+});

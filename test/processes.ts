@@ -1,0 +1,95 @@
+import * as node from 'node:child_process';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { checkTagFor } from './set-up/program-tags.js';
+
+/*
+ * `node:child_process` for tests. Every process has a deadline, which the option `timeout` changes, and none outlives its test file.
+ */
+
+export type { ChildProcess, ChildProcessByStdio } from 'node:child_process';
+
+/** Enough for a busy machine, and for a server that several tests share. vitest's timeouts end no process. */
+const DEADLINE_MS = 600_000;
+
+const running = new Set<node.ChildProcess>();
+
+type Arguments = [file: string, args?: readonly string[], options?: node.CommonOptions];
+
+/** SIGKILL also ends a process that spins, or that handles SIGTERM. */
+function blocking<Start>(start: Start): Start {
+  return ((...[file, args = [], options = {}]: Arguments) => {
+    checkTagFor(file);
+    const deadline = { timeout: options.timeout || DEADLINE_MS, killSignal: 'SIGKILL' };
+    return (start as (...args: Arguments) => unknown)(file, args, { ...options, ...deadline });
+  }) as Start;
+}
+
+export const spawnSync = blocking(node.spawnSync);
+export const execFileSync = blocking(node.execFileSync);
+
+export const spawn = ((...[file, args = [], { timeout, ...options } = {}]: Arguments) => {
+  checkTagFor(file);
+  return watched(node.spawn(file, args, options), timeout);
+}) as typeof node.spawn;
+
+/** Like Node's `execFile` with `promisify`. */
+export function execFile(
+  file: string,
+  args: readonly string[],
+  { timeout, ...options }: node.ExecFileOptions = {},
+): Promise<{ readonly stdout: string; readonly stderr: string }> {
+  return new Promise((resolve, reject) => {
+    checkTagFor(file);
+    const child = node.execFile(file, args, { ...options, encoding: 'utf8' }, (error, stdout, stderr) =>
+      error === null ? resolve({ stdout, stderr }) : reject(Object.assign(error, { stdout, stderr })),
+    );
+    watched(child, timeout);
+  });
+}
+
+/** Kills what is still running, for example after a test has timed out. Called at the end of each test file. */
+export function killRemaining(): void {
+  for (const child of running) kill(child);
+}
+
+function watched(child: node.ChildProcess, timeoutMs: number | undefined): node.ChildProcess {
+  // It could not be started.
+  if (child.pid === undefined) return child;
+  const deadline = setTimeout(() => kill(child), timeoutMs || DEADLINE_MS).unref();
+  running.add(child);
+  return child.once('exit', () => {
+    clearTimeout(deadline);
+    running.delete(child);
+  });
+}
+
+/** Also kills what the process has started, such as the commands of a shell. */
+function kill(child: node.ChildProcess): void {
+  const descendants = descendantsOf(child.pid!, parents());
+  child.kill('SIGKILL');
+  for (const pid of descendants) {
+    try {
+      process.kill(pid, 'SIGKILL');
+    } catch {
+      // It has ended by itself.
+    }
+  }
+}
+
+function descendantsOf(pid: number, parentOf: ReadonlyMap<number, number>): readonly number[] {
+  return [...parentOf].flatMap(([each, parent]) => (parent === pid ? [each, ...descendantsOf(each, parentOf)] : []));
+}
+
+/** The parent of each process; empty on a system without /proc. */
+function parents(): ReadonlyMap<number, number> {
+  const pids = existsSync('/proc/self/status') ? readdirSync('/proc').filter((name) => /^\d+$/.test(name)) : [];
+  const parentOf = new Map<number, number>();
+  for (const pid of pids) {
+    try {
+      parentOf.set(Number(pid), Number(/^PPid:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))![1]));
+    } catch {
+      // It has ended by itself.
+    }
+  }
+  return parentOf;
+}
