@@ -41,7 +41,7 @@ function splitAtCommas(text: string): readonly string[] {
 export function positiveCount(text: string): number {
   const value = Number(text);
   if (!/^\d+$/.test(text) || value < 1 || value > 1e6) {
-    throw new InvalidArgumentError('Expected a whole number of at least 1.');
+    throw new InvalidArgumentError('Expected a whole number from 1 to 1,000,000.');
   }
   return value;
 }
@@ -57,7 +57,9 @@ export function shard(text: string): Shard {
   const match = /^(\d{1,6})\/(\d{1,6})$/.exec(text);
   const [index, of] = [Number(match?.[1]), Number(match?.[2])];
   if (!match || of === 0 || index > of) {
-    throw new InvalidArgumentError('Expected i/n, as in 2/8, with i from 1 to n, or from 0 to n-1.');
+    throw new InvalidArgumentError(
+      'Expected i/n, as in 2/8, with i from 1 to n, or from 0 to n-1, and n at most 999,999.',
+    );
   }
   return { index: index === 0 ? of : index, of };
 }
