@@ -1,5 +1,6 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
+import { getHeapStatistics } from 'node:v8';
 import { nearest } from '../engine/index.js';
 import type { PlugInDescription, PlugInKind } from '../run/index.js';
 import { readTextBytes } from '../run/text-file.js';
@@ -10,6 +11,11 @@ import { say } from './output.js';
 import { PACKAGE_ROOT } from './package-info.js';
 
 const SHIPPED = join(PACKAGE_ROOT, 'scenarios');
+
+/** Node's heap limit in bytes, which worker threads have too. */
+export function heapLimit(): number {
+  return getHeapStatistics().heap_size_limit;
+}
 
 export function shippedScenarios(): readonly string[] {
   return readdirSync(SHIPPED)
@@ -100,6 +106,7 @@ export async function loadScenario(
       return fileProblem?.(holds, file);
     },
     assertionProblem,
+    heapBytes: heapLimit(),
     ...options,
     set,
     vary,
@@ -108,7 +115,25 @@ export async function loadScenario(
   if (!parsed.ok) throw new InvalidScenario(parsed.errors);
   for (const doubt of [...conflictsBetween(options.set ?? []), ...parsed.doubts])
     say(formatScenarioError(doubt, 'doubt'));
-  return { ...parsed, ...named, where: options.where, choices, namedFiles: files };
+  const sound = { ...parsed, ...named, where: options.where, choices, namedFiles: files };
+  await warnOfLargeCells(source, sound);
+  return sound;
+}
+
+/** Values are usually listed in order, so the largest run of a sweep is its first or its last. */
+async function warnOfLargeCells(source: ScenarioSource, { scenario, set, choices }: SoundScenario): Promise<void> {
+  const { checkMemory, parseScenario } = await import('../scenario/index.js');
+  const { axes, cells } = scenario.sweep;
+  if (axes.length === 0 || checkMemory(scenario, heapLimit()).length > 0) return;
+  for (const end of [-1, 0]) {
+    const cell = axes.map(({ path, values }) => ({ path, value: cells?.at(end)?.[path] ?? values.at(end)! }));
+    const parsed = parseScenario(source.bytes, source.shownAs, { set: [...set, ...cell], choices, sweep: 'ignored' });
+    const [problem] = parsed.ok ? checkMemory(parsed.scenario, heapLimit()) : [];
+    if (problem === undefined) continue;
+    const values = cell.map(({ path, value }) => `${path}=${value}`).join(', ');
+    say(`warning: with ${values}, ${problem.message}\nhint: ${problem.hint}`);
+    return;
+  }
 }
 
 /** Checks what a scenario expects of its runs. */

@@ -2,10 +2,13 @@ import { availableParallelism } from 'node:os';
 import { dirname } from 'node:path';
 import type { SweptScenario } from '../explain/report/sweep-report.js';
 import type { CellResult, SweepOptions, SweepOutput } from '../run/index.js';
+import type { Plan } from '../run/sweep/planned-runs.js';
+import { checkSweepSize, sweepSizeWarning } from '../run/sweep/size.js';
 import type { RepeatableRun } from './assertions.js';
+import { say } from './output.js';
 import { version } from './package-info.js';
 import { startProgress } from './progress.js';
-import type { ScenarioSource, SoundScenario } from './scenario-file.js';
+import { heapLimit, type ScenarioSource, type SoundScenario } from './scenario-file.js';
 
 interface WholeSweepOptions
   extends Pick<SweepOptions, 'completed' | 'shard' | 'until' | 'onCell'>,
@@ -13,6 +16,17 @@ interface WholeSweepOptions
   readonly replications: number;
   /** Worker threads; default: one per core. */
   readonly jobs: number | undefined;
+}
+
+/**
+ * Warns of a sweep whose results will not fit into memory. To be called before anything is written or run.
+ *
+ * @throws InvalidScenario if it has too many runs
+ */
+export function checkSize({ scenario }: SoundScenario, plan: Plan): void {
+  checkSweepSize(scenario.sweep, plan);
+  const warning = sweepSizeWarning(scenario.sweep, plan, heapLimit());
+  if (warning !== undefined) say(`warning: ${warning}`);
 }
 
 /** Runs every cell of a scenario's axes, with progress. @throws an `AbortError` when its signal ends it */

@@ -1,3 +1,4 @@
+export { checkMemory } from './check-memory.js';
 export { type Choice, type Choices, namesOf, SHIPPED_CHOICES } from './choices.js';
 export * from './config.js';
 export { type ErrorPlace, formatScenarioError, InvalidScenario, type ScenarioError } from './error.js';

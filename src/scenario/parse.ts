@@ -1,3 +1,4 @@
+import { checkMemory } from './check-memory.js';
 import { checkData } from './checks.js';
 import type { ResolvedScenario } from './config.js';
 import { readDocument } from './document.js';
@@ -11,6 +12,8 @@ import { readSweep, type SweepOptions, type SweepReading } from './sweep/read-sw
 
 export interface ParseOptions extends SweepOptions {
   readonly set?: readonly Setting[] | undefined;
+  /** The heap limit, for the warning about runs that will not fit; default: Node's usual one. */
+  readonly heapBytes?: number | undefined;
 }
 
 export type Parsed =
@@ -39,13 +42,14 @@ export function parseScenario(input: string | Uint8Array, fileName: string, opti
   const problems = all.slice(0, MOST_PROBLEMS);
   const placed = (problem: Problem) => toError(problem, placeOf(problem, document, settings));
   errors.push(...problems.filter(({ doubt }) => !doubt).map(placed));
-  const doubts = inOrder(problems.filter(({ doubt }) => doubt).map(placed));
   const seed = file?.seed ?? '1';
   const { errors: ofSweep, ...sweep } =
     options.sweep === 'ignored' ? NO_SWEEP : readSweep({ document, data, settings, problems, seed }, options);
   errors.push(...ofSweep);
   if (errors.length > 0 || file === undefined) return { ok: false, errors: inOrder(errors) };
-  return { ok: true, scenario: resolve(file, sweep), document: data, doubts };
+  const scenario = resolve(file, sweep);
+  const doubts = [...problems.filter(({ doubt }) => doubt), ...checkMemory(scenario, options.heapBytes)];
+  return { ok: true, scenario, document: data, doubts: inOrder(doubts.map(placed)) };
 }
 
 const NO_SWEEP: SweepReading = { axes: [], errors: [] };

@@ -2,6 +2,7 @@ import { cellsOf, type SweepConfig } from '../../scenario/index.js';
 import type { CellResult, CellTask } from './cell.js';
 import type { Precision } from './precision.js';
 import { replicationsWanted } from './replicate-until.js';
+import { checkSweepSize } from './size.js';
 
 /** One replication of one cell. */
 export type PlannedRun = Pick<CellTask, 'index' | 'cell' | 'replication'>;
@@ -22,20 +23,25 @@ export interface Plan {
  * where there are none, the sweep is complete.
  *
  * @param results by index
+ * @throws InvalidScenario if there are too many
  */
 export function plannedRuns(
   sweep: Pick<SweepConfig, 'axes' | 'cells'>,
-  { replications: most, until, shard }: Plan,
+  plan: Plan,
   results: ReadonlyMap<number, CellResult> = new Map(),
 ): PlannedRun[] {
-  const isOwn = (place: number): boolean => shard === undefined || place % shard.of === shard.index - 1;
+  checkSweepSize(sweep, plan);
+  const { replications: most, until, shard: { index: own, of } = { index: 1, of: 1 } } = plan;
   return cellsOf(sweep).flatMap((cell, i) => {
-    // Only all replications of a cell together tell when they are enough, so no other part may have some of them.
-    if (until !== undefined && !isOwn(i)) return [];
     const first = i * most;
-    const count = until === undefined ? most : replicationsOf(first, until, most, results);
-    const runs = Array.from({ length: count }, (_, replication) => ({ index: first + replication, cell, replication }));
-    return until === undefined ? runs.filter(({ index }) => isOwn(index)) : runs;
+    const run = (replication: number): PlannedRun => ({ index: first + replication, cell, replication });
+    if (until === undefined) {
+      const skipped = (own - 1 - (first % of) + of) % of;
+      return Array.from({ length: Math.ceil((most - skipped) / of) }, (_, n) => run(skipped + n * of));
+    }
+    // Only all replications of a cell together tell when they are enough, so no other part may have some of them.
+    if (i % of !== own - 1) return [];
+    return Array.from({ length: replicationsOf(first, until, most, results) }, (_, n) => run(n));
   });
 }
 

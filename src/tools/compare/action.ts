@@ -16,7 +16,7 @@ import { embeddedPlugIns, filesFor } from '../../cli/report-file.js';
 import { Destination } from '../../cli/results.js';
 import { checkAgainstAxes, loadScenario, readScenario, type SoundScenario } from '../../cli/scenario-file.js';
 import { interruption, type Session } from '../../cli/session.js';
-import { repeatableRuns, sweepManifest, sweptScenario, wholeSweep } from '../../cli/whole-sweep.js';
+import { checkSize, repeatableRuns, sweepManifest, sweptScenario, wholeSweep } from '../../cli/whole-sweep.js';
 import { type SweptScenario, sweepAnswer, sweepPaperFigure, sweepReport } from '../../explain/report/sweep-report.js';
 import { axisLabel } from '../../report/cells.js';
 import { type ComparedWith, differenceCsv, differenceText } from '../../report/difference-text.js';
@@ -66,6 +66,7 @@ export default async function compare(
     const source = readScenario(name);
     const sound = await loadScenario(source, { set, vary, where, own: ownFilesOf(options) });
     await checkAgainstAxes(set, sound);
+    checkSize(sound, { replications: options.replications ?? sound.scenario.sweep.replications });
     checkMetricNames(options.metrics, sound.plugIns.length > 0);
     const assertions = await assertionsOf(sound, options);
     compared.push({ name, sound, baseline: baselineOf(sound.scenario, axis, options.baseline), assertions });

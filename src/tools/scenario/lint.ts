@@ -1,7 +1,7 @@
 import { newCommand } from '../../cli/command.js';
 import { EXIT, explain } from '../../cli/failure.js';
 import { say } from '../../cli/output.js';
-import { loadScenario, readScenario } from '../../cli/scenario-file.js';
+import { heapLimit, loadScenario, readScenario } from '../../cli/scenario-file.js';
 import type { Session } from '../../cli/session.js';
 
 /** `etcdsim lint FILE...`: reports all mistakes in scenario files without running them. */
@@ -20,8 +20,11 @@ export const lintCommand = (session: Session) =>
       for (const file of files) {
         try {
           const source = readScenario(file);
-          const { plugIns } = await loadScenario(source, { own: { runPlugIns } });
-          say(`${source.shownAs}: fine`);
+          const { plugIns, scenario, doubts } = await loadScenario(source, { own: { runPlugIns } });
+          const { sweepSizeWarning } = await import('../../run/sweep/size.js');
+          const warning = sweepSizeWarning(scenario.sweep, scenario.sweep, heapLimit());
+          if (warning !== undefined) say(`warning: ${source.shownAs}: ${warning}`);
+          say(`${source.shownAs}: ${doubts.length > 0 || warning !== undefined ? 'valid, with warnings' : 'fine'}`);
           if (plugIns.length > 0 && !runPlugIns) {
             say(
               `The names and options of its plug-ins were not checked: --run-plug-ins does that, and runs their code.`,

@@ -8,7 +8,7 @@ import { ReportFile } from '../../cli/report-file.js';
 import { OutFolder } from '../../cli/results.js';
 import { checkAgainstAxes, loadScenario, readScenario } from '../../cli/scenario-file.js';
 import type { Session } from '../../cli/session.js';
-import { repeatableRuns, sweepManifest, wholeSweep } from '../../cli/whole-sweep.js';
+import { checkSize, repeatableRuns, sweepManifest, wholeSweep } from '../../cli/whole-sweep.js';
 import { commandCache } from '../../run/cache/cache.js';
 import { MOST_REPLICATIONS } from '../../run/sweep/replicate-until.js';
 import type { sweepCommand } from './command.js';
@@ -37,6 +37,7 @@ export default async function sweep(
   checkMetricNames(precise, sound.plugIns.length > 0, '--until');
   const standard = until === undefined ? sound.scenario.sweep.replications : MOST_REPLICATIONS;
   const replications = options.replications ?? standard;
+  checkSize(sound, { replications, until, shard: options.shard });
   const copy = await copyOf(source, sound);
   const identity: SweepIdentity = {
     ...sweepManifest(sound, replications),

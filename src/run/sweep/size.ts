@@ -1,0 +1,44 @@
+import { InvalidScenario, type SweepConfig } from '../../scenario/index.js';
+import { countText, roughSize } from '../../words/number.js';
+import type { Plan } from './planned-runs.js';
+import { FIRST_REPLICATIONS } from './replicate-until.js';
+
+/** The most runs of a sweep, or of one of its shards. Their results alone need over 30 GB of memory. */
+export const MOST_RUNS = 10_000_000;
+
+/** Heap that the result of one run takes, measured with Node 20 and a run of two puts. */
+const RESULT_BYTES = 3300;
+
+const HINT = 'use fewer replications or larger steps, or draw samples (sweep.samples)';
+
+type Cells = Pick<SweepConfig, 'axes' | 'cells'>;
+
+/** The runs that this process makes at least, and the same in words. */
+function sizeOf({ axes, cells }: Cells, { replications, until, shard }: Plan): { runs: number; text: string } {
+  const count = cells?.length ?? axes.reduce((product, { values }) => product * values.length, 1);
+  const each = until === undefined ? replications : Math.min(replications, FIRST_REPLICATIONS);
+  const of = shard?.of ?? 1;
+  const runs = Math.ceil((count * each) / of);
+  const product = `${countText(count)} ${count === 1 ? 'cell' : 'cells'} x ${countText(each)} replications`;
+  return { runs, text: of === 1 ? product : `${product} / ${countText(of)} shards` };
+}
+
+/** @throws InvalidScenario if a sweep, or its shard, has too many runs */
+export function checkSweepSize(sweep: Cells, plan: Plan): void {
+  const { runs, text } = sizeOf(sweep, plan);
+  if (runs <= MOST_RUNS) return;
+  const message = `expected at most ${countText(MOST_RUNS)} runs, found ${countText(runs)}\n  (${text})`;
+  throw new InvalidScenario([{ place: { kind: 'flag', flag: 'sweep' }, path: '', message, hint: HINT }]);
+}
+
+/** @returns a warning if the results of a sweep, or of its shard, will probably not fit into the heap */
+export function sweepSizeWarning(sweep: Cells, plan: Plan, heapBytes: number): string | undefined {
+  const { runs, text } = sizeOf(sweep, plan);
+  if (runs > MOST_RUNS) return `the sweep has more than ${countText(MOST_RUNS)} runs (${text})\nhint: ${HINT}`;
+  if (runs * RESULT_BYTES <= heapBytes) return undefined;
+  return [
+    `the sweep will probably run out of memory (${text}):`,
+    `  its results need about ${roughSize(runs * RESULT_BYTES)}, and the heap limit is ${roughSize(heapBytes)}`,
+    `hint: ${HINT}`,
+  ].join('\n');
+}

@@ -1,0 +1,180 @@
+import { type OptionValues, optionValues } from '../engine/index.js';
+import { workloads } from '../model/workload/index.js';
+import { OPTIONS as KUBERNETES } from '../model/workload/kubernetes/options.js';
+import { OPERATIONS } from '../model/workload/mixed/operations.js';
+import type { ResolvedScenario } from './config.js';
+import type { Path } from './path.js';
+
+/** One stream of a workload's requests, as far as memory depends on it. Absent numbers are 0, and absent limits infinite. */
+export interface Demand {
+  /** The map with its options. */
+  readonly path: Path;
+  /** The option that matters most. */
+  readonly option: string;
+  readonly ratePerSec: number;
+  /** What a request takes while it waits for a cluster that is too slow. Callers that wait for each response leave none waiting. */
+  readonly waitingBytes?: number;
+  /** Whether it is a call of the Kubernetes API. */
+  readonly isApiCall?: boolean;
+  readonly count?: number | undefined;
+  readonly atSec?: number;
+  readonly forSec?: number | undefined;
+  /** Revisions that a request adds, on average. */
+  readonly writes?: number;
+  readonly valueBytes?: number;
+  /** How many different keys it writes, at most. */
+  readonly keys?: number;
+  /** What each request leaves behind, such as a watch, and for how long. */
+  readonly left?: { readonly bytes: number; readonly forSec: number | undefined } | undefined;
+  /** What exists from the start. */
+  readonly initialBytes?: number;
+}
+
+/**
+ * Bytes of heap. Each is the growth of the heap after a garbage collection, with Node 20, in a run that does little else; the number of
+ * members makes no difference. test/scenario/memory.test.ts repeats the two that matter most.
+ */
+export const HEAP_BYTES = {
+  waitingRequest: 1200,
+  /** Its deadline has passed, but it still stands in a CPU's queue. */
+  expiredRequest: 500,
+  /** It waits for one of a stream's callers. */
+  waitingArrival: 45,
+  waitingApiCall: 1100,
+  revision: 195,
+  key: 400,
+  initialKey: 310,
+  watch: 850,
+  lease: 3000,
+  pod: 3800,
+  initialPod: 2200,
+  job: 5000,
+  benchmarkLatency: 8,
+} as const;
+
+/** The least time that a caller waits for a response, s. */
+const FASTEST_SEC = 0.0003;
+
+/** The options that the synthetic workloads and the streams of `mixed` have. */
+interface LoadOptions {
+  readonly operation?: string;
+  readonly operations?: Readonly<Record<string, number>>;
+  readonly options?: Readonly<Record<string, unknown>>;
+  readonly streams?: Readonly<Record<string, LoadOptions>>;
+  readonly load?: number;
+  readonly ratePerSec?: number;
+  readonly callers?: number;
+  readonly clients?: number;
+  readonly thinkTimeUs?: number;
+  readonly timeoutUs?: number;
+  readonly count?: number;
+  readonly atUs?: number;
+  readonly forUs?: number;
+  readonly lifetimeUs?: number;
+  readonly valueSizeBytes?: number;
+  readonly keySpace?: number;
+  readonly keys?: number;
+  readonly compactionIntervalUs?: number;
+}
+
+/** The flags of etcd's `benchmark`. */
+interface BenchmarkOptions {
+  readonly total: number;
+  readonly clients: number;
+  readonly rate?: number;
+  readonly putRate?: number;
+  readonly valSize?: number;
+  readonly keySpaceSize?: number;
+  readonly txnOps?: number;
+  readonly rwRatio?: number;
+  readonly compactIntervalUs?: number;
+}
+
+export interface WorkloadDemand {
+  readonly streams: readonly Demand[];
+  /** Time between the workload's own compactions; undefined if it makes none. */
+  readonly compactionSec: number | undefined;
+}
+
+/** What a scenario's workload asks for. Nothing is known of plug-ins and recordings. */
+export function demandOf({ workload, client }: ResolvedScenario): WorkloadDemand {
+  const declared = workloads.find(({ kind }) => kind === workload.kind)?.options;
+  const values = (declared ? optionValues(declared, workload.options) : {}) as LoadOptions & Partial<BenchmarkOptions>;
+  const compactionSec = seconds(values.compactionIntervalUs || values.compactIntervalUs || undefined);
+  const load = (path: Path, options: LoadOptions): Demand =>
+    loadDemand(path, { ...options, timeoutUs: options.timeoutUs || client.requestTimeoutUs }, values.load ?? 1);
+  const streams = (): readonly Demand[] => {
+    if (workload.kind === 'kubernetes') return kubernetesDemand(optionValues(KUBERNETES, workload.options));
+    if (values.total !== undefined) return [benchmarkDemand(values as BenchmarkOptions)];
+    if (values.operations !== undefined) return [load(['workload'], values)];
+    return Object.entries(values.streams ?? {}).map(([name, stream]) => {
+      const operation = OPERATIONS.find((each) => each.name === stream.operation)!;
+      const own = { ...stream, ...(optionValues(operation.options, stream.options ?? {}) as LoadOptions) };
+      const initialBytes = operation.existing ? (own.keys ?? 0) * HEAP_BYTES.initialKey : 0;
+      return { ...load(['workload', 'streams', name], own), initialBytes };
+    });
+  };
+  return { streams: streams(), compactionSec };
+}
+
+const WRITES: readonly string[] = ['put', 'txn', 'create', 'update'];
+
+function loadDemand(path: Path, options: LoadOptions, factor: number): Demand {
+  const { operation = '', operations = { [operation]: 1 }, ratePerSec, callers, timeoutUs, lifetimeUs } = options;
+  const weightOf = (names: readonly string[]): number => names.reduce((sum, name) => sum + (operations[name] ?? 0), 0);
+  const closedPerSec = (callers ?? options.clients ?? 1) / (FASTEST_SEC + (options.thinkTimeUs ?? 0) / 1e6);
+  const waiting = timeoutUs ? HEAP_BYTES.expiredRequest : HEAP_BYTES.waitingRequest;
+  const lasting = operation === 'watch' || operation === 'lease' ? HEAP_BYTES[operation] : undefined;
+  const isOpen = ratePerSec !== undefined;
+  return {
+    path,
+    option: isOpen ? 'rate' : 'count',
+    // Without a rate, each caller has one watch or lease at a time.
+    ratePerSec: isOpen ? ratePerSec * factor : lasting ? 0 : closedPerSec,
+    waitingBytes: !isOpen ? 0 : callers === undefined ? waiting : HEAP_BYTES.waitingArrival,
+    count: options.count || undefined,
+    atSec: seconds(options.atUs) ?? 0,
+    forSec: seconds(options.forUs),
+    writes: weightOf(WRITES) / weightOf(Object.keys(operations)),
+    valueBytes: options.valueSizeBytes ?? 0,
+    keys: options.keySpace ?? options.keys ?? (lifetimeUs ? 0 : Number.POSITIVE_INFINITY),
+    left: lasting && callers === undefined ? { bytes: lasting, forSec: seconds(lifetimeUs) } : undefined,
+  };
+}
+
+function benchmarkDemand(flags: BenchmarkOptions): Demand {
+  const { total, clients, rate, putRate, valSize, keySpaceSize = 1, txnOps = 1, rwRatio = 0 } = flags;
+  return {
+    path: ['workload'],
+    option: 'total',
+    ratePerSec: Math.min(rate || putRate || Number.POSITIVE_INFINITY, clients / FASTEST_SEC),
+    count: total,
+    writes: valSize === undefined ? 0 : txnOps / (1 + rwRatio),
+    valueBytes: valSize ?? 0,
+    keys: keySpaceSize,
+    left: { bytes: HEAP_BYTES.benchmarkLatency, forSec: undefined },
+  };
+}
+
+function kubernetesDemand(options: OptionValues<typeof KUBERNETES>): readonly Demand[] {
+  const { podLifetimeUs, jobDurationUs, deployments, replicas } = options;
+  const calls = (option: string, ratePerSec = 0): Demand => ({
+    path: ['workload'],
+    option,
+    ratePerSec,
+    isApiCall: true,
+    waitingBytes: HEAP_BYTES.waitingApiCall,
+  });
+  const jobSec = (podLifetimeUs + jobDurationUs) / 1e6;
+  return [
+    { ...calls('pods', options.podsPerSec), left: { bytes: HEAP_BYTES.pod, forSec: podLifetimeUs / 1e6 } },
+    { ...calls('jobs', options.jobsPerSec), left: { bytes: HEAP_BYTES.job, forSec: jobSec } },
+    calls('pod-lists', options.podListsPerSec),
+    calls('custom-resource-updates', options.customResourceUpdatesPerSec),
+    { ...calls('deployments'), initialBytes: deployments * replicas * HEAP_BYTES.initialPod },
+  ];
+}
+
+function seconds(us: number | undefined): number | undefined {
+  return us === undefined ? undefined : us / 1e6;
+}

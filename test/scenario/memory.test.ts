@@ -1,0 +1,87 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { describe, expect, it } from 'vitest';
+import { Observations } from '../../src/model/observations.js';
+import { runScenario } from '../../src/run/run.js';
+import { memoryUses } from '../../src/scenario/check-memory.js';
+import { parseScenario } from '../../src/scenario/index.js';
+import { resolved } from '../run/scenarios.js';
+
+const text = (workload: string, rest = 'stop: { after: 1h }'): string => `name: a\nworkload: { ${workload} }\n${rest}`;
+const stream = (options: string): string => `kind: mixed, streams: { a: { ${options} } }`;
+const PUTS = 'kind: open-loop, operations: put';
+const ROOMY = 'stop: { after: 24h }\ncluster: { raft: { quota-backend-bytes: 64GiB } }';
+
+function warnings(scenario: string | Uint8Array, heapBytes?: number): readonly string[] {
+  const parsed = parseScenario(scenario, 'a.yaml', { heapBytes, sweep: 'ignored' });
+  if (!parsed.ok) throw new Error(JSON.stringify(parsed.errors));
+  return parsed.doubts.filter(({ message }) => message.includes('memory')).map(({ path }) => path);
+}
+
+describe('the warning about memory', () => {
+  it.each([
+    ['workload.rate', text(`${PUTS}, rate: 1000000/s, count: 100000000`)],
+    ['workload.rate', text('kind: open-loop, operations: lget, rate: 200000/s, timeout: 1s')],
+    ['workload.rate', text(`${PUTS}, rate: 5000/s`, ROOMY)],
+    ['workload.count', text('kind: closed-loop, operations: put, clients: 50, count: 1000000000', ROOMY)],
+    ['workload.count', text('kind: sequential, operations: put', ROOMY)],
+    ['workload.total', text('kind: benchmark-put, clients: 100, total: 1000000000', ROOMY)],
+    ['workload.streams.a.rate', text(`load: 1000, ${stream('operation: get, rate: 500/s')}`)],
+    ['workload.streams.a.rate', text(stream('operation: watch, rate: 5000/s'))],
+    ['workload.streams.a.rate', text(stream('operation: lease, rate: 1000/s'))],
+    ['workload.pods', text('kind: kubernetes, pods: 100000/s', 'stop: { after: 1s }')],
+    ['workload.jobs', text('kind: kubernetes, jobs: 1000/s, job-duration: 1h')],
+    ['workload.pod-lists', text('kind: kubernetes, pod-lists: 50000/s')],
+    ['workload.deployments', text('kind: kubernetes, deployments: 10000, replicas: 5000')],
+  ])('points at %s of %j', (path, scenario) => {
+    expect(warnings(scenario)).toEqual([path]);
+  });
+
+  it.each([
+    ['its count ends the run', text(`${PUTS}, rate: 1000000/s, count: 100000`)],
+    ['it is short', text(`${PUTS}, rate: 1000000/s`, 'stop: { after: 1s }')],
+    ['the quota refuses writes', text(`${PUTS}, rate: 5000/s`, 'stop: { after: 24h }')],
+    ['the workload compacts', text(`${PUTS}, rate: 5000/s, compaction-interval: 5m`, ROOMY)],
+    ['etcd compacts', text(`${PUTS}, rate: 5000/s`, ROOMY.replace('GiB', 'GiB, auto-compaction-retention: 10m'))],
+    ['reads leave nothing', text('kind: open-loop, operations: lget, rate: 5000/s', ROOMY)],
+    ['the stream is short', text(stream('operation: put, rate: 1000000/s, for: 1s'))],
+    ['watches end', text(stream('operation: watch, rate: 5000/s, lifetime: 1s'))],
+    [
+      'another stream ends the run',
+      text(stream('operation: put, rate: 100000/s }, b: { operation: get, rate: 100/s, count: 100')),
+    ],
+  ])('is not given if %s', (_, scenario) => {
+    expect(warnings(scenario)).toEqual([]);
+  });
+
+  it('depends on the heap limit, and no scenario that ships gets it with 1 GB', () => {
+    expect(warnings(text(`${PUTS}, rate: 1000000/s`, 'stop: { after: 1s }'), 1e9)).toEqual(['workload.rate']);
+    const folder = new URL('../../scenarios/', import.meta.url);
+    const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.yaml'));
+    expect(files.filter((file) => warnings(readFileSync(new URL(file, folder)), 1e9).length > 0)).toEqual([]);
+  });
+});
+
+it.each([
+  ['waiting requests', text(`${PUTS}, rate: 1000000/s`, 'stop: { after: 100ms }')],
+  ['revisions', text(`${PUTS}, rate: 10000/s`, 'stop: { after: 8s }\ncluster: { members: 1 }')],
+])('the estimate for %s is within a factor of 3 of the heap that a run takes', { tags: 'long' }, (_, written) => {
+  setFlagsFromString('--expose-gc');
+  const gc = runInNewContext('gc') as () => void;
+  const used = (): number => {
+    gc();
+    return process.memoryUsage().heapUsed;
+  };
+  const scenario = resolved(written);
+  const observations = new Observations();
+  let [samples, after] = [0, 0];
+  observations.subscribe('usage', ({ member, intervalUs }) => {
+    if (member === 'm1' && ++samples * intervalUs === scenario.stop.afterUs) after = used();
+  });
+  const before = used();
+  runScenario(scenario, { replication: 0, document: {}, version: '', observations });
+  const ratio = (after - before) / memoryUses(scenario).reduce((sum, { bytes }) => sum + bytes, 0);
+  expect(ratio).toBeGreaterThan(1 / 3);
+  expect(ratio).toBeLessThan(3);
+});
