@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 import vue from '@vitejs/plugin-vue';
 import { defineConfig, normalizePath, type Plugin } from 'vite';
 import { viteSingleFile } from 'vite-plugin-singlefile';
+import { licencesInHtml } from './scripts/bundling/licences.js';
 import { accuracyOf } from './src/page/accuracy/accuracy.js';
 import type { SuiteResult } from './src/run/result.js';
 import { suites } from './src/tools/reproduce/index.js';
@@ -38,11 +39,13 @@ function accuracy() {
   return accuracyOf(experiments, readFileSync(`${ROOT}docs/accuracy.md`, 'utf8'));
 }
 
+const licences = licencesInHtml();
+
 /** Builds the whole page into one HTML file, which needs no server and no network. */
 export default defineConfig({
   root: `${ROOT}src/page`,
-  plugins: [modelsFromThePage, vue(), viteSingleFile()],
-  worker: { format: 'iife', plugins: () => [modelsFromThePage] },
+  plugins: [modelsFromThePage, licences.page, vue(), viteSingleFile()],
+  worker: { format: 'iife', plugins: () => [modelsFromThePage, licences.worker] },
   define: {
     __VERSION__: JSON.stringify(version),
     __BUILD__: JSON.stringify(commit === '' ? version : `${version} (${commit})`),

@@ -1,6 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { defineConfig, normalizePath, type Plugin } from 'vite';
+import { licenceFile } from './scripts/bundling/licences.js';
 import { moduleUrls } from './scripts/bundling/module-urls.js';
 
 /** With forward slashes on every system, as in the bundler's module ids. */
@@ -23,7 +24,7 @@ const earlierPlace: Plugin = {
  * It consists of CommonJS files, so that `require` and `import` get the same library.
  */
 export default defineConfig({
-  plugins: [moduleUrls(SRC), earlierPlace],
+  plugins: [moduleUrls(SRC), licenceFile, earlierPlace],
   define: { IS_BUNDLED: 'true' },
   // Piscina starts threads from files of its own.
   ssr: { noExternal: true, external: ['piscina'] },
@@ -35,7 +36,6 @@ export default defineConfig({
     minify: false,
     sourcemap: true,
     reportCompressedSize: false,
-    license: { fileName: 'licenses.md' },
     rolldownOptions: {
       input: { program: `${SRC}/program.ts`, library: `${SRC}/index.ts` },
       checks: { bundlerTimings: false, ineffectiveDynamicImport: false, ineffectiveChunkOptimization: false },

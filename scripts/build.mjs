@@ -12,7 +12,9 @@ process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 
 /** What the build reads. */
 const SOURCES = [
+  'LICENSE',
   'docs/accuracy.md',
+  'licenses',
   'models',
   'package-lock.json',
   'package.json',

@@ -224,6 +224,7 @@ describe('the package as it is published', () => {
       'dist',
       'docs',
       'examples',
+      'licenses',
       'models',
       'package.json',
       'scenarios',

@@ -80,6 +80,7 @@ watchEffect(() => {
     </template>
     <footer>
       <span>{{ run && piece.drag && !dragMistake ? 'Drag the blue number.' : '' }}</span>
+      <button type="button" class="licences" popovertarget="licences">Licences</button>
       <a :href="whole" target="_blank" rel="noopener" @focus="updateWhole" @pointerenter="updateWhole">Open in etcdsim</a>
     </footer>
   </article>
@@ -138,11 +139,14 @@ strong {
 }
 footer {
   display: flex;
-  justify-content: space-between;
+  gap: 0 1.2em;
   margin-top: auto;
   font-size: 0.85em;
   line-height: 24px;
   color: var(--soft);
+}
+footer span {
+  flex: 1;
 }
 a {
   color: var(--control);
