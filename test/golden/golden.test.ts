@@ -63,6 +63,11 @@ it('the expected verdicts are of scenarios that ship', () => {
   expect(names).toEqual(expect.arrayContaining([...EXPECTED_VERDICTS.keys()]));
 });
 
+it('the check of the build for other systems passes on this one', () => {
+  const printed = execFileSync(process.execPath, [`${ROOT}scripts/check-build.mjs`], { encoding: 'utf8' });
+  expect(printed).toContain('gives the bytes');
+});
+
 describe('two processes', () => {
   it('print the same bytes', () => {
     const print = () =>

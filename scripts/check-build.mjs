@@ -1,0 +1,23 @@
+// node scripts/check-build.mjs: a short check of the build on a system where the tests do not run, such as Windows.
+
+import { strictEqual } from 'node:assert';
+import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+
+const MAIN = fileURLToPath(new URL('../dist/main.js', import.meta.url));
+const GOLDEN = new URL('../test/golden/hello.json', import.meta.url);
+const PLUG_IN = fileURLToPath(new URL('../examples/applied-order-invariant.js', import.meta.url));
+
+/** The result of `run hello`, written as its golden file is: without the manifest. */
+function hello(...options) {
+  const args = [MAIN, 'run', 'hello', '--no-cache', '--format', 'json', ...options];
+  const { manifest: _, ...result } = JSON.parse(execFileSync(process.execPath, args, { timeout: 120_000 }));
+  return `${JSON.stringify(result, null, 1)}\n`;
+}
+
+const golden = readFileSync(GOLDEN, 'utf8');
+strictEqual(hello(), golden);
+// With a plug-in, the run needs the bundle of a worker thread.
+strictEqual(hello('--invariant', PLUG_IN), golden);
+console.log('run hello gives the bytes of test/golden/hello.json');
