@@ -143,8 +143,11 @@ const isQuick = process.argv[2] === '--quick';
 const filters = isQuick ? quickTests() : process.argv.slice(2);
 const isWhole = isQuick || filters.length === 0;
 
-/** V8 flags that speed up vue-tsc, which ends before most optimising has paid off. */
-const SHORT_LIVED = ['--min-semi-space-size=128', '--max-semi-space-size=128', '--no-turbo-inlining'];
+/** V8 flags that speed up vue-tsc, which ends before most optimising has paid off. Later versions of V8 may not know them. */
+const SHORT_LIVED =
+  Number.parseInt(process.versions.v8, 10) <= 14
+    ? ['--min-semi-space-size=128', '--max-semi-space-size=128', '--no-turbo-inlining']
+    : [];
 // Only for Node 20, as in src/cli/v8-flags.ts.
 if (process.versions.v8.startsWith('11.')) SHORT_LIVED.push('--interrupt-budget=300000');
 
