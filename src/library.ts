@@ -82,7 +82,7 @@ export interface RunOptions {
   readonly history?: boolean;
   /** Receives what happens during the run. Subscribe first; each run needs an object of its own. */
   readonly observations?: Observations;
-  /** `false` computes the run even if it is known, and does not keep it. So do `history`, `observations` and plug-ins. */
+  /** `false` computes the run even if it is cached, and does not cache it. So do `history`, `observations` and plug-ins. */
   readonly cache?: boolean;
 }
 
@@ -141,7 +141,7 @@ export interface SweepOptions {
   readonly plugInFiles?: readonly string[];
   /** Ends the sweep early, with an `AbortError`. */
   readonly signal?: AbortSignal;
-  /** `false` computes all runs, even those that are known, and keeps none. */
+  /** `false` computes all runs, even cached ones, and caches none. */
   readonly cache?: boolean;
 }
 

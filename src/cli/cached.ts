@@ -6,7 +6,7 @@ import { say } from './output.js';
 export function cached<Of extends CommandUnknownOpts>(command: Of): Of {
   const load = () => import('../run/cache/cache.js');
   command
-    .option('--no-cache', 'computes every run anew, and keeps none; default: runs that are known are not repeated')
+    .option('--no-cache', 'recomputes every run, and caches none; default: cached runs are not repeated')
     .hook('preAction', async () => {
       const { openCache, setCommandCache } = await load();
       setCommandCache(command.getOptionValue('cache') ? openCache() : undefined);
@@ -16,17 +16,17 @@ export function cached<Of extends CommandUnknownOpts>(command: Of): Of {
       const cache = commandCache();
       setCommandCache(undefined);
       if (cache === undefined) return;
-      const { runs, known, unsaved } = countsOf(cache);
-      if (known > 0) say(knownText(known, runs));
+      const { runs, cached: hits, unsaved } = countsOf(cache);
+      if (hits > 0) say(hitsText(hits, runs));
       if (unsaved > 0) {
         const hint = 'ETCDSIM_CACHE names another folder, or "off"';
-        say(`warning: ${counted(unsaved, 'run')} could not be kept in ${cache.folder}; ${hint}`);
+        say(`warning: ${counted(unsaved, 'run')} could not be cached in ${cache.folder}; ${hint}`);
       }
     });
   return command;
 }
 
-function knownText(known: number, runs: number): string {
-  if (runs === 1) return 'the run was known';
-  return `${countText(known)} of ${countText(runs)} runs ${known === 1 ? 'was' : 'were'} known`;
+function hitsText(hits: number, runs: number): string {
+  if (runs === 1) return 'the run was cached';
+  return `${countText(hits)} of ${countText(runs)} runs ${hits === 1 ? 'was' : 'were'} cached`;
 }

@@ -1,10 +1,11 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { parseScenario, runScenario, runSweep } from '../../src/library.js';
 import { openCache } from '../../src/run/cache/cache.js';
 import { usageOf } from '../../src/run/cache/store.js';
+import { spawnSync } from '../processes.js';
 import { emptyFolder, invoke, invokeBuilt, type Outcome, resultsIn, start } from './invoke.js';
 
 let folder: string;
@@ -22,54 +23,54 @@ const usage = () => usageOf(openCache()!);
 async function sameBytes(...args: string[]): Promise<string | undefined> {
   const [cached, computed] = [await invoke(...args), await invoke(...args, '--no-cache')];
   expect([cached.exitCode, cached.stdout]).toEqual([0, computed.stdout]);
-  expect(computed.stderr).not.toContain('known');
-  return /^.* known$/m.exec(cached.stderr)?.[0];
+  expect(computed.stderr).not.toContain('cached');
+  return /^.* cached$/m.exec(cached.stderr)?.[0];
 }
 
 describe('commands', () => {
   test.each([
-    [['run', ...SHORT, '--format', 'json'], 'the run was known'],
-    [['run', ...SHORT, '--openmetrics', '-', '--start-time', '2026-01-01T00:00:00Z'], 'the run was known'],
-    [['sweep', ...SHORT, '--replications', '3', '--format', 'json'], '3 of 3 runs were known'],
+    [['run', ...SHORT, '--format', 'json'], 'the run was cached'],
+    [['run', ...SHORT, '--openmetrics', '-', '--start-time', '2026-01-01T00:00:00Z'], 'the run was cached'],
+    [['sweep', ...SHORT, '--replications', '3', '--format', 'json'], '3 of 3 runs were cached'],
     [
       ['compare', ...SHORT, '--vary', 'client.balancer=round-robin,random', '--replications', '2'],
-      '4 of 4 runs were known',
+      '4 of 4 runs were cached',
     ],
     [
       ['drill', 'hello', '--failures', 'leader-dies', '--replications', '1', '--format', 'json'],
-      '2 of 2 runs were known',
+      '2 of 2 runs were cached',
     ],
     [
       ['reproduce', 'paused', '--replications', '1', '--format', 'json'],
       expect.stringMatching(/^(\d+) of \1 runs|the run/),
     ],
-  ])('print the same with runs that are known: %j', { tags: 'long' }, async (args, line) => {
+  ])('print the same with runs that are cached: %j', { tags: 'long' }, async (args, line) => {
     const first = await invokeBuilt(args);
     const second = await start(args).ended;
     expect(second.stdout).toBe(first.stdout);
-    expect(/^.* known$/m.exec(second.stderr)?.[0]).toEqual(line);
+    expect(/^.* cached$/m.exec(second.stderr)?.[0]).toEqual(line);
   });
 
   test.each(['advise', 'import', 'forecast value'])('%s uses it too', async (command) => {
     expect((await invoke(...command.split(' '), '--help')).stdout).toContain('--no-cache');
   });
 
-  test('a run that is known under another name has its own manifest, and all its files', async () => {
+  test('a run that is cached under another name has its own manifest, and all its files', async () => {
     await invoke('run', ...SHORT, '--out', join(folder, 'first'), '--requests');
     const renamed = ['run', ...SHORT, '--set', 'name=other', '--requests', '--out'];
-    expect((await invoke(...renamed, join(folder, 'known'))).stderr).toContain('the run was known');
+    expect((await invoke(...renamed, join(folder, 'cached'))).stderr).toContain('the run was cached');
     await invoke(...renamed, join(folder, 'computed'), '--no-cache');
-    expect(resultsIn(join(folder, 'known'))).toEqual(resultsIn(join(folder, 'computed')));
+    expect(resultsIn(join(folder, 'cached'))).toEqual(resultsIn(join(folder, 'computed')));
   });
 
   test('a sweep computes only what is new', async () => {
     const sweep = (delays: string, ...more: string[]) =>
       sameBytes('sweep', ...SHORT, '--vary', `${DELAY}=${delays}`, '--format', 'json', ...more);
     expect(await sweep('1ms,2ms', '--replications', '2')).toBeUndefined();
-    expect(await sweep('1ms,2ms', '--replications', '3')).toBe('4 of 6 runs were known');
-    expect(await sweep('3ms,0.002s,1ms', '--replications', '3')).toBe('6 of 9 runs were known');
-    expect(await sweep('1ms', '--until', 'wait: 50%')).toBe('3 of 15 runs were known');
-    expect(await sweep('1ms', '--until', 'wait: 0.001%', '--replications', '17')).toBe('15 of 17 runs were known');
+    expect(await sweep('1ms,2ms', '--replications', '3')).toBe('4 of 6 runs were cached');
+    expect(await sweep('3ms,0.002s,1ms', '--replications', '3')).toBe('6 of 9 runs were cached');
+    expect(await sweep('1ms', '--until', 'wait: 50%')).toBe('3 of 15 runs were cached');
+    expect(await sweep('1ms', '--until', 'wait: 0.001%', '--replications', '17')).toBe('15 of 17 runs were cached');
   });
 
   test('damaged entries are computed again, and replaced', async () => {
@@ -78,8 +79,8 @@ describe('commands', () => {
     const file = join(folder, 'cache/runs', readdirSync(join(folder, 'cache/runs')).sort()[0]!);
     writeFileSync(file, readFileSync(file).subarray(0, -1));
     expect([await sameBytes(...sweep), await sameBytes(...sweep)]).toEqual([
-      '2 of 3 runs were known',
-      '3 of 3 runs were known',
+      '2 of 3 runs were cached',
+      '3 of 3 runs were cached',
     ]);
   });
 
@@ -91,14 +92,23 @@ describe('commands', () => {
       writeFileSync(file, `export default { name: 'one', summary: 'one', newPicker: (ready) => ({ pick: ${pick} }) };`);
       outcomes.push(await invoke('run', ...SHORT, '--balancer', file));
     }
-    expect(outcomes.map(({ stderr }) => stderr)).toEqual(['', 'the run was known\n', '']);
+    expect(outcomes.map(({ stderr }) => stderr)).toEqual(['', 'the run was cached\n', '']);
     expect(outcomes.map(({ stdout }) => stdout === outcomes[0]!.stdout)).toEqual([true, true, false]);
   });
 
   test('work without a cache that they can write, and say so', async () => {
     writeFileSync(join(folder, 'cache'), 'a file');
     const { exitCode, stderr } = await invoke('run', ...SHORT);
-    expect([exitCode, stderr]).toEqual([0, expect.stringMatching(/^warning: one run could not be kept in .*cache; /)]);
+    expect([exitCode, stderr]).toEqual([
+      0,
+      expect.stringMatching(/^warning: one run could not be cached in .*cache; /),
+    ]);
+  });
+
+  test.each(['on', '1', 'true', 'YES'])('take ETCDSIM_CACHE=%s as a switch', (value) => {
+    vi.stubEnv('XDG_CACHE_HOME', folder);
+    vi.stubEnv('ETCDSIM_CACHE', value);
+    expect(openCache()?.folder).toBe(join(folder, 'etcdsim'));
   });
 
   test('refuse a limit that is none', async () => {
@@ -129,7 +139,7 @@ describe('processes', { tags: 'long' }, () => {
     child.kill('SIGKILL');
     await ended;
     const { stdout, stderr } = await start(sweep(3)).ended;
-    expect([stdout, stderr]).toEqual([(await invoke(...sweep(3), '--no-cache')).stdout, '3 of 3 runs were known\n']);
+    expect([stdout, stderr]).toEqual([(await invoke(...sweep(3), '--no-cache')).stdout, '3 of 3 runs were cached\n']);
   });
 
   test('several at once get the right results from a cache that is too small for them, and keep its limit', async () => {
@@ -147,23 +157,34 @@ describe('processes', { tags: 'long' }, () => {
 describe('the library', () => {
   const TEXT = 'name: a\nworkload: { kind: sequential, operations: put, count: 5 }';
 
-  test('knows a run, and still has its registries', () => {
+  test('caches a run, and still has its registries', () => {
     const renamed = parseScenario(TEXT, { set: { name: 'b' } });
     const { registries, ...computed } = runScenario(renamed, { cache: false });
     expect(usage().entries).toBe(0);
     runScenario(parseScenario(TEXT));
-    const known = runScenario(renamed);
-    expect(Object.getOwnPropertyDescriptor(known, 'registries')?.get).toBeDefined();
-    expect(known).toMatchObject(computed);
-    expect(known.registries.map(({ member }) => member)).toEqual(registries.map(({ member }) => member));
+    const cached = runScenario(renamed);
+    expect(Object.getOwnPropertyDescriptor(cached, 'registries')?.get).toBeDefined();
+    expect(cached).toMatchObject(computed);
+    expect(cached.registries.map(({ member }) => member)).toEqual(registries.map(({ member }) => member));
     expect(runScenario(renamed, { history: true }).history).toHaveLength(5);
     expect(usage().entries).toBe(1);
+  });
+
+  test('runs in a process that may not write files', () => {
+    const permission = process.allowedNodeEnvironmentFlags.has('--permission')
+      ? 'permission'
+      : 'experimental-permission';
+    const program = `const { parseScenario, runScenario } = require(${JSON.stringify(resolve('dist/program/library.cjs'))});
+      console.log(runScenario(parseScenario(${JSON.stringify(TEXT)})).result.metrics.errors.value);`;
+    const args = [`--${permission}`, '--allow-fs-read=*', '--eval', program];
+    const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
+    expect([status, stdout], stderr).toEqual([0, '0\n']);
   });
 
   test('shares the runs of a sweep with the command', async () => {
     await runSweep(TEXT, { replications: 3, jobs: 1, cache: false });
     await runSweep(TEXT, { replications: 2, jobs: 1 });
     writeFileSync(join(folder, 'a.yaml'), TEXT);
-    expect(await sameBytes('sweep', join(folder, 'a.yaml'), '--replications', '3')).toBe('2 of 3 runs were known');
+    expect(await sameBytes('sweep', join(folder, 'a.yaml'), '--replications', '3')).toBe('2 of 3 runs were cached');
   });
 });

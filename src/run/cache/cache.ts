@@ -10,9 +10,13 @@ export interface Cache extends Store {
   readonly counts: Int32Array;
 }
 
-const COUNTERS = { runs: 0, known: 1, unsaved: 2 } as const;
+const COUNTERS = { runs: 0, cached: 1, unsaved: 2 } as const;
 
 const USUAL_LIMIT = '500MB';
+
+/** The values of `ETCDSIM_CACHE` that are switches. Any other is a folder. */
+const OFF = /^(?:off|no|false|0)$/i;
+const ON = /^(?:on|yes|true|1|)$/i;
 
 /** A variable of the environment has a value that makes no sense. */
 export class BadCacheSetting extends Error {
@@ -26,40 +30,45 @@ export class BadCacheSetting extends Error {
  * @throws BadCacheSetting
  */
 export function openCache(): Cache | undefined {
-  const named = process.env['ETCDSIM_CACHE'];
-  if (named !== undefined && /^(?:off|no|false|0)$/i.test(named)) return undefined;
+  const setting = process.env['ETCDSIM_CACHE'] ?? '';
+  if (OFF.test(setting)) return undefined;
   const size = process.env['ETCDSIM_CACHE_SIZE'] || USUAL_LIMIT;
   const limit = readSize(size);
   if (!limit.ok) {
     const hint = limit.hint ?? `without the variable, the limit is ${USUAL_LIMIT}`;
     throw new BadCacheSetting(`ETCDSIM_CACHE_SIZE: expected ${limit.expected}, found "${size}"\nhint: ${hint}`);
   }
-  const folder = named ? resolve(named) : platformFolder();
+  const folder = folderFor(setting);
   if (folder === undefined) return undefined;
   const memory = new SharedArrayBuffer(Object.keys(COUNTERS).length * Int32Array.BYTES_PER_ELEMENT);
   return { folder, limitBytes: limit.value, counts: new Int32Array(memory) };
 }
 
-/** @returns undefined for a user without a home, as in some containers */
-function platformFolder(): string | undefined {
-  const { XDG_CACHE_HOME, LOCALAPPDATA } = process.env;
-  if (XDG_CACHE_HOME) return resolve(XDG_CACHE_HOME, 'etcdsim');
-  if (process.platform === 'win32' && LOCALAPPDATA) return join(LOCALAPPDATA, 'etcdsim', 'Cache');
+/** @returns undefined if there is no home folder or no current one, as in some containers */
+function folderFor(setting: string): string | undefined {
   try {
-    return resolve(homedir(), process.platform === 'darwin' ? 'Library/Caches' : '.cache', 'etcdsim');
+    return ON.test(setting) ? platformFolder() : resolve(setting);
   } catch {
     return undefined;
   }
 }
 
-/** How many runs were asked for, how many of them were known, and how many of the others could not be saved. */
+function platformFolder(): string {
+  const { XDG_CACHE_HOME, LOCALAPPDATA } = process.env;
+  if (XDG_CACHE_HOME) return resolve(XDG_CACHE_HOME, 'etcdsim');
+  if (process.platform === 'win32' && LOCALAPPDATA) return join(LOCALAPPDATA, 'etcdsim', 'Cache');
+  return resolve(homedir(), process.platform === 'darwin' ? 'Library/Caches' : '.cache', 'etcdsim');
+}
+
+/** How many runs were asked for, how many of them were cached, and how many of the others could not be saved. */
 export function countsOf({ counts }: Cache): Readonly<Record<keyof typeof COUNTERS, number>> {
   const read = (counter: number): number => Atomics.load(counts, counter);
-  return { runs: read(COUNTERS.runs), known: read(COUNTERS.known), unsaved: read(COUNTERS.unsaved) };
+  return { runs: read(COUNTERS.runs), cached: read(COUNTERS.cached), unsaved: read(COUNTERS.unsaved) };
 }
 
 /**
- * The answer that a run gave before; if there is none, computes it and keeps it. A run that fails is never kept.
+ * The answer that a run gave before; if there is none, computes it and keeps it. A run that fails is never kept, and a
+ * failure of the cache never fails a run.
  *
  * @param compute returns plain data, or a promise of it
  */
@@ -67,19 +76,18 @@ export function remembered<Answer>(cache: Cache | undefined, asked: Asked, compu
   if (cache === undefined) return compute();
   const count = (counter: number): number => Atomics.add(cache.counts, counter, 1);
   const key = keyOf(asked);
-  const known = key === undefined ? undefined : readEntry(cache, key);
-  if (known !== undefined) {
+  const entry = key === undefined ? undefined : readEntry(cache, key);
+  if (entry !== undefined) {
     count(COUNTERS.runs);
-    count(COUNTERS.known);
-    const { answer, wasPromised } = known.value as Kept;
+    count(COUNTERS.cached);
+    const { answer, wasPromised } = entry.value as Kept;
     return (wasPromised ? Promise.resolve(answer) : answer) as Answer;
   }
   const keep = (kept: Kept): unknown => {
     count(COUNTERS.runs);
     try {
       if (key !== undefined) writeEntry(cache, key, kept);
-    } catch (error) {
-      if (!('syscall' in Object(error))) throw error;
+    } catch {
       count(COUNTERS.unsaved);
     }
     return kept.answer;

@@ -22,19 +22,19 @@ export interface Asked {
 /** The address of an answer: 64 hexadecimal digits. Undefined if it must not be kept. */
 export function keyOf({ scenario, replication, question, plugIns }: Asked): string | undefined {
   if (plugIns !== undefined && plugIns.fingerprint === undefined) return undefined;
-  const parts = [
-    programFingerprint(),
-    understood(scenario, plugIns?.choices ?? SHIPPED_CHOICES),
-    classifierOf(scenario),
-    plugIns?.fingerprint,
-    replication,
-    question,
-  ];
   try {
+    const parts = [
+      programFingerprint(),
+      understood(scenario, plugIns?.choices ?? SHIPPED_CHOICES),
+      classifierOf(scenario),
+      plugIns?.fingerprint,
+      replication,
+      question,
+    ];
     return createHash('sha256').update(JSON.stringify(parts, exactly)).digest('hex');
-  } catch (error) {
-    if (error instanceof NoData) return undefined;
-    throw error;
+  } catch {
+    // Something cannot be read, is no plain data, or is too large for one string.
+    return undefined;
   }
 }
 
@@ -62,15 +62,12 @@ function classifierOf({ client: { balancer } }: ResolvedScenario): string | unde
   return model === ORACLE ? undefined : modelText(model, [ORACLE]);
 }
 
-/** Something that cannot be compared by its content, such as a function. */
-class NoData extends Error {}
-
-/** Tells apart what JSON would write alike. */
+/** Tells apart what JSON would write alike. @throws for what cannot be compared by its content, such as a function */
 function exactly(_: string, value: unknown): unknown {
   if (typeof value === 'number') return Number.isFinite(value) ? value : { number: String(value) };
-  if (typeof value === 'function') throw new NoData();
+  if (typeof value === 'function') throw new TypeError('expected plain data');
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
   if (value instanceof Map || value instanceof Set) return { entries: [...value] };
-  if (![Object.prototype, null].includes(Object.getPrototypeOf(value))) throw new NoData();
+  if (![Object.prototype, null].includes(Object.getPrototypeOf(value))) throw new TypeError('expected plain data');
   return value;
 }

@@ -32,7 +32,7 @@ export async function openPool<Task, Result extends object>(
   let spentMs = 0;
   let pool: WorkerPool<Task, Result> | undefined;
 
-  const known = (): number => (cache === undefined ? 0 : countsOf(cache).known);
+  const hits = (): number => (cache === undefined ? 0 : countsOf(cache).cached);
 
   /** Runs tasks until the rest is much work. @returns their number */
   const runHere = async (tasks: readonly Task[], onResult: (result: Result) => void): Promise<number> => {
@@ -44,7 +44,7 @@ export async function openPool<Task, Result extends object>(
       const slower = spentMs < WARM_UP_MS ? SLOWER_AT_FIRST : 1;
       // A task that takes longer than its share shows that the rest is much work. Nobody has to wait for its end to know.
       const patience = new Patience(Math.min(LONGEST_TASK_MS, (slower * leftMs) / (tasks.length - done)));
-      const knownBefore = known();
+      const hitsBefore = hits();
       try {
         onResult(succeeded(await run(task, isAlone ? undefined : patience)));
       } catch (error) {
@@ -52,8 +52,8 @@ export async function openPool<Task, Result extends object>(
         leftMs = 0;
         return done;
       }
-      // What was known says nothing about how long the others take.
-      if (known() > knownBefore) continue;
+      // A cached run says nothing about how long the others take.
+      if (hits() > hitsBefore) continue;
       const { usedMs } = patience;
       spentMs += usedMs;
       const optimisedMs = usedMs / slower;

@@ -65,7 +65,7 @@ export interface PoolOptions {
   readonly plugIns?: readonly string[];
   /** Ends the tasks that are running; `runAll` then throws an `AbortError`. */
   readonly signal?: AbortSignal | undefined;
-  /** Where the answers of tasks may be known; default: that of the command which is running. */
+  /** Where the answers of tasks may be cached; default: that of the command which is running. */
   readonly cache?: Cache | undefined;
   /** For how much work threads are not worth their start, as CPU time in ms. */
   readonly littleWorkMs?: number;

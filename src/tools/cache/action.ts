@@ -16,7 +16,7 @@ export default async function showCache(
   if (cache === undefined) {
     await printResults(format, {
       data: { folder: null, runs: 0, bytes: 0, limitBytes: 0 },
-      text: () => 'No results are kept. ETCDSIM_CACHE names a folder for them.\n',
+      text: () => 'The cache is off. Set ETCDSIM_CACHE to "on" or to a folder.\n',
     });
     return;
   }

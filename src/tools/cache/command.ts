@@ -12,7 +12,7 @@ export const cacheCommand = () =>
       'after',
       `
 Environment:
-  ETCDSIM_CACHE       another folder, or "off"
+  ETCDSIM_CACHE       another folder, "on" or "off"
   ETCDSIM_CACHE_SIZE  the limit; default: 500MB. Results that have not been used for the longest time go first
 
 Examples:

@@ -7,6 +7,7 @@ import { makeFolder } from '../../cli/out-files.js';
 import { naming, removeFile, writeWhole } from '../../cli/whole-file.js';
 import type { CellResult } from '../../run/index.js';
 import { counted } from '../../words/number.js';
+import { shellWord } from '../../words/shell.js';
 import { differences, type SweepIdentity, sweepId } from './identity.js';
 import { type JournalContent, readJournal } from './read-journal.js';
 import type { ScenarioCopy } from './scenario-copy.js';
@@ -163,6 +164,6 @@ function resumed(folder: string, before: JournalContent, identity: SweepIdentity
 function ofAnotherVersion(folder: string, { identity, completed }: JournalContent, now: SweepIdentity): UsageError {
   return new UsageError(
     `${folder}: an interrupted sweep of etcdsim ${identity.version} lies here, with ${counted(completed.length, 'finished run')}; version ${now.version} simulates differently, so it cannot go on with them`,
-    `go on with version ${identity.version}, or choose another --out and begin anew; "etcdsim merge ${folder} --partial" shows the finished runs`,
+    `go on with version ${identity.version}, or choose another --out and begin anew; "etcdsim merge ${shellWord(folder)} --partial" shows the finished runs`,
   );
 }
