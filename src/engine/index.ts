@@ -27,5 +27,5 @@ export {
 export { all, type Process, type Start, sleep, spawn, wait } from './process.js';
 export { Program } from './program.js';
 export type { WakeUp } from './run-queue.js';
-export { type Handler, NO_TIMER, Simulator, type Timer } from './simulator.js';
+export { type Handler, NO_TIMER, Simulator, setWatchdog, type Timer } from './simulator.js';
 export { Stream, Streams } from './streams.js';

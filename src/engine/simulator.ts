@@ -18,6 +18,17 @@ const MOST_PASSED = 16;
 /** How many events are in it, at most, after it was shortened or refilled. */
 const KEPT_LISTED = 8;
 
+/** Looks at a run from outside, and may end it with an error. @returns the number of events until it is called again, >= 1 */
+export type Watchdog = (nowUs: number) => number;
+
+const FIRST_WATCH_EVENTS = 256;
+let watchdog: Watchdog = () => 2 ** 29;
+
+/** Sets the watchdog of all simulators in this thread. It cannot change what they do. */
+export function setWatchdog(next: Watchdog): void {
+  watchdog = next;
+}
+
 /** An event in the list. The objects are used again: by the simulator, or by whoever has made one for `scheduleOwn`. */
 export class SimEvent {
   // Not a whole number at first, so that V8 keeps it as a double from the start.
@@ -47,6 +58,7 @@ export class Simulator {
   /** What `ran` would be if no event had gone straight to the list since the last `refill`. */
   private ranFromQueue = 0;
   private stopping = false;
+  private untilWatched = FIRST_WATCH_EVENTS;
   /** Stands before the first event of the list. */
   private readonly start = new SimEvent();
   /** Stands after the last one. */
@@ -150,6 +162,7 @@ export class Simulator {
     const lastUs = Math.min(untilUs, Number.MAX_VALUE);
     this.stopping = false;
     while (!this.stopping) {
+      if (--this.untilWatched <= 0) this.untilWatched = watchdog(this.now);
       const event = start.after!;
       const { timeUs } = event;
       // The end of the list lies at Infinity.
