@@ -7,6 +7,7 @@ import * as library from './library.js';
 import { balancers } from './model/client/index.js';
 import * as run from './run/index.js';
 import { watched } from './run/plug-ins/watched.js';
+import { watchMemory } from './run/tasks/memory.js';
 import {
   type Choices,
   type Parsed as ParsedScenario,
@@ -66,6 +67,7 @@ export function runScenario(scenario: library.Scenario, options?: library.RunOpt
 export function runScenario(scenario: ResolvedScenario, options: EarlierRunOptions): run.RunOutput;
 export function runScenario(scenario: library.Scenario | ResolvedScenario, options = {}): Omit<run.RunOutput, 'tla'> {
   if ('settings' in scenario) return library.runScenario(scenario, options);
+  watchMemory();
   return run.runScenario(scenario, options as EarlierRunOptions);
 }
 

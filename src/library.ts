@@ -18,6 +18,7 @@ import {
   withTrace,
 } from './run/index.js';
 import type { Fault, PickerPolicy, Workload } from './run/plug-ins/earlier/types.js';
+import { watchMemory } from './run/tasks/memory.js';
 import { recordingProblem } from './run/trace-file.js';
 import {
   formatScenarioError,
@@ -96,6 +97,7 @@ export function runScenario(scenario: Scenario, options: RunOptions = {}): Omit<
   const { replication = 0, cache = true, ...others } = options;
   let computed: RunOutput | undefined;
   const output = (): RunOutput => {
+    watchMemory();
     const plugInUse = plugIns.length > 0 && { plugIns: new PlugInUse(plugIns) };
     computed ??= run(settings, { replication, ...others, document, version: version(), ...plugInUse });
     return computed;

@@ -30,6 +30,7 @@ const EXPLAIN_THEMSELVES: ReadonlySet<string> = new Set([
   'InvalidScenario',
   'BadPrecision',
   'BadCacheSetting',
+  'OutOfMemory',
   'PlugInError',
   'BadModel',
   'BadDataSet',

@@ -15,7 +15,7 @@ export interface Watched {
 }
 
 /**
- * Waits for another thread's work, and blames a plug-in if the thread hangs, exits or runs out of memory.
+ * Waits for another thread's work, and blames a plug-in if the thread hangs, exits, or runs out of memory in a plug-in's code.
  *
  * This measures real time, since a plug-in that never returns stops virtual time. It also measures processor time, since on a busy
  * machine a thread may merely be waiting for the processor.
@@ -46,7 +46,9 @@ export async function watched<T>(
     return await Promise.race([work, stuck]);
   } catch (error) {
     const { code, message = '' } = error as NodeJS.ErrnoException;
-    if (code === 'ERR_WORKER_OUT_OF_MEMORY') throw culprit(pulse, files, 'endless', 'used up the memory');
+    if (code === 'ERR_WORKER_OUT_OF_MEMORY' && pulse.busy !== undefined) {
+      throw culprit(pulse, files, 'endless', 'used up the memory');
+    }
     if (/worker exited with code/.test(message)) throw culprit(pulse, files, 'tampers', 'ended the program');
     throw error;
   } finally {

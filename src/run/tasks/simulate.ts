@@ -5,6 +5,7 @@ import { plugInFingerprint } from '../cache/fingerprints.js';
 import { choicesWith, description, loadPlugIns, type PlugIn, PlugInUse, type Pulse } from '../plug-ins/index.js';
 import { type RunOptions, type RunOutput, runScenario } from '../run.js';
 import { withTrace } from '../trace-file.js';
+import { watchMemory } from './memory.js';
 
 /** One run of a scenario. Plain data, which is sent to threads. */
 export interface SimulationTask extends Pick<RunOptions, 'replication' | 'scrape' | 'tla'> {
@@ -71,6 +72,7 @@ export function answerFrom<Answer>(
   const plugIns = own?.plugIns.length && { choices: choicesWith(own.plugIns.map(description)), ...own };
   const asked = { scenario, replication, question: [about, version, scrape, tla], ...(plugIns && { plugIns }) };
   return remembered(cache, asked, () => {
+    watchMemory();
     const observations = new Observations();
     const answer = observe(observations, scenario);
     const use = own && { plugIns: new PlugInUse(own.plugIns, own.pulse) };

@@ -2,6 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { Piscina } from 'piscina';
 import { Pulse } from '../plug-ins/pulse.js';
 import { watched } from '../plug-ins/watched.js';
+import { checkHeap, isThreadOutOfMemory, limitsForPlugIns, OutOfMemory } from './memory.js';
 import { type Pooled, type PoolOptions, succeeded, type TaskFailure, type WorkerPool } from './task.js';
 import { compiled } from './thread.js';
 
@@ -12,7 +13,12 @@ export function openThreads<Task, Result extends object>(
 ): WorkerPool<Task, Result> {
   const lanes = Math.max(1, threads);
   const filename = fileURLToPath(compiled(url));
-  const pool = new Piscina<Pooled<Task>, Result | TaskFailure>({ filename, minThreads: lanes, maxThreads: lanes });
+  const pool = new Piscina<Pooled<Task>, Result | TaskFailure>({
+    filename,
+    minThreads: lanes,
+    maxThreads: lanes,
+    ...(plugIns.length > 0 && { resourceLimits: limitsForPlugIns() }),
+  });
   // Threads may still fail after the pool has given up their tasks. A task's own error reaches its promise.
   pool.on('error', () => {});
   return {
@@ -24,6 +30,8 @@ export function openThreads<Task, Result extends object>(
           const task = tasks[next++]!;
           const order = pulse === undefined ? task : { ...task, pulse: pulse.memory };
           onResult(succeeded(await pool.run(order, signal && { signal })));
+          // The results pile up in this thread.
+          checkHeap();
         }
       };
       const watchedLane = (): Promise<void> => {
@@ -34,7 +42,11 @@ export function openThreads<Task, Result extends object>(
           throw error;
         });
       };
-      await Promise.all(Array.from({ length: lanes }, () => (plugIns.length > 0 ? watchedLane() : lane())));
+      try {
+        await Promise.all(Array.from({ length: lanes }, () => (plugIns.length > 0 ? watchedLane() : lane())));
+      } catch (error) {
+        throw isThreadOutOfMemory(error) ? new OutOfMemory() : error;
+      }
     },
     close: () => pool.destroy(),
   };

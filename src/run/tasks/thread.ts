@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { parentPort, Worker, workerData } from 'node:worker_threads';
 import { Pulse } from '../plug-ins/pulse.js';
 import { type Watched, watched } from '../plug-ins/watched.js';
+import { isThreadOutOfMemory, limitsForPlugIns, OutOfMemory, watchMemory } from './memory.js';
 
 /** A thread's `workerData`. */
 interface ThreadData<Order> {
@@ -20,7 +21,7 @@ interface ThreadData<Order> {
 export async function runThread<Answer>(file: URL, order: object, plugIns: Watched): Promise<Answer> {
   const pulse = plugIns.files.length === 0 ? undefined : new Pulse();
   const data: ThreadData<object> = { order, pulse: pulse?.memory };
-  const worker = new Worker(compiled(file), { workerData: data });
+  const worker = new Worker(compiled(file), { workerData: data, ...(pulse && { resourceLimits: limitsForPlugIns() }) });
   const answer = new Promise<Answer>((resolve, reject) => {
     worker.once('message', resolve);
     worker.once('error', reject);
@@ -28,6 +29,8 @@ export async function runThread<Answer>(file: URL, order: object, plugIns: Watch
   });
   try {
     return await (pulse === undefined ? answer : watched(answer, pulse, plugIns));
+  } catch (error) {
+    throw isThreadOutOfMemory(error) ? new OutOfMemory() : error;
   } finally {
     void worker.terminate();
   }
@@ -36,6 +39,7 @@ export async function runThread<Answer>(file: URL, order: object, plugIns: Watch
 /** Does the work of a thread that `runThread` has started. */
 export function answerOrder<Order, Answer>(work: (order: Order, pulse: Pulse | undefined) => Promise<Answer>): void {
   const { order, pulse } = workerData as ThreadData<Order>;
+  watchMemory();
   void work(order, pulse && new Pulse(pulse)).then((answer) => parentPort?.postMessage(answer));
 }
 

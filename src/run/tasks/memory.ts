@@ -1,0 +1,133 @@
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { type ResourceLimits, resourceLimits } from 'node:worker_threads';
+import { setWatchdog } from '../../engine/index.js';
+import { durationText } from '../../words/duration.js';
+
+/*
+ * V8 aborts the process when the main thread's heap is full, and nothing can catch that. So simulations look at the heap as they run,
+ * and throw shortly before.
+ */
+
+/** V8's flags count in these. */
+const MB = 2 ** 20;
+/** A heap is full if less than this is free after a garbage collection. V8 loses nearly as much to fragmentation. */
+const RESERVE = { ratio: 0.05, bytes: 5 * MB };
+/** A generous estimate of what an event allocates, which decides how soon the heap is checked again. */
+const BYTES_PER_EVENT = 4096;
+const FEWEST_EVENTS = 256;
+const MOST_EVENTS = 65_536;
+
+/** A run does not fit into the heap. The message says what helps. */
+export class OutOfMemory extends Error {
+  override readonly name = 'OutOfMemory';
+
+  /** @param atUs virtual time, if it is known */
+  constructor(atUs?: number) {
+    const limitMb = Math.round(heapLimitBytes() / MB);
+    const when = atUs === undefined ? '' : ` after ${durationText(atUs)} of virtual time`;
+    super(
+      [
+        `out of memory: Node's heap of ${limitMb} MB is full${when}`,
+        'hint: lower the request rate, or shorten the run (stop.after, workload.count)',
+        'hint: compact the history of a long run (cluster.raft.auto-compaction-retention)',
+        'hint: split a large sweep (--shard), or use fewer replications',
+        `hint: or allow a larger heap: NODE_OPTIONS=--max-old-space-size=${2 * limitMb}`,
+      ].join('\n'),
+    );
+  }
+}
+
+/** From now on, simulations in this thread throw `OutOfMemory` when the heap is full. */
+export function watchMemory(): void {
+  setWatchdog(checkHeap);
+}
+
+/**
+ * @param nowUs virtual time, in a simulation
+ * @returns the number of events until the next check
+ * @throws OutOfMemory
+ */
+export function checkHeap(nowUs?: number): number {
+  const limit = heapLimitBytes();
+  const fullBytes = limit - Math.max(limit * RESERVE.ratio, RESERVE.bytes);
+  let used = usedBytes();
+  if (used > fullBytes / 2) keepTrying();
+  if (used > fullBytes) used = usedAfterCollecting('minor');
+  if (used > fullBytes) used = usedAfterCollecting('major');
+  if (used > fullBytes) throw new OutOfMemory(nowUs);
+  return Math.min(MOST_EVENTS, FEWEST_EVENTS + Math.floor((fullBytes - used) / BYTES_PER_EVENT));
+}
+
+/** The share of the heap that is not garbage. This takes a full garbage collection. */
+export function liveHeapRatio(): number {
+  return usedAfterCollecting('major') / heapLimitBytes();
+}
+
+const usedBytes = (): number => getHeapStatistics().used_heap_size;
+
+let collect: ((options?: { readonly type: 'minor' }) => void) | undefined;
+
+function usedAfterCollecting(type: 'minor' | 'major'): number {
+  if (collect === undefined) {
+    // Only contexts that are created with this flag get the function.
+    setFlagsFromString('--expose-gc');
+    collect = runInNewContext('gc') as NonNullable<typeof collect>;
+  }
+  // Node 20 takes any options for a minor collection.
+  if (type === 'minor') collect({ type });
+  else collect();
+  return usedBytes();
+}
+
+let keepsTrying = false;
+
+/** Without this, V8 also aborts if a few collections in a row free little, which can happen before the heap is full. */
+function keepTrying(): void {
+  if (!keepsTrying) setFlagsFromString('--no-detect-ineffective-gcs-near-heap-limit');
+  keepsTrying = true;
+}
+
+/** By default, the young generation has at most this share of the whole heap, and at most this size. */
+const YOUNG_RATIO = 3 / 35;
+const LARGEST_YOUNG_MB = 192;
+
+let limitBytes: number | undefined;
+
+/** The limit of the old generation, where all ends up that a run keeps. V8 reports only its sum with that of the young one. */
+function heapLimitBytes(): number {
+  if (limitBytes === undefined) {
+    const wholeMb = getHeapStatistics().heap_size_limit / MB;
+    const semiSpaceMb = flagValue('max-semi-space-size');
+    const youngMb = semiSpaceMb
+      ? 3 * semiSpaceMb
+      : (resourceLimits.maxYoungGenerationSizeMb ?? Math.min(LARGEST_YOUNG_MB, wholeMb * YOUNG_RATIO));
+    limitBytes = Math.min(wholeMb, flagValue('max-old-space-size') || wholeMb - youngMb) * MB;
+  }
+  return limitBytes;
+}
+
+/** The number that Node was started with for a flag of V8; 0 if none. */
+function flagValue(name: string): number {
+  const flags = [STARTED_WITH, ...process.execArgv].join(' ').replaceAll('_', '-');
+  return Number([...flags.matchAll(new RegExp(`--${name}=(\\d+)`, 'g'))].at(-1)?.[1] ?? 0);
+}
+
+const STARTED_WITH = process.env['NODE_OPTIONS'];
+
+/**
+ * Prepares V8 for a thread with plug-ins, whose code may fill the heap without returning to the simulator. Node then ends the thread.
+ *
+ * @returns the thread's limits
+ */
+export function limitsForPlugIns(): ResourceLimits {
+  // With unrolled loops, V8 13 and 14 may never act on the request to end the thread.
+  if (/^1[34]\./.test(process.versions.v8)) setFlagsFromString('--no-turboshaft-loop-unrolling');
+  // Node gives a thread 16 MB more while it ends. If more than that survives in the young generation, the whole process aborts.
+  return { maxYoungGenerationSizeMb: 24 };
+}
+
+/** Whether Node has ended a thread because its heap was full. */
+export function isThreadOutOfMemory(error: unknown): boolean {
+  return Object(error).code === 'ERR_WORKER_OUT_OF_MEMORY';
+}

@@ -1,0 +1,54 @@
+import { writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { emptyFolder } from '../../empty-folder.js';
+import { spawnSync } from '../../processes.js';
+
+const FLOOD = `name: flood
+workload: { kind: open-loop, operations: put, rate: 1000000/s, count: 100000000 }
+stop: { after: 1h }`;
+const MAIN = resolve('dist/main.js');
+const LIBRARY = resolve('dist/program/library.cjs');
+
+function withSmallHeap(...args: readonly string[]) {
+  const cwd = emptyFolder();
+  writeFileSync(join(cwd, 'flood.yaml'), FLOOD);
+  const env = { ...process.env, NODE_OPTIONS: '--max-old-space-size=80' };
+  return spawnSync(process.execPath, args, { cwd, env, encoding: 'utf8' });
+}
+
+describe('a run that fills the heap', () => {
+  test.each([
+    ['in the main thread', ['run']],
+    ['in a sweep with one job', ['sweep', '--jobs', '1']],
+    ['in a sweep with two jobs', ['sweep', '--jobs', '2', '--replications', '2']],
+    ['beside a sound plug-in', ['sweep', '--jobs', '1', '--balancer', resolve('examples/sticky-balancer.js')]],
+  ])('ends with advice and exit code 2 %s', (_, args) => {
+    const { status, stdout, stderr } = withSmallHeap(MAIN, ...args, 'flood.yaml');
+    expect([status, stdout], stderr).toEqual([2, '']);
+    expect(stderr).toMatch(/^error: out of memory: .* 80 MB[\s\S]*rate[\s\S]*compact/m);
+    expect(stderr).toContain('NODE_OPTIONS=--max-old-space-size=160');
+  });
+
+  test('throws in the library, which can then run another', () => {
+    const { status, stdout, stderr } = withSmallHeap(
+      '--eval',
+      `const { parseScenario, runScenario } = require(${JSON.stringify(LIBRARY)});
+      const run = (set) => runScenario(parseScenario(${JSON.stringify(FLOOD)}, { set }));
+      try { run({}); } catch (error) { console.log(error.name); }
+      console.log(run({ 'workload.count': 500 }).result.metrics.errors.value);`,
+    );
+    expect([status, stdout], stderr).toEqual([0, 'OutOfMemory\n0\n']);
+  });
+});
+
+test('garbage does not count: a run fits beside a program that holds most of the heap', () => {
+  const { status, stdout, stderr } = withSmallHeap(
+    '--eval',
+    `const { parseScenario, runScenario } = require(${JSON.stringify(LIBRARY)});
+    const held = Array.from({ length: 50 }, () => new Array(2 ** 17).fill(0.5));
+    const set = { 'workload.rate': '1000/s', 'workload.count': 5000 };
+    console.log(runScenario(parseScenario(${JSON.stringify(FLOOD)}, { set })).result.metrics.errors.value, held.length);`,
+  );
+  expect([status, stdout], stderr).toEqual([0, '0 50\n']);
+});
