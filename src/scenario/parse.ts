@@ -37,7 +37,7 @@ export function parseScenario(input: string | Uint8Array, fileName: string, opti
   const reading = readDocument(input, fileName);
   if (!reading.ok) return reading;
   const { document } = reading;
-  const { data, settings, errors } = applySettings(document.data, options.set ?? []);
+  const { data, settings, errors, doubts: ofSettings } = applySettings(document.data, options.set ?? []);
   const { file, problems: all } = checkData(data, options);
   const problems = all.slice(0, MOST_PROBLEMS);
   const placed = (problem: Problem) => toError(problem, placeOf(problem, document, settings));
@@ -49,7 +49,7 @@ export function parseScenario(input: string | Uint8Array, fileName: string, opti
   if (errors.length > 0 || file === undefined) return { ok: false, errors: inOrder(errors) };
   const scenario = resolve(file, sweep);
   const doubts = [...problems.filter(({ doubt }) => doubt), ...checkMemory(scenario, options.heapBytes)];
-  return { ok: true, scenario, document: data, doubts: inOrder(doubts.map(placed)) };
+  return { ok: true, scenario, document: data, doubts: inOrder([...ofSettings, ...doubts.map(placed)]) };
 }
 
 const NO_SWEEP: SweepReading = { axes: [], errors: [] };

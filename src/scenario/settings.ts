@@ -2,7 +2,7 @@ import type { SweepAxis } from './config.js';
 import { readYamlValue, type ScenarioDocument } from './document.js';
 import type { ErrorPlace, ScenarioError } from './error.js';
 import type { Problem } from './issues.js';
-import { type Path, parsePath, startsWith, valueAt, withValueAt } from './path.js';
+import { formatPath, type Path, parsePath, startsWith, valueAt, withValueAt } from './path.js';
 
 /** One `--set path=value`. */
 export interface Setting {
@@ -17,6 +17,8 @@ export interface Setting {
 
 export interface AppliedSetting {
   readonly path: Path;
+  /** Where it has replaced a word with a map, if it has. */
+  readonly replacedAt?: Path | undefined;
   readonly flag: string;
   readonly isDerived: boolean;
 }
@@ -25,6 +27,7 @@ export function applySettings(original: unknown, set: readonly Setting[]) {
   let data = original;
   const settings: AppliedSetting[] = [];
   const errors: ScenarioError[] = [];
+  const doubts: ScenarioError[] = [];
   for (const setting of set) {
     const flag = setting.flag ?? `--set ${setting.path}`;
     const applied = applySetting(data, setting);
@@ -32,10 +35,15 @@ export function applySettings(original: unknown, set: readonly Setting[]) {
       errors.push({ place: { kind: 'flag', flag }, path: '', message: applied.problem, hint: applied.hint });
     } else {
       data = applied.data;
-      settings.push({ path: applied.path, flag, isDerived: setting.isDerived === true });
+      const { path, replaced } = applied;
+      settings.push({ path, replacedAt: replaced?.at, flag, isDerived: setting.isDerived === true });
+      if (replaced !== undefined) {
+        const message = `replaces ${formatPath(replaced.at)}: ${replaced.word} with a map, so nothing of that value applies any more`;
+        doubts.push({ place: { kind: 'flag', flag }, path: '', message });
+      }
     }
   }
-  return { data, settings, errors };
+  return { data, settings, errors, doubts };
 }
 
 export function applySetting(data: unknown, { path: text, value }: Setting) {
@@ -54,24 +62,40 @@ export function applySetting(data: unknown, { path: text, value }: Setting) {
   const read = readYamlValue(value, path);
   if ('problem' in read)
     return { problem: `expected a value, found "${value}": ${read.problem}`, hint: 'quote it if it is text' };
-  const applied = withValueAt(withOptions(data, path), path, read.value);
-  return 'problem' in applied ? { ...applied, hint: 'etcdsim schema prints every path' } : { ...applied, path };
+  const { opened, replaced } = withMapAbove(data, path);
+  const applied = withValueAt(opened, path, read.value);
+  return 'problem' in applied
+    ? { ...applied, hint: 'etcdsim schema prints every path' }
+    : { ...applied, path, replaced };
 }
 
-/** Writes out the balancer whose option is to be set: `round-robin` is short for `{name: round-robin}`. */
-function withOptions(data: unknown, path: Path): unknown {
-  const balancer = path.slice(0, path.lastIndexOf('balancer') + 1);
-  const name = valueAt(data, balancer);
-  if (balancer.length === path.length || balancer.length === 0 || typeof name !== 'string') return data;
-  const written = withValueAt(data, balancer, { name });
-  return 'data' in written ? written.data : data;
+/**
+ * Many keys take a word or a map. To set something below such a word, a map takes its place: `{name: round-robin}` for a balancer,
+ * for which the word is short, and otherwise an empty one.
+ *
+ * @returns with `replaced` if the word is lost
+ */
+function withMapAbove(
+  data: unknown,
+  path: Path,
+): { readonly opened: unknown; readonly replaced?: { readonly at: Path; readonly word: unknown } } {
+  const length = path.findIndex(
+    (key, i) => typeof key === 'string' && typeof valueAt(data, path.slice(0, i)) === 'string',
+  );
+  if (length <= 0) return { opened: data };
+  const at = path.slice(0, length);
+  const word = valueAt(data, at);
+  const isName = at.at(-1) === 'balancer';
+  const written = withValueAt(data, at, isName ? { name: word } : {});
+  const opened = 'data' in written ? written.data : data;
+  return isName ? { opened } : { opened, replaced: { at, word } };
 }
 
 /** A problem is blamed on the flag that set the value or created the map around it; otherwise on the file. */
 export function placeOf(problem: Problem, document: ScenarioDocument, settings: readonly AppliedSetting[]): ErrorPlace {
   const { path } = problem;
   const setter =
-    settings.findLast((setting) => startsWith(path, setting.path)) ??
+    settings.findLast((setting) => startsWith(path, setting.replacedAt ?? setting.path)) ??
     (document.has(path)
       ? undefined
       : settings.findLast((setting) => startsWith(setting.path, path) && path.length > 0));

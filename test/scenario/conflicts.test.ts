@@ -66,3 +66,25 @@ describe('a setting and an axis', () => {
     expect(found!.message).toMatch(/does not count for client\.balancer, which the sweep varies/);
   });
 });
+
+describe('a setting below a word', () => {
+  const TEXT =
+    'name: a\ncluster: { prefill: kubernetes, disk: gp3 }\nworkload: { kind: kubernetes }\nstop: { after: 1s }';
+
+  it.each([
+    ['prefill', 'kubernetes', { size: '20MB', keys: 1000 }],
+    ['disk', 'gp3', { fsync: '5ms' }],
+  ])('replaces the word with a map, as the user is told: %s', (key, word, map) => {
+    const given = Object.entries(map).map(([inner, value]) => `cluster.${key}.${inner}=${value}`);
+    const parsed = parseScenario(TEXT, 'a.yaml', { set: set(...given) });
+    expect(parsed).toMatchObject({
+      document: { cluster: { [key]: map } },
+      doubts: [{ message: expect.stringContaining(`replaces cluster.${key}: ${word} with a map`) }],
+    });
+  });
+
+  it('is refused where the key takes no map', () => {
+    const parsed = parseScenario(TEXT, 'a.yaml', { set: set('name.first=b') });
+    expect(parsed).toMatchObject({ ok: false, errors: [{ place: { flag: '--set name.first' } }] });
+  });
+});
