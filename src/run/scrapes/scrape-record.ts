@@ -39,9 +39,6 @@ interface Page {
 
 type Labels = Readonly<Record<string, string>>;
 
-/** What the simulator counts besides, and no release of etcd has. */
-const OUR_OWN: ReadonlySet<string> = new Set(['etcd_server_read_indexes_total']);
-
 /** Keeps the values of many metrics over time: one number for each line of a page. */
 export class ScrapeRecord {
   private readonly timesUs: number[] = [];
@@ -60,7 +57,6 @@ export class ScrapeRecord {
     const { all } = registry;
     for (let i = 0; i < all.length; i++) {
       const registered = all[i]!;
-      if (OUR_OWN.has(registered.name)) continue;
       page.columns[i] ??= this.columnsFor(registered, target);
       const columns = page.columns[i]!;
       const { metric, type } = registered;
