@@ -19,13 +19,11 @@ const EDGE = 20;
 /**
  * Paired differences of one metric, with one panel per cell and one line per value. A line has a dot and its interval,
  * in grey if the interval contains 0. Each panel has its own scale. Cells without any difference are left out.
- *
- * @returns undefined if there is no difference in any cell
  */
-export function differenceFigure(rows: readonly DifferenceRow[], title: string): string | undefined {
+export function differenceFigure(rows: readonly DifferenceRow[], title: string): string {
   const all = groupBy(rows, cellLabel);
   const cells = new Map([...all].filter(([, own]) => own.some(({ ciLow, ciHigh }) => ciLow !== 0 || ciHigh !== 0)));
-  if (cells.size === 0) return undefined;
+  if (cells.size === 0) return withoutDifference(title);
   const values = [...new Set(rows.map(({ value }) => value))];
   const height = PANEL.head + values.length * PANEL.line + PANEL.foot;
   const columns = Math.min(COLUMNS, cells.size);
@@ -45,6 +43,15 @@ export function differenceFigure(rows: readonly DifferenceRow[], title: string):
     textAt(EDGE, 34, heading, { size: 17, bold: true }),
     KEY,
     ...panels,
+  ]);
+}
+
+/** Scripts expect a file for each metric, whatever its values are. */
+function withoutDifference(title: string): string {
+  const width = 2 * EDGE + textWidth(title, { size: 17, bold: true });
+  return svgDocument({ width, height: TOP, title }, [
+    textAt(EDGE, 34, title, { size: 17, bold: true }),
+    textAt(EDGE, 60, 'No difference in any cell.', { size: 12 }),
   ]);
 }
 

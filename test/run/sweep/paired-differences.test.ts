@@ -54,7 +54,7 @@ describe('paired differences', () => {
     );
     expect(differenceFigure(rows.slice(0, 1), 'latency')).toMatch(/^<svg [\s\S]*<\/svg>\n$/);
     const equal = { ...rows[0]!, difference: 0, ciLow: 0, ciHigh: 0 };
-    expect(differenceFigure([equal], 'latency')).toBeUndefined();
+    expect(differenceFigure([equal], 'latency')).toContain('No difference in any cell.');
   });
 });
 
