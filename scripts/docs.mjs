@@ -83,7 +83,7 @@ export const BLOCKS = {
   'example-parallel': exampleFile('scale/parallel.sh'),
   'example-kubernetes': exampleFile('scale/kubernetes.yaml'),
   'example-github-actions': exampleFile('scale/github-actions.yaml'),
-  'example-promises': exampleFile('ci/cluster.yaml'),
+  'example-assertions': exampleFile('ci/cluster.yaml'),
   'example-ci-github': exampleFile('ci/github-actions.yaml'),
   'example-ci-gitlab': exampleFile('ci/gitlab-ci.yaml'),
 };

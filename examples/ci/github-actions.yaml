@@ -1,4 +1,4 @@
-# Checks the promises of cluster.yaml whenever it changes. Copy this file to .github/workflows/ of a repository that has cluster.yaml, and
+# Checks the assertions of cluster.yaml whenever it changes. Copy this file to .github/workflows/ of a repository that has cluster.yaml, and
 # etcdsim among its npm packages.
 name: Cluster
 on:
@@ -11,7 +11,7 @@ permissions:
   contents: read
 
 jobs:
-  promises:
+  assertions:
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v7
@@ -24,7 +24,7 @@ jobs:
       - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with:
-          name: promises
+          name: assertions
           path: |
             *.xml
             *.html

@@ -1,8 +1,9 @@
 import { Option } from '@commander-js/extra-typings';
 import type { ReportOfCommand } from '../explain/report/document.js';
-import { type Assertion, type JudgedFigures, type Judgement, judge, readAssertion } from '../run/assertions.js';
-import type { MetricValue } from '../run/result.js';
+import { type Assertion, failureOf, readAssertion } from '../run/assertions.js';
+import { failedRuns, type MeasuredValues, missesUnanswered } from '../run/judgement.js';
 import type { Observer, SimulationTask } from '../run/tasks/simulate.js';
+import { type JudgedScenario, linesOf, type Outcome, suiteOf } from './assertion-text.js';
 import { EXIT, UsageError } from './failure.js';
 import { checkOutFile } from './out-files.js';
 import { say } from './output.js';
@@ -10,89 +11,111 @@ import type { SoundScenario } from './scenario-file.js';
 import type { Session } from './session.js';
 import { writeWhole } from './whole-file.js';
 
+export type { JudgedScenario };
+
 export const expectOption = (example = 'put_latency_p99 < 100ms') =>
   new Option(
     '--expect <assertion>',
-    `what every run has to keep, besides the scenario's own; exit code 1 if one does not; repeatable (example: --expect '${example}')`,
+    `an additional assertion that every run must pass; exit code 1 if it fails; repeatable (example: --expect '${example}')`,
   ).argParser((text: string, before: readonly string[] = []): readonly string[] => [...before, text]);
 
 export const junitOption = () =>
-  new Option(
-    '--junit <file>',
-    'writes which assertions were kept, for build servers (example: --junit assertions.xml)',
-  );
+  new Option('--junit <file>', 'writes the assertions as a JUnit report, for CI (example: --junit assertions.xml)');
 
 /** A run with what it takes to repeat it. */
-export interface RepeatableRun extends JudgedFigures {
+export interface RepeatableRun extends MeasuredValues {
   readonly task: SimulationTask;
+  /** The failure that a drill has injected. */
+  readonly failure?: string;
 }
 
-/** One assertion of a scenario, and what became of it. */
-interface Outcome {
-  readonly judgement: Judgement;
-  /** What happened in the run that broke it most; empty if it was kept, or if the run cannot be repeated. */
-  readonly cause: string;
+/** Why a command cannot check an assertion. */
+export interface OutOfScope {
+  readonly reason: string;
+  /** For somebody who has asked for it with `--expect`. */
+  readonly hint?: string | undefined;
 }
 
-/** The assertions of one scenario and what became of them. */
-export interface JudgedScenario {
-  readonly scenario: string;
-  readonly outcomes: readonly Outcome[];
+/** @returns undefined if the command checks the assertion */
+export type Scope = (assertion: Assertion) => OutOfScope | undefined;
+
+/** An assertion that a command has to account for. */
+export interface AskedAssertion {
+  readonly assertion: Assertion;
+  /** Whether it comes from `--expect` rather than from the scenario. */
+  readonly isGiven: boolean;
+  readonly outOfScope: OutOfScope | undefined;
 }
+
+const ofRuns: Scope = (assertion) =>
+  failureOf(assertion) === undefined ? undefined : { reason: 'etcdsim drill checks it' };
 
 /**
- * The assertions that a command checks: those of the scenario and of `--expect`.
+ * The assertions of a scenario and of `--expect`.
  *
- * @param of `drill` checks assertions about failures, all others those about runs
- * @throws UsageError for one that cannot be read, or that this command cannot check
+ * @param scope default: that of the commands that check runs
+ * @throws UsageError for an `--expect` that cannot be read, or that this command cannot check
  */
 export async function assertionsOf(
-  { scenario, plugIns }: SoundScenario,
+  { scenario, plugIns }: Pick<SoundScenario, 'scenario' | 'plugIns'>,
   { expect = [] }: { readonly expect?: readonly string[] | undefined },
-  of: 'runs' | 'drill' = 'runs',
-): Promise<readonly Assertion[]> {
+  scope = ofRuns,
+): Promise<readonly AskedAssertion[]> {
   if (expect.length === 0 && scenario.expect === undefined) return [];
   const { drills } = await import('../run/drills/drills.js');
   const failures = drills.map(({ name }) => name);
-  const isOwn = ({ metric }: Assertion): boolean => metric.startsWith('drill.') === (of === 'drill');
-  const read = (text: string): Assertion => {
+  const read = (text: string, isGiven: boolean): AskedAssertion => {
     const assertion = readAssertion(text, { failures, hasPlugIns: plugIns.length > 0 });
-    if ('expected' in assertion)
+    if ('expected' in assertion) {
       throw new UsageError(`--expect '${text}': expected ${assertion.expected}`, assertion.hint);
-    return assertion;
+    }
+    const outOfScope = scope(assertion);
+    if (isGiven && outOfScope !== undefined) throw uncheckable(assertion, outOfScope);
+    return { assertion, isGiven, outOfScope };
   };
-  const given = expect.map(read);
-  const other = given.find((assertion) => !isOwn(assertion));
-  if (other !== undefined) {
-    const hint =
-      of === 'drill'
-        ? "write drill.FAILURE.FIGURE, as in 'drill.leader-dies.no_writes < 3s'"
-        : 'etcdsim drill checks it';
-    throw new UsageError(
-      `--expect '${other.text}': expected a figure of ${of === 'drill' ? 'a failure' : 'a run'}`,
-      hint,
-    );
-  }
-  return [...(scenario.expect ?? []).map(read).filter(isOwn), ...given];
+  return [...(scenario.expect ?? []).map((text) => read(text, false)), ...expect.map((text) => read(text, true))];
 }
 
-/** Judges all runs, and finds out why the worst of them broke an assertion. */
+function uncheckable({ text }: Assertion, { reason, hint }: OutOfScope): UsageError {
+  return new UsageError(`--expect '${text}' cannot be checked here: ${reason}`, hint);
+}
+
+/** For a command that checks no assertions: says so of each that the scenario has. */
+export function skipAssertions({ scenario }: Pick<SoundScenario, 'scenario'>, reason: string): void {
+  for (const text of scenario.expect ?? []) say(`skipped: ${text.trim()} (${reason})`);
+}
+
+const FROM_EARLIER_RELEASE: OutOfScope = {
+  reason: 'the release that made these runs did not count unanswered requests',
+  hint: 'run the sweep again, with another --out',
+};
+
+/**
+ * Judges all runs, and finds out what happened in the worst run that fails an assertion.
+ *
+ * @throws UsageError for an `--expect` that these runs cannot decide
+ */
 export async function judged(
   scenario: string,
-  assertions: readonly Assertion[],
+  asked: readonly AskedAssertion[],
   runs: readonly RepeatableRun[],
 ): Promise<JudgedScenario> {
   const causes = new Map<string, string>();
-  const outcomes: Outcome[] = [];
-  for (const assertion of assertions) {
-    const isDrill = assertion.metric.startsWith('drill.');
-    const [, failure] = assertion.metric.split('.');
-    const own = isDrill ? runs.filter(({ metrics }) => `drill.${failure}.failed_requests` in metrics) : runs;
-    const judgement = judge(assertion, own);
-    const worst = judgement.broken[0]?.run;
+  const outcomeOf = async ({ assertion, isGiven, outOfScope }: AskedAssertion): Promise<Outcome> => {
+    if (outOfScope !== undefined) return { assertion, skipped: outOfScope.reason };
+    const own = runs.filter(({ failure }) => failure === failureOf(assertion));
+    if (own.length === 0) return { assertion, skipped: 'this shard has no runs' };
+    const failed = failedRuns(assertion, own);
+    const worst = failed[0]?.run;
+    if (worst === undefined && own.some((run) => missesUnanswered(assertion, run))) {
+      if (isGiven) throw uncheckable(assertion, FROM_EARLIER_RELEASE);
+      return { assertion, skipped: FROM_EARLIER_RELEASE.reason };
+    }
     if (worst !== undefined && !causes.has(worst.name)) causes.set(worst.name, await causeIn(worst.task));
-    outcomes.push({ judgement, cause: worst === undefined ? '' : causes.get(worst.name)! });
-  }
+    return { assertion, runs: own.length, failed, cause: worst === undefined ? '' : causes.get(worst.name)! };
+  };
+  const outcomes: Outcome[] = [];
+  for (const each of asked) outcomes.push(await outcomeOf(each));
   return { scenario, outcomes };
 }
 
@@ -117,74 +140,34 @@ async function causeIn(task: SimulationTask): Promise<string> {
   return simulate({ ...task, cache: commandCache() }, { about: ['verdict'], observe }, undefined);
 }
 
-/** What the report says about assertions, as paragraphs. */
-export function withAssertions<Of extends ReportOfCommand>(report: Of, kept: readonly JudgedScenario[]): Of {
-  const notes = kept.flatMap(({ outcomes }) => outcomes.map((outcome) => linesOf(outcome).join(' ')));
+/** Adds the outcome of each assertion to a report, as a paragraph. */
+export function withAssertions<Of extends ReportOfCommand>(report: Of, scenarios: readonly JudgedScenario[]): Of {
+  const notes = scenarios.flatMap(({ outcomes }) => outcomes.map((outcome) => linesOf(outcome).join(' · ')));
   const [first, ...others] = report.articles;
   if (first === undefined || notes.length === 0) return report;
   return { ...report, articles: [{ ...first, notes: [...notes, ...first.notes] }, ...others] };
 }
 
-/** Tells what became of the assertions, writes `--junit`, and ends the command with exit code 1 if one was broken. */
+/** Prints the outcome of each assertion, writes `--junit`, and ends the command with exit code 1 if one has failed. */
 export async function conclude(
   session: Session,
-  kept: readonly JudgedScenario[],
+  scenarios: readonly JudgedScenario[],
   { junit }: { readonly junit?: string | undefined },
 ): Promise<void> {
-  for (const { scenario, outcomes } of kept) {
-    const prefix = kept.length > 1 ? `${scenario}: ` : '';
+  for (const { scenario, outcomes } of scenarios) {
+    const prefix = scenarios.length > 1 ? `${scenario}: ` : '';
     for (const outcome of outcomes) say(`${prefix}${linesOf(outcome).join('\n  ')}`);
   }
+  const all = scenarios.flatMap(({ outcomes }) => outcomes);
   if (junit !== undefined) {
     const { junitXml } = await import('../report/junit.js');
-    await writeWhole(junit, junitXml(kept.map(suiteOf)));
+    await writeWhole(junit, junitXml(scenarios.map(suiteOf)));
     say(`written: ${junit}`);
+    if (all.length === 0) say('warning: there are no assertions, so nothing was checked; add one with --expect');
   }
-  if (kept.some(({ outcomes }) => outcomes.some(({ judgement }) => judgement.broken.length > 0))) {
-    session.setExitCode(EXIT.checkFailed);
-  }
+  if (all.some((outcome) => 'failed' in outcome && outcome.failed.length > 0)) session.setExitCode(EXIT.checkFailed);
 }
 
 export async function checkJunit({ junit }: { readonly junit?: string | undefined }): Promise<void> {
   await checkOutFile('--junit', junit);
-}
-
-function suiteOf({ scenario, outcomes }: JudgedScenario) {
-  return {
-    name: scenario,
-    cases: outcomes.map((outcome) => {
-      const { assertion, runs, broken } = outcome.judgement;
-      const [headline, ...details] = linesOf(outcome);
-      return {
-        name: assertion.text,
-        isSkipped: runs === 0,
-        failure: broken.length === 0 ? undefined : { message: headline!, details: details.join('\n') },
-      };
-    }),
-  };
-}
-
-/** So many runs are named that broke an assertion. */
-const MOST_NAMED = 3;
-
-/** `broken: errors = 0, kept by 3 of 5 runs`, then the worst runs and the cause. */
-function linesOf({ judgement, cause }: Outcome): readonly string[] {
-  const { assertion, runs, broken } = judgement;
-  if (runs === 0) return [`not checked: ${assertion.text}, since this failure did not strike`];
-  const all = runs === 1 ? 'the run' : runs === 2 ? 'both runs' : `all ${runs} runs`;
-  if (broken.length === 0) return [`kept: ${assertion.text}, by ${all}`];
-  const keptBy = runs === 1 ? '' : `, kept by ${runs - broken.length} of ${runs} runs`;
-  const named = broken.slice(0, MOST_NAMED).map(({ run, found }) => `${foundText(found)} in ${run.name}`);
-  const left = broken.length - named.length;
-  return [
-    `broken: ${assertion.text}${keptBy}`,
-    `${named.join('; ')}${left === 0 ? '' : `; and ${left} more`}`,
-    ...(cause === '' ? [] : [`${broken.length > 1 ? 'The worst run: ' : ''}${cause}`]),
-  ];
-}
-
-function foundText(found: MetricValue | undefined): string {
-  if (found === undefined) return 'nothing measured';
-  const { value, unit } = found;
-  return `${Number(value.toPrecision(4))}${unit === 'count' || unit === 'ratio' ? '' : ` ${unit}`}`;
 }

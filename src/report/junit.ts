@@ -5,7 +5,8 @@ export interface JunitSuite {
   readonly name: string;
   readonly cases: readonly {
     readonly name: string;
-    readonly isSkipped: boolean;
+    /** Why it was not run; undefined if it was. */
+    readonly skipped: string | undefined;
     readonly failure: { readonly message: string; readonly details: string } | undefined;
   }[];
 }
@@ -14,13 +15,13 @@ export interface JunitSuite {
 export function junitXml(suites: readonly JunitSuite[]): string {
   const countsOf = (cases: JunitSuite['cases']): string => {
     const failures = cases.filter(({ failure }) => failure !== undefined).length;
-    return `tests="${cases.length}" failures="${failures}" errors="0" skipped="${cases.filter(({ isSkipped }) => isSkipped).length}"`;
+    return `tests="${cases.length}" failures="${failures}" errors="0" skipped="${cases.filter(({ skipped }) => skipped !== undefined).length}"`;
   };
   const lines = suites.flatMap(({ name, cases }) => [
     `  <testsuite name="${escapeXml(name)}" ${countsOf(cases)}>`,
-    ...cases.map(({ name: test, isSkipped, failure }) => {
+    ...cases.map(({ name: test, skipped, failure }) => {
       const start = `    <testcase classname="${escapeXml(name)}" name="${escapeXml(test)}"`;
-      if (isSkipped) return `${start}><skipped/></testcase>`;
+      if (skipped !== undefined) return `${start}><skipped message="${escapeXml(skipped)}"/></testcase>`;
       if (failure === undefined) return `${start}/>`;
       return `${start}><failure message="${escapeXml(failure.message)}">${escapeXml(failure.details)}</failure></testcase>`;
     }),

@@ -1,5 +1,5 @@
 import { groupBy } from '../engine/index.js';
-import { inReadingOrder, isHeadline } from '../run/metrics.js';
+import { headlinesOf, inReadingOrder } from '../run/metrics.js';
 import type { CellResult } from '../run/sweep/cell.js';
 import { isShown, readTogether } from '../run/sweep/many-comparisons.js';
 import { pairedDifferences } from '../run/sweep/paired-differences.js';
@@ -66,7 +66,7 @@ export function focusOf({ axes, cells, metric: chosen, axis: wanted }: Swept): F
 
 /** Those that every run has, the most important first. Tails come last, as they need more runs, and so does what follows from the waits. */
 function importantMetrics(cells: readonly CellResult[]): readonly string[] {
-  const names = Object.keys(cells[0]?.metrics ?? {}).filter((name) => isHeadline(name) && !NEUTRAL.test(name));
+  const names = headlinesOf(cells).filter((name) => !NEUTRAL.test(name));
   const shared = inReadingOrder(names.filter((name) => cells.every(({ metrics }) => name in metrics)).sort());
   const rank = (name: string): number =>
     ASKED_FOR.includes(name) ? 0 : /_p99$|^(throughput|longest_gap)$/.test(name) ? 2 : 1;

@@ -1,14 +1,13 @@
 import { nearest, type OptionType, readValue } from '../engine/index.js';
 import { declarationOf, matches, namesOf, RUN_METRICS } from './metrics.js';
-import type { MetricValue } from './result.js';
 
-/** What every run has to keep: `put_latency_p99 < 100ms`. */
+/** What every run must satisfy: `put_latency_p99 < 100ms`. */
 export interface Assertion {
   /** As written. */
   readonly text: string;
   readonly metric: string;
   readonly comparison: Comparison;
-  /** In the metric's unit; a text if only a run can tell the unit, as for the figures of plug-ins. */
+  /** In the metric's unit; a text if only a run can tell the unit, as for the metrics of plug-ins. */
   readonly limit: number | string;
 }
 
@@ -21,7 +20,7 @@ export interface AssertionProblem {
 }
 
 /** What `etcdsim drill` measures of each failure, after its name: `drill.leader-dies.no_writes`. */
-export const DRILL_FIGURES = [
+export const DRILL_METRICS = [
   { name: 'no_writes', unit: 's' },
   { name: 'failed_requests', unit: 'count' },
   { name: 'p99', unit: 'ms' },
@@ -32,20 +31,20 @@ export const DRILL_FIGURES = [
 
 const DRILL = /^drill\.([^.]+)\.([^.]+)$/;
 const SHAPE = /^\s*([^\s<>=]+)\s*(<=|>=|==|<|>|=)\s*([^<>=]+?)\s*$/;
-const EXAMPLE = 'a figure, a comparison and a value, as in errors = 0 or put_latency_p99 < 100ms';
+const EXAMPLE = 'a metric, a comparison and a value, as in errors = 0 or put_latency_p99 < 100ms';
 
 /**
  * Reads an assertion.
  *
  * @param failures that `etcdsim drill` knows
- * @param hasPlugIns allows every name, since plug-ins may report figures of their own
+ * @param hasPlugIns allows every name, since plug-ins may report metrics of their own
  */
 export function readAssertion(
   text: string,
   { failures, hasPlugIns = false }: { readonly failures: readonly string[]; readonly hasPlugIns?: boolean },
 ): Assertion | AssertionProblem {
   const match = SHAPE.exec(text);
-  if (match === null) return { expected: EXAMPLE, hint: 'etcdsim list metrics names the figures' };
+  if (match === null) return { expected: EXAMPLE, hint: 'etcdsim list metrics names the metrics' };
   const [, name, sign, amount] = match as unknown as readonly [string, string, string, string];
   const comparison = (sign === '==' ? '=' : sign) as Comparison;
   const isSampled = RUN_METRICS.some((declared) => declared.sampled && declared.name === name);
@@ -57,15 +56,20 @@ export function readAssertion(
   return typeof limit === 'number' ? { text: text.trim(), metric, comparison, limit } : limit;
 }
 
+/** The failure that an assertion on a drill is about; undefined for an assertion on a run. */
+export function failureOf({ metric }: Assertion): string | undefined {
+  return DRILL.exec(metric)?.[1];
+}
+
 function unitOf(metric: string, failures: readonly string[]): string | AssertionProblem {
   if (metric.startsWith('drill.')) {
-    const [, failure, figure] = DRILL.exec(metric) ?? [];
-    const known = DRILL_FIGURES.find(({ name }) => name === figure);
+    const [, failure, own] = DRILL.exec(metric) ?? [];
+    const known = DRILL_METRICS.find(({ name }) => name === own);
     if (failure !== undefined && failures.includes(failure) && known !== undefined) return known.unit;
-    const names = DRILL_FIGURES.map(({ name }) => name);
+    const names = DRILL_METRICS.map(({ name }) => name);
     const close = failure !== undefined && !failures.includes(failure) ? nearest(failure, failures) : undefined;
     return {
-      expected: `drill.FAILURE.FIGURE with one of ${names.join(', ')}`,
+      expected: `drill.FAILURE.METRIC with one of ${names.join(', ')}`,
       hint: close === undefined ? `the failures: ${failures.join(', ')}` : `did you mean drill.${close}?`,
     };
   }
@@ -74,7 +78,7 @@ function unitOf(metric: string, failures: readonly string[]): string | Assertion
   const known = RUN_METRICS.flatMap((each) => [each.name, ...namesOf(each)]);
   const close = known.find((each) => matches(each, metric)) ?? nearest(metric, known);
   return {
-    expected: `a figure of a run before the comparison, found ${metric}`,
+    expected: `a metric of a run before the comparison, found ${metric}`,
     hint: close === undefined ? 'etcdsim list metrics names them' : `did you mean ${close}?`,
   };
 }
@@ -89,7 +93,7 @@ const UNITS: Readonly<Record<string, readonly [type: OptionType, size: number]>>
   ratio: [{ type: 'ratio' }, 1],
 };
 
-function readAmount(text: string, unit: string): number | AssertionProblem {
+export function readAmount(text: string, unit: string): number | AssertionProblem {
   const [type, size] = UNITS[unit] ?? [{ type: 'number' }, 1];
   const plain = Number(text);
   // Nothing is nothing in every unit.
@@ -102,52 +106,4 @@ function readAmount(text: string, unit: string): number | AssertionProblem {
 
 function numberIn(text: string): number | string {
   return Number.isNaN(Number(text)) ? text : Number(text);
-}
-
-/** One run, with what was measured. */
-export interface JudgedFigures {
-  /** `client.balancer=pick-leader, replication 2` */
-  readonly name: string;
-  readonly metrics: Readonly<Record<string, MetricValue>>;
-}
-
-/** Whether the runs kept an assertion. */
-export interface Judgement<Run extends JudgedFigures = JudgedFigures> {
-  readonly assertion: Assertion;
-  readonly runs: number;
-  /** The runs that broke it, the worst first, with what they measured; undefined: nothing. */
-  readonly broken: readonly { readonly run: Run; readonly found: MetricValue | undefined }[];
-}
-
-export function judge<Run extends JudgedFigures>(assertion: Assertion, runs: readonly Run[]): Judgement<Run> {
-  const { metric, comparison, limit: written } = assertion;
-  const off = ({ value, unit }: MetricValue): number => {
-    const limit = typeof written === 'number' ? written : readAmount(written, unit);
-    // An amount in another unit than the figure's compares with nothing.
-    if (typeof limit !== 'number' || !holds(value, comparison, limit)) {
-      return typeof limit === 'number' ? Math.abs(value - limit) : Number.POSITIVE_INFINITY;
-    }
-    return -1;
-  };
-  const broken = runs
-    .map((run) => ({ run, found: run.metrics[metric] }))
-    .map((each) => ({ ...each, off: each.found === undefined ? Number.POSITIVE_INFINITY : off(each.found) }))
-    .filter((each) => each.off >= 0)
-    .sort((a, b) => (a.off === b.off ? 0 : b.off - a.off));
-  return { assertion, runs: runs.length, broken: broken.map(({ run, found }) => ({ run, found })) };
-}
-
-function holds(value: number, comparison: Comparison, limit: number): boolean {
-  switch (comparison) {
-    case '<':
-      return value < limit;
-    case '<=':
-      return value <= limit;
-    case '=':
-      return value === limit;
-    case '>=':
-      return value >= limit;
-    case '>':
-      return value > limit;
-  }
 }

@@ -1,8 +1,26 @@
+import { groupBy } from '../engine/index.js';
+import { matches } from './metrics.js';
 import type { MetricValue } from './result.js';
+import { Sample } from './sample.js';
+import type { UnansweredRequest } from './unanswered.js';
 
+/** What a run gives of a sample, besides its count. */
+const STATISTICS: Readonly<Record<string, (sample: Sample) => number>> = {
+  mean: (sample) => sample.mean,
+  median: (sample) => sample.quantile(0.5),
+  p95: (sample) => sample.quantile(0.95),
+  p99: (sample) => sample.quantile(0.99),
+  min: (sample) => sample.quantile(0),
+  max: (sample) => sample.quantile(1),
+};
+
+/** The units in which durations are sampled, in µs. */
+const DURATION_UNITS: Readonly<Record<string, number>> = { us: 1, µs: 1, ms: 1e3, s: 1e6 };
+
+/** The metrics of one run, while it lasts. */
 export class Measurements {
   private readonly samples = new Map<string, { readonly unit: string; readonly sample: Sample }>();
-  private readonly reported = new Map<string, MetricValue>();
+  private readonly reported = new Map<string, Required<MetricValue>>();
 
   readonly observe = (metric: string, unit: string, value: number): void => {
     let observed = this.samples.get(metric);
@@ -13,104 +31,48 @@ export class Measurements {
     observed.sample.add(value);
   };
 
-  readonly report = (metric: string, unit: string, value: number): void => {
-    this.reported.set(metric, { value, unit });
+  readonly report = (metric: string, unit: string, value: number, withUnanswered = value): void => {
+    this.reported.set(metric, { value, unit, withUnanswered });
   };
 
-  /** Forgets everything: what follows is measured anew. */
+  has(metric: string): boolean {
+    return this.reported.has(metric);
+  }
+
+  /** Forgets everything that was measured. */
   clear(): void {
     this.samples.clear();
     this.reported.clear();
   }
 
-  /** Reported figures, and for each observed quantity its mean, quantiles, maximum and count; by name, sorted. */
-  metrics(): Record<string, MetricValue> {
-    const all = new Map(this.reported);
+  /**
+   * Reported metrics, and for each observed quantity its mean, quantiles, maximum and count; by name, sorted.
+   *
+   * @param unanswered give the errors and latencies of their kinds a second value: see `MetricValue.withUnanswered`
+   */
+  metrics(unanswered: readonly UnansweredRequest[] = []): Record<string, MetricValue> {
+    const groups = [...groupBy(unanswered, ({ kind }) => kind.name).values()];
+    const missedBy = (metric: string, list: 'errors' | 'latencies'): readonly UnansweredRequest[] =>
+      groups.filter(([first]) => first!.kind[list].some((name) => matches(name, metric))).flat();
+    const all = new Map<string, MetricValue>();
+    for (const [metric, { value, unit, withUnanswered }] of this.reported) {
+      const missed = unit === 'count' ? missedBy(metric, 'errors').length : 0;
+      all.set(metric, metricValue(value, unit, withUnanswered + missed));
+    }
     for (const [metric, { unit, sample }] of this.samples) {
-      all.set(`${metric}_mean`, { value: sample.mean, unit });
-      all.set(`${metric}_median`, { value: sample.quantile(0.5), unit });
-      all.set(`${metric}_p95`, { value: sample.quantile(0.95), unit });
-      all.set(`${metric}_p99`, { value: sample.quantile(0.99), unit });
-      all.set(`${metric}_min`, { value: sample.quantile(0), unit });
-      all.set(`${metric}_max`, { value: sample.quantile(1), unit });
+      const unitUs = DURATION_UNITS[unit];
+      const waits = unitUs === undefined ? [] : missedBy(metric, 'latencies').map(({ waitedUs }) => waitedUs / unitUs);
+      const withWaits = sample.plus(waits);
+      for (const [name, of] of Object.entries(STATISTICS)) {
+        all.set(`${metric}_${name}`, metricValue(of(sample), unit, of(withWaits)));
+      }
       all.set(`${metric}_count`, { value: sample.count, unit: 'count' });
     }
     return Object.fromEntries([...all].sort((a, b) => (a[0] < b[0] ? -1 : 1)));
   }
 }
 
-/** New values are counted in a map. When it has this many, they move into the sorted arrays, which take less memory. */
-const MOST_FRESH = 16_384;
-
-/**
- * A sample with its exact quantiles, in memory that grows with the number of different values, not of observations.
- *
- * Latencies are whole microseconds: an hour of a busy cluster has millions of them, but only some thousand different ones.
- */
-export class Sample {
-  count = 0;
-  private sum = 0;
-  /** How often each value was observed since the last `merge`. */
-  private readonly fresh = new Map<number, { count: number }>();
-  /** Ascending, each once. */
-  private values = new Float64Array(0);
-  /** How many observations are up to `values[i]`. */
-  private upTo = new Float64Array(0);
-
-  add(value: number): void {
-    const { fresh } = this;
-    const seen = fresh.get(value);
-    if (seen !== undefined) seen.count++;
-    else if (fresh.set(value, { count: 1 }).size === MOST_FRESH) this.merge();
-    this.count++;
-    this.sum += value;
-  }
-
-  get mean(): number {
-    return this.sum / this.count;
-  }
-
-  /** With linear interpolation between order statistics (R's type 7). @param q 0..1 */
-  quantile(q: number): number {
-    this.merge();
-    const at = (this.count - 1) * q;
-    const below = Math.floor(at);
-    const value = this.ordered(below);
-    const above = this.ordered(Math.min(below + 1, this.count - 1));
-    return value + (above - value) * (at - below);
-  }
-
-  /** The value at this place of all observations in ascending order, from 0. */
-  private ordered(place: number): number {
-    let low = 0;
-    let high = this.upTo.length - 1;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.upTo[middle]! > place) high = middle;
-      else low = middle + 1;
-    }
-    return this.values[low]!;
-  }
-
-  private merge(): void {
-    const { fresh, values, upTo } = this;
-    if (fresh.size === 0) return;
-    const sorted = Float64Array.from(fresh.keys()).sort();
-    const merged = new Float64Array(values.length + sorted.length);
-    const mergedUpTo = new Float64Array(merged.length);
-    let length = 0;
-    let old = 0;
-    let next = 0;
-    let freshUpTo = 0;
-    while (old < values.length || next < sorted.length) {
-      const value = next === sorted.length || values[old]! <= sorted[next]! ? values[old]! : sorted[next]!;
-      if (values[old] === value) old++;
-      if (sorted[next] === value) freshUpTo += fresh.get(sorted[next++]!)!.count;
-      merged[length] = value;
-      mergedUpTo[length++] = (old === 0 ? 0 : upTo[old - 1]!) + freshUpTo;
-    }
-    this.values = merged.slice(0, length);
-    this.upTo = mergedUpTo.slice(0, length);
-    fresh.clear();
-  }
+/** A request that is still open will take longer than it has so far, so it never makes a metric look better. */
+function metricValue(value: number, unit: string, withUnanswered: number): MetricValue {
+  return withUnanswered > value ? { value, unit, withUnanswered } : { value, unit };
 }

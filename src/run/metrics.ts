@@ -1,4 +1,5 @@
 import METRICS from './metrics.json' with { type: 'json' };
+import type { RunResult } from './result.js';
 
 /** A figure of a run, as tables, `--metrics`, `list metrics` and the docs show it. */
 export interface MetricDeclaration {
@@ -10,6 +11,12 @@ export interface MetricDeclaration {
   readonly sampled?: boolean;
   /** Among the first that a person wants to see. */
   readonly headline?: boolean;
+  /** The same, wherever it is not 0. */
+  readonly headlineUnlessZero?: boolean;
+  /** `request` or `API call`, for a metric that has a value in a run without any, but then says nothing. */
+  readonly about?: string;
+  /** For a sampled duration: what it leaves out because the run ended first. Default: unanswered requests. */
+  readonly unfinished?: string;
 }
 
 /** What a run gives of each quantity that it measures many times: `put_latency_mean` and so on. */
@@ -42,9 +49,21 @@ export function inReadingOrder(metrics: readonly string[]): readonly string[] {
   return [...metrics].sort((a, b) => places.get(a)! - places.get(b)!);
 }
 
-/** Whether a person wants to see a metric first. What a plug-in measures is what its author asks for. */
-export function isHeadline(metric: string): boolean {
-  return declarationOf(metric)?.headline ?? declarationOf(metric) === undefined;
+/**
+ * Whether a person wants to see a metric first. What a plug-in measures is what its author asks for.
+ *
+ * @param isZero whether it is 0 in all runs that are shown
+ */
+export function isHeadline(metric: string, isZero: boolean): boolean {
+  const declared = declarationOf(metric);
+  if (declared === undefined || declared.headline) return true;
+  return declared.headlineUnlessZero === true && !isZero;
+}
+
+/** The headline metrics of some runs, as the first one has them. */
+export function headlinesOf(runs: readonly Pick<RunResult, 'metrics'>[]): readonly string[] {
+  const isZero = (name: string): boolean => runs.every(({ metrics }) => !metrics[name]?.value);
+  return inReadingOrder(Object.keys(runs[0]?.metrics ?? {}).filter((name) => isHeadline(name, isZero(name))));
 }
 
 export function namesOf({ name, sampled = false }: MetricDeclaration): readonly string[] {

@@ -4,6 +4,11 @@ export interface MetricValue {
   readonly value: number;
   /** `ms`, `s`, `1/s`, `count`, `ratio`, `bytes`. */
   readonly unit: string;
+  /**
+   * The value if unanswered requests count: as errors, and with the time that they have waited so far. Assertions judge upper bounds
+   * on it. Only where it is greater than `value`.
+   */
+  readonly withUnanswered?: number;
 }
 
 export interface MemberSummary {

@@ -137,13 +137,13 @@ function run(scenario: ResolvedScenario, options: RunOptions): RunOutput {
 
   simulator.run(startUs + scenario.stop.afterUs);
   const scraped = scraping?.finish();
-  workload.end();
+  const unanswered = workload.end();
 
-  const findings: Findings = { figure: measurements.report, note, members: [], series: [] };
+  const findings: Findings = { figure: measurements.report, note, unanswered, members: [], series: [] };
   for (const meter of [...running, forecasts]) meter?.report?.(findings);
   return {
     result: {
-      metrics: measurements.metrics(),
+      metrics: measurements.metrics(unanswered),
       members: findings.members,
       series: findings.series,
       timeline: timeline.entries,

@@ -6,6 +6,7 @@ import type { ResolvedScenario } from '../scenario/config.js';
 import type { Cluster } from './cluster.js';
 import type { Measurements } from './measurements.js';
 import type { Scraping } from './scrapes/scraping.js';
+import { RequestTracker, type UnansweredRequest } from './unanswered.js';
 
 /** Time limit for what a workload needs before the run's time begins, µs. A cluster that is cut off may never get there. */
 const PREPARE_US = 600_000_000;
@@ -26,6 +27,7 @@ interface Surroundings {
 /** The workload of a run, which is ready to begin. */
 export class RunningWorkload {
   private readonly surroundings: Surroundings;
+  private readonly requests: RequestTracker;
   private readonly env: WorkloadEnv;
   private readonly restarts: (() => void)[] = [];
   private readonly endings: (() => void)[] = [];
@@ -37,6 +39,7 @@ export class RunningWorkload {
   /** Runs the cluster until there is what the workload expects to have existed for long. */
   constructor(surroundings: Surroundings) {
     this.surroundings = surroundings;
+    this.requests = new RequestTracker(surroundings.cluster.simulator);
     this.env = this.newEnv();
     const { scenario, plugIns } = surroundings;
     const { kind, options } = scenario.workload;
@@ -46,18 +49,33 @@ export class RunningWorkload {
 
   begin(): void {
     this.hasBegun = true;
+    this.requests.restart();
     if (this.beginning !== undefined) this.beginning();
     else this.env.note(`the workload is still not ready after ${PREPARE_US / 60e6} minutes`);
   }
 
   /** The warm-up is over: from now on, its figures count. */
   restart(): void {
+    this.requests.restart();
     for (const restart of this.restarts) restart();
   }
 
-  /** The run is over: reports the last figures. */
-  end(): void {
+  /** The run is over: reports the last metrics. */
+  end(): readonly UnansweredRequest[] {
     for (const end of this.endings) end();
+    const { measurements } = this.surroundings;
+    const unanswered = this.requests.unanswered();
+    const countOf = (counter: string): number => unanswered.filter(({ kind }) => kind.counter === counter).length;
+    const counts = {
+      ended_requests: this.requests.endedCount,
+      unanswered: countOf('unanswered'),
+      ...(measurements.has('api_calls') && { api_calls_unanswered: countOf('api_calls_unanswered') }),
+    };
+    // A plug-in may have a metric of its own under such a name.
+    for (const [metric, count] of Object.entries(counts)) {
+      if (!measurements.has(metric)) measurements.report(metric, 'count', count);
+    }
+    return unanswered;
   }
 
   /** What runs beside a member loses its power too. @returns switches it on again */
@@ -108,6 +126,7 @@ export class RunningWorkload {
       onPowerLoss: (handler) => {
         this.switchSiteOff = handler;
       },
+      openRequests: this.requests,
       observe: measurements.observe,
       report: measurements.report,
       note(text) {

@@ -61,7 +61,7 @@ const SECTIONS = {
     { default: {} },
   ),
   expect: keyOf({ type: 'list', of: { type: 'text' }, maxLength: 100 })(
-    'what every run has to keep, such as errors = 0 or put_latency_p99 < 100ms; exit code 1 if one does not',
+    'assertions that every run must pass, such as errors = 0 or put_latency_p99 < 100ms; exit code 1 if one fails',
     { optional: 'nothing' },
   ),
   sweep: map('what etcdsim sweep runs: one cell per combination of the values of all axes', SWEEP, { default: {} }),

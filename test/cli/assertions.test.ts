@@ -5,36 +5,35 @@ import { parse } from 'yaml';
 import { emptyFolder, inFolder, invoke } from './invoke.js';
 
 const SCENARIO = `
-name: promised
+name: crash
 cluster: { leader: m1 }
 workload: { kind: open-loop, operations: put, rate: 40/s, count: 200 }
 faults: [{ at: 2s, action: crash, target: leader, for: 3s }]
 stop: { after: 15s }
 `;
 
-function written(): string {
-  const file = join(emptyFolder(), 'promised.yaml');
-  writeFileSync(
-    file,
-    `${SCENARIO}expect: [errors = 0, put_latency_median < 100ms, drill.leader-dies.no_writes < 3s]\n`,
-  );
+const ASSERTIONS = 'expect: [errors = 0, put_latency_median < 100ms, drill.leader-dies.no_writes < 3s]';
+
+function written(text = SCENARIO + ASSERTIONS): string {
+  const file = join(emptyFolder(), 'scenario.yaml');
+  writeFileSync(file, `${text}\n`);
   return file;
 }
 
-describe('a broken promise', () => {
-  test('ends a run with exit code 1, and names the figure and the cause', async () => {
+describe('a failed assertion', () => {
+  test('ends a run with exit code 1, and names the metric and the cause', async () => {
     const file = written();
     const junit = `${file}.xml`;
     const { exitCode, stdout, stderr } = await invoke('run', file, '--junit', junit, '--format', 'json');
     expect(exitCode).toBe(1);
     const errors = JSON.parse(stdout).metrics.errors.value;
-    expect(stderr).toContain(`broken: errors = 0\n  ${errors} in the run\n`);
+    expect(stderr).toContain(`failed: errors = 0\n  ${errors} in the run\n`);
     expect(stderr).toMatch(/m1 was killed at 2 s/);
-    expect(stderr).toContain('kept: put_latency_median < 100ms, by the run');
+    expect(stderr).toContain('passed: put_latency_median < 100ms\n');
     const xml = readFileSync(junit, 'utf8');
-    expect(xml).toContain('tests="2" failures="1"');
-    expect(xml).toMatch(/name="errors = 0"><failure message="broken: errors = 0">.*m1 was killed/s);
-    expect(xml).toContain('<testcase classname="promised" name="put_latency_median &lt; 100ms"/>');
+    expect(xml).toContain('tests="3" failures="1" errors="0" skipped="1"');
+    expect(xml).toMatch(/name="errors = 0"><failure message="failed: errors = 0">.*m1 was killed/s);
+    expect(xml).toContain('<testcase classname="crash" name="put_latency_median &lt; 100ms"/>');
   });
 
   test('is counted over all runs of a sweep', async () => {
@@ -52,7 +51,7 @@ describe('a broken promise', () => {
       ...['--expect', 'put_latency_min < 1us'],
     );
     expect(exitCode).toBe(1);
-    expect(stderr).toContain('broken: put_latency_min < 1us, kept by 0 of 4 runs');
+    expect(stderr).toContain('failed: put_latency_min < 1us, in 4 of 4 runs');
     expect(stderr).toMatch(/in client\.balancer=\S+, replication \d/);
   });
 
@@ -62,18 +61,19 @@ describe('a broken promise', () => {
       ...['--expect', 'drill.leader-dies.leader_changes = 0'],
     );
     expect(exitCode).toBe(1);
-    expect(stderr).toContain('kept: drill.leader-dies.no_writes < 3s, by both runs');
-    expect(stderr).toContain('broken: drill.leader-dies.leader_changes = 0, kept by 0 of 2 runs');
+    expect(stderr).toContain('passed: drill.leader-dies.no_writes < 3s, in both runs');
+    expect(stderr).toContain('failed: drill.leader-dies.leader_changes = 0, in 2 of 2 runs');
+    expect(stderr).toContain('skipped: errors = 0 (etcdsim run, sweep and compare check it)');
   });
 });
 
 test.each([
   ['erors = 0', 'did you mean errors?'],
-  ['errors', 'expected a figure, a comparison and a value'],
+  ['errors', 'expected a metric, a comparison and a value'],
   ['put_latency_p99 < 100', 'did you mean 100ms'],
   ['drill.leader-dies.no_writes < 3s', 'etcdsim drill checks it'],
-])('a promise that cannot be checked is bad input: %s', async (promise, hint) => {
-  const { exitCode, stdout, stderr } = await invoke('run', written(), '--expect', promise);
+])('an assertion that cannot be checked is bad input: %s', async (assertion, hint) => {
+  const { exitCode, stdout, stderr } = await invoke('run', written(), '--expect', assertion);
   expect([exitCode, stdout]).toEqual([2, '']);
   expect(stderr).toContain(hint);
 });
@@ -81,7 +81,87 @@ test.each([
 test('one in a scenario is shown in its line', async () => {
   const { exitCode, stderr } = await invoke('run', written(), '--set', 'expect=[erors = 0]');
   expect(exitCode).toBe(2);
-  expect(stderr).toMatch(/expect\[0\]: expected a figure of a run/);
+  expect(stderr).toMatch(/expect\[0\]: expected a metric of a run/);
+});
+
+describe('requests that never end', () => {
+  const HANGING = `
+name: hanging
+cluster: { leader: m1 }
+workload: { kind: open-loop, operations: put, rate: 100/s }
+faults: [{ at: 1s, action: pause, target: m2 }]
+stop: { after: 4s }
+expect: [errors = 0, put_latency_p99 < 100ms, put_latency_median < 100ms, errors >= 0]
+`;
+
+  test.each([['run'], ['sweep'], ['compare', '--vary', 'client.balancer=round-robin,random', '--replications', '2']])(
+    'fail upper bounds on errors and latencies, and are shown: %s',
+    async (command, ...more) => {
+      const { exitCode, stdout, stderr } = await invoke(command, written(HANGING), ...more);
+      expect(exitCode).toBe(1);
+      expect(stdout).toMatch(/\bunanswered\b/);
+      expect(stderr).toMatch(/failed: errors = 0.*\n {2}(\d+) in .*: 0 errors plus \1 unanswered\n/);
+      expect(stderr).toMatch(/failed: put_latency_p99 < 100ms.*\n {2}2\d{3} ms in .* unanswered requests have waited/);
+      expect(stderr).toContain('passed: put_latency_median < 100ms');
+      expect(stderr).toContain('passed: errors >= 0');
+    },
+  );
+
+  test('are not those that are in flight when a healthy run stops', async () => {
+    const far = ['--set', 'faults=[]', '--set', 'network.members.egress.delay=15ms'];
+    const { exitCode, stdout } = await invoke('run', written(HANGING), ...far);
+    expect(exitCode).toBe(0);
+    expect(stdout).not.toContain('unanswered');
+  });
+});
+
+describe('what was not checked has not passed', () => {
+  test.each([
+    ['{ kind: idle }', 'unanswered = 0'],
+    ['{ kind: idle }', 'acknowledged_writes_lost = 0'],
+    ['{ kind: open-loop, operations: put, rate: 0.001/s }', 'errors = 0'],
+    ['{ kind: open-loop, operations: put, rate: 0.001/s }', 'longest_gap < 1h'],
+    ['{ kind: kubernetes, starts: true }', 'api_calls_failed = 0'],
+  ])('a run without requests: %s, %s', async (workload, assertion) => {
+    const file = written(`name: quiet\nworkload: ${workload}\nstop: { after: 100ms }`);
+    const { exitCode, stderr } = await invoke('run', file, '--expect', assertion, '--expect', 'leader_changes = 0');
+    expect(exitCode).toBe(1);
+    expect(stderr).toContain(`failed: ${assertion}\n  in the run: nothing to judge`);
+    expect(stderr).toContain('passed: leader_changes = 0');
+  });
+
+  test("the scenario's assertions for another command are skipped, in JUnit too", async () => {
+    const file = written(`${SCENARIO}expect: [drill.leader-dies.no_writes < 3s]`);
+    const { exitCode, stderr } = await invoke('run', file, '--junit', `${file}.xml`);
+    expect(exitCode).toBe(0);
+    expect(stderr).toContain('skipped: drill.leader-dies.no_writes < 3s (etcdsim drill checks it)');
+    expect(readFileSync(`${file}.xml`, 'utf8')).toContain('<skipped message="etcdsim drill checks it"/>');
+  });
+
+  test('merge lists the assertions that it leaves to the shards', async () => {
+    const file = written(`${SCENARIO}expect: [leader_changes < 5]`);
+    await invoke('sweep', file, '--replications', '1', '--out', `${file}.out`);
+    expect((await invoke('merge', `${file}.out`)).stderr).toContain('skipped: leader_changes < 5');
+  });
+
+  test.each([
+    [['--failures', 'slow-disk'], 'drill.leader-dies.no_writes < 1ms', '--failures leaves out leader-dies'],
+    [['--set', 'cluster.members=1'], 'drill.leader-cut-off.p99 < 1ms', 'there is no other member'],
+    [[], 'errors = 0', 'write drill.FAILURE.METRIC'],
+  ])('an --expect that a drill cannot check is a usage error: %s %s', async (more, assertion, why) => {
+    const { exitCode, stdout, stderr } = await invoke('drill', 'hello', ...more, '--expect', assertion);
+    expect([exitCode, stdout]).toEqual([2, '']);
+    expect(stderr).toContain(why);
+  });
+
+  test('an outage that outlasts the drill has no upper bound', async () => {
+    const noMajority = ['--set', 'cluster.members=2', '--failures', 'zone-gone', '--replications', '1'];
+    const { exitCode, stderr } = await invoke(
+      ...['drill', 'hello', ...noMajority, '--expect', 'drill.zone-gone.no_writes < 1h'],
+    );
+    expect(exitCode).toBe(1);
+    expect(stderr).toMatch(/not over when the run ended, \d+ s after the failure/);
+  });
 });
 
 /** The commands of a build. */
@@ -92,17 +172,17 @@ test('the builds in docs/ci.md pass', async () => {
   const folder = emptyFolder();
   cpSync('examples/ci', folder, { recursive: true });
   const read = (name: string) => parse(readFileSync(join(folder, name), 'utf8'));
-  const github = read('github-actions.yaml').jobs.promises.steps.map(({ run = '' }) => run);
-  const gitlab = read('gitlab-ci.yaml').promises.script;
+  const github = read('github-actions.yaml').jobs.assertions.steps.map(({ run = '' }) => run);
+  const gitlab = read('gitlab-ci.yaml').assertions.script;
   const commands = commandsIn(github);
   expect(commands).toHaveLength(2);
   // Both builds run the same.
-  expect(commandsIn(gitlab).map((line) => line.replace(' || broken=1', ''))).toEqual(commands);
+  expect(commandsIn(gitlab).map((line) => line.replace(' || failed=1', ''))).toEqual(commands);
   const [run, drill] = commands.map((command) => command.split(' ').slice(1));
   const outcomes = [
     await inFolder(folder, () => invoke(...run!)),
     await inFolder(folder, () => invoke(...drill!, '--jobs', '1')),
   ];
-  expect(outcomes.flatMap(({ stderr }) => stderr.match(/^kept: .*/gm) ?? [])).toHaveLength(4);
+  expect(outcomes.flatMap(({ stderr }) => stderr.match(/^passed: .*/gm) ?? [])).toHaveLength(4);
   expect(outcomes.map(({ exitCode }) => exitCode)).toEqual([0, 0]);
 });

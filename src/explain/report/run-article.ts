@@ -1,7 +1,7 @@
 import { significant } from '../../report/numbers.js';
 import type { RunFigureSpec } from '../../report/run-figure.js';
 import { leadershipsOf } from '../../run/leaderships.js';
-import { declarationOf, inReadingOrder, isHeadline } from '../../run/metrics.js';
+import { declarationOf, headlinesOf } from '../../run/metrics.js';
 import type { RunResult } from '../../run/result.js';
 import { plainText, sentenceOf } from '../sentence/sentence.js';
 import type { JudgedRun, Verdict } from '../verdict/verdict.js';
@@ -28,7 +28,7 @@ const MOST_EVENTS = 12;
 
 /** The most important figures in words. Quantities that were measured many times have a mean and a 99th percentile. */
 function figuresOf({ metrics }: RunResult): ArticleRow[] {
-  const names = inReadingOrder(Object.keys(metrics).filter(isHeadline));
+  const names = headlinesOf([{ metrics }]);
   const text = (name: string): string => {
     const { value, unit } = metrics[name]!;
     return `${significant(value, 3)}${unit === 'count' ? '' : ` ${unit}`}`;

@@ -56,6 +56,12 @@ const KINDS: readonly FigureKind[] = [
     matters: isAboveZero,
   },
   {
+    metric: 'api_calls_unanswered',
+    label: 'API calls unanswered',
+    help: 'Calls of the Kubernetes API that were still waiting when the run ended. The latencies do not include them.',
+    matters: isAboveZero,
+  },
+  {
     metric: 'api_calls_over_1s',
     label: 'API calls over 1 s',
     help: 'Calls of the Kubernetes API that took longer than a second, whoever made them.',
@@ -76,6 +82,12 @@ const KINDS: readonly FigureKind[] = [
     metric: 'after_fault_new_leader',
     label: 'new leader after',
     help: 'From the last fault until another member had been elected.',
+  },
+  {
+    metric: 'unanswered',
+    label: 'unanswered requests',
+    help: 'Requests that were still waiting when the run ended. Neither the failed requests nor the latencies include them.',
+    matters: (value, metrics) => value > 0 && !('api_calls' in metrics),
   },
   {
     metric: 'errors',

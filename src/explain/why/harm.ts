@@ -1,4 +1,5 @@
 import { median } from '../../run/sweep/statistics.js';
+import { isUnanswered } from '../../run/unanswered.js';
 import { valueAt } from '../recording/lookup.js';
 import { type Recording, ROLES } from '../recording/recording.js';
 import type { FaultSpan } from './fault-spans.js';
@@ -75,8 +76,7 @@ export function harmsOf(recording: Recording, rows: readonly number[], faults: r
     const { medianUs, lateUs } = usualOf(row) ?? { medianUs: 0, lateUs: Number.POSITIVE_INFINITY };
     const lostUs = Math.max(0, toUs - fromUs - medianUs);
     if (isOver && error[row] !== -1) return [{ row, kind: 'failed', fromUs, toUs, lostUs }];
-    // Without anything to compare with, a request that never ends is late after a second.
-    const isLate = toUs - fromUs > (isOver ? lateUs : Math.min(lateUs, 1_000_000) + LEAST_US);
+    const isLate = isOver ? toUs - fromUs > lateUs : isUnanswered(toUs - fromUs, medianUs);
     return isLate ? [{ row, kind: isOver ? 'slow' : 'waiting', fromUs, toUs, lostUs }] : [];
   });
 }

@@ -89,8 +89,8 @@ export const checkPerf = workload({
             const startUs = simulator.nowUs;
             const key = PREFIX + String(number).padStart(KEY_BYTES, '0');
             const value = { text: `check-perf-${number}`, sizeBytes: VALUE_BYTES };
-            const outcome = yield* wait<Outcome>((done) => client.request({ kind: 'put', key, value }, done, 0));
-            record.ended('put', startUs, outcome);
+            const put = { name: 'put', request: { kind: 'put', key, value } } as const;
+            const outcome = yield* wait<Outcome>((done) => record.send(client, put, { done, timeoutUs: 0 }));
             report.add(startUs, outcome.kind === 'put');
           }
         };

@@ -1,10 +1,31 @@
-import type { Outcome } from '../api/index.js';
+import type { Outcome, Request } from '../api/index.js';
+import type { EtcdClient } from '../client/index.js';
+import type { RequestKind } from './open-requests.js';
 import { OPERATION_NAMES } from './operation-source.js';
 import type { WorkloadEnv } from './workload.js';
 
 const REQUEST_NAMES = [...OPERATION_NAMES, 'list', 'lease_grant', 'lease_keep_alive', 'compact'] as const;
 /** What the latencies of requests are called: `put` has `put_latency`. */
 export type RequestName = (typeof REQUEST_NAMES)[number];
+
+/** A request of a synthetic workload. */
+export interface NamedRequest {
+  readonly name: RequestName;
+  readonly request: Request;
+  /** Default: the one that all requests of its name have. */
+  readonly kind?: RequestKind;
+}
+
+/** @param stream the stream of a `mixed` workload that sends it, which has metrics of its own */
+export function requestKind(name: RequestName, stream?: string): RequestKind {
+  const own = (metric: string): readonly string[] => (stream === undefined ? [] : [`${metric}_${stream}`]);
+  return {
+    name: stream === undefined ? name : `${stream}/${name}`,
+    counter: 'unanswered',
+    latencies: [`${name}_latency`, 'wait', ...own('latency')],
+    errors: ['errors', ...own('errors')],
+  };
+}
 
 /**
  * The figures of a synthetic workload: latency by operation, waiting time of the callers, errors in total and by text, and the
@@ -40,8 +61,28 @@ export class LatencyRecord {
     this.errorsByText.clear();
   }
 
-  /** Records the end of an operation, which has just happened. */
-  ended(name: RequestName, invokedUs: number, outcome: Outcome): void {
+  /**
+   * Sends a request, and records what becomes of it before `done` learns of it.
+   *
+   * @param timeoutUs as in `EtcdClient.request`
+   */
+  send(
+    client: EtcdClient,
+    { name, request, kind = KINDS.get(name)! }: NamedRequest,
+    { done, timeoutUs }: { readonly done: (outcome: Outcome) => void; readonly timeoutUs: number | undefined },
+  ): void {
+    const { simulator, openRequests } = this.env;
+    const invokedUs = simulator.nowUs;
+    const ticket = openRequests.sent(kind);
+    const ended = (outcome: Outcome): void => {
+      openRequests.ended(ticket, outcome.kind !== 'error');
+      this.ended(name, invokedUs, outcome);
+      done(outcome);
+    };
+    client.request(request, ended, timeoutUs);
+  }
+
+  private ended(name: RequestName, invokedUs: number, outcome: Outcome): void {
     const { nowUs } = this.env.simulator;
     this.env.observe('wait', 'ms', (nowUs - invokedUs) / 1000);
     if (outcome.kind === 'error') {
@@ -75,4 +116,5 @@ export class LatencyRecord {
   }
 }
 
+const KINDS = new Map(REQUEST_NAMES.map((name) => [name, requestKind(name)]));
 const LATENCY_METRICS = new Map(REQUEST_NAMES.map((name) => [name, `${name}_latency`]));

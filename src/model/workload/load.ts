@@ -38,17 +38,13 @@ export class Load {
     if (this.left === 0) return false;
     this.left--;
     const operation = this.source.next();
-    const invokedUs = this.simulator.nowUs;
-    this.events?.started(operation);
-    client.request(
-      operation.request,
-      (outcome) => {
-        this.record.ended(operation.name, invokedUs, outcome);
-        this.events?.ended(operation, outcome);
-        ended(outcome);
-      },
-      this.timeoutUs,
-    );
+    const { events, timeoutUs } = this;
+    events?.started(operation);
+    const done = (outcome: Outcome): void => {
+      events?.ended(operation, outcome);
+      ended(outcome);
+    };
+    this.record.send(client, operation, { done, timeoutUs });
     return true;
   }
 

@@ -2,6 +2,7 @@ import type { OptionDeclarations, OptionValues, Phrase, Program, Simulator } fro
 import type { ClientProgram } from '../client/index.js';
 import type { TraceRecord } from './config.js';
 import type { ApiCallEnd, ComponentEvent } from './events.js';
+import type { OpenRequests } from './open-requests.js';
 
 /** What is without power. Members, apiservers and zones have the same numbers, from 0. */
 export interface PowerLoss {
@@ -25,6 +26,8 @@ export interface WorkloadEnv {
   newClientProgram?(apiserverIndex: number): ClientProgram;
   /** For a workload with machines that may lose power: `switchOff` returns a function that switches them on again. */
   onPowerLoss?(switchOff: (loss: PowerLoss) => () => void): void;
+  /** Where the workloads that ship register their requests. Those of a plug-in are registered for it. */
+  readonly openRequests: OpenRequests;
   /** Records a sample: `observe('put_latency', 'ms', 3.2)`. The run reports mean, median, p95, p99, max and count. */
   observe(metric: string, unit: string, value: number): void;
   /** Reports a figure of the whole run: `report('total', 's', 12.5)`. A later figure replaces an earlier one of the same name. */

@@ -8,7 +8,9 @@ import { isBad, slowness, type Usual, type Waiting, waitingOf } from './usual.js
 export interface Impact {
   /** Time in which writes waited and none succeeded, s; undefined if nobody writes. */
   readonly withoutWritesSec: number | undefined;
-  /** Requests that failed after the failure had struck, or had no answer when the run ended. */
+  /** Whether writes were still waiting when the run ended. */
+  readonly isStillWithoutWrites?: boolean;
+  /** Requests that failed after the failure was injected, or were unanswered when the run ended. */
   readonly failedRequests: number;
   /** How long callers wait if nothing fails; undefined without requests. */
   readonly before: Waiting | undefined;
@@ -48,6 +50,7 @@ export function impactOf({ requests, electedUs, components = [], strikeUs, endUs
   const backUs = Math.max(endOfTroubleUs, ...absences.flat().map((absence) => absence.endUs));
   return {
     withoutWritesSec: requests.some(({ isWrite }) => isWrite) ? secondsOf(outages) : undefined,
+    isStillWithoutWrites: outages.some((outage) => outage.endUs >= endUs),
     failedRequests: after.filter(({ outcome }) => outcome !== 'succeeded').length,
     before: usual.waiting,
     during: waitingOf(during),

@@ -3,6 +3,6 @@ export type * from './drill.js';
 export type { Seen } from './drill-worker.js';
 export { drills } from './drills.js';
 export type { Impact } from './impact.js';
-export type { Drilled, DrillPlan } from './plan.js';
+export { type Drilled, type DrillPlan, drilled, planDrill } from './plan.js';
 export { type DrillOutput, type DrillRow, runDrills } from './run-drills.js';
 export type { Usual, Waiting } from './usual.js';

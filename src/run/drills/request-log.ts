@@ -1,5 +1,8 @@
+import { groupBy } from '../../engine/index.js';
 import type { Request } from '../../model/api/index.js';
 import type { Observations } from '../../model/observations.js';
+import { median } from '../sweep/statistics.js';
+import { isUnanswered, kindOf } from '../unanswered.js';
 
 /** A request as its caller saw it. */
 export interface SeenRequest {
@@ -11,9 +14,6 @@ export interface SeenRequest {
   readonly endedUs: number;
   readonly outcome: 'succeeded' | 'failed' | 'unanswered';
 }
-
-/** Who has waited for so long when the run ends has a right to complain, µs. */
-const PATIENCE_US = 1_000_000;
 
 /** Records the requests of a run. Subscribe before the run begins. */
 export class RequestLog {
@@ -40,10 +40,14 @@ export class RequestLog {
     });
   }
 
-  /** All requests, in the order in which they ended, apart from those that had just been sent when the run did. */
+  /** All requests, in the order in which they ended, apart from those that were merely in flight when the run did. */
   requests(endUs: number): readonly SeenRequest[] {
-    const waiting = [...this.open.values()].filter(({ sentUs }) => endUs - sentUs >= PATIENCE_US);
-    return [...this.ended, ...waiting.map((call) => seen(call, endUs, 'unanswered'))];
+    const succeeded = this.ended.filter(({ outcome }) => outcome === 'succeeded');
+    const medians = new Map(
+      [...groupBy(succeeded, ({ kind }) => kind)].map(([kind, own]) => [kind, median(own.map(tookUs))]),
+    );
+    const open = [...this.open.values()].map((call) => seen(call, endUs, 'unanswered'));
+    return [...this.ended, ...open.filter((request) => isUnanswered(tookUs(request), medians.get(request.kind)))];
   }
 }
 
@@ -57,6 +61,6 @@ function seen(
 
 const WRITES: readonly string[] = ['put', 'txn', 'delete-range'] satisfies readonly Request['kind'][];
 
-function kindOf(request: Request): string {
-  return request.kind === 'range' && request.rangeEnd !== undefined ? 'list' : request.kind;
+function tookUs({ sentUs, endedUs }: SeenRequest): number {
+  return endedUs - sentUs;
 }

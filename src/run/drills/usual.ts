@@ -1,5 +1,5 @@
 import { groupBy } from '../../engine/index.js';
-import { Sample } from '../measurements.js';
+import { Sample } from '../sample.js';
 import type { SeenRequest } from './request-log.js';
 
 /** What is usual in a cluster where nothing fails, in one replication. Plain data. */

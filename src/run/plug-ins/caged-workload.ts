@@ -1,7 +1,8 @@
 import { requestShape } from '../../checking/index.js';
 import type { Program, Simulator } from '../../engine/index.js';
 import type { ClientProgram, EtcdClient } from '../../model/client/index.js';
-import type { Workload } from '../../model/workload/index.js';
+import type { OpenRequests, RequestKind, Workload } from '../../model/workload/index.js';
+import { kindOf } from '../unanswered.js';
 import {
   type Argument,
   anything,
@@ -25,7 +26,8 @@ export function cagedWorkload(workload: Workload, cage: Cage): Workload {
       const seen = cage.view(env, {
         recording: 'read',
         simulator: (simulator: Simulator) => simulatorView(simulator, cage),
-        programs: (programs: readonly ClientProgram[]) => programs.map((program) => clientProgramView(program, cage)),
+        programs: (programs: readonly ClientProgram[]) =>
+          programs.map((program) => clientProgramView(program, env.openRequests, cage)),
         newProgram: { takes: [wholeUs], gives: (program: Program) => programView(program, cage) },
         observe: { takes: [name, text, number] },
         report: { takes: [name, text, number] },
@@ -64,14 +66,34 @@ function programView(program: Program, cage: Cage): Program {
   });
 }
 
-function clientProgramView(program: ClientProgram, cage: Cage): ClientProgram {
+function clientProgramView(program: ClientProgram, open: OpenRequests, cage: Cage): ClientProgram {
   return cage.view(program, {
     name: 'read',
     program: (inner: Program) => programView(inner, cage),
-    newClient: { takes: [name, anything], gives: (client: EtcdClient) => clientView(client, cage) },
+    newClient: { takes: [name, anything], gives: (client: EtcdClient) => clientView(tracked(client, open), cage) },
     notify: { takes: [name] },
   });
 }
+
+/** A client whose open requests the run knows of. */
+function tracked(client: EtcdClient, open: OpenRequests): EtcdClient {
+  const request: EtcdClient['request'] = (sent, done, timeoutUs) => {
+    const ticket = open.sent({ ...UNKNOWN_USE, name: kindOf(sent) });
+    const ended: typeof done = (outcome) => {
+      open.ended(ticket, outcome.kind !== 'error');
+      done(outcome);
+    };
+    client.request(sent, ended, timeoutUs);
+  };
+  return Object.create(client, { request: { value: request } });
+}
+
+/** Only the plug-in knows which of its durations wait for a request, so an unanswered one counts in all of them. */
+const UNKNOWN_USE: Omit<RequestKind, 'name'> = {
+  counter: 'unanswered',
+  latencies: ['*'],
+  errors: ['*error*', '*fail*'],
+};
 
 function clientView(client: EtcdClient, cage: Cage): EtcdClient {
   return cage.view(client, {

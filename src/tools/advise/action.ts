@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { dirname } from 'node:path';
 import { stringify } from 'yaml';
+import { skipAssertions } from '../../cli/assertions.js';
 import type { OptionsOf } from '../../cli/command.js';
 import { manifestJson } from '../../cli/manifest.js';
 import { settingsOf } from '../../cli/options.js';
@@ -33,6 +34,7 @@ export default async function giveAdvice(
   const { scenario, plugIns, choices } = sound;
   const { goal, jobs: threads = availableParallelism() } = options;
   if (scenario.faults.length > 0) say("The scenario's faults are left out.");
+  skipAssertions(sound, 'advise checks no assertions');
   const pool = await openCellPool({ threads, plugIns, signal: interruption(session) });
   const progress = await startProgress(`runs of ${scenario.name}`);
   const laboratory = new Laboratory({

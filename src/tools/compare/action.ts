@@ -1,4 +1,5 @@
 import {
+  type AskedAssertion,
   assertionsOf,
   checkJunit,
   conclude,
@@ -24,7 +25,6 @@ import { paperSvg } from '../../report/figure.js';
 import { toJson } from '../../report/json.js';
 import { focusOf } from '../../report/sweep-focus.js';
 import { answerLines, colors } from '../../report/table.js';
-import type { Assertion } from '../../run/assertions.js';
 import {
   type CellResult,
   type Comparison,
@@ -34,6 +34,7 @@ import {
   published,
   withError,
 } from '../../run/index.js';
+import { headlinesOf } from '../../run/metrics.js';
 import type { DifferenceRow, LeastRow } from '../../run/result.js';
 import { type compareCommand, METRICS } from './command.js';
 import { differenceFigure } from './difference-figure.js';
@@ -45,6 +46,9 @@ const PRINTED = [
   ...['total', 'wait_mean', 'wait_p99', 'put_latency_mean', 'lget_latency_mean', 'errors'],
   ...['api_latency_mean', 'api_latency_p99', 'api_calls_failed', 'leases_lost'],
 ];
+
+/** Compared and printed wherever they are not 0, since no other metric includes these requests. */
+const UNANSWERED = ['api_calls_unanswered', 'unanswered'];
 
 export default async function compare(
   session: Session,
@@ -59,9 +63,9 @@ export default async function compare(
     readonly name: string;
     readonly sound: SoundScenario;
     readonly baseline: string;
-    readonly assertions: readonly Assertion[];
+    readonly assertions: readonly AskedAssertion[];
   }[] = [];
-  const kept: JudgedScenario[] = [];
+  const outcomes: JudgedScenario[] = [];
   for (const name of names) {
     const source = readScenario(name);
     const sound = await loadScenario(source, { set, vary, where, own: ownFilesOf(options) });
@@ -96,13 +100,14 @@ export default async function compare(
     const about = options.metrics && asked.find((metric) => cells.every((cell) => metric in cell.metrics));
     const swept = { ...sweptScenario(readScenario(name), sound, cells, about), axis, baseline: options.baseline };
     const main = cells.length === 0 || options.metrics ? [] : [focusOf(swept).metric];
-    const metrics = [...new Set([...asked, ...main])];
+    const unanswered = options.metrics ? [] : headlinesOf(cells).filter((metric) => UNANSWERED.includes(metric));
+    const metrics = [...new Set([...asked, ...main, ...unanswered])];
     finished.push({ name: scenario.name, cells, comparison: { axis, baseline, metrics } });
     manifests.push(sweepManifest(sound, replications));
-    mainMetrics.push(...main);
+    mainMetrics.push(...main, ...unanswered);
     if (cells.length > 0) sweeps.push(swept);
     if (signal.aborted) break;
-    kept.push(await judged(scenario.name, assertions, repeatableRuns(readScenario(name), sound, cells)));
+    outcomes.push(await judged(scenario.name, assertions, repeatableRuns(readScenario(name), sound, cells)));
   }
   const differences = finished.flatMap(({ name, cells, comparison }) => pairedDifferences(name, cells, comparison));
   const error = errorForAll(differences);
@@ -129,7 +134,7 @@ export default async function compare(
           files,
           ...embeddedPlugIns([...described.values()]),
         };
-        return withAssertions(page, kept);
+        return withAssertions(page, outcomes);
       },
     }),
     data: rows.map(published),
@@ -144,7 +149,7 @@ export default async function compare(
       );
     },
   });
-  if (!signal.aborted) await conclude(session, kept, options);
+  if (!signal.aborted) await conclude(session, outcomes, options);
 }
 
 /** What the answers are about comes first. Figures without any difference are left out. */
@@ -214,8 +219,7 @@ function comparisonFiles({ rows, least, comparison, manifests }: ComparisonResul
   for (const metric of new Set(rows.map((row) => row.metric))) {
     const own = rows.filter((row) => row.metric === metric);
     const title = `${metric} (${own[0]!.unit}): difference to ${base}, with the intervals of paired runs`;
-    const figure = differenceFigure(own, title);
-    if (figure !== undefined) files[`${fileName(metric)}.svg`] = figure;
+    files[`${fileName(metric)}.svg`] = differenceFigure(own, title);
   }
   return files;
 }

@@ -13,9 +13,8 @@ import { interruption, type Session } from '../../cli/session.js';
 import { figureSvg, paperSvg } from '../../report/figure.js';
 import { toJson } from '../../report/json.js';
 import { colors } from '../../report/table.js';
-import { DRILL_FIGURES } from '../../run/assertions.js';
-import { drills, type Impact, runDrills } from '../../run/drills/index.js';
-import type { MetricValue } from '../../run/result.js';
+import { drilled, drills, runDrills } from '../../run/drills/index.js';
+import { drillMetrics, drillScope } from './assertions.js';
 import type { drillCommand } from './command.js';
 import { drillFigure, drillPaperFigure, drillReport } from './report.js';
 import { summaryOf } from './summary.js';
@@ -30,12 +29,13 @@ export default async function drill(
   const source = readScenario(name);
   const sound = await loadScenario(source, { set: settingsOf(options), sweep: 'ignored' });
   await checkJunit(options);
-  const assertions = await assertionsOf(sound, options, 'drill');
-  const signal = interruption(session);
-  const progress = await startProgress('runs');
   const text = new TextDecoder().decode(source.bytes);
   const { failures = drills, replications, jobs = availableParallelism() } = options;
   const order = { text, fileName: source.shownAs, folder: dirname(source.path), plugIns: sound.plugIns };
+  const steady = drilled({ ...order, set: sound.set, choices: sound.choices });
+  const assertions = await assertionsOf(sound, options, drillScope(failures, steady));
+  const signal = interruption(session);
+  const progress = await startProgress('runs');
   const output = await runDrills({
     ...order,
     set: sound.set,
@@ -48,11 +48,12 @@ export default async function drill(
   const runs = output.rows.flatMap(({ plan, seen }) =>
     seen.map(({ impact }, replication) => ({
       name: `${plan.drill}, replication ${replication}`,
-      metrics: drillMetrics(plan.drill, impact),
+      failure: plan.drill,
+      ...drillMetrics(plan.drill, impact),
       task: { ...order, set: plan.set, replication },
     })),
   );
-  const kept = [await judged(sound.scenario.name, assertions, runs)];
+  const outcomes = [await judged(sound.scenario.name, assertions, runs)];
   await destination.deliver({
     files() {
       const figure = drillFigure(output);
@@ -70,28 +71,10 @@ export default async function drill(
         }),
       };
     },
-    report: async () => withAssertions({ ...drillReport(text, output), ...(await filesFor(source, sound)) }, kept),
+    report: async () => withAssertions({ ...drillReport(text, output), ...(await filesFor(source, sound)) }, outcomes),
     data: rows,
     csv: () => drillCsv(rows),
     text: (color) => drillText(rows, output, color),
   });
-  await conclude(session, kept, options);
-}
-
-/** What one run measured of a failure, under the names that assertions use. */
-function drillMetrics(failure: string, impact: Impact): Readonly<Record<string, MetricValue>> {
-  const values = {
-    no_writes: impact.withoutWritesSec,
-    failed_requests: impact.failedRequests,
-    p99: impact.during?.p99Ms,
-    leader_changes: impact.leaderChanges,
-    recovery: impact.recoverySec,
-    no_controllers: impact.withoutControllersSec,
-  };
-  return Object.fromEntries(
-    DRILL_FIGURES.flatMap(({ name, unit }) => {
-      const value = values[name];
-      return value === undefined ? [] : [[`drill.${failure}.${name}`, { value, unit }]];
-    }),
-  );
+  await conclude(session, outcomes, options);
 }

@@ -73,7 +73,7 @@ export default async function run(
     sound,
   );
   const { metrics: measured } = result;
-  const kept = [await judged(sound.scenario.name, assertions, [{ name: 'the run', metrics: measured, task }])];
+  const outcomes = [await judged(sound.scenario.name, assertions, [{ name: 'the run', metrics: measured, task }])];
   const names = chosen && chosenMetrics(Object.keys(result.metrics), chosen);
   const shown = names === undefined ? result : withMetrics(result, names);
   if (out.folder !== undefined) {
@@ -102,7 +102,7 @@ export default async function run(
         isOneRun: true,
       },
     };
-    await report.write(withAssertions(page, kept));
+    await report.write(withAssertions(page, outcomes));
   }
   if (options.openmetrics === '-' && page !== undefined) {
     for (const part of page) await print(part, { isFile: true });
@@ -113,7 +113,7 @@ export default async function run(
       text: (color) => (names === undefined ? runText(shown, color) : `${metricsText(shown, names, color)}\n`),
     });
   }
-  await conclude(session, kept, options);
+  await conclude(session, outcomes, options);
 }
 
 /** The option whose output takes the place of the results on stdout. */

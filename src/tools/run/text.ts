@@ -2,7 +2,7 @@ import { sum } from 'd3-array';
 import { significant } from '../../report/numbers.js';
 import { type Colors, renderTable } from '../../report/table.js';
 import { requestCount } from '../../run/meters/traffic.js';
-import { inReadingOrder, isHeadline, STATISTICS } from '../../run/metrics.js';
+import { headlinesOf, STATISTICS } from '../../run/metrics.js';
 import type { MemberSummary, RunResult } from '../../run/result.js';
 
 const MOST_TIMELINE_LINES = 20;
@@ -12,7 +12,7 @@ export function runText(result: RunResult, color: Colors): string {
   const { manifest } = result;
   const name = (manifest.scenario as { name?: unknown } | null)?.name;
   const all = Object.keys(result.metrics);
-  const headlines = inReadingOrder(all.filter(isHeadline));
+  const headlines = headlinesOf([result]);
   const parts = [`${color.bold(String(name ?? 'run'))}  seed ${manifest.seed}`];
   if (result.timeline.length > 0) parts.push(timelineText(result.timeline, color));
   parts.push(metricsText(result, headlines, color));

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { skipAssertions } from '../../cli/assertions.js';
 import type { OptionsOf } from '../../cli/command.js';
 import { EXIT } from '../../cli/failure.js';
 import { checkMetricNames } from '../../cli/metric-choice.js';
@@ -66,6 +67,7 @@ export default async function merge(
       : await SweepJournal.open(out.folder, { identity: whole, source: copy, given: cells, results: RESULTS });
   try {
     await publish(cells, { ...about, journal, out, report, options });
+    skipAssertions(sound, 'etcdsim sweep checks the runs of each shard');
   } finally {
     await journal?.close();
   }

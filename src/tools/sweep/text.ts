@@ -25,14 +25,17 @@ export function sweepText(
   color: Colors,
   { all = false, first = [] }: Shown = {},
 ): string {
-  const isShown = (metric: string) =>
-    all || metric === first[0] || (isHeadline(metric) && !/_(min|max|median|p95|p99|count)$/.test(metric));
+  const isShown = (metric: string, isZero: boolean) =>
+    all || metric === first[0] || (isHeadline(metric, isZero) && !/_(min|max|median|p95|p99|count)$/.test(metric));
   const names = new Map<string, boolean>();
-  const rows: SweepRow[] = [];
+  const candidates: SweepRow[] = [];
   for (const row of everything) {
-    if (!names.has(row.metric)) names.set(row.metric, isShown(row.metric));
-    if (names.get(row.metric)) rows.push(row);
+    if (!names.has(row.metric)) names.set(row.metric, isShown(row.metric, false));
+    if (names.get(row.metric)) candidates.push(row);
   }
+  const aboveZero = new Set(candidates.filter(({ mean }) => mean !== 0).map(({ metric }) => metric));
+  for (const metric of names.keys()) names.set(metric, isShown(metric, !aboveZero.has(metric)));
+  const rows = candidates.filter(({ metric }) => names.get(metric));
   if (names.size === 0) return 'nothing to show\n';
   const axes = axesOf(rows);
   const across = axes.findLast((axis) => valuesOf(rows, axis).length <= MOST_COLUMNS);

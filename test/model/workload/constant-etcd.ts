@@ -82,6 +82,7 @@ export function runOnConstantEtcd<Declared extends OptionDeclarations>(
     programs: programs as unknown as WorkloadEnv['programs'],
     ...(options.recording && { recording: options.recording }),
     newProgram: () => new Program(cpu),
+    openRequests: { sent: () => 0, ended: () => {} },
     observe: (metric, _, value) => {
       if (!samples.has(metric)) samples.set(metric, []);
       samples.get(metric)!.push(value);

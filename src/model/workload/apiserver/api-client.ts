@@ -1,4 +1,5 @@
 import { type Process, type Simulator, sleep, wait } from '../../../engine/index.js';
+import type { RequestKind } from '../open-requests.js';
 import { RateLimitClock } from '../rate-limit.js';
 import { type Answer, ApiCall } from './api-call.js';
 import type { Apiserver } from './apiserver.js';
@@ -28,6 +29,25 @@ interface ApiClientParts {
 const REFUSED_US = 1_000;
 /** A person's pause after a failed call, µs. */
 const RETRY_US = 2_000_000;
+
+const LATENCIES = ['api_latency'];
+const ERRORS = ['api_calls_failed', 'api_calls_over_1s'];
+
+/** The kind of an API call is its verb, which is known only once the apiserver works on it. */
+class CallKind implements RequestKind {
+  readonly counter = 'api_calls_unanswered';
+  readonly latencies = LATENCIES;
+  readonly errors = ERRORS;
+  private readonly call: ApiCall;
+
+  constructor(call: ApiCall) {
+    this.call = call;
+  }
+
+  get name(): string {
+    return this.call.about?.verb ?? 'LIST';
+  }
+}
 
 /** A client of the Kubernetes API. */
 export class ApiClient {
@@ -63,10 +83,12 @@ export class ApiClient {
     const startUs = simulator.nowUs;
     const { apiserver } = this;
     const call = new ApiCall(apiserver, startUs + Math.min(timeoutUs, API_TIMEOUT_US));
+    const ticket = apiserver.openRequests.sent(new CallKind(call));
     const answer = yield* wait<Answer>((done) =>
       apiserver.accept(request(call), (end) => done(end ?? { kind: 'failed' })),
     );
     if (simulator.nowUs === startUs) yield* sleep(simulator, REFUSED_US);
+    apiserver.openRequests.ended(ticket, answer.kind !== 'failed');
     this.parts.record.ended(call, answer.kind, simulator.nowUs - startUs);
     if (work !== undefined) yield* work();
     return answer;

@@ -11,6 +11,7 @@ import {
 } from '../../api/index.js';
 import type { ClientChanges, ClientProgram, EtcdClient } from '../../client/index.js';
 import { startCompaction, watchCompactions } from '../compaction.js';
+import type { OpenRequests, RequestKind } from '../open-requests.js';
 import { Signal } from '../signal.js';
 import type { WorkloadEnv } from '../workload.js';
 import { Admission } from './admission.js';
@@ -84,6 +85,7 @@ export class Apiserver {
   private readonly progress = new Map<string, ProgressRequester>();
   private readonly openCalls = new ByNumber<Caller>();
   private accepted = 0;
+  private readonly kinds = new Map<string, RequestKind>();
   private readonly eventLeases: EventLeases;
   /** The apiserver's own work on an API call, and again on its answer. */
   private readonly serve: () => Process;
@@ -112,6 +114,10 @@ export class Apiserver {
 
   get nowUs(): number {
     return this.env.simulator.nowUs;
+  }
+
+  get openRequests(): OpenRequests {
+    return this.env.openRequests;
   }
 
   get isLoopback(): boolean {
@@ -348,9 +354,18 @@ export class Apiserver {
   /** Sends a request once. @param kind what the request is called in the recordings */
   *send(client: string, kind: string, request: Request, timeoutUs?: number): Process<Outcome> {
     const known = this.client(client);
+    const ticket = this.openRequests.sent(this.kindNamed(kind));
     const outcome = yield* wait<Outcome>((done) => known.request(request, done, timeoutUs));
+    this.openRequests.ended(ticket, outcome.kind !== 'error');
     this.parts.traffic?.answered(kind, request, outcome);
     return outcome;
+  }
+
+  private kindNamed(name: string): RequestKind {
+    if (!this.kinds.has(name)) {
+      this.kinds.set(name, { name, counter: 'unanswered', latencies: [], errors: ['errors'], caller: this });
+    }
+    return this.kinds.get(name)!;
   }
 
   private client(name: string): EtcdClient {

@@ -272,9 +272,13 @@ export class Chain {
 
   private *timed<T>(read: Process<T>): Process<T> {
     const { apiserver, observe } = this.program.parts;
-    const startUs = apiserver.nowUs;
+    const { observes: name } = this.chain;
+    if (name === undefined || observe === undefined) return yield* read;
+    const { nowUs: startUs, openRequests } = apiserver;
+    const ticket = openRequests.sent({ name, counter: undefined, latencies: [name], errors: [], caller: apiserver });
     const answer = yield* read;
-    if (this.chain.observes !== undefined) observe?.(this.chain.observes, apiserver.nowUs - startUs);
+    openRequests.ended(ticket, true);
+    observe(name, apiserver.nowUs - startUs);
     return answer;
   }
 

@@ -92,11 +92,8 @@ export class BenchmarkTool {
   }
 
   /** The tool's requests have no deadline. */
-  *call(client: EtcdClient, name: RequestName, request: Request): Process<Outcome> {
-    const startUs = this.env.simulator.nowUs;
-    const outcome = yield* wait<Outcome>((done) => client.request(request, done, 0));
-    this.record.ended(name, startUs, outcome);
-    return outcome;
+  call(client: EtcdClient, name: RequestName, request: Request): Process<Outcome> {
+    return wait<Outcome>((done) => this.record.send(client, { name, request }, { done, timeoutUs: 0 }));
   }
 }
 

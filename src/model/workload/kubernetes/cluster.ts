@@ -4,6 +4,7 @@ import type { PowerLoss, WorkloadEnv } from '../workload.js';
 import { ControlPlaneMachines } from './control-plane.js';
 import { openCustomResources, operate } from './custom-resources.js';
 import { Nodes } from './kubelet.js';
+import { type PodState, stateOf } from './object-state.js';
 import { deploymentObjects, namespaceObjects, nodeObjects, writeObjects } from './objects-at-start.js';
 import type { OPTIONS } from './options.js';
 import { Records } from './records.js';
@@ -25,6 +26,7 @@ export class KubernetesCluster {
     this.options = options;
     this.records = new Records(env);
     this.machines = new ControlPlaneMachines(env, options, this.records);
+    env.atEnd(() => this.countWaitingPods());
   }
 
   /** Brings up a cluster that has been running for long. */
@@ -50,6 +52,16 @@ export class KubernetesCluster {
     yield* this.populate();
     this.env.note('the nodes have joined');
     this.planRollOut();
+  }
+
+  /** Tells the record of the pods that do not run yet, as the apiserver with the newest cache knows them. */
+  private countWaitingPods(): void {
+    const caches = this.machines.pool.apiservers.map((apiserver) => apiserver.cache('pods'));
+    const [newest] = caches.sort((a, b) => b.revision - a.revision);
+    for (const pod of newest?.all() ?? []) {
+      const { phase, isDeleting, createdUs } = stateOf<PodState>(pod);
+      if ((phase === 'pending' || phase === 'starting') && !isDeleting) this.records.api.podWaits(createdUs);
+    }
   }
 
   private planRollOut(): void {

@@ -73,7 +73,7 @@ export class PodWorker {
     yield* this.nextTick(KUBELET.relistUs);
     yield* this.report({ phase: 'running' });
     if (this.isGone) return;
-    record.podStarted(simulator.nowUs - createdUs);
+    record.podStarted(createdUs);
     if (runsForUs === undefined) return;
     yield* sleep(simulator, runsForUs);
     yield* this.nextTick(KUBELET.relistUs);

@@ -1,6 +1,7 @@
 import type { Answer, ApiCall } from '../apiserver/api-call.js';
 import type { CallObserver } from '../apiserver/api-client.js';
 import type { ComponentEvent } from '../events.js';
+import type { RequestKind } from '../open-requests.js';
 import { Signal } from '../signal.js';
 import type { WorkloadEnv } from '../workload.js';
 import { SLOW_CALL_US } from './timing.js';
@@ -45,6 +46,8 @@ const CODES: Readonly<Record<Answer['kind'], number>> = {
   failed: 504,
 };
 
+const POD_START: RequestKind = { name: 'pod start', counter: undefined, latencies: ['pod_start'], errors: [] };
+
 /** How the API did for its callers. Counts from `begin` on. */
 export class ApiRecord implements CallObserver {
   private readonly env: WorkloadEnv;
@@ -73,9 +76,17 @@ export class ApiRecord implements CallObserver {
     this.env.observe('api_latency', 'ms', tookUs / 1000);
   }
 
-  /** @param tookUs from a pod's creation until its status says that it runs */
-  podStarted(tookUs: number): void {
-    if (this.isCounting) this.env.observe('pod_start', 's', tookUs / 1e6);
+  /** The status of a pod says from now on that it runs. */
+  podStarted(createdUs: number): void {
+    if (!this.isCounting) return;
+    const { simulator, openRequests } = this.env;
+    openRequests.ended(openRequests.sent(POD_START, createdUs), true);
+    this.env.observe('pod_start', 's', (simulator.nowUs - createdUs) / 1e6);
+  }
+
+  /** A pod does not run yet when the run ends. */
+  podWaits(createdUs: number): void {
+    this.env.openRequests.sent(POD_START, createdUs);
   }
 
   report(): void {

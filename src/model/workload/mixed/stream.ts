@@ -1,7 +1,8 @@
 import { invariant, type OptionValues, optionValues, type Process, spawn, wait } from '../../../engine/index.js';
 import type { Outcome, Request } from '../../api/index.js';
 import type { EtcdClient } from '../../client/index.js';
-import type { LatencyRecord, RequestName } from '../latency-record.js';
+import { type LatencyRecord, type RequestName, requestKind } from '../latency-record.js';
+import type { RequestKind } from '../open-requests.js';
 import type { WorkloadEnv } from '../workload.js';
 import { writeKeys } from './keys.js';
 import type { PerformWith, StreamEnv, StreamOperation } from './operation.js';
@@ -54,6 +55,7 @@ export class OperationStream {
   private readonly prefix: string;
   readonly clients: readonly EtcdClient[];
   private readonly shared: Map<string, EtcdClient>;
+  private readonly kinds = new Map<RequestName, RequestKind>();
 
   /** @param shared clients that other streams may use too; the stream adds its own if it has a `client` */
   constructor(env: WorkloadEnv, name: string, choice: StreamChoice, shared: Map<string, EtcdClient>) {
@@ -117,15 +119,11 @@ export class OperationStream {
     pace.start(draws('arrivals'));
   }
 
-  private *call(latencies: LatencyRecord, client: EtcdClient, name: RequestName, request: Request): Process<Outcome> {
-    const { simulator } = this.env;
-    const { timeoutUs } = this.choice;
-    const invokedUs = simulator.nowUs;
-    const outcome = yield* wait<Outcome>((done) =>
-      client.request(request, done, timeoutUs > 0 ? timeoutUs : undefined),
-    );
-    latencies.ended(name, invokedUs, outcome);
-    return outcome;
+  private call(latencies: LatencyRecord, client: EtcdClient, name: RequestName, request: Request): Process<Outcome> {
+    const kind = this.kinds.get(name) ?? requestKind(name, this.name);
+    this.kinds.set(name, kind);
+    const timeoutUs = this.choice.timeoutUs > 0 ? this.choice.timeoutUs : undefined;
+    return wait<Outcome>((done) => latencies.send(client, { name, request, kind }, { done, timeoutUs }));
   }
 
   private newClient(number: number, purpose: string): EtcdClient {

@@ -1,7 +1,7 @@
 import { serialize } from 'node:v8';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { Sample } from '../../src/run/measurements.js';
+import { Sample } from '../../src/run/sample.js';
 import { mean, quantile } from '../../src/run/sweep/statistics.js';
 
 function sampleOf(values: Iterable<number>): Sample {

@@ -1,0 +1,73 @@
+import type { JunitSuite } from '../report/junit.js';
+import type { Assertion } from '../run/assertions.js';
+import type { FailedRun, MeasuredValues } from '../run/judgement.js';
+import { declarationOf } from '../run/metrics.js';
+
+/** What became of an assertion. */
+export type Outcome = { readonly assertion: Assertion } & (
+  | { readonly skipped: string }
+  | {
+      readonly runs: number;
+      /** The worst first. */
+      readonly failed: readonly FailedRun<MeasuredValues>[];
+      /** What happened in the worst run; empty if none has failed, or if the run cannot be repeated. */
+      readonly cause: string;
+    }
+);
+
+/** The assertions of one scenario, and what became of them. */
+export interface JudgedScenario {
+  readonly scenario: string;
+  readonly outcomes: readonly Outcome[];
+}
+
+/** So many of the runs that fail an assertion are named. */
+const MOST_NAMED = 3;
+
+/** `failed: errors = 0, in 2 of 5 runs`, then the worst runs and the cause. */
+export function linesOf(outcome: Outcome): readonly string[] {
+  const { assertion } = outcome;
+  if ('skipped' in outcome) return [`skipped: ${assertion.text} (${outcome.skipped})`];
+  const { runs, failed, cause } = outcome;
+  if (failed.length === 0) {
+    return [`passed: ${assertion.text}${runs === 1 ? '' : `, in ${runs === 2 ? 'both' : `all ${runs}`} runs`}`];
+  }
+  const named = failed.slice(0, MOST_NAMED).map((each) => findingText(assertion, each));
+  const left = failed.length - named.length;
+  return [
+    `failed: ${assertion.text}${runs === 1 ? '' : `, in ${failed.length} of ${runs} runs`}`,
+    ...named,
+    ...(left === 0 ? [] : [`and ${left} more`]),
+    ...(cause === '' ? [] : [`${failed.length > 1 ? 'The worst run: ' : ''}${cause}`]),
+  ];
+}
+
+function findingText({ metric }: Assertion, { run, finding }: FailedRun<MeasuredValues>): string {
+  if (finding.kind === 'not-measured') return `in ${run.name}: ${finding.why}`;
+  const { value, unit } = finding.found;
+  if (finding.kind === 'value') return `${amountText(value, unit)} in ${run.name}`;
+  const { withUnanswered } = finding.found;
+  const found = `${amountText(withUnanswered, unit)} in ${run.name}`;
+  if (unit === 'count') return `${found}: ${value} ${metric} plus ${withUnanswered - value} unanswered`;
+  const open = declarationOf(metric)?.unfinished ?? 'unanswered requests';
+  return `${found}, with the time that ${open} have waited so far (${amountText(value, unit)} without)`;
+}
+
+function amountText(value: number, unit: string): string {
+  if (unit === 'count' && Number.isInteger(value)) return String(value);
+  return `${Number(value.toPrecision(4))}${unit === 'count' || unit === 'ratio' ? '' : ` ${unit}`}`;
+}
+
+export function suiteOf({ scenario, outcomes }: JudgedScenario): JunitSuite {
+  const cases = outcomes.map((outcome) => {
+    const lines = linesOf(outcome);
+    const hasFailed = 'failed' in outcome && outcome.failed.length > 0;
+    return {
+      name: outcome.assertion.text,
+      skipped: 'skipped' in outcome ? outcome.skipped : undefined,
+      // GitLab shows only the details, so they repeat the message.
+      failure: hasFailed ? { message: lines[0]!, details: lines.join('\n') } : undefined,
+    };
+  });
+  return { name: scenario, cases };
+}

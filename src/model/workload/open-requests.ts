@@ -1,0 +1,27 @@
+/** Requests that take about as long as each other, and the metrics that count them once they have ended. */
+export interface RequestKind {
+  /** Unique in the run. It is not read before the request or the run ends. */
+  readonly name: string;
+  /** The metric that counts the unanswered ones; undefined for work that consists of other requests, such as a pod's start. */
+  readonly counter: 'unanswered' | 'api_calls_unanswered' | undefined;
+  /** The sampled metrics that get its duration. `*` stands for any text. */
+  readonly latencies: readonly string[];
+  /** The counts that include it if it fails or is slow. `*` stands for any text. */
+  readonly errors: readonly string[];
+  /** Nobody waits for the requests of a program that has stopped. Default: a caller that never stops. */
+  readonly caller?: { readonly isUp: boolean };
+}
+
+/**
+ * The requests that a workload has in flight, watches aside.
+ *
+ * Latencies and errors are recorded when a request ends, so they say nothing about one that never does. The run counts those from here.
+ */
+export interface OpenRequests {
+  /**
+   * @param sinceUs when the request began; default: now
+   * @returns the ticket for `ended`
+   */
+  sent(kind: RequestKind, sinceUs?: number): number;
+  ended(ticket: number, succeeded: boolean): void;
+}
