@@ -226,3 +226,22 @@ describe('trace-replay', () => {
     );
   });
 });
+
+describe('reads after the last write', () => {
+  const reads = (everySec: number, key: (i: number) => string) =>
+    Array.from({ length: 12 }, (_, i) => get(1 + i * everySec, 1.002 + i * everySec, 1, key(i), {}));
+
+  it.each([
+    ['of different keys', reads(0.1, (i) => `/registry/${i}`)],
+    ['that look like a poll', reads(0.1, () => '/registry/a')],
+    ['that look like the renewals of a lease', reads(2, () => '/registry/a')],
+  ])('are all replayed: those %s', (_, records) => {
+    const alone = replay([dial(0, 1), ...records], { latencyUs: 2000 });
+    expect([alone.calls.length, alone.done]).toEqual([12, true]);
+    expect(alone.figures.get('total')).toBeCloseTo(alone.figures.get('recorded_total')!, 1);
+
+    const afterWrite = replay([dial(0, 1), create(0.1, 0.102, 1, '/registry/a'), ...records], { latencyUs: 2000 });
+    expect([afterWrite.calls.length, afterWrite.done]).toEqual([13, true]);
+    expect(afterWrite.figures.get('total')).toBeCloseTo(0.1, 1);
+  });
+});

@@ -46,9 +46,11 @@ const LONGEST_TIMER_US = Math.max(...TIMERS_US) + TIMER_TOLERANCE_US;
  * two parallel chains of one sender remain two. A request without an end shortly before it comes from a timer if it starts 1, 10
  * or 60 s after an earlier such request; otherwise it waits for everything that had ended. A new program starts when the readiness
  * poll has ended, and a controller's own client after its token.
+ *
+ * @param busyUntilUs when the recorded system had done its work. A poll waits for that work, so later requests are never part of one.
  */
-export function planReplay(requests: readonly RecordedRequest[]): ReplayPlan {
-  const polls = findPolls(requests);
+export function planReplay(requests: readonly RecordedRequest[], busyUntilUs = Number.POSITIVE_INFINITY): ReplayPlan {
+  const polls = findPolls(requests.filter(({ startUs }) => startUs < busyUntilUs));
   const inPoll = new Set(polls.flatMap(({ members }) => members.map(({ index }) => index)));
   const laterTicks = new Set(polls.flatMap(({ members }) => members.slice(1).map(({ index }) => index)));
   const limited = new Set(limitedRequests(requests).map(({ index }) => index));
@@ -226,7 +228,7 @@ function latestOf(
   return undefined;
 }
 
-function latestEndUs(requests: readonly RecordedRequest[]): number {
+export function latestEndUs(requests: readonly RecordedRequest[]): number {
   return requests.reduce((latest, { endUs }) => Math.max(latest, endUs), 0);
 }
 

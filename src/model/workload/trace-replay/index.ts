@@ -1,17 +1,19 @@
 import { all, type Process, sleep, spawn, wait } from '../../../engine/index.js';
 import { type Outcome, prefixRangeEnd } from '../../api/index.js';
 import type { EtcdClient } from '../../client/index.js';
+import type { RequestKind } from '../open-requests.js';
 import { CONTROLLER_LIMIT, RateLimitClock } from '../rate-limit.js';
 import { Signal } from '../signal.js';
 import { type WorkloadEnv, workload } from '../workload.js';
-import { type Dependency, planReplay, type ReplayedPoll, type ReplayPlan } from './dependencies.js';
+import { type Dependency, latestEndUs, planReplay, type ReplayedPoll, type ReplayPlan } from './dependencies.js';
 import { type RecordedRequest, recordedRequests, requestOf } from './recorded-request.js';
 import { essentialWrites } from './repetition.js';
 
 /**
  * Sends the requests of a recording again, each after the requests that it waited for in the recording, with the same pauses.
  *
- * The run is done when every write that was not a mere repetition has ended (`total`, from the first request on).
+ * The run is done when every request has ended. `total` is the time until the recorded system had done its work: until the last write
+ * that was not a mere repetition, or in a recording without writes, the last request.
  *
  * Model: a replay guesses from the recorded times which request waited for which. Pauses keep their recorded length,
  * even if the simulated CPUs are busier.
@@ -30,38 +32,44 @@ export const traceReplay = workload({
   start(env) {
     const { simulator, recording = [] } = env;
     const startUs = simulator.nowUs;
-    const plan = planReplay(recordedRequests(recording));
-    const essential = essentialWrites(plan.requests);
-    const left = new Set(essential.map(({ index }) => index));
-    const recordedUs = essential.reduce((last, { endUs }) => Math.max(last, endUs), 0);
-    env.report('recorded_total', 's', recordedUs / 1e6);
+    const recorded = recordedRequests(recording);
+    const writes = essentialWrites(recorded);
+    const work = writes.length > 0 ? writes : recorded;
+    const plan = planReplay(recorded, latestEndUs(writes));
+    const left = new Set(recorded.filter(({ index }) => plan.dependencies[index] !== undefined));
+    const workLeft = new Set(work);
+    env.report('recorded_total', 's', latestEndUs(work) / 1e6);
     let requests = 0;
     let errors = 0;
     env.atEnd(() => {
       env.report('requests', 'count', requests);
       env.report('errors', 'count', errors);
-      env.report('writes_left', 'count', left.size);
+      env.report('writes_left', 'count', writes.filter((write) => workLeft.has(write)).length);
     });
+    const reportTotal = (): void => env.report('total', 's', (simulator.nowUs - startUs) / 1e6);
     const finish = (): void => {
-      env.report('total', 's', (simulator.nowUs - startUs) / 1e6);
       env.note('replayed');
       env.done();
     };
     if (left.size === 0) {
+      reportTotal();
       finish();
       return;
     }
-    const replay = new Replay(env, plan, ({ index, kind }, sentUs, outcome) => {
+    const replay = new Replay(env, plan, (request, sentUs, outcome) => {
       requests++;
       if (outcome?.kind === 'error') errors++;
-      else if (kind !== 'watch') {
-        env.observe(`${kind.replaceAll('-', '_')}_latency`, 'ms', (simulator.nowUs - sentUs) / 1000);
-      }
-      if (left.delete(index) && left.size === 0) finish();
+      else if (request.kind !== 'watch') env.observe(latencyOf(request), 'ms', (simulator.nowUs - sentUs) / 1000);
+      if (workLeft.delete(request) && workLeft.size === 0) reportTotal();
+      if (left.delete(request) && left.size === 0) finish();
     });
     replay.start();
   },
 });
+
+function latencyOf({ kind }: RecordedRequest): string {
+  return `${kind.replaceAll('-', '_')}_latency`;
+}
 
 /** Called at the end of each request. Dials and watches have no outcome. */
 type ReportEnd = (request: RecordedRequest, startUs: number, outcome: Outcome | undefined) => void;
@@ -146,10 +154,16 @@ class Replay {
       client.watch({ key, ...rangeEnd }, { events: () => {} });
     } else {
       const request = requestOf(recorded, (of) => this.modRevisions.get(of) ?? 0, `${key}#${recorded.index}`)!;
+      const ticket = this.env.openRequests.sent(this.kindOf(recorded));
       outcome = yield* wait<Outcome>((done) => client.request(request, done));
+      this.env.openRequests.ended(ticket, outcome.kind !== 'error');
       if (outcome.kind === 'txn' && outcome.succeeded) this.modRevisions.set(key, outcome.header.revision);
     }
     this.reportEnd(recorded, startUs, outcome);
+  }
+
+  private kindOf(request: RecordedRequest): RequestKind {
+    return { name: request.kind, counter: 'unanswered', latencies: [latencyOf(request)], errors: ['errors'] };
   }
 
   private client(number: number): EtcdClient {
