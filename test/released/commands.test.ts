@@ -4,7 +4,7 @@ import { gunzipSync } from 'node:zlib';
 import { afterAll, describe, expect, test } from 'vitest';
 import { inShell, typed } from '../cli/invoke.js';
 import { commandsIn, filesIn, projectOf, RELEASES } from './released.js';
-import { shapeOf } from './shape.js';
+import { type Format, shapeOf } from './shape.js';
 
 /*
  * Commands of earlier releases, as people have them in scripts. They still run, and print everything that a program could read then.
@@ -38,7 +38,7 @@ describe.each(RELEASES)('what worked with %s', (release) => {
       expect(exitCode, stderr).toBe(0);
       const missing = made(command, printed).flatMap((file) => {
         if (!existsSync(join(project, file))) return [file];
-        const format = /\.(json|csv)\b/.exec(file)?.[1] as 'json' | 'csv' | undefined;
+        const format = /\.(json|csv|om)\b/.exec(file)?.[1] as Format | undefined;
         if (format === undefined) return [];
         const now = shapeOf(contentOf(join(project, file)), format);
         return [...shapeOf(before.get(file)!, format)]
@@ -63,8 +63,8 @@ function programsFor(command: string): string[] {
 function made(command: string, printed: readonly string[]): readonly string[] {
   const targets = command.split(' ').filter((word) => /^(printed|stored)\//.test(word));
   const files = printed.filter((file) => targets.some((target) => file === target || file.startsWith(`${target}/`)));
-  // Pictures are for people.
-  return files.filter((file) => !file.endsWith('.svg'));
+  // That is what it goes on from.
+  return command.includes('--resume') ? files.filter((file) => !file.endsWith('cells.jsonl')) : files;
 }
 
 function contentOf(file: string): string {

@@ -26,5 +26,13 @@ done
 # Pictures, and logs of many megabytes, are for people.
 find stored/counterexamples -type f ! -name '*.json' -delete
 
+# The scenarios that it shipped, by name.
+node -e '
+  const { readdirSync, readFileSync } = require("node:fs");
+  const files = readdirSync(process.argv[1], { recursive: true }).filter((file) => file.endsWith(".yaml")).sort();
+  const entries = files.map((file) => [file.slice(0, -".yaml".length), readFileSync(`${process.argv[1]}/${file}`, "utf8")]);
+  console.log(JSON.stringify(Object.fromEntries(entries)));
+' "$package/scenarios" | gzip -n > "$folder/shipped.json.gz"
+
 rm -rf "$folder/stored" "$folder/printed"
 mv stored printed "$folder"

@@ -7,8 +7,11 @@ const HERE = fileURLToPath(new URL('.', import.meta.url));
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 
 /** Each release by its commit, in the order in which they came. */
-export const RELEASES = ['123462c4', 'b9bc0c0'] as const;
+export const RELEASES = ['123462c4', 'b9bc0c0', 'ff2888cc'] as const;
 export type Release = (typeof RELEASES)[number];
+
+/** The version that each release names in its files. */
+export const VERSIONS: Readonly<Record<Release, string>> = { '123462c4': '0.1.0', b9bc0c0: '0.1.0', ff2888cc: '0.2.0' };
 
 /** What users of a release had, in a folder of its own, in a project that has installed today's build. */
 export function projectOf(release: Release): string {

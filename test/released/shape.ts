@@ -1,10 +1,14 @@
 import { parse } from 'csv-parse/sync';
 
+/** `om` is OpenMetrics. */
+export type Format = 'json' | 'csv' | 'om';
+
 /**
  * What a program can rely on in an output, whatever its figures are: a line for each field with its type, for each unit, and for
- * each row that has a name. Of a JSON Schema, all keys that it allows.
+ * each row that has a name. Of a JSON Schema, all keys that it allows. Of OpenMetrics, the names of the samples.
  */
-export function shapeOf(text: string, format: 'json' | 'csv'): ReadonlySet<string> {
+export function shapeOf(text: string, format: Format): ReadonlySet<string> {
+  if (format === 'om') return new Set(text.match(/^\w+/gm));
   const lines = new Set<string>();
   const data = format === 'json' ? JSON.parse(text) : parse(text, { columns: true });
   if (data.$schema === undefined) describe(data, '', lines);

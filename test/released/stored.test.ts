@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { unpackRun } from '../../src/page/share/link.js';
 import { invokeBuilt } from '../cli/invoke.js';
-import { commandsIn, filesIn, projectOf, RELEASES, textOf } from './released.js';
+import { commandsIn, filesIn, projectOf, RELEASES, textOf, VERSIONS } from './released.js';
 
 /*
  * Files that people made with earlier releases. They still open, whole.
@@ -51,7 +51,7 @@ describe.each(RELEASES)('what %s stored', (release) => {
     for (const more of [[], ['--resume']]) {
       const again = await etcdsim(...args, ...more);
       expect(again.exitCode).toBe(2);
-      expect(again.stderr).toMatch(/0\.1\.0/);
+      expect(again.stderr).toContain(VERSIONS[release]);
       expect(again.stderr).toMatch(/etcdsim merge/);
       expect(again.stderr).not.toMatch(/delete/);
       expect(readFileSync(join(project, folder, 'cells.jsonl'), 'utf8')).toBe(before);
@@ -60,7 +60,7 @@ describe.each(RELEASES)('what %s stored', (release) => {
 
   test.each(filesIn(release, 'stored/counterexamples'))('%s', async (file) => {
     const { stdout, stderr } = await etcdsim('replay', file);
-    expect(stderr).toMatch(/the same as recorded|written by etcdsim 0\.1\.0/);
+    expect(stderr).toMatch(new RegExp(`the same as recorded|written by etcdsim ${VERSIONS[release]}`));
     expect(`${stdout}${stderr}`).not.toMatch(/error:|internal error/);
   });
 
@@ -70,6 +70,24 @@ describe.each(RELEASES)('what %s stored', (release) => {
     const { stdout } = await etcdsim(...command!.split(' ').slice(1));
     expect(stdout).toBe(textOf(release, file!));
   });
+});
+
+test('runs that were stored without their unanswered requests pass no upper bound on errors', async () => {
+  const project = projectOf('ff2888cc');
+  const stored = commandsIn('ff2888cc', 'data.sh').find((command) => command.endsWith('stored/sweep'))!;
+  const resumed = (assertion: string) =>
+    invokeBuilt([...stored.split(' ').slice(1), '--resume', '--expect', assertion], { cwd: project });
+  const [errors, elections] = [await resumed('errors = 0'), await resumed('leader_changes = 0')];
+  rmSync(project, { recursive: true });
+  expect([errors.exitCode, elections.exitCode]).toEqual([2, 0]);
+  expect(errors.stderr).toContain('did not count unanswered requests');
+});
+
+test('a link to the page of ff2888cc opens with its question', async () => {
+  const [, packed] = textOf('ff2888cc', 'link.txt').trim().split('#/run/');
+  const opened = await unpackRun(packed!);
+  expect(opened.text).toBe(textOf('ff2888cc', 'plain.yaml').replace('name: plain', 'name: shared'));
+  expect(JSON.stringify(opened)).toContain('Is 10 ms <too> far & slow?');
 });
 
 test('a link to the page of b9bc0c0 opens the same scenario', async () => {

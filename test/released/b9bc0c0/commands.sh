@@ -7,6 +7,8 @@ etcdsim run first.yaml --set workload.count=2 --openmetrics first.om --scrape-in
 etcdsim run first.yaml --workload burst-workload.js --fault flapping-fault.js --invariant applied-order-invariant.js
 etcdsim run first.yaml --seed 3 --set seed=4 --balancer random --set client.balancer=nearest --set workload.count=2
 etcdsim sweep first.yaml --balancer random --vary client.balancer=nearest,random --set workload.count=2 --jobs 1
+etcdsim run first.yaml --set workload.count=2 --openmetrics - | gzip > printed/first.om.gz
+etcdsim run kubernetes-restart --set cluster.prefill.size=20MB --set cluster.prefill.keys=1000 --set stop.after=1s
 etcdsim run burst.yaml --format csv > printed/burst.csv
 etcdsim run streams.yaml --format csv > printed/streams.csv
 etcdsim run maintenance.yaml --invariant applied-order-invariant.js --format csv > printed/maintenance.csv
