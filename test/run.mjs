@@ -60,7 +60,7 @@ async function check(name, args) {
   return status === 0;
 }
 
-const NEEDS_MORE = /dist\/|\/processes\.js|child_process|worker_threads|playwright/;
+const NEEDS_MORE = /dist\/|worker_threads|playwright|^(?:import|\}) .*'(?:node:child_process|[./]+processes\.js)'/m;
 
 /** Whether a test, or what it imports from its neighbours, uses a build, a thread, a browser or a server. */
 function needsMore(path, seen = new Set()) {
