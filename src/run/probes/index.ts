@@ -1,3 +1,4 @@
+import { health } from './health.js';
 import { latencies } from './latencies.js';
 import { leaderLosses } from './leader-losses.js';
 import type { Probe } from './probe.js';
@@ -7,6 +8,7 @@ export type { Probe, Samples } from './probe.js';
 
 /** All probes. A task names the one that it needs, since threads cannot send functions to each other. */
 export const probes = {
+  health,
   latencies,
   'leader-losses': leaderLosses,
   silences,

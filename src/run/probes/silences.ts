@@ -4,6 +4,9 @@ import type { Probe } from './probe.js';
 /** What makes a follower wait for its leader again. */
 const SIGNS_OF_LIFE: ReadonlySet<MessageType> = new Set(['MsgHeartbeat', 'MsgApp', 'MsgSnap']);
 
+/** What tells a leader that a follower is still there. */
+const RESPONSES: ReadonlySet<MessageType> = new Set(['MsgHeartbeatResp', 'MsgAppResp']);
+
 /** Only the longest matter. */
 const MOST = 200;
 
@@ -11,12 +14,25 @@ const MOST = 200;
  * How long followers hear nothing from their leader. All in descending order, in ms.
  *
  * `single`: one follower, which then starts an election unless it has to ask the others first (pre-vote). `majority`: so many at
- * the same time that they can elect somebody else. `watched` is the time in which these occurred, in s.
+ * the same time that they can elect somebody else. `quorum`: how long the leader hears from no quorum, and may step down.
+ * `watched` is the time in which these occurred, in s.
  */
 export const silences: Probe = (observations) => {
   const heardUs = new Map<string, number>();
   const single: Silence[] = [];
   const majority: Silence[] = [];
+  const quorum: Silence[] = [];
+  /** By the member that responded. */
+  const respondedUs = new Map<string, number>();
+  observations.subscribe('messages', (event) => {
+    if (event.kind !== 'message-received' || !RESPONSES.has(event.message.type)) return;
+    const beforeUs = majorityHeardUs([...respondedUs.values()]);
+    respondedUs.set(String(event.message.from), event.atUs);
+    if (majorityHeardUs([...respondedUs.values()]) !== beforeUs) add(quorum, beforeUs, event.atUs);
+  });
+  observations.subscribe('roles', ({ kind }) => {
+    if (kind === 'became-leader') respondedUs.clear();
+  });
   observations.subscribe('messages', (event) => {
     if (event.kind !== 'message-received' || !SIGNS_OF_LIFE.has(event.message.type)) return;
     const { member, atUs } = event;
@@ -28,13 +44,19 @@ export const silences: Probe = (observations) => {
   return ({ startUs, endUs }) => {
     for (const beforeUs of heardUs.values()) add(single, beforeUs, endUs);
     add(majority, majorityHeardUs([...heardUs.values()]), endUs);
+    add(quorum, majorityHeardUs([...respondedUs.values()]), endUs);
     const longest = (of: readonly Silence[]): readonly number[] =>
       of
         .filter(({ fromUs }) => fromUs >= startUs)
         .map(({ ms }) => ms)
         .sort((a, b) => b - a)
         .slice(0, MOST);
-    return { single: longest(single), majority: longest(majority), watched: [(endUs - startUs) / 1e6] };
+    return {
+      single: longest(single),
+      majority: longest(majority),
+      quorum: longest(quorum),
+      watched: [(endUs - startUs) / 1e6],
+    };
   };
 };
 

@@ -61,6 +61,8 @@ export async function selectLowest(options: SelectionOptions): Promise<Selection
       Array.from({ length: count }, (_, i) => ({ alternative, replication: done + i })),
     );
     const observed = await observe(wanted);
+    // Every comparison with NaN is false, which would select by accident.
+    invariant(observed.every(Number.isFinite), 'a selection needs a number for each observation');
     for (const [i, { alternative }] of wanted.entries()) values[alternative]!.push(observed[i]!);
   };
   const result = (isDecided: boolean): Selection => {

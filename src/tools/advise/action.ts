@@ -16,12 +16,11 @@ import { toJson } from '../../report/json.js';
 import { colors } from '../../report/table.js';
 import { openCellPool } from '../../run/index.js';
 import type { Document } from '../../scenario/change.js';
-import { advise, advisedDocument } from './advise.js';
+import { advise, advisedDocument, curedDocument } from './advise.js';
 import type { adviseCommand } from './command.js';
 import { Laboratory } from './laboratory.js';
 import { adviceReport } from './report.js';
 import { adviceText } from './text.js';
-import { calmDocument } from './variant.js';
 
 export default async function giveAdvice(
   session: Session,
@@ -46,16 +45,15 @@ export default async function giveAdvice(
     progress.stop();
     await pool.close();
   });
-  const today = calmDocument(document);
   await destination.deliver({
     files: () => ({
       'advice.txt': adviceText(advice, colors(false)),
       'advice.json': toJson(advice),
-      'advised.yaml': stringify(advisedDocument(today, advice.changes)),
+      'advised.yaml': stringify(advisedDocument(curedDocument(document, advice.health), advice.changes)),
       'manifest.json': manifestJson('advice', { version: version(), seed: scenario.seed, goal, scenario: document }),
     }),
     report: async () => ({
-      ...adviceReport(advice, { document: today, scenario }),
+      ...adviceReport(advice, { document, scenario }),
       ...(await filesFor(source, sound)),
     }),
     data: advice,

@@ -1,4 +1,5 @@
 import type { Interval } from '../../run/index.js';
+import type { Diagnosis } from './diagnose.js';
 import type { Situation } from './situation.js';
 import type { Timeouts } from './variant.js';
 
@@ -14,8 +15,11 @@ export interface Change {
   readonly timeouts?: Timeouts;
   /** Set if today's timeouts cause too many needless elections: how many in a month, today and then. */
   readonly needless?: { readonly before: number; readonly after: number };
-  /** `outage`: time without a leader after it died, s. `latency`: mean time of a request, ms. */
-  readonly measure: 'outage' | 'latency';
+  /**
+   * `outage`: time without a leader after it died, s. `latency`: mean time of a request, ms. `leaderless`: time without a leader
+   * while nothing fails, %; that of timeouts which cure an unhealthy cluster.
+   */
+  readonly measure: 'outage' | 'latency' | 'leaderless';
   readonly before: number;
   readonly after: number;
   readonly difference: Interval;
@@ -27,7 +31,8 @@ export interface Change {
 export interface TimeoutsRow extends Timeouts {
   /** Who uses them, or says so. */
   readonly whose: string;
-  readonly outage: Interval;
+  /** Null if there never was a leader to kill. */
+  readonly outage: Interval | null;
   readonly needlessPerMonth: number;
   /** Whether a leader keeps its role when its machine stands still for a moment. */
   readonly survivesPause: boolean;
@@ -38,6 +43,8 @@ export interface Advice {
   readonly goal: Goal;
   readonly members: number;
   readonly situation: Situation;
+  /** How the cluster does without any fault. If it is cured, everything below is about the cured cluster. */
+  readonly health: Diagnosis;
   /** Best first; empty if there is nothing to gain. */
   readonly changes: readonly Change[];
   /** What was tried and is not worth it. */

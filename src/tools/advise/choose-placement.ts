@@ -1,11 +1,11 @@
-import { confidenceInterval, mean, selectLowest } from '../../run/index.js';
+import { mean, selectLowest } from '../../run/index.js';
 import { changed, type Document } from '../../scenario/change.js';
-import type { ResolvedScenario } from '../../scenario/config.js';
 import type { Change } from './advice.js';
 import type { Laboratory } from './laboratory.js';
 import { measureLatencies } from './latency.js';
+import { type Measured, paired } from './paired.js';
 import type { Situation } from './situation.js';
-import { withoutMembers, withTwoMore } from './variant.js';
+import { type Checked, withoutMembers, withTwoMore } from './variant.js';
 
 /** Policies that send requests where they are answered soonest. All others do what round robin does, or serve a special purpose. */
 const BALANCERS = ['leader-aware', 'pick-leader', 'nearest'];
@@ -19,12 +19,6 @@ const INDIFFERENCE = { ratio: 0.1, leastMs: 0.5 };
 const MOST_REPLICATIONS = 20;
 /** Replications for the figures that are shown. Their random numbers are not those of the choice, which would flatter it. */
 const FRESH = { from: 1000, count: 8 };
-
-/** A scenario that has been changed and checked. */
-export interface Checked {
-  readonly document: Document;
-  readonly scenario: ResolvedScenario;
-}
 
 interface Asked {
   readonly laboratory: Laboratory;
@@ -47,29 +41,32 @@ export async function choosePlacement({ laboratory, today, situation, check }: A
   };
   const { cluster, client } = today.scenario;
   const before = await measure(laboratory, today, FRESH.count);
-  const indifference = Math.max(INDIFFERENCE.leastMs, INDIFFERENCE.ratio * mean(before));
+  const measured = before.filter((ms) => ms !== undefined);
+  if (measured.length === 0) return undefined;
+  const indifference = Math.max(INDIFFERENCE.leastMs, INDIFFERENCE.ratio * mean(measured));
   const lowest = async (first: Checked, others: readonly Candidate[]): Promise<Candidate | undefined> => {
     const alternatives = [first, ...others];
     const { best } = await selectLowest({
       alternatives: alternatives.length,
       indifference,
       most: MOST_REPLICATIONS,
-      observe: (wanted) =>
-        measureLatencies(
-          laboratory,
-          wanted.map(({ alternative, replication }) => ({ ...alternatives[alternative]!, replication })),
-        ),
+      async observe(wanted) {
+        const trials = wanted.map(({ alternative, replication }) => ({ ...alternatives[alternative]!, replication }));
+        // A run in which no request ends counts as slow. If none was sent, that holds for all alternatives alike.
+        return (await measureLatencies(laboratory, trials)).map((ms) => ms ?? today.scenario.stop.afterUs / 1000);
+      },
     });
     return others[best - 1];
   };
 
-  const compare = async (candidate: Candidate | undefined, from: readonly number[]): Promise<Tried | undefined> => {
+  const compare = async (candidate: Candidate | undefined, from: Measured): Promise<Tried | undefined> => {
     if (candidate === undefined) return undefined;
     const { kind, to } = candidate;
     const after = await measure(laboratory, candidate, FRESH.count);
-    const difference = confidenceInterval(after.map((ms, i) => ms - from[i]!));
-    const gain = -difference.mean / mean(before);
-    const change = { kind, to, measure: 'latency', before: mean(from), after: mean(after), difference, gain } as const;
+    const pairs = paired(from, after);
+    if (pairs === undefined) return undefined;
+    const { difference } = pairs;
+    const change = { kind, to, measure: 'latency', ...pairs, gain: -difference.mean / mean(measured) } as const;
     return { change, after, isWorthIt: difference.ciHigh < 0 && -difference.mean >= indifference };
   };
 
@@ -97,11 +94,11 @@ export async function choosePlacement({ laboratory, today, situation, check }: A
 interface Tried {
   readonly change: Change;
   /** By replication, ms. */
-  readonly after: readonly number[];
+  readonly after: Measured;
   readonly isWorthIt: boolean;
 }
 
-async function measure(laboratory: Laboratory, checked: Checked, count: number): Promise<readonly number[]> {
+async function measure(laboratory: Laboratory, checked: Checked, count: number): Promise<Measured> {
   return measureLatencies(
     laboratory,
     Array.from({ length: count }, (_, i) => ({ ...checked, replication: FRESH.from + i })),

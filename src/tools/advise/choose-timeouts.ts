@@ -2,12 +2,10 @@ import { confidenceInterval, mean, selectLowest } from '../../run/index.js';
 import type { Document } from '../../scenario/change.js';
 import type { Change, Goal, TimeoutsRow } from './advice.js';
 import type { Laboratory } from './laboratory.js';
+import { type Measured, type Paired, paired } from './paired.js';
 import type { Situation } from './situation.js';
-import type { Stability } from './stability.js';
-import { type Timeouts, withLeaderKills, withSteadyDisks, withTimeouts } from './variant.js';
-
-/** Election timeouts to choose from, ms. Heartbeats are ten times as frequent, as by default. */
-const ELECTION_MS = [500, 750, 1000, 1500, 2000, 3000, 5000];
+import { countLosses, type Stability } from './stability.js';
+import { ELECTION_MS, type Timeouts, withLeaderKills, withSteadyDisks, withTimeouts } from './variant.js';
 
 /**
  * A leader may stand still this long without losing its role, ms. A virtual machine does at the end of a live migration, which no
@@ -36,70 +34,95 @@ interface Asked {
   readonly situation: Situation;
   readonly stability: Stability;
   readonly goal: Goal;
+  /** The shortest timeouts with which the cluster is healthy, if it is not with today's. */
+  readonly cure: Timeouts | undefined;
+  /** Whether the cluster stays healthy with other timeouts. */
+  readonly isHealthyWith: (timeouts: Timeouts) => Promise<boolean>;
+}
+
+export interface ChosenTimeouts {
+  readonly chosen: Timeouts;
+  readonly rows: readonly TimeoutsRow[];
+  /** Undefined if today's timeouts are the best, or make the cluster unhealthy. */
+  readonly change: (Change & { readonly isWorthIt: boolean }) | undefined;
 }
 
 /** Chooses etcd's timeouts: the shortest time without a leader in a month in which it dies once. */
-export async function chooseTimeouts({ laboratory, document, situation, stability, goal }: Asked) {
+export async function chooseTimeouts(asked: Asked): Promise<ChosenTimeouts> {
+  const { laboratory, document, situation, stability, goal, cure, isHealthyWith } = asked;
   const { today } = situation;
-  const needless = (of: Timeouts): number => stability.needlessPerMonth(of);
+  const first = cure ?? today;
   // Nobody who asks for stability wants shorter timeouts.
-  const shortestMs = goal === 'stability' ? today.electionMs : 0;
-  const candidates = ELECTION_MS.map((electionMs) => ({ heartbeatMs: electionMs / 10, electionMs })).filter(
-    (each) =>
-      each.electionMs !== today.electionMs &&
-      each.electionMs >= shortestMs &&
-      survivesPause(each) &&
-      needless(each) <= Math.max(TOLERATED_PER_MONTH, needless(today)),
+  const shortestMs = goal === 'stability' || cure ? first.electionMs : 0;
+  const offered = ELECTION_MS.map((electionMs) => ({ heartbeatMs: electionMs / 10, electionMs })).filter(
+    (each) => each.electionMs !== first.electionMs && each.electionMs >= shortestMs && survivesPause(each),
   );
-  const alternatives = [today, ...candidates];
+  const all = [today, first, ...offered, ...usualTimeouts(situation)];
+  const distinct = all.filter((each, i) => all.findIndex((other) => isSame(each, other)) === i);
+  const counted = await countLosses(laboratory, document, distinct);
+  const needless = (of: Timeouts): number =>
+    Math.max(stability.needlessPerMonth(of), counted[distinct.findIndex((each) => isSame(each, of))]!);
+  const alternatives = [
+    first,
+    ...offered.filter((each) => needless(each) <= Math.max(TOLERATED_PER_MONTH, needless(first))),
+  ];
   const { best } = await selectLowest({
     alternatives: alternatives.length,
     indifference: INDIFFERENCE_SEC,
     most: MOST_REPLICATIONS,
     async observe(wanted) {
-      const outages = await measureOutages(
-        laboratory,
-        document,
-        wanted.map(({ alternative, replication }) => ({ timeouts: alternatives[alternative]!, replication })),
+      const trials = wanted.map(({ alternative, replication }) => ({
+        timeouts: alternatives[alternative]!,
+        replication,
+      }));
+      const outages = await measureOutages(laboratory, document, trials);
+      // A cluster that never had a leader to kill was without one for the whole run.
+      return trials.map(
+        ({ timeouts }, i) => (outages[i] ?? (KILLS * killEveryMs(timeouts)) / 1000) * (1 + needless(timeouts)),
       );
-      return outages.map((outage, i) => outage * (1 + needless(alternatives[wanted[i]!.alternative]!)));
     },
   });
-  const chosen = alternatives[best]!;
+  const chosen = best > 0 && (await isHealthyWith(alternatives[best]!)) ? alternatives[best]! : first;
+  const isNew = !isSame(chosen, today);
   const named = withoutRepetitions([
     { whose: 'today', ...today },
-    ...(best === 0 ? [] : [{ whose: 'advice', ...chosen }]),
+    ...(isNew ? [{ whose: 'advice', ...chosen }] : []),
     ...usualTimeouts(situation),
   ]);
-  const asked = named.flatMap((timeouts, row) =>
-    Array.from({ length: row === 0 || (row === 1 && best !== 0) ? FRESH.count : FRESH_OF_RULES }, (_, i) => ({
-      ...{ row, timeouts, replication: FRESH.from + i },
+  const trials = named.flatMap((timeouts, row) =>
+    Array.from({ length: row === 0 || (row === 1 && isNew) ? FRESH.count : FRESH_OF_RULES }, (_, i) => ({
+      row,
+      timeouts,
+      replication: FRESH.from + i,
     })),
   );
-  const measured = await measureOutages(laboratory, document, asked);
-  const outagesOf = (row: number): readonly number[] => measured.filter((_, i) => asked[i]!.row === row);
-  const rows = named.map(
-    (each, i): TimeoutsRow => ({
+  const measured = await measureOutages(laboratory, document, trials);
+  const outagesOf = (row: number): Measured => measured.filter((_, i) => trials[i]!.row === row);
+  const rows = named.map((each, i): TimeoutsRow => {
+    const outages = outagesOf(i).filter((outage) => outage !== undefined);
+    return {
       ...each,
-      outage: confidenceInterval(outagesOf(i)),
+      outage: outages.length === 0 ? null : confidenceInterval(outages),
       needlessPerMonth: needless(each),
       survivesPause: survivesPause(each),
-    }),
-  );
-  return { rows, change: best === 0 ? undefined : changeTo(rows, outagesOf(0), outagesOf(1)) };
+    };
+  });
+  return { chosen, rows, change: isNew && !cure ? changeTo(rows, paired(outagesOf(0), outagesOf(1))) : undefined };
+}
+
+function isSame(one: Timeouts, other: Timeouts): boolean {
+  return one.heartbeatMs === other.heartbeatMs && one.electionMs === other.electionMs;
 }
 
 function survivesPause({ heartbeatMs, electionMs }: Timeouts): boolean {
   return electionMs - heartbeatMs >= PAUSE_MS;
 }
 
-function changeTo(
-  [today, advice]: readonly TimeoutsRow[],
-  before: readonly number[],
-  after: readonly number[],
-): Change & { readonly isWorthIt: boolean } {
-  const difference = confidenceInterval(after.map((outage, i) => outage - before[i]!));
-  const total = (row: TimeoutsRow): number => row.outage.mean * (1 + row.needlessPerMonth);
+function changeTo([today, advice]: readonly TimeoutsRow[], pairs: Paired | undefined): ChosenTimeouts['change'] {
+  if (pairs === undefined) return undefined;
+  const { before, after, difference } = pairs;
+  const totalBefore = before * (1 + today!.needlessPerMonth);
+  const totalAfter = after * (1 + advice!.needlessPerMonth);
   const savesElections =
     today!.needlessPerMonth > TOLERATED_PER_MONTH && advice!.needlessPerMonth < today!.needlessPerMonth / 2;
   return {
@@ -108,11 +131,11 @@ function changeTo(
     timeouts: { heartbeatMs: advice!.heartbeatMs, electionMs: advice!.electionMs },
     ...(savesElections && { needless: { before: today!.needlessPerMonth, after: advice!.needlessPerMonth } }),
     measure: 'outage',
-    before: mean(before),
-    after: mean(after),
+    before,
+    after,
     difference,
-    gain: 1 - total(advice!) / total(today!),
-    isWorthIt: total(advice!) < total(today!) && (savesElections || difference.ciHigh < -INDIFFERENCE_SEC / 2),
+    gain: 1 - totalAfter / totalBefore,
+    isWorthIt: totalAfter < totalBefore && (savesElections || difference.ciHigh < -INDIFFERENCE_SEC / 2),
   };
 }
 
@@ -134,7 +157,7 @@ type Named = Timeouts & { readonly whose: string };
 function withoutRepetitions(all: readonly Named[]): readonly Named[] {
   const rows: Named[] = [];
   for (const each of all) {
-    const at = rows.findIndex((row) => row.heartbeatMs === each.heartbeatMs && row.electionMs === each.electionMs);
+    const at = rows.findIndex((row) => isSame(row, each));
     if (at < 0) rows.push(each);
     else rows[at] = { ...rows[at]!, whose: `${rows[at]!.whose}, ${each.whose}` };
   }
@@ -147,22 +170,26 @@ const KILLS = 10;
 /** Time for a new leader to settle and for the old one to come back, ms. */
 const RECOVERY_MS = 2000;
 
+/** An election takes up to two timeouts, and more if two members ask for votes at the same time. */
+function killEveryMs({ electionMs }: Timeouts): number {
+  return 3 * electionMs + RECOVERY_MS;
+}
+
 /** @returns for each of the timeouts and replications, how long the cluster has no leader after it died, s */
 async function measureOutages(
   laboratory: Laboratory,
   document: Document,
   wanted: readonly { readonly timeouts: Timeouts; readonly replication: number }[],
-): Promise<readonly number[]> {
+): Promise<Measured> {
   const samples = await laboratory.run(
     wanted.map(({ timeouts, replication }) => ({
-      // An election takes up to two timeouts, and more if two members ask for votes at the same time.
       document: withLeaderKills(withTimeouts(withSteadyDisks(document), timeouts), {
         times: KILLS,
-        everyMs: 3 * timeouts.electionMs + RECOVERY_MS,
+        everyMs: killEveryMs(timeouts),
       }),
       probe: 'leader-losses',
       replication,
     })),
   );
-  return samples.map(({ outage = [] }) => mean(outage) / 1000);
+  return samples.map(({ outage = [] }) => (outage.length === 0 ? undefined : mean(outage) / 1000));
 }

@@ -30,7 +30,8 @@ export const adviseCommand = () =>
     .addHelpText(
       'after',
       `
-It tries each change in simulations of the cluster, without the faults of the scenario.
+It first runs the scenario without its faults. If the cluster is unhealthy even then, it looks
+for the setting that cures it. Then it tries each change in simulations of the cluster.
 
 Examples:
   etcdsim advise my-cluster.yaml --report advice.html

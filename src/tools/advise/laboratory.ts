@@ -1,4 +1,4 @@
-import type { CellPool, CellTask, ProbeName, Samples } from '../../run/index.js';
+import type { CellPool, CellResult, CellTask, ProbeName, Samples } from '../../run/index.js';
 import type { Document } from '../../scenario/change.js';
 
 /** One run that answers a question. */
@@ -7,6 +7,8 @@ export interface Trial {
   readonly probe: ProbeName;
   readonly replication: number;
 }
+
+export type TrialResult = Required<Pick<CellResult, 'metrics' | 'samples'>>;
 
 export interface LaboratoryParts extends Pick<CellTask, 'fileName' | 'folder' | 'plugIns'> {
   readonly pool: CellPool;
@@ -31,17 +33,22 @@ export class Laboratory {
 
   /** @returns what each trial's probe observed, in the order of the trials */
   async run(trials: readonly Trial[]): Promise<readonly Samples[]> {
+    return (await this.results(trials)).map(({ samples }) => samples);
+  }
+
+  /** The same with the metrics of the runs. */
+  async results(trials: readonly Trial[]): Promise<readonly TrialResult[]> {
     const { pool, onRun, ...parts } = this.parts;
     this.asked += trials.length;
-    const answers: Samples[] = [];
+    const answers: TrialResult[] = [];
     const tasks = trials.map(
       ({ document, probe, replication }, index): CellTask => ({
         ...{ index, cell: {}, set: [], ...parts },
         ...{ text: JSON.stringify(document), probe, replication },
       }),
     );
-    await pool.runAll(tasks, ({ index, samples = {} }) => {
-      answers[index] = samples;
+    await pool.runAll(tasks, ({ index, metrics, samples = {} }) => {
+      answers[index] = { metrics, samples };
       this.done++;
       onRun?.(this.done, this.asked);
     });

@@ -2,6 +2,7 @@ import { mean, type Samples } from '../../run/index.js';
 import type { Document } from '../../scenario/change.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import type { Laboratory } from './laboratory.js';
+import type { Measured } from './paired.js';
 import { slowPhasesOf } from './stability.js';
 import { withRunTime, withSteadyDisks } from './variant.js';
 
@@ -27,15 +28,12 @@ export interface LatencyTrial {
 }
 
 /**
- * How long a request takes on average, ms, in each trial.
+ * How long a request takes on average, ms, in each trial in which one ended.
  *
  * Slow phases of disks are rarer than a run is long. So the leader's disk (or that of another member, if it has none) is slow in
  * a second run, which counts with the share of time that the slow phases take.
  */
-export async function measureLatencies(
-  laboratory: Laboratory,
-  trials: readonly LatencyTrial[],
-): Promise<readonly number[]> {
+export async function measureLatencies(laboratory: Laboratory, trials: readonly LatencyTrial[]): Promise<Measured> {
   const parts = trials.flatMap(({ document, scenario, replication }, trial) => {
     const phases = slowPhasesOf(scenario);
     const usual = { trial, weight: 1 - (phases?.share ?? 0), document: withSteadyDisks(document), replication };
@@ -43,9 +41,14 @@ export async function measureLatencies(
     return [usual, { trial, weight: phases.share, document: withSteadyDisks(document, phases.member), replication }];
   });
   const samples = await laboratory.run(parts.map((part) => ({ ...part, probe: 'latencies' })));
-  const totals = trials.map(() => 0);
-  for (const [i, { trial, weight }] of parts.entries()) totals[trial]! += weight * mean(waitsOf(samples[i]!));
-  return totals;
+  return trials.map(({ scenario }, trial) => {
+    const own = parts.flatMap((part, i) => (part.trial === trial ? [{ ...part, waits: waitsOf(samples[i]!) }] : []));
+    if (own[0]!.waits.length === 0) return undefined;
+    // Requests that a slow phase holds up until the end have waited about as long as the run is.
+    const meanMs = (waits: readonly number[]): number =>
+      waits.length > 0 ? mean(waits) : scenario.stop.afterUs / 1000;
+    return own.reduce((total, { weight, waits }) => total + weight * meanMs(waits), 0);
+  });
 }
 
 function waitsOf({ write = [], read = [] }: Samples): readonly number[] {

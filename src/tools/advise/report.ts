@@ -7,26 +7,70 @@ import type { RankFigureSpec } from '../../report/rank-figure.js';
 import { changed, type Document } from '../../scenario/change.js';
 import { capital, sentences } from '../../words/list.js';
 import { countText, unbroken } from '../../words/number.js';
-import type { Advice, Change, TimeoutsRow } from './advice.js';
-import { advisedDocument } from './advise.js';
-import { type Checked, otherSize } from './choose-placement.js';
-import { differenceOf, frequency, isShown, MEASURES, needlessText, pasteLines } from './text.js';
-import { type Timeouts, withTimeouts } from './variant.js';
+import type { Advice, Change } from './advice.js';
+import { advisedDocument, curedDocument } from './advise.js';
+import { otherSize } from './choose-placement.js';
+import { withDoses } from './diagnose.js';
+import { cureText, healthTable, illnessText, remarks, settingsOfCure, shortIllness } from './diagnosis-words.js';
+import {
+  besidesCure,
+  differenceOf,
+  frequency,
+  isShown,
+  MEASURES,
+  needlessText,
+  outageText,
+  pasteLines,
+} from './text.js';
+import { type Checked, calmDocument, type Timeouts, withTimeouts } from './variant.js';
 
-/** The advice with all that was tried, and then how some timeouts do. @param today the scenario without its faults */
-export function adviceReport(advice: Advice, today: Checked): ReportOfCommand {
+/** What is wrong with the cluster, the advice with all that was tried, and how some timeouts do. @param given the scenario as it is */
+export function adviceReport(advice: Advice, given: Checked): ReportOfCommand {
   const content = new RunList();
   const open = (document: Document): number => content.add(stringify(document), []);
-  const first = changesArticle(advice, today, open);
-  const second = advice.timeouts.length < 2 ? [] : [timeoutsArticle(advice, today.document, open)];
-  return { title: `${advice.scenario}: ${first.answer}`, articles: [first, ...second], content };
+  const { health, rejected, size } = advice;
+  const today = { ...given, document: curedDocument(given.document, health) };
+  const isWell = health.status === 'healthy';
+  const hasMore = besidesCure(advice).length + rejected.length > 0 || size !== undefined;
+  const articles = [
+    ...(isWell ? [] : [healthArticle(advice, given.document, open)]),
+    ...(isWell || hasMore ? [changesArticle(advice, today, open)] : []),
+    ...(advice.timeouts.length < 2 ? [] : [timeoutsArticle(advice, today.document, open)]),
+  ];
+  return { title: `${advice.scenario}: ${articles[0]!.answer}`, articles, content };
 }
 
 /** Adds a scenario to the runs of the report. @returns its number */
 type Open = (document: Document) => number;
 
+function healthArticle({ scenario, health, changes }: Advice, document: Document, open: Open): Article {
+  const { head, rows } = healthTable(health);
+  const runs = [[], [...health.cure, ...health.together]].map((doses) => calmDocument(withDoses(document, doses)));
+  // The first row says which runs these are.
+  const linked = (text: string, column: number) => (column === 0 ? text : { text, run: open(runs[column - 1]!) });
+  const settings = settingsOfCure(health);
+  return {
+    question: ['Is ', { setting: scenario }, ' healthy while nothing fails?'],
+    answer: `No: ${shortIllness(health)}.`,
+    reason: sentences(health.before.symptoms.length > 1 ? illnessText(health) : '', cureText(health)),
+    table: { head, rows: rows.map((cells, i) => ({ cells: i === 0 ? cells.map(linked) : cells })) },
+    commands: commandsOf({ health, changes: changes.filter(({ measure }) => measure === 'leaderless') }),
+    notes: [
+      sentences(...remarks(health)),
+      settings.length === 0 ? '' : `In the scenario: ${settings.join(' ')}`,
+      'Each column opens as a run that you can play, stop and change.',
+    ].filter((note) => note !== ''),
+  };
+}
+
+function commandsOf(advice: Pick<Advice, 'changes' | 'health'>): readonly string[] {
+  return pasteLines(advice).map((line) => line.replace(/ +\(.*\)$/, ''));
+}
+
 function changesArticle(advice: Advice, today: Checked, open: Open): Article {
-  const { scenario, changes, rejected, size, runs } = advice;
+  const { scenario, health, rejected, size, runs } = advice;
+  const changes = besidesCure(advice);
+  const isWell = health.status === 'healthy';
   const leader = changes.filter(({ kind }) => kind === 'leader');
   const documentOf = (change: Change): Document => {
     if (change.timeouts) return withDeath(today.document, change.timeouts);
@@ -50,18 +94,19 @@ function changesArticle(advice: Advice, today: Checked, open: Open): Article {
     ...(size === undefined ? [] : [row(size, 'your choice')]),
   ];
   const [best, ...others] = changes;
+  const unchanged = isWell ? 'Leave everything as it is.' : 'Nothing else.';
   return {
-    question: ['What should ', { setting: scenario }, ' change, and what does it gain?'],
-    answer: best === undefined ? 'Leave everything as it is.' : `${capital(orderOf(best))}.`,
+    question: [isWell ? 'What should ' : 'What else should ', { setting: scenario }, ' change, and what does it gain?'],
+    answer: best === undefined ? unchanged : `${capital(orderOf(best))}.`,
     reason:
       best === undefined
-        ? 'Nothing that was tried gains enough to be worth a change.'
+        ? `Nothing ${isWell ? '' : 'else '}that was tried gains enough to be worth a change.`
         : sentences(gainText(best), ...others.map((change) => `Also ${orderOf(change)}. ${gainText(change)}`)),
     table:
       rows.length === 0
         ? undefined
         : { head: ['', { text: 'figure', look: 'text' }, 'before', 'after', 'difference', 'worth it'], rows },
-    commands: pasteLines(changes).map((line) => line.replace(/ +\(.*\)$/, '')),
+    commands: commandsOf({ changes, health: { ...health, cure: [] } }),
     notes: [
       sentences(...changes.map((change) => catchText(change, leader[0])), size && membersText(size)),
       `This is from ${countText(runs)} runs without the scenario's faults. Differences have their 95 % intervals. Each change opens as a run that you can play, stop and change.`,
@@ -115,23 +160,25 @@ function timeoutsArticle({ timeouts, changes }: Advice, today: Document, open: O
     isAdvised ? row : { ...row, whose: row.whose.replace('advice', 'the best tried') },
   );
   const chosen = rows[isAdvised ? 1 : 0]!;
-  const took = ({ outage }: TimeoutsRow): string => `${outage.mean.toFixed(2)} s`;
+  const drawn = rows.flatMap((row) => (row.outage === null ? [] : [{ row, outageSec: row.outage.mean }]));
   const figure: RankFigureSpec = {
     title: 'Time without a leader after it died',
     aside: 'by heartbeat / election timeout',
-    rows: rows.map(timeoutsText),
+    rows: drawn.map(({ row }) => timeoutsText(row)),
     panels: [
       {
-        ...{ title: '', label: 'time (s)', best: [rows.indexOf(chosen)] },
-        values: rows.map(({ outage }) => [outage.mean]),
+        ...{ title: '', label: 'time (s)', best: [drawn.findIndex(({ row }) => row === chosen)] },
+        values: drawn.map(({ outageSec }) => [outageSec]),
       },
     ],
   };
   return {
     question: ['How long does it take to replace a dead leader, with ', { setting: 'other timeouts' }, '?'],
-    answer: isAdvised ? `${took(chosen)} as advised, ${took(rows[0]!)} today.` : `${took(chosen)} today.`,
+    answer: capital(
+      isAdvised ? `${outageText(chosen)} as advised, ${outageText(rows[0]!)} today.` : `${outageText(chosen)} today.`,
+    ),
     reason: 'Shorter timeouts replace a dead leader sooner, but also one that is only slow for a moment.',
-    figure,
+    figure: drawn.length > 0 ? figure : undefined,
     table: {
       head: ['heartbeat / election', { text: 'whose', look: 'text' }, { text: 'needless elections', look: 'text' }],
       rows: rows.map((row) => ({
@@ -155,6 +202,7 @@ function withDeath(document: Document, timeouts: Timeouts): Document {
   return changed(withTimeouts(document, timeouts), {
     'cluster.prefill': undefined,
     expect: undefined,
+    'warm-up': undefined,
     workload: { kind: 'open-loop', operations: 'put', rate: '20/s' },
     faults: [{ at: '3s', action: 'crash', target: 'leader' }],
     stop: { after: `${Math.ceil(12 + (4 * timeouts.electionMs) / 1000)}s` },

@@ -21,15 +21,47 @@ export interface Stability {
   needlessPerMonth(timeouts: Timeouts): number;
 }
 
+function quietly(document: Document, seconds: number): Document {
+  const workload = { kind: 'open-loop', operations: 'put', rate: '5/s' };
+  return withRunTime({ ...document, workload }, seconds);
+}
+
+const COUNTED_SEC = 30;
+
+/**
+ * Counts the leaders that are lost with each of the timeouts. A leader whose first heartbeats return after an election timeout steps
+ * down at once, which no silence of a settled cluster shows.
+ *
+ * @returns per month
+ */
+export async function countLosses(
+  laboratory: Laboratory,
+  document: Document,
+  all: readonly Timeouts[],
+): Promise<readonly number[]> {
+  const samples = await laboratory.run(
+    all.map((timeouts) => ({
+      document: quietly(withTimeouts(withSteadyDisks(document), timeouts), COUNTED_SEC),
+      probe: 'health',
+      replication: 0,
+    })),
+  );
+  return samples.map(({ lost }) => (lost![0]! / COUNTED_SEC) * MONTH_SEC);
+}
+
 /** @param document without faults */
 export async function measureStability(
   laboratory: Laboratory,
   document: Document,
   scenario: ResolvedScenario,
 ): Promise<Stability> {
-  const patient = withTimeouts(document, PATIENT);
+  const { preVote, checkQuorum, electionTimeoutUs } = scenario.cluster.members[0]!.raft;
+  const patient = withTimeouts(document, {
+    ...PATIENT,
+    electionMs: Math.max(PATIENT.electionMs, electionTimeoutUs / 1000),
+  });
   const steady = withSteadyDisks(patient);
-  const quiet = withRunTime({ ...steady, workload: { kind: 'open-loop', operations: 'put', rate: '5/s' } }, QUIET_SEC);
+  const quiet = quietly(steady, QUIET_SEC);
   const phases = slowPhasesOf(scenario);
   const slow = phases && withSteadyDisks(changed(patient, { 'cluster.leader': phases.member }), phases.member);
   const loaded = await laboratory.run(
@@ -38,23 +70,29 @@ export async function measureStability(
   const others = await laboratory.run(
     [quiet, ...(slow ? [slow] : [])].map((each) => ({ document: each, probe: 'silences', replication: 0 })),
   );
-  // Without pre-vote, a single follower that hears nothing is enough.
-  const { preVote } = scenario.cluster.members[0]!.raft;
-  const heard = (samples: readonly Samples[]): Silences => ({
-    ms: samples.flatMap((each) => each[preVote ? 'majority' : 'single'] ?? []).sort((a, b) => b - a),
-    watchedSec: sum(samples, ({ watched }) => watched?.[0] ?? 0),
-    heartbeatMs: PATIENT.heartbeatMs,
-  });
-  const usual = [heard(loaded), heard(others.slice(0, 1))];
-  const slowly = phases && heard(others.slice(1));
-  return {
-    needlessPerMonth({ heartbeatMs, electionMs }) {
+  const perSec = (samples: readonly Samples[], { heartbeatMs, electionMs }: Timeouts): number => {
+    const longerThan = (kind: string, ms: number): number => {
+      const silences: Silences = {
+        ms: samples.flatMap((each) => each[kind] ?? []).sort((a, b) => b - a),
+        watchedSec: sum(samples, ({ watched }) => watched?.[0] ?? 0),
+        heartbeatMs: PATIENT.heartbeatMs,
+      };
       // A silence begins with the last heartbeat, so it is shorter if the next one is due sooner.
-      const longerMs = electionMs + PATIENT.heartbeatMs - heartbeatMs;
-      const usually = Math.max(...usual.map((each) => silencesPerSec(each, longerMs))) * MONTH_SEC;
-      if (phases === undefined || slowly === undefined) return usually;
+      return silencesPerSec(silences, ms + PATIENT.heartbeatMs - heartbeatMs);
+    };
+    return Math.max(
+      // Without pre-vote, a single follower that hears nothing is enough.
+      longerThan(preVote ? 'majority' : 'single', electionMs),
+      // A leader checks its quorum once per election timeout, so it notices a silence after one to two of them.
+      checkQuorum ? longerThan('quorum', 1.5 * electionMs) : 0,
+    );
+  };
+  return {
+    needlessPerMonth(timeouts) {
+      const usually = Math.max(perSec(loaded, timeouts), perSec(others.slice(0, 1), timeouts)) * MONTH_SEC;
+      if (phases === undefined) return usually;
       // The next leader's disk is well, so that a slow phase costs one election at most.
-      const costsElection = 1 - exp(-silencesPerSec(slowly, longerMs) * phases.lastingSec);
+      const costsElection = 1 - exp(-perSec(others.slice(1), timeouts) * phases.lastingSec);
       return usually + phases.whileLeadingPerMonth * costsElection;
     },
   };

@@ -1,4 +1,5 @@
 import { changed, type Document } from '../../scenario/change.js';
+import type { ResolvedScenario } from '../../scenario/config.js';
 
 /**
  * Changes of a scenario that take more than a value. Each returns a changed copy, which has to be checked, since a scenario may name
@@ -7,6 +8,12 @@ import { changed, type Document } from '../../scenario/change.js';
 
 type Data = Document;
 type MemberData = Data & { readonly name: string };
+
+/** A scenario that has been changed and checked. */
+export interface Checked {
+  readonly document: Document;
+  readonly scenario: ResolvedScenario;
+}
 
 /** The scenario without faults, with its members as a list in which each has a disk of its own. */
 export function calmDocument(document: Document): Document {
@@ -34,7 +41,10 @@ export interface Timeouts {
   readonly electionMs: number;
 }
 
-/** Sets them for the cluster, and for members with flags of their own. */
+/** Election timeouts to choose from, ms. Heartbeats are ten times as frequent, as by default. */
+export const ELECTION_MS = [500, 750, 1000, 1500, 2000, 3000, 5000];
+
+/** Sets timeouts for the cluster, and for members with flags of their own. */
 export function withTimeouts(document: Document, { heartbeatMs, electionMs }: Timeouts): Document {
   const own = membersOf(document).flatMap((member, i) =>
     Object.keys(mapAt(member, 'raft')).length > 0 ? [`cluster.members[${i}].raft`] : [],
@@ -47,8 +57,9 @@ export function withTimeouts(document: Document, { heartbeatMs, electionMs }: Ti
   return changed(document, Object.fromEntries(changes));
 }
 
+/** Without a warm-up, which may be longer than the run, and which no probe heeds. */
 export function withRunTime(document: Document, seconds: number): Document {
-  return changed(document, { 'stop.after': `${Math.round(seconds * 1000)}ms` });
+  return changed(document, { 'stop.after': `${Math.ceil(Math.round(seconds * 1e6) / 1000)}ms`, 'warm-up': undefined });
 }
 
 /** Disks without their slow phases, except that of `slow`, which is in such a phase from the beginning to the end. */

@@ -46,7 +46,11 @@ async function trial(seed: number, pool: CellPool) {
   const { changes, runs } = await advise({ laboratory, document, choices: SHIPPED_CHOICES, goal: 'mix' });
   const today = calmDocument(document);
   const { outage, wait, needless } = await judge(today, advisedDocument(today, changes));
-  const improves = { outage: outage.ciHigh < 0, latency: wait.ciHigh < 0 };
+  const improves = {
+    outage: outage.ciHigh < 0,
+    latency: wait.ciHigh < 0,
+    leaderless: needless.advised < needless.today,
+  };
   const holds = changes.every(({ measure }) => improves[measure]) && needless.advised <= needless.today;
   const advised = changes.map(({ kind, to }) => `${kind} ${to}`).join(', ') || 'nothing to gain';
   const seen = `no leader ${text(outage)}, wait ${text(wait)}, needless elections ${needless.today} -> ${needless.advised}`;

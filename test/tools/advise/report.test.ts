@@ -31,6 +31,26 @@ const latency = (
 const SHORT = { heartbeatMs: 50, electionMs: 500 };
 const ADVICE: Advice = {
   ...{ scenario: 'mine', goal: 'mix', members: 3, situation: situationOf(parsed.scenario), runs: 200 },
+  health: {
+    status: 'healthy',
+    before: {
+      symptoms: [],
+      runs: 3,
+      runSec: 1,
+      leadersLost: 0,
+      lostQuorum: 0,
+      leaderlessRatios: [0, 0, 0],
+      requests: 30,
+      failed: 0,
+      unanswered: 0,
+      waiting: 0,
+      errors: [],
+    },
+    cure: [],
+    after: undefined,
+    tried: [],
+    together: [],
+  },
   changes: [
     { ...latency('timeouts', '50/500', [1.12, 0.56, 0.05]), measure: 'outage', timeouts: SHORT },
     latency('leader', 'm2', [30, 20, 1]),

@@ -1,0 +1,83 @@
+import { mean } from '../../run/index.js';
+import { asSettings } from '../../scenario/change.js';
+import { durationText, millisecondsText } from '../../words/duration.js';
+import { listed } from '../../words/list.js';
+import { countText, percentText } from '../../words/number.js';
+import { shellWord } from '../../words/shell.js';
+import type { Diagnosis } from './diagnose.js';
+import type { Health, Symptom } from './health.js';
+
+/* A diagnosis in words, for the terminal and for the report. */
+
+const SYMPTOMS: Readonly<Record<Symptom, string>> = {
+  'no-leader': 'it has no leader',
+  'loses-leader': 'it does not keep a leader',
+  'no-requests': 'the workload never gets started',
+  failed: 'requests fail',
+  unanswered: 'requests stay unanswered',
+  'falls-behind': 'it does not keep up with the load',
+};
+
+function symptomsText({ symptoms }: Health): string {
+  return listed(symptoms.map((each) => SYMPTOMS[each]));
+}
+
+export function illnessText({ before }: Diagnosis): string {
+  return `The cluster is unhealthy without any fault: ${symptomsText(before)}.`;
+}
+
+export function cureText({ status, cure, tried }: Diagnosis): string {
+  if (status === 'cured') return `The cure, shown by a run: ${cure.map(({ name }) => name).join('; and ')}.`;
+  return tried.length === 0 ? 'No setting was found to try.' : `Nothing that was tried cures it: ${tried.join('; ')}.`;
+}
+
+/** What else there is to know, as sentences. */
+export function remarks({ status, before, cure, tried, relief }: Diagnosis): readonly string[] {
+  const [error] = before.errors;
+  return [
+    ...(error === undefined ? [] : [`The most frequent error is "${error}".`]),
+    ...(relief ? [`With ${relief.dose.flags} alone, it keeps a leader, but ${symptomsText(relief.health)}.`] : []),
+    ...cure.flatMap(({ caveat }) => caveat ?? []),
+    ...(status === 'cured' && tried.length > 0 ? [`Also tried: ${tried.join('; ')}.`] : []),
+  ];
+}
+
+/** The cluster as it is, beside the cluster with the changes. */
+export function healthTable({ status, before, after }: Diagnosis): { head: string[]; rows: string[][] } {
+  const both = after === undefined ? [before] : [before, after];
+  const row = (name: string, text: (health: Health) => string): string[] => [name, ...both.map(text)];
+  const ofRequests = (count: number, { requests }: Health): string =>
+    requests === 0 ? 'no requests' : `${countText(count)} of ${countText(requests)}`;
+  const growthText = ({ growth }: Health): string =>
+    growth ? `${millisecondsText(growth.fromMs)} to ${millisecondsText(growth.toMs)}` : 'no';
+  return {
+    head: ['', 'as it is', status === 'cured' ? 'with the cure' : 'with changes combined'].slice(0, both.length + 1),
+    rows: [
+      row(
+        'observed in',
+        ({ runs, runSec }) => `${runs} ${runs === 1 ? 'run' : 'runs'} of ${durationText(runSec * 1e6)}`,
+      ),
+      row('leaders lost', ({ leadersLost }) => countText(leadersLost)),
+      ...(both.some(({ lostQuorum }) => lostQuorum > 0)
+        ? [row('of these, for lack of a quorum', ({ lostQuorum }) => countText(lostQuorum))]
+        : []),
+      row('time without a leader', ({ leaderlessRatios }) => percentText(mean(leaderlessRatios))),
+      row('failed requests', (health) => ofRequests(health.failed, health)),
+      row('unanswered requests', (health) => ofRequests(health.unanswered, health)),
+      ...(both.some(({ symptoms }) => symptoms.includes('falls-behind'))
+        ? [row('waiting for 1 s or more at the end', ({ waiting }) => countText(waiting))]
+        : []),
+      ...(both.some(({ growth }) => growth) ? [row('median latency grows', growthText)] : []),
+    ],
+  };
+}
+
+/** The cure as options of etcdsim, one for each value. */
+export function settingsOfCure({ cure }: Diagnosis): readonly string[] {
+  return cure.flatMap(({ set }) => asSettings(set).map(({ path, value }) => `--set ${shellWord(`${path}=${value}`)}`));
+}
+
+/** The worst symptom, as a clause. */
+export function shortIllness({ before }: Diagnosis): string {
+  return SYMPTOMS[before.symptoms[0]!];
+}

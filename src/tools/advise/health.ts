@@ -1,0 +1,145 @@
+import { sum } from 'd3-array';
+import { ERROR_PREFIX } from '../../run/probes/health.js';
+import { changed } from '../../scenario/change.js';
+import { demandOf } from '../../scenario/demand.js';
+import { type ResolvedScenario, SHIPPED_CHOICES } from '../../scenario/index.js';
+import type { Laboratory, TrialResult } from './laboratory.js';
+import { type Checked, withRunTime } from './variant.js';
+
+export type Symptom = 'no-leader' | 'loses-leader' | 'no-requests' | 'failed' | 'unanswered' | 'falls-behind';
+
+/** What was observed in runs without any fault. Counts are totals of all runs. */
+export interface Health {
+  /** The worst first; empty if the cluster is healthy. */
+  readonly symptoms: readonly Symptom[];
+  readonly runs: number;
+  /** Mean length of a run. */
+  readonly runSec: number;
+  readonly leadersLost: number;
+  /** Those of them that stepped down for lack of a quorum. */
+  readonly lostQuorum: number;
+  /** Share of each run without a leader. */
+  readonly leaderlessRatios: readonly number[];
+  /** The workload's requests; of Kubernetes, its API calls. */
+  readonly requests: number;
+  readonly failed: number;
+  readonly unanswered: number;
+  /** Requests to etcd that had waited for a second or more at the end of a run. */
+  readonly waiting: number;
+  /** What etcd's clients were told, the most frequent first. */
+  readonly errors: readonly string[];
+  /** Set if the latency keeps growing: its median in the first and in the last quarter of a run. */
+  readonly growth?: { readonly fromMs: number; readonly toMs: number } | undefined;
+}
+
+/** The first look at a cluster, which shows how many requests it gets: its length, s, and its requests, roughly. */
+const GLANCE = { shortestSec: 1.5, longestSec: 5, requests: 100_000 };
+/** Longer runs are cut short. */
+const LONGEST = { sec: 3600, requests: 300_000 };
+/** A run with few requests is repeated: a cluster with short timeouts may keep its leader after one start, and not after the next. */
+const REPEATED = { times: 3, sec: 600, requests: 30_000 };
+
+/**
+ * Runs a scenario as it is.
+ *
+ * @param checked without faults
+ * @param from the first replication
+ */
+export async function examine(laboratory: Laboratory, { document, scenario }: Checked, from = 0): Promise<Health> {
+  const look = async (seconds: number, times: number): Promise<Health> => {
+    const timed = withRunTime(changed(document, { expect: undefined }), seconds);
+    const trials = Array.from({ length: times }, (_, i) => ({ document: timed, replication: from + i }));
+    return healthOf(await laboratory.results(trials.map((trial) => ({ ...trial, probe: 'health' }))), scenario);
+  };
+  const wholeSec = scenario.stop.afterUs / 1e6;
+  const offeredPerSec = sum(demandOf(scenario).streams, ({ waitingBytes, ratePerSec }) =>
+    waitingBytes ? ratePerSec : 0,
+  );
+  const glanceSec = Math.max(GLANCE.shortestSec, Math.min(GLANCE.longestSec, GLANCE.requests / offeredPerSec));
+  const glance = await look(Math.min(wholeSec, glanceSec), 1);
+  const perSec = glance.runSec > 0 ? glance.requests / glance.runSec : 0;
+  const isOver = glance.runSec < glanceSec;
+  const requests = isOver ? glance.requests : Math.max(perSec, offeredPerSec) * wholeSec;
+  if (requests <= REPEATED.requests)
+    return look(Math.min(wholeSec, LONGEST.sec), wholeSec <= REPEATED.sec ? REPEATED.times : 1);
+  // An overloaded cluster would only pile up more requests.
+  if (isOver || (requests > GLANCE.requests && glance.symptoms.length > 0)) return glance;
+  return look(Math.min(wholeSec, LONGEST.sec, Math.max(glanceSec, Math.ceil(LONGEST.requests / perSec))), 1);
+}
+
+function healthOf(results: readonly TrialResult[], { workload }: ResolvedScenario): Health {
+  const total = (name: string): number => sum(results, ({ samples }) => samples[name]?.[0]);
+  const counts = results.map(requestsOf);
+  const [requests, failed, unanswered] = (['requests', 'failed', 'unanswered'] as const).map((name) =>
+    sum(counts, (each) => each[name]),
+  ) as [number, number, number];
+  const leaderlessRatios = results.map(({ samples }) => samples['leaderless']![0]! / samples['watched']![0]! || 0);
+  const growth = results.map(growthOf).find((each) => each !== undefined);
+  const errors = new Set(results.flatMap(({ samples }) => Object.keys(samples).filter(isError)));
+  const hasNoLeader = leaderlessRatios.every((ratio) => ratio === 1);
+  // A workload that has started reports its operations, even if there are none. Nothing is known of a plug-in's.
+  const shouldSend = workload.kind !== 'idle' && SHIPPED_CHOICES.workloads.some(({ name }) => name === workload.kind);
+  const hasStarted = results.some(({ metrics }) => 'operations' in metrics);
+  const found: Readonly<Record<Symptom, boolean>> = {
+    'no-leader': hasNoLeader,
+    'loses-leader': !hasNoLeader && total('lost') + total('leaderless') > 0,
+    'no-requests':
+      shouldSend && !hasStarted && requests + total('succeeded') === 0 && total('watched') >= results.length,
+    failed: failed > 0,
+    unanswered: unanswered > 0,
+    'falls-behind': growth !== undefined || results.some(pilesUp),
+  };
+  return {
+    symptoms: (Object.keys(found) as Symptom[]).filter((symptom) => found[symptom]),
+    runs: results.length,
+    runSec: total('watched') / results.length,
+    leadersLost: total('lost'),
+    lostQuorum: total('noQuorum'),
+    leaderlessRatios,
+    requests,
+    failed,
+    unanswered,
+    waiting: total('waiting'),
+    errors: [...errors].sort((a, b) => total(b) - total(a)).map((name) => name.slice(ERROR_PREFIX.length)),
+    growth,
+  };
+}
+
+function isError(name: string): boolean {
+  return name.startsWith(ERROR_PREFIX);
+}
+
+function requestsOf({ metrics, samples }: TrialResult): Pick<Health, 'requests' | 'failed' | 'unanswered'> {
+  const value = (name: string): number | undefined => metrics[name]?.value;
+  const calls = value('api_calls');
+  if (calls) {
+    const unanswered = value('api_calls_unanswered') ?? 0;
+    return { requests: calls + unanswered, failed: value('api_calls_failed') ?? 0, unanswered };
+  }
+  // A workload that is still writing its first keys has no metrics.
+  const failed = value('errors') ?? sum(Object.keys(samples).filter(isError), (name) => samples[name]![0]);
+  const unanswered = value('unanswered') ?? 0;
+  return { requests: (value('operations') ?? samples['succeeded']![0]!) + failed + unanswered, failed, unanswered };
+}
+
+/** A queue that grows at a steady pace makes the last quarter's latency 2.3 times the second's, and 1.4 times the third's. */
+const GROWTH = { leastMs: 200, overSecond: 1.8, perQuarter: 1.15 };
+
+/** In a slightly overloaded cluster nothing fails, and no request waits much longer than those before it. */
+function growthOf({ samples: { quarters = [] } }: TrialResult): Health['growth'] {
+  const [fromMs = 0, secondMs = 0, , toMs = 0] = quarters;
+  const isSteady = quarters.slice(1).every((ms, i) => ms > GROWTH.perQuarter * quarters[i]!);
+  return isSteady && toMs >= Math.max(GROWTH.leastMs, GROWTH.overSecond * secondMs) ? { fromMs, toMs } : undefined;
+}
+
+/** Fewer requests that wait may be chance. */
+const PILE = { endedRatio: 0.8, leastWaiting: 10 };
+
+/** Whether far fewer requests end than are sent. Long timeouts would otherwise pass for a cure of overload, since nothing fails in time. */
+function pilesUp({ samples: { sentLate, endedLate, waiting } }: TrialResult): boolean {
+  return waiting![0]! >= PILE.leastWaiting && endedLate![0]! < PILE.endedRatio * sentLate![0]!;
+}
+
+export function keepsLeader({ symptoms }: Health): boolean {
+  return !symptoms.includes('no-leader') && !symptoms.includes('loses-leader');
+}

@@ -1,0 +1,169 @@
+// @module-tag long
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { type CellPool, openCellPool, selectLowest } from '../../../src/run/index.js';
+import { type Changes, changed, type Document } from '../../../src/scenario/change.js';
+import type { Advice } from '../../../src/tools/advise/advice.js';
+import { diagnose } from '../../../src/tools/advise/diagnose.js';
+import { Laboratory } from '../../../src/tools/advise/laboratory.js';
+import { countLosses, measureStability } from '../../../src/tools/advise/stability.js';
+import { calmDocument } from '../../../src/tools/advise/variant.js';
+import { contentOf, emptyFolder, invoke } from '../../cli/invoke.js';
+import { resolved } from '../../run/scenarios.js';
+
+/** Imported from a real cluster that could not keep a leader: 135 ms RTT, 100 ms election timeout. With 500 ms, it kept one. */
+const SHORT_TIMEOUTS = fileURLToPath(new URL('short-timeouts.yaml', import.meta.url));
+
+const HEALTHY = { name: 'a', workload: { kind: 'open-loop', operations: 'put', rate: '20/s' }, stop: { after: '15s' } };
+const DELAY = 'network.members.egress.delay';
+const HASTY = { 'cluster.raft': { 'heartbeat-interval': '10ms', 'election-timeout': '50ms' }, [DELAY]: '100ms' };
+const QUOTA = 'cluster.raft.quota-backend-bytes';
+const ELECTION = 'cluster.raft.election-timeout';
+
+let pool: CellPool;
+beforeAll(async () => {
+  pool = await openCellPool({ threads: 1 });
+});
+afterAll(() => pool.close());
+
+const newLaboratory = () => new Laboratory({ pool, fileName: 'a', folder: undefined, plugIns: [] });
+const check = (document: Document) => ({ document, scenario: resolved(JSON.stringify(document)) });
+const diagnosisOf = (changes: Changes) =>
+  diagnose({ laboratory: newLaboratory(), check, today: check(changed(HEALTHY, changes)) });
+
+describe('a cluster without any fault', () => {
+  it.each<[string, Changes]>([
+    ['serves its requests', {}],
+    ['gets no request', { workload: { kind: 'idle' } }],
+    ['has requests in flight at the end', { [DELAY]: '150ms' }],
+    ['has a warm-up', { 'warm-up': '10s' }],
+  ])('is healthy if it %s', async (_, changes) => {
+    expect(await diagnosisOf(changes)).toMatchObject({ status: 'healthy', cure: [] });
+  });
+
+  it.each<[string, string, readonly string[], Changes]>([
+    ['timeouts below the RTT', 'no-leader', [ELECTION], HASTY],
+    [
+      'timeouts below the stalls of a disk',
+      'loses-leader',
+      [ELECTION],
+      { 'cluster.raft': HASTY['cluster.raft'], 'cluster.disk.fsync.lognormal': { median: '15ms', sigma: 1 } },
+    ],
+    ['a full quota', 'failed', [QUOTA], { [QUOTA]: '100KB' }],
+    ['a full quota behind short timeouts', 'no-leader', [ELECTION, QUOTA], { ...HASTY, [QUOTA]: '100KB' }],
+    [
+      'large values',
+      'failed',
+      ['cluster.raft.max-request-bytes'],
+      { 'workload.rate': '1/s', 'workload.value-size': '3MB' },
+    ],
+    [
+      'a short client timeout',
+      'failed',
+      ['client.request-timeout'],
+      { 'client.request-timeout': '20ms', [DELAY]: '30ms' },
+    ],
+    [
+      'a short timeout of a stream',
+      'failed',
+      ['workload.streams.a.timeout'],
+      {
+        workload: { kind: 'mixed', streams: { a: { operation: 'put', rate: '9/s', timeout: '9ms' } } },
+        [DELAY]: '30ms',
+      },
+    ],
+    [
+      'clients that are cut off',
+      'no-requests',
+      ['network.clients.egress.loss'],
+      { 'network.clients.egress.loss': '100%' },
+    ],
+    [
+      'too little CPU',
+      'falls-behind',
+      ['cluster.cpu.cores'],
+      { 'cluster.cpu': { cores: 0.1, speed: 0.05 }, 'workload.rate': '100/s' },
+    ],
+    [
+      'too little bandwidth',
+      'falls-behind',
+      ['network.clients.line-rate'],
+      { 'network.clients.line-rate': '1Mbit', 'workload.value-size': '10kB' },
+    ],
+  ])('is cured of %s', async (_, symptom, paths, changes) => {
+    const { status, before, cure, after } = await diagnosisOf(changes);
+    expect(before.symptoms).toContain(symptom);
+    expect({ status, symptoms: after?.symptoms }).toEqual({ status: 'cured', symptoms: [] });
+    expect(cure.map(({ set }) => Object.keys(set).at(-1))).toEqual(paths);
+  });
+});
+
+it('timeouts that keep the leader are named even if the cure is another', async () => {
+  const { cure, relief } = await diagnosisOf({ 'cluster.disk.fsync.lognormal': { median: '60ms', sigma: 1.2 } });
+  expect(cure.map(({ set }) => set)).toEqual([{ 'cluster.disk': 'ssd' }]);
+  expect(relief).toMatchObject({ dose: { timeouts: {} }, health: { leadersLost: 0 } });
+});
+
+describe('needless elections', () => {
+  it('include leaders whose first heartbeats return too late', async () => {
+    const document = calmDocument(parse(readFileSync(SHORT_TIMEOUTS, 'utf8')));
+    const timeouts = [100, 500].map((electionMs) => ({ heartbeatMs: 20, electionMs }));
+    const [short, long] = await countLosses(newLaboratory(), document, timeouts);
+    expect(short).toBeGreaterThan(1000);
+    expect(long).toBe(0);
+  });
+
+  it('include leaders that hear from no quorum, although their followers hear them', async () => {
+    const disk = { fsync: { lognormal: { median: '100ms', sigma: 1.2 } } };
+    const members = ['m1', { name: 'm2', disk }, { name: 'm3', disk }];
+    const perMonth = async (checkQuorum: boolean): Promise<number> => {
+      const cluster = { members, leader: 'm1', raft: { 'check-quorum': checkQuorum } };
+      const { document, scenario } = check(calmDocument({ ...HEALTHY, cluster }));
+      const stability = await measureStability(newLaboratory(), document, scenario);
+      return stability.needlessPerMonth({ heartbeatMs: 50, electionMs: 500 });
+    };
+    expect(await perMonth(true)).toBeGreaterThan(100 + (await perMonth(false)));
+  });
+});
+
+it('a selection refuses observations that are no numbers', async () => {
+  const selection = selectLowest({
+    alternatives: 2,
+    indifference: 1,
+    observe: async (all) => all.map(() => Number.NaN),
+  });
+  await expect(selection).rejects.toThrow('a number for each observation');
+});
+
+describe('advise', { timeout: 900_000 }, () => {
+  it.each([
+    ['1', 'stability'],
+    ['2', 'latency'],
+    ['3', 'outage'],
+  ])('recommends longer timeouts to a real cluster that kept no leader (seed %s, goal %s)', async (seed, goal) => {
+    const out = emptyFolder();
+    const options = ['--seed', seed, '--goal', goal, '--jobs', '1', '--out', out, '--report', join(out, 'a.html')];
+    // Fewer keys, which each run has to write first.
+    const { stdout } = await invoke('advise', SHORT_TIMEOUTS, ...options, '--set', 'workload.streams.reads.keys=5');
+    expect(stdout.split('\n')[1]).toContain('unhealthy');
+    expect(stdout).toContain('--heartbeat-interval=50 --election-timeout=500');
+    expect(stdout).not.toMatch(/Nothing to gain|NaN/);
+    const files = contentOf(out);
+    const { health, changes } = JSON.parse(files['advice.json']!) as Advice;
+    expect(health).toMatchObject({ status: 'cured', after: { leadersLost: 0, failed: 0 } });
+    expect(health.before.lostQuorum).toBeGreaterThan(10);
+    expect(changes[0]).toMatchObject({ kind: 'timeouts', timeouts: { electionMs: 500 } });
+    expect(files['advised.yaml']).toContain('election-timeout: 500ms');
+    expect(files['a.html']).toContain('<strong>No: it does not keep a leader.</strong>');
+  });
+
+  it('says what it tried if nothing cures a cluster', async () => {
+    const { exitCode, stdout } = await invoke('advise', 'hello', '--set', `${DELAY}=2m`, '--jobs', '1');
+    expect(exitCode).toBe(0);
+    expect(stdout).toMatch(/unhealthy.*no leader.*Nothing that was tried cures it: .*election\s+timeout/s);
+    expect(stdout).not.toContain('Nothing to gain');
+  });
+});
