@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { runSweep } from '../../src/library.js';
 import { plannedRuns, readPrecision } from '../../src/run/index.js';
-import { sweepSizeWarning } from '../../src/run/sweep/size.js';
+import { sweepSizeWarning } from '../../src/run/sweep/plan.js';
 import { emptyFolder, invoke } from './invoke.js';
 
 const SMALL = 'name: a\nworkload: { kind: sequential, operations: put, count: 1 }\n';

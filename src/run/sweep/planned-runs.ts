@@ -1,20 +1,11 @@
 import { cellsOf, type SweepConfig } from '../../scenario/index.js';
 import type { CellResult, CellTask } from './cell.js';
+import { checkSweepSize, type Plan } from './plan.js';
 import type { Precision } from './precision.js';
 import { replicationsWanted } from './replicate-until.js';
-import { checkSweepSize } from './size.js';
 
 /** One replication of one cell. */
 export type PlannedRun = Pick<CellTask, 'index' | 'cell' | 'replication'>;
-
-export interface Plan {
-  /** Replications of each cell; with `until`, at most. */
-  readonly replications: number;
-  /** Repeats each cell until its figures are known this exactly. */
-  readonly until?: readonly Precision[] | undefined;
-  /** Plans only every `of`-th run, or with `until` every `of`-th cell, starting with the `index`-th (1-based). */
-  readonly shard?: { readonly index: number; readonly of: number } | undefined;
-}
 
 /**
  * The runs that a sweep, or one of its parts, consists of, in order.

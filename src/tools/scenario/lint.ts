@@ -21,7 +21,7 @@ export const lintCommand = (session: Session) =>
         try {
           const source = readScenario(file);
           const { plugIns, scenario, doubts } = await loadScenario(source, { own: { runPlugIns } });
-          const { sweepSizeWarning } = await import('../../run/sweep/size.js');
+          const { sweepSizeWarning } = await import('../../run/sweep/plan.js');
           const warning = sweepSizeWarning(scenario.sweep, scenario.sweep, heapLimit());
           if (warning !== undefined) say(`warning: ${source.shownAs}: ${warning}`);
           say(`${source.shownAs}: ${doubts.length > 0 || warning !== undefined ? 'valid, with warnings' : 'fine'}`);

@@ -1,7 +1,17 @@
 import { InvalidScenario, type SweepConfig } from '../../scenario/index.js';
 import { countText, roughSize } from '../../words/number.js';
-import type { Plan } from './planned-runs.js';
+import type { Precision } from './precision.js';
 import { FIRST_REPLICATIONS } from './replicate-until.js';
+
+/** How often the cells of a sweep run, and which of these runs are this process's. */
+export interface Plan {
+  /** Replications of each cell; with `until`, at most. */
+  readonly replications: number;
+  /** Repeats each cell until its figures are known this exactly. */
+  readonly until?: readonly Precision[] | undefined;
+  /** Plans only every `of`-th run, or with `until` every `of`-th cell, starting with the `index`-th (1-based). */
+  readonly shard?: { readonly index: number; readonly of: number } | undefined;
+}
 
 /** The most runs of a sweep, or of one of its shards. Their results alone need over 30 GB of memory. */
 export const MOST_RUNS = 10_000_000;
