@@ -39,6 +39,8 @@ export default defineConfig({
     rolldownOptions: {
       input: { program: `${SRC}/program.ts`, library: `${SRC}/index.ts` },
       checks: { bundlerTimings: false, ineffectiveDynamicImport: false, ineffectiveChunkOptimization: false },
+      // Without comments that hold the paths of packages, every checkout builds the same bytes, and their shards can be merged.
+      experimental: { attachDebugInfo: 'none' },
       output: {
         format: 'cjs',
         // V8 builds the value of a `const` into the code, but has to look up a `var` each time.
