@@ -19,7 +19,7 @@ import { type ScrapeOptions, Scraping } from './scrapes/scraping.js';
 import { settle } from './settle.js';
 import { Timeline } from './timeline.js';
 import { TlaTrace } from './tla/tla-trace.js';
-import { warmUpOf } from './warm-up.js';
+import { type WarmUp, warmUpOf } from './warm-up.js';
 import { RunningWorkload } from './workload.js';
 
 export interface RunOptions {
@@ -72,9 +72,14 @@ export function runScenario(scenario: ResolvedScenario, options: RunOptions): Ru
   }
 }
 
+/** With `auto`, this makes a run, unless it has been asked about the same object before. */
+export function findWarmUp(scenario: ResolvedScenario, options: RunOptions): WarmUp {
+  return warmUpOf(scenario, (observations) => pilot(scenario, { ...options, observations }));
+}
+
 function run(scenario: ResolvedScenario, options: RunOptions): RunOutput {
   const { plugIns, replication } = options;
-  const warmUp = warmUpOf(scenario, (observations) => pilot(scenario, { ...options, observations }));
+  const warmUp = findWarmUp(scenario, options);
 
   // Whoever wants to know what happens subscribes before there is a cluster.
   const observations = options.observations ?? new Observations();
@@ -174,7 +179,7 @@ const PILOT = -1;
 function pilot(scenario: ResolvedScenario, { document, version, observations, plugIns, modelNamed }: RunOptions) {
   const own = { document, version, modelNamed, ...(observations && { observations }) };
   const options = { ...own, ...(plugIns && { plugIns: plugIns.renewed() }), replication: PILOT };
-  return run({ ...scenario, warmUp: undefined }, options);
+  return runScenario({ ...scenario, warmUp: undefined }, options);
 }
 
 function faultNamed(name: string): Fault {
