@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { version } from './cli/package-info.js';
 import type { Observations } from './model/observations.js';
 import { openCache, remembered } from './run/cache/cache.js';
-import { modelProblem } from './run/forecast/models.js';
+import { modelOf, modelProblem } from './run/forecast/models.js';
 import {
   choicesWith,
   description,
@@ -41,7 +41,7 @@ export interface ParseOptions {
   readonly set?: Settings;
   /** Where relative paths of recordings start; default: the current folder. */
   readonly folder?: string;
-  /** Balancers, workloads and faults of your own, which the scenario may then name. */
+  /** Balancers, workloads and faults of your own, which the scenario may then name. All runs share these objects. */
   readonly plugIns?: readonly (PickerPolicy | Workload | Fault)[];
 }
 
@@ -95,15 +95,26 @@ export interface RunOptions {
 export function runScenario(scenario: Scenario, options: RunOptions = {}): Omit<RunOutput, 'tla'> {
   const { settings, document, plugIns } = scenario;
   const { replication = 0, cache = true, ...others } = options;
+  const model = modelOf(settings);
   let computed: RunOutput | undefined;
   const output = (): RunOutput => {
     watchMemory();
     const plugInUse = plugIns.length > 0 && { plugIns: new PlugInUse(plugIns) };
-    computed ??= run(settings, { replication, ...others, document, version: version(), ...plugInUse });
+    // An automatic warm-up is kept with the object, and may differ with the next content of a model's file.
+    const own = model === undefined ? settings : { ...settings };
+    computed ??= run(own, {
+      replication,
+      ...others,
+      document,
+      version: version(),
+      modelNamed: model?.load,
+      ...plugInUse,
+    });
     return computed;
   };
   if (!cache || plugIns.length > 0 || Object.values(others).some(Boolean)) return output();
-  const { result, ...rest } = remembered(openCache(), { scenario: settings, replication, question: 'library' }, () => {
+  const asked = { scenario: settings, model: model?.input, replication, question: 'library' };
+  const { result, ...rest } = remembered(openCache(), asked, () => {
     const { registries: _, ...data } = output();
     return data;
   });
@@ -139,7 +150,7 @@ export interface SweepOptions {
   readonly jobs?: number;
   /** Where relative paths of recordings start; default: the current folder. */
   readonly folder?: string;
-  /** Files with balancers, workloads and faults of your own. Files, because each thread loads them. */
+  /** Files with balancers, workloads and faults of your own. Files, because each run loads them anew. */
   readonly plugInFiles?: readonly string[];
   /** Ends the sweep early, with an `AbortError`. */
   readonly signal?: AbortSignal;

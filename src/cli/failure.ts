@@ -30,6 +30,7 @@ const EXPLAIN_THEMSELVES: ReadonlySet<string> = new Set([
   'InvalidScenario',
   'BadPrecision',
   'BadCacheSetting',
+  'InputChanged',
   'OutOfMemory',
   'PlugInError',
   'BadModel',

@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import type { TraceRecord } from '../model/workload/index.js';
 import type { ResolvedScenario } from '../scenario/config.js';
 import { listed } from '../words/list.js';
+import { fileInput, type Input } from './cache/identity.js';
 import { readTextFile, UnreadableFile } from './text-file.js';
 import { BadTrace, traceRecords, withRecording } from './trace-records.js';
 
@@ -15,7 +16,22 @@ export { BadTrace };
  * @throws BadTrace
  */
 export function withTrace(scenario: ResolvedScenario, folder: string | undefined): ResolvedScenario {
-  return withRecording(scenario, (file) => readTrace(resolve(folder ?? '.', file)));
+  return withTraceInput(scenario, folder).scenario;
+}
+
+/** `withTrace`, with the file that was read, if any. */
+export function withTraceInput(
+  given: ResolvedScenario,
+  folder = '.',
+): { readonly scenario: ResolvedScenario; readonly inputs: readonly Input[] } {
+  const inputs: Input[] = [];
+  const scenario = withRecording(given, (file) => {
+    const path = resolve(folder, file);
+    const text = traceText(path);
+    inputs.push(fileInput(file, text));
+    return traceRecords(text, path);
+  });
+  return { scenario, inputs };
 }
 
 /**

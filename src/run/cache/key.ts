@@ -1,33 +1,35 @@
 import { createHash } from 'node:crypto';
 import { type NamedOptions, optionValues, type WrittenOptions } from '../../engine/index.js';
-import { FORECASTER_OPTIONS, pickLeaderForecast } from '../../model/client/balancers/pick-leader-forecast.js';
 import { type Choices, type ResolvedScenario, SHIPPED_CHOICES } from '../../scenario/index.js';
-import { modelText, ORACLE } from '../forecast/models.js';
+import { modelOf } from '../forecast/models.js';
 import { programFingerprint } from './fingerprints.js';
+import type { Input, PlugInIdentity } from './identity.js';
 
 /** All that decides about the answer of a run, apart from the program. */
 export interface Asked {
   /** With its recording. */
   readonly scenario: ResolvedScenario;
+  /** The model that its forecaster uses; default: the present content of its file. */
+  readonly model?: Input | undefined;
   readonly replication: number;
   /** What is observed, as plain data. Whoever answers differently has to ask differently. */
   readonly question: unknown;
-  readonly plugIns?: {
-    readonly choices: Choices;
-    /** Of their code; undefined if it may do other things the next time. */
-    readonly fingerprint: string | undefined;
-  };
+  readonly plugIns?: PlugInIdentity & { readonly choices: Choices };
 }
 
+/** The workloads and balancers that ship. The files that their options name are read before a run. */
+const READ_FILES = [...SHIPPED_CHOICES.workloads, ...SHIPPED_CHOICES.balancers].map(({ name }) => name);
+
 /** The address of an answer: 64 hexadecimal digits. Undefined if it must not be kept. */
-export function keyOf({ scenario, replication, question, plugIns }: Asked): string | undefined {
-  if (plugIns !== undefined && plugIns.fingerprint === undefined) return undefined;
+export function keyOf({ scenario, model, replication, question, plugIns }: Asked): string | undefined {
+  if (plugIns !== undefined && (plugIns.unknown.length > 0 || plugIns.prints)) return undefined;
   try {
     const parts = [
       programFingerprint(),
       understood(scenario, plugIns?.choices ?? SHIPPED_CHOICES),
-      classifierOf(scenario),
-      plugIns?.fingerprint,
+      [model ?? modelOf(scenario)?.input, ...(plugIns?.inputs ?? [])].map((input) => input?.fingerprint),
+      // The simulator gives the same results with every V8, but a plug-in's Math.pow does not.
+      plugIns && process.versions.v8,
       replication,
       question,
     ];
@@ -42,24 +44,19 @@ export function keyOf({ scenario, replication, question, plugIns }: Asked): stri
 function understood(scenario: ResolvedScenario, choices: Choices): object {
   const { name, description, sweep, expect, workload, faults, client, ...rest } = scenario;
   const { balancer } = client;
+  const valuesOf = (among: readonly NamedOptions[], choice: string, written: WrittenOptions): object => {
+    const declared = among.find((each) => each.name === choice)?.options;
+    const values = Object.entries(declared === undefined ? written : optionValues(declared, written));
+    // The content of these files counts instead. A plug-in gets only the path, so there that counts.
+    const isRead = (key: string): boolean => declared?.[key]?.type === 'file' && READ_FILES.includes(choice);
+    return Object.fromEntries(values.filter(([key]) => !isRead(key)));
+  };
   return {
     ...rest,
     workload: { ...workload, options: valuesOf(choices.workloads, workload.kind, workload.options) },
     faults: faults.map((fault) => ({ ...fault, options: valuesOf(choices.faults, fault.action, fault.options) })),
     client: { ...client, balancer: [balancer.name, valuesOf(choices.balancers, balancer.name, balancer.options)] },
   };
-}
-
-function valuesOf(choices: readonly NamedOptions[], name: string, written: WrittenOptions): object {
-  const declared = choices.find((choice) => choice.name === name)?.options;
-  return declared === undefined ? written : optionValues(declared, written);
-}
-
-/** The content of the model that a forecaster uses. */
-function classifierOf({ client: { balancer } }: ResolvedScenario): string | undefined {
-  if (balancer.name !== pickLeaderForecast.name) return undefined;
-  const { model } = optionValues(FORECASTER_OPTIONS, balancer.options);
-  return model === ORACLE ? undefined : modelText(model, [ORACLE]);
 }
 
 /** Tells apart what JSON would write alike. @throws for what cannot be compared by its content, such as a function */

@@ -1,8 +1,12 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { optionValues } from '../../engine/index.js';
+import { FORECASTER_OPTIONS, pickLeaderForecast } from '../../model/client/balancers/pick-leader-forecast.js';
 import type { Classifier } from '../../model/forecast/classifier.js';
 import { BadModel } from '../../model/forecast/model-node.js';
 import { readModel } from '../../model/forecast/read-model.js';
+import type { ResolvedScenario } from '../../scenario/config.js';
+import { fileInput, type Input } from '../cache/identity.js';
 import { readTextFile, UnreadableFile } from '../text-file.js';
 
 /** The path is the same from src/ and from dist/. */
@@ -39,7 +43,26 @@ export function modelProblem(name: string): string | undefined {
  * @throws BadModel if there is no such model, or the file is not one
  */
 export function loadModel(name: string, others: readonly string[] = []): Classifier {
-  return readModel(modelText(name, others), name.endsWith('.json') ? name : `${name}.json`);
+  return modelFrom(modelText(name, others), name);
+}
+
+function modelFrom(text: string, name: string): Classifier {
+  return readModel(text, name.endsWith('.json') ? name : `${name}.json`);
+}
+
+/** The model of a scenario's forecaster, as its file was at one moment. */
+export interface ScenarioModel {
+  readonly input: Input;
+  readonly load: () => Classifier;
+}
+
+/** @returns undefined if the scenario uses no model @throws BadModel */
+export function modelOf({ client: { balancer } }: ResolvedScenario): ScenarioModel | undefined {
+  if (balancer.name !== pickLeaderForecast.name) return undefined;
+  const { model } = optionValues(FORECASTER_OPTIONS, balancer.options);
+  if (model === ORACLE) return undefined;
+  const text = modelText(model, [ORACLE]);
+  return { input: fileInput(model, text), load: () => modelFrom(text, model) };
 }
 
 /** The content of a model's file. @throws BadModel */

@@ -1,8 +1,5 @@
 import { answerOrder } from '../tasks/thread.js';
-import { loadPlugIns } from './load.js';
-import { description } from './plug-in.js';
+import { PlugInCode } from './load.js';
 
-/** The thread that `describePlugIns` starts. */
-answerOrder(async ({ files }: { readonly files: readonly string[] }, pulse) =>
-  (await loadPlugIns(files, pulse)).map(description),
-);
+/** The thread that `inspectPlugIns` starts. */
+answerOrder(({ files }: { readonly files: readonly string[] }, pulse) => new PlugInCode(files).inspect(pulse));

@@ -1,4 +1,5 @@
 import { runThread } from '../tasks/thread.js';
+import { type Inspection, PlugInCode } from './load.js';
 import type { PlugInDescription } from './plug-in.js';
 
 /**
@@ -10,6 +11,11 @@ export async function describePlugIns(
   files: readonly string[],
   patienceMs?: number,
 ): Promise<readonly PlugInDescription[]> {
-  if (files.length === 0) return [];
+  return (await inspectPlugIns(files, patienceMs)).described;
+}
+
+/** The same, with the identity of their code. */
+export async function inspectPlugIns(files: readonly string[], patienceMs?: number): Promise<Inspection> {
+  if (files.length === 0) return new PlugInCode(files).inspect(undefined);
   return runThread(new URL('./describe-worker.js', import.meta.url), { files }, { files, patienceMs });
 }

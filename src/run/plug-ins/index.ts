@@ -1,7 +1,7 @@
 export { Cage } from './cage.js';
 export { cagedBalancer } from './caged-balancer.js';
-export { describePlugIns } from './describe.js';
-export { loadPlugIns } from './load.js';
+export { describePlugIns, inspectPlugIns } from './describe.js';
+export { loadPlugIns, PlugInCode } from './load.js';
 export {
   choicesWith,
   description,

@@ -1,14 +1,15 @@
-import { existsSync, readFileSync } from 'node:fs';
-import module, { createRequire } from 'node:module';
-import { resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { existsSync } from 'node:fs';
 import { invariants } from '../../checking/invariants/index.js';
 import { SHIPPED_CHOICES } from '../../scenario/index.js';
 import { shellWord } from '../../words/shell.js';
-import { importFile } from './import-file.js';
-import { description, onlyExport, type PlugIn, type PlugInKind, recognise } from './plug-in.js';
+import type { PlugInIdentity } from '../cache/identity.js';
+import { liveHeapRatio, OutOfMemory } from '../tasks/memory.js';
+import type { Evaluation } from './modules/evaluation.js';
+import type { ModuleFile } from './modules/module-file.js';
+import type { ModuleGraph } from './modules/module-graph.js';
+import { description, onlyExport, type PlugIn, type PlugInDescription, type PlugInKind, recognise } from './plug-in.js';
 import type { Pulse } from './pulse.js';
-import { PlugInError } from './rules.js';
+import { PlugInError, ruleAgainst } from './rules.js';
 import { restoreBuiltIns } from './traps.js';
 
 /** Names that plug-ins cannot have. */
@@ -20,46 +21,123 @@ const SHIPPED: Readonly<Record<PlugInKind, readonly string[]>> = {
 };
 
 /**
- * Loads plug-in files, each of which exports one object (as default, or under any name).
+ * Loads plug-in files, each of which exports one object (as default, or under any name). Each call gives new objects.
  *
  * This runs their code with all rights of this process. Use `describePlugIns` for files that may never finish loading.
  *
  * @throws PlugInError
  */
 export async function loadPlugIns(files: readonly string[], pulse?: Pulse): Promise<PlugIn[]> {
-  const taken = new Map<string, string>();
-  const plugIns: PlugIn[] = [];
-  for (const [place, file] of files.entries()) {
-    const outer = pulse?.begin({ file: place, doing: 'loading' }, 0);
-    const plugIn = await load(file);
-    if (outer !== undefined) pulse!.end(outer);
-    const { kind, name } = description(plugIn);
-    if (SHIPPED[kind].includes(name))
-      throw new PlugInError(file, 'P1', `takes the name of a ${kind} that ships: ${name}`);
-    const first = taken.get(`${kind} ${name}`);
-    if (first !== undefined) throw new PlugInError(file, 'P1', `is a second ${kind} named ${name}, after ${first}`);
-    taken.set(`${kind} ${name}`, file);
-    plugIns.push(plugIn);
-  }
-  return plugIns;
+  return new PlugInCode(files).load(pulse);
 }
 
-async function load(file: string): Promise<PlugIn> {
-  const path = resolve(file);
-  if (!existsSync(path)) throw new PlugInError(file, 'P1', 'no such file');
-  let exported: Readonly<Record<string, unknown>> = {};
-  let problem: string | undefined;
-  try {
-    provideOwnPackage(path);
-    exported = await importFile(path);
-  } catch (error) {
-    problem = loadingProblem(error, file);
+/** What can be said about plug-ins without a run. Plain data. */
+export interface Inspection {
+  readonly described: readonly PlugInDescription[];
+  readonly identity: PlugInIdentity;
+}
+
+/** The files of plug-ins, and all that they import. They are read once, and evaluated anew for each run. */
+export class PlugInCode {
+  private readonly files: readonly string[];
+  private readonly entries: ModuleFile[] = [];
+  private graph: ModuleGraph | undefined = undefined;
+
+  constructor(files: readonly string[]) {
+    this.files = files;
   }
-  // This comes first, since changed built-in objects could break everything else.
-  const changed = restoreBuiltIns();
-  if (changed !== undefined) throw new PlugInError(file, 'P6', `changed ${changed} while it was loaded`);
-  if (problem !== undefined) throw new PlugInError(file, 'P1', problem);
-  return recognise(file, onlyExport(file, exported), readFileSync(path, 'utf8'));
+
+  /** @throws PlugInError */
+  async inspect(pulse: Pulse | undefined): Promise<Inspection> {
+    const described = await this.forOneRun(pulse, (plugIns) => plugIns.map(description));
+    const all = described.map(({ kind, name }, i) => ({
+      owner: `the ${kind} ${name}`,
+      ...this.graph!.contentsOf(this.entries[i]!),
+    }));
+    const inputs = all.flatMap(({ owner, files }) =>
+      files.map(({ name, fingerprint }, i) => ({
+        name: i === 0 ? owner : `${name}, imported by ${owner}`,
+        fingerprint,
+      })),
+    );
+    const unknown = all.flatMap(({ owner, outside }) => (outside === undefined ? [] : `${owner}: ${outside}`));
+    return { described, identity: { inputs, unknown, prints: all.some(({ prints }) => prints) } };
+  }
+
+  /**
+   * Gives a run plug-ins that no other run has used, and afterwards deletes the global variables that they have created.
+   *
+   * @throws PlugInError, and what `run` throws
+   */
+  async forOneRun<Result>(pulse: Pulse | undefined, run: (plugIns: readonly PlugIn[]) => Result): Promise<Result> {
+    const globals = new Set(Reflect.ownKeys(globalThis));
+    let plugIns: readonly PlugIn[] = [];
+    try {
+      plugIns = await this.load(pulse);
+      return run(plugIns);
+    } catch (error) {
+      throw error instanceof OutOfMemory && plugIns.length > 0 ? blamedForMemory(error, plugIns) : error;
+    } finally {
+      for (const key of Reflect.ownKeys(globalThis)) if (!globals.has(key)) Reflect.deleteProperty(globalThis, key);
+    }
+  }
+
+  /** @throws PlugInError */
+  async load(pulse: Pulse | undefined): Promise<PlugIn[]> {
+    if (this.files.length === 0) return [];
+    // The parser is only loaded if there are plug-ins.
+    const { Evaluation, ModuleGraph } = await import('./modules/index.js');
+    this.graph ??= new ModuleGraph();
+    const evaluation = new Evaluation(this.graph);
+    const taken = new Map<string, string>();
+    const plugIns: PlugIn[] = [];
+    for (const [place, file] of this.files.entries()) {
+      const outer = pulse?.begin({ file: place, doing: 'loading' }, 0);
+      const plugIn = await this.evaluate(place, evaluation);
+      if (outer !== undefined) pulse!.end(outer);
+      const { kind, name } = description(plugIn);
+      if (SHIPPED[kind].includes(name))
+        throw new PlugInError(file, 'P1', `takes the name of a ${kind} that ships: ${name}`);
+      const first = taken.get(`${kind} ${name}`);
+      if (first !== undefined) throw new PlugInError(file, 'P1', `is a second ${kind} named ${name}, after ${first}`);
+      taken.set(`${kind} ${name}`, file);
+      plugIns.push(plugIn);
+    }
+    return plugIns;
+  }
+
+  private async evaluate(place: number, evaluation: Evaluation): Promise<PlugIn> {
+    const file = this.files[place]!;
+    if (this.entries[place] === undefined && !existsSync(file)) throw new PlugInError(file, 'P1', 'no such file');
+    let exported: Readonly<Record<string, unknown>> = {};
+    let problem: string | undefined;
+    try {
+      this.entries[place] ??= this.graph!.at(file);
+      exported = (await evaluation.import(this.entries[place])).namespace;
+    } catch (error) {
+      problem = loadingProblem(error, file);
+    }
+    // This comes first, since changed built-in objects could break everything else.
+    const changed = restoreBuiltIns();
+    if (changed !== undefined) throw new PlugInError(file, 'P6', `changed ${changed} while it was loaded`);
+    if (problem !== undefined) throw new PlugInError(file, 'P1', problem);
+    return recognise(file, onlyExport(file, exported), this.entries[place]!.text);
+  }
+}
+
+/** The run is garbage by now. If the heap is still half full, the plug-ins' variables hold the memory. */
+function blamedForMemory(error: OutOfMemory, plugIns: readonly PlugIn[]): Error {
+  // Until its stack has been read, an error holds the objects of the run.
+  void error.stack;
+  const isTheirs = liveHeapRatio() > 0.5;
+  const files = plugIns.map(({ file }) => file).join(', ');
+  const rule = ruleAgainst(
+    'endless',
+    plugIns.every(({ kind }) => kind === 'balancer'),
+  );
+  if (isTheirs) return new PlugInError(files, rule, `used up the memory\n${error.message.replace(/^.*\n/, '')}`);
+  error.message += `\nhint: check that plug-ins do not keep more and more [${rule}]: ${files}`;
+  return error;
 }
 
 /** What Node says of an ES module that it takes for CommonJS. */
@@ -76,50 +154,4 @@ function loadingProblem(error: unknown, file: string): string {
     `Node ${process.version} does not load TypeScript\n` +
     `hint: use Node 22.18 or newer, or translate the file first: npx esbuild ${shellWord(file)} --outfile=${shellWord(file.replace(/[cm]?ts$/, 'mjs'))}`
   );
-}
-
-/** The library of this program. */
-const LIBRARY = new URL('../../../dist/program/library.cjs', import.meta.url);
-
-const IMPORTS_ETCDSIM = /\bfrom\s*['"]etcdsim['"]|\brequire\(\s*['"]etcdsim['"]/;
-
-type Resolve = (specifier: string, context: object, next: Resolve) => { readonly url: string };
-// Node 20 has neither these hooks nor their types.
-const { registerHooks } = module as { registerHooks?: (hooks: { readonly resolve: Resolve }) => void };
-
-let isProvided = false;
-
-/**
- * Lets a plug-in import `etcdsim` although its folder has no such package, because the program is installed for the whole machine.
- * It then gets the library of this program.
- */
-function provideOwnPackage(plugIn: string): void {
-  if (isProvided || !existsSync(LIBRARY) || !IMPORTS_ETCDSIM.test(readFileSync(plugIn, 'utf8')) || hasPackage(plugIn)) {
-    return;
-  }
-  isProvided = true;
-  const found = { url: LIBRARY.href, format: 'commonjs', shortCircuit: true };
-  if (registerHooks !== undefined) {
-    registerHooks({
-      resolve: (specifier, context, next) => (specifier === 'etcdsim' ? found : next(specifier, context, next)),
-    });
-    return;
-  }
-  const hook = `export const resolve = (specifier, context, next) =>
-    specifier === 'etcdsim' ? ${JSON.stringify(found)} : next(specifier, context);`;
-  module.register(`data:text/javascript,${encodeURIComponent(hook)}`);
-  // These hooks do not see what CommonJS modules require.
-  const loader = module as unknown as { _resolveFilename: (specifier: string, ...others: unknown[]) => string };
-  const resolveAsUsual = loader._resolveFilename;
-  loader._resolveFilename = (specifier, ...others) =>
-    specifier === 'etcdsim' ? fileURLToPath(LIBRARY) : resolveAsUsual(specifier, ...others);
-}
-
-function hasPackage(plugIn: string): boolean {
-  try {
-    createRequire(plugIn).resolve('etcdsim');
-    return true;
-  } catch {
-    return false;
-  }
 }

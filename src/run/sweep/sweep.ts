@@ -1,6 +1,7 @@
 import { groupBy } from '../../engine/index.js';
 import { InvalidScenario, parseScenario, type Setting, type SweepAxis } from '../../scenario/index.js';
 import type { Cache } from '../cache/cache.js';
+import type { Input } from '../cache/identity.js';
 import { choicesWith, describePlugIns } from '../plug-ins/index.js';
 import type { SweepRow } from '../result.js';
 import type { CellResult } from './cell.js';
@@ -35,6 +36,8 @@ export interface SweepOptions {
   readonly plugIns?: readonly string[] | undefined;
   /** The folder to which a trace's relative path refers. */
   readonly folder?: string | undefined;
+  /** What the scenario's files and plug-ins have to contain; default: whatever they do. */
+  readonly inputs?: readonly Input[] | undefined;
   /** Where runs may be known; default: that of the command which is running. */
   readonly cache?: Cache | undefined;
 }
@@ -61,7 +64,7 @@ export async function runSweep(options: SweepOptions): Promise<SweepOutput> {
   const { until, folder, cache } = options;
   const replications = options.replications ?? (until ? MOST_REPLICATIONS : scenario.sweep.replications);
   const results = new Map((options.completed ?? []).map((result) => [result.index, result]));
-  const common = { text, fileName, folder, plugIns };
+  const common = { text, fileName, folder, plugIns, inputs: options.inputs };
   const planned = () => plannedRuns(scenario.sweep, { replications, until, shard }, results);
   let runs = planned();
   const isOpen = ({ index }: PlannedRun): boolean => !results.has(index);

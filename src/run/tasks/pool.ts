@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { commandCache, countsOf } from '../cache/cache.js';
 import { Pulse } from '../plug-ins/index.js';
 import { type PoolOptions, succeeded, TookTooLong, type Work, type WorkerPool } from './task.js';
@@ -30,6 +31,7 @@ export async function openPool<Task, Result extends object>(
   /** How much more work is little, as CPU time in ms of optimised code. One other thread would be no faster than this one. */
   let leftMs = plugIns.length > 0 ? 0 : threads <= 1 ? Number.POSITIVE_INFINITY : littleWorkMs;
   let spentMs = 0;
+  const id = randomUUID();
   let pool: WorkerPool<Task, Result> | undefined;
 
   const hits = (): number => (cache === undefined ? 0 : countsOf(cache).cached);
@@ -68,7 +70,7 @@ export async function openPool<Task, Result extends object>(
 
   return {
     async runAll(given, onResult) {
-      const tasks = given.map((task) => ({ ...task, cache }));
+      const tasks = given.map((task) => ({ ...task, cache, pool: id }));
       const rest = leftMs > 0 ? tasks.slice(await runHere(tasks, onResult)) : tasks;
       if (rest.length === 0) return;
       pool ??= (await import('./thread-pool.js')).openThreads<Task, Result>(worker.url, options);

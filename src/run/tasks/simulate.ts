@@ -1,10 +1,18 @@
 import { Observations } from '../../model/observations.js';
-import { InvalidScenario, parseScenario, type ResolvedScenario, type Setting } from '../../scenario/index.js';
+import {
+  type Choices,
+  InvalidScenario,
+  parseScenario,
+  type ResolvedScenario,
+  type Setting,
+} from '../../scenario/index.js';
 import { type Cache, remembered } from '../cache/cache.js';
-import { plugInFingerprint } from '../cache/fingerprints.js';
-import { choicesWith, description, loadPlugIns, type PlugIn, PlugInUse, type Pulse } from '../plug-ins/index.js';
-import { type RunOptions, type RunOutput, runScenario } from '../run.js';
-import { withTrace } from '../trace-file.js';
+import { checkUnchanged, type Input, type PlugInIdentity } from '../cache/identity.js';
+import type { Asked } from '../cache/key.js';
+import { modelOf, type ScenarioModel } from '../forecast/models.js';
+import { choicesWith, PlugInCode, PlugInUse, type Pulse } from '../plug-ins/index.js';
+import { findWarmUp, type RunOptions, type RunOutput, runScenario } from '../run.js';
+import { withTraceInput } from '../trace-file.js';
 import { watchMemory } from './memory.js';
 
 /** One run of a scenario. Plain data, which is sent to threads. */
@@ -20,8 +28,12 @@ export interface SimulationTask extends Pick<RunOptions, 'replication' | 'scrape
   readonly plugIns: readonly string[];
   /** For the manifest of the result, if anybody wants that. */
   readonly version?: string;
-  /** Where the answer may be known, and is kept. */
+  /** Where the answer may be cached. */
   readonly cache?: Cache | undefined;
+  /** Identifies the pool that runs it. A thread reads files anew for each pool. */
+  readonly pool?: string | undefined;
+  /** What its files have to contain, if a journal has recorded that. */
+  readonly inputs?: readonly Input[] | undefined;
 }
 
 /** A scenario as it was read, with its recording. */
@@ -44,67 +56,119 @@ export interface Question<Answer> {
 }
 
 /**
- * Loads a task's plug-ins, reads its scenario and runs it, unless the answer is known. Whatever is simulated on a thread goes this way.
+ * Loads a task's plug-ins, reads its scenario and runs it, unless the answer is cached. Whatever is simulated on a thread goes this way.
  *
- * @throws PlugInError, InvalidScenario, BadTrace, and what `runScenario` throws
+ * @throws PlugInError, InvalidScenario, BadTrace, InputChanged, and what `runScenario` throws
  */
 export async function simulate<Answer>(
   task: SimulationTask,
   question: Question<Answer>,
   pulse: Pulse | undefined,
 ): Promise<Answer> {
-  const loaded = await loadedPlugIns(task, pulse);
-  return await answerFrom(task, read(task, loaded.plugIns), question, { ...loaded, pulse });
+  const memo = memoFor(task);
+  const plugIns = await plugInsOf(task, memo, pulse);
+  const read = scenarioOf(task, memo, plugIns);
+  const { code, choices, identity } = plugIns;
+  if (task.plugIns.length === 0) return await answerOf(task, read, question, new PlugInUse([], pulse));
+  return await remembered(
+    task.cache,
+    { ...asked(task, read, question), plugIns: { ...identity, choices } },
+    async () => {
+      // The run that finds the warm-up must not leave its state to this one.
+      if (read.scenario.warmUp === 'auto' && !read.hasWarmUp) {
+        await code.forOneRun(pulse, (own) =>
+          findWarmUp(read.scenario, optionsOf(task, read, new PlugInUse(own, pulse))),
+        );
+        read.hasWarmUp = true;
+      }
+      return code.forOneRun(pulse, (own) => computed(task, read, question, new PlugInUse(own, pulse)));
+    },
+  );
 }
 
-interface LoadedPlugIns {
-  readonly plugIns: readonly PlugIn[];
-  readonly fingerprint: string | undefined;
+/** Answers a question about a scenario without plug-ins that has been read already. */
+export function answerFrom<Answer>(task: SimulationTask, read: ReadScenario, question: Question<Answer>): Answer {
+  return answerOf(task, { ...read, model: modelOf(read.scenario) }, question);
 }
 
-/** Answers a question about a scenario that has been read already. */
-export function answerFrom<Answer>(
-  { replication, version = '', scrape, tla = false, cache }: SimulationTask,
-  { scenario, document }: ReadScenario,
-  { about, observe }: Question<Answer>,
-  own?: LoadedPlugIns & { readonly pulse: Pulse | undefined },
+function answerOf<Answer>(task: SimulationTask, read: Prepared, question: Question<Answer>, use?: PlugInUse): Answer {
+  return remembered(task.cache, asked(task, read, question), () => computed(task, read, question, use));
+}
+
+function asked(task: SimulationTask, { scenario, model }: Prepared, { about }: Question<unknown>): Asked {
+  const { replication, version = '', scrape, tla = false } = task;
+  return { scenario, model: model?.input, replication, question: [about, version, scrape, tla] };
+}
+
+function computed<Answer>(
+  task: SimulationTask,
+  read: Prepared,
+  { observe }: Question<Answer>,
+  use?: PlugInUse,
 ): Answer {
-  const plugIns = own?.plugIns.length && { choices: choicesWith(own.plugIns.map(description)), ...own };
-  const asked = { scenario, replication, question: [about, version, scrape, tla], ...(plugIns && { plugIns }) };
-  return remembered(cache, asked, () => {
-    watchMemory();
-    const observations = new Observations();
-    const answer = observe(observations, scenario);
-    const use = own && { plugIns: new PlugInUse(own.plugIns, own.pulse) };
-    return answer(runScenario(scenario, { replication, document, version, scrape, tla, observations, ...use }));
-  });
+  watchMemory();
+  const observations = new Observations();
+  const answer = observe(observations, read.scenario);
+  return answer(runScenario(read.scenario, { ...optionsOf(task, read, use), observations }));
 }
 
-/** Of the plug-ins as this thread has loaded them, by their files. It keeps that code, even if somebody edits them. */
-const fingerprints = new Map<string, string | undefined>();
-
-async function loadedPlugIns({ plugIns: files }: SimulationTask, pulse: Pulse | undefined): Promise<LoadedPlugIns> {
-  const names = files.join('\0');
-  if (fingerprints.has(names))
-    return { plugIns: await loadPlugIns(files, pulse), fingerprint: fingerprints.get(names) };
-  const current = (): string | undefined => (files.length > 0 ? plugInFingerprint(files) : undefined);
-  const before = current();
-  const plugIns = await loadPlugIns(files, pulse);
-  fingerprints.set(names, current() === before ? before : undefined);
-  return { plugIns, fingerprint: fingerprints.get(names) };
+function optionsOf(task: SimulationTask, { document, model }: Prepared, plugIns: PlugInUse | undefined): RunOptions {
+  const { replication, version = '', scrape, tla = false } = task;
+  return { replication, document, version, scrape, tla, modelNamed: model?.load, ...(plugIns && { plugIns }) };
 }
 
-let last: { readonly key: string; readonly found: ReadScenario } | undefined;
+/** A scenario with all files that it names. */
+interface Prepared extends ReadScenario {
+  readonly model: ScenarioModel | undefined;
+  hasWarmUp?: boolean;
+}
 
-/** The scenario of a task, kept for its next replication: parsing takes as long as a short run. */
-function read({ text, fileName, set, folder }: SimulationTask, plugIns: readonly PlugIn[]): ReadScenario {
-  const described = plugIns.map(description);
-  const key = JSON.stringify([text, fileName, set, folder, described]);
-  if (last?.key !== key) {
-    // Whoever made the task has read the sweep, and of a large one checked only the values, not how they go together.
-    const parsed = parseScenario(text, fileName, { set, choices: choicesWith(described), sweep: 'ignored' });
-    if (!parsed.ok) throw new InvalidScenario(parsed.errors);
-    last = { key, found: { document: parsed.document, scenario: withTrace(parsed.scenario, folder) } };
+interface PreparedPlugIns {
+  readonly code: PlugInCode;
+  readonly identity: PlugInIdentity;
+  readonly choices: Choices;
+}
+
+/** What this thread has read for the tasks of one pool. Reading takes as long as a short run. */
+interface Memo {
+  readonly pool: string | undefined;
+  readonly files: string;
+  plugIns?: PreparedPlugIns;
+  /** The latest one, for its next replication. */
+  scenario?: { readonly key: string; readonly prepared: Prepared };
+}
+
+let latest: Memo | undefined;
+
+/** No other pool, and no task without one, gets what was read: the files may have changed by then. */
+function memoFor({ pool, plugIns }: SimulationTask): Memo {
+  const files = plugIns.join('\0');
+  if (pool === undefined) return { pool, files };
+  if (latest?.pool !== pool || latest.files !== files) latest = { pool, files };
+  return latest;
+}
+
+async function plugInsOf(task: SimulationTask, memo: Memo, pulse: Pulse | undefined): Promise<PreparedPlugIns> {
+  if (memo.plugIns === undefined) {
+    const code = new PlugInCode(task.plugIns);
+    const { described, identity } = await code.inspect(pulse);
+    checkUnchanged(identity.inputs, task.inputs ?? []);
+    memo.plugIns = { code, identity, choices: choicesWith(described) };
   }
-  return last.found;
+  return memo.plugIns;
+}
+
+function scenarioOf(task: SimulationTask, memo: Memo, { choices }: PreparedPlugIns): Prepared {
+  const { text, fileName, set, folder } = task;
+  const key = JSON.stringify([text, fileName, set, folder]);
+  if (memo.scenario?.key !== key) {
+    // Whoever made the task has read the sweep, and of a large one checked only the values, not how they go together.
+    const parsed = parseScenario(text, fileName, { set, choices, sweep: 'ignored' });
+    if (!parsed.ok) throw new InvalidScenario(parsed.errors);
+    const { scenario, inputs } = withTraceInput(parsed.scenario, folder);
+    const model = modelOf(scenario);
+    checkUnchanged(model === undefined ? inputs : [...inputs, model.input], task.inputs ?? []);
+    memo.scenario = { key, prepared: { document: parsed.document, scenario, model } };
+  }
+  return memo.scenario.prepared;
 }

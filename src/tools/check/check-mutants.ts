@@ -35,7 +35,7 @@ export async function checkMutant(mutant: Mutant, options: MutantCheckOptions): 
   const verdict = { name, source, property, equivalent, killed: found !== undefined, runs };
   if (found === undefined) return { ...verdict, events: 0 };
   const { property: violated } = found.violation;
-  const schedule = shrinkSchedule(found.schedule, { mutant, property: violated, stop: control.stop });
+  const schedule = await shrinkSchedule(found.schedule, { mutant, property: violated, stop: control.stop });
   const violation = runSchedule(schedule, { mutant }).violation ?? found.violation;
   return { ...verdict, events: schedule.steps.length, schedule, violation };
 }

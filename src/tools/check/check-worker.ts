@@ -1,8 +1,10 @@
 import { Steering } from '../../cli/steering.js';
-import { answerOrder, loadPlugIns, PlugInError, type Pulse } from '../../run/index.js';
+import type { PickerPolicy } from '../../model/client/index.js';
+import { answerOrder, PlugInCode, PlugInError, type Pulse } from '../../run/index.js';
 import type { CheckAnswers, CheckOrder } from './check-in-worker.js';
-import { checkPolicy } from './contract/suite.js';
-import { checkMutant, mutantNamed, replaySchedule, search, usesOf } from './index.js';
+import { checkFreshPolicies } from './contract/suite.js';
+import { checkMutant, mutantNamed, replaySchedule, search } from './index.js';
+import { withPlugInFiles } from './with-plug-ins.js';
 
 async function answer(order: CheckOrder, pulse: Pulse | undefined): Promise<CheckAnswers[CheckOrder['kind']]> {
   switch (order.kind) {
@@ -18,13 +20,18 @@ async function answer(order: CheckOrder, pulse: Pulse | undefined): Promise<Chec
     }
     case 'replay': {
       const { schedule, mutant, plugIns = [] } = order.counterexample;
-      return replaySchedule(schedule, { mutant: mutantNamed(mutant), plugIns: await usesOf(plugIns, pulse) });
+      const withPlugIns = withPlugInFiles(plugIns, pulse);
+      return withPlugIns((own) => replaySchedule(schedule, { mutant: mutantNamed(mutant), plugIns: own }));
     }
     case 'balancer': {
-      const [plugIn] = await loadPlugIns([order.file], pulse);
-      const { kind, file, object } = plugIn!;
-      if (kind !== 'balancer') throw new PlugInError(file, 'B1', `holds a ${kind}, expected a balancer`);
-      return { name: object.name, verdicts: checkPolicy(object, { ...order.settings, pulse }) };
+      const code = new PlugInCode([order.file]);
+      const withPolicy = <Result>(use: (policy: PickerPolicy) => Result): Promise<Result> =>
+        code.forOneRun(pulse, ([plugIn]) => {
+          const { kind, file, object } = plugIn!;
+          if (kind !== 'balancer') throw new PlugInError(file, 'B1', `holds a ${kind}, expected a balancer`);
+          return use(object);
+        });
+      return checkFreshPolicies(withPolicy, { ...order.settings, pulse });
     }
   }
 }

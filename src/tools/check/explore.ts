@@ -4,8 +4,10 @@ import { CoverageReport, type CoverageSummary } from '../../run/schedules/covera
 import { type CheckRunOptions, runSchedule } from '../../run/schedules/run-schedule.js';
 import type { Schedule, Step } from '../../run/schedules/schedule.js';
 import { fitted, schedules, type Universe } from './arbitraries.js';
+import { type WithPlugIns, withoutPlugIns } from './with-plug-ins.js';
 
-export interface ExploreOptions extends Omit<CheckRunOptions, 'observations'> {
+export interface ExploreOptions extends Pick<CheckRunOptions, 'mutant'> {
+  readonly withPlugIns?: WithPlugIns | undefined;
   readonly runs: number;
   readonly seed: string;
   readonly universe?: Universe;
@@ -36,7 +38,7 @@ const BATCH = 64;
  * same schedules.
  */
 export async function explore(options: ExploreOptions): Promise<Exploration> {
-  const { runs, seed, universe = {}, stop, progress, ...runOptions } = options;
+  const { runs, seed, universe = {}, stop, progress, mutant, withPlugIns = withoutPlugIns } = options;
   const { default: fc } = await import('fast-check');
   const arbitrary = schedules(fc, universe);
   const draws = new Streams(seed).stream('check');
@@ -54,7 +56,7 @@ export async function explore(options: ExploreOptions): Promise<Exploration> {
     const sketched = universe.sketch && draws.chance(0.5) ? { ...next, steps: universe.sketch } : undefined;
     const parent = sketched ?? (corpus.length > 0 && draws.chance(0.5) ? draws.pickFrom(corpus) : undefined);
     const schedule = parent === undefined ? next : crossed(parent, next, draws);
-    const result = runSchedule(schedule, runOptions);
+    const result = await withPlugIns((plugIns) => runSchedule(schedule, { mutant, plugIns }));
     events += result.events;
     operations += result.coverage.counts.operations;
     const isNovel = coverage.add(result.coverage);

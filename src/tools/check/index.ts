@@ -13,5 +13,5 @@ export type { CheckSettings, Schedule, Step } from '../../run/schedules/schedule
 export { CHECKED_FAULTS, type Universe } from './arbitraries.js';
 export { checkMutant, type MutantCheckOptions, type MutantVerdict } from './check-mutants.js';
 export { type Exploration, type ExploreOptions, explore } from './explore.js';
-export { type SearchOrder, type SearchResult, search, usesOf } from './search.js';
+export { type SearchOrder, type SearchResult, search } from './search.js';
 export { shrinkSchedule } from './shrink.js';

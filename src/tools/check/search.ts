@@ -1,4 +1,4 @@
-import { loadPlugIns, PlugInUse, type Pulse } from '../../run/plug-ins/index.js';
+import type { Pulse } from '../../run/plug-ins/index.js';
 import {
   type Counterexample,
   newCounterexample,
@@ -8,6 +8,7 @@ import {
 import type { Universe } from './arbitraries.js';
 import { type Exploration, type ExploreOptions, explore } from './explore.js';
 import { shrinkSchedule } from './shrink.js';
+import { withPlugInFiles } from './with-plug-ins.js';
 
 /** A search as plain data, which can be passed to a worker. */
 export interface SearchOrder {
@@ -30,19 +31,16 @@ export async function search(
   { runs, seed, universe, plugIns: files, version }: SearchOrder,
   { pulse, ...control }: Pick<ExploreOptions, 'stop' | 'progress'> & { readonly pulse?: Pulse | undefined } = {},
 ): Promise<SearchResult> {
-  const plugIns = await usesOf(files, pulse);
-  const { found, ...rest } = await explore({ runs, seed, universe, plugIns, ...control });
+  const withPlugIns = withPlugInFiles(files, pulse);
+  const { found, ...rest } = await explore({ runs, seed, universe, withPlugIns, ...control });
   if (found === undefined) return { ...rest, found: undefined };
-  const schedule = shrinkSchedule(found.schedule, { property: found.violation.property, plugIns, stop: control.stop });
-  const replayed = replaySchedule(schedule, { plugIns });
+  const schedule = await shrinkSchedule(found.schedule, {
+    property: found.violation.property,
+    withPlugIns,
+    stop: control.stop,
+  });
+  const replayed = await withPlugIns((plugIns) => replaySchedule(schedule, { plugIns }));
   const violation = replayed.violation ?? found.violation;
   const counterexample = newCounterexample(schedule, violation, { version, plugIns: files });
   return { ...rest, found: { counterexample, replayed } };
-}
-
-/** Loads plug-ins. @returns a function that prepares them for one run; undefined without files */
-export async function usesOf(files: readonly string[], pulse?: Pulse): Promise<(() => PlugInUse) | undefined> {
-  if (files.length === 0) return undefined;
-  const plugIns = await loadPlugIns(files, pulse);
-  return () => new PlugInUse(plugIns, pulse);
 }

@@ -1,8 +1,10 @@
 import { type CheckRunOptions, runSchedule } from '../../run/schedules/run-schedule.js';
 import type { CheckSettings, Schedule } from '../../run/schedules/schedule.js';
 import { fitted } from './arbitraries.js';
+import { type WithPlugIns, withoutPlugIns } from './with-plug-ins.js';
 
-interface ShrinkOptions extends CheckRunOptions {
+interface ShrinkOptions extends Pick<CheckRunOptions, 'mutant'> {
+  readonly withPlugIns?: WithPlugIns | undefined;
   /** The property that the schedule violates. A smaller schedule must violate the same one. */
   readonly property: string;
   /** Checked before each attempt. If true, the smallest schedule so far is returned. */
@@ -24,24 +26,26 @@ const PLAIN: Partial<CheckSettings> = {
  * It leaves out ever smaller groups of steps (delta debugging, Zeller & Hildebrandt 2002). Then it tries simpler settings, a
  * smaller cluster, a shorter run and round times, until none of this changes anything. The result is deterministic.
  */
-export function shrinkSchedule(schedule: Schedule, options: ShrinkOptions): Schedule {
+export async function shrinkSchedule(schedule: Schedule, options: ShrinkOptions): Promise<Schedule> {
+  const { mutant, withPlugIns = withoutPlugIns } = options;
   let left = MOST_ATTEMPTS;
-  const fails = (candidate: Schedule): boolean => {
+  const fails = async (candidate: Schedule): Promise<boolean> => {
     if (left <= 0 || options.stop?.()) return false;
     left--;
-    return runSchedule(candidate, options).violation?.property === options.property;
+    const { violation } = await withPlugIns((plugIns) => runSchedule(candidate, { mutant, plugIns }));
+    return violation?.property === options.property;
   };
   let current = schedule;
   for (;;) {
     const before = JSON.stringify(current);
-    for (const smaller of [fewerSteps, plainer, rounder]) current = smaller(current, fails);
+    for (const smaller of [fewerSteps, plainer, rounder]) current = await smaller(current, fails);
     if (JSON.stringify(current) === before || left <= 0) return current;
   }
 }
 
-type Fails = (candidate: Schedule) => boolean;
+type Fails = (candidate: Schedule) => Promise<boolean>;
 
-function fewerSteps(schedule: Schedule, fails: Fails): Schedule {
+async function fewerSteps(schedule: Schedule, fails: Fails): Promise<Schedule> {
   let current = schedule;
   let size = Math.ceil(current.steps.length / 2);
   while (size >= 1 && current.steps.length > 0) {
@@ -49,7 +53,7 @@ function fewerSteps(schedule: Schedule, fails: Fails): Schedule {
     for (let from = 0; from < current.steps.length; ) {
       const steps = [...current.steps.slice(0, from), ...current.steps.slice(from + size)];
       const candidate = { ...current, steps };
-      if (fails(candidate)) {
+      if (await fails(candidate)) {
         current = candidate;
         removed = true;
       } else {
@@ -61,36 +65,36 @@ function fewerSteps(schedule: Schedule, fails: Fails): Schedule {
   return current;
 }
 
-function plainer(schedule: Schedule, fails: Fails): Schedule {
+async function plainer(schedule: Schedule, fails: Fails): Promise<Schedule> {
   let current = schedule;
-  const attempt = (settings: CheckSettings, runMs = current.runMs): void => {
+  const attempt = async (settings: CheckSettings, runMs = current.runMs): Promise<void> => {
     const candidate = { ...current, settings, runMs, steps: fitted(current.steps, settings, runMs) };
-    if (JSON.stringify(candidate) !== JSON.stringify(current) && fails(candidate)) current = candidate;
+    if (JSON.stringify(candidate) !== JSON.stringify(current) && (await fails(candidate))) current = candidate;
   };
-  for (const [name, value] of Object.entries(PLAIN)) attempt({ ...current.settings, [name]: value });
+  for (const [name, value] of Object.entries(PLAIN)) await attempt({ ...current.settings, [name]: value });
   for (const voters of [3, 4, 5]) {
-    if (voters < current.settings.voters) attempt({ ...current.settings, voters });
+    if (voters < current.settings.voters) await attempt({ ...current.settings, voters });
   }
   const last = current.steps.reduce((latest, { atMs }) => Math.max(latest, atMs), 0);
   for (const runMs of [500, 1000, 1500, 3000]) {
-    if (runMs > last && runMs < current.runMs) attempt(current.settings, runMs);
+    if (runMs > last && runMs < current.runMs) await attempt(current.settings, runMs);
   }
   return current;
 }
 
-function rounder(schedule: Schedule, fails: Fails): Schedule {
+async function rounder(schedule: Schedule, fails: Fails): Promise<Schedule> {
   let current = schedule;
-  current.steps.forEach((_, i) => {
+  for (const i of schedule.steps.keys()) {
     const step = current.steps[i]!;
     for (const to of [100, 10]) {
       const atMs = Math.round(step.atMs / to) * to;
       if (atMs === step.atMs) continue;
       const steps = current.steps.map((each, j) => (j === i ? { ...step, atMs } : each));
       const candidate = { ...current, steps };
-      if (!fails(candidate)) continue;
+      if (!(await fails(candidate))) continue;
       current = candidate;
       break;
     }
-  });
+  }
   return current;
 }

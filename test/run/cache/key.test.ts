@@ -1,7 +1,6 @@
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { plugInFingerprint } from '../../../src/run/cache/fingerprints.js';
 import { keyOf } from '../../../src/run/cache/key.js';
 import { withTrace } from '../../../src/run/trace-file.js';
 import { InvalidScenario, parseScenario } from '../../../src/scenario/index.js';
@@ -77,48 +76,10 @@ workload: { kind: trace-replay, file: calls.jsonl }`;
       return key(text, {}, folder);
     });
     expect(keys.map((each) => keys.indexOf(each))).toEqual([0, 1, 2, 0]);
-  });
-});
-
-describe('the fingerprint of a plug-in', () => {
-  function fingerprint(files: Record<string, string>) {
-    const folder = emptyFolder();
-    for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
-    return plugInFingerprint([join(folder, 'main.js')]);
-  }
-
-  test('follows its text and that of the files it imports, wherever they are', () => {
-    const files = {
-      'main.js': "import { sleep } from 'etcdsim';\nimport weight from './weight.js';",
-      'weight.js': "import './main.js';\nconst table = require('./table');",
-      'table.json': '[1]',
-    };
-    expect(fingerprint(files)).toMatch(/^[0-9a-f]{64}$/);
-    expect(fingerprint(files)).toBe(fingerprint(files));
-    expect(fingerprint({ ...files, 'table.json': '[2]' })).not.toBe(fingerprint(files));
-  });
-
-  test.each([
-    "import { readFileSync } from 'node:fs';",
-    "import sample from 'lodash/sample.js';",
-    "import './missing.js';",
-    'const other = await import(name);',
-    'const weight = process.env.WEIGHT;',
-    'const { env } = process;',
-    'const salt = Math.random();',
-    'console.log(member);',
-  ])('is missing with %s', (text) => {
-    expect(fingerprint({ 'main.js': text })).toBeUndefined();
-  });
-
-  test('exists for the examples', () => {
-    const examples = readdirSync('examples', { recursive: true, encoding: 'utf8' }).map((name) =>
-      join('examples', name),
+    renameSync(join(folder, 'calls.jsonl'), join(folder, 'moved.jsonl'));
+    renameSync(model, join(folder, 'moved.json'));
+    expect(key(text.replace('calls.jsonl', 'moved.jsonl').replace('model.json', 'moved.json'), {}, folder)).toBe(
+      keys[0],
     );
-    const plugIns = examples.filter(
-      (file) => /\.[jt]s$/.test(file) && /^export default/m.test(readFileSync(file, 'utf8')),
-    );
-    expect(plugIns.length).toBeGreaterThan(3);
-    expect(plugIns.filter((file) => plugInFingerprint([file]) === undefined)).toEqual([]);
   });
 });

@@ -132,13 +132,14 @@ describe('a plug-in that harms the whole program', () => {
     const file = join(emptyFolder(), 'bad.mjs');
     writeFileSync(file, code);
     const args = ['--max-old-space-size=100', MAIN, command, 'hello', '--balancer', file, '--format', 'json'];
-    return spawnSync(process.execPath, args, { encoding: 'utf8' });
+    return spawnSync(process.execPath, args, { encoding: 'utf8', timeout: 100_000 });
   }
 
   it.each([
     ['ends it', `import process from 'node:process'; ${picking('process.exit(0);')}`, /\[B10\] pick ended the program/],
     ['ends it while it is loaded', 'process.exit(0);', /\[P6\] loading ended the program/],
     ['uses up its memory', picking('for (;;) hoard.push(new Array(1000).fill(n));'), /\[B5\] pick used up the memory/],
+    ['keeps more with every pick', picking('hoard.push(new Array(1e6).fill(n));'), /\[B5\] .*used up the memory/],
     [
       'changes lists late',
       picking('Array.prototype.push = () => { throw 1; };'),

@@ -84,15 +84,41 @@ export function checkPolicy(candidate: unknown, settings: ContractOptions = {}):
   const misshapen = shapeProblem('balancer', candidate);
   if (misshapen !== undefined) return verdicts({ rule: 'B1', text: misshapen }, {});
   const policy = candidate as PickerPolicy;
-  const exempt = policy.exceptions ?? {};
+  const trials = trialsOf(policy, settings);
+  let step = trials.next();
+  while (!step.done) step = trials.next(runTrial({ ...step.value, policy }));
+  return step.value;
+}
+
+/** The same for the balancer of a file. @param withPolicy loads it anew, as for every run */
+export async function checkFreshPolicies(
+  withPolicy: <Result>(use: (policy: PickerPolicy) => Result) => Promise<Result>,
+  settings: ContractOptions,
+): Promise<BalancerVerdicts> {
+  const { name, trials } = await withPolicy((policy) => ({ name: policy.name, trials: trialsOf(policy, settings) }));
+  let step = trials.next();
+  while (!step.done) {
+    const trial = step.value;
+    step = trials.next(await withPolicy((policy) => runTrial({ ...trial, policy })));
+  }
+  return { name, verdicts: step.value };
+}
+
+type Trial = Omit<Parameters<typeof runTrial>[0], 'policy'>;
+
+/** Yields the trials to run, takes their outcomes, and returns the verdicts. */
+function* trialsOf(
+  { exceptions: exempt = {} }: PickerPolicy,
+  settings: ContractOptions,
+): Generator<Trial, readonly RuleVerdict[], ReturnType<typeof runTrial>> {
   const { seed = 'contract', options = {}, pulse, randomPlans: count = 5 } = settings;
   for (const plan of [...PLANS, ...randomPlans(seed, count)]) {
-    const trial = { policy, options, plan, seed, pulse };
-    const first = runTrial(trial);
+    const trial = { options, plan, seed, pulse };
+    const first = yield trial;
     if (first.violation !== undefined && !Object.hasOwn(exempt, first.violation.rule)) {
       return verdicts(first.violation, exempt);
     }
-    if (first.picks !== runTrial(trial).picks) {
+    if (first.picks !== (yield trial).picks) {
       return verdicts({ rule: 'B8', text: `two runs with one seed placed calls differently, ${plan.name}` }, exempt);
     }
   }

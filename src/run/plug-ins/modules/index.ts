@@ -1,0 +1,2 @@
+export { Evaluation } from './evaluation.js';
+export { ModuleGraph } from './module-graph.js';

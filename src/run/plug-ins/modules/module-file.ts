@@ -1,0 +1,128 @@
+import { existsSync, readFileSync } from 'node:fs';
+import module from 'node:module';
+import { basename, dirname, extname, join } from 'node:path';
+import { compileFunction } from 'node:vm';
+import { fingerprint } from '../../cache/fingerprints.js';
+import { commonJsBody, esModuleBody, HOST, type Host, type StaticImport } from './as-function.js';
+import { outsideOf } from './outside.js';
+import { literalText, requiredName, type Syntax, syntaxOf } from './syntax.js';
+
+/** The two ways to load a module, which find packages differently. */
+export type Way = 'import' | 'require';
+
+/** How a module is evaluated. */
+export type ModuleCode =
+  | {
+      readonly format: 'module';
+      readonly imports: readonly StaticImport[];
+      readonly start: (host: Host) => Generator | AsyncGenerator;
+    }
+  | { readonly format: 'commonjs'; readonly run: (this: unknown, ...parameters: readonly unknown[]) => void }
+  | { readonly format: 'json' }
+  /** A module of Node, or etcdsim's library. All runs share it. */
+  | { readonly format: 'shared' }
+  /** What only Node may be able to load: an addon, or a file that needs a loader of the user's. */
+  | { readonly format: 'foreign'; readonly problem?: unknown };
+
+/** A module as it was read, once for all runs. */
+export type ModuleFile = ModuleCode & {
+  /** Its real path; a URL if it is no file. */
+  readonly path: string;
+  readonly text: string;
+  readonly fingerprint: string;
+  /** The modules that its text names. */
+  readonly names: readonly { readonly way: Way; readonly specifier: string }[];
+  /** How it may depend on more than its text and its imports: `uses Date`. */
+  readonly outside: string | undefined;
+  readonly prints: boolean;
+};
+
+const NO_CODE = { text: '', fingerprint: '', names: [], outside: undefined, prints: false } as const;
+
+export function sharedModule(path: string): ModuleFile {
+  return { ...NO_CODE, format: 'shared', path };
+}
+
+export function foreignModule(path: string, problem?: unknown): ModuleFile {
+  return { ...NO_CODE, format: 'foreign', path, problem, outside: 'cannot be analyzed' };
+}
+
+/** @param path a real path */
+export function readModule(path: string): ModuleFile {
+  // A checkout on Windows may have other line ends.
+  const text = readFileSync(path, 'utf8').replaceAll('\r\n', '\n');
+  const read = { path, text: text.replace(/^\uFEFF/, ''), fingerprint: fingerprint(text) };
+  if (extname(path) === '.json') return { ...NO_CODE, ...read, format: 'json' };
+  try {
+    const code = javaScriptOf(path, read.text);
+    return code === undefined ? { ...foreignModule(path), ...read } : { ...compiled(path, code), ...read };
+  } catch (problem) {
+    return { ...foreignModule(path, problem), ...read };
+  }
+}
+
+const COMMON_JS_PARAMETERS = ['exports', 'require', 'module', '__filename', '__dirname', HOST];
+
+function compiled(path: string, code: string): ModuleCode & Pick<ModuleFile, 'names' | 'outside' | 'prints'> {
+  const syntax = parsed(path, code);
+  const about = {
+    names: [
+      ...syntax.importCalls.map(({ source }) => ({ way: 'import' as const, specifier: literalText(source) })),
+      ...syntax.globals.map((use) => ({ way: 'require' as const, specifier: requiredName(use) })),
+    ].flatMap(({ way, specifier }) => (specifier === undefined ? [] : { way, specifier })),
+    outside: outsideOf(code, syntax),
+    prints: syntax.globals.some(({ node }) => node.name === 'console'),
+  };
+  if (syntax.program.sourceType !== 'module') {
+    const run = compileFunction(commonJsBody(code, syntax), COMMON_JS_PARAMETERS, { filename: path });
+    return { ...about, format: 'commonjs', run: run as () => void };
+  }
+  const { body, imports } = esModuleBody(code, syntax);
+  const start = compileFunction(body, [HOST], { filename: path }) as (host: Host) => Generator;
+  const names = [...imports.map(({ specifier }) => ({ way: 'import' as const, specifier })), ...about.names];
+  return { ...about, names, format: 'module', imports, start };
+}
+
+/** As in Node, the extension decides about the format, then `package.json`, then the syntax. */
+function parsed(path: string, code: string): Syntax {
+  const type = { m: 'module', c: 'commonjs' }[/\.([mc])[jt]s$/.exec(path)?.[1] ?? ''] ?? packageType(dirname(path));
+  if (type !== 'module') {
+    try {
+      return syntaxOf(code, 'commonjs');
+    } catch (error) {
+      if (type === 'commonjs') {
+        // V8's message is the one that people know.
+        compileFunction(code, COMMON_JS_PARAMETERS, { filename: path });
+        throw error;
+      }
+    }
+  }
+  // Node 20 also takes the earlier keyword for import attributes.
+  return syntaxOf(code.replace(/(\bfrom\s*['"][^'"\n]+['"] *)assert(?=\s*\{)/g, '$1with  '), 'module');
+}
+
+function packageType(folder: string): unknown {
+  if (basename(folder) === 'node_modules') return undefined;
+  const file = join(folder, 'package.json');
+  if (existsSync(file)) return JSON.parse(readFileSync(file, 'utf8').replace(/^\uFEFF/, '')).type;
+  return dirname(folder) === folder ? undefined : packageType(dirname(folder));
+}
+
+// Node 20 has neither of these, nor their types.
+const { typescript } = process.features as { readonly typescript?: 'strip' | 'transform' | false };
+const { stripTypeScriptTypes } = module as { stripTypeScriptTypes?: (text: string, options: object) => string };
+
+/** @returns undefined if this Node does not load such a file as JavaScript */
+function javaScriptOf(path: string, text: string): string | undefined {
+  const code = text.replace(/^#!/, '//');
+  if (/^(?:\.[mc]?js)?$/.test(extname(path))) return code;
+  if (!/\.[mc]?ts$/.test(path) || !typescript || stripTypeScriptTypes === undefined) return undefined;
+  // The function warns that it is experimental, although Node does the same without a warning when it loads the file.
+  const { emitWarning } = process;
+  process.emitWarning = () => {};
+  try {
+    return stripTypeScriptTypes(code, { mode: typescript });
+  } finally {
+    process.emitWarning = emitWarning;
+  }
+}

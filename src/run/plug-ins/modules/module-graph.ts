@@ -1,0 +1,92 @@
+import { existsSync, realpathSync } from 'node:fs';
+import { createRequire, isBuiltin } from 'node:module';
+import { dirname, join, relative, sep } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { moduleResolve } from 'import-meta-resolve';
+import { foreignModule, type ModuleFile, readModule, sharedModule, type Way } from './module-file.js';
+
+const DIST = fileURLToPath(new URL('../../../../dist/', import.meta.url));
+/** A plug-in that imports `etcdsim` gets the library of this program, whether or not its folder has such a package. */
+const LIBRARY = join(DIST, 'program', 'library.cjs');
+
+const IMPORT_CONDITIONS = new Set(['node', 'import', 'module-sync', 'node-addons']);
+
+/** What a module is made of, with all that it imports. */
+export interface Contents {
+  /** The module itself, then the target of each import, depth first. Names are relative to the module's folder. */
+  readonly files: readonly { readonly name: string; readonly fingerprint: string }[];
+  /** How it may depend on more than these files: `table.js uses Date`. */
+  readonly outside: string | undefined;
+  readonly prints: boolean;
+}
+
+/** The modules of plug-ins. Each is read and compiled once, so that later edits do not reach whoever uses this graph. */
+export class ModuleGraph {
+  private readonly files = new Map<string, ModuleFile>();
+  /** For each module, what it has imported, by way and specifier. */
+  private readonly links = new Map<ModuleFile, Map<string, ModuleFile>>();
+
+  at(path: string): ModuleFile {
+    const real = realpathSync(path);
+    return this.once(real, () => (real.startsWith(DIST) ? sharedModule(real) : readModule(real)));
+  }
+
+  /** @throws Node's error if there is no such module */
+  resolve(from: ModuleFile, way: Way, specifier: string): ModuleFile {
+    const links = this.links.get(from) ?? new Map<string, ModuleFile>();
+    const key = `${way} ${specifier}`;
+    const found = links.get(key) ?? this.find(from.path, way, specifier);
+    this.links.set(from, links.set(key, found));
+    return found;
+  }
+
+  /** Includes the modules with computed names that have been loaded so far. */
+  contentsOf(entry: ModuleFile): Contents {
+    const files: Contents['files'][number][] = [];
+    const seen = new Set<ModuleFile>();
+    let outside: string | undefined;
+    const visit = (file: ModuleFile): void => {
+      const name = nameOf(file.path, dirname(entry.path));
+      files.push({ name, fingerprint: file.fingerprint });
+      if (seen.has(file)) return;
+      seen.add(file);
+      if (file.outside !== undefined) outside ??= `${name} ${file.outside}`;
+      for (const { way, specifier } of file.names) {
+        try {
+          this.resolve(file, way, specifier);
+        } catch {
+          outside ??= `${name} imports ${specifier}, which is missing`;
+        }
+      }
+      // By specifier, since the order of loading may depend on the other plug-ins.
+      for (const [, target] of [...(this.links.get(file) ?? [])].sort(([a], [b]) => (a < b ? -1 : 1))) {
+        if (target.format !== 'shared') visit(target);
+        else if (isBuiltin(target.path)) outside ??= `${name} imports ${target.path}`;
+      }
+    };
+    visit(entry);
+    return { files, outside, prints: [...seen].some(({ prints }) => prints) };
+  }
+
+  private find(from: string, way: Way, specifier: string): ModuleFile {
+    if (specifier === 'etcdsim' && existsSync(LIBRARY)) return this.at(LIBRARY);
+    if (isBuiltin(specifier)) return this.once(specifier, () => sharedModule(specifier.replace(/^(node:)?/, 'node:')));
+    if (way === 'require') return this.at(createRequire(from).resolve(specifier));
+    const url = moduleResolve(specifier, pathToFileURL(from), IMPORT_CONDITIONS);
+    return url.protocol === 'file:' ? this.at(fileURLToPath(url)) : this.once(url.href, () => foreignModule(url.href));
+  }
+
+  private once(key: string, make: () => ModuleFile): ModuleFile {
+    const file = this.files.get(key) ?? make();
+    this.files.set(key, file);
+    return file;
+  }
+}
+
+/** A path that is the same in every copy of a plug-in. */
+function nameOf(path: string, folder: string): string {
+  if (path.startsWith('data:')) return 'a data: URL';
+  return relative(folder, path)
+    .replaceAll(sep, '/')
+    .replace(/^.*node_modules\//, '');
+}

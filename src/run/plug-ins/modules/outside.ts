@@ -1,0 +1,49 @@
+import { literalText, requiredName, type Syntax, type Use } from './syntax.js';
+
+/** The global variables that are the same on every machine and at any time. Any other may not be. */
+const CONSTANT_GLOBALS: ReadonlySet<string> = new Set(
+  `undefined NaN Infinity isFinite isNaN parseFloat parseInt structuredClone exports console
+  encodeURI encodeURIComponent decodeURI decodeURIComponent TextEncoder TextDecoder
+  Object Array String Number Boolean Symbol BigInt Map Set WeakMap WeakSet Iterator Promise RegExp JSON Reflect Proxy
+  Error TypeError RangeError SyntaxError ReferenceError AggregateError ArrayBuffer DataView Float32Array Float64Array
+  Int8Array Int16Array Int32Array BigInt64Array Uint8Array Uint8ClampedArray Uint16Array Uint32Array BigUint64Array`.split(
+    /\s+/,
+  ),
+);
+
+/** Members of ordinary values that lead to `Function`, or depend on the machine's language. */
+const OPEN_PROPERTIES = /^(?:constructor|localeCompare|toLocale\w+)$/;
+
+/** Exports of the library that read files. */
+const READS_FILES =
+  /\b(?:parseScenario|runScenario|runSweep|runSuite|suites|readTrace|withTrace|loadPlugIns|describePlugIns|checkBalancerFile)\b/;
+
+/**
+ * How a module may depend on more than its text and that of its imports.
+ *
+ * @returns a phrase such as `uses Date`; undefined if it cannot
+ */
+export function outsideOf(code: string, { globals, importCalls, importMetas, properties }: Syntax): string | undefined {
+  if (/\bprocess\b/.test(code)) return 'mentions process';
+  if (importCalls.some(({ source }) => literalText(source) === undefined)) return 'imports by a computed name';
+  if (importMetas.length > 0) return 'uses import.meta';
+  const name =
+    globals.map(openName).find((each) => each !== undefined) ??
+    [...properties].find((each) => OPEN_PROPERTIES.test(each)) ??
+    (/['"`]etcdsim['"`]/.test(code) ? READS_FILES.exec(code)?.[0] : undefined);
+  if (name === undefined) return undefined;
+  return name === 'require' ? 'imports by a computed name' : `uses ${name}`;
+}
+
+/** What a use of a global variable reaches; undefined if that is constant. */
+function openName(use: Use): string | undefined {
+  const { node, parent } = use;
+  const isMember = parent?.type === 'MemberExpression' && parent.object === node && !parent.computed;
+  const name = isMember && parent.property.type === 'Identifier' ? `${node.name}.${parent.property.name}` : node.name;
+  const isConstant =
+    CONSTANT_GLOBALS.has(node.name) ||
+    (name.startsWith('Math.') && name !== 'Math.random') ||
+    name === 'module.exports' ||
+    requiredName(use) !== undefined;
+  return isConstant ? undefined : name;
+}

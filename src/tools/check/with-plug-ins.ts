@@ -1,0 +1,13 @@
+import { PlugInCode, PlugInUse, type Pulse } from '../../run/plug-ins/index.js';
+import type { CheckRunOptions } from '../../run/schedules/run-schedule.js';
+
+/** Makes one run, with plug-ins that no other run has used. */
+export type WithPlugIns = <Result>(run: (plugIns: CheckRunOptions['plugIns']) => Result) => Promise<Result>;
+
+export const withoutPlugIns: WithPlugIns = async (run) => run(undefined);
+
+export function withPlugInFiles(files: readonly string[], pulse: Pulse | undefined): WithPlugIns {
+  if (files.length === 0) return withoutPlugIns;
+  const code = new PlugInCode(files);
+  return (run) => code.forOneRun(pulse, (plugIns) => run(() => new PlugInUse(plugIns, pulse)));
+}
