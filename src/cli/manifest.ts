@@ -6,7 +6,7 @@ import { hideSecrets } from './secrets.js';
 /** The number of each format in which commands write results into a folder. docs/stability.md lists all formats. */
 const NUMBERS = {
   run: 2,
-  sweep: 3,
+  sweep: 4,
   comparison: 2,
   drill: 2,
   advice: 2,

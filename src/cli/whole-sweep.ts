@@ -10,7 +10,7 @@ import { startProgress } from './progress.js';
 import { heapLimit, type ScenarioSource, type SoundScenario } from './scenario-file.js';
 
 interface WholeSweepOptions
-  extends Pick<SweepOptions, 'completed' | 'shard' | 'until' | 'onCell'>,
+  extends Pick<SweepOptions, 'completed' | 'shard' | 'until' | 'onCell' | 'inputs'>,
     Required<Pick<SweepOptions, 'signal'>> {
   readonly replications: number;
   /** Worker threads; default: one per core. */

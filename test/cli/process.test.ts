@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { emptyFolder, inShell, invoke, start } from './invoke.js';
+import { emptyFolder, inShell, invoke, invokeBuilt, start } from './invoke.js';
 
 /* What only a process of its own shows: signals, pipes, exit codes. Runs what was built: npm test builds first. */
 
@@ -21,7 +21,7 @@ test('an interrupted sweep keeps what is done, and --resume goes on from there',
   const kept = doneSoFar();
   expect(kept).toBeGreaterThanOrEqual(2);
   expect(kept).toBeLessThan(12);
-  const resumed = await invoke(...command, '--jobs', '2', '--out', out, '--resume');
+  const resumed = await invokeBuilt([...command, '--jobs', '2', '--out', out, '--resume']);
   expect(resumed.exitCode).toBe(0);
   expect(resumed.stdout).toBe(readFileSync(join(out, 'sweep.csv'), 'utf8'));
   expect((await invoke(...command, '--jobs', '1')).stdout).toBe(resumed.stdout);

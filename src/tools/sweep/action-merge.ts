@@ -8,8 +8,10 @@ import { version } from '../../cli/package-info.js';
 import { ReportFile } from '../../cli/report-file.js';
 import { OutFolder } from '../../cli/results.js';
 import type { Session } from '../../cli/session.js';
+import { programFingerprint } from '../../run/cache/fingerprints.js';
 import { plannedRuns, readPrecision } from '../../run/index.js';
 import type { mergeCommand } from './command-merge.js';
+import { buildText, uncheckedText } from './identity.js';
 import { JOURNAL, SweepJournal } from './journal.js';
 import { missingRuns, missingText } from './missing-runs.js';
 import { joined, readParts } from './parts.js';
@@ -25,7 +27,7 @@ export default async function merge(
   const report = await ReportFile.at(options.report);
   const { parts, strange } = await readParts(folders, options.out);
   const { source: copy } = parts[0]!;
-  const { shard: _, ...identity } = parts[0]!.identity;
+  const identity = { ...parts[0]!.identity, shard: undefined };
   if (identity.version !== version()) {
     say(
       `warning: these parts were made by etcdsim ${identity.version}; version ${version()} may draw them differently`,
@@ -39,6 +41,8 @@ export default async function merge(
   const runsOf = (shard?: { readonly index: number; readonly of: number }) =>
     plannedRuns(sweep, { ...plan, shard }, results);
   const found = missingRuns(runsOf, results, parts);
+  const unchecked = parts.length > 1 ? uncheckedText(identity) : undefined;
+  if (unchecked !== undefined) say(`warning: ${unchecked}`);
   for (const line of strange) say(`warning: ${line}`);
   for (const { folder, damaged } of parts) {
     for (const number of damaged) {
@@ -49,7 +53,7 @@ export default async function merge(
   if (found.missing > 0) {
     const { problem, commands } = missingText(found, parts);
     if (options.partial !== true) {
-      const how = identity.version === version() ? '' : ` with etcdsim ${identity.version}`;
+      const how = identity.origin?.build === programFingerprint() ? '' : ` with etcdsim ${buildText(identity)}`;
       say(
         `error: ${problem}\nhint: run what is missing${how}, then merge again; --partial shows what is there\n${commands}`,
       );
@@ -59,12 +63,11 @@ export default async function merge(
     say(`warning: ${problem}`);
   }
   const cells = runsOf().flatMap(({ index }) => results.get(index) ?? []);
-  const whole = { ...identity, shard: undefined };
-  const about = { source, sound, files: copy.files, identity: whole, missing: found.missing };
+  const about = { source, sound, files: copy.files, identity, missing: found.missing };
   const journal =
     out.folder === undefined
       ? undefined
-      : await SweepJournal.open(out.folder, { identity: whole, source: copy, given: cells, results: RESULTS });
+      : await SweepJournal.open(out.folder, { identity, source: copy, given: cells, results: RESULTS });
   try {
     await publish(cells, { ...about, journal, out, report, options });
     skipAssertions(sound, 'etcdsim sweep checks the runs of each shard');

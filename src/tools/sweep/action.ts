@@ -10,11 +10,12 @@ import { checkAgainstAxes, loadScenario, readScenario } from '../../cli/scenario
 import type { Session } from '../../cli/session.js';
 import { checkSize, repeatableRuns, sweepManifest, wholeSweep } from '../../cli/whole-sweep.js';
 import { commandCache } from '../../run/cache/cache.js';
+import { plannedRuns } from '../../run/sweep/planned-runs.js';
 import { MOST_REPLICATIONS } from '../../run/sweep/replicate-until.js';
 import type { sweepCommand } from './command.js';
-import type { SweepIdentity } from './identity.js';
-import { publish, RESULTS } from './publish.js';
-import { copyOf, fingerprints } from './scenario-copy.js';
+import { buildText, type SweepIdentity, uncheckedText } from './identity.js';
+import { completing, publish, RESULTS } from './publish.js';
+import { copyOf, fingerprints, originOf } from './scenario-copy.js';
 
 export default async function sweep(
   session: Session,
@@ -44,6 +45,7 @@ export default async function sweep(
     until: until?.map(({ metric, within }) => `${metric}: ${within}`),
     files: fingerprints(copy),
     shard: options.shard && `${options.shard.index}/${options.shard.of}`,
+    origin: out.folder === undefined ? undefined : await originOf(copy),
   };
   const resume = options.resume === true;
   const journal = out.folder
@@ -51,21 +53,31 @@ export default async function sweep(
         identity,
         source: copy,
         resume,
+        isComplete(completed) {
+          const results = new Map(completed.map((result) => [result.index, result]));
+          const runs = plannedRuns(sound.scenario.sweep, { replications, until, shard: options.shard }, results);
+          return runs.every(({ index }) => results.has(index));
+        },
         results: RESULTS,
       })
     : undefined;
+  const made = journal?.ofOtherBuild ?? identity;
+  const isKept = made !== identity;
+  const unchecked = journal?.completed.length && (made.origin || sound.plugIns.length > 0) && uncheckedText(made);
+  if (unchecked) say(`warning: ${unchecked}`);
   const abort = new AbortController();
   session.onInterrupt(() => abort.abort());
   const finished = { runs: 0, of: 0 };
   let unwritten: unknown;
   try {
-    await out.begin();
+    if (!isKept) await out.begin();
     const { cells } = await wholeSweep(source, sound, {
       replications,
       until,
       jobs: options.jobs,
       shard: options.shard,
       completed: journal ? journal.completed : [],
+      inputs: identity.origin?.inputs,
       signal: abort.signal,
       onCell(result, done, total) {
         Object.assign(finished, { runs: done, of: total });
@@ -77,15 +89,16 @@ export default async function sweep(
         });
       },
     });
-    const made = journal ? journal.identity : identity;
-    if (made.version !== identity.version) say(`these are the finished results of etcdsim ${made.version}`);
+    if (isKept)
+      say(`these are the finished results of etcdsim ${buildText(made)}\nthe files in ${out.folder} stay as they are`);
+    const writing = isKept ? { journal: undefined, out: completing(out.folder!) } : { journal, out };
     const kept = [await judged(sound.scenario.name, assertions, repeatableRuns(source, sound, cells))];
-    await publish(cells, { source, sound, files: copy.files, identity: made, journal, out, report, options, kept });
+    await publish(cells, { source, sound, files: copy.files, identity: made, ...writing, report, options, kept });
     await conclude(session, kept, options);
   } catch (error) {
     if (unwritten !== undefined) throw unwritten;
     if (!abort.signal.aborted) {
-      if (journal && finished.runs === 0) await journal.discard();
+      if (journal?.completed.length === 0 && finished.runs === 0) await journal.discard();
       throw error;
     }
     const withoutOut = commandCache() ? 'the same command goes on from there' : 'nothing is kept without --out';

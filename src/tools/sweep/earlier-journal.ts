@@ -1,5 +1,4 @@
 import type { CellResult } from '../../run/index.js';
-import type { SweepAxis } from '../../scenario/index.js';
 import type { SweepIdentity } from './identity.js';
 
 type Line = Readonly<Record<string, unknown>>;
@@ -14,7 +13,7 @@ export function fromFirstFormat(first: Line, rest: readonly Line[]) {
       // JSON is YAML.
       text: JSON.stringify(identity.scenario),
       set: [],
-      vary: identity.axes as readonly SweepAxis[],
+      vary: identity.axes,
       plugIns: [],
       files: { missing: Array.isArray(plugIns) ? plugIns.map(String) : [] },
     },

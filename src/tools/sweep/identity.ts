@@ -1,4 +1,7 @@
-import { createHash } from 'node:crypto';
+import { fingerprint } from '../../run/cache/fingerprints.js';
+import { contentsOf, type Input, withoutPaths } from '../../run/cache/identity.js';
+import type { CellResult } from '../../run/index.js';
+import type { SweepAxis } from '../../scenario/index.js';
 
 /** Everything that must be the same for one run of a sweep to continue another. */
 export interface SweepIdentity {
@@ -6,9 +9,9 @@ export interface SweepIdentity {
   readonly seed: string;
   /** Of each cell; with `until`, at most. */
   readonly replications: number;
-  /** How exactly which figures have to be known, as `readPrecision` reads it. */
+  /** How exactly which metrics have to be known, as `readPrecision` reads it. */
   readonly until?: readonly string[] | undefined;
-  readonly axes: readonly unknown[];
+  readonly axes: readonly SweepAxis[];
   /** Conditions of the command line; the file's are in `scenario`. */
   readonly where?: readonly string[] | undefined;
   readonly shard: string | undefined;
@@ -16,29 +19,91 @@ export interface SweepIdentity {
   readonly files?: Readonly<Record<string, string>> | undefined;
   /** The scenario file's content after `--set`. */
   readonly scenario: unknown;
+  /** Undefined before version 0.3.0. `files` and the paths in the scenario then count instead. */
+  readonly origin?: Origin | undefined;
 }
 
-/** Identifies a sweep. All its shards have the same id. */
-export function sweepId({ shard: _, ...whole }: SweepIdentity): string {
-  return fingerprint(JSON.stringify(whole));
+/** The code and the files that a sweep's results come from. Its journal has this, and its manifest does not. */
+export interface Origin {
+  /** The fingerprint of the program. */
+  readonly build: string;
+  /** Only for messages. */
+  readonly commit?: string | undefined;
+  readonly inputs: readonly Input[];
+  /** How plug-ins may depend on more than these files. */
+  readonly unknown: readonly string[];
 }
 
-export function fingerprint(text: string): string {
-  return createHash('sha256').update(text).digest('hex').slice(0, 16);
+/** Identifies a sweep. All its shards have the same id, wherever their files lie. */
+export function sweepId(identity: SweepIdentity): string {
+  const { shard: _, origin, ...asWritten } = identity;
+  if (origin === undefined) return fingerprint(JSON.stringify(asWritten));
+  return fingerprint(JSON.stringify([origin.build, contentsOf(origin.inputs), settingsOf(identity, origin)]));
 }
 
-/** What differs between two sweeps, whichever part of them they are: `seed: 1, not 2`. */
+export function isSameBuild(own: SweepIdentity, other: SweepIdentity): boolean {
+  return own.version === other.version && own.origin?.build === other.origin?.build;
+}
+
+/** `0.3.0 (commit 36832d48, build 5f0c2a91)`. */
+export function buildText({ version, origin }: SweepIdentity): string {
+  if (origin === undefined) return version;
+  return `${version} (${origin.commit ? `commit ${origin.commit}, ` : ''}build ${origin.build.slice(0, 8)})`;
+}
+
+/** What differs between two sweeps besides their builds, whichever shard of them they are: `seed: 1, not 2`. */
 export function differences(own: SweepIdentity, other: SweepIdentity): string[] {
+  const areRecorded = own.origin !== undefined && other.origin !== undefined;
+  const comparable = (identity: SweepIdentity): object => {
+    const { version: _, axes, ...rest } = settingsOf(identity, areRecorded ? identity.origin : undefined);
+    return { ...rest, axes: Object.fromEntries(axes.map((axis) => [axis.path, axis])) };
+  };
   const all = differing(comparable(own), comparable(other), '');
   // The scenario's seed and axes have been named already, unless only they are written differently.
   const named = all.filter((line) => !/^scenario\.(seed|sweep)\b/.test(line));
-  return named.length > 0 ? named : all;
+  return [...(named.length > 0 ? named : all), ...(areRecorded ? differingInputs(own.origin, other.origin) : [])];
 }
 
-/** With the axes by their paths. */
-function comparable({ shard: _, axes, ...rest }: SweepIdentity): unknown {
-  const byPath = axes.map((axis) => [(axis as { readonly path: string }).path, axis]);
-  return { ...rest, axes: Object.fromEntries(byPath) };
+/** @param origin with it, the paths of files are left out */
+function settingsOf(identity: SweepIdentity, origin: Origin | undefined): Omit<SweepIdentity, 'shard' | 'origin'> {
+  const { shard: _shard, origin: _origin, ...settings } = identity;
+  if (origin === undefined) return settings;
+  const { 'plug-ins': _, ...scenario } = Object(settings.scenario);
+  return withoutPaths({ ...settings, files: undefined, scenario }, origin.inputs);
+}
+
+function differingInputs(own: Origin, other: Origin): string[] {
+  if (contentsOf(own.inputs).join() === contentsOf(other.inputs).join()) return [];
+  const onlyIn = (origin: Origin, beside: Origin): string[] => {
+    const contents = new Set(contentsOf(beside.inputs));
+    return [...new Set(origin.inputs.filter((input) => !contents.has(input.fingerprint)).map(({ name }) => name))];
+  };
+  const names = [onlyIn(own, other), onlyIn(other, own)].find((each) => each.length > 0);
+  return names?.map((name) => `${name}: its content differs`) ?? ['the order of its files and plug-ins'];
+}
+
+/** What cannot be checked when runs of this sweep from several processes are put together; undefined if all can. */
+export function uncheckedText({ version, origin }: SweepIdentity): string | undefined {
+  const reasons = origin?.unknown ?? [`etcdsim ${version} recorded neither its build nor what plug-ins import`];
+  if (reasons.length === 0) return undefined;
+  return `cannot check that all runs had the same inputs:${reasons.map((reason) => `\n  ${reason}`).join('')}`;
+}
+
+/** Results of the same sweep, with the values of the axes as `to` has them. These differ if they are paths. */
+export function relabelled(
+  results: readonly CellResult[],
+  from: SweepIdentity,
+  to: SweepIdentity,
+): readonly CellResult[] {
+  if (JSON.stringify(from.axes) === JSON.stringify(to.axes)) return results;
+  const valuesIn = ({ axes }: SweepIdentity, path: string): readonly string[] =>
+    axes.find((axis) => axis.path === path)?.values ?? [];
+  const label = (path: string, value: string): string =>
+    valuesIn(to, path)[valuesIn(from, path).indexOf(value)] ?? value;
+  return results.map((result) => ({
+    ...result,
+    cell: Object.fromEntries(Object.entries(result.cell).map(([path, value]) => [path, label(path, value)])),
+  }));
 }
 
 function differing(own: unknown, other: unknown, path: string): string[] {

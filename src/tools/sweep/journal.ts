@@ -8,7 +8,7 @@ import { naming, removeFile, writeWhole } from '../../cli/whole-file.js';
 import type { CellResult } from '../../run/index.js';
 import { counted } from '../../words/number.js';
 import { shellWord } from '../../words/shell.js';
-import { differences, type SweepIdentity, sweepId } from './identity.js';
+import { buildText, differences, isSameBuild, relabelled, type SweepIdentity, sweepId } from './identity.js';
 import { type JournalContent, readJournal } from './read-journal.js';
 import type { ScenarioCopy } from './scenario-copy.js';
 
@@ -20,10 +20,17 @@ interface JournalOptions {
   readonly source: ScenarioCopy;
   /** Goes on from the finished cells that lie there. */
   readonly resume?: boolean;
+  /** With `resume`: whether these are all runs of the sweep. */
+  readonly isComplete?: (completed: readonly CellResult[]) => boolean;
   /** Finished cells from elsewhere. An interrupted sweep in the folder may be replaced if they include all of its cells. */
   readonly given?: readonly CellResult[];
   /** Names of result files, which are deleted because they may belong to an earlier sweep. */
   readonly results: readonly string[];
+}
+
+interface Opened extends Pick<SweepJournal, 'completed' | 'ofOtherBuild'> {
+  readonly file: FileHandle;
+  readonly unlock: () => Promise<void>;
 }
 
 /**
@@ -34,8 +41,8 @@ interface JournalOptions {
  */
 export class SweepJournal {
   readonly completed: readonly CellResult[];
-  /** Of a finished sweep that an earlier version made, with that version. */
-  readonly identity: SweepIdentity;
+  /** The identity of a finished sweep that another build has made. Its files have to stay as they are. */
+  readonly ofOtherBuild: SweepIdentity | undefined;
   private readonly path: string;
   private readonly options: JournalOptions;
   private readonly id: string;
@@ -44,14 +51,10 @@ export class SweepJournal {
   private waiting: string[] = [];
   private written: Promise<void> = Promise.resolve();
 
-  private constructor(
-    path: string,
-    options: JournalOptions,
-    { completed, file, unlock }: Pick<SweepJournal, 'completed'> & { file: FileHandle; unlock: () => Promise<void> },
-  ) {
+  private constructor(path: string, options: JournalOptions, { completed, ofOtherBuild, file, unlock }: Opened) {
     this.path = path;
     this.options = options;
-    this.identity = options.identity;
+    this.ofOtherBuild = ofOtherBuild;
     this.id = sweepId(options.identity);
     this.completed = completed;
     this.file = file;
@@ -70,11 +73,14 @@ export class SweepJournal {
         const isGiven = sweepId(before.identity) === sweepId(identity) && includesAll(given, before.completed);
         if (!isGiven) throw wouldBeLost(folder, before, identity);
       }
-      const own = resume && before ? { ...options, identity: resumed(folder, before, identity) } : options;
-      for (const name of results) await removeFile(join(folder, name));
-      const completed = resume ? (before?.completed ?? []) : given;
-      await writeWhole(path, journalText(own, completed));
-      return new SweepJournal(path, own, { completed, file: await openFile(path, 'a'), unlock });
+      const taken = resume && before ? resumed(folder, before, options) : [];
+      const ofOtherBuild = taken.length > 0 && !isSameBuild(before!.identity, identity) ? before!.identity : undefined;
+      const completed = resume ? taken : given;
+      if (ofOtherBuild === undefined) {
+        for (const name of results) await removeFile(join(folder, name));
+        await writeWhole(path, journalText(options, completed));
+      }
+      return new SweepJournal(path, options, { completed, ofOtherBuild, file: await openFile(path, 'a'), unlock });
     } catch (error) {
       await unlock();
       throw error;
@@ -137,33 +143,50 @@ function includesAll(cells: readonly CellResult[], others: readonly CellResult[]
 }
 
 function wouldBeLost(folder: string, before: JournalContent, identity: SweepIdentity): UsageError {
-  if (before.identity.version !== identity.version) return ofAnotherVersion(folder, before, identity);
+  if (!isSameBuild(before.identity, identity)) return ofAnotherBuild(folder, before, identity);
   return new UsageError(
     `${join(folder, JOURNAL)}: an interrupted sweep lies here, with ${counted(before.completed.length, 'finished run')}`,
     'go on with --resume, or choose another --out',
   );
 }
 
-/** @returns the identity under which a sweep goes on. A finished one keeps the version that made it. */
-function resumed(folder: string, before: JournalContent, identity: SweepIdentity): SweepIdentity {
+/**
+ * The runs that a sweep goes on from.
+ *
+ * @throws UsageError if they belong to another sweep, or if another build has made them and some are missing
+ */
+function resumed(
+  folder: string,
+  before: JournalContent,
+  { identity, isComplete }: JournalOptions,
+): readonly CellResult[] {
   // The first release kept no fingerprints of files.
-  const { version, shard, files = identity.files } = before.identity;
-  const differing = differences({ ...before.identity, files }, { ...identity, version });
+  const { shard, files = identity.files } = before.identity;
+  const differing = differences({ ...before.identity, files }, identity);
   if (shard !== identity.shard) differing.push(`shard: ${shard ?? 'all'}, not ${identity.shard ?? 'all'}`);
   if (differing.length > 0) {
     throw new UsageError(
       `--resume: ${join(folder, JOURNAL)} belongs to another sweep:\n${differing.map((line) => `  ${line}`).join('\n')}`,
-      'run it as it was, or choose another --out',
+      'run it with the same options and files as before, or choose another --out',
     );
   }
-  if (version !== identity.version && !before.finished) throw ofAnotherVersion(folder, before, identity);
-  return { ...identity, version };
+  const completed = relabelled(before.completed, before.identity, identity);
+  if (completed.length === 0 || isSameBuild(before.identity, identity)) return completed;
+  if (before.finished && isComplete?.(completed)) return completed;
+  throw ofAnotherBuild(folder, before, identity);
 }
 
-/** The runs of two versions do not go together, since the model changes. */
-function ofAnotherVersion(folder: string, { identity, completed }: JournalContent, now: SweepIdentity): UsageError {
+/** The runs of two builds do not go together, since the model changes. */
+function ofAnotherBuild(folder: string, { identity, completed }: JournalContent, now: SweepIdentity): UsageError {
   return new UsageError(
-    `${folder}: an interrupted sweep of etcdsim ${identity.version} lies here, with ${counted(completed.length, 'finished run')}; version ${now.version} simulates differently, so it cannot go on with them`,
-    `go on with version ${identity.version}, or choose another --out and begin anew; "etcdsim merge ${shellWord(folder)} --partial" shows the finished runs`,
+    [
+      `${folder}: holds ${counted(completed.length, 'run')} of an unfinished sweep, from another build`,
+      `  it began with etcdsim ${buildText(identity)}`,
+      `  this is etcdsim ${buildText(now)}, which may simulate differently`,
+    ].join('\n'),
+    [
+      'finish it with that build, or start again with another --out. This shows the finished runs:',
+      `  etcdsim merge ${shellWord(folder)} --partial`,
+    ].join('\n'),
   );
 }

@@ -2,7 +2,7 @@ import { readdir, readFile, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { UsageError } from '../../cli/failure.js';
 import type { CellResult } from '../../run/index.js';
-import { differences, sweepId } from './identity.js';
+import { buildText, differences, isSameBuild, relabelled, sweepId } from './identity.js';
 import { JOURNAL } from './journal.js';
 import { type JournalContent, readJournal } from './read-journal.js';
 
@@ -84,10 +84,16 @@ function checkTogether(parts: readonly Part[]): void {
   const others = parts.filter((_, i) => ids[i] !== sweepId(usual.identity));
   if (others.length === 0) return;
   const lines = others.map(({ folder, identity }) => {
-    const differing = differences(identity, usual.identity).map((line) => `\n  ${line}`);
+    const builds = isSameBuild(identity, usual.identity)
+      ? []
+      : [`version: ${buildText(identity)},\n    not ${buildText(usual.identity)}`];
+    const differing = [...builds, ...differences(identity, usual.identity)].map((line) => `\n  ${line}`);
     return `${folder} belongs to another sweep than ${usual.folder}:${differing.join('')}`;
   });
-  throw new UsageError(lines.join('\nerror: '), 'leave it out, or make it again as the others were made');
+  throw new UsageError(
+    lines.join('\nerror: '),
+    'leave it out, or run it again with the same build, options and files as the others',
+  );
 }
 
 /**
@@ -99,7 +105,7 @@ export function joined(parts: readonly Part[]): ReadonlyMap<number, CellResult> 
   const results = new Map<number, CellResult>();
   const owners = new Map<number, Part>();
   for (const part of parts) {
-    for (const result of part.completed) {
+    for (const result of relabelled(part.completed, part.identity, parts[0]!.identity)) {
       const before = results.get(result.index);
       if (before === undefined) {
         results.set(result.index, result);

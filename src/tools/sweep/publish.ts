@@ -1,7 +1,10 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Format } from '../../cli/arguments.js';
 import { type JudgedScenario, withAssertions } from '../../cli/assertions.js';
-import { manifestJson } from '../../cli/manifest.js';
+import { machineJson, manifestJson } from '../../cli/manifest.js';
 import { chosenMetrics } from '../../cli/metric-choice.js';
+import { writeAll } from '../../cli/out-files.js';
 import type { FileContent } from '../../cli/out-stream.js';
 import { say } from '../../cli/output.js';
 import type { ReportFile } from '../../cli/report-file.js';
@@ -32,7 +35,7 @@ interface Publication {
   /** The number of runs that are not there; default: 0. */
   readonly missing?: number;
   readonly journal: SweepJournal | undefined;
-  readonly out: OutFolder;
+  readonly out: Pick<OutFolder, 'folder' | 'write'>;
   readonly report: ReportFile | undefined;
   /** What became of the assertions; default: there are none. */
   readonly kept?: readonly JudgedScenario[];
@@ -56,12 +59,13 @@ export async function publish(
   const axes = () => axisColumns({ ...sound, axes: sound.scenario.sweep.axes });
   const swept = sweptScenario(source, sound, cells, names?.[0]);
   if (out.folder !== undefined) {
+    const { origin: _, ...manifest } = identity;
     await out.write({
       'sweep.json': jsonPieces(shown),
       'sweep.csv': sweepCsv(shown, axes()),
       ...(cells.length > 0 && (await figuresOf(swept))),
       ...(await runFiles(cells, { sound, axes: axes(), metrics: names, version: identity.version })),
-      'manifest.json': manifestJson('sweep', missing === 0 ? identity : { ...identity, missing }),
+      'manifest.json': manifestJson('sweep', missing === 0 ? manifest : { ...manifest, missing }),
     });
   }
   if (journal) await journal.finish(cells, { isWhole: missing === 0 });
@@ -76,6 +80,17 @@ export async function publish(
     csv: () => [...sweepCsv(shown, axes())].join(''),
     text: options.format === 'table' ? await textOf(swept, shown, names !== undefined) : () => '',
   });
+}
+
+/** A folder whose files stay as they are. Only those that it lacks are written. */
+export function completing(folder: string): Publication['out'] {
+  return {
+    folder,
+    async write(files) {
+      const all = Object.entries({ ...files, 'machine.json': machineJson(Date.now()) });
+      await writeAll(folder, Object.fromEntries(all.filter(([name]) => !existsSync(join(folder, name)))));
+    },
+  };
 }
 
 /** The answer, the table of the most important figures, and how the cells differ from the best. */

@@ -77,7 +77,8 @@ const identityShape = object(identityFields);
 const plugIn = object({ kind: text, file: text, name: text, options: anObject });
 const settings = list(object({ path: text, value: text }));
 const source = object({ text, set: settings, vary: axes, plugIns: list(plugIn), files: anObject });
-const headShape = object({ ...identityFields, source });
+const origin = object({ build: text, inputs: list(object({ name: text, fingerprint: text })), unknown: list(text) });
+const headShape = object({ ...identityFields, source, 'origin?': origin });
 
 /** Whether a line is whole: a result, or the end of the sweep. */
 function isSound({ index, cell, replication, metrics }: Line): boolean {

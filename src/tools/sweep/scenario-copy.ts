@@ -1,10 +1,13 @@
 import { readFileSync } from 'node:fs';
+import { commit } from '../../cli/package-info.js';
 import { filesFor } from '../../cli/report-file.js';
 import type { ScenarioSource, SoundScenario } from '../../cli/scenario-file.js';
 import type { ReportOfCommand } from '../../explain/report/document.js';
+import { fingerprint, programFingerprint } from '../../run/cache/fingerprints.js';
+import { fileInput } from '../../run/cache/identity.js';
 import type { PlugInDescription } from '../../run/index.js';
 import type { Setting, SweepAxis } from '../../scenario/index.js';
-import { fingerprint } from './identity.js';
+import type { Origin } from './identity.js';
 
 /** A scenario as a sweep has read it, with all that it names, so that others can draw its results without these files. */
 export interface ScenarioCopy {
@@ -27,6 +30,14 @@ export function fingerprints({ files: { files = {} }, plugIns }: ScenarioCopy): 
   const texts = [...Object.entries(files), ...plugIns.map(({ name, file }) => [name, readFileSync(file, 'utf8')])];
   if (texts.length === 0) return undefined;
   return Object.fromEntries(texts.map(([name, text]) => [name, fingerprint(text!)]));
+}
+
+/** This loads the plug-ins, to see what they import. */
+export async function originOf({ files: { files = {} }, plugIns }: ScenarioCopy): Promise<Origin> {
+  const { inspectPlugIns } = await import('../../run/index.js');
+  const { inputs, unknown } = (await inspectPlugIns(plugIns.map(({ file }) => file))).identity;
+  const named = Object.entries(files).map(([path, text]) => fileInput(path, text));
+  return { build: programFingerprint(), commit: commit(), inputs: [...named, ...inputs], unknown };
 }
 
 /** The scenario, as `loadScenario` returned it to the sweep. */

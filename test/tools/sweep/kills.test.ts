@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Streams } from '../../../src/engine/index.js';
-import { invoke, resultsIn, start } from '../../cli/invoke.js';
+import { invokeBuilt, resultsIn, start } from '../../cli/invoke.js';
 import { FRESH_SEED } from '../../seeds.js';
 
 /*
@@ -23,7 +23,7 @@ const shard = (index: number): readonly string[] => [...SWEEP, '--shard', `${ind
 
 let whole: Record<string, string>;
 beforeAll(async () => {
-  for (const command of [shard(1), shard(2), [...SWEEP, '--out', join(folder, 'whole')]]) await invoke(...command);
+  for (const command of [shard(1), shard(2), [...SWEEP, '--out', join(folder, 'whole')]]) await invokeBuilt(command);
   whole = resultsIn(join(folder, 'whole'));
 });
 
@@ -46,9 +46,9 @@ async function killAndMerge(seed: string): Promise<void> {
   // A machine that fails as well may lose what was written last, in the middle of a line.
   const least = lines[0]!.length + 1;
   truncateSync(journal, least + draws.below(statSync(journal).size - least + 1));
-  expect((await invoke('merge', part(1), part(2))).exitCode).toBe(1);
-  expect((await invoke(...shard(index), '--resume')).exitCode).toBe(0);
-  expect((await invoke('merge', part(1), part(2), '--out', join(folder, 'merged'))).exitCode).toBe(0);
+  expect((await invokeBuilt(['merge', part(1), part(2)])).exitCode).toBe(1);
+  expect((await invokeBuilt([...shard(index), '--resume'])).exitCode).toBe(0);
+  expect((await invokeBuilt(['merge', part(1), part(2), '--out', join(folder, 'merged')])).exitCode).toBe(0);
   expect(resultsIn(join(folder, 'merged'))).toEqual(whole);
 }
 

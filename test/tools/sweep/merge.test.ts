@@ -1,7 +1,7 @@
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { contentOf, emptyFolder, inShell, invoke, resultsIn, start } from '../../cli/invoke.js';
+import { contentOf, emptyFolder, inShell, invoke, invokeBuilt, resultsIn, start } from '../../cli/invoke.js';
 
 /* Parts of sweeps that ran with --shard, and what `etcdsim merge` makes of them. */
 
@@ -79,7 +79,7 @@ describe('merge', () => {
     const refused = await invoke('merge', ...parts, other);
     expect(refused).toMatchObject({ exitCode: 2, stdout: '' });
     expect(refused.stderr).toMatch(
-      /other\/part-2 belongs to another sweep[^\n]*\n {2}files\.burst: \w+, not \w+\nhint/,
+      /other\/part-2 belongs to another sweep[^\n]*\n {2}the workload burst: its content differs\nhint/,
     );
     const merged = await invoke('merge', ...parts, ...report('merged'));
     expect(merged).toMatchObject({ exitCode: 0, stdout: whole.stdout });
@@ -111,7 +111,7 @@ describe('merge', () => {
     const made = await inShell(`etcdsim() { $ETCDSIM "$@"; }; set -e\n${commands.join('\n')}`);
     expect(made.exitCode).toBe(0);
     const whole = join(folder, 'whole');
-    const { stdout } = await invoke(...SWEEP, '--out', whole);
+    const { stdout } = await invokeBuilt([...SWEEP, '--out', whole]);
     expect(await invoke('merge', ...parts, '--out', out)).toMatchObject({ exitCode: 0, stdout });
     expect(resultsIn(out)).toEqual(resultsIn(whole));
   });
