@@ -3,25 +3,33 @@ import type { Probe } from './probe.js';
 /**
  * In ms, `outage`: for each leader that a fault strikes, the time until there is a new one. It is empty if there was no leader to strike.
  *
- * A new leader that steps down for lack of a quorum has not ended the outage.
+ * If the new leader steps down for lack of a quorum, the outage goes on.
  */
 export const leaderLosses: Probe = (observations) => {
-  const outages: { readonly fromUs: number; toUs: number | undefined }[] = [];
-  let successor: string | undefined;
+  const outagesUs: number[] = [];
+  let leader: string | undefined;
+  /** Undefined while there is no outage. */
+  let sinceUs: number | undefined;
+  const end = (atUs: number): void => {
+    if (sinceUs !== undefined) outagesUs[outagesUs.length - 1]! += atUs - sinceUs;
+    sinceUs = undefined;
+  };
   observations.subscribe('faults', ({ kind, atUs }) => {
-    const isOpen = outages.length > 0 && outages.at(-1)!.toUs === undefined;
-    if (kind === 'fault-struck' && !isOpen) outages.push({ fromUs: atUs, toUs: undefined });
+    if (kind !== 'fault-struck' || sinceUs !== undefined) return;
+    outagesUs.push(0);
+    sinceUs = atUs;
   });
   observations.subscribe('roles', (event) => {
-    const last = outages.at(-1);
-    if (last === undefined) return;
     if (event.kind === 'became-leader') {
-      last.toUs ??= event.atUs;
-      successor = event.member;
-    } else if (event.kind === 'stepped-down' && event.cause.kind === 'no-quorum' && event.member === successor) {
-      last.toUs = undefined;
+      leader = event.member;
+      end(event.atUs);
+    } else if (event.kind === 'stepped-down' && event.cause.kind === 'no-quorum' && event.member === leader) {
+      if (outagesUs.length > 0) sinceUs ??= event.atUs;
     }
   });
-  // Where nobody has won yet, it takes at least until the end.
-  return ({ endUs }) => ({ outage: outages.map(({ fromUs, toUs = endUs }) => (toUs - fromUs) / 1000) });
+  return ({ endUs }) => {
+    // Nobody has won yet: it takes at least this long.
+    end(endUs);
+    return { outage: outagesUs.map((us) => us / 1000) };
+  };
 };

@@ -77,14 +77,10 @@ function healthOf(results: readonly TrialResult[], { workload }: ResolvedScenari
   const growth = results.map(growthOf).find((each) => each !== undefined);
   const errors = new Set(results.flatMap(({ samples }) => Object.keys(samples).filter(isError)));
   const hasNoLeader = leaderlessRatios.every((ratio) => ratio === 1);
-  // A workload that has started reports its operations, even if there are none. Nothing is known of a plug-in's.
-  const shouldSend = workload.kind !== 'idle' && SHIPPED_CHOICES.workloads.some(({ name }) => name === workload.kind);
-  const hasStarted = results.some(({ metrics }) => 'operations' in metrics);
   const found: Readonly<Record<Symptom, boolean>> = {
     'no-leader': hasNoLeader,
     'loses-leader': !hasNoLeader && total('lost') + total('leaderless') > 0,
-    'no-requests':
-      shouldSend && !hasStarted && requests + total('succeeded') === 0 && total('watched') >= results.length,
+    'no-requests': shouldSend(workload) && results.every(isStuck),
     failed: failed > 0,
     unanswered: unanswered > 0,
     'falls-behind': growth !== undefined || results.some(pilesUp),
@@ -103,6 +99,20 @@ function healthOf(results: readonly TrialResult[], { workload }: ResolvedScenari
     errors: [...errors].sort((a, b) => total(b) - total(a)).map((name) => name.slice(ERROR_PREFIX.length)),
     growth,
   };
+}
+
+/** Nothing is known of a plug-in's workload. */
+function shouldSend({ kind }: ResolvedScenario['workload']): boolean {
+  return kind !== 'idle' && SHIPPED_CHOICES.workloads.some(({ name }) => name === kind);
+}
+
+/** Whether a workload is still connecting, or still failing to write its first keys, after a second or more. */
+function isStuck(result: TrialResult): boolean {
+  const { metrics, samples } = result;
+  // One that has started reports its operations, even if there are none.
+  if ('operations' in metrics || metrics['api_calls']?.value || samples['watched']![0]! < 1) return false;
+  const { requests, failed } = requestsOf(result);
+  return requests === 0 || (failed > 0 && !('errors' in metrics));
 }
 
 function isError(name: string): boolean {
