@@ -74,6 +74,8 @@ function agreeOnVersion({ members, upgraded }: Operated): void {
 /** Removes a member, and adds an empty one with the same name in its place. Ends when that has all data. */
 export function* replace(env: Operated, member: Member): Process {
   const { simulator, members } = env;
+  // etcd refuses to remove the last voter.
+  if (member.voters.length === 1 && member.voters.includes(member.id)) return;
   yield* handOver(env, member);
   const isIn = (): boolean => leaderOf(members)?.voters.includes(member.id) ?? true;
   const change = (type: 'ConfChangeAddNode' | 'ConfChangeRemoveNode') => (): void =>
