@@ -139,6 +139,9 @@ function changeTo([today, advice]: readonly TimeoutsRow[], pairs: Paired | undef
   };
 }
 
+/** etcd refuses longer ones. */
+const LONGEST_ELECTION_MS = 50_000;
+
 /** What is often recommended. docs and sources: see the tool's README. */
 function usualTimeouts({ roundTripMs }: Situation): readonly (Timeouts & { readonly whose: string })[] {
   // etcd refuses fractions of a millisecond, and 10 ms are the least that anybody recommends.
@@ -148,7 +151,7 @@ function usualTimeouts({ roundTripMs }: Situation): readonly (Timeouts & { reado
     { whose: '1 and 10 round trips', heartbeatMs, electionMs: 10 * heartbeatMs },
     { whose: 'OpenShift "Slower"', heartbeatMs: 500, electionMs: 2500 },
     { whose: 'Cozystack, stretched clusters', heartbeatMs: 1000, electionMs: 10_000 },
-  ];
+  ].filter(({ electionMs }) => electionMs <= LONGEST_ELECTION_MS);
 }
 
 type Named = Timeouts & { readonly whose: string };

@@ -160,6 +160,12 @@ describe('advise', { timeout: 900_000 }, () => {
     expect(files['a.html']).toContain('<strong>No: it does not keep a leader.</strong>');
   });
 
+  it('leaves out a rule of thumb whose timeouts etcd would refuse', async () => {
+    const options = ['--set', `${DELAY}=3s`, '--set', 'workload={kind: idle}', '--set', 'stop.after=9s', '--jobs', '1'];
+    const { exitCode, stdout } = await invoke('advise', 'hello', ...options, '--goal', 'stability');
+    expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout: expect.stringContaining('--election-timeout=') });
+  });
+
   it('says what it tried if nothing cures a cluster', async () => {
     const { exitCode, stdout } = await invoke('advise', 'hello', '--set', `${DELAY}=2m`, '--jobs', '1');
     expect(exitCode).toBe(0);
