@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, nextTick } from 'vue';
+import { computed, nextTick, useTemplateRef } from 'vue';
 import ChartsCard from './charts/charts-card.vue';
 import ClusterCard from './cluster/cluster-card.vue';
 import EditorPanel from './editor/editor-panel.vue';
@@ -32,11 +32,12 @@ const sweepName = computed(() => {
   const now = place.value;
   return now.kind === 'scenario' && /^ {2}axes:/m.test(session.text.value) ? now.name : undefined;
 });
+const verdict = useTemplateRef('verdict');
 
 async function reveal(): Promise<void> {
   isAnswerHidden.value = false;
   await nextTick();
-  document.querySelector<HTMLElement>('[aria-label="The answer"]')?.focus();
+  verdict.value?.$el.focus();
 }
 </script>
 
@@ -55,7 +56,7 @@ async function reveal(): Promise<void> {
         </p>
         <SentenceLine />
         <button v-if="isAnswerHidden" type="button" class="main reveal" @click="reveal">Show the answer</button>
-        <VerdictLine v-else tabindex="-1" />
+        <VerdictLine v-else ref="verdict" tabindex="-1" />
       </div>
       <EditorPanel />
     </div>

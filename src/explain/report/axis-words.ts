@@ -4,8 +4,9 @@ import type { ResolvedScenario, SweepAxis } from '../../scenario/config.js';
 import { parseScenario } from '../../scenario/parse.js';
 import type { Setting } from '../../scenario/settings.js';
 import { readQuantities } from '../../scenario/sweep/quantity.js';
-import { eitherOf } from '../../words/list.js';
+import { capital, eitherOf } from '../../words/list.js';
 import { countWord } from '../../words/number.js';
+import { numberText } from '../sentence/number-control.js';
 import { type Sentence, sentenceOf } from '../sentence/sentence.js';
 import type { QuestionPart } from './article.js';
 
@@ -30,7 +31,7 @@ export interface WordedAxis {
   readonly path: string;
   /** Above a column with its values: `etcd away`. */
   readonly name: string;
-  /** Below a chart: `the distance of etcd`. */
+  /** Below a chart: `number of members`. */
   readonly quantity: string;
   readonly values: readonly WordedValue[];
   /** The unit of the numbers: `ms`. */
@@ -46,17 +47,19 @@ export interface WordedValue {
   readonly label: string;
   /** Undefined for a value that is not a number. */
   readonly number: number | undefined;
+  /** Whether the label says what it counts: `3 members`. */
+  readonly hasNoun?: boolean;
 }
 
 export const DISTANCE = 'network.members.egress.delay';
 
 /** Names of the axes that most sweeps have; the others are called by their paths. */
 const NAMES: Readonly<Record<string, Pick<WordedAxis, 'name' | 'quantity'>>> = {
-  [DISTANCE]: { name: 'etcd away', quantity: 'the distance of etcd' },
-  'client.balancer': { name: 'balancer', quantity: 'the balancer' },
-  'cluster.members': { name: 'members', quantity: 'the number of members' },
-  faults: { name: 'fault', quantity: 'the fault' },
-  workload: { name: 'workload', quantity: 'the workload' },
+  [DISTANCE]: { name: 'etcd away', quantity: 'distance of etcd' },
+  'client.balancer': { name: 'balancer', quantity: 'balancer' },
+  'cluster.members': { name: 'members', quantity: 'number of members' },
+  faults: { name: 'fault', quantity: 'fault' },
+  workload: { name: 'workload', quantity: 'workload' },
 };
 
 /** The balancers whose words everybody understands, as subjects of a sentence. */
@@ -69,33 +72,58 @@ export function labelOf({ values }: WordedAxis, value: string | undefined): stri
   return values.find((each) => each.value === value)?.label ?? value ?? '';
 }
 
-/** Whether a label says what it counts, as those from the sentence may: `3 members`. */
-function hasNoun({ unit }: WordedAxis, label: string): boolean {
-  return /^[\d,.]+ [a-z]{4}/.test(label) && !label.endsWith(` ${unit}`);
+function hasNoun({ values }: WordedAxis, value: string | undefined): boolean {
+  return values.find((each) => each.value === value)?.hasNoun === true;
 }
+
+/** Whether a value is the empty list of faults. */
+export function isNoFault({ path }: WordedAxis, value: string | undefined): boolean {
+  return path === 'faults' && value?.trim() === '[]';
+}
+
+/** Matches YAML's numbers and booleans, which mean nothing without their key. */
+const NEEDS_KEY = /^(-?\.?\d|true$|false$)/;
 
 /** A value that can be read without its axis: `10 ms`, `100 clients`, `pre-vote true`, `ssd`. */
 export function settingOf(axis: WordedAxis, value: string | undefined): string {
   const label = labelOf(axis, value);
-  if (axis.path === 'faults' && label === 'none') return 'no fault';
-  if (hasNoun(axis, label)) return label;
+  if (isNoFault(axis, value)) return 'no fault';
+  if (hasNoun(axis, value)) return label;
   if (/^[\d,]+$/.test(label) && axis.name.endsWith('s')) {
     return `${label} ${label === '1' ? axis.name.slice(0, -1) : axis.name}`;
   }
-  return /^(-?\.?\d|true$|false$)/.test(label) && axis.path !== DISTANCE ? `${axis.name} ${label}` : label;
+  return NEEDS_KEY.test(label) && axis.path !== DISTANCE ? `${axis.name} ${label}` : label;
 }
 
-/** A value as the subject of a sentence, in the singular: `asking only the leader`, `a cluster of 5`, `ssd`. */
-export function subjectOf(axis: WordedAxis, value: string): string {
+/** A value as the subject of a sentence, in the singular. */
+interface Subject {
+  /** `a cluster of five`, `ssd`. */
+  readonly text: string;
+  /** Whether the text is a name from the scenario, which keeps its case. */
+  readonly isName: boolean;
+}
+
+export function subjectOf(axis: WordedAxis, value: string): Subject {
+  const phrase = phraseOf(axis, value);
+  return { text: phrase ?? labelOf(axis, value), isName: phrase === undefined };
+}
+
+/** A subject as the first words of a sentence. */
+export function startOf({ text, isName }: Subject): string {
+  return isName ? text : capital(text);
+}
+
+/** Undefined for a value whose name can stand alone. */
+function phraseOf(axis: WordedAxis, value: string): string | undefined {
   const label = labelOf(axis, value);
   if (axis.path === 'client.balancer' && axis.values.every((each) => each.value in BALANCERS)) return BALANCERS[value]!;
   if (axis.path === 'cluster.members' && /^\d+$/.test(value)) return `a cluster of ${countWord(Number(value))}`;
   if (axis.path === DISTANCE) return `a distance of ${label}`;
-  if (axis.path === 'faults') return label === 'none' ? 'the run without a fault' : `the run with "${label}"`;
-  if (hasNoun(axis, label)) return `the run with ${label}`;
+  if (axis.path === 'faults') return isNoFault(axis, value) ? 'the run without a fault' : `the run with "${label}"`;
+  if (hasNoun(axis, value)) return `the run with ${label}`;
   if (axis.path.endsWith('version')) return `version ${label}`;
-  if (/^(-?\.?\d|true$|false$)/.test(label)) return `setting ${axis.name} to ${label}`;
-  return value.startsWith('{') && !/^\{ ?name:/.test(value) ? `the ${axis.name} with ${label}` : label;
+  if (NEEDS_KEY.test(label)) return `setting ${axis.name} to ${label}`;
+  return value.startsWith('{') && !/^\{ ?name:/.test(value) ? `the ${axis.name} with ${label}` : undefined;
 }
 
 /** The axes as tables name them, for a paper: `delay`, `round-robin`. */
@@ -142,7 +170,8 @@ export function wordsOf(scenario: VariedScenario): {
       unit: unit ?? '',
       values: values.map((value, i) => {
         const { text, input: its } = own[i]!;
-        return { value, label: text, number: its.kind === 'number' && unit !== undefined ? its.value : undefined };
+        if (its.kind !== 'number' || unit === undefined) return { value, label: text, number: undefined };
+        return { value, label: text, number: its.value, hasNoun: text.startsWith(`${numberText(its.value, unit)} `) };
       }),
     };
   });

@@ -20,8 +20,12 @@ export interface ComparisonWords extends MetricWords {
   readonly baseline: string;
   /** A value as the subject of a sentence: `asking only the leader`. */
   readonly subject: (value: string) => string;
+  /** The same, as the first words of a sentence. */
+  readonly subjectAtStart: (value: string) => string;
   /** Where a row was measured: `at 15 ms`; empty if there is only one place. */
   readonly place: (row: DifferenceRow) => string;
+  /** The place without a preposition: `15 ms`. */
+  readonly setting: (row: DifferenceRow) => string;
   /** The place as a number, for rows along an axis of numbers. */
   readonly distance: (row: DifferenceRow) => number | undefined;
 }
@@ -87,7 +91,7 @@ export function pairAnswer(rows: readonly DifferenceRow[], words: ComparisonWord
   const exception =
     better.length > 0 && worse.length > 0 ? `But ${placesText(worse, words)} it ${effectText(worse, words)}.` : '';
   return {
-    answer: `${subjectAtStart(rows[0]!.value, words)} ${effectText(told, words)}.`,
+    answer: `${words.subjectAtStart(rows[0]!.value)} ${effectText(told, words)}.`,
     reason: sentences(
       `${words.title}${where}: ${rangeText(own, words.unit)}, ${against}.`,
       exception || elsewhereText(told, none, words),
@@ -102,7 +106,7 @@ function elsewhereText(told: readonly DifferenceRow[], none: readonly Difference
   const distances = (some: readonly DifferenceRow[]) => some.map((row) => words.distance(row) ?? Number.NaN);
   const same = `${placesText(none, words)} no difference is shown`;
   if (!(Math.max(...distances(none)) < Math.min(...distances(told)))) return `${capital(same)}.`;
-  return `That holds from ${words.place(told[0]!).replace(/^(at|with) /, '')} on; ${same}.`;
+  return `That holds from ${words.setting(told[0]!)} on; ${same}.`;
 }
 
 /** So many values are named one by one, and so long may an answer be. */
@@ -129,7 +133,7 @@ export function rankingAnswer(rows: readonly DifferenceRow[], words: ComparisonW
     : ['seems to do best', 'seem to do best'];
   const [verb, verbs] = unsure.length === 0 ? sure : likely;
   const overall = beaten.length > 0 ? ' overall' : '';
-  const names = listed([subjectAtStart(baseline, words), ...equals.slice(1).map(subject)]);
+  const names = listed([words.subjectAtStart(baseline), ...equals.slice(1).map(subject)]);
   const named = `${names} ${equals.length === 1 ? verb : verbs}${overall}.`;
   const isNamed = equals.length === 1 || named.length <= MOST_LETTERS;
   const counts = `${capital(countWord(equals.length))} of the ${countWord(values.length + 1)}`;
@@ -171,7 +175,7 @@ function behindText(behind: readonly (readonly DifferenceRow[])[], words: Compar
   }
   const [first, second] = behind as readonly [readonly DifferenceRow[], (readonly DifferenceRow[])?];
   const more = second === undefined ? '' : `, and ${words.subject(second[0]!.value)} ${verb} ${amount(second)}`;
-  return `${subjectAtStart(first[0]!.value, words)} ${verb} ${amount(first)}${more}.`;
+  return `${words.subjectAtStart(first[0]!.value)} ${verb} ${amount(first)}${more}.`;
 }
 
 /** Where the best is beaten by most. */
@@ -189,12 +193,6 @@ function doubtText(rows: readonly DifferenceRow[]): string {
 
 function runsOf(rows: readonly DifferenceRow[]): number {
   return rows.reduce((most, { n }) => Math.max(most, n), 0);
-}
-
-/** Names such as `ssd` and `round-robin` keep their small letters. */
-function subjectAtStart(value: string, { subject }: ComparisonWords): string {
-  const text = subject(value);
-  return /^(an?|the|asking|setting|version) /.test(text) ? capital(text) : text;
 }
 
 /** `is 14 to 19 % faster`, `does worse`. @param rows with the same effect */

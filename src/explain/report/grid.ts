@@ -54,8 +54,13 @@ export function alongOf(axes: readonly WordedAxis[], compared: WordedAxis | unde
     .sort((a, b) => b.values.length - a.values.length)[0];
 }
 
+interface GridTable extends ArticleTable {
+  /** Whether a difference is in parentheses because it is not significant. */
+  readonly hasInsignificant: boolean;
+}
+
 /** One row per combination of the axes that are not compared; each value opens its run. */
-export function gridTable(grid: Grid, runs: RunList): ArticleTable {
+export function gridTable(grid: Grid, runs: RunList): GridTable {
   const { scenario, axes, compared } = grid;
   const all = gridCells(grid);
   const varied = axes.filter(({ values }) => values.length > 1);
@@ -82,26 +87,35 @@ export function gridTable(grid: Grid, runs: RunList): ArticleTable {
   const values = across?.values ?? [undefined];
   const columns = isPair && values[0]!.value === grid.best ? [...values].reverse() : values;
   const heads = columns.flatMap((value): ArticleCell[] => [
-    value === undefined ? grid.metric : settingOf(across!, value.value).replace(/^to (the )?/, ''),
+    value === undefined ? grid.metric : settingOf(across!, value.value),
     ...(hasMeasured ? [{ text: 'measured', look: 'soft' as const }] : []),
   ]);
   const isList = compared !== undefined && across === undefined;
   const rowsOf = groupBy(all, ({ cell }) => JSON.stringify(down.map(({ path }) => cell[path])));
+  let hasInsignificant = false;
+  const gainText = (from: GridCell | undefined, to: GridCell | undefined): string => {
+    if (from === undefined || to === undefined) return '';
+    const { text, isInsignificant } = gainOf(from, to, grid);
+    hasInsignificant ||= isInsignificant;
+    return isInsignificant ? `(${text})` : text;
+  };
   const rows = [...rowsOf.values()].map((own): ArticleRow => {
     const first = own[0]!;
     const found = columns.map((value) => own.find(({ cell }) => !across || cell[across.path] === value!.value));
     const leader = leaders.get(first);
-    const behind = leader === first ? { text: 'the best', look: 'strong' as const } : gainText(leader, first, grid);
+    const behind = (): ArticleCell =>
+      leader === first ? { text: 'the best', look: 'strong' } : gainText(leader, first);
     return {
       cells: [
         ...(down.length === 0 ? [''] : down.map((axis) => labelOf(axis, first.cell[axis.path]))),
         ...found.flatMap(valueCells),
-        ...(isPair ? [{ text: gainText(found[0], found[1], grid), look: 'strong' as const }] : isList ? [behind] : []),
+        ...(isPair ? [{ text: gainText(found[0], found[1]), look: 'strong' as const }] : isList ? [behind()] : []),
       ],
     };
   });
   const names = down.length === 0 ? [''] : down.map(({ name }) => name);
-  return { head: [...names, ...heads, ...(isPair ? ['difference'] : isList ? ['against the best'] : [])], rows };
+  const last = isPair ? ['difference'] : isList ? ['against the best'] : [];
+  return { head: [...names, ...heads, ...last], rows, hasInsignificant };
 }
 
 /** For each cell, the best of those that differ from it in the compared axis alone. */
@@ -117,12 +131,15 @@ export function leadersOf({ compared, metric }: Grid, all: readonly GridCell[]):
   );
 }
 
-/** `−14 %`; in brackets if it may be chance. */
-function gainText(first: GridCell | undefined, second: GridCell | undefined, grid: Grid): string {
-  if (first === undefined || second === undefined) return '';
+/** The change from the first cell to the second: `−14 %`. */
+function gainOf(
+  first: GridCell,
+  second: GridCell,
+  grid: Grid,
+): { readonly text: string; readonly isInsignificant: boolean } {
   const { mean } = first.interval;
   const difference = second.interval.mean - mean;
-  if (Math.abs(difference) <= LEAST_SHARE * Math.abs(mean)) return 'the same';
+  if (Math.abs(difference) <= LEAST_SHARE * Math.abs(mean)) return { text: 'the same', isInsignificant: false };
   const size = Math.abs(difference);
   const amount =
     mean === 0 ? `${significant(size, 3)}${unitText(grid, grid.metric)}` : `${countText((100 * size) / mean)} %`;
@@ -131,7 +148,7 @@ function gainText(first: GridCell | undefined, second: GridCell | undefined, gri
     first.values.has(run) ? value - first.values.get(run)! : [],
   );
   const { ciLow, ciHigh } = confidenceInterval(pairs, grid.error);
-  return pairs.length > 1 && ciLow <= 0 && ciHigh >= 0 ? `(${text})` : text;
+  return { text, isInsignificant: pairs.length > 1 && ciLow <= 0 && ciHigh >= 0 };
 }
 
 /** What follows a value of a figure: ` ms`, `/s`, or nothing. */

@@ -6,13 +6,15 @@ import type { CellResult } from '../../run/sweep/cell.js';
 import { errorForAll, withError } from '../../run/sweep/many-comparisons.js';
 import { pairedDifferences } from '../../run/sweep/paired-differences.js';
 import { mean } from '../../run/sweep/statistics.js';
-import { capital, listed, sentences } from '../../words/list.js';
+import { listed, sentences } from '../../words/list.js';
 import type { Article } from './article.js';
 import {
   DISTANCE,
+  isNoFault,
   labelOf,
   plainAxes,
   settingOf,
+  startOf,
   subjectOf,
   type VariedScenario,
   type WordedAxis,
@@ -113,9 +115,11 @@ function sweepArticle(swept: SweptScenario, runs: RunList): Article {
   const { cells, source } = swept;
   const figure = sweepFigure(swept);
   const replications = new Set(cells.map(({ replication }) => replication)).size;
-  const table = gridTable({ ...grid, error: swept.error ?? errorForAll(differencesTo(grid.best, grid)) }, runs);
-  const texts = table.rows.map((row) => row.cells.at(-1)!).map((cell) => (typeof cell === 'string' ? cell : cell.text));
-  const chance = texts.some((text) => text.startsWith('(')) ? 'Differences in brackets may be chance.' : '';
+  const { hasInsignificant, ...table } = gridTable(
+    { ...grid, error: swept.error ?? errorForAll(differencesTo(grid.best, grid)) },
+    runs,
+  );
+  const chance = hasInsignificant ? 'Differences in brackets may be chance.' : '';
   const notes = [
     'Each value opens as a run that you can play, stop and change.',
     replications > 1
@@ -181,7 +185,7 @@ function answerOf(grid: Grid, swept: SweptScenario, { ranked }: Focus): Answer {
   const cells = grid.cells.filter(({ cell }) => cell[compared.path] === best);
   if (isFlat(gridCells({ ...grid, cells }))) return same;
   const { answer, reason } = courseAnswer({ ...grid, axes: others, cells }, false);
-  return { answer, reason: sentences(reason, `No difference is shown for ${compared.quantity}.`) };
+  return { answer, reason: sentences(reason, `No difference is shown for the ${compared.quantity}.`) };
 }
 
 function wordsFor(grid: Grid, compared: WordedAxis, baseline: string): ComparisonWords {
@@ -191,8 +195,10 @@ function wordsFor(grid: Grid, compared: WordedAxis, baseline: string): Compariso
     ...metricWords(grid.metric, unitOf(grid)),
     unit: unitText(grid, grid.metric),
     baseline,
-    subject: (value) => subjectOf(compared, value),
+    subject: (value) => subjectOf(compared, value).text,
+    subjectAtStart: (value) => startOf(subjectOf(compared, value)),
     place: ({ cell }) => placeOf(others, cell),
+    setting: ({ cell }) => listed(others.map((axis) => settingOf(axis, cell[axis.path]))),
     distance: ({ cell }) => along && numberOf(along, cell[along.path]),
   };
 }
@@ -204,7 +210,7 @@ function placeOf(axes: readonly WordedAxis[], cell: GridCell['cell']): string {
     .filter((axis) => axis !== distance)
     .map((axis) => {
       const setting = settingOf(axis, cell[axis.path]);
-      return axis.path === 'faults' && setting !== 'no fault' ? `the fault "${setting}"` : setting;
+      return axis.path === 'faults' && !isNoFault(axis, cell[axis.path]) ? `the fault "${setting}"` : setting;
     });
   if (distance === undefined) return settings.length === 0 ? '' : `with ${listed(settings)}`;
   if (numberOf(distance, cell[DISTANCE]) === 0) return `with ${listed(['etcd next door', ...settings])}`;
@@ -234,12 +240,11 @@ function courseAnswer(grid: Grid, areSamples: boolean): Answer {
   const along = alongOf(grid.axes, undefined);
   if (along === undefined || areSamples) {
     const telling = isFlat(all) ? undefined : mostTellingAxis(grid.axes, all);
-    const most = telling && `Of what differs between them, ${telling.quantity} matters most.`;
+    const most = telling && `Of what differs between them, the ${telling.quantity} matters most.`;
     return { answer: `${range}.`, reason: sentences(`${title}, in ${all.length} samples.`, most) };
   }
   if (isFlat(all)) {
-    const name = along.quantity.startsWith('the ') ? capital(along.quantity) : `Changing ${along.quantity}`;
-    return { answer: `${name} makes no difference.`, reason: `${title}: ${range}.` };
+    return { answer: `Changing the ${along.quantity} makes no difference.`, reason: `${title}: ${range}.` };
   }
   const at = ({ cell }: GridCell): number => numberOf(along, cell[along.path]);
   const sorted = [...all].sort((a, b) => at(a) - at(b));

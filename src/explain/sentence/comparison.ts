@@ -30,14 +30,23 @@ function wordsOf(sentence: Sentence): ReadonlyMap<string, string> {
   return new Map(controls.map(({ id, text }) => [id, text]));
 }
 
-/** `30 ms more`, if nothing but the distance of etcd differs. */
-export function distanceChange(settings: ResolvedScenario, other: ResolvedScenario): string | undefined {
+/** A change of the egress delay, and of nothing else. */
+export interface DistanceChange {
+  /** Negative if the delay got shorter. */
+  readonly byUs: number;
+  /** The change as the subject of a sentence: `30 ms more`. */
+  readonly subject: string;
+}
+
+/** Undefined if the two scenarios have the same delay, or differ in anything else. */
+export function distanceChange(settings: ResolvedScenario, other: ResolvedScenario): DistanceChange | undefined {
   if (withoutDelays(settings) !== withoutDelays(other)) return undefined;
   const [here, there] = [settings, other].map((each) => ({ ...DESCRIBED, settings: each }));
   const [us, otherUs] = [distanceUs(here!), distanceUs(there!)];
   const isSameKind = us === 0 || otherUs === 0 || distancePath(here!) === distancePath(there!);
   if (us === otherUs || !isSameKind) return undefined;
-  return `${durationText(Math.abs(us - otherUs))} ${us > otherUs ? 'more' : 'less'}`;
+  const byUs = us - otherUs;
+  return { byUs, subject: `${durationText(Math.abs(byUs))} ${byUs > 0 ? 'more' : 'less'}` };
 }
 
 const DESCRIBED = { data: {}, choices: SHIPPED_CHOICES, lengthUs: 0 };
@@ -84,11 +93,6 @@ function distancesOf(described: Described): readonly MenuChoice[] {
  * @returns empty if their sentences are the same
  */
 export function differingWords(settings: ResolvedScenario, other: ResolvedScenario): string {
-  const words = controlsOf(sentenceOf(other));
-  const own = controlsOf(sentenceOf(settings));
-  return [...own].flatMap(([label, text]) => (words.get(label) === text ? [] : [text])).join(', ');
-}
-
-function controlsOf(sentence: Sentence): ReadonlyMap<string, string> {
-  return new Map(sentence.flatMap((part) => (typeof part === 'string' ? [] : [[part.label, part.text] as const])));
+  const words = wordsOf(sentenceOf(other));
+  return [...wordsOf(sentenceOf(settings))].flatMap(([id, text]) => (words.get(id) === text ? [] : [text])).join(', ');
 }

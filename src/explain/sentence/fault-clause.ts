@@ -126,10 +126,8 @@ function headingOf({ name, isOperation }: Fault): string {
   return headingIn(FAULT_GROUPS, name) ?? (isOperation ? OPERATIONS : 'Something else fails');
 }
 
-/** Without words of its own: the summary, except for what the sentence itself says. */
 function explained({ explanation, summary }: Fault): string {
-  if (explanation !== undefined) return explanation;
-  return summary.replace(/; with `for`.*/, '').replaceAll('`', '');
+  return explanation ?? summary.replaceAll('`', '');
 }
 
 /** Something else that may fail or be done, at a time within the run. */

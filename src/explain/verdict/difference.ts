@@ -1,10 +1,10 @@
 import { confidenceInterval } from '../../run/sweep/statistics.js';
 import { durationText } from '../../words/duration.js';
 import { capital } from '../../words/list.js';
-import { countText, countWord } from '../../words/number.js';
+import { counted, countText, countWord } from '../../words/number.js';
 import type { KeyFigure, Verdict } from './answer.js';
 import { metricText } from './figures.js';
-import { rangeText } from './range.js';
+import { spreadText } from './range.js';
 import { type JudgedRun, verdictOf } from './verdict.js';
 
 /** Smaller differences are not worth a sentence. */
@@ -12,13 +12,22 @@ const LEAST_SHARE = 0.03;
 /** Nothing is compared with what must never happen. */
 const INCOMPARABLE = ['acknowledged_writes_lost'];
 
+interface DifferenceVerdict extends Verdict {
+  /** The run's value minus the other run's; 0 if the difference is negligible. */
+  readonly difference: number;
+}
+
 /**
  * Sums up what a change costs or saves: `30 ms more costs 53 s at the start.`
  *
  * @param subject what was changed, as the start of a sentence: `30 ms more`
  * @returns undefined if the two runs have no figure in common
  */
-export function differenceVerdict(run: JudgedRun, other: JudgedRun, subject = 'The change'): Verdict | undefined {
+export function differenceVerdict(
+  run: JudgedRun,
+  other: JudgedRun,
+  subject = 'The change',
+): DifferenceVerdict | undefined {
   const own = verdictOf(run);
   const { figure } = own;
   if (figure === undefined || INCOMPARABLE.includes(figure.metric)) return undefined;
@@ -31,6 +40,7 @@ export function differenceVerdict(run: JudgedRun, other: JudgedRun, subject = 'T
     answer: isSame ? `${subject} makes no difference.` : differenceText(now - before, figure, subject),
     reason: `${instead}${writeText(run, other, figure)}`,
     figure,
+    difference: isSame ? 0 : now - before,
   };
 }
 
@@ -81,6 +91,6 @@ export function chanceText(values: readonly number[], others: readonly number[],
   const { ciLow, ciHigh } = confidenceInterval(differences);
   const isClear = ciLow > 0 || ciHigh < 0;
   if (!isClear) return 'it may be chance: other runs differ in both directions';
-  const range = rangeText(differences.map(Math.abs), figure).replace('the same', 'the same difference');
-  return `more than chance: ${range.replace(/ runs$/, ' pairs of runs')}`;
+  const range = spreadText(differences.map(Math.abs), figure) ?? 'the same difference';
+  return `more than chance: ${range} in ${counted(values.length, 'pair')} of runs`;
 }

@@ -14,6 +14,8 @@ export interface Told {
   readonly text: string;
   /** Undefined for events that are not rare, such as votes. */
   readonly moment: Moment | undefined;
+  /** Whether it is the response to a vote or pre-vote request. */
+  readonly isVote?: boolean;
 }
 
 const CAMPAIGNS: ReadonlySet<Role> = new Set(['pre-candidate', 'candidate']);
@@ -102,7 +104,7 @@ class Teller {
       const agrees = type[row] === vote ? 'has agreed; its vote is on the way' : `would vote for ${candidate}`;
       const refuses = type[row] === vote ? `refuses to vote for ${candidate}` : `would not vote for ${candidate}`;
       const text = `${voter} ${reject[row] === 1 ? refuses : agrees}.`;
-      if (told.at(-1)?.text !== text) told.push({ atUs: sentUs[row]!, text, moment: undefined });
+      if (told.at(-1)?.text !== text) told.push({ atUs: sentUs[row]!, text, moment: undefined, isVote: true });
     }
     return told;
   }

@@ -9,7 +9,10 @@ export interface Question {
   readonly pinned?: string;
 }
 
-const controlPlane = (balancer: string, { faults = '', delay = '30ms' } = {}): string => `\
+/** The members' egress delay in the questions about a control plane. */
+export const ASKED_DELAY_US = 30_000;
+
+const controlPlane = (balancer: string, { faults = '', delayUs = ASKED_DELAY_US } = {}): string => `\
 cluster:
   version: "3.6"
   members: 3
@@ -17,7 +20,7 @@ cluster:
 
 network:
   members:
-    egress: { delay: ${delay} }
+    egress: { delay: ${delayUs / 1000}ms }
 
 client:
   balancer: ${balancer}
@@ -43,7 +46,7 @@ export const QUESTIONS: readonly Question[] = [
     name: 'distance',
     text: 'What does it cost if etcd is 30 ms away?',
     scenario: `name: distance\n\n${controlPlane('round-robin')}`,
-    pinned: `name: next-door\n\n${controlPlane('round-robin', { delay: '0ms' })}`,
+    pinned: `name: next-door\n\n${controlPlane('round-robin', { delayUs: 0 })}`,
   },
   {
     name: 'leader-only',

@@ -36,7 +36,7 @@ export function slidesOf(
   const told = [...withoutVainCampaigns(news), ...calmBefore(recording, story)].sort((a, b) => a.atUs - b.atUs);
   for (const each of told) {
     const { atUs, text } = each;
-    const sends = each.moment?.kind === 'campaigned' || isVote(each);
+    const sends = each.moment?.kind === 'campaigned' || each.isVote === true;
     const last = moments.at(-1);
     const joins =
       last !== undefined &&
@@ -55,11 +55,6 @@ export function slidesOf(
   return [...slides, { atUs: recording.endUs, text: [...closing, ending].join(' ') }];
 }
 
-/** Whether it is an answer to a member that asks for votes. Those are the only events without a moment that speak of votes. */
-function isVote({ moment, text }: Told): boolean {
-  return moment === undefined && /\bvote\b/.test(text);
-}
-
 /** Without a majority, members ask for votes until the run ends. The first times say it all. */
 function withoutVainCampaigns(story: readonly Told[]): readonly Told[] {
   let campaigns = new Map<string, number>();
@@ -76,7 +71,7 @@ function withoutVainCampaigns(story: readonly Told[]): readonly Told[] {
       return !isRepeated;
     }
     // The answers to a campaign that is left out go with it.
-    if (moment === undefined) return !(isRepeated && isVote(told));
+    if (moment === undefined) return !(isRepeated && told.isVote);
     if (moment.kind === 'became-leader' || moment.kind === 'fault-struck') campaigns = new Map();
     return true;
   });

@@ -3,6 +3,7 @@ import type { Verdict } from '../../explain/verdict/answer.js';
 import { differenceVerdict } from '../../explain/verdict/difference.js';
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { clockText, durationText } from '../../words/duration.js';
+import { ASKED_DELAY_US } from '../lessons/questions.js';
 import { electionsOf } from '../stage/elections.js';
 
 /** The verdict that stands on the page. */
@@ -22,11 +23,11 @@ export interface Headline extends Verdict {
 export function headlineOf(run: JudgedRun, verdict: Verdict, pinned?: JudgedRun): Headline {
   const question = run.settings.name;
   if (pinned !== undefined) {
-    const subject = distanceChange(run.settings, pinned.settings);
-    const difference = differenceVerdict(run, pinned, subject);
+    const change = distanceChange(run.settings, pinned.settings);
+    const difference = differenceVerdict(run, pinned, change?.subject);
     if (difference === undefined) return verdict;
     const answer = question === 'leader-only' ? isLeaderBetter(run, pinned) : undefined;
-    const isAsked = answer !== undefined || (question === 'distance' && subject === '30 ms more');
+    const isAsked = answer !== undefined || (question === 'distance' && change?.byUs === ASKED_DELAY_US);
     return { ...difference, ...(answer && { answer }), ...(isAsked && { question }), isDifference: true };
   }
   const own = ANSWERS.get(question)?.(run, verdict);
@@ -113,7 +114,7 @@ function isLeaderBetter(run: JudgedRun, pinned: JudgedRun): string | undefined {
     JSON.stringify([cluster, network, { ...client, balancer: undefined }, workload, faults, stop]),
   );
   if (own !== other || run.settings.client.balancer.name !== 'pick-leader') return undefined;
-  const { answer = '' } = differenceVerdict(run, pinned, 'it') ?? {};
-  if (!answer.startsWith('it ')) return undefined;
-  return `${answer.startsWith('it saves') ? 'Yes' : 'No'}, ${answer}`;
+  const verdict = differenceVerdict(run, pinned, 'it');
+  if (verdict === undefined || (verdict.difference !== 0 && verdict.figure?.unit !== 'time')) return undefined;
+  return `${verdict.difference < 0 ? 'Yes' : 'No'}, ${verdict.answer}`;
 }
