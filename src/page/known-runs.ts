@@ -22,7 +22,7 @@ export interface WantedRun {
   readonly record: boolean;
 }
 
-type Figures = Pick<FinishedRun, 'result' | 'events'>;
+type RunMetrics = Pick<FinishedRun, 'result' | 'events'>;
 
 export interface Limits {
   readonly recordedBytes: number;
@@ -41,12 +41,15 @@ const LIMITS: Limits = { recordedBytes: 128e6, metricsBytes: 16e6 };
 export class KnownRuns {
   private readonly recorded: LRUCache<string, FinishedRun>;
   /** All replications of a scenario share one key, which is longer than their metrics. */
-  private readonly metrics: LRUCache<string, Readonly<Record<number, Figures>>>;
+  private readonly metrics: LRUCache<string, Readonly<Record<number, RunMetrics>>>;
 
   constructor({ recordedBytes, metricsBytes }: Limits = LIMITS) {
     const sizeCalculation = (kept: unknown, key: string): number => bytesOf(kept) + bytesOf(key);
     this.recorded = new LRUCache<string, FinishedRun>({ maxSize: recordedBytes, sizeCalculation });
-    this.metrics = new LRUCache<string, Readonly<Record<number, Figures>>>({ maxSize: metricsBytes, sizeCalculation });
+    this.metrics = new LRUCache<string, Readonly<Record<number, RunMetrics>>>({
+      maxSize: metricsBytes,
+      sizeCalculation,
+    });
   }
 
   /** About how much memory they take. */
@@ -60,9 +63,9 @@ export class KnownRuns {
       const run = this.recorded.get(keyOf(wanted));
       return run && relabelled(run, scenario);
     }
-    const figures = this.metrics.get(keyOf({ scenario, replication: 0 }))?.[replication];
+    const cached = this.metrics.get(keyOf({ scenario, replication: 0 }))?.[replication];
     return (
-      figures && relabelled({ ...figures, kind: 'ran', settings: scenario.settings, recording: undefined }, scenario)
+      cached && relabelled({ ...cached, kind: 'ran', settings: scenario.settings, recording: undefined }, scenario)
     );
   }
 

@@ -3,7 +3,7 @@ import type { ResolvedScenario } from '../../scenario/config.js';
 import { durationText } from '../../words/duration.js';
 import { countText, countWord } from '../../words/number.js';
 import type { Edit } from '../sentence/edit.js';
-import type { KeyFigure } from './answer.js';
+import type { VerdictMetric } from './answer.js';
 
 /** The same scenario with one thing changed. */
 export interface Alternative {
@@ -17,7 +17,7 @@ export interface Alternative {
 const LEADER_ONLY = new Set(['pick-leader', 'leader-aware']);
 
 /** What else one could do, the most obvious first. */
-export function alternativesOf(settings: ResolvedScenario, figure: KeyFigure): readonly Alternative[] {
+export function alternativesOf(settings: ResolvedScenario, figure: VerdictMetric): readonly Alternative[] {
   const { cluster, client, faults } = settings;
   const alternatives: Alternative[] = [];
   const hasChoice = cluster.members.length > 1 && cluster.topology === 'external';
@@ -73,7 +73,7 @@ export function mostTelling(comparisons: readonly Comparison[]): Comparison | un
 }
 
 /** The rest of the sentence, after the phrase: `, it is up after 60 s.` */
-export function comparisonText({ isChance, value }: Comparison, { metric, unit }: KeyFigure): string {
+export function comparisonText({ isChance, value }: Comparison, { metric, unit }: VerdictMetric): string {
   if (unit === 'rate') {
     return isChance
       ? ', there are about as many.'

@@ -5,11 +5,11 @@ export interface Verdict {
   /** What happened and why, in one or two sentences; empty if there is nothing to add. */
   readonly reason: string;
   /** The figure that the answer gives; undefined if no metric has it. */
-  readonly figure: KeyFigure | undefined;
+  readonly figure: VerdictMetric | undefined;
 }
 
 /** The metric behind an answer. Other runs of the scenario give other values. */
-export interface KeyFigure {
+export interface VerdictMetric {
   readonly metric: string;
   readonly unit: 'time' | 'count' | 'rate';
 }

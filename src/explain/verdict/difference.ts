@@ -2,8 +2,8 @@ import { confidenceInterval } from '../../run/sweep/statistics.js';
 import { durationText } from '../../words/duration.js';
 import { capital } from '../../words/list.js';
 import { counted, countText, countWord } from '../../words/number.js';
-import type { KeyFigure, Verdict } from './answer.js';
-import { metricText } from './figures.js';
+import type { Verdict, VerdictMetric } from './answer.js';
+import { metricText } from './key-metrics.js';
 import { spreadText } from './range.js';
 import { type JudgedRun, verdictOf } from './verdict.js';
 
@@ -44,7 +44,7 @@ export function differenceVerdict(
   };
 }
 
-export function differenceText(difference: number, { metric, unit }: KeyFigure, subject: string): string {
+export function differenceText(difference: number, { metric, unit }: VerdictMetric, subject: string): string {
   const isMore = difference > 0;
   const size = Math.abs(difference);
   const more = isMore ? 'more' : 'fewer';
@@ -60,7 +60,7 @@ export function differenceText(difference: number, { metric, unit }: KeyFigure, 
 }
 
 /** What a write costs more or less, beside the time of a whole start. */
-function writeText(run: JudgedRun, other: JudgedRun, { metric }: KeyFigure): string {
+function writeText(run: JudgedRun, other: JudgedRun, { metric }: VerdictMetric): string {
   if (metric !== 'total') return '';
   const [now, before] = [meanWriteUs(run), meanWriteUs(other)];
   return now === undefined || before === undefined
@@ -86,7 +86,7 @@ function meanWriteUs({ recording }: JudgedRun): number | undefined {
  * @param values of replications with the change
  * @param others without it, each with the same random numbers; as many
  */
-export function chanceText(values: readonly number[], others: readonly number[], figure: KeyFigure): string {
+export function chanceText(values: readonly number[], others: readonly number[], figure: VerdictMetric): string {
   const differences = values.map((value, i) => value - others[i]!);
   const { ciLow, ciHigh } = confidenceInterval(differences);
   const isClear = ciLow > 0 || ciHigh < 0;

@@ -1,9 +1,9 @@
 import { durationRange, durationText } from '../../words/duration.js';
 import { counted, countText, countWord } from '../../words/number.js';
-import type { KeyFigure } from './answer.js';
+import type { VerdictMetric } from './answer.js';
 
 /** How far apart several runs of one scenario were: `1.1 to 2.0 s in twenty runs`. */
-export function rangeText(values: readonly (number | undefined)[], figure: KeyFigure): string {
+export function rangeText(values: readonly (number | undefined)[], figure: VerdictMetric): string {
   const known = values.filter((value) => value !== undefined);
   const runs = counted(values.length, 'run');
   if (known.length === 0) return `It did not get there in ${values.length === 1 ? 'the only run' : `any of ${runs}`}.`;
@@ -14,7 +14,7 @@ export function rangeText(values: readonly (number | undefined)[], figure: KeyFi
 }
 
 /** From the lowest value to the highest: `1.1 to 2.0 s`. Undefined if both round to the same number. */
-export function spreadText(values: readonly number[], { metric, unit }: KeyFigure): string | undefined {
+export function spreadText(values: readonly number[], { metric, unit }: VerdictMetric): string | undefined {
   const [low, high] = [Math.min(...values), Math.max(...values)];
   if (unit === 'time') {
     const scale = metric === 'total' ? 1e6 : 1000;

@@ -11,7 +11,7 @@ import { speedVerdict } from './speed.js';
 import { startUpVerdict } from './start-up.js';
 import { hardlyNoticedVerdict, troubleVerdict } from './trouble.js';
 
-export type { KeyFigure, Verdict } from './answer.js';
+export type { Verdict, VerdictMetric } from './answer.js';
 export type { JudgedRun } from './facts.js';
 
 /** Each looks for one thing to say. The first that finds it gives the verdict. */

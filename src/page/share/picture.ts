@@ -3,7 +3,7 @@ import { createApp, nextTick } from 'vue';
 import { parse, stringify } from 'yaml';
 import { differingWords } from '../../explain/sentence/comparison.js';
 import { plainText, sentenceOf } from '../../explain/sentence/sentence.js';
-import { figuresOf } from '../../explain/verdict/figures.js';
+import { keyMetricsOf } from '../../explain/verdict/key-metrics.js';
 import { COLORS } from '../../report/colors.js';
 import { secondsAt } from '../charts/time.js';
 import StagePicture from '../cluster/stage-picture.vue';
@@ -76,7 +76,7 @@ async function wordsOf({ events, stopsUs }: DecisiveSeconds): Promise<PictureWor
     reason: presentVerdict.value!.reason,
     scenario: `${plainText(sentenceOf(settings, { data: session.sound.value?.data }))}${instead && ` Compared with: ${instead}.`}`,
     events: events.map(({ atUs, text }) => ({ atS: secondsAt(recording, atUs), text })),
-    figures: figuresOf(result, presentVerdict.value!.figure?.metric),
+    figures: keyMetricsOf(result, presentVerdict.value!.figure?.metric),
     link: await shortLink(secondsAt(recording, stopsUs[0]!)),
     version: __VERSION__,
   };

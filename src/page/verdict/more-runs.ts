@@ -3,7 +3,7 @@ import { applyEdits } from '../../explain/sentence/edit.js';
 import { alternativesOf, type Comparison, compare, mostTelling } from '../../explain/verdict/alternatives.js';
 import { chanceText } from '../../explain/verdict/difference.js';
 import { rangeText } from '../../explain/verdict/range.js';
-import type { KeyFigure } from '../../explain/verdict/verdict.js';
+import type { VerdictMetric } from '../../explain/verdict/verdict.js';
 import type { RunResult } from '../../run/result.js';
 import { confidenceInterval } from '../../run/sweep/statistics.js';
 import type { SoundScenario } from '../known-runs.js';
@@ -101,12 +101,12 @@ class MoreRuns {
     return present === this;
   }
 
-  private values({ metric }: KeyFigure): readonly (number | undefined)[] {
+  private values({ metric }: VerdictMetric): readonly (number | undefined)[] {
     return this.results.map(({ metrics }) => metrics[metric]?.value);
   }
 
   /** Finds out whether the difference from the pinned run is more than chance. */
-  private async holdAgainst(pinned: PlayedRun, figure: KeyFigure): Promise<void> {
+  private async holdAgainst(pinned: PlayedRun, figure: VerdictMetric): Promise<void> {
     const pairs = await this.pairsWith(pinned.text, figure);
     if (pairs === undefined) return;
     const { ciLow, ciHigh } = confidenceInterval(pairs.own.map((value, i) => value - pairs.others[i]!));
@@ -130,7 +130,7 @@ class MoreRuns {
   }
 
   /** The first values of the scenario and of another; undefined if one did not always get there, or takes too long. */
-  private async pairsWith(text: string, figure: KeyFigure) {
+  private async pairsWith(text: string, figure: VerdictMetric) {
     const other = soundScenario(text);
     const others: number[] = [];
     for (let replication = 0; replication < PAIRS; replication++) {

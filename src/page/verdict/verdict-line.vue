@@ -4,7 +4,7 @@ import { comparisonText } from '../../explain/verdict/alternatives.js';
 import { unbroken } from '../../words/number.js';
 import { session } from '../session.js';
 import { plainVerdict, presentVerdict } from '../shown-run.js';
-import KeyFigures from './key-figures.vue';
+import KeyMetrics from './key-metrics.vue';
 import { comparison, followWithMoreRuns, presentAnswer } from './more-runs.js';
 
 followWithMoreRuns();
@@ -36,7 +36,7 @@ const rest = computed(() => {
         </p>
       </div>
     </div>
-    <KeyFigures />
+    <KeyMetrics />
   </section>
 </template>
 

@@ -2,8 +2,8 @@ import type { RunResult } from '../../run/result.js';
 import { durationText } from '../../words/duration.js';
 import { countText } from '../../words/number.js';
 
-/** A figure that people read under the verdict. */
-export interface Figure {
+/** A metric that is shown below the verdict. */
+export interface KeyMetric {
   readonly metric: string;
   /** A few plain words: `failed requests`. */
   readonly label: string;
@@ -12,11 +12,11 @@ export interface Figure {
   readonly help: string;
 }
 
-interface FigureKind {
+interface MetricKind {
   readonly metric: string;
   readonly label: string;
   readonly help: string;
-  /** Whether the value says something. Most figures always do. */
+  /** Whether the value says something. Most metrics always do. */
   readonly matters?: (value: number, metrics: RunResult['metrics']) => boolean;
 }
 
@@ -26,7 +26,7 @@ const arePodsCreated = (_: number, metrics: RunResult['metrics']): boolean =>
   (metrics['without_controller_manager']?.value ?? 0) === 0;
 
 /** In the order in which they are offered. A run shows the first ones that it has. */
-const KINDS: readonly FigureKind[] = [
+const KINDS: readonly MetricKind[] = [
   {
     metric: 'readyz',
     label: 'API server ready after',
@@ -129,8 +129,8 @@ const KINDS: readonly FigureKind[] = [
 
 const MOST = 4;
 
-/** The few figures that matter beside the answer. */
-export function figuresOf({ metrics }: RunResult, answered: string | undefined): readonly Figure[] {
+/** The few metrics that matter beside the answer. */
+export function keyMetricsOf({ metrics }: RunResult, answered: string | undefined): readonly KeyMetric[] {
   return KINDS.filter(({ metric, matters }) => {
     const value = metrics[metric]?.value;
     return value !== undefined && metric !== answered && (matters?.(value, metrics) ?? true);

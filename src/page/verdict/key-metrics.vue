@@ -1,16 +1,16 @@
 <script setup lang="ts">
 import { computed } from 'vue';
-import { figuresOf, metricText } from '../../explain/verdict/figures.js';
+import { keyMetricsOf, metricText } from '../../explain/verdict/key-metrics.js';
 import { slowestRequest } from '../../explain/why/routes.js';
 import { durationText } from '../../words/duration.js';
 import { session } from '../session.js';
 import { openRequest, presentVerdict } from '../shown-run.js';
 
-const figures = computed(() => {
+const metrics = computed(() => {
   const before = session.compared.value?.result;
-  return figuresOf(session.run.value!.result, presentVerdict.value?.figure?.metric).map((figure) => {
-    const was = before && metricText(before, figure.metric);
-    return { ...figure, was: was === figure.text ? undefined : was };
+  return keyMetricsOf(session.run.value!.result, presentVerdict.value?.figure?.metric).map((key) => {
+    const was = before && metricText(before, key.metric);
+    return { ...key, was: was === key.text ? undefined : was };
   });
 });
 const slowest = computed(() => {
@@ -25,7 +25,7 @@ const wasWord = computed(() => (session.pinned.value === undefined ? 'before:' :
 
 <template>
   <dl>
-    <div v-for="{ metric, label, text, help, was } in figures" :key="metric" :title="help">
+    <div v-for="{ metric, label, text, help, was } in metrics" :key="metric" :title="help">
       <dt>{{ label }}</dt>
       <dd>
         {{ text }}
