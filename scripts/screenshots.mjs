@@ -34,7 +34,7 @@ async function picture(browser, colorScheme) {
   page.setDefaultTimeout(180_000);
   // The last words to appear are those of the runs in the background.
   await page.getByText(/in\stwenty\sruns/).waitFor();
-  await page.getByText(/With\severything\ssent/).waitFor();
+  await page.getByText(/With\spick\sleader/).waitFor();
   await page.getByRole('button', { name: 'next election' }).click();
   await page.screenshot({ path: `${ROOT}docs/images/playground-${colorScheme}.png` });
   await page.close();

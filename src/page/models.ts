@@ -13,6 +13,6 @@ export const ORACLE = 'oracle';
 
 export function loadModel(name: string): Classifier {
   const text = SHIPPED[`../../../models/${name}.json`];
-  if (text === undefined) throw new BadModel(`the page does not have the model "${name}"; the command line does`);
+  if (text === undefined) throw new BadModel(`the playground does not have the model "${name}"; the command line does`);
   return readModel(text, `${name}.json`);
 }

@@ -15,7 +15,7 @@ describe('the answer in Chromium', { tags: 'chromium' }, () => {
     const before = await below.boundingBox();
     await page.getByText(/in \w+ runs$/).waitFor();
     expect(await below.boundingBox()).toEqual(before);
-    await page.getByRole('button', { name: 'to the leader only' }).click();
+    await page.getByRole('button', { name: 'pick leader' }).click();
     await page.getByText('A request takes 32 ms.').waitFor();
     expect(troubles).toEqual([]);
   });

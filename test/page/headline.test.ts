@@ -21,7 +21,7 @@ describe('the questions on top of the page', () => {
     expect(dies.headline.answer).toMatch(new RegExp(`^m[23] takes over after ${dies.newLeader}\\.$`));
     expect(ask('distance').headline).toMatchObject({
       question: 'distance',
-      answer: expect.stringMatching(/^30 ms more costs \d+ s/),
+      answer: expect.stringMatching(/^30 ms more one-way delay costs \d+ s/),
     });
     expect(ask('leader-only').headline).toMatchObject({
       question: 'leader-only',

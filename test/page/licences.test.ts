@@ -57,7 +57,7 @@ describe('the licences', { tags: 'chromium' }, () => {
     const { page } = await open(browser, { hash: SMALL_RUN });
     await page.getByRole('button', { name: 'Share' }).click();
     const download = page.waitForEvent('download');
-    await page.getByRole('button', { name: 'Save as a file that plays' }).click();
+    await page.getByRole('button', { name: 'Save as an interactive report' }).click();
     const file = join(emptyFolder(), 'saved.html');
     await (await download).saveAs(file);
     await expectReachable((await open(browser, { file })).page);

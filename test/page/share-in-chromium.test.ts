@@ -39,7 +39,7 @@ async function noteOrders(page: Page): Promise<() => Promise<number[]>> {
 }
 
 const distance = (within: Pick<Locator, 'getByRole'>): Locator =>
-  within.getByRole('spinbutton', { name: /on its way/ });
+  within.getByRole('spinbutton', { name: /one-way egress delay/ });
 
 describe('sharing in Chromium', { tags: 'chromium' }, () => {
   let browser: Browser;
@@ -51,7 +51,7 @@ describe('sharing in Chromium', { tags: 'chromium' }, () => {
   test('a link and a file carry question, comparison and moment; from a disk, the file comes first', async () => {
     const { page, troubles } = await open(browser, { hash: '#/scenario/hello', reducedMotion: 'reduce' });
     await page.getByRole('button', { name: 'compare with …' }).click();
-    await page.getByRole('option', { name: 'to the leader only' }).click();
+    await page.getByRole('option', { name: 'by pick leader' }).click();
     await page.locator('.verdict strong', { hasText: 'saves' }).waitFor();
     await page.getByRole('slider', { name: 'time', exact: true }).press('PageUp');
     const moment = String(
@@ -62,26 +62,26 @@ describe('sharing in Chromium', { tags: 'chromium' }, () => {
     );
     await page.getByRole('button', { name: 'Share' }).click();
     await page.getByText('a link would work only here').waitFor();
-    await page.getByRole('button', { name: 'Save as a file that plays' }).and(page.locator(':focus')).waitFor();
-    await page.getByLabel('A question of your own').fill(QUESTION);
+    await page.getByRole('button', { name: 'Save as an interactive report' }).and(page.locator(':focus')).waitFor();
+    await page.getByLabel('Your own question').fill(QUESTION);
     await page.getByLabel('Hide the answer').check();
-    const file = await saved(page, 'Save as a file that plays');
+    const file = await saved(page, 'Save as an interactive report');
 
     await page.getByText('How to get links that work elsewhere').click();
-    await page.getByLabel('The address that it has there').fill('https://example.org/sim/');
+    await page.getByLabel('Its URL there').fill('https://example.org/sim/');
     await page.keyboard.press('Tab');
     const link = new URL(await copied(page, 'Copy a link to this run'));
     expect(link.href).toMatch(/^https:\/\/example\.org\/sim\/#\/run\/2/);
     await page.getByText(/pairs of runs$/).waitFor();
-    const picture = await readFile(await saved(page, 'As one picture'));
+    const picture = await readFile(await saved(page, 'As a PNG'));
     expect([picture.toString('latin1', 1, 4), picture.readUInt32BE(16)]).toEqual(['PNG', 2400]);
     await page.emulateMedia({ colorScheme: 'dark' });
-    expect(picture.equals(await readFile(await saved(page, 'As one picture')))).toBe(true);
+    expect(picture.equals(await readFile(await saved(page, 'As a PNG')))).toBe(true);
 
     for (const where of [{ file }, { hash: link.hash }]) {
       const reader = await open(browser, where);
       await reader.page.getByText(QUESTION).waitFor();
-      await reader.page.locator('h1', { hasText: 'to each in turn | to the leader only' }).waitFor();
+      await reader.page.locator('h1', { hasText: 'round robin | pick leader' }).waitFor();
       expect(await reader.page.locator('.verdict, #cluster').count()).toBe(0);
       await reader.page.getByRole('button', { name: 'Show the answer' }).click();
       await reader.page.locator('.verdict strong', { hasText: 'saves' }).waitFor();
@@ -94,8 +94,8 @@ describe('sharing in Chromium', { tags: 'chromium' }, () => {
   test('the code of a piece works in a sandbox of another page, and a wrong address says what is right', async () => {
     const { page, troubles } = await open(browser, { hash: '#/scenario/hello' });
     await page.getByRole('button', { name: 'Share' }).click();
-    await page.getByText('Embed a piece').click();
-    await page.getByLabel('Colours').selectOption('dark');
+    await page.getByText('Embed in a wiki').click();
+    await page.getByLabel('Theme').selectOption('dark');
     const code = await copied(page, 'Copy the code');
     const wiki = join(emptyFolder(), 'wiki.html');
     await writeFile(wiki, code.replace('<iframe', '<iframe sandbox="allow-scripts allow-same-origin"'));
@@ -107,7 +107,7 @@ describe('sharing in Chromium', { tags: 'chromium' }, () => {
     await piece.locator('strong').filter({ hasNotText: before }).waitFor();
     await piece
       .locator('[data-theme=dark]')
-      .getByRole('slider', { name: /^Each request/ })
+      .getByRole('slider', { name: /^Request latency/ })
       .waitFor();
 
     for (const [address, words] of [
@@ -138,12 +138,12 @@ describe('sharing in Chromium', { tags: 'chromium' }, () => {
     // The comparison is chosen before the run of 11 ms can be there.
     await page.getByRole('button', { name: 'compare with …' }).click();
     await page.evaluate(`(async () => {
-      document.querySelector('[aria-label*="on its way"]').dispatchEvent(new KeyboardEvent('keydown', { key: 'ArrowUp' }));
+      document.querySelector('[aria-label*="one-way egress delay"]').dispatchEvent(new KeyboardEvent('keydown', { key: 'ArrowUp' }));
       await Promise.resolve();
-      [...document.querySelectorAll('[role=option]')].find((each) => each.textContent.includes('leader only')).click();
+      [...document.querySelectorAll('[role=option]')].find((each) => each.textContent.includes('pick leader')).click();
     })()`);
     await page.locator('.verdict strong', { hasText: 'saves' }).waitFor();
-    expect(await page.locator('h1 .instead').allTextContents()).toEqual(['to each in turn | ']);
+    expect(await page.locator('h1 .instead').allTextContents()).toEqual(['round robin | ']);
     expect(troubles).toEqual([]);
   });
 });

@@ -83,7 +83,7 @@ describe('a visit', { tags: 'chromium' }, () => {
     await page.getByRole('button', { name: 'Share' }).click();
     const [saved] = await Promise.all([
       page.waitForEvent('download'),
-      page.getByRole('button', { name: 'Save as a file that plays' }).click(),
+      page.getByRole('button', { name: 'Save as an interactive report' }).click(),
     ]);
     const file = `${await saved.path()}.html`;
     await saved.saveAs(file);

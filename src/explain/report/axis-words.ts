@@ -4,7 +4,7 @@ import type { ResolvedScenario, SweepAxis } from '../../scenario/config.js';
 import { parseScenario } from '../../scenario/parse.js';
 import type { Setting } from '../../scenario/settings.js';
 import { readQuantities } from '../../scenario/sweep/quantity.js';
-import { capital, eitherOf } from '../../words/list.js';
+import { capital, eitherOf, listed } from '../../words/list.js';
 import { countWord } from '../../words/number.js';
 import { numberText } from '../sentence/number-control.js';
 import { type Sentence, sentenceOf } from '../sentence/sentence.js';
@@ -29,7 +29,7 @@ type Control = Exclude<Sentence[number], string>;
 /** An axis in the words of the scenario's sentence. */
 export interface WordedAxis {
   readonly path: string;
-  /** Above a column with its values: `etcd away`. */
+  /** Above a column with its values: `members`. */
   readonly name: string;
   /** Below a chart: `number of members`. */
   readonly quantity: string;
@@ -43,7 +43,7 @@ export interface WordedAxis {
 export interface WordedValue {
   /** As the scenario writes it: `30ms`. */
   readonly value: string;
-  /** `30 ms`, `to the leader only` */
+  /** `30 ms`, `pick leader` */
   readonly label: string;
   /** Undefined for a value that is not a number. */
   readonly number: number | undefined;
@@ -52,21 +52,20 @@ export interface WordedValue {
 }
 
 export const DISTANCE = 'network.members.egress.delay';
+const CLIENT_DELAY = 'network.clients.egress.delay';
 
 /** Names of the axes that most sweeps have; the others are called by their paths. */
 const NAMES: Readonly<Record<string, Pick<WordedAxis, 'name' | 'quantity'>>> = {
-  [DISTANCE]: { name: 'etcd away', quantity: 'distance of etcd' },
+  [DISTANCE]: { name: 'one-way delay', quantity: 'one-way delay' },
+  [CLIENT_DELAY]: { name: 'client one-way delay', quantity: 'client one-way delay' },
   'client.balancer': { name: 'balancer', quantity: 'balancer' },
   'cluster.members': { name: 'members', quantity: 'number of members' },
   faults: { name: 'fault', quantity: 'fault' },
   workload: { name: 'workload', quantity: 'workload' },
 };
 
-/** The balancers whose words everybody understands, as subjects of a sentence. */
-const BALANCERS: Readonly<Record<string, string>> = {
-  'pick-leader': 'asking only the leader',
-  'round-robin': 'asking each in turn',
-};
+/** A comparison of only these balancers uses their names in prose: `pick leader`. */
+const BALANCERS: ReadonlySet<string> = new Set(['pick-leader', 'round-robin']);
 
 export function labelOf({ values }: WordedAxis, value: string | undefined): string {
   return values.find((each) => each.value === value)?.label ?? value ?? '';
@@ -84,7 +83,7 @@ export function isNoFault({ path }: WordedAxis, value: string | undefined): bool
 /** Matches YAML's numbers and booleans, which mean nothing without their key. */
 const NEEDS_KEY = /^(-?\.?\d|true$|false$)/;
 
-/** A value that can be read without its axis: `10 ms`, `100 clients`, `pre-vote true`, `ssd`. */
+/** A value that can be read without its axis: `10 ms one-way delay`, `100 clients`, `pre-vote true`, `ssd`. */
 export function settingOf(axis: WordedAxis, value: string | undefined): string {
   const label = labelOf(axis, value);
   if (isNoFault(axis, value)) return 'no fault';
@@ -92,7 +91,8 @@ export function settingOf(axis: WordedAxis, value: string | undefined): string {
   if (/^[\d,]+$/.test(label) && axis.name.endsWith('s')) {
     return `${label} ${label === '1' ? axis.name.slice(0, -1) : axis.name}`;
   }
-  return NEEDS_KEY.test(label) && axis.path !== DISTANCE ? `${axis.name} ${label}` : label;
+  if (axis.path === DISTANCE) return `${label} ${axis.name}`;
+  return NEEDS_KEY.test(label) ? `${axis.name} ${label}` : label;
 }
 
 /** A value as the subject of a sentence, in the singular. */
@@ -116,14 +116,16 @@ export function startOf({ text, isName }: Subject): string {
 /** Undefined for a value whose name can stand alone. */
 function phraseOf(axis: WordedAxis, value: string): string | undefined {
   const label = labelOf(axis, value);
-  if (axis.path === 'client.balancer' && axis.values.every((each) => each.value in BALANCERS)) return BALANCERS[value]!;
+  if (axis.path === 'client.balancer' && axis.values.every((each) => BALANCERS.has(each.value))) return label;
   if (axis.path === 'cluster.members' && /^\d+$/.test(value)) return `a cluster of ${countWord(Number(value))}`;
-  if (axis.path === DISTANCE) return `a distance of ${label}`;
+  if (axis.path === DISTANCE) return `a one-way delay of ${label}`;
   if (axis.path === 'faults') return isNoFault(axis, value) ? 'the run without a fault' : `the run with "${label}"`;
   if (hasNoun(axis, value)) return `the run with ${label}`;
   if (axis.path.endsWith('version')) return `version ${label}`;
   if (NEEDS_KEY.test(label)) return `setting ${axis.name} to ${label}`;
-  return value.startsWith('{') && !/^\{ ?name:/.test(value) ? `the ${axis.name} with ${label}` : undefined;
+  if (value === '{}') return `the default ${axis.name} configuration`;
+  const isMap = value.startsWith('{') && !/^\{ ?name:/.test(value);
+  return isMap ? `the configuration with ${listed(label.split(', '))}` : undefined;
 }
 
 /** The axes as tables name them, for a paper: `delay`, `round-robin`. */
@@ -162,7 +164,7 @@ export function wordsOf(scenario: VariedScenario): {
     changed.set(place, own);
     const unit = commonUnit(own);
     // Beside a chart, the names that people typed are shorter than the sentence's words, and cannot be confused.
-    const isWorded = unit !== undefined || values.every((value) => value in BALANCERS);
+    const isWorded = unit !== undefined || values.every((value) => BALANCERS.has(value));
     if (!isWorded) return { path, ...names, ...plainValues({ path, values }) };
     return {
       path,
@@ -199,8 +201,8 @@ function sentenceWith(
   const parsed = parseScenario(text, 'scenario.yaml', { set: all, ...(choices && { choices }) });
   if (!parsed.ok && Object.keys(changed).length > 0) return undefined;
   if (!parsed.ok) throw new Error(`a scenario that has run must parse: ${parsed.errors[0]?.message}`);
-  const variesDistance = axes.some(({ path }) => path.endsWith('egress.delay'));
-  return sentenceOf(parsed.scenario satisfies ResolvedScenario, { variesDistance });
+  const variedDelay = [DISTANCE, CLIENT_DELAY].find((delay) => axes.some(({ path }) => path === delay));
+  return sentenceOf(parsed.scenario satisfies ResolvedScenario, { variedDelay });
 }
 
 /** The controls with another text, by their place; undefined if the sentences are built differently. */
@@ -222,7 +224,7 @@ function commonUnit(controls: readonly Control[]): string | undefined {
   return units.size === 1 ? [...units][0] : undefined;
 }
 
-/** `0 to 45 ms`, `to each in turn or to the leader only`. */
+/** `0 to 45 ms`, `round robin or pick leader`. */
 function rangeOf(controls: readonly Control[]): string {
   const unit = commonUnit(controls);
   if (unit !== undefined) {

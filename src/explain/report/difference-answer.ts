@@ -12,13 +12,13 @@ export interface Answer {
   readonly reason: string;
 }
 
-/** How to speak of the figure, of the values that are compared, and of the places where they were. */
+/** How to speak of the metric, of the values that are compared, and of the places where they were. */
 export interface ComparisonWords extends MetricWords {
   /** What follows a value: ` ms`. */
   readonly unit: string;
   /** The value that the rows are differences to. */
   readonly baseline: string;
-  /** A value as the subject of a sentence: `asking only the leader`. */
+  /** A value as the subject of a sentence: `pick leader`. */
   readonly subject: (value: string) => string;
   /** The same, as the first words of a sentence. */
   readonly subjectAtStart: (value: string) => string;
@@ -32,7 +32,7 @@ export interface ComparisonWords extends MetricWords {
 
 type Effect = 'better' | 'worse' | 'none';
 
-/** Whether a difference is shown and matters. A single pair of runs shows what it shows. */
+/** Whether a difference is significant and large enough to matter. A single pair of runs has no interval, and always counts. */
 function effectOf({ difference, baselineMean, ciLow, ciHigh, metric }: DifferenceRow): Effect {
   if (ciLow <= 0 && ciHigh >= 0) return 'none';
   if (Math.abs(difference) < LEAST_SHARE * Math.abs(baselineMean)) return 'none';
@@ -69,24 +69,27 @@ export function samenessAnswer(rows: readonly DifferenceRow[], words: Comparison
     rows.flatMap((row) => [row.mean, row.baselineMean]),
     words.unit,
   );
-  const figure = `${words.title}: ${range}.`;
+  const values = `${words.title}: ${range}.`;
   if (mayDiffer(rows, FAR_SHARE)) {
-    return { answer: `${capital(tooFewText(rows))}.`, reason: `${figure} That may be chance: try more replications.` };
+    return {
+      answer: `${capital(tooFewText(rows))}.`,
+      reason: `${values} The difference is not significant: try more replications.`,
+    };
   }
-  const doubt = mayDiffer(rows, 0.03) ? 'More replications may show one.' : '';
-  return { answer: 'No difference is shown.', reason: sentences(figure, doubt) };
+  const doubt = mayDiffer(rows, 0.03) ? 'More replications may reveal one.' : '';
+  return { answer: 'No significant difference.', reason: sentences(values, doubt) };
 }
 
 /**
  * Says by how much one value beats another, and where.
  *
- * @param rows differences of the better value to the other one; some are shown
+ * @param rows differences of the better value to the other one; some are significant
  */
 export function pairAnswer(rows: readonly DifferenceRow[], words: ComparisonWords): Answer {
   const [better, worse, none] = [those(rows, 'better'), those(rows, 'worse'), those(rows, 'none')];
   const told = better.length > 0 ? better : worse;
   const [own, other] = [told.map((row) => row.mean), told.map((row) => row.baselineMean)];
-  const against = `against ${rangeText(other, words.unit)} for ${words.subject(words.baseline)}`;
+  const against = `versus ${rangeText(other, words.unit)} for ${words.subject(words.baseline)}`;
   const where = told.length === 1 && rows.length > 1 ? ` ${words.place(told[0]!)}` : '';
   const exception =
     better.length > 0 && worse.length > 0 ? `But ${placesText(worse, words)} it ${effectText(worse, words)}.` : '';
@@ -104,9 +107,9 @@ export function pairAnswer(rows: readonly DifferenceRow[], words: ComparisonWord
 function elsewhereText(told: readonly DifferenceRow[], none: readonly DifferenceRow[], words: ComparisonWords): string {
   if (none.length === 0) return '';
   const distances = (some: readonly DifferenceRow[]) => some.map((row) => words.distance(row) ?? Number.NaN);
-  const same = `${placesText(none, words)} no difference is shown`;
+  const same = `${placesText(none, words)} there is no significant difference`;
   if (!(Math.max(...distances(none)) < Math.min(...distances(told)))) return `${capital(same)}.`;
-  return `That holds from ${words.setting(told[0]!)} on; ${same}.`;
+  return `That holds from ${words.setting(told[0]!)} upwards; ${same}.`;
 }
 
 /** So many values are named one by one, and so long may an answer be. */
@@ -116,7 +119,7 @@ const MOST_LETTERS = 60;
 /**
  * Says which of three or more values is the best, and how far the others are behind.
  *
- * @param rows differences of all others to the best; some are shown
+ * @param rows differences of all others to the best; some are significant
  */
 export function rankingAnswer(rows: readonly DifferenceRow[], words: ComparisonWords): Answer {
   const { baseline, subject, isSpeed } = words;
@@ -144,7 +147,7 @@ export function rankingAnswer(rows: readonly DifferenceRow[], words: ComparisonW
   return {
     answer: isNamed ? named : `${counts} share first place.`,
     reason: sentences(
-      isNamed ? '' : `No difference is shown between ${listed(equals.map(subject))}.`,
+      isNamed ? '' : `There is no significant difference between ${listed(equals.map(subject))}.`,
       `${words.title}: ${best}${equals.length === 1 ? '' : ` for ${subject(baseline)}`}.`,
       behindText(behind, words),
       exceptionText(beaten, words),
@@ -188,7 +191,7 @@ function exceptionText(beaten: readonly DifferenceRow[], words: ComparisonWords)
 }
 
 function doubtText(rows: readonly DifferenceRow[]): string {
-  return runsOf(rows) > 1 ? '' : 'This is from one run each: more replications would say how certain it is.';
+  return runsOf(rows) > 1 ? '' : 'This is from one run each: run more replications to get confidence intervals.';
 }
 
 function runsOf(rows: readonly DifferenceRow[]): number {

@@ -9,7 +9,7 @@ import { labelOf, settingOf, type WordedAxis } from './axis-words.js';
 import { alongOf, type Grid, type GridCell, gridCells, leadersOf } from './grid.js';
 import { dotsOf, mostTellingAxis, numberOf } from './scatter.js';
 
-/** What a figure shows: `Time until an answer`, and for its axis `wait_mean (ms)`. */
+/** What a figure shows: `Request latency`, and for its axis `wait_mean (ms)`. */
 export interface Shown {
   readonly title: string;
   readonly label: string;

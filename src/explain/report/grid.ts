@@ -8,7 +8,7 @@ import type { ArticleCell, ArticleRow, ArticleTable } from './article.js';
 import { labelOf, settingOf, type VariedScenario, type WordedAxis } from './axis-words.js';
 import type { RunList } from './run-list.js';
 
-/** One figure of every cell of a sweep. */
+/** One metric of every cell of a sweep. */
 export interface Grid {
   readonly scenario: VariedScenario;
   readonly axes: readonly WordedAxis[];
@@ -114,7 +114,7 @@ export function gridTable(grid: Grid, runs: RunList): GridTable {
     };
   });
   const names = down.length === 0 ? [''] : down.map(({ name }) => name);
-  const last = isPair ? ['difference'] : isList ? ['against the best'] : [];
+  const last = isPair ? ['difference'] : isList ? ['versus the best'] : [];
   return { head: [...names, ...heads, ...last], rows, hasInsignificant };
 }
 
@@ -151,7 +151,7 @@ function gainOf(
   return { text, isInsignificant: pairs.length > 1 && ciLow <= 0 && ciHigh >= 0 };
 }
 
-/** What follows a value of a figure: ` ms`, `/s`, or nothing. */
+/** What follows a value of a metric: ` ms`, `/s`, or nothing. */
 export function unitText({ cells }: Pick<Grid, 'cells'>, metric: string): string {
   const unit = cells.find(({ metrics }) => metric in metrics)?.metrics[metric]?.unit ?? '';
   if (unit === '1/s') return '/s';

@@ -1,7 +1,7 @@
 import { isMoreBetter } from '../../report/sweep-focus.js';
 import { declarationOf } from '../../run/metrics.js';
 
-/** How reports talk about a figure of a run. */
+/** How reports talk about a metric of a run. */
 export interface MetricWords {
   /** The title of its chart. */
   readonly title: string;
@@ -14,42 +14,42 @@ export interface MetricWords {
 
 /** By the names of the declarations. The others are called as their help calls them. */
 const TITLES: Readonly<Record<string, string>> = {
-  total: 'Time until everything is up',
-  wait: 'Time until an answer',
-  put_latency: 'Time until a write is confirmed',
-  lget_latency: 'Time until a read is answered',
-  sget_latency: 'Time until a stale read is answered',
-  txn_latency: 'Time of a transaction',
-  delete_latency: 'Time of a delete',
+  total: 'Start-up time',
+  wait: 'Request latency',
+  put_latency: 'Write latency',
+  lget_latency: 'Linearizable read latency',
+  sget_latency: 'Serializable read latency',
+  txn_latency: 'Transaction latency',
+  delete_latency: 'Delete latency',
   errors: 'Failed requests',
   throughput: 'Throughput',
-  api_latency: 'Time of an API call',
+  api_latency: 'API call latency',
   api_calls_failed: 'Failed API calls',
-  api_calls_over_1s: 'API calls over a second',
-  pod_start: 'Time until a pod runs',
-  rollout: 'Time of the rollout',
-  leases_lost: 'Leases that controllers lost',
+  api_calls_over_1s: 'API calls over 1 s',
+  pod_start: 'Pod start-up latency',
+  rollout: 'Rollout duration',
+  leases_lost: 'Leader election leases lost',
   without_controller_manager: 'Time without a controller manager',
   without_scheduler: 'Time without a scheduler',
   nodes_not_ready: 'Nodes marked NotReady',
-  longest_gap: 'Longest time without a success',
-  after_fault_new_leader: 'Time until a new leader is elected',
-  after_fault_first_success: 'Time until the first success after the fault',
+  longest_gap: 'Longest time without a successful request',
+  after_fault_new_leader: 'Time to elect a new leader',
+  after_fault_first_success: 'Time to first success after the fault',
   after_fault_errors: 'Failed requests after the fault',
-  leader_changes: 'Changes of leader',
+  leader_changes: 'Leader changes',
   acknowledged_writes_lost: 'Lost writes',
-  benchmark_requests_per_second: 'Throughput of the benchmark',
-  benchmark_average: 'Time of a request',
-  benchmark_total: 'Time of the benchmark',
+  benchmark_requests_per_second: 'Benchmark throughput',
+  benchmark_average: 'Benchmark latency',
+  benchmark_total: 'Benchmark duration',
 };
 
 const STATISTICS: Readonly<Record<string, string>> = {
   mean: '',
   median: ', median',
-  p95: ', 95th percentile',
-  p99: ', 99th percentile',
-  min: ', shortest',
-  max: ', longest',
+  p95: ', p95',
+  p99: ', p99',
+  min: ', minimum',
+  max: ', maximum',
 };
 
 export function metricWords(metric: string, unit: string): MetricWords {

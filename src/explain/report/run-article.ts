@@ -7,14 +7,14 @@ import { plainText, sentenceOf } from '../sentence/sentence.js';
 import type { JudgedRun, Verdict } from '../verdict/verdict.js';
 import type { Article, ArticleRow } from './article.js';
 
-/** One run as an article: its verdict, its requests over time and its most important figures. */
+/** One run as an article: its verdict, its requests over time and its most important metrics. */
 export function runArticle({ settings, result, recording }: JudgedRun, { answer, reason }: Verdict): Article {
   return {
     question: [plainText(sentenceOf(settings))],
     answer,
     reason,
     figure: result.series.length === 0 ? undefined : runFigureOf(result, recording),
-    table: { head: ['', 'mean', '99 % within'], rows: figuresOf(result) },
+    table: { head: ['', 'mean', 'p99'], rows: metricRows(result) },
     notes: [
       result.timeline
         .slice(0, MOST_EVENTS)
@@ -26,8 +26,8 @@ export function runArticle({ settings, result, recording }: JudgedRun, { answer,
 
 const MOST_EVENTS = 12;
 
-/** The most important figures in words. Quantities that were measured many times have a mean and a 99th percentile. */
-function figuresOf({ metrics }: RunResult): ArticleRow[] {
+/** The most important metrics in words. Quantities that were measured many times have a mean and a 99th percentile. */
+function metricRows({ metrics }: RunResult): ArticleRow[] {
   const names = headlinesOf([{ metrics }]);
   const text = (name: string): string => {
     const { value, unit } = metrics[name]!;

@@ -2,7 +2,7 @@ import { groupBy } from '../../engine/index.js';
 import type { FigureSeries } from '../../run/result.js';
 import type { WordedAxis } from './axis-words.js';
 
-/** A value of the figure, and the cell that it belongs to. */
+/** A value of the metric, and the cell that it belongs to. */
 interface Valued {
   readonly cell: Readonly<Record<string, string>>;
   readonly interval: { readonly mean: number };

@@ -119,9 +119,9 @@ function sweepArticle(swept: SweptScenario, runs: RunList): Article {
     { ...grid, error: swept.error ?? errorForAll(differencesTo(grid.best, grid)) },
     runs,
   );
-  const chance = hasInsignificant ? 'Differences in brackets may be chance.' : '';
+  const chance = hasInsignificant ? 'Differences in parentheses are not significant.' : '';
   const notes = [
-    'Each value opens as a run that you can play, stop and change.',
+    'Click a value to open its run in the playground.',
     replications > 1
       ? sentences(`Simulated values are means of ${replications} runs.`, intervalsText(grid, figure), chance)
       : 'Each value comes from one run.',
@@ -140,9 +140,9 @@ function intervalsText(grid: Grid, figure: PaperFigure | undefined): string {
   const intervals = gridCells(grid).map(({ interval }) => interval);
   const highest = intervals.reduce((most, each) => Math.max(most, each.mean), 0);
   if (intervals.every(({ ciLow, ciHigh }) => ciHigh - ciLow <= THIN * highest)) {
-    return 'Their 95 % intervals are too narrow to be seen.';
+    return 'Their 95 % confidence intervals are too narrow to see.';
   }
-  return `The ${'rows' in figure ? 'whiskers' : 'bands'} show their 95 % intervals.`;
+  return `The ${'rows' in figure ? 'whiskers' : 'bands'} show their 95 % confidence intervals.`;
 }
 
 const MOST_OTHERS = 5;
@@ -154,7 +154,7 @@ function alsoDifferentText(grid: Grid, { alsoDifferent }: Focus): string {
   });
   const left = alsoDifferent.length - others.length;
   const all = listed(left === 0 ? others : [...others, `${left} more`]);
-  return `Also different: ${all}. With --metrics NAME, the report is about that figure.`;
+  return `Other metrics that differ: ${all}. Use --metrics NAME to report on one of them.`;
 }
 
 function differencesTo(baseline: string | undefined, { compared, cells, metric }: Grid): readonly DifferenceRow[] {
@@ -185,7 +185,7 @@ function answerOf(grid: Grid, swept: SweptScenario, { ranked }: Focus): Answer {
   const cells = grid.cells.filter(({ cell }) => cell[compared.path] === best);
   if (isFlat(gridCells({ ...grid, cells }))) return same;
   const { answer, reason } = courseAnswer({ ...grid, axes: others, cells }, false);
-  return { answer, reason: sentences(reason, `No difference is shown for the ${compared.quantity}.`) };
+  return { answer, reason: sentences(reason, `The ${compared.quantity} makes no significant difference.`) };
 }
 
 function wordsFor(grid: Grid, compared: WordedAxis, baseline: string): ComparisonWords {
@@ -203,7 +203,7 @@ function wordsFor(grid: Grid, compared: WordedAxis, baseline: string): Compariso
   };
 }
 
-/** `at 15 ms`, `with etcd next door`, `at 15 ms with 100 clients`. */
+/** `at 15 ms one-way delay`, `with no added delay`, `with 100 clients`. */
 function placeOf(axes: readonly WordedAxis[], cell: GridCell['cell']): string {
   const distance = axes.find(({ path }) => path === DISTANCE);
   const settings = axes
@@ -213,7 +213,7 @@ function placeOf(axes: readonly WordedAxis[], cell: GridCell['cell']): string {
       return axis.path === 'faults' && !isNoFault(axis, cell[axis.path]) ? `the fault "${setting}"` : setting;
     });
   if (distance === undefined) return settings.length === 0 ? '' : `with ${listed(settings)}`;
-  if (numberOf(distance, cell[DISTANCE]) === 0) return `with ${listed(['etcd next door', ...settings])}`;
+  if (numberOf(distance, cell[DISTANCE]) === 0) return `with ${listed(['no added delay', ...settings])}`;
   return `at ${settingOf(distance, cell[DISTANCE])}${settings.length === 0 ? '' : ` with ${listed(settings)}`}`;
 }
 
@@ -222,7 +222,7 @@ function isFlat(all: readonly GridCell[]): boolean {
   return all.every(({ interval }) => Math.abs(interval.mean - first) <= LEAST_SHARE * Math.abs(first));
 }
 
-/** How the figure changes along the only axis or between samples, or what it is if there is neither. */
+/** How the metric changes along the only axis or between samples, or what it is if there is neither. */
 function courseAnswer(grid: Grid, areSamples: boolean): Answer {
   const all = gridCells(grid);
   const unit = unitText(grid, grid.metric);
@@ -234,13 +234,13 @@ function courseAnswer(grid: Grid, areSamples: boolean): Answer {
   );
   if (all.length === 1) {
     const { ciLow, ciHigh, n } = all[0]!.interval;
-    const interval = n > 1 ? `The 95 % interval of ${n} runs is ${rangeText([ciLow, ciHigh], unit)}.` : '';
+    const interval = n > 1 ? `The 95 % confidence interval of ${n} runs is ${rangeText([ciLow, ciHigh], unit)}.` : '';
     return { answer: `${range}.`, reason: sentences(`${title}.`, interval) };
   }
   const along = alongOf(grid.axes, undefined);
   if (along === undefined || areSamples) {
     const telling = isFlat(all) ? undefined : mostTellingAxis(grid.axes, all);
-    const most = telling && `Of what differs between them, the ${telling.quantity} matters most.`;
+    const most = telling && `Of the settings that vary, the ${telling.quantity} matters most.`;
     return { answer: `${range}.`, reason: sentences(`${title}, in ${all.length} samples.`, most) };
   }
   if (isFlat(all)) {
@@ -250,8 +250,10 @@ function courseAnswer(grid: Grid, areSamples: boolean): Answer {
   const sorted = [...all].sort((a, b) => at(a) - at(b));
   const text = ({ cell, interval }: GridCell): string => {
     const value = cell[along.path];
-    if (along.path === DISTANCE && numberOf(along, value) === 0) return `${rangeText([interval.mean], unit)} next door`;
-    const place = along.unit === '' ? `with ${settingOf(along, value)}` : `at ${labelOf(along, value)}`;
+    if (along.path === DISTANCE && numberOf(along, value) === 0)
+      return `${rangeText([interval.mean], unit)} with no added delay`;
+    const hasUnit = along.unit !== '' && along.path !== DISTANCE;
+    const place = hasUnit ? `at ${labelOf(along, value)}` : `with ${settingOf(along, value)}`;
     return `${rangeText([interval.mean], unit)} ${place}`;
   };
   const turn = turnOf(sorted);
@@ -259,7 +261,7 @@ function courseAnswer(grid: Grid, areSamples: boolean): Answer {
   return {
     answer: `${text(sorted[0]!)}, ${text(sorted.at(-1)!)}.`,
     reason: sentences(
-      `${title}, by ${along.quantity}.`,
+      `${title} by ${along.quantity}.`,
       turn === undefined ? slopeText(points, along, unit) : `It is ${turn.word} in between: ${text(turn.at)}.`,
     ),
   };
@@ -277,7 +279,7 @@ function turnOf(sorted: readonly GridCell[]): { readonly word: string; readonly 
   return lowest.interval.ciHigh * TURN < Math.min(...ends) ? { word: 'lowest', at: lowest } : undefined;
 }
 
-/** `A step of 10 ms adds 17 s.`, if the figure changes steadily. */
+/** `Each additional 10 ms adds 17 s.`, if the metric changes steadily. */
 function slopeText(
   points: readonly { readonly x: number; readonly y: number }[],
   along: WordedAxis,
@@ -288,5 +290,5 @@ function slopeText(
   if (slopes.length < 2 || !slopes.every((slope) => Math.abs(slope - usual) < 0.2 * Math.abs(usual))) return '';
   const step = 10 ** Math.floor(Math.log10(Math.max(1e-9, points.at(-1)!.x / 2)));
   const more = `${significant(step)}${along.unit === '' || along.unit.startsWith('/') ? '' : ' '}${along.unit}`;
-  return `A step of ${more} ${usual > 0 ? 'adds' : 'takes away'} ${significant(Math.abs(usual) * step, 2)}${unit}.`;
+  return `Each additional ${more} ${usual > 0 ? 'adds' : 'subtracts'} ${significant(Math.abs(usual) * step, 2)}${unit}.`;
 }

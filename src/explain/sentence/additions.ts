@@ -14,8 +14,8 @@ export function additionsTo(described: Described): readonly MenuChoice[] {
   const isNew = (path: string): boolean => writtenAt(described, path) === undefined;
   const network: readonly Addition[] = [
     {
-      text: 'the distance varies',
-      explanation: 'some messages take longer than others',
+      text: 'there is jitter',
+      explanation: 'the one-way delay varies from packet to packet',
       isPossible: isNew(`${egress}.jitter`) && isNew(`${egress}.profile`) && !isFar,
       edits: [
         ...(delayUs === 0 ? [{ path: `${egress}.delay`, value: '10ms' }] : []),
@@ -23,8 +23,8 @@ export function additionsTo(described: Described): readonly MenuChoice[] {
       ],
     },
     {
-      text: 'some packets are lost',
-      explanation: 'all the time; they have to be sent again',
+      text: 'there is packet loss',
+      explanation: '1% of the packets are lost, and TCP retransmits them',
       isPossible: isNew('network.members.egress.loss'),
       edits: [{ path: 'network.members.egress.loss', value: '1%' }],
     },
@@ -43,12 +43,12 @@ export function additionsTo(described: Described): readonly MenuChoice[] {
   const members: readonly Addition[] = [
     {
       text: 'their disks are slow',
-      explanation: 'hard disks instead of solid-state disks',
+      explanation: 'HDDs instead of SSDs',
       isPossible: writtenAt(described, 'cluster.disk') !== 'slow',
       edits: [{ path: 'cluster.disk', value: 'slow' }],
     },
     {
-      text: 'their databases are as full as usual',
+      text: 'their databases have a typical size',
       explanation: 'with the pods and events that a cluster of this size has',
       isPossible:
         isNew('cluster.prefill') && settings.workload.kind === 'kubernetes' && !settings.workload.options['starts'],
@@ -61,8 +61,8 @@ export function additionsTo(described: Described): readonly MenuChoice[] {
       edits: [{ path: 'cluster.prefill', value: { size: '1.5GB', keys: 500_000 } }],
     },
     {
-      text: 'they are patient with their leader',
-      explanation: 'they wait 5 s for a sign of life before they elect another',
+      text: 'they have a long election timeout',
+      explanation: '5 s, with a heartbeat interval of 500 ms',
       isPossible: isNew('cluster.raft'),
       edits: [
         { path: 'cluster.raft.heartbeat-interval', value: '500ms' },
@@ -72,8 +72,8 @@ export function additionsTo(described: Described): readonly MenuChoice[] {
   ];
   const clients: readonly Addition[] = [
     {
-      text: 'they give up after 5\u00a0s',
-      explanation: 'without a timeout, they wait for ever',
+      text: 'they time out after 5\u00a0s',
+      explanation: 'without a request timeout, they wait forever',
       isPossible: settings.client.requestTimeoutUs === 0 && isNew('workload.timeout'),
       edits: [{ path: 'client.request-timeout', value: '5s' }],
     },
@@ -81,7 +81,7 @@ export function additionsTo(described: Described): readonly MenuChoice[] {
   return [
     ...newFaults(described),
     ...endsOfFaults(described),
-    ...under('The network, all the time', network),
+    ...under('The network, for the whole run', network),
     ...under('The members', members),
     ...under('The clients', clients),
   ];

@@ -10,13 +10,13 @@ export function hasBalancer({ workload, cluster }: ResolvedScenario): boolean {
   return workload.kind !== 'idle' && cluster.topology !== 'stacked' && cluster.members.length > 1;
 }
 
-/** Where requests go: `requests go to each in turn`. */
+/** Where requests go: `requests are routed by round robin`. */
 export function balancerClause(described: Described): readonly SentencePart[] {
   const { settings, choices } = described;
   const { balancer } = settings.client;
   const declared = choices.balancers.find(({ name }) => name === balancer.name) ?? { name: balancer.name, summary: '' };
   const others = balancerChoices(described);
-  return ['requests go ', ...phraseParts(declared, contextOf(described, balancer, others))];
+  return ['requests are routed ', ...phraseParts(declared, contextOf(described, balancer, others))];
 }
 
 /** Balancers, each with its own words. */
@@ -39,10 +39,10 @@ function contextOf(
 ): PhraseContext {
   return {
     id: 'client.balancer',
-    label: 'which member a request goes to',
+    label: 'balancer',
     written: options,
     others: { kind: 'choice', options: others },
-    fallback: (own) => `where ${own} sends them`,
+    fallback: (own) => `by [${own}]`,
     place: (option) => ({
       id: `client.balancer.${option}`,
       members: memberNames(described),

@@ -26,8 +26,8 @@ function apiservers({ settings }: Described): Details {
     edit: (value) => [{ path: 'cluster.apiservers', value }],
   });
   if (!isStacked)
-    return [[control, ' share the work', removal('cluster.apiservers', [{ path: 'cluster.apiservers' }])]];
-  return [[control, count === 1 ? ' talks only to the member beside it' : ' talk only to the members beside them']];
+    return [[control, ' share the load', removal('cluster.apiservers', [{ path: 'cluster.apiservers' }])]];
+  return [[control, count === 1 ? ' talks only to its local member' : ' each talk only to their local member']];
 }
 
 const RAFT = 'cluster.raft';
@@ -39,7 +39,7 @@ function timeouts(described: Described): Details {
   const { electionTimeoutUs, heartbeatIntervalUs } = raft;
   const heartbeat = durationControl({
     id: TIMEOUTS[0],
-    label: 'time between two signs of life of the leader',
+    label: 'heartbeat interval',
     us: heartbeatIntervalUs,
     minUs: 10e3,
     maxUs: 5e6,
@@ -47,7 +47,7 @@ function timeouts(described: Described): Details {
   });
   const election = durationControl({
     id: TIMEOUTS[1],
-    label: 'how long the others wait for the leader at least',
+    label: 'election timeout',
     us: electionTimeoutUs,
     minUs: 50e3,
     maxUs: 50e6,
@@ -57,9 +57,7 @@ function timeouts(described: Described): Details {
     RAFT,
     [...TIMEOUTS, `${RAFT}.election-timeout-max`].map((path) => ({ path })),
   );
-  return [
-    ['the leader gives a sign of life every ', heartbeat, ' and is replaced after ', election, ' without one', back],
-  ];
+  return [['the heartbeat interval is ', heartbeat, ' and the election timeout is ', election, back]];
 }
 
 /** Both timeouts, of which the other one follows where etcd would refuse the two together. */
@@ -83,7 +81,7 @@ function timeOf(written: unknown): number {
   return Number(readValue({ type: 'duration' }, written).value);
 }
 
-/** How long clients wait for an answer. */
+/** How long clients wait for a response. */
 function patience(described: Described): Details {
   const { requestTimeoutUs } = described.settings.client;
   const ofWorkload = writtenAt(described, 'workload.timeout');
@@ -92,13 +90,13 @@ function patience(described: Described): Details {
   if (us === 0) return [];
   const control = durationControl({
     id,
-    label: 'how long a client waits for an answer',
+    label: 'request timeout',
     us,
     minUs: 100e3,
     maxUs: 60e6,
     edit: (value) => [{ path: id, value }],
   });
-  return [['clients give up after ', control, removal(id, [{ path: id }])]];
+  return [['requests time out after ', control, removal(id, [{ path: id }])]];
 }
 
 const SIZE = 'cluster.prefill.size';
@@ -107,27 +105,25 @@ const QUOTA = 'cluster.raft.quota-backend-bytes';
 /** What a version of a key takes in the file besides its value, at most. */
 const MOST_BYTES_PER_VERSION = 200;
 
-/** How large the databases are when the run begins, and how large they may get: `each member begins with a database of 2 GB`. */
+/** How large the databases are when the run begins, and how large they may get: `each member starts with a database of 2 GB`. */
 function databaseDetails(described: Described): Details {
   const { members, prefill } = described.settings.cluster;
   const { quotaBackendBytes } = members[0]!.raft;
   const hasQuota = writtenAt(described, QUOTA) !== undefined;
-  const quota = sizeControl({ id: QUOTA, label: 'size from which on writes are refused', bytes: quotaBackendBytes });
+  const quota = sizeControl({ id: QUOTA, label: 'backend quota', bytes: quotaBackendBytes });
   const who = members.length === 1 ? 'the member' : 'each member';
   if (prefill === undefined) {
-    return hasQuota
-      ? [[`${who} refuses writes when its database reaches `, quota, removal(QUOTA, [{ path: QUOTA }])]]
-      : [];
+    return hasQuota ? [[`${who} has a backend quota of `, quota, removal(QUOTA, [{ path: QUOTA }])]] : [];
   }
   const contents = databaseContents(prefill);
   const gone = removal('cluster.prefill', [{ path: 'cluster.prefill' }]);
-  if (contents !== undefined) return [[`${who} begins with ${contents}`, gone]];
+  if (contents !== undefined) return [[`${who} starts with ${contents}`, gone]];
   const { sizeBytes, keys, history, freeRatio } = prefill;
   const leastBytes = (keys + history) * MOST_BYTES_PER_VERSION;
   const size = sizeControl({ id: SIZE, label: 'size of the database file at the start', bytes: sizeBytes, leastBytes });
-  const content = history > keys ? ', most of it old versions of keys' : freeRatio > 0.5 ? ', most of it empty' : '';
-  const limit = hasQuota ? [`${content === '' ? '' : ','} and refuses writes from `, quota, ' on'] : [];
-  return [[`${who} begins with a database of `, size, content, ...limit, gone]];
+  const content = history > keys ? ', most of it old revisions' : freeRatio > 0.5 ? ', most of it free pages' : '';
+  const limit = hasQuota ? [`${content === '' ? '' : ','} and has a backend quota of `, quota] : [];
+  return [[`${who} starts with a database of `, size, content, ...limit, gone]];
 }
 
 function sizeControl({
@@ -159,14 +155,11 @@ function sizeControl({
 /** What all members write to, and what a single one does. */
 const KINDS: Readonly<Record<string, readonly [all: string, one: string]>> = {
   memory: ['memory instead of a disk', 'memory instead of a disk'],
-  ssd: ['solid-state disks', 'a solid-state disk'],
+  ssd: ['SSDs', 'an SSD'],
   'virtual-disk': ['virtual disks', 'a virtual disk'],
-  slow: ['slow hard disks', 'a slow hard disk'],
-  gp2: [
-    'cloud volumes that slow down when their credit is spent',
-    'a cloud volume that slows down when its credit is spent',
-  ],
-  gp3: ['cloud volumes of a steady speed', 'a cloud volume of a steady speed'],
+  slow: ['slow HDDs', 'a slow HDD'],
+  gp2: ['gp2 volumes with burst credits', 'a gp2 volume with burst credits'],
+  gp3: ['gp3 volumes', 'a gp3 volume'],
 };
 
 interface Disk {
@@ -219,6 +212,6 @@ function ownText({ fsync, slowPhases, neighbours, operations }: MemberSetting['d
   const thing = operations === undefined ? 'disk' : 'cloud volume';
   const subject = isOne ? `a ${thing} that takes` : `${thing}s that take`;
   const slow = slowPhases && `, but ${spreadText(slowPhases.fsync)} for ${spreadText(slowPhases.lasting)} at a time`;
-  const shared = neighbours && ', and that other programs use too';
-  return `${subject} ${spreadText(fsync)} per write${slow ?? ''}${shared ?? ''}`;
+  const shared = neighbours && ', shared with noisy neighbours';
+  return `${subject} ${spreadText(fsync)} per fsync${slow ?? ''}${shared ?? ''}`;
 }

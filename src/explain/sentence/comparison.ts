@@ -3,13 +3,13 @@ import { durationText } from '../../words/duration.js';
 import { balancerChoices, hasBalancer } from './balancer-clause.js';
 import type { Control, MenuChoice, Sentence } from './control.js';
 import { type Described, writtenAt } from './described.js';
-import { distanceEdits, distancePath, distanceUs } from './distance-clause.js';
+import { delayKind, distanceEdits, distancePath, distanceUs } from './distance-clause.js';
 import { sentenceOf } from './sentence.js';
-import { DISTANCES_US, distanceText, oneRegionChoice } from './zones-clause.js';
+import { DISTANCES_US, delayText, oneRegionChoice } from './zones-clause.js';
 
 /** How a scenario differs from another one that is kept beside it. */
 export interface Differences {
-  /** What the other scenario says instead, by the control's id: `to each in turn`. */
+  /** What the other scenario says instead, by the control's id: `round robin`. */
   readonly instead: ReadonlyMap<string, string>;
   /** Whether these words tell everything; otherwise one of the two has clauses that the other lacks. */
   readonly isAll: boolean;
@@ -20,7 +20,7 @@ export function differencesOf(sentence: Sentence, other: Sentence): Differences 
   const there = wordsOf(other);
   const instead = new Map<string, string>();
   for (const [id, text] of there) if (here.has(id) && here.get(id) !== text) instead.set(id, text);
-  // Where the members are goes without saying if one of the two has them next door.
+  // Where the members are goes without saying if one of the two has no delay.
   const isTold = (id: string): boolean => (here.has(id) && there.has(id)) || id === 'togetherness';
   return { instead, isAll: [...here.keys(), ...there.keys()].every(isTold) };
 }
@@ -34,7 +34,7 @@ function wordsOf(sentence: Sentence): ReadonlyMap<string, string> {
 export interface DistanceChange {
   /** Negative if the delay got shorter. */
   readonly byUs: number;
-  /** The change as the subject of a sentence: `30 ms more`. */
+  /** The change as the subject of a sentence: `30 ms more one-way delay`. */
   readonly subject: string;
 }
 
@@ -46,7 +46,8 @@ export function distanceChange(settings: ResolvedScenario, other: ResolvedScenar
   const isSameKind = us === 0 || otherUs === 0 || distancePath(here!) === distancePath(there!);
   if (us === otherUs || !isSameKind) return undefined;
   const byUs = us - otherUs;
-  return { byUs, subject: `${durationText(Math.abs(byUs))} ${byUs > 0 ? 'more' : 'less'}` };
+  const kind = delayKind(byUs > 0 ? here! : there!);
+  return { byUs, subject: `${durationText(Math.abs(byUs))} ${byUs > 0 ? 'more' : 'less'} ${kind}` };
 }
 
 const DESCRIBED = { data: {}, choices: SHIPPED_CHOICES, lengthUs: 0 };
@@ -65,8 +66,10 @@ export function comparisonsOf(described: Described): readonly MenuChoice[] {
   const rivals = choices.balancers.filter(({ name }) => hasBalancer(settings) && RIVALS.includes(name));
   const balancers = balancerChoices(described, rivals)
     .filter(({ isChosen }) => !isChosen)
-    .map((choice): MenuChoice => ({ heading: 'Requests go', text: choice.text, isChosen: false, edits: choice.edits }));
-  const calm = { text: 'the same without failures', isChosen: false, edits: [{ path: 'faults', value: [] }] };
+    .map(
+      (choice): MenuChoice => ({ heading: 'Requests routed', text: choice.text, isChosen: false, edits: choice.edits }),
+    );
+  const calm = { text: 'the same without faults', isChosen: false, edits: [{ path: 'faults', value: [] }] };
   const next: MenuChoice = { text: 'whatever I change next', isChosen: false, edits: [] };
   return [...(settings.faults.length === 0 ? [] : [calm]), next, ...distancesOf(described), ...balancers];
 }
@@ -78,9 +81,9 @@ function distancesOf(described: Described): readonly MenuChoice[] {
   const at = (us: number): readonly MenuChoice[] =>
     us === distanceUs(described)
       ? []
-      : [{ text: distanceText(us), isChosen: false, edits: distanceEdits(described, us) }];
+      : [{ text: delayText(us, delayKind(described)), isChosen: false, edits: distanceEdits(described, us) }];
   return [...at(0), ...oneRegionChoice(described), ...DISTANCES_US.flatMap(at)].map(({ text, edits }) => ({
-    heading: 'etcd is',
+    heading: 'Another network',
     text,
     isChosen: false,
     edits,
@@ -88,7 +91,7 @@ function distancesOf(described: Described): readonly MenuChoice[] {
 }
 
 /**
- * What sets one scenario apart from another, in the words of its own sentence: `to the leader only`.
+ * What sets one scenario apart from another, in the words of its own sentence: `pick leader`.
  *
  * @returns empty if their sentences are the same
  */

@@ -10,8 +10,8 @@ export interface Described {
   readonly choices: Choices;
   /** How long its run takes in simulated time, as far as that is known. */
   readonly lengthUs: number;
-  /** Whether the scenario is one of several at different distances, which one sentence describes. */
-  readonly variesDistance?: boolean;
+  /** The path of the egress delay that a sweep varies, if one sentence describes all its values. */
+  readonly variedDelay?: string | undefined;
   /** Places in `settings.faults`, in the order in which they are told; default: as they happen. */
   readonly faultOrder?: readonly number[] | undefined;
 }

@@ -1,39 +1,35 @@
-import { meanUs } from '../../engine/index.js';
 import type { HostConfig } from '../../model/network/types.js';
 import { type Control, type MenuChoice, removal, type SentencePart } from './control.js';
 import { type Described, writtenAt, writtenTime } from './described.js';
 import type { Edit } from './edit.js';
-import { durationControl } from './number-control.js';
-import { oneRegionChoice } from './zones-clause.js';
+import { notableLatencyUs } from './network-details.js';
+import { durationControl, numberText } from './number-control.js';
+import { delayText, ONE_WAY, oneRegionChoice } from './zones-clause.js';
 
 const MEMBERS = 'network.members.egress';
 const CLIENTS = 'network.clients.egress';
 const FARTHEST_US = 500e3;
 
 /**
- * How far away etcd is, and whether its members are as far from each other: `30 ms away, side by side`.
+ * The delay to etcd and between its members: `30 ms one-way delay (60 ms RTT between them)`.
  *
- * A delay of what the members send lies between the members too. A delay of what the clients send does not.
+ * An egress delay D on the members is an RTT of 2 D between them. On the clients alone, it is an RTT of D to etcd.
  */
 export function distanceParts(described: Described): readonly SentencePart[] {
-  const { settings } = described;
-  const isStacked = settings.cluster.topology === 'stacked';
   const distance = distanceControl(described);
-  const isAlone = settings.cluster.members.length === 1;
-  // All distances need the same words around them.
-  if (described.variesDistance) return [distance, isStacked ? ' apart' : ' away', ...jitter(described)];
-  // A number that can be dragged says the same in words.
-  if (distanceUs(described) === 0 && !(isStacked && isAlone)) {
-    const isSlow = meanUs(settings.network.config.baseLatency) >= 1000;
-    const near = isStacked ? 'next to each other' : 'next door';
-    return [{ ...distance, text: isSlow ? 'in one network' : near }, ...jitter(described)];
-  }
-  // Beside each member stands an apiserver, so there is only the distance between the members.
-  if (isStacked) return [distance, ' apart', ...jitter(described)];
-  return [distance, ' away', ...jitter(described), ...togetherness(described)];
+  const kind = delayKind(described);
+  // Every value of a sweep needs the same words around it.
+  if (described.variedDelay !== undefined) return [distance, ` ${kind}`, ...jitter(described)];
+  if (distanceUs(described) === 0) return [{ ...distance, text: delayText(0) }, ...jitter(described)];
+  return [{ ...distance, text: `${distance.text} ${kind}` }, ...jitter(described), ...betweenMembers(described)];
 }
 
-/** Where the scenario says how far away etcd is. */
+/** What the scenario's delay measures. */
+export function delayKind(described: Described): string {
+  return areSideBySide(described) ? 'RTT to clients' : ONE_WAY;
+}
+
+/** The path of the egress that has the delay. */
 export function distancePath(described: Described): string {
   return areSideBySide(described) ? CLIENTS : MEMBERS;
 }
@@ -47,11 +43,12 @@ export function distanceUs(described: Described): number {
   return farEgress(described).delayUs;
 }
 
-/** Whether only the clients are far away. */
+/** Whether only the clients have a delay. */
 function areSideBySide(described: Described): boolean {
   const { members, clients } = sidesOf(described);
   const isClientFar = clients.some(({ egress }) => egress.delayUs > 0);
-  const isWritten = writtenAt(described, `${CLIENTS}.delay`) !== undefined;
+  const path = `${CLIENTS}.delay`;
+  const isWritten = writtenAt(described, path) !== undefined || described.variedDelay === path;
   return usualEgress(members).delayUs === 0 && (isClientFar || isWritten);
 }
 
@@ -78,34 +75,38 @@ function distanceControl(described: Described): Control {
   const path = `${distancePath(described)}.delay`;
   return durationControl({
     id: 'distance',
-    label: `how long everything that a ${areSideBySide(described) ? 'client' : 'member'} sends is on its way`,
+    label: `one-way egress delay of each ${areSideBySide(described) ? 'client' : 'member'}`,
     us: distanceUs(described),
     maxUs: FARTHEST_US,
     edit: (value) => [{ path, value }],
   });
 }
 
-function togetherness(described: Described): readonly SentencePart[] {
-  const delayUs = distanceUs(described);
-  if (delayUs === 0 || described.settings.cluster.members.length === 1) return [];
+function betweenMembers(described: Described): readonly SentencePart[] {
+  const { cluster, network } = described.settings;
+  if (cluster.members.length === 1) return [];
+  const rttUs = 2 * (distanceUs(described) + notableLatencyUs(network));
+  const apart = `${numberText(Number((rttUs / 1000).toPrecision(4)), 'ms')} RTT between them`;
+  // In a stacked cluster, the clients share the members' hosts, and cannot be at another site.
+  if (cluster.topology === 'stacked') return [` (${apart})`];
   const sideBySide = areSideBySide(described);
   const options: MenuChoice[] = [
     {
-      text: 'also from each other',
-      explanation: 'each member is at a site of its own',
+      text: apart,
+      explanation: 'each member is at its own site, and the delay applies to everything it sends',
       isChosen: !sideBySide,
       edits: sideBySide ? moved(described, CLIENTS, MEMBERS) : [],
     },
     {
-      text: 'side by side',
-      explanation: 'all members are at one site, and the clients at another',
+      text: 'all at one site',
+      explanation: 'the delay applies only between the clients and etcd',
       isChosen: sideBySide,
       edits: sideBySide ? [] : moved(described, MEMBERS, CLIENTS),
     },
     ...oneRegionChoice(described),
   ];
   const text = options.find(({ isChosen }) => isChosen)!.text;
-  return [', ', { id: 'togetherness', label: 'where the members are', text, input: { kind: 'choice', options } }];
+  return [' (', { id: 'togetherness', label: 'where the members are', text, input: { kind: 'choice', options } }, ')'];
 }
 
 /** Takes the distance from one side to the other. Losses and rates stay where they are. */
@@ -123,8 +124,9 @@ function jitter(described: Described): readonly SentencePart[] {
   const id = `${distancePath(described)}.jitter`;
   const edit = (value: string): readonly Edit[] => [{ path: id, value }];
   return [
-    ', give or take ',
-    durationControl({ id, label: 'how much this time varies', us: jitterUs, minUs: 1000, maxUs: 100e3, edit }),
+    ' and ',
+    durationControl({ id, label: 'jitter of the delay', us: jitterUs, minUs: 1000, maxUs: 100e3, edit }),
+    ' jitter',
     removal(id, [{ path: id }]),
   ];
 }

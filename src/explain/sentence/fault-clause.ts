@@ -42,14 +42,14 @@ function faultClause(described: Described, i: number, before: FaultConfig | unde
       edit: (value) => [{ path: `${id}.${key}`, value }],
     });
   const others = byHeading(faults, FAULT_GROUPS).map((other) => otherFault(described, fault, i, other));
-  const start = time('at', 'when it happens', atUs, 0);
-  const repeats = everyUs === 0 ? [] : [' and every ', time('every', 'how often', everyUs, 1e5), ' from then on'];
+  const start = time('at', 'when it is injected', atUs, 0);
+  const repeats = everyUs === 0 ? [] : [' and every ', time('every', 'repeat interval', everyUs, 1e5), ' from then on'];
   return [
     ...startParts(start, atUs, before?.atUs),
     ...repeats,
     declared.isOperation && !isOperation(described, before) ? ' an operator ' : ' ',
     ...phraseParts(declared, contextOf(described, { id, options, others, target: targetOf(described, fault, i) })),
-    ...(forUs === 0 ? [] : [' for ', time('for', 'how long it lasts', forUs, 1e5)]),
+    ...(forUs === 0 ? [] : [' for ', time('for', 'duration of the fault', forUs, 1e5)]),
     removal(id, [{ path: id }]),
   ];
 }
@@ -75,7 +75,7 @@ interface FaultWords {
 function contextOf(described: Described, { id, options, others, target }: FaultWords): PhraseContext {
   return {
     id,
-    label: 'what happens to it',
+    label: 'fault',
     written: options,
     target,
     others: { kind: 'choice', options: others },
@@ -101,7 +101,7 @@ function targetOf(
     edits: [{ path: `faults[${i}].target`, value: name }],
   }));
   const id = `faults[${i}].target`;
-  return { id, label: 'whom it happens to', text: memberText(target), input: { kind: 'choice', options } };
+  return { id, label: 'target of the fault', text: memberText(target), input: { kind: 'choice', options } };
 }
 
 /** The same member at the same time, but something else happens to it. */

@@ -10,21 +10,20 @@ const PROFILE = 'network.members.egress.profile';
 /** Releases that need no mention, because most people run one of them. */
 const USUAL_VERSIONS: ReadonlySet<string> = new Set(['3.5', '3.6']);
 
-/** How many members there are, and where: `The 3 members of etcd are 30 ms away`. */
+/** How many members there are, and where: `The 3 members of etcd have 30 ms one-way delay`. */
 export function membersClause(described: Described): readonly SentencePart[] {
   const { version } = described.settings.cluster.members[0]!;
   const etcd = USUAL_VERSIONS.has(version) ? 'etcd' : `etcd ${version}`;
-  const count = described.settings.cluster.members.length;
-  const verb = count === 1 ? 'is' : 'are';
-  return ['the ', membersControl(described), ` of ${etcd} `, ...whereabouts(described, verb)];
+  return ['the ', membersControl(described), ` of ${etcd}`, ...whereabouts(described)];
 }
 
-function whereabouts(described: Described, verb: string): readonly SentencePart[] {
+function whereabouts(described: Described): readonly SentencePart[] {
+  const isOne = described.settings.cluster.members.length === 1;
   const { hosts } = described.settings.network;
-  if (hosts.some(({ zone }) => zone !== undefined)) return [`${verb} `, ...zonesParts(described)];
+  if (hosts.some(({ zone }) => zone !== undefined)) return [isOne ? ' is ' : ' are ', ...zonesParts(described)];
   const profile = writtenAt(described, PROFILE);
-  if (profile !== undefined) return [verb === 'is' ? 'sends over ' : 'send over ', profileControl(String(profile))];
-  return [`${verb} `, ...distanceParts(described)];
+  if (profile !== undefined) return [isOne ? ' sends over ' : ' send over ', profileControl(String(profile))];
+  return [isOne ? ' has ' : ' have ', ...distanceParts(described)];
 }
 
 function membersControl(described: Described): Control {
@@ -55,11 +54,11 @@ function membersEdits(described: Described, wanted: number): readonly Edit[] {
 }
 
 const PROFILES: Readonly<Record<string, string>> = {
-  'campus-lan': 'a local network',
+  'campus-lan': 'a campus LAN',
   wifi: 'Wi-Fi',
-  lte: 'a mobile network',
-  'leo-satellite': 'low satellites',
-  'geo-satellite': 'a geostationary satellite',
+  lte: 'LTE',
+  'leo-satellite': 'a LEO satellite link',
+  'geo-satellite': 'a geostationary satellite link',
 };
 
 function profileControl(profile: string): Control {
@@ -69,5 +68,5 @@ function profileControl(profile: string): Control {
     edits: [{ path: PROFILE, value: name }],
   }));
   const text = PROFILES[profile] ?? profile;
-  return { id: PROFILE, label: 'what lies between them', text, input: { kind: 'choice', options } };
+  return { id: PROFILE, label: 'network profile', text, input: { kind: 'choice', options } };
 }

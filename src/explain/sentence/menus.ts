@@ -35,10 +35,10 @@ export const FAULT_GROUPS: Groups = {
 };
 
 export const BALANCER_GROUPS: Groups = {
-  'All members alike': ['round-robin', 'random', 'outlier-detection'],
-  'The leader first': ['pick-leader', 'leader-aware', 'writes-to-leader', 'pick-leader-forecast'],
-  'Quick members first': ['nearest', 'least-request', 'peak-ewma', 'weighted-round-robin'],
-  'One member for everything': ['pick-first', 'grpc-1.0', 'grpc-1.7', 'fixed'],
+  'Spread over all members': ['round-robin', 'random', 'outlier-detection'],
+  'Prefer the leader': ['pick-leader', 'leader-aware', 'writes-to-leader', 'pick-leader-forecast'],
+  'Prefer fast members': ['nearest', 'least-request', 'peak-ewma', 'weighted-round-robin'],
+  'Pin to one member': ['pick-first', 'grpc-1.0', 'grpc-1.7', 'fixed'],
 };
 
 export const WORKLOAD_GROUPS: Groups = {
@@ -57,21 +57,21 @@ export const WORKLOAD_GROUPS: Groups = {
 
 /** What each workload is good for. Its summary is written for those who know the command line. */
 export const WORKLOAD_WORDS: Readonly<Record<string, string>> = {
-  'kube-apiserver-init': 'shows how long it takes until Kubernetes is ready',
-  kubernetes: 'shows what nodes, pods and controllers notice of etcd',
-  sequential: 'shows how long a single request takes',
-  'open-loop': 'they keep coming, whether or not etcd answers',
-  'closed-loop': 'each waits for its answer; shows how much etcd can take',
-  mixed: 'each kind at a rate of its own',
+  'kube-apiserver-init': 'measures the start-up time of the control plane',
+  kubernetes: 'shows how etcd affects nodes, pods and controllers',
+  sequential: 'measures the latency of a single request',
+  'open-loop': 'open loop: requests keep arriving, whether or not etcd responds',
+  'closed-loop': 'closed loop: each client waits for its response; measures throughput',
+  mixed: 'each kind at its own rate',
   'trace-replay': 'requests as they were recorded',
-  idle: 'the members only keep in touch with each other',
+  idle: 'only heartbeats between the members',
   'benchmark-put': 'like the command "benchmark put"',
   'benchmark-range': 'like the command "benchmark range"',
   'benchmark-txn-put': 'like the command "benchmark txn-put"',
   'benchmark-txn-mixed': 'like the command "benchmark txn-mixed"',
   'benchmark-watch-latency': 'like the command "benchmark watch-latency"',
   'benchmark-lease-keepalive': 'like the command "benchmark lease-keepalive"',
-  'check-perf': 'writes for a minute, and says PASS or FAIL',
+  'check-perf': 'writes for a minute, and reports PASS or FAIL',
 };
 
 export function headingIn(groups: Groups, name: string): string | undefined {

@@ -18,7 +18,7 @@ function loss(described: Described): Details {
   const { lossRatio } = described.settings.network.hosts[0]!.egress;
   const control = countControl({
     id,
-    label: 'share of the packets that are lost',
+    label: 'packet loss',
     value: Number((lossRatio * 100).toPrecision(6)),
     unit: '%',
     min: 0.1,
@@ -38,9 +38,9 @@ function singleHosts(described: Described): Details {
     const id = `network.hosts.${name}.egress.delay`;
     if (host === undefined || writtenAt(described, id) === undefined) return [];
     const edit = (value: string): readonly Edit[] => [{ path: id, value }];
-    const label = `how far away ${name} is`;
+    const label = `one-way egress delay of ${name}`;
     const control = durationControl({ id, label, us: host.egress.delayUs, maxUs: 500e3, edit });
-    return [[`but ${name} is `, control, ' away', removal(id, [{ path: `network.hosts.${name}` }])]];
+    return [[`${name} has `, control, ' one-way delay instead', removal(id, [{ path: `network.hosts.${name}` }])]];
   });
 }
 
@@ -50,14 +50,26 @@ function links(described: Described): Details {
     const [from, to] = link.split('->');
     const id = `network.links[${i}].delay`;
     const edit = (value: string): readonly Edit[] => [{ path: id, value }];
-    const control = durationControl({ id, label: `delay from ${from} to ${to}`, us: delayUs, maxUs: 5e6, edit });
-    const words = `what ${from} sends to ${to} takes `;
-    return [words, control, ' longer', removal(id, [{ path: `network.links[${i}]` }])];
+    const control = durationControl({
+      id,
+      label: `one-way delay from ${from} to ${to}`,
+      us: delayUs,
+      maxUs: 5e6,
+      edit,
+    });
+    const words = `the link from ${from} to ${to} adds `;
+    return [words, control, ' one-way delay', removal(id, [{ path: `network.links[${i}]` }])];
   });
 }
 
 /** Latency between any two hosts, if it is more than that of a few switches. */
 function latency({ settings }: Described): Details {
-  const { baseLatency } = settings.network.config;
-  return meanUs(baseLatency) < 1000 ? [] : [[`every message takes ${spreadText(baseLatency)}`]];
+  if (notableLatencyUs(settings.network) === 0) return [];
+  return [[`the network's base latency is ${spreadText(settings.network.config.baseLatency)} one way`]];
+}
+
+/** The mean one-way latency between any two hosts; 0 if it is too small to mention. */
+export function notableLatencyUs({ config }: Described['settings']['network']): number {
+  const us = meanUs(config.baseLatency);
+  return us < 1000 ? 0 : us;
 }

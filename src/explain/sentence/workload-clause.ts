@@ -8,7 +8,7 @@ import { type PhraseContext, phraseParts, phraseText, saysLength } from './phras
 
 const DEFAULT_LENGTH_US = 30e6;
 
-/** What the clients do: `A control plane of Kubernetes 1.36 starts`. */
+/** What the clients do: `A Kubernetes 1.36 control plane starts`. */
 export function workloadClause(described: Described): readonly SentencePart[] {
   const { settings, choices } = described;
   const { kind, options } = settings.workload;
@@ -29,7 +29,7 @@ type Workload = Described['choices']['workloads'][number];
 function contextOf(described: Described, written: WrittenOptions, options: readonly MenuChoice[]): PhraseContext {
   return {
     id: 'workload',
-    label: 'what happens',
+    label: 'workload',
     written,
     others: { kind: 'choice', options },
     fallback: (name) => `the workload [${name}] runs`,
@@ -103,7 +103,7 @@ function lengthControl(described: Described): Control | undefined {
   const isEndless = workload?.isEndless !== undefined && !(Number(options['count'] ?? 0) > 0);
   if (!isEndless) return undefined;
   const edit = (value: string) => [{ path: 'stop.after', value }];
-  const label = 'how long the run takes';
+  const label = 'duration of the run';
   const us = settings.stop.afterUs;
   return durationControl({ id: 'stop.after', label, us, minUs: 100e3, maxUs: 120e6, edit });
 }

@@ -15,11 +15,14 @@ const ONE_REGION_RTT_US = 1000;
 /** In the next region, across a continent, and on another one, µs. */
 export const DISTANCES_US: readonly number[] = [10_000, 30_000, 100_000];
 
-export function distanceText(us: number): string {
-  return us === 0 ? 'next door' : `${us / 1000}\u00a0ms away`;
+export const ONE_WAY = 'one-way delay';
+
+/** `30 ms one-way delay`. @param kind what the number measures */
+export function delayText(us: number, kind = ONE_WAY): string {
+  return us === 0 ? 'no added delay' : `${us / 1000}\u00a0ms ${kind}`;
 }
 
-/** Where the members are, if they have zones: `in three zones of one region, with round trips of 1 ms`. */
+/** Where the members are, if they have zones: `in three zones of one region, with 1 ms RTT between zones`. */
 export function zonesParts(described: Described): readonly SentencePart[] {
   const rttUs = oneRegionRttUs(described);
   if (rttUs === undefined) {
@@ -28,28 +31,28 @@ export function zonesParts(described: Described): readonly SentencePart[] {
   }
   const text = oneRegionText(described);
   const elsewhere = (us: number): MenuChoice => ({
-    text: distanceText(us),
+    text: `without zones, with ${delayText(us)}`,
     isChosen: false,
     edits: [{ path: ZONES }, { path: 'network.members.egress.delay', value: writtenTime(us) }],
   });
   const options = [elsewhere(0), { text, isChosen: true, edits: [] }, ...DISTANCES_US.map(elsewhere)];
   const roundTrip = durationControl({
     id: `${ZONES}.rtt`,
-    label: 'from one zone to another and back',
+    label: 'RTT between zones',
     us: rttUs,
     minUs: 1000,
     maxUs: 100e3,
     edit: (value) => [{ path: `${ZONES}.rtt`, value: oneRegionMatrix(value) }],
   });
   const place: Control = { id: ZONES, label: 'where the members are', text, input: { kind: 'choice', options } };
-  return [place, ', with round trips of ', roundTrip];
+  return [place, ', with ', roundTrip, ' RTT between zones'];
 }
 
 /** Spreads the members over the zones of one region, as most clusters are; nothing for a single member. */
 export function oneRegionChoice(described: Described): readonly MenuChoice[] {
   if (memberNames(described).length === 1) return [];
   const edits = spreadOver(described, ONE_REGION, oneRegionMatrix(writtenTime(ONE_REGION_RTT_US)));
-  const explanation = 'separate data centres near each other, as is usual in a cloud';
+  const explanation = 'availability zones, as is usual in a cloud';
   return [{ text: oneRegionText(described), explanation, isChosen: false, edits }];
 }
 
@@ -138,7 +141,7 @@ function zoneControl(described: Described, { name, zone }: HostConfig): Control 
 function farFrom(other: HostConfig | undefined, latenciesUs: Readonly<Record<string, number>> = {}) {
   const us = latenciesUs[other?.zone ?? ''];
   if (other === undefined || us === undefined) return {};
-  return { explanation: `${Math.round((2 * us) / 1000)} ms to ${other.name} and back` };
+  return { explanation: `${Math.round((2 * us) / 1000)} ms RTT to ${other.name}` };
 }
 
 /** Where the scenario says it, or the usual place. */

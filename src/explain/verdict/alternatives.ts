@@ -25,8 +25,8 @@ export function alternativesOf(settings: ResolvedScenario, figure: VerdictMetric
     const { name, options } = client.balancer;
     const isLeaderOnly = LEADER_ONLY.has(name) || (name === 'fixed' && options['to'] === 'leader');
     alternatives.push({
-      before: 'With everything sent ',
-      phrase: isLeaderOnly ? 'to each member in turn' : 'to the leader only',
+      before: 'With ',
+      phrase: isLeaderOnly ? 'round robin' : 'pick leader',
       edits: [{ path: 'client.balancer', value: isLeaderOnly ? 'round-robin' : 'pick-leader' }],
     });
   }
@@ -66,7 +66,7 @@ export function compare(alternative: Alternative, values: readonly number[], oth
   return { alternative, value, change, isChance: !isClear || Math.abs(change) < LEAST_SHARE };
 }
 
-/** The comparison that teaches most: the largest difference that is more than chance, or else the first. */
+/** The comparison that teaches most: the largest significant difference, or else the first. */
 export function mostTelling(comparisons: readonly Comparison[]): Comparison | undefined {
   const clear = comparisons.filter(({ isChance }) => !isChance);
   return clear.sort((a, b) => Math.abs(b.change) - Math.abs(a.change))[0] ?? comparisons[0];

@@ -4,7 +4,7 @@ export interface Verdict {
   readonly answer: string;
   /** What happened and why, in one or two sentences; empty if there is nothing to add. */
   readonly reason: string;
-  /** The figure that the answer gives; undefined if no metric has it. */
+  /** The metric that the answer gives; undefined if there is none. */
   readonly figure: VerdictMetric | undefined;
 }
 

@@ -18,10 +18,10 @@ interface DifferenceVerdict extends Verdict {
 }
 
 /**
- * Sums up what a change costs or saves: `30 ms more costs 53 s at the start.`
+ * Sums up what a change costs or saves: `30 ms more one-way delay costs 53 s at the start.`
  *
- * @param subject what was changed, as the start of a sentence: `30 ms more`
- * @returns undefined if the two runs have no figure in common
+ * @param subject what was changed, as the start of a sentence: `30 ms more one-way delay`
+ * @returns undefined if the two runs have no metric in common
  */
 export function differenceVerdict(
   run: JudgedRun,
@@ -81,7 +81,7 @@ function meanWriteUs({ recording }: JudgedRun): number | undefined {
 }
 
 /**
- * Whether a difference is more than chance: `more than chance: 52 to 54 s in five pairs of runs`.
+ * Whether a difference is significant: `significant: 52 to 54 s in five pairs of runs`.
  *
  * @param values of replications with the change
  * @param others without it, each with the same random numbers; as many
@@ -90,7 +90,7 @@ export function chanceText(values: readonly number[], others: readonly number[],
   const differences = values.map((value, i) => value - others[i]!);
   const { ciLow, ciHigh } = confidenceInterval(differences);
   const isClear = ciLow > 0 || ciHigh < 0;
-  if (!isClear) return 'it may be chance: other runs differ in both directions';
+  if (!isClear) return 'not significant: other runs differ in both directions';
   const range = spreadText(differences.map(Math.abs), figure) ?? 'the same difference';
-  return `more than chance: ${range} in ${counted(values.length, 'pair')} of runs`;
+  return `significant: ${range} in ${counted(values.length, 'pair')} of runs`;
 }

@@ -125,36 +125,36 @@ function stageText({ name, member }: Stage, members: readonly string[]): string 
   const m = member === undefined ? 'the client' : members[member]!;
   switch (name) {
     case 'client':
-      return 'finding a member that answers';
+      return 'picking a member that responds';
     case 'request':
-      return `the way to ${m}`;
+      return `sending the request to ${m}`;
     case 'queue':
-      return `waiting for ${m}'s processor`;
+      return `waiting for ${m}'s CPU`;
     case 'round':
       return 'waiting for earlier reads';
     case 'forward':
-      return `passing it on to ${m}`;
+      return `forwarding it to ${m}`;
     case 'election':
       return 'waiting for a new leader';
     case 'prepare':
       return `waiting at ${m}`;
     case 'copy':
-      return `the copy to ${m}`;
+      return `replicating it to ${m}`;
     case 'disk':
-      return `writing it to ${m}'s disk`;
+      return `writing it to ${m}'s WAL`;
     case 'ask':
-      return `the leader's check with ${m}`;
+      return `the leader's heartbeat to ${m}`;
     case 'confirm':
-      return `the confirmation to ${m}`;
+      return `the acknowledgement to ${m}`;
     case 'commit':
-      return `counting the answers at ${m}`;
+      return `waiting for a quorum at ${m}`;
     case 'tell':
-      return `the leader's go-ahead to ${m}`;
+      return `the leader's confirmation to ${m}`;
     case 'execute':
-      return `carrying it out at ${m}`;
+      return `executing it at ${m}`;
     case 'answer':
-      return 'the answer to the client';
+      return 'the response to the client';
     case 'nothing':
-      return 'waiting in vain';
+      return 'waiting without a response';
   }
 }

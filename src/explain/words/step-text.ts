@@ -5,12 +5,12 @@ const ASKED: Readonly<Record<Ask, string>> = {
   put: 'writes {key}',
   get: 'reads {key}',
   delete: 'deletes {key}',
-  'stale-get': 'reads {key} without asking a majority',
+  'stale-get': 'reads {key} (serializable)',
   'get-all': 'reads all keys',
   create: 'creates {key}',
   watch: 'watches all keys',
   rewatch: 'watches all keys from the beginning',
-  compact: 'makes etcd forget old versions',
+  compact: 'compacts old revisions',
   lease: 'keeps a lease on {key}',
   'idle-lease': 'takes a lease',
 };
@@ -24,30 +24,30 @@ const WHO: Readonly<Record<string, string>> = {
   subject: 'that member',
 };
 
-/** What happens to the member that a fault strikes. */
+/** What happens to the member that a fault targets. */
 const STRUCK: Readonly<Record<string, string>> = {
   crash: 'is killed',
   'torn-write': 'is killed in the middle of a write',
-  pause: 'stands still',
-  partition: 'is cut off',
+  pause: 'is paused',
+  partition: 'is partitioned',
   'cut-link': 'loses the connection to another member',
   'message-loss': 'loses messages',
   'message-duplication': 'sends messages twice',
   'message-reordering': 'sends messages out of order',
   'slow-disk': 'has a slow disk',
   'failing-disk': 'has a failing disk',
-  'clock-drift': 'has a wrong clock',
-  'egress-delay': 'is further away',
-  'move-leader': 'hands over its leadership',
-  'change-members': 'sees the members change',
+  'clock-drift': 'has a drifting clock',
+  'egress-delay': 'has a longer one-way delay',
+  'move-leader': 'transfers its leadership',
+  'change-members': 'sees a membership change',
 };
 
 const MOMENTS: Readonly<Record<string, string>> = {
   'became-leader': 'election',
-  'vote-stored': 'vote on a disk',
-  'entries-stored': 'write to a log',
+  'vote-stored': 'persisted vote',
+  'entries-stored': 'WAL write',
   committed: 'commit',
-  configured: 'change of the members',
+  configured: 'membership change',
   'snapshot-stored': 'snapshot',
   started: 'start of a member',
 };
@@ -64,7 +64,7 @@ function clientText({ atMs, client, ask, key }: ClientStep) {
 function faultText({ atMs, after, action, target, forMs, lasting }: FaultStep) {
   const who = WHO[target] ?? target;
   const subject = capital(who);
-  const length = lasting ? ' for good' : forMs > 0 ? ` for ${seconds(forMs)}` : '';
+  const length = lasting ? ' permanently' : forMs > 0 ? ` for ${seconds(forMs)}` : '';
   const when = after && `${seconds(atMs)} after the ${ordinal(after.count)} ${MOMENTS[after.step]}`;
   return { when: when ?? seconds(atMs), what: `${subject} ${STRUCK[action] ?? `suffers ${action}`}${length}.` };
 }

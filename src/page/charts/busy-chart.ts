@@ -67,7 +67,7 @@ function busyChart({ thing, sharesOf, ...names }: Busyness): Chart {
         const mean = sum(shares) / shares.length;
         return `${run.recording.members[i]} ${percent(mean)}, at most ${percent(Math.max(...shares))}`;
       });
-      return `How busy each ${thing} was on average: ${parts.join('; ')}.`;
+      return `Mean utilisation of each ${thing}: ${parts.join('; ')}.`;
     },
 
     finder({ run, ...scene }) {

@@ -8,7 +8,7 @@ export interface Chart {
   readonly title: string;
   /** The unit of the numbers, beside the title. */
   readonly unit: string;
-  /** What the members' colours mean, if their names are to stand beside the title: `by the member asked`. */
+  /** What the members' colours mean, if their names are to stand beside the title: `by member`. */
   readonly byMember: string | undefined;
   /** Height of the plot area in pixels. */
   readonly height: number;
@@ -21,7 +21,7 @@ export interface Chart {
    */
   highest(run: JudgedRun, endS: number): number | undefined;
   marks(scene: Scene): readonly Markish[];
-  /** Its main figures in a sentence, for people who cannot see it. */
+  /** Its main values in a sentence, for people who cannot see it. */
   summary(run: JudgedRun): string;
   /** What is at a place of the chart. Called while the pointer moves, so it must be quick. */
   finder?(scene: Scene): (place: ChartPoint) => Found | undefined;

@@ -12,7 +12,7 @@ const CHARACTER = 6.4;
 /** Who held the leases of the controller manager and the scheduler, and the times when nobody did. One line for each. */
 export const componentChart: Chart = {
   name: 'components',
-  title: 'Who runs the cluster',
+  title: 'Active controller manager and scheduler',
   unit: '',
   byMember: undefined,
   height: 42,

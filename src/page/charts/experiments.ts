@@ -14,8 +14,8 @@ function rowsOf(suite: string): readonly ReproduceRow[] {
 const OPERATIONS: Readonly<Record<string, string>> = {
   put: 'for a write',
   txn: 'for a transaction',
-  lget: 'for a read',
-  sget: 'for a read that may be stale',
+  lget: 'for a linearizable read',
+  sget: 'for a serializable read',
 };
 
 /** Measurements that a run on the page may repeat. */
@@ -23,7 +23,7 @@ export const EXPERIMENTS: readonly Experiment[] = [
   {
     text: SHIPPED.get('thesis-init-time')!,
     rows: rowsOf('thesis-init'),
-    describe: ({ name }) => (name === 'initialisation time' ? 'until it was up' : undefined),
+    describe: ({ name }) => (name === 'initialisation time' ? 'to start' : undefined),
     source: 'thesis, table 6.1',
   },
   {

@@ -8,7 +8,7 @@ const LINE = 17;
 /** What has been reached, one line below the other. */
 export const milestoneChart: Chart = {
   name: 'progress',
-  title: 'How far it has got',
+  title: 'Milestones',
   unit: '',
   byMember: undefined,
   height: 7 * LINE,

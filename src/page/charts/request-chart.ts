@@ -19,9 +19,9 @@ const REACH = 14;
 /** Every request by how long it took. */
 export const requestChart: Chart = {
   name: 'requests',
-  title: 'Each request',
+  title: 'Request latency',
   unit: 'ms',
-  byMember: 'by the member asked',
+  byMember: 'by member',
   height: 170,
   relevance: ({ recording }) => (recording.requests.columns.issuedUs.length > 0 ? 'first' : 'none'),
 
@@ -47,7 +47,7 @@ export const requestChart: Chart = {
     const { error } = recording.requests.columns;
     const failed = sum(error, (each) => Number(each >= 0));
     const [median, p99, most] = [0.5, 0.99, 1].map((share) => millisecondsText(latencyQuantile(recording, share)));
-    return `${error.length.toLocaleString('en')} requests: half took at most ${median}, 99 % at most ${p99}, the slowest ${most}. ${failed} failed.`;
+    return `${error.length.toLocaleString('en')} requests: median ${median}, p99 ${p99}, max ${most}. ${failed} failed.`;
   },
 
   finder({ run, ...scene }) {
@@ -123,8 +123,8 @@ function beyond(recording: Recording, { endS, limit }: Scene): Markish {
   const ms = latencies[slowest] ?? 0;
   if (ms <= limit) return null;
   const atS = secondsAt(recording, recording.requests.columns.issuedUs[slowest]!);
-  const isLate = atS > endS * 0.15;
-  return text([millisecondsText(ms)], {
+  const isLate = atS > endS * 0.25;
+  return text([`max ${millisecondsText(ms)}`], {
     x: [atS],
     y: [limit],
     text: (words: string) => words,
@@ -170,10 +170,7 @@ function lines(recording: Recording, { height, limit }: Scene): Markish[] {
   const [halfMs = 0, mostMs = 0] = [medianMs.at(-1), p99Ms.at(-1)];
   // Where the lines are close to each other, one name would cover the other.
   const hasRoom = ((mostMs - halfMs) / limit) * height > LINE_PX;
-  const names = [
-    ...(hasRoom ? [{ name: 'half are faster', ms: halfMs }] : []),
-    { name: '99 % are faster', ms: mostMs },
-  ];
+  const names = [...(hasRoom ? [{ name: 'median', ms: halfMs }] : []), { name: 'p99', ms: mostMs }];
   return [
     line(atS, { ...look, x: atS, y: medianMs }),
     line(atS, { ...look, x: atS, y: p99Ms, strokeDasharray: '3 3' }),
@@ -210,7 +207,7 @@ function requestText({ requests, members }: Recording, row: number, count = 1): 
 const KINDS: Readonly<Record<string, string>> = {
   put: 'a write',
   txn: 'a write',
-  delete: 'a deletion',
-  'lease-grant': 'a new lease',
-  status: 'a question for the status',
+  delete: 'a delete',
+  'lease-grant': 'a lease grant',
+  status: 'a status request',
 };

@@ -16,12 +16,14 @@ export interface UsualSteps {
 
 export interface UsualWays {
   readonly stepMs: number;
+  /** Whether a step is a round trip between client and etcd, and not a one-way delay. */
+  readonly isRoundTrip: boolean;
   readonly ways: readonly UsualSteps[];
 }
 
-const THERE_AND_BACK = ['there and back'] as const;
-const BY_LEADER = ['copies', 'confirmed', 'answer'] as const;
-const BY_FOLLOWER = ['to the leader', 'copies', 'confirmed', 'committed', 'answer'] as const;
+const ROUND_TRIP = ['round trip'] as const;
+const BY_LEADER = ['append', 'ack', 'response'] as const;
+const BY_FOLLOWER = ['forward', 'append', 'ack', 'commit', 'response'] as const;
 /** By how much the median may differ from the sum of its steps. */
 const CLOSE = 0.12;
 const LEADER = ROLES.indexOf('leader');
@@ -42,12 +44,12 @@ export function usualWays({ recording, settings }: JudgedRun): UsualWays | undef
   const { leader, follower } = latenciesByRole(recording);
   const ways = (
     [
-      { asked: 'a follower', steps: areSideBySide ? THERE_AND_BACK : BY_FOLLOWER, ms: median(follower) },
-      { asked: 'the leader', steps: areSideBySide ? THERE_AND_BACK : BY_LEADER, ms: median(leader) },
+      { asked: 'a follower', steps: areSideBySide ? ROUND_TRIP : BY_FOLLOWER, ms: median(follower) },
+      { asked: 'the leader', steps: areSideBySide ? ROUND_TRIP : BY_LEADER, ms: median(leader) },
     ] as const
   ).filter(({ ms }) => !Number.isNaN(ms));
   const areExplained = ways.every(({ steps, ms }) => Math.abs(ms / (steps.length * stepMs) - 1) < CLOSE);
-  return ways.length > 0 && areExplained ? { stepMs, ways } : undefined;
+  return ways.length > 0 && areExplained ? { stepMs, isRoundTrip: areSideBySide, ways } : undefined;
 }
 
 /** The delay of what these hosts send, if it is the same for all. */

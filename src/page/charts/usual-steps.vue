@@ -26,11 +26,11 @@ const colors = computed(() => {
   <section v-if="usual">
     <h2>
       Why most take {{ times }}
-      <small>one step = {{ millisecondsText(usual.stepMs) }}<span class="wide"> on the way</span></small>
+      <small>one step = {{ millisecondsText(usual.stepMs) }} {{ usual.isRoundTrip ? 'RTT' : 'one way' }}</small>
     </h2>
     <dl>
       <template v-for="{ asked, steps, ms } in usual.ways" :key="asked">
-        <dt>{{ asked }}</dt>
+        <dt>via {{ asked }}</dt>
         <dd>
           <span v-for="step in steps" :key="step" :style="{ '--color': colors[asked] }">{{ step }}</span>
           <b>{{ millisecondsText(ms) }}</b>
@@ -71,9 +71,6 @@ b {
   white-space: nowrap;
 }
 @media (max-width: 520px) {
-  .wide {
-    display: none;
-  }
   dl {
     grid-template-columns: minmax(0, 1fr);
     gap: 3px;

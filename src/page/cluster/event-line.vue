@@ -16,7 +16,7 @@ const text = computed(() => {
   if (event !== undefined) return event;
   if (clusterView.value === 'messages') return 'Point at a line to read it. Drag to move in time.';
   // A counterexample has no scenario to change.
-  return props.isFixed || session.text.value === '' ? '' : 'Click a member to stop it, cut it off or slow it down.';
+  return props.isFixed || session.text.value === '' ? '' : 'Click a member to kill it, partition it or slow it down.';
 });
 </script>
 

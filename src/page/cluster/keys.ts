@@ -8,7 +8,7 @@ export const KEYS: readonly { readonly keys: string; readonly text: string }[] =
   { keys: '← →', text: 'one event back or forward' },
   { keys: 'Shift ← →', text: 'previous or next election' },
   { keys: 'F', text: 'full screen' },
-  { keys: 'Ctrl Z', text: 'take back the last change' },
+  { keys: 'Ctrl Z', text: 'undo the last change' },
   { keys: 'Home End', text: 'start or end of the run' },
   { keys: 'Page Up Page Down', text: 'a twentieth of the time bar, when it has the focus' },
   { keys: '+ − 0', text: 'zoom the time bar in, out, and back, when it has the focus' },

@@ -49,10 +49,10 @@ const { isPlaying } = player;
         <dd>{{ text }}</dd>
       </template>
       <dd class="legend">
-        The ring around a member is its election timer. Each message from the leader fills it; when it is empty, the member
-        asks for votes.
+        The ring around a member is its election timer. Each message from the leader resets it; when it expires, the member
+        starts an election.
       </dd>
-      <dd class="legend">The squares beside a member are the newest changes that clients asked for.</dd>
+      <dd class="legend">The squares beside a member are the newest log entries that clients proposed.</dd>
       <template v-for="(text, entry) in LOG_WORDS" :key="entry">
         <dt><i :class="entry" /></dt>
         <dd>{{ text }}</dd>

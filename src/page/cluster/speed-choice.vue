@@ -3,12 +3,12 @@ import { computed } from 'vue';
 import { player } from '../player.js';
 import { SPEEDS, speedText } from '../stage/pace.js';
 
-const BY_ITSELF = 'by itself';
+const AUTOMATIC = 'automatic';
 const { speed, slowsDown } = player;
 const chosen = computed({
-  get: () => (slowsDown.value ? BY_ITSELF : String(speed.value)),
+  get: () => (slowsDown.value ? AUTOMATIC : String(speed.value)),
   set: (value) => {
-    if (value === BY_ITSELF) player.slowDownByItself();
+    if (value === AUTOMATIC) player.slowDownByItself();
     else speed.value = Number(value);
   },
 });
@@ -18,7 +18,7 @@ const chosen = computed({
   <label class="speed screen-only">
     <span>{{ speedText(speed) }}</span>
     <select v-model="chosen" aria-label="speed">
-      <option :value="BY_ITSELF">slower around elections</option>
+      <option :value="AUTOMATIC">slower around elections</option>
       <option v-for="each in SPEEDS" :key="each" :value="String(each)">{{ speedText(each) }}</option>
     </select>
   </label>

@@ -84,8 +84,7 @@ const clients = computed(() =>
   layout.value.clients.map((spot, i) => {
     const count = scene.value.waiting[i] ?? 0;
     const name = layout.value.clients.length === 1 ? 'apiserver' : `apiserver ${i + 1}`;
-    const waiting = count === 1 ? '1 request waits' : `${count || 'no'} requests wait`;
-    return { spot, name, waiting: isLow.value ? `${count} wait` : waiting };
+    return { spot, name, waiting: `${count} ${layout.value.clientSize.width < 70 ? 'open' : 'in flight'}` };
   }),
 );
 

@@ -12,7 +12,7 @@ function close(): void {
     <h2 id="editor-title">
       The scenario
       <small>
-        Ctrl+Space offers what fits
+        Ctrl+Space for completions
         <button class="plain" type="button" @click="close">Close</button>
       </small>
     </h2>

@@ -44,13 +44,13 @@ export const QUESTIONS: readonly Question[] = [
   },
   {
     name: 'distance',
-    text: 'What does it cost if etcd is 30 ms away?',
+    text: 'What does 30 ms one-way delay cost?',
     scenario: `name: distance\n\n${controlPlane('round-robin')}`,
     pinned: `name: next-door\n\n${controlPlane('round-robin', { delayUs: 0 })}`,
   },
   {
     name: 'leader-only',
-    text: 'Is it better to send everything to the leader?',
+    text: 'Is pick leader faster than round robin?',
     scenario: `name: leader-only\n\n${controlPlane('pick-leader')}`,
     pinned: `name: in-turn\n\n${controlPlane('round-robin')}`,
   },

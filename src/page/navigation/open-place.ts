@@ -75,12 +75,12 @@ async function openLink(packed: string): Promise<void> {
   opened = textsOf(shared);
   takeQuestion(shared);
   if (version !== __VERSION__) {
-    notice.value = `This link was made by version ${version} of etcdsim. This is version ${__VERSION__}, so some figures may differ.`;
+    notice.value = `This link was made by version ${version} of etcdsim. This is version ${__VERSION__}, so some results may differ.`;
   }
   await session.open(text, pinned);
   const { run, errors } = session;
   const mistake = errors.value[0];
-  if (mistake !== undefined) throw new BadLink(`The scenario in this link has a mistake: ${mistake.message}`);
+  if (mistake !== undefined) throw new BadLink(`The scenario in this link has an error: ${mistake.message}`);
   if (run.value?.text === text) player.seek(run.value.recording.startUs + atS * 1e6);
 }
 

@@ -18,7 +18,7 @@ const TOPICS: Groups = {
     'forecast-thesis',
   ],
   Maintenance: ['etcd-upgrade', 'kubernetes-restart', 'kubernetes-defragment', 'backup', 'learner', 'month-of-growth'],
-  'Distance and speed': [
+  'Latency and throughput': [
     'control-plane-start',
     'kubernetes-rolling-update',
     'latency-sequential',
@@ -36,7 +36,7 @@ const TOPICS: Groups = {
     'balancer-late-reply',
     'balancer-false-positive',
   ],
-  'Which member to ask': [
+  'Load balancing': [
     'balancers',
     'thesis-init-time',
     'balancers-init',
@@ -47,7 +47,7 @@ const TOPICS: Groups = {
     'balancers-stacked-init',
     'balancer-peer-bytes',
   ],
-  'Seeing trouble coming': ['forecast-value', 'forecast-recorded'],
+  Forecasting: ['forecast-value', 'forecast-recorded'],
 };
 
 /**

@@ -25,7 +25,7 @@ const chart = computed(() => charts.find(({ name }) => name === piece.value.show
 const mistake = computed((): string | undefined => {
   const { shows, source } = piece.value;
   if (shows !== CLUSTER && chart.value === undefined) {
-    return `A piece cannot show "${shows}". It can show ${eitherOf([CLUSTER, ...charts.map(({ name }) => name)])}.`;
+    return `An embed cannot show "${shows}". It can show ${eitherOf([CLUSTER, ...charts.map(({ name }) => name)])}.`;
   }
   if (placeOfSource(source) === undefined) return `No question or scenario is called "${source}".`;
   return run.value === undefined ? notice.value || failure.value : undefined;

@@ -137,7 +137,7 @@ function choose({ edits }: MenuChoice): void {
       </template>
     </h1>
     <p v-if="errors.length > 0" class="note" role="status">
-      The YAML has a mistake in it. Until it is mended, this is the last scenario without one.
+      The YAML has an error. Until it is fixed, this is the last valid scenario.
     </p>
     <p v-else-if="other && !differences?.isAll" class="note">Compared with: {{ plainText(other) }}</p>
   </div>

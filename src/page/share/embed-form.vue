@@ -62,21 +62,21 @@ const code = computed(() =>
       <option :value="CLUSTER">The cluster</option>
       <option v-for="{ name, title } in relevant" :key="name" :value="name">Chart: {{ title }}</option>
     </select>
-    <label for="embed-drag">To drag</label>
+    <label for="embed-drag">Adjustable</label>
     <select id="embed-drag" v-model="drag">
       <option value="">Nothing</option>
       <option v-for="{ id, text, label } in numbers" :key="id" :value="id">{{ text }}: {{ label }}</option>
     </select>
-    <label for="embed-theme">Colours</label>
+    <label for="embed-theme">Theme</label>
     <select id="embed-theme" v-model="theme">
-      <option :value="undefined">As the reader prefers</option>
+      <option :value="undefined">System default</option>
       <option value="light">Light</option>
       <option value="dark">Dark</option>
     </select>
     <textarea aria-label="the code to embed" readonly rows="3" :value="code" @focus="($event.target as HTMLTextAreaElement).select()" />
     <p>
       <CopyButton :text="() => code" what="the code">Copy the code</CopyButton>
-      <CopyButton :text="() => url" what="its address">Copy its address</CopyButton>
+      <CopyButton :text="() => url" what="the URL">Copy the URL</CopyButton>
       <a :href="url" target="_blank" rel="noopener">Preview</a>
     </p>
   </div>

@@ -96,39 +96,39 @@ watch(place, (now) => {
     aria-labelledby="share-title"
     @keydown.esc="close"
   >
-    <h2><span id="share-title">Take it with you</span> <button type="button" class="plain" @click="close">Close</button></h2>
+    <h2><span id="share-title">Share this run</span> <button type="button" class="plain" @click="close">Close</button></h2>
     <div class="field">
-      <label for="share-question">A question of your own, if you like</label>
+      <label for="share-question">Your own question (optional)</label>
       <input id="share-question" v-model="ownQuestion" type="text" :maxlength="LONGEST_QUESTION" :placeholder="askedQuestion" autocomplete="off">
       <label v-if="ownQuestion.trim() !== ''" class="check">
         <input v-model="isExercise" type="checkbox"> Hide the answer until the reader asks for it
       </label>
     </div>
     <CopyButton v-if="linksArrive" class="main" :text="link" what="the link">Copy a link to this run and moment</CopyButton>
-    <button v-else type="button" class="main" @click="saveReport(run)">Save as a file that plays</button>
-    <p v-if="hasLinks && linkReach === 'network'">The link works only in this network, and as long as the page is served.</p>
+    <button v-else type="button" class="main" @click="saveReport(run)">Save as an interactive report</button>
+    <p v-if="hasLinks && linkReach === 'network'">The link works only in this network, and as long as the playground is served.</p>
     <div v-if="hasLinks && isPrivate(ownReach)" class="field reach">
       <p v-if="!linksArrive">
-        This page {{ ownReach === 'disk' ? 'was opened from a disk' : 'is served to this computer only' }}, so a link
-        would work only here. Send the file instead: it plays in any browser.
+        The playground {{ ownReach === 'disk' ? 'was opened from a disk' : 'is served to this computer only' }}, so a link
+        would work only here. Send the report instead: it opens in any browser.
       </p>
       <details :open="webCopy !== ''">
-        <summary>{{ linksArrive ? 'Links lead to another copy of the page' : 'How to get links that work elsewhere' }}</summary>
+        <summary>{{ linksArrive ? 'Links lead to another copy of the playground' : 'How to get links that work elsewhere' }}</summary>
         <div class="field">
           <p v-if="!linksArrive">
             For your own network: <code class="own-line">etcdsim playground --serve --host 0.0.0.0</code> For
             everybody: put this one file on any web server.
           </p>
-          <label for="share-address">The address that it has there</label>
+          <label for="share-address">Its URL there</label>
           <input id="share-address" v-model.lazy="webCopy" type="url" placeholder="https://example.org/etcdsim/" :aria-invalid="isMistyped">
-          <p v-if="isMistyped" class="trouble" role="alert">Expected an address that begins with https:// or http://.</p>
+          <p v-if="isMistyped" class="trouble" role="alert">Expected a URL that begins with https:// or http://.</p>
         </div>
       </details>
     </div>
     <dl>
       <template v-if="linksArrive">
         <dt>Report</dt>
-        <dd><button type="button" @click="saveReport(run)">Save as a file that plays</button></dd>
+        <dd><button type="button" @click="saveReport(run)">Save as an interactive report</button></dd>
       </template>
       <template v-else-if="hasLinks">
         <dt>Link</dt>
@@ -137,8 +137,8 @@ watch(place, (now) => {
       <template v-if="!isAnswerHidden">
         <dt>Answer</dt>
         <dd>
-          <button type="button" @click="savePicture('png')">As one picture</button>
-          <button type="button" @click="savePicture('gif')">{{ labelOf('-answer.gif', 'As one that moves') }}</button>
+          <button type="button" @click="savePicture('png')">As a PNG</button>
+          <button type="button" @click="savePicture('gif')">{{ labelOf('-answer.gif', 'As an animated GIF') }}</button>
         </dd>
         <dt>Charts</dt>
         <dd>
@@ -160,14 +160,14 @@ watch(place, (now) => {
     </dl>
     <p v-if="trouble" class="trouble" role="alert">{{ trouble }}</p>
     <div>
-      <p>With that file, the command line gives the same figures:</p>
+      <p>With that file, the command line gives the same results:</p>
       <div class="command">
         <code>{{ command }}</code>
         <CopyButton :text="() => command" what="the command">Copy</CopyButton>
       </div>
     </div>
     <details v-if="hasLinks" class="embedding" :open="embeds" @toggle="embeds = ($event.target as HTMLDetailsElement).open">
-      <summary>Embed a piece in a wiki or in slides</summary>
+      <summary>Embed in a wiki or in slides</summary>
       <div v-if="embeds" class="field">
         <p v-if="!linksArrive">Like a link, this code works only on this computer.</p>
         <EmbedForm />

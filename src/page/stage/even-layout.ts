@@ -91,12 +91,12 @@ export function evenLayout(cast: Cast): Layout {
   };
 }
 
-/** How far away etcd is, and how long a message between its members takes. Empty if everything is close together. */
+/** The RTTs to etcd and between its members. Empty if both are negligible. */
 function distanceTexts(toMemberUs: number, amongUs: number | undefined): readonly string[] {
-  const etcd = toMemberUs < 500 ? [] : [`etcd: ${durationText(toMemberUs)} there and back`];
+  const etcd = toMemberUs < 500 ? [] : [`RTT to etcd: ${durationText(toMemberUs)}`];
   if (amongUs === undefined) return etcd;
-  const members = amongUs < 500 ? 'side by side' : `${durationText(amongUs / 2)} each way`;
-  return amongUs < 500 && etcd.length === 0 ? [] : [...etcd, `members: ${members}`];
+  const members = amongUs < 500 ? 'under 1 ms' : durationText(amongUs);
+  return amongUs < 500 && etcd.length === 0 ? [] : [...etcd, `RTT between members: ${members}`];
 }
 
 /** Sizes that keep many members readable. */

@@ -53,7 +53,7 @@ function ofRequests({ requests: { columns, kinds, errors }, members }: Recording
   const ended = columns.endedUs.lastIndexOf(atUs, last);
   if (ended >= 0) {
     const error = errors[columns.error[ended]!];
-    return `A ${request(ended)} ${error === undefined ? 'has its answer' : `fails: ${error}`}.`;
+    return `A ${request(ended)} ${error === undefined ? 'gets its response' : `fails: ${error}`}.`;
   }
   const received = columns.receivedUs.lastIndexOf(atUs, last);
   return received < 0 ? undefined : `A ${request(received)} reaches ${members[columns.member[received]!]}.`;

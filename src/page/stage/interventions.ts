@@ -21,10 +21,10 @@ export interface Intervention {
 export const INTERVENTIONS: readonly Intervention[] = [
   { text: 'Kill it', action: 'crash', options: {}, lasts: true, silences: true },
   { text: 'Pause it', action: 'pause', options: {}, lasts: true, silences: true },
-  { text: 'Cut it off from everyone', action: 'partition', options: { from: 'all' }, lasts: true, silences: true },
+  { text: 'Partition it from everyone', action: 'partition', options: { from: 'all' }, lasts: true, silences: true },
   { text: 'Slow its disk by 500 ms', action: 'slow-disk', options: { extra: '500ms' }, lasts: true, silences: false },
   {
-    text: 'Slow its network to 200 ms',
+    text: 'Set its one-way delay to 200 ms',
     action: 'egress-delay',
     options: { delay: '200ms' },
     lasts: true,

@@ -42,7 +42,7 @@ const WORDINGS: Readonly<Record<string, Wording>> = {
       ? ['vote', `no vote for ${to}`, `${from} does not vote for ${to} in term ${term}.`, 8]
       : ['vote', `vote for ${to}`, `${from} votes for ${to} in term ${term}.`, 9],
   MsgTimeoutNow: ({ from, to }) => ['vote', 'take over', `${from} asks ${to} to take over as leader.`, 9],
-  MsgSnap: ({ from, to }) => ['entries', 'snapshot', `${from} sends ${to} a snapshot of everything.`, 6],
+  MsgSnap: ({ from, to }) => ['entries', 'snapshot', `${from} sends ${to} a snapshot.`, 6],
   MsgApp: ({ from, to, index, entries, commit }) => {
     if (entries === 0) {
       return ['other', 'committed', `${from} tells ${to} that entries up to ${commit} are committed.`, 2];
@@ -55,13 +55,8 @@ const WORDINGS: Readonly<Record<string, Wording>> = {
     isRefusal
       ? ['entries', 'entries are missing', `${from} tells ${to} that it lacks earlier entries.`, 6]
       : ['entries', 'stored', `${from} has stored all entries up to ${index}, and tells ${to}.`, 3],
-  MsgProp: ({ from, to }) => ['client', 'a write', `${from} passes a client's write on to the leader, ${to}.`, 4],
-  MsgReadIndex: ({ from, to }) => [
-    'client',
-    'a read',
-    `${from} asks the leader, ${to}, how current a read must be.`,
-    4,
-  ],
+  MsgProp: ({ from, to }) => ['client', 'a write', `${from} forwards a client's write to the leader, ${to}.`, 4],
+  MsgReadIndex: ({ from, to }) => ['client', 'a read', `${from} asks the leader, ${to}, for a read index.`, 4],
   MsgReadIndexResp: ({ from, to, index }) => [
     'client',
     'go ahead',
@@ -69,7 +64,7 @@ const WORDINGS: Readonly<Record<string, Wording>> = {
     3,
   ],
   MsgHeartbeat: ({ from, to }) => ['heartbeat', 'heartbeat', `${from}, the leader, tells ${to} that it is alive.`, 1],
-  MsgHeartbeatResp: ({ from, to }) => ['heartbeat', 'heard', `${from} answers the heartbeat of ${to}.`, 0],
+  MsgHeartbeatResp: ({ from, to }) => ['heartbeat', 'heard', `${from} responds to the heartbeat of ${to}.`, 0],
 };
 
 /** Puts a message into words. */

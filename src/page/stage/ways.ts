@@ -157,8 +157,8 @@ export class Ways {
       lostUs: Number.NaN,
       usualUs: this.usual.toClient(client, member),
       kind: 'answer',
-      label: 'answer',
-      sentence: `${this.recording.members[member]} answers a request (${kinds[columns.kind[row]!]}).`,
+      label: 'response',
+      sentence: `${this.recording.members[member]} responds to a request (${kinds[columns.kind[row]!]}).`,
       rank: 1,
     };
   }

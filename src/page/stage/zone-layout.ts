@@ -123,7 +123,7 @@ function distancesBetween(areas: readonly Area[], wanted: readonly (readonly num
       return {
         x: one.x + share * (other.x - one.x),
         y: one.y + share * (other.y - one.y) + 4,
-        text: durationText(wanted[i]![i + 1 + j]!),
+        text: `${durationText(wanted[i]![i + 1 + j]!)} RTT`,
         anchor: 'middle',
       };
     }),

@@ -23,7 +23,7 @@ const endS = computed(() => lengthS(run.value.recording));
   <div ref="frame" class="frame" role="img" aria-label="how long each request took, over the time of the run">
     <div inert :style="{ width: `${box.width / zoom}px`, scale: zoom }">
       <p>
-        How long each request took, in ms, by the member asked:
+        How long each request took (its latency), in ms, by member:
         <b v-for="(name, i) in run.recording.members" :key="name" :style="{ color: memberTextColor(i) }">{{ name }}</b>
       </p>
       <ChartPlot :chart="chart" :run="run" :before="undefined" :end-s="endS" :limit="chart.highest(run, endS) ?? 1" has-time />

@@ -38,7 +38,7 @@ export function headlineOf(run: JudgedRun, verdict: Verdict, pinned?: JudgedRun)
 function withLateFault({ settings, recording }: JudgedRun, verdict: Verdict): Verdict {
   const lateUs = settings.faults.map(({ atUs }) => atUs).filter((atUs) => atUs > recording.endUs - recording.startUs);
   if (lateUs.length === 0) return verdict;
-  const late = `The run ended before what was to happen at ${clockText(Math.min(...lateUs))}.`;
+  const late = `The run ended before the fault at ${clockText(Math.min(...lateUs))}.`;
   return { ...verdict, reason: `${verdict.reason} ${late}`.trim() };
 }
 
@@ -108,7 +108,7 @@ function successionIn({ recording }: JudgedRun): Succession | undefined {
   return { lost: leader.member, winner, struckUs: strike.atUs, askedUs, electedUs };
 }
 
-/** Is it better to send everything to the leader? Undefined if anything else differs too. */
+/** Is pick leader faster than round robin? Undefined if anything else differs too. */
 function isLeaderBetter(run: JudgedRun, pinned: JudgedRun): string | undefined {
   const [own, other] = [run, pinned].map(({ settings: { cluster, network, client, workload, faults, stop } }) =>
     JSON.stringify([cluster, network, { ...client, balancer: undefined }, workload, faults, stop]),

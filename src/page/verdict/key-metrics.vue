@@ -33,7 +33,7 @@ const wasWord = computed(() => (session.pinned.value === undefined ? 'before:' :
       </dd>
     </div>
     <div v-if="slowest">
-      <dt>longest wait</dt>
+      <dt>max latency</dt>
       <dd>
         {{ slowest.text }}
         <button type="button" class="plain" @click="openRequest(slowest.row)">why?</button>

@@ -25,7 +25,7 @@ const PAUSE_MS = 400;
 
 const thread = new SimulationThread();
 const range = ref('');
-/** What the most telling alternative would have given, in the figure of `plainVerdict`. */
+/** What the most telling alternative would have given, in the metric of `plainVerdict`. */
 export const comparison = shallowRef<Comparison>();
 /** Whether the difference from the pinned run may be chance. */
 const isChance = ref(false);
@@ -34,7 +34,7 @@ const isChance = ref(false);
 export const presentAnswer = computed((): { readonly answer: string; readonly range: string } => {
   const { answer = '', isDifference = false } = presentVerdict.value ?? {};
   if (!isDifference) return { answer, range: range.value };
-  if (isChance.value) return { answer: 'There is no clear difference.', range: range.value };
+  if (isChance.value) return { answer: 'No significant difference.', range: range.value };
   return { answer, range: range.value || 'in this one run; others may differ' };
 });
 
@@ -105,7 +105,7 @@ class MoreRuns {
     return this.results.map(({ metrics }) => metrics[metric]?.value);
   }
 
-  /** Finds out whether the difference from the pinned run is more than chance. */
+  /** Finds out whether the difference from the pinned run is significant. */
   private async holdAgainst(pinned: PlayedRun, figure: VerdictMetric): Promise<void> {
     const pairs = await this.pairsWith(pinned.text, figure);
     if (pairs === undefined) return;

@@ -35,7 +35,7 @@ function seeMessages(): void {
           <td></td>
           <td></td>
           <th scope="col">took</th>
-          <th scope="col">normally</th>
+          <th scope="col">typical</th>
         </tr>
       </thead>
       <tbody>
@@ -56,7 +56,7 @@ function seeMessages(): void {
       </tbody>
       <tfoot>
         <tr>
-          <th scope="row">in all</th>
+          <th scope="row">total</th>
           <td></td>
           <td>{{ durationText(story.tookUs) }}</td>
           <td>{{ story.usualUs === undefined ? '–' : durationText(story.usualUs) }}</td>

@@ -6,7 +6,7 @@ import { BALANCER, DELAY, DISK, madeUpSweep } from './made-up-sweep.js';
 
 const NOISE = [0.3, -0.4, 0.1];
 
-describe('the figure that a sweep is about', () => {
+describe('the metric that a sweep is about', () => {
   const about = (figures: (isSlow: number, noise: number) => Readonly<Record<string, number>>): string => {
     const sweep = madeUpSweep({ [DISK]: ['ssd', 'gp3'] }, ([disk], run) =>
       disk === 'ssd' ? figures(0, 0) : figures(1, NOISE[run]!),
@@ -68,18 +68,52 @@ describe('the answer and the table of a sweep', () => {
     expect(sweepAnswer({ ...disks(['ssd', 'gp3', 'gp2']), baseline: 'gp3' }).answer).toBe('ssd is 9 % faster.');
   });
 
-  test('know that more answers per second are better', () => {
+  test('know that more requests per second are better', () => {
     const sweep = madeUpSweep({ [DISK]: ['gp3', 'ssd'] }, ([disk]) => ({ throughput: 1100 / TIMES[disk!]! }));
     expect(sweepAnswer(sweep).answer).toBe('ssd is 10 % faster.');
   });
 
-  test('put a difference in brackets that may be chance', () => {
+  test('put a difference in parentheses that is not significant', () => {
     const sweep = madeUpSweep({ [DISK]: ['ssd', 'gp3'] }, ([disk], run) => ({
       wait_mean: disk === 'ssd' ? 10 : 11 + 10 * NOISE[run]!,
     }));
     const [article] = sweepReport(sweep).articles;
-    expect(article!.answer).toBe('No difference is shown.');
+    expect(article!.answer).toBe('No significant difference.');
     expect(article!.table!.rows[1]!.cells.at(-1)).toBe('(+10 %)');
+    expect(article!.notes.join(' ')).toContain('Differences in parentheses are not significant.');
+  });
+
+  test('name both balancers, and say that the delay is one-way', () => {
+    const sweep = madeUpSweep(
+      { [DELAY]: ['0ms', '15ms', '30ms'], [BALANCER]: ['round-robin', 'pick-leader'] },
+      ([delay, balancer]) => ({
+        wait_mean: 1 + Number.parseFloat(delay!) * (balancer === 'pick-leader' ? 3 : 4),
+      }),
+    );
+    const { question, answer, reason, table } = sweepReport(sweep).articles[0]!;
+    const asked = question.map((part) => (typeof part === 'string' ? part : part.setting)).join('');
+    expect(asked).toContain('have 0 to 30 ms one-way delay, and requests are routed by round robin or pick leader.');
+    expect(answer).toBe('Pick leader is 25 % faster.');
+    expect(reason).toMatch(/for round robin\. That holds from 15\sms one-way delay upwards; with no added delay/);
+    expect(table!.head).toEqual(['one-way delay', 'round robin', 'pick leader', 'difference']);
+  });
+
+  test("call the clients' delay an RTT if the members have none", () => {
+    const sweep = madeUpSweep({ 'network.clients.egress.delay': ['0ms', '10ms'] }, ([delay]) => ({
+      wait_mean: 1 + Number.parseFloat(delay!),
+    }));
+    expect(JSON.stringify(sweepReport(sweep).articles[0]!.question)).toContain(
+      '{"setting":"0 to 10 ms"}," RTT to clients"',
+    );
+  });
+
+  test('call a map of settings a configuration', () => {
+    const [quick, usual] = ['{ heartbeat-interval: 50ms, election-timeout: 500ms }', '{}'] as const;
+    const sweep = madeUpSweep({ 'cluster.raft': [usual, quick] }, ([raft]) => ({ wait_mean: raft === quick ? 5 : 10 }));
+    expect(sweepAnswer(sweep)).toMatchObject({
+      answer: 'The configuration with heartbeat-interval 50ms and election-timeout 500ms is 50 % faster.',
+      reason: expect.stringContaining('for the default raft configuration'),
+    });
   });
 });
 

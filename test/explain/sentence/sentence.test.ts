@@ -39,8 +39,8 @@ describe('a sentence', () => {
   test('tells who, where and what fails', () => {
     const faulty = `${BASE}network: { members: { egress: { delay: 30ms, jitter: 5ms } } }\nfaults: [{ at: 20s, action: crash, target: leader, for: 10s }]\n`;
     expect(say(faulty)).toBe(
-      'A control plane of Kubernetes 1.20 starts. The 3 members of etcd are 30 ms away, give or take 5 ms, also from each other, ' +
-        'requests go to each in turn, and after 20 s the leader dies for 10 s.',
+      'A Kubernetes 1.20 control plane starts. The 3 members of etcd have 30 ms one-way delay and 5 ms jitter (60 ms RTT between them), ' +
+        'requests are routed by round robin, and after 20 s the leader crashes for 10 s.',
     );
   });
 
@@ -50,9 +50,9 @@ describe('a sentence', () => {
       (part) => typeof part !== 'string' && part.id === 'togetherness',
     ) as Control;
     const [apart, together] = place.input.kind === 'choice' ? place.input.options : [];
-    expect(apart).toMatchObject({ text: 'also from each other', isChosen: true });
+    expect(apart).toMatchObject({ text: '60\u00a0ms RTT between them', isChosen: true });
     const changed = applyEdits(`${BASE}network: { members: { egress: { delay: 30ms } } }\n`, together!.edits);
-    expect(say(changed)).toContain('are 30 ms away, side by side');
+    expect(say(changed)).toContain('have 30 ms RTT to clients (all at one site)');
     const { hosts } = read(changed).settings.network;
     expect(hosts.map(({ egress }) => egress.delayUs)).toEqual([0, 0, 0, 30_000]);
   });
@@ -65,8 +65,8 @@ describe('a sentence', () => {
   test('names the disk of all members, and the one that is not like the others', () => {
     const slow = '{ fsync: 1ms, slow-phases: { fsync: 80ms, between: 2m, lasting: 20s } }';
     expect(say(`${BASE}cluster: { disk: gp2, members: [m1, { name: m2, disk: ${slow} }, m3] }\n`)).toContain(
-      'The members write to cloud volumes that slow down when their credit is spent. ' +
-        'm2 writes to a disk that takes 1 ms per write, but 80 ms for 20 s at a time.',
+      'The members write to gp2 volumes with burst credits. ' +
+        'm2 writes to a disk that takes 1 ms per fsync, but 80 ms for 20 s at a time.',
     );
   });
 
@@ -81,16 +81,16 @@ describe('a sentence', () => {
     const faults =
       '[{ at: 5s, action: restart, target: m2 }, { at: 9s, action: replace-member, target: m3 }, { at: 12s, action: crash, target: m1 }]';
     expect(say(`${BASE}faults: ${faults}\n`)).toContain(
-      'After 5 s an operator restarts m2, after 9 s replaces m3 with an empty member, and after 12 s m1 dies.',
+      'After 5 s an operator restarts m2, after 9 s replaces m3 with an empty member, and after 12 s m1 crashes.',
     );
   });
 
   test('tells faults in the order in which they happen, and changes the right one', () => {
     const text = `${BASE}faults: [{ at: 20s, action: crash, target: leader }, { at: 5s, action: pause, target: m2, for: 1s }]\n`;
-    expect(say(text)).toContain('After 5 s m2 hangs for 1 s, and after 20 s the leader dies.');
-    const first = controlsOf(text).find(({ label }) => label === 'when it happens')!;
+    expect(say(text)).toContain('After 5 s m2 hangs for 1 s, and after 20 s the leader crashes.');
+    const first = controlsOf(text).find(({ label }) => label === 'when it is injected')!;
     const later = applyEdits(text, (first.input as NumberInput).edit(25));
-    expect(say(later)).toContain('After 20 s the leader dies, and after 25 s m2 hangs for 1 s.');
+    expect(say(later)).toContain('After 20 s the leader crashes, and after 25 s m2 hangs for 1 s.');
   });
 
   test.each([
@@ -106,7 +106,7 @@ describe('a sentence', () => {
   });
 
   test('does not say where requests go if there is only one member', () => {
-    expect(say(`${BASE}cluster: { members: 1 }\n`)).toMatch(/starts\. The only member of etcd is next door\.$/);
+    expect(say(`${BASE}cluster: { members: 1 }\n`)).toMatch(/starts\. The only member of etcd has no added delay\.$/);
   });
 
   test('offers the zones of one region, keeps new members in them, and leads back', () => {
@@ -118,11 +118,11 @@ describe('a sentence', () => {
     const far = `${BASE}network: { members: { egress: { delay: 30ms } } }\n`;
     const zoned = changed(far, 'togetherness', 'in three zones of one region');
     const five = changed(changed(zoned, 'cluster.members', 5), 'network.zones.rtt', 2);
-    expect(say(five)).toContain('The 5 members of etcd are in three zones of one region, with round trips of 2 ms');
+    expect(say(five)).toContain('The 5 members of etcd are in three zones of one region, with 2 ms RTT between zones');
     const { hosts, config } = read(five).settings.network;
     expect(hosts.map(({ zone, egress }) => `${zone!.at(-1)}${egress.delayUs}`).join(' ')).toBe('a0 b0 c0 a0 b0 a0');
     expect(config.zoneLatencyUs['zone-c']).toEqual({ 'zone-a': 1000, 'zone-b': 1000 });
-    expect(say(changed(zoned, 'network.zones', '30\u00a0ms away'))).toBe(say(far));
+    expect(say(changed(zoned, 'network.zones', 'without zones, with 30\u00a0ms one-way delay'))).toBe(say(far));
   });
 
   test('has menus in which every entry has a heading, and no two have the same words', () => {
@@ -149,14 +149,14 @@ describe('a sentence', () => {
   test('says how large the databases are and when they are full', () => {
     const cluster = 'cluster: { prefill: { size: 4GB, keys: 100000 }, raft: { quota-backend-bytes: 5GB } }\n';
     expect(say(`${BASE}${cluster}`)).toContain(
-      'Each member begins with a database of 4 GB and refuses writes from 5 GB on.',
+      'Each member starts with a database of 4 GB and has a backend quota of 5 GB.',
     );
   });
 
   test('uses the name of a plug-in without a phrase', () => {
     const { settings, data } = read(BASE);
     const client = { ...settings.client, balancer: { name: 'my-own', options: {} } };
-    expect(plainText(sentenceOf({ ...settings, client }, { data }))).toContain('requests go where my-own sends them');
+    expect(plainText(sentenceOf({ ...settings, client }, { data }))).toContain('requests are routed by my-own');
   });
 
   test('lets a time be dragged from seconds down to milliseconds', () => {

@@ -14,7 +14,9 @@ describe('the verdict on a change', () => {
   test('tells what it costs, and what it saves the other way round', () => {
     const took = durationText((totalS(far) - totalS(near)) * 1e6);
     const { subject } = distanceChange(far!.settings, near!.settings)!;
-    expect(differenceVerdict(far!, near!, subject)!.answer).toBe(`10 ms more costs ${took} at the start.`);
+    expect(differenceVerdict(far!, near!, subject)!.answer).toBe(
+      `10 ms more one-way delay costs ${took} at the start.`,
+    );
     expect(differenceVerdict(near!, far!)!.answer).toBe(`The change saves ${took} at the start.`);
   });
 
@@ -28,10 +30,8 @@ describe('the verdict on a change', () => {
   });
 });
 
-test('a difference is more than chance only if it points one way', () => {
+test('a difference is significant only if it points one way', () => {
   const figure = { metric: 'total', unit: 'time' } as const;
-  expect(chanceText([20, 21, 22, 20, 21], [10, 10, 11, 10, 10], figure)).toMatch(
-    /^more than chance: .*five pairs of runs$/,
-  );
-  expect(chanceText([10, 12, 9, 11, 8], [11, 10, 10, 9, 11], figure)).toMatch(/may be chance/);
+  expect(chanceText([20, 21, 22, 20, 21], [10, 10, 11, 10, 10], figure)).toMatch(/^significant: .*five pairs of runs$/);
+  expect(chanceText([10, 12, 9, 11, 8], [11, 10, 10, 9, 11], figure)).toMatch(/^not significant/);
 });

@@ -290,7 +290,7 @@ function comparisonParagraphs(): readonly string[] {
   return [
     paragraph('a change', [
       ...[-31, -1, 1, 2].map((difference) => differenceText(difference, errors, 'The change')),
-      ...figures.map((figure) => differenceText(31, figure, '30 ms more')),
+      ...figures.map((figure) => differenceText(31, figure, '30 ms more one-way delay')),
     ]),
     paragraph('an alternative', [
       ...COUNTS.map((value) => instead(value, errors)),

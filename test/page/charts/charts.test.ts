@@ -6,7 +6,7 @@ import { linkTo, open, SMALL_RUN, startChromium } from '../chromium.js';
 const chart = (page: Page, title: string): Locator => page.getByRole('slider', { name: new RegExp(`^${title}\\.`) });
 
 async function nowOf(page: Page): Promise<number> {
-  return Number(await chart(page, 'Who leads').last().getAttribute('aria-valuenow'));
+  return Number(await chart(page, 'Leader').last().getAttribute('aria-valuenow'));
 }
 
 /** A busy machine may take its time. */
@@ -35,7 +35,7 @@ describe('charts in Chromium', { tags: 'chromium' }, () => {
 
   test('name the request below the pointer, and go to the moment that is clicked', async () => {
     const { page, troubles } = await open(browser);
-    const dots = chart(page, 'Each request');
+    const dots = chart(page, 'Request latency');
     const box = (await dots.boundingBox())!;
     // The lower band of answers is dense enough to hit one.
     const names = page.getByText(/^(a|an) .+ to m\d: [\d.]+ m?s$/);
@@ -48,7 +48,7 @@ describe('charts in Chromium', { tags: 'chromium' }, () => {
     await page.getByRole('dialog').waitFor();
     await page.keyboard.press('Escape');
 
-    const leader = chart(page, 'Who leads');
+    const leader = chart(page, 'Leader');
     const { width, height } = (await leader.boundingBox())!;
     const endS = Number(await leader.getAttribute('aria-valuemax'));
     await leader.click({ position: { x: width / 4, y: height / 2 } });
@@ -62,12 +62,14 @@ describe('charts in Chromium', { tags: 'chromium' }, () => {
     const { page, troubles } = await open(browser, { hash: SMALL_RUN });
     await page.getByText('compare with …').click();
     await page.getByRole('option').first().click();
-    await chart(page, 'Each request').nth(1).waitFor();
+    await chart(page, 'Request latency').nth(1).waitFor();
     const ends = () =>
-      chart(page, 'Each request').evaluateAll((layers) => layers.map((layer) => layer.getAttribute('aria-valuemax')));
+      chart(page, 'Request latency').evaluateAll((layers) =>
+        layers.map((layer) => layer.getAttribute('aria-valuemax')),
+      );
     expect(new Set(await ends()).size).toBe(1);
     await page.getByRole('button', { name: 'stop comparing' }).click();
-    expect(await chart(page, 'Each request').count()).toBe(1);
+    expect(await chart(page, 'Request latency').count()).toBe(1);
     expect(troubles).toEqual([]);
   });
 
@@ -93,7 +95,7 @@ stop: { after: 10s }
     expect(await page.evaluate(`${parsed}.querySelectorAll('parsererror').length`)).toBe(0);
     expect(await page.evaluate(`${parsed}.querySelectorAll('path').length`)).toBeGreaterThanOrEqual(3);
 
-    const png = await save('Each request', 'PNG');
+    const png = await save('Request latency', 'PNG');
     expect(png.subarray(1, 4).toString()).toBe('PNG');
     const { width, colors } = await page.evaluate<{ width: number; colors: number }>(`(async () => {
       const image = new Image();
@@ -115,10 +117,10 @@ workload: { kind: open-loop, operations: sget, rate: 20000/s, count: 300000 }
 stop: { after: 1m }
 `;
     const { page, troubles } = await open(browser, { hash: await linkTo(text) });
-    const requests = chart(page, 'Each request');
+    const requests = chart(page, 'Request latency');
     await expect.poll(() => requests.getAttribute('aria-label'), PATIENT).toContain('300,000 requests');
     const drawings = await countDrawings(page);
-    const { x, y, width } = (await chart(page, 'Who leads').boundingBox())!;
+    const { x, y, width } = (await chart(page, 'Leader').boundingBox())!;
     await page.mouse.move(x + 5, y + 5);
     await page.mouse.down();
     await page.mouse.move(x + width * 0.7, y + 5, { steps: 30 });

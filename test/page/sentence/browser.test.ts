@@ -11,7 +11,7 @@ describe('the sentence and the editor in Chromium', { tags: 'chromium' }, () => 
   afterAll(() => browser?.close());
 
   const sentence = (page: Page) => page.locator('h1');
-  const distance = (page: Page) => page.getByRole('spinbutton', { name: /on its way/ });
+  const distance = (page: Page) => page.getByRole('spinbutton', { name: /one-way egress delay/ });
   const answer = async (page: Page) => String(await page.locator('.verdict .reason p').first().textContent());
   const says = (page: Page, text: string | RegExp) => sentence(page).filter({ hasText: text }).waitFor();
 
@@ -52,15 +52,15 @@ describe('the sentence and the editor in Chromium', { tags: 'chromium' }, () => 
 
   test('another balancer is chosen with the keyboard', async () => {
     const { page, troubles } = await open(browser, { hash: SMALL_RUN });
-    await page.getByRole('button', { name: 'to each in turn' }).focus();
+    await page.getByRole('button', { name: 'round robin' }).focus();
     await page.keyboard.press('Enter');
     await page
-      .getByRole('option', { name: /^to each in turn what the etcd client does/ })
+      .getByRole('option', { name: /^by round robin each request goes to the next member/ })
       .and(page.locator(':focus'))
       .waitFor();
     for (let i = 0; i < 3; i++) await page.keyboard.press('ArrowDown');
     await page.keyboard.press('Enter');
-    await says(page, 'to the leader only');
+    await says(page, 'pick leader');
     expect(troubles).toEqual([]);
   });
 
@@ -77,8 +77,8 @@ describe('the sentence and the editor in Chromium', { tags: 'chromium' }, () => 
   test('a run stays beside the next one, and the sentence says what differs', async () => {
     const { page, troubles } = await open(browser, { hash: SMALL_RUN });
     await page.getByRole('button', { name: 'compare with …' }).click();
-    await page.getByRole('option', { name: 'to the leader only' }).click();
-    await says(page, /to each in turn \| to the leader only/);
+    await page.getByRole('option', { name: 'by pick leader' }).click();
+    await says(page, /round robin \| pick leader/);
     await page.getByRole('button', { name: 'stop comparing' }).first().click();
     await sentence(page).filter({ hasNotText: '|' }).waitFor();
     expect(troubles).toEqual([]);
@@ -95,7 +95,7 @@ describe('the sentence and the editor in Chromium', { tags: 'chromium' }, () => 
     await page.locator('h1[inert]').waitFor();
     for (let i = 0; i < 'round-robinx'.length; i++) await page.keyboard.press('Backspace');
     await page.keyboard.type('random');
-    await says(page, 'to any of them at random');
+    await says(page, 'by random choice');
     // And back: what the sentence changes stands in the text.
     await distance(page).focus();
     await page.keyboard.press('ArrowUp');
@@ -107,7 +107,7 @@ describe('the sentence and the editor in Chromium', { tags: 'chromium' }, () => 
     const { page } = await open(browser, { hash: SMALL_RUN });
     await page.getByRole('button', { name: 'YAML' }).click();
     await page.locator('.cm-content').waitFor();
-    await page.getByRole('button', { name: 'to each in turn' }).click();
+    await page.getByRole('button', { name: 'round robin' }).click();
     await page.evaluate(axe.source);
     const found = await page.evaluate(async () => {
       const { violations } = await (globalThis as unknown as { axe: typeof axe }).axe.run('h1, .card:has(.cm-editor)');
