@@ -4,7 +4,7 @@ import { type FaultEnv, fault } from './fault.js';
 export const changeMembers = fault({
   name: 'change-members',
   summary: 'removes a member from the cluster or adds it; with `for`, the change is reversed afterwards',
-  phrase: '[changes the members]: {target} {change} the cluster',
+  phrase: '[changes the membership]: {target} {change} the cluster',
   isOperation: true,
   explanation: 'one member is removed from the cluster, or a new one joins it',
   options: {

@@ -5,7 +5,7 @@ export const clockDrift = fault({
   name: 'clock-drift',
   summary: "a member's clock runs at `rate` times the true speed",
   phrase: "{target}'s [clock runs] {rate} times as fast",
-  explanation: 'its clock is wrong, so it waits too long or not long enough',
+  explanation: 'clock drift: its timers fire too early or too late',
   options: {
     rate: { type: 'number', above: 0, max: 1000, default: 1.1, help: 'seconds that the clock counts per true second' },
   },

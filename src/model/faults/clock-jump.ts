@@ -16,7 +16,7 @@ export const clockJump = fault({
   summary:
     "sets a member's wall clock to another time, while its monotonic clock goes on: elections and leases do not notice, but new TLS connections fail if certificates seem invalid",
   phrase: ["{target}'s clock [jumps] {direction} by {by}", "{target}'s clock [jumps]"],
-  explanation: 'its time of day is wrong, which only certificates notice',
+  explanation: 'its wall clock is wrong, which only affects certificates',
   options: {
     by: { type: 'duration', above: '0s', default: '1h', help: 'how far the clock jumps' },
     direction: {

@@ -3,7 +3,7 @@ import { fault } from './fault.js';
 export const compact = fault({
   name: 'compact',
   summary: 'removes all older versions of keys from the databases of all members (`etcdctl compact --physical`)',
-  explanation: 'old versions of all keys are removed, in small steps beside the usual work',
+  explanation: 'old revisions of all keys are removed, in batches in the background',
   phrase: '[compacts] all databases',
   isOperation: true,
   isMomentary: true,

@@ -3,8 +3,8 @@ import { fault } from './fault.js';
 export const crash = fault({
   name: 'crash',
   summary: 'kills a member (kill -9): memory and unsynced writes are lost; with `for`, it starts again from its disk',
-  phrase: '{target} dies',
-  explanation: 'it stops at once, and keeps only what is on its disk',
+  phrase: '{target} crashes',
+  explanation: 'kill -9: it keeps only what is on its disk',
   disablesMember: () => true,
   strike: (_env, target) => target.disturb({ isDown: true }),
 });

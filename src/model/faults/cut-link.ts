@@ -11,8 +11,8 @@ export const DIRECTION = {
 export const cutLink = fault({
   name: 'cut-link',
   summary: 'packets between a member and one other are lost; both still reach the rest',
-  phrase: ['{target} and {peer} [lose contact]', '{target} [loses contact] with one other'],
-  explanation: 'the two no longer hear each other, but both still reach the rest',
+  phrase: ['{target} and {peer} [lose their link]', '{target} [loses its link] to one peer'],
+  explanation: 'a partial partition: both still reach the other members',
   options: {
     peer: { type: 'member', otherThanTarget: true, optional: 'the next member by id', help: 'the other member' },
     direction: DIRECTION,

@@ -4,7 +4,7 @@ import { fault } from './fault.js';
 export const defragmentAll = fault({
   name: 'defragment-all',
   summary: 'defragments one member after the other (`etcdctl defrag --cluster`), and the target first',
-  explanation: 'each member in turn writes its database file anew, and answers nothing meanwhile',
+  explanation: 'one member at a time rewrites its database file, and blocks requests meanwhile',
   phrase: "[defragments all databases] one by one, {target}'s first",
   isOperation: true,
   isMomentary: true,

@@ -4,7 +4,7 @@ export const defragment = fault({
   name: 'defragment',
   summary:
     'rewrites the database of a member without its free pages (`etcdctl defrag`); the member answers nothing until it is done',
-  explanation: 'its database file is written anew, smaller, and it answers nothing until that is done',
+  explanation: 'it rewrites its database file to free space, and blocks requests meanwhile',
   phrase: "[defragments] {target}'s database",
   isOperation: true,
   isMomentary: true,

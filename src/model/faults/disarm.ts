@@ -3,8 +3,8 @@ import { fault } from './fault.js';
 export const disarm = fault({
   name: 'disarm',
   summary: 'ends the alarm that a database is full (`etcdctl alarm disarm`), so that writes are taken again',
-  explanation: 'writes are allowed again, if the database files have room by now',
-  phrase: '[clears the alarm] about full databases',
+  explanation: 'writes are accepted again, if the databases are below their quota',
+  phrase: '[disarms] the NOSPACE alarm',
   isOperation: true,
   isMomentary: true,
   strike({ finished = () => {} }, target) {

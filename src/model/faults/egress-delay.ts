@@ -4,8 +4,8 @@ import { fault } from './fault.js';
 export const egressDelay = fault({
   name: 'egress-delay',
   summary: "packets that leave a member's host are delayed by `delay` instead of their usual egress delay",
-  phrase: ['{target} [moves] {delay} away', '{target} [moves] away'],
-  explanation: 'whatever it sends takes longer to arrive',
+  phrase: ['{target} [gets a one-way delay] of {delay}', '{target} [gets another one-way delay]'],
+  explanation: 'an egress delay on everything that it sends',
   example: { delay: '300ms' },
   options: {
     delay: { type: 'duration', optional: 'the usual delay', help: 'the new egress delay' },

@@ -5,7 +5,7 @@ export const failingDisk = fault({
   summary:
     "writes to a member's disk fail, which ends its process; with `for`, it starts again from what the disk holds",
   phrase: "{target}'s [disk fails]",
-  explanation: 'it can no longer store anything, so it stops',
+  explanation: 'writes to its disk fail, so its process exits',
   disablesMember: () => true,
   strike: (_env, target) => target.disturb({ diskFails: true }),
 });

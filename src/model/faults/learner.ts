@@ -11,7 +11,7 @@ export const addLearner = fault({
   name: 'add-learner',
   summary:
     'adds a spare member as a learner (`etcdctl member add --learner`), which gets all data and has no vote; with `promote`, it gets one as soon as etcd agrees',
-  explanation: 'a new member joins without a vote, until it has all data',
+  explanation: 'a new member joins without a vote, so that it can catch up first',
   phrase: '[adds] {target} as a learner',
   isOperation: true,
   isMomentary: true,
@@ -36,7 +36,7 @@ export const addLearner = fault({
 export const promoteLearner = fault({
   name: 'promote-learner',
   summary: 'gives a learner a vote (`etcdctl member promote`); etcd refuses this until the learner has 90 % of the log',
-  explanation: 'a member that has only received data gets a vote, if it is ready',
+  explanation: 'a learner becomes a voting member, if it has caught up',
   phrase: '[promotes] {target}',
   isOperation: true,
   isMomentary: true,

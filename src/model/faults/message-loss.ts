@@ -4,8 +4,8 @@ import { fault } from './fault.js';
 export const messageLoss = fault({
   name: 'message-loss',
   summary: 'a share of the raft messages that a member sends is lost, although its connections stay up',
-  phrase: '{ratio} of the messages from {target} [never arrive]',
-  explanation: 'it stays connected, but not everything arrives',
+  phrase: '{ratio} of the messages from {target} [are dropped]',
+  explanation: 'its connections stay up, but some messages never arrive',
   options: { ratio: { type: 'ratio', default: 0.2, help: 'share of the messages that are lost' } },
   strike: (_env, target, { ratio }) => target.disturb({ messageLossRatio: ratio }),
 });

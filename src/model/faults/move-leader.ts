@@ -5,7 +5,7 @@ export const moveLeader = fault({
   summary: 'transfers leadership to the target, as `etcdctl move-leader` does; no effect if the target leads already',
   phrase: '[makes] {target} the leader',
   isOperation: true,
-  explanation: 'the old leader hands over in an orderly way',
+  explanation: 'a leadership transfer, as with etcdctl move-leader',
   isMomentary: true,
   whyNotLeader: 'the target would lead already',
   strike(env, target) {

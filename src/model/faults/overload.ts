@@ -26,7 +26,7 @@ export const overload = fault({
   name: 'overload',
   summary: "etcd's benchmark tool: many clients read one large value linearizably at the member",
   phrase: '{clients} (client|clients) [(overloads|overload)] {target}',
-  explanation: 'they read a large value from it, again and again',
+  explanation: 'they read a large value from it continuously',
   options: OVERLOAD_OPTIONS,
   strike: (env, target, { clients, connections = clients, inFlight, valueSizeBytes }) =>
     env.overload?.(target, { clients, connections, inFlight, valueBytes: valueSizeBytes }),

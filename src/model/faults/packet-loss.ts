@@ -4,8 +4,8 @@ import { fault } from './fault.js';
 export const packetLoss = fault({
   name: 'packet-loss',
   summary: "a share of the packets that leave a member's host is lost; TCP sends them again, UDP does not",
-  phrase: '{ratio} of the packets from {target} [are lost and sent again]',
-  explanation: 'what they carry arrives in the end, but late',
+  phrase: '{ratio} of the packets from {target} [are lost]',
+  explanation: 'they are retransmitted, so the data arrives late',
   options: { ratio: { type: 'ratio', default: 0.05, help: 'share of the packets that are lost' } },
   strike: ({ network }, target, { ratio }) => network.disturbEgress(target.address.host, { lossRatio: ratio }),
 });

@@ -4,15 +4,15 @@ import { fault } from './fault.js';
 export const partition = fault({
   name: 'partition',
   summary: 'packets between a member and the others are lost',
-  phrase: '{target} [is cut off] from {from}',
-  explanation: 'it runs on, but hears nothing from them',
+  phrase: '{target} [is partitioned] from {from}',
+  explanation: 'it keeps running, but its packets to and from them are dropped',
   options: {
     from: {
       type: 'one-of',
       words: ['peers', 'clients', 'all'],
       default: 'peers',
       help: 'who loses contact with the member: the other members, the clients, or both',
-      inWords: { peers: 'the others', clients: 'the clients', all: 'everybody' },
+      inWords: { peers: 'its peers', clients: 'the clients', all: 'everyone' },
     },
     direction: DIRECTION,
   },

@@ -6,7 +6,7 @@ export const pause = fault({
   summary:
     'stops a member (SIGSTOP): its connections stay open but nothing is answered; with `for`, it continues (SIGCONT)',
   phrase: '{target} hangs',
-  explanation: 'it seems to be alive, but does nothing',
+  explanation: 'its process is frozen: connections stay open, but it does not respond',
   disablesMember: () => true,
   strike: (_env, target) => target.disturb({ isPaused: true }),
 });

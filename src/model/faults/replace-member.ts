@@ -5,7 +5,7 @@ import { replace } from './operator.js';
 export const replaceMember = fault({
   name: 'replace-member',
   summary: 'removes a member and adds an empty one in its place, which gets the whole database from the leader',
-  explanation: 'it loses its disk and gets the whole database from the leader',
+  explanation: 'it loses its data and gets a snapshot from the leader',
   phrase: '[replaces] {target} with an empty member',
   isOperation: true,
   isMomentary: true,

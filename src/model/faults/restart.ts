@@ -6,7 +6,7 @@ export const restartMember = fault({
   name: 'restart',
   summary:
     'stops a member (SIGTERM) and starts it again, with another release or other flags if you name some; a leader hands over first',
-  explanation: 'it stops in good order, reads its database, and is back',
+  explanation: 'it shuts down gracefully, loads its database and rejoins',
   phrase: ['[upgrades] {target} to {version}', '[restarts] {target}'],
   isOperation: true,
   isMomentary: true,

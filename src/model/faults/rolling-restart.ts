@@ -6,7 +6,7 @@ export const rollingRestart = fault({
   name: 'rolling-restart',
   summary:
     'restarts all members, each when the one before it is back, and the target first; with `version`, this upgrades the cluster',
-  explanation: 'one member at a time stops in good order and comes back',
+  explanation: 'a rolling restart: one member at a time shuts down gracefully and comes back',
   phrase: [
     '[upgrades all members] to {version}, one by one, {target} first',
     '[restarts all members] one by one, {target} first',

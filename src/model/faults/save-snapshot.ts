@@ -9,8 +9,8 @@ export const saveSnapshot = fault({
   name: 'save-snapshot',
   summary:
     "saves a backup of a member's database on another machine (`etcdctl snapshot save`); the member reads and sends the whole file beside its usual work",
-  explanation: 'its whole database is read and sent to another machine, beside the usual work',
-  phrase: "[saves a backup] of {target}'s database",
+  explanation: 'a backup: the whole database is streamed to another machine',
+  phrase: "[saves a snapshot] of {target}'s database",
   isOperation: true,
   isMomentary: true,
   strike({ network, members, clientHosts, finished, refused }, target) {

@@ -4,7 +4,7 @@ export const slowDisk = fault({
   name: 'slow-disk',
   summary: "each of a member's fsyncs takes `factor` times as long, plus `extra`",
   phrase: ["{target}'s [disk takes] {extra} longer", "{target}'s [disk takes] {factor} times as long"],
-  explanation: 'whatever it stores takes longer',
+  explanation: 'every write to its disk has a higher latency',
   example: { extra: '100ms' },
   options: {
     factor: { type: 'number', above: 0, max: 1e6, default: 1, help: 'how many times as long every fsync takes' },

@@ -5,8 +5,8 @@ export const tornWrite = fault({
   name: 'torn-write',
   summary:
     'a member crashes in the middle of a write, part of which reaches the disk; with `for`, it starts again from its disk',
-  phrase: '{target} dies in the middle of a write',
-  explanation: 'it stops at once, and only a part of what it was writing is on its disk',
+  phrase: '{target} crashes during a write',
+  explanation: 'a torn write: only part of it reaches the disk',
   disablesMember: () => true,
   strike(env, target) {
     const draws = env.simulator.streams.stream(`faults/torn-write/${target.name}`);

@@ -13,7 +13,7 @@ export const OPERATION_OPTIONS = {
   operations: {
     type: 'weights',
     words: OPERATION_NAMES,
-    inWords: { put: 'writes', txn: 'creations', lget: 'reads', sget: 'stale reads', delete: 'deletions' },
+    inWords: { put: 'writes', txn: 'creates', lget: 'reads', sget: 'serializable reads', delete: 'deletes' },
     help: 'what is sent: writes of a key (put), transactions that create one (txn), linearizable (lget) and serializable reads (sget)',
   },
   // As in the measurements of a real cluster: about 20 bytes per key, and 256 bytes per value in the throughput runs.

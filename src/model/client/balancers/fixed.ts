@@ -11,8 +11,8 @@ import { picksByName, QUEUE } from './pick-results.js';
 export const fixed = balancer({
   name: 'fixed',
   summary: 'all calls to one member: `to: leader`, `follower`, `follower-2`, ... or a name',
-  phrase: '[to one chosen member] ({to})',
-  explanation: 'for measurements: requests wait for it, however long it is away',
+  phrase: 'to [one fixed member] ({to})',
+  explanation: 'for measurements: no failover, however long that member is down',
   options: { to: { type: 'member', roles: true, default: 'leader', help: 'where all calls go' } },
   exceptions: {
     B6: 'calls wait for that one member, however long it is away',

@@ -16,8 +16,8 @@ const HEAD_START_US = 1_000_000;
 export const grpc10 = balancer({
   name: 'grpc-1.0',
   summary: 'connected to all, all calls to one drawn at random; on an error another is drawn (clientv3 3.1)',
-  phrase: 'to one member until it fails',
-  explanation: 'what the client of etcd 3.1 did',
+  phrase: 'by [the etcd 3.1 balancer]',
+  explanation: 'pins one member until it fails',
   remember: pinAtRandom,
   newPicker(_ready, _env, _shared, pin) {
     return {

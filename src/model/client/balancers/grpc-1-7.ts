@@ -19,8 +19,8 @@ const SWITCH_AFTER: ReadonlySet<StatusCode> = new Set(['Unavailable', 'DeadlineE
 export const grpc17 = balancer({
   name: 'grpc-1.7',
   summary: 'one connection, to the first endpoint that answers; one that broke is avoided for 5 s (clientv3 3.2, 3.3)',
-  phrase: 'to the first that answers until it fails',
-  explanation: 'what the clients of etcd 3.2 and 3.3 did',
+  phrase: 'by [the etcd 3.2 balancer]',
+  explanation: 'pins the first member that responds, until it fails; also in etcd 3.3',
   options: {
     // clientv3's dial timeout.
     'unhealthy-time': { type: 'duration', above: '0s', default: '5s', help: 'how long a failed endpoint is avoided' },

@@ -16,8 +16,8 @@ import { rotation } from './round-robin.js';
 export const leaderAware = balancer({
   name: 'leader-aware',
   summary: 'mutations to the leader, known from status and from answers; reads and watches in rotation (etcd 22268)',
-  phrase: 'to the current leader if they are writes',
-  explanation: 'every answer says who leads; reads go to each in turn',
+  phrase: 'by [leader hints]',
+  explanation: 'writes go to the leader that responses name; reads use round robin',
   options: {
     rediscovery: { type: 'duration', above: '0s', default: '3s', help: 'poll interval while no leader is known' },
     refresh: { type: 'duration', above: '0s', default: '30s', help: 'poll interval while a leader is known' },

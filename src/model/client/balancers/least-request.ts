@@ -8,8 +8,8 @@ import type { PickerPolicy } from '../policy.js';
 export const leastRequest: PickerPolicy = {
   name: 'least-request',
   summary: 'of two random members, the one with fewer calls in flight',
-  phrase: 'to the less busy of two',
-  explanation: 'of two members drawn at random, the one with fewer open requests',
+  phrase: 'by [least request]',
+  explanation: 'of two random members, the one with fewer requests in flight',
   newPicker(ready, env) {
     const draws = env.stream('pick'); // continues from picker to picker
     return {

@@ -15,8 +15,8 @@ const SAMPLE_WEIGHT = 1 / 8;
 export const nearest = balancer({
   name: 'nearest',
   summary: 'all calls to the member with the lowest measured round trip',
-  phrase: 'to the nearest one',
-  explanation: 'the member that can be reached most quickly',
+  phrase: 'by [lowest RTT]',
+  explanation: 'all requests go to the member with the lowest measured RTT',
   options: {
     'probe-interval': { type: 'duration', above: '0s', default: '10s', help: 'time between two measurements' },
   },

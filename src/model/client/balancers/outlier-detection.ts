@@ -44,8 +44,8 @@ export function outlierDetectionAround(children: readonly PickerPolicy[]) {
   return balancer({
     name: 'outlier-detection',
     summary: 'another policy, without the members that fail far more often than the others (gRPC A50)',
-    phrase: 'to each in turn except those that keep failing',
-    explanation: 'a member that fails far more often than the others gets nothing for a while',
+    phrase: 'by [outlier detection]',
+    explanation: 'ejects a member for a while if it fails far more often than the others',
     options: {
       child: {
         type: 'one-of',

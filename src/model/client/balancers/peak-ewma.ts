@@ -14,8 +14,8 @@ const UNKNOWN_COST_US = 1e12;
 export const peakEwma = balancer({
   name: 'peak-ewma',
   summary: 'of two random members, the one with the lower peak-sensitive latency x calls in flight (Finagle)',
-  phrase: 'to the quicker of two',
-  explanation: 'of two members drawn at random, the one that should answer sooner',
+  phrase: 'by [peak EWMA]',
+  explanation: 'of two random members, the one with the lower expected latency',
   options: {
     decay: { type: 'duration', above: '0s', default: '10s', help: 'time constant with which a latency is forgotten' },
   },

@@ -14,8 +14,8 @@ import { pickIfReady } from './pick-results.js';
 export const pickFirst = balancer({
   name: 'pick-first',
   summary: "all calls to the first endpoint of the list that accepts a connection (gRPC's default)",
-  phrase: 'to the first in the list',
-  explanation: 'the client stays with the first member that it can reach',
+  phrase: 'by [pick first]',
+  explanation: 'the client pins the first endpoint that it can reach',
   options: { shuffle: { type: 'flag', default: false, help: 'whether each client shuffles its list once' } },
   remember: (channel, env) =>
     tryInTurn(channel, env.options.shuffle ? env.stream('shuffle').shuffled(env.endpoints) : env.endpoints),

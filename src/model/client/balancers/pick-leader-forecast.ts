@@ -39,8 +39,8 @@ export const pickLeaderForecast = balancer({
   name: 'pick-leader-forecast',
   summary:
     "all calls to the leader that a forecaster names; it moves leadership away from delayed members (the thesis's)",
-  phrase: 'to the leader that a forecast names',
-  explanation: 'a member whose connection gets slow should not lead',
+  phrase: 'by [pick leader with a forecast]',
+  explanation: 'moves leadership away from a member whose network is predicted to degrade',
   options: FORECASTER_OPTIONS,
   shared(env): LeaderView {
     const view: LeaderView = { leader: undefined };

@@ -17,8 +17,8 @@ const COMMAND_TIMEOUT_US = 5_000_000;
 export const pickLeader = balancer({
   name: 'pick-leader',
   summary: "all calls to the leader, found by a status poll every 5 s; round robin while there is none (the thesis's)",
-  phrase: 'to the leader only',
-  explanation: 'the client asks every 5 s who leads',
+  phrase: 'by [pick leader]',
+  explanation: 'all requests go to the leader, which the client polls for every 5 s',
   options: {
     'poll-interval': POLL_INTERVAL,
     literal: {

@@ -11,8 +11,8 @@ const GO_MAP_BUCKET = 8;
 export const roundRobin: PickerPolicy = {
   name: 'round-robin',
   summary: 'all ready members in turn (clientv3 3.4, the default)',
-  phrase: 'to each in turn',
-  explanation: 'what the etcd client does by default',
+  phrase: 'by [round robin]',
+  explanation: "each request goes to the next member; the etcd client's default",
   newPicker: (ready, env) => ({ pick: rotation(ready, env) }),
 };
 

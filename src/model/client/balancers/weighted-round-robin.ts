@@ -20,8 +20,8 @@ const OPTIONS = {
 export const weightedRoundRobin = balancer({
   name: 'weighted-round-robin',
   summary: 'in turn, more often those with low latency and few errors (gRPC A58 with client-side load)',
-  phrase: 'to each in turn but more often to quick ones',
-  explanation: 'members that answer quickly and without errors get more',
+  phrase: 'by [weighted round robin]',
+  explanation: 'members with low latency and few errors get more requests',
   options: OPTIONS,
   remember: (_channel, env) => new Weights(env),
   newPicker(ready, env, _shared, weights) {

@@ -11,8 +11,8 @@ import { rotation } from './round-robin.js';
 export const writesToLeader = balancer({
   name: 'writes-to-leader',
   summary: 'mutations to the leader, found by a status poll every 5 s; reads and watches in rotation',
-  phrase: 'to the leader as last polled if they are writes',
-  explanation: 'the client asks every 5 s who leads; reads go to each in turn',
+  phrase: 'by [pick leader for writes]',
+  explanation: 'the client polls for the leader every 5 s; reads use round robin',
   options: { 'poll-interval': POLL_INTERVAL },
   shared: (env) => pollLeader(env, env.options.pollIntervalUs),
   newPicker(ready, env, view) {

@@ -45,7 +45,7 @@ const OPTIONS = {
 export const kubeApiserverInit = workload({
   kind: 'kube-apiserver-init',
   summary: 'the start of a kube-apiserver, controller manager and scheduler; measures the time until all are ready',
-  phrase: 'a [control plane] of Kubernetes {version} {restart}',
+  phrase: 'a Kubernetes {version} [control plane] {restart}',
   options: OPTIONS,
   prepare(env, options, ready) {
     const begin = (): void => this.start(env, options);

@@ -21,7 +21,7 @@ import { essentialWrites } from './repetition.js';
 export const traceReplay = workload({
   kind: 'trace-replay',
   summary: 'replays a recording, each request after those that it waited for, and measures how long this takes',
-  phrase: 'a recording is [replayed]',
+  phrase: 'a recorded trace is [replayed]',
   options: {
     file: {
       type: 'file',
