@@ -14,9 +14,8 @@ import { refresh } from './notebooks.mjs';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 
-/** The recording of a real cluster, if the raw reference data is available. */
-const RECORDING =
-  process.env.ETCDSIM_REFERENCE && join(process.env.ETCDSIM_REFERENCE, 'groundtruth/forecast-windows.csv');
+/** The recording of a real cluster. */
+const RECORDING = 'measurements/forecast-windows.csv.gz';
 
 const INCIDENTS = readdirSync(join(ROOT, 'scenarios/incidents'))
   .filter((file) => file.endsWith('.yaml'))
@@ -38,7 +37,7 @@ export const PARTS = {
     thesis: ['forecast', 'evaluate', '--setting', 'thesis', '--episodes', '24'],
     recorded: ['forecast', 'evaluate', '--setting', 'recorded'],
     regimes: ['forecast', 'evaluate', '--setting', 'regimes', '--windows', 'clean'],
-    ...(RECORDING ? { recording: ['forecast', 'evaluate', '--setting', 'recorded', '--data', RECORDING] } : {}),
+    recording: ['forecast', 'evaluate', '--setting', 'recorded', '--data', RECORDING],
     value: ['forecast', 'value'],
   },
   rules: Object.fromEntries(
@@ -71,7 +70,7 @@ function call(args) {
   const { status } = spawnSync(process.execPath, [join(ROOT, 'dist/main.js'), ...args], {
     stdio: ['ignore', 'ignore', 'inherit'],
   });
-  // 1: a figure misses its tolerance, which the results say themselves.
+  // 1: a row misses its tolerance, which the results say themselves.
   if (status !== 0 && status !== 1) throw new Error(`etcdsim ended with ${status}`);
 }
 
@@ -119,9 +118,7 @@ async function main(args) {
     }
     const folder = mkdtempSync(join(tmpdir(), 'etcdsim-results-'));
     make(name, folder);
-    const lines = differences(join(ROOT, committed), folder).filter(
-      (line) => RECORDING || !line.startsWith('recording/'),
-    );
+    const lines = differences(join(ROOT, committed), folder);
     for (const line of lines) console.log(`results/${name}/${line}`);
     differ += lines.length;
     rmSync(folder, { recursive: true });

@@ -225,6 +225,7 @@ describe('the package as it is published', () => {
       'docs',
       'examples',
       'licenses',
+      'measurements',
       'models',
       'package.json',
       'scenarios',

@@ -5,6 +5,7 @@ import { planReplay } from '../../../src/model/workload/trace-replay/dependencie
 import { traceReplay } from '../../../src/model/workload/trace-replay/index.js';
 import { recordedRequests } from '../../../src/model/workload/trace-replay/recorded-request.js';
 import { readTrace } from '../../../src/run/trace-file.js';
+import { measured } from '../../measurements.js';
 import { type ConstantEtcdOptions, runOnConstantEtcd, type WorkloadRun } from './constant-etcd.js';
 
 const replay = (records: readonly TraceRecord[], options: ConstantEtcdOptions): WorkloadRun =>
@@ -194,9 +195,8 @@ describe('trace-replay', () => {
     expect(run.figures.get('total')).toBeGreaterThan(52 * 0.9);
   });
 
-  const reference = process.env['ETCDSIM_REFERENCE'];
-  describe.skipIf(reference === undefined)("the recordings of a control plane's start (ETCDSIM_REFERENCE)", () => {
-    const trace = (name: string) => readTrace(`${reference}/groundtruth/init-trace-${name}.jsonl.gz`);
+  describe("the recordings of a control plane's start", () => {
+    const trace = (name: string) => readTrace(measured(`kubernetes-1.20-start/init-trace-${name}.jsonl.gz`));
 
     it('reproduces the recording at 0 ms from the one at 30 ms, and the reverse', () => {
       const [near, far] = [trace('0ms-round-robin'), trace('30ms-round-robin')];

@@ -7,9 +7,8 @@ import { planSessions } from '../../../src/run/forecast/plan.js';
 import { type DataSet, makeDataSet } from '../../../src/tools/forecast/data-set.js';
 import { evaluate, verdictsOf } from '../../../src/tools/forecast/evaluation.js';
 import { chosenWindows, readDataSet, samplesOf } from '../../../src/tools/forecast/samples.js';
+import { measured } from '../../measurements.js';
 import { FRESH_SEED } from '../../seeds.js';
-
-const REFERENCE = process.env['ETCDSIM_REFERENCE'];
 
 function setting(name: string): EpisodeSetting {
   return EPISODE_SETTINGS.find((each) => each.name === name)!;
@@ -137,9 +136,9 @@ describe('a data set from a spreadsheet', () => {
   });
 });
 
-describe.skipIf(REFERENCE === undefined)('the real recording (ETCDSIM_REFERENCE)', () => {
+describe('the real recording', () => {
   test('trained on simulated data alone, XGBoost is within 0.10 of one trained on the real data', () => {
-    const samples = chosenWindows(readDataSet(`${REFERENCE}/groundtruth/forecast-windows.csv`), 'clean');
+    const samples = chosenWindows(readDataSet(measured('forecast-windows.csv.gz')), 'clean');
     const verdicts = verdictsOf(loadModel('recorded-xgboost'), samples);
     const { scores, macroF1 } = evaluate('recorded-xgboost', verdicts, 10, new Streams('1').stream('repeats'));
     // forecast.md: real XGBoost on it, split by episode.

@@ -6,6 +6,7 @@ import { parse } from 'yaml';
 import { importOnBusyCores } from '../../../src/tools/import/busy-cores.js';
 import { importCluster } from '../../../src/tools/import/imported.js';
 import { readFiles, readText } from '../../../src/tools/import/sources/files.js';
+import { measured } from '../../measurements.js';
 import { type PageOptions, page } from './pages.js';
 
 const CORES = 'go_sched_gomaxprocs_threads 4';
@@ -58,11 +59,9 @@ describe('the database', () => {
   });
 });
 
-const reference = process.env['ETCDSIM_REFERENCE'];
-
 /** The share of the cores that other programs have, as imported from the metrics of a measured cluster. */
 async function neighboursOf(cluster: string) {
-  const folder = join(reference!, 'groundtruth/pairs', cluster);
+  const folder = measured('pairs', cluster);
   const pages = readdirSync(folder).filter((name) => name.endsWith('.prom.gz'));
   const readings = readFiles(
     pages.map((name) => join(folder, name)),
@@ -71,7 +70,7 @@ async function neighboursOf(cluster: string) {
   return parse((await importOnBusyCores(readings)).text).cluster.cpu.neighbours;
 }
 
-describe.skipIf(reference === undefined)('other programs on shared cores', () => {
+describe('other programs on shared cores', () => {
   it('are found from how much members do at a time', { timeout: 300_000 }, async () => {
     // The machine was busier than members, clients and kernel explain, by 24 % of its cores.
     const { busy } = await neighboursOf('lan-disk-1000');

@@ -5,15 +5,14 @@ import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { importCluster } from '../../../src/tools/import/imported.js';
 import { readFiles } from '../../../src/tools/import/sources/files.js';
+import { measured } from '../../measurements.js';
 
-const reference = process.env['ETCDSIM_REFERENCE'];
-const folder = join(reference ?? '', 'groundtruth/pairs');
-const clusters =
-  reference === undefined
-    ? ['clusters']
-    : readdirSync(folder, { withFileTypes: true }).flatMap((entry) => (entry.isDirectory() ? [entry.name] : []));
+const folder = measured('pairs');
+const clusters = readdirSync(folder, { withFileTypes: true }).flatMap((entry) =>
+  entry.isDirectory() ? [entry.name] : [],
+);
 
-describe.skipIf(reference === undefined).each(clusters)('%s (ETCDSIM_REFERENCE)', (name) => {
+describe.each(clusters)('%s', (name) => {
   const json = (file: string) => JSON.parse(readFileSync(join(folder, name, file), 'utf8'));
   const imported = () => {
     const pages = [1, 2, 3].flatMap((i) => ['start', 'end'].map((when) => join(folder, name, `m${i}-${when}.prom.gz`)));

@@ -1,6 +1,5 @@
 // @module-tag long
 import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { LEFT, SHOWN } from '../../../../src/tools/import/explain/causes/index.js';
@@ -9,6 +8,7 @@ import { explanationText } from '../../../../src/tools/import/explain/text.js';
 import { measuredMembers } from '../../../../src/tools/import/members.js';
 import type { Reading } from '../../../../src/tools/import/reading.js';
 import { readFiles, readText } from '../../../../src/tools/import/sources/files.js';
+import { measured } from '../../../measurements.js';
 import { page } from '../pages.js';
 import { pagesOf } from '../simulated-pages.js';
 
@@ -91,9 +91,7 @@ it('says so if there are no metrics', () => {
   expect(explain([]).kind).toBe('no-metrics');
 });
 
-const REFERENCE = process.env['ETCDSIM_REFERENCE'];
-
-describe.skipIf(REFERENCE === undefined)('real clusters (ETCDSIM_REFERENCE)', () => {
+describe('real clusters', () => {
   it.each([
     ['slowleader-disk-100', 'slow-leader-disk'],
     ['lan-disk-1000', 'busy-cpu'],
@@ -102,7 +100,7 @@ describe.skipIf(REFERENCE === undefined)('real clusters (ETCDSIM_REFERENCE)', ()
     ['rtt10-disk-200-long', 'healthy'],
     ['farmember-disk-200', 'far-member'],
   ])('%s: %s', (cluster, cause) => {
-    const folder = join(REFERENCE ?? '', 'groundtruth/pairs', cluster);
+    const folder = measured('pairs', cluster);
     expect(causeIn(readFiles([folder], () => {}))).toBe(cause);
   });
 });

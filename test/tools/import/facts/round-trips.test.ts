@@ -5,6 +5,7 @@ import { type ProbedTrips, probedRoundTrips } from '../../../../src/tools/import
 import { measuredMembers } from '../../../../src/tools/import/members.js';
 import type { Reading } from '../../../../src/tools/import/reading.js';
 import { readFiles, readText } from '../../../../src/tools/import/sources/files.js';
+import { measured } from '../../../measurements.js';
 import { idOf, type PageOptions, page } from '../pages.js';
 import { type Probing, probedLines } from './probes.js';
 
@@ -89,11 +90,9 @@ it('both answers are there if the histogram fits both', () => {
   expect(msTo(otherwise)).toSatisfy(near(80));
 });
 
-const reference = process.env['ETCDSIM_REFERENCE'];
-
-describe.skipIf(reference === undefined)('members 60 ms apart (ETCDSIM_REFERENCE)', () => {
+describe('real members with an RTT of 60 ms', () => {
   it.each(['plain', 'tls'])('%s', (kind) => {
-    const folder = join(reference ?? '', 'groundtruth/tls');
+    const folder = measured('tls');
     const pages = readdirSync(folder).filter((name) => name.startsWith(`${kind}-member`));
     const readings: readonly Reading[] = readFiles(
       pages.map((name) => join(folder, name)),

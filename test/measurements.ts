@@ -1,0 +1,7 @@
+import { join } from 'node:path';
+import { RAW_MEASUREMENTS } from '../src/tools/reproduce/measurements.js';
+
+/** The path of a file or folder in measurements/. */
+export function measured(...path: readonly string[]): string {
+  return join(RAW_MEASUREMENTS, ...path);
+}
