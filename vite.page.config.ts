@@ -3,10 +3,8 @@ import { fileURLToPath } from 'node:url';
 import vue from '@vitejs/plugin-vue';
 import { defineConfig, normalizePath, type Plugin } from 'vite';
 import { viteSingleFile } from 'vite-plugin-singlefile';
+import { accuracyView } from './scripts/bundling/accuracy.js';
 import { licencesInHtml } from './scripts/bundling/licences.js';
-import { accuracyOf } from './src/page/accuracy/accuracy.js';
-import type { SuiteResult } from './src/run/result.js';
-import { suites } from './src/tools/reproduce/index.js';
 
 /** With forward slashes on every system, as in the bundler's module ids. */
 const ROOT = normalizePath(fileURLToPath(new URL('.', import.meta.url)));
@@ -27,18 +25,6 @@ const modelsFromThePage: Plugin = {
   },
 };
 
-/** What `npm run results` found out about the simulator, from the files that it left. */
-function accuracy() {
-  const experiments = suites.map(({ name, summary }) => {
-    const { rows } = JSON.parse(readFileSync(`${ROOT}results/reproduce/${name}.json`, 'utf8')) as Pick<
-      SuiteResult,
-      'rows'
-    >;
-    return { name, summary, figures: rows };
-  });
-  return accuracyOf(experiments, readFileSync(`${ROOT}docs/accuracy.md`, 'utf8'));
-}
-
 const licences = licencesInHtml();
 
 /** Builds the whole page into one HTML file, which needs no server and no network. */
@@ -49,7 +35,7 @@ export default defineConfig({
   define: {
     __VERSION__: JSON.stringify(version),
     __BUILD__: JSON.stringify(commit === '' ? version : `${version} (${commit})`),
-    __ACCURACY__: JSON.stringify(accuracy()),
+    __ACCURACY__: JSON.stringify(accuracyView(`${ROOT}results/reproduce`)),
     __DOCS__: JSON.stringify(DOCS),
   },
   build: {

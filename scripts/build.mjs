@@ -13,7 +13,7 @@ process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 /** What the build reads. */
 const SOURCES = [
   'LICENSE',
-  'docs/accuracy.md',
+  'measurements',
   'licenses',
   'models',
   'package-lock.json',

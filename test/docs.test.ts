@@ -22,7 +22,7 @@ it('a block gets its new content, and the text around it stays', async () => {
 });
 
 it('a block that nobody generates is an error', async () => {
-  await expect(refreshed(page('', 'anser'), BLOCKS)).rejects.toThrow('no block "anser"; there are thesis-table');
+  await expect(refreshed(page('', 'anser'), BLOCKS)).rejects.toThrow('no block "anser"; there are start-up-conclusion');
 });
 
 it('a simplification is the paragraph of a comment that begins with its mark', () => {

@@ -91,6 +91,9 @@ export interface LeastRow {
   readonly alike: readonly string[];
 }
 
+/** What a row of `reproduce` is evidence of. */
+export type Role = 'validation' | 'calibration' | 'analytic';
+
 export interface ReproduceRow {
   readonly suite: string;
   readonly name: string;
@@ -100,11 +103,16 @@ export interface ReproduceRow {
   readonly simulated: number;
   readonly ciLow: number;
   readonly ciHigh: number;
-  /** (simulated - measured) / measured; for a distance, the distance itself. */
+  /** (simulated - measured) / measured; if `absolute`, the difference itself. */
   readonly error: number;
   /** Largest |error| accepted. */
   readonly tolerance: number;
+  /** `known`: outside the tolerance, for a documented reason, and no worse than `expected`. */
   readonly status: 'ok' | 'miss' | 'known';
+  readonly role: Role;
+  readonly absolute: boolean;
+  /** The simulated value of a known miss, as it was documented. */
+  readonly expected?: number;
 }
 
 /** A scenario of a suite, and what differs from its file. */

@@ -1,11 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { storyOf } from '../../src/explain/why/story.js';
-import { accuracyOf } from '../../src/page/accuracy/accuracy.js';
 import { topicsOf } from '../../src/page/navigation/topics.js';
 import { addressOf, embedCode, pieceAt } from '../../src/page/piece/piece.js';
 import { decisiveSeconds, framesOf } from '../../src/page/share/decisive-seconds.js';
 import { reachOf, webAddress } from '../../src/page/share/reach.js';
-import type { ReproduceRow } from '../../src/run/result.js';
 import { SHIPPED } from '../explain/sentence/shipped.js';
 import { recorded } from './recorded.js';
 
@@ -91,18 +89,4 @@ test('questions stand under what they are about, failures first, and none twice'
   expect(topics.at(-1)!.questions[0]).toEqual({ name: 'a-new-one', text: 'What if?' });
   const texts = topics.flatMap(({ questions }) => questions.map(({ text }) => text));
   expect(new Set(texts).size).toBe(texts.length);
-});
-
-test('only experiments with a miss are called inaccurate, in words without marks', () => {
-  const figure = (status: ReproduceRow['status'], error: number) =>
-    ({ status, error, measured: 1, simulated: 1 + error }) as ReproduceRow;
-  const experiments = [
-    { name: 'thesis-init', summary: 'all agree', figures: [figure('ok', 0)] },
-    { name: 'pairs', summary: 'two miss', figures: [figure('ok', 0.9), figure('known', 0.2), figure('known', -0.4)] },
-  ];
-  const page =
-    '\n## Known inaccuracies\n- `thesis-init`: fine.\n- `pairs`: a `get` takes\n  360 us.\n## Other\n- `pairs`: not this.';
-  expect(accuracyOf(experiments, page).inaccuracies).toEqual([
-    { summary: 'two miss', figures: 3, misses: 2, worstError: -0.4, reason: 'a get takes 360 µs.' },
-  ]);
 });

@@ -51,7 +51,7 @@ describe('a visit', { tags: 'chromium' }, () => {
     await page.getByRole('link', { name: QUESTIONS[1]!.text }).click();
     await answer.filter({ hasText: startTime(QUESTIONS[1]!.scenario) }).waitFor();
     await page.getByRole('link', { name: 'How accurate?' }).click();
-    await page.getByRole('heading', { name: /figures agree/ }).waitFor();
+    await page.getByRole('heading', { name: /validation rows/ }).waitFor();
     await page.goBack();
     await answer.filter({ hasText: startTime(QUESTIONS[1]!.scenario) }).waitFor();
     await page.goBack();
@@ -123,7 +123,7 @@ describe('a visit', { tags: 'chromium' }, () => {
     for (const [hash, shown] of [
       ['#/lessons', 'An election'],
       ['#/lessons/election/2', 'still there'],
-      ['#/accuracy', 'figures agree'],
+      ['#/accuracy', 'validation rows'],
     ] as const) {
       await page.goto(`${page.url().split('#')[0]}${hash}`);
       await page.locator('main').getByText(shown).first().waitFor();

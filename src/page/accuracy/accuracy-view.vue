@@ -1,119 +1,120 @@
 <script setup lang="ts">
-import { sum } from 'd3-array';
 import { capital } from '../../words/list.js';
 import { unbroken } from '../../words/number.js';
-import type { Inaccuracy } from './accuracy.js';
 
-const { thesis, experiments, inaccuracies } = __ACCURACY__;
-const figures = sum(experiments.map((experiment) => experiment.figures));
-const within = sum(experiments.map((experiment) => experiment.within));
-const percent = (share: number): string => `${(share * 100).toFixed(share < 0.1 ? 1 : 0)} %`;
-const error = ({ measured, simulated }: { measured: number; simulated: number }): string => {
-  const off = simulated / measured - 1;
-  return `${off < 0 ? '−' : '+'}${percent(Math.abs(off))}`;
-};
+const { chart, headline, roles, head, byRole, bySuite, conclusion, startUp, knownMisses } = __ACCURACY__;
 const asStart = (text: string): string => (text.startsWith('etcd') ? text : capital(text));
-
-function missText({ figures: all, misses, worstError }: Inaccuracy): string {
-  const [count, worst] = misses === 1 ? ['does', 'It'] : ['do', 'The worst'];
-  const size =
-    worstError >= 1
-      ? `${(1 + worstError).toFixed(1)} times as large as`
-      : `${percent(Math.abs(worstError))} ${worstError < 0 ? 'below' : 'above'}`;
-  const how =
-    worstError === -1 ? 'was measured, but does not happen in the simulation' : `is ${size} what was measured`;
-  return `${misses} of ${all} figures ${count} not agree. ${worst} ${how}.`;
-}
 const docs = __DOCS__;
 </script>
 
 <template>
   <article>
-    <h1>{{ within }} of {{ figures }} figures agree with what was measured or calculated.</h1>
-    <p>
-      The simulator was not fitted to one experiment. It repeats {{ experiments.length }} of them, most of which ran on
-      real etcd clusters, always with the same model. A figure agrees if it lies within a tolerance that was fixed for
-      it. All of them are made again with every version.
-    </p>
+    <h1>{{ unbroken(headline) }}</h1>
+    <!-- The build draws the chart from the project's own results. -->
+    <div class="chart wide" v-html="chart.wide" />
+    <div class="chart narrow" v-html="chart.narrow" />
+    <p>Each row compares one simulated value with a measurement. Its role says how much that proves. So far, all validation rows are start-up times of a control plane.</p>
+    <dl>
+      <template v-for="{ role, meaning } in roles" :key="role">
+        <dt>{{ capital(role) }}</dt>
+        <dd>{{ meaning }}</dd>
+      </template>
+    </dl>
+    <div class="scroll" tabindex="0" role="region" aria-label="errors by role">
+      <table>
+        <thead>
+          <tr>
+            <th v-for="name in head" :key="name" scope="col">{{ name }}</th>
+          </tr>
+        </thead>
+        <tbody>
+          <tr v-for="cells in byRole" :key="cells[0]">
+            <td v-for="(cell, i) in cells" :key="i">{{ cell }}</td>
+          </tr>
+        </tbody>
+      </table>
+    </div>
 
     <h2>How long a Kubernetes control plane takes to start</h2>
     <p>
-      This experiment, from a thesis of 2023, started the project. Everything that leaves an etcd machine is delayed.
-      Requests go to each member in turn, or all to the leader. The machines of the thesis were slower than those of
-      the playground, so its control plane takes less time there.
+      Each etcd member delays everything that it sends, so the RTT between two members is twice the one-way delay.
+      {{ unbroken(conclusion) }}
     </p>
     <div class="scroll" tabindex="0" role="region" aria-label="start of a control plane">
       <table>
         <thead>
           <tr>
-            <th rowspan="2" scope="col">Delay</th>
-            <th colspan="3" scope="colgroup">To each member in turn</th>
-            <th colspan="3" scope="colgroup">To the leader only</th>
+            <th rowspan="2" scope="col">one-way delay</th>
+            <th v-for="name in ['round robin', 'pick leader', 'time saved']" :key="name" colspan="2" scope="colgroup">
+              {{ name }}
+            </th>
+            <th rowspan="2" scope="col">role</th>
           </tr>
           <tr>
-            <template v-for="i in 2" :key="i">
+            <template v-for="i in 3" :key="i">
               <th scope="col">measured</th>
               <th scope="col">simulated</th>
-              <th scope="col">difference</th>
             </template>
           </tr>
         </thead>
-        <tbody>
-          <tr v-for="{ delay, inTurn, leaderOnly } in thesis" :key="delay">
-            <th scope="row">{{ delay.replace('ms', ' ms') }}</th>
-            <template v-for="(times, i) in [inTurn, leaderOnly]" :key="i">
-              <td>{{ times.measured.toFixed(1) }} s</td>
-              <td>
-                <b>{{ times.simulated.toFixed(1) }} s</b>
-              </td>
-              <td class="soft">{{ error(times) }}</td>
-            </template>
-          </tr>
-        </tbody>
-      </table>
-    </div>
-
-    <h2>All experiments</h2>
-    <div class="scroll" tabindex="0" role="region" aria-label="all experiments">
-      <table class="experiments">
-        <thead>
+        <tbody v-for="{ title, rows } in startUp" :key="title">
           <tr>
-            <th scope="col">What was compared</th>
-            <th scope="col">Figures that agree</th>
-            <th scope="col">Median difference</th>
+            <th colspan="8" scope="rowgroup">{{ title }}</th>
           </tr>
-        </thead>
-        <tbody>
-          <tr v-for="experiment in experiments" :key="experiment.name">
-            <td>{{ asStart(experiment.summary) }}</td>
-            <td>
-              <b>{{ experiment.within }}</b> of {{ experiment.figures }}
-            </td>
-            <td class="soft">{{ percent(experiment.medianError) }}</td>
+          <tr v-for="{ delayMs, cells, role } in rows" :key="delayMs">
+            <td>{{ delayMs }} ms</td>
+            <td v-for="(cell, i) in cells" :key="i" :class="{ soft: i % 2 === 0 }">{{ cell }}</td>
+            <td>{{ role }}</td>
           </tr>
         </tbody>
       </table>
     </div>
 
-    <h2>What is known to be off</h2>
-    <p>The other {{ figures - within }} figures belong to these experiments of the table.</p>
+    <h2>Known misses</h2>
+    <p>These rows are outside their tolerance. None of them may get worse.</p>
     <dl>
-      <template v-for="each in inaccuracies" :key="each.summary">
-        <dt>{{ asStart(each.summary) }}</dt>
+      <template v-for="{ suite, cause, rows } in knownMisses" :key="cause">
+        <dt>{{ suite }}</dt>
         <dd>
-          {{ unbroken(missText(each)) }}
-          <details v-if="each.reason">
-            <summary>What we know about it</summary>
-            {{ unbroken(asStart(each.reason)) }}
+          {{ unbroken(cause) }}
+          <details>
+            <summary>{{ rows.length === 1 ? 'The row' : `The ${rows.length} rows` }}</summary>
+            <table class="misses">
+              <thead>
+                <tr>
+                  <th v-for="name in ['row', 'measured', 'simulated']" :key="name" scope="col">{{ name }}</th>
+                </tr>
+              </thead>
+              <tbody>
+                <tr v-for="cells in rows" :key="cells[0]">
+                  <td v-for="(cell, i) in cells" :key="i">{{ cell }}</td>
+                </tr>
+              </tbody>
+            </table>
           </details>
         </dd>
       </template>
     </dl>
+
+    <h2>All suites</h2>
+    <div class="scroll" tabindex="0" role="region" aria-label="all suites">
+      <table class="experiments">
+        <thead>
+          <tr>
+            <th v-for="name in ['what is compared', ...head]" :key="name" scope="col">{{ name }}</th>
+          </tr>
+        </thead>
+        <tbody>
+          <tr v-for="(cells, row) in bySuite" :key="row">
+            <td v-for="(cell, i) in cells" :key="i">{{ i === 0 ? asStart(cell) : cell }}</td>
+          </tr>
+        </tbody>
+      </table>
+    </div>
     <p>
-      <a :href="`${docs}accuracy.md`">Accuracy</a> has each of these figures. What the model contains, its parameters and
-      their sources, and what it leaves out is written down in
-      <a :href="`${docs}model.md`">The model</a>. <code>etcdsim reproduce</code> repeats every comparison on your own
-      machine.
+      <a :href="`${docs}accuracy.md`">Accuracy</a> has the method, and what a blind test of failures got wrong.
+      <a :href="`${docs}model.md`">The model</a> says what is simulated and what is left out.
+      <code>etcdsim reproduce</code> repeats the comparisons on your own machine.
     </p>
   </article>
 </template>
@@ -173,8 +174,22 @@ thead tr:last-child:not(:first-child) th:first-child {
   text-align: end;
   padding-inline-start: 20px;
 }
-.experiments td:first-child {
+.experiments td:first-child,
+.misses td:first-child {
   white-space: normal;
+}
+tbody th[colspan] {
+  padding-top: 16px;
+}
+.chart {
+  margin-bottom: 16px;
+}
+.chart :deep(svg) {
+  max-width: 100%;
+  height: auto;
+}
+.narrow {
+  display: none;
 }
 .soft {
   color: var(--soft);
@@ -182,6 +197,9 @@ thead tr:last-child:not(:first-child) th:first-child {
 dl {
   max-width: 680px;
   margin: 14px 0 28px;
+}
+dd {
+  margin-inline-start: 0;
 }
 dt {
   margin-top: 18px;
@@ -202,6 +220,14 @@ a {
   }
   .experiments td:first-child {
     min-width: 220px;
+  }
+}
+@media (max-width: 600px) {
+  .wide {
+    display: none;
+  }
+  .narrow {
+    display: block;
   }
 }
 </style>

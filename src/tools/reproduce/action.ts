@@ -12,9 +12,11 @@ import type { Session } from '../../cli/session.js';
 import { nearest } from '../../engine/index.js';
 import { renderTable } from '../../report/table.js';
 import type { reproduceCommand } from './command.js';
+import { reproduceCsv, suiteFiles } from './files.js';
 import { type AnySuite, runSuite, type SuiteOutcome, suites } from './index.js';
 import { reproduceReport } from './report.js';
-import { reproduceCsv, reproduceText, suiteFiles } from './text.js';
+import { NEXT_STEPS } from './start-up.js';
+import { isAboutStartUp, reproduceText } from './text.js';
 
 export default async function reproduce(
   session: Session,
@@ -56,11 +58,11 @@ export default async function reproduce(
     await printResults(options.format, {
       data: rows,
       csv: () => reproduceCsv(rows),
-      text: (color) => reproduceText(results, color),
+      text: (color) => reproduceText(results, color, { all: options.all === true }),
     });
   }
-  // The last line is what to open next.
   if (report !== undefined) await report.write(reproduceReport(results));
+  if (options.format === 'table' && isAboutStartUp(results)) say(`\n${NEXT_STEPS}`);
   const accepted = rows.every(({ status }) => status === 'ok' || (status === 'known' && !options.strict));
   session.setExitCode(accepted ? EXIT.fine : EXIT.checkFailed);
 }

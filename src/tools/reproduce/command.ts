@@ -7,14 +7,15 @@ import { reportOption } from '../../cli/report-file.js';
 /** `etcdsim reproduce [SUITE...]`: compares measurements of real clusters with the simulation. */
 export const reproduceCommand = () =>
   newCommand('reproduce')
-    .description('Compares measurements of real etcd and kube-apiserver with the simulation, one row per figure.')
+    .description('Compares measurements of real etcd and kube-apiserver with the simulation.')
     .argument('[suite...]', 'suites to run; default: all of them (example: thesis-init)')
     .option('--list', 'list the suites without running them')
-    .option('--strict', 'exit with code 1 even if docs/accuracy.md explains every miss')
+    .option('--all', 'print every row and the notes of each suite; default: a summary and the rows that are off')
+    .option('--strict', 'exit with code 1 for known misses too')
     .addOption(
       new Option(
         '--reference <folder>',
-        'raw reference data; without it, suites that need it are skipped (example: --reference ../reference)',
+        "other people's raw data, which does not ship; without it, raft-paper is skipped (example: --reference ../reference)",
       ).env('ETCDSIM_REFERENCE'),
     )
     .option(
@@ -28,5 +29,5 @@ export const reproduceCommand = () =>
     .addOption(reportOption('the answer beside the measurements, and values that open as runs'))
     .addHelpText(
       'after',
-      '\nExamples:\n  etcdsim reproduce thesis-init --report thesis.html\n  etcdsim reproduce thesis-init --replications 30 --out results/reproduce\n  etcdsim reproduce --list\n',
+      '\nExamples:\n  etcdsim reproduce thesis-init --report thesis.html\n  etcdsim reproduce thesis-init --replications 30 --out results/reproduce\n  etcdsim reproduce latency --all\n  etcdsim reproduce --list\n',
     );

@@ -1,13 +1,17 @@
 import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { parse } from 'csv-parse/sync';
 
 /** The path is the same from src/ and from dist/. */
-const FOLDER = new URL('../../../scenarios/reproduce/measured/', import.meta.url);
+const TABLES = fileURLToPath(new URL('../../../scenarios/reproduce/measured/', import.meta.url));
+
+/** The folder with the project's raw measurements. */
+export const RAW_MEASUREMENTS = fileURLToPath(new URL('../../../measurements/', import.meta.url));
 
 /** Reads a table of measurements that ships: one object per row, with the heading's names. Empty cells are undefined. */
-export function measurements<Row>(name: string): readonly Row[] {
+export function measurements<Row>(name: string, folder = TABLES): readonly Row[] {
   // The parser's own `cast` is slow, and every program that imports the library would wait for it.
-  const [names, ...rows] = parse(readFileSync(new URL(`${name}.csv`, FOLDER)));
+  const [names, ...rows] = parse(readFileSync(`${folder}${name}.csv`));
   return rows.map((row) => Object.fromEntries(row.map((text, i) => [names![i], valueIn(text)])));
 }
 

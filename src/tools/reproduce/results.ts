@@ -5,7 +5,7 @@ import type { Cell, Runs, Sample } from './runs.js';
 /** The name of a metric, or a function that calculates one for each run. */
 export type Metric = string | ((run: Sample) => number);
 
-/** A simulated figure, from the runs of one cell. */
+/** A simulated value, from the runs of one cell. */
 type Estimate = (results: Results, cell?: Cell) => Interval;
 
 /** The results of a suite's runs. */
@@ -13,7 +13,7 @@ export class Results {
   private readonly samples = new Map<Runs, { readonly cell: Cell; readonly sample: Sample }[]>();
   /** All cells of a sweep, as far as whole clusters ran. */
   readonly cells = new Map<Runs, readonly CellResult[]>();
-  /** The runs that the last figure came from. */
+  /** The runs that the last row came from. */
   asked: { readonly runs: Runs; readonly cell: Cell } | undefined;
 
   add(runs: Runs, cell: Cell, sample: Sample): void {

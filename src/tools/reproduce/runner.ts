@@ -6,12 +6,12 @@ import type { SweptScenario } from '../../explain/report/sweep-report.js';
 import { commandCache, remembered } from '../../run/cache/cache.js';
 import { folderFingerprint } from '../../run/cache/fingerprints.js';
 import type { ReproduceRow, SimulatedRun, SuiteResult } from '../../run/result.js';
-import type { Interval } from '../../run/sweep/statistics.js';
 import { runSweep } from '../../run/sweep/sweep.js';
 import { cellsOf, InvalidScenario, parseScenario, type ResolvedScenario, type Setting } from '../../scenario/index.js';
-import { exactly, Results } from './results.js';
+import { judge } from './judge.js';
+import { Results } from './results.js';
 import type { Cell, Runs } from './runs.js';
-import type { AnySuite, Figure, RawDataSuite, Suite, SweepQuestion, Tolerance } from './suite.js';
+import type { AnySuite, RawDataSuite, StartUp, Suite, SweepQuestion } from './suite.js';
 
 export interface SuiteOptions {
   /** Folder of the raw reference data, if there is one. */
@@ -28,6 +28,7 @@ export interface SuiteOptions {
 export interface SuiteOutcome extends SuiteResult {
   /** The sweep that answers the suite's question, for a report. */
   readonly swept?: SweptScenario | undefined;
+  readonly startUp?: StartUp | undefined;
 }
 
 /** Simulates what a suite declares, and compares it with the measurements. */
@@ -36,13 +37,13 @@ export async function runSuite(suite: AnySuite, options: SuiteOptions = {}): Pro
   if (typeof found === 'string') {
     return { suite: suite.name, skipped: found, scenarios: {}, rows: [], runs: [], notes: [], figures: [] };
   }
-  const { name, runs, figures, notes, plots, question } = found;
+  const { name, runs, figures, notes, plots, question, startUp } = found;
   const { results, scenarios } = await simulate(runs, options, [name, 'rawData' in found && found.rawData]);
   const rows: ReproduceRow[] = [];
   const opened: (SimulatedRun | undefined)[] = [];
-  for (const figure of figures) {
+  for (const measurement of figures) {
     results.asked = undefined;
-    rows.push(judge(name, figure, figure.simulated(results, figure.cell ?? {}, rows)));
+    rows.push(judge(name, measurement, measurement.simulated(results, measurement.cell ?? {}, rows)));
     opened.push(runBehind(results));
   }
   return {
@@ -51,6 +52,7 @@ export async function runSuite(suite: AnySuite, options: SuiteOptions = {}): Pro
     scenarios,
     rows,
     runs: opened,
+    startUp,
     swept: question && sweptFor(question, results, scenarios[question.runs.scenario]!),
     notes: typeof notes === 'function' ? notes(results) : notes,
     figures: Object.entries(plots?.(results) ?? {}).map(([plot, figure]) => ({ name: plot, figure })),
@@ -65,7 +67,7 @@ function sweptFor({ runs, ...question }: SweepQuestion, results: Results, text: 
   return { name, text, set: settings(set), axes: sweep.axes, cells: results.cells.get(runs)!, ...question };
 }
 
-/** The first run that the last figure came from. */
+/** The first run that the last row came from. */
 function runBehind({ asked }: Results): SimulatedRun | undefined {
   if (asked === undefined || asked.runs.simulate !== undefined) return undefined;
   return { scenario: asked.runs.scenario, set: { ...asked.runs.set, ...asked.cell } };
@@ -75,14 +77,14 @@ type Declared = Suite & { readonly rawData?: string };
 
 /** @returns the suite, or why it cannot run */
 function withRawData({ name, summary, file, declare, cited }: RawDataSuite, reference?: string): Declared | string {
-  const shipped = cited && { name, summary, ...cited() };
-  if (reference === undefined) return shipped ?? `needs ${file} of the reference data`;
+  const shipped = (): Suite | undefined => cited && { name, summary, ...cited() };
+  if (reference === undefined) return shipped() ?? `needs ${file} of the reference data`;
   const path = `${reference}/${file}`;
   let text: string;
   try {
     text = readFileSync(path, 'utf8');
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return shipped ?? `there is no ${file} in ${reference}`;
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return shipped() ?? `there is no ${file} in ${reference}`;
     throw error;
   }
   return { name, summary, ...declare(text, path), rawData: text };
@@ -185,25 +187,4 @@ export function shippedScenario(name: string, set?: Cell, text = shippedText(nam
   const parsed = parseScenario(text, `${name}.yaml`, { set: settings(set), sweep: 'ignored' });
   if (!parsed.ok) throw new InvalidScenario(parsed.errors);
   return parsed.scenario;
-}
-
-export function judge(suite: string, figure: Figure, simulated: Interval | number): ReproduceRow {
-  const { name, cell = {}, unit, measured, absolute = false, known = false } = figure;
-  const interval = typeof simulated === 'number' ? exactly(simulated) : simulated;
-  const { mean, ciLow, ciHigh } = interval;
-  const difference = mean - measured;
-  const error = absolute ? difference : difference / measured;
-  const tolerance = largestError(figure.tolerance, interval, measured, absolute);
-  const status = Math.abs(error) <= tolerance ? 'ok' : known ? 'known' : 'miss';
-  return { suite, name, cell, unit, measured, simulated: mean, ciLow, ciHigh, error, tolerance, status };
-}
-
-/** The tolerance as the largest |error| accepted, on the side of the measured value on which the simulated one lies. */
-function largestError(tolerance: Tolerance, simulated: Interval, measured: number, absolute: boolean): number {
-  if (typeof tolerance === 'number') return tolerance;
-  if (typeof tolerance === 'function') return tolerance(simulated);
-  const { mean } = simulated;
-  if ('factor' in tolerance) return mean > measured ? tolerance.factor - 1 : 1 - 1 / tolerance.factor;
-  const difference = mean < measured ? measured - tolerance.from : tolerance.to - measured;
-  return absolute ? difference : difference / measured;
 }

@@ -1,4 +1,4 @@
-import type { BarFigureSpec, FigureSpec, ReproduceRow } from '../../run/result.js';
+import type { BarFigureSpec, FigureSpec, ReproduceRow, Role } from '../../run/result.js';
 import type { Interval } from '../../run/sweep/statistics.js';
 import type { Results } from './results.js';
 import type { Cell, Runs } from './runs.js';
@@ -18,13 +18,26 @@ interface Named {
 export interface Suite extends Named {
   /** All runs, in the order in which they are simulated. */
   readonly runs: readonly Runs[];
-  readonly figures: readonly Figure[];
-  /** Printed below the table. */
+  /** One per row. */
+  readonly figures: readonly Measurement[];
+  /** Printed below the table of all rows. */
   readonly notes: readonly string[] | ((results: Results) => readonly string[]);
   /** What a report asks and answers if each of its suites has a question. */
   readonly question?: SweepQuestion;
+  readonly startUp?: StartUp;
   /** Figures by the names of their files. */
   readonly plots?: (results: Results) => Readonly<Record<string, FigureSpec | BarFigureSpec>>;
+}
+
+/** Where a suite has the start-up times of a control plane, by delay, with round robin and with pick leader. */
+export interface StartUp {
+  /** `Kubernetes 1.34` */
+  readonly release: string;
+  readonly source: string;
+  /** The name of these rows. */
+  readonly rows: string;
+  /** The balancer that stands for pick leader in their cells. */
+  readonly pickLeader: string;
 }
 
 /** A comparison over a whole sweep, with measured values beside the simulated ones. */
@@ -40,7 +53,7 @@ export interface SweepQuestion {
   readonly notes: readonly string[];
 }
 
-/** A suite whose measurements are in a file of the raw reference data. Without the file, it uses the cited ones, or is skipped. */
+/** A suite that reads its measurements from the reference data. Without them, it uses those that ship, or is skipped. */
 export interface RawDataSuite extends Named {
   /** Path below the folder of the reference data. */
   readonly file: string;
@@ -52,19 +65,23 @@ export interface RawDataSuite extends Named {
 
 export type AnySuite = Suite | RawDataSuite;
 
-/** One measured figure and its simulated counterpart. */
-export interface Figure {
+/** One measured value and its simulated counterpart. */
+export interface Measurement {
   readonly name: string;
-  /** Distinguishes figures of the same name in the table, and selects the runs with these values on their axes. */
+  /** Distinguishes rows of the same name in the table, and selects the runs with these values on their axes. */
   readonly cell?: Cell;
   readonly unit: string;
   readonly measured: number;
-  /** Receives `cell`, and the rows of the figures before this one. */
+  /** Receives `cell`, and the rows before this one. */
   readonly simulated: (results: Results, cell: Cell, above: readonly ReproduceRow[]) => Interval | number;
   readonly tolerance: Tolerance;
   /** The error is the difference itself instead of a share of the measured value: for shares, counts and distances. */
   readonly absolute?: boolean;
-  /** A miss is expected; `docs/accuracy.md` explains it. */
+  /** The value if what was varied made no difference: 1 for a ratio of two results. No row may miss over half of an effect. Default: 0. */
+  readonly noEffect?: number;
+  /** Default: `calibration`, as whenever there is any doubt. */
+  readonly role?: Role;
+  /** For suites of your own: a miss is expected, however large. Those that ship have theirs in `known-misses.ts`, with a bound. */
   readonly known?: boolean;
 }
 

@@ -1,101 +1,114 @@
-import { manifestJson } from '../../cli/manifest.js';
-import { axesOf, shortNames } from '../../report/cells.js';
-import { cellColumns, csvOf } from '../../report/csv.js';
-import { figureSvg } from '../../report/figure.js';
-import { toJson } from '../../report/json.js';
+import { sum } from 'd3-array';
+import { groupBy } from '../../engine/index.js';
+import { AGREEMENT_HEAD, agreementByRole, agreementCells, isDifference, rowText } from '../../report/accuracy.js';
+import { wrapText } from '../../report/figure-frame.js';
 import { signedPercent, significant } from '../../report/numbers.js';
 import { type Colors, renderTable } from '../../report/table.js';
-import type { ReproduceRow, SuiteResult } from '../../run/result.js';
+import type { ReproduceRow } from '../../run/result.js';
+import { missesWith } from './known-misses.js';
+import type { SuiteOutcome } from './runner.js';
+import { conclusionText, startUpTable, startUpText } from './start-up.js';
 
-/** One table per suite, with its notes below. */
-export function reproduceText(suites: readonly SuiteResult[], color: Colors): string {
-  return `${suites.map((suite) => suiteText(suite, color)).join('\n\n')}\n`;
+const WIDTH = 100;
+
+/** Whether all suites are about the start of a control plane, so that the output can answer that question. */
+export function isAboutStartUp(suites: readonly SuiteOutcome[]): boolean {
+  return suites.every(({ startUp }) => startUp !== undefined);
 }
 
-function suiteText({ suite, skipped, rows, notes }: SuiteResult, color: Colors): string {
-  if (skipped !== undefined) return `${color.bold(suite)}  ${color.yellow('skipped')}: ${skipped}`;
-  const axes = axesOf(rows);
-  const head = ['', ...shortNames(axes), 'measured', 'simulated', '95 % interval', 'unit', 'error', 'accepted', ''];
-  const first = axes.length + 1;
-  const table = renderTable(
-    {
-      head,
-      rows: rows.map((row) => [
-        row.name,
-        ...axes.map((axis) => row.cell[axis] ?? ''),
-        significant(row.measured),
-        significant(row.simulated),
-        row.ciHigh > row.ciLow ? `${significant(row.ciLow)} .. ${significant(row.ciHigh)}` : '',
-        row.unit,
-        errorText(row),
-        toleranceText(row),
-        statusText(row, color),
-      ]),
-      right: [first, first + 1, first + 2, first + 4, first + 5],
-    },
-    color,
-  );
-  const parts = [`${color.bold(suite)}  ${summary(rows)}`, table];
-  if (notes.length > 0) parts.push(notes.join('\n'));
-  return parts.join('\n\n');
+/**
+ * The rows that need attention, and then how well each suite agrees.
+ *
+ * @param all shows every row, and each suite's notes
+ */
+export function reproduceText(suites: readonly SuiteOutcome[], color: Colors, { all = false } = {}): string {
+  const tables = isAboutStartUp(suites) ? suites.map(({ startUp, rows }) => startUpTable(startUp!, rows)) : [];
+  const details = suites.map((suite) => (all ? everyRow(suite, color) : rowsThatAreOff(suite, color)));
+  const parts =
+    tables.length === 0
+      ? [...details, summaryText(suites, color, all), verdictText(suites, color)]
+      : [startUpText(tables, color), ...details, summaryText(suites, color, all), conclusionText(tables, color)];
+  return `${parts.filter((part) => part !== '').join('\n\n')}\n`;
 }
 
-/** Whether the error is the difference itself, which has no percentage. */
-function isDifference(row: ReproduceRow): boolean {
-  // An error of 0 may be either, but a relative one of more than 100 % is never accepted.
-  if (row.measured === 0 || row.tolerance > 1) return true;
-  const relative = (row.simulated - row.measured) / row.measured;
-  return Math.abs(relative - row.error) > 1e-6 * Math.max(1, Math.abs(relative));
+function rowsThatAreOff({ suite, skipped, rows }: SuiteOutcome, color: Colors): string {
+  if (skipped !== undefined) return wrapped(`${suite}: ${color.yellow('skipped')}: ${skipped}`);
+  const off = rows.filter(({ status }) => status !== 'ok');
+  return off.length === 0 ? '' : rowTables(suite, off, color);
 }
 
-function errorText(row: ReproduceRow): string {
-  return isDifference(row) ? significant(row.error, 3) : signedPercent(row.error);
+function everyRow(outcome: SuiteOutcome, color: Colors): string {
+  const { suite, skipped, rows, notes } = outcome;
+  if (skipped !== undefined) return rowsThatAreOff(outcome, color);
+  return [rowTables(suite, rows, color), notes.map(wrapped).join('\n')].filter((part) => part !== '').join('\n\n');
 }
 
-function toleranceText(row: ReproduceRow): string {
-  return isDifference(row) ? significant(row.tolerance, 3) : `${significant(row.tolerance * 100, 3)} %`;
+/** One table for each role, and why the known misses among the rows are off. */
+function rowTables(suite: string, rows: readonly ReproduceRow[], color: Colors): string {
+  const byRole = groupBy(rows, ({ role }) => role);
+  const tables = agreementByRole(rows).map(({ role }) => rowTable(`${suite}: ${role}`, byRole.get(role)!, color));
+  const causes = new Set(rows.flatMap((row) => (row.status === 'known' ? (missesWith(row)?.cause ?? []) : [])));
+  return [tables.join('\n\n'), ...[...causes].map((cause) => color.dim(wrapped(`Known: ${cause}`)))].join('\n');
 }
 
-function statusText(row: ReproduceRow, color: Colors): string {
-  if (row.status === 'ok') return color.green('ok');
-  return row.status === 'miss' ? color.red('miss') : color.yellow('known');
-}
-
-function summary(rows: readonly ReproduceRow[]): string {
-  const count = (status: ReproduceRow['status']) => rows.filter((row) => row.status === status).length;
-  const parts = [`${count('ok')} of ${rows.length} within tolerance`];
-  if (count('known') > 0) parts.push(`${count('known')} known to be off`);
-  if (count('miss') > 0) parts.push(`${count('miss')} missed`);
-  return parts.join(', ');
-}
-
-export function reproduceCsv(rows: readonly ReproduceRow[]): string {
-  return csvOf(rows, {
-    suite: ({ suite }) => suite,
-    name: ({ name }) => name,
-    ...cellColumns(rows),
-    unit: ({ unit }) => unit,
-    measured: ({ measured }) => measured,
-    simulated: ({ simulated }) => simulated,
-    ci_low: ({ ciLow }) => ciLow,
-    ci_high: ({ ciHigh }) => ciHigh,
-    error: ({ error }) => error,
-    tolerance: ({ tolerance }) => tolerance,
-    status: ({ status }) => status,
+function rowTable(title: string, rows: readonly ReproduceRow[], color: Colors): string {
+  const head = ['measured', 'simulated', '± 95 %', 'unit', 'error', 'tolerance', 'status'];
+  const cells = rows.map((row) => [
+    significant(row.measured, 3),
+    significant(row.simulated, 3),
+    row.ciHigh > row.ciLow ? significant((row.ciHigh - row.ciLow) / 2, 1) : '',
+    row.unit,
+    isDifference(row) ? significant(row.error, 2) : signedPercent(row.error),
+    isDifference(row) ? significant(row.tolerance, 2) : `${significant(row.tolerance * 100, 2)} %`,
+    row.status,
+  ]);
+  const taken = sum(head, (name, column) => 2 + Math.max(name.length, ...cells.map((row) => row[column]!.length)));
+  const body = rows.flatMap((row, i) => {
+    const [first, ...rest] = linesOf(rowText(row), WIDTH - taken - 2);
+    const status = { ok: color.green, known: color.yellow, miss: color.red }[row.status](row.status);
+    return [[first!, ...cells[i]!.slice(0, -1), status], ...rest.map((line) => [`  ${line}`, ...head.map(() => '')])];
   });
+  return renderTable({ head: [title, ...head], rows: body, right: [1, 2, 3, 5, 6] }, color);
 }
 
-/** Files of one suite, so that running it again leaves those of the others as they are. */
-export function suiteFiles(
-  result: SuiteResult,
-  about: { readonly version: string; readonly replications?: number | undefined },
-): Record<string, string> {
-  const { suite, skipped, scenarios, rows, notes, figures } = result;
-  if (skipped !== undefined) return {};
-  return {
-    [`${suite}.csv`]: reproduceCsv(rows),
-    [`${suite}.json`]: toJson({ suite, rows, notes }),
-    [`${suite}.manifest.json`]: manifestJson('reproduction', { ...about, suite, scenarios }),
-    ...Object.fromEntries(figures.map(({ name, figure }) => [`${name}.svg`, figureSvg(figure)])),
-  };
+/** One line for each suite and role, validation first. */
+function summaryText(suites: readonly SuiteOutcome[], color: Colors, isAllShown: boolean): string {
+  const everything = suites.flatMap(({ rows }) => rows);
+  if (everything.length === 0) return '';
+  const ran = suites.filter(({ rows }) => rows.length > 0);
+  const own = ran.flatMap(({ suite, rows }) => agreementByRole(rows).map((agreement) => ({ suite, agreement })));
+  const roles = agreementByRole(everything);
+  const perSuite = roles.flatMap(({ role }) => own.filter(({ agreement }) => agreement.role === role));
+  const totals = ran.length > 2 ? roles.map((agreement) => ({ suite: 'all suites', agreement })) : [];
+  const rows = [...perSuite, ...totals].map(({ suite, agreement }) => [suite, ...agreementCells(agreement)]);
+  const table = renderTable({ head: ['suite', ...AGREEMENT_HEAD], rows, right: [2, 3, 4, 5, 6, 7] }, color);
+  const legend = 'Only validation rows were held out while the model was built.';
+  return `${table}\n${color.dim(isAllShown ? legend : `${legend} --all prints every row.`)}`;
+}
+
+function verdictText(suites: readonly SuiteOutcome[], color: Colors): string {
+  const rows = suites.flatMap((suite) => suite.rows);
+  return rows.length === 0 ? 'Nothing was compared.' : color.bold(wrapped(verdictOf(rows)));
+}
+
+/** Whether anything is off that should not be. */
+export function verdictOf(rows: readonly ReproduceRow[]): string {
+  const count = (status: ReproduceRow['status']): number => rows.filter((row) => row.status === status).length;
+  const [known, missed] = [count('known'), count('miss')];
+  if (missed > 0) {
+    const what = missed === 1 ? 'One row is' : `${missed} rows are`;
+    return `${what} outside the tolerance for no known reason, or worse than documented.`;
+  }
+  if (known === 0) return 'No row is outside its tolerance.';
+  const what = known === 1 ? 'One row is a known miss' : `${known} rows are known misses`;
+  return `${what}, no worse than documented. No other row is outside its tolerance.`;
+}
+
+function linesOf(text: string, columns: number): readonly string[] {
+  return wrapText(text, { width: columns + 0.5, size: 1 / 0.56 });
+}
+
+/** A line that fits keeps its spaces. */
+function wrapped(text: string): string {
+  return text.length <= WIDTH ? text : linesOf(text, WIDTH - 2).join('\n  ');
 }

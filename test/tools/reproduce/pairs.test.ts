@@ -1,19 +1,11 @@
-import { join } from 'node:path';
 import { describe, expect, it, test } from 'vitest';
 import { runScenario } from '../../../src/run/index.js';
 import { shippedScenario } from '../../../src/tools/reproduce/runner.js';
 import { pairs, settingsFor } from '../../../src/tools/reproduce/suites/pairs.js';
-import { citedPairs, type Pair, readPairs } from '../../../src/tools/reproduce/suites/pairs-measured.js';
-
-const reference = process.env['ETCDSIM_REFERENCE'];
-
-test.skipIf(reference === undefined)('the clusters that ship are those of the reference data', () => {
-  const raw = readPairs(join(reference!, 'groundtruth/pairs'));
-  for (const pair of citedPairs()) expect(raw).toContainEqual(pair);
-});
+import { type Pair, readPairs, SHIPPED_PAIRS } from '../../../src/tools/reproduce/suites/pairs-measured.js';
 
 function cited(name: string): Pair {
-  return citedPairs().find(({ conditions }) => conditions.name === name)!;
+  return readPairs(SHIPPED_PAIRS).find(({ conditions }) => conditions.name === name)!;
 }
 
 const isAbout1 = (ratio: number): boolean => ratio > 0.85 && ratio < 1.15;

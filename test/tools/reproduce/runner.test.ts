@@ -1,8 +1,10 @@
 import { expect, it, test } from 'vitest';
+import { judge } from '../../../src/tools/reproduce/judge.js';
 import { average, medianInterval, pairedRatio, shareInterval } from '../../../src/tools/reproduce/results.js';
-import { judge, runSuite } from '../../../src/tools/reproduce/runner.js';
+import { runSuite } from '../../../src/tools/reproduce/runner.js';
 import type { Runs } from '../../../src/tools/reproduce/runs.js';
-import type { Figure, Tolerance } from '../../../src/tools/reproduce/suite.js';
+import type { Measurement, Tolerance } from '../../../src/tools/reproduce/suite.js';
+import { throughput } from '../../../src/tools/reproduce/suites/throughput.js';
 
 const BALANCER = 'client.balancer';
 
@@ -17,11 +19,11 @@ const RUNS: Runs = {
   },
 };
 
-const figure = (simulated: Figure['simulated'], cell = {}): Figure => {
+const figure = (simulated: Measurement['simulated'], cell = {}): Measurement => {
   return { name: 'number', cell, unit: 's', measured: 20, simulated, tolerance: 0.1 };
 };
 
-it('compares each figure with the runs of its cell, and passes on the rows above', async () => {
+it('compares each measurement with the runs of its cell, and passes on the rows above', async () => {
   const suite = {
     name: 'test',
     summary: '',
@@ -58,7 +60,7 @@ it('names a metric that no run has', async () => {
 });
 
 function statusOf(simulated: number, tolerance: Tolerance, absolute = false): string {
-  const one: Figure = { name: 'n', unit: 'ms', measured: 10, simulated: () => simulated, tolerance, absolute };
+  const one: Measurement = { name: 'n', unit: 'ms', measured: 10, simulated: () => simulated, tolerance, absolute };
   return judge('s', one, simulated).status;
 }
 
@@ -68,8 +70,27 @@ test.each([false, true])('a range accepts what lies in it, its ends included (ab
 });
 
 test('a factor accepts as many times more as less', () => {
-  const statuses = [4.9, 5.1, 19.9, 20.1].map((value) => statusOf(value, { factor: 2 }));
+  const statuses = [7.9, 8.1, 12.4, 12.6].map((value) => statusOf(value, { factor: 1.25 }));
   expect(statuses).toEqual(['miss', 'ok', 'ok', 'miss']);
+});
+
+test.each([
+  [{ measured: 1.63, noEffect: 1 }, 1.06, 'miss'],
+  [{ measured: 1.63, noEffect: 1 }, 1.35, 'ok'],
+  [{ measured: 0.733, noEffect: 1 }, 1.17, 'miss'],
+  [{ measured: 1.01, noEffect: 1 }, 0.99, 'ok'],
+  [{ measured: 7.3, absolute: true }, 0, 'miss'],
+  [{ measured: 85.7 }, 166, 'miss'],
+  [{ measured: 0, absolute: true }, 1, 'ok'],
+])('no tolerance accepts a row that misses over half of an effect: %j, simulated %s', (of, simulated, status) => {
+  expect(judge('s', { name: 'n', unit: '', simulated: () => 0, tolerance: 100, ...of }, simulated).status).toBe(status);
+});
+
+test('a known miss fails when it gets worse, and is ok when it is mended', () => {
+  const row = throughput.figures.find(({ noEffect }) => noEffect === 1)!;
+  const statuses = [0.98, 1.06, 1.2, 1.6, 3].map((simulated) => judge('throughput', row, simulated).status);
+  expect(statuses).toEqual(['miss', 'known', 'known', 'ok', 'miss']);
+  expect(judge('throughput', row, 1.06)).toMatchObject({ expected: 1.06, role: 'calibration' });
 });
 
 test('a share has Wilson’s interval', () => {

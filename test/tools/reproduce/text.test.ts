@@ -1,18 +1,22 @@
-import { expect, it } from 'vitest';
+import { fileURLToPath } from 'node:url';
+import { describe, expect, it } from 'vitest';
 import { colors } from '../../../src/report/table.js';
-import { judge } from '../../../src/tools/reproduce/runner.js';
-import type { Figure } from '../../../src/tools/reproduce/suite.js';
+import { accuracyIn } from '../../../src/tools/reproduce/accuracy.js';
+import { suites } from '../../../src/tools/reproduce/index.js';
+import { judge } from '../../../src/tools/reproduce/judge.js';
+import { KNOWN_MISSES } from '../../../src/tools/reproduce/known-misses.js';
+import type { Measurement } from '../../../src/tools/reproduce/suite.js';
 import { reproduceText } from '../../../src/tools/reproduce/text.js';
 
 /** What the table shows as error and as accepted error. */
-function errorsShown(simulated: number, figure: Pick<Figure, 'tolerance' | 'absolute'>): string[] {
+function errorsShown(simulated: number, figure: Pick<Measurement, 'tolerance' | 'absolute'>): string[] {
   const row = judge(
     's',
     { name: 'puts', unit: 'count', measured: 20, simulated: () => simulated, ...figure },
     simulated,
   );
   const result = { suite: 's', skipped: undefined, scenarios: {}, rows: [row], runs: [], notes: [], figures: [] };
-  const line = reproduceText([result], colors(false))
+  const line = reproduceText([result], colors(false), { all: true })
     .split('\n')
     .find((each) => each.startsWith('puts'));
   return line!.split(/ {2,}/).slice(-3, -1);
@@ -22,4 +26,52 @@ it('shows relative errors in percent, and differences as they are, even where th
   expect(errorsShown(21, { tolerance: 0.1 })).toEqual(['+5.0 %', '10 %']);
   expect(errorsShown(21, { tolerance: 2, absolute: true })).toEqual(['1', '2']);
   expect(errorsShown(20, { tolerance: 2, absolute: true })).toEqual(['0', '2']);
+});
+
+describe('the results that ship', () => {
+  const { rows, knownMisses } = accuracyIn(fileURLToPath(new URL('../../../results/reproduce', import.meta.url)));
+  const outcomes = suites.map((suite) => ({
+    ...{ suite: suite.name, skipped: undefined, scenarios: {}, runs: [], notes: [], figures: [] },
+    rows: rows.filter((row) => row.suite === suite.name),
+    startUp: 'startUp' in suite ? suite.startUp : undefined,
+  }));
+  const widest = (text: string): number => Math.max(...text.split('\n').map((line) => line.length));
+
+  it('have no miss but the known ones, and each of those is still one, at its expected value', () => {
+    expect(rows.filter(({ status }) => status === 'miss')).toEqual([]);
+    expect(knownMisses.map((each) => each.rows.length)).toEqual(
+      KNOWN_MISSES.map((each) => Object.keys(each.expected).length),
+    );
+    for (const { status, simulated, expected } of rows.filter((row) => 'expected' in row)) {
+      expect([status, Number(simulated.toPrecision(3))]).toEqual(['known', expected]);
+    }
+    expect(rows.filter((row) => row.status === 'known' && row.expected === undefined)).toEqual([]);
+  });
+
+  it('call only held-out measurements validation', () => {
+    const validation = rows.filter(({ role }) => role === 'validation');
+    const cells = validation.map(({ suite, cell }) => `${suite} ${cell['network.members.egress.delay']}`);
+    expect([...new Set(cells)]).toEqual(['kubernetes-1-34 15ms', 'kubernetes-1-34 45ms']);
+  });
+
+  it('are printed within 100 columns, by default only where they are off, and validation first', () => {
+    const [brief, all] = [false, true].map((all) => reproduceText(outcomes, colors(false), { all }));
+    expect([widest(brief!), widest(all!)].filter((columns) => columns > 100)).toEqual([]);
+    const statuses = (text: string): readonly string[] => text.match(/(?<= {2})(ok|known|miss)$/gm) ?? [];
+    expect(statuses(all!)).toHaveLength(rows.length);
+    expect(statuses(brief!)).toHaveLength(rows.filter(({ status }) => status !== 'ok').length);
+    expect(brief).toMatch(/^suite +role .* ok +tolerance\nkubernetes-1-34 +validation /m);
+  });
+
+  it('answer the main question on one screen', () => {
+    const text = reproduceText(
+      outcomes.filter(({ startUp }) => startUp !== undefined),
+      colors(false),
+    );
+    // npm's own lines, the report's path and the next steps come on top.
+    expect(text.trimEnd().split('\n').length).toBeLessThanOrEqual(26);
+    expect(widest(text)).toBeLessThanOrEqual(100);
+    expect(text).toMatch(/Pick leader wins/);
+    expect(text).toMatch(/^ +45 ms +94\.5 s +9\d\.\d s +67\.9 s +6\d\.\d s +28 % +\d+ % +validation$/m);
+  });
 });

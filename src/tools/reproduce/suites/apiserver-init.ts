@@ -1,7 +1,7 @@
 import { median } from '../../../run/sweep/statistics.js';
 import { average, medianOfFew, pairedRatio } from '../results.js';
 import { BALANCER, DELAY, type Runs } from '../runs.js';
-import type { Figure, Suite } from '../suite.js';
+import type { Measurement, Suite } from '../suite.js';
 
 const RUNS: Runs = { scenario: 'apiserver-init-time', replications: 8 };
 
@@ -48,11 +48,11 @@ const totalAt30Ms = (balancer: string) =>
  */
 export const apiserverInit: Suite = {
   name: 'apiserver-init',
-  summary: 'a control plane starts with etcd 0 and 30 ms away: times, requests, and the share that the leader gets',
+  summary: 'a control plane starts with one-way delays of 0 and 30 ms: times, requests, and the leader’s share of them',
   runs: [RUNS],
   figures: [
     ...TIMES.map(
-      ([balancer, step, seconds]): Figure => ({
+      ([balancer, step, seconds]): Measurement => ({
         name: step,
         cell: AT_30_MS[balancer],
         unit: 's',
@@ -76,11 +76,12 @@ export const apiserverInit: Suite = {
       measured: totalAt30Ms('round-robin') / totalAt30Ms('pick-leader'),
       simulated: pairedRatio(RUNS, 'total', AT_30_MS['round-robin'], AT_30_MS['pick-leader']),
       tolerance: 0.06,
+      noEffect: 1,
       absolute: true,
     },
     ...REQUESTS.flatMap(([delay, balancer, counts]) =>
       Object.entries(counts).map(
-        ([kind, count]): Figure => ({
+        ([kind, count]): Measurement => ({
           name: `${kind} requests`,
           cell: { [DELAY]: delay, [BALANCER]: balancer },
           unit: 'count',
@@ -91,7 +92,7 @@ export const apiserverInit: Suite = {
       ),
     ),
     ...LEADER_SHARES.map(
-      ([delay, balancer, measured, tolerance]): Figure => ({
+      ([delay, balancer, measured, tolerance]): Measurement => ({
         name: "leader's share",
         cell: { [DELAY]: delay, [BALANCER]: balancer },
         unit: 'ratio',

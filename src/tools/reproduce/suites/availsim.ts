@@ -1,9 +1,9 @@
 import type { FigureSeries } from '../../../run/result.js';
-import { quantile } from '../../../run/sweep/statistics.js';
+import { mean, quantile } from '../../../run/sweep/statistics.js';
 import { type ElectionConditions, ElectionTrials } from '../election-trials.js';
 import { average, type Results, shareInterval } from '../results.js';
 import type { Cell, Runs } from '../runs.js';
-import type { Figure, Suite } from '../suite.js';
+import type { Measurement, Suite } from '../suite.js';
 
 /** Shares of elections that have ended by the times below. */
 const SHARES = [0.01, 0.1, 0.25, 0.5, 0.75, 0.9, 0.95, 0.99, 0.995, 0.999, 0.9995];
@@ -22,6 +22,8 @@ const SHORTEST_TIMEOUT_MS = 300;
 const MEMBERS = [3, 5, 7, 9];
 /** One way, in units of the shortest election timeout. */
 const LATENCIES = [0.01, 0.02, 0.05, 0.1, 0.2, 0.3];
+/** Elections for each number of members and each latency. */
+const VOTES = 5000;
 const [Z95, Z99] = [1.959964, 2.575829];
 
 const elections = (conditions: Omit<ElectionConditions, 'start'>, count: number, set: Cell = {}): Runs => ({
@@ -45,7 +47,7 @@ function votes(members: number, latency: number) {
     'cluster.members': String(members),
     'network.base-latency': `${Math.round(latency * SHORTEST_TIMEOUT_MS)}ms`,
   };
-  return { members, latency, cell, runs: elections({ down: 1, logs: 'equal' }, 5_000, cell) };
+  return { members, latency, cell, runs: elections({ down: 1, logs: 'equal' }, VOTES, cell) };
 }
 const withLatency = MEMBERS.flatMap((members) => LATENCIES.map((latency) => votes(members, latency)));
 const withoutLatency = MEMBERS.map((members) => votes(members, 0));
@@ -81,22 +83,29 @@ function binomial(n: number, k: number): number {
   return value;
 }
 
-function splitVotes({ members, latency, cell, runs }: ReturnType<typeof votes>): Figure {
-  const expected = splitVoteProbability(members, members - 1, latency);
+type Votes = ReturnType<typeof votes>;
+
+const expectedSplits = ({ members, latency }: Votes): number => splitVoteProbability(members, members - 1, latency);
+/** Fewer than ten expected split votes cannot be told from half or twice as many, so such cases are counted together. */
+const isRare = (each: Votes): boolean => expectedSplits(each) * VOTES < 10;
+
+function splitVotes(cases: readonly Votes[]): Measurement {
+  const expected = mean(cases.map(expectedSplits));
   return {
-    name: 'split first votes',
-    cell,
+    name: cases.length === 1 ? 'split first votes' : `split first votes, ${cases.length} rare cases together`,
+    cell: cases.length === 1 ? cases[0]!.cell : {},
     unit: 'ratio',
     measured: expected,
     simulated: (results) => {
-      const terms = results.values(runs, 'terms');
+      const terms = cases.flatMap(({ runs }) => results.values(runs, 'terms'));
       return shareInterval(terms.filter((count) => count > 1).length, terms.length, Z95);
     },
     // Accepted if the 99 % interval contains the closed form.
-    tolerance: ({ mean, n }) => {
-      const { ciLow, ciHigh } = shareInterval(Math.round(mean * n), n, Z99);
-      return mean < expected ? ciHigh - mean : mean - ciLow;
+    tolerance: ({ mean: share, n }) => {
+      const { ciLow, ciHigh } = shareInterval(Math.round(share * n), n, Z99);
+      return share < expected ? ciHigh - share : share - ciLow;
     },
+    role: 'analytic',
     absolute: true,
   };
 }
@@ -118,19 +127,21 @@ export const availsim: Suite = {
     // How the lengths of different logs were drawn is not published, so those curves are not judged.
     ...withEqualLogs.flatMap(({ failed, timesMs, runs }) =>
       SHARES.map(
-        (share, i): Figure => ({
+        (share, i): Measurement => ({
           name: `${failed} of 5 failed: elected within ${timesMs[i]} ms`,
           unit: 'ratio',
           measured: share,
           simulated: (results) => sharesWithin(results, runs, [timesMs[i]!])[0]!,
           tolerance: share >= 0.99 ? 0.005 : 0.02,
+          role: 'analytic',
           absolute: true,
         }),
       ),
     ),
-    ...withLatency.map(splitVotes),
+    ...withLatency.filter((each) => !isRare(each)).map((each) => splitVotes([each])),
+    splitVotes(withLatency.filter(isRare)),
     // Without latency the first to time out wins at once: on average after 1 + 1 / (servers left + 1) shortest timeouts.
-    ...withoutLatency.map(({ members, cell, runs }): Figure => {
+    ...withoutLatency.map(({ members, cell, runs }): Measurement => {
       return {
         name: 'smallest timeout',
         cell,
@@ -138,6 +149,7 @@ export const availsim: Suite = {
         measured: SHORTEST_TIMEOUT_MS * (1 + 1 / members),
         simulated: average(runs, 'electedMs'),
         tolerance: 0.01,
+        role: 'analytic',
       };
     }),
   ],
@@ -146,7 +158,7 @@ export const availsim: Suite = {
     'interval of the simulated share contains the closed form; one member has failed in them.',
     'With logs of different lengths, in random order, the largest difference from the published curve is (not judged):',
     ...withDifferentLogs.map(({ failed, timesMs, runs }) => {
-      const differences = sharesWithin(results, runs, timesMs).map(({ mean }, i) => mean - SHARES[i]!);
+      const differences = sharesWithin(results, runs, timesMs).map((share, i) => share.mean - SHARES[i]!);
       const largest = differences.reduce((most, each) => (Math.abs(each) > Math.abs(most) ? each : most), 0);
       return `  ${failed} of 5 failed  ${largest.toFixed(3)}, at ${timesMs[differences.indexOf(largest)]} ms`;
     }),

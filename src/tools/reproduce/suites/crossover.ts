@@ -2,7 +2,7 @@ import { measurements } from '../measurements.js';
 import { lineAndMarkers } from '../plots.js';
 import { average, type Results } from '../results.js';
 import { BALANCER, CLIENTS, closedLoop, DELAY, OPERATIONS, type Runs, TO_LEADER } from '../runs.js';
-import type { Figure, Suite } from '../suite.js';
+import type { Measurement, Suite } from '../suite.js';
 
 const BALANCERS = { leader: TO_LEADER, 'round-robin': 'round-robin' };
 
@@ -34,7 +34,7 @@ const SEARCH: Runs = {
 };
 
 /** Throughput through the leader alone relative to round robin. It must be on the measured side of 1. */
-function leaderOverRotation(op: string, clients: number): Figure {
+function leaderOverRotation(op: string, clients: number): Measurement {
   const [leader, rotation] = quota.filter((each) => each.op === op && each.clients === clients);
   const measured = leader!.opsPerSec / rotation!.opsPerSec;
   return {
@@ -44,7 +44,7 @@ function leaderOverRotation(op: string, clients: number): Figure {
     measured,
     simulated: (results) => results.mean(leader!.runs, 'throughput') / results.mean(rotation!.runs, 'throughput'),
     tolerance: Math.min(0.2, Math.abs(measured - 1) / measured),
-    known: clients === 8,
+    noEffect: 1,
   };
 }
 
@@ -72,10 +72,9 @@ export const crossover: Suite = {
   summary: 'pick leader wins with few clients and loses with many: puts under a CPU quota, and where the lines cross',
   runs: [...quota.map(({ runs }) => runs), SEARCH],
   figures: [
-    ...quota.flatMap(({ op, target, clients, opsPerSec, meanMs, runs }): Figure[] => {
+    ...quota.flatMap(({ op, target, clients, opsPerSec, meanMs, runs }): Measurement[] => {
       const cell = { [OPERATIONS]: op, [BALANCER]: target, [CLIENTS]: String(clients) };
-      const known = op === 'lget' && target === 'leader' && clients === 256;
-      const common = { cell, tolerance: { factor: 1.3 }, known };
+      const common = { cell, tolerance: { factor: 1.3 } };
       return [
         { ...common, name: 'operations', unit: '1/s', measured: opsPerSec, simulated: average(runs, 'throughput') },
         { ...common, name: 'latency', unit: 'ms', measured: meanMs, simulated: average(runs, `${op}_latency_mean`) },

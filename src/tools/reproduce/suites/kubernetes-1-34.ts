@@ -1,6 +1,11 @@
+import { groupBy } from '../../../engine/index.js';
+import type { Role } from '../../../run/result.js';
+import { median } from '../../../run/sweep/statistics.js';
+import { measurements, RAW_MEASUREMENTS } from '../measurements.js';
+import { lineAndMarkers } from '../plots.js';
 import { average } from '../results.js';
 import { BALANCER, type Cell, DELAY, type Runs } from '../runs.js';
-import type { Figure, Suite } from '../suite.js';
+import type { Measurement, Suite } from '../suite.js';
 
 /** Everything ran on one machine with two cores, and etcd's data lay in memory. */
 const TESTBED: Cell = {
@@ -17,7 +22,7 @@ const LEADER = 'pick-first';
 const STARTS: Runs = {
   scenario: 'control-plane-start',
   set: TESTBED,
-  axes: { [DELAY]: ['0ms', '30ms'], [BALANCER]: [ALL, LEADER] },
+  axes: { [DELAY]: ['0ms', '15ms', '30ms', '45ms'], [BALANCER]: [ALL, LEADER] },
   replications: 8,
 };
 const RESTARTS: Runs = {
@@ -44,14 +49,42 @@ const IDLE: Runs = {
   replications: 3,
 };
 
-/** Seconds from the start of the API server's process until each step: medians of four starts. */
 const STEPS = ['serving', 'readyz', 'kcm_lease', 'controllers_started', 'total'] as const;
-const TIMES = [
-  ['0ms', ALL, [1.14, 2.68, 3.13, 7.58, 8.16]],
-  ['30ms', ALL, [4.92, 44.73, 45.94, 62.11, 63.29]],
-  ['0ms', LEADER, [1.23, 2.85, 3.56, 8.06, 8.56]],
-  ['30ms', LEADER, [4.74, 33.18, 34.11, 45.42, 46.21]],
-] as const;
+
+interface Start {
+  readonly delay: string;
+  readonly balancer: string;
+  /** Seconds from the start of the API server's process until each of the `STEPS`: medians of four starts. */
+  readonly times: readonly number[];
+  readonly role: Role;
+}
+
+const CALIBRATION: readonly Start[] = [
+  { delay: '0ms', balancer: ALL, times: [1.14, 2.68, 3.13, 7.58, 8.16], role: 'calibration' },
+  { delay: '30ms', balancer: ALL, times: [4.92, 44.73, 45.94, 62.11, 63.29], role: 'calibration' },
+  { delay: '0ms', balancer: LEADER, times: [1.23, 2.85, 3.56, 8.06, 8.56], role: 'calibration' },
+  { delay: '30ms', balancer: LEADER, times: [4.74, 33.18, 34.11, 45.42, 46.21], role: 'calibration' },
+];
+
+const COLUMNS = ['serving_s', 'readyz_s', 'kcm_lease_s', 'kcm_controllers_started_s', 'total_s'] as const;
+type HeldOutStart = Record<(typeof COLUMNS)[number] | 'egress_delay_ms', number> & { readonly balancer: string };
+
+/** The starts that were held out while the model was built. They are validation until one of them leads to a change. */
+const VALIDATION = [
+  ...groupBy(
+    measurements<HeldOutStart>('kubernetes-1.34/validation-times', RAW_MEASUREMENTS),
+    (start) => `${start.egress_delay_ms} ${start.balancer}`,
+  ).values(),
+].map(
+  (starts): Start => ({
+    delay: `${starts[0]!.egress_delay_ms}ms`,
+    balancer: starts[0]!.balancer === 'round-robin' ? ALL : LEADER,
+    times: COLUMNS.map((column) => median(starts.map((start) => start[column]))),
+    role: 'validation',
+  }),
+);
+
+const MEASURED_STARTS = [...VALIDATION, ...CALIBRATION];
 
 /** Requests until everything is up: medians of four starts. */
 const REQUESTS = [
@@ -59,7 +92,7 @@ const REQUESTS = [
   ['30ms', LEADER, { get: 273, list: 58, revision: 117, create: 231, update: 41, health: 55, dial: 63, watch: 57 }],
 ] as const;
 
-/** Seconds that one member adds to a start if it alone is far away: differences of medians of seven starts, on etcd 3.4.23. */
+/** Seconds that one member adds to a start if it alone has a delay: differences of medians of seven starts, on etcd 3.4.23. */
 const ONE_SLOW_TIMES = [
   ['leader', SLOW_LEADER, '30ms', 21.49],
   ['follower', SLOW_FOLLOWER, '30ms', 6.31],
@@ -72,7 +105,7 @@ const RESTART_TIMES = [
   ['30ms', 24.34],
 ] as const;
 
-/** Requests of a restart with etcd 30 ms away, until the API server is ready. */
+/** Requests of a restart with a one-way delay of 30 ms, until the API server is ready. */
 const RESTART_REQUESTS = { get: 145, revision: 59, update: 22, dial: 63, watch: 57 } as const;
 
 /** Requests per second of a control plane without nodes, in 305 s. */
@@ -86,8 +119,8 @@ const IDLE_RATES = {
 } as const;
 
 /** Each phase may be off by 8 %, or by 0.3 s where that is more. */
-const phases = TIMES.flatMap(([delay, balancer, times]) =>
-  times.map((measured, i): Figure => {
+const phases = MEASURED_STARTS.flatMap(({ delay, balancer, times, role }) =>
+  times.map((measured, i): Measurement => {
     const [step, before] = [STEPS[i]!, STEPS[i - 1]];
     const seconds = measured - (times[i - 1] ?? 0);
     return {
@@ -97,6 +130,7 @@ const phases = TIMES.flatMap(([delay, balancer, times]) =>
       measured: seconds,
       simulated: average(STARTS, (run) => run[step]! - (before === undefined ? 0 : run[before]!)),
       tolerance: Math.max(0.08, 0.3 / seconds),
+      role,
     };
   }),
 );
@@ -104,23 +138,24 @@ const phases = TIMES.flatMap(([delay, balancer, times]) =>
 /** A control plane of Kubernetes 1.34.3 on etcd 3.5.30, which nothing else disturbed; but see the notes for one slow member. */
 export const kubernetes134: Suite = {
   name: 'kubernetes-1-34',
-  summary: 'a control plane of Kubernetes 1.34 starts with all of etcd or one member far away, restarts, and idles',
+  summary: 'a control plane of Kubernetes 1.34 starts with one-way delays of 0 to 45 ms, restarts, and idles',
   runs: [STARTS, SLOW_LEADER.runs, SLOW_FOLLOWER.runs, RESTARTS, IDLE],
   figures: [
-    ...TIMES.map(
-      ([delay, balancer, times]): Figure => ({
+    ...MEASURED_STARTS.map(
+      ({ delay, balancer, times, role }): Measurement => ({
         name: 'total',
         cell: { [DELAY]: delay, [BALANCER]: balancer },
         unit: 's',
-        measured: times[4],
+        measured: times.at(-1)!,
         simulated: average(STARTS, 'total'),
-        tolerance: Math.max(0.03, 0.3 / times[4]),
+        tolerance: Math.max(0.03, 0.3 / times.at(-1)!),
+        role,
       }),
     ),
     ...phases,
     ...REQUESTS.flatMap(([delay, balancer, counts]) =>
       Object.entries(counts).map(
-        ([kind, measured]): Figure => ({
+        ([kind, measured]): Measurement => ({
           name: `${kind} requests`,
           cell: { [DELAY]: delay, [BALANCER]: balancer },
           unit: 'count',
@@ -131,7 +166,7 @@ export const kubernetes134: Suite = {
       ),
     ),
     ...ONE_SLOW_TIMES.map(
-      ([role, { path, runs }, delay, measured]): Figure => ({
+      ([role, { path, runs }, delay, measured]): Measurement => ({
         name: `added by one slow ${role}`,
         cell: { [path]: delay },
         unit: 's',
@@ -144,7 +179,7 @@ export const kubernetes134: Suite = {
       }),
     ),
     ...RESTART_TIMES.map(
-      ([delay, measured]): Figure => ({
+      ([delay, measured]): Measurement => ({
         name: 'restart of the API server',
         cell: { [DELAY]: delay },
         unit: 's',
@@ -154,7 +189,7 @@ export const kubernetes134: Suite = {
       }),
     ),
     ...Object.entries(RESTART_REQUESTS).map(
-      ([kind, measured]): Figure => ({
+      ([kind, measured]): Measurement => ({
         name: `${kind} requests of a restart`,
         cell: { [DELAY]: '30ms' },
         unit: 'count',
@@ -164,7 +199,7 @@ export const kubernetes134: Suite = {
       }),
     ),
     ...Object.entries(IDLE_RATES).map(
-      ([metric, measured]): Figure => ({
+      ([metric, measured]): Measurement => ({
         name: metric,
         cell: { cluster: 'idle' },
         unit: '1/s',
@@ -174,19 +209,41 @@ export const kubernetes134: Suite = {
       }),
     ),
   ],
+  startUp: { release: 'Kubernetes 1.34', source: 'medians of four starts', rows: 'total', pickLeader: LEADER },
   question: {
     runs: STARTS,
     metric: 'total',
     measured: ({ [DELAY]: delay, [BALANCER]: balancer }) =>
-      TIMES.find((row) => row[0] === delay && row[1] === balancer)?.[2][4],
+      MEASURED_STARTS.find((start) => start.delay === delay && start.balancer === balancer)?.times.at(-1),
     source: 'Kubernetes 1.34.3 on etcd 3.5.30, medians of four starts',
     notes: [
       'Why? Some 230 objects are created one after another, and a follower has to forward each of them to the leader.',
+      `Here ${LEADER} is pick leader as it can be had today: --etcd-servers has only the leader's address.`,
     ],
   },
+  plots: (results) => ({
+    'kubernetes-1-34': {
+      title: 'Kubernetes 1.34 starts sooner if its API server uses only the etcd leader',
+      xLabel: 'one-way delay of everything that an etcd member sends',
+      xUnit: 'ms',
+      yLabel: 'time until the control plane is up (s)',
+      series: Object.entries({ 'round robin': ALL, 'pick leader': LEADER }).flatMap(([name, balancer]) => {
+        const points = MEASURED_STARTS.filter((start) => start.balancer === balancer).map(({ delay, times }) => ({
+          x: Number.parseFloat(delay),
+          simulated: average(STARTS, 'total')(results, { [DELAY]: delay, [BALANCER]: balancer }),
+          measured: times.at(-1)!,
+        }));
+        return lineAndMarkers(
+          name,
+          points.sort((a, b) => a.x - b.x),
+          'measured (held out at 15 and 45 ms)',
+        );
+      }),
+    },
+  }),
   notes: [
     'Accepted: 3 % or 0.3 s for totals, 8 % or 0.3 s for phases, 3 % for numbers of requests, 5 % for the idle control plane.',
     `\`${LEADER}\` stands for an API server whose --etcd-servers has only the leader's address.`,
-    'Starts with one slow member were measured on a slower and busier machine, where those of one cell were 1.4 to 5 s apart. Accepted: 8 % or 1 s.',
+    'Starts with one slow member were measured on a slower and busier machine, where those of one cell differed by 1.4 to 5 s. Accepted: 8 % or 1 s.',
   ],
 };

@@ -5,7 +5,7 @@ import type { ResolvedScenario } from '../../../scenario/config.js';
 import { measurements } from '../measurements.js';
 import { average } from '../results.js';
 import type { Cell, Runs, Sample } from '../runs.js';
-import type { Figure, Suite } from '../suite.js';
+import type { Measurement, Suite } from '../suite.js';
 
 /** What etcd is asked in the life of a pod of a Deployment, events apart, in order. */
 const ORDER =
@@ -73,7 +73,7 @@ function kindOf(request: Request): string {
 }
 
 /** Source: kubernetes/pod-lifecycle.csv. */
-const POD_FIGURES: readonly Figure[] = [
+const POD_FIGURES: readonly Measurement[] = [
   {
     name: 'pods whose requests come in the measured order',
     unit: 'ratio',
@@ -83,7 +83,7 @@ const POD_FIGURES: readonly Figure[] = [
     absolute: true,
   },
   ...POD_PAUSES.map(
-    ({ name, seconds }): Figure => ({
+    ({ name, seconds }): Measurement => ({
       name: `pause ${name}`,
       unit: 's',
       measured: seconds,
@@ -160,13 +160,13 @@ const PAUSED: Runs = {
   replications: 10,
 };
 
-/** A Kubernetes 1.20 cluster that runs on etcd 3.5. Nothing of this model was fitted to a single figure. */
+/** A Kubernetes 1.20 cluster that runs on etcd 3.5. The model was written from these recordings. */
 export const kubernetes: Suite = {
   name: 'kubernetes',
-  summary: 'a Kubernetes cluster runs: what it asks of etcd, the life of a pod, and leases while the leader hangs',
+  summary: 'a Kubernetes cluster runs: its requests to etcd, the life of a pod, and leases while the leader hangs',
   runs: [...WINDOWS.values(), POD_RUNS, PAUSED],
   figures: [
-    ...ROWS.map((row): Figure => {
+    ...ROWS.map((row): Measurement => {
       const measured = row.count / row.seconds;
       return {
         name: row.metric,
@@ -178,7 +178,7 @@ export const kubernetes: Suite = {
         tolerance: Math.max(0.05, 3 / row.count, SCATTERED.find(([name]) => row.metric.endsWith(name))?.[1] ?? 0),
       };
     }),
-    ...BYTES.flatMap(({ toEtcd, fromEtcd, ...window }): Figure[] => {
+    ...BYTES.flatMap(({ toEtcd, fromEtcd, ...window }): Measurement[] => {
       const runs = WINDOWS.get(windowOf(window))!;
       const shared = { cell: cellOf(window), unit: 'bytes/s', tolerance: 0.05 };
       return [
@@ -188,7 +188,7 @@ export const kubernetes: Suite = {
     }),
     ...POD_FIGURES,
     ...PAUSES.map(
-      ({ seconds, lost }): Figure => ({
+      ({ seconds, lost }): Measurement => ({
         name: 'share of leases lost',
         cell: { [FAULTS]: faultOf(seconds) },
         unit: 'ratio',

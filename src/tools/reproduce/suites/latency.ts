@@ -3,7 +3,7 @@ import { measurements } from '../measurements.js';
 import { lineAndMarkers } from '../plots.js';
 import { average } from '../results.js';
 import { BALANCER, type Cell, DELAY, OPERATIONS, type Runs, TO_FOLLOWER, TO_LEADER } from '../runs.js';
-import type { Figure, Suite } from '../suite.js';
+import type { Measurement, Suite } from '../suite.js';
 
 const DELAYS_MS = [0, 15, 45];
 const delays = { [DELAY]: DELAYS_MS.map((ms) => `${ms}ms`) };
@@ -64,7 +64,7 @@ const WATCH_PATHS = [
 
 const within = (measuredMs: number, ms: number): number => Math.max(0.06, ms / measuredMs);
 
-const requests = REQUESTS.map(({ op, target, delayMs, min, median, mean, p95 }): Figure => {
+const requests = REQUESTS.map(({ op, target, delayMs, min, median, mean, p95 }): Measurement => {
   // Stalls of the disk dominate these cells. For the last one the source says so.
   const stalled = delayMs === 0 || (op === 'put' && target === 'rr' && delayMs === 45);
   const byMean = target === 'rr' && !stalled;
@@ -80,7 +80,7 @@ const requests = REQUESTS.map(({ op, target, delayMs, min, median, mean, p95 }):
   };
 });
 
-const watchEvents = WATCH_EVENTS.map(({ path, delayMs, min, median, p95 }): Figure => {
+const watchEvents = WATCH_EVENTS.map(({ path, delayMs, min, median, p95 }): Measurement => {
   const { name, writer, watcher } = WATCH_PATHS.find((each) => each.name === path)!;
   return {
     name: `watch event, ${name}`,
@@ -92,7 +92,7 @@ const watchEvents = WATCH_EVENTS.map(({ path, delayMs, min, median, p95 }): Figu
   };
 });
 
-const unequalDelays = UNEQUAL_DELAYS.map(({ op, member, median, mean }): Figure => {
+const unequalDelays = UNEQUAL_DELAYS.map(({ op, member, median, mean }): Measurement => {
   const measured = member === 'rr' ? mean : median;
   return {
     name: `${op} with delays of 5, 20 and 50 ms`,
@@ -105,7 +105,7 @@ const unequalDelays = UNEQUAL_DELAYS.map(({ op, member, median, mean }): Figure 
 });
 
 /** How many ms of latency 1 ms of egress delay costs. Expected is the number of delays in the pattern of messages. */
-function slopeFigure(name: string, runs: Runs, cell: Cell, metric: string, expected: number): Figure {
+function slopeFigure(name: string, runs: Runs, cell: Cell, metric: string, expected: number): Measurement {
   return {
     name: `slope of ${name}`,
     cell,
@@ -117,7 +117,7 @@ function slopeFigure(name: string, runs: Runs, cell: Cell, metric: string, expec
   };
 }
 
-function requestSlopes(members: number, runs: Runs, ops: readonly string[]): Figure[] {
+function requestSlopes(members: number, runs: Runs, ops: readonly string[]): Measurement[] {
   const name = (op: string) => `${op}, ${members} members`;
   const expected = { leader: 3, follower: 5, rr: (3 + 5 * (members - 1)) / members };
   const linearizable = ops.flatMap((op) =>

@@ -1,7 +1,7 @@
 import { confidenceInterval } from '../../../run/sweep/statistics.js';
 import { average, type Metric } from '../results.js';
 import { BALANCER, type Runs } from '../runs.js';
-import type { Figure, Suite } from '../suite.js';
+import type { Measurement, Suite } from '../suite.js';
 
 const SCENARIO = 'reproduce/leader-aware';
 const VALUE_BYTES = 64 * 1024;
@@ -40,13 +40,14 @@ const WHILE_PAUSED = [
   { target: 'leader', runs: LEADER_HANGS, puts: 275, balancer: AS_MEASURED, measured: 200, from: 185, to: 215 },
 ];
 
-const bytesPerPut = (balancer: string, measured: number): Figure => ({
+const bytesPerPut = (balancer: string, measured: number): Measurement => ({
   name: 'peer bytes per put, relative to its size',
   cell: { [BALANCER]: balancer },
   unit: 'ratio',
   measured,
   simulated: average(BYTES, sizesSent),
   tolerance: 0.02,
+  role: 'analytic',
 });
 
 /**
@@ -72,9 +73,10 @@ export const leaderAware: Suite = {
         return confidenceInterval(aware!.map((value, i) => 1 - value / rotation![i]!));
       },
       tolerance: 0.01,
+      role: 'analytic',
       absolute: true,
     },
-    ...WHILE_PAUSED.map(({ target, runs, puts, balancer, measured, from, to }): Figure => {
+    ...WHILE_PAUSED.map(({ target, runs, puts, balancer, measured, from, to }): Measurement => {
       return {
         name: `successful puts, of ${puts}`,
         cell: { 'faults[0].target': target, [BALANCER]: balancer },

@@ -2,7 +2,7 @@ import { kolmogorovSmirnov, kolmogorovSmirnovLimit, mean, median } from '../../.
 import { measurements } from '../measurements.js';
 import { exactly, medianRun, type Results, shareOfRuns } from '../results.js';
 import { DELAY, type Runs } from '../runs.js';
-import type { Figure, Suite } from '../suite.js';
+import type { Measurement, Suite } from '../suite.js';
 
 /** Elections after kills of a leader. All times are in ms, or in thousandths of the election timeout if that is not 1 s. */
 interface KillTimes {
@@ -70,7 +70,12 @@ const FIRST_SUCCESS = 'after_fault_first_success';
 const ELECTED_NEAR_MS = [...MEASURED_KILLS['0ms'].electedMs, ...REPEATED_KILLS.map(({ leaderMs }) => leaderMs)];
 const SPLIT_NEAR = REPEATED_KILLS.filter(({ terms }) => terms > 1).length;
 
-const electionTime = (delay: string, runs: Runs, measured: number, tolerance: Figure['tolerance']): Figure => ({
+const electionTime = (
+  delay: string,
+  runs: Runs,
+  measured: number,
+  tolerance: Measurement['tolerance'],
+): Measurement => ({
   name: 'median time to a new leader',
   cell: { [DELAY]: delay },
   unit: 'ms',
@@ -88,7 +93,7 @@ function distance(
   { nearMs, farMs }: { readonly nearMs: readonly number[]; readonly farMs: readonly number[] },
   runs: Runs,
   metric: string,
-): Figure {
+): Measurement {
   const measured = [...nearMs, ...farMs];
   return {
     name: `${name}, distance of distributions`,
@@ -108,7 +113,12 @@ function distance(
   };
 }
 
-const splitVotes = (delay: string, split: number, elections: number, tolerance: Figure['tolerance']): Figure => ({
+const splitVotes = (
+  delay: string,
+  split: number,
+  elections: number,
+  tolerance: Measurement['tolerance'],
+): Measurement => ({
   name: 'split votes',
   cell: { [DELAY]: delay },
   unit: 'ratio',
@@ -118,7 +128,7 @@ const splitVotes = (delay: string, split: number, elections: number, tolerance: 
   absolute: true,
 });
 
-const electionToPut = (delay: string, medianMs: number, from: number, to: number): Figure => ({
+const electionToPut = (delay: string, medianMs: number, from: number, to: number): Measurement => ({
   name: 'from the election to the first put, median',
   cell: { [DELAY]: delay },
   unit: 'ms',

@@ -1,6 +1,6 @@
 import { medianInterval, shareOfRuns } from '../results.js';
 import { DELAY, type Runs } from '../runs.js';
-import type { Figure, Suite } from '../suite.js';
+import type { Measurement, Suite } from '../suite.js';
 
 const RUNS: Runs = { scenario: 'reproduce/leader-transfer', replications: 10 };
 const TIMEOUT_MS = 5000;
@@ -29,7 +29,7 @@ export const leaderTransfer: Suite = {
       absolute: true,
     },
     ...GAPS.map(
-      ({ delay, medianMs, from, to }): Figure => ({
+      ({ delay, medianMs, from, to }): Measurement => ({
         name: 'longest gap in the others, median',
         cell: { [DELAY]: delay },
         unit: 'ms',

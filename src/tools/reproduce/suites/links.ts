@@ -4,7 +4,7 @@ import { mean } from '../../../run/sweep/statistics.js';
 import type { ResolvedScenario } from '../../../scenario/config.js';
 import { average } from '../results.js';
 import type { Runs } from '../runs.js';
-import type { Figure, Suite } from '../suite.js';
+import type { Measurement, Suite } from '../suite.js';
 
 interface Probes {
   readonly count: number;
@@ -223,7 +223,7 @@ const cases = CASES.map(([egress, probes, expected]) => {
       return [Object.fromEntries(names.map((name) => [name, LINK_METRICS[name].of(sent)]))];
     },
   };
-  const figures = names.map((name): Figure => {
+  const figures = names.map((name): Measurement => {
     const { unit, tolerance: usual } = LINK_METRICS[name];
     const [measured, tolerance] = [expected[name]!, usual].flat() as [number, number];
     return {
@@ -234,6 +234,7 @@ const cases = CASES.map(([egress, probes, expected]) => {
       simulated: average(runs, name),
       tolerance,
       absolute: unit === 'ratio',
+      role: 'analytic',
     };
   });
   return { runs, figures };

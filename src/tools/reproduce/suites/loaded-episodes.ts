@@ -5,7 +5,7 @@ import type { ResolvedScenario } from '../../../scenario/config.js';
 import { measurements } from '../measurements.js';
 import { average, type Metric } from '../results.js';
 import type { Runs, Sample } from '../runs.js';
-import type { Figure, Suite } from '../suite.js';
+import type { Measurement, Suite } from '../suite.js';
 
 /** An episode in which many clients read 700 kB each from the leader, beside small background requests. */
 interface Measured {
@@ -46,11 +46,11 @@ const episodes = measurements<Measured>('loaded-episodes').map((measured) => {
 export const loadedEpisodes: Suite = {
   name: 'loaded-episodes',
   summary:
-    '41 to 386 large reads at a time at the leader, with delays of 0 to 390 ms: how many succeed, and how long each takes',
+    '41 to 386 large reads at a time at the leader, with one-way delays of 0 to 390 ms: how many succeed, and how long each takes',
   runs: episodes.map(({ runs }) => runs),
   figures: episodes.flatMap(({ measured: { delayMs, clients, inFlight, lastedS, largeGetsPerSec, meanMs }, runs }) => {
     const cell = { delay: `${delayMs}ms`, clients: String(clients), 'in-flight': String(inFlight) };
-    const figure = (name: string, unit: string, measured: number, metric: Metric): Figure => {
+    const figure = (name: string, unit: string, measured: number, metric: Metric): Measurement => {
       return { name, cell, unit, measured, simulated: average(runs, metric), tolerance: { factor: 1.4 } };
     };
     const latency = figure('latency', 'ms', meanMs, 'meanMs');

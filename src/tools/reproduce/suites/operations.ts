@@ -9,7 +9,7 @@ import type { ResolvedScenario } from '../../../scenario/config.js';
 import { measurements } from '../measurements.js';
 import { average } from '../results.js';
 import type { Runs, Sample } from '../runs.js';
-import type { Figure, Suite } from '../suite.js';
+import type { Measurement, Suite } from '../suite.js';
 
 const SCENARIO = 'reproduce/operations';
 const PREFILL = 'cluster.prefill';
@@ -83,7 +83,7 @@ const defragmentations = DEFRAGMENTATIONS.map((rows) => {
   const cell = { action: 'defragment', size: `${sizeMB}MB`, 'in use': `${inUseMB}MB` };
   const of = (run: Readonly<Record<string, number>>, metric: string): number =>
     run[`${metric}_${run['operation_time_defragment_m1'] === undefined ? 'm2' : 'm1'}`]!;
-  const figures: Figure[] = [
+  const figures: Measurement[] = [
     {
       ...{ name: 'duration', cell, unit: 's', tolerance: WITHIN },
       measured: median(rows.map(({ seconds }) => seconds)),
@@ -122,7 +122,7 @@ const compactions = COMPACTIONS.map((rows) => {
     replications: 2,
   };
   const cell = { action: 'compact', keys: String(keys), history: String(history) };
-  const figures: Figure[] = [
+  const figures: Measurement[] = [
     {
       ...{ name: 'duration', cell, unit: 's', tolerance: WITHIN },
       measured: median(rows.map(({ seconds }) => seconds)),
@@ -158,7 +158,7 @@ const restarts = RESTARTS.map((rows) => {
           },
           replications: 2,
         };
-  const figure: Figure = {
+  const figure: Measurement = {
     name: 'duration',
     cell: { action: 'restart', ...(entries > 0 ? { entries: String(entries) } : { keys: String(keys) }) },
     unit: 's',
@@ -175,7 +175,7 @@ const ranges = RANGES.map((rows) => {
     scenario: SCENARIO,
     simulate: (scenario, replication) => rows.map((row) => rangeTime(scenario, replication, row)),
   };
-  const figure: Figure = {
+  const figure: Measurement = {
     name: 'median latency',
     cell: { action: 'range', keys: String(keys), limit: limit === 0 ? 'none' : String(limit) },
     unit: 'ms',
@@ -192,7 +192,7 @@ const deletions = DELETIONS.map(({ keys, sizeMB, seconds }) => {
     set: { [PREFILL]: `{size: ${sizeMB}MB, keys: ${keys}}` },
     simulate: (scenario, replication) => [deletionTime(scenario, replication, keys)],
   };
-  const figure: Figure = {
+  const figure: Measurement = {
     name: 'duration',
     cell: { action: 'delete half in ten ranges', keys: String(keys) },
     unit: 's',

@@ -8,7 +8,7 @@ import { mean } from '../../../run/sweep/statistics.js';
 import type { ResolvedScenario } from '../../../scenario/config.js';
 import { average, shareOfRuns } from '../results.js';
 import type { Runs, Sample } from '../runs.js';
-import type { Figure, Suite } from '../suite.js';
+import type { Measurement, Suite } from '../suite.js';
 
 /** 100 clients, each with 2 linearizable gets of 700 kB in flight at the leader. */
 const LOAD = { clients: 100, connections: 100, inFlight: 2, count: 0, valueBytes: 700_000 };
@@ -94,7 +94,7 @@ function run(scenario: ResolvedScenario, replication: number, troubles: readonly
 
 const cell = { state: 'overload' };
 
-const rate = (name: string, unit: string, metric: 'clientBytes' | 'gets' | 'putMs'): Figure => ({
+const rate = (name: string, unit: string, metric: 'clientBytes' | 'gets' | 'putMs'): Measurement => ({
   name,
   cell,
   unit,
@@ -104,7 +104,12 @@ const rate = (name: string, unit: string, metric: 'clientBytes' | 'gets' | 'putM
 });
 
 /** Reads write nothing, and a delay changes only latency, so at most a fifth more than on the idle cluster is accepted. */
-function notRaised(state: 'overload' | 'delay', runs: Runs, name: string, metric: 'walBytes' | 'peerBytes'): Figure {
+function notRaised(
+  state: 'overload' | 'delay',
+  runs: Runs,
+  name: string,
+  metric: 'walBytes' | 'peerBytes',
+): Measurement {
   const measured = MEASURED[state][metric] / MEASURED.idle[metric];
   return {
     name: `${name}, relative to the idle cluster`,
@@ -113,6 +118,7 @@ function notRaised(state: 'overload' | 'delay', runs: Runs, name: string, metric
     measured,
     simulated: (results) => results.mean(runs, metric) / results.mean(IDLE, metric),
     tolerance: { from: measured / 2, to: 1.2 },
+    noEffect: 1,
   };
 }
 
@@ -140,6 +146,7 @@ export const overload: Suite = {
       measured: MEASURED.overload.putMs / MEASURED.idle.putMs,
       simulated: (results) => results.mean(OVERLOADED, 'putMs') / results.mean(IDLE, 'putMs'),
       tolerance: { from: 5, to: 30 },
+      noEffect: 1,
     },
     {
       name: 'runs in which the leader changes',
@@ -149,7 +156,6 @@ export const overload: Suite = {
       simulated: shareOfRuns(OVERLOADED, 'leadersLost', (count) => count > 0),
       tolerance: { from: 0.5, to: 1 },
       absolute: true,
-      known: true,
     },
     notRaised('overload', OVERLOADED, 'WAL bytes', 'walBytes'),
     notRaised('overload', OVERLOADED, 'peer bytes', 'peerBytes'),

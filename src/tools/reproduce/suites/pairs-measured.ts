@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { PACKAGE_ROOT } from '../../../cli/package-info.js';
 import type { HistogramBucket } from '../../../engine/index.js';
 import { countedBetween, pastedHistogram } from '../../../scenario/pasted-histogram.js';
+import { RAW_MEASUREMENTS } from '../measurements.js';
 
 export const OPERATIONS = ['put', 'lget', 'sget'] as const;
 export type Operation = (typeof OPERATIONS)[number];
@@ -33,12 +33,6 @@ export interface Conditions {
   /** With what priority members and client ran. */
   readonly scheduling: string;
 }
-
-/** The share of the machine's CPU time that nothing used. */
-export const idlePercent = ({ cpu_user_system_idle_pct: [, , idle = 0] }: Conditions): number => idle;
-
-/** On a busy machine, linearizable reads are up to a quarter too fast. docs/accuracy.md says more. */
-export const isBusy = (conditions: Conditions): boolean => idlePercent(conditions) < 30;
 
 export interface MeasuredMember {
   readonly name: string;
@@ -75,10 +69,7 @@ export function bucketsOf(counts: readonly number[]): readonly HistogramBucket[]
   }));
 }
 
-/** The six clusters that were recorded first. */
-export function citedPairs(): readonly Pair[] {
-  return JSON.parse(readFileSync(join(PACKAGE_ROOT, 'scenarios/reproduce/measured/pairs.json'), 'utf8')) as Pair[];
-}
+export const SHIPPED_PAIRS = join(RAW_MEASUREMENTS, 'pairs');
 
 /** Reads all clusters in a folder, each from a folder of its own. */
 export function readPairs(folder: string): readonly Pair[] {
@@ -100,7 +91,7 @@ function readPair(folder: string): Pair {
     return { n, p50, p99 };
   };
   return {
-    conditions: only(conditions),
+    conditions,
     leader,
     members: names.map((name, i) => ({
       name,
@@ -132,23 +123,4 @@ function cpuSecIn(path: string): number {
 function fsyncsIn(path: string): readonly HistogramBucket[] {
   const lines = metricsIn(path);
   return pastedHistogram(lines.filter((line) => line.startsWith('etcd_disk_wal_fsync_duration_seconds')).join('\n'));
-}
-
-/** The conditions without what nobody reads. */
-function only(all: Conditions): Conditions {
-  const { name, storage, heartbeat_ms, election_timeout_ms, load_per_s, value_bytes, keys, network, scheduling } = all;
-  const { member_to_member_tcp_connect_ms_min_of_5, member_to_member_rtt_ms_set, cpu_user_system_idle_pct } = all;
-  const { put, linearizable_get, serializable_get } = load_per_s;
-  return {
-    ...{
-      name,
-      member_to_member_tcp_connect_ms_min_of_5,
-      member_to_member_rtt_ms_set,
-      storage,
-      heartbeat_ms,
-      election_timeout_ms,
-    },
-    load_per_s: { put, linearizable_get, serializable_get },
-    ...{ value_bytes, keys, network, scheduling, cpu_user_system_idle_pct },
-  };
 }

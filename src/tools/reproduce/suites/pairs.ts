@@ -4,18 +4,9 @@ import { kolmogorovSmirnov, kolmogorovSmirnovLimit } from '../../../run/sweep/st
 import { DISK_PROFILES, measuredDisk } from '../../../scenario/disks.js';
 import { average, exactly } from '../results.js';
 import type { Cell, Runs } from '../runs.js';
-import type { Figure, RawDataSuite, Suite } from '../suite.js';
+import type { Measurement, RawDataSuite, Suite } from '../suite.js';
 import { memberLatencies, sampleName } from './member-latencies.js';
-import {
-  bucketsOf,
-  type Conditions,
-  citedPairs,
-  idlePercent,
-  isBusy,
-  OPERATIONS,
-  type Pair,
-  readPairs,
-} from './pairs-measured.js';
+import { bucketsOf, type Conditions, OPERATIONS, type Pair, readPairs, SHIPPED_PAIRS } from './pairs-measured.js';
 
 const SCENARIO = 'reproduce/pairs';
 /** The cores of the machine, and how long the metrics were observed. */
@@ -134,29 +125,25 @@ function suiteOf(pairs: readonly Pair[]): Omit<Suite, 'name' | 'summary'> {
     ],
     notes: [
       'Each disk comes from the histogram of fsyncs that the member itself measured. Accepted: 20 % for medians, and a',
-      'factor of 2 for the slowest of 100. Elections are compared in units of the election timeout, all kills together.',
+      'factor of 2 for p99. Elections are compared in units of the election timeout, all kills together.',
     ],
   };
 }
 
-/** Of fewer requests, the slowest of 100 is the second or third slowest of all, and says little. */
+/** Of fewer requests, p99 is the second or third slowest request, and says little. */
 const ENOUGH = 500;
 
-/** Close to 100 % busy, a few percent of CPU time more or less change the time that requests wait by half. */
-const isCpuBound = (conditions: Conditions): boolean => idlePercent(conditions) < 5;
-
-function latencyFigures({ conditions, leader, members }: Pair, runs: Runs): Figure[] {
+function latencyFigures({ conditions, leader, members }: Pair, runs: Runs): Measurement[] {
   return OPERATIONS.flatMap((operation) =>
-    members.flatMap(({ name, latencies: { [operation]: measured } }): Figure[] => {
+    members.flatMap(({ name, latencies: { [operation]: measured } }): Measurement[] => {
       const cell = { cluster: conditions.name, member: name === leader ? `${name}, the leader` : name };
-      const figure = (quantile: 'p50' | 'p99', label: string, tolerance: Figure['tolerance']): Figure => ({
+      const figure = (quantile: 'p50' | 'p99', label: string, tolerance: Measurement['tolerance']): Measurement => ({
         ...{ name: `${operation}, ${label}`, cell, unit: 'ms', tolerance },
         measured: measured[quantile],
         simulated: average(runs, sampleName(operation, name, quantile)),
-        known: isCpuBound(conditions) || (isBusy(conditions) && operation === 'lget' && name === leader),
       });
       const median = figure('p50', 'median', 0.2);
-      return measured.n < ENOUGH ? [median] : [median, figure('p99', 'slowest of 100', { factor: 2 })];
+      return measured.n < ENOUGH ? [median] : [median, figure('p99', 'p99', { factor: 2 })];
     }),
   );
 }
@@ -164,9 +151,9 @@ function latencyFigures({ conditions, leader, members }: Pair, runs: Runs): Figu
 /** Real clusters, as their own metrics describe them, and what their clients saw. Source: measurements of etcd 3.5.30. */
 export const pairs: RawDataSuite = {
   name: 'pairs',
-  summary: 'clusters built from the fsyncs that their members measured: latency of each operation by member asked',
+  summary: 'clusters built from the fsyncs that their members measured: latency of each operation by member',
   file: 'groundtruth/pairs/pairs.csv',
   // Every cluster that has a folder beside the table.
   declare: (_text, path) => suiteOf(readPairs(dirname(path))),
-  cited: () => suiteOf(citedPairs()),
+  cited: () => suiteOf(readPairs(SHIPPED_PAIRS)),
 };

@@ -2,7 +2,7 @@ import { runScenario } from '../../../run/run.js';
 import type { ResolvedScenario } from '../../../scenario/config.js';
 import { average } from '../results.js';
 import type { Runs, Sample } from '../runs.js';
-import type { Figure, Suite } from '../suite.js';
+import type { Measurement, Suite } from '../suite.js';
 
 const TARGET = 'faults[0].target';
 const SECONDS = Array.from({ length: 10 }, (_, second) => second);
@@ -55,7 +55,7 @@ export const paused: Suite = {
   name: 'paused',
   summary: 'a member hangs for 5 s: successful puts per second of a round-robin client with deadlines of 750 ms',
   runs: [RUNS],
-  figures: MEASURED.flatMap(({ target, total, accepted, bySecond, electionEnds }): Figure[] => {
+  figures: MEASURED.flatMap(({ target, total, accepted, bySecond, electionEnds }): Measurement[] => {
     const common = { cell: { [TARGET]: target }, unit: 'count', absolute: true };
     return [
       {

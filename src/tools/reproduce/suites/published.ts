@@ -1,6 +1,6 @@
 import { average, type Metric } from '../results.js';
 import { type Cell, closedLoop, type Runs, TO_FOLLOWER, TO_LEADER } from '../runs.js';
-import type { Figure, Suite } from '../suite.js';
+import type { Measurement, Suite } from '../suite.js';
 
 /** What somebody has reported about a cluster of their own. */
 interface Report {
@@ -10,15 +10,13 @@ interface Report {
   /** What is known of the machines, and what is assumed. */
   readonly machines: string;
   readonly figures: readonly Reported[];
-  /** Why some figures are off. */
-  readonly reason?: string;
 }
 
-interface Reported extends Pick<Figure, 'name' | 'unit' | 'measured' | 'tolerance' | 'absolute' | 'known'> {
+interface Reported extends Pick<Measurement, 'name' | 'unit' | 'measured' | 'tolerance' | 'absolute' | 'noEffect'> {
   readonly of: readonly [Runs, Metric];
-  /** The figure is the difference from these runs. */
+  /** The value is the difference from these runs. */
   readonly from?: Runs;
-  /** The figure is how many times as much these runs have. */
+  /** The value is how many times as much these runs have. */
   readonly over?: Runs;
 }
 
@@ -67,28 +65,26 @@ export const reports: readonly Report[] = [
   {
     name: 'etcd.io',
     source: 'https://etcd.io/docs/v3.6/op-guide/performance/',
-    machines: 'Google Cloud: 8 CPUs and an SSD of 50 GB per member, 16 CPUs for the clients; their speed is assumed',
+    machines:
+      'Google Cloud: 8 CPUs and an SSD of 50 GB per member, 16 CPUs for the clients; their speed is calibrated to these results',
     figures: [
       { name: '1 client writes to the leader', measured: 583, ...documented('put', 1, TO_LEADER) },
       {
         name: '1000 clients write to the leader',
         measured: 44_341,
         ...documented('put', 1000, TO_LEADER),
-        known: true,
       },
-      { name: '1000 clients write', measured: 50_104, ...documented('put', 1000, 'round-robin'), known: true },
+      { name: '1000 clients write', measured: 50_104, ...documented('put', 1000, 'round-robin') },
       { name: '1 client reads', measured: 1353, ...documented('lget', 1, 'round-robin') },
       { name: '1 client reads serializably', measured: 2909, ...documented('sget', 1, 'round-robin') },
       { name: '1000 clients read', measured: 141_578, ...documented('lget', 1000, 'round-robin') },
       { name: '1000 clients read serializably', measured: 185_758, ...documented('sget', 1000, 'round-robin') },
     ],
-    reason:
-      'such a disk is documented to sustain 24 MB/s. For the two seconds of the benchmark, it took more. Without a limit, 50,000 and 70,000 writes per second are simulated',
   },
   {
     name: 'etcd#7156',
     source: `${ISSUES}/7156`,
-    machines: 'n1-standard-8 in Google Cloud, 0.6 ms per fsync, 0.3 ms per round trip',
+    machines: 'n1-standard-8 in Google Cloud, 0.6 ms per fsync, 0.3 ms RTT',
     figures: [
       {
         ...{ name: '1 client writes to 3 members', measured: 580, unit: '1/s', tolerance: 0.25 },
@@ -103,7 +99,7 @@ export const reports: readonly Report[] = [
   {
     name: 'etcd#12232',
     source: `${ISSUES}/12232`,
-    machines: 'AWS: 7 members with 4 CPUs in two regions, 62.5 ms apart, 2 to 4 ms per fsync',
+    machines: 'AWS: 7 members with 4 CPUs in two regions, 62.5 ms RTT, 2 to 4 ms per fsync',
     figures: [
       { name: '1000 clients write', measured: 20_980, unit: '1/s', of: [REGIONS, 'throughput'], tolerance: 0.2 },
       { name: 'their latency', measured: 46.6, unit: 'ms', of: [REGIONS, 'put_latency_mean'], tolerance: 0.2 },
@@ -120,7 +116,7 @@ export const reports: readonly Report[] = [
   {
     name: 'Gardener',
     source: 'https://github.com/gardener/etcd-druid/blob/master/docs/benchmark/etcd-network-latency.md',
-    machines: 'AWS, with TLS; the cores are assumed, so that a member serves as many serializable reads as reported',
+    machines: 'AWS, with TLS; the cores are calibrated to the reported serializable reads',
     figures: [
       { name: '1000 clients write to the leader, with TLS', measured: 13_789, ...behindTls('put', TO_LEADER) },
       { name: '1000 clients write to a follower, with TLS', measured: 14_272, ...behindTls('put', TO_FOLLOWER) },
@@ -134,6 +130,7 @@ export const reports: readonly Report[] = [
     figures: [
       {
         ...{ name: 'times as many writes without TLS', measured: 1.9, unit: 'ratio', tolerance: { factor: 1.4 } },
+        noEffect: 1,
         ...{ of: [cluster('one-member'), 'throughput'], over: cluster('one-member', { 'cluster.tls': 'off' }) },
       },
     ],
@@ -142,7 +139,7 @@ export const reports: readonly Report[] = [
     name: 'etcd#13053',
     source: `${ISSUES}/13053`,
     machines:
-      'Google Cloud: 16 CPUs per member, a local SSD with 1.3 ms per fsync, TLS; clients 22.8 ms away, as their fastest read shows',
+      'Google Cloud: 16 CPUs per member, a local SSD with 1.3 ms per fsync, TLS; 22.8 ms RTT to the clients, inferred from their fastest read',
     figures: [
       {
         ...{ name: '1000 clients write, with TLS', measured: 26_709, unit: '1/s', tolerance: 0.25 },
@@ -154,18 +151,15 @@ export const reports: readonly Report[] = [
           measured: 31_064,
           unit: '1/s',
           tolerance: 0.25,
-          known: true,
         },
         of: [cluster('local-ssd', { 'workload.operations': 'sget' }), 'throughput'],
       },
     ],
-    reason:
-      'a thousand clients at that distance can read 44,000 times per second at most. Reads took 9 ms longer on average, while the members were nearly idle; of the machine of the clients nothing is known',
   },
   {
     name: 'witness site',
     source: 'blog post "Stretched SUSE Virtualization cluster: what 50 ms to the witness site does to etcd", 2026',
-    machines: '3 mini PCs, one of them 50 ms away, 99 % of the fsyncs below 2 to 8 ms',
+    machines: '3 mini PCs, 50 ms RTT to one of them, fsync p99 of 2 to 8 ms',
     figures: [
       { name: 'added to a write, if the far member leads', measured: 98.9, ...slower('writes', FAR_LEADER) },
       { name: 'added to a read, if the far member leads', measured: 166.5, ...slower('reads', FAR_LEADER) },
@@ -176,7 +170,7 @@ export const reports: readonly Report[] = [
   {
     name: 'etcd#11836',
     source: `${ISSUES}/11836`,
-    machines: '5 members in two data centres 20 ms apart',
+    machines: '5 members in two data centres, 20 ms RTT',
     figures: [
       {
         ...{
@@ -184,12 +178,10 @@ export const reports: readonly Report[] = [
           measured: 200,
           unit: 'ms',
           tolerance: 0.5,
-          known: true,
         },
         of: [cluster('two-sites'), 'put_latency_mean'],
       },
     ],
-    reason: 'such a write takes two round trips, which are 40 ms. Nothing in the report explains the rest',
   },
   {
     name: 'etcd-backup-restore#1052',
@@ -317,11 +309,10 @@ export const reports: readonly Report[] = [
     machines: 'a follower without messages from its leader for 10 s',
     figures: [
       {
-        ...{ name: 'a watch event comes late there', measured: 600, unit: 's', tolerance: 0.5, known: true },
+        ...{ name: 'a watch event comes late there', measured: 600, unit: 's', tolerance: 0.5 },
         of: [CUT_OFF, (run) => run['watch_event_latency_cut-off_max']! / 1000],
       },
     ],
-    reason: 'the follower knows of the write as soon as it hears from a leader again. Ten minutes have another cause',
   },
 ];
 
@@ -332,16 +323,14 @@ function slower(requests: string, runs: Runs): Pick<Reported, 'unit' | 'of' | 'f
 
 const all = reports.flatMap(({ name, figures }) => figures.map((figure) => ({ ...figure, report: name })));
 
-/** Reports of strangers. Nothing in the model was fitted to them. */
+/** Other people's reports. Their scenarios were completed with the results in view, so every row is calibration. */
 export const published: Suite = {
   name: 'published',
-  summary:
-    "other people's clusters, as they were reported: throughput, distances, defragmentation, lost members and leases",
-  reference:
-    'what others have reported about their clusters; [docs/accuracy.md](docs/accuracy.md#other-peoples-clusters) lists them',
+  summary: "other people's clusters, as they were reported: throughput, RTTs, defragmentation, lost members and leases",
+  reference: 'what others have reported about their clusters; docs/accuracy.md lists them',
   runs: [...new Set(all.flatMap(({ of: [runs], from, over }) => [runs, from ?? [], over ?? []].flat()))],
-  figures: all.map(({ report, of: [runs, metric], from, over, ...figure }): Figure => {
-    const simulated: Figure['simulated'] = (results) => {
+  figures: all.map(({ report, of: [runs, metric], from, over, ...figure }): Measurement => {
+    const simulated: Measurement['simulated'] = (results) => {
       if (from !== undefined) return results.mean(runs, metric) - results.mean(from, metric);
       if (over !== undefined) return results.mean(over, metric) / results.mean(runs, metric);
       return average(runs, metric)(results);
@@ -350,10 +339,6 @@ export const published: Suite = {
   }),
   notes: [
     'The wider a tolerance, the less is known of the cluster:',
-    ...reports.flatMap(({ name, source, machines, reason }) => [
-      `  ${name}: ${machines}.`,
-      `    ${source}`,
-      ...(reason === undefined ? [] : [`    Off, because ${reason}.`]),
-    ]),
+    ...reports.flatMap(({ name, source, machines }) => [`  ${name}: ${machines}.`, `    ${source}`]),
   ],
 };

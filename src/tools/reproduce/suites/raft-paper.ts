@@ -8,7 +8,7 @@ import {
 } from '../../../run/sweep/statistics.js';
 import { ElectionTrials } from '../election-trials.js';
 import type { Runs } from '../runs.js';
-import type { Figure, RawDataSuite } from '../suite.js';
+import type { Measurement, RawDataSuite } from '../suite.js';
 
 const ELECTIONS = 10_000;
 /** Further ranges of election timeouts (ms) in the paper's figure. There is no data for them, only what the text says of some. */
@@ -96,7 +96,7 @@ function declare(measured: Curves, count: number): ReturnType<RawDataSuite['decl
     runs: [...judged, ...shown].map(({ runs }) => runs),
     figures: [
       ...judged.map(
-        ({ range, times, runs }): Figure => ({
+        ({ range, times, runs }): Measurement => ({
           name: 'distance to the curve',
           cell: settingsOf(range),
           unit: 'ratio',
@@ -115,7 +115,7 @@ function declare(measured: Curves, count: number): ReturnType<RawDataSuite['decl
         absolute: true,
       },
       ...judged.flatMap(({ range, times, runs }) =>
-        JUDGED_QUANTILES.map(({ share, tolerance }): Figure => {
+        JUDGED_QUANTILES.map(({ share, tolerance }): Measurement => {
           const at = (values: readonly number[]): number => quantile(values, share);
           return {
             name: `${share * 100} % of elections are over within`,
@@ -129,7 +129,7 @@ function declare(measured: Curves, count: number): ReturnType<RawDataSuite['decl
       ),
       ...shown.flatMap(({ range, runs }) =>
         IN_WORDS.filter((each) => each.range === range).map(
-          ({ name, measured, of, tolerance }): Figure => ({
+          ({ name, measured, of, tolerance }): Measurement => ({
             name: `time to a new leader, ${name}`,
             cell: settingsOf(range),
             unit: 'ms',

@@ -1,6 +1,6 @@
 import { average } from '../results.js';
 import { BALANCER, DELAY, OPERATIONS, type Runs, TO_FOLLOWER, TO_LEADER } from '../runs.js';
-import type { Figure, Suite } from '../suite.js';
+import type { Measurement, Suite } from '../suite.js';
 
 const RATE = 'workload.rate';
 
@@ -31,14 +31,13 @@ export const readIndex: Suite = {
   summary: 'linearizable reads, 5 and 50 per second, that wait for the next ReadIndex round; writes do not wait',
   runs: [SELDOM, OFTEN],
   figures: MEASURED.map(
-    (row): Figure => ({
+    (row): Measurement => ({
       name: `${row.op} mean`,
       cell: { [OPERATIONS]: row.op, [BALANCER]: row.balancer, [RATE]: row.rate },
       unit: 'ms',
       measured: row.meanMs,
       simulated: average(row.rate === '5/s' ? SELDOM : OFTEN, `${row.op}_latency_mean`),
       tolerance: row.op === 'put' ? { from: row.medianMs, to: row.p95Ms } : 0.06,
-      known: row.op === 'put',
     }),
   ),
   notes: [

@@ -1,6 +1,6 @@
 import { average, medianRun, shareOfRuns } from '../results.js';
 import type { Runs } from '../runs.js';
-import type { Figure, Suite } from '../suite.js';
+import type { Measurement, Suite } from '../suite.js';
 
 /** Share of leaders that survive when the delay steps up from 0; "mostly" is taken as more than half. */
 const STEPS = [
@@ -54,7 +54,7 @@ const killCell = (delayMs: number) => ({ ...stepCell(delayMs), 'faults[3].action
 const cases = [
   ...STEPS.map(({ delayMs, measured, tolerance }) => {
     const runs = stepped(delayMs);
-    const figure: Figure = {
+    const figure: Measurement = {
       name: 'leaders that survive a step of the delay',
       cell: stepCell(delayMs),
       unit: 'ratio',
@@ -67,10 +67,11 @@ const cases = [
   }),
   ...KILLS.map(({ delayMs, from, to }) => {
     const runs = killed(delayMs);
-    const figure: Figure = {
-      name: 'time to a new leader after a kill, median',
+    const figure: Measurement = {
+      name: `time to a new leader after a kill, median (measured: ${from / 1000} to ${to / 1000} s)`,
       cell: killCell(delayMs),
       unit: 'ms',
+      // Only the range was recorded.
       measured: (from + to) / 2,
       simulated: medianRun(runs, 'after_fault_new_leader'),
       tolerance: { from, to },
@@ -79,7 +80,7 @@ const cases = [
   }),
   ...KILLS_FOR_GOOD_MS.map((delayMs) => {
     const runs = killed(delayMs);
-    const figure: Figure = {
+    const figure: Measurement = {
       name: 'successful puts after a kill',
       cell: killCell(delayMs),
       unit: 'count',
@@ -99,7 +100,7 @@ const cases = [
  */
 export const stability: Suite = {
   name: 'stability',
-  summary: 'leaders survive delays with which none would be elected, until two delays reach the election timeout',
+  summary: 'leaders survive delays with which none would be elected, until the RTT reaches the election timeout',
   runs: cases.map(({ runs }) => runs),
   figures: cases.map(({ figure }) => figure),
   notes: [

@@ -2,7 +2,7 @@ import { sum } from 'd3-array';
 import { lineAndMarkers } from '../plots.js';
 import { average, pairedRatio, type Results } from '../results.js';
 import { BALANCER, DELAY, type Runs } from '../runs.js';
-import type { Figure, Suite } from '../suite.js';
+import type { Measurement, Suite } from '../suite.js';
 
 const RUNS: Runs = { scenario: 'thesis-init-time', replications: 8 };
 const BALANCERS = ['round-robin', 'pick-leader'] as const;
@@ -20,7 +20,7 @@ const cellOf = (delayMs: number, balancer: string) => ({ [DELAY]: `${delayMs}ms`
 
 const times = BALANCERS.flatMap((balancer) =>
   TABLE_6_1.map(
-    (measured): Figure => ({
+    (measured): Measurement => ({
       name: 'initialisation time',
       cell: cellOf(measured.delayMs, balancer),
       unit: 's',
@@ -32,7 +32,7 @@ const times = BALANCERS.flatMap((balancer) =>
 );
 
 const speedups = TABLE_6_1.map(
-  (measured): Figure => ({
+  (measured): Measurement => ({
     name: 'speedup',
     cell: { [DELAY]: `${measured.delayMs}ms` },
     unit: 'ratio',
@@ -44,6 +44,7 @@ const speedups = TABLE_6_1.map(
       cellOf(measured.delayMs, 'pick-leader'),
     ),
     tolerance: 0.09,
+    noEffect: 1,
     absolute: true,
   }),
 );
@@ -60,15 +61,17 @@ function finding(results: Results): string {
   });
   const [least, most] = [Math.min(...saved), Math.max(...saved)];
   if (least <= 0) return 'How long a control plane takes to start';
-  return `A control plane starts ${least === most ? least : `${least} to ${most}`} % faster if only the leader is asked`;
+  return `A control plane starts ${least === most ? least : `${least} to ${most}`} % faster with pick leader`;
 }
 
 /**
  * Initialisation time of the Kubernetes services against the egress delay.
+ *
+ * The two cells without delay set the speed of the machines, and the others were known all along, so every row is calibration.
  */
 export const thesisInit: Suite = {
   name: 'thesis-init',
-  summary: "the thesis's table 6.1: initialisation time at 0, 15, 30 and 45 ms, round robin against pick leader",
+  summary: "the thesis's table 6.1: start-up time with one-way delays of 0 to 45 ms, round robin against pick leader",
   reference:
     'I. Iliadis, "Machine Learning for improved communication between Kubernetes - etcd", diploma thesis, University of Thessaly, 2023: table 6.1 and figure 6.2',
   runs: [RUNS],
@@ -94,6 +97,12 @@ export const thesisInit: Suite = {
       return `  ${balancer.padEnd(12)} ${parts.join('   ')}`;
     }),
   ],
+  startUp: {
+    release: 'Kubernetes 1.20',
+    source: 'thesis, table 6.1',
+    rows: 'initialisation time',
+    pickLeader: 'pick-leader',
+  },
   question: {
     runs: RUNS,
     metric: 'total',
@@ -102,12 +111,12 @@ export const thesisInit: Suite = {
       return row?.[balancer as (typeof BALANCERS)[number]];
     },
     source: 'thesis, table 6.1',
-    notes: ['Why? A request through a follower crosses the distance five times, through the leader three times.'],
+    notes: ['Why? A request through a follower takes five one-way delays, and one through the leader takes three.'],
   },
   plots: (results) => ({
     'thesis-init': {
       title: finding(results),
-      xLabel: 'delay of everything that an etcd member sends',
+      xLabel: 'one-way delay of everything that an etcd member sends',
       xUnit: 'ms',
       yLabel: 'time until the whole control plane is up (s)',
       series: BALANCERS.flatMap((balancer) => {
@@ -120,7 +129,7 @@ export const thesisInit: Suite = {
       }),
     },
     'thesis-init-shares': {
-      title: 'Who received the requests',
+      title: 'Share of requests by member',
       yLabel: 'share of all requests',
       groups: MEMBERS.map((member) => (member === 'm1' ? 'm1 (leader)' : member)),
       series: BALANCERS.map((balancer) => ({

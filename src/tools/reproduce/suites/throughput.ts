@@ -1,7 +1,7 @@
 import { measurements } from '../measurements.js';
 import { average, type Metric } from '../results.js';
 import { BALANCER, CLIENTS, closedLoop, OPERATIONS } from '../runs.js';
-import type { Figure, Suite } from '../suite.js';
+import type { Measurement, Suite } from '../suite.js';
 
 /** Values of 256 bytes, on up to 100 connections. CPU times are per operation; that of a follower is an average. */
 interface Measured {
@@ -35,13 +35,11 @@ const followerCpuUs: Metric = (run) => {
   return (second! + third!) / 2;
 };
 
-function figuresOf({ measured, runs }: (typeof cells)[number]): Figure[] {
+function figuresOf({ measured, runs }: (typeof cells)[number]): Measurement[] {
   const { op, target, clients, entriesPerFsync } = measured;
   const cell = { [OPERATIONS]: op, [BALANCER]: target, [CLIENTS]: String(clients) };
-  // A read by way of a follower costs a third less than measured when the members share their cores.
-  const known = op === 'lget' && target === 'round-robin' && clients >= 256;
-  const figure = (name: string, unit: string, value: number, metric: Metric, factor: number): Figure => {
-    return { name, cell, unit, measured: value, simulated: average(runs, metric), tolerance: { factor }, known };
+  const figure = (name: string, unit: string, value: number, metric: Metric, factor: number): Measurement => {
+    return { name, cell, unit, measured: value, simulated: average(runs, metric), tolerance: { factor } };
   };
   return [
     figure('operations', '1/s', measured.opsPerSec, 'throughput', 1.4),
@@ -60,7 +58,7 @@ function figuresOf({ measured, runs }: (typeof cells)[number]): Figure[] {
 }
 
 /** With many clients the leader alone is faster than round robin here, where all processes share two cores. */
-function leaderAhead(clients: number): Figure {
+function leaderAhead(clients: number): Measurement {
   const [leader, rotation] = (['leader', 'round-robin'] as const).map(
     (wanted) =>
       cells.find(({ measured: row }) => row.op === 'put' && row.target === wanted && row.clients === clients)!,
@@ -72,8 +70,8 @@ function leaderAhead(clients: number): Figure {
     unit: 'ratio',
     measured,
     simulated: (results) => results.mean(leader!.runs, 'throughput') / results.mean(rotation!.runs, 'throughput'),
-    // The leader must be ahead, which means a ratio above 1.
     tolerance: { from: 1, to: 1.5 * measured },
+    noEffect: 1,
   };
 }
 
@@ -84,7 +82,7 @@ function leaderAhead(clients: number): Figure {
  */
 export const throughput: Suite = {
   name: 'throughput',
-  summary: '1 to 1000 clients that each wait for their answers: operations, latency, CPU time, entries per fsync',
+  summary: '1 to 1000 clients in a closed loop: throughput, latency, CPU time, entries per fsync',
   runs: cells.map(({ runs }) => runs),
   figures: [...cells.flatMap(figuresOf), leaderAhead(256), leaderAhead(1000)],
   notes: [

@@ -6,9 +6,9 @@ import { PACKAGE_ROOT } from '../../../cli/package-info.js';
 import { kolmogorovSmirnov, kolmogorovSmirnovLimit } from '../../../run/sweep/statistics.js';
 import { average, exactly } from '../results.js';
 import type { Cell, Runs } from '../runs.js';
-import type { Figure, RawDataSuite, Suite } from '../suite.js';
+import type { Measurement, RawDataSuite, Suite } from '../suite.js';
 import { memberLatencies, sampleName } from './member-latencies.js';
-import { isBusy, OPERATIONS, type Pair, readPairs } from './pairs-measured.js';
+import { OPERATIONS, type Pair, readPairs, SHIPPED_PAIRS } from './pairs-measured.js';
 
 /** All sections that say something about the cluster are replaced. */
 const SCENARIO = 'reproduce/pairs';
@@ -97,7 +97,7 @@ function distantTwin(folder: string, kind: DistantKind): Pick<Suite, 'runs' | 'f
       ...links
         .filter(({ from, to }) => from < to)
         .map(
-          ({ from, to, delay }): Figure => ({
+          ({ from, to, delay }): Measurement => ({
             name: 'round trip',
             cell: { ...cell, member: [from, to].map((name) => /member\d/.exec(name)?.[0]).join(' and ') },
             unit: 'ms',
@@ -107,7 +107,7 @@ function distantTwin(folder: string, kind: DistantKind): Pick<Suite, 'runs' | 'f
           }),
         ),
       ...latencies.map(
-        ({ operation, runs }): Figure => ({
+        ({ operation, runs }): Measurement => ({
           name: `${operation}, median`,
           cell: { ...cell, member: 'the leader' },
           unit: 'ms',
@@ -160,44 +160,46 @@ function suiteOf(twins: readonly Twin[]): Omit<Suite, 'name' | 'summary'> {
       },
     ],
     notes: [
-      'Each cluster was imported from the metrics of its members alone. Accepted: 20 % for medians, and 35 % for the slowest',
-      'of 100. Outages are compared in units of the election timeout, all kills together.',
+      'Each cluster was imported from the metrics of its members alone. Accepted: 20 % for medians, and 35 % for p99.',
+      'Outages are compared in units of the election timeout, all kills together.',
     ],
   };
 }
 
-/** Of fewer requests, the slowest of 100 is the second or third slowest of all, and says little. */
+/** Of fewer requests, p99 is the second or third slowest request, and says little. */
 const ENOUGH = 500;
 
-function latencyFigures({ conditions, leader, members }: Pair, runs: Runs): Figure[] {
+function latencyFigures({ conditions, leader, members }: Pair, runs: Runs): Measurement[] {
   return OPERATIONS.flatMap((operation) =>
-    members.flatMap(({ name, latencies: { [operation]: measured } }): Figure[] => {
+    members.flatMap(({ name, latencies: { [operation]: measured } }): Measurement[] => {
       const cell = { cluster: conditions.name, member: name === leader ? `${name}, the leader` : name };
-      const figure = (quantile: 'p50' | 'p99', label: string, tolerance: number): Figure => ({
+      const figure = (quantile: 'p50' | 'p99', label: string, tolerance: number): Measurement => ({
         ...{ name: `${operation}, ${label}`, cell, unit: 'ms', tolerance },
         measured: measured[quantile],
         simulated: average(runs, sampleName(operation, twinOf(name), quantile)),
-        known: operation === 'sget' || (operation === 'lget' && isBusy(conditions)),
       });
       const median = figure('p50', 'median', 0.2);
-      return measured.n < ENOUGH ? [median] : [median, figure('p99', 'slowest of 100', 0.35)];
+      return measured.n < ENOUGH ? [median] : [median, figure('p99', 'p99', 0.35)];
     }),
   );
+}
+
+/** @param folder with one folder per cluster; that of the distant members lies beside it */
+function allTwins(folder: string): Omit<Suite, 'name' | 'summary'> {
+  const suite = suiteOf(readPairs(folder).map((pair) => importTwin(join(folder, pair.conditions.name), pair)));
+  const distant = (['plain', 'tls'] as const).map((kind) => distantTwin(join(folder, '../tls'), kind));
+  return {
+    ...suite,
+    runs: [...suite.runs, ...distant.flatMap(({ runs }) => runs)],
+    figures: [...suite.figures, ...distant.flatMap(({ figures }) => figures)],
+  };
 }
 
 /** Twins of real clusters beside what the clients of the originals saw. Source: measurements of etcd 3.5.30. */
 export const twins: RawDataSuite = {
   name: 'twins',
-  summary: 'clusters imported from their metrics alone: latency of each operation by member asked',
+  summary: 'clusters imported from their metrics alone: latency of each operation by member',
   file: 'groundtruth/pairs/pairs.csv',
-  declare(_text, path) {
-    const folder = dirname(path);
-    const suite = suiteOf(readPairs(folder).map((pair) => importTwin(join(folder, pair.conditions.name), pair)));
-    const distant = (['plain', 'tls'] as const).map((kind) => distantTwin(join(folder, '../tls'), kind));
-    return {
-      ...suite,
-      runs: [...suite.runs, ...distant.flatMap(({ runs }) => runs)],
-      figures: [...suite.figures, ...distant.flatMap(({ figures }) => figures)],
-    };
-  },
+  declare: (_text, path) => allTwins(dirname(path)),
+  cited: () => allTwins(SHIPPED_PAIRS),
 };

@@ -1,0 +1,38 @@
+import { manifestJson } from '../../cli/manifest.js';
+import { cellColumns, csvOf } from '../../report/csv.js';
+import { figureSvg } from '../../report/figure.js';
+import { toJson } from '../../report/json.js';
+import type { ReproduceRow, SuiteResult } from '../../run/result.js';
+
+export function reproduceCsv(rows: readonly ReproduceRow[]): string {
+  return csvOf(rows, {
+    suite: ({ suite }) => suite,
+    name: ({ name }) => name,
+    ...cellColumns(rows),
+    unit: ({ unit }) => unit,
+    measured: ({ measured }) => measured,
+    simulated: ({ simulated }) => simulated,
+    ci_low: ({ ciLow }) => ciLow,
+    ci_high: ({ ciHigh }) => ciHigh,
+    error: ({ error }) => error,
+    tolerance: ({ tolerance }) => tolerance,
+    status: ({ status }) => status,
+    role: ({ role }) => role,
+    expected: ({ expected }) => expected ?? '',
+  });
+}
+
+/** Files of one suite, so that running it again leaves those of the others as they are. */
+export function suiteFiles(
+  result: SuiteResult,
+  about: { readonly version: string; readonly replications?: number | undefined },
+): Record<string, string> {
+  const { suite, skipped, scenarios, rows, notes, figures } = result;
+  if (skipped !== undefined) return {};
+  return {
+    [`${suite}.csv`]: reproduceCsv(rows),
+    [`${suite}.json`]: toJson({ suite, rows, notes }),
+    [`${suite}.manifest.json`]: manifestJson('reproduction', { ...about, suite, scenarios }),
+    ...Object.fromEntries(figures.map(({ name, figure }) => [`${name}.svg`, figureSvg(figure)])),
+  };
+}

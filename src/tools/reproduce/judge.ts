@@ -1,0 +1,50 @@
+import type { ReproduceRow } from '../../run/result.js';
+import type { Interval } from '../../run/sweep/statistics.js';
+import { expectedOf } from './known-misses.js';
+import { exactly } from './results.js';
+import type { Measurement } from './suite.js';
+
+/** A ratio that is closer to "no effect" than this shows none, since no measurement here repeats that well. */
+const LEAST_EFFECT = 0.05;
+/** How far a known miss may move beyond its expected value, as a share of the measured effect. Other replications move it too. */
+const DRIFT = 0.05;
+
+/** Compares a measurement with its simulated value. */
+export function judge(suite: string, measurement: Measurement, simulated: Interval | number): ReproduceRow {
+  const { name, cell = {}, unit, measured, absolute = false, role = 'calibration' } = measurement;
+  const interval = typeof simulated === 'number' ? exactly(simulated) : simulated;
+  const { mean, ciLow, ciHigh } = interval;
+  const error = (mean - measured) / (absolute ? 1 : measured);
+  const tolerance = Math.min(declaredTolerance(measurement, interval), halfTheEffect(measurement));
+  const expected = expectedOf({ suite, name, cell });
+  const isKnown = expected === undefined ? measurement.known === true : isNoWorse(measurement, { expected, mean });
+  const status = Math.abs(error) <= tolerance ? 'ok' : isKnown ? 'known' : 'miss';
+  const values = { measured, simulated: mean, ciLow, ciHigh, error, tolerance };
+  return { suite, name, cell, unit, ...values, status, role, absolute, ...(expected !== undefined && { expected }) };
+}
+
+/** The largest |error| that a suite accepts, on the side of the measured value on which the simulated one lies. */
+function declaredTolerance({ tolerance, measured, absolute }: Measurement, simulated: Interval): number {
+  if (typeof tolerance === 'number') return tolerance;
+  if (typeof tolerance === 'function') return tolerance(simulated);
+  const { mean } = simulated;
+  if ('factor' in tolerance) return mean > measured ? tolerance.factor - 1 : 1 - 1 / tolerance.factor;
+  const difference = mean < measured ? measured - tolerance.from : tolerance.to - measured;
+  return absolute ? difference : difference / measured;
+}
+
+/** No suite may accept more than this error, so no row is ok that gets the direction of an effect wrong. */
+function halfTheEffect({ measured, noEffect = 0, absolute }: Measurement): number {
+  const effect = Math.abs(measured - noEffect);
+  if (effect <= LEAST_EFFECT * noEffect) return Number.POSITIVE_INFINITY;
+  return effect / 2 / (absolute ? 1 : Math.abs(measured));
+}
+
+/** Whether a value lies between the measurement and the expected value of its known miss, or only just beyond. */
+function isNoWorse(
+  { measured, noEffect = 0 }: Measurement,
+  { expected, mean }: { expected: number; mean: number },
+): boolean {
+  const off = (mean - measured) * Math.sign(expected - measured);
+  return off >= 0 && off <= Math.abs(expected - measured) + DRIFT * Math.abs(measured - noEffect);
+}

@@ -1,0 +1,103 @@
+import { percentText } from '../../report/accuracy.js';
+import { type Colors, terminalLines } from '../../report/table.js';
+import type { ReproduceRow } from '../../run/result.js';
+import { listed } from '../../words/list.js';
+import { BALANCER, DELAY } from './runs.js';
+import type { StartUp } from './suite.js';
+
+/* The question that the project began with: does a control plane start faster with round robin, or with pick leader? */
+
+/** The start-up times of one release with one delay. */
+export interface StartUpTimes {
+  readonly delayMs: number;
+  readonly roundRobin: ReproduceRow;
+  readonly pickLeader: ReproduceRow;
+}
+
+export interface StartUpTable extends StartUp {
+  /** By ascending delay. */
+  readonly times: readonly StartUpTimes[];
+}
+
+export function startUpTable(startUp: StartUp, rows: readonly ReproduceRow[]): StartUpTable {
+  const own = rows.filter(({ name }) => name === startUp.rows);
+  const times = own
+    .filter(({ cell }) => cell[BALANCER] === startUp.pickLeader)
+    .map((pickLeader) => ({
+      delayMs: Number.parseFloat(pickLeader.cell[DELAY]!),
+      roundRobin: own.find((row) => row !== pickLeader && row.cell[DELAY] === pickLeader.cell[DELAY])!,
+      pickLeader,
+    }));
+  return { ...startUp, times: times.sort((a, b) => a.delayMs - b.delayMs) };
+}
+
+const SIDES = ['measured', 'simulated'] as const;
+type Side = (typeof SIDES)[number];
+
+/** The share of round robin's time that pick leader saves, in whole percent. */
+function savedPercent({ roundRobin, pickLeader }: StartUpTimes, side: Side): number {
+  return Math.round(100 * (1 - pickLeader[side] / roundRobin[side]));
+}
+
+/** Round robin, pick leader and the time saved, each measured and simulated. */
+export function startUpCells(times: StartUpTimes): readonly string[] {
+  const seconds = (row: ReproduceRow): readonly string[] => SIDES.map((side) => `${row[side].toFixed(1)} s`);
+  const saved = SIDES.map((side) => `${savedPercent(times, side)} %`);
+  return [...seconds(times.roundRobin), ...seconds(times.pickLeader), ...saved];
+}
+
+const [FIRST, COLUMN, GAP] = [13, 10, '  '];
+
+/** The times of all releases in one table. Ends without a newline. */
+export function startUpText(tables: readonly StartUpTable[], color: Colors): string {
+  const line = (first: string, cells: readonly string[], last = ''): string => {
+    const columns = cells.map((cell, i) => (i % 2 === 0 ? GAP : '') + cell.padStart(COLUMN));
+    return `${first.padStart(FIRST)}${columns.join('')}${GAP}${last}`.trimEnd();
+  };
+  const groups = ['round robin', 'pick leader', 'time saved'].map((name) => GAP + name.padStart(2 * COLUMN));
+  return [
+    color.bold('How long does a Kubernetes control plane take to start if each etcd member delays what it sends?'),
+    '',
+    color.bold(' '.repeat(FIRST) + groups.join('')),
+    color.bold(line('one-way delay', [...SIDES, ...SIDES, ...SIDES], 'role')),
+    ...tables.flatMap(({ release, source, times }) => [
+      `${release} (${source})`,
+      ...times.map((each) => line(`${each.delayMs} ms`, startUpCells(each), each.pickLeader.role)),
+    ]),
+  ].join('\n');
+}
+
+/** Which balancer wins and by how much, as measured and as simulated. */
+export function conclusion(tables: readonly StartUpTable[]): string {
+  const delayed = tables.map(({ release, times }) => ({ release, times: times.filter(({ delayMs }) => delayMs > 0) }));
+  const all = delayed.flatMap(({ times }) => times);
+  if (!all.every((times) => SIDES.every((side) => savedPercent(times, side) > 0))) {
+    return 'Pick leader does not win at every delay: see the table.';
+  }
+  const range = (values: readonly number[]): string =>
+    [...new Set([Math.min(...values), Math.max(...values)])].join(' to ');
+  const saved = delayed.map(({ release, times }) => {
+    const [measured, simulated] = SIDES.map((side) => range(times.map((each) => savedPercent(each, side))));
+    return `${simulated} % for ${release} (measured: ${measured} %)`;
+  });
+  const delays = range(all.map(({ delayMs }) => delayMs));
+  return `Pick leader wins: with a one-way delay of ${delays} ms it cuts the start-up time by ${listed(saved)}.`;
+}
+
+/** How close the held-out times are; empty if there are none. */
+export function heldOutText(tables: readonly StartUpTable[]): string {
+  const rows = tables.flatMap(({ times }) => times.flatMap(({ roundRobin, pickLeader }) => [roundRobin, pickLeader]));
+  const errors = rows.filter(({ role }) => role === 'validation').map(({ error }) => Math.abs(error));
+  if (errors.length === 0) return '';
+  return `The ${errors.length} times that were held out from calibration are predicted within ${percentText(Math.max(...errors))}.`;
+}
+
+/** The conclusion, and how far it can be trusted. */
+export function conclusionText(tables: readonly StartUpTable[], color: Colors): string {
+  const heldOut = heldOutText(tables);
+  return color.bold(terminalLines(conclusion(tables))) + (heldOut === '' ? '' : `\n${terminalLines(heldOut)}`);
+}
+
+export const NEXT_STEPS = `Try next:
+  npx etcdsim playground --open    change a scenario in the browser, and watch every message
+  npx etcdsim drill hello          what clients see when the leader dies, and in other failures`;
