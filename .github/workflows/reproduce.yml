@@ -1,0 +1,30 @@
+name: Reproduce
+
+# Compares the simulator with all measurements that ship. The tests run only a few of these suites.
+on:
+  schedule:
+    - cron: "17 3 * * 1"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  reproduce:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+      - run: npm ci
+      # Fails for a row outside its tolerance, and for a known miss that has become worse.
+      - run: node dist/main.js reproduce --out results/reproduce --report reproduce.html
+      - name: Compare with the results in the repository
+        run: git diff --exit-code --stat results/reproduce
+      - uses: actions/upload-artifact@v7
+        if: ${{ !cancelled() }}
+        with:
+          name: reproduce
+          path: reproduce.html
