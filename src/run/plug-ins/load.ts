@@ -130,14 +130,13 @@ function blamedForMemory(error: OutOfMemory, plugIns: readonly PlugIn[]): Error 
   // Until its stack has been read, an error holds the objects of the run.
   void error.stack;
   const isTheirs = liveHeapRatio() > 0.5;
-  const files = plugIns.map(({ file }) => file).join(', ');
+  const files = plugIns.map(({ file }) => file);
   const rule = ruleAgainst(
     'endless',
     plugIns.every(({ kind }) => kind === 'balancer'),
   );
-  if (isTheirs) return new PlugInError(files, rule, `used up the memory\n${error.message.replace(/^.*\n/, '')}`);
-  error.message += `\nhint: check that plug-ins do not keep more and more [${rule}]: ${files}`;
-  return error;
+  if (!isTheirs) return error.suspecting(files, rule);
+  return new PlugInError(files.join(', '), rule, `used up the memory\n${error.message.replace(/^.*\n/, '')}`);
 }
 
 /** What Node says of an ES module that it takes for CommonJS. */

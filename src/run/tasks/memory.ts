@@ -1,4 +1,4 @@
-import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { type ResourceLimits, resourceLimits } from 'node:worker_threads';
 import { setWatchdog } from '../../engine/index.js';
@@ -13,6 +13,8 @@ import { durationText } from '../../words/duration.js';
 const MB = 2 ** 20;
 /** A heap is full if less than this is free after a garbage collection. V8 loses nearly as much to fragmentation. */
 const RESERVE = { ratio: 0.05, bytes: 5 * MB };
+/** A full collection has to make room for this share of the heap. With less, the next one would follow at once. */
+const LEAST_GAIN = 0.002;
 /** A generous estimate of what an event allocates, which decides how soon the heap is checked again. */
 const BYTES_PER_EVENT = 4096;
 const FEWEST_EVENTS = 256;
@@ -36,6 +38,12 @@ export class OutOfMemory extends Error {
       ].join('\n'),
     );
   }
+
+  /** Adds that these plug-ins may be the cause. @param rule the one that they would break */
+  suspecting(files: readonly string[], rule = 'P4'): this {
+    if (files.length > 0) this.message += `\nhint: a plug-in may keep too much [${rule}]: ${files.join(', ')}`;
+    return this;
+  }
 }
 
 /** From now on, simulations in this thread throw `OutOfMemory` when the heap is full. */
@@ -54,8 +62,11 @@ export function checkHeap(nowUs?: number): number {
   let used = usedBytes();
   if (used > fullBytes / 2) keepTrying();
   if (used > fullBytes) used = usedAfterCollecting('minor');
-  if (used > fullBytes) used = usedAfterCollecting('major');
-  if (used > fullBytes) throw new OutOfMemory(nowUs);
+  if (used > fullBytes) {
+    used = usedAfterCollecting('major');
+    // V8's limit applies to its pages, including the gaps in them.
+    if (used > fullBytes - limit * LEAST_GAIN || oldPageBytes() > limit - MB) throw new OutOfMemory(nowUs);
+  }
   return Math.min(MOST_EVENTS, FEWEST_EVENTS + Math.floor((fullBytes - used) / BYTES_PER_EVENT));
 }
 
@@ -65,6 +76,11 @@ export function liveHeapRatio(): number {
 }
 
 const usedBytes = (): number => getHeapStatistics().used_heap_size;
+
+function oldPageBytes(): number {
+  const old = getHeapSpaceStatistics().filter(({ space_name }) => !/^(?:new|read_only)_/.test(space_name));
+  return old.reduce((sum, { space_size }) => sum + space_size, 0);
+}
 
 let collect: ((options?: { readonly type: 'minor' }) => void) | undefined;
 
@@ -90,7 +106,7 @@ function keepTrying(): void {
 
 /** By default, the young generation has at most this share of the whole heap, and at most this size. */
 const YOUNG_RATIO = 3 / 35;
-const LARGEST_YOUNG_MB = 192;
+const LARGEST_YOUNG_MB = Number.parseInt(process.versions.v8, 10) < 13 ? 48 : 192;
 
 let limitBytes: number | undefined;
 

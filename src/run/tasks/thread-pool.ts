@@ -45,7 +45,7 @@ export function openThreads<Task, Result extends object>(
       try {
         await Promise.all(Array.from({ length: lanes }, () => (plugIns.length > 0 ? watchedLane() : lane())));
       } catch (error) {
-        throw isThreadOutOfMemory(error) ? new OutOfMemory() : error;
+        throw isThreadOutOfMemory(error) ? new OutOfMemory().suspecting(plugIns) : error;
       }
     },
     close: () => pool.destroy(),

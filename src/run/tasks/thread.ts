@@ -30,7 +30,7 @@ export async function runThread<Answer>(file: URL, order: object, plugIns: Watch
   try {
     return await (pulse === undefined ? answer : watched(answer, pulse, plugIns));
   } catch (error) {
-    throw isThreadOutOfMemory(error) ? new OutOfMemory() : error;
+    throw isThreadOutOfMemory(error) ? new OutOfMemory().suspecting(plugIns.files) : error;
   } finally {
     void worker.terminate();
   }

@@ -128,10 +128,10 @@ describe('a plug-in that harms the whole program', () => {
       return { kind: 'complete', subconnection: ready[0] };
     } }) };`;
 
-  function runWith(code: string, command = 'run') {
+  function runWith(code: string, command = 'run', ...more: readonly string[]) {
     const file = join(emptyFolder(), 'bad.mjs');
     writeFileSync(file, code);
-    const args = ['--max-old-space-size=100', MAIN, command, 'hello', '--balancer', file, '--format', 'json'];
+    const args = ['--max-old-space-size=100', MAIN, command, 'hello', ...more, '--balancer', file, '--format', 'json'];
     return spawnSync(process.execPath, args, { encoding: 'utf8', timeout: 100_000 });
   }
 
@@ -150,6 +150,14 @@ describe('a plug-in that harms the whole program', () => {
     expect(stderr).toMatch(/^error: .*bad\.mjs: /);
     expect(stderr).toMatch(message);
     expect([status, stdout]).toEqual([2, '']);
+  });
+
+  it('is named if it fills the heap little by little', () => {
+    const load = ['--set', 'workload={kind: open-loop, operations: put, rate: 2000/s}', '--set', 'stop.after=1h'];
+    const { status, stderr } = runWith(picking('hoard.push(new Array(1000).fill(n));'), 'run', ...load);
+    // If V8 notices first, between two picks, the plug-in can only be suspected.
+    const named = /bad\.mjs: \[B5\] .*used up the memory|may keep too much \[P4\]: .*bad\.mjs/;
+    expect([status, stderr]).toEqual([2, expect.stringMatching(named)]);
   });
 
   it('is named by a sweep', () => {
