@@ -107,7 +107,7 @@ export function blocksIn(text) {
   return [...text.matchAll(BLOCK)].map(([, name]) => name);
 }
 
-/** A page's text with all its blocks written anew. */
+/** A page's text with all its blocks regenerated. */
 export async function refreshed(text, blocks = BLOCKS) {
   const contents = {};
   for (const name of blocksIn(text)) {
@@ -138,7 +138,7 @@ export async function outdatedPages() {
 export async function writePages() {
   for (const { page, text } of await outdatedPages()) {
     writeFileSync(join(ROOT, page), text);
-    console.log(`${page}: written anew`);
+    console.log(`${page}: regenerated`);
   }
 }
 

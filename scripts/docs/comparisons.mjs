@@ -27,10 +27,10 @@ const none = (value) => value === '' || value === '[]';
 const BALANCERS_WITHOUT_TROUBLE = [
   ['writes', { scenario: 'balancers', [DELAY]: '15ms', faults: none, metric: 'put_latency_mean' }, 'ms'],
   ['reads', { scenario: 'balancers', [DELAY]: '15ms', faults: none, metric: 'lget_latency_mean' }, 'ms'],
-  ['bytes between members', { scenario: 'balancers', [DELAY]: '15ms', faults: none, metric: 'peer_sent' }, 'bytes'],
+  ['peer traffic', { scenario: 'balancers', [DELAY]: '15ms', faults: none, metric: 'peer_sent' }, 'bytes'],
   ['control plane up', { scenario: 'balancers-init', [DELAY]: '15ms', faults: none, metric: 'total' }, 's'],
-  ['the same at 45 ms', { scenario: 'balancers-far-init', [DELAY]: '45ms', metric: 'total' }, 's'],
-  ['writes and reads in regions', { scenario: 'balancers-zones', faults: none, metric: 'wait_mean' }, 'ms'],
+  ['the same at 45 ms one-way', { scenario: 'balancers-far-init', [DELAY]: '45ms', metric: 'total' }, 's'],
+  ['writes and reads across regions', { scenario: 'balancers-zones', faults: none, metric: 'wait_mean' }, 'ms'],
 ];
 const BALANCERS_IN_TROUBLE = [
   ['a follower hangs', { scenario: 'balancers', [DELAY]: '15ms', faults: has('pause'), metric: 'wait_mean' }, 'ms'],
@@ -43,13 +43,13 @@ const BALANCERS_IN_TROUBLE = [
   ],
   ['the same at 0 ms', { scenario: 'balancers', [DELAY]: '0ms', faults: has('slow-disk'), metric: 'wait_mean' }, 'ms'],
   [
-    'control plane up in regions, the leader crashes',
+    'control plane up across regions, the leader crashes',
     { scenario: 'balancers-zones-init', faults: has('crash'), metric: 'total' },
     's',
   ],
 ];
 
-/** One line per policy: round robin's own figures, then how the others differ from them. */
+/** One line per policy: round robin's own values, then how the others differ from them. */
 function againstRoundRobin(columns) {
   const rows = readCsv('balancers/differences.csv');
   const policies = [...new Set(rows.map((row) => row['client.balancer']))];
@@ -109,11 +109,11 @@ export function forecastByLengthTable() {
 }
 
 const TROUBLE = {
-  'overload of the leader': has('[{ at: 10s, every: 62s, action: overload, target: leader'),
-  'slow disk of the leader': has('slow-disk'),
-  'lossy link of the leader': has('packet-loss'),
-  'delay of a follower': has('action: egress-delay, target: follower'),
-  'overload of a follower': has('action: overload, target: follower'),
+  'overload on the leader': has('[{ at: 10s, every: 62s, action: overload, target: leader'),
+  'slow disk on the leader': has('slow-disk'),
+  'lossy link on the leader': has('packet-loss'),
+  'delay on a follower': has('action: egress-delay, target: follower'),
+  'overload on a follower': has('action: overload, target: follower'),
 };
 
 /** One line per kind of trouble that is not a delayed leader: the same comparison. */

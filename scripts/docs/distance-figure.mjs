@@ -11,17 +11,17 @@ export async function distanceFigure() {
     .map(({ axes, figures }) => ({ x: 2 * inMs(axes['network.members.egress.delay']), ...figures }))
     .filter(({ x }) => x <= LONGEST_MS);
   const limits = RULES.filter(({ scenario }) => scenario === 'round-trip-time').map(({ most }) => most);
-  const slowest = '99 % take less';
+  const slowest = 'p99';
   return figureSvg({
-    title: 'Distance makes API calls slow',
-    xLabel: 'round trip between members',
+    title: 'API call latency grows with RTT',
+    xLabel: 'RTT between members',
     xUnit: 'ms',
-    yLabel: 'time of an API call (ms)',
+    yLabel: 'API call latency (ms)',
     series: [
       { name: slowest, points: points.map(({ x, api_latency_p99 }) => [x, api_latency_p99]) },
-      { name: 'half take less', points: points.map(({ x, api_latency_median }) => [x, api_latency_median]) },
+      { name: 'median', points: points.map(({ x, api_latency_median }) => [x, api_latency_median]) },
       {
-        name: `${slowest}, limits of vendors`,
+        name: `${slowest} at vendor limits`,
         measured: true,
         points: points.filter(({ x }) => limits.includes(x)).map(({ x, api_latency_p99 }) => [x, api_latency_p99]),
       },

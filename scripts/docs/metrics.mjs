@@ -1,12 +1,12 @@
-// What the figures of a run mean, from where the program declares them.
+// What the metrics of a run mean, from where the program declares them.
 
 import { markdownTable } from './results.mjs';
 
-/** One line per figure. */
+/** One line per metric. */
 export async function metricsTable() {
   const { RUN_METRICS } = await import('../../dist/run/metrics.js');
   return markdownTable(
-    ['figure', 'unit', 'what it is'],
+    ['metric', 'unit', 'what it is'],
     RUN_METRICS.map(({ name, unit, help, sampled }) => [`\`${name}\`${sampled ? ' (statistics)' : ''}`, unit, help]),
   );
 }

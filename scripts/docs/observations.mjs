@@ -10,19 +10,19 @@ const FILE = fileURLToPath(new URL('../../src/model/observations.ts', import.met
 const MEANINGS = {
   started: "The member's process started. `term` and `appliedIndex` are what its disk held.",
   crashed: "The member's process died.",
-  campaigned: 'The member asked for votes or, with `preVote`, whether it would get them.',
+  campaigned: 'The member requested votes or, with `preVote`, pre-votes.',
   'became-leader': 'The member won the election of `term`.',
   'stepped-down': 'The member stopped leading.',
   'leader-changed': 'The member learnt of a new leader, or lost the one that it knew.',
-  'became-learner': 'The member joined without a vote.',
-  'became-voter': 'The member, which was a learner, got a vote.',
-  'database-full': "The member's database reached its quota, so no member takes writes any more.",
+  'became-learner': 'The member joined as a learner.',
+  'became-voter': 'The learner was promoted to a voter.',
+  'database-full': "The member's database reached its quota, so no member accepts writes any more.",
 
   'term-changed': 'The member entered a later term.',
   'vote-stored': 'The term and the vote were written to disk. `candidate` is undefined if there was no vote.',
   'entries-stored': "Log entries were written to disk. They replace everything from the first one's index on.",
   'snapshot-stored': 'A snapshot replaced the log on disk.',
-  committed: 'The commit index rose to `index`. `entryTerm` is the term of the entry there.',
+  committed: 'The commit index advanced to `index`. `entryTerm` is the term of the entry there.',
   applied: 'One log entry was applied to the key-value store.',
   'snapshot-applied': 'A snapshot replaced the key-value store.',
   configured: 'A new set of voters took effect: the one in the entry at `index`, or the initial one (0).',
@@ -35,9 +35,9 @@ const MEANINGS = {
   'message-received': 'The member began to process the message, which had arrived at `arrivedUs`.',
   'message-dropped': 'The message from `member` was lost.',
 
-  'disk-written': 'A write reached the disk. It was requested at `askedUs`, and the disk began with it at `begunUs`.',
+  'disk-written': 'A write reached the disk. It was requested at `askedUs`, and the disk started it at `begunUs`.',
 
-  'operation-ended': 'A call ended, with an answer or an error.',
+  'operation-ended': 'A call ended, with a response or an error.',
   'program-panicked': 'A balancer crashed its client program.',
 
   'request-issued': 'A client made a call.',
@@ -45,8 +45,8 @@ const MEANINGS = {
   'request-received': 'The call reached the member, and waits for the CPU.',
   'request-begun': 'The member began to process the call.',
   'request-proposed': 'The member proposed the write to Raft. The log entry has the same `sequence`.',
-  'request-executed': 'The member applied the write, or read the data, and is about to answer.',
-  'request-ended': 'The client has the answer, or gave up.',
+  'request-executed': 'The member applied the write, or read the data, and is about to respond.',
+  'request-ended': 'The client has the response, or gave up.',
 
   'raft-started': 'Raft started with what its storage held.',
   'raft-became': 'The member entered a new role or term.',
@@ -56,25 +56,25 @@ const MEANINGS = {
   'raft-configuring': 'A new set of voters is about to take effect. `change` is the newest committed change of it.',
   'raft-queued': 'A message was queued. `match` is the last entry that its receiver is known to have.',
   'raft-stepping':
-    'A message is about to be processed. With `leaseHeld`, it asks for votes in vain: a leader is alive.',
+    'A message is about to be processed. With `leaseHeld`, it is a vote request that will be ignored, because a leader is alive.',
   'raft-stepped': 'The message has been processed.',
   'raft-readied': 'Raft handed out a batch of work (a Ready): entries to store and apply, messages to send.',
   'raft-stored': 'The entries and the vote of that batch are on disk.',
 
   'timer-set':
-    'The member will stand for election at `endsUs` unless it hears something first. A leader has no `endsUs`.',
+    'The member will start an election at `endsUs` unless it hears something first. A leader has no `endsUs`.',
 
-  'fault-struck': 'A fault began.',
+  'fault-struck': 'A fault was injected.',
   'fault-ended': 'A fault ended.',
-  'fault-missed': 'A fault had no member to strike, for example because there was no leader.',
-  'operation-refused': 'etcd refused what an operator wanted. `error` is its own.',
-  'cluster-upgraded': 'All members have a newer release, so the cluster has it too.',
-  'all-healed': 'Every fault that can be undone was undone.',
+  'fault-missed': 'A fault had no target, for example because there was no leader.',
+  'operation-refused': 'etcd rejected an operator command. `error` is the error that it returned.',
+  'cluster-upgraded': 'All members have a newer release, so the cluster version was raised.',
+  'all-healed': 'Every fault that can be healed was healed.',
 
   'cpu-used': 'Ten times per second: the member kept a core busy for `busyUs` since the last time.',
 
-  'milestone-reached': 'The workload reached a milestone, for example the `readyz` of a control plane that starts.',
-  'component-began': 'A controller manager or a scheduler got the lease, and began to work.',
+  'milestone-reached': 'The workload reached a milestone, for example the `readyz` during control-plane start-up.',
+  'component-began': 'A controller manager or a scheduler acquired the lease, and began to work.',
   'component-lost-lease':
     'A controller manager or a scheduler could not renew its lease in time, and its process ended.',
   'component-stopped': 'A controller manager or a scheduler that held the lease ended with its machine.',
@@ -102,8 +102,8 @@ export function observationsTable() {
       return [code([kind]), MEANINGS[kind], code(own)];
     });
     const summary = ts.getJSDocCommentsAndTags(topic)[0].comment;
-    const table = markdownTable(['kind', 'when', 'also holds'], rows);
-    return `### \`${topic.name.text}\`\n\n${summary} All of these events hold ${code(shared)}.\n\n${table}`;
+    const table = markdownTable(['kind', 'when', 'other fields'], rows);
+    return `### \`${topic.name.text}\`\n\n${summary} All of these events have ${code(shared)}.\n\n${table}`;
   });
   if (unseen.size > 0)
     throw new Error(`scripts/docs/observations.mjs explains events that do not exist: ${[...unseen]}`);

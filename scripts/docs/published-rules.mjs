@@ -94,40 +94,40 @@ const API = ['api_latency_p99', 'api_calls_failed', 'leases_lost', 'leader_chang
  */
 export const RULES = [
   {
-    says: 'Round trip between members below 33 ms',
+    says: 'RTT between members below 33 ms',
     source: OPENSHIFT_JITTER,
     ...{ scenario: 'round-trip-time', quantity: ROUND_TRIP, most: 33, judgedBy: API, shows: 'api_latency_p99' },
     checkedWith: ['latency', 'stability'],
     because: [
-      ['At twice the distance, API calls are slower, but nothing fails.', (at) => at(66).api_calls_failed === 0],
+      ['At twice the RTT, API calls are slower, but nothing fails.', (at) => at(66).api_calls_failed === 0],
     ],
   },
   {
-    says: 'Round trip between members below 50 ms',
+    says: 'RTT between members below 50 ms',
     source: OPENSHIFT_LATENCY,
     ...{ scenario: 'round-trip-time', quantity: ROUND_TRIP, most: 50, judgedBy: API, shows: 'api_latency_p99' },
     checkedWith: ['latency', 'stability'],
     because: [
       [
-        'The reason given is elections, but even 400 ms cause none. It is the API calls that get slow.',
+        'The reason given is elections, but even an RTT of 400 ms causes none. It is the API calls that get slow.',
         (at) => at(400).leader_changes === 0 && at(400).api_latency_p99 > 2 * at(50).api_latency_p99,
       ],
     ],
   },
   {
-    says: 'Round trip between members at most 66 ms',
+    says: 'RTT between members at most 66 ms',
     source: OPENSHIFT_JITTER,
     ...{ scenario: 'round-trip-time', quantity: ROUND_TRIP, most: 66, judgedBy: API, shows: 'api_latency_p99' },
     checkedWith: ['latency', 'stability'],
     because: [
       [
-        'At about twice the distance, API calls get too slow.',
+        'At about twice the RTT, API calls get too slow.',
         (at) => at(66).api_latency_p99 > 500 && at(200).api_latency_p99 > 1500,
       ],
     ],
   },
   {
-    says: 'Round trip between members below 100 ms, disks included',
+    says: 'RTT between members below 100 ms, disks included',
     source: OPENSHIFT_SITES,
     ...{ scenario: 'round-trip-time', quantity: ROUND_TRIP, most: 100, judgedBy: API, shows: 'api_latency_p99' },
     checkedWith: ['latency', 'stability'],
@@ -139,20 +139,20 @@ export const RULES = [
     ],
   },
   {
-    says: 'At most 20 ms of jitter with a round trip of 80 ms, or the leader is lost',
+    says: 'At most 20 ms of jitter with an RTT of 80 ms, or the leader is lost',
     source: OPENSHIFT_JITTER,
     ...{ scenario: 'jitter', quantity: JITTER, most: 20, judgedBy: ['leader_changes', 'errors'] },
     shows: 'leader_changes',
     checkedWith: ['stability', 'links'],
     because: [
       [
-        'A follower waits for at least a second, and ten heartbeats are on their way by then. It does not matter that each of them is late.',
+        'A follower waits for at least a second, and ten heartbeats are sent in that time. It does not matter that each of them is late.',
         (at) => at(30).leader_changes === 0,
       ],
     ],
   },
   {
-    says: 'Heartbeat interval 0.5 to 1.5 times the round trip',
+    says: 'Heartbeat interval 0.5 to 1.5 times the RTT',
     source: TUNING,
     ...{ scenario: 'heartbeat-interval', quantity: HEARTBEAT_PER_ROUND_TRIP, between: [0.5, 1.5] },
     conditions: { 'leader stays': dead(0), 'leader dies': dead(1) },
@@ -168,13 +168,13 @@ export const RULES = [
     ],
   },
   {
-    says: 'Election timeout at least 10 times the round trip',
+    says: 'Election timeout at least 10 times the RTT',
     source: TUNING,
     ...{ scenario: 'election-timeout', quantity: TIMEOUT_PER_ROUND_TRIP, least: 10 },
     conditions: {
       'good network and disks': ({ axes }) =>
         !axes['network.members.egress.loss'].startsWith('5') && axes['cluster.disk'] === 'ssd',
-      '5 % of the packets lost': ({ axes }) =>
+      '5 % packet loss': ({ axes }) =>
         axes['network.members.egress.loss'].startsWith('5') && axes['cluster.disk'] === 'ssd',
       'fsyncs of up to 0.5 s': ({ axes }) =>
         !axes['network.members.egress.loss'].startsWith('5') && axes['cluster.disk'] !== 'ssd',
@@ -183,10 +183,10 @@ export const RULES = [
     checkedWith: ['stability', 'leader-kill'],
     because: [
       [
-        'Twice the round trip is enough with a good network and good disks. The rest is a reserve: lost packets and slow fsyncs hold up heartbeats for longer than the distance does. Five times is enough in all three cases.',
+        'Twice the RTT is enough with a good network and good disks. The rest is headroom: packet loss and slow fsyncs delay heartbeats for longer than the RTT does. Five times is enough in all three cases.',
         (at) =>
           at(2).leader_changes === 0 &&
-          at(5, '5 % of the packets lost').leader_changes === 0 &&
+          at(5, '5 % packet loss').leader_changes === 0 &&
           at(5, 'fsyncs of up to 0.5 s').leader_changes === 0 &&
           at(2, 'fsyncs of up to 0.5 s').leader_changes > 0,
       ],
@@ -206,32 +206,32 @@ export const RULES = [
     checkedWith: ['leader-kill'],
     because: [
       [
-        'If the leader dies, there are no writes for longer than controllers wait for their leases. With the default of 1 s, it is a tenth of that, even 100 ms apart.',
+        'If the leader dies, there are no writes for longer than controllers wait for their leases. With the default of 1 s, it is a tenth of that, even at 100 ms RTT.',
         (at) => at(10).longest_gap > 10_000 && at(1).longest_gap < at(10).longest_gap / 5,
       ],
     ],
   },
   {
-    says: '99 % of the fsyncs below 10 ms',
+    says: 'p99 of WAL fsyncs below 10 ms',
     source: FAQ,
     ...{ scenario: 'slow-disk', quantity: FSYNC, most: 10, conditions: DISKS, judgedBy: API, shows: 'api_latency_p99' },
     checkedWith: ['pairs'],
     because: [
       [
-        'A disk that is always this fast could be several times slower. But the figure does not notice a disk that stalls for seconds: few fsyncs happen in that time.',
+        'A disk that is always this fast could be several times slower. But this metric misses a disk that stalls for seconds: few fsyncs happen in that time.',
         (at) => at(8, 'disk that stalls').fsync_p99_m1 < 13 && at(8, 'disk that stalls').api_latency_p99 > 1000,
       ],
     ],
   },
   {
-    says: '99 % of the fsyncs below 20 ms',
+    says: 'p99 of WAL fsyncs below 20 ms',
     source: OPENSHIFT_DISK,
     ...{ scenario: 'slow-disk', quantity: FSYNC, most: 20, conditions: DISKS, judgedBy: API, shows: 'api_latency_p99' },
     checkedWith: ['pairs'],
     because: [['The same as for 10 ms.', (at) => at(8, 'disk that stalls').api_latency_p99 > 1000]],
   },
   {
-    says: '99 % of the commits below 25 ms',
+    says: 'p99 of backend commits below 25 ms',
     source: FAQ,
     ...{
       scenario: 'slow-disk',
@@ -244,7 +244,7 @@ export const RULES = [
     checkedWith: ['pairs'],
     because: [
       [
-        'This is the better figure to watch. The database commits ten times per second, even while the disk stalls.',
+        'This is the better metric to watch. The database commits ten times per second, even while the disk stalls.',
         (at) => at(1000, 'disk that stalls').commit_p99_m1 > 100,
       ],
     ],
@@ -257,7 +257,7 @@ export const RULES = [
     checkedWith: ['throughput'],
     because: [
       [
-        'It says FAIL on the disks that users would notice. But it looks for one minute only, and a disk that stalls once an hour passes.',
+        'It says FAIL on the disks that users would notice. But it runs for one minute only, and a disk that stalls once an hour passes.',
         (at) => at(100).api_latency_p99 < 1000 && at(8, 'disk that stalls').api_latency_p99 > 1000,
       ],
     ],
@@ -271,7 +271,7 @@ export const RULES = [
     checkedWith: ['operations', 'kubernetes'],
     because: [
       [
-        'Requests do not notice the size, but defragmentations take longer with it, and the member answers nothing meanwhile. With 1 GiB they are short enough for controllers to keep their leases.',
+        'Size does not affect request latency, but defragmentation takes longer, and blocks the member meanwhile. With 1 GiB it is short enough for controllers to keep their leases.',
         (at) => at(1).leases_lost === 0 && at(4).leases_lost > 0,
       ],
     ],

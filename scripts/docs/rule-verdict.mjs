@@ -8,10 +8,10 @@ const TOO_CAREFUL = 1.9;
  * otherwise.
  *
  * Sources: the limit for API calls is Kubernetes' own objective (sig-scalability/slos/api_call_latency.md). Controllers give up
- * their leases after 10 s without an answer (client-go's renewDeadline in kube-controller-manager and kube-scheduler).
+ * their leases after 10 s without a response (client-go's renewDeadline in kube-controller-manager and kube-scheduler).
  */
 export const CRITERIA = {
-  api_latency_p99: { most: 1000, trouble: 'more than 1 % of the API calls take over a second' },
+  api_latency_p99: { most: 1000, trouble: 'the p99 latency of API calls is above one second' },
   api_calls_failed: { most: 0, trouble: 'API calls fail' },
   leases_lost: { most: 0, trouble: 'controllers lose their leases' },
   leader_changes: { most: 0, trouble: 'the leader changes although no member is down' },

@@ -16,10 +16,10 @@ const count = (singular, plural) => (value) =>
 
 /** How the tables name a figure, and how they print it. */
 const SHOWN = {
-  api_latency_p99: ['99 % of the API calls take less than', seconds],
-  put_latency_p99: ['99 % of the writes take less than', seconds],
+  api_latency_p99: ['API call p99', seconds],
+  put_latency_p99: ['write p99', seconds],
   longest_gap: ['longest time without writes', seconds],
-  leader_changes: ['needless elections', count('election', 'elections')],
+  leader_changes: ['spurious elections', count('election', 'elections')],
   leases_lost: ['leases lost by controllers', count('lease', 'leases')],
 };
 
@@ -133,7 +133,7 @@ export function ruleOutcomesTable() {
       return [i === 0 ? rule.says : '', [name, figure].filter((text) => text !== '').join(': '), ...cells, trouble];
     }),
   );
-  return markdownTable(['rule', 'figure', 'below the limit', 'at the limit', 'above the limit', 'trouble'], rows);
+  return markdownTable(['rule', 'metric', 'below the limit', 'at the limit', 'above the limit', 'users notice'], rows);
 }
 
 /** Where the trouble begins, coming from the careful side. */
@@ -153,9 +153,9 @@ export function distancesTable() {
   const limits = RULES.filter(({ scenario }) => scenario === 'round-trip-time');
   const [{ outcomes, fineUpTo }] = judged(limits[0]).cases;
   const { quantity } = outcomes.find((each) => each.quantity > fineUpTo && !each.isFine);
-  const inShort = `**In short:** up to ${fineUpTo} ms, all is well. From ${quantity} ms on, ${CRITERIA.api_latency_p99.trouble}.`;
+  const inShort = `**In short:** up to an RTT of ${fineUpTo} ms, all is well. From ${quantity} ms on, ${CRITERIA.api_latency_p99.trouble}.`;
   const table = markdownTable(
-    ['round trip', 'API call, median', '99 % of the API calls', 'a pod starts in', 'needless elections', 'limit of'],
+    ['RTT', 'API call, median', 'API call, p99', 'pod start-up, median', 'spurious elections', 'limit of'],
     outcomesOf('round-trip-time').map((outcome) => {
       const roundTripMs = 2 * inMs(outcome.axes['network.members.egress.delay']);
       const { figures } = outcome;

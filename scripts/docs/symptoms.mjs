@@ -6,13 +6,13 @@ import { markdownTable, readJson } from './results.mjs';
 const INCIDENTS = {
   healthy: undefined,
   'slow-leader-disk': 'another leader',
-  'slow-follower-disk': 'requests to the leader only',
+  'slow-follower-disk': 'pick leader',
   'noisy-neighbour': 'no neighbour',
-  'hanging-member': 'requests to the leader only',
+  'hanging-member': 'pick leader',
   'busy-cpu': 'half a core instead of a tenth',
-  'distant-members': 'requests to the leader only',
-  'far-member': 'requests to the leader only',
-  'lossy-network': '1 % of packets lost instead of 10 %',
+  'distant-members': 'pick leader',
+  'far-member': 'pick leader',
+  'lossy-network': '1 % packet loss instead of 10 %',
   'short-election-timeout': '2 s instead of 200 ms',
   'restless-leader': '5 s instead of 1 s',
   defragmentation: 'a tenth of the data',
@@ -58,12 +58,12 @@ export function symptomsTable() {
   });
   const heading = [
     'incident',
-    'half of all writes',
-    '99 %',
-    '99 % of reads',
+    'write median',
+    'write p99',
+    'read p99',
     'failed',
     'leader changes',
-    'writes after one change',
+    'writes after one remedy',
   ];
   return markdownTable(heading, rows);
 }
