@@ -1,4 +1,4 @@
-# Somebody saves a backup of etcd every few hours. Does anybody notice?
+# etcd is backed up every few hours. Do clients notice?
 #
 #   etcdsim run backup
 #   etcdsim run backup --set 'faults[0].target=follower'
@@ -6,9 +6,9 @@
 #   etcdsim sweep backup                                                       leader or follower, 0.5 to 8 GB
 name: backup
 description: >
-  What does it cost to save a snapshot of a database of 2 GB? The member reads its whole file and sends it, beside its usual work.
-  That keeps one core busy for 14 s, and a network of 1 Gbit/s for 17 s. Requests hardly notice, unless etcd has to share one core:
-  then they take twice as long.
+  What does it cost to save a snapshot of a 2 GB database? The member streams its whole database file while it keeps serving
+  requests. That keeps one core busy for 14 s, and a 1 Gbit/s link for 17 s. Request latency hardly changes, unless etcd has
+  to share one core: then it doubles.
 
 seed: 1
 

@@ -4,12 +4,12 @@
 #
 #   etcdsim sweep balancer-dead-leader
 #
-# Twelve clients write once, wait for 3 s, and write again. The leader dies during the second writes. A client that writes once more
+# Twelve clients write once, wait for 3 s, and write again. The leader dies during the second writes. A client that writes again
 # before the next election waits for its deadline with every balancer, because followers still forward to the dead leader.
 name: balancer-dead-leader
 description: >
-  Which clients wait for their full deadline after the leader has died? With round robin, we expect it of those whose
-  writes were being forwarded to the leader. With balancers that send writes to the leader, no client should wait.
+  Which clients wait for their full deadline after the leader has died? With round robin, those whose writes were being
+  forwarded to the leader. With balancers that send writes to the leader, no client should wait.
 
 seed: 1
 

@@ -4,8 +4,8 @@
 #   etcdsim sweep balancer-false-positive
 name: balancer-false-positive
 description: >
-  What does it cost to avoid an endpoint for 5 s if it is back after 0.2 s and no other can be reached? We expect
-  grpc-1.7 to get no answers for 5 s. Round robin connects again after a second.
+  What does it cost to avoid an endpoint for 5 s if it is back after 0.2 s and no other is reachable? Expect grpc-1.7 to get
+  no responses for 5 s. Round robin reconnects after a second.
 
 seed: 1
 
@@ -31,7 +31,7 @@ workload:
   count: 240
 
 faults:
-  # The client is cut off from two of the three members from the start.
+  # The client is partitioned from two of the three members from the start.
   - { at: 0s, action: partition, target: m2, from: clients }
   - { at: 0s, action: partition, target: m3, from: clients }
   - { at: 3s, action: crash, target: m1, for: 200ms }

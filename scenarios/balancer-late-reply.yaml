@@ -1,11 +1,11 @@
-# Answers from m3 reach the client 2 s late. The first one still names m1 as the leader. By the time it arrives, m2
-# leads, and the client knows it from other answers.
+# Responses from m3 reach the client 2 s late. The first one still names m1 as the leader. By the time it arrives, m2
+# leads, and the client knows it from other responses.
 #
 #   etcdsim run balancer-late-reply
 name: balancer-late-reply
 description: >
-  Can a late answer make the client return to the old leader? We expect that it cannot with leader-aware, which ignores
-  answers to questions that it asked before it learnt of the new leader. So no write should go to m1 once m2 is known.
+  Can a late response make the client return to the old leader? Not with leader-aware, which ignores responses to requests
+  that it sent before it learnt of the new leader. So no write should go to m1 once m2 is known.
 
 seed: 1
 

@@ -1,10 +1,10 @@
-# A follower hangs (SIGSTOP): its connections stay open, but it does not answer. Round robin does not notice.
+# A follower hangs (SIGSTOP): its connections stay open, but it does not respond. Round robin does not notice.
 #
 #   etcdsim sweep balancer-lost-third
 name: balancer-lost-third
 description: >
-  Which balancers notice a member that is connected but does not answer? We expect round robin to lose one call in
-  three. Balancers that count unanswered calls should lose a few, and those that use only the leader none.
+  Which balancers notice a member that is connected but does not respond? Expect round robin to lose one call in three.
+  Balancers that count calls in flight should lose a few, and those that use only the leader none.
 
 seed: 1
 

@@ -3,9 +3,8 @@
 #   etcdsim sweep balancer-peer-bytes
 name: balancer-peer-bytes
 description: >
-  How many bytes do the members send each other for a put of 64 KiB? For a put of size S, we expect 8/3 S with round
-  robin, which sends two thirds of the puts to followers, and 2 S with leader-aware. The authors of leader-aware
-  measured 175,467 and 131,590 bytes.
+  How much peer traffic does a put of 64 KiB cause? For a put of size S, expect 8/3 S with round robin, which sends two thirds
+  of the puts to followers, and 2 S with leader-aware. The authors of leader-aware measured 175,467 and 131,590 bytes.
 
 seed: 1
 

@@ -1,11 +1,11 @@
-# The leader crashes. This client doubts the leader as soon as its connection breaks, and asks again within 3 s.
+# The leader crashes. This client drops its leader hint as soon as its connection breaks, and polls again within 3 s.
 #
 #   etcdsim run balancer-recovery
 #   etcdsim sweep balancer-recovery
 name: balancer-recovery
 description: >
-  How soon after an election does leader-aware send writes to the new leader? We expect it as soon as the first answer
-  names the new leader, and within 3 s at the latest. pick-leader has to wait for its next poll.
+  How soon after an election does leader-aware send writes to the new leader? It should as soon as the first response names
+  the new leader, and within 3 s at the latest. pick-leader has to wait for its next poll.
 
 seed: 1
 

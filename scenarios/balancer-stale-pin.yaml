@@ -1,14 +1,14 @@
-# The client of etcd 3.1 (balancer grpc-1.0) sends everything to one member, until that member answers with an error or
-# the connection breaks. A member that is cut off from the others does neither before the client's deadline.
+# The client of etcd 3.1 (balancer grpc-1.0) sends everything to one member, until that member returns an error or
+# the connection breaks. A member that is partitioned from the others does neither before the client's deadline.
 #
 #   etcdsim sweep balancer-stale-pin
 name: balancer-stale-pin
 description: >
-  What does a client see if its member is cut off from the others? With grpc-1.0, we expect every call to fail at its
-  deadline until the partition ends. grpc-1.7 should move to another member after the first failure, and round robin
-  should lose one call in three.
+  What does a client see if its member is partitioned from the others? With grpc-1.0, expect every call to fail at its
+  deadline until the partition ends. grpc-1.7 should move to another member after the first failure, and round robin should
+  lose one call in three.
 
-seed: 3 # with this seed grpc-1.0 draws the member that will be cut off
+seed: 3 # with this seed grpc-1.0 picks the member that will be partitioned
 
 cluster:
   members: 3

@@ -1,11 +1,11 @@
-# pick-leader asks every 5 s who leads. Here the leader crashes just after it has asked.
+# pick-leader polls for the leader every 5 s. Here the leader crashes just after a poll.
 #
-#   etcdsim run balancer-stale-view              the table of requests a second shows who takes them
+#   etcdsim run balancer-stale-view              the table of requests per second shows which member gets them
 name: balancer-stale-view
 description: >
-  Where do requests go between the crash of the leader and the next poll? We expect them to alternate between the two
-  remaining members for up to 5 s, so that half of them take the detour through the follower. After that, everything
-  should go to the new leader.
+  Where do requests go between the crash of the leader and the next poll? Expect them to alternate between the two remaining
+  members for up to 5 s, so that half of them take the detour through the follower. After that, everything should go to the
+  new leader.
 
 seed: 1
 

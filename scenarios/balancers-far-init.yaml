@@ -1,10 +1,10 @@
-# The same as balancers-init, with longer delays. There are no failures, because four seconds of them hardly matter in a
+# The same as balancers-init, with longer delays. There are no faults, because a four-second fault hardly matters in a
 # start that takes 70 to 210 s.
 #
 #   etcdsim compare balancers-far-init
 name: balancers-far-init
 description: >
-  How much sooner does a control plane start with each balancer than with round robin? We expect the balancers that send
+  How much sooner does a control plane start with each balancer than with round robin? Expect the balancers that send
   everything to the leader to save most, and those that send only writes there to save less.
 
 seed: 1

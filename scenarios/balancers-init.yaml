@@ -1,10 +1,10 @@
-# How long a control plane takes to start with each balancer, with every kind of failure that scenarios/balancers.yaml
+# How long a control plane takes to start with each balancer, with every fault that scenarios/balancers.yaml
 # has. For longer delays, see balancers-far-init.
 #
 #   etcdsim compare balancers-init
 name: balancers-init
 description: >
-  How much sooner does a control plane start with each balancer than with round robin? We expect the balancers that send
+  How much sooner does a control plane start with each balancer than with round robin? Expect the balancers that send
   everything to the leader to save most, and those that send only writes there to save less.
 
 seed: 1

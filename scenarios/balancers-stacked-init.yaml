@@ -3,8 +3,7 @@
 #   etcdsim compare balancers-stacked-init
 name: balancers-stacked-init
 description: >
-  Does the balancer matter for the start of three control planes that have one endpoint each? We expect that it does
-  not.
+  Does the balancer matter for the start of three control planes that have one endpoint each? It should not.
 
 seed: 1
 

@@ -4,7 +4,7 @@
 #   etcdsim compare balancers-stacked
 name: balancers-stacked
 description: >
-  Does the balancer matter if there is only one endpoint to choose from? We expect that it does not.
+  Does the balancer matter if there is only one endpoint to choose from? It should not.
 
 seed: 1
 

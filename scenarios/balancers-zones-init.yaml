@@ -1,11 +1,10 @@
-# The same as balancers-init with members in three regions. The leader m1 is far from the client, and m2 is near it.
+# The same as balancers-init with members in three regions. The leader m1 is in a remote region, and m2 in the client's own.
 #
 #   etcdsim compare balancers-zones-init
 name: balancers-zones-init
 description: >
-  How soon does a control plane start with each balancer if the members are in three regions? We expect little
-  difference: a request to the near member is forwarded to the leader, over the same distance that it would otherwise
-  have travelled itself.
+  How soon does a control plane start with each balancer if the members are in three regions? Expect little difference: a
+  request to the local member is forwarded to the leader, which costs the same RTT as sending it there directly.
 
 seed: 1
 

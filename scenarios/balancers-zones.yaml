@@ -1,11 +1,11 @@
-# The same as scenarios/balancers.yaml with members in three regions. The leader m1 is far from the client, and m2 is
-# near it.
+# The same as scenarios/balancers.yaml with members in three regions. The leader m1 is in a remote region, and m2 in the
+# client's own.
 #
 #   etcdsim compare balancers-zones
 name: balancers-zones
 description: >
-  Which balancer is best if the members are in three regions (us-east-1, us-west-1, us-west-2) and the client is near
-  one of them (us-west-1)? We expect little difference, since the near member has to ask the leader in any case.
+  Which balancer is best if the members are in three regions (us-east-1, us-west-1, us-west-2) and the client is in one of
+  them (us-west-1)? Expect little difference, since the local member has to reach the leader in any case.
 
 seed: 1
 

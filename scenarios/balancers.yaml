@@ -1,14 +1,14 @@
-# Every balancer with the same requests, at every distance, and with every kind of failure. The requests and the random
+# Every balancer with the same requests, at every egress delay, and with every fault. The requests and the random
 # numbers of a replication are the same for all balancers, so their results can be compared pair by pair.
 #
-#   npm run results -- balancers     this, and its siblings in other places and for the initialisation, into results/
+#   npm run results -- balancers     this, and its siblings for other topologies and for start-up, into results/
 #   etcdsim compare balancers        this alone
 #   etcdsim run balancers --balancer leader-aware --set network.members.egress.delay=45ms
 name: balancers
 description: >
-  Which balancer is best for mixed reads and writes, and does that hold when something fails? We expect balancers that
-  know the leader to save the detour through a follower (2 D per write). If a member hangs, round robin should lose a
-  third of its calls, and balancers that count unanswered calls only a few.
+  Which balancer is best for mixed reads and writes, and does that hold when something fails? Expect balancers that know the
+  leader to save the detour through a follower (2 D per write, where D is the one-way egress delay). If a member hangs, round
+  robin should lose a third of its calls, and balancers that count calls in flight only a few.
 
 seed: 1
 

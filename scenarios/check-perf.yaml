@@ -8,10 +8,10 @@
 # workloads benchmark-put, benchmark-range and so on.
 name: check-perf
 description: >
-  The tool says PASS on a hard disk, although writes take 47 ms on average, and one fsync in a hundred 50 ms. etcd's
-  documentation asks for less than 10 ms. So PASS means that nothing is broken, not that the disk is good: compare the
-  average with that of an SSD, which is below 2 ms. The tool says FAIL if the disk has slow phases while it looks, although
-  the 99th percentile of the fsyncs is below 4 ms then.
+  The tool says PASS on a hard disk, although writes take 47 ms on average, and the p99 of fsyncs is 50 ms. etcd's
+  documentation asks for less than 10 ms. So PASS means that nothing is broken, not that the disk is good: compare the average
+  with that of an SSD, which is below 2 ms. The tool says FAIL if the disk has slow phases while it runs, although the p99 of
+  fsyncs is below 4 ms then.
 
 seed: 1
 

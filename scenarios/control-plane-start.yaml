@@ -1,14 +1,15 @@
-# How long does a control plane of today's Kubernetes take to start, if its etcd is some way off?
+# How long does a current Kubernetes control plane take to start, with network delay to etcd?
 #
 #   etcdsim run control-plane-start                                              one start, with its phases in the timeline
 #   etcdsim run control-plane-start --set workload.restart=true                  the API server alone restarts
-#   etcdsim sweep control-plane-start                                            near and far, all members and the leader alone
+#   etcdsim sweep control-plane-start                                            with and without delay, all members or only the leader
 #   etcdsim run control-plane-start --set network.members.egress.delay=5ms --set workload.version=1.34
 name: control-plane-start
 description: >
-  How long does a control plane take to start with etcd 30 ms away? About a minute, instead of eight seconds with etcd next door.
-  Nearly everything waits for one chain: hundreds of roles are read and created one after another. If the API server knows only
-  etcd's leader, it takes three quarters of the time.
+  How long does a control plane take to start with an RTT of 30 ms to etcd? About a minute, instead of eight seconds without
+  delay. Every member has a one-way egress delay of 30 ms, so the RTT between members is 60 ms. Nearly everything waits for
+  one chain: hundreds of roles are read and created sequentially. If the API server knows only etcd's leader, it takes three
+  quarters of the time.
 
 seed: 1
 

@@ -5,9 +5,9 @@
 #   etcdsim drill etcd-upgrade --failures upgrade,member-restarts
 name: etcd-upgrade
 description: >
-  What does a Kubernetes cluster notice when its etcd is upgraded, one member after the other? Hardly anything. Each member is
-  away for about a second, while it reads its database, and the leader hands over before it stops. Only when the last member has
-  the new release does the cluster have it.
+  What does a Kubernetes cluster notice when its etcd is upgraded, one member at a time? Hardly anything. Each member is down
+  for about a second, while it reads its database, and the leader transfers leadership before it stops. The cluster version
+  changes only when the last member is upgraded.
 
 seed: 1
 

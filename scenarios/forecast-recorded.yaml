@@ -6,9 +6,8 @@
 #   etcdsim run forecast-recorded
 name: forecast-recorded
 description: >
-  What do a leader's metrics look like when it is idle, delayed, overloaded, or both? We expect bytes and slow reads to
-  show an overload, and slow reads alone to show a delay. Only the throughput should tell an overload from both
-  together.
+  What do a leader's metrics look like when it is idle, delayed, overloaded, or both? Expect bytes and slow reads to show an
+  overload, and slow reads alone to show a delay. Only the throughput should tell an overload from both together.
 
 seed: 1
 
@@ -18,8 +17,8 @@ cluster:
   disk: virtual-disk
   shared-disk: true
   shared-cores: 2
-  # A byte of an answer costs the machine some 13 ns in all, so that the two cores end near 200 gets/s of 700 kB: most of it
-  # the member's reading, encoding and copying and the switch's copies, the rest the client's reading.
+  # A response byte costs about 13 ns of CPU in total, so the two cores saturate near 200 gets/s of 700 kB. Most of it is the
+  # member's reading, encoding and copying and the switch's copies; the rest is the client's reading.
   cpu: { costs: { byte: 5ns, send-byte: 5ns } }
 
 client:

@@ -6,8 +6,8 @@
 #   etcdsim run forecast-thesis
 name: forecast-thesis
 description: >
-  What happens to a leader while 1000 clients read a value of 700 kB from it? We expect it to be busy for all 5 minutes
-  of an episode, and its followers to replace it now and then.
+  What happens to a leader while 1000 clients read a value of 700 kB from it? Expect it to be busy for all 5 minutes of an
+  episode, and its followers to replace it now and then.
 
 seed: 1
 
@@ -15,15 +15,15 @@ cluster:
   members: 3
   version: "3.5" # the testbed's 3.5.1
   leader: m1
-  # The older cores and the desktop disk of scenarios/thesis-init-time.yaml, four of them. They are not what limits the
-  # reads: a byte for a client costs a quarter of what it does where everything shares two cores.
+  # Four of the older cores of scenarios/thesis-init-time.yaml, and its desktop disk. They are not the bottleneck for reads:
+  # a response byte costs a quarter of what it does when everything shares two cores.
   cpu: { cores: 4, speed: 0.36, costs: { byte: 1.5ns, send-byte: 1.5ns } }
   client-cpu: { cores: 4, speed: 0.36 }
   disk: { fsync: { lognormal: { median: 4ms, sigma: 0.5 } } }
 
 network:
-  # The interface is what limits them: answers wait in their connections for it, and raft's messages pass. With a delay (tc netem)
-  # all share one queue of 1000 packets, which overflows: TCP slows down, the more so, the longer a round trip is.
+  # The interface is the bottleneck: responses queue in their connections, and Raft messages overtake them. With a delay (tc netem),
+  # all share one queue of 1000 packets, which overflows: TCP backs off, and the longer the RTT, the more.
   segment-offload: auto
   members:
     line-rate: 1gbit

@@ -1,17 +1,17 @@
 # Is it worth forecasting the leader's state? This compares the thesis's forecasts with balancers that do without them,
-# in every kind of trouble, for shorter and longer than the 5 s between two forecasts.
+# under every fault, lasting shorter and longer than the 5 s between two forecasts.
 #
-#   etcdsim forecast value --out results/forecast        all of it, and the answer in words
+#   etcdsim forecast value --out results/forecast        all of it, with a written summary
 #   etcdsim run forecast-value --balancer pick-leader-forecast --set 'faults=[{at: 10s, action: egress-delay, target: leader, delay: 300ms, for: 30s}]'
 #   etcdsim compare forecast-value --metrics put_latency_mean,errors,leader_changes
 #
-# The cluster and the traffic are those on which the models were trained (scenarios/forecast-thesis.yaml). Trouble strikes
+# The cluster and the traffic are those on which the models were trained (scenarios/forecast-thesis.yaml). A fault is injected
 # every 62 s, so that it meets the scrapes, one every 5 s, at three different phases. `oracle` is the loop with a classifier
 # that is never wrong; where it does not beat pick-leader, no classifier can.
 name: forecast-value
 description: >
-  How much time does it save to move the leadership away from a delayed leader? We expect much if the delay lasts for
-  several forecasts, and nothing if it ends before the first one. Some harm is likely when a forecast is wrong.
+  How much time does it save to transfer leadership away from a delayed leader? Expect a large gain if the delay lasts for
+  several forecasts, and none if it ends before the first one. Some harm is likely when a forecast is wrong.
 
 seed: 1
 

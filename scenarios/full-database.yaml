@@ -1,20 +1,20 @@
 # What happens when events fill etcd's quota, and what gets the cluster out of it?
 #
 #   etcdsim run full-database
-#   etcdsim run full-database --set "faults=[]"                              nobody does anything
+#   etcdsim run full-database --set "faults=[]"                              no operator action
 #   etcdsim run full-database --set faults[2].action=defragment              two members are forgotten
 #   etcdsim sweep full-database                                              how far each remedy gets
 #
-# The timeline shows how long each command takes. The quota is an eighth of etcd's default, and everything else in
-# proportion, so that the run is short.
+# The timeline shows how long each command takes. The quota is an eighth of etcd's default, and everything else is scaled
+# to match, so that the run is short.
 name: full-database
 description: >
-  A broken deployment writes events until the database files reach the quota. From then on, every write fails on all
-  members ("database space exceeded"), while reads go on. This does not end by itself when the events expire: an
-  apiserver writes a key before each compaction, so compactions stop too. Ending the alarm alone changes nothing, and a
-  compaction and a defragmentation help only for seconds, as long as the events are there. Writes work again after four
-  commands in this order: delete the events, compact, defragment every member, end the alarm. Restarting the members
-  with a larger quota and ending the alarm helps as well, until that is full too.
+  A broken deployment writes events until the database files reach the quota. From then on, every write fails on all members
+  ("database space exceeded"), while reads still work. This does not end by itself when the events expire: an apiserver writes
+  a key before each compaction, so compactions stop too. Disarming the alarm alone changes nothing, and a compaction and a
+  defragmentation help only for seconds, as long as the events are there. Writes work again after four commands in this order:
+  delete the events, compact, defragment every member, disarm the alarm. Restarting the members with a larger quota and
+  disarming the alarm helps as well, until that is full too.
 
 seed: 1
 

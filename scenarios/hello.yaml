@@ -1,4 +1,4 @@
-# A first scenario: what does a request cost if the etcd members are 10 ms apart?
+# A first scenario: what does a request cost if every etcd member has a one-way delay of 10 ms (20 ms RTT between members)?
 #
 #   etcdsim run hello
 #   etcdsim run hello --set client.balancer=pick-leader
@@ -10,16 +10,16 @@
 # Quantities need a unit. Everything that is left out has etcd's default.
 name: hello
 description: >
-  One client sends writes and reads, one after another, to each member in turn. Every message from a member is delayed
-  by D. A request takes 3 D through the leader and 5 D through a follower, so 13/3 D on average, which is about 44 ms
-  here. If all requests went to the leader (balancer pick-leader), they would take 30 ms.
+  One client sends writes and reads sequentially, round robin over the members. Every member has a one-way egress delay D. A
+  request takes 3 D through the leader and 5 D through a follower, so 13/3 D on average, which is about 44 ms here. If all
+  requests went to the leader (balancer pick-leader), they would take 30 ms.
 
 seed: 1 # for random numbers; the same seed gives the same result
 
 cluster:
   members: 3 # m1, m2, m3; or a list: [m1, {name: m2, disk: slow}, m3]
   version: "3.5" # behave as etcd 3.5 does
-  leader: m1 # leads when the clients start; without this line, the winner of the first election
+  leader: m1 # the leader when the clients start; without this line, the winner of the first election
   disk: ssd # memory, virtual-disk, ssd, slow, or {fsync: 2ms}
 
 network:

@@ -5,10 +5,10 @@
 #   etcdsim run kubernetes-defragment --set cluster.prefill.size=1GiB          short enough to do no harm
 name: kubernetes-defragment
 description: >
-  What happens to a cluster of 500 nodes when the leader of its etcd is defragmented? It answers nothing for 22 s, and
-  nobody replaces it, since it still sends heartbeats. A controller manager or scheduler that gets no answer for 10 s
-  loses its lease, and for 20 s more nobody does its work. Defragmenting a follower does the same,
-  because a third of all requests go to it. With 1 GiB instead of 4, it is over before anybody gives up.
+  What happens to a cluster of 500 nodes when its etcd leader is defragmented? The leader serves no requests for 22 s, and is
+  not replaced, since it still sends heartbeats. A controller manager or scheduler that gets no response for 10 s loses its
+  lease, and no replica takes over for another 20 s. Defragmenting a follower does the same, because a third of all requests
+  go to it. With 1 GiB instead of 4, it finishes before any lease is lost.
 
 seed: 1
 

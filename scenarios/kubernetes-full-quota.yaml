@@ -1,16 +1,16 @@
-# Events fill the quota of etcd, under a Kubernetes cluster with 100 nodes.
+# Events fill etcd's quota in a Kubernetes cluster with 100 nodes.
 #
 #   etcdsim run kubernetes-full-quota
-#   etcdsim run kubernetes-full-quota --set "faults=[]"            nobody does anything
+#   etcdsim run kubernetes-full-quota --set "faults=[]"            no operator action
 #
 # The quota is a sixteenth of etcd's default, so that the run is short. `full-database` compares the remedies.
 name: kubernetes-full-quota
 description: >
-  What does a Kubernetes cluster notice when events fill the quota of its etcd? All containers keep running, and reads work. But
-  nothing can be written any more, and a lease has to be. So within 12 s, the controller manager and the scheduler both
-  lose theirs, and new pods are refused. No node is marked NotReady, although none can renew its lease: the mark would be a
-  write too. Once the events are deleted, the databases compacted and defragmented, and the alarm has ended, everything is
-  back within 5 s.
+  What does a Kubernetes cluster notice when events fill the quota of its etcd? All containers keep running, and reads work.
+  But all writes fail, including lease renewals. So within 12 s, the controller manager and the scheduler both lose their
+  leases, and new pods are rejected. No node is marked NotReady, although none can renew its lease: that would be a write too.
+  Once the events are deleted, the databases compacted and defragmented, and the alarm disarmed, everything recovers within
+  5 s.
 
 seed: 1
 

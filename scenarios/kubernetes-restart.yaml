@@ -1,13 +1,13 @@
-# The three machines of a control plane are restarted one after another, as for a new kernel.
+# The three machines of a control plane are restarted one after another, as for a kernel upgrade.
 #
 #   etcdsim run kubernetes-restart
 #   etcdsim run kubernetes-restart --metrics 'without_*,pod_start*'
 #   etcdsim run kubernetes-restart --set cluster.raft.election-timeout=3s         a slower etcd changes little
 name: kubernetes-restart
 description: >
-  What does a Kubernetes cluster notice when the machines of its control plane are restarted one by one? Hardly that
-  etcd elects a new leader within two seconds. But when the machine with the active controller manager goes, nobody takes
-  its place for 15 to 20 s, because its lease has to expire first. New pods wait for that long.
+  What does a Kubernetes cluster notice when the machines of its control plane are restarted one by one? etcd hardly matters:
+  it elects a new leader within two seconds. But when the machine with the active controller manager goes down, no standby
+  takes over for 15 to 20 s, because its lease has to expire first. New pods wait that long.
 
 seed: 1
 

@@ -1,13 +1,13 @@
-# 100 Deployments get a new version at the same time, with etcd 30 ms away.
+# 100 Deployments roll out at the same time, with an RTT of 30 ms to etcd (60 ms between members).
 #
 #   etcdsim run kubernetes-rolling-update
-#   etcdsim sweep kubernetes-rolling-update                         near and far, with the usual limit and a higher one
+#   etcdsim sweep kubernetes-rolling-update                         with and without delay, at the default rate limit and a higher one
 #   etcdsim run kubernetes-rolling-update --set workload.replicas=10 --set stop.after=10m
 name: kubernetes-rolling-update
 description: >
-  Does a rolling update of 100 Deployments take longer if etcd is 30 ms away? No: it takes nearly two minutes
-  either way, because each controller may make only 20 calls per second. With --kube-api-qps=100, it takes 20 s with etcd
-  nearby, and a minute from 30 ms away.
+  Does a rolling update of 100 Deployments take longer with an RTT of 30 ms to etcd? No: it takes nearly two minutes either
+  way, because each controller is rate-limited to 20 calls per second. With --kube-api-qps=100, it takes 20 s without delay,
+  and a minute at that RTT.
 
 seed: 1
 

@@ -1,14 +1,14 @@
-# One of three zones loses power for a minute: a member of etcd, an API server, and a third of 3000 nodes.
+# One of three zones loses power for a minute: an etcd member, an API server, and a third of 3000 nodes.
 #
 #   etcdsim run kubernetes-zone-returns
 #   etcdsim run kubernetes-zone-returns --set workload.kube-api-qps=100/s
-#   etcdsim run kubernetes-zone-returns --set faults[0].for=3m --set stop.after=6m     all 1000 nodes are marked
+#   etcdsim run kubernetes-zone-returns --set faults[0].for=3m --set stop.after=6m     all 1000 nodes go NotReady
 #   etcdsim run kubernetes-zone-returns --set workload.nodes=5000                     the most that Kubernetes supports
 name: kubernetes-zone-returns
 description: >
   Does etcd survive the moment when 1000 nodes come back at once? Easily: leases of 3000 nodes are 300 small writes per
-  second, whether all nodes are there or not. What takes its time is the controller manager. It may make 20 calls per
-  second, so it has marked fewer than one in four of the nodes NotReady when they are back, and takes the marks away one by one.
+  second, whether all nodes are there or not. The bottleneck is the controller manager. It is rate-limited to 20 calls per
+  second, so it has marked fewer than one in four of the nodes NotReady when they are back, and clears them one by one.
 
 seed: 1
 

@@ -1,16 +1,16 @@
 # Do requests slow each other down? Here they arrive at random times (a Poisson process), however many are still
-# unanswered.
+# in flight.
 #
 #   etcdsim run latency-open-loop
 #   etcdsim sweep latency-open-loop --vary workload.operations=lget,put
 #
 # Linearizable reads do: a member runs one ReadIndex round at a time, and reads that arrive meanwhile wait for the next one. So
 # their mean latency grows with the rate, from 3 D to almost 4 D at the leader, and from 5 D to almost 7 D at a follower. Writes
-# do not wait for each other.
+# do not wait for each other. D is the one-way egress delay of every member.
 name: latency-open-loop
 description: >
-  How does the latency of linearizable reads depend on how many there are? At 50 requests per second, we expect almost 4
-  D at the leader and 7 D at a follower, since reads wait for the ReadIndex round that is in progress.
+  How does the latency of linearizable reads depend on their rate? At 50 requests per second, expect almost 4 D at the leader
+  and 7 D at a follower, since reads wait for the ReadIndex round in flight.
 
 seed: 1
 
@@ -27,7 +27,7 @@ network:
     egress: { delay: 15ms }
 
 client:
-  balancer: { name: fixed, to: leader } # everything to one member, whoever leads
+  balancer: { name: fixed, to: leader } # everything to one member, the current leader
 
 workload:
   kind: open-loop

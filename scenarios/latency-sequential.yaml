@@ -1,16 +1,16 @@
-# What does a single request cost if nothing else is going on? One client sends one request at a time, as it was
+# What does a single request cost on an idle cluster? One client sends one request at a time, as it was
 # measured on a real etcd.
 #
 #   etcdsim run latency-sequential                                              through the client's round robin
 #   etcdsim run latency-sequential --set "client.balancer={name: fixed, to: leader}"
 #   etcdsim sweep latency-sequential                                            every delay, through each kind of member
 #
-# If every message from a member is delayed by D, a request takes 3 D through the leader and 5 D through a follower. A
-# serializable read takes 1 D, and may return old data.
+# With a one-way egress delay D on every member, a request takes 3 D through the leader and 5 D through a follower. A
+# serializable read takes 1 D, and may return stale data.
 name: latency-sequential
 description: >
-  How long does each kind of request take through the leader and through a follower? We expect 3 D and 5 D for writes
-  and linearizable reads, and 1 D for serializable reads, plus about a millisecond for CPU and disk.
+  How long does each kind of request take through the leader and through a follower? Expect 3 D and 5 D for writes and
+  linearizable reads, and 1 D for serializable reads, plus about a millisecond for CPU and disk.
 
 seed: 1
 

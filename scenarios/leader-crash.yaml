@@ -9,9 +9,9 @@
 # The timeline shows the crash, the election, and when the dead member comes back as a follower.
 name: leader-crash
 description: >
-  How much later does a control plane start if etcd's leader is killed meanwhile? We expect no answers until the next
-  election, which takes 1 to 2 s. Requests that were just forwarded to the dead leader are lost, and their clients wait
-  for their timeout. No acknowledged write should be lost.
+  How much later does a control plane start if etcd's leader is killed meanwhile? Expect no responses until the next election,
+  which takes 1 to 2 s. Requests that were just forwarded to the dead leader are lost, and their clients wait for their
+  timeout. No acknowledged write should be lost.
 
 seed: 1
 
@@ -27,15 +27,15 @@ network:
 
 client:
   balancer: round-robin
-  request-timeout: 7s # without it, some calls would wait for the dead leader's answer for ever
+  request-timeout: 7s # without it, some calls would wait for the dead leader's response for ever
 
 workload:
-  kind: kube-apiserver-init # a kube-apiserver, then a controller manager and a scheduler, from nothing
+  kind: kube-apiserver-init # a kube-apiserver, then a controller manager and a scheduler, on an empty etcd
   version: "1.36"
 
 faults:
   - at: 12s # after the start of the workload: the apiserver creates its roles then, one after another
-    action: crash # kill -9: memory and what was not synced are lost
+    action: crash # kill -9: memory and unsynced writes are lost
     target: leader # whichever member leads at that time
     for: 10s # then the process starts again, from its disk
 

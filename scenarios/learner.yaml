@@ -2,11 +2,11 @@
 #
 #   etcdsim run learner
 #   etcdsim run learner --set 'faults[0].promote=false'                                        it stays a learner
-#   etcdsim run learner --set 'faults=[{at: 5s, action: change-members, change: add, target: m4}]'   the old way: it counts at once
+#   etcdsim run learner --set 'faults=[{at: 5s, action: change-members, change: add, target: m4}]'   the old way: it votes at once
 name: learner
 description: >
-  What happens when a member joins a cluster whose database has 1 GB? As a learner, it gets the whole database from the leader,
-  while three members vote as before. etcd refuses to promote it until it has 90 % of the log, so kubeadm asks again and again.
+  What happens when a member joins a cluster with a 1 GB database? As a learner, it gets the whole database from the leader,
+  while three members vote as before. etcd refuses to promote it until it has 90 % of the log, so kubeadm keeps retrying.
 
 seed: 1
 

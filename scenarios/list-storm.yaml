@@ -1,16 +1,16 @@
-# A broken operator lists all pods five times per second. What do the others notice, and what helps?
+# A broken operator lists all pods five times per second. What do other clients notice, and what helps?
 #
 #   etcdsim run list-storm
 #   etcdsim run list-storm --set workload.streams.operator.limit=500
-#   etcdsim sweep list-storm                                            fewer lists, pages, and keys without values
+#   etcdsim sweep list-storm                                            fewer lists, pagination, and keys-only lists
 #
 # The workload `mixed` runs any number of streams of operations at once, each with its own rate, sizes and keys.
 name: list-storm
 description: >
-  Each list has 10,000 pods and 55 MB. etcd's members need half a second of CPU time for it, and everybody else waits: one
-  status update in a hundred takes 90 ms instead of 4 ms. Pages of 500 pods reduce that to 20 ms, since other requests
-  get their turn between two pages. If the operator asks for keys without values, it is 40 ms, because etcd reads the values
-  anyway; from etcd 3.7 on it does not, and nobody notices the lists. Leases survive all of this.
+  Each list has 10,000 pods and 55 MB. etcd's members need half a second of CPU time for it, and all other requests wait: the
+  p99 of status updates is 90 ms instead of 4 ms. Pagination with 500 pods per page reduces that to 20 ms, since other
+  requests get their turn between two pages. If the operator asks for keys only, it is 40 ms, because etcd reads the values
+  anyway; from etcd 3.7 on it does not, and the lists have no noticeable effect. Leases survive all of this.
 
 seed: 1
 
@@ -31,7 +31,7 @@ client:
 workload:
   kind: mixed
   streams:
-    # What a cluster of some hundred nodes sends anyway.
+    # The normal load of a cluster with a few hundred nodes.
     status: { operation: update, prefix: /registry/pods/, keys: 10000, value-size: 5KiB, rate: 40/s, from-cache: true }
     nodes: { operation: update, prefix: /registry/leases/, keys: 300, value-size: 500B, rate: 30/s, from-cache: true }
     caches: { operation: watch, prefix: /registry/, callers: 3 }

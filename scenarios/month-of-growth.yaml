@@ -3,15 +3,15 @@
 #   etcdsim run month-of-growth
 #   etcdsim sweep month-of-growth          a new database, the same after a month, and compacted
 #
-# `prefill` puts the database there, so that nobody has to wait for a month. To see how fast your own workload grows,
+# `prefill` creates the database, so the month does not have to be simulated. To see how fast your own workload grows,
 # run it for ten minutes and multiply: etcdsim run ... --metrics database_growth
 name: month-of-growth
 description: >
-  60,000 keys take 80 MB. Half an update per second, kept for a month, makes 1.3 million versions and 1.9 GB of them.
-  The usual request takes no longer for that, but operators notice: a restarted member is away for 8 s instead of half a
-  second, and an empty one that replaces another needs 12 s instead of 0.7 s to get all data. A compaction shortens the
-  restart to half a second again. But the file stays as large as it was, so a replacement still takes 4 s, and every
-  member 2 GB of memory. That only ends with a defragmentation.
+  60,000 keys take 80 MB. Half an update per second, kept for a month, makes 1.3 million versions and 1.9 GB of them. Normal
+  requests are no slower for that, but operators notice: a restarted member is down for 8 s instead of half a second, and an
+  empty one that replaces another needs 12 s instead of 0.7 s to get all data. A compaction shortens the restart to half a
+  second again. But the file does not shrink, so a replacement still takes 4 s, and every member still uses 2 GB of memory.
+  Only defragmentation fixes that.
 
 seed: 1
 

@@ -3,11 +3,11 @@
 #   etcdsim sweep network-technologies
 #   etcdsim compare network-technologies
 #
-# The profiles stand in src/scenario/places.ts with their sources; `egress: { profile: lte, loss: 1% }` changes one figure.
+# The profiles are in src/scenario/places.ts with their sources; `egress: { profile: lte, loss: 1% }` changes one value.
 name: network-technologies
 description: >
-  How long does a write take if etcd's members send over Wi-Fi, LTE or a satellite, and how much does pick-leader save?
-  We expect 3 D through the leader and 13/3 D in rotation, where D is the network's delay, and more if packets get lost.
+  How long does a write take if etcd's members send over Wi-Fi, LTE or a satellite, and how much does pick-leader save? Expect
+  3 D through the leader and 13/3 D with round robin, where D is the one-way delay, and more with packet loss.
 
 seed: 1
 

@@ -1,15 +1,15 @@
-# The disk of one member is slow now and then. Which figures point at it?
+# One member's disk is intermittently slow. Which metrics point at it?
 #
 #   etcdsim run slow-disk-phases
 #   etcdsim run slow-disk-phases --set cluster.leader=m2
 #
-# The number of new leaders does not: all members count each of them. Nor do errors, since clients send requests to all members.
+# Leader changes do not: all members count each of them. Nor do errors, since clients send requests to all members.
 # Compare fsync_p99_m1 with that of the others. etcd's own alert (etcdHighFsyncDurations) fires above 500 ms.
 name: slow-disk-phases
 description: >
-  The disk of m1 is slow for about 20 s in every minute. While m1 leads, that costs it the leadership within seconds. After
-  that, requests fail only where m1 answers them. All members count the change of leader, but the time of an fsync (99th
-  percentile) points at m1 alone: almost 1 s, and less than 5 ms at the others.
+  m1's disk is slow for about 20 s in every minute. While m1 leads, that costs it the leadership within seconds. After that,
+  requests fail only if they are sent to m1. All members count the leader change, but the p99 of fsync latency points at m1
+  alone: almost 1 s, and less than 5 ms at the others.
 
 seed: 1
 

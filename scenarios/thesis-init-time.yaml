@@ -1,17 +1,17 @@
 # Table 6.1 of the thesis: how long does a Kubernetes control plane take to start on an external etcd? It depends on the
-# network delay, and on whether the client uses all members in turn or only the leader.
+# network delay, and on whether the client uses round robin or pick leader.
 #
 #   etcdsim sweep thesis-init-time                     the table
 #   etcdsim run thesis-init-time --set network.members.egress.delay=15ms
 #   etcdsim reproduce thesis-init                      the same beside what the thesis measured
 #
-# Only messages that leave an etcd machine are delayed. So a round trip takes D between a client and a member, and 2 D between
+# D is the one-way delay on everything that leaves an etcd machine. So the RTT is D between a client and a member, and 2 D between
 # two members.
 name: thesis-init-time
 description: >
-  How much faster does a control plane start if it sends all requests to etcd's leader? Each takes 3 D through the
-  leader and 13/3 D in rotation, and hundreds follow one another. So we expect a difference that grows with D: a
-  speed-up of about 1.15 at 15 ms and 1.27 at 45 ms.
+  How much faster does a control plane start if it sends all requests to etcd's leader? Each takes 3 D through the leader and
+  13/3 D with round robin, and hundreds are sequential. So expect a difference that grows with the one-way delay D: a speed-up
+  of about 1.15 at 15 ms and 1.27 at 45 ms.
 
 seed: 1
 
@@ -19,8 +19,8 @@ cluster:
   members: 3
   version: "3.5" # the testbed's 3.5.1
   leader: m1
-  # What the testbed had beyond the machine that the workload was recorded on: older cores, shared with kubelet, proxy
-  # and containers, and a desktop disk. The same for all cells.
+  # How the testbed differs from the machine that the workload was recorded on: older cores, shared with kubelet, proxy
+  # and containers, and a desktop disk. The same for every delay and balancer.
   cpu: { speed: 0.36 }
   client-cpu: { speed: 0.36 }
   disk: { fsync: { lognormal: { median: 4ms, sigma: 0.5 } } }

@@ -1,5 +1,5 @@
 name: cluster
-description: Does our cluster meet its targets after this change of its configuration?
+description: Does our cluster meet its targets after this configuration change?
 cluster:
   members: 3
   disk: ssd

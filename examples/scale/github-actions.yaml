@@ -1,4 +1,4 @@
-# A sweep in 8 parts, as a matrix of GitHub Actions. Copy this file to .github/workflows/ of a repository that has scenario.yaml, and
+# A sweep in 8 shards, as a GitHub Actions matrix. Copy this file to .github/workflows/ of a repository that has scenario.yaml, and
 # etcdsim among its npm packages.
 name: Sweep
 on: workflow_dispatch

@@ -1,4 +1,4 @@
-# Joins the parts that kubernetes.yaml made. Its log shows the results, or which parts are missing: kubectl logs job/merge
+# Merges the shards that kubernetes.yaml made. Its log shows the results, or which shards are missing: kubectl logs job/merge
 apiVersion: batch/v1
 kind: Job
 metadata:

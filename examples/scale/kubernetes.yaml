@@ -1,11 +1,11 @@
-# A sweep in 20 parts, as an Indexed Job. Kubernetes counts them from 0; --shard understands that.
+# A sweep in 20 shards, as an Indexed Job. Kubernetes counts them from 0; --shard understands that.
 #
 #   kubectl create configmap scenario --from-file=scenario.yaml
 #   kubectl apply -f kubernetes.yaml
 #   kubectl wait --for=jsonpath='{.status.conditions}' --timeout=24h job/sweep # until it has completed or failed
 #   kubectl apply -f kubernetes-merge.yaml
 #
-# If parts have failed, the log of the merge says which. To run what is missing, delete both jobs and apply both files again.
+# If shards have failed, the merge job's log says which. To run what is missing, delete both jobs and apply both files again.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -17,10 +17,10 @@ spec:
   backoffLimitPerIndex: 5
   podFailurePolicy:
     rules:
-      # A mistake in the scenario is still there the next time.
+      # A retry cannot fix an error in the scenario.
       - action: FailIndex
         onExitCodes: { operator: In, values: [2] }
-      # A part that was evicted goes on from its last finished run, however often that happens.
+      # An evicted shard resumes from its last finished run, however often that happens.
       - action: Ignore
         onPodConditions: [{ type: DisruptionTarget }]
   template:

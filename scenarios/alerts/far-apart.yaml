@@ -1,6 +1,6 @@
 # Fires: etcdGRPCRequestsSlow and etcdMemberCommunicationSlow.
 name: alert-far-apart
-description: The members are 100 ms apart. A write takes a round trip at the leader, and two at a follower.
+description: The RTT between members is 100 ms. A write takes one peer round trip at the leader, and two at a follower.
 
 cluster:
   raft:

@@ -1,6 +1,6 @@
 # Fires: etcdDatabaseHighFragmentationRatio.
 name: alert-fragmented-database
-description: Two thirds of the database file are free pages, as after the deletion of many objects. Only a defragmentation gives them back.
+description: Two thirds of the database file are free pages, as after the deletion of many objects. Only defragmentation reclaims them.
 
 cluster:
   prefill: { size: 500MB, keys: 50000, free: 66% }

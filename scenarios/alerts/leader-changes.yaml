@@ -1,6 +1,6 @@
 # Fires: etcdHighNumberOfLeaderChanges.
 name: alert-leader-changes
-description: The leader's machine stands still for three seconds now and then, and each time another member takes over.
+description: The leader's machine stalls for three seconds now and then, and each time another member takes over.
 
 workload:
   kind: open-loop

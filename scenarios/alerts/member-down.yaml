@@ -1,6 +1,6 @@
 # Fires: etcdMembersDown.
 name: alert-member-down
-description: One of three members is down for half an hour. Clients notice nothing, since two members are a majority.
+description: One of three members is down for half an hour. Clients notice nothing, since two members are a quorum.
 
 cluster:
   leader: m1

@@ -1,6 +1,6 @@
 # Fires nothing.
 name: quiet-day
-description: A small cluster in good health, for a whole day.
+description: A small, healthy cluster, for a whole day.
 
 workload:
   kind: open-loop

@@ -1,11 +1,11 @@
-# The members have too little CPU time.
+# The members are starved of CPU.
 #
 #   etcdsim run incidents/busy-cpu
 #   etcdsim sweep incidents/busy-cpu              the same with half a core
 name: busy-cpu
 description: >
-  Each member may use a tenth of a core, such as a container with a limit of 100m, for 600 requests per second.
-  Everything takes longer, even what is only done in memory, and fsyncs look slow although the disk is not.
+  Each member may use a tenth of a core, like a container with a CPU limit of 100m, for 600 requests per second. Everything
+  takes longer, even in-memory work, and fsyncs look slow although the disk is not.
 
 seed: 1
 

@@ -3,8 +3,8 @@
 #   etcdsim run incidents/compaction
 name: compaction
 description: >
-  Two million old versions of keys are removed, after nobody had compacted for long. etcd does that in batches with
-  pauses between them, so clients hardly notice.
+  Two million old versions of keys are removed, after a long time without compaction. etcd does that in batches with pauses
+  between them, so clients hardly notice.
 
 seed: 1
 

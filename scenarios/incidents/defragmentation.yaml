@@ -4,7 +4,7 @@
 #   etcdsim sweep incidents/defragmentation       the same with a tenth of the data
 name: defragmentation
 description: >
-  A member that is defragmented answers nothing until it is done, which takes several seconds for each GiB. It still
+  Defragmentation blocks all of a member's requests until it is done, which takes several seconds per GiB. The leader still
   sends heartbeats, so no other member takes over.
 
 seed: 1

@@ -1,11 +1,11 @@
-# The members are far apart.
+# The RTT between the members is high.
 #
 #   etcdsim run incidents/distant-members
 #   etcdsim sweep incidents/distant-members       the same with all requests sent to the leader
 name: distant-members
 description: >
-  A packet takes 80 ms from one member to another and back. Each write takes at least one such round trip, and more if
-  another member than the leader is asked. That is slow but steady: no request fails, and the leader stays.
+  The RTT between members is 80 ms. Each write takes at least one such round trip, and more if it goes through a follower.
+  That is slow but steady: no request fails, and the leader stays.
 
 seed: 1
 

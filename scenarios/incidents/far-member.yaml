@@ -1,11 +1,11 @@
-# One follower is far from the others.
+# One follower has a high RTT to the others.
 #
 #   etcdsim run incidents/far-member
 #   etcdsim sweep incidents/far-member            the same with all requests sent to the leader
 name: far-member
 description: >
-  A packet takes 80 ms from m3 to the others and back, which are 1 ms apart. Writes need only the near majority, so most
-  clients notice nothing. Those that are connected to m3 wait for the way to the leader.
+  The RTT between m3 and the other two is 80 ms; between those two it is 1 ms. They form a quorum, so most clients notice
+  nothing. Clients of m3 wait for its round trip to the leader.
 
 seed: 1
 

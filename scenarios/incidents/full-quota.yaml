@@ -5,8 +5,8 @@
 #   etcdsim sweep full-database                   what gets a cluster out of this, and what does not
 name: full-quota
 description: >
-  Nobody can write any more: mvcc: database space exceeded. Reads go on. The quota is a sixteenth of etcd's default, so
-  that the run is short.
+  Every write fails: mvcc: database space exceeded. Reads still work. The quota is a sixteenth of etcd's default, so that the
+  run is short.
 
 seed: 1
 

@@ -1,11 +1,11 @@
-# One follower stands still again and again.
+# One follower stalls repeatedly.
 #
 #   etcdsim run incidents/hanging-member
 #   etcdsim sweep incidents/hanging-member        the same with all requests sent to the leader
 name: hanging-member
 description: >
-  m3 does nothing for 600 ms of each second, such as a container that has used up its CPU time. Its connections stay
-  open, so clients keep sending requests there and wait. Its disk and its network seem slow, and are not.
+  m3 stalls for 600 ms of each second, like a CPU-throttled container. Its connections stay open, so clients keep sending
+  requests there and wait. Its disk and its network seem slow, but are not.
 
 seed: 1
 

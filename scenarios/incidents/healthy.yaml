@@ -1,9 +1,9 @@
-# A cluster without troubles, to compare the others in this folder with.
+# A healthy cluster: the baseline for the other scenarios in this folder.
 #
 #   etcdsim run incidents/healthy
 name: healthy
 description: >
-  Three members with SSDs and 1 ms between them answer 150 requests per second. Nothing goes wrong.
+  Three members with SSDs and an RTT of 1 ms serve 150 requests per second. Nothing goes wrong.
 
 seed: 1
 

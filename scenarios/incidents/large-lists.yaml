@@ -1,12 +1,12 @@
-# A client lists everything, again and again.
+# A client lists everything, continuously.
 #
 #   etcdsim run incidents/large-lists
 #   etcdsim sweep incidents/large-lists           the same in pages of 500 objects
-#   etcdsim sweep list-storm                      fewer lists, pages, and keys without values
+#   etcdsim sweep list-storm                      fewer lists, pagination, and keys-only lists
 name: large-lists
 description: >
-  A broken agent lists 10,000 objects of 5 KB each, eight times per second. The members have to copy and to send 55 MB
-  each time, and everybody else waits.
+  A broken agent lists 10,000 objects of 5 KB each, eight times per second. The members have to copy and send 55 MB each time,
+  and all other requests wait.
 
 seed: 1
 

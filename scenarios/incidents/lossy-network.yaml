@@ -1,11 +1,11 @@
 # The network between the members loses packets.
 #
 #   etcdsim run incidents/lossy-network
-#   etcdsim sweep incidents/lossy-network         the same with fewer losses
+#   etcdsim sweep incidents/lossy-network         the same with less packet loss
 name: lossy-network
 description: >
-  One packet in ten is lost. TCP sends it again, but not before 200 ms have passed, and everything behind it waits.
-  Disks and processors have nothing to do meanwhile.
+  One packet in ten is lost. TCP retransmits it after at least 200 ms, and everything behind it waits. Disks and CPUs are idle
+  meanwhile.
 
 seed: 1
 

@@ -1,12 +1,12 @@
-# Something else writes to the disk of the leader now and then.
+# A noisy neighbour intermittently writes to the leader's disk.
 #
 #   etcdsim run incidents/noisy-neighbour
 #   etcdsim sweep incidents/noisy-neighbour       the same without the neighbour
 name: noisy-neighbour
 description: >
-  The disk of m1 is good, but for ten seconds in every 25 it takes most of a second for an fsync, because a backup or
-  another virtual machine uses it too. Its median looks perfect. The leader cannot send heartbeats during an fsync, so
-  it loses its role, and requests time out.
+  m1 has a good disk, but for ten seconds in every 25 an fsync takes most of a second, because a backup or another virtual
+  machine uses it too. The median fsync latency looks perfect. The leader cannot send heartbeats during an fsync, so it loses
+  leadership, and requests time out.
 
 seed: 1
 

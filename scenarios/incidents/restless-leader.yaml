@@ -4,8 +4,8 @@
 #   etcdsim sweep incidents/restless-leader       the same with a longer election timeout
 name: restless-leader
 description: >
-  Whoever leads stands still for two seconds now and then, as on a machine that swaps. The others elect a new leader each
-  time. The average request hardly notices, but nobody can write for a second or longer.
+  The current leader stalls for two seconds now and then, as on a machine that swaps. The others elect a new leader each time.
+  Mean latency hardly changes, but writes stop for a second or longer.
 
 seed: 1
 

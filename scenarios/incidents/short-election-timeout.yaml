@@ -1,11 +1,11 @@
-# The election timeout is too short for the distance between the members.
+# The election timeout is too short for the RTT between the members.
 #
 #   etcdsim run incidents/short-election-timeout
-#   etcdsim sweep incidents/short-election-timeout  the same with ten round trips
+#   etcdsim sweep incidents/short-election-timeout  the same with a timeout of ten RTTs
 name: short-election-timeout
 description: >
-  Somebody wanted a quick failover and chose an election timeout of 200 ms, but the members are 200 ms apart and one
-  packet in two hundred is lost. So followers keep thinking that their leader is gone.
+  The election timeout is 200 ms, for a quick failover, but the RTT between members is 200 ms too, with 0.5 % packet loss. So
+  followers keep timing out.
 
 seed: 1
 

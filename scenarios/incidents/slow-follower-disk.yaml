@@ -1,11 +1,11 @@
-# The disk of a follower is too slow.
+# A follower's disk is too slow.
 #
 #   etcdsim run incidents/slow-follower-disk
 #   etcdsim sweep incidents/slow-follower-disk    the same with all requests sent to the leader
 name: slow-follower-disk
 description: >
-  An fsync takes one of the followers 80 ms. The leader and the other follower are a majority without it, so most
-  clients notice nothing. Those that are connected to it wait.
+  On one follower, an fsync takes 80 ms. The leader and the other follower are a quorum without it, so most clients notice
+  nothing. Those connected to it wait.
 
 seed: 1
 

@@ -1,12 +1,12 @@
-# The disk of the leader is too slow. What shows it, and what helps?
+# The leader's disk is too slow. What shows it, and what helps?
 #
 #   etcdsim run incidents/slow-leader-disk
 #   etcdsim sweep incidents/slow-leader-disk      the same with another leader
 name: slow-leader-disk
 description: >
-  An fsync takes the leader 80 ms, as on a busy hard disk. Every write and every linearizable read waits for it,
-  whichever member was asked. Another leader with a good disk is enough to help all clients that are not connected to
-  the slow member.
+  On the leader, an fsync takes 80 ms, as on a busy hard disk. Every write and every linearizable read waits for it, whichever
+  member receives it. Moving leadership to a member with a good disk helps all clients that are not connected to the slow
+  member.
 
 seed: 1
 

@@ -4,7 +4,7 @@
 #   etcdsim sweep incidents/too-many-clients      the same with a tenth of the clients
 name: too-many-clients
 description: >
-  Ten thousand callers write as fast as they can. A member refuses writes once 5000 entries wait to be applied: too many
+  Ten thousand callers write as fast as they can. A member rejects writes once 5000 entries wait to be applied: too many
   requests.
 
 seed: 1

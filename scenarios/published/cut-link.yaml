@@ -3,7 +3,7 @@
 #   etcdsim run published/cut-link
 name: cut-link
 description: >
-  Does the leader change? We expect it to stay: the third member still hears from it, and ignores the follower's candidacy.
+  Does the leader change? It should not: the third member still hears from it, and ignores the follower's vote requests.
 
 seed: 1
 

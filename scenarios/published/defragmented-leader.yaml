@@ -3,7 +3,7 @@
 #   etcdsim run published/defragmented-leader
 name: defragmented-leader
 description: >
-  How long do reads take meanwhile? We expect those that the leader gets to wait until it is done, which takes seconds.
+  How long do reads take meanwhile? Expect those sent to the leader to wait until it is done, which takes seconds.
 
 seed: 1
 

@@ -1,10 +1,10 @@
-# An etcd of Gardener on AWS, which its developers measured with etcd's benchmark tool. All connections use TLS.
+# A Gardener etcd on AWS, which its developers measured with etcd's benchmark tool. All connections use TLS.
 #
 #   etcdsim run published/gardener
 #   etcdsim run published/gardener --set cluster.tls=off
 name: gardener
 description: >
-  How many writes do a thousand clients get if all of them use TLS? We expect half as many as without.
+  How many writes per second do a thousand clients get if all of them use TLS? Expect half as many as without.
 
 seed: 1
 
@@ -14,7 +14,7 @@ cluster:
   leader: m1
   tls: "1.3"
   disk: gp3
-  # Nobody named the machines. With four cores, a member serves about as many serializable reads as were measured: 14,270 per second.
+  # The report does not name the machines. With four cores, a member serves about as many serializable reads as were measured: 14,270 per second.
   cpu: { cores: 4 }
   client-cpu: { cores: 4 }
 

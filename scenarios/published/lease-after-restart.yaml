@@ -3,7 +3,7 @@
 #   etcdsim run published/lease-after-restart
 name: lease-after-restart
 description: >
-  When does the lease expire, if nobody renews it? We expect the new leader to start its 10 s anew.
+  When does the lease expire, if nobody renews it? Expect the new leader to reset its TTL to 10 s.
 
 seed: 1
 

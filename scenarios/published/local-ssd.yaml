@@ -1,10 +1,10 @@
-# Three machines of the type n1-standard-16 in Google's cloud, each with a local SSD, and TLS.
+# Three n1-standard-16 machines on Google Cloud, each with a local SSD, and TLS.
 #
 #   etcdsim run published/local-ssd
 name: local-ssd
 description: >
-  How many writes do a thousand clients get? They are far away: even the fastest serializable read took 22.8 ms. So we expect
-  that neither the disk nor Raft is the limit, but the thousand requests that can be under way at a time.
+  How many writes per second do a thousand clients get? Their RTT to etcd is high: even the fastest serializable read took
+  22.8 ms. So the bottleneck should be neither the disk nor Raft, but the limit of a thousand requests in flight.
 
 seed: 1
 
@@ -20,7 +20,7 @@ cluster:
 network:
   base-latency: 154us
   clients:
-    egress: { delay: 22ms } # with the above and a member's work, a read takes as long as the fastest that was reported
+    egress: { delay: 22ms } # one-way; calibrated so that a read takes as long as the fastest one reported
 
 workload: { kind: closed-loop, operations: put, key-size: 8B, value-size: 256B, clients: 1000, connections: 100 }
 

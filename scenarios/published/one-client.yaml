@@ -1,11 +1,11 @@
-# The machines of etcd's authors, in Google's cloud: an fsync takes 0.6 ms, and a round trip 0.3 ms.
+# The etcd authors' machines on Google Cloud: an fsync takes 0.6 ms, and the RTT is 0.3 ms.
 #
 #   etcdsim run published/one-client
 #   etcdsim run published/one-client --set cluster.members=1
 name: one-client
 description: >
-  How many writes per second does a single client get, with three members and with one? We expect one member to save the
-  round trip, and no more.
+  How many writes per second does a single client get, with three members and with one? Expect one member to save the round
+  trip, and no more.
 
 seed: 1
 

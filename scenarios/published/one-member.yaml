@@ -4,7 +4,7 @@
 #   etcdsim run published/one-member --set cluster.tls=off
 name: one-member
 description: >
-  How many writes does TLS cost, if a thousand clients keep all cores busy? We expect it to cost a third to a half.
+  How much write throughput does TLS cost, if a thousand clients saturate the CPU? Expect it to cost a third to a half.
 
 seed: 1
 

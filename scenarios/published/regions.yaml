@@ -1,10 +1,10 @@
-# Seven members in two regions of Amazon's cloud, 62.5 ms apart: four machines with 4 CPUs in the east, three in the west.
+# Seven members in two AWS regions with an RTT of 62.5 ms: four machines with 4 CPUs in the east, three in the west.
 #
 #   etcdsim run published/regions
 name: regions
 description: >
-  How many writes do a thousand clients get in the leader's region, and how many if they send them to the other one? We expect
-  each write to the other region to take two round trips.
+  How many writes per second do a thousand clients get in the leader's region, and how many if they send them to the other
+  one? Expect each write to the other region to take two round trips.
 
 seed: 1
 

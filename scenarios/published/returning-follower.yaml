@@ -1,10 +1,10 @@
-# A follower loses its network for a while. Its members have no PreVote, so it comes back with a higher term.
+# A follower loses its network for a while. PreVote is off, so it comes back with a higher term.
 #
 #   etcdsim run published/returning-follower
 name: returning-follower
 description: >
-  How long is there no leader when the follower is back? We expect the leader to step down, and an election that may take
-  several timeouts of 15 to 30 s: the follower cannot win, but delays the others.
+  How long is there no leader when the follower is back? Expect the leader to step down, and an election that may take several
+  timeouts of 15 to 30 s: the follower cannot win, but delays the others.
 
 seed: 1
 

@@ -3,8 +3,7 @@
 #   etcdsim run published/silent-machine
 name: silent-machine
 description: >
-  How long does a request hang that was sent to this member? We expect a quarter of an hour, until Linux gives the
-  connection up.
+  How long does a request to this member hang? Expect a quarter of an hour, until Linux times the connection out.
 
 seed: 1
 

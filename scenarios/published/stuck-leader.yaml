@@ -1,9 +1,9 @@
-# The leader cannot write for 5 s. Clients renew their leases of 4 s all the time, but not through this member.
+# The leader cannot write for 5 s. Clients renew their 4 s leases continuously, but not through this member.
 #
 #   etcdsim run published/stuck-leader
 name: stuck-leader
 description: >
-  Do the leases survive? We expect the old leader to revoke all of them when it continues, before it hears of its successor.
+  Do the leases survive? Expect the old leader to revoke all of them when it resumes, before it hears of its successor.
 
 seed: 1
 

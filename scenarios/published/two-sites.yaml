@@ -1,9 +1,9 @@
-# Three members in one data centre, with the client, and two in another, 20 ms away.
+# Three members in one data centre, with the client, and two in another, at an RTT of 20 ms.
 #
 #   etcdsim run published/two-sites
 name: two-sites
 description: >
-  How long does a write take when the leader is at the other site? 200 ms were measured. We expect two round trips, 40 ms.
+  How long does a write take when the leader is at the other site? 200 ms were measured. Expect two round trips, 40 ms.
 
 seed: 1
 

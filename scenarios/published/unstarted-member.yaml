@@ -3,7 +3,7 @@
 #   etcdsim run published/unstarted-member
 name: unstarted-member
 description: >
-  Does the cluster still work? We expect every write to fail, since a majority of two members is both of them.
+  Does the cluster still work? Expect every write to fail, since a quorum of two members is both of them.
 
 seed: 1
 allow-quorum-loss: true

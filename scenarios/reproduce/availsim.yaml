@@ -1,14 +1,14 @@
-# How long does an election take across a wide area, by the servers that are left? (AvailSim, chapter 9 of Raft's thesis)
+# How long does an election take across a WAN, by the number of surviving servers? (AvailSim, chapter 9 of the Raft dissertation)
 #
 #   etcdsim reproduce availsim
 #
-# No parameter of ours is in it: latency and timeouts are the thesis's, disk and CPU take no time. The suite holds thousands
+# Nothing is calibrated: one-way latency and timeouts are the dissertation's, disk and CPU take no time. The suite runs thousands
 # of elections, and also varies the members and a constant latency for the closed form of split votes; run by itself, this
 # file crashes one leader.
 name: availsim
 description: >
   How long until five servers, of which none, one or two have failed, have a leader when all their timers start at once?
-  We expect the shortest timeout and a round trip, and another timeout for each split vote.
+  Expect the shortest timeout and a round trip, and another timeout for each split vote.
 
 seed: 1
 

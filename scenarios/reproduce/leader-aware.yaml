@@ -1,12 +1,12 @@
-# What does etcd's proposed leader-aware client balancer save, against the round robin of today?
+# What does etcd's proposed leader-aware client balancer save, against today's round robin?
 #
 #   etcdsim run reproduce/leader-aware --balancer round-robin
 #   etcdsim run reproduce/leader-aware --balancer leader-aware
 #   etcdsim reproduce leader-aware                     against what its proposal reports
 name: leader-aware
 description: >
-  Large puts through both policies. We expect 8/3 of a value's size on the peer network with round robin (two thirds of the
-  puts are forwarded first, then the leader sends to two followers) and twice its size when mutations go to the leader.
+  Large puts through both policies. Expect 8/3 of a value's size on the peer network with round robin (two thirds of the puts
+  are forwarded first, then the leader sends to two followers) and twice its size when mutations go to the leader.
 
 seed: 1
 

@@ -4,13 +4,13 @@
 #   etcdsim sweep reproduce/leader-kill
 #   etcdsim reproduce leader-kill                    against what was measured
 #
-# One client, one put in flight. What the kill does to it depends on where its put is: behind the dead leader's last
-# appends, then it succeeds as soon as there is a new leader; or on its way to the dead leader, then nobody proposes it
-# again and the client waits for its own timeout.
+# One client, one put in flight. The outcome depends on where that put is. If the dead leader has already replicated it, it
+# succeeds as soon as there is a new leader. If it is still on its way to the dead leader, nothing proposes it again, and
+# the client waits for its own timeout.
 name: leader-kill
 description: >
-  What does a sequential client see when the leader dies? We expect an election of 1 to 2 s, and for two thirds of the
-  clients a whole timeout of 5 s instead: a put that a follower forwarded to the dead leader is lost.
+  What does a sequential client see when the leader dies? Expect an election of 1 to 2 s, and for two thirds of the clients a
+  whole timeout of 5 s instead: a put that a follower forwarded to the dead leader is lost.
 
 seed: 1
 
@@ -42,6 +42,6 @@ stop:
 sweep:
   axes:
     network.members.egress.delay: [0ms, 45ms]
-    # Spread over a round of the client's rotation, which at 45 ms takes 0.6 s: where a put is when the leader dies decides.
+    # Spread over one round-robin cycle (0.6 s at 45 ms), since the outcome depends on where the put is when the leader dies.
     faults[0].at: [1000ms, 1100ms, 1200ms, 1300ms, 1400ms, 1500ms]
   replications: 2

@@ -6,8 +6,8 @@
 # what arrives with the closed form of each. Nothing else runs on the hosts.
 name: links
 description: >
-  How do delay, jitter, loss, bursts, duplicates, reordering, rate and queue limit act on packets, against what can be worked
-  out on paper? We expect no difference but that of sampling.
+  How do delay, jitter, loss, bursts, duplicates, reordering, rate and queue limit act on packets, compared with their closed
+  forms? Expect no difference beyond sampling error.
 
 seed: 1
 

@@ -6,7 +6,7 @@
 #   etcdsim reproduce operations                     against what was measured
 name: operations
 description: >
-  A follower with 500 MB is defragmented. We expect it to answer nothing for 4 to 6 s, while the others go on. Requests
+  A follower with 500 MB is defragmented. Expect it to serve no requests for 4 to 6 s, while the others keep working. Requests
   that were sent to it wait, and fail once it takes longer than their timeout.
 
 seed: 1

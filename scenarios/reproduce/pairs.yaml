@@ -6,8 +6,8 @@
 # The suite replaces members, disks, delays, timeouts and rates by those of each measured cluster.
 name: pairs
 description: >
-  A program sends writes and reads to three members in turn. We expect writes to take as long as the disks of the leader and of
-  the member that was asked, and linearizable reads to wait for the leader's disk too.
+  A program sends writes and reads round robin to three members. Expect writes to take as long as the disks of the leader and
+  of the member that receives them, and linearizable reads to wait for the leader's disk too.
 
 seed: 1
 
@@ -18,7 +18,7 @@ cluster:
   disk: virtual-disk
   shared-cores: 2
   # A serializable get takes 1.1 to 1.3 ms here, and 0.45 ms in `throughput`, where the next request begins as soon as the
-  # last one has ended. So the load generator falls asleep between two requests, and while it waits for an answer.
+  # last one has ended. So the load generator goes idle between two requests, and while it waits for a response.
   client-cpu: { wake-after: 200us }
 
 client:

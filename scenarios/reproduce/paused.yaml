@@ -4,11 +4,11 @@
 #   etcdsim run reproduce/paused --set faults[0].target=leader
 #   etcdsim reproduce paused                         against what was measured
 #
-# Round robin goes on sending a third of the puts to the member that hangs, since its connection looks fine.
+# Round robin keeps sending a third of the puts to the hung member, since its connection looks healthy.
 name: paused
 description: >
-  What does a member that hangs cost a round-robin client? We expect a third of the puts to fail while a follower hangs,
-  and while the leader does all of them until the election, then a third.
+  What does a hung member cost a round-robin client? Expect a third of the puts to fail while a follower hangs. While the
+  leader hangs, all of them fail until the election, then a third.
 
 seed: 1
 

@@ -1,11 +1,11 @@
-# etcd's own performance page: three members of 8 vCPUs each, a client of 16, on machines of Google's cloud.
+# etcd's own performance page: three members of 8 vCPUs each, a client of 16, on Google Cloud.
 #
 #   etcdsim run reproduce/published
 #   etcdsim reproduce published
 name: published
 description: >
-  How many writes and reads does etcd's documentation report, to the leader and to all members? We expect one client to be
-  faster at the leader, and a thousand to get more writes from all members.
+  How many writes and reads does etcd's documentation report, to the leader and to all members? Expect one client to be faster
+  at the leader, and a thousand to get more writes from all members.
 
 seed: 1
 
@@ -13,10 +13,10 @@ cluster:
   members: 3
   version: "3.4"
   leader: m1
-  # Cores half as fast again as the ones that costs were measured on: slower ones could not serve as many serializable reads.
+  # Calibrated to the reported serializable reads: 1.5 times as fast as the cores that the CPU costs were measured on.
   cpu: { cores: 8, speed: 1.5 }
   client-cpu: { cores: 16, speed: 1.5 }
-  # A persistent SSD of 50 GB. Google documents 0.48 MB/s for each GB, if it is written to for long.
+  # A persistent SSD of 50 GB. Google documents a sustained write throughput of 0.48 MB/s per GB.
   disk: { fsync: { lognormal: { median: 1ms, sigma: 0.4 } }, write-rate: 24MB/s }
 
 network:

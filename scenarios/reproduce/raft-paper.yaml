@@ -6,21 +6,21 @@
 # run by itself, this file crashes it once.
 name: raft-paper
 description: >
-  How long is a cluster without a leader after a crash, by the range of its election timeouts? We expect split votes
-  without end where the range is narrow, and a fraction of the longest timeout where it is wide.
+  How long is a cluster without a leader after a crash, by the range of its election timeouts? Expect endless split votes
+  where the range is narrow, and a fraction of the longest timeout where it is wide.
 
 seed: 1
 
 cluster:
   members: 5
   version: "3.5"
-  cpu: { speed: 1000 } # milliseconds of disk stand beside microseconds of CPU
+  cpu: { speed: 1000 } # CPU time is negligible next to the disk's milliseconds
   disk:
-    # One file of LogCabin with term and vote, written and synced. Three writes in a row (the candidate's, and two of each
+    # LogCabin writes and syncs one file with term and vote. Three writes in a row (the candidate's, and two of each
     # voter) precede a new leader. Both ends of the range are fitted to all measured curves together.
     fsync: { uniform: { min: 1.5ms, max: 4.5ms } }
   raft:
-    election-timer: milliseconds # LogCabin draws whole ones
+    election-timer: milliseconds # LogCabin draws whole milliseconds
     election-timeout: 150ms
     election-timeout-max: 300ms
     heartbeat-interval: 75ms # half the shortest election timeout, as in the paper
@@ -29,7 +29,7 @@ cluster:
     check-quorum: false
 
 network:
-  base-latency: 200us # 1 Gb/s Ethernet: a round trip of 0.4 ms
+  base-latency: 200us # 1 Gb/s Ethernet: an RTT of 0.4 ms
 
 workload:
   kind: idle

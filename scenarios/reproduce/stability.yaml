@@ -3,14 +3,14 @@
 #   etcdsim run reproduce/stability
 #   etcdsim reproduce stability                      against what was measured
 #
-# The delay changes at run time, as with `tc qdisc change` on every member. A leader that stands goes on, since heartbeats
-# keep coming, only later; what it may not survive is the gap of 2 D in which no answer comes, if one of its looks for a
-# quorum (one an election timeout) finds nothing else. An election needs an answer within the election timeout.
+# The one-way egress delay D changes at run time, as with `tc qdisc change` on every member. An established leader survives, since
+# heartbeats keep arriving, only later. The risk is the gap of 2 D without responses: it steps down if a CheckQuorum interval (one
+# election timeout) falls entirely into it. An election needs a response within the election timeout.
 name: stability
 description: >
-  Which egress delay can a leader stand that leads already, and with which can one be elected? With an election timeout
-  of 1 s we expect a standing leader to survive steps to 300 ms always and to 600 ms mostly, and no new one to stand once
-  2 D reaches the election timeout.
+  How much one-way egress delay D can an established leader survive, and with how much can a leader be elected? With an
+  election timeout of 1 s, expect a leader to survive a step to 300 ms always and to 600 ms mostly, and no new leader to last
+  once the RTT of 2 D reaches the election timeout.
 
 seed: 1
 
@@ -25,7 +25,7 @@ client:
   balancer: round-robin
 
 workload:
-  kind: open-loop # somebody tries a put every 200 ms
+  kind: open-loop # one put every 200 ms
   operations: put
   rate: 5/s
   arrivals: even

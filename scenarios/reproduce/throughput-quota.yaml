@@ -1,11 +1,11 @@
-# Who wins when a member's CPU is the limit: sending everything to the leader, or round robin?
+# Who wins when a member's CPU is the bottleneck: sending everything to the leader, or round robin?
 #
 #   etcdsim sweep reproduce/throughput-quota --vary "client.balancer=round-robin,{name: fixed, to: leader}" --vary workload.clients=8,64,256
 #   etcdsim reproduce crossover
 name: throughput-quota
 description: >
-  Each member is held to 0.3 of a core. We expect the leader alone to win with few clients, since nothing is forwarded, and
-  to lose with many, since its CPU is spent while its followers' is not.
+  Each member is limited to 0.3 of a core. Expect the leader alone to win with few clients, since nothing is forwarded, and to
+  lose with many, since its CPU is saturated while the followers' is not.
 
 seed: 1
 

@@ -3,8 +3,8 @@
 #   etcdsim sweep rules/check-perf --metrics check_passed,benchmark_slowest
 name: check-perf
 description: >
-  The tool writes 150 times per second for a minute, and says PASS if it gets to 90 % of that and no write takes longer
-  than half a second. On which of these disks does it say PASS, and is a Kubernetes cluster well served by all of them?
+  The tool writes 150 times per second for a minute, and says PASS if it reaches 90 % of that and no write takes longer than
+  half a second. On which of these disks does it say PASS, and is a Kubernetes cluster well served by all of them?
 
 seed: 1
 

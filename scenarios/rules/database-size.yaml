@@ -3,9 +3,9 @@
 #   etcdsim sweep rules/database-size
 name: database-size
 description: >
-  Normal requests do not notice how large the database is. Defragmentations do: a member answers nothing until it has copied
-  everything. Here it is the leader. With etcd on machines of its own, every API server sends a third of its requests to
-  that member; in the stacked topology, only one API server does.
+  Database size does not affect normal requests, but it does affect defragmentation: a member serves no requests until it has
+  copied everything. Here it is the leader. With etcd on machines of its own, every API server sends a third of its requests
+  to that member; in the stacked topology, only one API server does.
 
 seed: 1
 

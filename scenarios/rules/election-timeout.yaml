@@ -3,9 +3,9 @@
 #   etcdsim sweep rules/election-timeout
 name: election-timeout
 description: >
-  Three members with a round trip of 100 ms, and election timeouts from 1 to 20 times as long. The network loses no packets,
-  or one in twenty; the disks are fast, or one fsync in a hundred takes up to half a second. Which timeouts lead to
-  elections although every member is well?
+  Three members with an RTT of 100 ms, and election timeouts from 1 to 20 times as long. Packet loss is 0 or 5 %; the disks
+  are fast, or the slowest 1 % of fsyncs take up to half a second. Which timeouts lead to elections although every member is
+  healthy?
 
 seed: 1
 

@@ -3,9 +3,8 @@
 #   etcdsim sweep rules/heartbeat-interval
 name: heartbeat-interval
 description: >
-  Three members with a round trip of 50 ms, and heartbeats more and less often than that. The election timeout stays at a
-  second. Once the leader stays, and once it dies. We expect no difference, apart from the CPU time that frequent heartbeats
-  cost.
+  Three members with an RTT of 50 ms, and heartbeat intervals above and below that. The election timeout stays at a second.
+  Each runs with and without a leader crash. Expect no difference, apart from the CPU time that frequent heartbeats cost.
 
 seed: 1
 

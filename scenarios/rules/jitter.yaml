@@ -1,12 +1,12 @@
-# Does jitter cost the leader its leadership? Red Hat says that 80 ms of latency with 30 ms of jitter does. docs/rules.md
+# Does jitter cost the leader its leadership? Red Hat says that 80 ms of latency (here: RTT) with 30 ms of jitter does. docs/rules.md
 # has the answer.
 #
 #   etcdsim sweep rules/jitter
 name: jitter
 description: >
-  Three members with a round trip of 80 ms that varies more and more, and etcd's default timeouts. Both directions have
-  half of the jitter. We expect no elections: a follower waits for at least a second, and a leader sends ten heartbeats
-  in that time, however late they are.
+  Three members with an RTT of 80 ms, increasing jitter, and etcd's default timeouts. Each direction has half of the jitter.
+  Expect no elections: a follower waits for at least a second, and a leader sends ten heartbeats in that time, however late
+  they are.
 
 seed: 1
 

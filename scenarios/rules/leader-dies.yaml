@@ -5,8 +5,7 @@
 name: leader-dies
 description: >
   The leader of three members dies. The timeouts are etcd's defaults, those of OpenShift for slower hardware, and those of
-  Cozystack for clusters that span several data centres. We expect an outage of one to two election timeouts, whatever the
-  distance.
+  Cozystack for clusters that span several data centres. Expect an outage of one to two election timeouts, whatever the RTT.
 
 seed: 1
 

@@ -3,9 +3,9 @@
 #   etcdsim sweep rules/members
 name: members
 description: >
-  Three, four and five members in one region, with 100 writes and as many reads per second. Nobody dies, the leader
-  dies, or the leader and one follower die together: as when a zone with two members is lost. We expect that three members
-  stand one loss and five stand two, and that writes are only slightly slower with more members.
+  Three, four and five members in one region, with 100 writes and as many reads per second. No member dies, the leader dies,
+  or the leader and one follower die together: as when a zone with two members is lost. Three members should tolerate one
+  failure and five should tolerate two, and writes should be only slightly slower with more members.
 
 seed: 1
 

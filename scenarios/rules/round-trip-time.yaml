@@ -1,11 +1,11 @@
-# How far apart may the members of etcd be? Vendors say 33, 50, 66 or 100 ms of round trip. docs/rules.md has the answer.
+# How high may the RTT between etcd members be? Vendors say 33, 50, 66 or 100 ms. docs/rules.md has the answer.
 #
 #   etcdsim sweep rules/round-trip-time
-#   etcdsim run rules/round-trip-time --set network.members.egress.delay=20ms        your own 40 ms
+#   etcdsim run rules/round-trip-time --set network.members.egress.delay=20ms        an RTT of 40 ms
 name: round-trip-time
 description: >
-  Three sites with one control-plane node each, all equally far apart, and 200 nodes. Every site delays what it sends, so
-  a round trip takes twice the delay. What do users notice of the distance? We expect slower API calls, and no elections,
+  Three sites with one control-plane node each, the same RTT between each pair, and 200 nodes. Every site delays what it
+  sends, so the RTT is twice the one-way delay. What do users notice as it grows? Expect slower API calls, and no elections,
   since late heartbeats still arrive at regular intervals.
 
 seed: 1
@@ -21,7 +21,7 @@ cluster:
 
 network:
   members:
-    egress: { delay: 16.5ms } # half a round trip
+    egress: { delay: 16.5ms } # one-way: half the RTT
 
 workload:
   kind: kubernetes

@@ -1,13 +1,12 @@
-# How slow may etcd's disk be? etcd's documentation says that 99 % of the fsyncs should take less than 10 ms, and 99 % of the
-# commits less than 25 ms. docs/rules.md has the answer.
+# How slow may etcd's disk be? etcd's documentation says that the p99 of WAL fsyncs should be below 10 ms, and that of backend
+# commits below 25 ms. docs/rules.md has the answer.
 #
 #   etcdsim sweep rules/slow-disk
 #   etcdsim sweep rules/slow-disk --metrics 'fsync_p99_*,commit_p99_*'      what the members' own metrics say about the disks
 name: slow-disk
 description: >
-  The same 200 nodes with faster and slower disks, and with a disk that is fast most of the time but stalls for 5 s now
-  and then. We expect slower API calls on slow disks. The last disk shows whether the metrics that the rules are about
-  notice stalls.
+  The same 200 nodes with faster and slower disks, and with a disk that is fast most of the time but stalls for 5 s now and
+  then. Expect slower API calls on slow disks. The last disk shows whether the metrics that the rules are about detect stalls.
 
 seed: 1
 
@@ -18,7 +17,7 @@ cluster:
   apiservers: 3
   leader: m1
   prefill: kubernetes # as many pods and events as such clusters have
-  disk: { fsync: { lognormal: { median: 2.4ms, sigma: 0.5 } } } # 99 % take less than four times the median
+  disk: { fsync: { lognormal: { median: 2.4ms, sigma: 0.5 } } } # p99 is below four times the median
 
 workload:
   kind: kubernetes
