@@ -114,7 +114,7 @@ export async function loadScenario(
   });
   if (!parsed.ok) throw new InvalidScenario(parsed.errors);
   for (const doubt of [...conflictsBetween(options.set ?? []), ...parsed.doubts])
-    say(formatScenarioError(doubt, 'doubt'));
+    say(formatScenarioError(doubt, 'warning'));
   const sound = { ...parsed, ...named, where: options.where, choices, namedFiles: files };
   await warnOfLargeCells(source, sound);
   return sound;
@@ -178,7 +178,7 @@ function onceEach(problemOf: ProblemOf): ProblemOf {
 /** Tells the user which settings do not count, since the sweep gives other values. */
 export async function checkAgainstAxes(set: readonly Setting[], { scenario }: SoundScenario): Promise<void> {
   const { conflictsWithAxes, formatScenarioError } = await import('../scenario/index.js');
-  for (const doubt of conflictsWithAxes(set, scenario.sweep.axes)) say(formatScenarioError(doubt, 'doubt'));
+  for (const doubt of conflictsWithAxes(set, scenario.sweep.axes)) say(formatScenarioError(doubt, 'warning'));
 }
 
 /** Plug-ins that the command line names; their paths start from the current folder. */

@@ -20,8 +20,8 @@ const TURN_BYTES = 1024 * 1024;
  * A frame that finds the writer idle pays the whole cost of waking it and of the system call; under load, many frames
  * share that cost. The writer stays busy for a while after the bytes have left.
  *
- * Model: half of the CPU time for each byte of a large answer is spent before the answer leaves, and half afterwards.
- * In reality the work in the kernel and the switch overlaps with the transfer. The split was chosen to match reads of
+ * Model: half of the CPU time for each byte of a large response is spent before the response leaves, and half afterwards.
+ * In reality the work in the kernel and the switch overlaps with the transfer. The split is calibrated against reads of
  * 700 kB over a delayed network (`loaded-episodes`).
  * Source: gRPC's loopy writer; etcd rafthttp/stream.go (streamWriter.run flushes when nothing more is waiting).
  */

@@ -21,7 +21,7 @@ const UNLIMITED_US = 2 ** 30;
  * had more. Within a program, goroutines queue up, and one that has run for 10 ms lets the others go first.
  *
  * Model: a core switches to another process only at the end of a piece of work, or after 3 ms. There are no caches and
- * no changing clock speeds, and all cores are alike. Under overload, latencies vary less than in reality.
+ * no frequency scaling, and all cores are alike. Under overload, latencies vary less than in reality.
  */
 export class Cpu {
   readonly cores: number;

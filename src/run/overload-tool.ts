@@ -41,8 +41,8 @@ const ERROR_PAUSE_US = 100_000;
 /**
  * etcd's benchmark tool on a host of its own: many clients read one large value from one member, linearizably.
  *
- * Model: HTTP/2's flow control never delays an answer, and the answers on one connection follow one another instead of
- * being interleaved. The first answers on a new connection arrive slightly too early. The clients that cause an
+ * Model: HTTP/2's flow control never delays a response, and the responses on one connection follow one another instead of
+ * being interleaved. The first responses on a new connection arrive slightly too early. The clients that cause an
  * overload stay with their member even if it no longer leads. Each of their reads then makes it ask the new leader for
  * the commit index.
  */

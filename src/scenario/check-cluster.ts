@@ -65,7 +65,7 @@ function checkPrefill({ file, isBroken, add }: CheckContext): void {
     if (optionProblems(KUBERNETES, workload.options ?? {}).length > 0) return;
     if (optionValues(KUBERNETES, workload.options ?? {}).starts) {
       const hint = 'leave it out: the start writes what it needs';
-      add({ path, message: 'expected no pods before a cluster that starts from nothing', hint });
+      add({ path, message: 'expected no prefilled pods in a cluster that starts on an empty etcd', hint });
       return;
     }
   }
@@ -79,7 +79,7 @@ function checkPrefill({ file, isBroken, add }: CheckContext): void {
   // Every key takes some space, even without a value.
   if (isUsual || valueBytes(prefill) >= 0) return;
   const versions = prefill.keys + prefill.history;
-  const message = `expected a file that has room for ${versions} versions of keys, found one of ${prefill.sizeBytes / 1e6}MB`;
+  const message = `expected a file with room for ${versions} versions of keys, found one of ${prefill.sizeBytes / 1e6}MB`;
   add({ path, message, hint: 'each takes 100 to 200 bytes and its value' });
 }
 
@@ -99,7 +99,7 @@ function checkCpuNeighbours({ file, data, isBroken, add }: CheckContext, members
   });
   const [path] = paths;
   if (path === undefined) return;
-  const message = 'expected at least one core, found a quota, which no other program uses';
+  const message = 'expected at least one core, found a CPU quota, which is not shared with other programs';
   add({ path, message, hint: 'lower the quota instead, or set cores to 1 or more' });
 }
 
@@ -125,11 +125,11 @@ function checkMemberNames({ data, hosts, add }: CheckContext, members: readonly 
     const path = typeof valueAt(data, element) === 'object' ? [...element, 'name'] : element;
     if (seen.has(name)) {
       const message = `expected each member once, found "${name}" a second time`;
-      add({ path, message, hint: 'give each member a name of its own' });
+      add({ path, message, hint: 'give each member a unique name' });
     }
     seen.add(name);
     if (TAKEN_NAMES.includes(name)) {
-      const hint = 'in faults and balancers these words stand for whoever leads or follows';
+      const hint = 'in faults and balancers these words stand for the member with that role';
       add({ path, message: `expected a name other than leader and follower, found ${name}`, hint });
     } else if (hosts?.slice(members.length).includes(name)) {
       const hint = 'client1, client2, ... are the hosts of the apiservers, and monitor is that of the forecaster';
@@ -151,10 +151,10 @@ function checkCompaction({ settings, placeOf, complain }: RaftCheck, mode: 'peri
   }
   const found = `${kept.periodUs / 1e6}s`;
   if (mode === 'revision') {
-    const hint = 'to keep the history of a duration, set auto-compaction-mode: periodic';
+    const hint = 'to retain history for a duration, set auto-compaction-mode: periodic';
     complain(path, 'a number of revisions', found, hint);
   } else if (kept.periodUs < SHORTEST_RETENTION_US) {
-    complain(path, 'a retention of at least 1s', found, '5m to 1h are usual; 0 turns compaction off');
+    complain(path, 'a retention of at least 1s', found, '5m to 1h are typical; 0 turns compaction off');
   }
 }
 
@@ -164,19 +164,19 @@ function checkTimeouts({ settings, placeOf, complain }: RaftCheck): void {
   const least = isContinuous ? LEAST_HEARTBEATS_CONTINUOUS : LEAST_HEARTBEATS;
   const found = `${electionTimeoutUs / 1000}ms`;
   if (electionTimeoutUs > LONGEST_ELECTION_TIMEOUT_US) {
-    complain(placeOf('election-timeout'), 'an election timeout of at most 50s', found, 'etcd refuses more');
+    complain(placeOf('election-timeout'), 'an election timeout of at most 50s', found, 'etcd rejects longer ones');
   }
   const longest = placeOf('election-timeout-max');
   const longestFound = `${electionTimeoutMaxUs / 1000}ms`;
   if (longest !== undefined && !isContinuous) {
-    const hint = 'with ticks it is always twice as long';
-    complain(longest, 'election-timer: continuous beside it', longestFound, hint);
+    const hint = 'with ticks it is always twice the election timeout';
+    complain(longest, 'election-timer: continuous as well', longestFound, hint);
   } else if (longest !== undefined && electionTimeoutMaxUs < electionTimeoutUs) {
-    const hint = 'it ends the range that election-timeout begins';
+    const hint = 'election-timeout is the lower end of the range, and this is the upper end';
     complain(longest, 'at least election-timeout', longestFound, hint);
   }
   if (electionTimeoutUs < least * heartbeatIntervalUs) {
-    const reason = isContinuous ? 'heartbeats must come in time' : 'etcd refuses less';
+    const reason = isContinuous ? 'heartbeats must arrive in time' : 'etcd rejects shorter ones';
     complain(
       placeOf('election-timeout') ?? placeOf('heartbeat-interval'),
       `an election timeout of at least ${least} heartbeat intervals (${least} x ${heartbeatIntervalUs / 1000}ms)`,

@@ -22,7 +22,7 @@ function checkFault(context: CheckContext, fault: FaultFile, path: Path): void {
     checkName(context, { path: [...path, 'target'], name: target, what: 'member', known: targets });
   }
   if (atUs === undefined && everyUs === undefined) {
-    const message = 'missing; expected the time at which it strikes, such as at: 2s';
+    const message = 'missing; expected the time at which it is injected, such as at: 2s';
     add({ path: [...path, 'at'], message, hint: 'at counts from the start of the workload' });
   }
   if (!isKnown) return;
@@ -30,20 +30,20 @@ function checkFault(context: CheckContext, fault: FaultFile, path: Path): void {
   checkOptions(context, declared, options, { path, others: FAULT_KEYS, target });
   if (isMomentary && forUs !== undefined) {
     const message = `expected no "for" with ${action}, found one`;
-    add({ path: [...path, 'for'], atKey: true, message, hint: 'it cannot be undone' });
+    add({ path: [...path, 'for'], atKey: true, message, hint: 'this fault cannot be undone' });
   }
   if (whyNotLeader !== undefined && target === 'leader') {
-    add({ path: [...path, 'target'], message: 'expected another member than the leader', hint: whyNotLeader });
+    add({ path: [...path, 'target'], message: 'expected a member other than the leader', hint: whyNotLeader });
   }
   const end = file.stop?.afterUs;
   const first = atUs ?? everyUs;
   if (end !== undefined && first !== undefined && first >= end) {
-    const message = 'strikes only after the end of the run';
+    const message = 'would be injected after the end of the run';
     add({ path: [...path, atUs === undefined ? 'every' : 'at'], message, hint: 'see stop.after', doubt: true });
   }
 }
 
-const HINT = 'give it a "for", or say allow-quorum-loss: true if that is the question';
+const HINT = 'give it a "for", or set allow-quorum-loss: true if that is intended';
 
 /** Complains if a quorum is lost for good: every later request would fail, which is rarely the question. */
 export function checkQuorum(context: CheckContext): void {
@@ -63,7 +63,7 @@ export function checkQuorum(context: CheckContext): void {
     add({ path, message: `unreachable quorum: expected ${expected}, found ${Math.max(0, reachable())} ${why}`, hint });
   };
   if (!isBroken('network') && reachable() < majority) {
-    complain(pathOfLoss(context, names), 'when all that is sent elsewhere is lost', 'lower the loss');
+    complain(pathOfLoss(context, names), 'with 100 % packet loss', 'lower the loss');
     return;
   }
   for (const { fault, i } of lastingFaults(context)) {

@@ -21,7 +21,7 @@ export function checkMemory(scenario: ResolvedScenario, heapBytes = USUAL_HEAP_B
   const bytes = sum(uses, (use) => use.bytes);
   if (bytes <= heapBytes) return [];
   const { stream, kind, requests } = uses.reduce((most, use) => (use.bytes > most.bytes ? use : most));
-  const what = kind === 'initial' ? 'what exists from the start needs' : `${roughCount(requests)} requests need`;
+  const what = kind === 'initial' ? 'the initial objects need' : `${roughCount(requests)} requests need`;
   const heap = `NODE_OPTIONS=--max-old-space-size=${Math.ceil((1.5 * bytes) / 1e9) * 1000}`;
   return [
     {

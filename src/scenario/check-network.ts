@@ -24,7 +24,7 @@ function checkLinks(context: CheckContext, network: Partial<NetworkFile>, hosts:
     checkName(context, { path: [...path, 'to'], name: to, what: 'host', known: hosts });
     const complain = (at: Path, message: string, hint: string) => context.add({ path: at, message, hint });
     if (from === to)
-      complain([...path, 'to'], `expected another host than ${from}, found ${to}`, 'a link connects two hosts');
+      complain([...path, 'to'], `expected a host other than ${from}, found ${to}`, 'a link connects two hosts');
     if (seen.has(`${from}->${to}`)) {
       complain(path, `expected each link once, found ${from} -> ${to} a second time`, 'put both settings into one');
     }
@@ -36,7 +36,7 @@ function checkNetems(context: CheckContext, network: Partial<NetworkFile>): void
   const check = (path: Path, netem: NetemConfig | undefined) => {
     if (netem === undefined || netem.jitterUs <= netem.delayUs) return;
     const message = `jitter of ${netem.jitterUs / 1000}ms exceeds the delay of ${netem.delayUs / 1000}ms`;
-    const hint = 'netem cuts negative delays off at 0, so the mean comes out higher than the delay';
+    const hint = 'netem clamps negative delays to 0, so the mean is higher than the delay';
     context.add({ path: [...path, 'jitter'], message, hint, doubt: true });
   };
   check(['network', 'members', 'egress'], network.members?.egress);
@@ -73,7 +73,7 @@ function checkZones(context: CheckContext): void {
   const inUse = uses.filter(({ zone, path }) => {
     if (known.length > 0) return checkName(context, { path, name: zone, what: 'zone', known });
     const hint = 'write network: {zones: {rtt: {a: {b: 2ms}}}}';
-    add({ path, message: `expected a round trip time for zone "${zone}", found no matrix of zones`, hint });
+    add({ path, message: `expected an RTT for zone "${zone}", found no RTT matrix`, hint });
     return false;
   });
   checkMatrix(context, rtt);
@@ -96,7 +96,7 @@ function checkMatrix({ add }: CheckContext, rtt: Matrix): void {
       if (seen.has(`${to} ${from}`) && back !== undefined && back !== us) {
         const expected = `the ${back / 1000}ms that ${to} -> ${from} has`;
         const found = `${us / 1000}ms`;
-        const hint = 'a round trip takes equally long from either end: give each pair once (links make one way slower)';
+        const hint = 'an RTT is the same from either end: give each pair once (links add one-way delays)';
         add({ path: ['network', 'zones', 'rtt', from, to], message: `expected ${expected}, found ${found}`, hint });
       }
       seen.add(`${from} ${to}`);
@@ -109,7 +109,7 @@ function checkPairs({ add }: CheckContext, rtt: Matrix, zones: readonly string[]
   for (const [i, a] of zones.entries()) {
     for (const b of zones.slice(i + 1)) {
       if (rttBetween(rtt, a, b) !== undefined || rttBetween(rtt, b, a) !== undefined) continue;
-      const message = `missing; expected a round trip time between zones ${a} and ${b}`;
+      const message = `missing; expected an RTT between zones ${a} and ${b}`;
       const hint = `write ${a}: {${b}: 2ms} under rtt`;
       add({ path: ['network', 'zones', 'rtt', Object.hasOwn(rtt, a) ? a : b], message, hint, atKey: true });
     }

@@ -82,7 +82,7 @@ function checkMeaning(
   const limit = option.atMost === undefined ? undefined : written[option.atMost];
   if (typeof value === 'number' && typeof limit === 'number' && value > limit) {
     const message = `expected at most as many ${name} as ${option.atMost} (${limit}), found ${value}`;
-    context.add({ path, message, hint: `the rest does nothing: lower ${name}`, doubt: true });
+    context.add({ path, message, hint: `the rest would be unused: lower ${name}`, doubt: true });
   }
 }
 
@@ -108,14 +108,14 @@ function checkMember(
   const known = roles ? ['leader', ...followers, ...members] : members;
   const accepted = roles && name === 'follower-1' ? 'follower' : name;
   if (checkName(context, { path, name: accepted, what: 'member', known }) && otherThanTarget && name === target) {
-    const message = `expected another member than the target, found "${name}" twice`;
+    const message = `expected a member other than the target, found "${name}" twice`;
     context.add({ path, message, hint: `name another member, or leave ${String(path.at(-1))} out` });
   }
 }
 
 const FILE_HINTS: Readonly<Record<FileContent, string>> = {
   recording: "the path is relative to the scenario's folder",
-  classifier: 'etcdsim forecast train makes models; models/ has those that ship',
+  classifier: 'etcdsim forecast train makes models; models/ has the built-in ones',
 };
 
 /** Elements with names need different ones. */
@@ -131,7 +131,7 @@ function checkElements(
     const { name } = element;
     if (name !== undefined && seen.has(name)) {
       const message = `expected each name once, found "${String(name)}" a second time`;
-      context.add({ path: [...path, i, 'name'], message, hint: 'give each a name of its own' });
+      context.add({ path: [...path, i, 'name'], message, hint: 'give each a unique name' });
     }
     seen.add(name);
   }

@@ -31,7 +31,7 @@ const PROBLEMS = {
   'too-new': (version: EtcdVersion, present: EtcdVersion) => {
     const next = ETCD_VERSIONS[ETCD_VERSIONS.indexOf(present) + 1];
     const message = `expected ${next}, the release after the cluster's ${present}, found ${version}`;
-    return { message, hint: `etcd is upgraded by one minor release at a time: first to ${next}, later to ${version}` };
+    return { message, hint: `etcd is upgraded one minor release at a time: first to ${next}, later to ${version}` };
   },
   'too-old': (version: EtcdVersion, present: EtcdVersion) => ({
     message: `expected at least the cluster's release, ${present}, found ${version}`,

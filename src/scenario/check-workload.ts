@@ -41,7 +41,7 @@ function checkValueSize({ file, add, isBroken }: CheckContext, sizeBytes: unknow
   if (typeof sizeBytes !== 'number' || isBroken('cluster.raft')) return;
   const limit = resolveRaft(DEFAULT_VERSION, file.cluster?.raft).maxRequestBytes;
   if (sizeBytes <= limit) return;
-  const message = `a value of ${sizeBytes} bytes exceeds max-request-bytes (${limit}): every write will be refused`;
+  const message = `a value of ${sizeBytes} bytes exceeds max-request-bytes (${limit}): every write will be rejected`;
   add({ path: ['workload', 'value-size'], message, hint: 'see cluster.raft.max-request-bytes', doubt: true });
 }
 
@@ -65,6 +65,6 @@ export function checkWarmUp({ file, choices, add, isBroken }: CheckContext): voi
     complain('expected a warm-up that is over before the run ends', 'a larger stop.after leaves time to measure');
   }
   if (warmUp === 'auto' && faults.length > 0) {
-    complain('expected no faults beside warm-up: auto, as they end the steady state', 'write how long it takes: 10s');
+    complain('expected no faults with warm-up: auto, as they end the steady state', 'give the warm-up a duration, such as 10s');
   }
 }

@@ -31,10 +31,10 @@ export const CLIENT = {
   balancer: keyOf(BALANCER)('which member a call goes to: a name, a file of your own, or a map of name and options', {
     default: 'round-robin',
   }),
-  'request-timeout': duration('deadline of a call; 0s is none', { default: '0s' }),
-  'dial-timeout': positiveDuration('time that a connection may take to come up', { default: '20s' }),
-  'keepalive-time': duration('time between two pings of an idle connection; 0s sends none', { default: '0s' }),
-  'keepalive-timeout': positiveDuration('time that a ping may go unanswered', { default: '20s' }),
+  'request-timeout': duration('deadline of a call; 0s: none', { default: '0s' }),
+  'dial-timeout': positiveDuration('timeout for establishing a connection', { default: '20s' }),
+  'keepalive-time': duration('interval between keepalive pings on an idle connection; 0s: none', { default: '0s' }),
+  'keepalive-timeout': positiveDuration('timeout for the response to a keepalive ping', { default: '20s' }),
   'call-cpu': cpuTime('CPU time of one call', { default: '42us' }),
   'loop-cpu': cpuTime("CPU time of waking a connection's reader or writer", { default: '14us' }),
   'byte-cpu': cpuTime('CPU time of each byte received', { default: '0us' }),
@@ -44,12 +44,12 @@ export const CLIENT = {
   // Measured with RSA keys of 2048 bits (tls/client.csv).
   'handshake-cpu': cpuTime("CPU time of the client's part of a TLS handshake", { default: '2.6ms' }),
   retry: map(
-    'how calls are repeated that failed and may be sent again',
+    'how failed calls are retried, where that is safe',
     {
       // Source: clientv3/options.go: defaultUnaryMaxRetries, defaultBackoffWaitBetween, defaultBackoffJitterFraction.
-      attempts: wholeNumber('number of attempts, at most', { min: 1, max: 1e6, default: 100 }),
-      backoff: duration('pause after each round over all members', { default: '25ms' }),
-      jitter: ratio('how much that pause varies', { default: 0.1 }),
+      attempts: wholeNumber('maximum number of attempts', { min: 1, max: 1e6, default: 100 }),
+      backoff: duration('backoff after each round over all members', { default: '25ms' }),
+      jitter: ratio('jitter of the backoff', { default: 0.1 }),
     },
     { default: {} },
   ),

@@ -31,21 +31,21 @@ const retention = keyOf({
 /** Raft settings under the names of etcd's flags. */
 export const RAFT = {
   // Source: etcd, server/embed/config.go: DefaultTickMs, DefaultElectionMs.
-  'heartbeat-interval': positiveDuration('time between two heartbeats, and the length of a tick', { default: '100ms' }),
+  'heartbeat-interval': positiveDuration('interval between heartbeats, and the length of a tick', { default: '100ms' }),
   'election-timeout': positiveDuration('shortest wait for a leader before an election; the longest is twice that', {
     default: '1s',
   }),
   // Source: etcd-io/raft, raft.go: resetRandomizedElectionTimeout.
   'election-timer': keyOf({ type: 'one-of', words: ['ticks', 'continuous', 'milliseconds'] })(
-    "ticks: counted in heartbeat intervals, as in etcd; continuous: as in Raft's paper; milliseconds: the same in whole ones",
+    "ticks: counted in heartbeat intervals, as in etcd; continuous: as in Raft's paper; milliseconds: the same, in whole milliseconds",
     { default: 'ticks' },
   ),
   'election-timeout-max': positiveDuration('longest wait of an election timer that does not count ticks', {
     optional: 'twice the election timeout',
   }),
-  'blocking-writes': flag('whether a member does nothing else while it writes to its disk', { default: false }),
+  'blocking-writes': flag('whether a member blocks while it writes to its disk', { default: false }),
   // Source: CHANGELOG-3.4: --pre-vote is there and off. CHANGELOG-3.5: it is on.
-  'pre-vote': flag('whether a member asks the others before it starts an election; off in 3.4', { default: true }),
+  'pre-vote': flag('whether a member runs a PreVote round before an election; off in 3.4', { default: true }),
   // Source: etcd, server/etcdserver/raft.go: newRaftNode's raft.Config, maxSizePerMsg, maxInflightMsgs.
   'check-quorum': flag('whether a leader steps down when it cannot reach a quorum', { default: true }),
   // Source: etcd, server/etcdserver/server.go: DefaultSnapshotCount, DefaultSnapshotCatchUpEntries.
@@ -59,51 +59,51 @@ export const RAFT = {
     max: 1e9,
     default: 5000,
   }),
-  'max-size-per-msg': size('size of the entries in one MsgApp, at most', { default: '1MiB' }),
-  'max-inflight-msgs': wholeNumber('MsgApps sent to a follower and not yet answered, at most', {
+  'max-size-per-msg': size('maximum size of the entries in one MsgApp', { default: '1MiB' }),
+  'max-inflight-msgs': wholeNumber('maximum number of MsgApps in flight to a follower', {
     min: 1,
     max: 1e6,
     default: 512,
   }),
   // Source: etcd, server/embed/config.go: DefaultMaxRequestBytes.
-  'max-request-bytes': size('larger requests are refused', { default: '1.5MiB' }),
+  'max-request-bytes': size('larger requests are rejected', { default: '1.5MiB' }),
   // Source: etcd, mvcc/backend/backend.go: defaultBatchInterval, defaultBatchLimit.
-  'backend-batch-interval': positiveDuration("time between two commits of the store's database", { default: '100ms' }),
-  'backend-batch-limit': wholeNumber('number of writes after which the database commits earlier', {
+  'backend-batch-interval': positiveDuration("maximum time between backend commits", { default: '100ms' }),
+  'backend-batch-limit': wholeNumber('number of writes that triggers an earlier backend commit', {
     min: 1,
     max: 1e9,
     default: 10_000,
   }),
   // Source: etcd, server/storage/quota.go: DefaultQuotaBytes.
-  'quota-backend-bytes': size('size of the database file from which on writes are refused', { default: '2GiB' }),
+  'quota-backend-bytes': size('database size at which writes are rejected', { default: '2GiB' }),
   'auto-compaction-mode': keyOf({ type: 'one-of', words: ['periodic', 'revision'] })(
-    'what the retention is: periodic: a duration; revision: a number of revisions',
+    'how the retention is measured: as a duration (periodic) or a number of revisions (revision)',
     { default: 'periodic' },
   ),
   // Source: etcd, server/embed/config.go: AutoCompactionRetention is "0".
-  'auto-compaction-retention': retention("how much history etcd's own compaction keeps, such as 1h; 0 keeps all", {
+  'auto-compaction-retention': retention("how much history auto-compaction retains, such as 1h; 0 keeps all", {
     default: 0,
   }),
   // Source: etcd, server/etcdserver/api/v3rpc/watch.go: progressReportInterval.
-  'watch-progress-notify-interval': positiveDuration('time between two progress notifications to an idle watch', {
+  'watch-progress-notify-interval': positiveDuration('interval between progress notifications to an idle watch', {
     default: '10m',
   }),
 } as const;
 
 /** CPU times on one core of the ground truth's machine. */
 const COSTS = {
-  call: cpuTime('one call of a client', { default: '85us' }),
+  call: cpuTime('one client call', { default: '85us' }),
   range: cpuTime('one read of the store', { default: '75us' }),
   key: cpuTime('each key that a read returns', { default: '1us' }),
   byte: cpuTime('each byte that a read returns', { default: '0.5ns' }),
-  'send-byte': cpuTime("sending each byte of an answer; the connection's next answer waits", { default: '0ns' }),
+  'send-byte': cpuTime("sending each byte of a response; the connection's next response waits", { default: '0ns' }),
   proposal: cpuTime('one proposal', { default: '15us' }),
   ready: cpuTime('one turn of the Ready loop', { default: '20us' }),
   loop: cpuTime('waking one of the loops, however much work waits for it', { default: '28us' }),
   receive: cpuTime('receiving a Raft message', { default: '8us' }),
   send: cpuTime('sending a Raft message', { default: '8us' }),
   linearizable: cpuTime('waiting for ReadIndex', { default: '58us' }),
-  spin: cpuTime('looking for work before going to sleep, which delays nothing', { default: '200us' }),
+  spin: cpuTime('spinning before going idle; adds no latency', { default: '200us' }),
   entry: cpuTime('each entry in a Raft message', { default: '3us' }),
   // Ranges with 3,750 and with 18,750 keys are deleted in 95 and 280 ms, by three members at the same time on two cores
   // (operations/compaction.csv).
@@ -114,36 +114,36 @@ const COSTS = {
   // of the size comes from etcd 3.4.23 on a busier machine: 1.9 s of CPU time for 200,000 values of 100 B, 0.9 s for 100,000
   // of 1 KiB, and 0.65 s for 10,000 of 20 kB.
   open: cpuTime('reading one version of a key when a member starts', { default: '3.8us' }),
-  'open-byte': cpuTime('reading each byte of the database then', { default: '1.25ns' }),
+  'open-byte': cpuTime('reading each byte of the database at start-up', { default: '1.25ns' }),
   // A batch of 1000 takes 7 to 9 ms, most of which is its commit (operations/compaction.csv).
-  compact: cpuTime('looking at one version of a key during a compaction', { default: '1.5us' }),
+  compact: cpuTime('scanning one version of a key during a compaction', { default: '1.5us' }),
   // 500 MB with 375,000 keys take 4 to 6 s, of which the disk needs about half (operations/defrag.csv). How much of the rest
   // depends on the size follows from etcd 3.4.23 on a busier machine, which needed 1.6 s of CPU time for 600,000 values of
   // 100 B, 2.2 s for 200,000 of 1 KiB, and 1.9 or 4 s for 30,000 of 10 KiB. The lower one is used. Not used: 10,000 values of
   // 20 kB took 3.4 to 3.8 s, several times as long as here.
   copy: cpuTime('copying one version of a key while the database is defragmented', { default: '1.1us' }),
-  'copy-byte': cpuTime('copying each byte of the database then', { default: '3.2ns' }),
+  'copy-byte': cpuTime('copying each byte during defragmentation', { default: '3.2ns' }),
   // etcd 3.4.23 needs 1.1 to 1.5 s to send 182 MB.
   'snapshot-byte': cpuTime('sending each byte of the database when a snapshot is saved', { default: '7ns' }),
   apply: cpuTime('applying one entry', { default: '14us' }),
-  commit: cpuTime("one commit of the store's database", { default: '3500us' }),
+  commit: cpuTime("one backend commit", { default: '3500us' }),
   // Measured with RSA keys of 2048 bits: a dial takes 2.6 ms more on each side (tls/client.csv).
   handshake: cpuTime("a member's part of a TLS handshake; a tenth with ECDSA keys", { default: '2.6ms' }),
   // A leader needs 0.13 to 0.22 ms more for each request of 1 kB (tls/client.csv). With 50 requests at a time, etcd 3.4.23 needs
   // 0.15 ms more, so most of it is not shared; with answers of 1 MB, 1.3 ns per byte.
-  'tls-call': cpuTime('what one call of a client costs more over TLS', { default: '150us' }),
-  'tls-byte': cpuTime('encrypting and writing each byte of an answer', { default: '1.2ns' }),
+  'tls-call': cpuTime('TLS overhead of one client call', { default: '150us' }),
+  'tls-byte': cpuTime('encrypting and writing each byte of a response', { default: '1.2ns' }),
   'watch-event': cpuTime('sending one event to a watcher', { default: '20us' }),
   // Latency at 15 and 45 ms exceeds D = 0 by 0.21-0.25 ms for each time that a message finds a process asleep, while
   // pings, which wake no process, do not (latency-sequential.csv).
   wake: cpuTime('waking up after a sleep', { default: '220us' }),
-  'wake-after': duration('time without work after which a process sleeps', { default: '5ms' }),
+  'wake-after': duration('idle time after which a process sleeps', { default: '5ms' }),
 } as const;
 
 export const CPU_COSTS: CpuCosts = optionValues(COSTS, {});
 
 // The ground truth's machine has two cores.
-const cores = number('number of cores; below 1 it is a quota', {
+const cores = number('number of cores; below 1 it is a CPU quota, like a container limit', {
   above: 0,
   max: 1024,
   default: 2,
@@ -158,16 +158,16 @@ export const CPU = {
   cores,
   speed,
   // Source: Linux, Documentation/scheduler/sched-bwc.rst: cpu.cfs_period_us.
-  'quota-period': positiveDuration('how often a quota below one core is given out anew', { default: '100ms' }),
+  'quota-period': positiveDuration('period of a CPU quota below one core', { default: '100ms' }),
   neighbours: map(
-    'other programs that need the same cores, at random times; of cores that members share, those of the first member',
+    'noisy neighbours that use the same cores at random times; with shared cores, those of the first member apply',
     {
-      busy: ratio('share of all these cores that they keep busy', { max: 0.9 }),
-      burst: positiveDuration('how long one of them keeps a core, on average', { default: '20ms' }),
+      busy: ratio('fraction of these cores that they keep busy', { max: 0.9 }),
+      burst: positiveDuration('mean time for which one of them holds a core', { default: '20ms' }),
     },
     { optional: 'none' },
   ),
-  costs: map('CPU times of single steps; docs/parameters.md has their sources', COSTS, {
+  costs: map('CPU cost of each step; docs/parameters.md has their sources', COSTS, {
     isLayer: true,
     default: {},
   }),
@@ -175,7 +175,7 @@ export const CPU = {
 
 // One client that waits for a linearizable read needs 0.19 ms more CPU time than for a serializable one, though it does the
 // same work (throughput.csv): HTTP/2's window updates and pings wake it again.
-const CLIENT_SPIN = cpuTime('looking for work before going to sleep, which delays nothing', { default: '270us' });
+const CLIENT_SPIN = cpuTime('spinning before going idle; adds no latency', { default: '270us' });
 
 const version = keyOf({ type: 'one-of', words: ['3.4', '3.5', '3.6', '3.7'] });
 const patch = wholeNumber('the patch release, 23 for 3.4.23; docs/versions.md says where it matters', {
@@ -212,10 +212,10 @@ const memberMap = map('a member', {
   spare: flag('whether it stays outside the cluster, with an empty disk, until a fault such as add-learner adds it', {
     default: false,
   }),
-  version: version('the release whose behaviour this member shows', asForAll),
+  version: version('the etcd release of this member', asForAll),
   patch,
   raft: map("etcd's own flags, for this member", RAFT, { isLayer: true, ...asForAll }),
-  disk: DISK('a kind of disk, or what one does', asForAll),
+  disk: DISK('a disk preset, or a map that describes the disk', asForAll),
   cpu: map("this member's cores, and how much CPU time its work takes", CPU, { isLayer: true, ...asForAll }),
 });
 
@@ -254,24 +254,24 @@ const PREFILL = keyOf({
         max: 1e8,
         default: 0,
       }),
-      free: ratio('share of the file that compactions have freed, and no defragmentation returned', { default: 0 }),
-      prefix: keyOf({ type: 'text' })('what the names of the keys begin with', { default: 'prefilled/' }),
+      free: ratio('fraction of the file that is free pages: compacted, but not defragmented', { default: 0 }),
+      prefix: keyOf({ type: 'text' })('key prefix', { default: 'prefilled/' }),
     }),
   ],
 });
 
 export const CLUSTER = {
   members: keyOf(MEMBERS)('number of members (m1, m2, ...), or a list of their names or maps', { default: 3 }),
-  version: version('the release whose behaviour the members show', { default: DEFAULT_VERSION }),
+  version: version('the etcd release of all members', { default: DEFAULT_VERSION }),
   patch,
   topology: keyOf({ type: 'one-of', words: ['external', 'stacked'] })(
-    'external: apiservers have their own hosts and know all members; stacked: one beside each member',
+    'external: apiservers have their own hosts and know all members; stacked: one on the host of each member',
     { default: 'external' },
   ),
   apiservers: wholeNumber('number of control-plane nodes', { min: 1, max: 100, default: 1 }),
-  leader: name('the member that leads when the workload starts', { optional: 'whoever wins the first election' }),
+  leader: name('the leader when the workload starts', { optional: 'the winner of the first election' }),
   raft: map("etcd's own flags, for all members", RAFT, { isLayer: true, default: {} }),
-  disk: DISK('a kind of disk, or what one does', { default: 'ssd' }),
+  disk: DISK('a disk preset, or a map that describes the disk', { default: 'ssd' }),
   cpu: map("each member's cores, and how much CPU time its work takes", CPU, { isLayer: true, default: {} }),
   'client-cpu': map(
     'the cores of each client host',
@@ -279,7 +279,7 @@ export const CLUSTER = {
     { default: {} },
   ),
   prefill: PREFILL(
-    'a database that is there from the start; kubernetes: with the pods and events that such clusters have',
+    'the initial database; kubernetes: with the pods and events that such clusters have',
     { optional: 'an empty one' },
   ),
   'shared-cores': number('cores of one machine that all members and clients share', {
@@ -294,7 +294,7 @@ export const CLUSTER = {
     { optional: 'none' },
   ),
   tls: keyOf(TLS)(
-    'the version that all connections use: 1.3 adds a round trip to each new one, and 1.2 two; both take CPU time. Or a map',
+    'TLS version of all connections, or a map; a handshake takes one round trip with 1.3, two with 1.2, and CPU time',
     { default: 'off' },
   ),
 } as const;

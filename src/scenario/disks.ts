@@ -45,14 +45,14 @@ function volumeDisk(type: keyof typeof LIMITS, settings = USUAL): DiskConfig {
 const VOLUME = keyOf(
   derived(
     map('a volume', {
-      type: keyOf({ type: 'one-of', words: ['gp2', 'gp3'] })('a type of Amazon EBS'),
+      type: keyOf({ type: 'one-of', words: ['gp2', 'gp3'] })('an Amazon EBS volume type'),
       size: size("size of the volume, on which gp2's speed depends", { default: '100GiB' }),
-      iops: wholeNumber('operations per second that are paid for; gp3 only', {
+      iops: wholeNumber('provisioned IOPS; gp3 only', {
         min: 3000,
         max: 80_000,
         optional: "3000; gp2's follow from its size",
       }),
-      credits: ratio('share of the burst credits that are left at the start; gp2 only', { default: '100%' }),
+      credits: ratio('burst credit balance at the start; gp2 only', { default: '100%' }),
     }),
     ({ type, ...settings }, complain): DiskConfig => {
       if (type === 'gp2' && settings.iops !== undefined) complain(['iops'], 'no iops with gp2, but a size');
@@ -89,9 +89,9 @@ export const DISK_PROFILES = {
 } satisfies Readonly<Record<string, DiskConfig>>;
 
 const SLOW_PHASES = map(
-  'times in which the disk is slow, for seconds to minutes',
+  'phases in which the disk is slow, for seconds to minutes',
   {
-    fsync: distribution('how long one fdatasync takes then'),
+    fsync: distribution('fdatasync latency during a slow phase'),
     between: distribution('time before the first slow phase, and between two'),
     lasting: distribution('how long a slow phase lasts'),
   },
@@ -99,7 +99,7 @@ const SLOW_PHASES = map(
 );
 
 const NEIGHBOURS = map(
-  'other programs that write to the same disk, at random times',
+  'noisy neighbours that write to the same disk at random times',
   {
     writes: keyOf({ type: 'rate' })('how often they write'),
     lasting: distribution('how long the disk is busy with one of their writes'),
@@ -108,11 +108,11 @@ const NEIGHBOURS = map(
 );
 
 const OWN_DISK = map('a disk', {
-  fsync: distribution('how long one fdatasync takes', { optional: "the volume's; a disk of another kind needs it" }),
+  fsync: distribution('fdatasync latency', { optional: "the volume's; required without a volume" }),
   volume: VOLUME('a cloud volume with its limits', { optional: 'none' }),
   'slow-phases': SLOW_PHASES,
   neighbours: NEIGHBOURS,
-  'sync-cpu': cpuTime('CPU time of one fdatasync in the process that asks for it', { default: '20us' }),
+  'sync-cpu': cpuTime('CPU time of one fdatasync in the process that calls it', { default: '20us' }),
   'kernel-cpu': cpuTime("CPU time of one fdatasync in the kernel's own threads", { default: '0us' }),
   'write-rate': keyOf({ type: 'byte-rate' })('sequential write rate; writing takes this time on top of the fsync', {
     optional: "the volume's, or unlimited",
@@ -129,7 +129,7 @@ export const DISK = keyOf({
     ),
     derived(OWN_DISK, (written, complain): DiskConfig => {
       const { fsync, volume, slowPhases, neighbours, syncCpuUs, kernelCpuUs, writeRateBytesPerSec } = written;
-      if (fsync === undefined && volume === undefined) complain([], 'how long an fsync takes, or a volume');
+      if (fsync === undefined && volume === undefined) complain([], 'an fsync latency, or a volume');
       if (neighbours !== undefined && (neighbours.writesPerSec * meanUs(neighbours.lasting)) / 1e6 >= 1) {
         complain(['neighbours'], 'writes that leave the disk some time for etcd');
       }

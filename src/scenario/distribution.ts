@@ -16,7 +16,7 @@ const BUCKETS = {
 const SIMPLE = {
   constant: map('always the same value', { value: duration('the value') }),
   uniform: map('any value between two bounds', { min: duration('the lower bound'), max: duration('the upper bound') }),
-  normal: map('the bell curve, cut off at 0', { mean: duration('its mean'), sd: duration('its standard deviation') }),
+  normal: map('a normal distribution, cut off at 0', { mean: duration('its mean'), sd: duration('its standard deviation') }),
   exponential: map('times between independent events', { mean: duration('their mean') }),
   lognormal: map('most values near the median, and a long tail', {
     median: positiveDuration('the median'),
@@ -26,9 +26,9 @@ const SIMPLE = {
     scale: positiveDuration('the smallest value'),
     shape: number('the larger, the shorter the tail', { above: 0, max: 1000 }),
   }),
-  empirical: keyOf({ type: 'list', of: { type: 'duration' }, minLength: 1 })('measured values, drawn from linearly'),
+  empirical: keyOf({ type: 'list', of: { type: 'duration' }, minLength: 1 })('measured values, interpolated linearly'),
   histogram: keyOf({ type: 'any-of', of: [BUCKETS, { type: 'text' }] })(
-    "measured buckets with cumulative counts, or their lines as they are on a member's /metrics page",
+    "measured buckets with cumulative counts, or their lines pasted from a member's /metrics",
   ),
 } as const;
 
@@ -39,9 +39,9 @@ const SIMPLE_DISTRIBUTION = derived(
 
 const MIXTURE = keyOf({
   type: 'list',
-  of: map('a part', {
-    weight: number('how often this part is drawn from, relative to the others', { min: 0 }),
-    of: keyOf(SIMPLE_DISTRIBUTION)('the distribution of this part'),
+  of: map('a component', {
+    weight: number('weight of this component, relative to the others', { min: 0 }),
+    of: keyOf(SIMPLE_DISTRIBUTION)('the distribution of this component'),
   }),
   minLength: 1,
 })('one of several distributions, drawn by weight');
@@ -96,7 +96,7 @@ function histogramProblem(buckets: readonly HistogramBucket[]) {
     return { expected: 'lines such as etcd_disk_wal_fsync_duration_seconds_bucket{le="0.001"} 557', path: [] };
   }
   for (let i = 1; i < buckets.length; i++) {
-    if (buckets[i]!.upToUs <= buckets[i - 1]!.upToUs) return { expected: 'upper bounds that ascend', path: [i, 'le'] };
+    if (buckets[i]!.upToUs <= buckets[i - 1]!.upToUs) return { expected: 'ascending upper bounds', path: [i, 'le'] };
     if (!(buckets[i]!.cumulativeCount >= buckets[i - 1]!.cumulativeCount)) {
       return { expected: 'cumulative counts, each at least the one before', path: [i, 'count'] };
     }

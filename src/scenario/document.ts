@@ -101,7 +101,7 @@ function read(input: string | Uint8Array, file: string): DocumentReading {
   } catch (error) {
     if (!(error instanceof ReferenceError)) throw error;
     const offset = firstAliasOffset(document);
-    const message = 'expected a file whose aliases stand for little, found aliases that expand without bound';
+    const message = 'expected aliases that expand to a small size, found aliases that expand without bound';
     const path = formatPath(pathAt(document, offset));
     return { ok: false, errors: [{ place: at(offset), path, message, hint: 'write the values out' }] };
   }

@@ -41,7 +41,7 @@ const EXCERPT_WIDTH = 100;
  *
  * @param word what the text begins with; '' for none
  */
-export function formatScenarioError(error: ScenarioError, word: 'error' | 'doubt' | '' = 'error'): string {
+export function formatScenarioError(error: ScenarioError, word: 'error' | 'warning' | '' = 'error'): string {
   const { place } = error;
   const prefix = word === '' ? '' : `${word}: `;
   const hint = error.hint === undefined ? '' : `\nhint: ${error.hint}`;

@@ -10,11 +10,11 @@ const LOSS = keyOf({
   of: [
     { type: 'ratio' },
     map('the Gilbert-Elliott model', {
-      p: ratio('chance per packet to go from the good state to the bad one'),
-      r: ratio('chance per packet to come back'),
+      p: ratio('probability per packet of going from the good state to the bad one'),
+      r: ratio('probability per packet of going back to the good state'),
       // By default, tc loses every packet in the bad state and none in the good state.
-      'loss-in-bad': ratio('share of packets lost in the bad state', { default: 1 }),
-      'loss-in-good': ratio('share of packets lost in the good state', { default: 0 }),
+      'loss-in-bad': ratio('fraction of packets lost in the bad state', { default: 1 }),
+      'loss-in-good': ratio('fraction of packets lost in the good state', { default: 0 }),
     }),
   ],
 });
@@ -22,17 +22,17 @@ const LOSS = keyOf({
 /** The keys of tc-netem(8). */
 const NETEM = {
   profile: keyOf({ type: 'one-of', words: Object.keys(LINK_PROFILES) })(
-    'delay, jitter and loss of a kind of link; keys beside it override it',
+    'preset delay, jitter and loss for a kind of link; other keys override it',
     { optional: 'none' },
   ),
-  delay: duration('how long each packet is held back', { optional: '0ms' }),
+  delay: duration('one-way delay of each packet', { optional: '0ms' }),
   jitter: duration('how much the delay varies', { optional: '0ms' }),
   correlation: ratio('correlation of each delay with the one before', { optional: '0' }),
-  distribution: keyOf({ type: 'one-of', words: NETEM_DISTRIBUTIONS })('shape of the jitter', { optional: 'uniform' }),
-  loss: LOSS('share of packets that are lost, or the Gilbert-Elliott model', { optional: '0' }),
+  distribution: keyOf({ type: 'one-of', words: NETEM_DISTRIBUTIONS })('distribution of the jitter', { optional: 'uniform' }),
+  loss: LOSS('fraction of packets that are lost, or the Gilbert-Elliott model', { optional: '0' }),
   'loss-correlation': ratio('correlation of each loss with the one before', { optional: '0' }),
-  duplicate: ratio('share of packets that arrive twice', { default: 0 }),
-  reorder: ratio('share of packets that skip the delay', { default: 0 }),
+  duplicate: ratio('fraction of packets that arrive twice', { default: 0 }),
+  reorder: ratio('fraction of packets that skip the delay', { default: 0 }),
   rate: bitRate('bit rate, such as 100Mbit', { default: 'unlimited' }),
   limit: wholeNumber('number of packets that the queue holds', { min: 1, max: 1e9, default: NETEM_OFF.limitPackets }),
 } as const;
@@ -43,18 +43,18 @@ function netemConfig(file: OptionValues<typeof NETEM>, complain: Complain): Nete
   if (profile !== undefined) {
     // A profile has its own delay and jitter, so nothing can be missing.
   } else if (jitterUs === undefined) {
-    if (correlation !== undefined) complain(['correlation'], 'jitter beside it', 'correlation is that of the jitter');
-    if (distribution !== undefined) complain(['distribution'], 'jitter beside it', 'it is the shape of the jitter');
+    if (correlation !== undefined) complain(['correlation'], 'jitter as well', 'correlation is that of the jitter');
+    if (distribution !== undefined) complain(['distribution'], 'jitter as well', 'it is the distribution of the jitter');
   } else if (jitterUs > 0 && delayUs === undefined) {
-    complain(['jitter'], 'delay beside it', 'jitter varies the delay');
+    complain(['jitter'], 'delay as well', 'jitter varies the delay');
   }
   if (lossCorrelation !== undefined && typeof loss !== 'number') {
     const hint = 'write loss: 5%, loss-correlation: 25%';
-    complain(['loss-correlation'], 'an independent loss ratio beside it', hint);
+    complain(['loss-correlation'], 'an independent loss ratio as well', hint);
   }
   // tc refuses it too: "reordering not possible without specifying some delay".
   if (reorder > 0 && !delayUs)
-    complain(['reorder'], 'a delay beside it', 'reordered packets are those that skip the delay');
+    complain(['reorder'], 'a delay as well', 'reordered packets are those that skip the delay');
   const base: NetemConfig = { ...NETEM_OFF, ...(profile === undefined ? {} : LINK_PROFILES[profile]) };
   return {
     ...base,
@@ -79,7 +79,7 @@ const LINK = derived(
 
 const INTERFACE = {
   egress: keyOf(derived({ type: 'map', of: NETEM }, netemConfig))(
-    'delays and losses of what leaves the host, as with tc qdisc add dev eth1 root netem',
+    'one-way delay and loss of outgoing packets, as with tc qdisc add dev eth1 root netem',
     { optional: 'none' },
   ),
   'line-rate': bitRate("the interface's bit rate", { optional: 'unlimited' }),
@@ -106,12 +106,12 @@ export const NETWORK = {
   hosts: keyOf({
     type: 'names',
     of: map('a host', { ...INTERFACE, zone: name('one of zones.rtt', { optional: 'none' }) }),
-  })('single hosts by name; they override members and clients', { optional: 'none' }),
-  links: keyOf({ type: 'list', of: LINK })('delays and losses from one host to another, on top of their egress', {
+  })('individual hosts by name; they override members and clients', { optional: 'none' }),
+  links: keyOf({ type: 'list', of: LINK })('one-way delay and loss from one host to another, on top of their egress', {
     optional: 'none',
   }),
   zones: map(
-    'places, and the round trips between them',
+    'zones, and the RTTs between them',
     {
       rtt: keyOf({
         type: 'any-of',

@@ -40,7 +40,7 @@ export function pastedProblem(text: string): string | undefined {
   const metrics = [...new Set(buckets.map(({ metric }) => metric))];
   if (metrics.length > 1) return `the lines of one histogram, not of ${metrics.slice(0, 3).join(' and ')}`;
   const broken = buckets.find(({ upToUs, count }) => Number.isNaN(upToUs) || Number.isNaN(count));
-  return broken && `a number behind each bucket, such as ${broken.metric}{le="0.001"} 557`;
+  return broken && `a number after each bucket, such as ${broken.metric}{le="0.001"} 557`;
 }
 
 /** What was counted between two readings of the same histogram. */

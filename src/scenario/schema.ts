@@ -13,24 +13,24 @@ import { NETWORK } from './network.js';
 import { SWEEP } from './sweep/declaration.js';
 
 const FAULT = {
-  at: duration('when it strikes, counted from the start of the workload', { optional: 'the first time of `every`' }),
-  every: positiveDuration('strikes again at this interval', { optional: 'strikes once' }),
+  at: duration('when it is injected, counted from the start of the workload', { optional: 'after one interval of `every`' }),
+  every: positiveDuration('repeats it at this interval', { optional: 'only once' }),
   action: choiceOf(SHIPPED_CHOICES.faults)('etcdsim list faults says what each does and which options it has'),
-  target: name('leader, follower (whoever that is then), or a member'),
-  for: positiveDuration('how long it lasts', { optional: 'for good' }),
+  target: name('leader, follower (at the time of injection), or a member'),
+  for: positiveDuration('how long it lasts', { optional: 'until the end' }),
 } as const;
 
 /** Keys that every fault may have, besides its action's own options. */
 export const FAULT_KEYS = Object.keys(FAULT);
 
 const SECTIONS = {
-  name: name("the scenario's name: that of its file without the ending"),
+  name: name("the scenario's name: its file name without the extension"),
   description: keyOf({ type: 'text' })('the question that the scenario asks, and what you expect', {
     optional: 'none',
   }),
-  seed: keyOf({ type: 'seed' })('where random numbers come from; the same seed gives the same bytes', { default: 1 }),
+  seed: keyOf({ type: 'seed' })('the random seed; the same seed gives the same bytes', { default: 1 }),
   cluster: map("etcd's members and the machines they run on", CLUSTER, { default: {} }),
-  network: map('what lies between the hosts; delays and losses as in netem', NETWORK, { default: {} }),
+  network: map('the network between the hosts; delay and loss as in netem', NETWORK, { default: {} }),
   client: map("etcd's client, of which an apiserver has one per resource type", CLIENT, { default: {} }),
   workload: map(
     'what the clients send',
@@ -38,25 +38,25 @@ const SECTIONS = {
     { others: { by: 'kind', choices: SHIPPED_CHOICES.workloads } },
   ),
   'plug-ins': keyOf({ type: 'list', of: { type: 'text' }, maxLength: 100 })(
-    "files with balancers, workloads, faults or invariants of your own; paths start at the scenario's folder",
+    "files with balancers, workloads, faults or invariants of your own; paths are relative to the scenario's folder",
     { optional: 'none' },
   ),
   faults: keyOf({
     type: 'list',
     of: map('a fault', FAULT, { others: { by: 'action', choices: SHIPPED_CHOICES.faults } }),
-  })('what goes wrong, and when', { default: [] }),
+  })('which faults are injected, and when', { default: [] }),
   'allow-quorum-loss': flag('whether the faults may leave no quorum until the end', { default: false }),
   'warm-up': keyOf({
     type: 'any-of',
     of: [{ type: 'duration' }, { type: 'one-of', words: ['auto'] }],
-  })('what is not measured at the beginning of a steady workload: a duration, or auto to find out', {
+  })('the start of a steady workload that is not measured: a duration, or auto to detect it', {
     optional: 'everything is measured',
   }),
   stop: map(
-    'when the run is over',
+    'when the run ends',
     {
       'when-done': flag('whether the run ends as soon as the workload is done', { default: true }),
-      after: positiveDuration('latest end, in virtual time', { optional: '10m' }),
+      after: positiveDuration('time limit, in virtual time', { optional: '10m' }),
     },
     { default: {} },
   ),

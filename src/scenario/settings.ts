@@ -110,18 +110,18 @@ interface Given {
   readonly text: string;
 }
 
-/** Doubts about settings that do not count, since a later one sets the same. As in other programs, that is allowed. */
+/** Warnings about settings that have no effect, since a later one sets the same. As in other programs, that is allowed. */
 export function conflictsBetween(set: readonly Setting[]): readonly ScenarioError[] {
   const given = set.flatMap(asGiven);
   return given.flatMap((later, i) =>
     given
       .slice(0, i)
       .filter((earlier) => replaces(later, earlier))
-      .map((earlier) => doubt(earlier, `does not count, since ${later.text} sets the same`)),
+      .map((earlier) => doubt(earlier, `has no effect, since ${later.text} overrides it`)),
   );
 }
 
-/** Doubts about settings that do not count, since an axis of the sweep gives other values. */
+/** Warnings about settings that have no effect, since an axis of the sweep gives other values. */
 export function conflictsWithAxes(set: readonly Setting[], axes: readonly SweepAxis[]): readonly ScenarioError[] {
   return set.flatMap(asGiven).flatMap((setting) => {
     const axis = axes.find(({ path }) => {
@@ -130,11 +130,11 @@ export function conflictsWithAxes(set: readonly Setting[], axes: readonly SweepA
     });
     if (axis === undefined) return [];
     if (!startsWith(setting.path, parsePath(axis.path)!)) {
-      const problem = `does not count for ${axis.path}, which the sweep varies`;
-      return [doubt(setting, problem, 'leave that part out; anything else in it counts')];
+      const problem = `has no effect on ${axis.path}, which the sweep varies`;
+      return [doubt(setting, problem, 'leave that part out; the rest of it still applies')];
     }
     const hint = `leave it out, or give it with each value of --vary ${axis.path}`;
-    return [doubt(setting, `does not count, since the sweep varies ${axis.path}`, hint)];
+    return [doubt(setting, `has no effect, since the sweep varies ${axis.path}`, hint)];
   });
 }
 

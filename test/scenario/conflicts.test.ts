@@ -30,8 +30,8 @@ describe('two settings', () => {
 
   it('of the same kind replace each other, as the user is told', () => {
     const doubts = conflictsBetween(set('workload.count=1', 'workload.count=2'));
-    expect(doubts.map((doubt) => formatScenarioError(doubt, 'doubt'))).toEqual([
-      'doubt: --set workload.count=1: does not count, since --set workload.count=2 sets the same',
+    expect(doubts.map((doubt) => formatScenarioError(doubt, 'warning'))).toEqual([
+      'warning: --set workload.count=1: has no effect, since --set workload.count=2 overrides it',
     ]);
   });
 });
@@ -51,7 +51,7 @@ describe('a setting and an axis', () => {
     expect(axesWith('workload.count=7')).toEqual(['client.balancer']);
   });
 
-  it('does not count if the axis replaces it, as the user is told', () => {
+  it('has no effect if the axis replaces it, as the user is told', () => {
     const axes = [{ path: 'client.balancer', values: ['random', './mine.js'] }];
     for (const given of ['client.balancer.place=2', 'client.balancer=random', 'client={balancer: random}']) {
       expect(conflictsWithAxes(set(given), axes)).toHaveLength(1);
@@ -63,7 +63,7 @@ describe('a setting and an axis', () => {
     const [found] = conflictsWithAxes(set('client={balancer: random, request-timeout: 1s}'), [
       { path: 'client.balancer', values: ['random'] },
     ]);
-    expect(found!.message).toMatch(/does not count for client\.balancer, which the sweep varies/);
+    expect(found!.message).toMatch(/has no effect for client\.balancer, which the sweep varies/);
   });
 });
 

@@ -8,8 +8,8 @@ export interface ResponseHeader {
   /**
    * A hint: the leader that the member knows when it answers.
    *
-   * Model: every answer names the leader, as etcd's issue 22268 proposes, whatever version is simulated. Only balancers
-   * that use this information benefit. It adds no bytes to the answer.
+   * Model: every response names the leader, as etcd's issue 22268 proposes, whatever version is simulated. Only balancers
+   * that use this information benefit. It adds no bytes to the response.
    */
   readonly leader?: string | undefined;
 }

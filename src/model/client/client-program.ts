@@ -97,7 +97,7 @@ export class ClientProgram {
    * A new client knows its first endpoint a moment before the others. It begins to connect there, and drops that connection when it
    * has the whole list. Seen with clientv3 3.4 and 3.5.
    *
-   * Model: this happens only with TLS, where both sides spend CPU time on a handshake for nothing.
+   * Model: a new client's discarded first connection is simulated only with TLS, where both sides spend CPU time on a handshake for nothing.
    */
   private dialInVain({ tlsRoundTrips, handshakeCpuUs = 0, dialTimeoutUs }: ClientConfig): void {
     const { network, host, program, endpoints } = this.parts;

@@ -93,7 +93,7 @@ export class Subconnection implements PickableSubconnection {
       this.dial();
       return;
     }
-    // Model: if a connection is needed again while it is closing, it is used again. gRPC would open a new one.
+    // Model: if a connection is needed again while it is closing, it is reused. gRPC would open a new one.
     this.draining = false;
     this.setState('READY');
   }
@@ -188,7 +188,7 @@ export class Subconnection implements PickableSubconnection {
     this.writer.clear();
     this.arrived.drain();
     const { simulator } = this.env;
-    // Model: HTTP/2's settings, which a new connection waits for, are modelled as a ping and its answer. They are a few
+    // Model: HTTP/2's settings, which a new connection waits for, are modelled as a ping and its acknowledgement. They are a few
     // bytes smaller than in reality.
     const settings: ClientFrame = { kind: 'ping', id: 0 };
     end.send(settings, clientFrameBytes(settings));

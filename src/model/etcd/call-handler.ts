@@ -153,7 +153,7 @@ export class CallHandler {
         done(outcome);
       };
       const bytes = outcomeBytes(outcome);
-      // Model: the parts of a streamed range are as large as the largest request. etcd begins with ten keys, so the
+      // Model: the chunks of a streamed range are as large as the largest request. etcd begins with ten keys, so the
       // first ones arrive a little earlier in reality.
       const parts = isStreamed ? Math.max(Math.ceil(bytes / config.raft.maxRequestBytes), 1) : 1;
       const readPart = (left: number): void => {

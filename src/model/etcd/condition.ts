@@ -15,7 +15,7 @@ export interface MessageCondition {
  * What faults can change about a member and the machine it runs on. A restart of the member changes none of it.
  *
  * Model: a process that starts during a pause is paused too, and no process starts while the disk fails. In reality, a
- * SIGSTOP does not affect later processes, and a process with a failing disk starts and ends at its first write.
+ * SIGSTOP does not affect later processes, and a process with a failing disk starts, and exits at its first write.
  */
 export interface MemberCondition extends MessageCondition {
   /** Its process is killed, and no new one starts. */

@@ -166,7 +166,7 @@ const OPERATION_BYTES = 256 * 1024;
  * its burst rate; without, each operation waits for its credit. Source: Amazon EBS User Guide, "I/O credits and burst
  * performance" of gp2.
  *
- * Model: a flush counts as one operation for each 256 KiB. The pages of a database commit lie apart and count singly,
+ * Model: a flush counts as one operation for each 256 KiB. The pages of a database commit are scattered and count individually,
  * so a real volume's burst credits do not last as long.
  */
 class DiskCredits {

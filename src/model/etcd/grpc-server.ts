@@ -89,8 +89,8 @@ export class GrpcServer {
   /**
    * Reads what has arrived while the process was stopped.
    *
-   * Model: a member that was stopped reads its clients' requests a millisecond after it continues, when it has seen the
-   * other members' messages. In reality the order is left to chance, but messages between members usually win. Their
+   * Model: a member that was stopped reads its clients' requests a millisecond after it resumes, when it has seen the
+   * other members' messages. In reality the order is random, but messages between members usually win. Their
    * connections had something to read earlier, so a leader that was replaced meanwhile steps down before it sees its
    * clients' requests.
    */
@@ -314,7 +314,7 @@ class ClientConnection {
         this.send({ kind: 'pong', id: frame.id });
         return;
       case 'cancel':
-        // Model: a member finishes calls that the client has given up. Under overload it does more useless work than
+        // Model: a member finishes calls that the client has cancelled. Under overload it does more useless work than
         // etcd.
         return;
     }

@@ -57,8 +57,8 @@ interface Renewal {
  * If a lease has expired but its revoke is not applied yet, the caller has to wait: for the revoke, after which the
  * lease is gone, or for a new leader, which gives the lease more time.
  *
- * Model: if a follower's request to renew a lease is lost, it asks the leader again after an election timeout. etcd
- * notices the broken connection and asks after 50 ms. During an election, a renewal can take up to a second longer than
+ * Model: if a follower's request to renew a lease is lost, it retries after an election timeout. etcd
+ * notices the broken connection and retries after 50 ms. During an election, a renewal can take up to a second longer than
  * in reality.
  *
  * Source: etcd v3_server.go (LeaseRenew, waitLeader), lease/lessor.go (Renew), lease/leasehttp.

@@ -112,7 +112,7 @@ const PART_BYTES = 256 * 1024;
  * That is one long read: requests go on, but pages that commits replace meanwhile cannot be used again, so the file grows.
  * Source: etcd, v3rpc/maintenance.go (Snapshot), backend.go (Snapshot).
  *
- * Model: the file lies in memory, as the kernel keeps it, so that reading it does not keep the disk busy.
+ * Model: the file is in the page cache, so reading it does not keep the disk busy.
  */
 function* saveSnapshot({ program, config, file, backend }: MaintenanceParts, take: TakePart): Process {
   yield* wait<void>((done) => backend.hold(done));

@@ -309,7 +309,7 @@ export class Member {
   /**
    * Starts a process. It is there for the others once it has opened its database.
    *
-   * Model: the first process of a member whose database is empty is there at once.
+   * Model: the first process of a member whose database is empty starts instantly.
    */
   private launch(): void {
     const { wakeAfterUs: afterUs, wakeUs: costUs, spinUs } = this.config.cpu;

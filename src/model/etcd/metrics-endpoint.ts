@@ -6,8 +6,8 @@ import type { MvccStore } from './storage/index.js';
 import type { WatchService } from './watch-service.js';
 
 /**
- * Gathering, formatting and compressing the page, µs. Model: reading a member's metrics always costs the same CPU time,
- * and the request and the answer have fixed sizes.
+ * Gathering, formatting and compressing the page, µs. Model: a scrape of a member always costs the same CPU time,
+ * and the request and the response have fixed sizes.
  */
 const SCRAPE_US = 2000;
 
@@ -62,7 +62,7 @@ interface MeasuredParts
  * etcd maps the whole database file into memory and has it read at once (MAP_POPULATE), and keeps the raft log there.
  *
  * Model: a member's memory consists of the program, the database file, the index of keys and the log. Requests and
- * answers under way take none, so after many large reads a real member needs a few hundred megabytes more.
+ * responses in flight take none, so after many large reads a real member needs a few hundred megabytes more.
  */
 export function measure(parts: MeasuredParts): void {
   const { program, metrics, self, addresses, config, file, store, watches, server, roster, peers } = parts;

@@ -112,7 +112,7 @@ export class RaftDriver {
       preVote: settings.preVote,
       readOnlyOption: decisions.readOnlyOption,
       // Model: a leader that is removed from the cluster steps down at once. In etcd it continues for a second. If one
-      // voter is left, the removed leader answers reads by itself then, stale ones too.
+      // voter is left, the removed leader serves reads by itself then, stale ones too.
       stepDownOnRemoval: decisions.heedsRemoval(),
       drawElectionTimeout: () =>
         settings.electionTimer === 'ticks'

@@ -55,7 +55,7 @@ export class Roster {
    * Whether this message is the campaign of a removed member, which is to be ignored.
    *
    * Model: a removed member can be added again with the same id, which etcd never allows. For this reason, a removed
-   * member's request for votes is ignored only if its log is not newer than the receiver's.
+   * member's vote request is ignored only if its log is not newer than the receiver's.
    */
   ignores({ type, from, index, logTerm }: Message, { raft: { log } }: RawNode): boolean {
     if (type !== 'MsgVote' && type !== 'MsgPreVote') return false;

@@ -8,13 +8,13 @@ const YEAR_US = 365 * DAY_US;
  * Raft and leases count on the monotonic clock, which goes on as before. Source: etcd, lease/lessor.go (time.Now with its monotonic
  * reading); Go's package time.
  *
- * Model: the jump strikes members, not the nodes of a Kubernetes cluster. There, a node whose clock is set back counts as lost until
+ * Model: the jump affects members, not the nodes of a Kubernetes cluster. There, a node whose clock is set back counts as lost until
  * its kubelet reports its status, since its renewals seem older than the last one.
  */
 export const clockJump = fault({
   name: 'clock-jump',
   summary:
-    "sets a member's wall clock to another time, while its monotonic clock goes on: elections and leases do not notice, but new TLS connections fail if certificates seem invalid",
+    "steps a member's wall clock, but not its monotonic clock: elections and leases are unaffected, but new TLS connections fail if certificates seem invalid",
   phrase: ["{target}'s clock [jumps] {direction} by {by}", "{target}'s clock [jumps]"],
   explanation: 'its wall clock is wrong, which only affects certificates',
   options: {
@@ -23,12 +23,12 @@ export const clockJump = fault({
       type: 'one-of',
       words: ['forward', 'back'],
       default: 'forward',
-      help: 'whether the time is too late or too early afterwards',
+      help: 'the direction of the jump',
     },
     'certificates-valid': {
       type: 'duration',
       optional: 'a year forward, a day back',
-      help: 'how far the clock may be wrong in this direction until the certificates of others seem invalid',
+      help: 'how far the clock may be wrong in this direction before peer certificates seem invalid',
     },
   },
   strike(_env, target, { byUs, direction, certificatesValidUs }) {

@@ -5,12 +5,12 @@ export const DIRECTION = {
   type: 'one-of',
   words: ['both', 'in', 'out'],
   default: 'both',
-  help: 'which packets are lost: in both directions, towards the member, or from it',
+  help: 'which packets are dropped: in both directions, towards the member, or from it',
 } as const;
 
 export const cutLink = fault({
   name: 'cut-link',
-  summary: 'packets between a member and one other are lost; both still reach the rest',
+  summary: 'drops packets between two members; both still reach the rest',
   phrase: ['{target} and {peer} [lose their link]', '{target} [loses its link] to one peer'],
   explanation: 'a partial partition: both still reach the other members',
   options: {

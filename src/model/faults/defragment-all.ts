@@ -3,7 +3,7 @@ import { fault } from './fault.js';
 
 export const defragmentAll = fault({
   name: 'defragment-all',
-  summary: 'defragments one member after the other (`etcdctl defrag --cluster`), and the target first',
+  summary: 'defragments all members one at a time (`etcdctl defrag --cluster`), starting with the target',
   explanation: 'one member at a time rewrites its database file, and blocks requests meanwhile',
   phrase: "[defragments all databases] one by one, {target}'s first",
   isOperation: true,

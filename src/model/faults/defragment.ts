@@ -3,7 +3,7 @@ import { fault } from './fault.js';
 export const defragment = fault({
   name: 'defragment',
   summary:
-    'rewrites the database of a member without its free pages (`etcdctl defrag`); the member answers nothing until it is done',
+    'rewrites the database of a member without its free pages (`etcdctl defrag`); the member serves no requests until it is done',
   explanation: 'it rewrites its database file to free space, and blocks requests meanwhile',
   phrase: "[defragments] {target}'s database",
   isOperation: true,

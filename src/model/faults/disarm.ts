@@ -2,7 +2,7 @@ import { fault } from './fault.js';
 
 export const disarm = fault({
   name: 'disarm',
-  summary: 'ends the alarm that a database is full (`etcdctl alarm disarm`), so that writes are taken again',
+  summary: 'clears the NOSPACE alarm (`etcdctl alarm disarm`), so that writes are accepted again',
   explanation: 'writes are accepted again, if the databases are below their quota',
   phrase: '[disarms] the NOSPACE alarm',
   isOperation: true,

@@ -10,7 +10,7 @@ const RETRY_US = 500_000;
 export const addLearner = fault({
   name: 'add-learner',
   summary:
-    'adds a spare member as a learner (`etcdctl member add --learner`), which gets all data and has no vote; with `promote`, it gets one as soon as etcd agrees',
+    'adds a spare member as a learner (`etcdctl member add --learner`), which replicates all data but does not vote; with `promote`, it is promoted once it has caught up',
   explanation: 'a new member joins without a vote, so that it can catch up first',
   phrase: '[adds] {target} as a learner',
   isOperation: true,
@@ -20,7 +20,7 @@ export const addLearner = fault({
     promote: {
       type: 'flag',
       default: false,
-      help: 'whether etcd is asked to promote the learner every 0.5 s, as kubeadm does, until it agrees',
+      help: 'whether promotion is retried every 0.5 s until it succeeds, as kubeadm does',
     },
   },
   strike(env, target, { promote }) {
@@ -35,7 +35,7 @@ export const addLearner = fault({
 /** `etcdctl member promote` */
 export const promoteLearner = fault({
   name: 'promote-learner',
-  summary: 'gives a learner a vote (`etcdctl member promote`); etcd refuses this until the learner has 90 % of the log',
+  summary: 'promotes a learner to a voter (`etcdctl member promote`); etcd rejects this until the learner has 90 % of the log',
   explanation: 'a learner becomes a voting member, if it has caught up',
   phrase: '[promotes] {target}',
   isOperation: true,

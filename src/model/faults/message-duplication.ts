@@ -2,12 +2,12 @@ import { fault } from './fault.js';
 
 export const messageDuplication = fault({
   name: 'message-duplication',
-  summary: 'a share of the raft messages that a member sends arrives twice',
+  summary: 'duplicates a fraction of the Raft messages that a member sends',
   phrase: '{ratio} of the messages from {target} [are duplicated]',
   explanation: 'its peers receive some messages twice',
   options: {
-    ratio: { type: 'ratio', default: 0.2, help: 'share of the messages that arrive twice' },
-    delay: { type: 'duration', default: '100ms', help: 'how long the copies are delayed at most' },
+    ratio: { type: 'ratio', default: 0.2, help: 'fraction of messages that are duplicated' },
+    delay: { type: 'duration', default: '100ms', help: 'maximum delay of a duplicate' },
   },
   strike: (_env, target, { ratio, delayUs }) =>
     target.disturb({ messageCopyRatio: ratio, messageCopyDelayUs: delayUs }),

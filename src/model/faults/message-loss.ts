@@ -3,9 +3,9 @@ import { fault } from './fault.js';
 /** The messages are lost above TCP, as if a buffer were full. */
 export const messageLoss = fault({
   name: 'message-loss',
-  summary: 'a share of the raft messages that a member sends is lost, although its connections stay up',
+  summary: 'drops a fraction of the Raft messages that a member sends, while its connections stay up',
   phrase: '{ratio} of the messages from {target} [are dropped]',
   explanation: 'its connections stay up, but some messages never arrive',
-  options: { ratio: { type: 'ratio', default: 0.2, help: 'share of the messages that are lost' } },
+  options: { ratio: { type: 'ratio', default: 0.2, help: 'fraction of messages that are dropped' } },
   strike: (_env, target, { ratio }) => target.disturb({ messageLossRatio: ratio }),
 });

@@ -2,12 +2,12 @@ import { fault } from './fault.js';
 
 export const messageReordering = fault({
   name: 'message-reordering',
-  summary: 'a share of the raft messages that a member sends is delayed, so that later ones overtake them',
+  summary: 'delays a fraction of the Raft messages that a member sends, so that later ones overtake them',
   phrase: '{ratio} of the messages from {target} [are reordered]',
   explanation: 'its peers receive some messages out of order',
   options: {
-    ratio: { type: 'ratio', default: 0.3, help: 'share of the messages that are delayed' },
-    delay: { type: 'duration', default: '300ms', help: 'how long they are delayed at most' },
+    ratio: { type: 'ratio', default: 0.3, help: 'fraction of messages that are delayed' },
+    delay: { type: 'duration', default: '300ms', help: 'maximum delay of a message' },
   },
   strike: (_env, target, { ratio, delayUs }) =>
     target.disturb({ messageLateRatio: ratio, messageLateDelayUs: delayUs }),

@@ -2,7 +2,7 @@ import { fault } from './fault.js';
 
 export const moveLeader = fault({
   name: 'move-leader',
-  summary: 'transfers leadership to the target, as `etcdctl move-leader` does; no effect if the target leads already',
+  summary: 'transfers leadership to the target, as `etcdctl move-leader` does; no effect if the target is the leader',
   phrase: '[makes] {target} the leader',
   isOperation: true,
   explanation: 'a leadership transfer, as with etcdctl move-leader',

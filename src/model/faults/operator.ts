@@ -27,7 +27,7 @@ export type Flags = OptionValues<typeof FLAGS>;
  * Stops a member as SIGTERM does, and starts it again, with another release or other flags if there are any. Ends when it is
  * back: it knows the leader, and has what was committed when it started.
  *
- * Model: a member that refuses to start with a release starts with its old one at once, as if the operator had looked first.
+ * Model: a member that refuses to start with a release starts with its old one at once, as if the operator had checked first.
  */
 export function* restart(env: Operated, member: Member, { version, ...flags }: Flags): Process {
   const { simulator, members } = env;
@@ -61,7 +61,7 @@ const REFUSALS = {
 /**
  * The cluster has the lowest release of its members. Source: etcd, etcdserver/version/monitor.go.
  *
- * Model: the members notice at once that all of them have a newer release. In etcd, the leader looks every four seconds.
+ * Model: the members notice at once that all of them have a newer release. In etcd, the leader checks every four seconds.
  */
 function agreeOnVersion({ members, upgraded }: Operated): void {
   const running = present(members);

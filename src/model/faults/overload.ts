@@ -2,12 +2,12 @@ import { fault } from './fault.js';
 
 /** The tool that runs the load also reads these, since it has to write the value before the run. */
 export const OVERLOAD_OPTIONS = {
-  clients: { type: 'whole-number', min: 1, max: 100_000, default: 100, help: 'how many clients read' },
+  clients: { type: 'whole-number', min: 1, max: 100_000, default: 100, help: 'number of readers' },
   connections: {
     type: 'whole-number',
     min: 1,
     max: 100_000,
-    optional: 'one for each client',
+    optional: 'one per client',
     atMost: 'clients',
     help: 'how many connections the clients share',
   },

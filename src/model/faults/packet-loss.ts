@@ -3,9 +3,9 @@ import { fault } from './fault.js';
 /** The packets are lost below TCP (tc netem loss), so connections stall until they are sent again. */
 export const packetLoss = fault({
   name: 'packet-loss',
-  summary: "a share of the packets that leave a member's host is lost; TCP sends them again, UDP does not",
+  summary: "drops a fraction of the packets that leave a member's host; TCP retransmits them, UDP does not",
   phrase: '{ratio} of the packets from {target} [are lost]',
   explanation: 'they are retransmitted, so the data arrives late',
-  options: { ratio: { type: 'ratio', default: 0.05, help: 'share of the packets that are lost' } },
+  options: { ratio: { type: 'ratio', default: 0.05, help: 'fraction of packets that are dropped' } },
   strike: ({ network }, target, { ratio }) => network.disturbEgress(target.address.host, { lossRatio: ratio }),
 });

@@ -3,7 +3,7 @@ import { fault } from './fault.js';
 
 export const partition = fault({
   name: 'partition',
-  summary: 'packets between a member and the others are lost',
+  summary: 'drops all packets between a member and the others',
   phrase: '{target} [is partitioned] from {from}',
   explanation: 'it keeps running, but its packets to and from them are dropped',
   options: {

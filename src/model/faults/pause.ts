@@ -4,7 +4,7 @@ import { fault } from './fault.js';
 export const pause = fault({
   name: 'pause',
   summary:
-    'stops a member (SIGSTOP): its connections stay open but nothing is answered; with `for`, it continues (SIGCONT)',
+    'stops a member (SIGSTOP): its connections stay open but it does not respond; with `for`, it resumes (SIGCONT)',
   phrase: '{target} hangs',
   explanation: 'its process is frozen: connections stay open, but it does not respond',
   disablesMember: () => true,

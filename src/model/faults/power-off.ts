@@ -4,7 +4,7 @@ import { fault } from './fault.js';
 export const powerOff = fault({
   name: 'power-off',
   summary:
-    "switches a member's machine off, with the API server and the controllers that share it; with `zone`, everything in its zone",
+    "powers off a member's machine, with the API server and the controllers that share it; with `zone`, everything in its zone",
   phrase: "{target}'s {zone} [loses power]",
   explanation: 'everything on the machine stops, and starts again when the power is back',
   options: {

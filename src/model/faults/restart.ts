@@ -5,7 +5,7 @@ import { FLAGS, restart } from './operator.js';
 export const restartMember = fault({
   name: 'restart',
   summary:
-    'stops a member (SIGTERM) and starts it again, with another release or other flags if you name some; a leader hands over first',
+    'restarts a member gracefully (SIGTERM), optionally with another release or other flags; a leader transfers leadership first',
   explanation: 'it shuts down gracefully, loads its database and rejoins',
   phrase: ['[upgrades] {target} to {version}', '[restarts] {target}'],
   isOperation: true,

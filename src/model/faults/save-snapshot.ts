@@ -8,7 +8,7 @@ import { fault } from './fault.js';
 export const saveSnapshot = fault({
   name: 'save-snapshot',
   summary:
-    "saves a backup of a member's database on another machine (`etcdctl snapshot save`); the member reads and sends the whole file beside its usual work",
+    "saves a backup of a member's database on another machine (`etcdctl snapshot save`); the member streams the whole file while it serves requests",
   explanation: 'a backup: the whole database is streamed to another machine',
   phrase: "[saves a snapshot] of {target}'s database",
   isOperation: true,

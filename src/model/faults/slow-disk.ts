@@ -7,8 +7,8 @@ export const slowDisk = fault({
   explanation: 'every write to its disk has a higher latency',
   example: { extra: '100ms' },
   options: {
-    factor: { type: 'number', above: 0, max: 1e6, default: 1, help: 'how many times as long every fsync takes' },
-    extra: { type: 'duration', default: '0ms', help: 'how much longer every fsync takes on top of that' },
+    factor: { type: 'number', above: 0, max: 1e6, default: 1, help: 'multiplier for the duration of every fsync' },
+    extra: { type: 'duration', default: '0ms', help: 'latency added to every fsync on top of that' },
   },
   strike: (_env, target, { factor, extraUs }) => target.disturb({ fsyncFactor: factor, fsyncExtraUs: extraUs }),
 });

@@ -4,7 +4,7 @@ import { fault } from './fault.js';
 export const tornWrite = fault({
   name: 'torn-write',
   summary:
-    'a member crashes in the middle of a write, part of which reaches the disk; with `for`, it starts again from its disk',
+    'a member crashes in the middle of a write, part of which reaches the disk; with `for`, it restarts from its disk',
   phrase: '{target} crashes during a write',
   explanation: 'a torn write: only part of it reaches the disk',
   disablesMember: () => true,

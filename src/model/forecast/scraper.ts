@@ -17,8 +17,8 @@ type Done = (values: ScrapeAnswer['values'] | undefined) => void;
 /**
  * Scrapes one member's /metrics over the simulated network, so that a scrape suffers from the same delays and losses as other traffic.
  *
- * The connection stays open (HTTP keep-alive) until a scrape fails. Model: a late answer from a member does not delay
- * the next request for its metrics. Prometheus waits for the answer, or for a timeout that is at most the interval.
+ * The connection stays open (HTTP keep-alive) until a scrape fails. Model: a late response from a member does not delay
+ * the next scrape. Prometheus waits for the response, or for a timeout that is at most the interval.
  */
 export class Scraper {
   private readonly parts: ScraperParts;

@@ -9,7 +9,7 @@ import { MIN_OFFLOAD_SEGMENTS, MIN_RTO_US, rtoUs, SEGMENT_BYTES } from './tcp.js
  * If the latency suddenly exceeds the retransmission timeout (a step in the delay), the kernel assumes that everything in
  * flight is lost. It sends nothing new until the first acknowledgement shows that this was wrong: see `SpuriousTimeout`.
  *
- * Model: without packet loss, acknowledgements take no space in queues. A congested path back slows nothing down.
+ * Model: without packet loss, acknowledgements take no space in queues. A congested return path slows nothing down.
  */
 export class CleanSender implements Sender {
   private readonly simulator: Simulator;
@@ -219,7 +219,7 @@ const PROBE_FLOOR_US = 8_000;
  * silent from the timeout until one round trip after the increase.
  * Source: RFC 6298, RFC 5682, RFC 8985 §7; Linux tcp_schedule_loss_probe, tcp_enter_loss.
  *
- * Model: packets that TCP repeats needlessly after a sudden delay take no space on the path. This matters only if a
+ * Model: packets that TCP retransmits spuriously after a sudden delay take no space on the path. This matters only if a
  * delay grows by more than 200 ms during a run.
  */
 class SpuriousTimeout {

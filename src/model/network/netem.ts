@@ -90,7 +90,7 @@ export class Netem {
   /**
    * Puts a message into a lossless discipline, as one group.
    *
-   * Model: all packets of one message get the same random delay. There is no jitter within a large answer.
+   * Model: all packets of one message get the same random delay. There is no jitter within a large response.
    *
    * @param flow the connection's packets at the interface
    * @returns when its last byte leaves, µs; LOST if the queue cannot take all of it (then nothing has entered)

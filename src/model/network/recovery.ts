@@ -45,8 +45,8 @@ export interface Receiver {
  * It follows Linux's sender in outline: selective acknowledgements, fast retransmit once three later segments are
  * acknowledged, a retransmission timeout that doubles up to 120 s, and the end of the connection after tcp_retries2.
  *
- * Model: TCP has no tail loss probe, no undo of needless window reductions and no delayed acknowledgements, and uses
- * RACK only for repeated packets. If the end of a message is lost, the sender waits for the retransmission timeout,
+ * Model: TCP has no tail loss probe, no undo of spurious window reductions and no delayed acknowledgements, and uses
+ * RACK only for retransmitted packets. If the end of a message is lost, the sender waits for the retransmission timeout,
  * which Linux often avoids.
  */
 export class Recovery implements Sender {

@@ -19,7 +19,7 @@ export const MAX_OFFLOAD_SEGMENTS = 44;
 /** RFC 6928. */
 export const INITIAL_WINDOW_BYTES = 10 * SEGMENT_BYTES;
 /**
- * Model: the receive window is 3 MiB. Connections with a larger product of bandwidth and delay are slower than in
+ * Model: the receive window is 3 MiB. Connections with a larger bandwidth-delay product are slower than in
  * reality. It stands for tcp_rmem's default maximum of 6 MiB, half of which is payload.
  */
 export const MAX_WINDOW_BYTES = 3 * 1024 * 1024;

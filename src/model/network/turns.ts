@@ -5,7 +5,7 @@ const TURN_BYTES = 16 * 1024;
  * The HTTP/2 streams that share one direction of a connection. They take turns, so that a message that needs only one turn goes
  * ahead of what is left of longer ones.
  *
- * Model: long messages follow each other whole. In gRPC they take turns too, so the first one ends later.
+ * Model: long messages are sent one after another. In gRPC they are interleaved too, so the first one ends later.
  */
 export class Turns {
   /** Streams with a long message that may still be under way. */

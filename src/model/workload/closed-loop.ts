@@ -18,11 +18,11 @@ export const closedLoop = workload({
       type: 'whole-number',
       min: 1,
       max: 100_000,
-      optional: 'one for each client',
+      optional: 'one per client',
       atMost: 'clients',
       help: 'how many connections the callers share',
     },
-    'think-time': { type: 'duration', default: '0s', help: 'pause after each answer' },
+    'think-time': { type: 'duration', default: '0s', help: 'pause after each response' },
   },
   isEndless: ({ count }) => count === 0,
   start(env, config) {

@@ -13,7 +13,7 @@ export const openLoop = workload({
   ],
   options: {
     ...OPERATION_OPTIONS,
-    rate: { type: 'rate', help: 'rate of the requests' },
+    rate: { type: 'rate', help: 'request rate' },
     arrivals: { type: 'one-of', words: ['poisson', 'even'], default: 'poisson', help: 'how the requests are spaced' },
   },
   isEndless: ({ count }) => count === 0,

@@ -19,7 +19,7 @@ export const OPERATION_OPTIONS = {
   // As in the measurements of a real cluster: about 20 bytes per key, and 256 bytes per value in the throughput runs.
   'key-size': { type: 'size', min: '1B', max: '1MiB', default: '20B', help: 'size of every key' },
   'value-size': { type: 'size', max: '1GiB', default: '256B', help: 'size of every value' },
-  'key-space': { type: 'whole-number', min: 1, max: 1e9, default: 1000, help: 'number of different keys' },
+  'key-space': { type: 'whole-number', min: 1, max: 1e9, default: 1000, help: 'number of distinct keys' },
   count: { type: 'whole-number', min: 0, max: 1e9, default: 0, help: 'number of operations; 0: until stop.after' },
   timeout: { type: 'duration', default: '0s', help: "deadline of an operation; 0s: the client's" },
   'compaction-interval': { type: 'duration', default: '0s', help: 'time between compactions; 0s: never' },

@@ -10,22 +10,22 @@ const LAST_EVENT_PATIENCE_US = 10_000_000;
 /** One request in flight, from one client of the first program, and optional watchers. */
 export const sequential = workload({
   kind: 'sequential',
-  summary: 'one request in flight; watchers may measure when the events arrive',
+  summary: 'one request in flight; optional watchers measure event latency',
   phrase: ['one client [sends] {count} {operations}(|, one after another)', 'one client [keeps sending] {operations}'],
   options: {
     ...OPERATION_OPTIONS,
-    'think-time': { type: 'duration', default: '0s', help: 'pause after each answer' },
+    'think-time': { type: 'duration', default: '0s', help: 'pause after each response' },
     watchers: {
       type: 'list',
       of: {
         type: 'map',
         of: {
-          name: { type: 'name', help: "the watcher's name, which is part of the names of its latencies" },
+          name: { type: 'name', help: "the watcher's name, which is part of its metric names" },
           balancer: { type: 'balancer', help: 'the policy that chooses the member for the watch' },
         },
       },
       optional: 'none',
-      help: 'clients that watch the written keys and measure when the events arrive',
+      help: 'clients that watch the written keys and measure event latency',
     },
   },
   isEndless: ({ count }) => count === 0,

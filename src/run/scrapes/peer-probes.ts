@@ -26,7 +26,7 @@ interface Probe {
  * Lets members measure the round trips to each other for `etcd_network_peer_round_trip_time_seconds`, as long as the run lasts.
  *
  * Model: the members' probes of each other send nothing. Their times follow from the mean delays and from the work that
- * waits for processors at that moment. On a busy machine they vary less than in reality.
+ * waits for the CPU at that moment. On a busy machine they vary less than in reality.
  *
  * Source: etcd rafthttp/probing_status.go, xiang90/probing.
  */

@@ -72,7 +72,7 @@ function overlaps(axis: Axis, others: readonly Axis[]): readonly ScenarioError[]
     return path && its && (startsWith(path, its) || startsWith(its, path));
   });
   if (other === undefined) return [];
-  const message = `expected axes that are independent, found ${other.path} beside it`;
+  const message = `expected independent axes, found one that overlaps with ${other.path}`;
   return [{ place: axis.place, path: axis.path, message, hint: 'vary one of the two' }];
 }
 

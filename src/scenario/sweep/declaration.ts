@@ -12,15 +12,15 @@ export const SPREAD = derived(
   map('', {
     from: quantity('the smallest value, such as 0ms', { optional: 'none' }),
     to: quantity('the largest value', { optional: 'none' }),
-    step: quantity('what is added to get the next value', { optional: 'none' }),
-    factor: number('what the next value is multiplied by', { above: 1, optional: 'none' }),
-    points: wholeNumber('how many values there are, both ends included', {
+    step: quantity('increment between values', { optional: 'none' }),
+    factor: number('ratio between consecutive values', { above: 1, optional: 'none' }),
+    points: wholeNumber('number of values, both ends included', {
       min: 2,
       max: MOST_AXIS_VALUES,
       optional: 'none',
     }),
     scale: keyOf({ type: 'one-of', words: ['linear', 'log'] })('how points are spaced', { optional: 'linear' }),
-    'one-of': values('values of which each sample has one', { optional: 'none' }),
+    'one-of': values('values to sample from', { optional: 'none' }),
   }),
   (spread, complain) => {
     const { oneOf, from, to, ...others } = spread;
@@ -58,10 +58,10 @@ export const SWEEP = {
     optional: 'none',
   }),
   where: keyOf({ type: 'any-of', of: [{ type: 'text' }, { type: 'list', of: { type: 'text' }, maxLength: 100 }] })(
-    'leaves out the cells that do not meet it, such as network.members.egress.delay <= client.request-timeout',
+    'a condition that cells must meet, such as network.members.egress.delay <= client.request-timeout',
     { optional: 'none' },
   ),
-  replications: wholeNumber('runs per cell, each with random numbers of its own', {
+  replications: wholeNumber('runs per cell, each with its own random numbers', {
     min: 1,
     max: 100_000,
     default: 1,

@@ -134,5 +134,5 @@ function sizeProblem(
 
 function limited(values: readonly string[]): Range | RangeProblem {
   if (values.length <= MOST_AXIS_VALUES) return { values: [...new Set(values)] };
-  return { problem: `expected at most ${MOST_AXIS_VALUES} values, found more`, hint: 'take larger steps' };
+  return { problem: `expected at most ${MOST_AXIS_VALUES} values, found more`, hint: 'use larger steps' };
 }

@@ -57,7 +57,7 @@ export function readSweep(scenario: ReadScenario, options: SweepOptions): SweepR
   const plain = { axes: configOf(groups), errors: [...errors, ...own] };
   if (count > MOST_CELLS) {
     const message = `expected at most ${MOST_CELLS} cells, found ${count}`;
-    const hint = 'take larger steps, or draw samples: ranges without a step, and sweep.samples';
+    const hint = 'use larger steps, or draw samples: ranges without a step, and sweep.samples';
     return {
       ...plain,
       errors: [...plain.errors, { place: place('sweep', 'axes'), path: 'sweep.axes', message, hint }],

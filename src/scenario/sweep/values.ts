@@ -42,7 +42,7 @@ export function withValues(
       errors.push({ place: sourcePlace, path, message, hint });
     if ('problem' in values) complain(values.problem, values.hint);
     else if ('valueAt' in values && samples === undefined) {
-      if ('oneOf' in axis.source) complain('expected a number of samples beside one-of', HOW_TO_SAMPLE);
+      if ('oneOf' in axis.source) complain('expected a number of samples with one-of', HOW_TO_SAMPLE);
       else complain('expected a step or a number of points after the range', HOW_TO_CHOOSE);
     }
     const hasFactors = 'range' in axis.source && isLogarithmic(axis.source.range);
@@ -67,8 +67,8 @@ export function withValues(
   return { axes, errors };
 }
 
-const HOW_TO_SAMPLE = 'write samples: 50 below sweep, or --samples 50; or try each value: [a, b]';
-const HOW_TO_CHOOSE = 'such as ,points=5; or draw samples from it: --samples 50, or samples: 50 below sweep';
+const HOW_TO_SAMPLE = 'write samples: 50 under sweep, or --samples 50; or try each value: [a, b]';
+const HOW_TO_CHOOSE = 'such as ,points=5; or draw samples from it: --samples 50, or samples: 50 under sweep';
 
 type Values =
   | { readonly listed: readonly AxisValue[] }

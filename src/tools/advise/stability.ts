@@ -146,7 +146,7 @@ interface Silences {
  *
  * A needless election a month cannot be counted in a minute. But heartbeats that come a little late tell how likely it is that one
  * comes very late.
- * Model: needless elections are too rare to be counted, so their frequency is inferred from silences that are shorter
+ * Model: spurious elections are too rare to be counted, so their frequency is inferred from silences that are shorter
  * than the election timeout. It can be wrong by a factor of 10 or more, and causes that no short run contains, such as
  * an overloaded host, are missing.
  * Source: Hill, A simple general approach to inference about the tail of a distribution, Annals of Statistics 3(5), 1975;

@@ -76,7 +76,7 @@ export function withSteadyDisks(document: Document, slow?: string): Document {
 /**
  * Kills the leader again and again.
  *
- * Model: while the leader is killed again and again, clients send only a few writes, and the database is small. A busy
+ * Model: while the leader is killed repeatedly, clients send only a few writes, and the database is small. A busy
  * cluster elects a little later.
  */
 export function withLeaderKills(document: Document, { times, everyMs }: { times: number; everyMs: number }): Document {

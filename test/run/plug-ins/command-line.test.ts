@@ -117,7 +117,7 @@ describe('an option of a balancer from a file', () => {
       'client.balancer=nearest',
     );
     expect(exitCode).toBe(0);
-    expect(stderr).toMatch(/^doubt: --set client\.balancer=nearest: does not count, since --balancer=random/);
+    expect(stderr).toMatch(/^warning: --set client\.balancer=nearest: has no effect, since --balancer=random/);
   });
 });
 

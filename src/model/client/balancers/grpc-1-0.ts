@@ -15,7 +15,7 @@ const HEAD_START_US = 1_000_000;
  */
 export const grpc10 = balancer({
   name: 'grpc-1.0',
-  summary: 'connected to all, all calls to one drawn at random; on an error another is drawn (clientv3 3.1)',
+  summary: 'connects to all members, pins a random one, and picks another after an error (clientv3 3.1)',
   phrase: 'by [the etcd 3.1 balancer]',
   explanation: 'pins one member until it fails',
   remember: pinAtRandom,

@@ -18,7 +18,7 @@ const SWITCH_AFTER: ReadonlySet<StatusCode> = new Set(['Unavailable', 'DeadlineE
  */
 export const grpc17 = balancer({
   name: 'grpc-1.7',
-  summary: 'one connection, to the first endpoint that answers; one that broke is avoided for 5 s (clientv3 3.2, 3.3)',
+  summary: 'pins the first endpoint that connects; avoids a failed one for 5 s (clientv3 3.2, 3.3)',
   phrase: 'by [the etcd 3.2 balancer]',
   explanation: 'pins the first member that responds, until it fails; also in etcd 3.3',
   options: {

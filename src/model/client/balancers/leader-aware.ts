@@ -15,7 +15,7 @@ import { rotation } from './round-robin.js';
  */
 export const leaderAware = balancer({
   name: 'leader-aware',
-  summary: 'mutations to the leader, known from status and from answers; reads and watches in rotation (etcd 22268)',
+  summary: 'writes to the leader, learnt from status polls and responses; the rest round robin (etcd 22268)',
   phrase: 'by [leader hints]',
   explanation: 'writes go to the leader that responses name; reads use round robin',
   options: {
@@ -24,7 +24,7 @@ export const leaderAware = balancer({
     headers: {
       type: 'flag',
       default: true,
-      help: 'whether all answers tell who leads, or status answers alone (as without pull request 22327)',
+      help: 'whether every response names the leader, or only status responses do (as without pull request 22327)',
     },
   },
   shared(env): LeaderHint {

@@ -14,11 +14,11 @@ const SAMPLE_WEIGHT = 1 / 8;
  */
 export const nearest = balancer({
   name: 'nearest',
-  summary: 'all calls to the member with the lowest measured round trip',
+  summary: 'all calls to the member with the lowest measured RTT',
   phrase: 'by [lowest RTT]',
   explanation: 'all requests go to the member with the lowest measured RTT',
   options: {
-    'probe-interval': { type: 'duration', above: '0s', default: '10s', help: 'time between two measurements' },
+    'probe-interval': { type: 'duration', above: '0s', default: '10s', help: 'interval between RTT probes' },
   },
   shared: (env) => measureRoundTrips(env, env.options.probeIntervalUs),
   newPicker(ready, env, roundTripsUs) {

@@ -10,15 +10,15 @@ import {
 } from '../policy.js';
 
 const OPTIONS = {
-  interval: { type: 'duration', above: '0s', default: '10s', help: 'time between two judgements' },
+  interval: { type: 'duration', above: '0s', default: '10s', help: 'interval between ejection sweeps' },
   'base-ejection': { type: 'duration', above: '0s', default: '30s', help: 'how long the first ejection lasts' },
-  'max-ejection': { type: 'duration', above: '0s', default: '5m', help: 'how long an ejection lasts at most' },
-  'max-ejected': { type: 'ratio', default: 0.1, help: 'share of the members that may be ejected; one always may' },
+  'max-ejection': { type: 'duration', above: '0s', default: '5m', help: 'maximum duration of an ejection' },
+  'max-ejected': { type: 'ratio', default: 0.1, help: 'fraction of the members that may be ejected; one always may' },
   // A50: 5.
-  'minimum-hosts': { type: 'whole-number', min: 1, max: 1000, default: 3, help: 'members needed for a judgement' },
+  'minimum-hosts': { type: 'whole-number', min: 1, max: 1000, default: 3, help: 'members needed to detect outliers' },
   // A50: 50 for the percentage, 100 for the success rate.
-  'request-volume': { type: 'whole-number', min: 1, max: 1e6, default: 10, help: 'calls needed to judge a member' },
-  'failure-threshold': { type: 'ratio', default: 0.85, help: 'share of failures above which a member is ejected' },
+  'request-volume': { type: 'whole-number', min: 1, max: 1e6, default: 10, help: 'calls needed to assess a member' },
+  'failure-threshold': { type: 'ratio', default: 0.85, help: 'failure ratio above which a member is ejected' },
   'deviation-factor': {
     type: 'number',
     min: 0,
@@ -43,7 +43,7 @@ const OPTIONS = {
 export function outlierDetectionAround(children: readonly PickerPolicy[]) {
   return balancer({
     name: 'outlier-detection',
-    summary: 'another policy, without the members that fail far more often than the others (gRPC A50)',
+    summary: 'wraps another policy, and ejects members that fail far more often than the rest (gRPC A50)',
     phrase: 'by [outlier detection]',
     explanation: 'ejects a member for a while if it fails far more often than the others',
     options: {

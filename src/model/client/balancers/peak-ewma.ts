@@ -17,7 +17,7 @@ export const peakEwma = balancer({
   phrase: 'by [peak EWMA]',
   explanation: 'of two random members, the one with the lower expected latency',
   options: {
-    decay: { type: 'duration', above: '0s', default: '10s', help: 'time constant with which a latency is forgotten' },
+    decay: { type: 'duration', above: '0s', default: '10s', help: 'decay time of the latency average' },
   },
   remember: (_channel, { endpoints }) =>
     new Map(endpoints.map((endpoint): [string, Seen] => [endpoint, { averageUs: 0, atUs: 0, underWay: 0 }])),

@@ -9,7 +9,7 @@ import { pickIfReady } from './pick-results.js';
  * Source: grpc/doc/load-balancing.md, gRPC A62 (shuffling).
  *
  * Model: endpoints are tried strictly one after another. gRPC starts the next attempt after 250 ms ("happy eyeballs").
- * If an endpoint does not answer at all, a new client waits for the whole connection timeout.
+ * If an endpoint does not respond at all, a new client waits for the whole connection timeout.
  */
 export const pickFirst = balancer({
   name: 'pick-first',

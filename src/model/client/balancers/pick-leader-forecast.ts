@@ -11,15 +11,15 @@ export const FORECASTER_OPTIONS = {
     default: 'recorded-xgboost',
     help: 'the classifier: a built-in one, a file.json, or oracle, which knows the true state',
   },
-  'scrape-interval': { type: 'duration', above: '0s', default: '5s', help: 'time between two scrapes' },
-  hysteresis: { type: 'whole-number', min: 1, max: 1000, default: 1, help: 'consecutive verdicts needed for a move' },
+  'scrape-interval': { type: 'duration', above: '0s', default: '5s', help: 'interval between scrapes' },
+  hysteresis: { type: 'whole-number', min: 1, max: 1000, default: 1, help: 'consecutive forecasts before a transfer' },
   'move-on': {
     type: 'one-of',
     words: ['delay', 'trouble'],
     default: 'delay',
-    help: "what makes leadership move: delay (the thesis's states 1 and 3), or trouble (overload as well)",
+    help: "what triggers a leadership transfer: delay (the thesis's states 1 and 3), or trouble (overload as well)",
   },
-  cooldown: { type: 'duration', default: '0s', help: 'minimum time between two moves' },
+  cooldown: { type: 'duration', default: '0s', help: 'minimum time between leadership transfers' },
   choose: {
     type: 'one-of',
     words: ['next', 'best'],
@@ -38,7 +38,7 @@ export const FORECASTER_OPTIONS = {
 export const pickLeaderForecast = balancer({
   name: 'pick-leader-forecast',
   summary:
-    "all calls to the leader that a forecaster names; it moves leadership away from delayed members (the thesis's)",
+    "all calls to the leader that a forecaster names; it transfers leadership away from delayed members (the thesis's)",
   phrase: 'by [pick leader with a forecast]',
   explanation: 'moves leadership away from a member whose network is predicted to degrade',
   options: FORECASTER_OPTIONS,

@@ -10,7 +10,7 @@ const GO_MAP_BUCKET = 8;
  */
 export const roundRobin: PickerPolicy = {
   name: 'round-robin',
-  summary: 'all ready members in turn (clientv3 3.4, the default)',
+  summary: 'round robin over all ready members (clientv3 3.4, the default)',
   phrase: 'by [round robin]',
   explanation: "each request goes to the next member; the etcd client's default",
   newPicker: (ready, env) => ({ pick: rotation(ready, env) }),

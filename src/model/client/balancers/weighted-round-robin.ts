@@ -1,10 +1,10 @@
 import { balancer, type CallEnd, type PickableSubconnection, type PolicyEnv } from '../policy.js';
 
 const OPTIONS = {
-  blackout: { type: 'duration', default: '10s', help: 'how long a member must answer before its weight counts' },
+  blackout: { type: 'duration', default: '10s', help: 'how long a member must respond before its weight counts' },
   expiry: { type: 'duration', above: '0s', default: '3m', help: 'how long a weight remains valid without an update' },
-  'update-interval': { type: 'duration', min: '100ms', default: '1s', help: 'time between updates of the weights' },
-  'error-penalty': { type: 'number', min: 0, max: 1e6, default: 1, help: 'load added if all answers are errors' },
+  'update-interval': { type: 'duration', min: '100ms', default: '1s', help: 'interval between weight updates' },
+  'error-penalty': { type: 'number', min: 0, max: 1e6, default: 1, help: 'load added if all responses are errors' },
 } as const;
 
 /**
@@ -14,12 +14,12 @@ const OPTIONS = {
  *
  * Source: gRPC A58 (defaults: blackout 10 s, expiry 3 min, update 1 s, penalty 1).
  *
- * Model: etcd does not report its load, so the weights depend on how many calls a client has under way. They follow
+ * Model: etcd does not report its load, so the weights depend on how many calls a client has in flight. They follow
  * latency, not CPU use. Without errors, the weight is 1 / mean latency.
  */
 export const weightedRoundRobin = balancer({
   name: 'weighted-round-robin',
-  summary: 'in turn, more often those with low latency and few errors (gRPC A58 with client-side load)',
+  summary: 'round robin, weighted towards low latency and few errors (gRPC A58 with client-side load)',
   phrase: 'by [weighted round robin]',
   explanation: 'members with low latency and few errors get more requests',
   options: OPTIONS,

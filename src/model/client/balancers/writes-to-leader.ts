@@ -10,7 +10,7 @@ import { rotation } from './round-robin.js';
  */
 export const writesToLeader = balancer({
   name: 'writes-to-leader',
-  summary: 'mutations to the leader, found by a status poll every 5 s; reads and watches in rotation',
+  summary: 'writes to the leader, found by a status poll every 5 s; reads and watches round robin',
   phrase: 'by [pick leader for writes]',
   explanation: 'the client polls for the leader every 5 s; reads use round robin',
   options: { 'poll-interval': POLL_INTERVAL },

@@ -52,7 +52,7 @@ const ALL_WATCHERS = -1;
  * starts in the past is unsynced until `sync`, which etcd calls every 100 ms, has served it from the history.
  * Source: etcd mvcc watchable_store.go, v3rpc/watch.go.
  *
- * Model: a watch stream accepts all events at once. etcd puts slow watchers aside and serves them later. Here a slow
+ * Model: a watch stream accepts all events at once. etcd marks slow watchers as unsynced and serves them later. Here a slow
  * watcher costs memory, but nothing is delayed. Filters and fragments of responses are left out: a kube-apiserver uses
  * neither.
  */

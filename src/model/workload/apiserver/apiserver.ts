@@ -346,7 +346,7 @@ export class Apiserver {
       const outcome = yield* this.send(client, kind, request);
       if (outcome.kind !== 'error') return outcome;
       this.tally.errors++;
-      // Model: after an error, every caller waits equally long before it tries again.
+      // Model: after an error, every caller has the same backoff before it retries.
       yield* sleep(this.env.simulator, TIMERS_US.errorPause);
     }
   }

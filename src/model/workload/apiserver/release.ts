@@ -9,7 +9,7 @@ import { CPU, CPU_1_34 } from './timing.js';
  *
  * Source: each field names the file in kubernetes/kubernetes that changed it.
  *
- * Model: the life of pods on nodes was only measured with 1.20, and is the same in all releases. In newer ones, a pod's status is
+ * Model: the lifecycle of pods on nodes was only measured with 1.20, and is the same in all releases. In newer ones, a pod's status is
  * written a little more often.
  */
 export interface Release {

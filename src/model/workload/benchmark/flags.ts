@@ -25,12 +25,12 @@ export const COMMON_FLAGS = {
     of: { type: 'member' },
     minLength: 1,
     optional: 'all members',
-    help: 'members that the connections lead to, in turn (--endpoints)',
+    help: 'members to connect to, assigned round robin (--endpoints)',
   },
   'target-leader': {
     type: 'flag',
     default: false,
-    help: 'whether all connections lead to the leader (--target-leader)',
+    help: 'whether all connections go to the leader (--target-leader)',
   },
 } as const;
 
@@ -42,7 +42,7 @@ export const TOTAL = {
   help: 'number of requests (--total)',
 } as const;
 
-export const RATE = { ...PER_SECOND, default: 0, help: 'most requests per second; 0: no limit (--rate)' } as const;
+export const RATE = { ...PER_SECOND, default: 0, help: 'maximum requests per second; 0: no limit (--rate)' } as const;
 
 export const KEY_SIZE = { ...BYTES, default: 8, help: 'size of each key in bytes (--key-size)' } as const;
 export const VALUE_SIZE = { ...BYTES, default: 8, help: 'size of each value in bytes (--val-size)' } as const;
@@ -52,7 +52,7 @@ export const KEY_SPACE_SIZE = {
   min: 1,
   max: 1e9,
   default: 1,
-  help: 'number of different keys (--key-space-size)',
+  help: 'number of distinct keys (--key-space-size)',
 } as const;
 
 export const CONSISTENCY = {
@@ -68,5 +68,5 @@ export const WATCHED_VALUE_SIZE = { ...VALUE_SIZE, default: 32 } as const;
 export const PUT_RATE = {
   ...PER_SECOND,
   default: 100,
-  help: 'most writes per second; 0: no limit (--put-rate)',
+  help: 'maximum writes per second; 0: no limit (--put-rate)',
 } as const;

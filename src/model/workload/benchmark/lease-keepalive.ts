@@ -8,7 +8,7 @@ const TTL_SEC = 100;
 
 export const benchmarkLeaseKeepalive = workload({
   kind: 'benchmark-lease-keepalive',
-  summary: "etcd's `benchmark lease-keepalive`, with its flags and its figures",
+  summary: "etcd's `benchmark lease-keepalive`, with the same flags and metrics",
   phrase: "etcd's benchmark [renews] leases {total} (time|times) with {clients} (client|clients)",
   options: { ...COMMON_FLAGS, total: TOTAL },
   start(env, flags) {

@@ -5,7 +5,7 @@ import { BenchmarkTool, toolKey } from './tool.js';
 
 export const benchmarkPut = workload({
   kind: 'benchmark-put',
-  summary: "etcd's `benchmark put`, with its flags and its figures",
+  summary: "etcd's `benchmark put`, with the same flags and metrics",
   phrase: "etcd's benchmark [writes] {total} (value|values) with {clients} (client|clients)",
   options: {
     ...COMMON_FLAGS,
@@ -17,7 +17,7 @@ export const benchmarkPut = workload({
     'sequential-keys': {
       type: 'flag',
       default: false,
-      help: 'whether the keys are used in turn, not at random (--sequential-keys)',
+      help: 'whether keys are sequential instead of random (--sequential-keys)',
     },
     'compact-interval': {
       type: 'duration',
@@ -29,7 +29,7 @@ export const benchmarkPut = workload({
       min: 0,
       max: 1e9,
       default: 1000,
-      help: 'how many revisions each compaction leaves (--compact-index-delta)',
+      help: 'how many revisions each compaction retains (--compact-index-delta)',
     },
   },
   start(env, flags) {

@@ -4,14 +4,14 @@ import { BenchmarkTool } from './tool.js';
 
 export const benchmarkRange = workload({
   kind: 'benchmark-range',
-  summary: "etcd's `benchmark range`, with its flags and its figures",
+  summary: "etcd's `benchmark range`, with the same flags and metrics",
   phrase: "etcd's benchmark [reads] {total} (time|times) with {clients} (client|clients)",
   options: {
     ...COMMON_FLAGS,
     total: TOTAL,
     rate: RATE,
     key: { type: 'text', default: 'foo', help: 'the key to read, the first argument of the command' },
-    'end-range': { type: 'text', optional: 'that key alone', help: 'end of the range to read, the second argument' },
+    'end-range': { type: 'text', optional: 'only that key', help: 'end of the range to read, the second argument' },
     consistency: CONSISTENCY,
   },
   start(env, flags) {

@@ -5,7 +5,7 @@ import { BenchmarkTool, toolKey } from './tool.js';
 
 export const benchmarkTxnMixed = workload({
   kind: 'benchmark-txn-mixed',
-  summary: "etcd's `benchmark txn-mixed`, with its flags and its figures: reads of all keys, and writes",
+  summary: "etcd's `benchmark txn-mixed`, with the same flags and metrics: reads of all keys, and writes",
   phrase: "etcd's benchmark [reads and writes] {total} (time|times) with {clients} (client|clients)",
   options: {
     ...COMMON_FLAGS,
@@ -15,7 +15,7 @@ export const benchmarkTxnMixed = workload({
     'val-size': VALUE_SIZE,
     'key-space-size': KEY_SPACE_SIZE,
     consistency: CONSISTENCY,
-    limit: { type: 'whole-number', min: 0, max: 1e7, default: 1000, help: 'most keys per read (--limit)' },
+    limit: { type: 'whole-number', min: 0, max: 1e7, default: 1000, help: 'maximum keys per read (--limit)' },
     'rw-ratio': { type: 'number', min: 0, max: 1e6, default: 1, help: 'reads per write (--rw-ratio)' },
   },
   start(env, flags) {

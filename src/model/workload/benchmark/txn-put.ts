@@ -5,7 +5,7 @@ import { BenchmarkTool, toolKey } from './tool.js';
 
 export const benchmarkTxnPut = workload({
   kind: 'benchmark-txn-put',
-  summary: "etcd's `benchmark txn-put`, with its flags and its figures",
+  summary: "etcd's `benchmark txn-put`, with the same flags and metrics",
   phrase: "etcd's benchmark [sends] {total} (transaction|transactions) with {clients} (client|clients)",
   options: {
     ...COMMON_FLAGS,

@@ -13,7 +13,7 @@ import { ToolReport } from './tool-report.js';
  */
 export const benchmarkWatchLatency = workload({
   kind: 'benchmark-watch-latency',
-  summary: "etcd's `benchmark watch-latency`, with its flags and its figures",
+  summary: "etcd's `benchmark watch-latency`, with the same flags and metrics",
   phrase: "etcd's benchmark [measures] {total} (event|events) with {clients} (watcher|watchers)",
   options: {
     ...COMMON_FLAGS,

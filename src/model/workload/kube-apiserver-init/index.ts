@@ -11,7 +11,7 @@ const OPTIONS = {
     type: 'flag',
     default: false,
     inWords: { false: 'starts', true: 'restarts its API server' },
-    help: 'whether the API server alone restarts, in a cluster that exists; the run ends when it is ready',
+    help: 'whether only the API server restarts, in an existing cluster; the run ends when it is ready',
   },
   'cpu-scale': {
     type: 'number',
@@ -24,12 +24,12 @@ const OPTIONS = {
   'leader-election': {
     type: 'flag',
     default: true,
-    help: 'whether the controller manager and the scheduler take their leases first',
+    help: 'whether the controller manager and the scheduler acquire their leases first',
   },
   'local-steps': {
     type: 'duration',
     default: '0s',
-    help: "time of the start script's steps that do not use etcd: building, certificates, kubelet, add-ons",
+    help: "duration of the start script's steps that do not use etcd: building, certificates, kubelet, add-ons",
   },
   // Source: Kubernetes, apiserver/pkg/storage/storagebackend/config.go: DefaultCompactInterval.
   'compaction-interval': { type: 'duration', default: '5m', help: 'time between compactions; 0s: never' },

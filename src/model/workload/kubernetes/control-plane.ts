@@ -37,8 +37,8 @@ export class ControlPlaneMachines {
   /**
    * Brings up what has been running for long.
    *
-   * Model: a cluster of 1.20 that has been running for long lacks the objects that its start has made, such as roles. A restarted
-   * apiserver makes them then.
+   * Model: a long-running 1.20 cluster lacks the objects created at its first start, such as roles. A restarted
+   * apiserver creates them then.
    */
   *resume(): Process {
     const { recording, awaitsNamespaces } = KUBERNETES_RELEASES[this.options.version];

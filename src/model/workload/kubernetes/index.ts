@@ -13,7 +13,7 @@ import { OPTIONS } from './options.js';
  */
 export const kubernetes = workload({
   kind: 'kubernetes',
-  summary: 'a Kubernetes cluster that runs: nodes, pods, controllers; says what the cluster notices when etcd is slow',
+  summary: 'a running Kubernetes cluster with nodes, pods and controllers; shows how a slow etcd affects it',
   phrase: [
     'a Kubernetes cluster of {nodes} (node|nodes) [runs] for {length}, and after {roll-out-at} its {deployments} (Deployment gets|Deployments get) a new version',
     'a Kubernetes cluster of {nodes} (node|nodes) [runs] for {length} and gets {pods} new (pod|pods) per second',

@@ -12,7 +12,7 @@ const LEASES = '/registry/leases/kube-node-lease/';
  * that takes no writes looks like a failure of all nodes.
  *
  * Source: pkg/controller/nodelifecycle, Kubernetes 1.20. Model: the pods of a node that is marked NotReady stay there.
- * Kubernetes would move them after five minutes.
+ * Kubernetes would evict them after five minutes.
  */
 export function monitorNodes(
   { machine, apiserver, newClient }: ComponentProcess,

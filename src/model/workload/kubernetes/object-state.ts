@@ -25,7 +25,7 @@ export interface PodState {
   readonly runsForUs?: number;
 }
 
-/** A pod of a database that was full from the start. Model: it belongs to no Deployment, and its node never asks about it. */
+/** A pod that exists from the start. Model: a prefilled pod belongs to no Deployment, and its node never asks about it. */
 const LONG_RUNNING: PodState = { owner: undefined, node: -1, phase: 'running', createdUs: 0 };
 
 export interface ReplicaSetState {

@@ -18,12 +18,12 @@ export const OPTIONS = {
     default: 2,
     help: 'pods per Deployment; 0: pods are created one by one, without Deployments',
   },
-  'pod-lifetime': { type: 'duration', default: '15s', help: 'time until what was created is deleted' },
+  'pod-lifetime': { type: 'duration', default: '15s', help: 'time until a new pod or Deployment is deleted' },
   // Source: the measured pods, on nodes with a fake runtime: no pod was reported stopped sooner.
   'container-runtime': {
     type: 'duration',
     default: '200ms',
-    help: 'time that the container runtime needs to start or to stop a pod, without downloads',
+    help: 'time that the container runtime needs to start or to stop a pod, without image pulls',
   },
   services: { type: 'flag', default: false, help: 'whether each Deployment has a Service' },
   deployments: {
@@ -31,7 +31,7 @@ export const OPTIONS = {
     min: 0,
     max: 10_000,
     default: 0,
-    help: 'Deployments that exist from the beginning and stay',
+    help: 'Deployments that exist for the whole run',
   },
   'roll-out-at': {
     type: 'duration',
@@ -41,16 +41,16 @@ export const OPTIONS = {
   'pod-lists': {
     type: 'rate',
     optional: 'none',
-    help: 'lists of all pods per second, as `kubectl get pods -A` and many agents ask for',
+    help: 'lists of all pods per second, as `kubectl get pods -A` and many agents send',
   },
   jobs: { type: 'rate', optional: 'none', help: 'jobs created per second, each with one pod' },
-  'job-duration': { type: 'duration', default: '10s', help: 'how long the pod of a job works' },
+  'job-duration': { type: 'duration', default: '10s', help: 'how long the pod of a job runs' },
   'custom-resources': {
     type: 'whole-number',
     min: 0,
     max: 100_000,
     default: 0,
-    help: "number of an operator's own objects",
+    help: "number of an operator's custom resources",
   },
   'custom-resource-size': { type: 'size', min: '1B', max: '1MiB', default: '10KiB', help: 'size of each of them' },
   'custom-resource-updates': { type: 'rate', optional: 'none', help: 'how many of them are written per second' },
@@ -62,12 +62,12 @@ export const OPTIONS = {
   starts: {
     type: 'flag',
     default: false,
-    help: 'whether the control plane starts from nothing first; otherwise the cluster has been running for long',
+    help: 'whether the control plane first starts on an empty etcd; otherwise the cluster is in its steady state',
   },
   loopback: {
     type: 'flag',
     default: false,
-    help: 'whether the API servers listen at 127.0.0.1 only, as in tests; they cannot publish their endpoints then',
+    help: 'whether the API servers listen on 127.0.0.1 only, as in tests; they cannot publish their endpoints then',
   },
   'cpu-scale': {
     type: 'number',

@@ -19,7 +19,7 @@ interface SchedulerParts {
 /**
  * Binds pods to nodes: it chooses for one pod at a time, and does not wait for the binding.
  *
- * Model: pods go to all nodes in turn, and no node is ever full.
+ * Model: pods go to the nodes round robin, and no node is ever full.
  */
 export class Scheduler {
   private readonly parts: SchedulerParts;

@@ -11,7 +11,7 @@ const OPTIONS = {
   streams: {
     type: 'names',
     of: { type: 'map', of: STREAM_OPTIONS, others: { by: 'operation', choices: OPERATIONS } },
-    help: 'streams of operations, by names of your own',
+    help: 'streams of operations, with names of your choice',
   },
   load: {
     type: 'number',
@@ -26,7 +26,7 @@ const OPTIONS = {
 /** Several streams of operations at once, such as a real cluster has. It ends with the last operation of those that have a `count`. */
 export const mixed = workload({
   kind: 'mixed',
-  summary: 'several streams of operations at once: writes, guarded updates, reads, lists, watches, leases',
+  summary: 'concurrent streams of operations: writes, conditional updates, reads, lists, watches, leases',
   phrase: 'several kinds of requests [arrive] at once',
   options: OPTIONS,
   isEndless: ({ streams }) => Object.values(streams).every(({ count }) => count === 0),

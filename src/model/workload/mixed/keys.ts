@@ -4,20 +4,20 @@ import type { EtcdClient } from '../../client/index.js';
 
 /** Options of the operations that choose one of several keys. */
 export const KEY_OPTIONS = {
-  keys: { type: 'whole-number', min: 1, max: 1e7, default: 1000, help: 'number of different keys' },
+  keys: { type: 'whole-number', min: 1, max: 1e7, default: 1000, help: 'number of distinct keys' },
   'key-size': {
     type: 'size',
     min: '1B',
     max: '1MiB',
     optional: 'the prefix and a number',
-    help: 'size of every key; zeros fill it up',
+    help: 'size of every key, padded with zeros',
   },
   'value-size': { type: 'size', max: '1GiB', default: '256B', help: 'size of every value' },
   order: {
     type: 'one-of',
     words: ['random', 'in-turn'],
     default: 'random',
-    help: 'whether keys are chosen at random or one after another',
+    help: 'whether keys are chosen at random or sequentially',
   },
 } as const;
 

@@ -25,7 +25,7 @@ interface HeldLease {
  */
 export const lease = operation({
   name: 'lease',
-  summary: 'takes a lease, attaches keys to it, and keeps it alive for a while; then it expires',
+  summary: 'grants a lease, attaches keys to it, and keeps it alive for a while; then it expires',
   lasts: true,
   options: {
     ttl: {
@@ -33,7 +33,7 @@ export const lease = operation({
       min: '1s',
       max: '8760h',
       default: '15s',
-      help: 'time to live of each lease, in whole seconds',
+      help: 'TTL of each lease, in whole seconds',
     },
     keys: { type: 'whole-number', min: 0, max: 10_000, default: 1, help: 'keys attached to each lease' },
     'value-size': { type: 'size', max: '1GiB', default: '256B', help: 'size of their values' },

@@ -8,7 +8,7 @@ import { watch } from './watch.js';
 
 const put = operation({
   name: 'put',
-  summary: 'writes a key, whatever it holds',
+  summary: 'writes a key unconditionally',
   options: KEY_OPTIONS,
   begin({ simulator, name, prefix, draws, call }, options) {
     const nextKey = keyChoice(prefix, options, draws('keys'));
@@ -26,7 +26,7 @@ const create = operation({
   summary: 'creates a new key with a transaction, as Kubernetes does, and deletes it after its lifetime',
   options: {
     'value-size': { type: 'size', max: '1GiB', default: '256B', help: 'size of every value' },
-    lifetime: { type: 'duration', optional: 'for good', help: 'how long each key exists before it is deleted' },
+    lifetime: { type: 'duration', optional: 'for ever', help: 'how long each key exists before it is deleted' },
   },
   begin({ simulator, name, prefix, record, call }, { valueSizeBytes, lifetimeUs }) {
     let created = 0;
@@ -64,13 +64,13 @@ const create = operation({
  */
 const update = operation({
   name: 'update',
-  summary: 'reads a key and writes it, provided that nobody has changed it meanwhile; otherwise tries again',
+  summary: 'reads a key and writes it with compare-and-swap; retries on a conflict',
   options: {
     ...KEY_OPTIONS,
     'from-cache': {
       type: 'flag',
       default: false,
-      help: "whether the first attempt trusts what the stream knows of the key, as an apiserver's cache does, and saves the read",
+      help: "whether the first attempt uses the key's cached revision and skips the read, as an apiserver does",
     },
   },
   existing: (options) => options,
@@ -130,7 +130,7 @@ const CONSISTENCY = {
   type: 'one-of',
   words: ['linearizable', 'serializable'],
   default: 'linearizable',
-  help: 'whether a read asks the leader for the newest state, or may be stale',
+  help: 'whether reads are linearizable, or serializable and possibly stale',
 } as const;
 
 const get = operation({
@@ -154,16 +154,16 @@ const { order, ...LISTED_KEYS } = KEY_OPTIONS;
 /** Source of the pages: Kubernetes, apiserver/pkg/storage/etcd3/store.go (GetList). */
 const list = operation({
   name: 'list',
-  summary: 'reads all keys with the prefix, in pages if there is a limit; all pages show the state of the first one',
+  summary: 'reads all keys with the prefix, paginated if there is a limit; all pages are read at the same revision',
   options: {
     ...LISTED_KEYS,
     consistency: CONSISTENCY,
-    limit: { type: 'whole-number', min: 0, max: 1e7, default: 0, help: 'most keys per page; 0: all at once' },
+    limit: { type: 'whole-number', min: 0, max: 1e7, default: 0, help: 'maximum keys per page; 0: all at once' },
     returns: {
       type: 'one-of',
       words: ['values', 'keys', 'count'],
       default: 'values',
-      help: 'what etcd sends: keys with their values, keys alone, or only how many there are',
+      help: 'what etcd sends: keys with their values, only keys, or only the count',
     },
   },
   existing: (options) => options,

@@ -5,16 +5,16 @@ import { ERROR_PAUSE_US } from '../load.js';
 export const PACE_OPTIONS = {
   rate: {
     type: 'rate',
-    optional: 'each caller begins the next operation when the last one has ended',
-    help: 'how many operations begin per second',
+    optional: 'closed loop: each caller starts its next operation when the last one completes',
+    help: 'operations started per second',
   },
-  arrivals: { type: 'one-of', words: ['poisson', 'even'], default: 'poisson', help: 'how a rate is spaced' },
+  arrivals: { type: 'one-of', words: ['poisson', 'even'], default: 'poisson', help: 'how arrivals are spaced' },
   callers: {
     type: 'whole-number',
     min: 1,
     max: 100_000,
-    optional: 'any number with a rate, and otherwise 1',
-    help: 'most operations under way at once; further ones wait, which their latency includes',
+    optional: 'unlimited with a rate, otherwise 1',
+    help: 'maximum operations in flight; further ones queue, which counts towards their latency',
   },
   'think-time': { type: 'duration', default: '0s', help: "a caller's pause after each operation, without a rate" },
   count: { type: 'whole-number', min: 0, max: 1e9, default: 0, help: 'number of operations; 0: until the end' },

@@ -13,7 +13,7 @@ import { StreamRecord } from './stream-record.js';
 /** What every stream has, whatever its operation. */
 export const STREAM_OPTIONS = {
   operation: { type: 'one-of', words: OPERATIONS.map(({ name }) => name), help: 'what the stream consists of' },
-  prefix: { type: 'text', optional: "/NAME/ with the stream's name", help: 'what its keys begin with' },
+  prefix: { type: 'text', optional: "/NAME/ with the stream's name", help: 'key prefix' },
   ...PACE_OPTIONS,
   to: {
     type: 'member',
@@ -25,7 +25,7 @@ export const STREAM_OPTIONS = {
     type: 'whole-number',
     min: 1,
     max: 10_000,
-    optional: 'one for each apiserver',
+    optional: 'one per apiserver',
     help: 'how many etcd clients share the work; each has connections of its own',
   },
   client: {

@@ -6,20 +6,20 @@ import { operation } from './operation.js';
 /** A watch lasts until its time is over. When etcd cancels it, because its revisions were compacted, it begins anew. */
 export const watch = operation({
   name: 'watch',
-  summary: 'watches all keys with the prefix, and measures when the events of writes arrive',
+  summary: 'watches all keys with the prefix, and measures the latency from write to event',
   lasts: true,
   options: {
     lifetime: {
       type: 'duration',
       above: '0s',
       optional: 'until the stream ends',
-      help: 'how long each watch lasts at least; at most twice as long, as those of Kubernetes',
+      help: 'minimum duration of each watch; the maximum is twice that, as in Kubernetes',
     },
-    'previous-values': { type: 'flag', default: false, help: 'whether events have the old value too' },
+    'previous-values': { type: 'flag', default: false, help: 'whether events include the previous value' },
     'progress-notify': {
       type: 'flag',
       default: false,
-      help: 'whether etcd reports progress while there are no events',
+      help: 'whether etcd sends progress notifications while there are no events',
     },
   },
   begin({ simulator, name, prefix, endUs, observe, draws }, { lifetimeUs, previousValues, progressNotify }) {
