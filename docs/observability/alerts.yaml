@@ -82,7 +82,8 @@ groups:
             > 0.15
         for: 10m
         labels: { severity: warning }
-        annotations: { summary: "{{ $labels.instance }} waits {{ $value }} s for responses from member {{ $labels.To }}." }
+        annotations:
+          { summary: "{{ $labels.instance }} waits {{ $value }} s for responses from member {{ $labels.To }}." }
 
       - alert: etcdHighNumberOfFailedProposals
         expr: rate(etcd_server_proposals_failed_total{job=~".*etcd.*"}[15m]) > 5

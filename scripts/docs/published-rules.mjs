@@ -98,9 +98,7 @@ export const RULES = [
     source: OPENSHIFT_JITTER,
     ...{ scenario: 'round-trip-time', quantity: ROUND_TRIP, most: 33, judgedBy: API, shows: 'api_latency_p99' },
     checkedWith: ['latency', 'stability'],
-    because: [
-      ['At twice the RTT, API calls are slower, but nothing fails.', (at) => at(66).api_calls_failed === 0],
-    ],
+    because: [['At twice the RTT, API calls are slower, but nothing fails.', (at) => at(66).api_calls_failed === 0]],
   },
   {
     says: 'RTT between members below 50 ms',

@@ -65,6 +65,9 @@ export function checkWarmUp({ file, choices, add, isBroken }: CheckContext): voi
     complain('expected a warm-up that is over before the run ends', 'a larger stop.after leaves time to measure');
   }
   if (warmUp === 'auto' && faults.length > 0) {
-    complain('expected no faults with warm-up: auto, as they end the steady state', 'give the warm-up a duration, such as 10s');
+    complain(
+      'expected no faults with warm-up: auto, as they end the steady state',
+      'give the warm-up a duration, such as 10s',
+    );
   }
 }

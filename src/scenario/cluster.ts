@@ -68,7 +68,7 @@ export const RAFT = {
   // Source: etcd, server/embed/config.go: DefaultMaxRequestBytes.
   'max-request-bytes': size('larger requests are rejected', { default: '1.5MiB' }),
   // Source: etcd, mvcc/backend/backend.go: defaultBatchInterval, defaultBatchLimit.
-  'backend-batch-interval': positiveDuration("maximum time between backend commits", { default: '100ms' }),
+  'backend-batch-interval': positiveDuration('maximum time between backend commits', { default: '100ms' }),
   'backend-batch-limit': wholeNumber('number of writes that triggers an earlier backend commit', {
     min: 1,
     max: 1e9,
@@ -81,7 +81,7 @@ export const RAFT = {
     { default: 'periodic' },
   ),
   // Source: etcd, server/embed/config.go: AutoCompactionRetention is "0".
-  'auto-compaction-retention': retention("how much history auto-compaction retains, such as 1h; 0 keeps all", {
+  'auto-compaction-retention': retention('how much history auto-compaction retains, such as 1h; 0 keeps all', {
     default: 0,
   }),
   // Source: etcd, server/etcdserver/api/v3rpc/watch.go: progressReportInterval.
@@ -126,7 +126,7 @@ const COSTS = {
   // etcd 3.4.23 needs 1.1 to 1.5 s to send 182 MB.
   'snapshot-byte': cpuTime('sending each byte of the database when a snapshot is saved', { default: '7ns' }),
   apply: cpuTime('applying one entry', { default: '14us' }),
-  commit: cpuTime("one backend commit", { default: '3500us' }),
+  commit: cpuTime('one backend commit', { default: '3500us' }),
   // Measured with RSA keys of 2048 bits: a dial takes 2.6 ms more on each side (tls/client.csv).
   handshake: cpuTime("a member's part of a TLS handshake; a tenth with ECDSA keys", { default: '2.6ms' }),
   // A leader needs 0.13 to 0.22 ms more for each request of 1 kB (tls/client.csv). With 50 requests at a time, etcd 3.4.23 needs
@@ -278,10 +278,9 @@ export const CLUSTER = {
     { cores, speed, wake: COSTS.wake, spin: CLIENT_SPIN, 'wake-after': COSTS['wake-after'] },
     { default: {} },
   ),
-  prefill: PREFILL(
-    'the initial database; kubernetes: with the pods and events that such clusters have',
-    { optional: 'an empty one' },
-  ),
+  prefill: PREFILL('the initial database; kubernetes: with the pods and events that such clusters have', {
+    optional: 'an empty one',
+  }),
   'shared-cores': number('cores of one machine that all members and clients share', {
     above: 0,
     max: 1024,

@@ -16,7 +16,10 @@ const BUCKETS = {
 const SIMPLE = {
   constant: map('always the same value', { value: duration('the value') }),
   uniform: map('any value between two bounds', { min: duration('the lower bound'), max: duration('the upper bound') }),
-  normal: map('a normal distribution, cut off at 0', { mean: duration('its mean'), sd: duration('its standard deviation') }),
+  normal: map('a normal distribution, cut off at 0', {
+    mean: duration('its mean'),
+    sd: duration('its standard deviation'),
+  }),
   exponential: map('times between independent events', { mean: duration('their mean') }),
   lognormal: map('most values near the median, and a long tail', {
     median: positiveDuration('the median'),

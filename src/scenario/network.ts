@@ -28,7 +28,9 @@ const NETEM = {
   delay: duration('one-way delay of each packet', { optional: '0ms' }),
   jitter: duration('how much the delay varies', { optional: '0ms' }),
   correlation: ratio('correlation of each delay with the one before', { optional: '0' }),
-  distribution: keyOf({ type: 'one-of', words: NETEM_DISTRIBUTIONS })('distribution of the jitter', { optional: 'uniform' }),
+  distribution: keyOf({ type: 'one-of', words: NETEM_DISTRIBUTIONS })('distribution of the jitter', {
+    optional: 'uniform',
+  }),
   loss: LOSS('fraction of packets that are lost, or the Gilbert-Elliott model', { optional: '0' }),
   'loss-correlation': ratio('correlation of each loss with the one before', { optional: '0' }),
   duplicate: ratio('fraction of packets that arrive twice', { default: 0 }),
@@ -44,7 +46,8 @@ function netemConfig(file: OptionValues<typeof NETEM>, complain: Complain): Nete
     // A profile has its own delay and jitter, so nothing can be missing.
   } else if (jitterUs === undefined) {
     if (correlation !== undefined) complain(['correlation'], 'jitter as well', 'correlation is that of the jitter');
-    if (distribution !== undefined) complain(['distribution'], 'jitter as well', 'it is the distribution of the jitter');
+    if (distribution !== undefined)
+      complain(['distribution'], 'jitter as well', 'it is the distribution of the jitter');
   } else if (jitterUs > 0 && delayUs === undefined) {
     complain(['jitter'], 'delay as well', 'jitter varies the delay');
   }

@@ -13,7 +13,9 @@ import { NETWORK } from './network.js';
 import { SWEEP } from './sweep/declaration.js';
 
 const FAULT = {
-  at: duration('when it is injected, counted from the start of the workload', { optional: 'after one interval of `every`' }),
+  at: duration('when it is injected, counted from the start of the workload', {
+    optional: 'after one interval of `every`',
+  }),
   every: positiveDuration('repeats it at this interval', { optional: 'only once' }),
   action: choiceOf(SHIPPED_CHOICES.faults)('etcdsim list faults says what each does and which options it has'),
   target: name('leader, follower (at the time of injection), or a member'),

@@ -86,7 +86,7 @@ describe('a cloud volume', () => {
 });
 
 test.each([
-  ['{ sync-cpu: 5us }', /how long an fsync takes, or a volume/],
+  ['{ sync-cpu: 5us }', /an fsync latency, or a volume/],
   ['{ volume: { type: gp2, iops: 3000 } }', /volume\.iops/],
   ['{ fsync: 1ms, neighbours: { writes: 200/s, lasting: 5ms } }', /leave the disk some time/],
 ])('refuses %s', (written, problem) => {

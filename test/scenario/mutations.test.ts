@@ -125,6 +125,6 @@ test('a file that expands to gigabytes is refused at once', () => {
   for (let i = 1; i < 12; i++) lines.push(`a${i}: &a${i} [${new Array(10).fill(`*a${i - 1}`).join(', ')}]`);
   const parsed = parseScenario(lines.join('\n'), 'laughs.yaml');
   expect(parsed.ok ? [] : parsed.errors.map(({ message }) => message)).toEqual([
-    'expected a file whose aliases stand for little, found aliases that expand without bound',
+    'expected aliases that expand to a small size, found aliases that expand without bound',
   ]);
 });

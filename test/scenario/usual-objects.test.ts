@@ -37,7 +37,7 @@ describe('prefill: kubernetes', () => {
     expect(prefillBeside('{ kind: open-loop, operations: put, rate: 1/s }').keys).toBe(5500);
     const started = parsed('{ kind: kubernetes, starts: true }');
     expect(started.ok ? [] : started.errors.map(({ message }) => message)).toEqual([
-      expect.stringContaining('expected no pods before a cluster that starts from nothing'),
+      expect.stringContaining('expected no prefilled pods in a cluster that starts on an empty etcd'),
     ]);
   });
 });

@@ -35,7 +35,8 @@ export const addLearner = fault({
 /** `etcdctl member promote` */
 export const promoteLearner = fault({
   name: 'promote-learner',
-  summary: 'promotes a learner to a voter (`etcdctl member promote`); etcd rejects this until the learner has 90 % of the log',
+  summary:
+    'promotes a learner to a voter (`etcdctl member promote`); etcd rejects this until the learner has 90 % of the log',
   explanation: 'a learner becomes a voting member, if it has caught up',
   phrase: '[promotes] {target}',
   isOperation: true,

@@ -4,8 +4,7 @@ import { FLAGS, present, restart } from './operator.js';
 
 export const rollingRestart = fault({
   name: 'rolling-restart',
-  summary:
-    'restarts all members one at a time, starting with the target; with `version`, this upgrades the cluster',
+  summary: 'restarts all members one at a time, starting with the target; with `version`, this upgrades the cluster',
   explanation: 'a rolling restart: one member at a time shuts down gracefully and comes back',
   phrase: [
     '[upgrades all members] to {version}, one by one, {target} first',
