@@ -63,7 +63,7 @@ describe('a setting and an axis', () => {
     const [found] = conflictsWithAxes(set('client={balancer: random, request-timeout: 1s}'), [
       { path: 'client.balancer', values: ['random'] },
     ]);
-    expect(found!.message).toMatch(/has no effect for client\.balancer, which the sweep varies/);
+    expect(found!.message).toMatch(/has no effect on client\.balancer, which the sweep varies/);
   });
 });
 

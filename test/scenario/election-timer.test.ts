@@ -42,7 +42,7 @@ describe('a continuous timer', () => {
 
   it('is what a range is for', () => {
     expect(problems('election-timeout-max: 3s')).toEqual([
-      expect.stringMatching(/election-timer: continuous beside it/),
+      expect.stringMatching(/election-timer: continuous as well/),
     ]);
   });
 });
