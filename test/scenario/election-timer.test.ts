@@ -41,8 +41,6 @@ describe('a continuous timer', () => {
   });
 
   it('is what a range is for', () => {
-    expect(problems('election-timeout-max: 3s')).toEqual([
-      expect.stringMatching(/election-timer: continuous as well/),
-    ]);
+    expect(problems('election-timeout-max: 3s')).toEqual([expect.stringMatching(/election-timer: continuous as well/)]);
   });
 });
