@@ -21,7 +21,7 @@ import VerdictLine from './verdict/verdict-line.vue';
 import LeaderChangeDialog from './why/leader-change-dialog.vue';
 import RequestDialog from './why/request-dialog.vue';
 
-const { run, failure } = session;
+const { run, sound, failure } = session;
 /** The questions on top stand out by themselves. */
 const question = computed(() => {
   const isOnTop = content === undefined && QUESTIONS.some(({ text }) => text === askedQuestion.value);
@@ -46,20 +46,22 @@ async function reveal(): Promise<void> {
   <BackToReport v-else />
   <p v-if="notice" class="notice" role="status">{{ notice }}</p>
   <p v-if="failure" class="failure" role="alert">{{ failure }}</p>
-  <template v-if="run">
-    <ViolationLine v-if="openedCounterexample" :counterexample="openedCounterexample" />
-    <div v-else :class="{ beside: panel === 'yaml' }">
-      <div>
-        <p v-if="question" class="question">{{ question }}</p>
-        <p v-if="question && sweepName" class="sweep">
-          This is one run. On the command line, <code>etcdsim sweep {{ sweepName }}</code> compares several settings.
-        </p>
-        <SentenceLine />
-        <button v-if="isAnswerHidden" type="button" class="main reveal" @click="reveal">Show the answer</button>
-        <VerdictLine v-else ref="verdict" tabindex="-1" />
-      </div>
-      <EditorPanel />
+  <template v-if="openedCounterexample">
+    <ViolationLine v-if="run" :counterexample="openedCounterexample" />
+  </template>
+  <div v-else-if="sound" :class="{ beside: panel === 'yaml' }">
+    <div>
+      <p v-if="question" class="question">{{ question }}</p>
+      <p v-if="question && sweepName" class="sweep">
+        This is one run. On the command line, <code>etcdsim sweep {{ sweepName }}</code> compares several settings.
+      </p>
+      <SentenceLine />
+      <button v-if="isAnswerHidden" type="button" class="main reveal" @click="reveal">Show the answer</button>
+      <VerdictLine v-else-if="run" ref="verdict" tabindex="-1" />
     </div>
+    <EditorPanel />
+  </div>
+  <template v-if="run">
     <template v-if="!isAnswerHidden">
       <RecordedLine />
       <TimeCard class="whole" />

@@ -45,14 +45,17 @@ export interface OpenedPage {
   readonly troubles: readonly string[];
 }
 
+interface OpenOptions {
+  readonly file?: string;
+  readonly hash?: string;
+  /** Whether no simulation ever ends, as on a very slow computer. `open` then does not wait for a run. */
+  readonly isStalled?: boolean;
+}
+
 /** Opens a file of the disk, as a double click on it would, and waits until a run can be seen. Closes it when the test is over. */
 export async function open(
   browser: Browser,
-  {
-    file = PLAYGROUND,
-    hash = '',
-    ...options
-  }: BrowserContextOptions & { readonly file?: string; readonly hash?: string } = {},
+  { file = PLAYGROUND, hash = '', isStalled = false, ...options }: BrowserContextOptions & OpenOptions = {},
 ): Promise<OpenedPage> {
   const context = await browser.newContext({ viewport: { width: 1440, height: 1000 }, ...options });
   // A page that stays open goes on playing its run, and slows down the next one.
@@ -65,7 +68,8 @@ export async function open(
   page.on('request', (request) => {
     if (!/^(file|data|blob):/.test(request.url())) troubles.push(`asks for ${request.url()}`);
   });
+  if (isStalled) await page.addInitScript('Worker.prototype.postMessage = () => {}');
   await page.goto(`${pathToFileURL(file)}${hash}`);
-  await page.locator('[data-ready]').waitFor({ state: 'attached' });
+  if (!isStalled) await page.locator('[data-ready]').waitFor({ state: 'attached' });
   return { page, troubles };
 }

@@ -11,13 +11,16 @@ import { workloadClause } from './workload-clause.js';
 
 export { plainText, type Sentence } from './control.js';
 
+/** The length that is assumed for a run that has not happened yet. */
+export const UNKNOWN_LENGTH_US = 10e6;
+
 /**
  * Describes what a scenario simulates, in a few short sentences.
  *
  * @param more the scenario as it is written: without it, the controls do not know what stands where
  */
 export function sentenceOf(settings: ResolvedScenario, more: Partial<Described> = {}): Sentence {
-  const described: Described = { settings, data: {}, choices: SHIPPED_CHOICES, lengthUs: 10e6, ...more };
+  const described: Described = { settings, data: {}, choices: SHIPPED_CHOICES, lengthUs: UNKNOWN_LENGTH_US, ...more };
   const clauses = [membersClause(described), ...(hasBalancer(settings) ? [balancerClause(described)] : [])];
   const failures = faultClauses(described);
   // Several failures get a sentence of their own.

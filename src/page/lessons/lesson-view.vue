@@ -32,14 +32,14 @@ watch([next, reached], ([link]) => link?.focus({ preventScroll: true }), { flush
 </script>
 
 <template>
-  <article v-if="hasRun" class="lesson">
+  <article class="lesson">
     <section class="told">
       <p class="where">
         <a href="#/lessons">Lessons</a>
         <span>{{ lesson.title }}</span>
       </p>
       <div class="words">
-        <h1 aria-live="polite"><LessonText :text="text ?? '…'" /></h1>
+        <h1 aria-live="polite"><LessonText :text="text" /></h1>
         <GuessLine class="guess" :guess="guess" :solution="solution" @choose="choose" />
       </div>
       <nav aria-label="steps of the lesson">
@@ -50,14 +50,16 @@ watch([next, reached], ([link]) => link?.focus({ preventScroll: true }), { flush
         </span>
       </nav>
       <p class="more">
-        <button v-if="reached === steps.length && lesson.attempt.repeats" type="button" class="plain" @click="repeat">Once more</button>
+        <button v-if="hasRun && reached === steps.length && lesson.attempt.repeats" type="button" class="plain" @click="repeat">Once more</button>
         <button type="button" class="plain" @click="beginStory()">Show in full screen</button>
-        <button v-if="'scenario' in lesson" type="button" class="plain" @click="openPlayground">Open in the playground</button>
+        <button v-if="hasRun && 'scenario' in lesson" type="button" class="plain" @click="openPlayground">Open in the playground</button>
       </p>
     </section>
-    <ChartsCard v-if="shows === 'charts'" />
-    <ClusterCard v-else :look="look" is-told />
-    <TimeCard class="time" hides-future />
+    <template v-if="hasRun">
+      <ChartsCard v-if="shows === 'charts'" />
+      <ClusterCard v-else :look="look" is-told />
+      <TimeCard class="time" hides-future />
+    </template>
   </article>
 </template>
 

@@ -22,8 +22,8 @@ export interface Walk {
   readonly reached: ComputedRef<number>;
   /** Whether there is a run to show. Just after a change of the lesson, it is still that of the last one. */
   readonly hasRun: ComputedRef<boolean>;
-  /** Undefined until the run is there that the text is about. */
-  readonly text: ComputedRef<string | undefined>;
+  /** While the lesson's run is simulated, this is the lesson's summary. */
+  readonly text: ComputedRef<string>;
   /** What the reader is asked now. */
   readonly guess: ComputedRef<Guess | undefined>;
   /** The answer to what the reader was asked just before. */
@@ -129,8 +129,9 @@ export function useWalk(address: Readonly<Ref<{ readonly name: string; readonly 
     hasRun: computed(() => hasBegun.value),
     text: computed(() => {
       const { kind, stop } = step.value;
-      if (subject.value === undefined) return undefined;
-      return guess.value?.question ?? (kind === 'outcome' ? lesson.value.attempt.outcome : stop.text)(subject.value);
+      if (guess.value !== undefined) return guess.value.question;
+      if (subject.value === undefined) return told.value === undefined ? lesson.value.summary : '…';
+      return (kind === 'outcome' ? lesson.value.attempt.outcome : stop.text)(subject.value);
     }),
     solution: computed(() => {
       const before = steps.value[reached.value - 2];

@@ -49,24 +49,24 @@ onBeforeUnmount(clear);
 </template>
 
 <style scoped>
+:global(:root:has(.running)) {
+  --notice-height: 48px;
+}
 .running {
   position: fixed;
-  inset: auto 0 24px;
+  inset: auto 0 0;
   z-index: 20;
-  width: max-content;
-  max-width: calc(100vw - 32px);
-  margin: 0 auto;
-  padding: 8px 10px 8px 18px;
+  height: var(--notice-height);
+  padding: 0 12px;
   display: flex;
+  justify-content: center;
   align-items: center;
   gap: 16px;
+  line-height: 1.2;
   background: var(--card);
-  border: 1px solid var(--line);
-  border-radius: 14px;
-  box-shadow: var(--shade);
+  border-top: 1px solid var(--line);
 }
 a {
   color: var(--control);
-  padding-inline-end: 8px;
 }
 </style>

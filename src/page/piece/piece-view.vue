@@ -64,12 +64,12 @@ watchEffect(() => {
 <template>
   <article class="piece" :data-ready="mistake || run ? '' : undefined">
     <h1 v-if="mistake" class="mistake">{{ mistake }}</h1>
-    <template v-else-if="run">
+    <template v-else-if="sound">
       <p v-if="askedQuestion" class="question">{{ askedQuestion }}</p>
       <SentenceLine :only="piece.drag ?? ''" />
       <p v-if="failure || dragMistake" class="mistake" role="alert">{{ failure ?? dragMistake }}</p>
       <button v-if="isAnswerHidden" type="button" class="main reveal" @click="isAnswerHidden = false">Show the answer</button>
-      <template v-else>
+      <template v-else-if="run">
         <p class="answer">
           <strong aria-live="polite">{{ presentAnswer.answer }}</strong>
           <span v-if="chart">{{ unbroken(presentVerdict?.isDifference ? presentAnswer.range : (presentVerdict?.reason ?? '')) }}</span>
@@ -79,7 +79,7 @@ watchEffect(() => {
       </template>
     </template>
     <footer>
-      <span>{{ run && piece.drag && !dragMistake ? 'Drag the blue number.' : '' }}</span>
+      <span>{{ sound && piece.drag && !dragMistake ? 'Drag the blue number.' : '' }}</span>
       <button type="button" class="licences" popovertarget="licences">Licences</button>
       <a :href="whole" target="_blank" rel="noopener" @focus="updateWhole" @pointerenter="updateWhole">Open in etcdsim</a>
     </footer>
@@ -90,7 +90,7 @@ watchEffect(() => {
 /* It fills its frame, and everything in it grows with the frame, from a phone to a slide. */
 .piece {
   position: fixed;
-  inset: 0;
+  inset: 0 0 var(--notice-height);
   display: flex;
   flex-direction: column;
   gap: 0.35em;

@@ -6,14 +6,14 @@ import { comparisonsOf, differencesOf } from '../../explain/sentence/comparison.
 import type { MenuChoice, NumberInput } from '../../explain/sentence/control.js';
 import type { Edit } from '../../explain/sentence/edit.js';
 import { inOrderOfTime } from '../../explain/sentence/fault-clause.js';
-import { plainText, sentenceOf } from '../../explain/sentence/sentence.js';
+import { plainText, sentenceOf, UNKNOWN_LENGTH_US } from '../../explain/sentence/sentence.js';
 import { SHIPPED_CHOICES } from '../../scenario/index.js';
 import { session } from '../session.js';
 import ChoiceMenu from './choice-menu.vue';
 import NumberWord from './number-word.vue';
 
 const { only } = defineProps<{
-  /** In a piece: the id of the one word that can be changed; empty for none. */
+  /** In an embed: the id of the one word that can be changed; empty for none. */
   only?: string;
 }>();
 
@@ -22,8 +22,9 @@ const { pinned, errors, isComparing } = session;
 const heldOrder = shallowRef<readonly number[]>();
 
 const described = computed(() => {
-  const { startUs, endUs } = session.run.value!.recording;
-  return { ...session.sound.value!, choices: SHIPPED_CHOICES, lengthUs: endUs - startUs, faultOrder: heldOrder.value };
+  const recording = session.run.value?.recording;
+  const lengthUs = recording === undefined ? UNKNOWN_LENGTH_US : recording.endUs - recording.startUs;
+  return { ...session.sound.value!, choices: SHIPPED_CHOICES, lengthUs, faultOrder: heldOrder.value };
 });
 const sentence = computed(() => sentenceOf(described.value.settings, described.value));
 /** Each control with the comma or full stop after it, which never begins a line. */

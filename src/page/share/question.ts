@@ -28,7 +28,10 @@ export function takeQuestion({
 
 /** The question that the run answers, whoever asked it; empty if nobody did. */
 export const askedQuestion = computed((): string => {
-  const top = QUESTIONS.find(({ name }) => name === presentVerdict.value?.question);
+  const text = session.text.value;
+  // Until its run is there, a question is recognised by its scenario.
+  const pending = session.run.value?.text === text ? undefined : QUESTIONS.find(({ scenario }) => scenario === text);
+  const top = pending ?? QUESTIONS.find(({ name }) => name === presentVerdict.value?.question);
   const now = place.value;
   const shipped = now.kind === 'scenario' ? SHIPPED_QUESTIONS.get(now.name) : undefined;
   return ownQuestion.value.trim() || (top?.text ?? shipped ?? '');

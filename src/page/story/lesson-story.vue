@@ -14,9 +14,8 @@ const { lesson, steps, reached, text, guess, solution, shows, look, onward, back
 
 <template>
   <StoryFrame
-    v-if="hasRun"
     :title="lesson.title"
-    :text="text ?? '…'"
+    :text="text"
     :reached="reached"
     :count="steps.length"
     :onward="onward.text"
@@ -26,7 +25,7 @@ const { lesson, steps, reached, text, guess, solution, shows, look, onward, back
     @back="goAtOnce(backHref)"
     @digit="(digit) => choose(digit - 1)"
   >
-    <template v-if="shows === 'charts'" #picture><StoryChart /></template>
+    <template v-if="!hasRun || shows === 'charts'" #picture><StoryChart v-if="hasRun" /><span v-else /></template>
     <GuessLine :guess="guess" :solution="solution" @choose="choose" />
   </StoryFrame>
 </template>

@@ -4,6 +4,7 @@ import { violationArticle } from '../../explain/report/violation-article.js';
 import { headingForUs, playTo } from '../player.js';
 import { openedCounterexample } from '../report/opened.js';
 import { session } from '../session.js';
+import { askedQuestion } from '../share/question.js';
 import { presentVerdict, runStory, ways } from '../shown-run.js';
 import { slidesOf } from './slides.js';
 import StoryFrame from './story-frame.vue';
@@ -43,7 +44,7 @@ function back(): void {
 
 <template>
   <StoryFrame
-    :title="run.settings.name"
+    :title="askedQuestion || run.settings.name"
     :text="slides[place]!.text"
     :reached="place + 1"
     :count="slides.length"

@@ -13,7 +13,7 @@ import { endStory, fillScreen, fillsScreen } from './full-screen.js';
 defineProps<{
   title: string;
   text: string;
-  /** The step that is shown, from 1, and how many there are. */
+  /** The step that is shown, from 1, and how many there are; 0 if that is not known yet. */
   reached: number;
   count: number;
   /** What "next" does; undefined at the end. */
@@ -84,7 +84,7 @@ onBeforeUnmount(() => removeEventListener('keydown', onKey));
 
 <template>
   <section ref="frame" class="story" tabindex="-1" aria-label="story" @click="dropFocus">
-    <div class="progress" :style="{ scale: `${reached / count} 1` }" />
+    <div class="progress" :style="{ scale: `${count === 0 ? 0 : reached / count} 1` }" />
     <div class="top">
       <h1>{{ title }}</h1>
       <p class="clock">
@@ -94,7 +94,7 @@ onBeforeUnmount(() => removeEventListener('keydown', onKey));
     </div>
     <div class="picture">
       <slot name="picture">
-        <StagePicture fills :look="look" @pick="(member, beside) => menu?.open(member, beside)" />
+        <StagePicture v-if="session.run.value" fills :look="look" @pick="(member, beside) => menu?.open(member, beside)" />
       </slot>
     </div>
     <div class="words">
@@ -108,14 +108,14 @@ onBeforeUnmount(() => removeEventListener('keydown', onKey));
         <button type="button" class="wide" @click="player.toggle()">{{ isPlaying ? 'Pause' : 'Play' }} <kbd>P</kbd></button>
       </span>
       <span>
-        <small>{{ reached }} of {{ count }}</small>
+        <small v-if="count > 0">{{ reached }} of {{ count }}</small>
         <button type="button" :disabled="!goesBack" @click="emit('back')"><kbd aria-hidden="true">←</kbd> Back</button>
         <button type="button" class="main" :disabled="onward === undefined" @click="emit('next')">
           {{ onward ?? 'The end' }} <kbd aria-hidden="true">→</kbd>
         </button>
       </span>
     </nav>
-    <MemberMenu v-if="session.text.value !== ''" ref="menu" />
+    <MemberMenu v-if="session.run.value && session.text.value !== ''" ref="menu" />
     <div v-if="isBlank" class="blank" @click="isBlank = false" />
   </section>
 </template>
@@ -124,7 +124,7 @@ onBeforeUnmount(() => removeEventListener('keydown', onKey));
 /* Everything is measured by the sentence, which has room for 160 letters in three lines. */
 .story {
   position: fixed;
-  inset: 0;
+  inset: 0 0 var(--notice-height);
   z-index: 15;
   display: grid;
   grid-template: auto minmax(0, 1fr) auto auto / minmax(0, 1fr);

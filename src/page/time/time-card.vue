@@ -223,7 +223,7 @@ onBeforeUnmount(() => observer.disconnect());
 .time {
   margin-top: 20px;
   position: sticky;
-  bottom: 12px;
+  bottom: calc(12px + var(--notice-height));
   z-index: 2;
   padding-block: 10px 6px;
 }

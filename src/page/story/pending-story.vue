@@ -1,0 +1,41 @@
+<script setup lang="ts">
+import { computed } from 'vue';
+import { plainText, sentenceOf } from '../../explain/sentence/sentence.js';
+import type { SoundScenario } from '../known-runs.js';
+import { session } from '../session.js';
+import { askedQuestion } from '../share/question.js';
+import StoryFrame from './story-frame.vue';
+
+/** The question and the scenario of a story whose run is still being simulated. */
+const { scenario } = defineProps<{ scenario: SoundScenario }>();
+
+const { isRunning, failure } = session;
+const sentence = computed(() => plainText(sentenceOf(scenario.settings, { data: scenario.data })));
+</script>
+
+<template>
+  <StoryFrame
+    :title="askedQuestion || scenario.settings.name"
+    :text="isRunning ? 'Simulating …' : (failure ?? '')"
+    :reached="0"
+    :count="0"
+    onward="Next"
+    :goes-back="false"
+  >
+    <template #picture><p class="scenario">{{ sentence }}</p></template>
+  </StoryFrame>
+</template>
+
+<style scoped>
+.scenario {
+  display: grid;
+  align-content: safe center;
+  height: 100%;
+  max-width: 36em;
+  margin: 0 auto;
+  overflow-y: auto;
+  line-height: 1.35;
+  text-align: center;
+  text-wrap: balance;
+}
+</style>

@@ -1,0 +1,39 @@
+import type { Browser, Locator } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { election } from '../../src/page/lessons/election.js';
+import { QUESTIONS } from '../../src/page/lessons/questions.js';
+import { open, startChromium } from './chromium.js';
+
+const PHONE = { width: 390, height: 844 };
+const QUESTION = QUESTIONS[0]!.text;
+const SENTENCE = /control plane starts.*the leader crashes/;
+
+async function boxOf(element: Locator): Promise<{ readonly top: number; readonly bottom: number }> {
+  const { y, height } = (await element.boundingBox())!;
+  return { top: y, bottom: y + height };
+}
+
+describe('the first seconds', { tags: 'chromium' }, () => {
+  let browser: Browser;
+  beforeAll(async () => {
+    browser = await startChromium();
+  });
+  afterAll(() => browser?.close());
+
+  test.each([
+    ['the playground', '', [QUESTION, SENTENCE]],
+    ['a story', '#/story/ask/leader-dies', [QUESTION, SENTENCE, 'Leave']],
+    ['an embed', '#/piece/requests/leader-dies', [QUESTION, SENTENCE, 'Open in etcdsim']],
+    ['a lesson', '#/lessons/election/1', [election.title, election.summary]],
+    ['the story of a lesson', '#/story/lessons/election/1', [election.title, election.summary, 'Leave']],
+  ])('%s says what it is simulating, above the notice', async (_, hash, texts) => {
+    const { page, troubles } = await open(browser, { hash, viewport: PHONE, isStalled: true });
+    const notice = await boxOf(page.getByText('takes a while'));
+    for (const text of texts) {
+      const shown = page.getByText(text).filter({ visible: true });
+      expect([text, await shown.count()]).toEqual([text, 1]);
+      expect((await boxOf(shown)).bottom).toBeLessThanOrEqual(notice.top);
+    }
+    expect(troubles).toEqual([]);
+  });
+});
