@@ -22,7 +22,7 @@ const STEPS = [
   ['ArrowRight', 600],
   ['ArrowRight', 1300],
   ['ArrowRight', 2600],
-  ['1', 1000],
+  ['2', 1000],
   ['ArrowRight', 1300],
   ['ArrowRight', 1100],
   ['ArrowRight', 3000],

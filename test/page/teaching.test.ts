@@ -70,6 +70,30 @@ describe('teaching', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
+  test.each([1280, 390])('the first guess is not answered by the picture, and follows it, at %i px', async (width) => {
+    const { page } = await open(browser, {
+      hash: '#/lessons/election/4',
+      viewport: { width, height: 720 },
+      reducedMotion: 'reduce',
+    });
+    const stage = page.locator('[data-stage]');
+    await sees(page, 'Now m1 dies');
+    expect(await stage.textContent()).not.toMatch(/term|\d\.\d s/);
+    await page.keyboard.press('Enter');
+    await sees(page, 'will run out first?');
+    expect(await stage.textContent()).not.toMatch(/term|\d\.\d s/);
+    expect(await stage.locator('[data-ring]').count()).toBe(0);
+    for (const within of [stage, page.getByRole('group', { name: 'your guess' })]) {
+      const [m2, m3] = await Promise.all(
+        [/^m2/, /^m3/].map((name) => within.getByRole('button', { name }).boundingBox()),
+      );
+      expect(m2!.x).toBeLessThan(m3!.x);
+    }
+    await page.keyboard.press('3');
+    await sees(page, /(You guessed|You are right): m3/);
+    expect(await stage.locator('[data-ring]').count()).toBe(2);
+  });
+
   test('oneself, by keyboard: finding a lesson, guessing, and solving a puzzle', async () => {
     const { page, troubles } = await open(browser, { hash: '#/lessons', reducedMotion: 'reduce' });
     await page.getByRole('searchbox').pressSequentially('quorum');

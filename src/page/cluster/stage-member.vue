@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, ref, useId } from 'vue';
 import { memberColor, memberTextColor } from '../member-color.js';
-import type { Layout } from '../stage/layout.js';
+import type { Hidden, Layout } from '../stage/layout.js';
 import { LOG_WORDS, type MemberWords } from '../stage/member-words.js';
 import type { MemberScene } from '../stage/scene.js';
 
@@ -15,6 +15,7 @@ const props = defineProps<{
   layout: Layout;
   /** The time that a full ring stands for. */
   fullRingUs: number;
+  hides: readonly Hidden[];
   hidesLog?: boolean;
   pointsAtLog?: boolean;
 }>();
@@ -40,6 +41,8 @@ const bodyRadius = computed(
 const patience = computed(() => {
   const { patienceUs } = props.scene;
   if (patienceUs === undefined || props.layout.radius < 27) return '';
+  if (props.hides.includes('ring')) return '?';
+  if (props.hides.includes('countdown')) return '';
   return `${(patienceUs / 1e6).toFixed(props.fullRingUs < 1e6 ? 2 : 1)} s`;
 });
 const hasLog = computed(() => !props.hidesLog && props.layout.isRoomy && props.scene.role !== 'down');
@@ -76,7 +79,7 @@ const lines = computed(() => {
   }
   if (props.layout.isRoomy) {
     // Neighbours stand too close for more letters than these.
-    const both = `${role}${isStopped ? '' : ','} ${detail}`;
+    const both = [role, detail].filter(Boolean).join(isStopped ? ' ' : ', ');
     return [
       { text: both.length > MOST_LETTERS ? role : both, look, down: 0 },
       { ...note, down: side.value === 'above' ? -14 : 15 + logHeight },
@@ -112,7 +115,8 @@ const clip = useId();
       <circle ref="whole" :r="layout.radius" class="paper" />
       <g v-if="scene.patienceUs !== undefined" class="ring" :stroke-width="ring.width" transform="rotate(-90)">
         <circle :r="ring.radius" class="track" />
-        <circle data-ring :r="ring.radius" pathLength="1" :stroke-dasharray="`${ring.share} 2`" />
+        <circle v-if="hides.includes('ring')" :r="ring.radius" pathLength="24" class="covered" />
+        <circle v-else data-ring :r="ring.radius" pathLength="1" :stroke-dasharray="`${ring.share} 2`" />
       </g>
       <circle :r="bodyRadius" class="body" />
       <clipPath :id="clip">
@@ -168,6 +172,10 @@ const clip = useId();
 }
 .track {
   opacity: 0.16;
+}
+.covered {
+  stroke-dasharray: 0.5;
+  opacity: 0.5;
 }
 .body {
   fill: color-mix(in srgb, var(--member) 13%, var(--card));

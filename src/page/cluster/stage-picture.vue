@@ -74,7 +74,8 @@ const ringUs = computed(() => fullRingUs(run.value.settings));
 const members = computed(() =>
   scene.value.members.map((member, i) => {
     const { name, cores } = run.value.settings.cluster.members[i]!;
-    const words = memberWords(member, { atUs: nowUs.value, shortestUs: shortestUs.value, cores });
+    const hidesTerm = props.look?.hides?.includes('term');
+    const words = memberWords(member, { atUs: nowUs.value, shortestUs: shortestUs.value, cores, hidesTerm });
     return { scene: member, name, words, cpuShare: Math.min(1, member.cpu / cores) };
   }),
 );
@@ -163,6 +164,7 @@ watch(
         :number="i"
         :layout="layout"
         :full-ring-us="ringUs"
+        :hides="look?.hides ?? []"
         :hides-log="isBare"
         :points-at-log="look?.pointsAt === 'log'"
         @pick="(beside) => emit('pick', i, beside)"

@@ -30,6 +30,8 @@ stop:
 `;
 
 const FOLLOWERS = ['m2', 'm3'];
+/** Before the first guess, nobody has heard of terms, and the timers' numbers would answer it. */
+const UNTOLD = ['term', 'countdown'] as const;
 
 const heartbeatAfter =
   (sinceStartUs: number) =>
@@ -46,34 +48,42 @@ export const election: ScenarioLesson = {
   stops: [
     {
       atUs: (run) => (heartbeatAfter(400_000)(run) ?? Number.NaN) + 60_000,
+      hides: UNTOLD,
       text: () =>
         'Three computers, the *members*, keep copies of the same data. One of them, m1, is the *leader*: every change goes through it.',
     },
     {
       atUs: heartbeatAfter(600_000),
       leadUs: 130_000,
+      hides: UNTOLD,
       text: () =>
         'Ten times a second, the leader tells its *followers* that it is still there. This is the *heartbeat*.',
     },
     {
       atUs: heartbeatAfter(1_100_000),
       leadUs: 450_000,
+      hides: UNTOLD,
       text: () =>
         'The ring around a follower is its patience. It runs down all the time, and each heartbeat tops it up.',
     },
     {
       atUs: afterStrike(400_000),
       leadUs: 800_000,
+      hides: UNTOLD,
       text: () => 'Now m1 dies. Nobody announces that. The heartbeats just stop, and nothing tops up the rings.',
     },
     {
       guess: {
-        question: 'Each follower has drawn the length of its patience at random. Who will run out first?',
+        question:
+          'Each follower has drawn the length of its patience at random. The rings are covered now: who will run out first?',
         options: FOLLOWERS,
+        firstKey: 2,
+        hides: ['ring'],
         answer: (run) => FOLLOWERS.indexOf(firstMoment(run, 'campaigned')?.member ?? ''),
       },
       atUs: (run) => (firstMoment(run, 'campaigned')?.atUs ?? Number.NaN) - 1000,
       leadUs: 2e6,
+      hides: ['term'],
       text: (run) => {
         const { atUs = 0, member } = firstMoment(run, 'campaigned') ?? {};
         return `After ${durationText(atUs - (struckUs(run) ?? 0))} of silence, the ring of ${member} is empty. It has had enough.`;

@@ -1,16 +1,16 @@
 <script setup lang="ts">
-import type { Guess } from './lesson.js';
+import { type Guess, keysOf } from './lesson.js';
 import type { Solution } from './walk.js';
 
 /** The options of a question, and a step later how the guess came out. Its size follows the text around it. */
 defineProps<{ guess: Guess | undefined; solution: Solution | undefined }>();
-defineEmits<{ choose: [option: number] }>();
+defineEmits<{ choose: [key: number] }>();
 </script>
 
 <template>
   <div v-if="guess" class="line" role="group" aria-label="your guess">
-    <button v-for="(option, i) in guess.options" :key="option" type="button" :aria-keyshortcuts="String(i + 1)" @click="$emit('choose', i)">
-      <kbd aria-hidden="true">{{ i + 1 }}</kbd>{{ option }}
+    <button v-for="(key, i) in keysOf(guess)" :key="guess.options[i]" type="button" :aria-keyshortcuts="String(key)" @click="$emit('choose', key)">
+      <kbd aria-hidden="true">{{ key }}</kbd>{{ guess.options[i] }}
     </button>
   </div>
   <p v-else class="line" role="status">

@@ -22,7 +22,7 @@ async function openPlayground(): Promise<void> {
 }
 
 function onDigit({ key, ctrlKey, metaKey, altKey, target }: KeyboardEvent): void {
-  if (!(ctrlKey || metaKey || altKey || target instanceof HTMLSelectElement)) choose(Number(key) - 1);
+  if (!(ctrlKey || metaKey || altKey || target instanceof HTMLSelectElement)) choose(Number(key));
 }
 onMounted(() => addEventListener('keydown', onDigit));
 onBeforeUnmount(() => removeEventListener('keydown', onDigit));

@@ -43,12 +43,17 @@ export interface Stop {
   /** What stands beside the text; default the cluster. */
   readonly shows?: 'cluster' | 'charts';
   readonly pointsAt?: StageLook['pointsAt'];
+  readonly hides?: StageLook['hides'];
 }
 
 /** A question that the run answers. */
 export interface Guess {
   readonly question: string;
   readonly options: readonly string[];
+  /** The digit key of the first option; default 1. Options that are members have their members' numbers. */
+  readonly firstKey?: number;
+  /** What would give the answer away in the picture. */
+  readonly hides?: StageLook['hides'];
   /** The place of the option that has come true. */
   readonly answer: (run: JudgedRun) => number;
 }
@@ -84,6 +89,11 @@ export function stepsOf({ stops, attempt }: Lesson): readonly Step[] {
   ]);
   const stop = stops.at(-1)!;
   return [...told, { kind: 'question', stop, guess: attempt.guess }, { kind: 'outcome', stop }];
+}
+
+/** The digit keys that choose the options, in their order. */
+export function keysOf({ options, firstKey = 1 }: Guess): readonly number[] {
+  return options.map((_, i) => firstKey + i);
 }
 
 /** A question whose options are "Yes" and "No". */

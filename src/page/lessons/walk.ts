@@ -5,7 +5,7 @@ import { PUZZLES } from '../puzzles/index.js';
 import { type PlayedRun, session } from '../session.js';
 import type { StageLook } from '../stage/layout.js';
 import { LESSONS } from './index.js';
-import { type Guess, type Lesson, type Step, stepsOf } from './lesson.js';
+import { type Guess, keysOf, type Lesson, type Step, stepsOf } from './lesson.js';
 
 /** How a guess came out. */
 export interface Solution {
@@ -33,7 +33,8 @@ export interface Walk {
   readonly onward: ComputedRef<{ readonly text: string; readonly href: string }>;
   /** Undefined at the beginning of the first lesson. */
   readonly backHref: ComputedRef<string | undefined>;
-  readonly choose: (option: number) => void;
+  /** Chooses the option that has this digit key, if there is one. */
+  readonly choose: (key: number) => void;
   /** Does what the lesson ends with once more. */
   readonly repeat: () => void;
 }
@@ -144,6 +145,7 @@ export function useWalk(address: Readonly<Ref<{ readonly name: string; readonly 
     look: computed(() => ({
       isBare: lesson.value.isBare,
       pointsAt: step.value.kind === 'stop' ? step.value.stop.pointsAt : undefined,
+      hides: [...(step.value.stop.hides ?? []), ...(guess.value?.hides ?? [])],
     })),
     onward: computed(() => {
       const following = LESSONS[number.value + 1];
@@ -160,8 +162,10 @@ export function useWalk(address: Readonly<Ref<{ readonly name: string; readonly 
       const earlier = LESSONS[number.value - 1];
       return earlier && hrefOfStep(stepsOf(earlier).length, earlier);
     }),
-    choose(option) {
-      if (guess.value?.options[option] === undefined) return;
+    choose(key) {
+      if (guess.value === undefined) return;
+      const option = keysOf(guess.value).indexOf(key);
+      if (option < 0) return;
       chosen.value = { guess: guess.value, option };
       goAtOnce(hrefOfStep(reached.value + 1));
     },

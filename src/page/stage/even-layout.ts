@@ -60,7 +60,7 @@ export function evenLayout(cast: Cast): Layout {
     if (words === 'beside') return goesLeft && x < ring.x - 1 ? 'left' : 'right';
     return goesAbove && y < ring.y - 1 ? 'above' : 'below';
   };
-  const places = onRing(members.length, ring, {
+  const clockwise = onRing(members.length, ring, {
     clients: standing,
     areLinked: members.length <= 5,
     circle: radius + 10,
@@ -72,6 +72,9 @@ export function evenLayout(cast: Cast): Layout {
         below: { x, y: y + radius + 22, clear: 18 },
       })[sideOf({ x, y })],
   });
+  // Three members alone are in reading order: the first on top, the second left and the third right.
+  const isTriangle = members.length === 3 && clients.length === 0;
+  const places = isTriangle ? [clockwise[0]!, clockwise[2]!, clockwise[1]!] : clockwise;
   const placesOfClients = isStacked
     ? places.slice(0, clients.length).map(({ x, y }) => ({ x, y: y - radius - clientSize.height / 2 - 6 }))
     : standing;

@@ -46,7 +46,12 @@ export interface StageLook {
   readonly isBare?: boolean | undefined;
   /** What is marked, because the text is about it. */
   readonly pointsAt?: 'clients' | 'log' | undefined;
+  /** What is left out, because it has not been explained yet or would give an answer away. */
+  readonly hides?: readonly Hidden[] | undefined;
 }
+
+/** `countdown` is the election timer as a number, and `ring` is the same timer as an arc. */
+export type Hidden = 'term' | 'countdown' | 'ring';
 
 /** What has to be placed. */
 export interface Cast {

@@ -25,14 +25,18 @@ const ROLE_WORDS: Readonly<Record<MemberScene['role'], string>> = {
 /** From this share of its cores on, a member counts as busy. */
 const BUSY = 0.5;
 
-/**
- * Describes a member in a few words.
- *
- * @param shortestUs writes to the disk that take less time than this are too quick to be seen
- */
+interface Circumstances {
+  readonly atUs: number;
+  /** Writes to the disk that take less time than this are too quick to be seen. */
+  readonly shortestUs: number;
+  readonly cores: number;
+  readonly hidesTerm?: boolean | undefined;
+}
+
+/** Describes a member in a few words. */
 export function memberWords(
   { role, term, conditions, downSinceUs, writeUs, cpu }: MemberScene,
-  { atUs, shortestUs, cores }: { readonly atUs: number; readonly shortestUs: number; readonly cores: number },
+  { atUs, shortestUs, cores, hidesTerm = false }: Circumstances,
 ): MemberWords {
   const worst = conditions.find(({ fault }) => STOPS.includes(fault)) ?? conditions[0];
   const stoppedUs = downSinceUs ?? (worst?.fault === 'pause' ? worst.fromUs : undefined);
@@ -44,7 +48,13 @@ export function memberWords(
     ...(writeUs > 0 && writeUs >= shortestUs ? ['writes to disk'] : []),
     ...(cpu >= BUSY * cores ? [`CPU ${Math.min(100, Math.round((100 * cpu) / cores))} %`] : []),
   ].join(', ');
-  return { role: ROLE_WORDS[role], isStopped: false, detail: `term ${term}`, trouble: worst?.text ?? '', busy };
+  return {
+    role: ROLE_WORDS[role],
+    isStopped: false,
+    detail: hidesTerm ? '' : `term ${term}`,
+    trouble: worst?.text ?? '',
+    busy,
+  };
 }
 
 /** Faults after which a member does nothing. */

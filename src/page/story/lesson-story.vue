@@ -23,7 +23,7 @@ const { lesson, steps, reached, text, guess, solution, shows, look, onward, back
     :look="look"
     @next="goAtOnce(onward.href)"
     @back="goAtOnce(backHref)"
-    @digit="(digit) => choose(digit - 1)"
+    @digit="choose"
   >
     <template v-if="!hasRun || shows === 'charts'" #picture><StoryChart v-if="hasRun" /><span v-else /></template>
     <GuessLine :guess="guess" :solution="solution" @choose="choose" />
