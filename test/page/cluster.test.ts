@@ -1,7 +1,7 @@
 import axe from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { open, startChromium } from './chromium.js';
+import { linkTo, open, startChromium } from './chromium.js';
 
 /** Seconds since the workload started, as the time bar tells them to a screen reader. */
 async function nowOf(page: Page): Promise<number> {
@@ -11,6 +11,21 @@ async function nowOf(page: Page): Promise<number> {
 function cursorOf(page: Page) {
   return page.getByRole('slider', { name: 'time' });
 }
+
+/** Runs in the page: the pairs of members of which one has a label or a log on the other's circle, label or log. */
+const OVERLAPS = `(() => {
+  const parts = [...document.querySelectorAll('.member :is(.paper, .line, .words rect)')]
+    .map((part) => ({ part, name: part.closest('.member').querySelector('.name').textContent, box: part.getBoundingClientRect() }))
+    .filter(({ box }) => box.width > 0);
+  const touches = (a, { part, box: b }) => {
+    if (!part.matches('.paper')) return a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
+    const [x, y] = [b.left + b.width / 2, b.top + b.height / 2];
+    return Math.hypot(Math.max(0, a.left - x, x - a.right), Math.max(0, a.top - y, y - a.bottom)) < b.width / 2;
+  };
+  return parts
+    .filter(({ part }) => !part.matches('.paper'))
+    .flatMap(({ name, box }) => parts.filter((other) => other.name !== name && touches(box, other)).map((other) => name + other.name));
+})()`;
 
 /** A run takes longer on a busy machine. */
 const PATIENT = { timeout: 20_000 };
@@ -80,6 +95,29 @@ describe('the cluster, moving', { tags: 'chromium' }, () => {
     await page.getByRole('button', { name: /^Undo: killed/ }).press('Enter');
     await expect.poll(() => leader.getAttribute('aria-label'), PATIENT).toBe(ended);
     expect(troubles).toEqual([]);
+  });
+
+  test.each([5, 7, 9])('keeps the circles, labels and logs of %i members apart', async (members) => {
+    const scenario = `name: crowd
+cluster: { members: ${members}, leader: m1 }
+workload: { kind: open-loop, operations: put, rate: 5/s }
+stop: { after: 6s }
+faults:
+  - { at: 1s, action: partition, target: m${members - 1} }
+  - { at: 3s, action: crash, target: m${members} }
+`;
+    const { page } = await open(browser, { hash: await linkTo(scenario, 5), reducedMotion: 'reduce' });
+    for (const viewport of [
+      { width: 1280, height: 720 },
+      { width: 1024, height: 768 },
+      { width: 390, height: 844 },
+    ]) {
+      await page.setViewportSize(viewport);
+      await page.waitForFunction(
+        `(({ viewBox, clientWidth }) => Math.abs(viewBox.baseVal.width - clientWidth) <= 1)(document.querySelector('[data-stage]'))`,
+      );
+      expect([viewport.width, await page.evaluate(OVERLAPS)]).toEqual([viewport.width, []]);
+    }
   });
 
   test('shows the messages over time, and has no serious fault of accessibility', async () => {

@@ -94,6 +94,14 @@ describe('teaching', { tags: 'chromium' }, () => {
     expect(await stage.locator('[data-ring]').count()).toBe(2);
   });
 
+  test('the zone puzzle draws an empty zone, and aligns its rows of buttons', async () => {
+    const { page } = await open(browser, { hash: '#/puzzles/lost-zone' });
+    expect(await page.locator('.zone text').allTextContents()).toEqual(['a', 'b', 'c']);
+    const firsts = await page.getByRole('radio', { name: '0' }).all();
+    const lefts = await Promise.all(firsts.map(async (radio) => (await radio.boundingBox())!.x));
+    expect(lefts).toEqual([lefts[0], lefts[0], lefts[0]]);
+  });
+
   test('oneself, by keyboard: finding a lesson, guessing, and solving a puzzle', async () => {
     const { page, troubles } = await open(browser, { hash: '#/lessons', reducedMotion: 'reduce' });
     await page.getByRole('searchbox').pressSequentially('quorum');

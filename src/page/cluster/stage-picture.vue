@@ -25,6 +25,8 @@ const emit = defineEmits<{ pick: [member: number, beside: DOMRect] }>();
 const LOWEST = 270;
 const HIGHEST = 340;
 const AROUND = 616;
+/** The height for many members, px. */
+const TALL = 430;
 /** How long the eye still sees what has moved, s. */
 const GLANCE_S = 0.12;
 /** What lasts a shorter time than this on the screen cannot be read, s. */
@@ -49,13 +51,13 @@ const width = computed(() => boxWidth.value / zoom.value);
 /** On a low screen, the cluster leaves room for the sentence, the answer and the time bar. */
 const height = computed(() => {
   if (props.fills) return box.value.height / zoom.value;
-  if (width.value < 480) return run.value.settings.cluster.members.length > 3 ? 430 : 340;
+  const { length } = run.value.settings.cluster.members;
+  if (length > 5 || props.look?.zones !== undefined) return TALL;
+  if (width.value < 480) return length > 3 ? TALL : 340;
   return Math.round(Math.max(LOWEST, Math.min(HIGHEST, windowHeight.value - (isPlayground(place.value) ? AROUND : 0))));
 });
 const isBare = computed(() => props.look?.isBare === true);
-const layout = computed(() =>
-  arrange(run.value.settings, { width: width.value, height: height.value }, { hasClients: !isBare.value }),
-);
+const layout = computed(() => arrange(run.value.settings, { width: width.value, height: height.value }, props.look));
 const shortestUs = computed(() => (isPlaying.value ? READABLE_S * 1e6 * speed.value : 0));
 const scene = computed(() => {
   const trailUs = isPlaying.value ? GLANCE_S * 1e6 * speed.value : 0;
@@ -208,7 +210,6 @@ svg {
   fill: var(--fill);
   fill-opacity: 0.6;
   stroke: var(--line);
-  stroke-opacity: 0.6;
 }
 .distance {
   paint-order: stroke;

@@ -144,6 +144,7 @@ export function useWalk(address: Readonly<Ref<{ readonly name: string; readonly 
     shows: computed(() => step.value.stop.shows ?? 'cluster'),
     look: computed(() => ({
       isBare: lesson.value.isBare,
+      staysLarge: true,
       pointsAt: step.value.kind === 'stop' ? step.value.stop.pointsAt : undefined,
       hides: [...(step.value.stop.hides ?? []), ...(guess.value?.hides ?? [])],
     })),

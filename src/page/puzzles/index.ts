@@ -105,6 +105,7 @@ const lostZone: Puzzle = {
     start: [{ a: '3', b: '2' }[zone] ?? '0'],
   })),
   isBare: true,
+  zones: ZONES,
   previewUs: STRIKE_US / 2,
   trials(choice) {
     const used = ZONES.filter((zone) => membersIn(zone, choice).length > 0);
@@ -135,9 +136,9 @@ ${STEADY_WRITES}${killing(membersIn(lost, choice))}`,
 const fastApi: Puzzle = {
   name: 'fast-api',
   title: 'Keep the API under a second',
-  summary: 'The members are 40 ms apart, and two of them have a bad day.',
+  summary: 'The members have 40 ms of one-way delay, and two of them have a bad day.',
   topics: ['Kubernetes', 'latency', 'load balancing'],
-  task: 'Kubernetes runs on members that are 40 ms apart, and two of them will have trouble. No API call may fail, or take over a second.',
+  task: 'Kubernetes runs on members with 40 ms of one-way delay, and two of them will have trouble. No API call may fail, or take over a second.',
   hint: 'Run it, and watch who has trouble. A quorum can do without a slow member. A request that was sent to it cannot.',
   moral:
     'A quorum never waits for a slow follower, but a request that was sent there does. So it takes both: a healthy leader, and requests that go only there.',

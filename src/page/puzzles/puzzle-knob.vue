@@ -24,17 +24,13 @@ defineEmits<{ pick: [value: string] }>();
 
 <style scoped>
 .knob {
-  display: flex;
-  gap: 14px;
+  display: grid;
+  grid-column: 1 / -1;
+  grid-template-columns: subgrid;
   line-height: 36px;
 }
 .knob > span {
-  flex: none;
-  min-width: 6.5em;
   color: var(--soft);
-}
-.knob:has([type="checkbox"]) > span {
-  min-width: 0;
 }
 .knob > div {
   display: flex;

@@ -136,7 +136,7 @@ onBeforeUnmount(() => {
     </section>
     <section class="card" aria-label="the cluster of the puzzle">
       <template v-if="hasStage">
-        <StagePicture :look="{ isBare: puzzle.isBare }" @pick="pickMember" />
+        <StagePicture :look="{ isBare: puzzle.isBare, zones: puzzle.zones }" @pick="pickMember" />
         <PlayControls v-if="results" :pointed="undefined" is-fixed />
       </template>
       <p v-else class="empty">{{ trials.length === 0 ? 'A cluster needs at least one member.' : '' }}</p>
@@ -165,6 +165,11 @@ form,
 .task {
   gap: 20px;
 }
+/* The labels share one column, so that the rows of buttons begin at the same place. */
+form {
+  grid-template-columns: auto minmax(0, 1fr);
+  column-gap: 14px;
+}
 .where {
   display: flex;
   gap: 16px;
@@ -182,6 +187,7 @@ h1 {
   text-wrap: pretty;
 }
 .run {
+  grid-column: 1 / -1;
   display: flex;
   gap: 20px;
   align-items: baseline;

@@ -15,6 +15,8 @@ export interface Puzzle {
   readonly knobs: readonly Knob[];
   /** Whether the picture has only the members. */
   readonly isBare?: boolean;
+  /** Zones that the picture always has, even without members. */
+  readonly zones?: readonly string[];
   /** The moment that is shown while the reader chooses, from the start of the workload. */
   readonly previewUs: number;
   /** The runs that a choice has to pass, all of them. None: the choice makes no cluster. */

@@ -1,15 +1,16 @@
 import type { ResolvedScenario } from '../../scenario/config.js';
 import { roundTripUs } from '../../scenario/resolve-network.js';
+import { isCrowded } from './crowding.js';
 import { evenLayout } from './even-layout.js';
-import type { Cast, Layout, Size } from './layout.js';
+import type { Cast, Layout, Size, StageLook } from './layout.js';
 import { zoneLayout } from './zone-layout.js';
 
 const NARROW = 480;
 /** Round trips count as equal if they differ by less than this, or by less than a quarter. */
 const SAME_US = 1000;
 
-/** Places members and apiservers: evenly if all are equally far apart, otherwise by their round trips. */
-export function arrange({ cluster, network }: ResolvedScenario, size: Size, { hasClients = true } = {}): Layout {
+/** Places members and apiservers: on a ring if all round trips are equal, otherwise by zones and round trips. */
+export function arrange({ cluster, network }: ResolvedScenario, size: Size, look: StageLook = {}): Layout {
   const hosts = network.hosts.map(({ name }) => name);
   const members = hosts.slice(0, cluster.members.length);
   const isStacked = cluster.topology === 'stacked';
@@ -17,14 +18,19 @@ export function arrange({ cluster, network }: ResolvedScenario, size: Size, { ha
   const zones = new Map(network.hosts.map(({ name, zone }) => [name, zone]));
   const cast: Cast = {
     members,
-    clients: hasClients ? apiservers : [],
+    clients: look.isBare ? [] : apiservers,
     isStacked,
     roundTrip: (one, other) => roundTripUs(network, one, other),
     zoneOf: (host) => zones.get(host),
+    zones: look.zones ?? [],
+    zoneRoundTrip: (one, other) => 2 * (network.config.zoneLatencyUs[one]?.[other] ?? 0),
     size,
     isNarrow: size.width < NARROW,
+    isRoomy: members.length <= (size.width < NARROW ? 5 : 7),
   };
-  return areEquallyFar(cast) ? evenLayout(cast) : zoneLayout(cast);
+  const layoutOf = cast.zones.length === 0 && areEquallyFar(cast) ? evenLayout : zoneLayout;
+  const layout = layoutOf(cast);
+  return layout.isRoomy && !look.staysLarge && isCrowded(layout) ? layoutOf({ ...cast, isRoomy: false }) : layout;
 }
 
 /** How much a stage can be magnified in a box before its things get in each other's way. */

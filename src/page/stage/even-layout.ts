@@ -94,17 +94,16 @@ export function evenLayout(cast: Cast): Layout {
   };
 }
 
-/** The RTTs to etcd and between its members. Empty if both are negligible. */
+/** The RTT to etcd, and the one-way delay between its members. Empty if both are negligible. */
 function distanceTexts(toMemberUs: number, amongUs: number | undefined): readonly string[] {
-  const etcd = toMemberUs < 500 ? [] : [`RTT to etcd: ${durationText(toMemberUs)}`];
+  const etcd = toMemberUs < 500 ? [] : [`client to etcd: ${durationText(toMemberUs)} RTT`];
   if (amongUs === undefined) return etcd;
-  const members = amongUs < 500 ? 'under 1 ms' : durationText(amongUs);
-  return amongUs < 500 && etcd.length === 0 ? [] : [...etcd, `RTT between members: ${members}`];
+  const members = amongUs < 500 ? 'at one site' : `${durationText(amongUs / 2)} one way`;
+  return amongUs < 500 && etcd.length === 0 ? [] : [...etcd, `members: ${members}`];
 }
 
 /** Sizes that keep many members readable. */
-export function lookOf({ members, clients, isStacked, isNarrow }: Cast) {
-  const isRoomy = members.length <= (isNarrow ? 5 : 7);
+export function lookOf({ members, clients, isStacked, isNarrow, isRoomy }: Cast) {
   const few = isNarrow ? 24 : members.length <= 3 ? 33 : 28;
   const radius = isRoomy ? few : isNarrow ? 15 : 19;
   if (isStacked) return { isRoomy, radius, clientSize: { width: isRoomy ? 92 : 58, height: 22 } };

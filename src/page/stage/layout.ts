@@ -44,10 +44,14 @@ export interface DistanceText extends Spot {
 export interface StageLook {
   /** Whether there are only the members: no apiserver, and no squares for their logs. */
   readonly isBare?: boolean | undefined;
+  /** Whether members stay large in a tight box, because the text is about their logs and terms. */
+  readonly staysLarge?: boolean | undefined;
   /** What is marked, because the text is about it. */
   readonly pointsAt?: 'clients' | 'log' | undefined;
   /** What is left out, because it has not been explained yet or would give an answer away. */
   readonly hides?: readonly Hidden[] | undefined;
+  /** Zones that are always drawn, even if they have no host. */
+  readonly zones?: readonly string[] | undefined;
 }
 
 /** `countdown` is the election timer as a number, and `ring` is the same timer as an arc. */
@@ -64,7 +68,13 @@ export interface Cast {
   readonly roundTrip: (one: string, other: string) => number;
   /** Undefined for a host outside all zones. */
   readonly zoneOf: (host: string) => string | undefined;
+  /** Zones that are drawn even if they have no host. */
+  readonly zones: readonly string[];
+  /** By zone names, µs. */
+  readonly zoneRoundTrip: (one: string, other: string) => number;
   readonly size: Size;
   /** Whether the stage stands on a phone. */
   readonly isNarrow: boolean;
+  /** Whether members are large, with their terms and logs. */
+  readonly isRoomy: boolean;
 }

@@ -16,23 +16,24 @@ interface Site {
 const MOST_LABELLED = 4;
 /** Room for the name of a zone, px. */
 const TITLE = 18;
+/** The height of a zone without hosts, px. */
+const EMPTY_ZONE = 60;
 
 /** Zones and single hosts, as far apart as their round trips say. */
 export function zoneLayout(cast: Cast): Layout {
-  const { members, clients, isStacked, size, roundTrip, isNarrow } = cast;
+  const { members, clients, isStacked, size, isNarrow } = cast;
   const look = lookOf(cast);
   const isRoomy = look.isRoomy && !isNarrow;
   const radius = Math.min(look.radius, isRoomy ? 27 : 17);
   const clientSize = isStacked ? look.clientSize : { width: isNarrow ? 72 : 104, height: isNarrow ? 24 : 42 };
   const memberCell: Size = {
-    width: Math.max(2 * radius + 8, isRoomy ? 104 : 46, isStacked ? clientSize.width + 6 : 0),
-    height: 2 * radius + (isRoomy ? 48 : 20) + (isStacked ? clientSize.height + 8 : 0),
+    width: Math.max(2 * radius + 8, isRoomy ? 106 : 46, isStacked ? clientSize.width + 6 : 0),
+    height: 2 * radius + (isRoomy ? 52 : 20) + (isStacked ? clientSize.height + 8 : 0),
   };
   const clientCell: Size = { width: clientSize.width + 8, height: clientSize.height + 10 };
   const sites = sitesOf(cast);
   const grids = sites.map((site) => gridOf(site, memberCell, clientCell));
-  const between = (one: Site, other: Site): number => roundTrip(hostOf(one), hostOf(other));
-  const wanted = sites.map((one) => sites.map((other) => between(one, other)));
+  const wanted = sites.map((one) => sites.map((other) => roundTripBetween(one, other, cast)));
   const areas = spread(
     wanted,
     grids.map((grid) => grid.size),
@@ -45,7 +46,7 @@ export function zoneLayout(cast: Cast): Layout {
       spots.set(host, { x: x - own.width / 2 + cell.x, y: y - own.height / 2 + cell.y });
   }
   // The words stand below a circle, and the box of a stacked apiserver above it.
-  const circleUp = (isStacked ? clientSize.height + 8 : 0) / 2 - (isRoomy ? 22 : 9);
+  const circleUp = (isStacked ? clientSize.height + 8 : 0) / 2 - (isRoomy ? 24 : 9);
   const circles = members.map((host) => ({ x: spots.get(host)!.x, y: spots.get(host)!.y + circleUp }));
   return {
     ...size,
@@ -62,8 +63,8 @@ export function zoneLayout(cast: Cast): Layout {
   };
 }
 
-function sitesOf({ members, clients, isStacked, zoneOf }: Cast): readonly Site[] {
-  const sites = new Map<string, Site>();
+function sitesOf({ members, clients, isStacked, zoneOf, zones }: Cast): readonly Site[] {
+  const sites = new Map<string, Site>(zones.map((zone) => [`zone ${zone}`, { zone, members: [], clients: [] }]));
   const siteOf = (host: string): Site => {
     const zone = zoneOf(host);
     const key = zone === undefined ? `host ${host}` : `zone ${zone}`;
@@ -76,8 +77,9 @@ function sitesOf({ members, clients, isStacked, zoneOf }: Cast): readonly Site[]
   return [...sites.values()];
 }
 
-function hostOf({ members, clients }: Site): string {
-  return members[0] ?? clients[0]!;
+function roundTripBetween(one: Site, other: Site, { roundTrip, zoneRoundTrip }: Cast): number {
+  const [from, to] = [one, other].map(({ members, clients }) => members[0] ?? clients[0]);
+  return from === undefined || to === undefined ? zoneRoundTrip(one.zone ?? '', other.zone ?? '') : roundTrip(from, to);
 }
 
 interface Grid {
@@ -111,19 +113,23 @@ function gridOf({ zone, members, clients }: Site, member: Size, client: Size): G
     });
   }
   const height = title + rows * member.height + Math.ceil(clients.length / clientColumns) * client.height;
-  return { size: { width, height }, cells };
+  return { size: { width, height: cells.size === 0 ? EMPTY_ZONE : height }, cells };
 }
 
 /** The round trips, in the middle of the free part of each way. */
 function distancesBetween(areas: readonly Area[], wanted: readonly (readonly number[])[]): readonly DistanceText[] {
+  const longestUs = Math.max(...wanted.flat());
   return areas.flatMap((one, i) =>
     areas.slice(i + 1).map((other, j) => {
       const [from, to] = [edgeShare(one, other), 1 - edgeShare(other, one)];
       const share = (from + to) / 2;
+      const us = wanted[i]![i + 1 + j]!;
+      // Between close neighbours there is room only for the number. The longest way always says what the numbers are.
+      const hasRoom = (to - from) * Math.hypot(other.x - one.x, other.y - one.y) >= VISIBLE_WAY || us === longestUs;
       return {
         x: one.x + share * (other.x - one.x),
         y: one.y + share * (other.y - one.y) + 4,
-        text: `${durationText(wanted[i]![i + 1 + j]!)} RTT`,
+        text: `${durationText(us)}${hasRoom ? ' RTT' : ''}`,
         anchor: 'middle',
       };
     }),
@@ -171,6 +177,9 @@ function spread(wanted: readonly (readonly number[])[], sizes: readonly Size[], 
   );
 }
 
+/** The angle that puts an equilateral triangle on its base, with its first corner on top. */
+const UPRIGHT = Math.PI / 2;
+
 /** Turns the points so that they spread most along one side. */
 function turned(spots: readonly Spot[], alongWidth: boolean): Spot[] {
   const middle = { x: mean(spots.map(({ x }) => x)), y: mean(spots.map(({ y }) => y)) };
@@ -180,7 +189,8 @@ function turned(spots: readonly Spot[], alongWidth: boolean): Spot[] {
     xy += (x - middle.x) * (y - middle.y);
     yy += (y - middle.y) ** 2;
   }
-  const angle = 0.5 * Math.atan2(2 * xy, xx - yy) - (alongWidth ? 0 : Math.PI / 2);
+  const hasLongSide = Math.hypot(2 * xy, xx - yy) > 1e-6 * (xx + yy);
+  const angle = hasLongSide ? 0.5 * Math.atan2(2 * xy, xx - yy) - (alongWidth ? 0 : Math.PI / 2) : UPRIGHT;
   const [cos, sin] = [Math.cos(-angle), Math.sin(-angle)];
   return spots.map((spot) => {
     const [x, y] = [spot.x - middle.x, spot.y - middle.y];

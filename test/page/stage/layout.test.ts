@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { PUZZLES } from '../../../src/page/puzzles/index.js';
 import { arrange } from '../../../src/page/stage/arrange.js';
 import type { Layout } from '../../../src/page/stage/layout.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
@@ -6,11 +7,11 @@ import { parseScenario } from '../../../src/scenario/parse.js';
 const CARD = { width: 612, height: 350 };
 const PHONE = { width: 314, height: 430 };
 
-function layout(cluster: string, { network = '{}', size = CARD } = {}): Layout {
+function layout(cluster: string, { network = '{}', size = CARD, look = {} } = {}): Layout {
   const text = `name: t\ncluster: ${cluster}\nnetwork: ${network}\nworkload: { kind: idle }\nstop: { after: 1m }\n`;
   const parsed = parseScenario(text, 't.yaml');
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.errors));
-  return arrange(parsed.scenario, size);
+  return arrange(parsed.scenario, size, look);
 }
 
 function expectClear({ members, clients, clientSize, radius, width, height }: Layout): void {
@@ -59,6 +60,35 @@ describe.each([
     const network = `{ zones: { rtt: { a: { b: 2ms, c: 60ms }, b: { c: 61ms } }, of: { ${zones} } } }`;
     expectClear(layout('{ members: 5 }', { network, size }));
   });
+});
+
+test.each([
+  ['a card', { width: 598, height: 430 }],
+  ['a phone', PHONE],
+])('the zone puzzle has its three zones on %s, side by side, for every placement', (_, size) => {
+  const puzzle = PUZZLES.find(({ name }) => name === 'lost-zone')!;
+  const counts = ['0', '1', '2', '3'];
+  const choices = counts.flatMap((a) => counts.flatMap((b) => counts.map((c) => ({ a: [a], b: [b], c: [c] }))));
+  for (const { scenario } of choices.flatMap(puzzle.trials)) {
+    const parsed = parseScenario(scenario, 't.yaml');
+    if (!parsed.ok) throw new Error(JSON.stringify(parsed.errors));
+    const found = arrange(parsed.scenario, size, puzzle);
+    expectClear(found);
+    expect(found.zones.map(({ name }) => name)).toEqual(['a', 'b', 'c']);
+    for (const [i, one] of found.zones.entries()) {
+      const other = found.zones[(i + 1) % 3]!;
+      const freeX = Math.abs(one.x - other.x) - (one.width + other.width) / 2;
+      const freeY = Math.abs(one.y - other.y) - (one.height + other.height) / 2;
+      expect(Math.max(freeX, freeY), scenario).toBeGreaterThan(10);
+    }
+  }
+});
+
+test('members that would touch each other are drawn small, unless a lesson is about their logs', () => {
+  const size = { width: 598, height: 270 };
+  expect(layout('{ members: 3 }', { size }).isRoomy).toBe(true);
+  expect(layout('{ members: 7 }', { size }).isRoomy).toBe(false);
+  expect(layout('{ members: 7 }', { size, look: { staysLarge: true } }).isRoomy).toBe(true);
 });
 
 test('zones are as far apart as their round trips say', () => {
