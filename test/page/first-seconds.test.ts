@@ -36,4 +36,28 @@ describe('the first seconds', { tags: 'chromium' }, () => {
     }
     expect(troubles).toEqual([]);
   });
+
+  test('"More" stays on the line of the first question', async () => {
+    const { page } = await open(browser, { isStalled: true });
+    for (let width = 880; width <= 1440; width += 40) {
+      await page.setViewportSize({ width, height: 720 });
+      const first = await boxOf(page.getByRole('link', { name: QUESTION }));
+      expect([width, (await boxOf(page.locator('summary', { hasText: 'More' }))).top]).toEqual([width, first.top]);
+    }
+  });
+
+  test("on a phone, the cluster begins on the first screen, and a fault's × stands in its line", async () => {
+    const { page } = await open(browser, { viewport: PHONE, isMobile: true, hasTouch: true });
+    expect((await boxOf(page.getByRole('button', { name: /^m1:/ }))).bottom).toBeLessThan(PHONE.height);
+    const word = await boxOf(page.getByRole('button', { name: 'crashes' }));
+    const removal = await boxOf(page.getByRole('button', { name: 'without this' }));
+    expect(Math.abs(removal.top + removal.bottom - word.top - word.bottom) / 2).toBeLessThan(4);
+  });
+
+  test('an embed names its bands and its slowest request', async () => {
+    const { page } = await open(browser, { hash: '#/piece/requests/leader-dies', viewport: PHONE });
+    const names = await page.getByRole('list', { name: 'legend' }).getByRole('listitem').allInnerTexts();
+    expect(names).toEqual(['fault active', 'no leader']);
+    await page.getByText(/^max \d/).waitFor();
+  });
 });

@@ -4,6 +4,7 @@ import { differingWords } from '../../explain/sentence/comparison.js';
 import { type JudgedRun, verdictOf } from '../../explain/verdict/verdict.js';
 import { memberTextColor } from '../member-color.js';
 import { session } from '../session.js';
+import BandLegend from './band-legend.vue';
 import { type Chart, calmLimit } from './chart.js';
 import ChartPlot from './chart-plot.vue';
 import { charts } from './charts.js';
@@ -88,6 +89,7 @@ function limitOf(chart: Chart): number {
         />
       </div>
     </section>
+    <BandLegend class="legend" :runs="panels" />
     <UsualSteps v-if="!isCompared" />
     <p v-for="{ text, source } in measured" :key="text" class="measured">
       On real machines it took <b>{{ text }}</b> ({{ source }}).
@@ -126,6 +128,10 @@ h2 small {
   color: var(--ink);
   font-weight: 600;
   display: block;
+}
+.legend {
+  margin: 6px 0 0 34px;
+  font-size: 12px;
 }
 .measured {
   margin-top: 14px;

@@ -7,6 +7,12 @@ import { faultStretches } from './time.js';
 export const MARGIN = { left: 34, right: 10, top: 8, bottom: 6, time: 22 } as const;
 const LABEL = { color: 'var(--soft)', fontSize: 12, tickSize: 0 } as const;
 
+/** The stretches of time that every chart shades. */
+export const BANDS = [
+  { name: 'fault active', of: faultStretches, fill: 'var(--fill)', fillOpacity: 1 },
+  { name: 'no leader', of: leaderless, fill: 'var(--trouble)', fillOpacity: 0.14 },
+] as const;
+
 /** Draws a chart. @param hasTime whether times are written below it */
 export function drawChart(chart: Chart, scene: Scene, { hasTime }: { readonly hasTime: boolean }): SVGSVGElement {
   const { run, width, height, endS, limit } = scene;
@@ -22,8 +28,9 @@ export function drawChart(chart: Chart, scene: Scene, { hasTime }: { readonly ha
     x: { domain: [0, endS], axis: null },
     y: { domain: [0, limit], axis: null },
     marks: [
-      rect(faultStretches(run.recording), { x1: 'fromS', x2: 'toS', fill: 'var(--fill)' }),
-      rect(leaderless(run.recording), { x1: 'fromS', x2: 'toS', fill: 'var(--trouble)', fillOpacity: 0.14 }),
+      ...BANDS.map(({ of, fill, fillOpacity }) =>
+        rect(of(run.recording), { x1: 'fromS', x2: 'toS', fill, fillOpacity }),
+      ),
       ...(hasScale ? scale(height) : []),
       ...chart.marks(scene),
       hasTime ? axisX({ ...LABEL, ticks: Math.max(2, width / 110), tickFormat: timeText, label: null }) : null,

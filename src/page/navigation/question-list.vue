@@ -32,13 +32,15 @@ onBeforeUnmount(() => removeEventListener('pointerdown', pressed));
 
 <template>
   <nav class="questions screen-only" aria-label="questions">
-    <a
-      v-for="{ name, text } in QUESTIONS"
-      :key="name"
-      :href="`#/ask/${name}`"
-      :aria-current="text === askedQuestion ? 'true' : undefined"
-      >{{ text }}</a
-    >
+    <div class="top">
+      <a
+        v-for="{ name, text } in QUESTIONS"
+        :key="name"
+        :href="`#/ask/${name}`"
+        :aria-current="text === askedQuestion ? 'true' : undefined"
+        >{{ text }}</a
+      >
+    </div>
     <details ref="more" @focusout="leave" @keydown.esc="giveUp">
       <summary>More<span class="first"> questions</span></summary>
       <div class="card">
@@ -67,9 +69,17 @@ onBeforeUnmount(() => removeEventListener('pointerdown', pressed));
 .questions {
   position: relative;
   display: flex;
+  gap: 24px;
+  margin: -14px 0 6px;
+}
+/* Only the questions wrap, so that "More" never has a line to itself. */
+.top {
+  display: flex;
   flex-wrap: wrap;
   gap: 2px 24px;
-  margin: -14px 0 6px;
+}
+details {
+  flex: none;
 }
 a,
 summary {
@@ -135,8 +145,9 @@ li a {
     margin-top: 0;
   }
   /* One question and the way to the others: the rest of the screen is for the answer. */
-  .questions > a:not([aria-current]),
-  .questions > a[aria-current] ~ details summary span {
+  .top:not(:has([aria-current])),
+  .top > a:not([aria-current]),
+  .top:has([aria-current]) ~ details summary span {
     display: none;
   }
 }

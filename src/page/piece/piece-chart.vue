@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue';
 import { differingWords } from '../../explain/sentence/comparison.js';
+import BandLegend from '../charts/band-legend.vue';
 import { type Chart, calmLimit } from '../charts/chart.js';
 import ChartPlot from '../charts/chart-plot.vue';
 import { MARGIN } from '../charts/draw.js';
@@ -62,6 +63,7 @@ const sized = computed((): Chart => {
       />
     </div>
   </div>
+  <BandLegend class="legend" :runs="panels" />
 </template>
 
 <style scoped>
@@ -102,6 +104,9 @@ b {
   position: absolute;
   transform-origin: 0 0;
   font-size: 15px;
+}
+.legend {
+  font-size: 0.85em;
 }
 .empty {
   color: var(--soft);

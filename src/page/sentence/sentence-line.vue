@@ -27,15 +27,18 @@ const described = computed(() => {
   return { ...session.sound.value!, choices: SHIPPED_CHOICES, lengthUs, faultOrder: heldOrder.value };
 });
 const sentence = computed(() => sentenceOf(described.value.settings, described.value));
-/** Each control with the comma or full stop after it, which never begins a line. */
+/** Each control with the punctuation around it, which must stay on its line. */
 const pieces = computed(() => {
-  const mark = /^[.,]/;
-  return sentence.value.map((part, i, all) => {
-    if (typeof part !== 'string') {
-      const next = all[i + 1];
-      return { part, after: typeof next === 'string' ? (mark.exec(next)?.[0] ?? '') : '' };
-    }
-    return { part: typeof all[i - 1] === 'object' ? part.replace(mark, '') : part, after: '' };
+  const [opening, closing] = [/\($/, /^[.,)]+/];
+  const isControl = (i: number): boolean => typeof sentence.value[i] === 'object';
+  const markOf = (i: number, mark: RegExp): string => {
+    const part = sentence.value[i];
+    return typeof part === 'string' ? (mark.exec(part)?.[0] ?? '') : '';
+  };
+  return sentence.value.map((part, i) => {
+    if (typeof part !== 'string') return { part, before: markOf(i - 1, opening), after: markOf(i + 1, closing) };
+    const rest = isControl(i - 1) ? part.replace(closing, '') : part;
+    return { part: isControl(i + 1) ? rest.replace(opening, '') : rest, before: '', after: '' };
   });
 });
 /** Many clauses are easier to take in when they are smaller. */
@@ -96,10 +99,10 @@ function choose({ edits }: MenuChoice): void {
       :style="{ minHeight: heightPx === undefined ? undefined : `${heightPx}px` }"
       :class="{ long: isLong }" :inert="errors.length > 0"
     >
-      <template v-for="({ part, after }, i) in pieces" :key="typeof part === 'string' ? i : part.id">
+      <template v-for="({ part, before, after }, i) in pieces" :key="typeof part === 'string' ? i : part.id">
         <template v-if="typeof part === 'string'">{{ part }}</template>
-        <span v-else :class="{ joined: only === undefined || part.id === only }">
-          <span v-if="differences?.instead.has(part.id)" class="instead">{{ differences.instead.get(part.id) }} | </span>
+        <span v-else :class="{ joined: only === undefined || part.id === only }"
+          >{{ before }}<span v-if="differences?.instead.has(part.id)" class="instead">{{ differences.instead.get(part.id) }} | </span>
           <template v-if="only !== undefined && (part.id !== only || part.input.kind !== 'number')">{{ part.text }}</template>
           <NumberWord
             v-else-if="part.input.kind === 'number'"
@@ -147,7 +150,7 @@ function choose({ edits }: MenuChoice): void {
 <style scoped>
 h1 {
   font-weight: 400;
-  font-size: 27px;
+  font-size: 23px;
   line-height: 1.65;
   letter-spacing: -0.015em;
   max-width: 1200px;
@@ -225,14 +228,29 @@ h1:hover .removal button,
 .removal button:hover {
   color: var(--trouble);
 }
+/* Without a pointer it is always there, so it stands in the line. */
 @media (hover: none) {
-  .removal button {
+  h1 .removal button {
+    position: static;
+    margin-inline: 5px 2px;
+    border-radius: 50%;
+    background: var(--fill);
     opacity: 1;
   }
 }
 @media (max-width: 860px) {
   h1 {
     font-size: 21px;
+  }
+}
+@media (max-width: 520px) {
+  h1,
+  h1.long {
+    font-size: 17px;
+    line-height: 1.55;
+  }
+  h1 :deep(.add) {
+    font-size: 14px;
   }
 }
 </style>

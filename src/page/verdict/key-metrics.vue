@@ -72,10 +72,9 @@ small {
 }
 @media (max-width: 860px) {
   dl {
-    display: block;
-  }
-  div {
-    justify-content: space-between;
+    gap: 0 16px;
+    margin-top: 6px;
+    font-size: 13px;
   }
 }
 </style>

@@ -121,6 +121,21 @@ p {
     min-height: 48px;
   }
 }
+@media (max-width: 520px) {
+  section {
+    margin: 8px 0 12px;
+  }
+  strong {
+    font-size: 26px;
+  }
+  .reason {
+    margin-top: 0;
+    font-size: 15px;
+  }
+  .other {
+    min-height: 26px;
+  }
+}
 @media (prefers-reduced-motion: reduce) {
   .new {
     animation: none;
