@@ -106,7 +106,7 @@ describe('a request that is followed', () => {
     const steps = caused(row);
     expect(steps.slice(0, 2)).toEqual([`client to m2: ${requests.kinds[kind[row]!]}`, 'm2 to m1: a write']);
     expect(steps).toContain('m3 to m1: stored');
-    expect(steps.at(-1)).toBe('m2 to client: answer');
+    expect(steps.at(-1)).toBe('m2 to client: response');
     expect(steps.at(-2)).toMatch(/^m1 to m2: /);
   });
 
@@ -116,6 +116,6 @@ describe('a request that is followed', () => {
     const steps = caused(row);
     expect(steps[0]).toBe('client to m1: read');
     expect(steps.slice(1, 3).sort()).toEqual(['m1 to m2: heartbeat', 'm1 to m3: heartbeat']);
-    expect(steps.at(-1)).toBe('m1 to client: answer');
+    expect(steps.at(-1)).toBe('m1 to client: response');
   });
 });
