@@ -11,7 +11,7 @@ const CLIENTS = 'network.clients.egress';
 const FARTHEST_US = 500e3;
 
 /**
- * The delay to etcd and between its members: `30 ms one-way delay (60 ms RTT between them)`.
+ * The delay to etcd and between its members: `30 ms one-way delay (60 ms peer RTT)`.
  *
  * An egress delay D on the members is an RTT of 2 D between them. On the clients alone, it is an RTT of D to etcd.
  */
@@ -86,7 +86,7 @@ function betweenMembers(described: Described): readonly SentencePart[] {
   const { cluster, network } = described.settings;
   if (cluster.members.length === 1) return [];
   const rttUs = 2 * (distanceUs(described) + notableLatencyUs(network));
-  const apart = `${numberText(Number((rttUs / 1000).toPrecision(4)), 'ms')} RTT between them`;
+  const apart = `${numberText(Number((rttUs / 1000).toPrecision(4)), 'ms')} peer RTT`;
   // In a stacked cluster, the clients share the members' hosts, and cannot be at another site.
   if (cluster.topology === 'stacked') return [` (${apart})`];
   const sideBySide = areSideBySide(described);

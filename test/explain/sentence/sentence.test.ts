@@ -39,7 +39,7 @@ describe('a sentence', () => {
   test('tells who, where and what fails', () => {
     const faulty = `${BASE}network: { members: { egress: { delay: 30ms, jitter: 5ms } } }\nfaults: [{ at: 20s, action: crash, target: leader, for: 10s }]\n`;
     expect(say(faulty)).toBe(
-      'A Kubernetes 1.20 control plane starts. The 3 members of etcd have 30 ms one-way delay and 5 ms jitter (60 ms RTT between them), ' +
+      'A Kubernetes 1.20 control plane starts. The 3 members of etcd have 30 ms one-way delay and 5 ms jitter (60 ms peer RTT), ' +
         'requests are routed by round robin, and after 20 s the leader crashes for 10 s.',
     );
   });
@@ -50,7 +50,7 @@ describe('a sentence', () => {
       (part) => typeof part !== 'string' && part.id === 'togetherness',
     ) as Control;
     const [apart, together] = place.input.kind === 'choice' ? place.input.options : [];
-    expect(apart).toMatchObject({ text: '60\u00a0ms RTT between them', isChosen: true });
+    expect(apart).toMatchObject({ text: '60\u00a0ms peer RTT', isChosen: true });
     const changed = applyEdits(`${BASE}network: { members: { egress: { delay: 30ms } } }\n`, together!.edits);
     expect(say(changed)).toContain('have 30 ms RTT to clients (all at one site)');
     const { hosts } = read(changed).settings.network;
