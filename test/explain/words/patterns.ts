@@ -284,9 +284,9 @@ function comparisonParagraphs(): readonly string[] {
     { metric: 'throughput', unit: 'rate' },
     { metric: 'api_calls_failed', unit: 'count' },
   ] as const;
-  const alternative = { before: 'With everything sent ', phrase: 'to the leader only', edits: [] };
+  const alternative = { before: 'With ', phrase: 'pick leader', edits: [] };
   const instead = (value: number, figure: Parameters<typeof comparisonText>[1], isChance = false): string =>
-    `With everything sent to the leader only${comparisonText({ alternative, value, change: 1, isChance }, figure)}`;
+    `With pick leader${comparisonText({ alternative, value, change: 1, isChance }, figure)}`;
   return [
     paragraph('a change', [
       ...[-31, -1, 1, 2].map((difference) => differenceText(difference, errors, 'The change')),
