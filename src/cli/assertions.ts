@@ -168,6 +168,9 @@ export async function conclude(
   if (all.some((outcome) => 'failed' in outcome && outcome.failed.length > 0)) session.setExitCode(EXIT.checkFailed);
 }
 
-export async function checkJunit({ junit }: { readonly junit?: string | undefined }): Promise<void> {
-  await checkOutFile('--junit', junit);
+export async function checkJunit({
+  junit,
+  out,
+}: Readonly<Partial<Record<'junit' | 'out', string | undefined>>>): Promise<void> {
+  await checkOutFile('--junit', junit, out);
 }

@@ -1,5 +1,5 @@
 import { access, constants, mkdir } from 'node:fs/promises';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join, resolve, sep } from 'node:path';
 import { UsageError } from './failure.js';
 import type { FileContent } from './out-stream.js';
 import { naming, ownDescriptor, realTarget, statOrNothing, writeWhole } from './whole-file.js';
@@ -39,13 +39,19 @@ export async function checkFolder(flag: string, folder: string | undefined): Pro
   if (!found?.isDirectory()) throw new UsageError(`${flag}: there is no folder ${folder}`);
 }
 
-/** Complains if a file cannot be written, before any work is done. */
-export async function checkOutFile(flag: string, path: string | undefined): Promise<void> {
+/**
+ * Complains if a file cannot be written, before any work is done.
+ *
+ * @param out the folder that the same command creates
+ */
+export async function checkOutFile(flag: string, path: string | undefined, out?: string): Promise<void> {
   if (path === undefined) return;
   if (path.trim() === '') throw new UsageError(`${flag}: expected a file, found ""`);
   const found = await statOrNothing(path);
   if (found?.isDirectory() || /[\\/]$/.test(path))
     throw new UsageError(`${flag} ${path}: is a folder, expected a file`);
+  const isCreated = out !== undefined && (resolve(out) + sep).startsWith(dirname(resolve(path)) + sep);
+  if (isCreated && (await statOrNothing(dirname(path))) === undefined) return;
   const target = await realTarget(path).catch((error: NodeJS.ErrnoException) => {
     if (error.code !== 'ENOENT' && error.code !== 'ENOTDIR') throw error;
     throw new UsageError(`${flag} ${path}: there is no folder ${error.path ?? dirname(path)}`);
@@ -60,5 +66,6 @@ export async function checkOutFile(flag: string, path: string | undefined): Prom
 
 /** Whether a path leads to stdout, which then holds nothing else. */
 export async function isStdout(path: string | undefined): Promise<boolean> {
-  return path !== undefined && ownDescriptor(await realTarget(path)) === 1;
+  if (path === undefined || (await statOrNothing(path)) === undefined) return false;
+  return ownDescriptor(await realTarget(path)) === 1;
 }

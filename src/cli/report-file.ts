@@ -6,7 +6,7 @@ import { Option } from '@commander-js/extra-typings';
 import type { ReportOfCommand } from '../explain/report/document.js';
 import type { PlugInDescription } from '../run/index.js';
 import { UsageError } from './failure.js';
-import { checkOutFile, isStdout } from './out-files.js';
+import { checkOutFile, isStdout, makeFolder } from './out-files.js';
 import { print, say } from './output.js';
 import { build, PACKAGE_ROOT } from './package-info.js';
 import type { ScenarioSource, SoundScenario } from './scenario-file.js';
@@ -18,6 +18,11 @@ export const reportOption = (what: string) =>
     '--report <file>',
     `writes one HTML file (3 MB, up to 6 MB for a run of over 10 s) with ${what}; it needs no server and no network; - prints it instead of the results (example: --report report.html)`,
   );
+
+interface OutputOptions {
+  readonly report?: string | undefined;
+  readonly out?: string | undefined;
+}
 
 /** The file that `--report` names. */
 export class ReportFile {
@@ -35,9 +40,9 @@ export class ReportFile {
    * @returns undefined without the option
    * @throws UsageError if the file cannot be written; before any work is done
    */
-  static async at(path: string | undefined, { besides }: { besides?: string | undefined } = {}) {
+  static async at({ report: path, out }: OutputOptions, besides?: string) {
     if (path === undefined) return undefined;
-    if (path !== '-') await checkOutFile('--report', path);
+    if (path !== '-') await checkOutFile('--report', path, out);
     const file = new ReportFile(path, path === '-' || (await isStdout(path)));
     if (file.isPrinted && besides !== undefined) {
       throw new UsageError(`--report ${path} and ${besides}: expected only one of them`, 'name a file for the other');
@@ -66,6 +71,8 @@ export class ReportFile {
       await print(text, { isFile: true });
       return;
     }
+    // The command may have had nothing else to write into the folder of --out.
+    await makeFolder(dirname(this.path));
     await writeWhole(this.path, text);
     say(`report: ${this.path}`);
   }

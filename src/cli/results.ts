@@ -85,7 +85,7 @@ export class Destination {
     readonly format: Format;
   }): Promise<Destination> {
     const out = await OutFolder.at(options.out);
-    return new Destination(out, await ReportFile.at(options.report), options.format);
+    return new Destination(out, await ReportFile.at(options), options.format);
   }
 
   /** Writes the files and the report, and prints the results unless the report is printed. */

@@ -36,7 +36,7 @@ export default async function check(
   if (report !== undefined && (balancer !== undefined || history !== undefined)) {
     throw new UsageError('--report: expected no --balancer or --history beside it, since they have no run to show');
   }
-  const reportFile = await ReportFile.at(report);
+  const reportFile = await ReportFile.at({ report, out });
   if (balancer !== undefined) await checkBalancer(session, balancer, { runs, seed, format });
   else if (history !== undefined) {
     await checkHistory(session, history, format);

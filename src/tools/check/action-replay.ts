@@ -24,7 +24,7 @@ export default async function replay(
   file: string,
   { out, report }: OptionsOf<typeof replayCommand>,
 ): Promise<void> {
-  const reportFile = await ReportFile.at(report);
+  const reportFile = await ReportFile.at({ report, out });
   const read = readCounterexample(readTextFile(file, { expected: 'a counterexample' }));
   if (typeof read === 'string') throw new UsageError(`${file}: ${read}`);
   const mutant = mutantNamed(read.mutant);

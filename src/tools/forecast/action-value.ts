@@ -27,7 +27,7 @@ export default async function value(
   options: OptionsOf<typeof valueCommand>,
 ): Promise<void> {
   const out = await OutFolder.at(options.out);
-  const reportFile = await ReportFile.at(options.report);
+  const reportFile = await ReportFile.at(options);
   const { baseline } = options;
   const source = readScenario(name);
   const sound = await loadScenario(source, { set: settingsOf(options) });

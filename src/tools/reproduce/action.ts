@@ -24,7 +24,7 @@ export default async function reproduce(
   options: OptionsOf<typeof reproduceCommand>,
 ): Promise<void> {
   const out = await OutFolder.at(options.out);
-  const report = await ReportFile.at(options.report);
+  const report = await ReportFile.at(options);
   if (options.list) {
     await printList(suites, options.format);
     return;

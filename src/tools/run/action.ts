@@ -33,10 +33,10 @@ export default async function run(
   await checkOutFile('--metrics', earlierFile);
   const out = await OutFolder.at(options.out);
   const openMetricsFile = options.openmetrics === '-' ? undefined : options.openmetrics;
-  await checkOutFile('--openmetrics', openMetricsFile);
-  await checkOutFile('--tla', options.tla);
+  await checkOutFile('--openmetrics', openMetricsFile, options.out);
+  await checkOutFile('--tla', options.tla, options.out);
   const printed = await printedInstead(options);
-  const report = await ReportFile.at(options.report, { besides: printed });
+  const report = await ReportFile.at(options, printed);
   const source = readScenario(scenario);
   const set = settingsOf(options);
   const sound = await loadScenario(source, { set, own: ownFilesOf(options) });

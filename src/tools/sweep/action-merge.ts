@@ -24,7 +24,7 @@ export default async function merge(
   options: OptionsOf<typeof mergeCommand>,
 ): Promise<void> {
   const out = await OutFolder.at(options.out);
-  const report = await ReportFile.at(options.report);
+  const report = await ReportFile.at(options);
   const { parts, strange } = await readParts(folders, options.out);
   const { source: copy } = parts[0]!;
   const identity = { ...parts[0]!.identity, shard: undefined };

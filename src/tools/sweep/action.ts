@@ -24,7 +24,7 @@ export default async function sweep(
 ): Promise<void> {
   requireBeside('--resume', options.resume === true, '--out', options.out !== undefined);
   const out = await OutFolder.at(options.out);
-  const report = await ReportFile.at(options.report);
+  const report = await ReportFile.at(options);
   const source = readScenario(name);
   const { vary, where } = options;
   const set = settingsOf(options);
