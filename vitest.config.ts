@@ -44,6 +44,8 @@ export default defineConfig(({ mode }) => ({
     env: {
       // What a test runs is computed, unless it names a cache of its own.
       ETCDSIM_CACHE: 'off',
+      // Tests look for whole sentences in messages. test/cli/width.test.ts has the usual width.
+      ETCDSIM_COLUMNS: '100000',
       ETCDSIM_TEST_SEED: process.env['ETCDSIM_TEST_SEED'] ?? String(randomInt(2 ** 31)),
       // Each new process would read these certificates, which can take longer than the rest of its start. Only npm needs them.
       NODE_EXTRA_CA_CERTS: '',

@@ -32,29 +32,36 @@ async function list() {
 /** All commands. What a command does is loaded when it runs, so that help is quick. */
 function commands(session: Session) {
   return newCommand('etcdsim')
-    .description('Simulates an etcd cluster and the kube-apiserver traffic to it.')
+    .description('A deterministic discrete-event simulator of an etcd cluster and of the Kubernetes traffic to it.')
     .version(build())
+    .commandsGroup('Try it:')
+    .addCommand(playgroundCommand())
     .addCommand(cached(runCommand()).action(loaded(session, () => import('./tools/run/action.js'))))
-    .addCommand(cached(sweepCommand()).action(loaded(session, () => import('./tools/sweep/action.js'))))
-    .addCommand(mergeCommand().action(loaded(session, () => import('./tools/sweep/action-merge.js'))))
-    .addCommand(cached(compareCommand()).action(loaded(session, () => import('./tools/compare/action.js'))))
+    .commandsGroup('Study your own cluster:')
+    .addCommand(cached(importCommand()).action(loaded(session, () => import('./tools/import/action.js'))))
     .addCommand(cached(drillCommand()).action(loaded(session, () => import('./tools/drill/action.js'))))
     .addCommand(cached(adviseCommand()).action(loaded(session, () => import('./tools/advise/action.js'))))
+    .commandsGroup('Run experiments:')
+    .addCommand(cached(sweepCommand()).action(loaded(session, () => import('./tools/sweep/action.js'))))
+    .addCommand(cached(compareCommand()).action(loaded(session, () => import('./tools/compare/action.js'))))
+    .addCommand(mergeCommand().action(loaded(session, () => import('./tools/sweep/action-merge.js'))))
+    .addCommand(forecastCommand(session))
+    .commandsGroup('Check the simulator and Raft:')
+    .addCommand(cached(reproduceCommand()).action(loaded(session, () => import('./tools/reproduce/action.js'))))
     .addCommand(checkCommand().action(loaded(session, () => import('./tools/check/action-check.js'))))
     .addCommand(replayCommand().action(loaded(session, () => import('./tools/check/action-replay.js'))))
     .addCommand(atlasCommand().action(loaded(session, () => import('./tools/atlas/action.js'))))
-    .addCommand(cached(importCommand()).action(loaded(session, () => import('./tools/import/action.js'))))
-    .addCommand(playgroundCommand())
+    .commandsGroup('Write scenarios:')
+    .addCommand(listCommand().action(loaded(session, list)))
     .addCommand(lintCommand(session))
     .addCommand(schemaCommand())
-    .addCommand(listCommand().action(loaded(session, list)))
-    .addCommand(cached(reproduceCommand()).action(loaded(session, () => import('./tools/reproduce/action.js'))))
-    .addCommand(forecastCommand(session))
+    .commandsGroup('Other:')
     .addCommand(cacheCommand().action(loaded(session, () => import('./tools/cache/action.js'))))
+    .helpCommand(true)
     .addHelpText(
       'after',
       `
-Exit codes: 0 fine; 1 a check failed; 2 bad input; 3 our bug; 130 interrupted.
+Exit codes: 0 success; 1 a check failed; 2 bad input; 3 internal error; 130 interrupted.
 
 Examples:
   etcdsim run hello

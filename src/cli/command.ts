@@ -1,5 +1,7 @@
 import { Command } from '@commander-js/extra-typings';
+import { COLUMNS } from '../words/lines.js';
 import { UsageError } from './failure.js';
+import { wrapped } from './output.js';
 import type { Session } from './session.js';
 
 /** Thrown by commander after it has printed help or an error. */
@@ -11,10 +13,17 @@ export function newCommand<const Name extends string>(name: Name) {
     .exitOverride()
     .showHelpAfterError(false)
     .configureOutput({
+      writeOut: (text) => process.stdout.write(wrapped(text)),
+      getOutHelpWidth: () => helpWidth(process.stdout),
+      getErrHelpWidth: () => helpWidth(process.stderr),
       outputError(text, write) {
-        write(text.replace(/\n\(Did you mean (.*)\?\)/s, '\nhint: did you mean $1?'));
+        write(wrapped(text.replace(/\n\(Did you mean (.*)\?\)/s, '\nhint: did you mean $1?')));
       },
     });
+}
+
+function helpWidth({ columns }: { readonly columns?: number }): number {
+  return Math.min(columns || COLUMNS, COLUMNS);
 }
 
 /** Throws a `UsageError` if an option is given without the other one that it needs. */

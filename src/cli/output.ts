@@ -1,5 +1,6 @@
 import { cleanText } from '../report/clean-text.js';
 import { withoutSecrets } from '../words/address.js';
+import { COLUMNS, fitted } from '../words/lines.js';
 
 /** The reader of our output has closed the pipe, which is not an error. */
 export class ReaderGone extends Error {
@@ -24,9 +25,19 @@ export async function print(text: string, { isFile = false } = {}): Promise<void
   });
 }
 
+/** Prints text for people on stdout. */
+export async function printText(text: string): Promise<void> {
+  await print(wrapped(text));
+}
+
+/** With lines that fit the terminal. ETCDSIM_COLUMNS asks for longer ones, as a log that is searched may want them. */
+export function wrapped(text: string): string {
+  return fitted(text, Math.max(COLUMNS, Number(process.env['ETCDSIM_COLUMNS']) || 0));
+}
+
 /** Prints a message on stderr, without the secrets of URLs that it quotes from files. */
 export function say(text: string): void {
-  const clean = cleanText(withoutSecrets(text), { keepColors: wantsColor(process.stderr) });
+  const clean = wrapped(cleanText(withoutSecrets(text), { keepColors: wantsColor(process.stderr) }));
   process.stderr.write(clean.endsWith('\n') ? clean : `${clean}\n`);
 }
 

@@ -4,7 +4,7 @@ import type { Format } from './arguments.js';
 import { machineJson } from './manifest.js';
 import { checkOutFolder, writeAll } from './out-files.js';
 import type { FileContent } from './out-stream.js';
-import { print, say, wantsColor } from './output.js';
+import { print, printText, say, wantsColor } from './output.js';
 import { ReportFile } from './report-file.js';
 
 /** The same results as data, as CSV and as text for people. */
@@ -19,7 +19,7 @@ export async function printResults(format: Format, { data, csv, text }: Results)
     const { jsonPieces, toJson } = await import('../report/json.js');
     for (const piece of isList(data) ? jsonPieces(data) : [toJson(data)]) await print(piece);
   } else if (format === 'csv' && csv !== undefined) await print(await csv());
-  else await print(text((await import('../report/table.js')).colors(wantsColor())));
+  else await printText(text((await import('../report/table.js')).colors(wantsColor())));
 }
 
 function isList(data: unknown): data is Iterable<unknown> {

@@ -1,7 +1,8 @@
 import Table from 'cli-table3';
+import { greatest, max, sum } from 'd3-array';
 import { createColors } from 'picocolors';
+import { COLUMNS, linesOf, widthOf } from '../words/lines.js';
 import { cleanText } from './clean-text.js';
-import { wrapText } from './figure-frame.js';
 
 interface TableData {
   readonly head: readonly string[];
@@ -24,16 +25,84 @@ const NO_RULES = Object.fromEntries(
   ),
 );
 
-/** A table in plain columns, without rules. Ends without a newline. */
+const GAP = '  ';
+/** Text is not wrapped into fewer columns than these. */
+const NARROWEST = 16;
+
+/**
+ * A table in plain columns, without rules. Ends without a newline.
+ *
+ * It fits a terminal. Long texts are wrapped for that, and if this is not enough, further columns stand in a table of their own below.
+ */
 export function renderTable({ head, rows, right }: TableData, color: Colors): string {
-  const table = new Table({
-    head: head.map((cell) => color.bold(cell)),
-    chars: { ...NO_RULES, middle: '  ' },
-    style: { head: [], border: [], 'padding-left': 0, 'padding-right': 0 },
-    colAligns: head.map((_, column) => (right.includes(column) ? 'right' : 'left')),
-  });
   const clean = (cell: string): string => cleanText(cell, { keepColors: color.isColorSupported });
-  for (const row of rows) table.push(row.map(clean));
+  const columns = head.map((name, i) =>
+    columnOf([name, ...rows.map((row) => row[i] ?? '')].map(clean), right.includes(i)),
+  );
+  return blocksOf(columns)
+    .map((block) => drawn(narrowed(block), color))
+    .join('\n\n');
+}
+
+interface Column {
+  /** The heading first. */
+  readonly cells: readonly string[];
+  readonly isRight: boolean;
+  readonly width: number;
+  /** With its texts wrapped; of numbers, only the heading is. */
+  readonly leastWidth: number;
+}
+
+function columnOf(cells: readonly string[], isRight: boolean): Column {
+  const widest = (texts: readonly string[]): number => max(texts, widthOf) ?? 0;
+  const width = widest(cells.flatMap((cell) => cell.split('\n')));
+  const whole = cells.flatMap((cell, row) => cell.split(isRight && row > 0 ? '\n' : /\s/));
+  return { cells, isRight, width, leastWidth: Math.min(width, Math.max(widest(whole), isRight ? 0 : NARROWEST)) };
+}
+
+function excess(columns: readonly Column[], of: 'width' | 'leastWidth'): number {
+  return sum(columns, (column) => column[of] + GAP.length) - GAP.length - COLUMNS;
+}
+
+/** As many columns at a time as can fit. The texts at the left say what a row is about, so each block repeats them. */
+function blocksOf(columns: readonly Column[]): readonly (readonly Column[])[] {
+  const firstNumber = columns.findIndex(({ isRight }) => isRight);
+  const keys = columns.slice(0, Math.max(1, firstNumber));
+  const blocks = [keys];
+  for (const column of columns.slice(keys.length)) {
+    const last = blocks.at(-1)!;
+    const fits = last.length === keys.length || excess([...last, column], 'leastWidth') <= 0;
+    if (fits) blocks[blocks.length - 1] = [...last, column];
+    else blocks.push([...keys, column]);
+  }
+  return blocks;
+}
+
+/** Takes from the widest columns until the table fits. */
+function narrowed(block: readonly Column[]): readonly Column[] {
+  const columns = block.map((column) => ({ ...column }));
+  for (let left = excess(block, 'width'); left > 0; left--) {
+    const widest = greatest(
+      columns.filter(({ width, leastWidth }) => width > leastWidth),
+      ({ width }) => width,
+    );
+    if (widest === undefined) break;
+    widest.width--;
+  }
+  return columns;
+}
+
+function drawn(columns: readonly Column[], color: Colors): string {
+  const [head = [], ...rows] = (columns[0]?.cells ?? []).map((_, row) =>
+    columns.map(({ cells, width }) => cells[row]!.split('\n').flatMap((line) => linesOf(line, width))),
+  );
+  const table = new Table({
+    head: head.map((lines) => lines.map((line) => color.bold(line)).join('\n')),
+    chars: { ...NO_RULES, middle: GAP },
+    style: { head: [], border: [], 'padding-left': 0, 'padding-right': 0 },
+    colAligns: columns.map(({ isRight }) => (isRight ? 'right' : 'left')),
+  });
+  for (const row of rows) table.push(row.map((lines) => lines.join('\n')));
   return table
     .toString()
     .split('\n')
@@ -42,12 +111,12 @@ export function renderTable({ head, rows, right }: TableData, color: Colors): st
     .join('\n');
 }
 
-/** Columns of the terminal that everybody has. */
-const TERMINAL = 80;
+/** Prose is easier to read in shorter lines than tables have. */
+const PROSE_COLUMNS = 80;
 
 /** A paragraph in lines that fit every terminal. */
 export function terminalLines(text: string): string {
-  return wrapText(cleanText(text), { width: TERMINAL, size: 1 / 0.56 }).join('\n');
+  return linesOf(cleanText(text).replace(/\s+/g, ' '), PROSE_COLUMNS).join('\n');
 }
 
 /** An answer in bold, and below it the reason. */

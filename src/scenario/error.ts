@@ -34,7 +34,8 @@ export class InvalidScenario extends Error {
   }
 }
 
-const EXCERPT_WIDTH = 100;
+/** With the line's number, an excerpt fits a terminal. */
+const EXCERPT_WIDTH = 92;
 
 /**
  * The error as it is printed: place, path, problem, the line with a caret, the hint. No colour, no final newline.

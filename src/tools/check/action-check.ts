@@ -1,6 +1,6 @@
 import type { OptionsOf } from '../../cli/command.js';
 import { EXIT, UsageError } from '../../cli/failure.js';
-import { print, say, wantsColor } from '../../cli/output.js';
+import { print, printText, say, wantsColor } from '../../cli/output.js';
 import { ReportFile } from '../../cli/report-file.js';
 import type { Session } from '../../cli/session.js';
 import { balancers } from '../../model/client/balancers/index.js';
@@ -60,7 +60,7 @@ async function checkBalancer(
   if (format === 'json') {
     await print(toJson({ balancer: name, verdicts }));
   } else {
-    await print(asTable(verdicts));
+    await printText(asTable(verdicts));
   }
   const broken = verdicts.find(({ status }) => status === 'broken');
   if (broken === undefined) return;

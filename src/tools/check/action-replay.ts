@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import type { OptionsOf } from '../../cli/command.js';
 import { EXIT, UsageError } from '../../cli/failure.js';
-import { print, say } from '../../cli/output.js';
+import { printText, say } from '../../cli/output.js';
 import { version } from '../../cli/package-info.js';
 import { ReportFile } from '../../cli/report-file.js';
 import type { Session } from '../../cli/session.js';
@@ -39,9 +39,9 @@ export default async function replay(
     const again = newCounterexample(read.schedule, run.violation, { version: version(), mutant, plugIns });
     if (out !== undefined) await writeCounterexample(out, basename(file, '.json'), again, run);
     if (reportFile !== undefined) await reportFile.write(violationReport(again));
-    if (!reportFile?.isPrinted) await print(counterexampleText(again, file));
+    if (!reportFile?.isPrinted) await printText(counterexampleText(again, file));
   } else {
-    await print('no violation\n');
+    await printText('no violation\n');
   }
   say(same ? 'the same as recorded' : `${alike(run, read)}${whyDifferent(read)}`);
   if (!same) session.setExitCode(EXIT.checkFailed);

@@ -46,7 +46,7 @@ export const compareCommand = () =>
       '--baseline <value>',
       "what the others are compared with; default: the best value in the answer, and the axis's first in the tables",
     )
-    .addOption(metricsOption(`${METRICS.join(',')}`))
+    .addOption(metricsOption(METRICS.join(', ')))
     .option(
       '--replications <n>',
       "pairs of runs for each difference; default: the scenario's (example: --replications 20)",

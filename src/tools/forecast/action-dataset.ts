@@ -1,7 +1,7 @@
 import type { OptionsOf } from '../../cli/command.js';
 import { endAtOnce } from '../../cli/failure.js';
 import { manifestJson } from '../../cli/manifest.js';
-import { print } from '../../cli/output.js';
+import { print, printText } from '../../cli/output.js';
 import { version } from '../../cli/package-info.js';
 import { OutFolder } from '../../cli/results.js';
 import type { Session } from '../../cli/session.js';
@@ -34,7 +34,7 @@ export default async function makeDataSetFiles(
     }),
   });
   const { virtualSeconds, windows, leaderChanges, failedScrapes } = summary;
-  await print(
+  await printText(
     `${summary.episodes} episodes, ${windows} windows, ${(virtualSeconds / 3600).toFixed(2)} h of virtual time; ` +
       `leader changes ${leaderChanges}, failed scrapes ${failedScrapes}\n`,
   );

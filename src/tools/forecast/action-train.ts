@@ -2,7 +2,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import type { OptionsOf } from '../../cli/command.js';
 import { UsageError } from '../../cli/failure.js';
 import { checkOutFile } from '../../cli/out-files.js';
-import { print, say } from '../../cli/output.js';
+import { printText, say } from '../../cli/output.js';
 import type { Session } from '../../cli/session.js';
 import { writeWhole } from '../../cli/whole-file.js';
 import { Streams } from '../../engine/index.js';
@@ -57,5 +57,5 @@ export default async function trainModel(
     await writeWhole(predictions, predictionsCsv(rows, predict));
   }
   say(`written: ${out}`);
-  await print(scoresText([evaluation]));
+  await printText(scoresText([evaluation]));
 }

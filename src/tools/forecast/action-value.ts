@@ -2,7 +2,7 @@ import type { OptionsOf } from '../../cli/command.js';
 import { UsageError } from '../../cli/failure.js';
 import { manifestJson } from '../../cli/manifest.js';
 import { settingsOf } from '../../cli/options.js';
-import { print } from '../../cli/output.js';
+import { printText } from '../../cli/output.js';
 import { filesFor, ReportFile } from '../../cli/report-file.js';
 import { OutFolder } from '../../cli/results.js';
 import { loadScenario, readScenario } from '../../cli/scenario-file.js';
@@ -64,7 +64,7 @@ export default async function value(
     const answer = valueReport(report, { text: new TextDecoder().decode(source.bytes), set: sound.set });
     await reportFile.write({ ...answer, ...(await filesFor(source, sound)) });
   }
-  if (!reportFile?.isPrinted) await print(text);
+  if (!reportFile?.isPrinted) await printText(text);
 }
 
 /** @throws UsageError if the answer could not describe the sweep, or has nothing to compare */

@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import { type OptionsOf, requireBeside } from '../../cli/command.js';
 import { UsageError } from '../../cli/failure.js';
 import { checkOutFile, isStdout } from '../../cli/out-files.js';
-import { print, say, wantsColor } from '../../cli/output.js';
+import { print, printText, say, wantsColor } from '../../cli/output.js';
 import type { Session } from '../../cli/session.js';
 import { writeWhole } from '../../cli/whole-file.js';
 import { colors } from '../../report/table.js';
@@ -42,7 +42,7 @@ export default async function importSources(
   if (options.explain) {
     for (const line of accountLines(cluster.accounts)) say(line);
     for (const doubt of cluster.doubts) say(`warning: ${doubt}`);
-    await print(explanationText(explain(cluster.members), cluster.members));
+    await printText(explanationText(explain(cluster.members), cluster.members));
     return;
   }
   say(summary(cluster));
@@ -55,7 +55,7 @@ export default async function importSources(
   // The scenario itself may be on stdout, which then holds nothing else.
   const isFree = out !== undefined;
   const text = await comparisonOf(cluster, wantsColor(isFree ? process.stdout : process.stderr));
-  if (isFree) await print(text);
+  if (isFree) await printText(text);
   else say(text);
 }
 

@@ -1,4 +1,5 @@
 import { groupBy } from '../../engine/index.js';
+import { COLUMNS, linesOf } from '../../words/lines.js';
 import { listed } from '../../words/list.js';
 import type { Account } from './accounts.js';
 import { type ImportedCluster, whatWasRead } from './imported.js';
@@ -31,7 +32,7 @@ export function accountLines(accounts: readonly Account[]): readonly string[] {
   return accounts.flatMap(({ source, told, unused }) => {
     const notes = unused.map((why) => `not used: ${why}`);
     const paragraphs = [...(told.length > 0 ? [told.join(', ')] : []), ...notes].flatMap((text) =>
-      wrapped(text, WIDTH - margin),
+      linesOf(text, COLUMNS - margin),
     );
     const name = `  ${source}`;
     const first = name.length < margin ? [] : [name];
@@ -42,15 +43,4 @@ export function accountLines(accounts: readonly Account[]): readonly string[] {
   });
 }
 
-const WIDTH = 110;
 const LONGEST_NAME = 40;
-
-function wrapped(text: string, width: number): readonly string[] {
-  const lines: string[] = [];
-  for (const word of text.split(' ')) {
-    const longer = `${lines.at(-1)} ${word}`;
-    if (lines.length > 0 && longer.length <= width) lines[lines.length - 1] = longer;
-    else lines.push(word);
-  }
-  return lines;
-}

@@ -1,15 +1,11 @@
-import { sum } from 'd3-array';
 import { groupBy } from '../../engine/index.js';
 import { AGREEMENT_HEAD, agreementByRole, agreementCells, isDifference, rowText } from '../../report/accuracy.js';
-import { wrapText } from '../../report/figure-frame.js';
 import { signedPercent, significant } from '../../report/numbers.js';
-import { type Colors, renderTable } from '../../report/table.js';
+import { type Colors, renderTable, terminalLines } from '../../report/table.js';
 import type { ReproduceRow } from '../../run/result.js';
 import { missesWith } from './known-misses.js';
 import type { SuiteOutcome } from './runner.js';
 import { conclusionText, startUpTable, startUpText } from './start-up.js';
-
-const WIDTH = 100;
 
 /** Whether all suites are about the start of a control plane, so that the output can answer that question. */
 export function isAboutStartUp(suites: readonly SuiteOutcome[]): boolean {
@@ -32,7 +28,7 @@ export function reproduceText(suites: readonly SuiteOutcome[], color: Colors, { 
 }
 
 function rowsThatAreOff({ suite, skipped, rows }: SuiteOutcome, color: Colors): string {
-  if (skipped !== undefined) return wrapped(`${suite}: ${color.yellow('skipped')}: ${skipped}`);
+  if (skipped !== undefined) return `${suite}: ${color.yellow('skipped')}: ${skipped}`;
   const off = rows.filter(({ status }) => status !== 'ok');
   return off.length === 0 ? '' : rowTables(suite, off, color);
 }
@@ -40,7 +36,7 @@ function rowsThatAreOff({ suite, skipped, rows }: SuiteOutcome, color: Colors): 
 function everyRow(outcome: SuiteOutcome, color: Colors): string {
   const { suite, skipped, rows, notes } = outcome;
   if (skipped !== undefined) return rowsThatAreOff(outcome, color);
-  return [rowTables(suite, rows, color), notes.map(wrapped).join('\n')].filter((part) => part !== '').join('\n\n');
+  return [rowTables(suite, rows, color), notes.join('\n')].filter((part) => part !== '').join('\n\n');
 }
 
 /** One table for each role, and why the known misses among the rows are off. */
@@ -48,27 +44,22 @@ function rowTables(suite: string, rows: readonly ReproduceRow[], color: Colors):
   const byRole = groupBy(rows, ({ role }) => role);
   const tables = agreementByRole(rows).map(({ role }) => rowTable(`${suite}: ${role}`, byRole.get(role)!, color));
   const causes = new Set(rows.flatMap((row) => (row.status === 'known' ? (missesWith(row)?.cause ?? []) : [])));
-  return [tables.join('\n\n'), ...[...causes].map((cause) => color.dim(wrapped(`Known: ${cause}`)))].join('\n');
+  return [tables.join('\n\n'), ...[...causes].map((cause) => color.dim(terminalLines(`Known: ${cause}`)))].join('\n');
 }
 
 function rowTable(title: string, rows: readonly ReproduceRow[], color: Colors): string {
   const head = ['measured', 'simulated', '± 95 %', 'unit', 'error', 'tolerance', 'status'];
   const cells = rows.map((row) => [
+    rowText(row),
     significant(row.measured, 3),
     significant(row.simulated, 3),
     row.ciHigh > row.ciLow ? significant((row.ciHigh - row.ciLow) / 2, 1) : '',
     row.unit,
     isDifference(row) ? significant(row.error, 2) : signedPercent(row.error),
     isDifference(row) ? significant(row.tolerance, 2) : `${significant(row.tolerance * 100, 2)} %`,
-    row.status,
+    { ok: color.green, known: color.yellow, miss: color.red }[row.status](row.status),
   ]);
-  const taken = sum(head, (name, column) => 2 + Math.max(name.length, ...cells.map((row) => row[column]!.length)));
-  const body = rows.flatMap((row, i) => {
-    const [first, ...rest] = linesOf(rowText(row), WIDTH - taken - 2);
-    const status = { ok: color.green, known: color.yellow, miss: color.red }[row.status](row.status);
-    return [[first!, ...cells[i]!.slice(0, -1), status], ...rest.map((line) => [`  ${line}`, ...head.map(() => '')])];
-  });
-  return renderTable({ head: [title, ...head], rows: body, right: [1, 2, 3, 5, 6] }, color);
+  return renderTable({ head: [title, ...head], rows: cells, right: [1, 2, 3, 5, 6] }, color);
 }
 
 /** One line for each suite and role, validation first. */
@@ -88,7 +79,7 @@ function summaryText(suites: readonly SuiteOutcome[], color: Colors, isAllShown:
 
 function verdictText(suites: readonly SuiteOutcome[], color: Colors): string {
   const rows = suites.flatMap((suite) => suite.rows);
-  return rows.length === 0 ? 'Nothing was compared.' : color.bold(wrapped(verdictOf(rows)));
+  return rows.length === 0 ? 'Nothing was compared.' : color.bold(terminalLines(verdictOf(rows)));
 }
 
 /** Whether anything is off that should not be. */
@@ -102,13 +93,4 @@ export function verdictOf(rows: readonly ReproduceRow[]): string {
   if (known === 0) return 'No row is outside its tolerance.';
   const what = known === 1 ? 'One row is a known miss' : `${known} rows are known misses`;
   return `${what}, no worse than documented. No other row is outside its tolerance.`;
-}
-
-function linesOf(text: string, columns: number): readonly string[] {
-  return wrapText(text, { width: columns + 0.5, size: 1 / 0.56 });
-}
-
-/** A line that fits keeps its spaces. */
-function wrapped(text: string): string {
-  return text.length <= WIDTH ? text : linesOf(text, WIDTH - 2).join('\n  ');
 }

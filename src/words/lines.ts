@@ -1,0 +1,53 @@
+/** What commands print fits a terminal of this many columns. */
+export const COLUMNS = 100;
+
+// biome-ignore lint/suspicious/noControlCharactersInRegex: colour codes begin with one
+const COLOR_CODE = /\u001b\[\d+m/g;
+
+/** The columns that a text takes in a terminal. */
+export function widthOf(text: string): number {
+  return text.replace(COLOR_CODE, '').length;
+}
+
+/** Breaks a text at its spaces. A word that is longer than a line stays whole. */
+export function linesOf(text: string, columns: number): readonly string[] {
+  const lines: string[] = [];
+  for (const word of text.split(' ')) {
+    const longer = `${lines.at(-1)} ${word}`;
+    if (lines.length > 0 && widthOf(longer) <= columns) lines[lines.length - 1] = longer;
+    else lines.push(word);
+  }
+  return lines;
+}
+
+/** A line that is a command to paste, perhaps after a label such as `replay:`. */
+const COMMAND = /^\s*(?:\w+: )?(?:etcdsim|etcdctl|npx) (?:.* )?--?\w/;
+/** With the spaces before it. */
+const WORD = / *[^ ]+/g;
+const SHELL_WORD = / *(?:'[^']*'|"[^"]*"|[^ ])+/g;
+const INDENT = '  ';
+
+/** Continues each line that is too long on further, indented lines. A command gets backslashes, so that it can still be pasted. */
+export function fitted(text: string, columns = COLUMNS): string {
+  return text
+    .split('\n')
+    .map((line) => (widthOf(line) <= columns ? line : continued(line, columns)))
+    .join('\n');
+}
+
+function continued(line: string, columns: number): string {
+  const isCommand = COMMAND.test(line.replace(COLOR_CODE, ''));
+  const end = isCommand ? ' \\' : '';
+  const room = columns - end.length;
+  const indent = /^ */.exec(line)![0] + INDENT;
+  const [first = '', ...words] = line.match(isCommand ? SHELL_WORD : WORD) ?? [];
+  const lines = [first];
+  for (const word of words) {
+    const next = indent + word.trimStart();
+    // Scripts look for a path on the line of its label.
+    const isPathOfLabel = lines.at(-1) === first && widthOf(next) > room;
+    if (isPathOfLabel || widthOf(lines.at(-1) + word) <= room) lines[lines.length - 1] += word;
+    else lines.push(next);
+  }
+  return lines.join(`${end}\n`);
+}

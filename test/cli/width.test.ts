@@ -1,0 +1,102 @@
+// @module-tag long
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { CHECKED_PROPERTIES } from '../../src/checking/properties.js';
+import { measured } from '../measurements.js';
+import { emptyFolder, invokeBuilt } from './invoke.js';
+
+/* What every command prints for people fits 100 columns. */
+
+beforeAll(() => void vi.stubEnv('ETCDSIM_COLUMNS', ''));
+afterAll(() => vi.unstubAllEnvs());
+
+const tooWide = (text: string): readonly string[] => text.split('\n').filter((line) => line.length > 100);
+
+/** The names in the lists of commands of a help text. */
+const commandsIn = (help: string): readonly string[] =>
+  [...help.split('\nExamples:')[0]!.matchAll(/^ {2}(?!help)([a-z]+) /gm)].map(([, name]) => name!);
+
+async function helpOf(...command: readonly string[]): Promise<string> {
+  return (await invokeBuilt([...command, '--help'])).stdout;
+}
+
+const FAST = '--replications 2 --jobs 1';
+const SMALL = 'hello --set workload.count=10';
+const BALANCERS = 'client.balancer=round-robin,pick-leader,least-request,peak-ewma,weighted-round-robin,random';
+
+/** In order, since some read what others have written. */
+const COMMANDS = [
+  'run hello --metrics * --expect errors>0',
+  'run kubernetes-restart --set stop.after=3s --metrics *',
+  'run leader-crash',
+  `sweep ${SMALL} --vary ${BALANCERS} --vary cluster.raft.election-timeout=1s,2s ${FAST} --out swept`,
+  `sweep ${SMALL} --vary cluster.raft={heartbeat-interval:\u00a050ms},{} ${FAST}`,
+  'merge swept',
+  `compare ${SMALL} --vary ${BALANCERS} --vary network.members.egress.delay=1ms,20ms ${FAST}`,
+  'drill hello --failures leader-dies,zone-gone,region-60ms --replications 1 --jobs 1',
+  `advise ${SMALL} --goal latency --jobs 1`,
+  `import ${measured('pairs/lan-disk-20')} --no-run --out mine.yaml`,
+  `import ${measured('pairs/slowleader-disk-100')} --explain`,
+  'check --runs 2 --seed 1',
+  'check --mutant commits-older-terms',
+  'replay counterexamples/commits-older-terms.json',
+  'check --balancer pick-leader --runs 1',
+  'atlas --members 2 --replications 1',
+  'reproduce --list',
+  'reproduce leader-transfer --all --jobs 1',
+  `forecast evaluate recorded-xgboost --data ${measured('forecast-windows.csv.gz')} --repeats 2`,
+  ...['balancers', 'workloads', 'faults', 'scenarios', 'suites', 'mutants', 'metrics'].map((what) => `list ${what}`),
+  'lint wrong.yaml',
+  'playground --out page.html',
+  'cache',
+];
+
+test('the help of every command, which groups the commands by what people want', async () => {
+  const help = await helpOf();
+  expect(help).toMatch(/^Study your own cluster:\n {2}import /m);
+  const commands = commandsIn(help);
+  // Only schema prints nothing for people.
+  expect(new Set(commands)).toEqual(new Set(['schema', ...COMMANDS.map((line) => line.split(' ')[0])]));
+  const nested = commandsIn(await helpOf('forecast')).map((name) => ['forecast', name]);
+  expect(nested).toHaveLength(4);
+  for (const command of [[], ...commands.map((name) => [name]), ...nested]) {
+    expect(tooWide(await helpOf(...command))).toEqual([]);
+  }
+});
+
+describe('the output of', () => {
+  const cwd = mkdtempSync(join(tmpdir(), 'etcdsim-'));
+  afterAll(() => rmSync(cwd, { recursive: true, force: true }));
+  const wrong = `name: wrong\nworkload: { kind: open-loop, ${'operations: put, '.padEnd(90)} rate: 5, value-sise: 1kB }\n`;
+  writeFileSync(join(cwd, 'wrong.yaml'), wrong);
+
+  test.each(COMMANDS)('%s', async (line) => {
+    const args = line.split(' ').map((word) => word.replace('\u00a0', ' '));
+    const { exitCode, stdout, stderr } = await invokeBuilt(args, { cwd });
+    expect(exitCode, stderr).toBe(line.startsWith('lint') ? 2 : /^replay|--expect/.test(line) ? 1 : 0);
+    // A path cannot be broken, and depends on the machine.
+    expect(tooWide((stdout + stderr).replaceAll(measured(), ''))).toEqual([]);
+  });
+});
+
+test('check names the properties that it has checked', async () => {
+  const { stdout } = await invokeBuilt(['check', '--runs', '1', '--seed', '1']);
+  const words = stdout.replace(/\s+/g, ' ');
+  for (const property of ['Election Safety', 'Linearizability', ...CHECKED_PROPERTIES['watches']!]) {
+    expect(words).toContain(property);
+  }
+  expect(stdout).toMatch(/\nno violation in 1 run\n$/);
+});
+
+test.each([
+  'run hello --openmetrics new/out/run.om --junit new/run.xml',
+  'sweep hello --replications 1',
+  'reproduce leader-transfer --replications 2',
+  'check --runs 1',
+])('a report may lie in the folder that --out creates: %s', async (line) => {
+  const cwd = emptyFolder();
+  const { stderr } = await invokeBuilt([...line.split(' '), '--out', 'new/out', '--report', 'new/out/r.html'], { cwd });
+  expect(existsSync(join(cwd, 'new/out/r.html')), stderr).toBe(true);
+});

@@ -1,0 +1,27 @@
+import { expect, test } from 'vitest';
+import { colors, renderTable } from '../../src/report/table.js';
+import { fitted } from '../../src/words/lines.js';
+
+test('a long line goes on, indented, and a short one stays as it is', () => {
+  expect(fitted('a  b\n  one two three four', 13)).toBe('a  b\n  one two\n    three\n    four');
+});
+
+test('a command can still be pasted', () => {
+  expect(fitted("replay: etcdsim run a --expect 'errors = 0' --seed 7", 34)).toBe(
+    "replay: etcdsim run a --expect \\\n  'errors = 0' --seed 7",
+  );
+});
+
+test('a path that fits no line stays beside its label', () => {
+  expect(fitted('report: /a/very/long/path.html', 10)).toBe('report: /a/very/long/path.html');
+});
+
+test('a table that is too wide wraps its texts, and then repeats its first column above further numbers', () => {
+  const numbers = Array.from({ length: 12 }, (_, i) => `${i}.123 ± 0.01`);
+  const head = ['what', ...numbers.map((_, i) => `column ${i}`)];
+  const rows = [['a name that is longer than sixteen letters', ...numbers]];
+  const text = renderTable({ head, rows, right: numbers.map((_, i) => i + 1) }, colors(false));
+  expect(Math.max(...text.split('\n').map((line) => line.length))).toBeLessThanOrEqual(100);
+  expect(text.match(/\d+\.123 ± 0\.01/g)).toEqual(numbers);
+  expect(text.match(/^what /gm)).toHaveLength(text.split('\n\n').length);
+});
