@@ -1,7 +1,8 @@
 import { randomInt } from 'node:crypto';
 import { mutants } from '../../checking/mutants/index.js';
+import { CHECKED_PROPERTIES } from '../../checking/properties.js';
 import { EXIT, UsageError } from '../../cli/failure.js';
-import { print, say, wantsColor } from '../../cli/output.js';
+import { print, printText, say, wantsColor } from '../../cli/output.js';
 import { version } from '../../cli/package-info.js';
 import type { ReportFile } from '../../cli/report-file.js';
 import { loadScenario, ofOneKind, readScenario } from '../../cli/scenario-file.js';
@@ -10,8 +11,9 @@ import { steered } from '../../cli/steering.js';
 import { nearest } from '../../engine/index.js';
 import { toJson } from '../../report/json.js';
 import { colors } from '../../report/table.js';
+import { describePlugIns } from '../../run/plug-ins/index.js';
 import { inWorker } from './check-in-worker.js';
-import { coverageText, killTable } from './check-text.js';
+import { coverageText, killTable, soundText } from './check-text.js';
 import { counterexampleText, writeCounterexample } from './counterexample-files.js';
 import {
   CHECKED_FAULTS,
@@ -48,6 +50,7 @@ export async function checkCore(session: Session, options: CoreCheckOptions): Pr
     return inWorker({ kind: 'search', order, steering: memory }, plugIns);
   });
   if (runs < wanted && found === undefined) say(`interrupted after ${runs} of ${wanted} runs`);
+  const properties = await checkedProperties(plugIns);
   let text = '';
   if (found !== undefined) {
     session.setExitCode(EXIT.checkFailed);
@@ -56,18 +59,33 @@ export async function checkCore(session: Session, options: CoreCheckOptions): Pr
     text = counterexampleText(counterexample, path);
   }
   if (report !== undefined) {
-    await report.write(found === undefined ? soundReport(coverage) : violationReport(found.counterexample));
+    await report.write(found === undefined ? soundReport(coverage, properties) : violationReport(found.counterexample));
     if (report.isPrinted) return;
   }
   if (format === 'json') {
     const counterexample = found && { counterexample: found.counterexample };
-    await print(toJson({ seed, runs, operations, events, coverage, ...counterexample }));
+    await print(
+      toJson({
+        seed,
+        runs,
+        operations,
+        events,
+        coverage,
+        properties: Object.values(properties).flat(),
+        ...counterexample,
+      }),
+    );
     if (text !== '') say(text.trimEnd());
     return;
   }
   // A violation comes last, since it ends with the command that replays it.
-  const reached = coverageText(coverage, colors(wantsColor()));
-  await print(text === '' ? `no violation in ${reached}` : `${reached}\n${text}`);
+  const color = colors(wantsColor());
+  await printText(`${coverageText(coverage, color)}\n${text === '' ? soundText(runs, properties, color) : text}`);
+}
+
+async function checkedProperties(plugIns: readonly string[]): Promise<typeof CHECKED_PROPERTIES> {
+  const own = (await describePlugIns(plugIns)).filter(({ kind }) => kind === 'invariant').map(({ name }) => name);
+  return { ...CHECKED_PROPERTIES, ...(own.length > 0 && { 'your invariants': own }) };
 }
 
 /** Checks whether the search finds a mutant, or every mutant if `which` is `all`. */
@@ -117,7 +135,7 @@ export async function checkMutants(session: Session, which: string, options: Cor
     await print(toJson(verdicts.map(({ schedule, violation, events, ...row }) => ({ ...row, events }))));
     return;
   }
-  await print(killTable(verdicts, colors(wantsColor())));
+  await printText(killTable(verdicts, colors(wantsColor())));
 }
 
 /**

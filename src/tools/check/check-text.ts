@@ -1,3 +1,4 @@
+import type { CHECKED_PROPERTIES } from '../../checking/properties.js';
 import { type Colors, renderTable } from '../../report/table.js';
 import type { CoverageSummary, MutantVerdict } from './index.js';
 
@@ -6,7 +7,7 @@ export function coverageText({ runs, states, highestTerm, reached, faults }: Cov
   const share = (count: number): string => `${((100 * count) / Math.max(1, runs)).toFixed(1)} %`;
   const tables = [
     {
-      head: ['reached', 'in all', 'runs with it', ''],
+      head: ['event', 'total', 'runs with it', ''],
       rows: reached.map(({ name, total, runs }) => [WORDS[name] ?? name, String(total), String(runs), share(runs)]),
       right: [1, 2, 3],
     },
@@ -16,8 +17,16 @@ export function coverageText({ runs, states, highestTerm, reached, faults }: Cov
       right: [1, 2],
     },
   ];
-  const facts = `${runs} runs, ${states} states of the protocol, highest term ${highestTerm}`;
+  const facts = `${runs} runs, which reached ${states} distinct states of the cluster and term ${highestTerm}`;
   return `${[facts, ...tables.map((table) => renderTable(table, color))].join('\n\n')}\n`;
+}
+
+/** The conclusion of a check that has found nothing. @param properties by what they are about */
+export function soundText(runs: number, properties: typeof CHECKED_PROPERTIES, color: Colors): string {
+  if (runs === 0) return 'no run, so nothing was checked\n';
+  const rows = Object.entries(properties).map(([about, names]) => [about, names.join(', ')]);
+  const table = renderTable({ head: ['checked', 'properties'], rows, right: [] }, color);
+  return `${table}\n\n${color.bold(`no violation in ${runs} ${runs === 1 ? 'run' : 'runs'}`)}\n`;
 }
 
 const WORDS: Readonly<Record<string, string>> = {

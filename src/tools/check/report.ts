@@ -1,3 +1,4 @@
+import type { CHECKED_PROPERTIES } from '../../checking/properties.js';
 import type { ReportOfCommand } from '../../explain/report/document.js';
 import { RunList } from '../../explain/report/run-list.js';
 import { violationArticle } from '../../explain/report/violation-article.js';
@@ -17,8 +18,11 @@ export function violationReport(counterexample: Counterexample): ReportOfCommand
 }
 
 /** What a check without a violation has looked at. */
-export function soundReport({ runs, states, reached, faults }: CoverageSummary): ReportOfCommand {
-  const answer = 'Nothing was violated.';
+export function soundReport(
+  { runs, states, reached, faults }: CoverageSummary,
+  properties: typeof CHECKED_PROPERTIES,
+): ReportOfCommand {
+  const answer = runs === 0 ? 'Nothing was checked.' : 'No property was violated.';
   const rows = [...reached, ...faults].map((each) => ({ cells: [each.name, String(each.runs)] }));
   return {
     title: answer,
@@ -26,9 +30,9 @@ export function soundReport({ runs, states, reached, faults }: CoverageSummary):
       {
         question: [`${runs} random schedules of requests and faults looked for a bug in Raft and etcd.`],
         answer,
-        reason: `They went through ${states} states of the protocol.`,
-        table: { head: ['what happened', 'runs with it'], rows },
-        notes: [],
+        reason: `They reached ${states} distinct states of the cluster.`,
+        table: { head: ['event or fault', 'runs with it'], rows },
+        notes: Object.entries(properties).map(([about, names]) => `Checked, ${about}: ${names.join(', ')}.`),
       },
     ],
     content: new RunList(),

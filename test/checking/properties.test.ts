@@ -1,0 +1,13 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { CHECKED_PROPERTIES } from '../../src/checking/properties.js';
+
+test('the properties that check names are those that its judges can report', () => {
+  const folders = ['checking', 'checking/history', 'checking/invariants', 'run/schedules'];
+  const code = folders.flatMap((folder) => {
+    const url = new URL(`../../src/${folder}/`, import.meta.url);
+    return readdirSync(url).flatMap((file) => (file.endsWith('.ts') ? [readFileSync(new URL(file, url), 'utf8')] : []));
+  });
+  const reported = [...code.join('').matchAll(/(?:property: |blame\(\s*)'([^']+)'/g)].map(([, name]) => name);
+  expect(new Set(Object.values(CHECKED_PROPERTIES).flat())).toEqual(new Set(reported));
+});
