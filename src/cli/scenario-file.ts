@@ -1,8 +1,8 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
-import { getHeapStatistics } from 'node:v8';
 import { nearest } from '../engine/index.js';
 import type { PlugInDescription, PlugInKind } from '../run/index.js';
+import { heapLimitBytes } from '../run/tasks/memory.js';
 import { readTextBytes } from '../run/text-file.js';
 import type { Choices, Parsed, ParseOptions, Setting, SweepAxis } from '../scenario/index.js';
 import { decodeText, encodingOf, LARGEST_SCENARIO } from '../scenario/text-encoding.js';
@@ -11,11 +11,6 @@ import { say } from './output.js';
 import { PACKAGE_ROOT } from './package-info.js';
 
 const SHIPPED = join(PACKAGE_ROOT, 'scenarios');
-
-/** Node's heap limit in bytes, which worker threads have too. */
-export function heapLimit(): number {
-  return getHeapStatistics().heap_size_limit;
-}
 
 export function shippedScenarios(): readonly string[] {
   return readdirSync(SHIPPED)
@@ -106,7 +101,7 @@ export async function loadScenario(
       return fileProblem?.(holds, file);
     },
     assertionProblem,
-    heapBytes: heapLimit(),
+    heapBytes: heapLimitBytes(),
     ...options,
     set,
     vary,
@@ -124,11 +119,11 @@ export async function loadScenario(
 async function warnOfLargeCells(source: ScenarioSource, { scenario, set, choices }: SoundScenario): Promise<void> {
   const { checkMemory, parseScenario } = await import('../scenario/index.js');
   const { axes, cells } = scenario.sweep;
-  if (axes.length === 0 || checkMemory(scenario, heapLimit()).length > 0) return;
+  if (axes.length === 0 || checkMemory(scenario, heapLimitBytes()).length > 0) return;
   for (const end of [-1, 0]) {
     const cell = axes.map(({ path, values }) => ({ path, value: cells?.at(end)?.[path] ?? values.at(end)! }));
     const parsed = parseScenario(source.bytes, source.shownAs, { set: [...set, ...cell], choices, sweep: 'ignored' });
-    const [problem] = parsed.ok ? checkMemory(parsed.scenario, heapLimit()) : [];
+    const [problem] = parsed.ok ? checkMemory(parsed.scenario, heapLimitBytes()) : [];
     if (problem === undefined) continue;
     const values = cell.map(({ path, value }) => `${path}=${value}`).join(', ');
     say(`warning: with ${values}, ${problem.message}\nhint: ${problem.hint}`);

@@ -3,11 +3,12 @@ import { dirname } from 'node:path';
 import type { SweptScenario } from '../explain/report/sweep-report.js';
 import type { CellResult, SweepOptions, SweepOutput } from '../run/index.js';
 import { checkSweepSize, type Plan, sweepSizeWarning } from '../run/sweep/plan.js';
+import { heapLimitBytes } from '../run/tasks/memory.js';
 import type { RepeatableRun } from './assertions.js';
 import { say } from './output.js';
 import { version } from './package-info.js';
 import { startProgress } from './progress.js';
-import { heapLimit, type ScenarioSource, type SoundScenario } from './scenario-file.js';
+import type { ScenarioSource, SoundScenario } from './scenario-file.js';
 
 interface WholeSweepOptions
   extends Pick<SweepOptions, 'completed' | 'shard' | 'until' | 'onCell' | 'inputs'>,
@@ -24,7 +25,7 @@ interface WholeSweepOptions
  */
 export function checkSize({ scenario }: SoundScenario, plan: Plan): void {
   checkSweepSize(scenario.sweep, plan);
-  const warning = sweepSizeWarning(scenario.sweep, plan, heapLimit());
+  const warning = sweepSizeWarning(scenario.sweep, plan, heapLimitBytes());
   if (warning !== undefined) say(`warning: ${warning}`);
 }
 

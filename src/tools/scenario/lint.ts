@@ -1,8 +1,9 @@
 import { newCommand } from '../../cli/command.js';
 import { EXIT, explain } from '../../cli/failure.js';
 import { say } from '../../cli/output.js';
-import { heapLimit, loadScenario, readScenario } from '../../cli/scenario-file.js';
+import { loadScenario, readScenario } from '../../cli/scenario-file.js';
 import type { Session } from '../../cli/session.js';
+import { heapLimitBytes } from '../../run/tasks/memory.js';
 
 /** `etcdsim lint FILE...`: reports all mistakes in scenario files without running them. */
 export const lintCommand = (session: Session) =>
@@ -22,7 +23,7 @@ export const lintCommand = (session: Session) =>
           const source = readScenario(file);
           const { plugIns, scenario, doubts } = await loadScenario(source, { own: { runPlugIns } });
           const { sweepSizeWarning } = await import('../../run/sweep/plan.js');
-          const warning = sweepSizeWarning(scenario.sweep, scenario.sweep, heapLimit());
+          const warning = sweepSizeWarning(scenario.sweep, scenario.sweep, heapLimitBytes());
           if (warning !== undefined) say(`warning: ${source.shownAs}: ${warning}`);
           say(`${source.shownAs}: ${doubts.length > 0 || warning !== undefined ? 'valid, with warnings' : 'fine'}`);
           if (plugIns.length > 0 && !runPlugIns) {
