@@ -104,7 +104,7 @@ function limitOf(chart: Chart): number {
 </template>
 
 <style scoped>
-.charts > section + section {
+.charts > * + section {
   margin-top: 14px;
 }
 .panels {
@@ -130,7 +130,7 @@ h2 small {
   display: block;
 }
 .legend {
-  margin: 6px 0 0 34px;
+  margin: 2px 0 0 34px;
   font-size: 12px;
 }
 .measured {
