@@ -34,7 +34,7 @@ async function picture(browser, colorScheme) {
   page.setDefaultTimeout(180_000);
   // The last words to appear are those of the runs in the background.
   await page.getByText(/in\stwenty\sruns/).waitFor();
-  await page.getByText(/With\spick\sleader/).waitFor();
+  await page.getByRole('button', { name: 'pick leader', exact: true }).waitFor();
   await page.getByRole('button', { name: 'next election' }).click();
   await page.screenshot({ path: `${ROOT}docs/images/playground-${colorScheme}.png` });
   await page.close();
@@ -57,7 +57,10 @@ async function framesOfStory(browser, colorScheme) {
   const frames = [];
   for (const [i, [key, stayMs]] of STEPS.entries()) {
     await page.keyboard.press(key);
-    await page.getByText(`${FIRST_STEP + i + 1} of `).waitFor({ state: 'attached' });
+    await page
+      .locator('.story nav')
+      .getByText(`${FIRST_STEP + i + 1} of `)
+      .waitFor({ state: 'attached' });
     for (let plays = true; plays; await page.clock.runFor(FRAME_MS)) {
       plays = await isPlaying();
       const png = await page.screenshot({ animations: 'disabled' });
