@@ -5,7 +5,7 @@
 #   kubectl wait --for=jsonpath='{.status.conditions}' --timeout=24h job/sweep # until it has completed or failed
 #   kubectl apply -f kubernetes-merge.yaml
 #
-# If shards have failed, the merge job's log says which. To run what is missing, delete both jobs and apply both files again.
+# If shards have failed, the merge job's log says which. To run the missing shards, delete both jobs and apply both files again.
 apiVersion: batch/v1
 kind: Job
 metadata:

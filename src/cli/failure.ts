@@ -62,7 +62,7 @@ export function explain(error: unknown): { readonly text: string; readonly exitC
   const known = error instanceof Error ? fileProblem(error) : undefined;
   if (known !== undefined) return { text: `error: ${known}\n`, exitCode: EXIT.badInput };
   const stack = error instanceof Error ? stackInSource(error) : String(error);
-  const text = `internal error, not yours: ${stack}\nPlease report it with the command and the scenario.\n`;
+  const text = `internal error: ${stack}\nPlease report it with the command and the scenario.\n`;
   return { text, exitCode: EXIT.ourBug };
 }
 
@@ -73,13 +73,13 @@ const FILE_PROBLEMS: Readonly<Record<string, string>> = {
   EISDIR: 'is a folder',
   ENOTDIR: 'not a folder',
   ENOSPC: 'no space left',
-  EDQUOT: 'your disk quota is used up',
-  EFBIG: 'the file would become larger than this system allows',
-  EIO: 'the disk reports an error',
+  EDQUOT: 'disk quota exceeded',
+  EFBIG: 'file too large',
+  EIO: 'I/O error',
   EROFS: 'read-only file system',
   EEXIST: 'exists and is not a folder',
   ENAMETOOLONG: 'name too long',
-  ELOOP: 'a link that leads back to itself',
+  ELOOP: 'a symbolic link loop',
   EBADF: 'is not open for writing',
 };
 

@@ -7,7 +7,7 @@ import { say } from './output.js';
 export const metricsOption = (standard: string) =>
   new Option(
     '--metrics <names>',
-    `which figures, separated by commas, * for any text; "etcdsim list metrics" explains them; default: ${standard} (example: --metrics 'total,put_*')`,
+    `metrics to show, comma-separated, * as a wildcard; "etcdsim list metrics" explains them; default: ${standard} (example: --metrics 'total,put_*')`,
   ).argParser(splitNames);
 
 function splitNames(text: string): readonly string[] {
@@ -27,9 +27,9 @@ export function checkMetricNames(names: readonly string[] = [], hasPlugIns: bool
     if (known.some((each) => matches(each, name))) continue;
     const close = nearest(name, known);
     throw new UsageError(
-      `${flag} ${name}: there is no such figure`,
+      `${flag} ${name}: unknown metric`,
       close === undefined
-        ? 'etcdsim list metrics names them; to write a file, see --openmetrics'
+        ? 'etcdsim list metrics lists them; to write a file, see --openmetrics'
         : `did you mean ${close}?`,
     );
   }

@@ -5,21 +5,21 @@ import { collectAxis, collectSetting, FORMATS, positiveCount } from './arguments
 import type { OwnFiles } from './scenario-file.js';
 
 /** The warning in the help of every option that loads a plug-in. */
-export const RIGHTS = 'its code runs with your rights';
+export const RIGHTS = 'its code runs with your privileges';
 
 export const setOption = () =>
   new Option(
     '--set <path=value>',
-    'sets one value of the scenario, by its own path and unit; repeatable (example: --set network.members.egress.delay=30ms)',
+    'overrides one scenario value, given with its unit; repeatable (example: --set network.members.egress.delay=30ms)',
   ).argParser(collectSetting);
 
 export const seedOption = (standard = "the scenario's, else 1") =>
-  new Option('--seed <seed>', `a whole number or a word; default: ${standard} (example: --seed 7)`);
+  new Option('--seed <seed>', `an integer or a word; default: ${standard} (example: --seed 7)`);
 
 export const balancerOption = () =>
   new Option(
     '--balancer <name|file>',
-    `short for --set client.balancer=NAME, or a file with a balancer of your own (${RIGHTS}); default: the scenario's, else round-robin (example: --balancer pick-leader)`,
+    `short for --set client.balancer=NAME, or a balancer plug-in file (${RIGHTS}); default: the scenario's, else round-robin (example: --balancer pick-leader)`,
   );
 
 const repeatable = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
@@ -27,19 +27,19 @@ const repeatable = (value: string, before: readonly string[] = []): readonly str
 export const workloadOption = () =>
   new Option(
     '--workload <file>',
-    "a workload of your own, instead of the scenario's; set its options with --set workload.NAME=... (example: --workload ./burst.js)",
+    "a workload plug-in, instead of the scenario's; set its options with --set workload.NAME=... (example: --workload ./burst.js)",
   );
 
 export const faultOption = () =>
   new Option(
     '--fault <file>',
-    `a fault of your own; ${RIGHTS}; strikes the leader after 1 s unless the scenario's faults name it; repeatable (example: --fault ./flapping.js)`,
+    `a fault plug-in; ${RIGHTS}; injected into the leader after 1 s unless the scenario's faults name it; repeatable (example: --fault ./flapping.js)`,
   ).argParser(repeatable);
 
 export const invariantOption = () =>
   new Option(
     '--invariant <file>',
-    `an invariant of your own, which watches every step; ${RIGHTS}; exit code 1 where it does not hold; repeatable (example: --invariant ./order.js)`,
+    `an invariant plug-in, checked at every step; ${RIGHTS}; exit code 1 if it is violated; repeatable (example: --invariant ./order.js)`,
   ).argParser(repeatable);
 
 export function ownFilesOf(options: {
@@ -53,38 +53,38 @@ export function ownFilesOf(options: {
 export const varyOption = () =>
   new Option(
     '--vary <path=v1,v2,...>',
-    'runs with each of these values of one setting, or with those of a range: 0ms..60ms,step=15ms or 1..1000,points=4,scale=log; repeat it for every combination of several (example: --vary client.balancer=round-robin,pick-leader)',
+    'adds a sweep axis: a list of values for one setting, or a range: 0ms..60ms,step=15ms or 1..1000,points=4,scale=log; repeatable; each combination of values is a cell (example: --vary client.balancer=round-robin,pick-leader)',
   ).argParser(collectAxis);
 
 export const whereOption = () =>
   new Option(
     '--where <condition>',
-    "leaves out the combinations that do not meet it; repeatable (example: --where 'network.members.egress.delay < client.request-timeout')",
+    "runs only the cells that meet this condition; repeatable (example: --where 'network.members.egress.delay < client.request-timeout')",
   ).argParser(repeatable);
 
 export const samplesOption = () =>
   new Option(
     '--samples <n>',
-    'draws this many samples, which fill the space of all ranges without a step evenly (example: --samples 50 --vary network.members.egress.delay=0ms..60ms)',
+    'draws this many Latin hypercube samples from the ranges that have no step (example: --samples 50 --vary network.members.egress.delay=0ms..60ms)',
   ).argParser(positiveCount);
 
 export const untilOption = () =>
   new Option(
-    '--until <figure: precision>',
-    "repeats each combination until the 95 % interval of a figure's mean is this narrow to either side, 15 to 200 times (--replications changes the limit); repeatable (example: --until 'total: 1%')",
+    '--until <metric: precision>',
+    "replicates each cell 15 to 200 times, until the 95 % confidence interval of the metric's mean has this half-width (--replications changes the limit); repeatable (example: --until 'total: 1%')",
   ).argParser((text: string, before: readonly Precision[] = []) => [...before, readPrecision(text)]);
 
 export const formatOption = () =>
-  new Option('--format <format>', 'what is printed on stdout').choices(FORMATS).default('table' as const);
+  new Option('--format <format>', 'output format').choices(FORMATS).default('table' as const);
 
 export const checkFormatOption = () =>
-  new Option('--format <format>', 'what is printed on stdout').choices(['table', 'json']).default('table' as const);
+  new Option('--format <format>', 'output format').choices(['table', 'json']).default('table' as const);
 
 export const outOption = (what: string) =>
   new Option('--out <folder>', `writes ${what} there; default: nothing is written (example: --out results/mine)`);
 
 export const jobsOption = () =>
-  new Option('--jobs <n>', 'how many runs at a time; default: one per core (example: --jobs 4)').argParser(
+  new Option('--jobs <n>', 'number of parallel runs; default: one per core (example: --jobs 4)').argParser(
     positiveCount,
   );
 

@@ -52,7 +52,7 @@ async function openPipe(path: string): Promise<Socket> {
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'ENXIO') throw error;
     }
-    if (waitedMs === PATIENCE_MS) say(`${path}: waiting until somebody reads this pipe`);
+    if (waitedMs === PATIENCE_MS) say(`${path}: waiting for a reader on this pipe`);
     await new Promise((resume) => setTimeout(resume, LOOK_MS));
   }
 }

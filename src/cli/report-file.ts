@@ -54,7 +54,7 @@ export class ReportFile {
     const { reportDocument } = await import('../explain/report/document.js');
     const { scenarios, runs, isOneRun = false } = content;
     const canRun = missing.length === 0;
-    const note = `These runs need ${missing.join(', ')}, which cannot be put into a page. The command line can repeat them.`;
+    const note = `These runs need ${missing.join(', ')}, which cannot be embedded in a report. The command line can repeat them.`;
     const text = reportDocument(await builtPage(), {
       title,
       articles: canRun ? articles : articles.map((each) => ({ ...each, notes: [note, ...each.notes] })),
@@ -84,7 +84,7 @@ export const PAGE_PATH = join(PACKAGE_ROOT, 'dist/playground/index.html');
 export async function builtPage(): Promise<string> {
   return readFile(PAGE_PATH, 'utf8').catch((error: NodeJS.ErrnoException) => {
     if (error.code !== 'ENOENT') throw error;
-    throw new UsageError(`${PAGE_PATH}: the page is not built`, 'npm run page');
+    throw new UsageError(`${PAGE_PATH}: the playground is not built`, 'npm run page');
   });
 }
 

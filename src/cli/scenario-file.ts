@@ -51,8 +51,8 @@ function findScenario(argument: string): { path: string; shownAs: string } {
   }
   const close = looksLikePath ? undefined : nearest(name, shipped);
   throw new UsageError(
-    `no scenario "${argument}": no such file${looksLikePath ? '' : ', and none of that name ships'}`,
-    close === undefined ? `the ones that ship: ${shipped.join(', ')}` : `did you mean ${close}?`,
+    `no scenario "${argument}": no such file${looksLikePath ? '' : ', and no built-in scenario of that name'}`,
+    close === undefined ? `built-in scenarios: ${shipped.join(', ')}` : `did you mean ${close}?`,
   );
 }
 

@@ -14,8 +14,7 @@ export interface ComparedWith {
 }
 
 /** Says what the intervals of `errorForAll` mean. */
-export const HOW_CERTAIN =
-  'The intervals allow for the number of comparisons: about one in twenty of the differences shown may be chance.';
+export const HOW_CERTAIN = 'The intervals are adjusted for multiple comparisons, to a false discovery rate of 5 %.';
 
 /** A short description of a cell: `balancers, delay 15ms, faults crash leader`. */
 export function cellLabel({ scenario, cell }: Pick<DifferenceRow, 'scenario' | 'cell'>): string {
@@ -49,8 +48,8 @@ export function differenceText(
   const runs = rows.reduce((most, { n }) => Math.max(most, n), 0);
   parts.push(
     color.dim(
-      `The first line is ${axisLabel(baseline)} itself; the others are differences to it: means of ${runs} pairs of runs ` +
-        `with their intervals. "=": no difference is shown, as the interval holds 0. ${HOW_CERTAIN}`,
+      `The first row is the baseline, ${axisLabel(baseline)}; the others are mean differences from it over ${runs} paired runs, ` +
+        `with confidence intervals. "=": no significant difference. ${HOW_CERTAIN}`,
     ),
   );
   return `${parts.join('\n')}\n`;

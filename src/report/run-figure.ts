@@ -27,7 +27,7 @@ export function runFigureSvg({ startUs, endUs, series, leaderships }: RunFigureS
   const heading: Heading = {
     width,
     title: 'Requests per second',
-    aside: 'by the member asked',
+    aside: 'by member',
     yLabel: '',
     xLabel: '',
     keys: members.map((name, i) => ({ name, color: colors[i]!, isMeasured: false })),

@@ -128,7 +128,7 @@ describe('bad arguments', () => {
     ],
     [['run', 'hello', '--seed', '1.5'], /error: --seed: .*expected a whole number/],
     [['run', 'hello', '--balancer', 'pick-leder'], /error: --balancer: .*\nhint: did you mean pick-leader\?/],
-    [['run', 'hello', '--metrics', 'put_latncy_mean'], /no such figure\nhint: did you mean put_latency_mean\?/],
+    [['run', 'hello', '--metrics', 'put_latncy_mean'], /unknown metric\nhint: did you mean put_latency_mean\?/],
     [['compare', 'hello'], /hello: expected several values of client\.balancer.*\nhint: add --vary client\.balancer=/],
     [['sweep', 'hello', '--jobs', '0'], /whole number of at least 1/],
     [['sweep', 'hello', '--resume'], /--resume needs --out/],
@@ -273,7 +273,7 @@ describe('sweep', () => {
     writeFileSync(join(folder, 'cells.jsonl'), `${[head, ...cells.slice(2, 5)].join('\n')}\n${cells[5]!.slice(0, 40)}`);
     const anew = await invoke(...SWEEP, '--jobs', '1', '--out', folder);
     expect(anew).toMatchObject({ exitCode: 2, stdout: '' });
-    expect(anew.stderr).toMatch(/three finished runs\nhint: go on with --resume/);
+    expect(anew.stderr).toMatch(/three finished runs\nhint: continue with --resume/);
     const other = await invoke(...SWEEP, '--seed', '9', '--jobs', '1', '--resume', '--out', folder);
     expect(other).toMatchObject({ exitCode: 2, stdout: '' });
     expect(other.stderr).toMatch(/another sweep:\n {2}seed: 1, not 9\nhint/);

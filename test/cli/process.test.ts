@@ -16,7 +16,7 @@ test('an interrupted sweep keeps what is done, and --resume goes on from there',
   child.kill('SIGINT');
   const interrupted = await ended;
   expect(interrupted).toMatchObject({ exitCode: 130, stdout: '' });
-  expect(interrupted.stderr).toMatch(/interrupted: \d+ of 12 runs done, kept in .*; --resume goes on from there/);
+  expect(interrupted.stderr).toMatch(/interrupted: \d+ of 12 runs done, saved in .*; continue with --resume/);
   expect(existsSync(join(out, 'sweep.csv'))).toBe(false);
   const kept = doneSoFar();
   expect(kept).toBeGreaterThanOrEqual(2);
@@ -50,7 +50,7 @@ test('a sweep ends at the first result that it cannot keep, and keeps the others
   const command = `sweep hello --set workload.count=5 --replications 400 --jobs 1 --out ${out}`;
   const { exitCode, stdout, stderr } = await inShell(`ulimit -f 8; $ETCDSIM ${command}`);
   expect({ exitCode, stdout }).toEqual({ exitCode: 2, stdout: '' });
-  expect(stderr).toMatch(/^error: .*cells\.jsonl: the file would become larger than this system allows\n$/);
+  expect(stderr).toMatch(/^error: .*cells\.jsonl: file too large\n$/);
   const kept = readFileSync(join(out, 'cells.jsonl'), 'utf8').split('\n').length - 2;
   expect(kept).toBeGreaterThan(0);
   expect(kept).toBeLessThan(100);
@@ -86,7 +86,7 @@ test('an internal error ends with 3, and its stack names the places in the sourc
     `NODE_OPTIONS='--require=${bug} --stack-trace-limit=100' $ETCDSIM run hello`,
   );
   expect({ exitCode, stdout }).toEqual({ exitCode: 3, stdout: '' });
-  expect(stderr).toMatch(/^internal error, not yours: TypeError: a bug\n/);
+  expect(stderr).toMatch(/^internal error: TypeError: a bug\n/);
   const [, line] = /at run \(src\/run\/run\.ts:(\d+):\d+\)/.exec(stderr)!;
   const source = readFileSync(new URL('../../src/run/run.ts', import.meta.url), 'utf8').split('\n');
   expect(source[Number(line) - 1]).toMatch(/simulator\.run\(|settle\(/);

@@ -98,7 +98,7 @@ describe('a named pipe', { tags: 'bash' }, () => {
     const { child, ended } = start(['playground', '--out', pipe]);
     await once(child.stderr, 'data');
     child.kill('SIGINT');
-    expect(await ended).toMatchObject({ exitCode: 130, stderr: `${pipe}: waiting until somebody reads this pipe\n` });
+    expect(await ended).toMatchObject({ exitCode: 130, stderr: `${pipe}: waiting for a reader on this pipe\n` });
   });
 });
 
@@ -231,7 +231,7 @@ describe('an existing file', () => {
     // Files of more than 8 blocks are refused, as on a full disk.
     const { exitCode, stderr } = await inShell(`ulimit -f 8; $ETCDSIM playground --out ${file}`);
     expect(exitCode).toBe(2);
-    expect(stderr).toMatch(/^error: .*report\.html: the file would become larger/);
+    expect(stderr).toMatch(/^error: .*report\.html: file too large/);
     expect(readFileSync(file, 'utf8')).toBe('old');
     expect(readdirSync(folder)).toEqual(['report.html']);
   });

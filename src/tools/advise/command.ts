@@ -8,13 +8,13 @@ import { GOALS } from './advice.js';
 export const adviseCommand = () =>
   newCommand('advise')
     .description(
-      'Says what a cluster should change (timeouts, leader, balancer), what that gains, and which flags to set.',
+      'Recommends changes to a cluster (timeouts, leader, balancer), with the expected gain and the flags to set.',
     )
-    .argument('<scenario>', 'a file, such as one that etcdsim import wrote, or the name of a scenario that ships')
+    .argument('<scenario>', 'a file, such as one that etcdsim import wrote, or the name of a built-in scenario')
     .addOption(
       new Option(
         '--goal <goal>',
-        'what matters: outage: the time without a leader after it died; latency: of requests; stability: no needless elections; mix: the relative gain in either',
+        'what to optimize. outage: time without a leader after a leader crash; latency: request latency; stability: no spurious elections; mix: the relative gain in either',
       )
         .choices(GOALS)
         .default('mix' as const),
@@ -31,7 +31,7 @@ export const adviseCommand = () =>
       'after',
       `
 It first runs the scenario without its faults. If the cluster is unhealthy even then, it looks
-for the setting that cures it. Then it tries each change in simulations of the cluster.
+for the setting that fixes it. Then it tries each change in simulations of the cluster.
 
 Examples:
   etcdsim advise my-cluster.yaml --report advice.html

@@ -77,8 +77,8 @@ async function judge(balancer: string, settings: ContractOptions): Promise<Balan
   }
   if (!/[\\/.]/.test(balancer)) {
     throw new UsageError(
-      `--balancer ${balancer}: neither a balancer that ships nor a file`,
-      '"etcdsim list balancers" shows those that ship',
+      `--balancer ${balancer}: neither a built-in balancer nor a file`,
+      '"etcdsim list balancers" shows the built-in ones',
     );
   }
   return checkBalancerFile(balancer, settings);
@@ -86,5 +86,5 @@ async function judge(balancer: string, settings: ContractOptions): Promise<Balan
 
 function asTable(verdicts: readonly RuleVerdict[]): string {
   const rows = verdicts.map(({ rule, says, status, text }) => [rule, status, text === '' ? says : `${says}: ${text}`]);
-  return `${renderTable({ head: ['rule', 'is', 'what it says'], rows, right: [] }, colors(wantsColor()))}\n`;
+  return `${renderTable({ head: ['rule', 'is', 'description'], rows, right: [] }, colors(wantsColor()))}\n`;
 }

@@ -21,7 +21,7 @@ export async function checkHistory(session: Session, path: string, format: 'tabl
     throw error;
   }
   if (isEmpty(history)) {
-    throw new UsageError(`${path}: has no operation that could be judged`, 'was the export complete?');
+    throw new UsageError(`${path}: has no operation that could be checked`, 'was the export complete?');
   }
   const { verdict, operations, partitions, explanation, time, violations } = judgeHistory(history);
   if (verdict === 'not-linearizable' || violations.length > 0) session.setExitCode(EXIT.checkFailed);

@@ -7,30 +7,30 @@ export const checkCommand = () =>
   newCommand('check')
     .description(
       'Looks for bugs: runs random schedules of requests and faults until one violates a property of Raft or etcd, and ' +
-        'shrinks that schedule. It can also judge a recorded history, or a balancer of your own.',
+        'shrinks that schedule. It can also check a recorded history or a balancer plug-in.',
     )
     .argument('[scenario]', 'sets up the cluster and selects the kinds of faults (default: all kinds)')
     .option(
       '--balancer <name|file>',
-      `checks a balancer against the rules in docs/balancers.md instead: one that ships, or a file (${RIGHTS}; example: --balancer ./mine.js)`,
+      `checks a balancer against the rules in docs/balancers.md instead: a built-in one, or a file (${RIGHTS}; example: --balancer ./mine.js)`,
     )
     .addOption(invariantOption())
     .option(
       '--history <file>',
-      'judges a recorded history instead: a Jepsen log or JSON (example: --history etcd_003.log)',
+      'checks a recorded history instead: a Jepsen log or JSON (example: --history etcd_003.log)',
     )
     .option(
       '--mutant <name|all>',
-      'adds a known bug to the core and looks for it; see "etcdsim list mutants" (example: --mutant all)',
+      'injects a known bug (a mutant) and looks for it; see "etcdsim list mutants" (example: --mutant all)',
     )
     .option(
       '--runs <n>',
       'how many schedules to run; default: 500, with --mutant as many as the bug needs, with --balancer 5 (example: --runs 10000)',
       Number,
     )
-    .addOption(seedOption('random, and printed; with --mutant and --balancer always the same'))
+    .addOption(seedOption('random, and printed; fixed with --mutant and --balancer'))
     .option('--out <folder>', 'where to write the schedules that violate a property', 'counterexamples')
-    .addOption(reportOption('the violation, to read about and to play'))
+    .addOption(reportOption('the violation, explained and replayable'))
     .addOption(checkFormatOption())
     .addHelpText(
       'after',

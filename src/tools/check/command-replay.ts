@@ -4,10 +4,10 @@ import { reportOption } from '../../cli/report-file.js';
 /** `etcdsim replay FILE`: runs a counterexample again. */
 export const replayCommand = () =>
   newCommand('replay')
-    .description('Runs a counterexample of "etcdsim check" again, to the same violation.')
+    .description('Replays a counterexample of "etcdsim check" to reproduce its violation.')
     .argument('<file>', 'a counterexample (example: counterexamples/commits-older-terms.json)')
     .option('--out <folder>', 'also writes the counterexample, its diagrams and its ShiViz log to this folder')
-    .addOption(reportOption('the violation, to read about and to play'))
+    .addOption(reportOption('the violation, explained and replayable'))
     .addHelpText(
       'after',
       '\nExamples:\n  etcdsim replay counterexamples/commits-older-terms.json\n  etcdsim replay counterexamples/commits-older-terms.json --report bug.html\n',

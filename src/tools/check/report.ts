@@ -58,7 +58,7 @@ export function mutantReport(
     title: answer,
     articles: [
       {
-        question: ['Known bugs of Raft and etcd were built in one by one. Does a check find them?'],
+        question: ['Known bugs of Raft and etcd were injected one at a time. Does a check find them?'],
         answer,
         reason: '',
         table: { head: ['bug', 'violates'], rows },

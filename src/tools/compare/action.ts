@@ -213,12 +213,12 @@ function comparisonFiles({ rows, least, comparison, manifests }: ComparisonResul
   const inSummary = only(rows, IN_SUMMARY);
   if (inSummary.length > 0) {
     files['summary.md'] = differenceSummary(inSummary, only(least, IN_SUMMARY), comparison);
-    const title = `${comparison.axis}: difference to ${base} in every scenario`;
+    const title = `${comparison.axis}: difference from ${base} in every scenario`;
     files['summary.svg'] = differenceMap(only(rows, IN_PICTURE), title);
   }
   for (const metric of new Set(rows.map((row) => row.metric))) {
     const own = rows.filter((row) => row.metric === metric);
-    const title = `${metric} (${own[0]!.unit}): difference to ${base}, with the intervals of paired runs`;
+    const title = `${metric} (${own[0]!.unit}): difference from ${base}, with paired confidence intervals`;
     files[`${fileName(metric)}.svg`] = differenceFigure(own, title);
   }
   return files;

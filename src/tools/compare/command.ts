@@ -39,17 +39,17 @@ export const METRICS = [
 /** `etcdsim compare SCENARIO...`: compares the values of an axis with one of them, in pairs of runs. */
 export const compareCommand = () =>
   newCommand('compare')
-    .description('Says which of several balancers (or of the values of any other axis) is better, and by how much.')
-    .argument('<scenario...>', 'files, or names of scenarios that ship (example: balancers)')
-    .option('--axis <path>', 'what is compared (example: --axis network.members.egress.delay)', 'client.balancer')
+    .description('Compares balancers (or the values of any other axis): which is better, and by how much.')
+    .argument('<scenario...>', 'files, or names of built-in scenarios (example: balancers)')
+    .option('--axis <path>', 'the axis to compare (example: --axis network.members.egress.delay)', 'client.balancer')
     .option(
       '--baseline <value>',
-      "what the others are compared with; default: the best value in the answer, and the axis's first in the tables",
+      "the value to compare the others with; default: the best value in the summary, and the axis's first in the tables",
     )
     .addOption(metricsOption(METRICS.join(', ')))
     .option(
       '--replications <n>',
-      "pairs of runs for each difference; default: the scenario's (example: --replications 20)",
+      "paired runs per difference; default: the scenario's (example: --replications 20)",
       positiveCount,
     )
     .addOption(varyOption())
@@ -69,11 +69,11 @@ export const compareCommand = () =>
     )
     .addOption(expectOption())
     .addOption(junitOption())
-    .addOption(reportOption('the answer for each scenario, and values that open as runs'))
+    .addOption(reportOption('a summary of each scenario, and values that open as runs'))
     .addHelpText(
       'after',
       `
-Each value runs with the same random numbers as the baseline, so that small differences show.
+Runs are paired with the baseline's (common random numbers), so small differences are detectable.
 
 Examples:
   etcdsim compare balancers balancers-zones --out results/balancers

@@ -31,7 +31,7 @@ export function differenceFigure(rows: readonly DifferenceRow[], title: string):
   const names = Math.max(160, ...axisLabels(values).map((label) => 20 + textWidth(label, { size: 12 })));
   const panelsWidth = names + columns * (PANEL.width + PANEL.gap);
   const left = all.size - cells.size;
-  const heading = left === 0 ? title : `${title} (${left} of ${all.size} cells without any difference are left out)`;
+  const heading = left === 0 ? title : `${title} (${left} of ${all.size} cells without any difference are omitted)`;
   const width = Math.max(panelsWidth, 2 * EDGE + textWidth(heading, { size: 17, bold: true }), 660);
   const total = TOP + lines * height;
   const panels = [...cells].map(([label, cell], i) => {
@@ -58,7 +58,7 @@ function withoutDifference(title: string): string {
 const KEY = [
   ['less', LESS],
   ['more', MORE],
-  ['no difference shown: the interval holds 0', NONE],
+  ['not significant: the interval includes 0', NONE],
 ]
   .map(([text, color], i) => {
     const x = EDGE + i * 84;

@@ -21,7 +21,7 @@ const DEPTHS = [0.1, 0.25, 0.48, 0.75, 1] as const;
 const STEPS = [0, 0.05, 0.15, 0.3, 0.6] as const;
 
 const WORDS =
-  'In per cent of the baseline (as a number where that is 0); blue: less, orange: more; "=": no difference shown.';
+  'In percent of the baseline (absolute where that is 0); blue: lower, orange: higher; "=": not significant.';
 
 /**
  * All differences on one page. Each metric has a block, with one line per value and one box per cell. A box has the

@@ -14,19 +14,16 @@ const REPLICATIONS = 5;
 /** `etcdsim drill SCENARIO`: what the users of a cluster see of its failures. */
 export const drillCommand = () =>
   newCommand('drill')
-    .description('Shows what the users of a cluster see when its leader dies, when a zone is gone, and so on.')
-    .argument(
-      '<scenario>',
-      'a file, as etcdsim import writes it, or the name of a scenario that ships (example: hello)',
-    )
+    .description('Shows the impact on clients of a leader crash, a zone outage and other failures.')
+    .argument('<scenario>', 'a file, as etcdsim import writes it, or the name of a built-in scenario (example: hello)')
     .option(
       '--failures <names>',
-      'only these failures, separated by commas; default: all (example: --failures leader-dies,zone-gone)',
+      'failures to inject, comma-separated; default: all (example: --failures leader-dies,zone-gone)',
       chosenFailures,
     )
     .option(
       '--replications <n>',
-      'runs per failure, each with its own random numbers (example: --replications 20)',
+      'independent runs per failure (example: --replications 20)',
       positiveCount,
       REPLICATIONS,
     )
@@ -37,7 +34,7 @@ export const drillCommand = () =>
     .addOption(outOption('drill.txt, drill.csv, drill.json, drill.svg, paper.svg, manifest.json and machine.json'))
     .addOption(expectOption('drill.leader-dies.no_writes < 3s'))
     .addOption(junitOption())
-    .addOption(reportOption('the answer, a picture and a table whose failures open as runs'))
+    .addOption(reportOption('a summary, a chart and a table whose failures open as runs'))
     .addHelpText(
       'after',
       `

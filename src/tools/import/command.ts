@@ -6,31 +6,31 @@ import { readDuration } from '../../engine/options/units.js';
 /** `etcdsim import SOURCE...`: a scenario of the user's own cluster. */
 export const importCommand = () =>
   newCommand('import')
-    .description('Writes a scenario of your own cluster, from its metrics and what else you have at hand.')
+    .description('Generates a scenario from the metrics, manifests and logs of your own cluster.')
     .argument(
       '[sources...]',
-      "files, folders, - for stdin, or addresses of running members (example: http://10.0.0.1:2381/metrics): metrics, manifests, logs, etcdctl's answers, results of ping and fio, and more; docs/import.md lists them",
+      'files, folders, - for stdin, or addresses of running members (example: http://10.0.0.1:2381/metrics): metrics, manifests, logs, the output of etcdctl, ping and fio, and more; docs/import.md lists them',
     )
-    .option('--out <file>', 'where the scenario goes; default: stdout (example: --out my-cluster.yaml)')
+    .option('--out <file>', 'the scenario file to write; default: stdout (example: --out my-cluster.yaml)')
     .option(
       '--name <name>',
       "the scenario's name; default: that of its file, else my-cluster (example: --name production)",
       scenarioName,
     )
-    .option('--anonymous', 'calls members m1, m2, ... and names no source, so that the file can be shared')
+    .option('--anonymous', 'renames members to m1, m2, ... and omits the sources, so that the file can be shared')
     .option(
       '--for <duration>',
-      'how long to watch running members; for two pages of each member in files, the time between them; default: 60s, and found out for files (example: --for 5m)',
+      'how long to scrape running members; for files with two scrapes per member, the time between them; default: 60s, inferred for files (example: --for 5m)',
       seconds,
     )
     .option('--prometheus <url>', 'reads the metrics from a Prometheus (example: --prometheus http://10.0.0.9:9090)')
     .option(
       '--match <labels>',
-      `which of its metrics; default: all of etcd and kube-apiserver (example: --match 'job="etcd"')`,
+      `label matchers for --prometheus; default: all etcd and kube-apiserver metrics (example: --match 'job="etcd"')`,
     )
-    .option('--range <duration>', 'how far back to look; default: 1h (example: --range 24h)', seconds)
-    .option('--explain', 'says what is probably wrong with the cluster, instead of writing a scenario')
-    .option('--no-run', 'does not run the imported cluster to compare it with the original')
+    .option('--range <duration>', 'time range to query; default: 1h (example: --range 24h)', seconds)
+    .option('--explain', 'diagnoses likely problems of the cluster, instead of writing a scenario')
+    .option('--no-run', 'skips the simulation that compares the scenario with the real cluster')
     .addHelpText(
       'after',
       `

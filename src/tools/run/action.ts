@@ -86,7 +86,7 @@ export default async function run(
   const page = writer?.openMetrics(scraped!, options.startTime);
   if (earlierFile !== undefined && writer !== undefined) {
     await writeWhole(earlierFile, writer.openMetrics(lastOfMembers(scraped!), options.startTime));
-    say(`--metrics now chooses figures; --openmetrics ${earlierFile} writes the metrics over time`);
+    say(`--metrics now selects the metrics to show; --openmetrics ${earlierFile} writes the metrics over time`);
   }
   if (openMetricsFile !== undefined && page !== undefined) await writeWhole(openMetricsFile, page);
   if (options.tla !== undefined && tla !== undefined) await writeTrace(options.tla, tla);

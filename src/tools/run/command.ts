@@ -18,18 +18,18 @@ import { readValue } from '../../engine/index.js';
 /** `etcdsim run SCENARIO`: runs a scenario once. */
 export const runCommand = () =>
   newCommand('run')
-    .description('Runs a scenario once and prints what was measured.')
-    .argument('<scenario>', 'a file, or the name of a scenario that ships (example: hello)')
+    .description('Runs a scenario once and prints its metrics.')
+    .argument('<scenario>', 'a file, or the name of a built-in scenario (example: hello)')
     .addOption(setOption())
     .addOption(seedOption())
     .addOption(balancerOption())
     .addOption(workloadOption())
     .addOption(faultOption())
     .addOption(invariantOption())
-    .addOption(metricsOption('the most important ones'))
+    .addOption(metricsOption('the key metrics'))
     .addOption(formatOption())
     .addOption(outOption('run.json, metrics.csv, series.csv, run.svg, paper.svg, manifest.json and machine.json'))
-    .option('--requests', 'writes every single request into --out, too: requests.csv and requests.parquet')
+    .option('--requests', 'also writes one row per request to --out: requests.csv and requests.parquet')
     .addOption(openMetricsOption())
     .addOption(scrapeIntervalOption())
     .addOption(startTimeOption())
@@ -39,7 +39,7 @@ export const runCommand = () =>
     )
     .addOption(expectOption())
     .addOption(junitOption())
-    .addOption(reportOption('the run, to look at and to play in a browser'))
+    .addOption(reportOption('the run, to inspect and replay in a browser'))
     .addHelpText(
       'after',
       `
@@ -58,19 +58,19 @@ const STANDARD_START = '2026-01-01T00:00:00Z';
 const openMetricsOption = () =>
   new Option(
     '--openmetrics <file>',
-    'writes what a Prometheus would have scraped, under the names of etcd and Kubernetes, see docs/observability; - prints it instead of the results (example: --openmetrics run.om)',
+    'writes simulated Prometheus scrapes, with the metric names of etcd and Kubernetes, see docs/observability; - prints it instead of the results (example: --openmetrics run.om)',
   );
 
 const scrapeIntervalOption = () =>
   new Option(
     '--scrape-interval <duration>',
-    'time between the scrapes of --openmetrics; default: 5s, and more for runs over 10 minutes (example: --scrape-interval 15s)',
+    'scrape interval for --openmetrics; default: 5s, and more for runs over 10 minutes (example: --scrape-interval 15s)',
   ).argParser(intervalUs);
 
 const startTimeOption = () =>
   new Option(
     '--start-time <date>',
-    'when the run begins, for --openmetrics (example: --start-time 2026-03-01T08:00:00Z)',
+    'timestamp of the start of the run, for --openmetrics (example: --start-time 2026-03-01T08:00:00Z)',
   )
     .argParser(unixTime)
     .default(unixTime(STANDARD_START), STANDARD_START);

@@ -20,9 +20,7 @@ export function runText(result: RunResult, color: Colors): string {
   const left = all.length - headlines.length;
   if (left > 0)
     parts.push(
-      color.dim(
-        `${left} more ${left === 1 ? 'figure' : 'figures'}: --metrics '*'; what they mean: etcdsim list metrics`,
-      ),
+      color.dim(`${left} more ${left === 1 ? 'metric' : 'metrics'}: --metrics '*'; descriptions: etcdsim list metrics`),
     );
   return `${parts.join('\n\n')}\n`;
 }

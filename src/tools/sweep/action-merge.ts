@@ -30,7 +30,7 @@ export default async function merge(
   const identity = { ...parts[0]!.identity, shard: undefined };
   if (identity.version !== version()) {
     say(
-      `warning: these parts were made by etcdsim ${identity.version}; version ${version()} may draw them differently`,
+      `warning: these shards were made by etcdsim ${identity.version}; version ${version()} may draw them differently`,
     );
   }
   const { source, sound } = await fromCopy(copy);
@@ -47,7 +47,7 @@ export default async function merge(
   for (const { folder, damaged } of parts) {
     for (const number of damaged) {
       const place = `${join(folder, JOURNAL)}:${number}`;
-      say(`warning: ${place}: expected the result of a run; the line is damaged, so that run has to be repeated`);
+      say(`warning: ${place}: expected the result of a run; the line is corrupt, so that run has to be repeated`);
     }
   }
   if (found.missing > 0) {
@@ -55,7 +55,7 @@ export default async function merge(
     if (options.partial !== true) {
       const how = identity.origin?.build === programFingerprint() ? '' : ` with etcdsim ${buildText(identity)}`;
       say(
-        `error: ${problem}\nhint: run what is missing${how}, then merge again; --partial shows what is there\n${commands}`,
+        `error: ${problem}\nhint: run the missing shards${how}, then merge again; --partial shows the finished runs\n${commands}`,
       );
       session.setExitCode(EXIT.checkFailed);
       return;

@@ -101,8 +101,8 @@ export default async function sweep(
       if (journal?.completed.length === 0 && finished.runs === 0) await journal.discard();
       throw error;
     }
-    const withoutOut = commandCache() ? 'the same command goes on from there' : 'nothing is kept without --out';
-    const kept = journal ? `kept in ${out.folder}; --resume goes on from there` : withoutOut;
+    const withoutOut = commandCache() ? 'the same command resumes the sweep' : 'nothing is saved without --out';
+    const kept = journal ? `saved in ${out.folder}; continue with --resume` : withoutOut;
     say(`interrupted: ${finished.runs === 0 ? 'no run' : `${finished.runs} of ${finished.of} runs`} done, ${kept}`);
     session.setExitCode(EXIT.interrupted);
   } finally {

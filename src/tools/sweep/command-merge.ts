@@ -6,21 +6,21 @@ import { reportOption } from '../../cli/report-file.js';
 /** `etcdsim merge DIR...`: joins the parts of a sweep. */
 export const mergeCommand = () =>
   newCommand('merge')
-    .description('Joins the parts of a sweep that ran with --shard; gives the same files as one machine would have.')
-    .argument('<folders...>', 'what the parts wrote with --out, or a folder with all of them (example: parts)')
+    .description('Merges the shards of a sweep (--shard) into the same files as an unsharded sweep writes.')
+    .argument('<folders...>', 'the --out folders of the shards, or a folder that contains them (example: shards)')
     .addOption(outOption('the files of the whole sweep'))
-    .addOption(metricsOption('the most important ones'))
+    .addOption(metricsOption('the key metrics'))
     .addOption(formatOption())
-    .addOption(reportOption('the answer, a figure and a table whose values open as runs'))
-    .option('--partial', 'accepts that runs are missing; default: says which, and exits with 1')
+    .addOption(reportOption('a summary, a chart and a table whose values open as runs'))
+    .option('--partial', 'merges even if runs are missing; default: lists them and exits with code 1')
     .addHelpText(
       'after',
       `
-If runs are missing, nothing is written, and the commands that make them are printed. The scenario's files are not needed.
-docs/scale.md shows how to run the parts with Slurm, Kubernetes, GNU parallel and in CI.
+If runs are missing, nothing is written, and the commands to run them are printed. The scenario's files are not needed.
+docs/scale.md shows how to run the shards with Slurm, Kubernetes, GNU parallel and in CI.
 
 Examples:
-  etcdsim merge parts --out results
-  etcdsim merge parts/part-3 parts/part-4 --partial
+  etcdsim merge shards --out results
+  etcdsim merge shards/shard-3 shards/shard-4 --partial
 `,
     );

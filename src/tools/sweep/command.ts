@@ -22,14 +22,16 @@ import { reportOption } from '../../cli/report-file.js';
 /** `etcdsim sweep SCENARIO`: runs every combination of the axes' values, with several replications. */
 export const sweepCommand = () =>
   newCommand('sweep')
-    .description('Runs a scenario once per combination of axis values and replication; prints means with intervals.')
-    .argument('<scenario>', 'a file, or the name of a scenario that ships (example: thesis-init-time)')
+    .description(
+      'Runs a scenario for every combination of axis values (a cell); prints means with confidence intervals.',
+    )
+    .argument('<scenario>', 'a file, or the name of a built-in scenario (example: thesis-init-time)')
     .addOption(varyOption())
     .addOption(whereOption())
     .addOption(samplesOption())
     .option(
       '--replications <n>',
-      "runs per combination, each with its own random numbers; default: the scenario's, else 1 (example: --replications 5)",
+      "independent runs per cell; default: the scenario's, else 1 (example: --replications 5)",
       positiveCount,
     )
     .addOption(untilOption())
@@ -40,20 +42,20 @@ export const sweepCommand = () =>
     .addOption(workloadOption())
     .addOption(faultOption())
     .addOption(invariantOption())
-    .addOption(metricsOption('the most important ones'))
+    .addOption(metricsOption('the key metrics'))
     .addOption(formatOption())
     .addOption(
       outOption(
-        'sweep.json, .csv and .svg, paper.svg, the single runs (runs.csv, .parquet, cells.jsonl), manifest.json and machine.json',
+        'sweep.json, .csv and .svg, paper.svg, the individual runs (runs.csv, .parquet, cells.jsonl), manifest.json and machine.json',
       ),
     )
     .addOption(expectOption())
     .addOption(junitOption())
-    .addOption(reportOption('the answer, a figure and a table whose values open as runs'))
-    .option('--resume', 'goes on from the finished runs in --out, if there are any; default: starts anew')
+    .addOption(reportOption('a summary, a chart and a table whose values open as runs'))
+    .option('--resume', 'resumes from the finished runs in --out, if there are any; default: starts from scratch')
     .option(
       '--shard <i/n>',
-      'runs only the i-th of n parts, for job arrays, which may count from 1 or from 0; etcdsim merge joins them; default: all (example: --shard 2/8)',
+      'runs only shard i of n, for job arrays, which may count from 1 or from 0; etcdsim merge combines the shards; default: all (example: --shard 2/8)',
       shard,
     )
     .addHelpText(

@@ -52,15 +52,15 @@ function labelsOf(cells: SweptScenario['cells']): (axis: string, value: string) 
 }
 
 function noteFor({ length }: readonly DifferenceRow[]): string {
-  const pairs = 'pairs of runs with the same random numbers';
+  const pairs = 'paired runs with common random numbers';
   return length === 1
-    ? `${pairs}, with the 95 % interval`
-    : `${pairs}; about one in twenty of the differences shown may be chance`;
+    ? `${pairs}, 95 % confidence interval`
+    : `${pairs}; intervals adjusted to a false discovery rate of 5 %`;
 }
 
 /** `15 ms slower (± 1)` */
 export function differenceWords(row: DifferenceRow): string {
-  if (!isShown(row)) return 'no difference shown';
+  if (!isShown(row)) return 'no significant difference';
   const { lower, higher } = metricWords(row.metric, row.unit);
   const half = (row.ciHigh - row.ciLow) / 2;
   const unit = row.unit === 'count' || row.unit === 'ratio' ? '' : row.unit === '1/s' ? '/s' : ` ${row.unit}`;
@@ -80,7 +80,7 @@ function sumText(rows: readonly DifferenceRow[]): string {
   const parts = [
     [lower, less],
     [higher, shown.length - less],
-    ['no difference shown', rows.length - shown.length],
+    ['no significant difference', rows.length - shown.length],
   ] as const;
   return parts
     .flatMap(([word, count]) => (count === 0 ? [] : [`${word} in ${count} ${count === 1 ? 'cell' : 'cells'}`]))

@@ -145,8 +145,8 @@ function includesAll(cells: readonly CellResult[], others: readonly CellResult[]
 function wouldBeLost(folder: string, before: JournalContent, identity: SweepIdentity): UsageError {
   if (!isSameBuild(before.identity, identity)) return ofAnotherBuild(folder, before, identity);
   return new UsageError(
-    `${join(folder, JOURNAL)}: an interrupted sweep lies here, with ${counted(before.completed.length, 'finished run')}`,
-    'go on with --resume, or choose another --out',
+    `${join(folder, JOURNAL)}: holds an interrupted sweep, with ${counted(before.completed.length, 'finished run')}`,
+    'continue with --resume, or choose another --out',
   );
 }
 

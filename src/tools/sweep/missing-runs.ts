@@ -50,15 +50,15 @@ const MOST_COMMANDS = 10;
 /** What is missing, and the commands that make it. */
 export function missingText({ missing, total, of, incomplete }: MissingRuns, parts: readonly Part[]) {
   const numbers = ranges(incomplete.map(({ index }) => index));
-  const where = of === 1 ? '' : `, in ${incomplete.length === 1 ? 'part' : 'parts'} ${numbers} of ${of}`;
+  const where = of === 1 ? '' : `, in ${incomplete.length === 1 ? 'shard' : 'shards'} ${numbers} of ${of}`;
   const commands = incomplete.slice(0, MOST_COMMANDS).map((part) => {
-    const what = of === 1 ? '' : `  part ${part.index}, ${part.missing} of ${part.runs} runs:\n`;
+    const what = of === 1 ? '' : `  shard ${part.index}, ${part.missing} of ${part.runs} runs:\n`;
     return `${what}    ${commandFor({ index: part.index, of }, parts)}\n`;
   });
   const rest = incomplete.length - commands.length;
   return {
     problem: `${missing} of ${total} runs are missing${where}`,
-    commands: `${commands.join('')}${rest > 0 ? `  and so on for the other ${rest} parts\n` : ''}`,
+    commands: `${commands.join('')}${rest > 0 ? `  and so on for the other ${rest} shards\n` : ''}`,
   };
 }
 

@@ -88,7 +88,7 @@ function checkTogether(parts: readonly Part[]): void {
       ? []
       : [`version: ${buildText(identity)},\n    not ${buildText(usual.identity)}`];
     const differing = [...builds, ...differences(identity, usual.identity)].map((line) => `\n  ${line}`);
-    return `${folder} belongs to another sweep than ${usual.folder}:${differing.join('')}`;
+    return `${folder} belongs to a different sweep than ${usual.folder}:${differing.join('')}`;
   });
   throw new UsageError(
     lines.join('\nerror: '),
@@ -125,6 +125,6 @@ function disagreement(folder: string, first: CellResult, otherFolder: string, se
   const cell = Object.entries(first.cell).map(([path, value]) => `${path}=${value}, `);
   return new UsageError(
     `${folder} and ${otherFolder} disagree about the same run (${cell.join('')}replication ${first.replication})${values ?? ''}`,
-    'the same version always gives the same results, so one of the two was changed: make it again',
+    'the same version always gives the same results, so one of the two was modified: rerun it',
   );
 }

@@ -57,7 +57,7 @@ export async function readJournal(path: string): Promise<JournalContent | undefi
   if (first['sweep'] === undefined) return { ...fromFirstFormat(first, rest), damaged };
   const { sweep, format: _, source, ...identity } = first;
   if (sweep !== sweepId(identity as unknown as SweepIdentity) || rest.some((line) => line['sweep'] !== sweep)) {
-    throw new UsageError(`${path} holds lines of more than one sweep`, 'choose another --out and begin anew');
+    throw new UsageError(`${path} holds lines of more than one sweep`, 'choose another --out and start again');
   }
   return {
     identity: identity as unknown as SweepIdentity,

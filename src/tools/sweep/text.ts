@@ -82,13 +82,13 @@ export function sweepText(
   const { least, most } = replicationsOf(rows);
   const left = metrics.length - shown.length;
   const notes = [
-    same.length > 0 ? `the same everywhere: ${same.join(', ')}` : '',
+    same.length > 0 ? `constant in all cells: ${same.join(', ')}` : '',
     most > 1
-      ? `mean ± 95 % interval over ${least < most ? `${least} to ` : ''}${most} replications`
-      : 'one replication: --replications N gives intervals',
+      ? `mean ± 95 % confidence interval over ${least < most ? `${least} to ` : ''}${most} replications`
+      : 'one replication: --replications N gives confidence intervals',
     isLong ? `${cells.size * columns.length} combinations: --format csv lists them all` : '',
     left > 0
-      ? `${left} more ${left === 1 ? 'figure' : 'figures'}: --metrics '*'; what they mean: etcdsim list metrics`
+      ? `${left} more ${left === 1 ? 'metric' : 'metrics'}: --metrics '*'; descriptions: etcdsim list metrics`
       : '',
   ];
   return `${table}\n\n${color.dim(notes.filter((note) => note !== '').join('\n'))}\n`;
@@ -125,10 +125,10 @@ function rangeText(rows: readonly SweepRow[], shown: readonly string[], color: C
   const body = shown.map((metric) => {
     const { least, greatest } = ends.get(metric)!;
     const isSame = least.mean === greatest.mean;
-    const far = isSame ? ['', 'the same everywhere'] : [withInterval(greatest), placeOf(greatest)];
+    const far = isSame ? ['', 'constant in all cells'] : [withInterval(greatest), placeOf(greatest)];
     return [`${metric} (${least.unit})`, withInterval(least), isSame ? '' : placeOf(least), ...far];
   });
-  const head = ['', 'least', '', 'greatest', ''];
+  const head = ['', 'min', '', 'max', ''];
   return renderTable({ head, rows: body, right: [1, 3] }, color);
 }
 
@@ -158,7 +158,7 @@ export function shortfallText(missed: readonly Shortfall[]): string {
   const most = Math.max(...needed.flatMap((count) => count ?? []));
   const hint =
     most > 0
-      ? `about ${significant(Number(most.toPrecision(2)))} runs each would do: --replications ${Number(most.toPrecision(2))}`
+      ? `about ${significant(Number(most.toPrecision(2)))} runs per cell are needed: --replications ${Number(most.toPrecision(2))}`
       : 'ask for an absolute precision: the mean is 0';
   return [
     `warning: --until was not reached in ${missed.length === 1 ? 'one cell' : `${missed.length} cases`}:`,

@@ -35,7 +35,7 @@ describe('etcdsim check --balancer', () => {
     expect((await invoke('check', '--balancer', 'random', '--runs', '0')).exitCode).toBe(0);
     const { exitCode, stderr } = await invoke('check', '--balancer', 'rondom');
     expect(exitCode).toBe(2);
-    expect(stderr).toMatch(/neither a balancer that ships nor a file/);
+    expect(stderr).toMatch(/neither a built-in balancer nor a file/);
   });
 });
 
@@ -290,7 +290,7 @@ describe('etcdsim check --invariant', () => {
     const [counterexample] = readdirSync(folder).filter((name) => name.endsWith('.json'));
     const again = await invoke('replay', join(folder, counterexample!));
     expect(again.exitCode).toBe(1);
-    expect(again.stderr).toMatch(/the same as recorded/);
+    expect(again.stderr).toMatch(/matches the recorded run/);
   });
 
   it('uses the plug-ins that a scenario names', async () => {

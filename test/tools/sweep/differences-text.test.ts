@@ -38,13 +38,13 @@ test('a sweep says in words how its cells differ from the best, though runs vary
   expect(text).toMatch(/^balancer +delay +wait_mean compared with pick-leader, the best\n/);
   expect(text).toMatch(/round-robin +0ms +15\.0 ms slower \(± 0\.\d\)\n/);
   expect(text).toMatch(/grpc-1\.0 +10ms +18 ms slower\n/);
-  expect(textOf(swept({ random: 0.01 }))).toMatch(/random +10ms +no difference shown\n/);
+  expect(textOf(swept({ random: 0.01 }))).toMatch(/random +10ms +no significant difference\n/);
 });
 
 test('many cells are summed up', () => {
   const many = Object.fromEntries(Array.from({ length: 15 }, (_, i) => [`own-${i}`, i === 0 ? 0 : 9]));
   const text = textOf(swept(many));
-  expect(text).toMatch(/own-0 +no difference shown in 2 cells\n/);
+  expect(text).toMatch(/own-0 +no significant difference in 2 cells\n/);
   expect(text).toMatch(/own-1 +slower in 2 cells\n/);
 });
 

@@ -88,7 +88,7 @@ describe('a sweep in parts, one of which is killed, gives what one machine gives
       };
       const first = await slurm.run('sbatch', ['--parsable', 'slurm.sh', SCENARIO], { cwd });
       await killPart(cwd, 2);
-      expect(await merge(first)).toMatch(/\d of 16 runs are missing, in part 2 of 4\n/);
+      expect(await merge(first)).toMatch(/\d of 16 runs are missing, in shard 2 of 4\n/);
       expect(existsSync(join(cwd, 'results'))).toBe(false);
       const second = await slurm.run('sbatch', ['--parsable', '--array=2', 'slurm.sh', SCENARIO], { cwd });
       expect(await merge(second)).toContain('written: results\n');

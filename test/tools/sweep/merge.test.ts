@@ -79,7 +79,7 @@ describe('merge', () => {
     const refused = await invoke('merge', ...parts, other);
     expect(refused).toMatchObject({ exitCode: 2, stdout: '' });
     expect(refused.stderr).toMatch(
-      /other\/part-2 belongs to another sweep[^\n]*\n {2}the workload burst: its content differs\nhint/,
+      /other\/part-2 belongs to a different sweep[^\n]*\n {2}the workload burst: its content differs\nhint/,
     );
     const merged = await invoke('merge', ...parts, ...report('merged'));
     expect(merged).toMatchObject({ exitCode: 0, stdout: whole.stdout });
@@ -102,9 +102,9 @@ describe('merge', () => {
     const incomplete = await invoke('merge', ...parts, '--out', out);
     expect(incomplete).toMatchObject({ exitCode: 1, stdout: '' });
     expect(incomplete.stderr).toMatch(/part-2: no such folder\n/);
-    expect(incomplete.stderr).toMatch(/part-3\/cells\.jsonl:3: expected the result of a run; the line is damaged/);
-    expect(incomplete.stderr).toMatch(/5 of 12 runs are missing, in parts 2-3 of 4\n/);
-    expect(incomplete.stderr).toMatch(/part 2, 3 of 3 runs:\n.*\n {2}part 3, 2 of 3 runs:\n/);
+    expect(incomplete.stderr).toMatch(/part-3\/cells\.jsonl:3: expected the result of a run; the line is corrupt/);
+    expect(incomplete.stderr).toMatch(/5 of 12 runs are missing, in shards 2-3 of 4\n/);
+    expect(incomplete.stderr).toMatch(/shard 2, 3 of 3 runs:\n.*\n {2}shard 3, 2 of 3 runs:\n/);
     expect(readdirSync(folder).sort()).toEqual(['part-1', 'part-3', 'part-4']);
     const commands = incomplete.stderr.split('\n').filter((line) => line.startsWith('    etcdsim '));
     expect(commands).toHaveLength(2);
@@ -123,7 +123,7 @@ describe('merge', () => {
     for (const out of [merged, resumed]) {
       const partial = await invoke('merge', ...parts, '--partial', '--out', out, '--report', join(folder, 'part.html'));
       expect(partial.exitCode).toBe(0);
-      expect(partial.stderr).toMatch(/warning: 4 of 12 runs are missing, in part 2 of 3/);
+      expect(partial.stderr).toMatch(/warning: 4 of 12 runs are missing, in shard 2 of 3/);
       expect(JSON.parse(contentOf(out)['manifest.json']!).missing).toBe(4);
     }
     // Nothing that only the unfinished sweep in the folder has may get lost.
@@ -144,7 +144,7 @@ describe('merge', () => {
       const other = await shard(join(folder, name), 3, 3, [...SWEEP, ...more]);
       const { exitCode, stdout, stderr } = await invoke('merge', other, ...parts, '--out', join(folder, 'all'));
       expect({ exitCode, stdout }).toEqual({ exitCode: 2, stdout: '' });
-      expect(stderr).toContain(`${other} belongs to another sweep than ${parts[0]}:\n`);
+      expect(stderr).toContain(`${other} belongs to a different sweep than ${parts[0]}:\n`);
       return stderr.split('\n').slice(1, -2).join('\n');
     };
     expect(await refused('seed', '--seed', '7')).toBe('  seed: 7, not 1');

@@ -41,7 +41,7 @@ const PLANS: readonly Plan[] = [
     happenings: [...blink('m1', 3, 8, 'down'), ...blink('m2', 12, 13, 'down')],
   },
   {
-    name: 'with members that stand still',
+    name: 'with paused members',
     members: THREE,
     happenings: [...blink('m2', 3, 9, 'paused'), ...blink('m1', 12, 30, 'paused')],
   },

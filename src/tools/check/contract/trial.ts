@@ -99,7 +99,7 @@ export function runTrial({ policy, options, plan, seed, pulse }: TrialOptions): 
     traffic.judge();
     for (const [endpoint, count] of asked) {
       if (count > endUs / 1e6 + 5) {
-        cage.broken('B12', `${endpoint} was asked ${count} times in ${endUs / 1e6} s`);
+        cage.broken('B12', `${endpoint} was polled ${count} times in ${endUs / 1e6} s`);
       }
     }
     return { violation: undefined, picks: picks.join(' ') };
@@ -151,7 +151,7 @@ class Traffic {
   judge(): void {
     const [open] = this.calmOpen;
     if (open !== undefined) {
-      this.cage.broken('B7', 'a call sent 30 s after the last fault has no answer after a second');
+      this.cage.broken('B7', 'a call sent 30 s after the last fault has no response after a second');
     }
     const gone = this.watched.find((key) => !this.members.isWatched(key));
     if (gone !== undefined) this.cage.broken('B14', `no member has a watch of the key "${gone}"`);
