@@ -4,7 +4,7 @@ import { RunList } from '../../explain/report/run-list.js';
 import type { BandFigureSpec } from '../../report/band-figure.js';
 import type { RankFigureSpec, RankPanel } from '../../report/rank-figure.js';
 import type { Counts, DrillOutput, DrillRow } from '../../run/drills/index.js';
-import { type DrillSummary, type Figures, latencyText, secondsDigits, summaryOf } from './summary.js';
+import { type DrillSummary, latencyText, type MetricSummary, secondsDigits, summaryOf } from './summary.js';
 import { databaseBytesOf, drillTable, notesOf } from './text.js';
 import { drillVerdict } from './verdict.js';
 
@@ -61,7 +61,7 @@ export function drillFigure(output: DrillOutput): BandFigureSpec | undefined {
 
 /** For a paper: the medians of `drill.csv` under its names, with whiskers from the best run to the worst. */
 export function drillPaperFigure(rows: readonly DrillSummary[]): RankFigureSpec {
-  const panel = (label: string, of: (row: DrillSummary) => Figures | undefined): RankPanel => ({
+  const panel = (label: string, of: (row: DrillSummary) => MetricSummary | undefined): RankPanel => ({
     title: '',
     label,
     isRange: true,

@@ -2,26 +2,26 @@ import type { DrillRow, Impact, Seen } from '../../run/drills/index.js';
 import { confidenceInterval, type Interval, median } from '../../run/sweep/statistics.js';
 import { durationText } from '../../words/duration.js';
 
-/** One figure over all replications. */
-export interface Figures extends Interval {
+/** One metric over all replications. */
+export interface MetricSummary extends Interval {
   readonly median: number;
   readonly least: number;
   readonly most: number;
 }
 
-/** What users see of one failure. Figures are undefined where there is nothing to measure. */
+/** What users see of one failure. Metrics are undefined where there is nothing to measure. */
 export interface DrillSummary {
   readonly failure: string;
   readonly title: string;
   /** A member or a zone. */
   readonly strikes: string | undefined;
-  readonly withoutWritesSec: Figures | undefined;
-  readonly failedRequests: Figures | undefined;
-  readonly p99BeforeMs: Figures | undefined;
-  readonly p99DuringMs: Figures | undefined;
-  readonly leaderChanges: Figures | undefined;
+  readonly withoutWritesSec: MetricSummary | undefined;
+  readonly failedRequests: MetricSummary | undefined;
+  readonly p99BeforeMs: MetricSummary | undefined;
+  readonly p99DuringMs: MetricSummary | undefined;
+  readonly leaderChanges: MetricSummary | undefined;
   /** Only for Kubernetes workloads. */
-  readonly withoutControllersSec: Figures | undefined;
+  readonly withoutControllersSec: MetricSummary | undefined;
   /** Whether a machine of the control plane is gone too. */
   readonly takesApiserver: boolean;
   /** In how many replications a controller manager or scheduler was missing. */
@@ -29,7 +29,7 @@ export interface DrillSummary {
   /** Whether one was still missing at the end of a run, so that nobody knows for how long. */
   readonly isStillAbsent: boolean;
   /** Over the replications in which everything was as before when the run ended. */
-  readonly recoverySec: Figures | undefined;
+  readonly recoverySec: MetricSummary | undefined;
   /** The median of all replications; undefined if half of them or more did not recover. */
   readonly usualRecoverySec: number | undefined;
   readonly recovered: number;
@@ -40,7 +40,7 @@ export interface DrillSummary {
 }
 
 export function summaryOf({ plan, seen }: DrillRow): DrillSummary {
-  const figures = (of: (impact: Impact) => number | undefined): Figures | undefined => figuresOf(seen, of);
+  const metric = (of: (impact: Impact) => number | undefined): MetricSummary | undefined => metricSummaryOf(seen, of);
   const recoveries = seen.map(({ impact }) => impact.recoverySec ?? Number.MAX_SAFE_INTEGER);
   const usualRecoverySec = median(recoveries);
   const recovered = seen.filter(({ impact }) => impact.recoverySec !== undefined).length;
@@ -48,16 +48,16 @@ export function summaryOf({ plan, seen }: DrillRow): DrillSummary {
     failure: plan.drill,
     title: plan.title,
     strikes: plan.whom,
-    withoutWritesSec: figures(({ withoutWritesSec }) => withoutWritesSec),
-    failedRequests: figures(({ failedRequests }) => failedRequests),
-    p99BeforeMs: figures(({ before }) => before?.p99Ms),
-    p99DuringMs: figures(({ during }) => during?.p99Ms),
-    leaderChanges: figures(({ leaderChanges }) => leaderChanges),
-    withoutControllersSec: figures(({ withoutControllersSec }) => withoutControllersSec),
+    withoutWritesSec: metric(({ withoutWritesSec }) => withoutWritesSec),
+    failedRequests: metric(({ failedRequests }) => failedRequests),
+    p99BeforeMs: metric(({ before }) => before?.p99Ms),
+    p99DuringMs: metric(({ during }) => during?.p99Ms),
+    leaderChanges: metric(({ leaderChanges }) => leaderChanges),
+    withoutControllersSec: metric(({ withoutControllersSec }) => withoutControllersSec),
     takesApiserver: plan.goneApiservers.length > 0,
     lostControllers: seen.filter(({ impact }) => (impact.withoutControllersSec ?? 0) > 0).length,
     isStillAbsent: seen.some(({ impact }) => impact.isStillAbsent === true),
-    recoverySec: figures(({ recoverySec }) => recoverySec),
+    recoverySec: metric(({ recoverySec }) => recoverySec),
     usualRecoverySec: 2 * recovered > seen.length ? usualRecoverySec : undefined,
     recovered,
     replications: seen.length,
@@ -66,7 +66,7 @@ export function summaryOf({ plan, seen }: DrillRow): DrillSummary {
   };
 }
 
-function figuresOf(seen: readonly Seen[], of: (impact: Impact) => number | undefined): Figures | undefined {
+function metricSummaryOf(seen: readonly Seen[], of: (impact: Impact) => number | undefined): MetricSummary | undefined {
   const values = seen.map(({ impact }) => of(impact)).filter((value) => value !== undefined);
   if (values.length === 0) return undefined;
   return {
@@ -83,22 +83,22 @@ export function secondsDigits(seconds: number): string {
 }
 
 /** `1.2 s (1.8)`: the median, and the worst run if that reads differently. */
-export function secondsText(figures: Figures | undefined): string {
-  return withWorst(figures, secondsDigits, ' s');
+export function secondsText(metric: MetricSummary | undefined): string {
+  return withWorst(metric, secondsDigits, ' s');
 }
 
-export function countsText(figures: Figures | undefined): string {
-  return withWorst(figures, (value) => value.toFixed(0), '');
+export function countsText(metric: MetricSummary | undefined): string {
+  return withWorst(metric, (value) => value.toFixed(0), '');
 }
 
 /** The median alone: a tail of latencies is a worst case already. */
-export function latencyText(figures: Figures | undefined): string {
-  return figures === undefined ? '-' : durationText(figures.median * 1000);
+export function latencyText(metric: MetricSummary | undefined): string {
+  return metric === undefined ? '-' : durationText(metric.median * 1000);
 }
 
-export function absenceText({ withoutControllersSec: figures, isStillAbsent }: DrillSummary): string {
-  if (figures === undefined || !isStillAbsent) return secondsText(figures);
-  const [usual, worst] = [figures.median, figures.most].map(secondsDigits);
+export function absenceText({ withoutControllersSec: metric, isStillAbsent }: DrillSummary): string {
+  if (metric === undefined || !isStillAbsent) return secondsText(metric);
+  const [usual, worst] = [metric.median, metric.most].map(secondsDigits);
   return usual === worst ? `over ${worst} s` : `${usual} s (>${worst})`;
 }
 
@@ -119,8 +119,8 @@ export function isSlower({ p99BeforeMs, p99DuringMs }: DrillSummary): boolean {
   return p99DuringMs.median - p99BeforeMs.median > Math.max(NOTICED.ms, NOTICED.share * p99BeforeMs.median);
 }
 
-function withWorst(figures: Figures | undefined, text: (value: number) => string, unit: string): string {
-  if (figures === undefined || figures.most === 0) return '-';
-  const [usual, worst] = [text(figures.median), text(figures.most)];
+function withWorst(metric: MetricSummary | undefined, text: (value: number) => string, unit: string): string {
+  if (metric === undefined || metric.most === 0) return '-';
+  const [usual, worst] = [text(metric.median), text(metric.most)];
   return `${usual}${unit}${usual === worst ? '' : ` (${worst})`}`;
 }

@@ -6,8 +6,8 @@ import {
   absenceText,
   countsText,
   type DrillSummary,
-  type Figures,
   latencyText,
+  type MetricSummary,
   recoveryText,
   secondsText,
 } from './summary.js';
@@ -94,7 +94,7 @@ export function drillCsv(rows: readonly DrillSummary[]): string {
   ] as const;
   const all = rows.flatMap((row) =>
     figures.flatMap(([metric, unit, key]) => {
-      const found: Figures | undefined = row[key];
+      const found: MetricSummary | undefined = row[key];
       return found === undefined ? [] : [{ row, metric, unit, found }];
     }),
   );

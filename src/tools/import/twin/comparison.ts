@@ -13,7 +13,7 @@ interface Measured {
   readonly seconds: number | undefined;
 }
 
-interface Figure {
+interface TwinMetric {
   readonly name: string;
   readonly unit: string;
   /** Smaller differences do not matter. */
@@ -27,7 +27,7 @@ const COMMIT = 'etcd_disk_backend_commit_duration_seconds';
 const HANDLING = 'grpc_server_handling_seconds';
 const APPLY = 'etcd_server_apply_duration_seconds';
 
-const FIGURES: readonly Figure[] = [
+const TWIN_METRICS: readonly TwinMetric[] = [
   { name: 'fsync, mean', unit: 'ms', least: 0.2, dependsOnDisk: true, of: ({ gained }) => meanMs(gained, FSYNC) },
   {
     name: 'fsync, slowest of 100',
@@ -61,8 +61,8 @@ const FIGURES: readonly Figure[] = [
   { name: 'fsyncs', unit: '1/s', least: 1, of: (measured) => perSec(measured, `${FSYNC}_count`) },
 ];
 
-/** A figure of every member, and of its twin. */
-export interface ComparedFigure {
+/** A metric of every member, and of its twin. */
+export interface ComparedMetric {
   readonly name: string;
   readonly unit: string;
   readonly values: readonly ComparedValue[];
@@ -77,26 +77,26 @@ export interface ComparedValue {
   readonly isAlike: boolean | undefined;
 }
 
-/** Figures that differ by less count as alike. */
+/** Metrics that differ by less count as alike. */
 const ALIKE = 0.25;
 
-/** Figures that both the cluster and its twin have. */
+/** Metrics that both the cluster and its twin have. */
 export function compareWithTwin(
   { members, slowAtTimes }: Pick<ImportedCluster, 'members' | 'slowAtTimes'>,
   { pages, seconds }: TwinAnswer,
-): readonly ComparedFigure[] {
+): readonly ComparedMetric[] {
   const twins = new Map(
     Object.entries(pages).map(([name, page]) => {
       const now = readExposition(page);
       return [name, { now, gained: now, seconds }];
     }),
   );
-  return FIGURES.map(({ name, unit, least, dependsOnDisk = false, of }) => ({
+  return TWIN_METRICS.map(({ name, unit, least, dependsOnDisk = false, of }) => ({
     name,
     unit,
     values: members.map((member): ComparedValue => {
       const [own, twin] = [of(member), of(twins.get(member.name)!)];
-      // The run is too short for the slow phases of a disk, which the cluster's figures include.
+      // The run is too short for the slow phases of a disk, which the cluster's metrics include.
       const isOther = dependsOnDisk && slowAtTimes.includes(member.name);
       if (own === undefined || twin === undefined || isOther)
         return { member: member.name, own, twin, isAlike: undefined };

@@ -1,12 +1,12 @@
 import { significant } from '../../../report/numbers.js';
 import { type Colors, renderTable } from '../../../report/table.js';
-import type { ComparedFigure, ComparedValue } from './comparison.js';
+import type { ComparedMetric, ComparedValue } from './comparison.js';
 
-/** A twin of which this share of the figures is alike is a good one. */
+/** A twin of which this share of the metrics is alike is a good one. */
 const GOOD = 0.8;
 
-/** The figures of the cluster beside those of its twin, and whether they look alike. */
-export function comparisonText(figures: readonly ComparedFigure[], color: Colors): string {
+/** The metrics of the cluster beside those of its twin, and whether they look alike. */
+export function comparisonText(figures: readonly ComparedMetric[], color: Colors): string {
   const members = figures[0]?.values.map(({ member }) => member) ?? [];
   const table = renderTable(
     {
@@ -31,7 +31,7 @@ function shown(value: number | undefined): string {
 }
 
 /** Whether the twin looks like the original, in words. */
-export function verdict(figures: readonly ComparedFigure[]): string {
+export function verdict(figures: readonly ComparedMetric[]): string {
   const all = figures.flatMap(({ name, unit, values }) => values.map((value) => ({ name, unit, ...value })));
   const compared = all.filter(({ isAlike }) => isAlike !== undefined);
   if (compared.length === 0) return 'Nothing that was measured can be compared with the twin.';
