@@ -32,7 +32,7 @@ const program = new Command('npm run bench --')
   .option('--against <folder>', 'another checkout, built, whose rounds alternate with those of this one')
   .option('--rounds <n>', "how often each is measured; default: the benchmark's own", wholeNumber)
   .option('--minutes <n>', 'virtual minutes for which the Kubernetes clusters run; default: 12', wholeNumber)
-  .addOption(new Option('--format <format>', 'what is printed on stdout').choices(['table', 'json']).default('table'))
+  .addOption(new Option('--format <format>', 'output format').choices(['table', 'json']).default('table'))
   .showHelpAfterError()
   .configureOutput({ outputError: (text, write) => write(text) })
   .exitOverride((error) => process.exit(error.exitCode === 0 ? 0 : 2));

@@ -41,7 +41,7 @@ function splitAtCommas(text: string): readonly string[] {
 export function positiveCount(text: string): number {
   const value = Number(text);
   if (!/^\d+$/.test(text) || value < 1 || value > 1e6) {
-    throw new InvalidArgumentError('Expected an integer from 1 to 1,000,000.');
+    throw new InvalidArgumentError('Expected a whole number from 1 to 1,000,000.');
   }
   return value;
 }

@@ -14,7 +14,7 @@ export const setOption = () =>
   ).argParser(collectSetting);
 
 export const seedOption = (standard = "the scenario's, else 1") =>
-  new Option('--seed <seed>', `an integer or a word; default: ${standard} (example: --seed 7)`);
+  new Option('--seed <seed>', `a whole number or a word; default: ${standard} (example: --seed 7)`);
 
 export const balancerOption = () =>
   new Option(

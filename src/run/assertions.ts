@@ -44,7 +44,7 @@ export function readAssertion(
   { failures, hasPlugIns = false }: { readonly failures: readonly string[]; readonly hasPlugIns?: boolean },
 ): Assertion | AssertionProblem {
   const match = SHAPE.exec(text);
-  if (match === null) return { expected: EXAMPLE, hint: 'etcdsim list metrics names the metrics' };
+  if (match === null) return { expected: EXAMPLE, hint: 'etcdsim list metrics lists the metrics' };
   const [, name, sign, amount] = match as unknown as readonly [string, string, string, string];
   const comparison = (sign === '==' ? '=' : sign) as Comparison;
   const isSampled = RUN_METRICS.some((declared) => declared.sampled && declared.name === name);
@@ -79,7 +79,7 @@ function unitOf(metric: string, failures: readonly string[]): string | Assertion
   const close = known.find((each) => matches(each, metric)) ?? nearest(metric, known);
   return {
     expected: `a metric of a run before the comparison, found ${metric}`,
-    hint: close === undefined ? 'etcdsim list metrics names them' : `did you mean ${close}?`,
+    hint: close === undefined ? 'etcdsim list metrics lists them' : `did you mean ${close}?`,
   };
 }
 

@@ -59,7 +59,7 @@ function failure(
   const found = metrics[metric];
   const about = declarationOf(metric)?.about;
   if (about !== undefined && hasNone(about, metrics))
-    return notMeasured(`nothing to judge, since no ${about} has ended`);
+    return notMeasured(`nothing to check, since no ${about} has ended`);
   const why = incomplete?.[metric];
   if (found === undefined) return notMeasured(why ?? 'not measured');
   if (why !== undefined && isUpperBound(assertion)) return notMeasured(why);

@@ -134,7 +134,7 @@ function run(scenario: ResolvedScenario, options: RunOptions): RunOutput {
 
   if (warmUp.us > 0) {
     simulator.run(startUs + warmUp.us);
-    note('the warm-up is over: from now on, everything is measured');
+    note('end of warm-up: measurement starts');
     measurements.clear();
     for (const meter of running) meter.restart?.();
     workload.restart();

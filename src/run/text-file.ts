@@ -71,7 +71,7 @@ export function readTextBytes(path: string | typeof STDIN, { expected, largest =
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
       if (code === 'ERR_BUFFER_TOO_LARGE') return refuse(`a gzip file that holds more; ${limit}`);
-      return refuse(code === 'Z_BUF_ERROR' ? 'a gzip file whose end is missing' : 'a damaged gzip file');
+      return refuse(code === 'Z_BUF_ERROR' ? 'a truncated gzip file' : 'a corrupt gzip file');
     }
   }
 }
@@ -80,9 +80,9 @@ const WHY_NOT: Readonly<Record<string, string>> = {
   ENOENT: 'no such file',
   ENOTDIR: 'no such file',
   EISDIR: 'a folder',
-  EACCES: 'a file that you may not read',
-  EPERM: 'a file that you may not read',
-  ELOOP: 'a link that leads back to itself',
+  EACCES: 'a file without read permission',
+  EPERM: 'a file without read permission',
+  ELOOP: 'a symbolic link loop',
   ENXIO: 'a socket',
 };
 

@@ -40,7 +40,7 @@ export function faultText(event: FaultEvent): string {
     case 'fault-ended':
       return `end of ${event.fault} ${event.member}`;
     case 'fault-missed':
-      return `${event.fault}: no ${event.target} to strike`;
+      return `${event.fault}: no ${event.target} to inject it into`;
     case 'operation-refused':
       return `${event.fault} ${event.member} is refused: ${event.error}`;
     case 'cluster-upgraded':

@@ -48,7 +48,7 @@ export function recordingProblem(file: string, folder = '.', doubt?: (text: stri
     if (leftOut.length > 0) {
       const more = leftOut.length > SHOWN ? [`${leftOut.length - SHOWN} more`] : [];
       const requests = listed([...leftOut.slice(0, SHOWN), ...more]);
-      doubt?.(`${file}: the replay leaves out requests that it does not know, or that have no key: ${requests}`);
+      doubt?.(`${file}: the replay skips requests that are unsupported or have no key: ${requests}`);
     }
     return undefined;
   } catch (error) {

@@ -126,7 +126,7 @@ describe('what was not checked has not passed', () => {
     const file = written(`name: quiet\nworkload: ${workload}\nstop: { after: 100ms }`);
     const { exitCode, stderr } = await invoke('run', file, '--expect', assertion, '--expect', 'leader_changes = 0');
     expect(exitCode).toBe(1);
-    expect(stderr).toContain(`failed: ${assertion}\n  in the run: nothing to judge`);
+    expect(stderr).toContain(`failed: ${assertion}\n  in the run: nothing to check`);
     expect(stderr).toContain('passed: leader_changes = 0');
   });
 

@@ -159,7 +159,7 @@ test('requests of a recording that a replay leaves out are named', async () => {
   writeFileSync(join(folder, 'r.yaml'), 'name: r\ndescription: r\nworkload: { kind: trace-replay, file: r.jsonl }\n');
   const { exitCode, stderr } = await invoke('lint', join(folder, 'r.yaml'));
   expect(exitCode).toBe(0);
-  expect(stderr).toContain('r.jsonl: the replay leaves out requests');
+  expect(stderr).toContain('r.jsonl: the replay skips requests');
   expect(stderr).toContain('range in line 2 and Txn in line 4');
 });
 

@@ -154,7 +154,7 @@ describe('a link', () => {
   });
 
   test.each([
-    ['itself.html', /itself\.html: a link that leads back to itself/],
+    ['itself.html', /itself\.html: a symbolic link loop/],
     ['folder.html', /folder\.html: is a folder, expected a file/],
     ['nowhere/a.html', /there is no folder/],
     ['lost.html', /lost\.html: there is no folder .*gone/],

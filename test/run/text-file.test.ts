@@ -33,8 +33,8 @@ describe('refuses, with the file and what it is,', () => {
   test.each([
     ['a file over the limit', Buffer.alloc(1001, 'x'), 'found 1 KiB; at most 1 KiB are read'],
     ['gzip that holds more', zipped, 'found a gzip file that holds more; at most 1 KiB are read'],
-    ['gzip that was cut off', zipped.subarray(0, -9), 'found a gzip file whose end is missing'],
-    ['damaged gzip', Buffer.concat([zipped.subarray(0, -8), Buffer.alloc(8, 1)]), 'found a damaged gzip file'],
+    ['gzip that was cut off', zipped.subarray(0, -9), 'found a truncated gzip file'],
+    ['damaged gzip', Buffer.concat([zipped.subarray(0, -8), Buffer.alloc(8, 1)]), 'found a corrupt gzip file'],
     ['a workbook', Buffer.from('504b030414000600', 'hex'), 'found a zip archive or a workbook; unpack it, or save the'],
   ])('%s', (_, bytes, words) => {
     const file = fileWith(bytes);

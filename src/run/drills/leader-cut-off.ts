@@ -5,7 +5,7 @@ const LASTS_SEC = 30;
 export const leaderCutOff: Drill = {
   name: 'leader-cut-off',
   title: '30 s of partition',
-  summary: 'for 30 s, the leader and the other members do not hear each other, but clients still reach all of them',
+  summary: 'for 30 s, the leader is partitioned from its peers, but clients still reach all members',
   plan({ cluster: { leader, members } }) {
     if (members.length === 1) return { whyNot: 'there is no other member' };
     return {

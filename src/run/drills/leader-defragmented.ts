@@ -6,7 +6,7 @@ const BYTES_PER_US = 50;
 export const leaderDefragmented: Drill = {
   name: 'leader-defragmented',
   title: 'the leader defragments',
-  summary: 'the leader rewrites its database file (etcdctl defrag) and answers nothing until it is done',
+  summary: 'the leader rewrites its database file (etcdctl defrag) and serves no requests until it is done',
   plan: (scenario) => ({
     whom: scenario.cluster.leader,
     faults: [{ action: 'defragment', target: scenario.cluster.leader }],

@@ -6,7 +6,7 @@ const BYTES_PER_US = 200;
 export const memberRestarts: Drill = {
   name: 'member-restarts',
   title: 'a member restarts',
-  summary: 'the leader is stopped in good order (SIGTERM), hands its role over before, and starts again',
+  summary: 'the leader shuts down gracefully (SIGTERM), transfers leadership first, and starts again',
   plan: (scenario) => ({
     whom: scenario.cluster.leader,
     faults: [{ action: 'restart', target: scenario.cluster.leader }],

@@ -4,7 +4,7 @@ import type { Drill } from './drill.js';
 export const secondRegion = (roundTripMs: number): Drill => ({
   name: `region-${roundTripMs}ms`,
   title: `a region ${roundTripMs} ms away`,
-  summary: `the leader moves to another region; a round trip to the others and to the clients takes ${roundTripMs} ms more`,
+  summary: `the leader moves to another region; the RTT to its peers and to the clients grows by ${roundTripMs} ms`,
   plan({ cluster: { leader, members }, network }) {
     if (members.length === 1) return { whyNot: 'there is no other member' };
     // All of the round trip is on one way, since a host can only delay what it sends. Requests do not notice.

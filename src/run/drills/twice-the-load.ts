@@ -3,7 +3,7 @@ import type { Drill } from './drill.js';
 export const twiceTheLoad: Drill = {
   name: 'twice-the-load',
   title: 'twice the load',
-  summary: 'all requests come twice as often, or from twice as many clients; compared with a run without that',
+  summary: 'the request rate or the number of clients doubles; compared with a run at the usual load',
   plan({ workload, twiceTheLoad: changes }) {
     if (changes === undefined)
       return { whyNot: `the workload ${workload.name ?? workload.kind} has no rate and no number of clients` };

@@ -12,7 +12,7 @@ export const zoneGone: Drill = {
   name: 'zone-gone',
   title: 'a zone is gone',
   summary:
-    "everything in the leader's zone loses its power and its network at once, and stays away; without zones, the leader's machine does",
+    "everything in the leader's zone loses power and network at once, permanently; without zones, the leader's machine does",
   plan(scenario) {
     if (scenario.cluster.members.length === 1)
       return { whyNot: 'there is one member only, and everything would be gone' };

@@ -108,7 +108,7 @@ export const EPISODE_SETTINGS: readonly EpisodeSetting[] = [
   {
     ...RECORDED,
     name: 'regimes',
-    summary: 'other kinds of trouble than the four states, as severe as in `recorded`',
+    summary: 'faults other than the four states, as severe as in `recorded`',
     episodes: 40,
     regimes: ['slow-disk', 'lossy-link', 'follower-delay', 'follower-overload', 'moving-leader'],
   },

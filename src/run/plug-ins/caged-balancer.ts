@@ -50,7 +50,7 @@ export function cagedBalancer(policy: PickerPolicy, cage: Cage, witness: Witness
         });
         const memory = cage.run('remember', () => policy.remember!(control, viewOf(env), shared)) as ChannelMemory;
         if (memory !== undefined && (typeof memory !== 'object' || memory === null)) {
-          cage.broken('value', `remember gave ${describe(memory)}, expected an object`);
+          cage.broken('value', `remember returned ${describe(memory)}, expected an object`);
         }
         return {
           inner: memory,
@@ -66,7 +66,7 @@ export function cagedBalancer(policy: PickerPolicy, cage: Cage, witness: Witness
       const seen = subconnections.all(ready) as ReadySubconnections;
       const picker = cage.run('newPicker', () => policy.newPicker(seen, viewOf(env), shared, inner));
       if (typeof picker?.pick !== 'function') {
-        cage.broken('value', `newPicker gave ${describe(picker)}, expected an object with a pick`);
+        cage.broken('value', `newPicker returned ${describe(picker)}, expected an object with a pick`);
       }
       return {
         pick(call) {
@@ -110,23 +110,23 @@ function checked(
     case 'complete': {
       const chosen = result.subconnection;
       if (typeof chosen !== 'object' || chosen === null) {
-        cage.broken('value', `pick gave ${describe(chosen)} as a subconnection`);
+        cage.broken('value', `pick returned ${describe(chosen)} as a subconnection`);
       }
       const subconnection = behind.get(chosen);
       if (subconnection === undefined || !ready.includes(subconnection)) {
-        cage.broken('B3', `pick gave ${String(chosen.endpoint)}, which is not among the ready`);
+        cage.broken('B3', `pick returned ${String(chosen.endpoint)}, which is not among the ready`);
       }
       if (subconnection.state === 'READY') return { kind: 'complete', subconnection };
-      return cage.broken('B3', `pick gave ${subconnection.endpoint}, which is ${subconnection.state}`);
+      return cage.broken('B3', `pick returned ${subconnection.endpoint}, which is ${subconnection.state}`);
     }
     case 'queue':
       return result;
     case 'transient-failure':
     case 'drop':
       if (typeof result.error?.text === 'string' && typeof result.error?.code === 'string') return result;
-      return cage.broken('value', `pick gave ${result.kind} without an error that has a code and a text`);
+      return cage.broken('value', `pick returned ${result.kind} without an error that has a code and a text`);
     default:
-      return cage.broken('value', `pick gave ${describe(result)}, expected a result of a known kind`);
+      return cage.broken('value', `pick returned ${describe(result)}, expected a result of a known kind`);
   }
 }
 
@@ -140,7 +140,7 @@ function envView(env: PolicyEnv, cage: Cage, witness: Witness): PolicyEnv {
   const timer: Argument = (value, runner) => {
     const run = runs('a timer')(value, runner);
     if (run instanceof Misfit) return run;
-    if (++timers > MOST_TIMERS) cage.broken('B13', `${timers} timers wait`);
+    if (++timers > MOST_TIMERS) cage.broken('B13', `${timers} timers are pending`);
     return () => {
       timers--;
       (run as () => void)();
@@ -152,7 +152,7 @@ function envView(env: PolicyEnv, cage: Cage, witness: Witness): PolicyEnv {
     options: (options: PolicyEnv['options']) => Object.freeze({ ...options }),
     stream: { takes: [name] },
     after: { takes: [wholeUs, timer] },
-    askStatus: { takes: [asked, wholeUs, runs('a status answer')] },
+    askStatus: { takes: [asked, wholeUs, runs('a status response')] },
     onNotice: { takes: [runs('a notice')] },
     repick: { takes: [] },
     panic: { takes: [text] },

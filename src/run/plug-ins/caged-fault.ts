@@ -24,7 +24,7 @@ export function cagedFault(fault: Fault, cage: Cage): Fault {
       const undo: unknown = cage.run('strike', () => fault.strike(seen, target, options));
       if (undo === undefined) return undefined;
       if (typeof undo === 'function') return () => cage.run('undo', () => undo());
-      return cage.broken('value', `strike gave ${describe(undo)}, expected a function that undoes it, or nothing`);
+      return cage.broken('value', `strike returned ${describe(undo)}, expected a function that undoes it, or nothing`);
     },
   };
 }

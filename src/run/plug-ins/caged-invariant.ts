@@ -10,7 +10,7 @@ export function cagedInvariant(invariant: Invariant, cage: Cage): Invariant {
       const check = cage.run('start', () => invariant.start(view));
       const moments = (['before', 'after'] as const).filter((moment) => check?.[moment] !== undefined);
       if (moments.length === 0) {
-        cage.broken('value', `start gave ${describe(check)}, expected an object with before or after`);
+        cage.broken('value', `start returned ${describe(check)}, expected an object with before or after`);
       }
       return Object.fromEntries(moments.map((moment) => [moment, judging(check, moment, cage)]));
     },
@@ -22,6 +22,9 @@ function judging(check: InvariantCheck, moment: keyof InvariantCheck, cage: Cage
   return (event) => {
     const found: unknown = cage.run(moment, () => check[moment]!(event));
     if (found === undefined || typeof found === 'string') return found;
-    return cage.broken('value', `${moment} gave ${describe(found)}, expected what is wrong as a text, or nothing`);
+    return cage.broken(
+      'value',
+      `${moment} returned ${describe(found)}, expected a string that describes the violation, or nothing`,
+    );
   };
 }

@@ -36,7 +36,7 @@ export function cagedWorkload(workload: Workload, cage: Cage): Workload {
         done: { takes: [] },
       });
       const given: unknown = cage.run('start', () => workload.start(seen, options));
-      if (given instanceof Promise) cage.broken('value', 'start gave a promise; virtual time does not wait for it');
+      if (given instanceof Promise) cage.broken('value', 'start returned a Promise; virtual time does not wait for it');
     },
   };
 }
@@ -99,7 +99,7 @@ function clientView(client: EtcdClient, cage: Cage): EtcdClient {
   return cage.view(client, {
     name: 'read',
     dial: { takes: [runs('a dial')] },
-    request: { takes: [request, runs('an answer'), optional(wholeUs)] },
+    request: { takes: [request, runs('a response'), optional(wholeUs)] },
     watch: { takes: [anything, watchHandlers] },
     requestProgress: { takes: [] },
     close: { takes: [] },

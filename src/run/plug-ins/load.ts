@@ -97,7 +97,7 @@ export class PlugInCode {
       if (outer !== undefined) pulse!.end(outer);
       const { kind, name } = description(plugIn);
       if (SHIPPED[kind].includes(name))
-        throw new PlugInError(file, 'P1', `takes the name of a ${kind} that ships: ${name}`);
+        throw new PlugInError(file, 'P1', `takes the name of a built-in ${kind}: ${name}`);
       const first = taken.get(`${kind} ${name}`);
       if (first !== undefined) throw new PlugInError(file, 'P1', `is a second ${kind} named ${name}, after ${first}`);
       taken.set(`${kind} ${name}`, file);
@@ -136,7 +136,7 @@ function blamedForMemory(error: OutOfMemory, plugIns: readonly PlugIn[]): Error 
     plugIns.every(({ kind }) => kind === 'balancer'),
   );
   if (!isTheirs) return error.suspecting(files, rule);
-  return new PlugInError(files.join(', '), rule, `used up the memory\n${error.message.replace(/^.*\n/, '')}`);
+  return new PlugInError(files.join(', '), rule, `ran out of memory\n${error.message.replace(/^.*\n/, '')}`);
 }
 
 /** What Node says of an ES module that it takes for CommonJS. */
@@ -151,6 +151,6 @@ function loadingProblem(error: unknown, file: string): string {
   }
   return (
     `Node ${process.version} does not load TypeScript\n` +
-    `hint: use Node 22.18 or newer, or translate the file first: npx esbuild ${shellWord(file)} --outfile=${shellWord(file.replace(/[cm]?ts$/, 'mjs'))}`
+    `hint: use Node 22.18 or newer, or transpile the file first: npx esbuild ${shellWord(file)} --outfile=${shellWord(file.replace(/[cm]?ts$/, 'mjs'))}`
   );
 }

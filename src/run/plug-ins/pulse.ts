@@ -7,14 +7,14 @@ const BALANCERS_DO = [
   'pick',
   'ended',
   'a timer',
-  'a status answer',
+  'a status response',
   'a notice',
 ] as const;
 
 /** What a plug-in can be doing. Threads send each other the index in this list. */
 const DOINGS = [
   ...BALANCERS_DO,
-  ...(['loading', 'start', 'a handler', 'CPU work', 'a dial', 'an answer', 'a watch', 'the end'] as const),
+  ...(['loading', 'start', 'a handler', 'CPU work', 'a dial', 'a response', 'a watch', 'the end'] as const),
   ...(['strike', 'undo', 'before', 'after'] as const),
 ] as const;
 

@@ -47,9 +47,9 @@ export async function watched<T>(
   } catch (error) {
     const { code, message = '' } = error as NodeJS.ErrnoException;
     if (code === 'ERR_WORKER_OUT_OF_MEMORY' && pulse.busy !== undefined) {
-      throw culprit(pulse, files, 'endless', 'used up the memory');
+      throw culprit(pulse, files, 'endless', 'ran out of memory');
     }
-    if (/worker exited with code/.test(message)) throw culprit(pulse, files, 'tampers', 'ended the program');
+    if (/worker exited with code/.test(message)) throw culprit(pulse, files, 'tampers', 'exited the process');
     throw error;
   } finally {
     clearInterval(timer);

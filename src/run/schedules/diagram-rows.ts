@@ -168,7 +168,7 @@ function causeText(cause: ChangeCause): string | undefined {
     case 'higher-term':
       return `${cause.from} is in a later term`;
     case 'no-quorum':
-      return 'no majority answers';
+      return 'no majority responds';
     case 'removed':
       return 'no longer a voter';
     case 'unknown':

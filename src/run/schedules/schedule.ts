@@ -128,6 +128,6 @@ export function describeStep(step: Step): string {
   const { after, action, target, forMs, options, lasting } = step;
   const when = after === undefined ? `${step.atMs} ms` : `${step.atMs} ms after ${after.step} ${after.count}`;
   const how = Object.entries(options).map(([name, value]) => ` ${name}=${value}`);
-  const length = lasting ? ' for good' : forMs > 0 ? ` for ${forMs} ms` : '';
+  const length = lasting ? ' permanently' : forMs > 0 ? ` for ${forMs} ms` : '';
   return `${when} ${action} ${target}${how.join('')}${length}`;
 }

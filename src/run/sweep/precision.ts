@@ -20,7 +20,7 @@ export function readPrecision(text: string): Precision {
   // Names of figures may contain colons.
   const match = /^(.+)[:=]\s*([^:=]+)$/.exec(text.trim());
   if (match === null) {
-    throw new BadPrecision(`"${text}": expected a figure and how exactly it has to be known, as in total: 1%`);
+    throw new BadPrecision(`"${text}": expected a metric and its precision, as in total: 1%`);
   }
   const name = match[1]!.trim();
   const isSampled = RUN_METRICS.some((declared) => declared.sampled && declared.name === name);
@@ -60,5 +60,5 @@ export function halfWidth({ metric, within }: Precision, { mean, unit }: { mean:
 
 function positive(width: number, written: number, metric: string): number {
   if (written > 0) return width;
-  throw new BadPrecision(`${metric}: expected more than 0: no number of runs makes an interval vanish`);
+  throw new BadPrecision(`${metric}: expected more than 0: a confidence interval never shrinks to 0`);
 }

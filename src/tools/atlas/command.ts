@@ -10,22 +10,17 @@ export const SEED = '1';
 export const atlasCommand = () =>
   newCommand('atlas')
     .description(
-      'Breaks the links between members in every possible way, and says which clusters still get a stable leader.',
+      'Runs every possible network partition, including partial and one-way ones, and reports which still get a stable leader.',
     )
     .option('--members <list>', 'sizes of the cluster, from 2 to 4, separated by commas (example: --members 3)', SIZES)
-    .option(
-      '--replications <n>',
-      'runs for each member that leads before the links break (example: --replications 10)',
-      positiveCount,
-      REPLICATIONS,
-    )
+    .option('--replications <n>', 'runs per initial leader (example: --replications 10)', positiveCount, REPLICATIONS)
     .addOption(seedOption(SEED))
     .addOption(formatOption())
     .addOption(outOption('atlas.csv, atlas.txt, figures, manifest.json and machine.json'))
     .addHelpText(
       'after',
       `
-Each way is a graph of who can send to whom. Each graph runs with PreVote and CheckQuorum on and off. A partial partition of
+Each partition is a directed graph of the working links. Each graph runs with PreVote and CheckQuorum on and off. A partial partition of
 five members is always included.
 
 Example:

@@ -96,7 +96,7 @@ export function stabilityFigure(rows: readonly AtlasRow[]): BarFigureSpec {
   const settings = [...new Set(lines.map(({ setting }) => setting))];
   return {
     title: 'Graphs with a possible leader that always end up with a stable one',
-    yLabel: 'share of them, %',
+    yLabel: 'share of graphs, %',
     groups: groups.map((members) => (/^\d+$/.test(members) ? `${members} members` : members)),
     series: settings.map((setting) => ({
       name: setting,
@@ -116,7 +116,7 @@ export function availabilityFigure(rows: readonly AtlasRow[], members: number): 
     title: `Availability in each graph of ${members} members with a possible leader`,
     xLabel: 'graphs, worst first',
     xUnit: '',
-    yLabel: 'writes done within 1 s, %',
+    yLabel: 'successful writes within 1 s, %',
     series: settings.map((setting) => ({
       name: setting,
       points: own

@@ -84,7 +84,18 @@ async function judge(balancer: string, settings: ContractOptions): Promise<Balan
   return checkBalancerFile(balancer, settings);
 }
 
+const RESULTS: Readonly<Record<RuleVerdict['status'], string>> = {
+  kept: 'passed',
+  broken: 'failed',
+  exempt: 'exempt',
+  untried: 'skipped',
+};
+
 function asTable(verdicts: readonly RuleVerdict[]): string {
-  const rows = verdicts.map(({ rule, says, status, text }) => [rule, status, text === '' ? says : `${says}: ${text}`]);
-  return `${renderTable({ head: ['rule', 'is', 'description'], rows, right: [] }, colors(wantsColor()))}\n`;
+  const rows = verdicts.map(({ rule, says, status, text }) => [
+    rule,
+    RESULTS[status],
+    text === '' ? says : `${says}: ${text}`,
+  ]);
+  return `${renderTable({ head: ['rule', 'result', 'description'], rows, right: [] }, colors(wantsColor()))}\n`;
 }

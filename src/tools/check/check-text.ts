@@ -45,5 +45,5 @@ export function killTable(verdicts: readonly (MutantVerdict & { readonly seconds
     events === 0 ? '' : String(events),
     violation?.property ?? property,
   ]);
-  return `${renderTable({ head: ['mutant', 'is', 'runs', 'seconds', 'events', 'property'], rows, right: [2, 3, 4] }, color)}\n`;
+  return `${renderTable({ head: ['mutant', 'result', 'runs', 'seconds', 'events', 'property'], rows, right: [2, 3, 4] }, color)}\n`;
 }

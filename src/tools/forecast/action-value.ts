@@ -91,7 +91,7 @@ function checkComparable(name: string, axes: readonly SweepAxis[], replications:
   for (const [path, own] of Object.entries(labels)) {
     const twice = own.find((label, i) => own.indexOf(label) < i);
     if (twice === undefined) continue;
-    const message = `axis ${path}: two values would both be called "${twice}" in the answer`;
+    const message = `axis ${path}: two values would both be called "${twice}" in the summary`;
     throw new UsageError(message, 'leave one of them out');
   }
 }

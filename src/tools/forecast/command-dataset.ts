@@ -13,11 +13,7 @@ export const dataSetCommand = () =>
         .choices(EPISODE_SETTINGS.map(({ name }) => name))
         .default('thesis'),
     )
-    .option(
-      '--episodes <n>',
-      'number of episodes; by default as the setting says (example: --episodes 24)',
-      positiveCount,
-    )
+    .option('--episodes <n>', 'number of episodes; default: from --setting (example: --episodes 24)', positiveCount)
     .option('--seed <text>', 'a whole number or a word (example: --seed 7)', '1')
     .addOption(jobsOption())
     .addOption(outOption('windows.csv, episodes.csv, manifest.json and machine.json; else windows.csv is printed'))

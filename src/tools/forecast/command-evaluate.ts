@@ -11,14 +11,14 @@ const UNSEEN_SEED = 'unseen';
 export const evaluateCommand = () =>
   newCommand('evaluate')
     .description('Scores classifiers and baselines on a data set, or on new simulated episodes.')
-    .argument('[model...]', "names of models that ship, or .json files; by default the setting's four models")
+    .argument('[model...]', "names of built-in models, or .json files; by default the setting's four models")
     .option('--data <file>', 'a data set, simulated or real; by default new episodes are simulated')
     .addOption(
       new Option('--setting <name>', 'setting of the new episodes and of the default models')
         .choices(EPISODE_SETTINGS.map(({ name }) => name))
         .default('thesis'),
     )
-    .option('--episodes <n>', 'number of new episodes; by default as the setting says', positiveCount)
+    .option('--episodes <n>', 'number of new episodes; default: from --setting', positiveCount)
     .option('--train <file>', 'a data set to train a nearest neighbour and a threshold rule on, for comparison')
     .option('--retrain', 'also trains XGBoost and a threshold rule on part of the data, and scores them on the rest')
     .option('--repeats <n>', 'number of draws of episodes, or of trainings, to get the spread', positiveCount, 10)

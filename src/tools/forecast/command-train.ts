@@ -15,7 +15,7 @@ export const trainCommand = () =>
       '--out <file>',
       'the model file; a card is written beside it, as .md (example: --out models/mine.json)',
     )
-    .option('--unseen <share>', 'share of the episodes of each state to keep for scoring', unseenShare, 0.25)
+    .option('--unseen <share>', 'share of the episodes of each state to hold out as the test set', unseenShare, 0.25)
     .option('--seed <text>', 'seed for choosing these episodes (example: --seed 7)', '1')
     .option(
       '--tensorflow <folder>',

@@ -7,7 +7,7 @@ import { reportOption } from '../../cli/report-file.js';
 export const valueCommand = () =>
   newCommand('value')
     .description('Sweeps a scenario over client.balancer, faults and workload, and says where forecasting pays.')
-    .argument('[scenario]', 'a path, or the name of a scenario that ships', 'forecast-value')
+    .argument('[scenario]', 'a path, or the name of a built-in scenario', 'forecast-value')
     .option(
       '--baseline <policy>',
       'the policy that the others are compared with, as the scenario writes it',
@@ -15,12 +15,12 @@ export const valueCommand = () =>
     )
     .option(
       '--replications <n>',
-      "pairs of runs per cell; by default the scenario's (example: --replications 10)",
+      "paired runs per cell; by default the scenario's (example: --replications 10)",
       positiveCount,
     )
     .addOption(jobsOption())
     .addOption(setOption())
     .addOption(seedOption())
     .addOption(outOption('answer.md, differences.csv, by-length.svg, manifest.json and machine.json'))
-    .addOption(reportOption('the answer, a figure and a table whose verdicts open as runs'))
+    .addOption(reportOption('a summary, a chart and a table whose verdicts open as runs'))
     .addHelpText('after', '\nExample:\n  etcdsim forecast value --out results/forecast/value\n');

@@ -15,7 +15,7 @@ export function confusionSvg({ name, scores }: Evaluation): string {
   const height = TOP + CELL.height * STATES.length + EDGE;
   const parts = [
     textAt(EDGE, 42, name, { size: 19, bold: true }),
-    textAt(EDGE, 66, 'each row a true state, each column what the model says', { color: SOFT }),
+    textAt(EDGE, 66, 'rows: true state; columns: predicted state', { color: SOFT }),
   ];
   STATES.forEach((state, i) => {
     const column = LEFT + CELL.width * (i + 0.5);
@@ -37,5 +37,5 @@ export function confusionSvg({ name, scores }: Evaluation): string {
       );
     });
   });
-  return svgDocument({ width, height, title: `${name}: true states and what the model says` }, parts);
+  return svgDocument({ width, height, title: `${name}: confusion matrix` }, parts);
 }

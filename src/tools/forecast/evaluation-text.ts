@@ -54,7 +54,7 @@ export function scoresCsv(evaluations: readonly Evaluation[]): string {
 /** A confusion matrix: one row per true state, one column per verdict. */
 export function confusionText({ name, scores }: Evaluation): string {
   const rows = scores.confusion.map((row, i) => [STATES[i]!, ...row.map(String)]);
-  return `${name}, number of windows by verdict:\n${table(['truth', ...STATES], rows, 1)}`;
+  return `${name}, number of windows by predicted state:\n${table(['truth', ...STATES], rows, 1)}`;
 }
 
 interface Importance {
@@ -92,7 +92,7 @@ export function modelCard({ split, evaluation, importance, ...card }: ModelCard)
   const gains = importance?.map((value, i) => `${FEATURE_NAMES[i]} ${decimal(value, 3)}`);
   const facts = [
     `Data: ${card.data} (sha256 ${card.dataHash}), only windows in which the state did not change; split by episode with seed ${card.seed}.`,
-    `Trained on ${training.length} windows of ${episodesOf(training).length} episodes. Unseen: ${unseen.length} windows of episodes ${episodesOf(unseen).join(', ')}.`,
+    `Trained on ${training.length} windows of ${episodesOf(training).length} episodes. Held out: ${unseen.length} windows of episodes ${episodesOf(unseen).join(', ')}.`,
     ...(settings.length === 0 ? [] : [`Settings: ${settings.join(', ')}.`]),
     ...(gains === undefined ? [] : [`Share of the total gain: ${gains.join(', ')}.`]),
   ];
@@ -102,7 +102,7 @@ ${card.kind}: classifies a leader as idle (0), delayed (1), overloaded (2) or bo
 
 ${facts.map((fact) => `- ${fact}`).join('\n')}
 
-Scores on the unseen episodes, with their spread over 10 draws of episodes, beside the thesis's table 6.2:
+Scores on the held-out episodes, with their spread over 10 draws of episodes, beside the thesis's table 6.2:
 
 \`\`\`
 ${scoresText([evaluation])}

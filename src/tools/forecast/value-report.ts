@@ -37,13 +37,13 @@ export function valueReport(value: ValueReport, { text, set }: Swept): ReportOfC
     title: `Does it pay to forecast the leader's status? ${answer}`,
     articles: [
       {
-        question: ["Does it pay to forecast trouble, and to move etcd's leader away from it?"],
+        question: ["Does it pay to forecast faults, and to move etcd's leadership away from them?"],
         answer,
         reason: best === undefined ? '' : reasonFor(best),
         figure,
         table: { head: ['', ...policies], rows: cells.map((cell) => ({ cells: [cell.label, ...verdicts(cell)] })) },
         notes: [
-          `Each is compared with ${baseline}, pair by pair of runs with the same random numbers.`,
+          `Each is compared with ${baseline} in paired runs with common random numbers.`,
           'Each verdict opens as a run that you can play, stop and change.',
         ],
       },

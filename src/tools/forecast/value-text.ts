@@ -21,11 +21,11 @@ export function valueText({ baseline, cells }: ValueReport): string {
   const forecasters = policiesOf(cells).filter(isForecaster);
   return `# Does it pay to forecast the leader's status?
 
-Each policy is compared with ${baseline} in ${pairs} pairs of runs with the same random numbers. A difference counts if its
+Each policy is compared with ${baseline} in ${pairs} paired runs with common random numbers. A difference is reported if its
 confidence interval excludes 0 and it is at least 2 % of the baseline (for failed requests: half a request). A policy *pays* if
 something gets better and nothing gets worse, and *harms* if it is the other way round. ${HOW_CERTAIN}
 
-## In short
+## Summary
 
 ${numberOfCells(cells)}
 
@@ -37,17 +37,17 @@ ${forecasters.map((policy) => verdictsOn(policy, cells)).join('\n\n')}
 
 ${limits(baseline, cells)}
 
-## How it depends on the length of the trouble
+## How it depends on the duration of the fault
 
-${families(cells).map(byLength).join('\n\n') || 'No kind of trouble came in three lengths.'}
+${families(cells).map(byLength).join('\n\n') || 'No fault was run with three durations.'}
 
 ## Leader changes
 
 ${leaderChanges(baseline, cells)}
 
-## Everything
+## All results
 
-The first line of each table is ${baseline} itself. The others show their mean, and the difference to ${baseline} if it counts.
+The first line of each table is ${baseline} itself. The others show their mean, and the difference from ${baseline} if it is significant and large enough.
 
 ${cells.map((cell) => `${cell.label}\n\n${wholeTable(baseline, cell)}`).join('\n\n')}
 `;
@@ -120,7 +120,9 @@ function limits(baseline: string, cells: readonly Cell[]): string {
     if (verdict !== 'does nothing' && verdict !== 'harms') return [];
     const others = cell.outcomes.filter((each) => each.verdict === 'pays' && isForecaster(each.policy));
     const names = others.map(({ policy }) => policy).join('; ');
-    return [`- ${cell.label}.${names === '' ? '' : ` What pays there, by another rule or by its mistakes: ${names}.`}`];
+    return [
+      `- ${cell.label}.${names === '' ? '' : ` What pays there, by another rule or by misclassification: ${names}.`}`,
+    ];
   });
   if (lines.length === 0) return `${oracle}, which is never wrong about the state, gains something everywhere.`;
   return `${oracle} is never wrong about the state. Where even it is no better than ${baseline}, no classifier that follows the same
@@ -164,7 +166,7 @@ function byLength(cells: readonly CellWithLength[]): string {
     return `- ${policy}: gains from ${first.lengthS} s on (${scrapes} times the ${scrapeS} s between two scrapes); at ${last.lengthS} s ${change(rowOf(last, policy, metric)!)}.`;
   });
   const head = [`${COSTS[metric]}, by length`, ...cells.map(({ lengthS }) => `${lengthS} s`)];
-  return `${family}; "=" marks a difference that does not count.\n\n${table(head, rows)}\n\n${sentences.join('\n')}`;
+  return `${family}; "=" marks a difference that is not significant or too small.\n\n${table(head, rows)}\n\n${sentences.join('\n')}`;
 }
 
 function leaderChanges(baseline: string, cells: readonly Cell[]): string {
@@ -191,7 +193,7 @@ function wholeTable(baseline: string, cell: Cell): string {
     const row = all.find((each) => each.metric === metric);
     return row === undefined ? [] : [{ metric, name, row }];
   });
-  const head = ['', ...shown.map(({ name, row }) => `${name} (${row.unit})`), 'verdicts right'];
+  const head = ['', ...shown.map(({ name, row }) => `${name} (${row.unit})`), 'correct predictions'];
   // Only forecasters have verdicts and moves.
   const first = shown.map(({ metric, row }) =>
     metric.startsWith('forecast_') ? '' : significant(row.baselineMean, 3),
@@ -220,8 +222,8 @@ export function lengthFigure({ baseline, cells }: ValueReport): FigureSpec | und
   const steady = families(cells).find(([first]) => first!.family.startsWith('steady'));
   if (steady === undefined) return undefined;
   return {
-    title: `Mean write, difference to ${baseline}: ${steady[0]!.family.replace(/^[^:]*: /, '')}`,
-    xLabel: `length of the trouble, ${SCRAPE_S} s between two scrapes`,
+    title: `Mean write latency, difference from ${baseline}: ${steady[0]!.family.replace(/^[^:]*: /, '')}`,
+    xLabel: `fault duration, ${SCRAPE_S} s between two scrapes`,
     xUnit: 's',
     yLabel: 'difference (ms)',
     series: policiesOf(cells)

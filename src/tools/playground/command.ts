@@ -21,11 +21,11 @@ Examples:
 export const playgroundCommand = () =>
   newCommand('playground')
     .description(
-      'Shows where the playground is: the whole simulator as one HTML file, to watch and to change a cluster in a browser.',
+      'Prints the path of the playground: the whole simulator as one HTML file, to watch and change a cluster in a browser.',
     )
     .option('--out <file>', 'copies the file there; it needs no server and no network (example: --out etcdsim.html)')
     .option('--open', 'opens it in your browser')
-    .addOption(new Option('--serve', 'gives it a web address, until you press Ctrl-C').conflicts('out'))
+    .addOption(new Option('--serve', 'serves it over HTTP, until you press Ctrl-C').conflicts('out'))
     .option(
       '--host <address>',
       `with --serve: an IP address of this computer, or 0.0.0.0 for all of them (default: ${USUAL.host}, which only this computer can reach)`,
@@ -69,8 +69,8 @@ async function serveUntilInterrupted(page: string, listening: Listening, opens: 
     await print(server.addresses.map((address) => `${address}\n`).join(''));
     say(
       server.isLocal
-        ? 'Only this computer can open it; --host 0.0.0.0 lets others in your network in. Ctrl-C ends it.'
-        : 'Everybody who can reach this computer can open it. They get the page and nothing else. Ctrl-C ends it.',
+        ? 'Only this computer can open it; --host 0.0.0.0 lets others in your network in. Ctrl-C stops the server.'
+        : 'Everybody who can reach this computer can open it. Only the playground is served. Ctrl-C stops the server.',
     );
     if (opens) await openInBrowser(server.addresses[0]!);
     await interrupted;

@@ -56,9 +56,9 @@ function answerWith(page: string): RequestListener {
     const text = { 'content-type': 'text/plain; charset=utf-8' };
     const kept = { etag, 'cache-control': 'no-cache', vary: 'accept-encoding' };
     if (method !== 'GET' && method !== 'HEAD') {
-      response.writeHead(405, { ...text, allow: 'GET, HEAD' }).end('The page can only be read.\n');
+      response.writeHead(405, { ...text, allow: 'GET, HEAD' }).end('The playground is read-only.\n');
     } else if (!PATHS.has(url.replace(/\?.*/, ''))) {
-      response.writeHead(404, text).end('There is nothing here. The page is at /.\n');
+      response.writeHead(404, text).end('Not found. The playground is at /.\n');
     } else if (headers['if-none-match'] === etag) response.writeHead(304, kept).end();
     else {
       const isPacked = /\bgzip\b(?!\s*;\s*q=0(\.0*)?\s*(,|$))/.test(String(headers['accept-encoding']));
@@ -87,14 +87,17 @@ export function listeningProblem({ code, message }: NodeJS.ErrnoException, { hos
     case 'EADDRINUSE':
       return new UsageError(
         `--port ${port}: expected a free port, but another program uses this one`,
-        'the playground may be served already; --port 0 takes any free port',
+        'the playground may be served already; --port 0 picks any free port',
       );
     case 'EACCES':
       return new UsageError(`--port ${port}: you are not allowed to use this port`, 'choose one from 1024 up');
     case 'EADDRNOTAVAIL':
     case 'EAFNOSUPPORT':
     case 'EINVAL':
-      return new UsageError(`--host ${host}: expected an address of this computer`, '--host 0.0.0.0 takes all of them');
+      return new UsageError(
+        `--host ${host}: expected an address of this computer`,
+        '--host 0.0.0.0 listens on all of them',
+      );
     default:
       return new UsageError(`--serve: cannot listen on ${host}, port ${port}: ${message}`);
   }

@@ -10,12 +10,15 @@ export const reproduceCommand = () =>
     .description('Compares measurements of real etcd and kube-apiserver with the simulation.')
     .argument('[suite...]', 'suites to run; default: all of them (example: thesis-init)')
     .option('--list', 'list the suites without running them')
-    .option('--all', 'print every row and the notes of each suite; default: a summary and the rows that are off')
+    .option(
+      '--all',
+      'print every row and the notes of each suite; default: a summary and the rows outside their tolerance',
+    )
     .option('--strict', 'exit with code 1 for known misses too')
     .addOption(
       new Option(
         '--reference <folder>',
-        "other people's raw data, which does not ship; without it, raft-paper is skipped (example: --reference ../reference)",
+        'third-party raw data, which is not included; without it, raft-paper is skipped (example: --reference ../reference)',
       ).env('ETCDSIM_REFERENCE'),
     )
     .option(
@@ -26,7 +29,7 @@ export const reproduceCommand = () =>
     .addOption(jobsOption())
     .addOption(formatOption())
     .addOption(outOption('SUITE.csv, SUITE.json and SUITE.manifest.json, the figures (*.svg) and machine.json'))
-    .addOption(reportOption('the answer beside the measurements, and values that open as runs'))
+    .addOption(reportOption('the results beside the measurements, and values that open as runs'))
     .addHelpText(
       'after',
       '\nExamples:\n  etcdsim reproduce thesis-init --report thesis.html\n  etcdsim reproduce thesis-init --replications 30 --out results/reproduce\n  etcdsim reproduce latency --all\n  etcdsim reproduce --list\n',

@@ -122,7 +122,7 @@ export const KNOWN_MISSES: readonly KnownMisses[] = [
   },
   {
     suite: 'throughput',
-    cause: "With 1000 clients, a serializable read takes half as much again of the client's CPU time as measured.",
+    cause: 'With 1000 clients, a serializable read takes 1.5 times the measured client CPU time.',
     expected: {
       "client's CPU time per operation, sget, leader, 1000": 72.4,
       "client's CPU time per operation, sget, follower, 1000": 72.3,

@@ -44,7 +44,9 @@ function rowTables(suite: string, rows: readonly ReproduceRow[], color: Colors):
   const byRole = groupBy(rows, ({ role }) => role);
   const tables = agreementByRole(rows).map(({ role }) => rowTable(`${suite}: ${role}`, byRole.get(role)!, color));
   const causes = new Set(rows.flatMap((row) => (row.status === 'known' ? (missesWith(row)?.cause ?? []) : [])));
-  return [tables.join('\n\n'), ...[...causes].map((cause) => color.dim(terminalLines(`Known: ${cause}`)))].join('\n');
+  return [tables.join('\n\n'), ...[...causes].map((cause) => color.dim(terminalLines(`Known miss: ${cause}`)))].join(
+    '\n',
+  );
 }
 
 function rowTable(title: string, rows: readonly ReproduceRow[], color: Colors): string {

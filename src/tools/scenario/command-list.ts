@@ -10,10 +10,8 @@ export type Listable = (typeof WHAT)[number];
 export const listCommand = () =>
   newCommand('list')
     .description(
-      'Lists the available balancers, workloads, faults, scenarios, suites, seeded bugs or metrics, with a short description.',
+      'Lists the available balancers, workloads, faults, scenarios, suites, mutants (seeded bugs) or metrics, with a short description.',
     )
     .addArgument(new Argument('<what>', 'what to list').choices(WHAT))
-    .addOption(
-      new Option('--format <format>', 'what is printed on stdout').choices(['table', 'json']).default('table' as const),
-    )
+    .addOption(new Option('--format <format>', 'output format').choices(['table', 'json']).default('table' as const))
     .addHelpText('after', '\nExample:\n  etcdsim list balancers\n');

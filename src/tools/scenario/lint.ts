@@ -8,13 +8,11 @@ import { heapLimitBytes } from '../../run/tasks/memory.js';
 /** `etcdsim lint FILE...`: reports all mistakes in scenario files without running them. */
 export const lintCommand = (session: Session) =>
   newCommand('lint')
-    .description(
-      'Checks scenario files and names everything that is wrong, with line, column and a hint. Runs nothing.',
-    )
-    .argument('<file...>', 'paths, or bare names of scenarios that ship')
+    .description('Validates scenario files and reports every error, with line, column and a hint. Runs nothing.')
+    .argument('<file...>', 'paths, or names of built-in scenarios')
     .option(
       '--run-plug-ins',
-      'also checks the names and options of plug-ins that the scenario names; this runs their code, with your rights',
+      'also checks the names and options of plug-ins that the scenario names; this runs their code, with your privileges',
     )
     .addHelpText('after', '\nExample:\n  etcdsim lint my-cluster.yaml hello\n')
     .action(async (files, { runPlugIns = false }) => {

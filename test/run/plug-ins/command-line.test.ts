@@ -27,7 +27,7 @@ describe('etcdsim check --balancer', () => {
     const file = `${ROOT}test/run/plug-ins/bad/nonsense.js`;
     const { exitCode, stdout, stderr } = await invoke('check', '--balancer', file, '--runs', '0');
     expect(exitCode).toBe(2);
-    expect(stdout).toMatch(/B2 +broken/);
+    expect(stdout).toMatch(/B2 +failed/);
     expect(stderr).toMatch(/nonsense\.js: \[B2\]/);
   });
 
@@ -136,10 +136,14 @@ describe('a plug-in that harms the whole program', () => {
   }
 
   it.each([
-    ['ends it', `import process from 'node:process'; ${picking('process.exit(0);')}`, /\[B10\] pick ended the program/],
-    ['ends it while it is loaded', 'process.exit(0);', /\[P6\] loading ended the program/],
-    ['uses up its memory', picking('for (;;) hoard.push(new Array(1000).fill(n));'), /\[B5\] pick used up the memory/],
-    ['keeps more with every pick', picking('hoard.push(new Array(1e6).fill(n));'), /\[B5\] .*used up the memory/],
+    [
+      'ends it',
+      `import process from 'node:process'; ${picking('process.exit(0);')}`,
+      /\[B10\] pick exited the process/,
+    ],
+    ['ends it while it is loaded', 'process.exit(0);', /\[P6\] loading exited the process/],
+    ['uses up its memory', picking('for (;;) hoard.push(new Array(1000).fill(n));'), /\[B5\] pick ran out of memory/],
+    ['keeps more with every pick', picking('hoard.push(new Array(1e6).fill(n));'), /\[B5\] .*ran out of memory/],
     [
       'changes lists late',
       picking('Array.prototype.push = () => { throw 1; };'),
@@ -156,13 +160,13 @@ describe('a plug-in that harms the whole program', () => {
     const load = ['--set', 'workload={kind: open-loop, operations: put, rate: 2000/s}', '--set', 'stop.after=1h'];
     const { status, stderr } = runWith(picking('hoard.push(new Array(1000).fill(n));'), 'run', ...load);
     // If V8 notices first, between two picks, the plug-in can only be suspected.
-    const named = /bad\.mjs: \[B5\] .*used up the memory|may keep too much \[P4\]: .*bad\.mjs/;
+    const named = /bad\.mjs: \[B5\] .*ran out of memory|may keep too much \[P4\]: .*bad\.mjs/;
     expect([status, stderr]).toEqual([2, expect.stringMatching(named)]);
   });
 
   it('is named by a sweep', () => {
     const { status, stderr } = runWith(picking('for (;;) hoard.push(new Array(1000).fill(n));'), 'sweep');
-    expect([status, stderr]).toEqual([2, expect.stringMatching(/^error: .*bad\.mjs: \[B5\] pick used up the memory/)]);
+    expect([status, stderr]).toEqual([2, expect.stringMatching(/^error: .*bad\.mjs: \[B5\] pick ran out of memory/)]);
   });
 });
 

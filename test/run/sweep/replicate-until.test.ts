@@ -63,7 +63,7 @@ describe('replications until a figure is known', () => {
   });
 
   it.each([
-    ['total', /expected a figure and how exactly/],
+    ['total', /expected a metric and its precision/],
     ['total: 5', /expected a percentage, or a duration[\s\S]*did you mean 5ms/],
     ['total: 0%', /more than 0/],
     ['put_latency: 1MB', /put_latency_mean: 1MB: expected a percentage, or a duration/],

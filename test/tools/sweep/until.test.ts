@@ -51,7 +51,7 @@ test('--until says where it was not reached, and what would do', async () => {
 
 test.each([
   [['--until', 'put_latancy: 1%'], /--until put_latancy: unknown metric\nhint: did you mean put_latency\?/],
-  [['--until', 'put_latency'], /expected a figure and how exactly/],
+  [['--until', 'put_latency'], /expected a metric and its precision/],
   [['--until', 'put_latency: 5'], /did you mean 5ms/],
   [['--samples', '5'], /--samples: expected an axis to sample/],
   [['--vary', `${DELAY}=0ms..5ms`], /a step or a number of points/],

@@ -85,12 +85,12 @@ export const crossover: Suite = {
   ],
   notes: (results) => [
     'Accepted: a factor of 1.3 (sources: throughput-cpu-quota.csv, throughput-reads-cpu-quota.csv).',
-    'Number of clients (on one connection) from which round robin takes more writes than the leader alone:',
+    'Number of clients (on one connection) from which round robin has a higher write throughput than pick leader:',
     ...crossings(results),
   ],
   plots: (results) => ({
     crossover: {
-      title: 'Writes with each member held to 0.3 core',
+      title: 'Write throughput with a CPU quota of 0.3 core per member',
       xLabel: 'clients',
       xUnit: '',
       yLabel: 'writes (1/s)',

@@ -40,5 +40,5 @@ export const leaderTransfer: Suite = {
       }),
     ),
   ],
-  notes: ['A leader that hands over drops proposals. If a follower had forwarded one, its client gets no answer.'],
+  notes: ['A leader that hands over drops proposals. If a follower had forwarded one, its client gets no response.'],
 };
