@@ -130,7 +130,7 @@ describe('bad arguments', () => {
     [['run', 'hello', '--balancer', 'pick-leder'], /error: --balancer: .*\nhint: did you mean pick-leader\?/],
     [['run', 'hello', '--metrics', 'put_latncy_mean'], /unknown metric\nhint: did you mean put_latency_mean\?/],
     [['compare', 'hello'], /hello: expected several values of client\.balancer.*\nhint: add --vary client\.balancer=/],
-    [['sweep', 'hello', '--jobs', '0'], /whole number of at least 1/],
+    [['sweep', 'hello', '--jobs', '0'], /whole number from 1 to 1,000,000/],
     [['sweep', 'hello', '--resume'], /--resume needs --out/],
     [['sweep', 'hello', '--shard', '3/2'], /Expected i\/n/],
     [['sweep', 'hello', '--vary', 'client.balancer=round-robin,nobody'], /--vary client\.balancer=nobody: no balancer/],
