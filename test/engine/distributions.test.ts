@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { normalQuantile } from '../../src/engine/elementary.js';
 import { type DurationDistribution, InvariantError, meanUs, Streams, sampler } from '../../src/engine/index.js';
 import { SEEDS } from '../seeds.js';
 import { draw, moments, quantiles } from './moments.js';
@@ -21,12 +22,15 @@ const NORMAL_QUANTILES = new Map([
   [0.95, 1.644854],
   [0.99, 2.326348],
 ]);
-const normalQuantile = (share: number): number => NORMAL_QUANTILES.get(share)!;
+
+test('the quantiles of the normal distribution are those of the tables', () => {
+  for (const [share, z] of NORMAL_QUANTILES) expect(normalQuantile(share)).toBeCloseTo(z, 5);
+});
 
 /** What a histogram shows of a lognormal distribution with a median of 2 ms and sigma 0.6. */
 const buckets = [
-  ...[...NORMAL_QUANTILES].map(([share, z]) => ({
-    upToUs: 2000 * Math.exp(0.6 * z),
+  ...SHARES.map((share) => ({
+    upToUs: 2000 * Math.exp(0.6 * normalQuantile(share)),
     cumulativeCount: Math.round(share * 1e6),
   })),
   { upToUs: Number.POSITIVE_INFINITY, cumulativeCount: 1e6 },
@@ -105,29 +109,12 @@ describe.each(Object.entries(CASES))('%s', (_, { of, meanUs: expectedUs, quantil
     quantiles(values, SHARES).forEach((value, i) => {
       const share = SHARES[i]!;
       const error = 5 * Math.sqrt((share * (1 - share)) / COUNT);
-      const [lowUs, highUs] = [around(quantile, share, -error), around(quantile, share, error)];
+      const [lowUs, highUs] = [quantile(share - error), quantile(share + error)];
       expect(value).toBeGreaterThanOrEqual(lowUs - 1);
       expect(value).toBeLessThanOrEqual(highUs + 1);
     });
   });
 });
-
-/** The quantile at share + error; the normal's are known at a few shares only, so a chord's slope stands in there. */
-function around(quantile: (share: number) => number, share: number, error: number): number {
-  const there = quantile(share + error);
-  if (!Number.isNaN(there)) return there;
-  const density: Record<number, number> = {
-    0.05: 0.103,
-    0.25: 0.318,
-    0.5: 0.399,
-    0.75: 0.318,
-    0.95: 0.103,
-    0.99: 0.0267,
-  };
-  const spread = Math.abs(quantile(0.75) - quantile(0.25)) / 1.349;
-  // Generous for the lognormal, whose upper quantiles lie further apart than the normal's.
-  return quantile(share) + (2.5 * error * spread) / density[share]!;
-}
 
 test('a histogram with two humps and a gap keeps the count of every bucket', () => {
   const counted = [
