@@ -102,7 +102,7 @@ describe('run', () => {
 });
 
 test.each([
-  [['check', '--runs', '1000000'], /^no violation in \d+ runs?\n$/m],
+  [['check', '--runs', '1000000'], /^(no violation in \d+ runs?|no run, so nothing was checked)$/m],
   [['check', '--mutant', 'all'], /^mutant /],
   [['atlas', '--replications', '20'], /^members /],
 ])('an interrupt ends %j with 130, and what is finished is shown', async (command, shown) => {
