@@ -1,3 +1,4 @@
+import { ALL_NODES_READY } from '../../model/workload/notes.js';
 import { sentences } from '../../words/list.js';
 import { type Absence, absencesOf } from '../why/component-shifts.js';
 import { lasted, leasesLost, struck, tookOver, wentWithMachine } from '../words/cause-words.js';
@@ -89,7 +90,7 @@ function silentNodesVerdict(facts: Facts): Verdict | undefined {
 
 /** Whether all nodes were Ready at the end. */
 function isOver({ recording }: Facts): boolean {
-  return recording.moments.some((moment) => moment.kind === 'milestone-reached' && moment.text.startsWith('all nodes'));
+  return recording.moments.some((moment) => moment.kind === 'milestone-reached' && moment.text === ALL_NODES_READY);
 }
 
 function rollOutVerdict(facts: Facts): Verdict | undefined {

@@ -1,3 +1,4 @@
+import { leaseLostNote } from '../../model/workload/notes.js';
 import { durationText } from '../../words/duration.js';
 import { capital } from '../../words/list.js';
 import type { Moment } from '../recording/recording.js';
@@ -14,9 +15,8 @@ const MILESTONES: Readonly<Record<string, string>> = {
   'caches synced': 'All controllers know the state of the cluster.',
   total: 'Everything is up.',
   replayed: 'The recording has been replayed.',
-  'the controller manager loses its lease and restarts':
-    'The controller manager could not renew its lease for 10 s, and restarts.',
-  'the scheduler loses its lease and restarts': 'The scheduler could not renew its lease for 10 s, and restarts.',
+  [leaseLostNote('controller manager')]: 'The controller manager could not renew its lease for 10 s, and restarts.',
+  [leaseLostNote('scheduler')]: 'The scheduler could not renew its lease for 10 s, and restarts.',
 };
 
 /** A moment in a sentence; undefined for one that needs none. */

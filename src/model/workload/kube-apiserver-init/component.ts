@@ -5,6 +5,7 @@ import { LeaderElector, RESTART_US } from '../apiserver/leader-elector.js';
 import { Machine } from '../apiserver/machine.js';
 import { RecordedProgram } from '../apiserver/recorded-program.js';
 import { commandsOf, type Lease, leaseOf, type ProgramName, type ProgramSteps } from '../apiserver/recording.js';
+import { leaseLostNote } from '../notes.js';
 import { CONTROLLER_LIMIT, RateLimitClock } from '../rate-limit.js';
 import { Signal } from '../signal.js';
 import type { WorkloadEnv } from '../workload.js';
@@ -105,7 +106,7 @@ export class StartingComponent {
       lost.fire();
       return;
     }
-    env.note(`the ${name.replace('-', ' ')} loses its lease and restarts`);
+    env.note(leaseLostNote(name.replace('-', ' ')));
     machine.stop();
     yield* sleep(env.simulator, RESTART_US);
     if (this.isHandedOver) return;

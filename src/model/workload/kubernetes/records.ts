@@ -1,6 +1,7 @@
 import type { Answer, ApiCall } from '../apiserver/api-call.js';
 import type { CallObserver } from '../apiserver/api-client.js';
 import type { ComponentEvent } from '../events.js';
+import { ALL_NODES_READY, leaseLostNote } from '../notes.js';
 import type { RequestKind } from '../open-requests.js';
 import { Signal } from '../signal.js';
 import type { WorkloadEnv } from '../workload.js';
@@ -154,7 +155,7 @@ export class LeaderRecord {
 
   lost(component: string, identity: string): void {
     if (this.isCounting) this.lostLeases++;
-    this.note(`the ${TITLES[component]} loses its lease and restarts`);
+    this.note(leaseLostNote(TITLES[component]));
     this.tell('component-lost-lease', component, identity);
     this.stops(component, identity);
   }
@@ -229,7 +230,7 @@ export class NodeRecord {
     if (this.sinceUs === undefined) return;
     this.notReadyUs += this.env.simulator.nowUs - this.sinceUs;
     this.sinceUs = undefined;
-    this.env.note('all nodes are Ready again');
+    this.env.note(ALL_NODES_READY);
   }
 
   report(): void {
