@@ -155,7 +155,7 @@ export class LeaderRecord {
 
   lost(component: string, identity: string): void {
     if (this.isCounting) this.lostLeases++;
-    this.note(leaseLostNote(TITLES[component]));
+    this.note(leaseLostNote(TITLES[component]!));
     this.tell('component-lost-lease', component, identity);
     this.stops(component, identity);
   }
