@@ -61,7 +61,9 @@ test('a run: quantiles of a quantity in one line, the share of each member', () 
     timeline: [{ timeMs: 0, text: 'start: m1 leads' }],
     manifest: { version: '0', scenario: { name: 'x' }, seed: '1', replication: 0 },
   };
-  const text = runText(result, PLAIN);
+  const text = runText(result, '2 members', PLAIN);
+  expect(text).toMatch(/^x {2}seed 1\n2 members\n/);
+  expect(text).toContain('\nlget_latency: Latency of successful linearizable reads\n');
   expect(text).toMatch(/lget_latency +3\.250 +3 +7\.500 +9 /);
   expect(text).toMatch(/total +12\.50 +s/);
   expect(text).toMatch(/m1 +follower +30 +75\.0 % +1\.5 kB/);

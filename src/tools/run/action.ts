@@ -20,6 +20,7 @@ import { answerTo } from './answer.js';
 import type { runCommand } from './command.js';
 import { lastOfMembers, metricsFile } from './earlier-metrics.js';
 import type { ReadScenario, RunAnswer, RunOrder, TlaAnswer } from './run-order.js';
+import { setupText } from './setup-text.js';
 import { metricsText, runText } from './text.js';
 
 export default async function run(
@@ -110,7 +111,10 @@ export default async function run(
     await printResults(options.format, {
       data: shown,
       csv: async () => (await import('../../report/csv.js')).runCsv(shown),
-      text: (color) => (names === undefined ? runText(shown, color) : `${metricsText(shown, names, color)}\n`),
+      text: (color) =>
+        names === undefined
+          ? runText(shown, setupText(sound.scenario), color)
+          : `${metricsText(shown, names, color)}\n`,
     });
   }
   await conclude(session, outcomes, options);
@@ -127,7 +131,7 @@ async function carryOut(order: RunOrder, read: ReadScenario): Promise<RunAnswer>
   const { result, ...rest } = await (order.plugIns.length === 0
     ? answerTo(order, read)
     : runThread<RunAnswer>(new URL('./run-worker.js', import.meta.url), order, { files: order.plugIns }));
-  // A run that was known may have been written in other words.
+  // A cached run may come from a file with other words.
   return { ...rest, result: { ...result, manifest: { ...result.manifest, scenario: read.document } } };
 }
 

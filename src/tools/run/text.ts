@@ -2,30 +2,37 @@ import { sum } from 'd3-array';
 import { significant } from '../../report/numbers.js';
 import { type Colors, renderTable } from '../../report/table.js';
 import { requestCount } from '../../run/meters/traffic.js';
-import { headlinesOf, STATISTICS } from '../../run/metrics.js';
+import { declarationOf, headlinesOf, STATISTICS } from '../../run/metrics.js';
 import type { MemberSummary, RunResult } from '../../run/result.js';
 
 const MOST_TIMELINE_LINES = 20;
 
-/** The timeline of a run, its most important figures, and a table of its members. */
-export function runText(result: RunResult, color: Colors): string {
+/** Metrics whose names do not say what they are. */
+const OPAQUE_NAMES = ['total', 'wait', 'lget_latency', 'sget_latency', 'longest_gap'];
+
+/** The timeline of a run, its headline metrics, and a table of its members. */
+export function runText(result: RunResult, setup: string, color: Colors): string {
   const { manifest } = result;
   const name = (manifest.scenario as { name?: unknown } | null)?.name;
   const all = Object.keys(result.metrics);
   const headlines = headlinesOf([result]);
-  const parts = [`${color.bold(String(name ?? 'run'))}  seed ${manifest.seed}`];
+  const parts = [`${color.bold(String(name ?? 'run'))}  seed ${manifest.seed}\n${setup}`];
   if (result.timeline.length > 0) parts.push(timelineText(result.timeline, color));
   parts.push(metricsText(result, headlines, color));
   if (result.members.length > 0) parts.push(membersText(result.members, color));
   const left = all.length - headlines.length;
-  if (left > 0)
-    parts.push(
-      color.dim(`${left} more ${left === 1 ? 'metric' : 'metrics'}: --metrics '*'; descriptions: etcdsim list metrics`),
-    );
+  const more = `${left} more ${left === 1 ? 'metric' : 'metrics'}: --metrics '*'; descriptions: etcdsim list metrics`;
+  const notes = [...legend(headlines), ...(left > 0 ? [more] : [])];
+  if (notes.length > 0) parts.push(notes.map((note) => color.dim(note)).join('\n'));
   return `${parts.join('\n\n')}\n`;
 }
 
-/** The metrics of these names: first those with a mean and quantiles, one per line, then single figures. */
+function legend(metrics: readonly string[]): readonly string[] {
+  const declared = new Set(metrics.flatMap((name) => declarationOf(name) ?? []));
+  return [...declared].filter(({ name }) => OPAQUE_NAMES.includes(name)).map(({ name, help }) => `${name}: ${help}`);
+}
+
+/** The metrics of these names: first those with a mean and quantiles, one per line, then single values. */
 export function metricsText({ metrics }: RunResult, names: readonly string[], color: Colors): string {
   const statisticsOf = (quantity: string) => STATISTICS.map((statistic) => `${quantity}_${statistic}`);
   const sampled = names
@@ -38,7 +45,7 @@ export function metricsText({ metrics }: RunResult, names: readonly string[], co
     metrics[`${quantity}_mean`]!.unit,
   ]);
   const inTable = sampled.flatMap(statisticsOf);
-  const figures = names
+  const values = names
     .filter((name) => !inTable.includes(name))
     .map((name) => [name, significant(metrics[name]!.value, 4), metrics[name]!.unit]);
   const tables: string[] = [];
@@ -46,8 +53,8 @@ export function metricsText({ metrics }: RunResult, names: readonly string[], co
     const head = ['', ...STATISTICS, 'unit'];
     tables.push(renderTable({ head, rows: distributions, right: STATISTICS.map((_, i) => i + 1) }, color));
   }
-  if (figures.length > 0) {
-    tables.push(renderTable({ head: ['', 'value', 'unit'], rows: figures, right: [1] }, color));
+  if (values.length > 0) {
+    tables.push(renderTable({ head: ['', 'value', 'unit'], rows: values, right: [1] }, color));
   }
   return tables.join('\n\n');
 }
