@@ -4,7 +4,7 @@ cluster:
   members: 3
   disk: ssd
   raft: { heartbeat-interval: 100ms, election-timeout: 1s }
-network: { members: { egress: { delay: 1ms } } }
+network: { members: { egress: { delay: 1ms } } } # one-way: the peer RTT is 2 ms
 workload: { kind: open-loop, operations: { put: 1, lget: 2 }, rate: 100/s, count: 2000 }
 
 expect:

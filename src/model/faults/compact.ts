@@ -2,7 +2,7 @@ import { fault } from './fault.js';
 
 export const compact = fault({
   name: 'compact',
-  summary: 'removes all older versions of keys from the databases of all members (`etcdctl compact --physical`)',
+  summary: 'compacts the keyspace of all members to the current revision (`etcdctl compact --physical`)',
   explanation: 'old revisions of all keys are removed, in batches in the background',
   phrase: '[compacts] all databases',
   isOperation: true,

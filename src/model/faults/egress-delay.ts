@@ -8,8 +8,8 @@ export const egressDelay = fault({
   explanation: 'an egress delay on everything that it sends',
   example: { delay: '300ms' },
   options: {
-    delay: { type: 'duration', optional: 'the usual delay', help: 'the new one-way delay' },
-    jitter: { type: 'duration', default: '0ms', help: 'how much the delay varies' },
+    delay: { type: 'duration', optional: "the scenario's one-way delay", help: 'the new one-way delay' },
+    jitter: { type: 'duration', default: '0ms', help: 'jitter of the one-way delay, as in tc-netem' },
   },
   strike: ({ network }, target, options) => network.disturbEgress(target.address.host, options),
 });

@@ -89,7 +89,7 @@ export function heldOutText(tables: readonly StartUpTable[]): string {
   const rows = tables.flatMap(({ times }) => times.flatMap(({ roundRobin, pickLeader }) => [roundRobin, pickLeader]));
   const errors = rows.filter(({ role }) => role === 'validation').map(({ error }) => Math.abs(error));
   if (errors.length === 0) return '';
-  return `The ${errors.length} times that were held out from calibration are predicted within ${percentText(Math.max(...errors))}.`;
+  return `The ${errors.length} held-out totals are predicted within ${percentText(Math.max(...errors))}; the other validation rows are their phases.`;
 }
 
 /** The conclusion, and how far it can be trusted. */
