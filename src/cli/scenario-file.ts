@@ -2,7 +2,6 @@ import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { nearest } from '../engine/index.js';
 import type { PlugInDescription, PlugInKind } from '../run/index.js';
-import { heapLimitBytes } from '../run/tasks/memory.js';
 import { readTextBytes } from '../run/text-file.js';
 import type { Choices, Parsed, ParseOptions, Setting, SweepAxis } from '../scenario/index.js';
 import { decodeText, encodingOf, LARGEST_SCENARIO } from '../scenario/text-encoding.js';
@@ -95,13 +94,14 @@ export async function loadScenario(
   const assertionProblem = given.concat(new TextDecoder().decode(source.bytes)).some((text) => text.includes('expect'))
     ? await assertionReader(named.plugIns.length > 0)
     : undefined;
+  const heapBytes = (await import('../run/tasks/memory.js')).heapLimitBytes();
   const parsed = parseScenario(source.bytes, source.shownAs, {
     fileProblem(holds, file) {
       files.set(file, holds === 'recording' ? holds : 'classifier');
       return fileProblem?.(holds, file);
     },
     assertionProblem,
-    heapBytes: heapLimitBytes(),
+    heapBytes,
     ...options,
     set,
     vary,
@@ -111,19 +111,23 @@ export async function loadScenario(
   for (const doubt of [...conflictsBetween(options.set ?? []), ...parsed.doubts])
     say(formatScenarioError(doubt, 'warning'));
   const sound = { ...parsed, ...named, where: options.where, choices, namedFiles: files };
-  await warnOfLargeCells(source, sound);
+  await warnOfLargeCells(source, sound, heapBytes);
   return sound;
 }
 
 /** Values are usually listed in order, so the largest run of a sweep is its first or its last. */
-async function warnOfLargeCells(source: ScenarioSource, { scenario, set, choices }: SoundScenario): Promise<void> {
+async function warnOfLargeCells(
+  source: ScenarioSource,
+  { scenario, set, choices }: SoundScenario,
+  heapBytes: number,
+): Promise<void> {
   const { checkMemory, parseScenario } = await import('../scenario/index.js');
   const { axes, cells } = scenario.sweep;
-  if (axes.length === 0 || checkMemory(scenario, heapLimitBytes()).length > 0) return;
+  if (axes.length === 0 || checkMemory(scenario, heapBytes).length > 0) return;
   for (const end of [-1, 0]) {
     const cell = axes.map(({ path, values }) => ({ path, value: cells?.at(end)?.[path] ?? values.at(end)! }));
     const parsed = parseScenario(source.bytes, source.shownAs, { set: [...set, ...cell], choices, sweep: 'ignored' });
-    const [problem] = parsed.ok ? checkMemory(parsed.scenario, heapLimitBytes()) : [];
+    const [problem] = parsed.ok ? checkMemory(parsed.scenario, heapBytes) : [];
     if (problem === undefined) continue;
     const values = cell.map(({ path, value }) => `${path}=${value}`).join(', ');
     say(`warning: with ${values}, ${problem.message}\nhint: ${problem.hint}`);

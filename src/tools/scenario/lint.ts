@@ -3,9 +3,8 @@ import { EXIT, explain } from '../../cli/failure.js';
 import { say } from '../../cli/output.js';
 import { loadScenario, readScenario } from '../../cli/scenario-file.js';
 import type { Session } from '../../cli/session.js';
-import { heapLimitBytes } from '../../run/tasks/memory.js';
 
-/** `etcdsim lint FILE...`: reports all mistakes in scenario files without running them. */
+/** `etcdsim lint FILE...`: reports all errors in scenario files without running them. */
 export const lintCommand = (session: Session) =>
   newCommand('lint')
     .description('Validates scenario files and reports every error, with line, column and a hint. Runs nothing.')
@@ -21,6 +20,7 @@ export const lintCommand = (session: Session) =>
           const source = readScenario(file);
           const { plugIns, scenario, doubts } = await loadScenario(source, { own: { runPlugIns } });
           const { sweepSizeWarning } = await import('../../run/sweep/plan.js');
+          const { heapLimitBytes } = await import('../../run/tasks/memory.js');
           const warning = sweepSizeWarning(scenario.sweep, scenario.sweep, heapLimitBytes());
           if (warning !== undefined) say(`warning: ${source.shownAs}: ${warning}`);
           say(`${source.shownAs}: ${doubts.length > 0 || warning !== undefined ? 'valid, with warnings' : 'fine'}`);
