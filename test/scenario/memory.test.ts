@@ -1,15 +1,14 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
+import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { Observations } from '../../src/model/observations.js';
-import { runScenario } from '../../src/run/run.js';
 import { memoryUses } from '../../src/scenario/check-memory.js';
 import { parseScenario } from '../../src/scenario/index.js';
+import { execFileSync } from '../processes.js';
 import { resolved } from '../run/scenarios.js';
 
 const text = (workload: string, rest = 'stop: { after: 1h }'): string => `name: a\nworkload: { ${workload} }\n${rest}`;
 const stream = (options: string): string => `kind: mixed, streams: { a: { ${options} } }`;
+const HEAP_OF_RUN = fileURLToPath(new URL('heap-of-run.mjs', import.meta.url));
 const PUTS = 'kind: open-loop, operations: put';
 const ROOMY = 'stop: { after: 24h }\ncluster: { raft: { quota-backend-bytes: 64GiB } }';
 
@@ -67,21 +66,11 @@ it.each([
   ['waiting requests', text(`${PUTS}, rate: 1000000/s`, 'stop: { after: 100ms }')],
   ['revisions', text(`${PUTS}, rate: 10000/s`, 'stop: { after: 8s }\ncluster: { members: 1 }')],
 ])('the estimate for %s is within a factor of 3 of the heap that a run takes', { tags: 'long' }, (_, written) => {
-  setFlagsFromString('--expose-gc');
-  const gc = runInNewContext('gc') as () => void;
-  const used = (): number => {
-    gc();
-    return process.memoryUsage().heapUsed;
-  };
-  const scenario = resolved(written);
-  const observations = new Observations();
-  let [samples, after] = [0, 0];
-  observations.subscribe('usage', ({ member, intervalUs }) => {
-    if (member === 'm1' && ++samples * intervalUs === scenario.stop.afterUs) after = used();
-  });
-  const before = used();
-  runScenario(scenario, { replication: 0, document: {}, version: '', observations });
-  const ratio = (after - before) / memoryUses(scenario).reduce((sum, { bytes }) => sum + bytes, 0);
+  // In this process, V8 may free what earlier tests have left at any time.
+  const takenBytes = Number(
+    execFileSync(process.execPath, ['--expose-gc', HEAP_OF_RUN, written], { encoding: 'utf8' }),
+  );
+  const ratio = takenBytes / memoryUses(resolved(written)).reduce((sum, { bytes }) => sum + bytes, 0);
   expect(ratio).toBeGreaterThan(1 / 3);
   expect(ratio).toBeLessThan(3);
 });

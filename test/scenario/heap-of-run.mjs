@@ -1,0 +1,19 @@
+// node --expose-gc heap-of-run.mjs SCENARIO: prints by how many bytes the heap has grown at the end of a run of that text.
+
+import { Observations } from '../../dist/model/observations.js';
+import { runScenario } from '../../dist/run/run.js';
+import { parseScenario } from '../../dist/scenario/index.js';
+
+function usedBytes() {
+  globalThis.gc();
+  return process.memoryUsage().heapUsed;
+}
+
+const { scenario } = parseScenario(process.argv[2], 'a.yaml');
+const observations = new Observations();
+const before = usedBytes();
+let samples = 0;
+observations.subscribe('usage', ({ member, intervalUs }) => {
+  if (member === 'm1' && ++samples * intervalUs === scenario.stop.afterUs) console.log(String(usedBytes() - before));
+});
+runScenario(scenario, { replication: 0, document: {}, version: '', observations });
