@@ -60,7 +60,7 @@ describe.each(RELEASES)('what %s stored', (release) => {
 
   test.each(filesIn(release, 'stored/counterexamples'))('%s', async (file) => {
     const { stdout, stderr } = await etcdsim('replay', file);
-    expect(stderr).toMatch(new RegExp(`matches the recorded run|written by etcdsim ${VERSIONS[release]}`));
+    expect(stderr).toMatch(new RegExp(`the same as recorded|written by etcdsim ${VERSIONS[release]}`));
     expect(`${stdout}${stderr}`).not.toMatch(/error:|internal error/);
   });
 

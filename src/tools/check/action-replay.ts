@@ -43,15 +43,14 @@ export default async function replay(
   } else {
     await printText('no violation\n');
   }
-  say(same ? 'matches the recorded run' : `${alike(run, read)}${whyDifferent(read)}`);
+  // The exit code is 1 either way, so scripts look for these words.
+  say(same ? 'the same as recorded' : `${alike(run, read)}${whyDifferent(read)}`);
   if (!same) session.setExitCode(EXIT.checkFailed);
 }
 
 function alike({ violation }: ReplayedRun, recorded: Counterexample): string {
   const isSameProperty = violation?.property === recorded.violation.property;
-  return isSameProperty
-    ? 'the same property is violated, but the run differs from the recorded one'
-    : 'differs from the recorded run';
+  return isSameProperty ? 'the same property is violated, but not as recorded' : 'not the same as recorded';
 }
 
 /** Versions simulate differently. The bug may still be there. */

@@ -294,7 +294,7 @@ describe('etcdsim check --invariant', () => {
     const [counterexample] = readdirSync(folder).filter((name) => name.endsWith('.json'));
     const again = await invoke('replay', join(folder, counterexample!));
     expect(again.exitCode).toBe(1);
-    expect(again.stderr).toMatch(/matches the recorded run/);
+    expect(again.stderr).toMatch(/the same as recorded/);
   });
 
   it('uses the plug-ins that a scenario names', async () => {
