@@ -10,7 +10,7 @@ export const RIGHTS = 'its code runs with your privileges';
 export const setOption = () =>
   new Option(
     '--set <path=value>',
-    'overrides one scenario value, given with its unit; repeatable (example, for a one-way delay: --set network.members.egress.delay=30ms)',
+    'overrides one scenario value, given with its unit; repeatable (example: --set network.members.egress.delay=30ms, a one-way delay)',
   ).argParser(collectSetting);
 
 export const seedOption = (standard = "the scenario's, else 1") =>

@@ -7,12 +7,12 @@ export function coverageText({ runs, states, highestTerm, reached, faults }: Cov
   const share = (count: number): string => `${((100 * count) / Math.max(1, runs)).toFixed(1)} %`;
   const tables = [
     {
-      head: ['event', 'total', 'runs with it', ''],
+      head: ['event', 'total', 'runs affected', ''],
       rows: reached.map(({ name, total, runs }) => [WORDS[name] ?? name, String(total), String(runs), share(runs)]),
       right: [1, 2, 3],
     },
     {
-      head: ['fault', 'runs with it', ''],
+      head: ['fault', 'runs affected', ''],
       rows: faults.map(({ name, runs }) => [name, String(runs), share(runs)]),
       right: [1, 2],
     },
@@ -30,6 +30,8 @@ export function soundText(runs: number, properties: typeof CHECKED_PROPERTIES, c
 }
 
 const WORDS: Readonly<Record<string, string>> = {
+  leaders: 'elections won',
+  configurations: 'membership changes',
   splitVotes: 'split votes',
   staleLeaders: 'stale leaders',
   snapshots: 'snapshots installed',

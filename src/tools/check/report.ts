@@ -31,7 +31,7 @@ export function soundReport(
         question: [`${runs} random schedules of requests and faults looked for a bug in Raft and etcd.`],
         answer,
         reason: `They reached ${states} distinct states of the cluster.`,
-        table: { head: ['event or fault', 'runs with it'], rows },
+        table: { head: ['event or fault', 'runs affected'], rows },
         notes: Object.entries(properties).map(([about, names]) => `Checked, ${about}: ${names.join(', ')}.`),
       },
     ],

@@ -10,7 +10,7 @@ import { valueCommand } from './command-value.js';
 export const forecastCommand = (session: Session) =>
   newCommand('forecast')
     .description(
-      "Classifies the leader's status from its counters: makes data sets, trains and evaluates models, measures their benefit.",
+      "Detects a delayed or overloaded leader from etcd's metrics: makes data sets, trains and evaluates classifiers, and measures the benefit of moving the leadership.",
     )
     .addCommand(dataSetCommand().action(loaded(session, () => import('./action-dataset.js'))))
     .addCommand(trainCommand().action(loaded(session, () => import('./action-train.js'))))

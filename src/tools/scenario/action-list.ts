@@ -17,12 +17,16 @@ interface Listed {
   readonly options?: readonly OptionDescription[];
 }
 
+const FAULT_SYNTAX = `In a scenario, \`target\` is the member that a fault hits, and \`for\` its duration:
+  faults: [{ at: 10s, action: crash, target: leader, for: 30s }]`;
+
 /** @param suites those of `etcdsim reproduce`, which are loaded on demand */
 export function listWith(suites: () => Promise<readonly Listed[]>) {
   return async (_session: Session, what: Listable, { format }: OptionsOf<typeof listCommand>): Promise<void> => {
     const listed =
       what === 'suites' ? (await suites()).map(({ name, summary }) => ({ name, summary })) : await list(what);
-    await printResults(format, { data: listed, text: (color) => `${renderTable(tableOf(listed), color)}\n` });
+    const note = what === 'faults' ? `\n${FAULT_SYNTAX}\n` : '';
+    await printResults(format, { data: listed, text: (color) => `${renderTable(tableOf(listed), color)}\n${note}` });
   };
 }
 
