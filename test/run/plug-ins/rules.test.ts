@@ -1,4 +1,6 @@
 // @module-tag long
+// Options of its own give this file a new process. After all other tests in the same process, Node 22 exits during rules P5 and P6.
+// @vitest-environment-options { "tampers": true }
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
