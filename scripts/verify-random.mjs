@@ -14,7 +14,8 @@ import { parseArgs } from 'node:util';
 import { parse } from 'yaml';
 import { writeWhole } from '../dist/cli/whole-file.js';
 import { Streams } from '../dist/engine/index.js';
-import { distanceOf, REPLICATIONS, rangeOf, valuesIn, withOverhead } from '../dist/run/verify/agreement.js';
+import { distanceOf, REPLICATIONS, rangeOf, valuesIn } from '../dist/run/verify/agreement.js';
+import { allowanceOf } from '../dist/run/verify/allowance.js';
 import { simulatedValues } from '../dist/run/verify/simulated.js';
 import { parseScenario } from '../dist/scenario/index.js';
 
@@ -141,9 +142,9 @@ async function work() {
   await saved;
 }
 
-function simulated(document) {
+function simulated(document, allowance) {
   const { scenario } = parseScenario(JSON.stringify(document), document.name);
-  return Array.from({ length: REPLICATIONS }, (_, replication) => simulatedValues(scenario, replication));
+  return Array.from({ length: REPLICATIONS }, (_, replication) => simulatedValues(scenario, replication, allowance));
 }
 
 /** The least, the median and the most of each metric. */
@@ -154,7 +155,7 @@ function predictionFor(document) {
 }
 
 function disagreementsOf(trial) {
-  const runs = simulated(trial.scenario).map((values) => withOverhead(values, trial.conditions.overheadMs));
+  const runs = simulated(trial.scenario, allowanceOf(trial.conditions));
   return Object.entries(trial.values)
     .filter(([metric]) => valuesIn(runs, metric).length > 0)
     .map(([metric, measured]) => ({ metric, measured, range: rangeOf(valuesIn(runs, metric)) }))

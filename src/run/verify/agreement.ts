@@ -15,14 +15,6 @@ export const REPLICATIONS = 20;
 /** How long the simulator takes for a call that a member answers at once, without any delay. A test checks it. */
 export const SIMULATED_CALL_MS = 0.9;
 
-/** A simulated run, with the latency that the real side's client and packet switch add to each call. */
-export function withOverhead(values: Values, overheadMs: number): Values {
-  const all = Object.entries(values);
-  return Object.fromEntries(
-    all.map(([metric, value]) => [metric, unitOf(metric) === 'ms' ? value + overheadMs : value]),
-  );
-}
-
 /** The simulated values of one metric. */
 export interface Range {
   readonly median: number;

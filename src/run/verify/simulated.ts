@@ -6,6 +6,7 @@ import { recordEvents } from '../drills/run-events.js';
 import { type Usual, usualOf } from '../drills/usual.js';
 import { type RunOutput, runScenario } from '../run.js';
 import { kindOf } from '../unanswered.js';
+import { type Allowance, NO_ALLOWANCE, withOverhead, withStalls } from './allowance.js';
 import { MILESTONES, type Observed, type RecordedRequest, seenOf, type Values, valuesOf } from './observed.js';
 
 /** Long enough to see what is usual, µs. */
@@ -63,17 +64,21 @@ export function observe(observations: Observations, { workload }: ResolvedScenar
 }
 
 /** What is usual in one replication of a scenario; undefined if it has no faults. */
-export function simulatedUsual(scenario: ResolvedScenario, replication: number): Usual | undefined {
+export function simulatedUsual(
+  scenario: ResolvedScenario,
+  replication: number,
+  allowance: Allowance,
+): Usual | undefined {
   const quiet = withoutFaults(scenario);
-  return quiet && usualOf(seenOf(simulated(quiet, replication)));
+  return quiet && withStalls(usualOf(seenOf(simulated(quiet, replication, allowance))), allowance);
 }
 
-export function simulatedValues(scenario: ResolvedScenario, replication: number): Values {
-  return valuesOf(simulated(scenario, replication), simulatedUsual(scenario, replication));
+export function simulatedValues(scenario: ResolvedScenario, replication: number, allowance = NO_ALLOWANCE): Values {
+  return valuesOf(simulated(scenario, replication, allowance), simulatedUsual(scenario, replication, allowance));
 }
 
-function simulated(scenario: ResolvedScenario, replication: number): Observed {
+function simulated(scenario: ResolvedScenario, replication: number, allowance: Allowance): Observed {
   const observations = new Observations();
   const seen = observe(observations, scenario);
-  return seen(runScenario(scenario, { replication, document: {}, version: '', observations }));
+  return withOverhead(seen(runScenario(scenario, { replication, document: {}, version: '', observations })), allowance);
 }

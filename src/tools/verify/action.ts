@@ -8,14 +8,16 @@ import { Destination } from '../../cli/results.js';
 import { loadScenario, readScenario } from '../../cli/scenario-file.js';
 import { interruption, type Session } from '../../cli/session.js';
 import { openPool, type WorkerModule } from '../../run/tasks/pool.js';
+import type { PoolOptions } from '../../run/tasks/task.js';
 import { REPLICATIONS } from '../../run/verify/agreement.js';
+import { NO_ALLOWANCE } from '../../run/verify/allowance.js';
 import { withoutFaults } from '../../run/verify/simulated.js';
 import type { ResolvedScenario } from '../../scenario/index.js';
 import { durationText } from '../../words/duration.js';
 import { sentences } from '../../words/list.js';
 import { counted } from '../../words/number.js';
 import type { verifyCommand } from './command.js';
-import { compare, hasPassed, type JudgedTrial, judgeTrial } from './comparison.js';
+import { allowanceFor, compare, hasPassed, type JudgedTrial, judgeTrial } from './comparison.js';
 import { isKubernetes } from './feasible.js';
 import { verifyCsv, verifyFiles } from './files.js';
 import { inspectMachine, type Machine } from './machine.js';
@@ -45,30 +47,16 @@ export default async function verify(
   const plan = fittedTo(machine, possible);
   const { trials: count, replications = REPLICATIONS, jobs = availableParallelism() } = options;
 
-  // The simulation comes first, so that it takes no CPU time from the real servers.
-  const pool = await openPool(WORKER, { threads: Math.min(jobs, replications), signal });
-  const simulated: Simulated[] = [];
-  const task = { text: plan.text, fileName: source.shownAs, set: [], plugIns: [] };
-  let lengthUs = 0;
-  try {
-    await pool.runAll([{ ...task, replication: 0, stepUs: undefined }], (answer) => simulated.push(answer));
-    lengthUs = simulated[0]!.endUs;
-    say(sentences(...(options.format === 'table' ? [] : plan.notes), forecast(plan.scenario, lengthUs, count)));
-    const stepUs = destination.report && stepFor(lengthUs);
-    // The charts of a report need the first run again.
-    if (stepUs !== undefined) simulated.pop();
-    const all = Array.from({ length: replications }, (_, replication) => ({ ...task, replication, stepUs }));
-    const tasks = all.slice(simulated.length);
-    const progress = await startProgress('simulated runs');
-    await pool
-      .runAll(tasks, (answer) => progress.update(simulated.push(answer), replications))
-      .finally(() => progress.stop());
-  } finally {
-    await pool.close();
-  }
-  simulated.sort((a, b) => a.replication - b.replication);
-
+  const task = { text: plan.text, fileName: source.shownAs, set: [], plugIns: [], stepUs: undefined };
+  const [first] = await simulateAll([{ ...task, replication: 0, allowance: NO_ALLOWANCE }], { threads: 1, signal });
+  const lengthUs = first!.endUs;
+  say(sentences(...(options.format === 'table' ? [] : plan.notes), forecast(plan.scenario, lengthUs, count)));
   const trials = await runTrials(plan, machine, { count, lengthUs, signal, keepsFiles: options.out !== undefined });
+
+  // These runs need the trials' conditions. They go on after a first Ctrl-C, or the trials would be lost.
+  const common = { ...task, stepUs: destination.report && stepFor(lengthUs), allowance: allowanceFor(trials) };
+  const tasks = Array.from({ length: replications }, (_, replication) => ({ ...common, replication }));
+  const simulated = await simulateAll(tasks, { threads: Math.min(jobs, replications) });
   const comparison = compare(plan.scenario.name, trials, simulated);
   await destination.deliver({
     files: () => verifyFiles(plan, comparison, machine),
@@ -79,6 +67,19 @@ export default async function verify(
   });
   if (signal.aborted) session.setExitCode(EXIT.interrupted);
   else if (!hasPassed(comparison)) session.setExitCode(EXIT.checkFailed);
+}
+
+async function simulateAll(tasks: readonly SimulationOrder[], options: PoolOptions): Promise<readonly Simulated[]> {
+  const pool = await openPool(WORKER, options);
+  const progress = await startProgress('simulated runs');
+  const simulated: Simulated[] = [];
+  try {
+    await pool.runAll(tasks, (run) => progress.update(simulated.push(run), tasks.length));
+  } finally {
+    progress.stop();
+    await pool.close();
+  }
+  return simulated.sort((a, b) => a.replication - b.replication);
 }
 
 /** How long the servers take to start before a trial's time begins, µs. */

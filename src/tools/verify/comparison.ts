@@ -1,13 +1,13 @@
 import { explanationText } from '../../checking/history/index.js';
-import { type Usual, usualOf } from '../../run/drills/usual.js';
+import { usualOf } from '../../run/drills/usual.js';
 import type { ReproduceRow } from '../../run/result.js';
 import { median } from '../../run/sweep/statistics.js';
-import { rangeOf, rowOf, valuesIn, withOverhead } from '../../run/verify/agreement.js';
+import { rangeOf, rowOf, valuesIn } from '../../run/verify/agreement.js';
+import { type Allowance, allowanceOf, withStalls } from '../../run/verify/allowance.js';
 import { seenOf, type Values, valuesOf } from '../../run/verify/observed.js';
 import { millisecondsText } from '../../words/duration.js';
 import { percentText } from '../../words/number.js';
 import { judgeRealHistory } from './history.js';
-import type { Conditions } from './real/machine-watch.js';
 import type { Trial } from './real/trial.js';
 import type { Simulated } from './simulation-worker.js';
 
@@ -31,8 +31,6 @@ export interface Comparison {
   /** Those that count: the conclusive ones, or else all. */
   readonly counted: readonly JudgedTrial[];
   readonly simulated: readonly Simulated[];
-  /** What the harness added to each real call, and the rows add to the simulated latencies, ms. */
-  readonly overheadMs: number;
 }
 
 /** Past these, the machine decides the results. A stall of 250 ms hides two heartbeats. */
@@ -68,32 +66,39 @@ export function judgeTrial(trial: Trial, quiet: Trial | undefined): JudgedTrial 
   const before = quiet && troubleOf(quiet);
   return {
     trial,
-    values: valuesOf(trial, quiet && withStalls(usualOf(seenOf(quiet)), trial.conditions)),
+    values: valuesOf(trial, quiet && withStalls(usualOf(seenOf(quiet)), allowanceOf(trial.conditions))),
     trouble: troubleOf(trial) ?? (before && `${before} in the run without faults`),
     history: verdict?.verdict,
     violation: verdict?.explanation && explanationText(verdict.explanation, 'us'),
   };
 }
 
-/** A request that waited for a short stall of the machine is no aftermath of a fault. */
-function withStalls(usual: Usual, { stallMs, diskStallMs }: Conditions): Usual {
-  const limits = Object.entries(usual.limitsUs).map(([kind, us]) => [kind, us + 1000 * (stallMs + diskStallMs)]);
-  return { ...usual, limitsUs: Object.fromEntries(limits) };
+function countedOf(trials: readonly JudgedTrial[]): readonly JudgedTrial[] {
+  const conclusive = trials.filter(({ trouble }) => trouble === undefined);
+  return conclusive.length > 0 ? conclusive : trials;
 }
 
+/** What the simulated side gets: the median of the trials that count. */
+export function allowanceFor(trials: readonly JudgedTrial[]): Allowance {
+  const all = countedOf(trials).map(({ trial }) => allowanceOf({ ...trial.conditions, overheadMs: trial.overheadMs }));
+  return {
+    overheadMs: median(all.map(({ overheadMs }) => overheadMs)),
+    stallMs: median(all.map(({ stallMs }) => stallMs)),
+  };
+}
+
+/** @param simulated with the `allowanceFor` these trials */
 export function compare(name: string, trials: readonly JudgedTrial[], simulated: readonly Simulated[]): Comparison {
-  const conclusive = trials.filter(({ trouble }) => trouble === undefined);
-  const counted = conclusive.length > 0 ? conclusive : trials;
-  const overheadMs = median(counted.map(({ trial }) => trial.overheadMs ?? 0));
+  const counted = countedOf(trials);
   const real = counted.map(({ values }) => values);
-  const model = simulated.map(({ values }) => withOverhead(values, overheadMs));
+  const model = simulated.map(({ values }) => values);
   const metrics = [...new Set(real.flatMap(Object.keys))].filter((metric) => valuesIn(model, metric).length > 0);
   const rows = metrics.map((metric): VerifyRow => {
     const row = rowOf(metric, median(valuesIn(real, metric)), rangeOf(valuesIn(model, metric)));
-    const status = conclusive.length > 0 ? row.status : 'inconclusive';
+    const status = counted[0]!.trouble === undefined ? row.status : 'inconclusive';
     return { suite: 'verify', ...row, cell: { scenario: name }, status };
   });
-  return { rows, trials, counted, simulated, overheadMs };
+  return { rows, trials, counted, simulated };
 }
 
 /** What was not checked has not passed. */

@@ -92,7 +92,7 @@ export function fittedTo(machine: Machine, { document, scenario, notes }: Feasib
   const release = kubernetes && `Kubernetes ${kubernetes.version}`;
   const nearest = kubernetes?.patch === undefined ? `${release} (simulated as ${kubernetes?.simulated})` : release;
   return read(changed(document, changes), [
-    `Both sides have ${kubernetes ? `${nearest}, ` : ''}etcd ${etcd.version} and this machine's disk (fsync: median ${durationText(fsync.medianUs)}), instead of the scenario's.`,
+    `Both sides have ${kubernetes ? `${nearest}, ` : ''}etcd ${etcd.version} and this machine's disk (fsync: median ${fsync.medianUs < 1000 ? `${fsync.medianUs} µs` : durationText(fsync.medianUs)}), instead of the scenario's.`,
     ...(kubernetes === undefined ? ['Neither client retries.'] : []),
     ...(sole === undefined ? [] : [`--etcd-servers names only ${sole}.`]),
     ...(kind === 'kubernetes' ? ['Neither has a kubelet or a load balancer.'] : []),

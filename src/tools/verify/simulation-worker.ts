@@ -1,12 +1,14 @@
 import type { RunResult } from '../../run/result.js';
 import { type SimulationTask, simulate } from '../../run/tasks/simulate.js';
 import { pooled } from '../../run/tasks/task.js';
+import { type Allowance, withOverhead } from '../../run/verify/allowance.js';
 import { type Moment, momentsOf, type Values, valuesOf } from '../../run/verify/observed.js';
 import { observe, simulatedUsual } from '../../run/verify/simulated.js';
 
 export interface SimulationOrder extends SimulationTask {
   /** The length of each of the `moments`; undefined if they are not wanted. */
   readonly stepUs: number | undefined;
+  readonly allowance: Allowance;
 }
 
 /** One replication of the simulated side. */
@@ -19,19 +21,19 @@ export interface Simulated {
 }
 
 export default pooled<SimulationOrder, Simulated>(
-  ({ stepUs, ...task }, pulse) =>
+  ({ stepUs, allowance, ...task }, pulse) =>
     simulate(
       task,
       {
-        about: ['verify', stepUs],
+        about: ['verify', stepUs, allowance],
         observe(observations, scenario) {
           const seen = observe(observations, scenario);
           return (output) => {
             const { replication } = task;
-            const observed = seen(output);
+            const observed = withOverhead(seen(output), allowance);
             return {
               replication,
-              values: valuesOf(observed, simulatedUsual(scenario, replication)),
+              values: valuesOf(observed, simulatedUsual(scenario, replication, allowance)),
               moments: stepUs === undefined ? [] : momentsOf(observed, stepUs),
               timeline: output.result.timeline,
               endUs: observed.endUs,

@@ -4,7 +4,7 @@ import { distanceOf, TOLERANCES } from '../../run/verify/agreement.js';
 import { millisecondsText } from '../../words/duration.js';
 import { listed, sentences } from '../../words/list.js';
 import { counted, countText, percentText } from '../../words/number.js';
-import type { Comparison, VerifyRow } from './comparison.js';
+import { allowanceFor, type Comparison, type VerifyRow } from './comparison.js';
 
 export function verifyText(comparison: Comparison, notes: readonly string[], color: Colors): string {
   const { head, rows } = comparisonTable(comparison);
@@ -59,7 +59,8 @@ function rangeText(row: VerifyRow): string {
 }
 
 /** The tolerances, the histories, and what went wrong in single trials. */
-export function remarksOf({ trials, counted: used, overheadMs }: Comparison): readonly string[] {
+export function remarksOf({ trials, counted: used, rows }: Comparison): readonly string[] {
+  const { overheadMs, stallMs } = allowanceFor(trials);
   const { ms, s, count } = TOLERANCES;
   const named = (i: number): string => (trials.length === 1 ? 'The trial' : `Trial ${i + 1}`);
   const requests = trials.reduce((sum, { trial }) => sum + (trial.history?.length ?? 0), 0);
@@ -73,6 +74,11 @@ export function remarksOf({ trials, counted: used, overheadMs }: Comparison): re
     ...(overheadMs < 0.05
       ? []
       : [`Simulated latencies include the ${millisecondsText(overheadMs)} that the harness added to each real call.`]),
+    ...(rows.some(({ name }) => name === 'recovery')
+      ? [
+          `On both sides, recovery ignores ${millisecondsText(stallMs)} of extra latency, for which the machine stalled.`,
+        ]
+      : []),
     ...(unrecovered ? ['The real cluster had not recovered by the end, so recovery counts until then.'] : []),
     ...trials.flatMap((each, i) => (used.includes(each) ? [] : `${named(i)} does not count: ${each.trouble}.`)),
     ...(histories.includes(undefined) ? ["The API servers' history is not checked for linearizability."] : []),

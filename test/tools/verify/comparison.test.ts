@@ -3,10 +3,11 @@ import type { RecordedOperation } from '../../../src/checking/history/index.js';
 import { CLIENT_ERRORS } from '../../../src/model/api/index.js';
 import { colors } from '../../../src/report/table.js';
 import { rowOf, SIMULATED_CALL_MS } from '../../../src/run/verify/agreement.js';
+import { withOverhead } from '../../../src/run/verify/allowance.js';
 import { valuesOf } from '../../../src/run/verify/observed.js';
 import { simulatedValues } from '../../../src/run/verify/simulated.js';
 import { shippedScenario } from '../../../src/tools/reproduce/runner.js';
-import { compare, hasPassed, judgeTrial } from '../../../src/tools/verify/comparison.js';
+import { allowanceFor, compare, hasPassed, judgeTrial } from '../../../src/tools/verify/comparison.js';
 import { judgeRealHistory } from '../../../src/tools/verify/history.js';
 import type { Trial } from '../../../src/tools/verify/real/trial.js';
 import { conclusionOf, verifyText } from '../../../src/tools/verify/text.js';
@@ -25,10 +26,11 @@ function trialOf(latencyMs: number, more: Partial<Trial> = {}): Trial {
 }
 
 function compared(...trials: readonly Trial[]) {
-  const simulated = [49, 50, 51].map((ms, replication) => {
-    return { replication, values: valuesOf(trialOf(ms), undefined), moments: [], timeline: [], endUs: 10e6 };
-  });
   const judged = trials.map((trial) => judgeTrial(trial, undefined));
+  const simulated = [49, 50, 51].map((ms, replication) => {
+    const values = valuesOf(withOverhead(trialOf(ms), allowanceFor(judged)), undefined);
+    return { replication, values, moments: [], timeline: [], endUs: 10e6 };
+  });
   const comparison = compare('test', judged, simulated);
   const text = verifyText(comparison, [], colors(false));
   return { ...comparison, ...conclusionOf(comparison), passed: hasPassed(comparison), text };
@@ -157,6 +159,22 @@ describe('the simulated side', () => {
       SIMULATED_CALL_MS,
       0.7,
     );
+  });
+
+  it('ignores as much extra latency for recovery as the real side does', () => {
+    // Until its next poll, pick leader sends to the old leader, which adds an RTT of 10 ms.
+    const scenario = shippedScenario('hello', {
+      'network.members.egress.delay': '5ms',
+      'cluster.disk': 'memory',
+      'cluster.leader': 'm1',
+      'client.balancer': 'pick-leader',
+      workload: '{kind: open-loop, operations: put, rate: 40/s}',
+      faults: '[{at: 1s, action: move-leader, target: m2}]',
+      stop: '{after: 12s}',
+    });
+    const recoveryWith = (stallMs: number) => simulatedValues(scenario, 0, { overheadMs: 0, stallMs })['recovery'];
+    expect(recoveryWith(0)).toBeGreaterThan(3);
+    expect(recoveryWith(20)).toBeLessThan(0.5);
   });
 
   it('has the values that run reports', async () => {

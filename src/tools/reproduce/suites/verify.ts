@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { REPLICATIONS, rangeOf, rowOf, withOverhead } from '../../../run/verify/agreement.js';
+import { REPLICATIONS, rangeOf, rowOf } from '../../../run/verify/agreement.js';
+import { allowanceOf } from '../../../run/verify/allowance.js';
 import { unitOf, type Values } from '../../../run/verify/observed.js';
 import { simulatedValues } from '../../../run/verify/simulated.js';
 import { RAW_MEASUREMENTS } from '../measurements.js';
@@ -12,7 +13,7 @@ interface StoredTrial {
   /** With the release and the disk that it had. */
   readonly scenario: Readonly<Record<string, unknown>>;
   readonly values: Values;
-  readonly conditions: { readonly overheadMs?: number };
+  readonly conditions: Parameters<typeof allowanceOf>[0];
 }
 
 /** The trials whose disagreement has led to a change of the model. All their rows are calibration. */
@@ -24,12 +25,12 @@ export function storedTrials(file: string): readonly StoredTrial[] {
 
 /** Trials of `etcdsim verify` as rows, which are judged as that command judges them. */
 export function verifiedRows(trials: readonly StoredTrial[]): Pick<Suite, 'runs' | 'figures'> {
-  const all = trials.map(({ name: trial, scenario, values, conditions: { overheadMs = 0 } }) => {
+  const all = trials.map(({ name: trial, scenario, values, conditions }) => {
     const runs: Runs = {
       scenario: 'reproduce/verify',
       set: Object.fromEntries(Object.entries(scenario).map(([section, value]) => [section, JSON.stringify(value)])),
       replications: REPLICATIONS,
-      simulate: (resolved, replication) => [withOverhead(simulatedValues(resolved, replication), overheadMs)],
+      simulate: (resolved, replication) => [simulatedValues(resolved, replication, allowanceOf(conditions))],
     };
     const figures = Object.entries(values).map(([name, measured]): Measurement => {
       const unit = unitOf(name);
