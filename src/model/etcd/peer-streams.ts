@@ -1,5 +1,4 @@
 import { BatchWriter, NO_TIMER, type Timer } from '../../engine/index.js';
-import { SEND_BUFFER_BYTES } from '../network/index.js';
 import type { ConnectionEnd } from '../network/types.js';
 import { dialPeer, IO_TIMEOUT_US, MESSAGE_BYTES, type PeerFrame, type PeerLink, type StreamKind } from './peer-link.js';
 import { ETCD_RELEASES } from './release.js';
@@ -130,7 +129,7 @@ export class StreamWriter {
   };
 
   private isFull(end: WritingEnd): boolean {
-    return end.isStalled && end.unsentBytes + this.framingBytes * this.stalledFrames >= SEND_BUFFER_BYTES;
+    return end.isStalled && end.unsentBytes + this.framingBytes * this.stalledFrames >= end.sendBufferBytes;
   }
 
   private readonly waitForRoom = (untilUs: number): void => {

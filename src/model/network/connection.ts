@@ -5,6 +5,7 @@ import { LOST } from './netem.js';
 import type { Path } from './path.js';
 import { type Receiver, Recovery } from './recovery.js';
 import { Direction } from './sender.js';
+import { sendBufferBytes } from './tcp.js';
 import { Turns } from './turns.js';
 import type { CloseReason, ConnectionEnd, Owner } from './types.js';
 
@@ -75,6 +76,10 @@ export class End implements ConnectionEnd<unknown, unknown>, Mortal, Receiver {
 
   get unsentBytes(): number {
     return this.clean.unacknowledgedBytes + (this.recovery?.unacknowledgedBytes ?? 0);
+  }
+
+  get sendBufferBytes(): number {
+    return sendBufferBytes(this.direction.path.packetBytes);
   }
 
   get isStalled(): boolean {

@@ -1,13 +1,9 @@
-import { Fifo, type Handler, NO_TIMER, type Simulator, type Timer } from '../../engine/index.js';
+import type { Handler, Simulator } from '../../engine/index.js';
 import { LOST } from './netem.js';
+import { RetransmissionTimer } from './retransmission-timer.js';
+import { SendQueue } from './send-queue.js';
 import type { Direction, Sender } from './sender.js';
-import { autosizedBytes, BREAK_AFTER_US, backedOffExpiryUs, DUPLICATE_THRESHOLD, packetsOf, rtoUs } from './tcp.js';
-
-/** A message, or what is left of it, that has not been sent yet. */
-interface Unsent {
-  bytes: number;
-  readonly message: unknown;
-}
+import { autosizedBytes, DUPLICATE_THRESHOLD, packetsOf } from './tcp.js';
 
 interface Segment {
   readonly number: number;
@@ -15,6 +11,8 @@ interface Segment {
   /** Messages that end in this segment. */
   readonly messages: readonly unknown[];
   sentUs: number;
+  /** Number of the latest segment that existed at that time. */
+  sentAfter: number;
   /** Counted as in flight. */
   flying: boolean;
   lost: boolean;
@@ -42,27 +40,22 @@ export interface Receiver {
  * TCP, simulated packet by packet, for a direction in which packets may get lost or have to wait for the interface. There
  * are acknowledgements and retransmissions, and data behind a gap has to wait.
  *
- * It follows Linux's sender in outline: selective acknowledgements, fast retransmit once three later segments are
- * acknowledged, a retransmission timeout that doubles up to 120 s, and the end of the connection after tcp_retries2.
+ * It follows Linux's sender in outline: selective acknowledgements, fast retransmit by RACK, and a `RetransmissionTimer`.
  *
- * Model: TCP has no tail loss probe, no undo of spurious window reductions and no delayed acknowledgements, and uses
- * RACK only for retransmitted packets. If the end of a message is lost, the sender waits for the retransmission timeout,
- * which Linux often avoids.
+ * Model: TCP has no undo of spurious window reductions and no delayed acknowledgements, and RACK's allowance for reordering
+ * does not grow. A tail loss probe always repeats the last packet, and there is none for what a full queue has dropped.
  */
 export class Recovery implements Sender {
   private readonly simulator: Simulator;
   private readonly direction: Direction;
   private readonly receiver: Receiver;
-  private readonly gaveUp: () => void;
-  private readonly breakAfterUs: number | undefined;
-  private readonly unsent = new Fifo<Unsent>();
-  /** Go before those in `unsent`. */
-  private readonly ahead = new Fifo<Unsent>();
+  private readonly timer: RetransmissionTimer;
+  private readonly unsent = new SendQueue();
   /** All segments sent, oldest first. */
   private readonly segments: Segment[] = [];
   /** Index in `segments` of the oldest unacknowledged one. Those before it are removed from time to time. */
   private oldest = 0;
-  /** Number of the latest segment that was acknowledged or counted as lost. All later ones were sent once, and are under way. */
+  /** Number of the latest segment that was acknowledged, overtaken or counted as lost. All later ones were sent once, and are under way. */
   private latestDecided = -1;
   private nextNumber = 0;
   /** Number of the next segment that the receiver is waiting for. */
@@ -72,14 +65,11 @@ export class Recovery implements Sender {
   unacknowledgedBytes = 0;
   /** Fast recovery lasts until this segment number is acknowledged. */
   private recoveryPoint = 0;
-  private srttUs: number;
-  private leastRttUs = Number.POSITIVE_INFINITY;
-  private deviationUs = 0;
-  private backoff = 1;
-  /** The latest time at which any acknowledged segment was sent. */
+  /** The latest time at which any acknowledged segment was sent, and that segment's RTT. */
   private latestAckedSentUs = 0;
-  private stalledSinceUs = 0;
-  private timer: Timer = NO_TIMER;
+  private latestRttUs = 0;
+  /** When segments that were overtaken are looked at again, µs. */
+  private lookAgainUs = 0;
   private waitsForInterface = false;
   private readonly onRoom: Handler<undefined> = () => {
     this.waitsForInterface = false;
@@ -98,14 +88,20 @@ export class Recovery implements Sender {
     this.simulator = simulator;
     this.direction = direction;
     this.receiver = other.receiver;
-    this.gaveUp = other.gaveUp;
-    this.breakAfterUs = other.breakAfterUs;
-    this.srttUs = direction.typicalRttUs;
+    this.timer = new RetransmissionTimer(simulator, {
+      rttUs: direction.typicalRttUs,
+      breakAfterUs: other.breakAfterUs,
+      probe: () => this.probe(),
+      timedOut: (isFirst) => this.timedOut(isFirst),
+      gaveUp: other.gaveUp,
+    });
   }
 
   private get packetBytes(): number {
     const { path, window } = this.direction;
-    return path.autosizes ? autosizedBytes(window.cwndBytes, window.ssthreshBytes, this.srttUs) : window.segmentBytes;
+    return path.autosizes
+      ? autosizedBytes(window.cwndBytes, window.ssthreshBytes, this.timer.srttUs)
+      : window.segmentBytes;
   }
 
   get busy(): boolean {
@@ -113,29 +109,27 @@ export class Recovery implements Sender {
   }
 
   get isStalled(): boolean {
-    return this.backoff > 1;
+    return this.timer.isStalled;
   }
 
   get hasUnsent(): boolean {
-    return this.unsent.length + this.ahead.length > 0;
+    return !this.unsent.isEmpty;
   }
 
   send(message: unknown, sizeBytes: number, goesAhead: boolean): true {
-    if (!this.busy) this.direction.window.restartAfterIdle(this.simulator.nowUs, this.timeoutUs);
+    if (!this.busy) this.direction.window.restartAfterIdle(this.simulator.nowUs, this.timer.timeoutUs);
     this.unacknowledgedBytes += sizeBytes;
-    (goesAhead ? this.ahead : this.unsent).push({ bytes: sizeBytes, message });
+    this.unsent.push(message, sizeBytes, goesAhead);
     this.pump();
     return true;
   }
 
   stop(): void {
     this.segments.length = 0;
-    this.unsent.drain();
-    this.ahead.drain();
+    this.unsent.clear();
     this.oldest = 0;
     this.unacknowledgedBytes = 0;
-    this.simulator.cancel(this.timer);
-    this.timer = NO_TIMER;
+    this.timer.reset();
   }
 
   /** Sends what the window has room for: lost segments first, then new data. */
@@ -148,50 +142,41 @@ export class Recovery implements Sender {
       segment.retransmitted = true;
       this.transmit(segment);
     }
+    // Linux counts the window in packets. After a timeout it is one, however small, so new data waits until that is acknowledged.
+    if (this.isStalled) return;
     while (this.hasUnsent) {
-      const bytes = this.nextBytes();
+      const bytes = this.unsent.nextBytes(this.packetBytes);
       if (!this.hasRoomFor(bytes) || this.isHeld()) return;
       const segment = this.take(bytes);
       segments.push(segment);
       this.transmit(segment);
       this.direction.window.sent(bytes, this.flyingBytes);
+      this.planProbe();
     }
   }
 
-  /** The message that is sent next, or after `i` others. */
-  private unsentAt(i: number): Unsent | undefined {
-    const { ahead, unsent } = this;
-    if (i < ahead.length) return ahead.at(i);
-    return i - ahead.length < unsent.length ? unsent.at(i - ahead.length) : undefined;
+  /** No later packet will show that the last ones are lost. That needs a probe, unless a loss is being repaired already. */
+  private planProbe(): void {
+    const { segments, oldest, direction } = this;
+    if ((direction.path.clean && direction.back.clean) || this.lastDecidedIndex >= oldest) return;
+    this.timer.planProbe(oldest === segments.length - 1);
   }
 
-  /** Payload of the next new packet: part of a long message, or as many whole short ones as fit. */
-  private nextBytes(): number {
-    const { packetBytes } = this;
-    const first = this.unsentAt(0)!.bytes;
-    if (packetBytes < first) return packetBytes;
-    let bytes = first;
-    for (let i = 1; ; i++) {
-      const next = this.unsentAt(i);
-      if (next === undefined || bytes + next.bytes > packetBytes) return bytes;
-      bytes += next.bytes;
-    }
+  private probe(): void {
+    const last = this.segments.at(-1)!;
+    if (!last.flying) return;
+    this.flyingBytes -= last.bytes;
+    last.retransmitted = true;
+    this.transmit(last);
   }
 
   private take(bytes: number): Segment {
-    const messages: unknown[] = [];
-    let left = bytes;
-    for (let first = this.unsentAt(0); first !== undefined && first.bytes <= left; first = this.unsentAt(0)) {
-      left -= first.bytes;
-      messages.push(first.message);
-      (this.ahead.length > 0 ? this.ahead : this.unsent).shift();
-    }
-    if (left > 0) this.unsentAt(0)!.bytes -= left;
     return {
       number: this.nextNumber++,
       bytes,
-      messages,
+      messages: this.unsent.take(bytes),
       sentUs: 0,
+      sentAfter: 0,
       flying: false,
       lost: false,
       retransmitted: false,
@@ -220,11 +205,12 @@ export class Recovery implements Sender {
   private transmit(segment: Segment): void {
     const { simulator, direction } = this;
     segment.sentUs = simulator.nowUs;
+    segment.sentAfter = this.nextNumber - 1;
     direction.window.lastSendUs = simulator.nowUs;
     segment.lost = false;
     segment.flying = true;
     this.flyingBytes += segment.bytes;
-    if (this.timer === NO_TIMER) this.startTimer();
+    this.timer.start();
     const arrivalUs = direction.path.packet(simulator.nowUs, segment.bytes, direction.flow);
     if (arrivalUs === LOST) return;
     // Segments must not overtake messages that `CleanSender` has sent.
@@ -252,12 +238,14 @@ export class Recovery implements Sender {
     const base = segments[0]!.number;
     let ackedBytes = 0;
     if (!ack.segment.acked) {
-      const { sentUs, retransmitted } = ack.segment;
+      const { sentUs, sentAfter, retransmitted } = ack.segment;
       const sinceUs = this.simulator.nowUs - sentUs;
-      if (!retransmitted) this.sample(sinceUs);
+      if (!retransmitted) this.timer.sample(sinceUs);
       // An acknowledgement that is faster than any measured round trip belongs to the first transmission.
-      if (!retransmitted || sinceUs >= this.leastRttUs) {
-        this.latestAckedSentUs = Math.max(this.latestAckedSentUs, sentUs);
+      if (sentUs >= this.latestAckedSentUs && (!retransmitted || sinceUs >= this.leastRttUs)) {
+        this.latestAckedSentUs = sentUs;
+        this.latestRttUs = sinceUs;
+        this.latestDecided = Math.max(this.latestDecided, sentAfter);
       }
       ackedBytes += this.acknowledge(ack.segment);
     }
@@ -266,11 +254,10 @@ export class Recovery implements Sender {
     while (this.oldest < segments.length && segments[this.oldest]!.acked) this.oldest++;
     const progress = this.oldest > before;
     if (progress) {
-      this.backoff = 1;
       this.cutOff();
-      this.simulator.cancel(this.timer);
-      this.timer = NO_TIMER;
-      if (this.flyingBytes > 0) this.startTimer();
+      this.timer.reset();
+      if (this.flyingBytes > 0) this.timer.start();
+      this.planProbe();
     }
     const inRecovery = (segments[this.oldest]?.number ?? this.nextNumber) < this.recoveryPoint;
     if (!inRecovery && ackedBytes > 0) {
@@ -294,8 +281,8 @@ export class Recovery implements Sender {
   }
 
   /**
-   * Marks segments as lost: new ones when three later segments are acknowledged, retransmitted ones when any segment sent
-   * after them is (RACK in recovery: RFC 8985). Returns whether there were any.
+   * Marks segments as lost that an acknowledged one has overtaken: a quarter of an RTT after they were due, or at once if three
+   * have, or if they were retransmitted (RACK: RFC 8985). Returns whether there were any.
    */
   private marksLost(): boolean {
     const { segments } = this;
@@ -304,10 +291,7 @@ export class Recovery implements Sender {
     for (let i = this.lastDecidedIndex; i >= this.oldest; i--) {
       const segment = segments[i]!;
       if (segment.acked) overtaken += packetsOf(segment.bytes);
-      else if (
-        segment.flying &&
-        (segment.retransmitted ? segment.sentUs < this.latestAckedSentUs : overtaken >= DUPLICATE_THRESHOLD)
-      ) {
+      else if (segment.flying && this.isLost(segment, overtaken)) {
         this.loses(segment);
         found = true;
       }
@@ -325,6 +309,31 @@ export class Recovery implements Sender {
     return found;
   }
 
+  /** If it is too early to tell, this looks again when it is time. @param overtaken by how many packets */
+  private isLost({ sentUs, retransmitted }: Segment, overtaken: number): boolean {
+    const { simulator } = this;
+    const isEarlier = sentUs < this.latestAckedSentUs;
+    if (retransmitted) return isEarlier;
+    if (overtaken >= DUPLICATE_THRESHOLD) return true;
+    if (!isEarlier && (overtaken === 0 || sentUs > this.latestAckedSentUs)) return false;
+    const dueUs = sentUs + this.latestRttUs + Math.ceil(this.leastRttUs / 4);
+    if (simulator.nowUs >= dueUs) return true;
+    if (this.lookAgainUs <= simulator.nowUs) {
+      this.lookAgainUs = dueUs;
+      simulator.scheduleAt(dueUs, this.lookAgain, undefined);
+    }
+    return false;
+  }
+
+  private readonly lookAgain = (): void => {
+    if (this.busy && this.marksLost()) this.pump();
+  };
+
+  /** The estimate stands in until there is a sample. */
+  private get leastRttUs(): number {
+    return Math.min(this.timer.leastRttUs, this.timer.srttUs);
+  }
+
   /** Where in `segments` the search for lost ones can end; negative if there is nothing to search. */
   private get lastDecidedIndex(): number {
     return this.segments.length === 0 ? -1 : this.latestDecided - this.segments[0]!.number;
@@ -337,19 +346,9 @@ export class Recovery implements Sender {
     this.flyingBytes -= segment.bytes;
   }
 
-  private readonly timesOut = (): void => {
-    this.timer = NO_TIMER;
-    if (!this.busy) return;
-    const { simulator } = this;
+  private timedOut(isFirst: boolean): void {
     const { window } = this.direction;
-    if (this.backoff === 1) {
-      this.stalledSinceUs = simulator.nowUs - this.timeoutUs;
-      window.halveThreshold();
-    }
-    if (simulator.nowUs - this.stalledSinceUs >= (this.breakAfterUs ?? BREAK_AFTER_US)) {
-      this.gaveUp();
-      return;
-    }
+    if (isFirst) window.halveThreshold();
     window.cwndBytes = window.segmentBytes;
     this.recoveryPoint = 0;
     for (const segment of this.segments.slice(this.oldest)) {
@@ -358,33 +357,7 @@ export class Recovery implements Sender {
       segment.lost = true;
       segment.retransmitted = false;
     }
-    this.backoff *= 2;
     this.pump();
-  };
-
-  private get timeoutUs(): number {
-    return rtoUs(this.srttUs, this.deviationUs);
-  }
-
-  private startTimer(): void {
-    const { timeoutUs, backoff } = this;
-    const { nowUs } = this.simulator;
-    const waitUs = backoff === 1 ? timeoutUs : backedOffExpiryUs(nowUs, { timeoutUs, backoff }) - nowUs;
-    this.timer = this.simulator.startTimer(this.notAfterBreak(waitUs), this.timesOut, undefined);
-  }
-
-  /** With a limit of its own, a connection breaks on time. Source: Linux, tcp_clamp_rto_to_user_timeout. */
-  private notAfterBreak(waitUs: number): number {
-    if (this.breakAfterUs === undefined || this.backoff === 1) return waitUs;
-    return Math.min(waitUs, Math.max(0, this.stalledSinceUs + this.breakAfterUs - this.simulator.nowUs));
-  }
-
-  /** Updates the estimate of the round trip. Source: RFC 6298. */
-  private sample(rttUs: number): void {
-    this.leastRttUs = Math.min(this.leastRttUs, rttUs);
-    const error = rttUs - this.srttUs;
-    this.srttUs += error / 8;
-    this.deviationUs += ((error < 0 ? -error : error) - this.deviationUs) / 4;
   }
 
   private cutOff(): void {

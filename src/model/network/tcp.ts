@@ -23,8 +23,10 @@ export const INITIAL_WINDOW_BYTES = 10 * SEGMENT_BYTES;
  * reality. It stands for tcp_rmem's default maximum of 6 MiB, half of which is payload.
  */
 export const MAX_WINDOW_BYTES = 3 * 1024 * 1024;
-/** What a new socket accepts before a write blocks. Measured on Linux with an MTU of 1500: 66 to 73 kB, by the size of the writes. */
-export const SEND_BUFFER_BYTES = 69_120;
+/** A new socket's send buffer, and what each packet takes of it besides its payload. Measured on Linux with `ss -m`. */
+const SEND_BUFFER = { bytes: 69_120, packetOverheadBytes: 832 } as const;
+/** Linux fills a packet up to half of the peer's initial window of 64 KiB (tcp_bound_to_half_wnd). */
+const MOST_QUEUED_SEGMENTS = 22;
 export const MIN_RTO_US = 200_000;
 export const MAX_RTO_US = 120_000_000;
 /** How long tcp_retries2 = 15 lasts with an RTO of 200 ms: (2^10 - 1) * 0.2 s + 6 * 120 s. */
@@ -39,6 +41,15 @@ export const LOOPBACK_US = 15;
 /** The number of packets that a message takes; at least one. */
 export function packetsOf(sizeBytes: number, packetBytes = SEGMENT_BYTES): number {
   return sizeBytes <= packetBytes ? 1 : Math.ceil(sizeBytes / packetBytes);
+}
+
+/**
+ * The payload that a new socket accepts before a write blocks. The last packet may exceed the buffer.
+ * Measured with an MTU of 1500: 44 kB without segmentation offload, and 96 kB with it.
+ */
+export function sendBufferBytes(packetBytes: number): number {
+  const payloadBytes = Math.min(packetBytes, MOST_QUEUED_SEGMENTS * SEGMENT_BYTES);
+  return payloadBytes * Math.ceil(SEND_BUFFER.bytes / (payloadBytes + SEND_BUFFER.packetOverheadBytes));
 }
 
 /** Payload of a full packet, or of the largest possible one for `auto`. */
@@ -72,7 +83,7 @@ const WHEEL_SLOTS = 63;
 
 /**
  * When a retransmission timeout that has been doubled expires, µs. Linux counts it in whole ticks, and rounds long timers up by as
- * much as an eighth. Measured on loopback: retransmissions after 13.4, 26.7 and 53.8 s, where exact timers give 12.6, 25.4 and 51 s.
+ * much as an eighth. Measured on loopback: retransmissions after 13.4, 26.7 and 53.8 s, where exact timers give 12.8, 25.6 and 51.2 s.
  * Source: Linux, kernel/time/timer.c (calc_wheel_index).
  *
  * Model: the kernel ticks 250 times per second. With another rate, retransmissions after a long silence come a few percent

@@ -93,6 +93,8 @@ export interface ConnectionEnd<Outgoing, Incoming> {
   onClose: (reason: CloseReason) => void;
   /** Sent and not yet acknowledged, bytes. */
   readonly unsentBytes: number;
+  /** With so much unacknowledged, a write would block. `send` does not enforce it. */
+  readonly sendBufferBytes: number;
   /** Whether a retransmission timeout has passed, and nothing has been acknowledged since. */
   readonly isStalled: boolean;
   /**

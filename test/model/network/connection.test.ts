@@ -266,8 +266,22 @@ describe('a power cut', () => {
     expect([heard, dialling.open]).toEqual([[], true]);
     network.listen('b', 'client', () => {});
     simulator.run();
-    // Retransmissions at 245.2 ms and soon after 735.6 ms; the second finds a host that knows nothing.
-    expect(heard).toEqual([['reset', roundedUp(3 * (RTT_US + 200_000) + RTT_US)]]);
+    // A probe at 245.2 ms and a retransmission at 490.4 ms, which finds a host that knows nothing.
+    expect(heard).toEqual([['reset', roundedUp(2 * (RTT_US + 200_000) + RTT_US)]]);
+  });
+
+  test('is found by the next retransmission, and no sooner by a small new message', () => {
+    const world = setting(FAR);
+    const { simulator, network } = world;
+    const { dialling } = connect(world);
+    const heard = hearing(world, dialling);
+    const switchOn = network.cutPower('b');
+    dialling.send('first', 10);
+    simulator.run(simulator.nowUs + 20_000_000);
+    switchOn();
+    dialling.send('second', 10);
+    simulator.run();
+    expect(heard).toEqual([['reset', roundedUp(128 * (RTT_US + 200_000) + RTT_US)]]);
   });
 
   test('lasts until the last of several ends, whoever dials or listens; a client that lives on is told then', () => {
@@ -315,11 +329,11 @@ describe('a retransmission that is lost too', () => {
     const { dialling, accepting } = connect(world);
     const heard = hearing(world, accepting);
     const at = (ms: number, run: () => void): void => void simulator.schedule(ms * 1000, run, undefined);
-    // One message every 5 ms; the first is lost, and its retransmission, which the acknowledgement of the fourth starts.
+    // One message every 5 ms; the first is lost, and its retransmission, a quarter of an RTT after its acknowledgement was due.
     let unblock = network.block('a', 'b');
     for (let i = 0; i < 60; i++) at(5 * i, () => dialling.send(i, 100));
     at(2, () => unblock());
-    const retransmittedMs = 15 + RTT_US / 1000;
+    const retransmittedMs = (1.25 * RTT_US) / 1000;
     at(retransmittedMs - 0.05, () => {
       unblock = network.block('a', 'b');
     });
@@ -338,9 +352,9 @@ describe('a partition', () => {
 
   test.each([
     ['100 ms', 100_000, 1],
-    ['300 ms', 300_000, 3],
-    ['1 s', 1_000_000, 7],
-    ['3 s', 3_000_000, 15],
+    ['300 ms', 300_000, 2],
+    ['1.1 s', 1_100_000, 8],
+    ['3 s', 3_000_000, 16],
   ])('of %s delays a message until the next retransmission', (_, blockedUs, timeouts) => {
     const world = setting(FAR);
     const { simulator, network } = world;
@@ -368,6 +382,18 @@ describe('a partition', () => {
     expect(Math.abs(heard[0]![1] / 1e6 / measuredSec - 1)).toBeLessThan(0.03);
   });
 
+  // Measured on Linux, with and without gso_max_segs 1.
+  test.each([
+    [1, 44_300],
+    ['auto', 96_200],
+  ] as const)(
+    'with %s segments per packet fills the send buffer after about %d bytes',
+    (segmentsPerPacket, measured) => {
+      const { dialling } = connect(setting(FAR, { config: { segmentsPerPacket } }));
+      expect(Math.abs(dialling.sendBufferBytes / measured - 1)).toBeLessThan(0.03);
+    },
+  );
+
   test('one way: messages pass against it, but are repeated until an acknowledgement gets through', () => {
     const world = setting(FAR);
     const { simulator, network } = world;
@@ -377,11 +403,11 @@ describe('a partition', () => {
     const unblock = network.block('b', 'a');
     dialling.send('there', 100);
     accepting.send('back', 100);
-    simulator.schedule(1_000_000, unblock, undefined);
+    simulator.schedule(900_000, unblock, undefined);
     simulator.run();
     expect(b).toEqual([['there', THERE_US]]);
-    expect(a).toEqual([['back', roundedUp(7 * RTO_US + BACK_US)]]);
-    // At 0, 1, 3 and 7 timeouts, and the acknowledgement of what came back.
+    expect(a).toEqual([['back', roundedUp(4 * RTO_US + BACK_US)]]);
+    // At 0, 1, 2 and 4 timeouts, and the acknowledgement of what came back.
     expect(writes()).toBe(4 + 1);
     expect(dialling.unsentBytes).toBe(0);
   });
@@ -489,11 +515,22 @@ describe('loss', () => {
     const unblock = network.block('a', 'b');
     dialling.send(0, 1000);
     unblock();
-    for (let i = 1; i <= 5; i++) simulator.schedule(i * 1000, () => dialling.send(i, 1000), undefined);
+    for (let i = 1; i <= 5; i++) simulator.schedule(i * 500, () => dialling.send(i, 1000), undefined);
     simulator.run();
     const roundTripUs = 10_000 + 2 * BASE_US;
-    // The third one behind the hole is acknowledged a round trip after it was sent, at 3 ms.
-    expect(heard).toEqual([0, 1, 2, 3, 4, 5].map((i) => [i, 3000 + roundTripUs + 5000 + BASE_US]));
+    // The third one behind the hole is acknowledged a round trip after it was sent, at 1.5 ms.
+    expect(heard).toEqual([0, 1, 2, 3, 4, 5].map((i) => [i, 1500 + roundTripUs + 5000 + BASE_US]));
+  });
+
+  test('the last two packets are lost: a probe repeats the second after two RTTs, and that shows the loss of the first', () => {
+    const world = setting(FAR);
+    const { dialling, accepting } = connect(world);
+    const heard = hearing(world, accepting);
+    const unblock = world.network.block('a', 'b');
+    for (const message of [0, 1]) dialling.send(message, 1000);
+    unblock();
+    world.simulator.run();
+    expect(heard).toEqual([0, 1].map((i) => [i, 2 * RTT_US + 2000 + RTT_US + THERE_US]));
   });
 
   test('a full queue drops, and TCP makes it good', () => {
