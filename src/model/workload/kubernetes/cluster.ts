@@ -10,7 +10,7 @@ import { deploymentObjects, namespaceObjects, nodeObjects, writeObjects } from '
 import type { OPTIONS } from './options.js';
 import { Probe, writeProbeObjects } from './probe.js';
 import { Records } from './records.js';
-import { CONTROLLERS_START_US, RENEWAL_US, SETTLE_US } from './timing.js';
+import { APISERVER_RENEWAL_US, CONTROLLERS_START_US, SETTLE_US } from './timing.js';
 import { rollOut, Users } from './user.js';
 
 /** A Kubernetes cluster: its control plane, its nodes, and the people who use it. */
@@ -124,8 +124,9 @@ export class KubernetesCluster {
     if (options.probe !== undefined) yield* writeProbeObjects(first, options.probe);
     yield* records.allLed.wait();
     const { simulator } = env;
-    // The run begins anywhere between two renewals of a lease.
-    const phaseUs = simulator.streams.stream('workload/kubernetes/phase').below(RENEWAL_US);
+    // The run begins anywhere between two renewals of the API servers' own leases. These share a round robin with the
+    // controllers' leases, and so decide which of those meets a silent member.
+    const phaseUs = simulator.streams.stream('workload/kubernetes/phase').below(APISERVER_RENEWAL_US);
     yield* sleep(simulator, CONTROLLERS_START_US + (options.starts ? 0 : phaseUs));
     const parts = { simulator, record: records.api, timeoutUs: options.users.timeoutUs };
     operate(new ApiClient({ ...parts, caller: 'operator', apiserver: this.rotation() }), widgets);
