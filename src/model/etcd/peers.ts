@@ -32,8 +32,8 @@ export interface PeersOwner {
 type PostedEnd = ConnectionEnd<typeof TAKEN, PeerFrame>;
 
 /**
- * rafthttp: a member reads two streams from each peer, one for MsgApp and one for everything else. While a stream has no
- * connection, its messages take the pipeline. Each snapshot has a connection of its own.
+ * rafthttp: a member reads two streams from each peer, one for MsgApp and one for everything else. While the first has no
+ * connection, its messages take the second, and while that has none, the pipeline. Each snapshot has a connection of its own.
  *
  * If a message cannot be sent, it is dropped, and raft is told that the peer is unreachable.
  */
@@ -158,7 +158,7 @@ class Peer implements PeerLink {
 
   sendRaft(message: Message): void {
     const frame = raftFrame(message);
-    const stream = message.type === 'MsgApp' ? this.appends : this.messages;
+    const stream = message.type === 'MsgApp' && this.appends.isWorking ? this.appends : this.messages;
     if (message.type === 'MsgSnap') this.sendSnapshot(frame);
     else if (stream.send(frame, frame.bytes)) this.sentBytes.add(frame.bytes);
     else if (stream.isWorking || !this.pipeline.send(frame)) {

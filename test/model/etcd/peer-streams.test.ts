@@ -65,6 +65,11 @@ describe('a member that returns', () => {
     expect(sec).toBeLessThan(10);
   });
 
+  it('is back sooner if the backlog of appends has filled the other stream too', () => {
+    // Real etcd gave up the stream of appends, the other one 5 s later, and the returning member its own after 5 s more.
+    expect(returnSec({ action: 'cut-link', options: { peer: 'm1' }, sec: 15, valueBytes: 4000 })).toBeLessThan(8);
+  });
+
   it("is back at once after so long that TCP's keepalive has given up", () => {
     expect(returnSec({ sec: 170 })).toBeLessThan(1.5);
   });
