@@ -30,6 +30,11 @@ const PREFIX = '/registry/configmaps/default/probe-';
 
 const nameOf = (number: number): string => `default/probe-${number + 1}`;
 
+/** A probe's reads fall between its updates. That decides how long a consistent list waits for the watch cache. */
+export function readOffsetUs(updatesPerSec: number | undefined): number {
+  return updatesPerSec === undefined ? 0 : Math.round(0.5e6 / updatesPerSec);
+}
+
 /** Creates the ConfigMaps that a probe updates. */
 export function writeProbeObjects(apiserver: Apiserver, { objects, sizeBytes }: ProbeOptions): Process {
   const all = Array.from({ length: objects }, (_, i) => ({
@@ -53,8 +58,7 @@ export class Probe {
   start(): void {
     const { updatesPerSec, listsPerSec, getsPerSec, watches } = this.parts.options;
     if (updatesPerSec !== undefined) this.update(updatesPerSec);
-    // Reads fall between the updates.
-    const offsetUs = updatesPerSec === undefined ? 0 : Math.round(0.5e6 / updatesPerSec);
+    const offsetUs = readOffsetUs(updatesPerSec);
     if (listsPerSec !== undefined) this.read(listsPerSec, offsetUs, (call) => call.list('pods', 0));
     if (getsPerSec !== undefined)
       this.read(getsPerSec, offsetUs, (call) => call.get('serviceaccounts', 'default/default'));

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { OptionValues } from '../../../engine/index.js';
 import type { OPTIONS } from '../../../model/workload/kubernetes/options.js';
+import { readOffsetUs } from '../../../model/workload/kubernetes/probe.js';
 import type { ApiClient, ApiRequest } from './api-client.js';
 import { nowUs, sleepUntil, TrialFailed } from './clock.js';
 import type { ControlPlane } from './control-plane.js';
@@ -23,6 +24,8 @@ interface Objects {
 interface Calls {
   readonly verb: 'update' | 'list' | 'get';
   readonly perSec: number | undefined;
+  /** When the first is sent, µs. */
+  readonly offsetUs?: number;
   readonly request: (number: number) => ApiRequest;
 }
 
@@ -73,10 +76,11 @@ export class ApiLoad {
       },
     });
     const account = { path: '/api/v1/namespaces/default/serviceaccounts/default' };
+    const offsetUs = readOffsetUs(probe?.updatesPerSec);
     const all: readonly Calls[] = [
       updates(this.objects[0], probe?.updatesPerSec),
-      { verb: 'list', perSec: probe?.listsPerSec, request: () => ({ path: PODS }) },
-      { verb: 'get', perSec: probe?.getsPerSec, request: () => account },
+      { verb: 'list', perSec: probe?.listsPerSec, offsetUs, request: () => ({ path: PODS }) },
+      { verb: 'get', perSec: probe?.getsPerSec, offsetUs, request: () => account },
       updates(this.objects[1], customResourceUpdatesPerSec),
       { verb: 'list', perSec: podListsPerSec, request: () => ({ path: `${PODS}?limit=500` }) },
     ];
@@ -94,11 +98,12 @@ export class ApiLoad {
     return chosen === undefined ? this.plane.machines : [chosen - 1];
   }
 
-  private async send({ verb, perSec, request }: Calls, startUs: number): Promise<void> {
+  private async send({ verb, perSec, offsetUs = 0, request }: Calls, startUs: number): Promise<void> {
     if (perSec === undefined) return;
     const { machines } = this;
     const clients: readonly ApiClient[] = machines.map((machine) => this.plane.client(machine));
     const timeoutUs = this.options.users?.timeoutUs;
+    await sleepUntil(startUs + offsetUs);
     for (let number = 0; !this.isOver; number++) {
       const place = number % clients.length;
       const record: (typeof this.requests)[number] = {
@@ -116,7 +121,7 @@ export class ApiLoad {
         record.endedUs = nowUs() - startUs;
         if (status !== 200) record.error = `${status}: ${/"message":"((?:[^"\\]|\\.)*)"/.exec(text)?.[1] ?? text}`;
       });
-      await sleepUntil(startUs + ((number + 1) * 1e6) / perSec);
+      await sleepUntil(startUs + offsetUs + ((number + 1) * 1e6) / perSec);
     }
   }
 
