@@ -80,12 +80,12 @@ export class ExactTimers {
     const leftUs = pending[0]!.dueUs - nowUs() - SLACK_US;
     if (leftUs > 0) Atomics.wait(this.cell, 0, 0, Math.min(leftUs, NAP_US) / 1000);
     const atUs = nowUs();
-    while (pending.length > 0 && pending[0]!.dueUs <= atUs + SLACK_US) {
-      const { dueUs, run } = pending.shift()!;
+    // Timers that fire together count once. Otherwise the burst with which a member catches up would pass for a busy machine.
+    if (pending[0]!.dueUs <= atUs + SLACK_US) {
       lateness.count++;
-      lateness.totalUs += Math.max(0, atUs - dueUs);
-      run();
+      lateness.totalUs += Math.max(0, atUs - pending[0]!.dueUs);
     }
+    while (pending.length > 0 && pending[0]!.dueUs <= atUs + SLACK_US) pending.shift()!.run();
     this.arm();
   };
 }
