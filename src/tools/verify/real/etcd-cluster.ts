@@ -54,6 +54,10 @@ export class RealMember {
     return this.child !== undefined && !hasEnded(this.child);
   }
 
+  get dataFolder(): string {
+    return join(this.cluster.parts.processes.folder, `${this.cluster.token}-${this.name}`);
+  }
+
   /** Where the harness reaches it, without delays and faults. */
   get url(): string {
     return `http://${this.cluster.parts.network.placeOf(this.name).directAddress}`;
@@ -72,7 +76,7 @@ export class RealMember {
     const place = network.placeOf(name);
     const flags = {
       name,
-      'data-dir': join(processes.folder, `${cluster.token}-${name}`),
+      'data-dir': this.dataFolder,
       'initial-cluster': cluster.members
         .map(({ name }) => `${name}=http://${network.placeOf(name).peerAddress}`)
         .join(),

@@ -7,7 +7,7 @@ const { root } = protobuf.parse(`
   syntax = "proto3";
   message Header { uint64 cluster_id = 1; uint64 member_id = 2; int64 revision = 3; uint64 raft_term = 4; }
   message KeyValue { string key = 1; int64 create_revision = 2; int64 mod_revision = 3; int64 version = 4; string value = 5; }
-  message RangeRequest { string key = 1; bool serializable = 7; }
+  message RangeRequest { string key = 1; string range_end = 2; int64 limit = 3; bool serializable = 7; }
   message RangeResponse { Header header = 1; repeated KeyValue kvs = 2; int64 count = 4; }
   message PutRequest { string key = 1; string value = 2; }
   message PutResponse { Header header = 1; }
@@ -79,13 +79,18 @@ interface Call {
   readonly timeoutUs: number;
 }
 
+export function encoded(method: Method, message: object): Buffer {
+  const type = root.lookupType(`${method}Request`);
+  return Buffer.from(type.encode(type.fromObject(message)).finish());
+}
+
 /** Sends one unary call. @returns cancels it */
 export function send(connection: Client, call: Call, done: (reply: Reply | ErrorResponse) => void): () => void {
   const { method, message, timeoutUs } = call;
-  const [request, response] = [root.lookupType(`${method}Request`), root.lookupType(`${method}Response`)];
+  const response = root.lookupType(`${method}Response`);
   const sent = connection.makeUnaryRequest(
     `/etcdserverpb.${SERVICES[method]}/${method}`,
-    (value: object) => Buffer.from(request.encode(request.fromObject(value)).finish()),
+    (value: object) => encoded(method, value),
     (bytes) => response.toObject(response.decode(bytes), { longs: String, defaults: true }) as Reply,
     message,
     { deadline: Date.now() + Math.ceil(timeoutUs / 1000) },
