@@ -129,7 +129,7 @@ async function work() {
   for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
     for (let attempt = 1; attempt <= ATTEMPTS; attempt++) {
       const trial = { ...(await runTrial(next.scenario, next.etcd)), predicted: next.predicted };
-      console.error(`${trial.name}, etcd ${trial.etcd}: ${trial.inconclusive ?? trial.history}`);
+      console.error(`${trial.name}, etcd ${trial.etcd}: ${trial.inconclusive ?? trial.history ?? 'done'}`);
       if (trial.inconclusive) continue;
       trials.push(trial);
       trials.sort((a, b) => (a.name < b.name ? -1 : 1));

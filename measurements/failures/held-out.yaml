@@ -1,4 +1,4 @@
-# Ten faults at which nobody looked while the model of failures was built. This predicts them, and then runs them for real:
+# Faults at which nobody looked while the model of failures was built. This predicts those that the file lacks, and then runs them for real:
 #
 #   node scripts/verify-random.mjs --scenarios measurements/failures/held-out.yaml --file measurements/failures/held-out.json
 
@@ -26,6 +26,11 @@
 - <<: *external
   name: link-cut
   faults: [{ at: 3s, action: cut-link, target: m2, peer: m1, for: 15s }]
+
+- <<: *external
+  name: leader-without-peers
+  faults: [{ at: 3s, action: partition, from: peers, target: leader, for: 18s }]
+  stop: { after: 50s }
 
 - <<: *external
   name: stacked-local-pause
@@ -69,3 +74,9 @@
   client: { balancer: { name: fixed, to: m2 }, retry: { attempts: 1 } }
   faults: [{ at: 3s, action: partition, from: peers, target: m2, for: 16s }]
   stop: { after: 40s }
+
+- <<: *alone
+  name: leader-isolated
+  workload: { kind: open-loop, operations: { put: 1, lget: 1 }, rate: 30/s, value-size: 2KiB, timeout: 3s }
+  faults: [{ at: 3s, action: partition, from: peers, target: leader, for: 18s }]
+  stop: { after: 50s }

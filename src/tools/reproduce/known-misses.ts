@@ -23,19 +23,31 @@ export const KNOWN_MISSES: readonly KnownMisses[] = [
   {
     suite: 'failures',
     cause:
-      'Whether a lease is lost to one silent or paused member depends on when it is renewed, and on the member that each call reaches. A run costs a controller nothing, a few seconds, or over 15 s, so the median of five trials can be any of these. The trials also renewed their leases at nearly the same moment, 0.6 to 1.9 s after the fault, while the runs have every phase. Leases are probably lost too often here: in the first 15 s of a silent follower in two thirds of the runs, and in 3 of 10 trials.',
+      "The API's usual latency was off in all six trials of verify with Kubernetes, by 3 to 6 ms for updates. Under Kubernetes, verify does not measure what its own client and packet switch add, which is 1 to 3 ms with etcd alone. Lists are 20 ms faster or slower depending on when they are sent: in all but leader-without-peers, the real probe sent them with the updates, and the simulated one between them.",
     expected: {
-      'without controller manager, follower silent 60 s': 8.03,
-      'without scheduler, follower silent 60 s': 2.4,
-      'without controller manager, leader paused 20 s': 23.1,
-      'without scheduler, leader paused 20 s': 8.83,
+      'list_latency_median, leader-loses-power': 36.9,
+      'list_latency_median, leader-stopped': 38.7,
+      'list_latency_median, leader-without-peers': 29.5,
+      'list_latency_median, link-cut': 33.7,
+      'list_latency_median, stacked-local-crash': 43.5,
+      'list_latency_median, stacked-local-pause': 46.3,
+      'update_latency_median, leader-loses-power': 15.8,
+      'update_latency_median, leader-stopped': 16,
+      'update_latency_median, leader-without-peers': 16,
+      'update_latency_median, link-cut': 16,
+      'update_latency_median, stacked-local-crash': 13.8,
+      'update_latency_median, stacked-local-pause': 14,
     },
   },
   {
     suite: 'failures',
     cause:
-      'These are within 10 calls and 5 s, but off by more than half of a small value. In the trials, one update was in flight when the member was killed, and here none is. A standby takes over at its next poll, anywhere within 4.4 s.',
-    expected: { 'failed calls, stacked: leader killed': 0, 'without scheduler, stacked: silent 60 s': 6.44 },
+      'These are off by one call, 1.3 s and 2 ms. Whether one silent follower costs the scheduler its lease is chance, so the median is either nothing or a second or two. In the trials, one update was in flight when the member was killed, and here none is. The cause of the slower puts has not been found.',
+    expected: {
+      'without scheduler, follower silent 60 s': 0,
+      'failed calls, stacked: leader killed': 0,
+      'put_latency_median, two-leaders-in-a-row': 17,
+    },
   },
   {
     suite: 'operations',
@@ -179,23 +191,29 @@ export const KNOWN_MISSES: readonly KnownMisses[] = [
   {
     suite: 'verify',
     cause:
-      'After a follower was powered off for 20 s, the real sequential client needed one more timeout of 10 s. Probably grpc-js, which sets no TCP_USER_TIMEOUT, kept the dead connection for longer.',
-    expected: { 'operations, random-1-21': 504, 'no_writes, random-1-21': 20.2, 'recovery, random-1-21': 20.4 },
+      "The clients' only member was stopped while a peer's packets were dropped, and it served nothing until the end. In one of eleven repeats, that member of 3.4.23 handed over at once and then took 23 s to exit; the other ten agree. What it waited for is not known.",
+    expected: {
+      'operations, random-1-27': 1190,
+      'errors, random-1-27': 533,
+      'no_writes, random-1-27': 15.7,
+      'recovery, random-1-27': 22.8,
+    },
   },
   {
     suite: 'verify',
     cause:
-      'After a leadership transfer, pick leader is slower than usual for 2 s here, and one slow follower stalls a closed loop for a shorter time than in the trial. The causes have not been found.',
-    expected: { 'recovery, random-1-13': 2.06, 'no_writes, random-1-06': 1.8 },
+      'With 10 % packet loss at the leader, or 700 ms of delay at a follower, writes stall for a shorter time than in the trial. Three repeats with the loss had 0.5, 0.6 and 1.9 s. The causes have not been found.',
+    expected: { 'no_writes, random-1-15': 0.238, 'no_writes, random-1-06': 1.8 },
   },
   {
     suite: 'verify',
     cause:
-      'In four trials, requests were slightly slower than here: the median put by 1.6 to 1.9 ms, or 18 of 1108 requests over 200 ms. Two trials shared two virtual cores, which is the probable cause.',
+      'In five trials, requests were slightly slower than here: the median put by 1.2 to 2 ms, or 18 of 1108 requests over 200 ms. Several trials shared two virtual cores, which is the probable cause.',
     expected: {
       'put_latency_median, random-1-03': 12.2,
       'put_latency_median, random-1-10': 16.9,
       'put_latency_median, random-1-16': 10.9,
+      'put_latency_median, random-1-37': 10.9,
       'over_200ms, random-1-08': 0,
     },
   },

@@ -54,6 +54,7 @@ describe('the results that ship', () => {
       ({ suite, cell }) => `${suite} ${cell['network.members.egress.delay'] ?? Object.keys(cell)[0]}`,
     );
     expect([...new Set(cells)].sort()).toEqual([
+      'failures trial',
       'kubernetes-1-34 15ms',
       'kubernetes-1-34 45ms',
       expect.stringMatching(/^memory /),

@@ -3,6 +3,7 @@ import { measurements, RAW_MEASUREMENTS } from '../measurements.js';
 import { type Metric, medianOfFew, shareOfRuns } from '../results.js';
 import type { Runs, Sample } from '../runs.js';
 import type { Measurement, Suite } from '../suite.js';
+import { verifiedRows } from './verify.js';
 
 /** One trial with a real control plane. Calls are the probe's updates and lists; its GETs are counted apart. */
 interface Trial {
@@ -29,6 +30,8 @@ interface Return {
 const TRIALS = measurements<Trial>('failures/kubernetes', RAW_MEASUREMENTS);
 const RETURNS = measurements<Return>('failures/rejoin', RAW_MEASUREMENTS);
 const RETRIES = measurements<{ readonly watch_streams_started: number }>('failures/watch-retries', RAW_MEASUREMENTS);
+const SILENCES = measurements<{ readonly leases_lost: number }>('failures/lost-leases', RAW_MEASUREMENTS);
+const HELD_OUT = verifiedRows('failures/held-out.json', ['link-cut']);
 
 /** What is accepted: this share of the measured value, or this difference if that is more. */
 const ACCEPTED = {
@@ -261,16 +264,32 @@ const STORM_ROW: Measurement = {
   simulated: (results) => results.mean(STORM, 'watch_retries'),
 };
 
-/** Kubernetes 1.34.3 on etcd 3.5.30 under faults. The model was corrected with these trials. Source: measurements/failures. */
+const SILENCE: Runs = {
+  scenario: 'reproduce/failures',
+  set: { faults: '[{at: 2s, action: partition, from: all, target: m2}]', 'stop.after': '18s' },
+  replications: 40,
+};
+const SILENCE_ROW: Measurement = {
+  name: 'runs with a lost lease',
+  cell: { fault: 'follower silent 16 s' },
+  unit: 'ratio',
+  measured: SILENCES.filter((trial) => trial.leases_lost > 0).length / SILENCES.length,
+  simulated: shareOfRuns(SILENCE, 'leases_lost', (lost) => lost > 0),
+  tolerance: 0.35,
+  absolute: true,
+};
+
+/** Kubernetes 1.34.3 on etcd 3.5.30 under faults. The model was corrected with all but the held-out trials. Source: measurements/failures. */
 export const failures: Suite = {
   name: 'failures',
   summary: "faults under a real Kubernetes: time without writes, failed and slow calls, lost leases, a member's return",
-  runs: [...[...CASES, ...RETURN_CASES].map(({ runs }) => runs), STORM],
-  figures: [...KUBERNETES_ROWS, ...RETURN_CASES.map(({ row }) => row), STORM_ROW],
+  runs: [...[...CASES, ...RETURN_CASES].map(({ runs }) => runs), STORM, SILENCE, ...HELD_OUT.runs],
+  figures: [...KUBERNETES_ROWS, SILENCE_ROW, ...RETURN_CASES.map(({ row }) => row), STORM_ROW, ...HELD_OUT.figures],
   notes: [
     "Medians of 3 to 5 trials; a member's return: of 1 or 2. Calls are the probe's 10 updates and 10 lists per second.",
     "Accepted: time without writes 20 % or 1 s; calls 35 % or 10; a member's return 30 % or 2 s; controllers 30 % or 5 s.",
     'The time without a controller counts from its failure to renew the lease; a scheduler exits up to 5 s later.',
     'Whether etcd 3.4 ran with PreVote was not recorded. Its return caused no election, so the runs have it.',
+    'A row that names a trial is one run of etcdsim verify, and is judged as there: against the range of 20 simulated runs.',
   ],
 };

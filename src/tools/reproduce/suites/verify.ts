@@ -16,15 +16,13 @@ interface StoredTrial {
   readonly conditions: Parameters<typeof allowanceOf>[0];
 }
 
-/** The trials whose disagreement has led to a change of the model. All their rows are calibration. */
-const CALIBRATED: readonly string[] = [];
-
-export function storedTrials(file: string): readonly StoredTrial[] {
-  return JSON.parse(readFileSync(`${RAW_MEASUREMENTS}${file}`, 'utf8'));
-}
-
-/** Trials of `etcdsim verify` as rows, which are judged as that command judges them. */
-export function verifiedRows(trials: readonly StoredTrial[]): Pick<Suite, 'runs' | 'figures'> {
+/**
+ * Trials of `etcdsim verify` as rows, which are judged as that command judges them.
+ *
+ * @param calibrated the trials whose disagreement has led to a change. All their rows are calibration.
+ */
+export function verifiedRows(file: string, calibrated: readonly string[]): Pick<Suite, 'runs' | 'figures'> {
+  const trials: readonly StoredTrial[] = JSON.parse(readFileSync(`${RAW_MEASUREMENTS}${file}`, 'utf8'));
   const all = trials.map(({ name: trial, scenario, values, conditions }) => {
     const runs: Runs = {
       scenario: 'reproduce/verify',
@@ -41,7 +39,7 @@ export function verifiedRows(trials: readonly StoredTrial[]): Pick<Suite, 'runs'
         measured,
         absolute: unit === 'count' || measured === 0,
         isOneTrial: true,
-        role: CALIBRATED.includes(trial) ? 'calibration' : 'validation',
+        role: calibrated.includes(trial) ? 'calibration' : 'validation',
         simulated(results) {
           const simulated = results.values(runs, name);
           const { median, least, most } = rangeOf(simulated);
@@ -60,7 +58,7 @@ export function verifiedRows(trials: readonly StoredTrial[]): Pick<Suite, 'runs'
 export const verify: Suite = {
   name: 'verify',
   summary: 'random scenarios with one or two faults, each run once on real etcd by etcdsim verify',
-  ...verifiedRows(storedTrials('verify/trials.json')),
+  ...verifiedRows('verify/trials.json', ['random-1-04', 'random-1-13', 'random-1-15', 'random-1-21', 'random-1-37']),
   notes: [
     'Each measured value is one trial. The simulated one is the median of 20 runs, and the interval is their range.',
     'Accepted beyond that range: 10 % or 1 ms for latency, 20 % or 1 s for times, 35 % or 10 for counts.',
