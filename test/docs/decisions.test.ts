@@ -28,7 +28,7 @@ const EXPECTED: readonly (readonly [smaller: string, conclusion: RegExp])[] = [
     `${SMALL} --replications 1`,
     /etcd_requests .* with events shared, .* with events elsewhere and .* with events only/,
   ],
-  [`${SMALL} --replications 2`, /pick leader is \d+ % faster/],
+  [`${SMALL} --replications 5`, /pick leader is \d+ % faster/],
 ];
 
 test('docs/decisions.md has six commands', () => {

@@ -97,7 +97,7 @@ describe('scenarios/rules/', () => {
   });
 
   it('shows that commits notice a disk that stalls, and fsyncs do not', { tags: 'long' }, () => {
-    const disk = '{ fsync: 1ms, slow-phases: { fsync: 900ms, between: 15s, lasting: 3s } }';
+    const disk = '{ fsync: 1ms, slow-phases: { fsync: 900ms, between: 5s, lasting: 3s } }';
     const metric = metricsOf('slow-disk', { 'cluster.disk': disk });
     expect(metric('fsync_p99_m2')).toBeLessThan(25);
     expect(metric('commit_p99_m2')).toBeGreaterThan(250);

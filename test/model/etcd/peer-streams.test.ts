@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { LINK_HEARTBEAT_US } from '../../../src/model/etcd/peer-streams.js';
 import { put, type Setting, TestCluster } from './cluster-fixture.js';
 
 interface Outage {
@@ -49,7 +50,10 @@ describe('a member that returns', () => {
     ['3.5', 30, 53.8],
     ['3.7', 30, 53.8],
   ] as const)("waits for TCP's next retransmission with etcd %s, after %d s", (version, sec, retransmittedSec) => {
-    expect(Math.abs(sec + returnSec({ version, sec }) - retransmittedSec)).toBeLessThan(0.05 * retransmittedSec);
+    // The stream of appends is idle here, so its timeouts begin with its next link heartbeat.
+    const backSec = sec + returnSec({ version, sec });
+    expect(backSec).toBeGreaterThan(0.95 * retransmittedSec);
+    expect(backSec).toBeLessThan(1.05 * retransmittedSec + LINK_HEARTBEAT_US / 1e6);
   });
 
   it('does so after a cut link, and if packets were dropped in one direction only', () => {
@@ -59,8 +63,8 @@ describe('a member that returns', () => {
   });
 
   it('is back sooner if full send buffers have made the writers give up', () => {
-    // The leader's heartbeats alone fill a buffer in 105 s. Its next retransmission would come after 209 s.
-    const sec = returnSec({ sec: 120, valueBytes: 4000 });
+    // The next retransmission would come 48 s after the return.
+    const sec = returnSec({ sec: 60, valueBytes: 4000 });
     expect(sec).toBeGreaterThan(5);
     expect(sec).toBeLessThan(10);
   });

@@ -15,14 +15,14 @@ stop: { after: 60s }
 `;
 
 function run(version: string | undefined, set: Record<string, string> = {}) {
-  const { result, history } = runScenario(
+  const { result, history, startUs } = runScenario(
     resolved(CLUSTER, { ...(version && { 'workload.version': version }), ...set }),
     {
       ...OPTIONS,
       history: true,
     },
   );
-  return { figure: (name: string): number => result.metrics[name]?.value ?? 0, history };
+  return { figure: (name: string): number => result.metrics[name]?.value ?? 0, history, startUs };
 }
 
 describe('a newer Kubernetes', () => {
@@ -134,12 +134,13 @@ describe('a newer Kubernetes', () => {
   });
 
   it.each(['m1', 'm2', 'm3'])('keeps all apiservers up to date while %s is cut off from its peers', (target) => {
-    const { history, figure } = run('1.36', {
+    const { history, figure, startUs } = run('1.36', {
       'cluster.apiservers': '3',
       faults: `[{at: 1s, action: partition, target: ${target}, from: peers, for: 1h}]`,
     });
     const renewals = history.filter(
-      ({ request, outcome }) =>
+      ({ request, outcome, invokedUs }) =>
+        invokedUs >= startUs &&
         request.kind === 'txn' &&
         request.compares[0]!.key.includes('/kube-node-lease/') &&
         request.compares[0]!.operand !== 0 &&
