@@ -87,7 +87,8 @@ function seriesOf(
     }),
   );
   return [
-    { name: 'simulated', points: line },
+    // A line would bridge an outage, in which there is no latency.
+    { name: 'simulated', points: line, hasDots: line.length < steps },
     { name: 'measured', points: rings.sort(([a], [b]) => a - b), measured: true },
   ];
 }

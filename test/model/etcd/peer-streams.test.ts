@@ -64,14 +64,14 @@ describe('a member that returns', () => {
 
   it('is back sooner if full send buffers have made the writers give up', () => {
     // The next retransmission would come 48 s after the return.
-    const sec = returnSec({ sec: 60, valueBytes: 4000 });
+    const sec = returnSec({ sec: 60, valueBytes: 1000 });
     expect(sec).toBeGreaterThan(5);
     expect(sec).toBeLessThan(10);
   });
 
   it('is back sooner if the backlog of appends has filled the other stream too', () => {
     // Real etcd gave up the stream of appends, the other one 5 s later, and the returning member its own after 5 s more.
-    expect(returnSec({ action: 'cut-link', options: { peer: 'm1' }, sec: 15, valueBytes: 4000 })).toBeLessThan(8);
+    expect(returnSec({ action: 'cut-link', options: { peer: 'm1' }, sec: 15, valueBytes: 1000 })).toBeLessThan(8);
   });
 
   it("is back at once after so long that TCP's keepalive has given up", () => {
