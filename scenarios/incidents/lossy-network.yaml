@@ -4,8 +4,8 @@
 #   etcdsim sweep incidents/lossy-network         the same with less packet loss
 name: lossy-network
 description: >
-  One packet in ten is lost. TCP retransmits it after at least 200 ms, and everything behind it waits. Disks and CPUs are idle
-  meanwhile.
+  One packet in ten is lost. That narrows TCP's window to a few packets, so it often retransmits only after 200 ms or more, and
+  everything behind waits. Disks and CPUs are idle meanwhile.
 
 seed: 1
 

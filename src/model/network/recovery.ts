@@ -13,6 +13,8 @@ interface Segment {
   sentUs: number;
   /** Number of the latest segment that existed at that time. */
   sentAfter: number;
+  /** What it takes of the window: see `Window.chargeOf`. */
+  readonly chargeBytes: number;
   /** Counted as in flight. */
   flying: boolean;
   lost: boolean;
@@ -138,7 +140,7 @@ export class Recovery implements Sender {
     for (let i = this.oldest, last = this.lastDecidedIndex; i <= last; i++) {
       const segment = segments[i]!;
       if (!segment.lost || segment.acked) continue;
-      if (!this.hasRoomFor(segment.bytes)) return;
+      if (!this.hasRoomFor(segment.chargeBytes)) return;
       segment.retransmitted = true;
       this.transmit(segment);
     }
@@ -146,7 +148,7 @@ export class Recovery implements Sender {
     if (this.isStalled) return;
     while (this.hasUnsent) {
       const bytes = this.unsent.nextBytes(this.packetBytes);
-      if (!this.hasRoomFor(bytes) || this.isHeld()) return;
+      if (!this.hasRoomFor(this.direction.window.chargeOf(bytes)) || this.isHeld()) return;
       const segment = this.take(bytes);
       segments.push(segment);
       this.transmit(segment);
@@ -165,7 +167,7 @@ export class Recovery implements Sender {
   private probe(): void {
     const last = this.segments.at(-1)!;
     if (!last.flying) return;
-    this.flyingBytes -= last.bytes;
+    this.flyingBytes -= last.chargeBytes;
     last.retransmitted = true;
     this.transmit(last);
   }
@@ -175,6 +177,7 @@ export class Recovery implements Sender {
       number: this.nextNumber++,
       bytes,
       messages: this.unsent.take(bytes),
+      chargeBytes: this.direction.window.chargeOf(bytes),
       sentUs: 0,
       sentAfter: 0,
       flying: false,
@@ -209,7 +212,7 @@ export class Recovery implements Sender {
     direction.window.lastSendUs = simulator.nowUs;
     segment.lost = false;
     segment.flying = true;
-    this.flyingBytes += segment.bytes;
+    this.flyingBytes += segment.chargeBytes;
     this.timer.start();
     const arrivalUs = direction.path.packet(simulator.nowUs, segment.bytes, direction.flow);
     if (arrivalUs === LOST) return;
@@ -275,9 +278,9 @@ export class Recovery implements Sender {
     this.direction.window.acknowledged(segment.bytes);
     if (segment.flying) {
       segment.flying = false;
-      this.flyingBytes -= segment.bytes;
+      this.flyingBytes -= segment.chargeBytes;
     }
-    return segment.bytes;
+    return segment.chargeBytes;
   }
 
   /**
@@ -343,7 +346,7 @@ export class Recovery implements Sender {
     segment.lost = true;
     this.latestDecided = Math.max(this.latestDecided, segment.number);
     segment.flying = false;
-    this.flyingBytes -= segment.bytes;
+    this.flyingBytes -= segment.chargeBytes;
   }
 
   private timedOut(isFirst: boolean): void {

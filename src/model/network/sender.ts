@@ -39,8 +39,8 @@ export class Direction {
  * The congestion window of one direction of a connection. Each sender counts its own bytes in flight.
  *
  * Model: congestion control is slow start with NewReno instead of CUBIC. Long transfers recover more slowly after a
- * loss; otherwise the two behave alike. Windows are counted in bytes, not packets, and do not shrink when a connection
- * is idle.
+ * loss; otherwise the two behave alike. Windows are counted in bytes until a connection's first loss, and on clean
+ * paths. Linux always counts packets.
  */
 export class Window {
   cwndBytes = INITIAL_WINDOW_BYTES;
@@ -58,6 +58,11 @@ export class Window {
 
   constructor(segmentBytes = SEGMENT_BYTES) {
     this.segmentBytes = segmentBytes;
+  }
+
+  /** What a packet takes of the window. Once losses have made that narrow, it matters that a small one counts as a whole. */
+  chargeOf(sizeBytes: number): number {
+    return this.ssthreshBytes === Number.POSITIVE_INFINITY ? sizeBytes : Math.max(sizeBytes, SEGMENT_BYTES);
   }
 
   /** Records new data (no retransmission). `inFlightBytes` includes it. Linux: tcp_cwnd_validate. */

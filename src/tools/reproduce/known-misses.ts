@@ -27,7 +27,7 @@ export const KNOWN_MISSES: readonly KnownMisses[] = [
     expected: {
       'list_latency_median, leader-loses-power': 36.9,
       'list_latency_median, leader-stopped': 38.7,
-      'list_latency_median, leader-without-peers': 29.5,
+      'list_latency_median, leader-without-peers': 29.3,
       'list_latency_median, link-cut': 33.7,
       'list_latency_median, stacked-local-crash': 43.5,
       'list_latency_median, stacked-local-pause': 46.3,
@@ -202,8 +202,8 @@ export const KNOWN_MISSES: readonly KnownMisses[] = [
   {
     suite: 'verify',
     cause:
-      'With 10 % packet loss at the leader, or 700 ms of delay at a follower, writes stall for a shorter time than in the trial. Three repeats with the loss had 0.5, 0.6 and 1.9 s. The causes have not been found.',
-    expected: { 'no_writes, random-1-15': 0.238, 'no_writes, random-1-06': 1.8 },
+      'A follower with 700 ms of delay stalls a closed loop for a shorter time than in the trial. The cause has not been found.',
+    expected: { 'no_writes, random-1-06': 1.8 },
   },
   {
     suite: 'verify',

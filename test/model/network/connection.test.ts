@@ -533,6 +533,20 @@ describe('loss', () => {
     expect(heard).toEqual([0, 1].map((i) => [i, 2 * RTT_US + 2000 + RTT_US + THERE_US]));
   });
 
+  test('after a timeout, the window counts small packets as whole ones', () => {
+    const world = setting(FAR);
+    const { simulator, network } = world;
+    const { dialling, accepting } = connect(world);
+    const heard = hearing(world, accepting);
+    simulator.schedule(400_000, network.block('a', 'b'), undefined);
+    dialling.send('lost', 100);
+    // One every millisecond, from just before the retransmission is acknowledged.
+    for (let i = 0; i < 10; i++) simulator.schedule(530_000 + 1000 * i, () => dialling.send(i, 100), undefined);
+    simulator.run();
+    const [first, last] = [heard[1]![1], heard[10]![1]];
+    expect(last - first).toBeGreaterThanOrEqual(RTT_US);
+  });
+
   test('a full queue drops, and TCP makes it good', () => {
     const lastArrivalUs = (limitPackets: number): number => {
       const world = setting({ a: { delayUs: 5000, limitPackets }, b: { delayUs: 5000 } });
