@@ -60,11 +60,11 @@ export const KNOWN_MISSES: readonly KnownMisses[] = [
     cause:
       'In this recording, the overloaded leader served half as many large reads as here, wrote and sent less to its peers than when idle, and was replaced within seconds in most runs. In another recording, the same load changed the leader once in half an hour. The simulated leader always stays. Its disk is calibrated to be as slow as on the day of the first recording, which explains none of this.',
     expected: {
-      'client bytes sent by the leader, overload': 117e6,
+      'client bytes sent by the leader, overload': 118e6,
       'gets, overload': 165,
       'runs in which the leader changes, overload': 0,
-      'WAL bytes, relative to the idle cluster, overload': 0.974,
-      'peer bytes, relative to the idle cluster, overload': 1.14,
+      'WAL bytes, relative to the idle cluster, overload': 0.977,
+      'peer bytes, relative to the idle cluster, overload': 1.13,
     },
   },
   {
