@@ -1,7 +1,7 @@
 import type { Usual } from '../drills/usual.js';
 import type { Observed } from './observed.js';
 
-/** What the machine did to the real requests, and is no fault of the model. Both sides are judged with it. */
+/** What the machine did to the real requests, and that is not the model's error. Both sides are judged with it. */
 export interface Allowance {
   /** What the client and the packet switch added to each call, ms. */
   readonly overheadMs: number;
@@ -28,7 +28,7 @@ export function withOverhead(observed: Observed, { overheadMs }: Allowance): Obs
   return { ...observed, requests };
 }
 
-/** A request that may have waited for a stall of the machine is no aftermath of a fault. */
+/** A request that may have waited for a stall of the machine is not blamed on a fault. */
 export function withStalls(usual: Usual, { stallMs }: Allowance): Usual {
   const limits = Object.entries(usual.limitsUs).map(([kind, us]) => [kind, us + 1000 * stallMs]);
   return { ...usual, limitsUs: Object.fromEntries(limits) };

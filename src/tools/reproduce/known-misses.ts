@@ -23,7 +23,7 @@ export const KNOWN_MISSES: readonly KnownMisses[] = [
   {
     suite: 'failures',
     cause:
-      "The API's usual latency was off in all six trials of verify with Kubernetes, by 3 to 6 ms for updates. Under Kubernetes, verify does not measure what its own client and packet switch add, which is 1 to 3 ms with etcd alone. Lists are 20 ms faster or slower depending on when they are sent: in all but leader-without-peers, the real probe sent them with the updates, and the simulated one between them.",
+      'The median API latency was off in all six trials of verify with Kubernetes, by 3 to 6 ms for updates. Under Kubernetes, verify does not measure what its own client and packet switch add, which is 1 to 3 ms with etcd alone. Lists are 20 ms faster or slower depending on when they are sent: in all but leader-without-peers, the real probe sent them with the updates, and the simulated one between them.',
     expected: {
       'list_latency_median, leader-loses-power': 36.9,
       'list_latency_median, leader-stopped': 38.7,

@@ -76,7 +76,7 @@ export function remarksOf({ trials, counted: used, rows }: Comparison): readonly
       : [`Simulated latencies include the ${millisecondsText(overheadMs)} that the harness added to each real call.`]),
     ...(rows.some(({ name }) => name === 'recovery')
       ? [
-          `On both sides, recovery ignores ${millisecondsText(stallMs)} of extra latency, for which the machine stalled.`,
+          `On both sides, recovery ignores ${millisecondsText(stallMs)} of extra latency, since the machine stalled for that long.`,
         ]
       : []),
     ...(unrecovered ? ['The real cluster had not recovered by the end, so recovery counts until then.'] : []),
