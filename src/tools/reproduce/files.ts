@@ -1,4 +1,5 @@
 import { manifestJson } from '../../cli/manifest.js';
+import { AGREEMENT_COLUMNS } from '../../report/agreement-columns.js';
 import { cellColumns, csvOf } from '../../report/csv.js';
 import { figureSvg } from '../../report/figure.js';
 import { toJson } from '../../report/json.js';
@@ -9,14 +10,7 @@ export function reproduceCsv(rows: readonly ReproduceRow[]): string {
     suite: ({ suite }) => suite,
     name: ({ name }) => name,
     ...cellColumns(rows),
-    unit: ({ unit }) => unit,
-    measured: ({ measured }) => measured,
-    simulated: ({ simulated }) => simulated,
-    ci_low: ({ ciLow }) => ciLow,
-    ci_high: ({ ciHigh }) => ciHigh,
-    error: ({ error }) => error,
-    tolerance: ({ tolerance }) => tolerance,
-    status: ({ status }) => status,
+    ...AGREEMENT_COLUMNS,
     role: ({ role }) => role,
     expected: ({ expected }) => expected ?? '',
   });

@@ -1,5 +1,6 @@
 import { manifestJson } from '../../cli/manifest.js';
 import { version } from '../../cli/package-info.js';
+import { AGREEMENT_COLUMNS } from '../../report/agreement-columns.js';
 import { csvOf } from '../../report/csv.js';
 import { toJson } from '../../report/json.js';
 import { colors } from '../../report/table.js';
@@ -11,14 +12,7 @@ import { verifyText } from './text.js';
 export function verifyCsv(rows: readonly VerifyRow[]): string {
   return csvOf(rows, {
     name: ({ name }) => name,
-    unit: ({ unit }) => unit,
-    measured: ({ measured }) => measured,
-    simulated: ({ simulated }) => simulated,
-    ci_low: ({ ciLow }) => ciLow,
-    ci_high: ({ ciHigh }) => ciHigh,
-    error: ({ error }) => error,
-    tolerance: ({ tolerance }) => tolerance,
-    status: ({ status }) => status,
+    ...AGREEMENT_COLUMNS,
   });
 }
 
