@@ -29,7 +29,7 @@ interface DetailedError extends ScenarioError {
 }
 
 export type Parsed =
-  | Extract<ParsedScenario, { ok: true }>
+  | (Omit<Extract<ParsedScenario, { ok: true }>, 'warnings'> & { readonly doubts: readonly ScenarioError[] })
   | { readonly ok: false; readonly errors: readonly DetailedError[] };
 
 interface EarlierParseOptions {
@@ -52,7 +52,9 @@ export function parseScenario(
   const fileProblem = (holds: string, file: string) =>
     (holds === 'recording' ? recordingProblem : modelProblem)?.(file);
   const parsed = parse(text, given, { ...options, fileProblem });
-  return parsed.ok ? parsed : { ok: false, errors: parsed.errors.map(detailed) };
+  if (!parsed.ok) return { ok: false, errors: parsed.errors.map(detailed) };
+  const { warnings, ...rest } = parsed;
+  return { ...rest, doubts: warnings };
 }
 
 function detailed(error: ScenarioError): DetailedError {

@@ -49,13 +49,13 @@ export interface ParseOptions {
   readonly plugIns?: readonly (PickerPolicy | Workload | Fault)[];
 }
 
-/** A scenario without mistakes, ready to run. */
+/** A valid scenario, ready to run. */
 export interface Scenario {
   /** Every setting, with the defaults filled in and all times in microseconds. */
   readonly settings: ResolvedScenario;
   /** The text's content after `set`, as plain data. */
   readonly document: unknown;
-  /** Settings that are allowed but probably not what you meant. */
+  /** Warnings: settings that are allowed, but probably not what you meant. */
   readonly doubts: readonly string[];
   readonly plugIns: readonly PlugIn[];
 }
@@ -64,7 +64,7 @@ export interface Scenario {
  * Reads a scenario and the recording that it may name.
  *
  * @param text YAML, as text or as the bytes of a file
- * @throws InvalidScenario, whose message lists every mistake with line, column and hint
+ * @throws InvalidScenario, whose message lists every error with line, column and hint
  */
 export function parseScenario(text: string | Uint8Array, options: ParseOptions = {}): Scenario {
   const { fileName = 'scenario.yaml', folder = '.' } = options;
@@ -75,9 +75,9 @@ export function parseScenario(text: string | Uint8Array, options: ParseOptions =
     fileProblem: (holds, file) => (holds === 'recording' ? recordingProblem(file, folder) : modelProblem(file)),
   });
   if (!parsed.ok) throw new InvalidScenario(parsed.errors);
-  const { document, doubts } = parsed;
+  const { document, warnings } = parsed;
   const settings = withTrace(parsed.scenario, folder);
-  return { settings, document, doubts: doubts.map((doubt) => formatScenarioError(doubt, '')), plugIns };
+  return { settings, document, doubts: warnings.map((warning) => formatScenarioError(warning, '')), plugIns };
 }
 
 export interface RunOptions {

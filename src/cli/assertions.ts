@@ -11,7 +11,7 @@ import { type JudgedScenario, linesOf, type NamedRun, type Outcome, suiteOf } fr
 import { EXIT, UsageError } from './failure.js';
 import { checkOutFile } from './out-files.js';
 import { say } from './output.js';
-import type { SoundScenario } from './scenario-file.js';
+import type { ValidScenario } from './scenario-file.js';
 import type { Session } from './session.js';
 import { writeWhole } from './whole-file.js';
 
@@ -63,7 +63,7 @@ const ofRuns: Scope = (assertion) =>
  * @throws UsageError for an `--expect` that cannot be read, or that this command cannot check
  */
 export async function assertionsOf(
-  { scenario, plugIns }: Pick<SoundScenario, 'scenario' | 'plugIns'>,
+  { scenario, plugIns }: Pick<ValidScenario, 'scenario' | 'plugIns'>,
   { expect = [] }: { readonly expect?: readonly string[] | undefined },
   scope = ofRuns,
 ): Promise<readonly AskedAssertion[]> {
@@ -86,7 +86,7 @@ function uncheckable({ text }: Assertion, { reason, hint }: OutOfScope): UsageEr
 }
 
 /** For a command that checks no assertions: says so of each that the scenario has. */
-export function skipAssertions({ scenario }: Pick<SoundScenario, 'scenario'>, reason: string): void {
+export function skipAssertions({ scenario }: Pick<ValidScenario, 'scenario'>, reason: string): void {
   for (const text of scenario.expect ?? []) say(`skipped: ${text.trim()} (${reason})`);
 }
 

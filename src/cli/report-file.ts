@@ -9,7 +9,7 @@ import { UsageError } from './failure.js';
 import { checkOutFile, isStdout, makeFolder } from './out-files.js';
 import { print, say } from './output.js';
 import { build, PACKAGE_ROOT } from './package-info.js';
-import type { ScenarioSource, SoundScenario } from './scenario-file.js';
+import type { ScenarioSource, ValidScenario } from './scenario-file.js';
 import { writeWhole } from './whole-file.js';
 
 /** @param what the content: `the run, to play in a browser` */
@@ -91,7 +91,7 @@ export async function builtPage(): Promise<string> {
 /** What a report needs besides the scenario: the files that it names, and the code of its plug-ins. */
 export async function filesFor(
   source: ScenarioSource,
-  { namedFiles, described }: SoundScenario,
+  { namedFiles, described }: ValidScenario,
 ): Promise<Pick<ReportOfCommand, 'files' | 'plugIns' | 'missing'>> {
   const { traceText } = await import('../run/trace-file.js');
   const { modelText, ORACLE } = await import('../run/forecast/models.js');
@@ -106,10 +106,10 @@ export async function filesFor(
 
 /** The same for several scenarios. */
 export async function filesForAll(
-  all: readonly { readonly source: ScenarioSource; readonly sound: SoundScenario }[],
+  all: readonly { readonly source: ScenarioSource; readonly valid: ValidScenario }[],
 ): ReturnType<typeof filesFor> {
-  const named = await Promise.all(all.map(({ source, sound }) => filesFor(source, sound)));
-  const described = new Map(all.flatMap(({ sound }) => sound.described.map((each) => [each.file, each])));
+  const named = await Promise.all(all.map(({ source, valid }) => filesFor(source, valid)));
+  const described = new Map(all.flatMap(({ valid }) => valid.described.map((each) => [each.file, each])));
   return { files: Object.assign({}, ...named.map((each) => each.files)), ...embeddedPlugIns([...described.values()]) };
 }
 

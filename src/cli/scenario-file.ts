@@ -42,7 +42,7 @@ export function readScenario(argument: string): ScenarioSource {
 /** What it takes to run a scenario on any thread. @param cell values that are set besides those of the command line */
 export function taskOf(
   { text, shownAs, path }: ScenarioSource,
-  { set, plugIns }: Pick<SoundScenario, 'set' | 'plugIns'>,
+  { set, plugIns }: Pick<ValidScenario, 'set' | 'plugIns'>,
   cell: Readonly<Record<string, string>> = {},
 ): Omit<SimulationTask, 'replication'> {
   const own = Object.entries(cell).map(([path, value]) => ({ path, value }));
@@ -73,7 +73,7 @@ function tidy(path: string): string {
   return short === '' || short.startsWith(`..${sep}`) ? path : short === basename(path) ? short : path;
 }
 
-export type SoundScenario = Extract<Parsed, { ok: true }> & {
+export type ValidScenario = Extract<Parsed, { ok: true }> & {
   readonly plugIns: readonly string[];
   readonly described: readonly PlugInDescription[];
   /** The settings and axes to read it with, with the names of balancers instead of their files. */
@@ -94,7 +94,7 @@ export type SoundScenario = Extract<Parsed, { ok: true }> & {
 export async function loadScenario(
   source: ScenarioSource,
   { own = {}, ...options }: ParseOptions & { readonly own?: OwnFiles } = {},
-): Promise<SoundScenario> {
+): Promise<ValidScenario> {
   const { conflictsBetween, parseScenario, formatScenarioError, InvalidScenario } = await import(
     '../scenario/index.js'
   );
@@ -120,17 +120,17 @@ export async function loadScenario(
     choices,
   });
   if (!parsed.ok) throw new InvalidScenario(parsed.errors);
-  for (const doubt of [...conflictsBetween(options.set ?? []), ...parsed.doubts])
-    say(formatScenarioError(doubt, 'warning'));
-  const sound = { ...parsed, ...named, where: options.where, choices, namedFiles: files };
-  await warnOfLargeCells(source, sound, heapBytes);
-  return sound;
+  for (const warning of [...conflictsBetween(options.set ?? []), ...parsed.warnings])
+    say(formatScenarioError(warning, 'warning'));
+  const valid = { ...parsed, ...named, where: options.where, choices, namedFiles: files };
+  await warnOfLargeCells(source, valid, heapBytes);
+  return valid;
 }
 
 /** Values are usually listed in order, so the largest run of a sweep is its first or its last. */
 async function warnOfLargeCells(
   source: ScenarioSource,
-  { scenario, set, choices }: SoundScenario,
+  { scenario, set, choices }: ValidScenario,
   heapBytes: number,
 ): Promise<void> {
   const { checkMemory, parseScenario } = await import('../scenario/index.js');
@@ -168,7 +168,7 @@ async function assertionReader(hasPlugIns: boolean): Promise<ParseOptions['asser
  */
 async function fileReader(folder: string, texts: readonly string[]): Promise<ParseOptions['fileProblem']> {
   const { recordingProblem } = await import('../run/trace-file.js');
-  const recording = onceEach((file) => recordingProblem(file, folder, (doubt) => say(`warning: ${doubt}`)));
+  const recording = onceEach((file) => recordingProblem(file, folder, (warning) => say(`warning: ${warning}`)));
   if (!texts.some((text) => text.includes('pick-leader-forecast'))) return (_, file) => recording(file);
   const { modelProblem } = await import('../run/forecast/models.js');
   const classifier = onceEach(modelProblem);
@@ -187,9 +187,9 @@ function onceEach(problemOf: ProblemOf): ProblemOf {
 }
 
 /** Tells the user which settings do not count, since the sweep gives other values. */
-export async function checkAgainstAxes(set: readonly Setting[], { scenario }: SoundScenario): Promise<void> {
+export async function checkAgainstAxes(set: readonly Setting[], { scenario }: ValidScenario): Promise<void> {
   const { conflictsWithAxes, formatScenarioError } = await import('../scenario/index.js');
-  for (const doubt of conflictsWithAxes(set, scenario.sweep.axes)) say(formatScenarioError(doubt, 'warning'));
+  for (const warning of conflictsWithAxes(set, scenario.sweep.axes)) say(formatScenarioError(warning, 'warning'));
 }
 
 /** Plug-ins that the command line names; their paths start from the current folder. */

@@ -9,7 +9,7 @@ import type { RepeatableRun } from './assertions.js';
 import { say } from './output.js';
 import { version } from './package-info.js';
 import { startProgress } from './progress.js';
-import { type ScenarioSource, type SoundScenario, taskOf } from './scenario-file.js';
+import { type ScenarioSource, taskOf, type ValidScenario } from './scenario-file.js';
 
 interface WholeSweepOptions
   extends Pick<SweepOptions, 'completed' | 'shard' | 'until' | 'onCell' | 'inputs'>,
@@ -24,7 +24,7 @@ interface WholeSweepOptions
  *
  * @throws InvalidScenario if it has too many runs
  */
-export function checkSize({ scenario }: SoundScenario, plan: Plan): void {
+export function checkSize({ scenario }: ValidScenario, plan: Plan): void {
   checkSweepSize(scenario.sweep, plan);
   const warning = sweepSizeWarning(scenario.sweep, plan, heapLimitBytes());
   if (warning !== undefined) say(`warning: ${warning}`);
@@ -34,7 +34,7 @@ export function checkSize({ scenario }: SoundScenario, plan: Plan): void {
 const MOST_READ = 100;
 
 /** Warns of cells whose database is full before they begin. The scenario without its axes has had its own warning. */
-async function warnOfFullCells(source: ScenarioSource, { scenario, set, choices }: SoundScenario): Promise<void> {
+async function warnOfFullCells(source: ScenarioSource, { scenario, set, choices }: ValidScenario): Promise<void> {
   const { axes } = scenario.sweep;
   if (scenario.cluster.prefill === undefined && !axes.some(({ path }) => /^cluster($|\.prefill)/.test(path))) return;
   const [{ cellsOf, parseScenario }, { startsOverQuota }] = await Promise.all([
@@ -61,15 +61,15 @@ async function warnOfFullCells(source: ScenarioSource, { scenario, set, choices 
 /** Runs every cell of a scenario's axes, with progress. @throws an `AbortError` when its signal ends it */
 export async function wholeSweep(
   source: ScenarioSource,
-  sound: SoundScenario,
+  valid: ValidScenario,
   { jobs, onCell, ...options }: WholeSweepOptions,
 ): Promise<SweepOutput> {
-  const { scenario, vary, where } = sound;
-  await warnOfFullCells(source, sound);
+  const { scenario, vary, where } = valid;
+  await warnOfFullCells(source, valid);
   const { runSweep } = await import('../run/index.js');
   const progress = await startProgress(`runs of ${scenario.name}`);
   const sweep = runSweep({
-    ...taskOf(source, sound),
+    ...taskOf(source, valid),
     axes: vary,
     where,
     jobs: jobs ?? availableParallelism(),
@@ -85,17 +85,17 @@ export async function wholeSweep(
 /** The runs of a sweep as assertions see them. */
 export function repeatableRuns(
   source: ScenarioSource,
-  sound: SoundScenario,
+  valid: ValidScenario,
   cells: readonly CellResult[],
 ): readonly RepeatableRun[] {
   return cells.map(({ cell, replication, metrics }) => ({
     name: [...Object.entries(cell).map(([path, value]) => `${path}=${value}`), `replication ${replication}`].join(', '),
     metrics,
-    task: { ...taskOf(source, sound, cell), replication },
+    task: { ...taskOf(source, valid, cell), replication },
   }));
 }
 
-export function sweepManifest({ scenario, document, where }: SoundScenario, replications: number) {
+export function sweepManifest({ scenario, document, where }: ValidScenario, replications: number) {
   return {
     version: version(),
     seed: scenario.seed,
@@ -109,7 +109,7 @@ export function sweepManifest({ scenario, document, where }: SoundScenario, repl
 /** What a report says about a sweep. @param metric the figure that it is about; default: the most important one */
 export function sweptScenario(
   source: ScenarioSource,
-  { scenario, set, choices }: SoundScenario,
+  { scenario, set, choices }: ValidScenario,
   cells: readonly CellResult[],
   metric?: string,
 ): SweptScenario {

@@ -7,7 +7,7 @@ import type { RunAnswer } from './simulate.js';
 export type FinishedRun = Extract<RunAnswer, { kind: 'ran' }>;
 
 /** A scenario without mistakes. */
-export interface SoundScenario {
+export interface ValidScenario {
   /** As YAML. */
   readonly text: string;
   readonly settings: ResolvedScenario;
@@ -17,7 +17,7 @@ export interface SoundScenario {
 
 /** One run of a scenario. */
 export interface WantedRun {
-  readonly scenario: SoundScenario;
+  readonly scenario: ValidScenario;
   readonly replication: number;
   /** Whether it is to be looked at; otherwise only its metrics count. */
   readonly record: boolean;
@@ -105,7 +105,7 @@ function valuesOf(choices: readonly NamedOptions[], name: string, written: Writt
 }
 
 /** A run with the name and the wording of another scenario that has the same key. */
-export function relabelled(run: FinishedRun, { settings, data }: SoundScenario): FinishedRun {
+export function relabelled(run: FinishedRun, { settings, data }: ValidScenario): FinishedRun {
   return {
     ...run,
     settings: { ...settings, workload: { ...run.settings.workload, ...settings.workload } },

@@ -21,7 +21,7 @@ import VerdictLine from './verdict/verdict-line.vue';
 import LeaderChangeDialog from './why/leader-change-dialog.vue';
 import RequestDialog from './why/request-dialog.vue';
 
-const { run, sound, failure } = session;
+const { run, valid, failure } = session;
 /** The questions on top stand out by themselves. */
 const question = computed(() => {
   const isOnTop = content === undefined && QUESTIONS.some(({ text }) => text === askedQuestion.value);
@@ -49,7 +49,7 @@ async function reveal(): Promise<void> {
   <template v-if="openedCounterexample">
     <ViolationLine v-if="run" :counterexample="openedCounterexample" />
   </template>
-  <div v-else-if="sound" :class="{ beside: panel === 'yaml' }">
+  <div v-else-if="valid" :class="{ beside: panel === 'yaml' }">
     <div>
       <p v-if="question" class="question">{{ question }}</p>
       <p v-if="question && sweepName" class="sweep">

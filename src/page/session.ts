@@ -2,9 +2,9 @@ import { computed, ref, shallowRef } from 'vue';
 import { readScenario } from '../explain/read-scenario.js';
 import type { Recording } from '../explain/recording/recording.js';
 import { applyEdits, type Edit } from '../explain/sentence/edit.js';
-import { withSoundSweep } from '../explain/sentence/mend.js';
+import { withValidSweep } from '../explain/sentence/mend.js';
 import type { ScenarioError } from '../scenario/index.js';
-import type { FinishedRun, SoundScenario } from './known-runs.js';
+import type { FinishedRun, ValidScenario } from './known-runs.js';
 import type { ReplayedSchedule } from './simulate.js';
 import { SimulationThread } from './simulation-thread.js';
 
@@ -26,7 +26,7 @@ export interface Change {
 const thread = new SimulationThread();
 
 const text = ref('');
-const sound = shallowRef<SoundScenario>();
+const valid = shallowRef<ValidScenario>();
 const errors = shallowRef<readonly ScenarioError[]>([]);
 const failure = ref<string>();
 const run = shallowRef<PlayedRun>();
@@ -38,28 +38,28 @@ let before: PlayedRun | undefined;
 /** The texts before each change of the scenario, the newest last. */
 const past: string[] = [];
 /** A scenario that is to be pinned as soon as its run is there. */
-const toPin = shallowRef<SoundScenario>();
+const toPin = shallowRef<ValidScenario>();
 /** Counts the orders, so that each knows whether it is still the newest. */
 let orders = 0;
 
 /** Undefined if the text has a mistake. */
-export function soundScenario(written: string): SoundScenario | undefined {
+export function validScenario(written: string): ValidScenario | undefined {
   const parsed = readScenario(written);
   return parsed.ok ? { text: written, settings: parsed.scenario, data: parsed.document } : undefined;
 }
 
 /** Takes a text as the present one. @returns undefined if it has a mistake */
-function read(written: string): SoundScenario | undefined {
+function read(written: string): ValidScenario | undefined {
   text.value = written;
   const parsed = readScenario(written);
   errors.value = parsed.ok ? [] : parsed.errors;
   if (!parsed.ok) return undefined;
-  sound.value = { text: written, settings: parsed.scenario, data: parsed.document };
-  return sound.value;
+  valid.value = { text: written, settings: parsed.scenario, data: parsed.document };
+  return valid.value;
 }
 
 /** @returns undefined if the run failed, was stopped, or was replaced by a newer one */
-async function played(scenario: SoundScenario): Promise<PlayedRun | undefined> {
+async function played(scenario: ValidScenario): Promise<PlayedRun | undefined> {
   const answer = await thread.run({ scenario, replication: 0, record: true });
   if (answer === undefined) return undefined;
   if (answer.kind === 'invalid') errors.value = answer.errors;
@@ -79,8 +79,8 @@ export const session = {
   /** The scenario as YAML. */
   text,
   /** The newest text that had no mistakes. Its run may still be under way. */
-  sound,
-  /** What is wrong with the text. The run is then still that of the last sound text. */
+  valid,
+  /** What is wrong with the text. The run is then still that of the last valid text. */
   errors,
   /** Why the simulator itself gave up. */
   failure,
@@ -103,7 +103,7 @@ export const session = {
   async open(newText: string, beside?: string): Promise<void> {
     session.letGo();
     past.length = 0;
-    toPin.value = beside === undefined ? undefined : soundScenario(beside);
+    toPin.value = beside === undefined ? undefined : validScenario(beside);
     await session.write(newText);
     if (text.value === newText) previous.value = undefined;
   },
@@ -154,7 +154,7 @@ export const session = {
     if (!change.continues) past.push(text.value);
     const changed = applyEdits(text.value, edits);
     // The sweep means nothing to this run, and checking it would hold up a number that is being dragged.
-    return session.write(change.continues ? changed : withSoundSweep(changed), change);
+    return session.write(change.continues ? changed : withValidSweep(changed), change);
   },
 
   /** Takes back the last change that was made with `edit`. */
@@ -173,9 +173,9 @@ export const session = {
 
   /** Keeps the run of the present scenario beside the next ones, also if it is still being computed. */
   pin(): void {
-    const isUnderWay = isRunning.value && sound.value?.text !== run.value?.text;
+    const isUnderWay = isRunning.value && valid.value?.text !== run.value?.text;
     pinned.value = isUnderWay ? undefined : run.value;
-    toPin.value = isUnderWay ? sound.value : undefined;
+    toPin.value = isUnderWay ? valid.value : undefined;
   },
 
   letGo(): void {

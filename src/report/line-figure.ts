@@ -32,12 +32,12 @@ const VALUE_LINE = 17;
  */
 export function lineFigureSvg(figure: FigureSpec, width = WIDTH): string {
   const { title, aside, xLabel, xUnit, yLabel, series, threshold, isLogarithmic = false } = figure;
-  const points = series.flatMap((each) => each.points.filter(isSound));
+  const points = series.flatMap((each) => each.points.filter(isFinitePoint));
   const xs = points.map(([x]) => x);
   const [lowest, highest] = limitsOf(points);
   const ys = points.flatMap((point) => bandOf(point).map((value) => Math.min(highest, Math.max(lowest, value))));
   const colors = colorsByName(series);
-  const named = series.filter((each) => counterpart(each, series) === undefined && each.points.some(isSound));
+  const named = series.filter((each) => counterpart(each, series) === undefined && each.points.some(isFinitePoint));
   const widest = named.reduce((most, { name }) => Math.max(most, textWidth(name, NAME)), 0);
   // Dots have no end at which a name could stand.
   const areBeside =
@@ -116,7 +116,7 @@ interface Beside {
 function namesBeside(series: readonly FigureSeries[], { colors, y, left, unit }: Beside): string[] {
   const ends = series
     .map(({ name, points }) => {
-      const [, value] = points.filter(isSound).at(-1)!;
+      const [, value] = points.filter(isFinitePoint).at(-1)!;
       return { name, value, at: y(value) };
     })
     .sort((a, b) => a.at - b.at);
@@ -153,7 +153,7 @@ function apart(positions: readonly number[], gap: number): number[] {
   );
 }
 
-export function isSound([x, y]: Point): boolean {
+export function isFinitePoint([x, y]: Point): boolean {
   return Number.isFinite(x) && Number.isFinite(y);
 }
 
@@ -203,7 +203,7 @@ interface Scales {
 }
 
 function drawSeries(series: FigureSeries, color: string, { x, y, frame }: Scales): string {
-  const points = series.points.filter(isSound);
+  const points = series.points.filter(isFinitePoint);
   if (series.measured) return points.map(([px0, py0]) => ring(x(px0), y(py0), color)).join('');
   if (series.hasDots) return points.map(([px0, py0]) => dot(x(px0), y(py0), color)).join('');
   const band = area<Point>()

@@ -3,7 +3,7 @@ import { area, line } from 'd3-shape';
 import type { FigureSeries, FigureSpec } from '../run/result.js';
 import { sentences } from '../words/list.js';
 import { CARD, GRID, INK, px, SOFT, textAt, textWidth } from './figure-frame.js';
-import { bandOf, extent, isSound, limitsOf, logarithmicScale } from './line-figure.js';
+import { bandOf, extent, isFinitePoint, limitsOf, logarithmicScale } from './line-figure.js';
 import { type PlotArea, tickTexts, unitOf, WIDTH } from './plot-frame.js';
 import { colorsByName } from './series-names.js';
 import { OWN_SCALES, pageSheet, paperSheet, type Sheet, sharesScale, wrapTitle } from './sheet.js';
@@ -79,7 +79,7 @@ function looksOf({ panels }: PanelFigureSpec): ReadonlyMap<string, Look> {
 }
 
 function pointsOf({ series, others = [] }: LinePanel): readonly Point[] {
-  return [...series, ...others].flatMap(({ points }) => points.filter(isSound));
+  return [...series, ...others].flatMap(({ points }) => points.filter(isFinitePoint));
 }
 
 function hasOneScale({ panels }: PanelFigureSpec): boolean {
@@ -201,10 +201,11 @@ function panelParts({ series, others = [] }: LinePanel, { x, y, looks, isPaper }
     (point) => y(bandOf(point)[1]),
   ).digits(1);
   const behind = others.map(
-    ({ points }) => `<path d="${pathOf(points.filter(isSound))}" fill="none" stroke="${SOFT}" stroke-opacity="0.25"/>`,
+    ({ points }) =>
+      `<path d="${pathOf(points.filter(isFinitePoint))}" fill="none" stroke="${SOFT}" stroke-opacity="0.25"/>`,
   );
   const own = series.map(({ name, points: all, hasDots = false }) => {
-    const points = all.filter(isSound);
+    const points = all.filter(isFinitePoint);
     const look = looks.get(name)!;
     const isMarked = hasDots || points.length === 1 || (isPaper && points.length <= MOST_MARKED);
     const uncertain = points.filter((point) => bandOf(point)[1] > bandOf(point)[0]);

@@ -8,7 +8,7 @@ export class UnreadableFile extends Error {
   override readonly name = 'UnreadableFile';
   /** What is there instead: `a folder`, `600 MB; at most 400 MB are read`. */
   readonly found: string;
-  /** Whether it is sound, but in a format that holds no text: an archive, a workbook. */
+  /** Whether it is intact, but in a format that holds no text: an archive, a workbook. */
   readonly isOtherFormat: boolean;
 
   constructor(path: string, expected: string, found: string, isOtherFormat: boolean) {

@@ -38,9 +38,9 @@ export function withTraceInput(
  * Describes what is wrong with a recording that a scenario names; undefined if it can be read.
  *
  * @param folder where a relative path starts; default: the current folder
- * @param doubt called with what a replay will leave out, if there is something
+ * @param warn called with what a replay will leave out, if there is something
  */
-export function recordingProblem(file: string, folder = '.', doubt?: (text: string) => void): string | undefined {
+export function recordingProblem(file: string, folder = '.', warn?: (text: string) => void): string | undefined {
   const path = resolve(folder, file);
   const leftOut: string[] = [];
   try {
@@ -48,7 +48,7 @@ export function recordingProblem(file: string, folder = '.', doubt?: (text: stri
     if (leftOut.length > 0) {
       const more = leftOut.length > SHOWN ? [`${leftOut.length - SHOWN} more`] : [];
       const requests = listed([...leftOut.slice(0, SHOWN), ...more]);
-      doubt?.(`${file}: the replay skips requests that are unsupported or have no key: ${requests}`);
+      warn?.(`${file}: the replay skips requests that are unsupported or have no key: ${requests}`);
     }
     return undefined;
   } catch (error) {

@@ -69,7 +69,7 @@ function checkPrefill({ file, isBroken, add }: CheckContext): void {
   if (prefill.sizeBytes >= quotaBytes) {
     const message = `the database is full from the start: its quota is ${Math.round(quotaBytes / 1e6)}MB`;
     const hint = 'for a larger one, set cluster.raft.quota-backend-bytes';
-    add({ path, message, hint, doubt: true });
+    add({ path, message, hint, isWarning: true });
   }
   // Every key takes some space, even without a value.
   if (isUsual || valueBytes(prefill) >= 0) return;

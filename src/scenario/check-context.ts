@@ -4,7 +4,7 @@ import type { MemberFile } from './cluster.js';
 import type { Problem } from './issues.js';
 import { startsWith } from './path.js';
 import { clientHostNames, MONITOR_HOST } from './resolve-network.js';
-import type { SoundFile } from './schema.js';
+import type { ValidSections } from './schema.js';
 
 /** Looks at a file that the scenario names, and says what is wrong with it. Left out where nobody can read files. */
 export type FileProblem = (holds: FileContent, name: string) => string | undefined;
@@ -15,7 +15,7 @@ export type AssertionProblem = (text: string) => Pick<Problem, 'message' | 'hint
 /** What the checks look at, and where they report what they found. */
 export interface CheckContext {
   readonly data: unknown;
-  readonly file: SoundFile;
+  readonly file: ValidSections;
   readonly choices: Choices;
   /** Undefined if the file's list of members has problems. */
   readonly members: readonly MemberFile[] | undefined;

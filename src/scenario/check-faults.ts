@@ -40,7 +40,7 @@ function checkFault(context: CheckContext, fault: FaultFile, path: Path): void {
   const first = atUs ?? everyUs;
   if (end !== undefined && first !== undefined && first >= end) {
     const message = 'would be injected after the end of the run';
-    add({ path: [...path, atUs === undefined ? 'every' : 'at'], message, hint: 'see stop.after', doubt: true });
+    add({ path: [...path, atUs === undefined ? 'every' : 'at'], message, hint: 'see stop.after', isWarning: true });
   }
 }
 

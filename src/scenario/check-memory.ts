@@ -28,7 +28,7 @@ export function checkMemory(scenario: ResolvedScenario, heapBytes = USUAL_HEAP_B
       path: [...stream.path, ...(kind === 'initial' && !stream.isApiCall ? ['keys'] : [stream.option])],
       message: `the run will probably run out of memory:\n  ${what} about ${roughSize(bytes)}, and the heap limit is ${roughSize(heapBytes)}`,
       hint: `${REMEDIES[kind]};\n  or raise the heap limit: ${heap}`,
-      doubt: true,
+      isWarning: true,
     },
   ];
 }

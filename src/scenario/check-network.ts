@@ -37,7 +37,7 @@ function checkNetems(context: CheckContext, network: Partial<NetworkFile>): void
     if (netem === undefined || netem.jitterUs <= netem.delayUs) return;
     const message = `jitter of ${netem.jitterUs / 1000}ms exceeds the delay of ${netem.delayUs / 1000}ms`;
     const hint = 'netem clamps negative delays to 0, so the mean is higher than the delay';
-    context.add({ path: [...path, 'jitter'], message, hint, doubt: true });
+    context.add({ path: [...path, 'jitter'], message, hint, isWarning: true });
   };
   check(['network', 'members', 'egress'], network.members?.egress);
   check(['network', 'clients', 'egress'], network.clients?.egress);

@@ -82,7 +82,7 @@ function checkMeaning(
   const limit = option.atMost === undefined ? undefined : written[option.atMost];
   if (typeof value === 'number' && typeof limit === 'number' && value > limit) {
     const message = `expected at most as many ${name} as ${option.atMost} (${limit}), found ${value}`;
-    context.add({ path, message, hint: `the rest would be unused: lower ${name}`, doubt: true });
+    context.add({ path, message, hint: `the rest would be unused: lower ${name}`, isWarning: true });
   }
 }
 

@@ -61,7 +61,7 @@ function checkValueSize({ file, add, isBroken }: CheckContext, sizeBytes: unknow
   const limit = resolveRaft(DEFAULT_VERSION, file.cluster?.raft).maxRequestBytes;
   if (sizeBytes <= limit) return;
   const message = `a value of ${sizeBytes} bytes exceeds max-request-bytes (${limit}): every write will be rejected`;
-  add({ path: ['workload', 'value-size'], message, hint: 'see cluster.raft.max-request-bytes', doubt: true });
+  add({ path: ['workload', 'value-size'], message, hint: 'see cluster.raft.max-request-bytes', isWarning: true });
 }
 
 /** A warm-up makes sense where a workload goes on in the same way until the run ends. */

@@ -33,8 +33,8 @@ export function checkData(
   const data = inCurrentForm(written, choices.workloads);
   const reading = readSections(data);
   const problems = reading.problems.map((problem) => problemOf(problem, data));
-  if (reading.sound === undefined) return { problems, file: undefined };
-  const context = checkContext({ data, file: reading.sound, choices, fileProblem }, problems);
+  if (reading.valid === undefined) return { problems, file: undefined };
+  const context = checkContext({ data, file: reading.valid, choices, fileProblem }, problems);
   checkCluster(context);
   checkNetwork(context);
   checkEndpoints(context);

@@ -11,7 +11,7 @@ export interface Problem {
   readonly message: string;
   readonly hint?: string | undefined;
   /** Allowed, but probably a mistake: the user is told, and the scenario runs. */
-  readonly doubt?: boolean;
+  readonly isWarning?: boolean;
 }
 
 /** Puts a problem with options into words. @param data the whole scenario @param above path of the map with the options */

@@ -23,7 +23,7 @@ export type Parsed =
       /** The file's content after `--set`, as plain data. */
       readonly document: unknown;
       /** What is allowed, but probably a mistake. */
-      readonly doubts: readonly ScenarioError[];
+      readonly warnings: readonly ScenarioError[];
     }
   | { readonly ok: false; readonly errors: readonly ScenarioError[] };
 
@@ -37,19 +37,19 @@ export function parseScenario(input: string | Uint8Array, fileName: string, opti
   const reading = readDocument(input, fileName);
   if (!reading.ok) return reading;
   const { document } = reading;
-  const { data, settings, errors, doubts: ofSettings } = applySettings(document.data, options.set ?? []);
+  const { data, settings, errors, warnings: ofSettings } = applySettings(document.data, options.set ?? []);
   const { file, problems: all } = checkData(data, options);
   const problems = all.slice(0, MOST_PROBLEMS);
   const placed = (problem: Problem) => toError(problem, placeOf(problem, document, settings));
-  errors.push(...problems.filter(({ doubt }) => !doubt).map(placed));
+  errors.push(...problems.filter(({ isWarning }) => !isWarning).map(placed));
   const seed = file?.seed ?? '1';
   const { errors: ofSweep, ...sweep } =
     options.sweep === 'ignored' ? NO_SWEEP : readSweep({ document, data, settings, problems, seed }, options);
   errors.push(...ofSweep);
   if (errors.length > 0 || file === undefined) return { ok: false, errors: inOrder(errors) };
   const scenario = resolve(file, sweep);
-  const doubts = [...problems.filter(({ doubt }) => doubt), ...checkMemory(scenario, options.heapBytes)];
-  return { ok: true, scenario, document: data, doubts: inOrder([...ofSettings, ...doubts.map(placed)]) };
+  const warnings = [...problems.filter(({ isWarning }) => isWarning), ...checkMemory(scenario, options.heapBytes)];
+  return { ok: true, scenario, document: data, warnings: inOrder([...ofSettings, ...warnings.map(placed)]) };
 }
 
 const NO_SWEEP: SweepReading = { axes: [], errors: [] };

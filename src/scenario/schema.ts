@@ -80,16 +80,16 @@ export type ScenarioFile = OptionValue<typeof SCENARIO>;
 export type FaultFile = ScenarioFile['faults'][number];
 
 /** What could be read of a scenario: of a section with problems, the keys without. */
-export type SoundFile = { readonly [Section in keyof ScenarioFile]?: Partial<ScenarioFile[Section]> | undefined };
+export type ValidSections = { readonly [Section in keyof ScenarioFile]?: Partial<ScenarioFile[Section]> | undefined };
 
-/** `file` is undefined if there are problems, and `sound` if the data is no map at all. */
+/** `file` is undefined if there are problems, and `valid` if the data is no map at all. */
 export function readSections(data: unknown) {
   const { value, problems } = readValue(SCENARIO, data);
-  if (problems.length === 0) return { problems, file: value as ScenarioFile, sound: value as SoundFile };
+  if (problems.length === 0) return { problems, file: value as ScenarioFile, valid: value as ValidSections };
   if (typeof data !== 'object' || data === null || Array.isArray(data)) return { problems };
   const sections = Object.entries<OptionDeclaration>(SECTIONS).map(([name, section]) => {
     const written = (data as WrittenOptions)[name];
     return [valueName(name, section), readValue(section, written === undefined ? section.default : written).value];
   });
-  return { problems, sound: Object.fromEntries(sections) as SoundFile };
+  return { problems, valid: Object.fromEntries(sections) as ValidSections };
 }

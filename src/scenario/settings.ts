@@ -27,7 +27,7 @@ export function applySettings(original: unknown, set: readonly Setting[]) {
   let data = original;
   const settings: AppliedSetting[] = [];
   const errors: ScenarioError[] = [];
-  const doubts: ScenarioError[] = [];
+  const warnings: ScenarioError[] = [];
   for (const setting of set) {
     const flag = setting.flag ?? `--set ${setting.path}`;
     const applied = applySetting(data, setting);
@@ -39,11 +39,11 @@ export function applySettings(original: unknown, set: readonly Setting[]) {
       settings.push({ path, replacedAt: replaced?.at, flag, isDerived: setting.isDerived === true });
       if (replaced !== undefined) {
         const message = `replaces ${formatPath(replaced.at)}: ${replaced.word} with a map, so nothing of that value applies any more`;
-        doubts.push({ place: { kind: 'flag', flag }, path: '', message });
+        warnings.push({ place: { kind: 'flag', flag }, path: '', message });
       }
     }
   }
-  return { data, settings, errors, doubts };
+  return { data, settings, errors, warnings };
 }
 
 export function applySetting(data: unknown, { path: text, value }: Setting) {
@@ -117,7 +117,7 @@ export function conflictsBetween(set: readonly Setting[]): readonly ScenarioErro
     given
       .slice(0, i)
       .filter((earlier) => replaces(later, earlier))
-      .map((earlier) => doubt(earlier, `has no effect, since ${later.text} overrides it`)),
+      .map((earlier) => warning(earlier, `has no effect, since ${later.text} overrides it`)),
   );
 }
 
@@ -131,10 +131,10 @@ export function conflictsWithAxes(set: readonly Setting[], axes: readonly SweepA
     if (axis === undefined) return [];
     if (!startsWith(setting.path, parsePath(axis.path)!)) {
       const problem = `has no effect on ${axis.path}, which the sweep varies`;
-      return [doubt(setting, problem, 'leave that part out; the rest of it still applies')];
+      return [warning(setting, problem, 'leave that part out; the rest of it still applies')];
     }
     const hint = `leave it out, or give it with each value of --vary ${axis.path}`;
-    return [doubt(setting, `has no effect, since the sweep varies ${axis.path}`, hint)];
+    return [warning(setting, `has no effect, since the sweep varies ${axis.path}`, hint)];
   });
 }
 
@@ -162,6 +162,6 @@ function inside({ path, value }: Given, at: Path): unknown {
   return startsWith(at, path) ? valueAt(value, at.slice(path.length)) : undefined;
 }
 
-function doubt({ text }: Given, message: string, hint?: string): ScenarioError {
+function warning({ text }: Given, message: string, hint?: string): ScenarioError {
   return { place: { kind: 'flag', flag: text }, path: '', message, hint };
 }

@@ -13,10 +13,10 @@ function errorPaths(more: string): readonly string[] {
   return parsed.ok ? [] : parsed.errors.map(({ path }) => path);
 }
 
-function doubtPaths(more: string): readonly string[] {
+function warningPaths(more: string): readonly string[] {
   const parsed = parse(more);
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.errors));
-  return parsed.doubts.map(({ path }) => path);
+  return parsed.warnings.map(({ path }) => path);
 }
 
 describe('what is fine', () => {
@@ -75,13 +75,13 @@ describe('what is doubtful', () => {
     ['faults: [{ at: 2m, action: crash, target: m1 }]\nstop: { after: 1m }\n', 'faults[0].at'],
     ['faults: [{ at: 1s, action: overload, target: m1, clients: 5, connections: 6 }]\n', 'faults[0].connections'],
   ])('%s is said, and runs', (more, path) => {
-    expect(doubtPaths(more)).toEqual([path]);
+    expect(warningPaths(more)).toEqual([path]);
   });
 
   test('a value that every member will refuse', () => {
-    expect(doubtPaths('')).toEqual([]);
+    expect(warningPaths('')).toEqual([]);
     const parsed = parse('', [{ path: 'workload.value-size', value: '2MiB' }]);
-    expect(parsed.ok && parsed.doubts.map(({ place }) => place)).toEqual([
+    expect(parsed.ok && parsed.warnings.map(({ place }) => place)).toEqual([
       { kind: 'flag', flag: '--set workload.value-size' },
     ]);
   });

@@ -29,8 +29,8 @@ describe('two settings', () => {
   });
 
   it('of the same kind replace each other, as the user is told', () => {
-    const doubts = conflictsBetween(set('workload.count=1', 'workload.count=2'));
-    expect(doubts.map((doubt) => formatScenarioError(doubt, 'warning'))).toEqual([
+    const warnings = conflictsBetween(set('workload.count=1', 'workload.count=2'));
+    expect(warnings.map((warning) => formatScenarioError(warning, 'warning'))).toEqual([
       'warning: --set workload.count=1: has no effect, since --set workload.count=2 overrides it',
     ]);
   });
@@ -79,7 +79,7 @@ describe('a setting below a word', () => {
     const parsed = parseScenario(TEXT, 'a.yaml', { set: set(...given) });
     expect(parsed).toMatchObject({
       document: { cluster: { [key]: map } },
-      doubts: [{ message: expect.stringContaining(`replaces cluster.${key}: ${word} with a map`) }],
+      warnings: [{ message: expect.stringContaining(`replaces cluster.${key}: ${word} with a map`) }],
     });
   });
 

@@ -15,7 +15,7 @@ const ROOMY = 'stop: { after: 24h }\ncluster: { raft: { quota-backend-bytes: 64G
 function warnings(scenario: string | Uint8Array, heapBytes?: number): readonly string[] {
   const parsed = parseScenario(scenario, 'a.yaml', { heapBytes, sweep: 'ignored' });
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.errors));
-  return parsed.doubts.filter(({ message }) => message.includes('memory')).map(({ path }) => path);
+  return parsed.warnings.filter(({ message }) => message.includes('memory')).map(({ path }) => path);
 }
 
 describe('the warning about memory', () => {

@@ -11,7 +11,7 @@ describe('the scenarios that ship', () => {
   test.each(SHIPPED)('%s is fine, without a doubt, and named like its file', (file) => {
     const parsed = parseScenario(readFileSync(new URL(file, FOLDER)), file);
     expect(parsed.ok ? [] : parsed.errors).toEqual([]);
-    expect(parsed.ok && parsed.doubts).toEqual([]);
+    expect(parsed.ok && parsed.warnings).toEqual([]);
     expect(parsed.ok && `${parsed.scenario.name}.yaml`).toMatch(new RegExp(`${basename(file)}$`));
   });
 });

@@ -84,7 +84,7 @@ function withinRange(
   const expected = `${what} ${text.startsWith('at ') ? 'of ' : ''}${text}`;
   // A duration or size that could not be read gets the message with examples of units instead of the range.
   if (!reading.ok) return quantity === readDuration || quantity === readSize ? reading : { ...reading, expected };
-  const isSound = ([bound, fits]: readonly [unknown, (bound: number) => boolean]): boolean => {
+  const isValid = ([bound, fits]: readonly [unknown, (bound: number) => boolean]): boolean => {
     const limit = bound === undefined ? undefined : quantity(bound);
     return limit === undefined || !limit.ok || fits(limit.value);
   };
@@ -93,7 +93,7 @@ function withinRange(
     [range.max, (limit: number) => reading.value <= limit],
     [range.above, (limit: number) => reading.value > limit],
   ] as const;
-  return bounds.every(isSound) ? reading : { ok: false, expected };
+  return bounds.every(isValid) ? reading : { ok: false, expected };
 }
 
 function readWholeNumber(value: unknown): Reading {

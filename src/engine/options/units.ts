@@ -173,8 +173,8 @@ function unitHint(
   const match = new RegExp(`^${NUMBER}\\s*([^\\d\\s]*)$`).exec(text);
   if (!match) {
     const plain = withPlainNumber(text);
-    const sound = new RegExp(`^${NUMBER}(${Object.keys(units).join('|')})$`).test(plain);
-    return sound ? `did you mean ${plain}${suffix}?` : undefined;
+    const valid = new RegExp(`^${NUMBER}(${Object.keys(units).join('|')})$`).test(plain);
+    return valid ? `did you mean ${plain}${suffix}?` : undefined;
   }
   const [, number, unit] = match;
   if (unit === '') {

@@ -138,8 +138,8 @@ function readAnyOf(types: readonly OptionType[], given: unknown): OptionReading 
   const readings = types
     .filter((type) => isCollection || collectionOf(type) === undefined)
     .map((type) => readValue(type, given));
-  const sound = readings.find(({ problems }) => problems.length === 0);
-  if (sound !== undefined) return sound;
+  const valid = readings.find(({ problems }) => problems.length === 0);
+  if (valid !== undefined) return valid;
   const problems = readings.map((reading) => reading.problems[0]!);
   const expected = [...new Set(problems.map((problem) => problem.expected))].join(', or ');
   return unfit(expected, isCollection ? undefined : problems.find(({ hint }) => hint !== undefined)?.hint);

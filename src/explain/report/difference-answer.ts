@@ -80,8 +80,8 @@ export function samenessAnswer(rows: readonly DifferenceRow[], words: Comparison
       reason: 'The difference is not significant: try more replications.',
     };
   }
-  const doubt = mayDiffer(rows, 0.03) ? 'More replications may reveal one.' : '';
-  return { answer: `${words.title}: ${range}, with no significant difference.`, reason: doubt };
+  const caveat = mayDiffer(rows, 0.03) ? 'More replications may reveal one.' : '';
+  return { answer: `${words.title}: ${range}, with no significant difference.`, reason: caveat };
 }
 
 /**
@@ -102,7 +102,7 @@ export function pairAnswer(rows: readonly DifferenceRow[], words: ComparisonWord
       `${words.title}${where}: ${words.subject(rows[0]!.value)} ${effectText(told, words)}, with ${boundText({ isLowerBound: told.some((row) => row.isLowerBound) })}${rangeText(own, words.unit)} ${against}.`,
       smallText(rows, words),
     ),
-    reason: sentences(exception || elsewhereText(told, none, words), doubtText(rows)),
+    reason: sentences(exception || elsewhereText(told, none, words), caveatText(rows)),
   };
 }
 
@@ -174,7 +174,7 @@ export function rankingAnswer(rows: readonly DifferenceRow[], words: ComparisonW
       behindText(behind, words),
       exceptionText(beaten, words),
       unsure.length === 0 ? '' : `For ${listed(unsure.map(subject))}, ${tooFewText(rows)}.`,
-      doubtText(rows),
+      caveatText(rows),
     ),
   };
 }
@@ -212,7 +212,7 @@ function exceptionText(beaten: readonly DifferenceRow[], words: ComparisonWords)
   return `But ${words.place(row)}, ${words.subject(row.value)} ${effectText([row], words)}.${more}`;
 }
 
-function doubtText(rows: readonly DifferenceRow[]): string {
+function caveatText(rows: readonly DifferenceRow[]): string {
   return runsOf(rows) > 1 ? '' : 'This is from one run each: run more replications to get confidence intervals.';
 }
 

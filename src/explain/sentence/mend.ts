@@ -13,29 +13,29 @@ const MOST_REPAIRS = 60;
  * @returns the text as it is where nobody can say what was meant
  */
 export function mended(text: string): string {
-  let sound = text;
+  let valid = text;
   for (let repairs = 0; repairs < MOST_REPAIRS; repairs++) {
-    const parsed = readScenario(sound);
-    if (parsed.ok) return sound;
-    const repaired = repair(sound, parsed.errors[0]!);
-    if (repaired === undefined || repaired === sound) return text;
-    sound = repaired;
+    const parsed = readScenario(valid);
+    if (parsed.ok) return valid;
+    const repaired = repair(valid, parsed.errors[0]!);
+    if (repaired === undefined || repaired === valid) return text;
+    valid = repaired;
   }
   return text;
 }
 
 /** Takes out the values of a sweep that no longer fit the scenario. Looking for them takes longer than a frame. */
-export function withSoundSweep(text: string): string {
-  let sound = text;
+export function withValidSweep(text: string): string {
+  let valid = text;
   for (let repairs = 0; repairs < MOST_REPAIRS; repairs++) {
-    const parsed = readScenario(sound, { sweep: 'by-value' });
-    if (parsed.ok) return sound;
+    const parsed = readScenario(valid, { sweep: 'by-value' });
+    if (parsed.ok) return valid;
     // From the end, so that the places of the others stay.
-    const place = parsed.errors.map((error) => placeInSweep(sound, error)).findLast((each) => each !== undefined);
-    if (place === undefined) return sound;
-    sound = withoutValue(sound, place);
+    const place = parsed.errors.map((error) => placeInSweep(valid, error)).findLast((each) => each !== undefined);
+    if (place === undefined) return valid;
+    valid = withoutValue(valid, place);
   }
-  return sound;
+  return valid;
 }
 
 type Repair = (text: string, path: Path) => string;

@@ -171,8 +171,8 @@ class Argument {
   /** How much a fault does that is neither a cause nor harmless. */
   private sideEffects({ fault, alone, adds, prevents }: FaultFinding): string {
     const clause = ({ measure, more, less, isSignificant, isOwnSeed }: Difference): string => {
-      const doubt = isSignificant ? '' : isOwnSeed ? ' (with this seed, but not significantly)' : ' (with some seeds)';
-      return `${differenceClause(measure, { amount: more, other: less }, this.request)}${doubt}`;
+      const caveat = isSignificant ? '' : isOwnSeed ? ' (with this seed, but not significantly)' : ' (with some seeds)';
+      return `${differenceClause(measure, { amount: more, other: less }, this.request)}${caveat}`;
     };
     if (prevents !== undefined) return `${capital(this.name(fault))} helps: without it, ${clause(prevents)}.`;
     if (alone === undefined && adds === undefined) return '';

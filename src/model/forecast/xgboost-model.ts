@@ -62,9 +62,9 @@ function readTree(node: ModelNode, classIndex: number, classes: number, features
   for (let i = 0; i < count; i++) {
     const isLeaf = left[i] === -1;
     // Children come after their parent, so every walk through the tree ends.
-    const sound = (child: number): boolean =>
+    const valid = (child: number): boolean =>
       isLeaf ? child === -1 : Number.isInteger(child) && child > i && child < count;
-    if (!sound(left[i]!) || !sound(right[i]!)) throw new BadModel(`${node.path}: node ${i} has no proper children`);
+    if (!valid(left[i]!) || !valid(right[i]!)) throw new BadModel(`${node.path}: node ${i} has no proper children`);
     if (!isLeaf && !(Number.isInteger(feature[i]) && feature[i]! >= 0 && feature[i]! < features)) {
       throw new BadModel(`${node.path}.split_indices[${i}]: no feature ${feature[i]}`);
     }

@@ -1,9 +1,9 @@
 import type { Simulator } from '../../engine/index.js';
 import { CleanSender } from './clean-sender.js';
-import type { Host, Mortal } from './host.js';
+import type { Host, Socket } from './host.js';
 import { LOST } from './netem.js';
+import { PacketSender, type Receiver } from './packet-sender.js';
 import type { Path } from './path.js';
-import { type Receiver, Recovery } from './recovery.js';
 import { Direction } from './sender.js';
 import { sendBufferBytes } from './tcp.js';
 import { Turns } from './turns.js';
@@ -18,9 +18,9 @@ function ignore(): void {}
  * One end of a connection and the direction that it sends in.
  *
  * On a clean path, `CleanSender` sends. Where packets can be lost (loss, a block, a full queue, a host without power) or
- * have to wait for the interface, `Recovery` takes over and simulates each packet until everything is acknowledged.
+ * have to wait for the interface, `PacketSender` takes over and simulates each packet until everything is acknowledged.
  */
-export class End implements ConnectionEnd<unknown, unknown>, Mortal, Receiver {
+export class End implements ConnectionEnd<unknown, unknown>, Socket, Receiver {
   readonly localHost: string;
   readonly remoteHost: string;
   readonly owner: Owner;
@@ -34,7 +34,7 @@ export class End implements ConnectionEnd<unknown, unknown>, Mortal, Receiver {
   readonly host: Host;
   private readonly direction: Direction;
   private readonly clean: CleanSender;
-  private recovery: Recovery | undefined = undefined;
+  private packetSender: PacketSender | undefined = undefined;
   private readonly turns = new Turns();
   /** The other end; `pair` sets it before anything can be sent. */
   private peer!: End;
@@ -53,7 +53,7 @@ export class End implements ConnectionEnd<unknown, unknown>, Mortal, Receiver {
     this.localHost = path.from.name;
     this.remoteHost = path.to.name;
     this.clean = new CleanSender(simulator, direction, (message) => this.peer.receive(message));
-    this.host.mortals.add(this);
+    this.host.sockets.add(this);
   }
 
   /**
@@ -75,7 +75,7 @@ export class End implements ConnectionEnd<unknown, unknown>, Mortal, Receiver {
   }
 
   get unsentBytes(): number {
-    return this.clean.unacknowledgedBytes + (this.recovery?.unacknowledgedBytes ?? 0);
+    return this.clean.unacknowledgedBytes + (this.packetSender?.unacknowledgedBytes ?? 0);
   }
 
   get sendBufferBytes(): number {
@@ -83,7 +83,7 @@ export class End implements ConnectionEnd<unknown, unknown>, Mortal, Receiver {
   }
 
   get isStalled(): boolean {
-    return this.recovery?.isStalled ?? false;
+    return this.packetSender?.isStalled ?? false;
   }
 
   send(message: unknown, sizeBytes: number, stream?: number): boolean {
@@ -94,7 +94,8 @@ export class End implements ConnectionEnd<unknown, unknown>, Mortal, Receiver {
 
   pulse(message: unknown, sizeBytes: number): void {
     const { path, back } = this.direction;
-    if (this.open && this.peer.open && path.clean && back.passable && !this.recovery?.busy) this.peer.receive(message);
+    if (this.open && this.peer.open && path.clean && back.passable && !this.packetSender?.busy)
+      this.peer.receive(message);
     else this.send(message, sizeBytes);
   }
 
@@ -110,7 +111,7 @@ export class End implements ConnectionEnd<unknown, unknown>, Mortal, Receiver {
 
   /** Whether earlier messages still wait to be sent. */
   private get isBusy(): boolean {
-    return this.clean.isBusy || (this.recovery?.hasUnsent ?? false);
+    return this.clean.isBusy || (this.packetSender?.hasUnsent ?? false);
   }
 
   close(): void {
@@ -183,23 +184,23 @@ export class End implements ConnectionEnd<unknown, unknown>, Mortal, Receiver {
 
   private forget(): void {
     this.forgotten = true;
-    this.recovery?.stop();
-    this.host.mortals.delete(this);
+    this.packetSender?.stop();
+    this.host.sockets.delete(this);
   }
 
   private transmit(message: unknown, sizeBytes: number, goesAhead = false): void {
-    if (this.recovery?.busy || !this.clean.send(message, sizeBytes, goesAhead))
+    if (this.packetSender?.busy || !this.clean.send(message, sizeBytes, goesAhead))
       this.recover(message, sizeBytes, goesAhead);
   }
 
   private recover(message: unknown, sizeBytes: number, goesAhead: boolean): void {
-    this.recovery ??= new Recovery(this.simulator, this.direction, {
+    this.packetSender ??= new PacketSender(this.simulator, this.direction, {
       receiver: this.peer,
       gaveUp: () => this.breakOff('timed-out'),
       breakAfterUs: this.unacknowledgedUs,
     });
     this.clean.settle();
-    this.recovery.send(message, sizeBytes, goesAhead);
+    this.packetSender.send(message, sizeBytes, goesAhead);
   }
 }
 

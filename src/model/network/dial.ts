@@ -1,6 +1,6 @@
 import { NO_TIMER, type Simulator, type Timer } from '../../engine/index.js';
 import { End } from './connection.js';
-import type { Mortal } from './host.js';
+import type { Socket } from './host.js';
 import { LOST } from './netem.js';
 import type { Path } from './path.js';
 import { MAX_RTO_US, rtoUs, SYN_RETRIES, SYN_RTO_US } from './tcp.js';
@@ -15,7 +15,7 @@ const DATA_RETRIES = 15;
  * Model: the accepting side can use a new connection as soon as the last request of the handshake leaves. That is half
  * a round trip too early, but nothing is sent at that time.
  */
-export class Dial<Outgoing, Incoming> implements Mortal {
+export class Dial<Outgoing, Incoming> implements Socket {
   readonly owner: Owner;
   readonly outlivesMember: boolean;
   private readonly simulator: Simulator;
@@ -45,7 +45,7 @@ export class Dial<Outgoing, Incoming> implements Mortal {
     this.owner = options.port === 'peer' ? 'member' : 'client';
     this.outlivesMember = path.loopback && this.owner === 'client';
     this.rounds = Math.max(1, options.roundTrips);
-    path.from.mortals.add(this);
+    path.from.sockets.add(this);
     this.giveUp = simulator.startTimer(options.timeoutUs, this.fail, 'timed-out' as CloseReason);
     this.startRound();
   }
@@ -56,7 +56,7 @@ export class Dial<Outgoing, Incoming> implements Mortal {
 
   vanish(): void {
     this.over = true;
-    this.path.from.mortals.delete(this);
+    this.path.from.sockets.delete(this);
     this.simulator.cancel(this.giveUp);
     this.simulator.cancel(this.retry);
   }

@@ -7,7 +7,7 @@ import type { ConnectionEnd, HostConfig, Owner, Port } from './types.js';
 export type Accept = (end: ConnectionEnd<never, never>, purpose?: string) => void;
 
 /** Something that ends with its host or its process: one end of a connection, or a dial in progress. */
-export interface Mortal {
+export interface Socket {
   readonly owner: Owner;
   /** True for a client's connection to a member on the same host, which is informed when that member is killed. */
   readonly outlivesMember: boolean;
@@ -27,7 +27,7 @@ export class Host {
   readonly egress: Netem;
   readonly ports = new Map<Port, Accept>();
   /** In order of creation, which is also the order in which they are reset. */
-  readonly mortals = new Set<Mortal>();
+  readonly sockets = new Set<Socket>();
   powered = true;
   /** How many power cuts last. */
   outages = 0;

@@ -1,6 +1,6 @@
 import { type Changes, Disturbances, invariant, type Simulator, type Worse } from '../../engine/index.js';
 import { Dial } from './dial.js';
-import { type Accept, Host, type Mortal } from './host.js';
+import { type Accept, Host, type Socket } from './host.js';
 import { LOST } from './netem.js';
 import { Path } from './path.js';
 import { packetBytesOf } from './tcp.js';
@@ -126,8 +126,8 @@ export class Network {
   resetHost(name: string, owner?: Owner): void {
     const host = this.host(name);
     if (owner !== 'client') stopListening(host);
-    for (const mortal of [...host.mortals]) {
-      if (owner === undefined ? !mortal.outlivesMember : mortal.owner === owner) mortal.reset();
+    for (const socket of [...host.sockets]) {
+      if (owner === undefined ? !socket.outlivesMember : socket.owner === owner) socket.reset();
     }
   }
 
@@ -155,7 +155,7 @@ export class Network {
       isOver = true;
       if (--host.outages > 0) return;
       this.setPower(host, true);
-      for (const mortal of [...host.mortals]) mortal.restarted();
+      for (const socket of [...host.sockets]) socket.restarted();
     };
   }
 
@@ -177,10 +177,10 @@ export class Network {
     this.refreshPaths();
   }
 
-  private silence(host: Host, ends: (mortal: Mortal) => boolean): void {
+  private silence(host: Host, ends: (socket: Socket) => boolean): void {
     stopListening(host);
     this.setPower(host, false);
-    for (const mortal of [...host.mortals]) if (ends(mortal)) mortal.vanish();
+    for (const socket of [...host.sockets]) if (ends(socket)) socket.vanish();
   }
 
   private setPower(host: Host, powered: boolean): void {

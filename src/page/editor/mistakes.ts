@@ -13,21 +13,21 @@ export function mistakes(): Extension {
 }
 
 function diagnosticsOf(state: EditorState): Diagnostic[] {
-  return problemsIn(state.doc.toString()).flatMap(({ error, isDoubt }) => {
+  return problemsIn(state.doc.toString()).flatMap(({ error, isWarning }) => {
     const { place } = error;
     if (place.kind !== 'file') return [];
     const line = state.doc.line(Math.min(place.line, state.doc.lines));
     const from = Math.min(line.from + place.column - 1, line.to);
     const word = /^[^\s,}\]#]+/.exec(state.sliceDoc(from, line.to))?.[0].length ?? 0;
-    const severity = isDoubt ? 'warning' : 'error';
+    const severity = isWarning ? 'warning' : 'error';
     return [{ from, to: Math.min(from + Math.max(1, word), state.doc.length), severity, message: textOf(error) }];
   });
 }
 
 function problemsIn(text: string) {
   const parsed = readScenario(text, { sweep: 'by-value' });
-  const isDoubt = parsed.ok;
-  return (parsed.ok ? parsed.doubts : parsed.errors).map((error) => ({ error, isDoubt }));
+  const isWarning = parsed.ok;
+  return (parsed.ok ? parsed.warnings : parsed.errors).map((error) => ({ error, isWarning }));
 }
 
 function textOf({ message, hint }: ScenarioError): string {

@@ -17,7 +17,7 @@ import PieceCluster from './piece-cluster.vue';
 
 const props = defineProps<{ address: string }>();
 
-const { run, failure, sound } = session;
+const { run, failure, valid } = session;
 const piece = computed(() => pieceAt(props.address));
 const chart = computed(() => charts.find(({ name }) => name === piece.value.shows));
 
@@ -33,8 +33,8 @@ const mistake = computed((): string | undefined => {
 
 const dragMistake = computed((): string | undefined => {
   const { drag } = piece.value;
-  if (drag === undefined || sound.value === undefined) return undefined;
-  const numbers = sentenceOf(sound.value.settings, sound.value).flatMap((part) =>
+  if (drag === undefined || valid.value === undefined) return undefined;
+  const numbers = sentenceOf(valid.value.settings, valid.value).flatMap((part) =>
     typeof part !== 'string' && part.input.kind === 'number' ? part.id : [],
   );
   return numbers.includes(drag) ? undefined : `There is no number "${drag}" to drag, only ${eitherOf(numbers)}.`;
@@ -64,7 +64,7 @@ watchEffect(() => {
 <template>
   <article class="piece" :data-ready="mistake || run ? '' : undefined">
     <h1 v-if="mistake" class="mistake">{{ mistake }}</h1>
-    <template v-else-if="sound">
+    <template v-else-if="valid">
       <p v-if="askedQuestion" class="question">{{ askedQuestion }}</p>
       <SentenceLine :only="piece.drag ?? ''" />
       <p v-if="failure || dragMistake" class="mistake" role="alert">{{ failure ?? dragMistake }}</p>
@@ -79,7 +79,7 @@ watchEffect(() => {
       </template>
     </template>
     <footer>
-      <span>{{ sound && piece.drag && !dragMistake ? 'Drag the blue number.' : '' }}</span>
+      <span>{{ valid && piece.drag && !dragMistake ? 'Drag the blue number.' : '' }}</span>
       <button type="button" class="licences" popovertarget="licences">Licences</button>
       <a :href="whole" target="_blank" rel="noopener" @focus="updateWhole" @pointerenter="updateWhole">Open in etcdsim</a>
     </footer>

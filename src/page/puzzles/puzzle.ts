@@ -20,7 +20,7 @@ export interface Puzzle {
   /** The moment that is shown while the reader chooses, from the start of the workload. */
   readonly previewUs: number;
   /** The runs that a choice has to pass, all of them. None: the choice makes no cluster. */
-  readonly trials: (choice: Choice) => readonly Trial[];
+  readonly trials: (choice: Choice) => readonly Attempt[];
   readonly judge: (run: JudgedRun) => Finding;
   /** What has to be as small as possible. No choice passes with less than `least`. */
   readonly cost?: { readonly of: (choice: Choice) => number; readonly least: number; readonly unit: string };
@@ -39,7 +39,7 @@ export interface Knob {
 /** The chosen values, by knob. */
 export type Choice = Readonly<Record<string, readonly string[]>>;
 
-export interface Trial {
+export interface Attempt {
   /** Tells it from the other trials of the choice; empty if there are none. */
   readonly name: string;
   /** The scenario as YAML. */

@@ -2,7 +2,7 @@ import { computed, ref } from 'vue';
 import { knowPlugIns } from '../../explain/read-scenario.js';
 import { unpackRecording } from '../../explain/recording/packed.js';
 import { textOfRun } from '../../explain/report/run-list.js';
-import { session, soundScenario } from '../session.js';
+import { session, validScenario } from '../session.js';
 import { knowFindings } from '../verdict/experiments.js';
 import { content } from './content.js';
 
@@ -29,7 +29,7 @@ async function follow(): Promise<void> {
   }
   const run = content.runs[place]!;
   if ('scenario' in run && run.findings !== undefined) {
-    const settings = soundScenario(textOfRun(content, run))?.settings;
+    const settings = validScenario(textOfRun(content, run))?.settings;
     if (settings !== undefined) knowFindings(settings, run.findings);
   }
   if ('counterexample' in run) await session.replay(run.counterexample);

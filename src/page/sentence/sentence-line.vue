@@ -24,7 +24,7 @@ const heldOrder = shallowRef<readonly number[]>();
 const described = computed(() => {
   const recording = session.run.value?.recording;
   const lengthUs = recording === undefined ? UNKNOWN_LENGTH_US : recording.endUs - recording.startUs;
-  return { ...session.sound.value!, choices: SHIPPED_CHOICES, lengthUs, faultOrder: heldOrder.value };
+  return { ...session.valid.value!, choices: SHIPPED_CHOICES, lengthUs, faultOrder: heldOrder.value };
 });
 const sentence = computed(() => sentenceOf(described.value.settings, described.value));
 /** Each control with the punctuation around it, which must stay on its line. */

@@ -16,7 +16,7 @@ const HEIGHTS_PX = { cluster: 580, chart: 460 } as const;
 
 const relevant = computed(() => charts.filter((chart) => chart.relevance(session.run.value!) !== 'none'));
 const numbers = computed(() => {
-  const { settings, data } = session.sound.value!;
+  const { settings, data } = session.valid.value!;
   const parts = sentenceOf(settings, { data });
   return parts.filter((part): part is Control => typeof part !== 'string' && part.input.kind === 'number');
 });

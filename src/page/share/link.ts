@@ -85,14 +85,14 @@ function readContent(content: string): SharedRun {
     throw new BadLink(DAMAGED);
   }
   const [version, atS, text, pinned, question, hidesAnswer] = Array.isArray(value) ? (value as unknown[]) : [];
-  const isSound =
+  const isValid =
     typeof version === 'string' &&
     version.length <= 40 &&
     Number.isFinite(atS) &&
     typeof text === 'string' &&
     (pinned === undefined || typeof pinned === 'string') &&
     (question === undefined || (typeof question === 'string' && question.length <= LONGEST_QUESTION));
-  if (!isSound) throw new BadLink(DAMAGED);
+  if (!isValid) throw new BadLink(DAMAGED);
   const asked = question === undefined ? {} : { question, hidesAnswer: hidesAnswer === 1 };
   return { version, atS: Number(atS), text, pinned: pinned || undefined, ...asked };
 }

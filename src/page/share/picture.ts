@@ -75,7 +75,7 @@ async function wordsOf({ events, stopsUs }: DecisiveSeconds): Promise<PictureWor
     question: askedQuestion.value,
     ...presentAnswer.value,
     reason: sentences(presentVerdict.value!.reason, presentVerdict.value!.cause),
-    scenario: `${plainText(sentenceOf(settings, { data: session.sound.value?.data }))}${instead && ` Compared with: ${instead}.`}`,
+    scenario: `${plainText(sentenceOf(settings, { data: session.valid.value?.data }))}${instead && ` Compared with: ${instead}.`}`,
     events: events.map(({ atUs, text }) => ({ atS: secondsAt(recording, atUs), text })),
     figures: keyMetricsOf(result, presentVerdict.value!.figure?.metric),
     link: await shortLink(secondsAt(recording, stopsUs[0]!)),

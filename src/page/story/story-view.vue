@@ -6,17 +6,17 @@ import LessonStory from './lesson-story.vue';
 import PendingStory from './pending-story.vue';
 import RunStory from './run-story.vue';
 
-const { run, sound } = session;
+const { run, valid } = session;
 /** The run of a scenario that is being changed stays on screen. The run of another scenario does not. */
 const hasRun = computed(
   () =>
     run.value !== undefined &&
-    (run.value.schedule !== undefined || run.value.settings.name === sound.value?.settings.name),
+    (run.value.schedule !== undefined || run.value.settings.name === valid.value?.settings.name),
 );
 </script>
 
 <template>
   <LessonStory v-if="place.kind === 'lesson'" :name="place.name" :step="place.stop" />
   <RunStory v-else-if="hasRun" />
-  <PendingStory v-else-if="sound" :scenario="sound" />
+  <PendingStory v-else-if="valid" :scenario="valid" />
 </template>

@@ -6,8 +6,8 @@ import { rangeText } from '../../explain/verdict/range.js';
 import type { VerdictMetric } from '../../explain/verdict/verdict.js';
 import type { RunResult } from '../../run/result.js';
 import { confidenceInterval } from '../../run/sweep/statistics.js';
-import type { SoundScenario } from '../known-runs.js';
-import { type PlayedRun, session, soundScenario } from '../session.js';
+import type { ValidScenario } from '../known-runs.js';
+import { type PlayedRun, session, validScenario } from '../session.js';
 import { plainVerdict, presentVerdict } from '../shown-run.js';
 import { knownRuns, SimulationThread } from '../simulation-thread.js';
 
@@ -131,7 +131,7 @@ class MoreRuns {
 
   /** The first values of the scenario and of another; undefined if one did not always get there, or takes too long. */
   private async pairsWith(text: string, figure: VerdictMetric) {
-    const other = soundScenario(text);
+    const other = validScenario(text);
     const others: number[] = [];
     for (let replication = 0; replication < PAIRS; replication++) {
       const value = (await this.resultOf(other, replication))?.metrics[figure.metric]?.value;
@@ -148,14 +148,14 @@ class MoreRuns {
   /** Runs the scenario itself until so many results are there. @returns whether they are */
   private async fill(count: number): Promise<boolean> {
     while (this.results.length < count) {
-      const result = await this.resultOf(session.sound.value, this.results.length);
+      const result = await this.resultOf(session.valid.value, this.results.length);
       if (result === undefined) return false;
       this.results.push(result);
     }
     return this.isWanted;
   }
 
-  private isKnown(replication: number, scenario = session.sound.value): boolean {
+  private isKnown(replication: number, scenario = session.valid.value): boolean {
     return scenario !== undefined && knownRuns.find({ scenario, replication, record: false }) !== undefined;
   }
 
@@ -165,7 +165,7 @@ class MoreRuns {
   }
 
   /** Undefined if the run failed, or is no longer wanted. */
-  private async resultOf(scenario: SoundScenario | undefined, replication: number): Promise<RunResult | undefined> {
+  private async resultOf(scenario: ValidScenario | undefined, replication: number): Promise<RunResult | undefined> {
     if (scenario === undefined) return undefined;
     if (!this.isKnown(replication, scenario)) await this.paused();
     if (!this.isWanted) return undefined;

@@ -26,7 +26,7 @@ const FEW = 5;
 
 /** @param suspects the faults that were due before the damage was over, in the order of time */
 export function* originOf(lab: Laboratory, damage: Damage, suspects: Subset): Investigation<Origin> {
-  const trial = new Trial(lab, damage);
+  const trial = new SubsetTest(lab, damage);
   let seeds: readonly number[] = FIRST_SEEDS;
   yield* lab.need([[], lab.all], seeds);
   const isEverywhere = (): boolean => seeds.every((seed) => trial.isBackground(seed));
@@ -50,7 +50,7 @@ export function* originOf(lab: Laboratory, damage: Damage, suspects: Subset): In
 }
 
 /** Decides which subsets reproduce one damage. */
-class Trial {
+class SubsetTest {
   private readonly lab: Laboratory;
   private readonly damage: Damage;
 
@@ -114,7 +114,7 @@ class Trial {
 }
 
 /** All minimal subsets. One that contains a smaller one is not minimal, so it need not be run. */
-function* bySize(trial: Trial, faults: Subset): Investigation<readonly Subset[]> {
+function* bySize(trial: SubsetTest, faults: Subset): Investigation<readonly Subset[]> {
   const minimal: Subset[] = [];
   for (let size = 1; size <= faults.length; size++) {
     const open = combinations(faults, size).filter((subset) => !minimal.some((found) => contains(subset, found)));
@@ -124,7 +124,7 @@ function* bySize(trial: Trial, faults: Subset): Investigation<readonly Subset[]>
 }
 
 /** Each fault alone; then, for each of the others, a minimal subset that keeps it for as long as possible. */
-function* byShrinking(trial: Trial, faults: Subset): Investigation<readonly Subset[]> {
+function* byShrinking(trial: SubsetTest, faults: Subset): Investigation<readonly Subset[]> {
   const minimal = [...(yield* trial.reproducing(faults.map((fault) => [fault])))];
   const others = without(faults, ...minimal.flat());
   if (others.length < 2 || (yield* trial.reproducing([others])).length === 0) return minimal;

@@ -109,8 +109,8 @@ function clientView(client: EtcdClient, cage: Cage): EtcdClient {
 /** The functions that a watch calls. Only `events` is required. */
 const watchHandlers: Argument = (value, runner) => {
   const handlers = Object.entries(value ?? {}).filter(([, handler]) => handler !== undefined);
-  const isSound = handlers.every(([, handler]) => typeof handler === 'function');
-  if (!isSound || !handlers.some(([name]) => name === 'events'))
+  const isValid = handlers.every(([, handler]) => typeof handler === 'function');
+  if (!isValid || !handlers.some(([name]) => name === 'events'))
     return expected('an object with a function called events', value);
   return Object.fromEntries(handlers.map(([name, handler]) => [name, runs('a watch')(handler, runner)]));
 };

@@ -7,15 +7,15 @@ import type { AxisCell } from './cells.js';
 import type { Axis } from './values.js';
 
 /** Axes that make sense by themselves, and what is wrong with the others. */
-export function soundAxes(axes: readonly Axis[], data: unknown): { sound: Axis[]; errors: ScenarioError[] } {
+export function validAxes(axes: readonly Axis[], data: unknown): { valid: Axis[]; errors: ScenarioError[] } {
   const errors: ScenarioError[] = [];
-  const sound: Axis[] = [];
+  const valid: Axis[] = [];
   for (const axis of axes) {
-    const own = [...ownErrors(axis, data), ...overlaps(axis, sound)];
+    const own = [...ownErrors(axis, data), ...overlaps(axis, valid)];
     errors.push(...own);
-    if (own.length === 0) sound.push(axis);
+    if (own.length === 0) valid.push(axis);
   }
-  return { sound, errors };
+  return { valid, errors };
 }
 
 /** Problems that cells have, but not the scenario without them. @param before the scenario's own problems */
@@ -29,7 +29,7 @@ export function cellErrors(
   const known = new Set(before.map(identity));
   for (const cell of cells) {
     for (const problem of checkData(withCell(data, cell), checks).problems) {
-      if (problem.doubt || known.has(identity(problem))) continue;
+      if (problem.isWarning || known.has(identity(problem))) continue;
       known.add(identity(problem));
       errors.push(axisError(problem, cell, (value) => isOwn(problem, value, data, checks)));
     }

@@ -8,7 +8,7 @@ import { optionAt } from '../option-at.js';
 import { parsePath, valueAt } from '../path.js';
 import { type AppliedSetting, placeOf } from '../settings.js';
 import { writtenAxes } from './axes.js';
-import { cellErrors, soundAxes, withCell } from './axis-errors.js';
+import { cellErrors, validAxes, withCell } from './axis-errors.js';
 import { type AxisCell, combinations, freeGroups } from './cells.js';
 import { BadCondition, type Condition, readCondition } from './condition.js';
 import { withValues } from './values.js';
@@ -51,8 +51,8 @@ export function readSweep(scenario: ReadScenario, options: SweepOptions): SweepR
     samplesPlace: place('sweep', 'samples'),
     seed,
   });
-  const { sound, errors: own } = soundAxes(axes, data);
-  const groups = freeGroups(sound);
+  const { valid, errors: own } = validAxes(axes, data);
+  const groups = freeGroups(valid);
   const count = groups.reduce((product, group) => product * group.length, 1);
   const plain = { axes: configOf(groups), errors: [...errors, ...own] };
   if (count > MOST_CELLS) {
@@ -64,11 +64,11 @@ export function readSweep(scenario: ReadScenario, options: SweepOptions): SweepR
     };
   }
   const conditions = conditionsOf(scenario, options);
-  const isPlain = conditions.length === 0 && sound.every(({ isSampled }) => !isSampled);
+  const isPlain = conditions.length === 0 && valid.every(({ isSampled }) => !isSampled);
   if (isPlain) {
     const isChecked = options.sweep !== 'by-value' && count <= MOST_CELLS_CHECKED;
     const checked = isChecked ? combinations(groups) : groups.flat();
-    const cells = sound.length === 0 ? [] : cellErrors(checked, data, problems, options);
+    const cells = valid.length === 0 ? [] : cellErrors(checked, data, problems, options);
     return { ...plain, errors: [...plain.errors, ...cells] };
   }
   // A condition may need an axis that has problems.

@@ -15,7 +15,7 @@ import { articlesText } from '../../explain/report/article-text.js';
 import { toJson } from '../../report/json.js';
 import { colors } from '../../report/table.js';
 import type { Document } from '../../scenario/change.js';
-import { advise, advisedDocument, curedDocument } from './advise.js';
+import { advise, advisedDocument, fixedDocument } from './advise.js';
 import type { adviseCommand } from './command.js';
 import { Laboratory } from './laboratory.js';
 import { adviceReport } from './report.js';
@@ -27,13 +27,13 @@ export default async function giveAdvice(
 ): Promise<void> {
   const destination = await Destination.of(options);
   const source = readScenario(name);
-  const sound = await loadScenario(source, { set: settingsOf(options), sweep: 'ignored' });
-  const { scenario, plugIns, choices } = sound;
+  const valid = await loadScenario(source, { set: settingsOf(options), sweep: 'ignored' });
+  const { scenario, plugIns, choices } = valid;
   const { goal, jobs } = options;
   if (scenario.faults.length > 0)
     say("The scenario's faults are left out. Stalls among them count as stalls that the cluster has.");
-  skipAssertions(sound, 'advise checks no assertions');
-  const document = sound.document as Document;
+  skipAssertions(valid, 'advise checks no assertions');
+  const document = valid.document as Document;
   const origin = { plugIns, fileName: source.shownAs, folder: dirname(source.path) };
   const advice = await withStudy(
     { jobs, plugIns, signal: interruption(session), counting: `runs of ${scenario.name}` },
@@ -44,10 +44,10 @@ export default async function giveAdvice(
     files: () => ({
       'advice.txt': articlesText(report.articles, colors(false)),
       'advice.json': toJson(advice),
-      'advised.yaml': stringify(advisedDocument(curedDocument(document, advice.health), advice.changes)),
+      'advised.yaml': stringify(advisedDocument(fixedDocument(document, advice.health), advice.changes)),
       'manifest.json': manifestJson('advice', { version: version(), seed: scenario.seed, goal, scenario: document }),
     }),
-    report: async () => ({ ...report, ...(await filesFor(source, sound)) }),
+    report: async () => ({ ...report, ...(await filesFor(source, valid)) }),
     data: advice,
     text: (color) => articlesText(report.articles, color),
   });

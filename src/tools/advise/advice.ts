@@ -73,7 +73,7 @@ export interface Advice {
   /** How the cluster does without any fault. If it is cured, everything below is about the cured cluster. */
   readonly health: Diagnosis;
   /** How the members get the flags of the cure, if it has any. */
-  readonly cureRollout: Rollout | undefined;
+  readonly fixRollout: Rollout | undefined;
   /** What can be applied today first, then by gain; empty if there is nothing to gain. */
   readonly changes: readonly Change[];
   /** Shorter timeouts that would gain something, while no measurement shows that the cluster's stalls are short enough for them. */

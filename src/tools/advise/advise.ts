@@ -42,7 +42,7 @@ export async function advise({ laboratory, document, choices, goal }: Asked): Pr
   const tails = tailsOf(check(document)?.scenario ?? scenario);
   const diagnosis = await diagnose(cluster);
   const isHopeless = diagnosis.status === 'not-cured' && !isMild(diagnosis.before);
-  const cured = curedDocument(document, diagnosis);
+  const cured = fixedDocument(document, diagnosis);
   const seconds = isHopeless ? undefined : await lengthOfRuns(laboratory, cured);
   const today = check(withRunTime(cured, seconds ?? 10))!;
   const { timeouts, health } =
@@ -63,7 +63,7 @@ export async function advise({ laboratory, document, choices, goal }: Asked): Pr
     changes.toSorted(
       (a, b) => Number(a.needsPatchedClient ?? 0) - Number(b.needsPatchedClient ?? 0) || b.gain - a.gain,
     );
-  const cureRollout = await rolloutOfCure(cluster, health);
+  const fixRollout = await rolloutOfFix(cluster, health);
   const { outlook, errors } = health.status === 'cured' ? health.after! : health.before;
   return {
     scenario: scenario.name,
@@ -71,8 +71,8 @@ export async function advise({ laboratory, document, choices, goal }: Asked): Pr
     members: scenario.cluster.members.length,
     situation,
     health,
-    cureRollout,
-    changes: [...curingTimeouts(health, cureRollout), ...ranked(verdicts.advised)],
+    fixRollout,
+    changes: [...timeoutsOfFix(health, fixRollout), ...ranked(verdicts.advised)],
     tradeOffs: verdicts['trade-off'],
     rejected: ranked(verdicts.rejected),
     size: placement?.size,
@@ -114,7 +114,7 @@ async function withRisks(change: Change, { laboratory, today, situation, tails }
 }
 
 /** Of all flags, only the timeouts matter while members differ. So the rest of the cure is there from the start. */
-async function rolloutOfCure(cluster: AdvisedCluster, { cure, before }: Diagnosis): Promise<Rollout | undefined> {
+async function rolloutOfFix(cluster: AdvisedCluster, { cure, before }: Diagnosis): Promise<Rollout | undefined> {
   if (!cure.some(({ flags }) => flags)) return undefined;
   const others = cure.filter(({ timeouts }) => !timeouts);
   return restartRollout(cluster.laboratory, cluster.check(calmDocument(adjusted(cluster.today.document, others)))!, {
@@ -155,9 +155,9 @@ async function tuneTimeouts(tuning: Tuning): Promise<{ timeouts: ChosenTimeouts;
   const cure = diagnosis.cure.find((dose) => dose.timeouts)?.timeouts;
   let health = diagnosis;
   const isHealthyWith = async (timeouts: Timeouts): Promise<boolean> => {
-    const doses = [timeoutsChange(today.document, timeouts), ...diagnosis.cure.filter((dose) => !dose.timeouts)];
-    const after = await healthWith(cluster, doses);
-    if (cure && isHealthy(after)) health = { ...diagnosis, cure: doses, after };
+    const adjustments = [timeoutsChange(today.document, timeouts), ...diagnosis.cure.filter((dose) => !dose.timeouts)];
+    const after = await healthWith(cluster, adjustments);
+    if (cure && isHealthy(after)) health = { ...diagnosis, cure: adjustments, after };
     // Symptoms that nothing cures are not the fault of these timeouts.
     const remaining = diagnosis.status === 'not-cured' ? diagnosis.before.symptoms : [];
     return after?.symptoms.every((symptom) => remaining.includes(symptom)) ?? false;
@@ -177,7 +177,7 @@ async function tuneTimeouts(tuning: Tuning): Promise<{ timeouts: ChosenTimeouts;
 }
 
 /** The timeouts of a cure as a change, for programs that read the changes alone. */
-function curingTimeouts({ cure, before, after }: Diagnosis, rollout: Rollout | undefined): readonly Change[] {
+function timeoutsOfFix({ cure, before, after }: Diagnosis, rollout: Rollout | undefined): readonly Change[] {
   const timeouts = cure.find((dose) => dose.timeouts)?.timeouts;
   if (timeouts === undefined || after === undefined || !rollout?.isSafe) return [];
   // A healthy cluster is never without a leader.
@@ -200,11 +200,11 @@ function curingTimeouts({ cure, before, after }: Diagnosis, rollout: Rollout | u
 }
 
 /** The scenario without its faults and with its cure, if it needs one; see `calmDocument`. */
-export function curedDocument(document: Document, { cure }: Diagnosis): Document {
+export function fixedDocument(document: Document, { cure }: Diagnosis): Document {
   return calmDocument(adjusted(document, cure));
 }
 
-/** The scenario with the changes made. @param document see `curedDocument` */
+/** The scenario with the changes made. @param document see `fixedDocument` */
 export function advisedDocument(document: Document, changes: readonly Change[]): Document {
   return changes.reduce((advised: Document, { kind, to, timeouts, rollout }) => {
     if (timeouts) return (rollout?.steps ?? [{ timeouts }]).reduce(withRaftChange, advised);

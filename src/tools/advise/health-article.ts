@@ -25,7 +25,7 @@ function symptomsText({ symptoms }: Health): string {
 
 /** What is wrong with an unhealthy cluster, and what cures it. @param open adds a run to the report */
 export function healthArticle(
-  { scenario, health, cureRollout }: Advice,
+  { scenario, health, fixRollout }: Advice,
   document: Document,
   open: (document: Document) => number,
 ): Article {
@@ -33,13 +33,13 @@ export function healthArticle(
   const runs = [[], [...health.cure, ...health.together]].map((changes) => calmDocument(adjusted(document, changes)));
   // The first row says which runs these are.
   const linked = (text: string, column: number) => (column === 0 ? text : { text, run: open(runs[column - 1]!) });
-  const settings = settingsOfCure(health);
+  const settings = settingsOfFix(health);
   return {
     question: ['Is ', { setting: scenario }, ' healthy while nothing fails?'],
     answer: `The cluster is unhealthy without any fault: ${symptomsText(health.before)}.`,
     reason: sentences(
-      cureText(health),
-      cureRollout?.isSafe === false ? 'It is not recommended, since no safe rollout was found.' : '',
+      fixText(health),
+      fixRollout?.isSafe === false ? 'It is not recommended, since no safe rollout was found.' : '',
       ...health.cure.map(({ caveat }) => caveat),
     ),
     table: { head, rows: rows.map((cells, i) => ({ cells: i === 0 ? cells.map(linked) : cells })) },
@@ -48,7 +48,7 @@ export function healthArticle(
   };
 }
 
-function cureText({ status, cure, tried }: Diagnosis): string {
+function fixText({ status, cure, tried }: Diagnosis): string {
   if (status === 'cured') return `The cure, shown by a run: ${cure.map(({ name }) => name).join('; and ')}.`;
   return tried.length === 0 ? 'No setting was found to try.' : `Nothing that was tried cures it: ${tried.join('; ')}.`;
 }
@@ -94,6 +94,6 @@ function healthTable({ status, before, after }: Diagnosis): { head: string[]; ro
 }
 
 /** The cure as options of etcdsim, one for each value. */
-function settingsOfCure({ cure }: Diagnosis): readonly string[] {
+function settingsOfFix({ cure }: Diagnosis): readonly string[] {
   return cure.flatMap(({ set }) => asSettings(set).map(({ path, value }) => `--set ${shellWord(`${path}=${value}`)}`));
 }

@@ -4,7 +4,7 @@ import { ERROR_PREFIX } from '../../run/probes/health.js';
 import { changed } from '../../scenario/change.js';
 import { demandOf } from '../../scenario/demand.js';
 import { type ResolvedScenario, SHIPPED_CHOICES } from '../../scenario/index.js';
-import type { Laboratory, TrialResult } from './laboratory.js';
+import type { Laboratory, ProbeResult } from './laboratory.js';
 import { type Checked, withRunTime } from './variant.js';
 
 export type Symptom = 'no-leader' | 'loses-leader' | 'no-requests' | 'failed' | 'unanswered' | 'falls-behind';
@@ -70,7 +70,7 @@ export async function examine(laboratory: Laboratory, { document, scenario }: Ch
   return look(Math.min(wholeSec, LONGEST.sec, Math.max(glanceSec, Math.ceil(LONGEST.requests / perSec))), 1);
 }
 
-function healthOf(results: readonly TrialResult[], { workload }: ResolvedScenario): Health {
+function healthOf(results: readonly ProbeResult[], { workload }: ResolvedScenario): Health {
   const total = (name: string): number => sum(results, ({ samples }) => samples[name]?.[0]);
   const counts = results.map(requestsOf);
   const [requests, failed, unanswered] = (['requests', 'failed', 'unanswered'] as const).map((name) =>
@@ -111,7 +111,7 @@ function shouldSend({ kind }: ResolvedScenario['workload']): boolean {
 }
 
 /** Whether a workload is still connecting, or still failing to write its first keys, after a second or more. */
-function isStuck(result: TrialResult): boolean {
+function isStuck(result: ProbeResult): boolean {
   const { metrics, samples } = result;
   // One that has started reports its operations, even if there are none.
   if ('operations' in metrics || metrics['api_calls']?.value || samples['watched']![0]! < 1) return false;
@@ -123,7 +123,7 @@ function isError(name: string): boolean {
   return name.startsWith(ERROR_PREFIX);
 }
 
-function requestsOf({ metrics, samples }: TrialResult): Pick<Health, 'requests' | 'failed' | 'unanswered'> {
+function requestsOf({ metrics, samples }: ProbeResult): Pick<Health, 'requests' | 'failed' | 'unanswered'> {
   const value = (name: string): number | undefined => metrics[name]?.value;
   const calls = value('api_calls');
   if (calls) {
@@ -140,7 +140,7 @@ function requestsOf({ metrics, samples }: TrialResult): Pick<Health, 'requests' 
 const GROWTH = { leastMs: 200, overSecond: 1.8, perQuarter: 1.15 };
 
 /** In a slightly overloaded cluster nothing fails, and no request waits much longer than those before it. */
-function growthOf({ samples: { quarters = [] } }: TrialResult): Health['growth'] {
+function growthOf({ samples: { quarters = [] } }: ProbeResult): Health['growth'] {
   const [fromMs = 0, secondMs = 0, , toMs = 0] = quarters;
   const isSteady = quarters.slice(1).every((ms, i) => ms > GROWTH.perQuarter * quarters[i]!);
   return isSteady && toMs >= Math.max(GROWTH.leastMs, GROWTH.overSecond * secondMs) ? { fromMs, toMs } : undefined;
@@ -150,7 +150,7 @@ function growthOf({ samples: { quarters = [] } }: TrialResult): Health['growth']
 const PILE = { endedRatio: 0.8, leastWaiting: 10 };
 
 /** Whether far fewer requests end than are sent. Long timeouts would otherwise pass for a cure of overload, since nothing fails in time. */
-function pilesUp({ samples: { sentLate, endedLate, waiting } }: TrialResult): boolean {
+function pilesUp({ samples: { sentLate, endedLate, waiting } }: ProbeResult): boolean {
   return waiting![0]! >= PILE.leastWaiting && endedLate![0]! < PILE.endedRatio * sentLate![0]!;
 }
 

@@ -4,13 +4,13 @@ import type { Study, Variant } from '../../run/study/study.js';
 import type { Document } from '../../scenario/change.js';
 
 /** One run that answers a question. */
-export interface Trial {
+export interface ProbeRun {
   readonly document: Document;
   readonly probe: ProbeName;
   readonly replication: number;
 }
 
-export type TrialResult = Required<Measured>;
+export type ProbeResult = Required<Measured>;
 
 /** A study, and the file that all its documents are variants of. */
 export class Laboratory {
@@ -28,12 +28,12 @@ export class Laboratory {
   }
 
   /** @returns what each trial's probe observed, in the order of the trials */
-  async run(trials: readonly Trial[]): Promise<readonly Samples[]> {
+  async run(trials: readonly ProbeRun[]): Promise<readonly Samples[]> {
     return (await this.results(trials)).map(({ samples }) => samples);
   }
 
   /** The same with the metrics of the runs. */
-  async results(trials: readonly Trial[]): Promise<readonly TrialResult[]> {
+  async results(trials: readonly ProbeRun[]): Promise<readonly ProbeResult[]> {
     const tasks = trials.map(({ document, ...trial }) => ({
       ...this.origin,
       ...trial,

@@ -9,10 +9,10 @@ import type { Document } from '../../scenario/change.js';
 import { capital, eitherOf, listed, sentences } from '../../words/list.js';
 import { countText } from '../../words/number.js';
 import type { Advice, Change } from './advice.js';
-import { advisedDocument, curedDocument } from './advise.js';
+import { advisedDocument, fixedDocument } from './advise.js';
 import { otherSize } from './choose-placement.js';
 import { healthArticle } from './health-article.js';
-import { cureRolloutArticle, rolloutArticle } from './rollout-article.js';
+import { fixRolloutArticle, rolloutArticle } from './rollout-article.js';
 import { frequency, stallsArticle, timeoutsArticle, timeoutsText, withLeaderCrash } from './timeouts-articles.js';
 import type { Checked } from './variant.js';
 
@@ -25,13 +25,13 @@ export function adviceReport(advice: Advice, given: Checked): ReportOfCommand {
   const content = new RunList();
   const open = (document: Document): number => content.add(stringify(document), []);
   const { health, tradeOffs, rejected, size } = advice;
-  const today = { ...given, document: curedDocument(given.document, health) };
+  const today = { ...given, document: fixedDocument(given.document, health) };
   const isWell = health.status === 'healthy';
-  const tried = [...besidesCure(advice), ...tradeOffs, ...rejected];
+  const tried = [...besidesFix(advice), ...tradeOffs, ...rejected];
   const [first, ...others] = [
     ...(isWell ? [] : [healthArticle(advice, given.document, open)]),
     ...(isWell || tried.length > 0 || size !== undefined ? [changesArticle(advice, today, open)] : []),
-    ...cureRolloutArticle(advice, given.scenario),
+    ...fixRolloutArticle(advice, given.scenario),
     ...tried.flatMap((change) => [
       ...stallsArticle(change, advice),
       ...rolloutArticle(change, { scenario: given.scenario, isTradeOff: tradeOffs.includes(change) }),
@@ -44,13 +44,13 @@ export function adviceReport(advice: Advice, given: Checked): ReportOfCommand {
 }
 
 /** The changes that are no part of a cure. */
-function besidesCure({ changes }: Advice): readonly Change[] {
+function besidesFix({ changes }: Advice): readonly Change[] {
   return changes.filter(({ measure }) => measure !== 'leaderless');
 }
 
 function changesArticle(advice: Advice, today: Checked, open: (document: Document) => number): Article {
   const { scenario, health, tradeOffs, rejected, size, runs } = advice;
-  const changes = besidesCure(advice);
+  const changes = besidesFix(advice);
   const isWell = health.status === 'healthy';
   const documentOf = (change: Change): Document => {
     if (change.timeouts) return withLeaderCrash(today.document, change.timeouts);

@@ -37,10 +37,10 @@ export function rolloutArticle(
   return [articleOf(`${kind} ${to}`, rollout, [snippet])];
 }
 
-export function cureRolloutArticle({ health, cureRollout }: Advice, scenario: ResolvedScenario): readonly Article[] {
-  if (cureRollout === undefined) return [];
+export function fixRolloutArticle({ health, fixRollout }: Advice, scenario: ResolvedScenario): readonly Article[] {
+  if (fixRollout === undefined) return [];
   const flags = flagsIn(health.cure.map(({ flags, timeouts }) => (timeouts ? '' : flags)).join(' '));
-  return [articleOf('the cure', cureRollout, restartSnippets(cureRollout, flags, scenario))];
+  return [articleOf('the cure', fixRollout, restartSnippets(fixRollout, flags, scenario))];
 }
 
 function articleOf(what: string, { order, isSafe, steps, inOneStep }: Rollout, snippets: readonly string[]): Article {

@@ -2,7 +2,7 @@ import { max } from 'd3-array';
 import { mean } from '../../run/index.js';
 import { timeoutsChange } from '../../run/resources.js';
 import { changed, type Document, forAll } from '../../scenario/change.js';
-import type { Laboratory, TrialResult } from './laboratory.js';
+import type { Laboratory, ProbeResult } from './laboratory.js';
 import { type Checked, type Timeouts, votersOf, withRunTime, withSteadyDisks } from './variant.js';
 
 /** The way from a running cluster to one with a change. */
@@ -228,12 +228,12 @@ async function simulated(laboratory: Laboratory, procedure: Procedure): Promise<
   const { documentOf, lengthsSec, electionMs, isMomentary, isTogether } = procedure;
   // A member campaigns after one to two election timeouts.
   const limitMs = 2 * electionMs;
-  const leaderlessMs = ({ samples }: TrialResult): number => max(samples['leaderless']!) ?? 0;
-  const isOver = ({ samples }: TrialResult): boolean => isMomentary ?? samples['unfinished']![0] === 0;
-  const exceedsLimit = (run: TrialResult): boolean => !isTogether && leaderlessMs(run) > limitMs;
-  const isSafe = (run: TrialResult): boolean =>
+  const leaderlessMs = ({ samples }: ProbeResult): number => max(samples['leaderless']!) ?? 0;
+  const isOver = ({ samples }: ProbeResult): boolean => isMomentary ?? samples['unfinished']![0] === 0;
+  const exceedsLimit = (run: ProbeResult): boolean => !isTogether && leaderlessMs(run) > limitMs;
+  const isSafe = (run: ProbeResult): boolean =>
     isOver(run) && !exceedsLimit(run) && run.samples['steady']![0]! >= limitMs;
-  let runs: readonly TrialResult[] = [];
+  let runs: readonly ProbeResult[] = [];
   for (const lengthSec of lengthsSec) {
     runs = await laboratory.results(
       Array.from({ length: SEEDS }, (_, seed) => ({
@@ -257,7 +257,7 @@ async function simulated(laboratory: Laboratory, procedure: Procedure): Promise<
   };
 }
 
-function costOf({ metrics }: TrialResult): Pick<RolloutStep, 'writes' | 'failed' | 'longestWaitMs'> {
+function costOf({ metrics }: ProbeResult): Pick<RolloutStep, 'writes' | 'failed' | 'longestWaitMs'> {
   const value = (name: string): number => metrics[name]?.value ?? 0;
   if ('user_calls' in metrics) {
     const unanswered = value('user_calls_unanswered');

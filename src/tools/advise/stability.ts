@@ -56,14 +56,14 @@ export async function measureStability(
   scenario: ResolvedScenario,
 ): Promise<Stability> {
   const { preVote, checkQuorum, electionTimeoutUs } = scenario.cluster.members[0]!.raft;
-  const patient = withTimeouts(document, {
+  const withLongTimeouts = withTimeouts(document, {
     ...PATIENT,
     electionMs: Math.max(PATIENT.electionMs, electionTimeoutUs / 1000),
   });
-  const steady = withSteadyDisks(patient);
+  const steady = withSteadyDisks(withLongTimeouts);
   const quiet = quietly(steady, QUIET_SEC);
   const phases = slowPhasesOf(scenario);
-  const slow = phases && withSteadyDisks(changed(patient, { 'cluster.leader': phases.member }), phases.member);
+  const slow = phases && withSteadyDisks(changed(withLongTimeouts, { 'cluster.leader': phases.member }), phases.member);
   const loaded = await laboratory.run(
     Array.from({ length: REPLICATIONS }, (_, replication) => ({ document: steady, probe: 'silences', replication })),
   );

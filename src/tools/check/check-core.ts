@@ -13,7 +13,7 @@ import { toJson } from '../../report/json.js';
 import { colors } from '../../report/table.js';
 import { describePlugIns } from '../../run/plug-ins/index.js';
 import { inWorker } from './check-in-worker.js';
-import { coverageText, killTable, soundText } from './check-text.js';
+import { coverageText, killTable, noViolationText } from './check-text.js';
 import { counterexampleText, writeCounterexample } from './counterexample-files.js';
 import {
   CHECKED_FAULTS,
@@ -24,7 +24,7 @@ import {
   type SearchOrder,
   type Universe,
 } from './index.js';
-import { mutantReport, soundReport, violationReport } from './report.js';
+import { mutantReport, noViolationReport, violationReport } from './report.js';
 
 interface CoreCheckOptions {
   readonly scenario: string | undefined;
@@ -59,7 +59,9 @@ export async function checkCore(session: Session, options: CoreCheckOptions): Pr
     text = counterexampleText(counterexample, path);
   }
   if (report !== undefined) {
-    await report.write(found === undefined ? soundReport(coverage, properties) : violationReport(found.counterexample));
+    await report.write(
+      found === undefined ? noViolationReport(coverage, properties) : violationReport(found.counterexample),
+    );
     if (report.isPrinted) return;
   }
   if (format === 'json') {
@@ -80,7 +82,7 @@ export async function checkCore(session: Session, options: CoreCheckOptions): Pr
   }
   // A violation comes last, since it ends with the command that replays it.
   const color = colors(wantsColor());
-  await printText(`${coverageText(coverage, color)}\n${text === '' ? soundText(runs, properties, color) : text}`);
+  await printText(`${coverageText(coverage, color)}\n${text === '' ? noViolationText(runs, properties, color) : text}`);
 }
 
 async function checkedProperties(plugIns: readonly string[]): Promise<typeof CHECKED_PROPERTIES> {

@@ -18,7 +18,7 @@ export function violationReport(counterexample: Counterexample): ReportOfCommand
 }
 
 /** What a check without a violation has looked at. */
-export function soundReport(
+export function noViolationReport(
   { runs, states, reached, faults }: CoverageSummary,
   properties: typeof CHECKED_PROPERTIES,
 ): ReportOfCommand {

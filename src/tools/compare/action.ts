@@ -15,7 +15,7 @@ import { ownFilesOf, settingsOf } from '../../cli/options.js';
 import { say } from '../../cli/output.js';
 import { filesForAll } from '../../cli/report-file.js';
 import { Destination } from '../../cli/results.js';
-import { checkAgainstAxes, loadScenario, readScenario, type SoundScenario } from '../../cli/scenario-file.js';
+import { checkAgainstAxes, loadScenario, readScenario, type ValidScenario } from '../../cli/scenario-file.js';
 import { interruption, type Session } from '../../cli/session.js';
 import { checkSize, repeatableRuns, sweepManifest, sweptScenario, wholeSweep } from '../../cli/whole-sweep.js';
 import { type SweptScenario, sweepAnswer, sweepPaperFigure, sweepReport } from '../../explain/report/sweep-report.js';
@@ -65,23 +65,23 @@ export default async function compare(
   const loaded: Loaded[] = [];
   for (const name of names) {
     const source = readScenario(name);
-    const sound = await loadScenario(source, { set, vary, where, own: ownFilesOf(options) });
-    await checkAgainstAxes(set, sound);
-    checkSize(sound, { replications: options.replications ?? sound.scenario.sweep.replications });
-    checkMetricNames(options.metrics, sound.plugIns.length > 0);
-    loaded.push({ source, sound });
+    const valid = await loadScenario(source, { set, vary, where, own: ownFilesOf(options) });
+    await checkAgainstAxes(set, valid);
+    checkSize(valid, { replications: options.replications ?? valid.scenario.sweep.replications });
+    checkMetricNames(options.metrics, valid.plugIns.length > 0);
+    loaded.push({ source, valid });
   }
   if (areDesigns(loaded, options)) return compareDesigns(session, loaded, { ...options, destination });
   const compared: {
     readonly source: Loaded['source'];
-    readonly sound: SoundScenario;
+    readonly valid: ValidScenario;
     readonly baseline: string;
     readonly assertions: readonly AskedAssertion[];
   }[] = [];
   const outcomes: JudgedScenario[] = [];
-  for (const { source, sound } of loaded) {
-    const assertions = await assertionsOf(sound, options);
-    compared.push({ source, sound, baseline: baselineOf(sound.scenario, axis, options.baseline), assertions });
+  for (const { source, valid } of loaded) {
+    const assertions = await assertionsOf(valid, options);
+    compared.push({ source, valid, baseline: baselineOf(valid.scenario, axis, options.baseline), assertions });
   }
   const signal = interruption(session);
   const finished: {
@@ -92,12 +92,12 @@ export default async function compare(
   const manifests: object[] = [];
   const sweeps: SweptScenario[] = [];
   const mainMetrics: string[] = [];
-  for (const { source, sound, baseline, assertions } of compared) {
-    const { scenario } = sound;
+  for (const { source, valid, baseline, assertions } of compared) {
+    const { scenario } = valid;
     const replications = options.replications ?? scenario.sweep.replications;
     const results: CellResult[] = [];
     const onCell = (result: CellResult) => results.push(result);
-    await wholeSweep(source, sound, { replications, jobs: options.jobs, signal, onCell }).catch((error: unknown) => {
+    await wholeSweep(source, valid, { replications, jobs: options.jobs, signal, onCell }).catch((error: unknown) => {
       if (!signal.aborted) throw error;
     });
     const cells = results.sort((a, b) => a.index - b.index);
@@ -105,7 +105,7 @@ export default async function compare(
     const asked = chosenMetrics(measured, options.metrics ?? METRICS, { isDefault: options.metrics === undefined });
     const about = options.metrics && asked.find((metric) => cells.every((cell) => metric in cell.metrics));
     const swept = {
-      ...sweptScenario(source, sound, cells, about),
+      ...sweptScenario(source, valid, cells, about),
       axis,
       baseline: options.baseline,
       assertions: assertions.flatMap((each) => (each.outOfScope ? [] : each.assertion)),
@@ -114,11 +114,11 @@ export default async function compare(
     const unanswered = options.metrics ? [] : headlinesOf(cells).filter((metric) => UNANSWERED.includes(metric));
     const metrics = [...new Set([...asked, ...main, ...unanswered])];
     finished.push({ name: scenario.name, cells: swept.cells, comparison: { axis, baseline, metrics } });
-    manifests.push(sweepManifest(sound, replications));
+    manifests.push(sweepManifest(valid, replications));
     mainMetrics.push(...main, ...unanswered);
     if (cells.length > 0) sweeps.push(swept);
     if (signal.aborted) break;
-    outcomes.push(await judged(scenario.name, assertions, repeatableRuns(source, sound, cells), options));
+    outcomes.push(await judged(scenario.name, assertions, repeatableRuns(source, valid, cells), options));
   }
   const differences = finished.flatMap(({ name, cells, comparison }) => pairedDifferences(name, cells, comparison));
   const error = errorForAll(differences);
@@ -180,7 +180,7 @@ function fileName(name: string): string {
   return name.replace(/[^\w.-]+/g, '-');
 }
 
-function baselineOf(scenario: SoundScenario['scenario'], axis: string, wanted: string | undefined): string {
+function baselineOf(scenario: ValidScenario['scenario'], axis: string, wanted: string | undefined): string {
   const found = scenario.sweep.axes.find(({ path }) => path === axis);
   if (found === undefined || found.values.length < 2) {
     const axes = scenario.sweep.axes.map(({ path }) => path);

@@ -40,18 +40,18 @@ const REPLICATIONS = 5;
 /** `compare` for whole scenarios: runs each as it is and under the drills, with the same random numbers. */
 export async function compareDesigns(session: Session, loaded: readonly Loaded[], options: Options): Promise<void> {
   const designs = baselineFirst(designsOf(loaded), options.baseline);
-  const most = Math.max(...loaded.map(({ sound }) => sound.scenario.sweep.replications));
+  const most = Math.max(...loaded.map(({ valid }) => valid.scenario.sweep.replications));
   const replications = options.replications ?? (most > 1 ? most : REPLICATIONS);
   const asked: (readonly AskedAssertion[])[] = [];
   for (const design of designs) {
     checkRates(options.failureRate ?? [], design.scenario, drillsNamed(options.drills ?? []));
     asked.push(await assertionsFor(design, options));
-    if (startsOverQuota(design.scenario) && !startsOverQuota(design.sound.scenario)) {
+    if (startsOverQuota(design.scenario) && !startsOverQuota(design.valid.scenario)) {
       say(`warning: with ${design.name}, the database is full from the start: it exceeds its quota`);
     }
   }
   const plugIns = [...new Set(designs.flatMap(({ task }) => task.plugIns))];
-  const variants = designs.map(({ name, task, sound }) => ({ ...task, choices: sound.choices, title: name }));
+  const variants = designs.map(({ name, task, valid }) => ({ ...task, choices: valid.choices, title: name }));
   const all = await withStudy(
     { jobs: options.jobs, plugIns, signal: interruption(session), counting: 'runs' },
     (study) =>
@@ -101,21 +101,21 @@ function baselineFirst(designs: readonly Design[], wanted: string | undefined): 
   const baseline =
     designs.find(({ name }) => name === wanted) ??
     designs.find(
-      ({ source, task, sound }) =>
-        source.path === wanted || task.set.slice(sound.set.length).some(({ value }) => value === wanted),
+      ({ source, task, valid }) =>
+        source.path === wanted || task.set.slice(valid.set.length).some(({ value }) => value === wanted),
     );
   if (baseline !== undefined) return [baseline, ...designs.filter((each) => each !== baseline)];
   throw new UsageError(`--baseline ${wanted}: expected one of ${designs.map(({ name }) => `"${name}"`).join(', ')}`);
 }
 
-function assertionsFor({ sound, task }: Design, options: Options): Promise<readonly AskedAssertion[]> {
+function assertionsFor({ valid, task }: Design, options: Options): Promise<readonly AskedAssertion[]> {
   const failures = drillsNamed(options.drills ?? []);
-  return assertionsOf(sound, options, (assertion) => {
+  return assertionsOf(valid, options, (assertion) => {
     const failure = failureOf(assertion);
     if (failure === undefined) return undefined;
     if (!failures.some(({ name }) => name === failure)) {
       return { reason: `--drills does not name ${failure}`, hint: `add --drills ${failure}` };
     }
-    return drillScope(failures, drilled({ ...task, choices: sound.choices }))(assertion);
+    return drillScope(failures, drilled({ ...task, choices: valid.choices }))(assertion);
   });
 }

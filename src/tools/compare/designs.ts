@@ -1,5 +1,5 @@
 import { UsageError } from '../../cli/failure.js';
-import { type ScenarioSource, type SoundScenario, taskOf } from '../../cli/scenario-file.js';
+import { type ScenarioSource, taskOf, type ValidScenario } from '../../cli/scenario-file.js';
 import { plainAxes, settingOf } from '../../explain/report/axis-words.js';
 import type { SimulationTask } from '../../run/index.js';
 import type { Document } from '../../scenario/change.js';
@@ -10,7 +10,7 @@ import { BALANCER_AXIS } from './command.js';
 
 export interface Loaded {
   readonly source: ScenarioSource;
-  readonly sound: SoundScenario;
+  readonly valid: ValidScenario;
 }
 
 /** A scenario, or one cell of its sweep, that is compared as a whole. */
@@ -31,16 +31,16 @@ export function areDesigns(
   { axis, drills }: { readonly axis: string; readonly drills?: unknown },
 ): boolean {
   if (drills !== undefined) return true;
-  const hasAxis = ({ sound }: Loaded): boolean =>
-    sound.scenario.sweep.axes.some(({ path, values }) => path === axis && values.length > 1);
+  const hasAxis = ({ valid }: Loaded): boolean =>
+    valid.scenario.sweep.axes.some(({ path, values }) => path === axis && values.length > 1);
   if (axis !== BALANCER_AXIS || loaded.every(hasAxis)) return false;
-  const { length } = loaded.flatMap(({ sound }) => cellsOf(sound.scenario.sweep));
+  const { length } = loaded.flatMap(({ valid }) => cellsOf(valid.scenario.sweep));
   return length > 1 && (length <= MOST_DESIGNS || loaded.length > 1);
 }
 
 /** @throws UsageError if there is only one, or too many */
 export function designsOf(loaded: readonly Loaded[]): readonly Design[] {
-  const count = loaded.flatMap(({ sound }) => cellsOf(sound.scenario.sweep)).length;
+  const count = loaded.flatMap(({ valid }) => cellsOf(valid.scenario.sweep)).length;
   if (count < 2) {
     throw new UsageError('expected at least two designs, found one', 'name a second scenario, or add --vary PATH=A,B');
   }
@@ -49,21 +49,21 @@ export function designsOf(loaded: readonly Loaded[]): readonly Design[] {
     throw new UsageError(`expected at most ${MOST_DESIGNS} designs, found ${count}`, hint);
   }
   const names = namesOf(loaded);
-  return loaded.flatMap(({ source, sound }, i) => {
-    const { sweep } = sound.scenario;
+  return loaded.flatMap(({ source, valid }, i) => {
+    const { sweep } = valid.scenario;
     const axes = plainAxes(sweep.axes).filter(({ values }) => values.length > 1);
     return cellsOf(sweep).map((cell): Design => {
-      const task = taskOf(source, sound, cell);
+      const task = taskOf(source, valid, cell);
       const parsed = parseScenario(task.text, task.fileName, {
         set: task.set,
-        choices: sound.choices,
+        choices: valid.choices,
         sweep: 'ignored',
       });
       if (!parsed.ok) throw new InvalidScenario(parsed.errors);
       const settings = axes.map((axis) => settingOf(axis, cell[axis.path]));
       return {
         source,
-        sound,
+        valid,
         name: [...(loaded.length > 1 ? [names[i]!] : []), ...settings].join(', '),
         task,
         scenario: parsed.scenario,
@@ -75,7 +75,7 @@ export function designsOf(loaded: readonly Loaded[]): readonly Design[] {
 
 /** A copy of a file often keeps its `name`. Then the files' names tell them apart. */
 function namesOf(loaded: readonly Loaded[]): readonly string[] {
-  const own = loaded.map(({ sound }) => sound.scenario.name);
+  const own = loaded.map(({ valid }) => valid.scenario.name);
   const files = loaded.map(({ source }) => source.shownAs.replace(/\.ya?ml$/, ''));
   const short = files.map((file) => file.split(/[\\/]/).at(-1)!);
   const names = [own, short, files].find((all) => new Set(all).size === all.length);
@@ -127,8 +127,8 @@ function leavesOf(data: unknown, path: Path): readonly (readonly [string, string
   });
 }
 
-function defaultOf(name: string, { document, sound }: Design): string {
-  const option = optionAt(document, parsePath(name) ?? [], sound.choices);
+function defaultOf(name: string, { document, valid }: Design): string {
+  const option = optionAt(document, parsePath(name) ?? [], valid.choices);
   if ('missing' in option || typeof option.written === 'object') return '-';
   return option.written === undefined ? '-' : String(option.written);
 }

@@ -28,14 +28,14 @@ export default async function drill(
 ): Promise<void> {
   const destination = await Destination.of(options);
   const source = readScenario(name);
-  const sound = await loadScenario(source, { set: settingsOf(options), sweep: 'ignored' });
+  const valid = await loadScenario(source, { set: settingsOf(options), sweep: 'ignored' });
   await checkJunit(options);
   const { replications, jobs } = options;
   const failures = options.failures === undefined ? drills : drillsNamed(options.failures);
-  const task = taskOf(source, sound);
-  const variant = { ...task, choices: sound.choices };
-  checkRates(options.failureRate ?? [], sound.scenario, failures);
-  const assertions = await assertionsOf(sound, options, drillScope(failures, drilled(variant)));
+  const task = taskOf(source, valid);
+  const variant = { ...task, choices: valid.choices };
+  checkRates(options.failureRate ?? [], valid.scenario, failures);
+  const assertions = await assertionsOf(valid, options, drillScope(failures, drilled(variant)));
   const [runs] = await withStudy(
     { jobs, plugIns: task.plugIns, signal: interruption(session), counting: 'runs' },
     (study) =>
@@ -44,8 +44,8 @@ export default async function drill(
   const output = runs!.drills!;
   const rows = output.rows.map(summaryOf);
   const own = drillReport(task.text, output);
-  const { report, files } = withDowntime(own, [{ name: sound.scenario.name, drills: output }], options);
-  const outcomes = [await judged(sound.scenario.name, assertions, runsToJudge(task, runs!), options)];
+  const { report, files } = withDowntime(own, [{ name: valid.scenario.name, drills: output }], options);
+  const outcomes = [await judged(valid.scenario.name, assertions, runsToJudge(task, runs!), options)];
   await destination.deliver({
     files: () => ({
       ...files,
@@ -61,10 +61,10 @@ export default async function drill(
         seed: output.drilled.scenario.seed,
         replications,
         failures: output.rows.map(({ plan }) => ({ name: plan.drill, set: plan.set })),
-        scenario: sound.document,
+        scenario: valid.document,
       }),
     }),
-    report: async () => withAssertions({ ...report, ...(await filesFor(source, sound)) }, outcomes),
+    report: async () => withAssertions({ ...report, ...(await filesFor(source, valid)) }, outcomes),
     data: rows,
     csv: () => drillCsv(rows),
     text: (color) => articlesText(report.articles, color),

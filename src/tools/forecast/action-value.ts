@@ -30,8 +30,8 @@ export default async function value(
   const reportFile = await ReportFile.at(options);
   const { baseline } = options;
   const source = readScenario(name);
-  const sound = await loadScenario(source, { set: settingsOf(options) });
-  const { scenario } = sound;
+  const valid = await loadScenario(source, { set: settingsOf(options) });
+  const { scenario } = valid;
   const policies = scenario.sweep.axes.find(({ path }) => path === AXIS)?.values ?? [];
   if (!policies.includes(baseline)) {
     throw new UsageError(
@@ -41,7 +41,7 @@ export default async function value(
   }
   const replications = options.replications ?? scenario.sweep.replications;
   checkComparable(scenario.name, scenario.sweep.axes, replications);
-  const { cells, rows: figures } = await wholeSweep(source, sound, {
+  const { cells, rows: figures } = await wholeSweep(source, valid, {
     replications,
     jobs: options.jobs,
     signal: interruption(session),
@@ -58,11 +58,11 @@ export default async function value(
     'answer.md': text,
     'differences.csv': differenceCsv(rows, comparison),
     ...(figure === undefined ? {} : { 'by-length.svg': figureSvg(figure) }),
-    'manifest.json': manifestJson('forecast-value', sweepManifest(sound, replications)),
+    'manifest.json': manifestJson('forecast-value', sweepManifest(valid, replications)),
   });
   if (reportFile !== undefined) {
-    const answer = valueReport(report, { text: source.text, set: sound.set });
-    await reportFile.write({ ...answer, ...(await filesFor(source, sound)) });
+    const answer = valueReport(report, { text: source.text, set: valid.set });
+    await reportFile.write({ ...answer, ...(await filesFor(source, valid)) });
   }
   if (!reportFile?.isPrinted) await printText(text);
 }

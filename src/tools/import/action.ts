@@ -57,7 +57,7 @@ export default async function importSources(
     const findings = findingsIn(readings, settings);
     const text = findingsText(findings);
     for (const line of accountLines(findings.accounts)) say(line);
-    for (const doubt of findings.doubts) say(`warning: ${doubt}`);
+    for (const warning of findings.warnings) say(`warning: ${warning}`);
     await writeReport(findings);
     if (!report?.isPrinted) await printText(text);
     return;

@@ -27,7 +27,7 @@ export interface Untimed extends Gained {
 export interface Elapsed {
   /** Undefined if nothing tells. */
   readonly seconds: number | undefined;
-  readonly doubt: string | undefined;
+  readonly warning: string | undefined;
 }
 
 /** Smaller differences come from the estimates. */
@@ -43,24 +43,24 @@ export function elapsedBetween(members: readonly Untimed[], toldSec?: number): E
   const isPossible = (seconds: number): boolean => seconds >= limits.leastSec && seconds <= limits.mostSec;
   const range = `${Math.round(limits.leastSec)} to ${spanText(limits.mostSec)}`;
   if (toldSec !== undefined) {
-    const doubt = isPossible(toldSec) ? undefined : `the scrapes seem to cover ${range}, not ${spanText(toldSec)}`;
-    return { seconds: toldSec, doubt };
+    const warning = isPossible(toldSec) ? undefined : `the scrapes seem to cover ${range}, not ${spanText(toldSec)}`;
+    return { seconds: toldSec, warning };
   }
   const exactSec = medianOf(members, ({ now, gained }) => byCollections(now, gained));
   const savedSec = medianOf(members, savedApart);
   const isSaved = savedSec !== undefined && isPossible(savedSec);
   if (exactSec !== undefined && isPossible(exactSec)) {
     const isDoubtful = isSaved && Math.abs(savedSec / exactSec - 1) > ALIKE;
-    const doubt = `the scrapes seem to cover ${spanText(exactSec)}, but the files' times differ by ${spanText(savedSec ?? 0)}; if you know the time, pass --for`;
-    return { seconds: exactSec, doubt: isDoubtful ? doubt : undefined };
+    const warning = `the scrapes seem to cover ${spanText(exactSec)}, but the files' times differ by ${spanText(savedSec ?? 0)}; if you know the time, pass --for`;
+    return { seconds: exactSec, warning: isDoubtful ? warning : undefined };
   }
-  if (isSaved) return { seconds: savedSec, doubt: undefined };
+  if (isSaved) return { seconds: savedSec, warning: undefined };
   const roughSec = medianOf(members, ({ gained }) => byCommits(gained)) ?? exactSec;
-  if (roughSec === undefined || isPossible(roughSec)) return { seconds: roughSec, doubt: undefined };
+  if (roughSec === undefined || isPossible(roughSec)) return { seconds: roughSec, warning: undefined };
   const seconds = Math.min(Math.max(roughSec, limits.leastSec), limits.mostSec);
   return {
     seconds,
-    doubt: `guessed that ${spanText(seconds)} passed between the scrapes; it may be ${range}. If you know the time, pass --for`,
+    warning: `guessed that ${spanText(seconds)} passed between the scrapes; it may be ${range}. If you know the time, pass --for`,
   };
 }
 

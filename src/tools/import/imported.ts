@@ -40,7 +40,7 @@ export interface Findings {
   /** What each source told. */
   readonly accounts: readonly Account[];
   /** What may be wrong with the sources, as messages. */
-  readonly doubts: readonly string[];
+  readonly warnings: readonly string[];
   readonly cast: Cast;
   readonly incident: Incident;
   readonly replay: Replay | undefined;
@@ -67,7 +67,7 @@ export function findingsIn(sources: readonly Reading[], options: MemberOptions =
   // Model: learners are left out of an imported cluster. The leader of the real one also spends CPU time and bandwidth on them.
   const learners = all.filter(({ isLearner }) => isLearner);
   const members = all.filter(({ isLearner }) => !isLearner);
-  const named = members.length === 0 ? { readings: given, doubts: [] } : withMemberNames(given, all);
+  const named = members.length === 0 ? { readings: given, warnings: [] } : withMemberNames(given, all);
   const readings = [...pingedTrips({ members: all, readings: named.readings }), ...named.readings];
   const untimed = all.filter(
     ({ isSinceStart, pages }) => !isSinceStart && pages.some(({ atSec }) => atSec === undefined),
@@ -75,14 +75,14 @@ export function findingsIn(sources: readonly Reading[], options: MemberOptions =
   const timeouts = timeoutsIn(flagsOf(members, readings));
   const cast = castOf(members, readings, options.isAnonymous);
   const incident = incidentOf(cast, readings, timeouts);
-  const doubts = [
-    ...readings.map((each) => ('doubt' in each ? each.doubt : undefined)),
+  const warnings = [
+    ...readings.map((each) => ('warning' in each ? each.warning : undefined)),
     ...readingsOf(readings, 'listed-member').map(
       ({ source, endpoints, failure }) =>
         failure && `${source}: ${endpoints[0]} did not respond (${failure}); it counts as a member`,
     ),
-    ...named.doubts,
-    elapsedBetween(untimed, betweenSec).doubt,
+    ...named.warnings,
+    elapsedBetween(untimed, betweenSec).warning,
     missingRequests({ members, readings, betweenSec }),
     ...disagreementsIn(members, readings),
   ];
@@ -94,7 +94,7 @@ export function findingsIn(sources: readonly Reading[], options: MemberOptions =
     incident,
     replay: replayOf(incident, cast, timeouts.electionSec),
     accounts: accountsOf(sources, all, cast),
-    doubts: [...new Set(doubts.filter((each) => each !== undefined))],
+    warnings: [...new Set(warnings.filter((each) => each !== undefined))],
   };
 }
 

@@ -20,7 +20,7 @@ export interface MemberPage {
   /** Unix time at which its file was written, which may be that of a copy. */
   readonly savedSec?: number | undefined;
   /** What may be wrong with it, as a message. */
-  readonly doubt?: string | undefined;
+  readonly warning?: string | undefined;
 }
 
 /** The metrics of a kube-apiserver, at one moment. */
@@ -29,7 +29,7 @@ export interface ApiserverPage {
   readonly source: string;
   readonly samples: Samples;
   readonly atSec?: number | undefined;
-  readonly doubt?: string | undefined;
+  readonly warning?: string | undefined;
 }
 
 /** Some metrics of a process at one moment, as a Prometheus recorded them. */
@@ -167,7 +167,7 @@ export interface Ping {
 export interface Gap {
   readonly kind: 'gap';
   readonly source: string;
-  readonly doubt: string;
+  readonly warning: string;
 }
 
 /** What `fio` measured on a disk. */

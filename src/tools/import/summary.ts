@@ -7,10 +7,10 @@ import { adviceLines, knowledgeLines } from './knowledge.js';
 
 /** What each source told, how each setting is known, and what to add for a better twin. */
 export function summary(cluster: ImportedCluster): string {
-  const { members, learners, accounts, slowAtTimes, knowledge, doubts, replay } = cluster;
+  const { members, learners, accounts, slowAtTimes, knowledge, warnings, replay } = cluster;
   const names = members.map(({ name }) => name).join(', ');
   const lines = [`read ${whatWasRead(members)}; members: ${names}`, ...accountLines(accounts)];
-  for (const doubt of doubts) lines.push(`warning: ${doubt}`);
+  for (const warning of warnings) lines.push(`warning: ${warning}`);
   const silent = members.filter(({ now }) => now.isEmpty).map(({ name }) => name);
   if (silent.length > 0 && silent.length < members.length) lines.push(`no source has metrics of ${listed(silent)}`);
   for (const { name } of learners) lines.push(`left out ${name}, which is a learner`);

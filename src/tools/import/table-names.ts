@@ -8,7 +8,7 @@ interface NamedTables {
   /** With the members' own names in tables of round trips, and without times to anybody else. */
   readonly readings: readonly Reading[];
   /** Names in tables that are no member's, as messages. */
-  readonly doubts: readonly string[];
+  readonly warnings: readonly string[];
 }
 
 /**
@@ -17,7 +17,7 @@ interface NamedTables {
  * @throws UsageError if a table has no time between two of them
  */
 export function withMemberNames(readings: readonly Reading[], members: readonly MeasuredMember[]): NamedTables {
-  const doubts: string[] = [];
+  const warnings: string[] = [];
   const tables = groupBy(readingsOf(readings, 'round-trip'), ({ source }) => source);
   const named = [...tables].flatMap(([source, trips]) => {
     const found = trips.flatMap((trip): RoundTrip[] => {
@@ -33,10 +33,10 @@ export function withMemberNames(readings: readonly Reading[], members: readonly 
         'use their names, hosts or addresses, or add `etcdctl member list -w json`, which has all of them',
       );
     }
-    if (strangers.length > 0) doubts.push(`left out ${listOf(strangers)} of ${source}; the members are ${known}`);
+    if (strangers.length > 0) warnings.push(`left out ${listOf(strangers)} of ${source}; the members are ${known}`);
     return found;
   });
-  return { readings: [...readings.filter(({ kind }) => kind !== 'round-trip'), ...named], doubts };
+  return { readings: [...readings.filter(({ kind }) => kind !== 'round-trip'), ...named], warnings };
 }
 
 /** A table may name hundreds. */

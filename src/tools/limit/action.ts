@@ -8,7 +8,7 @@ import { say } from '../../cli/output.js';
 import { version } from '../../cli/package-info.js';
 import { filesFor } from '../../cli/report-file.js';
 import { Destination } from '../../cli/results.js';
-import { loadScenario, readScenario, type SoundScenario, taskOf } from '../../cli/scenario-file.js';
+import { loadScenario, readScenario, taskOf, type ValidScenario } from '../../cli/scenario-file.js';
 import { interruption, type Session } from '../../cli/session.js';
 import { withStudy } from '../../cli/study.js';
 import { articlesText } from '../../explain/report/article-text.js';
@@ -42,13 +42,13 @@ type Options = OptionsOf<typeof limitCommand>;
 export default async function findLimit(session: Session, name: string, options: Options): Promise<void> {
   const destination = await Destination.of(options);
   const source = readScenario(name);
-  const sound = await loadScenario(source, { set: settingsOf(options), sweep: 'ignored' });
-  const { scenario, plugIns, choices } = sound;
+  const valid = await loadScenario(source, { set: settingsOf(options), sweep: 'ignored' });
+  const { scenario, plugIns, choices } = valid;
   const { precision, vary = [], jobs } = options;
-  const range = searchRange(vary, sound);
-  const variant = { ...taskOf(source, sound), choices };
+  const range = searchRange(vary, valid);
+  const variant = { ...taskOf(source, valid), choices };
   const setAt = ({ text }: Point): readonly Setting[] => [
-    ...sound.set,
+    ...valid.set,
     { path: range.path, value: text, flag: `--vary ${range.path}=${text}` },
   ];
   const read = (set: readonly Setting[]) => {
@@ -57,14 +57,14 @@ export default async function findLimit(session: Session, name: string, options:
     return { scenario: parsed.scenario, document: parsed.document as Document };
   };
   const [atLow] = [read(setAt(range.low)), read(setAt(range.high))];
-  const assertions = await assertionsFor(sound, options, () => drilled({ ...variant, set: setAt(range.high) }));
+  const assertions = await assertionsFor(valid, options, () => drilled({ ...variant, set: setAt(range.high) }));
   const inside = (options.set ?? []).filter(({ path }) => path !== range.path);
-  for (const doubt of conflictsWithAxes(inside, vary)) say(formatScenarioError(doubt, 'warning'));
+  for (const warning of conflictsWithAxes(inside, vary)) say(formatScenarioError(warning, 'warning'));
   const replications =
     options.replications ?? (scenario.sweep.replications > 1 ? scenario.sweep.replications : REPLICATIONS);
 
   const signal = interruption(session);
-  const isLoad = isOfLoad(range, sound);
+  const isLoad = isOfLoad(range, valid);
   let tried: readonly TriedValue[] = [];
   let own: TriedValue | undefined;
   let bottleneck: Bottleneck | undefined;
@@ -88,7 +88,7 @@ export default async function findLimit(session: Session, name: string, options:
       const isInside = range.low.value < COVERED.nodes && COVERED.nodes < (endsOf({ tried, range }).passes?.value ?? 0);
       if (range.path === 'workload.nodes' && isInside)
         await attempt({ text: String(COVERED.nodes), value: COVERED.nodes });
-      own = range.own && (tried.find(({ value }) => value === range.own!.value) ?? (await judge(range.own, sound.set)));
+      own = range.own && (tried.find(({ value }) => value === range.own!.value) ?? (await judge(range.own, valid.set)));
       const { fails } = endsOf({ tried, range });
       if (fails !== undefined) {
         say('relieving resources, to find the bottleneck');
@@ -134,13 +134,13 @@ export default async function findLimit(session: Session, name: string, options:
         precision,
         vary: vary[0],
         expect: assertions.map(({ text }) => text),
-        scenario: sound.document,
+        scenario: valid.document,
       }),
     };
   };
   await destination.deliver({
     ...(!signal.aborted && { files }),
-    report: async () => ({ ...report, ...(await filesFor(source, sound)) }),
+    report: async () => ({ ...report, ...(await filesFor(source, valid)) }),
     data,
     csv: () => limitCsv(limit),
     text: (color) => articlesText(report.articles, color),
@@ -149,18 +149,18 @@ export default async function findLimit(session: Session, name: string, options:
 
 /** @throws UsageError if there are none, or if one is on a drill that does not apply */
 async function assertionsFor(
-  sound: SoundScenario,
+  valid: ValidScenario,
   options: Options,
   steady: () => ReturnType<typeof drilled>,
 ): Promise<readonly Assertion[]> {
-  const asked = await assertionsOf(sound, options, (assertion) =>
+  const asked = await assertionsOf(valid, options, (assertion) =>
     failureOf(assertion) === undefined ? undefined : drillScope(drills, steady())(assertion),
   );
   for (const { assertion, outOfScope } of asked)
     if (outOfScope) say(`skipped: ${assertion.text} (${outOfScope.reason})`);
   const checked = asked.filter(({ outOfScope }) => outOfScope === undefined).map(({ assertion }) => assertion);
   if (checked.length > 0) return [...new Map(checked.map((assertion) => [assertion.text, assertion])).values()];
-  const example = sound.scenario.workload.kind === 'kubernetes' ? 'api_latency_p99 < 1s' : 'errors = 0';
+  const example = valid.scenario.workload.kind === 'kubernetes' ? 'api_latency_p99 < 1s' : 'errors = 0';
   throw new UsageError('expected an assertion that says what must hold, found none', `add --expect '${example}'`);
 }
 
@@ -173,7 +173,7 @@ function checkMeasured(tried: readonly TriedValue[]): void {
   throw new UsageError(`'${text}': no run has measured ${metric}`, "etcdsim run --metrics '*' shows what is measured");
 }
 
-function isOfLoad({ path, high }: SearchRange, { document, choices }: SoundScenario): boolean {
+function isOfLoad({ path, high }: SearchRange, { document, choices }: ValidScenario): boolean {
   // A longer time, such as a deadline, is no load.
   return path.startsWith('workload.') && quantitiesIn({ path, value: high.text }, document, choices)[0]?.unit !== 'ms';
 }
@@ -184,7 +184,7 @@ const UNIT_NAMES: Readonly<Record<string, string>> = {
   bits_per_sec: 'bits/s',
 };
 
-function unitOf({ path, high }: SearchRange, { document, choices }: Pick<SoundScenario, 'document' | 'choices'>) {
+function unitOf({ path, high }: SearchRange, { document, choices }: Pick<ValidScenario, 'document' | 'choices'>) {
   const [found] = quantitiesIn({ path, value: high.text }, document, choices);
   if (typeof found?.value !== 'number') return { name: '', size: 1 };
   return { name: UNIT_NAMES[found.unit] ?? found.unit, size: high.value / found.value };

@@ -6,7 +6,7 @@ import type { FigureSeries, FigureSpec } from '../../run/result.js';
 import { listed, sentences } from '../../words/list.js';
 import { limitAnswer, outcomeText, pointText, readingText } from './answer.js';
 import { checkedOf, endsOf, type Limit } from './limit.js';
-import type { Trial } from './trials.js';
+import type { VariantResult } from './trials.js';
 
 /** Far beyond a limit, a metric is so large that the threshold would lie on the axis. The chart ends at this multiple of it. */
 const HIGHEST = 4;
@@ -20,7 +20,7 @@ export function limitFigure(limit: Limit): FigureSpec | undefined {
   if (measured.length < 2) return undefined;
   const { assertion, threshold = 0, unit } = measured[0]!.readings[deciding]!;
   const top = threshold > 0 ? HIGHEST * threshold : Number.POSITIVE_INFINITY;
-  const worstOf = ({ readings }: Trial): number => readings[deciding]!.worst!;
+  const worstOf = ({ readings }: VariantResult): number => readings[deciding]!.worst!;
   const pointsOf = (some: typeof tried): FigureSeries['points'] =>
     some.map((each) => [each.value / along.size, Math.min(top, worstOf(each))]);
   const cut = measured.some((each) => worstOf(each) > top) ? `, cut off at ${amountText(top, unit)}` : '';
@@ -44,7 +44,7 @@ export function limitFigure(limit: Limit): FigureSpec | undefined {
 export function limitReport(limit: Limit, text: string): ReportOfCommand {
   const { range, tried, bottleneck, replications } = limit;
   const content = new RunList();
-  const rowOf = (name: string, trial: Trial): ArticleRow => ({
+  const rowOf = (name: string, trial: VariantResult): ArticleRow => ({
     cells: [
       { text: name, run: content.add(text, trial.set) },
       ...trial.readings.map(readingText),

@@ -14,7 +14,7 @@ import { firstReplications } from '../../run/study/study.js';
 import { asSettings } from '../../scenario/change.js';
 import type { Setting } from '../../scenario/index.js';
 import { startsOverQuota } from '../../scenario/resolve.js';
-import { strainOf, type Trial, type Trials } from './trials.js';
+import { strainOf, type Trials, type VariantResult } from './trials.js';
 
 /** A change that gives much more of one resource. */
 export interface Relief extends Adjustment {
@@ -28,7 +28,7 @@ export interface Bottleneck {
   /** One, or several that are only enough together. Empty if nothing held on fresh seeds. */
   readonly reliefs: readonly Relief[];
   /** The runs with them, on those seeds. */
-  readonly relieved: Trial | undefined;
+  readonly relieved: VariantResult | undefined;
   readonly tried: readonly Relief[];
 }
 
@@ -43,17 +43,21 @@ const FRESH = [firstReplications(3, 1000), firstReplications(5, 1003)];
  *
  * A resource that the failing run shows to be used up is tried first, and spares the runs for the others.
  */
-export async function findBottleneck(trials: Trials, failing: Trial, scenario: Adjustable): Promise<Bottleneck> {
+export async function findBottleneck(
+  trials: Trials,
+  failing: VariantResult,
+  scenario: Adjustable,
+): Promise<Bottleneck> {
   const tried = reliefsFor(scenario, failing);
   const setWith = (some: readonly Relief[]): readonly Setting[] => [
     ...failing.set,
     ...some.flatMap(({ set }) => asSettings(set)),
   ];
-  const strain = (trial: Trial): number => strainOf(trial, (i) => failing.readings[i]!.finding !== undefined);
+  const strain = (trial: VariantResult): number => strainOf(trial, (i) => failing.readings[i]!.finding !== undefined);
   const screen = (choices: readonly (readonly Relief[])[]) =>
     trials.run(choices.map(setWith), [failing.worst.replication]);
   const unrelieved: number[] = [];
-  const strains = ({ set, runs }: Trial): number[] => runs.map((run) => strain(trials.trialOf(set, [run])));
+  const strains = ({ set, runs }: VariantResult): number[] => runs.map((run) => strain(trials.trialOf(set, [run])));
 
   /** All fresh runs have to pass. Unless the resource was seen to be used up, they also have to do clearly better than without it. */
   const confirm = async (reliefs: readonly Relief[]): Promise<Bottleneck | undefined> => {
@@ -91,7 +95,7 @@ export async function findBottleneck(trials: Trials, failing: Trial, scenario: A
   return together ?? { reliefs: [], relieved: undefined, tried };
 }
 
-function reliefsFor(of: Adjustable, { worst: { metrics } }: Trial): readonly Relief[] {
+function reliefsFor(of: Adjustable, { worst: { metrics } }: VariantResult): readonly Relief[] {
   const names = Object.keys(metrics);
   const hasFaults = of.scenario.faults.length > 0 || names.some((name) => name.startsWith('drill.'));
   const isRefused = (name: string): boolean => name.includes(ETCD_ERRORS.noSpace.text) || name.endsWith(' no-space');

@@ -2,9 +2,9 @@ import { csv } from '../../report/csv.js';
 import type { Bottleneck } from './bottleneck.js';
 import type { Point, SearchRange } from './range.js';
 import { bracketsOf, isMaximum, mainBracket } from './search.js';
-import { strainOf, type Trial } from './trials.js';
+import { strainOf, type VariantResult } from './trials.js';
 
-export interface TriedValue extends Point, Trial {
+export interface TriedValue extends Point, VariantResult {
   /** False for a load beyond what the model covers. */
   readonly isCovered: boolean;
 }
@@ -82,7 +82,7 @@ export function limitData(limit: Limit, warnings: readonly string[]): object {
   const { range, tried, bottleneck } = limit;
   const { passes, fails } = endsOf(limit);
   const number = (point: Point | undefined) => inUnit(limit, point);
-  const readings = (trial: Trial) =>
+  const readings = (trial: VariantResult) =>
     trial.readings.map(({ assertion, worst = null, unit, threshold = null, finding, isLowerBound }) => ({
       assertion: assertion.text,
       metric: assertion.metric,

@@ -1,5 +1,5 @@
 import { UsageError } from '../../cli/failure.js';
-import type { SoundScenario } from '../../cli/scenario-file.js';
+import type { ValidScenario } from '../../cli/scenario-file.js';
 import { exp, log, meanUs } from '../../engine/index.js';
 import type { SweepAxis } from '../../scenario/index.js';
 import { optionAt } from '../../scenario/option-at.js';
@@ -105,7 +105,7 @@ export class SearchRange {
 const EXAMPLE = 'as in --vary workload.nodes=100..20000 or --vary network.members.egress.delay=0ms..200ms';
 
 /** @throws UsageError unless `--vary` names one setting and two ends */
-export function searchRange(axes: readonly SweepAxis[], sound: SoundScenario): SearchRange {
+export function searchRange(axes: readonly SweepAxis[], valid: ValidScenario): SearchRange {
   const [axis, second] = axes;
   if (axis === undefined) throw new UsageError('expected --vary PATH=LOW..HIGH, the setting to search', EXAMPLE);
   if (second !== undefined) {
@@ -118,13 +118,13 @@ export function searchRange(axes: readonly SweepAxis[], sound: SoundScenario): S
     const hint = `${EXAMPLE}; the search chooses its own steps`;
     throw new UsageError(`--vary ${path}: expected a range LOW..HIGH, found ${values.join(',')}`, hint);
   }
-  const isWhole = isWholeAt(path, sound.document, sound.choices);
+  const isWhole = isWholeAt(path, valid.document, valid.choices);
   const read = readRange(written, { isWhole });
   if ('problem' in read) throw new UsageError(`--vary ${path}: ${read.problem}`, read.hint?.replace(/,step=.*\w/, ''));
-  return new SearchRange({ path, from: written.from, to: written.to, isWhole, own: ownValue(path, sound) });
+  return new SearchRange({ path, from: written.from, to: written.to, isWhole, own: ownValue(path, valid) });
 }
 
-function ownValue(path: string, { document, choices, scenario }: SoundScenario): string | undefined {
+function ownValue(path: string, { document, choices, scenario }: ValidScenario): string | undefined {
   // A preset or a distribution has no single value, but a mean.
   if (path === 'cluster.disk.fsync') {
     return exactDuration(Number(Math.round(meanUs(scenario.cluster.members[0]!.disk.fsync)).toPrecision(3)));

@@ -20,7 +20,7 @@ export interface Reading {
 }
 
 /** Some replications of one variant of the scenario. */
-export interface Trial {
+export interface VariantResult {
   readonly set: readonly Setting[];
   readonly runs: readonly Replication[];
   readonly readings: readonly Reading[];
@@ -50,7 +50,7 @@ export class Trials {
   }
 
   /** Runs all replications, unless an early one fails. */
-  async judge(set: readonly Setting[]): Promise<Trial> {
+  async judge(set: readonly Setting[]): Promise<VariantResult> {
     const all = firstReplications(this.parts.replications);
     const [first] = await this.run([set], all.slice(0, FIRST));
     if (!first!.passes || all.length <= FIRST) return first!;
@@ -59,7 +59,7 @@ export class Trials {
   }
 
   /** @returns one trial per variant */
-  async run(sets: readonly (readonly Setting[])[], replications: readonly number[]): Promise<readonly Trial[]> {
+  async run(sets: readonly (readonly Setting[])[], replications: readonly number[]): Promise<readonly VariantResult[]> {
     const { study, variant, assertions } = this.parts;
     const failures = assertions.map(failureOf);
     const plan = {
@@ -74,7 +74,7 @@ export class Trials {
     return all.map(({ runs }, i) => this.trialOf(sets[i]!, runs));
   }
 
-  trialOf(set: readonly Setting[], runs: readonly Replication[]): Trial {
+  trialOf(set: readonly Setting[], runs: readonly Replication[]): VariantResult {
     const { assertions } = this.parts;
     const failed = assertions.flatMap((assertion) => failedRuns(assertion, runs).slice(0, 1));
     const worst = failed.find(({ finding }) => finding.kind !== 'not-checked') ?? failed[0];
@@ -110,7 +110,7 @@ function readingOf(assertion: Assertion, runs: readonly Replication[]): Reading 
 }
 
 /** How much of their thresholds some assertions use at most; 1 or more fails. @param among default: all */
-export function strainOf({ readings }: Trial, among: (i: number) => boolean = () => true): number {
+export function strainOf({ readings }: VariantResult, among: (i: number) => boolean = () => true): number {
   const shares = readings
     .filter((_, i) => among(i))
     .map(({ assertion: { comparison }, worst, threshold, finding }) => {

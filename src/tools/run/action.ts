@@ -43,12 +43,12 @@ export default async function run(
   const report = await ReportFile.at(options, printed);
   const source = readScenario(scenario);
   const set = settingsOf({ ...options, metrics: chosen });
-  const sound = await loadScenario(source, { set, own: ownFilesOf(options) });
-  checkMetricNames(chosen, sound.plugIns.length > 0);
+  const valid = await loadScenario(source, { set, own: ownFilesOf(options) });
+  checkMetricNames(chosen, valid.plugIns.length > 0);
   await checkJunit(options);
-  const assertions = await assertionsOf(sound, options);
+  const assertions = await assertionsOf(valid, options);
 
-  const task = { ...taskOf(source, sound), replication: 0, version: version(), cache: commandCache() };
+  const task = { ...taskOf(source, valid), replication: 0, version: version(), cache: commandCache() };
   const {
     result,
     summary,
@@ -66,10 +66,10 @@ export default async function run(
       report: report !== undefined,
       requests: options.requests === true,
     },
-    sound,
+    valid,
   );
   const { metrics: measured } = result;
-  const run = { settings: sound.scenario, summary };
+  const run = { settings: valid.scenario, summary };
   // JSON and CSV have no verdict, so they cost no experiments unless something else needs one.
   let explaining: Promise<ExplainedRun> | undefined;
   const explanation = (): Promise<ExplainedRun> => {
@@ -78,7 +78,7 @@ export default async function run(
   };
   const verdict = async (): Promise<Verdict> => (await explanation()).verdict;
   const outcomes = [
-    await judged(sound.scenario.name, assertions, [{ name: 'the run', metrics: measured, task, verdict }], options),
+    await judged(valid.scenario.name, assertions, [{ name: 'the run', metrics: measured, task, verdict }], options),
   ];
   const names = chosen && chosenMetrics(Object.keys(result.metrics), chosen);
   const shown = names === undefined ? result : withMetrics(result, names);
@@ -101,12 +101,12 @@ export default async function run(
     const { verdict, findings } = await explanation();
     const article = { ...reported.article, cause: verdict.cause };
     const page = {
-      title: `${sound.scenario.name}: ${article.answer}`,
+      title: `${valid.scenario.name}: ${article.answer}`,
       articles: [article],
-      ...(await filesFor(source, sound)),
+      ...(await filesFor(source, valid)),
       content: {
         scenarios: [task.text],
-        runs: [{ scenario: 0, set: sound.set, findings, recorded: recorded && { ...recorded, result } }],
+        runs: [{ scenario: 0, set: valid.set, findings, recorded: recorded && { ...recorded, result } }],
         isOneRun: true,
       },
     };
@@ -122,7 +122,7 @@ export default async function run(
       csv: async () => (await import('../../report/csv.js')).runCsv(shown),
       text: (color) =>
         names === undefined
-          ? runText(shown, setupText(sound.scenario), color)
+          ? runText(shown, setupText(valid.scenario), color)
           : `${metricsText(shown, names, color)}\n`,
     });
   }

@@ -18,12 +18,12 @@ export const lintCommand = (session: Session) =>
       for (const file of files) {
         try {
           const source = readScenario(file);
-          const { plugIns, scenario, doubts } = await loadScenario(source, { own: { runPlugIns } });
+          const { plugIns, scenario, warnings } = await loadScenario(source, { own: { runPlugIns } });
           const { sweepSizeWarning } = await import('../../run/sweep/plan.js');
           const { heapLimitBytes } = await import('../../run/tasks/memory.js');
           const warning = sweepSizeWarning(scenario.sweep, scenario.sweep, heapLimitBytes());
           if (warning !== undefined) say(`warning: ${source.shownAs}: ${warning}`);
-          say(`${source.shownAs}: ${doubts.length > 0 || warning !== undefined ? 'valid, with warnings' : 'fine'}`);
+          say(`${source.shownAs}: ${warnings.length > 0 || warning !== undefined ? 'valid, with warnings' : 'fine'}`);
           if (plugIns.length > 0 && !runPlugIns) {
             say(
               `The names and options of its plug-ins were not checked: --run-plug-ins does that, and runs their code.`,

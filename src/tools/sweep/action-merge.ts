@@ -33,10 +33,10 @@ export default async function merge(
       `warning: these shards were made by etcdsim ${identity.version}; version ${version()} may draw them differently`,
     );
   }
-  const { source, sound } = await fromCopy(copy);
-  checkMetricNames(options.metrics, sound.described.length > 0);
+  const { source, valid } = await fromCopy(copy);
+  checkMetricNames(options.metrics, valid.described.length > 0);
   const results = joined(parts);
-  const { sweep } = sound.scenario;
+  const { sweep } = valid.scenario;
   const plan = { replications: identity.replications, until: identity.until?.map(readPrecision) };
   const runsOf = (shard?: { readonly index: number; readonly of: number }) =>
     plannedRuns(sweep, { ...plan, shard }, results);
@@ -63,14 +63,14 @@ export default async function merge(
     say(`warning: ${problem}`);
   }
   const cells = runsOf().flatMap(({ index }) => results.get(index) ?? []);
-  const about = { source, sound, files: copy.files, identity, missing: found.missing };
+  const about = { source, valid, files: copy.files, identity, missing: found.missing };
   const journal =
     out.folder === undefined
       ? undefined
       : await SweepJournal.open(out.folder, { identity, source: copy, given: cells, results: RESULTS });
   try {
     await publish(cells, { ...about, journal, out, report, options });
-    skipAssertions(sound, 'etcdsim sweep checks the runs of each shard');
+    skipAssertions(valid, 'etcdsim sweep checks the runs of each shard');
   } finally {
     await journal?.close();
   }

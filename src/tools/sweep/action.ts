@@ -28,20 +28,20 @@ export default async function sweep(
   const source = readScenario(name);
   const { vary, where } = options;
   const set = settingsOf(options);
-  const sound = await loadScenario(source, { set, vary, where, own: ownFilesOf(options) });
-  await checkAgainstAxes(set, sound);
-  checkMetricNames(options.metrics, sound.plugIns.length > 0);
+  const valid = await loadScenario(source, { set, vary, where, own: ownFilesOf(options) });
+  await checkAgainstAxes(set, valid);
+  checkMetricNames(options.metrics, valid.plugIns.length > 0);
   await checkJunit(options);
-  const assertions = await assertionsOf(sound, options);
+  const assertions = await assertionsOf(valid, options);
   const { until } = options;
   const precise = until?.map(({ metric }) => metric);
-  checkMetricNames(precise, sound.plugIns.length > 0, '--until');
-  const standard = until === undefined ? sound.scenario.sweep.replications : MOST_REPLICATIONS;
+  checkMetricNames(precise, valid.plugIns.length > 0, '--until');
+  const standard = until === undefined ? valid.scenario.sweep.replications : MOST_REPLICATIONS;
   const replications = options.replications ?? standard;
-  checkSize(sound, { replications, until, shard: options.shard });
-  const copy = await copyOf(source, sound);
+  checkSize(valid, { replications, until, shard: options.shard });
+  const copy = await copyOf(source, valid);
   const identity: SweepIdentity = {
-    ...sweepManifest(sound, replications),
+    ...sweepManifest(valid, replications),
     until: until?.map(({ metric, within }) => `${metric}: ${within}`),
     files: fingerprints(copy),
     shard: options.shard && `${options.shard.index}/${options.shard.of}`,
@@ -55,7 +55,7 @@ export default async function sweep(
         resume,
         isComplete(completed) {
           const results = new Map(completed.map((result) => [result.index, result]));
-          const runs = plannedRuns(sound.scenario.sweep, { replications, until, shard: options.shard }, results);
+          const runs = plannedRuns(valid.scenario.sweep, { replications, until, shard: options.shard }, results);
           return runs.every(({ index }) => results.has(index));
         },
         results: RESULTS,
@@ -63,7 +63,7 @@ export default async function sweep(
     : undefined;
   const made = journal?.ofOtherBuild ?? identity;
   const isKept = made !== identity;
-  const unchecked = journal?.completed.length && (made.origin || sound.plugIns.length > 0) && uncheckedText(made);
+  const unchecked = journal?.completed.length && (made.origin || valid.plugIns.length > 0) && uncheckedText(made);
   if (unchecked) say(`warning: ${unchecked}`);
   const abort = new AbortController();
   session.onInterrupt(() => abort.abort());
@@ -71,7 +71,7 @@ export default async function sweep(
   let unwritten: unknown;
   try {
     if (!isKept) await out.begin();
-    const { cells } = await wholeSweep(source, sound, {
+    const { cells } = await wholeSweep(source, valid, {
       replications,
       until,
       jobs: options.jobs,
@@ -92,8 +92,8 @@ export default async function sweep(
     if (isKept)
       say(`these are the finished results of etcdsim ${buildText(made)}\nthe files in ${out.folder} stay as they are`);
     const writing = isKept ? { journal: undefined, out: completing(out.folder!) } : { journal, out };
-    const kept = [await judged(sound.scenario.name, assertions, repeatableRuns(source, sound, cells), options)];
-    await publish(cells, { source, sound, files: copy.files, identity: made, ...writing, report, options, kept });
+    const kept = [await judged(valid.scenario.name, assertions, repeatableRuns(source, valid, cells), options)];
+    await publish(cells, { source, valid, files: copy.files, identity: made, ...writing, report, options, kept });
     await conclude(session, kept, options);
   } catch (error) {
     if (unwritten !== undefined) throw unwritten;

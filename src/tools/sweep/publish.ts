@@ -9,7 +9,7 @@ import type { FileContent } from '../../cli/out-stream.js';
 import { say } from '../../cli/output.js';
 import type { ReportFile } from '../../cli/report-file.js';
 import { type OutFolder, printResults } from '../../cli/results.js';
-import type { ScenarioSource, SoundScenario } from '../../cli/scenario-file.js';
+import type { ScenarioSource, ValidScenario } from '../../cli/scenario-file.js';
 import { sweptScenario } from '../../cli/whole-sweep.js';
 import type { SweptScenario } from '../../explain/report/sweep-report.js';
 import type { AxisColumn } from '../../report/axis-columns.js';
@@ -28,7 +28,7 @@ export const RESULTS = [
 
 interface Publication {
   readonly source: ScenarioSource;
-  readonly sound: SoundScenario;
+  readonly valid: ValidScenario;
   /** What the report needs besides the scenario. */
   readonly files: ScenarioCopy['files'];
   readonly identity: SweepIdentity;
@@ -45,7 +45,7 @@ interface Publication {
 /** Writes the results of a finished sweep into its folder and its report, and prints them. */
 export async function publish(
   cells: readonly CellResult[],
-  { source, sound, files, identity, missing = 0, journal, out, report, options, kept = [] }: Publication,
+  { source, valid, files, identity, missing = 0, journal, out, report, options, kept = [] }: Publication,
 ): Promise<void> {
   const { summaries } = await import('../../run/index.js');
   const measured = new Set(cells.flatMap(({ metrics }) => Object.keys(metrics)));
@@ -56,18 +56,18 @@ export async function publish(
     import('../../report/csv.js'),
     import('../../report/json.js'),
   ]);
-  const axes = () => axisColumns({ ...sound, axes: sound.scenario.sweep.axes });
+  const axes = () => axisColumns({ ...valid, axes: valid.scenario.sweep.axes });
   const assertions = kept.flatMap(({ outcomes }) =>
     outcomes.flatMap((each) => ('skipped' in each ? [] : each.assertion)),
   );
-  const swept = { ...sweptScenario(source, sound, cells, names?.[0]), assertions };
+  const swept = { ...sweptScenario(source, valid, cells, names?.[0]), assertions };
   if (out.folder !== undefined) {
     const { origin: _, ...manifest } = identity;
     await out.write({
       'sweep.json': jsonPieces(shown),
       'sweep.csv': sweepCsv(shown, axes()),
       ...(cells.length > 0 && (await figuresOf(swept))),
-      ...(await runFiles(cells, { sound, axes: axes(), metrics: names, version: identity.version })),
+      ...(await runFiles(cells, { valid, axes: axes(), metrics: names, version: identity.version })),
       'manifest.json': manifestJson('sweep', missing === 0 ? manifest : { ...manifest, missing }),
     });
   }
@@ -138,7 +138,7 @@ async function sayShortfalls(cells: readonly CellResult[], until: readonly strin
 }
 
 interface RunFiles {
-  readonly sound: SoundScenario;
+  readonly valid: ValidScenario;
   readonly axes: readonly AxisColumn[];
   /** Undefined: all of them. */
   readonly metrics: readonly string[] | undefined;
@@ -149,7 +149,7 @@ interface RunFiles {
 /** Every run of a sweep by itself, for tools that analyse data: the same table in two formats. */
 async function runFiles(
   cells: readonly CellResult[],
-  { sound: { scenario }, axes, metrics, version }: RunFiles,
+  { valid: { scenario }, axes, metrics, version }: RunFiles,
 ): Promise<Readonly<Record<'runs.csv' | 'runs.parquet', FileContent>>> {
   const [{ runTable }, { csvPieces }, { parquet }] = await Promise.all([
     import('../../report/run-table.js'),

@@ -39,7 +39,7 @@ export async function readJournal(path: string): Promise<JournalContent | undefi
       if (first === undefined) {
         if (read?.['scenario'] === undefined) break;
         first = read;
-      } else if (read !== undefined && isSound(read)) rest.push(read);
+      } else if (read !== undefined && isValid(read)) rest.push(read);
       else damaged.push(number);
     }
   } catch (error) {
@@ -81,7 +81,7 @@ const origin = object({ build: text, inputs: list(object({ name: text, fingerpri
 const headShape = object({ ...identityFields, source, 'origin?': origin });
 
 /** Whether a line is whole: a result, or the end of the sweep. */
-function isSound({ index, cell, replication, metrics }: Line): boolean {
+function isValid({ index, cell, replication, metrics }: Line): boolean {
   if (index === undefined) return true;
   const isFigure = (figure: unknown): boolean =>
     isObject(figure) && typeof figure['unit'] === 'string' && Number.isFinite(figure['value']);

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { commit } from '../../cli/package-info.js';
 import { filesFor } from '../../cli/report-file.js';
-import type { ScenarioSource, SoundScenario } from '../../cli/scenario-file.js';
+import type { ScenarioSource, ValidScenario } from '../../cli/scenario-file.js';
 import type { ReportOfCommand } from '../../explain/report/document.js';
 import { fingerprint, programFingerprint } from '../../run/cache/fingerprints.js';
 import { fileInput } from '../../run/cache/identity.js';
@@ -19,10 +19,10 @@ export interface ScenarioCopy {
   readonly files: Pick<ReportOfCommand, 'files' | 'plugIns' | 'missing'>;
 }
 
-export async function copyOf(source: ScenarioSource, sound: SoundScenario): Promise<ScenarioCopy> {
-  const { set, vary, where, described } = sound;
+export async function copyOf(source: ScenarioSource, valid: ValidScenario): Promise<ScenarioCopy> {
+  const { set, vary, where, described } = valid;
   const text = source.text;
-  return { text, set, vary, where, plugIns: described, files: await filesFor(source, sound) };
+  return { text, set, vary, where, plugIns: described, files: await filesFor(source, valid) };
 }
 
 /** Fingerprints of all files that a scenario names; undefined if it names none. */
@@ -41,7 +41,7 @@ export async function originOf({ files: { files = {} }, plugIns }: ScenarioCopy)
 }
 
 /** The scenario, as `loadScenario` returned it to the sweep. */
-export async function fromCopy(copy: ScenarioCopy): Promise<{ source: ScenarioSource; sound: SoundScenario }> {
+export async function fromCopy(copy: ScenarioCopy): Promise<{ source: ScenarioSource; valid: ValidScenario }> {
   const { text, set, vary, where, plugIns } = copy;
   const [{ choicesWith }, { InvalidScenario, parseScenario }] = await Promise.all([
     import('../../run/index.js'),
@@ -54,6 +54,6 @@ export async function fromCopy(copy: ScenarioCopy): Promise<{ source: ScenarioSo
   if (!parsed.ok) throw new InvalidScenario(parsed.errors);
   return {
     source: { path: 'scenario.yaml', shownAs: 'scenario.yaml', text, bytes: new TextEncoder().encode(text) },
-    sound: { ...parsed, set, vary, where, choices, plugIns: [], described: plugIns, namedFiles: new Map() },
+    valid: { ...parsed, set, vary, where, choices, plugIns: [], described: plugIns, namedFiles: new Map() },
   };
 }

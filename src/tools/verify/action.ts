@@ -40,8 +40,8 @@ export default async function verify(
 ): Promise<void> {
   const destination = await Destination.of(options);
   const source = readScenario(name);
-  const sound = await loadScenario(source, { set: settingsOf(options), sweep: 'ignored' });
-  const possible = feasible(source, sound, options.leaveOut === true);
+  const valid = await loadScenario(source, { set: settingsOf(options), sweep: 'ignored' });
+  const possible = feasible(source, valid, options.leaveOut === true);
   const signal = interruption(session);
   const machine = inspectMachine({ ...options, hasKubernetes: isKubernetes(possible.scenario) });
   const plan = fittedTo(machine, possible);

@@ -1,6 +1,6 @@
 import { stringify } from 'yaml';
 import { UsageError } from '../../cli/failure.js';
-import type { ScenarioSource, SoundScenario } from '../../cli/scenario-file.js';
+import type { ScenarioSource, ValidScenario } from '../../cli/scenario-file.js';
 import { changed, type Document } from '../../scenario/change.js';
 import { readDocument } from '../../scenario/document.js';
 import { InvalidScenario, parseScenario, type ResolvedScenario, type ScenarioError } from '../../scenario/index.js';
@@ -26,17 +26,17 @@ export interface Feasible {
  *
  * @throws InvalidScenario with all of it otherwise; UsageError for a workload that cannot
  */
-export function feasible(source: ScenarioSource, sound: SoundScenario, leavesOut: boolean): Feasible {
-  const { kind, name = kind } = sound.scenario.workload;
+export function feasible(source: ScenarioSource, valid: ValidScenario, leavesOut: boolean): Feasible {
+  const { kind, name = kind } = valid.scenario.workload;
   if (!REAL_WORKLOADS.includes(kind)) {
     throw new UsageError(
       `${source.shownAs}: workload.kind: expected ${eitherOf(REAL_WORKLOADS)}, found ${name}, which cannot be run for real`,
       "replace it, as in --set 'workload={kind: open-loop, operations: put, rate: 20/s}'",
     );
   }
-  const given = sound.document as Document;
-  const found = infeasibleIn(given, sound.scenario);
-  if (found.length > 0 && !leavesOut) throw new InvalidScenario(found.map((each) => refusal(each, source, sound)));
+  const given = valid.document as Document;
+  const found = infeasibleIn(given, valid.scenario);
+  if (found.length > 0 && !leavesOut) throw new InvalidScenario(found.map((each) => refusal(each, source, valid)));
   // From the end, so that the places in lists stay valid.
   const document = found.reduceRight(
     (data, { path, instead }) =>
@@ -48,7 +48,7 @@ export function feasible(source: ScenarioSource, sound: SoundScenario, leavesOut
   return read(changed(document, { sweep: undefined, expect: undefined, measure: undefined }), notes);
 }
 
-function refusal({ path, what }: Infeasible, source: ScenarioSource, { set }: SoundScenario): ScenarioError {
+function refusal({ path, what }: Infeasible, source: ScenarioSource, { set }: ValidScenario): ScenarioError {
   const reading = readDocument(source.bytes, source.shownAs);
   const setter = set.findLast((setting) => {
     const at = parsePath(setting.path) ?? [];

@@ -4,7 +4,7 @@ import { additionsTo } from '../../../src/explain/sentence/additions.js';
 import type { Control, MenuChoice, Sentence } from '../../../src/explain/sentence/control.js';
 import type { Described } from '../../../src/explain/sentence/described.js';
 import { applyEdits, type Edit } from '../../../src/explain/sentence/edit.js';
-import { withSoundSweep } from '../../../src/explain/sentence/mend.js';
+import { withValidSweep } from '../../../src/explain/sentence/mend.js';
 import { valueAfter } from '../../../src/explain/sentence/number-control.js';
 import { plainText, sentenceOf } from '../../../src/explain/sentence/sentence.js';
 import { SHIPPED_CHOICES } from '../../../src/scenario/index.js';
@@ -91,7 +91,7 @@ test.each(['hello', 'leader-crash', 'network-technologies', 'balancer-stale-pin'
   (name) => {
     const text = SHIPPED.get(name)!;
     for (const { control, edits } of offers(describe(text), 1)) {
-      const changed = withSoundSweep(applyEdits(text, edits));
+      const changed = withValidSweep(applyEdits(text, edits));
       expect(() => read(changed, {}), `${control.label}: ${JSON.stringify(edits)}`).not.toThrow();
     }
   },

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { withSoundSweep } from '../../../src/explain/sentence/mend.js';
+import { withValidSweep } from '../../../src/explain/sentence/mend.js';
 
 const scenario = (sweep: string) => `name: page
 cluster: { members: 3 }
@@ -15,5 +15,5 @@ test.each([
   ['a condition', '  where: network.members.egress.delay > 1s\n', ''],
   ['samples', '  samples: 5\n', ''],
 ])('a sweep loses %s that no longer fits the scenario', (_, written, left) => {
-  expect(withSoundSweep(scenario(written))).toBe(scenario(left));
+  expect(withValidSweep(scenario(written))).toBe(scenario(left));
 });

@@ -23,9 +23,9 @@ describe('the store', () => {
     writeEntry(store, key(1), { figure: 42 });
     copyFileSync(fileOf(store, 1), fileOf(store, 2));
     expect(readEntry(store, key(2))).toBeUndefined();
-    const sound = readFileSync(fileOf(store, 1));
-    for (let at = 0; at < sound.length; at++) {
-      for (const damaged of [sound.subarray(0, at), sound.with(at, sound[at]! ^ 1)]) {
+    const valid = readFileSync(fileOf(store, 1));
+    for (let at = 0; at < valid.length; at++) {
+      for (const damaged of [valid.subarray(0, at), valid.with(at, valid[at]! ^ 1)]) {
         writeFileSync(fileOf(store, 1), damaged);
         expect(readEntry(store, key(1))).toBeUndefined();
       }

@@ -4,7 +4,7 @@ import { RESOURCES, stepsOf } from '../../../src/run/resources.js';
 import type { ResolvedScenario } from '../../../src/scenario/config.js';
 import type { Advice, Change } from '../../../src/tools/advise/advice.js';
 import { type Rollout, restartRollout } from '../../../src/tools/advise/rollout.js';
-import { cureRolloutArticle, rolloutArticle } from '../../../src/tools/advise/rollout-article.js';
+import { fixRolloutArticle, rolloutArticle } from '../../../src/tools/advise/rollout-article.js';
 import { until } from '../../../src/tools/verify/real/clock.js';
 import type { RealCluster, RealMember } from '../../../src/tools/verify/real/etcd-cluster.js';
 import { loopbackCluster } from '../../../src/tools/verify/real/loopback-cluster.js';
@@ -152,12 +152,12 @@ describe('on real etcd', { tags: ['etcd', 'etcdctl', 'bash'], timeout: 600_000 }
   test('a member starts again after the largest request that the largest advised limit allows', async () => {
     const today = clusterOf({ version: '3.4' });
     const cure = stepsOf(RESOURCES.find(({ name }) => name === 'request-size')!, today).at(-1)!;
-    const cureRollout = await restartRollout(laboratory(), today, { timeouts: undefined, keepsLeader: true });
+    const fixRollout = await restartRollout(laboratory(), today, { timeouts: undefined, keepsLeader: true });
     const [first, second] = (await start(3)) as [RealMember, RealMember];
     const bytes = Number(cure.flags!.split('=')[1]) - 100;
     await expect(put(first, bytes)).rejects.toThrow();
     await follow(
-      printed(cureRolloutArticle({ health: { cure: [cure] }, cureRollout } as unknown as Advice, today.scenario)),
+      printed(fixRolloutArticle({ health: { cure: [cure] }, fixRollout } as unknown as Advice, today.scenario)),
     );
     await until('the large write', () => put(first, bytes).then(() => true));
     await until('it is stored', async () => (await second.ask('Range', { key: 'a' }, 60e6)) !== undefined);

@@ -39,7 +39,7 @@ const ADVICE: Advice = {
   members: 3,
   situation: situationOf(parsed.scenario),
   runs: 200,
-  cureRollout: undefined,
+  fixRollout: undefined,
   tradeOffs: [],
   measuredFsyncs: 0,
   warnings: [],

@@ -15,8 +15,8 @@ const pod = (...command: readonly string[]) =>
 /** What each source told, and what was not used. */
 function accountsOf(files: Readonly<Record<string, string>>) {
   const readings = Object.entries(files).flatMap(([source, text]) => readText(text, source)!);
-  const { accounts, doubts } = importCluster(readings, { betweenSec: 60 });
-  return { ...Object.fromEntries(accounts.map(({ source, ...told }) => [source, told])), doubts };
+  const { accounts, warnings } = importCluster(readings, { betweenSec: 60 });
+  return { ...Object.fromEntries(accounts.map(({ source, ...told }) => [source, told])), warnings };
 }
 
 test('every page is accounted for', () => {

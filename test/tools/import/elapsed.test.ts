@@ -36,8 +36,8 @@ const at = ({ puts, observed = 10, commits = 0 }: Moment) =>
 const withTime = (text: string, sec: number) => text.replace(/^([a-z].*)$/gm, `$1 ${sec}000`);
 
 function imported(start: string, end: string, betweenSec?: number) {
-  const { text, doubts } = importCluster([...readText(start, 'a-1')!, ...readText(end, 'a-2')!], { betweenSec });
-  return { rate: parse(text).workload.streams.puts.rate, doubts };
+  const { text, warnings } = importCluster([...readText(start, 'a-1')!, ...readText(end, 'a-2')!], { betweenSec });
+  return { rate: parse(text).workload.streams.puts.rate, warnings };
 }
 
 test('pages are put in order by what has been done, without a time or CPU time', () => {
@@ -47,11 +47,11 @@ test('pages are put in order by what has been done, without a time or CPU time',
 
 describe('the time between two pages', () => {
   test('stands in them', () => {
-    const { rate, doubts } = imported(
+    const { rate, warnings } = imported(
       withTime(at({ puts: 0 }), 1_700_003_600),
       withTime(at({ puts: 600 }), 1_700_003_660),
     );
-    expect({ rate, doubts }).toEqual({ rate: '10/s', doubts: [] });
+    expect({ rate, warnings }).toEqual({ rate: '10/s', warnings: [] });
   });
 
   test('is that between their files', () => {
@@ -62,22 +62,22 @@ describe('the time between two pages', () => {
       utimesSync(path, 1_700_000_000, 1_700_000_000 + 60 * i);
       return path;
     });
-    const { text, doubts } = importCluster(readFiles(files, () => {}));
+    const { text, warnings } = importCluster(readFiles(files, () => {}));
     expect(parse(text).workload.streams.puts.rate).toBe('10/s');
-    expect(doubts).toEqual([]);
+    expect(warnings).toEqual([]);
   });
 
   test('is doubted if a guess does not fit what members do regularly', () => {
     // Commits that stopped for a while make it look like 7 s.
-    const { rate, doubts } = imported(at({ puts: 0 }), at({ puts: 600, observed: 12, commits: 60 }));
+    const { rate, warnings } = imported(at({ puts: 0 }), at({ puts: 600, observed: 12, commits: 60 }));
     expect(rate).toBe('20/s');
-    expect(doubts).toEqual([
+    expect(warnings).toEqual([
       expect.stringMatching(/^guessed that 30 s passed between the scrapes; it may be 30 to 93 s.*--for/),
     ]);
   });
 
   test('is doubted if the user is wrong', () => {
-    const { doubts } = imported(at({ puts: 0 }), at({ puts: 600, observed: 12 }), 600);
-    expect(doubts).toEqual(['the scrapes seem to cover 30 to 93 s, not 10 min']);
+    const { warnings } = imported(at({ puts: 0 }), at({ puts: 600, observed: 12 }), 600);
+    expect(warnings).toEqual(['the scrapes seem to cover 30 to 93 s, not 10 min']);
   });
 });

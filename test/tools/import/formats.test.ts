@@ -109,9 +109,9 @@ test.each([
   ['from;to;rtt\nm1;m2;\nm2;m1;5', undefined],
   [';m1;m2;m3;by\nm1;0;10;NaN;\nm2;10;0;5;ping\nm3;;5;0;', 'rtt: has no time between m1 and m3 (line 2)'],
   [';m2;m3\nm1;10;20\nm2;;5', undefined],
-])('%j: pairs without a time are named', (text, doubt) => {
+])('%j: pairs without a time are named', (text, warning) => {
   expect(read(text).find(({ kind }) => kind === 'gap')).toEqual(
-    doubt && { kind: 'gap', source: 'source', doubt: doubt.replace('rtt', 'source') },
+    warning && { kind: 'gap', source: 'source', warning: warning.replace('rtt', 'source') },
   );
 });
 
@@ -156,9 +156,9 @@ describe('a page whose end is missing', () => {
 
   test('is doubted where it may be whole', () => {
     const cut = named.slice(0, named.indexOf('process_start_time_seconds') + 30);
-    expect(readText(cut, 'm1.txt')).toMatchObject([{ doubt: expect.stringContaining('may be cut off') }]);
+    expect(readText(cut, 'm1.txt')).toMatchObject([{ warning: expect.stringContaining('may be cut off') }]);
     for (const text of [whole, whole.trimEnd(), `${whole}root@m1:~# `, whole.replace(/^#.*\n/gm, '').trimEnd()]) {
-      expect(readText(text, 'm1.txt')).toMatchObject([{ doubt: undefined }]);
+      expect(readText(text, 'm1.txt')).toMatchObject([{ warning: undefined }]);
     }
   });
 });

@@ -51,7 +51,7 @@ describe('the account of what is known', () => {
       'etcd.yaml has 3s, but old.env has 2s',
     ],
   ] as const)('warns if sources disagree about %s', ([about, files, said]) => {
-    expect(imported({ ...PAGE, ...files }).doubts).toEqual([`sources disagree about ${about} of a: ${said}`]);
+    expect(imported({ ...PAGE, ...files }).warnings).toEqual([`sources disagree about ${about} of a: ${said}`]);
   });
 
   it.for([
@@ -79,8 +79,8 @@ describe('a status', () => {
 
   it('counts a member that did not respond', () => {
     const failed = 'Failed to get the status of endpoint http://192.0.2.9:2379 (context deadline exceeded)\n';
-    const { members, doubts } = imported({ s: failed + status('ERRORS', '3.5.9 | 1 MB | ', '3.5.9 | 1 MB | ') });
-    expect([members.length, doubts]).toEqual([3, [expect.stringContaining('192.0.2.9:2379 did not respond')]]);
+    const { members, warnings } = imported({ s: failed + status('ERRORS', '3.5.9 | 1 MB | ', '3.5.9 | 1 MB | ') });
+    expect([members.length, warnings]).toEqual([3, [expect.stringContaining('192.0.2.9:2379 did not respond')]]);
   });
 });
 
@@ -136,7 +136,7 @@ describe('a scrape', () => {
     for (let length = whole.indexOf('\n'); length < whole.length - 1; length++) {
       let said: string;
       try {
-        said = imported({ 'a.txt': whole.slice(0, length) }).doubts.join();
+        said = imported({ 'a.txt': whole.slice(0, length) }).warnings.join();
       } catch (error) {
         said = String(error);
       }
@@ -145,8 +145,8 @@ describe('a scrape', () => {
   });
 
   it('without headings loses a last value that may be cut', () => {
-    const { known, doubts } = imported({ 'a.txt': 'etcd_server_has_leader 1\netcd_server_quota_backend_bytes 8.58' });
-    expect([known('quota').basis, doubts]).toEqual(['assumed', [expect.stringContaining('is cut off')]]);
+    const { known, warnings } = imported({ 'a.txt': 'etcd_server_has_leader 1\netcd_server_quota_backend_bytes 8.58' });
+    expect([known('quota').basis, warnings]).toEqual(['assumed', [expect.stringContaining('is cut off')]]);
   });
 
   it('that begins above a heading is one member', () => {
@@ -160,7 +160,7 @@ describe('a scrape', () => {
     const answer = {
       data: { result: [{ metric: { __name__: 'etcd_server_has_leader', instance: 'a:1' }, value: [1, '1'] }] },
     };
-    expect(imported({ p: JSON.stringify({ ...answer, warnings: ['partial'] }) }).doubts).toEqual([
+    expect(imported({ p: JSON.stringify({ ...answer, warnings: ['partial'] }) }).warnings).toEqual([
       'p: Prometheus warns: partial',
     ]);
   });

@@ -11,9 +11,9 @@ test.each([
   ['the first part of names', 'ma,mb,50ms'],
   ['hosts', 'MA-end.example.org,mb-end.example.org,50ms'],
 ])('a table has %s of members', (_, text) => {
-  const { text: scenario, doubts } = withTable(text);
+  const { text: scenario, warnings } = withTable(text);
   expect(scenario).toContain('{ from: ma-end, to: mb-end, delay: 25ms }');
-  expect(doubts).toEqual([]);
+  expect(warnings).toEqual([]);
 });
 
 test('a table that names no member is refused', () => {
@@ -22,9 +22,9 @@ test('a table that names no member is refused', () => {
 });
 
 test('other names in a table are left out, and said', () => {
-  const { text, doubts } = withTable('ma,mb,50ms\nma,client,5ms');
+  const { text, warnings } = withTable('ma,mb,50ms\nma,client,5ms');
   expect(text).toContain('delay: 25ms');
-  expect(doubts).toEqual(['left out client of rtt.csv; the members are ma-end, mb-end']);
+  expect(warnings).toEqual(['left out client of rtt.csv; the members are ma-end, mb-end']);
 });
 
 test('requests without a time are said', () => {

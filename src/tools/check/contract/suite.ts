@@ -104,13 +104,13 @@ export async function checkFreshPolicies(
   return { name, verdicts: step.value };
 }
 
-type Trial = Omit<Parameters<typeof runTrial>[0], 'policy'>;
+type ContractCase = Omit<Parameters<typeof runTrial>[0], 'policy'>;
 
 /** Yields the trials to run, takes their outcomes, and returns the verdicts. */
 function* trialsOf(
   { exceptions: exempt = {} }: PickerPolicy,
   settings: ContractOptions,
-): Generator<Trial, readonly RuleVerdict[], ReturnType<typeof runTrial>> {
+): Generator<ContractCase, readonly RuleVerdict[], ReturnType<typeof runTrial>> {
   const { seed = 'contract', options = {}, pulse, randomPlans: count = 5 } = settings;
   for (const plan of [...PLANS, ...randomPlans(seed, count)]) {
     const trial = { options, plan, seed, pulse };

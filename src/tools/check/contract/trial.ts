@@ -33,7 +33,7 @@ export interface Violation {
   readonly text: string;
 }
 
-export interface Trial {
+export interface ContractRun {
   readonly violation: Violation | undefined;
   /** Endpoint by endpoint. */
   readonly picks: string;
@@ -59,7 +59,7 @@ const CLIENT: Omit<ClientConfig, 'balancer'> = {
 };
 
 /** Two clients use the policy while members fail and recover. Ends as soon as a rule is broken. */
-export function runTrial({ policy, options, plan, seed, pulse }: TrialOptions): Trial {
+export function runTrial({ policy, options, plan, seed, pulse }: TrialOptions): ContractRun {
   const simulator = new Simulator(seed);
   const network = new Network(simulator, {
     baseLatency: { kind: 'constant', valueUs: 500 },

@@ -13,12 +13,12 @@ export const metricsPage: Format = {
     if (/^(?:etcd|process)_\w+\{.*\binstance="/m.test(text)) return undefined;
     const found = byFile(text, source).flatMap((file) =>
       pagesIn(file.text).flatMap((page) => {
-        const { whole, doubt } = withoutCut(page, file.source);
+        const { whole, warning } = withoutCut(page, file.source);
         const atSec = timeOf(page);
         return pagesOf(readExposition(whole), file.source).map((each, i) => ({
           ...each,
           atSec,
-          ...(i === 0 && { doubt }),
+          ...(i === 0 && { warning }),
         }));
       }),
     );
@@ -112,7 +112,7 @@ const ENDING = /^(?:process_start_time_seconds|promhttp_\w+)[{ ]/m;
  * @returns what can be trusted, and a warning if something may be missing
  * @throws UsageError if a scrape with headings is certainly cut off
  */
-function withoutCut(page: string, source: string): { readonly whole: string; readonly doubt?: string } {
+function withoutCut(page: string, source: string): { readonly whole: string; readonly warning?: string } {
   const lines = page.trimEnd().split('\n');
   const last = lines.at(-1)!;
   const place = `${source}:${lines.length}`;
@@ -129,13 +129,13 @@ function withoutCut(page: string, source: string): { readonly whole: string; rea
     );
   }
   if (!hasEnd && READ.test(last) && !COMPLETE.test(last)) {
-    const doubt = `${place}: the scrape ${isHalf ? 'is' : 'may be'} cut off, since its last line has no end; not used: ${last.slice(0, 100)}`;
-    return { whole: lines.slice(0, -1).join('\n'), doubt };
+    const warning = `${place}: the scrape ${isHalf ? 'is' : 'may be'} cut off, since its last line has no end; not used: ${last.slice(0, 100)}`;
+    return { whole: lines.slice(0, -1).join('\n'), warning };
   }
-  if (BUCKET.test(last)) return { whole: page, doubt: `${place}: the scrape is cut off inside a histogram` };
+  if (BUCKET.test(last)) return { whole: page, warning: `${place}: the scrape is cut off inside a histogram` };
   if (!endsEarly) return { whole: page };
   return {
     whole: page,
-    doubt: `${place}: the scrape is cut off here, or was filtered: it ends before process_start_time_seconds`,
+    warning: `${place}: the scrape is cut off here, or was filtered: it ends before process_start_time_seconds`,
   };
 }

@@ -25,7 +25,7 @@ export const prometheusAnswer: Format = {
 export function warningsIn(text: string, source: string): readonly Gap[] {
   const answer = text.includes('"warnings"') ? parseWithIds(text) : undefined;
   const warnings: readonly unknown[] = isObject(answer) && Array.isArray(answer['warnings']) ? answer['warnings'] : [];
-  return warnings.map((warning) => ({ kind: 'gap', source, doubt: `${source}: Prometheus warns: ${warning}` }));
+  return warnings.map((warning) => ({ kind: 'gap', source, warning: `${source}: Prometheus warns: ${warning}` }));
 }
 
 /** @returns undefined if this is no answer */

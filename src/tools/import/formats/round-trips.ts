@@ -55,7 +55,7 @@ function readingsIn(pairs: readonly Pair[], source: string): readonly Reading[] 
   if (missing.length === 0) return known;
   const shown = missing.slice(0, 5).map(({ from, to, line }) => `${from} and ${to} (line ${line})`);
   const more = missing.length > 5 ? [`${missing.length - 5} more pairs`] : [];
-  return [...known, { kind: 'gap', source, doubt: `${source}: has no time between ${listed([...shown, ...more])}` }];
+  return [...known, { kind: 'gap', source, warning: `${source}: has no time between ${listed([...shown, ...more])}` }];
 }
 
 function timesIn(rows: readonly Row[], isProse: boolean): readonly Pair[] | undefined {

@@ -23,7 +23,7 @@ export interface Replay {
 const START_SEC = 10;
 /** A cluster has settled after so many election timeouts, and at least after so long. Longer quiet times are shortened to that. */
 const QUIET = { timeouts: 6, leastSec: 30 } as const;
-/** A member that is away for longer has made its point, s. */
+/** Maximum replayed outage, in seconds. */
 const LONGEST_SEC = 300;
 const MOST_FAULTS = 40;
 

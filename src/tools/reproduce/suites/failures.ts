@@ -6,7 +6,7 @@ import type { Measurement, Suite } from '../suite.js';
 import { verifiedRows } from './verify.js';
 
 /** One trial with a real control plane. Calls are the probe's updates and lists; its GETs are counted apart. */
-interface Trial {
+interface MeasuredFailure {
   readonly setup: 'k1' | 'k3';
   readonly fault: string;
   readonly failed: number;
@@ -27,7 +27,7 @@ interface Return {
   readonly first_success_after_return_s: number;
 }
 
-const TRIALS = measurements<Trial>('failures/kubernetes', RAW_MEASUREMENTS);
+const TRIALS = measurements<MeasuredFailure>('failures/kubernetes', RAW_MEASUREMENTS);
 const RETURNS = measurements<Return>('failures/rejoin', RAW_MEASUREMENTS);
 const RETRIES = measurements<{ readonly watch_streams_started: number }>('failures/watch-retries', RAW_MEASUREMENTS);
 const SILENCES = measurements<{ readonly leases_lost: number }>('failures/lost-leases', RAW_MEASUREMENTS);
@@ -128,7 +128,7 @@ const watchesClosed: Metric = (run) => run['user_watches_closed']! + run['user_w
 const ROWS: readonly {
   readonly name: string;
   readonly unit: string;
-  readonly column: Exclude<keyof Trial, 'setup' | 'fault'>;
+  readonly column: Exclude<keyof MeasuredFailure, 'setup' | 'fault'>;
   readonly metric: Metric;
   readonly accepted: Accepted;
 }[] = [

@@ -16,7 +16,7 @@ const PREFIX = '/k/';
 const LISTS = 3;
 
 /** Each reader lists all keys three times, in pages of `limit` keys unless that is 0. */
-interface Trial {
+interface MeasuredLoad {
   readonly keys: number;
   readonly valueBytes: number;
   readonly readers: number;
@@ -26,7 +26,7 @@ interface Trial {
 }
 
 function rowsOf(role: Role): readonly { readonly runs: Runs; readonly figure: Measurement }[] {
-  const trials = measurements<Trial>(`memory/${role}`, RAW_MEASUREMENTS);
+  const trials = measurements<MeasuredLoad>(`memory/${role}`, RAW_MEASUREMENTS);
   const alike = groupBy(trials, ({ keys, valueBytes, readers, limit }) => [keys, valueBytes, readers, limit].join());
   return [...alike.values()].map((rows) => {
     const trial = rows[0]!;
@@ -61,7 +61,7 @@ export const memory: Suite = {
   notes: ['Accepted: 35 %. The two releases, which the model does not tell apart, differ by up to as much.'],
 };
 
-function growth(scenario: ResolvedScenario, { keys, valueBytes, readers, limit }: Trial): Sample {
+function growth(scenario: ResolvedScenario, { keys, valueBytes, readers, limit }: MeasuredLoad): Sample {
   const prefill = prefillOf(PREFIX, [{ prefix: PREFIX, keys, valueBytes }], 0);
   const cluster = new Cluster({ ...scenario, cluster: { ...scenario.cluster, prefill } }, `${scenario.seed}/memory`);
   settle(cluster, 'm1');

@@ -65,7 +65,7 @@ it('warns if pages of apiservers are missing', () => {
     ...readText(hour({ puts: 72_000 }), 'm1')!,
     ...readText([calls('{operation="get",type="pods"}'), ...AN_HOUR, ''].join('\n'), 'api')!,
   ];
-  expect(importCluster(readings).doubts).toEqual([expect.stringMatching(/get 20\/s requests.* send 1\/s/)]);
+  expect(importCluster(readings).warnings).toEqual([expect.stringMatching(/get 20\/s requests.* send 1\/s/)]);
 });
 
 describe('requests of apiservers', () => {

@@ -47,7 +47,7 @@ export interface Receiver {
  * Model: TCP has no undo of spurious window reductions and no delayed acknowledgements, and RACK's allowance for reordering
  * does not grow. A tail loss probe always repeats the last packet, and there is none for what a full queue has dropped.
  */
-export class Recovery implements Sender {
+export class PacketSender implements Sender {
   private readonly simulator: Simulator;
   private readonly direction: Direction;
   private readonly receiver: Receiver;
