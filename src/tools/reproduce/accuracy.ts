@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { agreementByRole, rowText, valueText } from '../../report/accuracy.js';
 import type { SuiteResult } from '../../run/result.js';
 import { suites } from './index.js';
-import { KNOWN_MISSES, missesWith } from './known-misses.js';
+import { knownMisses, missesWith } from './known-misses.js';
 import { startUpTable } from './start-up.js';
 
 /**
@@ -25,7 +25,7 @@ export function accuracyIn(folder: string) {
     /** Validation first. */
     bySuite: byRole.flatMap(({ role }) => bySuite.filter(({ agreement }) => agreement.role === role)),
     startUp: stored.flatMap((each) => ('startUp' in each.suite ? [startUpTable(each.suite.startUp!, each.rows)] : [])),
-    knownMisses: KNOWN_MISSES.map((misses) => ({
+    knownMisses: knownMisses().map((misses) => ({
       suite: misses.suite,
       cause: misses.cause,
       rows: rows

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { parse } from 'csv-parse/sync';
+import { parse as parseYaml } from 'yaml';
 
 /** The path is the same from src/ and from dist/. */
 const TABLES = fileURLToPath(new URL('../../../scenarios/reproduce/measured/', import.meta.url));
@@ -13,6 +14,12 @@ export function measurements<Row>(name: string, folder = TABLES): readonly Row[]
   // The parser's own `cast` is slow, and every program that imports the library would wait for it.
   const [names, ...rows] = parse(readFileSync(`${folder}${name}.csv`));
   return rows.map((row) => Object.fromEntries(row.map((text, i) => [names![i], valueIn(text)])));
+}
+
+/** Returns a function that reads `measurements/NAME.yaml` on its first call. */
+export function yamlData<Data>(name: string): () => Data {
+  let data: Data | undefined;
+  return () => (data ??= parseYaml(readFileSync(`${RAW_MEASUREMENTS}${name}.yaml`, 'utf8')) as Data);
 }
 
 function valueIn(text: string): string | number | undefined {

@@ -83,7 +83,7 @@ export interface Measurement {
   readonly isOneTrial?: boolean;
   /** Default: `calibration`, as whenever there is any doubt. */
   readonly role?: Role;
-  /** For suites of your own: a miss is expected, however large. Those that ship have theirs in `known-misses.ts`, with a bound. */
+  /** For suites of your own: a miss is expected, however large. Those that ship have theirs in `measurements/known-misses.yaml`, with a bound. */
   readonly known?: boolean;
 }
 

@@ -4,7 +4,7 @@ import { colors } from '../../../src/report/table.js';
 import { accuracyIn } from '../../../src/tools/reproduce/accuracy.js';
 import { suites } from '../../../src/tools/reproduce/index.js';
 import { judge } from '../../../src/tools/reproduce/judge.js';
-import { KNOWN_MISSES } from '../../../src/tools/reproduce/known-misses.js';
+import { knownMisses } from '../../../src/tools/reproduce/known-misses.js';
 import type { Measurement } from '../../../src/tools/reproduce/suite.js';
 import { reproduceText } from '../../../src/tools/reproduce/text.js';
 
@@ -29,7 +29,9 @@ it('shows relative errors in percent, and differences as they are, even where th
 });
 
 describe('the results that ship', () => {
-  const { rows, knownMisses } = accuracyIn(fileURLToPath(new URL('../../../results/reproduce', import.meta.url)));
+  const { rows, knownMisses: listed } = accuracyIn(
+    fileURLToPath(new URL('../../../results/reproduce', import.meta.url)),
+  );
   const outcomes = suites.map((suite) => ({
     ...{ suite: suite.name, skipped: undefined, scenarios: {}, runs: [], notes: [], figures: [] },
     rows: rows.filter((row) => row.suite === suite.name),
@@ -39,8 +41,8 @@ describe('the results that ship', () => {
 
   it('have no miss but the known ones, and each of those is still one, at its expected value', () => {
     expect(rows.filter(({ status }) => status === 'miss')).toEqual([]);
-    expect(knownMisses.map((each) => each.rows.length)).toEqual(
-      KNOWN_MISSES.map((each) => Object.keys(each.expected).length),
+    expect(listed.map((each) => each.rows.length)).toEqual(
+      knownMisses().map((each) => Object.keys(each.expected).length),
     );
     for (const { status, simulated, expected } of rows.filter((row) => 'expected' in row)) {
       expect([status, Number(simulated.toPrecision(3))]).toEqual(['known', expected]);

@@ -1,0 +1,183 @@
+# Rows of `etcdsim reproduce` that are outside their tolerance, grouped by cause. Those that matter most come first.
+# expected: the simulated value of each row, by its name and the values of its cell. A row that gets worse than this fails.
+
+- suite: throughput
+  cause: With hundreds of writing clients, and all processes on two shared cores, pick leader gains far more throughput
+    over round robin in reality than here. The cause has not been found.
+  expected:
+    leader alone, relative to round robin, put, 256: 1.06
+    leader alone, relative to round robin, put, 1000: 1.32
+
+- suite: failures
+  cause: "The median API latency was off in all six trials of verify with Kubernetes, by 3 to 6 ms for updates. Under
+    Kubernetes, verify does not measure what its own client and packet switch add, which is 1 to 3 ms with etcd alone.
+    Lists are 20 ms faster or slower depending on when they are sent: in all but leader-without-peers, the real probe
+    sent them with the updates, and the simulated one between them."
+  expected:
+    list_latency_median, leader-loses-power: 36.9
+    list_latency_median, leader-stopped: 38.7
+    list_latency_median, leader-without-peers: 29.3
+    list_latency_median, link-cut: 33.7
+    list_latency_median, stacked-local-crash: 43.5
+    list_latency_median, stacked-local-pause: 46.3
+    update_latency_median, leader-loses-power: 15.8
+    update_latency_median, leader-stopped: 16
+    update_latency_median, leader-without-peers: 16
+    update_latency_median, link-cut: 16
+    update_latency_median, stacked-local-crash: 13.8
+    update_latency_median, stacked-local-pause: 14
+
+- suite: failures
+  cause: These are off by one call, 1.3 s and 2 ms. Whether one silent follower costs the scheduler its lease is chance,
+    so the median is either nothing or a second or two. In the trials, one update was in flight when the member was
+    killed, and here none is. The cause of the slower puts has not been found.
+  expected:
+    without scheduler, follower silent 60 s: 0
+    "failed calls, stacked: leader killed": 0
+    put_latency_median, two-leaders-in-a-row: 17
+
+- suite: operations
+  cause: One of six real defragmentations of 517 MB outlasted the clients' timeout of 5 s, and requests failed. The
+    simulated ones vary less and stay below it, so none fail.
+  expected:
+    failed requests, defragment, 516.9MB, 516.9MB: 0
+
+- suite: overload
+  cause: In this recording, the overloaded leader served half as many large reads as here, wrote and sent less to its
+    peers than when idle, and was replaced within seconds in most runs. In another recording, the same load changed the
+    leader once in half an hour. The simulated leader always stays. Its disk is calibrated to be as slow as on the day
+    of the first recording, which explains none of this.
+  expected:
+    client bytes sent by the leader, overload: 118000000
+    gets, overload: 165
+    runs in which the leader changes, overload: 0
+    WAL bytes, relative to the idle cluster, overload: 0.977
+    peer bytes, relative to the idle cluster, overload: 1.13
+
+- suite: crossover
+  cause: Under a CPU quota, linearizable reads through the leader alone are too slow, while those with round robin are a
+    third too fast on shared cores. One CPU time per read cannot fit both. Real members probably run more ReadIndex
+    rounds, each for fewer reads, where they share cores.
+  expected:
+    operations, lget, leader, 256: 921
+    leader alone, relative to round robin, lget, 8: 0.815
+
+- suite: pairs
+  cause: At 1000 writes per second, both cores were 98 % busy. Latency then depends on the last few percent of CPU time,
+    and two real runs differ by a fifth. The recording does not say when other programs ran.
+  expected:
+    lget, median, lan-disk-1000, etcd1: 24.7
+    sget, median, lan-disk-1000, etcd3: 5.89
+
+- suite: twins
+  cause: Serializable reads take too long, above all on a busy machine. They need little CPU time, and a real kernel lets
+    such short work preempt other work; here it waits for its turn.
+  expected:
+    sget, median, lan-disk-1000, etcd1: 7.12
+    sget, median, lan-disk-1000, etcd2, the leader: 8.03
+    sget, median, lan-disk-1000, etcd3: 8.89
+    sget, median, slowleader-disk-100, etcd3: 1.3
+
+- suite: twins
+  cause: Linearizable reads are too fast on a machine that is over 70 % busy, as in the suite pairs.
+  expected:
+    lget, median, farmember-disk-200, etcd1, the leader: 1.96
+    lget, p99, lan-disk-1000, etcd1: 133
+
+- suite: published
+  cause: The disk in etcd's documentation is rated at 24 MB/s, as in the scenario. For the two seconds of the benchmark,
+    it took more. Without that limit, 50,000 writes per second are simulated to the leader, and 70,000 to all members.
+  expected:
+    1000 clients write to the leader, etcd.io: 28400
+    1000 clients write, etcd.io: 30500
+
+- suite: published
+  cause: With an RTT of 22.8 ms, a thousand clients in a closed loop can read 44,000 times per second. The real reads took
+    9 ms longer on average, while the members were nearly idle. The report says nothing about the clients' machine.
+  expected:
+    1000 clients read serializably, with TLS, etcd#13053: 43800
+
+- suite: published
+  cause: A write from the other site takes two RTTs, which are 40 ms. Nothing in the report explains the rest.
+  expected:
+    a write, if the leader is at the other site, etcd#11836: 42.8
+
+- suite: published
+  cause: The simulated follower sends the watch event as soon as it hears from a leader again. The reported ten minutes
+    have another cause.
+  expected:
+    a watch event comes late there, etcd#11396: 13.1
+
+- suite: read-index
+  cause: The slowest 5 % of the measured writes took at least 11 to 16 ms longer than the median, and the reads only 1 to
+    3 ms. The disk probably had slow phases, which this scenario does not simulate.
+  expected:
+    "put mean, put, {name: fixed, to: follower}, 50/s": 80.3
+    "put mean, put, {name: fixed, to: leader}, 5/s": 48.7
+    "put mean, put, {name: fixed, to: leader}, 50/s": 49.2
+
+- suite: latency
+  cause: Without a network delay, the disk decides. Watch events were measured while it was slower than for the other rows.
+  expected:
+    "watch event, follower to leader, {name: fixed, to: follower}, 0ms": 3.47
+    "watch event, follower to itself, {name: fixed, to: follower}, 0ms": 3.83
+
+- suite: throughput
+  cause: With 1000 clients, a serializable read takes 1.5 times the measured client CPU time.
+  expected:
+    client's CPU time per operation, sget, leader, 1000: 72.4
+    client's CPU time per operation, sget, follower, 1000: 72.3
+    client's CPU time per operation, sget, round-robin, 1000: 90.4
+
+- suite: leader-transfer
+  cause: The measured median is that of three transfers, with gaps of 18 to 93 ms.
+  expected:
+    longest gap in the others, median, 0ms: 63.6
+
+- suite: stability
+  cause: Only a range of 2 to 12 s was recorded. The simulated median is inside it, but under half of its midpoint.
+  expected:
+    "time to a new leader after a kill, median (measured: 2 to 12 s), 300ms, crash": 3440
+
+- suite: paused
+  cause: Two puts in three real runs succeeded although they were sent in the second in which the leader was stopped. Here
+    hardly any do.
+  expected:
+    successful puts, of 20 sent in second 2, leader: 0.0313
+
+- suite: kubernetes
+  cause: These requests come from timers of half a minute to three minutes, so each measured window has only a few of them.
+  expected:
+    "etcd_requests: get ranges/servicenodeports, 0 nodes, 0 pods/s": 0.00667
+    "etcd_requests: get ranges/serviceips, 0 nodes, 0 pods/s": 0.00667
+    "etcd_requests: list services/specs, 0 nodes, 0 pods/s": 0.00667
+    "etcd_requests: status, 100 nodes, 0 pods/s": 0.08
+    "etcd_requests: get ranges/serviceips, 100 nodes, 2 pods/s": 0.00667
+    "etcd_requests: get ranges/servicenodeports, 100 nodes, 2 pods/s": 0.00667
+    "etcd_requests: list services/specs, 100 nodes, 2 pods/s": 0.00667
+
+- suite: verify
+  cause: The clients' only member was stopped while a peer's packets were dropped, and it served nothing until the end. In
+    one of eleven repeats, that member of 3.4.23 handed over at once and then took 23 s to exit; the other ten agree.
+    What it waited for is not known.
+  expected:
+    operations, random-1-27: 1190
+    errors, random-1-27: 533
+    no_writes, random-1-27: 15.7
+    recovery, random-1-27: 22.8
+
+- suite: verify
+  cause: A follower with 700 ms of delay stalls a closed loop for a shorter time than in the trial. The cause has not been
+    found.
+  expected:
+    no_writes, random-1-06: 1.8
+
+- suite: verify
+  cause: "In five trials, requests were slightly slower than here: the median put by 1.2 to 2 ms, or 18 of 1108 requests
+    over 200 ms. Several trials shared two virtual cores, which is the probable cause."
+  expected:
+    put_latency_median, random-1-03: 12.2
+    put_latency_median, random-1-10: 16.9
+    put_latency_median, random-1-16: 10.9
+    put_latency_median, random-1-37: 10.9
+    over_200ms, random-1-08: 0
