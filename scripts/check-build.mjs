@@ -4,6 +4,7 @@ import { strictEqual } from 'node:assert';
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { recordPerLine } from './record-per-line.mjs';
 
 const MAIN = fileURLToPath(new URL('../dist/main.js', import.meta.url));
 const GOLDEN = new URL('../test/golden/hello.json', import.meta.url);
@@ -13,7 +14,7 @@ const PLUG_IN = fileURLToPath(new URL('../examples/applied-order-invariant.js', 
 function hello(...options) {
   const args = [MAIN, 'run', 'hello', '--no-cache', '--format', 'json', ...options];
   const { manifest: _, ...result } = JSON.parse(execFileSync(process.execPath, args, { timeout: 120_000 }));
-  return `${JSON.stringify(result, null, 1)}\n`;
+  return recordPerLine(result);
 }
 
 const golden = readFileSync(GOLDEN, 'utf8');

@@ -4,13 +4,14 @@
 // npm run results -- --check: makes them in a temporary folder and compares.
 
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { RULE_SWEEPS } from './docs/published-rules.mjs';
 import { outdatedPages, writePages } from './docs.mjs';
 import { refresh } from './notebooks.mjs';
+import { recordPerLine } from './record-per-line.mjs';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 
@@ -62,7 +63,11 @@ function make(name, folder) {
   const part = PARTS[name];
   if (Array.isArray(part)) call([...part, '--out', folder]);
   else for (const [sub, args] of Object.entries(part)) call([...args, '--out', join(folder, sub)]);
-  for (const path of filesBelow(folder)) if (SINGLE_RUNS.has(basename(path))) rmSync(path);
+  for (const path of filesBelow(folder)) {
+    if (SINGLE_RUNS.has(basename(path))) rmSync(path);
+    else if (/(?<!manifest)\.json$/.test(path))
+      writeFileSync(path, recordPerLine(JSON.parse(readFileSync(path, 'utf8'))));
+  }
 }
 
 function call(args) {

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { recordPerLine } from '../scripts/record-per-line.mjs';
 import { execFileSync, spawnSync } from './processes.js';
 
 /*
@@ -146,7 +147,8 @@ describe('the package as it is published', () => {
     run(project, 'npx', 'etcdsim', 'reproduce', 'thesis-init', '--jobs', '1', '--out', 'made');
     for (const file of ['thesis-init.csv', 'thesis-init.json', 'thesis-init.svg', 'thesis-init-shares.svg']) {
       const kept = readFileSync(join(ROOT, 'results/reproduce', file), 'utf8');
-      expect(readFileSync(join(project, 'made', file), 'utf8')).toBe(kept);
+      const made = readFileSync(join(project, 'made', file), 'utf8');
+      expect(file.endsWith('.json') ? recordPerLine(JSON.parse(made)) : made).toBe(kept);
     }
   }, 600_000);
 

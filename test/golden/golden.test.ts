@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { recordPerLine } from '../../scripts/record-per-line.mjs';
 import { type RunResult, runScenario } from '../../src/run/index.js';
 import { parseScenario } from '../../src/scenario/index.js';
 import { expectVerdict, falseClaims } from '../explain/verdict/claims.js';
@@ -27,7 +28,7 @@ function unwatched(name: string): RunResult {
 
 /** All but the manifest, which holds the scenario itself. */
 function asText({ manifest: _manifest, ...result }: RunResult): string {
-  return `${JSON.stringify(result, null, 1)}\n`;
+  return recordPerLine(result);
 }
 
 /** What it should answer, and a part of the reason, for some of the scenarios that ship. */
