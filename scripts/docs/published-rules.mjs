@@ -96,14 +96,22 @@ export const RULES = [
   {
     says: 'RTT between members below 33 ms',
     source: OPENSHIFT_JITTER,
-    ...{ scenario: 'round-trip-time', quantity: ROUND_TRIP, most: 33, judgedBy: API, shows: 'api_latency_p99' },
+    scenario: 'round-trip-time',
+    quantity: ROUND_TRIP,
+    most: 33,
+    judgedBy: API,
+    shows: 'api_latency_p99',
     checkedWith: ['latency', 'stability'],
     because: [['At twice the RTT, API calls are slower, but nothing fails.', (at) => at(66).api_calls_failed === 0]],
   },
   {
     says: 'RTT between members below 50 ms',
     source: OPENSHIFT_LATENCY,
-    ...{ scenario: 'round-trip-time', quantity: ROUND_TRIP, most: 50, judgedBy: API, shows: 'api_latency_p99' },
+    scenario: 'round-trip-time',
+    quantity: ROUND_TRIP,
+    most: 50,
+    judgedBy: API,
+    shows: 'api_latency_p99',
     checkedWith: ['latency', 'stability'],
     because: [
       [
@@ -115,7 +123,11 @@ export const RULES = [
   {
     says: 'RTT between members at most 66 ms',
     source: OPENSHIFT_JITTER,
-    ...{ scenario: 'round-trip-time', quantity: ROUND_TRIP, most: 66, judgedBy: API, shows: 'api_latency_p99' },
+    scenario: 'round-trip-time',
+    quantity: ROUND_TRIP,
+    most: 66,
+    judgedBy: API,
+    shows: 'api_latency_p99',
     checkedWith: ['latency', 'stability'],
     because: [
       [
@@ -127,7 +139,11 @@ export const RULES = [
   {
     says: 'RTT between members below 100 ms, disks included',
     source: OPENSHIFT_SITES,
-    ...{ scenario: 'round-trip-time', quantity: ROUND_TRIP, most: 100, judgedBy: API, shows: 'api_latency_p99' },
+    scenario: 'round-trip-time',
+    quantity: ROUND_TRIP,
+    most: 100,
+    judgedBy: API,
+    shows: 'api_latency_p99',
     checkedWith: ['latency', 'stability'],
     because: [
       [
@@ -139,7 +155,10 @@ export const RULES = [
   {
     says: 'At most 20 ms of jitter with an RTT of 80 ms, or the leader is lost',
     source: OPENSHIFT_JITTER,
-    ...{ scenario: 'jitter', quantity: JITTER, most: 20, judgedBy: ['leader_changes', 'errors'] },
+    scenario: 'jitter',
+    quantity: JITTER,
+    most: 20,
+    judgedBy: ['leader_changes', 'errors'],
     shows: 'leader_changes',
     checkedWith: ['stability', 'links'],
     because: [
@@ -152,7 +171,9 @@ export const RULES = [
   {
     says: 'Heartbeat interval 0.5 to 1.5 times the RTT',
     source: TUNING,
-    ...{ scenario: 'heartbeat-interval', quantity: HEARTBEAT_PER_ROUND_TRIP, between: [0.5, 1.5] },
+    scenario: 'heartbeat-interval',
+    quantity: HEARTBEAT_PER_ROUND_TRIP,
+    between: [0.5, 1.5],
     conditions: { 'leader stays': dead(0), 'leader dies': dead(1) },
     judgedBy: { 'leader stays': ['leader_changes', 'errors'], 'leader dies': ['longest_gap'] },
     shows: { 'leader stays': 'put_latency_p99', 'leader dies': 'longest_gap' },
@@ -168,7 +189,9 @@ export const RULES = [
   {
     says: 'Election timeout at least 10 times the RTT',
     source: TUNING,
-    ...{ scenario: 'election-timeout', quantity: TIMEOUT_PER_ROUND_TRIP, least: 10 },
+    scenario: 'election-timeout',
+    quantity: TIMEOUT_PER_ROUND_TRIP,
+    least: 10,
     conditions: {
       'good network and disks': ({ axes }) =>
         !axes['network.members.egress.loss'].startsWith('5') && axes['cluster.disk'] === 'ssd',
@@ -177,7 +200,8 @@ export const RULES = [
       'fsyncs of up to 0.5 s': ({ axes }) =>
         !axes['network.members.egress.loss'].startsWith('5') && axes['cluster.disk'] !== 'ssd',
     },
-    ...{ judgedBy: ['leader_changes', 'errors'], shows: 'leader_changes' },
+    judgedBy: ['leader_changes', 'errors'],
+    shows: 'leader_changes',
     checkedWith: ['stability', 'leader-kill'],
     because: [
       [
@@ -193,13 +217,11 @@ export const RULES = [
   {
     says: 'Election timeout of 10 s if members are in several data centres',
     source: COZYSTACK,
-    ...{
-      scenario: 'leader-dies',
-      quantity: ELECTION_TIMEOUT,
-      least: 10,
-      judgedBy: ['longest_gap'],
-      shows: 'longest_gap',
-    },
+    scenario: 'leader-dies',
+    quantity: ELECTION_TIMEOUT,
+    least: 10,
+    judgedBy: ['longest_gap'],
+    shows: 'longest_gap',
     where: ({ axes }) => axes[DELAY] === '50ms',
     checkedWith: ['leader-kill'],
     because: [
@@ -212,7 +234,12 @@ export const RULES = [
   {
     says: 'p99 of WAL fsyncs below 10 ms',
     source: FAQ,
-    ...{ scenario: 'slow-disk', quantity: FSYNC, most: 10, conditions: DISKS, judgedBy: API, shows: 'api_latency_p99' },
+    scenario: 'slow-disk',
+    quantity: FSYNC,
+    most: 10,
+    conditions: DISKS,
+    judgedBy: API,
+    shows: 'api_latency_p99',
     checkedWith: ['pairs'],
     because: [
       [
@@ -224,21 +251,24 @@ export const RULES = [
   {
     says: 'p99 of WAL fsyncs below 20 ms',
     source: OPENSHIFT_DISK,
-    ...{ scenario: 'slow-disk', quantity: FSYNC, most: 20, conditions: DISKS, judgedBy: API, shows: 'api_latency_p99' },
+    scenario: 'slow-disk',
+    quantity: FSYNC,
+    most: 20,
+    conditions: DISKS,
+    judgedBy: API,
+    shows: 'api_latency_p99',
     checkedWith: ['pairs'],
     because: [['The same as for 10 ms.', (at) => at(8, 'disk that stalls').api_latency_p99 > 1000]],
   },
   {
     says: 'p99 of backend commits below 25 ms',
     source: FAQ,
-    ...{
-      scenario: 'slow-disk',
-      quantity: COMMIT,
-      most: 25,
-      conditions: DISKS,
-      judgedBy: API,
-      shows: 'api_latency_p99',
-    },
+    scenario: 'slow-disk',
+    quantity: COMMIT,
+    most: 25,
+    conditions: DISKS,
+    judgedBy: API,
+    shows: 'api_latency_p99',
     checkedWith: ['pairs'],
     because: [
       [
@@ -250,7 +280,11 @@ export const RULES = [
   {
     says: '`etcdctl check perf` says PASS',
     source: CHECK_PERF,
-    ...{ scenario: 'slow-disk', quantity: FSYNC, passes: 'check-perf', conditions: DISKS, judgedBy: API },
+    scenario: 'slow-disk',
+    quantity: FSYNC,
+    passes: 'check-perf',
+    conditions: DISKS,
+    judgedBy: API,
     shows: 'api_latency_p99',
     checkedWith: ['throughput'],
     because: [
@@ -263,7 +297,11 @@ export const RULES = [
   {
     says: 'Database of at most 8 GiB',
     source: LIMITS,
-    ...{ scenario: 'database-size', quantity: DATABASE, most: 8, judgedBy: ['leases_lost'], shows: 'leases_lost' },
+    scenario: 'database-size',
+    quantity: DATABASE,
+    most: 8,
+    judgedBy: ['leases_lost'],
+    shows: 'leases_lost',
     // In the stacked topology, controllers lose their leases only if they happen to run beside that member.
     where: ({ axes }) => axes['cluster.topology'] === 'external',
     checkedWith: ['operations', 'kubernetes'],
@@ -277,14 +315,12 @@ export const RULES = [
   {
     says: 'Five members, since two may fail',
     source: KUBERNETES_DOCS,
-    ...{
-      scenario: 'members',
-      quantity: MEMBERS,
-      least: 5,
-      where: dead(2),
-      judgedBy: ['longest_gap'],
-      shows: 'longest_gap',
-    },
+    scenario: 'members',
+    quantity: MEMBERS,
+    least: 5,
+    where: dead(2),
+    judgedBy: ['longest_gap'],
+    shows: 'longest_gap',
     checkedWith: ['leader-kill'],
     because: [
       [
@@ -299,7 +335,11 @@ export const RULES = [
   {
     says: 'Members in at least three zones',
     source: ZONES,
-    ...{ scenario: 'members', quantity: ZONES_OF_THREE, least: 3, judgedBy: ['longest_gap'], shows: 'longest_gap' },
+    scenario: 'members',
+    quantity: ZONES_OF_THREE,
+    least: 3,
+    judgedBy: ['longest_gap'],
+    shows: 'longest_gap',
     where: ({ axes }) => axes['cluster.members'] === 3 && axes.faults.length > 0,
     checkedWith: ['leader-kill'],
     because: [

@@ -87,7 +87,9 @@ function piecesThrough(bounds: readonly HistogramBucket[], total: number): reado
     { toZ: first.z, atZ: first.z, logUs: first.logUs, slope: isOpenBelow ? (slopes[0] ?? Math.LN2) : 0 },
     ...between,
     {
-      ...{ toZ: Number.POSITIVE_INFINITY, atZ: last.z, logUs: last.logUs },
+      toZ: Number.POSITIVE_INFINITY,
+      atZ: last.z,
+      logUs: last.logUs,
       slope: isOpenAbove ? (slopes.at(-1) ?? Math.LN2) : 0,
     },
   ];

@@ -9,7 +9,9 @@ export function barFigureSvg({ title, aside, yLabel, groups, series }: BarFigure
   const names = series.map(({ name }) => name);
   const colors = colorsByName(series);
   const heading: Heading = {
-    ...{ width, title, aside },
+    width,
+    title,
+    aside,
     yLabel: aside === undefined ? yLabel : '',
     xLabel: '',
     keys: series.map(({ name, measured }) => ({ name, color: colors.get(name)!, isMeasured: measured ?? false })),

@@ -45,7 +45,9 @@ export function lineFigureSvg(figure: FigureSpec, width = WIDTH): string {
   const isBrief = aside !== undefined;
   const unit = unitOf(yLabel);
   const heading: Heading = {
-    ...{ width, title, aside },
+    width,
+    title,
+    aside,
     yLabel: isBrief ? '' : yLabel,
     xLabel: isBrief ? '' : xUnit === '' ? xLabel : `${xLabel} (${xUnit})`,
     keys: [

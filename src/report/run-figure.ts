@@ -90,7 +90,10 @@ export function runPaperFigure({ series }: RunFigureSpec): FigureSpec {
   const endS = Math.max(1, (series[0]?.points.at(-1)?.[0] ?? 0) / 1000);
   const widthS = WIDTHS_S.find((each) => endS / each <= MOST_POINTS) ?? WIDTHS_S.at(-1)!;
   return {
-    ...{ title: 'Requests per second', xLabel: 'time', xUnit: 's', yLabel: 'requests (1/s)' },
+    title: 'Requests per second',
+    xLabel: 'time',
+    xUnit: 's',
+    yLabel: 'requests (1/s)',
     series: series.map(({ name, points }) => ({
       name: name.replace(/^requests /, ''),
       points: perSecond(points, widthS, endS).map((rate, i) => [Math.min(endS, (i + 1) * widthS), rate]),

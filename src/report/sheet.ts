@@ -27,7 +27,10 @@ export function pageSheet({ title, aside, keys, note }: Words, width: number): S
   const edge = edgeOf(width);
   const room = { left: edge, right: width - edge };
   return {
-    ...{ isPaper: false, ...room, top: headingHeight(heading) + 14, soft: SOFT },
+    isPaper: false,
+    ...room,
+    top: headingHeight(heading) + 14,
+    soft: SOFT,
     finish(bottom, parts) {
       const notes = noteParts(note, { ...room, top: bottom });
       const height = bottom + notes.length * NOTE.line + edge - 6;
@@ -47,7 +50,10 @@ export function paperSheet({ note }: Pick<Words, 'note'>, columns: 1 | 2): Sheet
   const width = widthMm * PX_PER_MM;
   const room = { left: 2, right: width - 2 };
   return {
-    ...{ isPaper: true, ...room, top: 4, soft: INK },
+    isPaper: true,
+    ...room,
+    top: 4,
+    soft: INK,
     finish(bottom, parts) {
       const notes = noteParts(note, { ...room, top: bottom });
       const height = bottom + notes.length * NOTE.line + 4;

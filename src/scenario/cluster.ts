@@ -180,7 +180,9 @@ const CLIENT_SPIN = cpuTime('spinning before going idle; adds no latency', { def
 
 const version = keyOf({ type: 'one-of', words: ['3.4', '3.5', '3.6', '3.7'] });
 const patch = wholeNumber('the patch release, 23 for 3.4.23; docs/versions.md says where it matters', {
-  ...{ min: 0, max: 1000, optional: 'the newest' },
+  min: 0,
+  max: 1000,
+  optional: 'the newest',
 });
 
 const memoryLimit = keyOf({ type: 'size', min: '64MB' })(

@@ -64,8 +64,10 @@ function resolveMember(member: MemberFile, cluster: ClusterFile): MemberSetting 
     cpu: { ...COSTS_BY_VERSION[release], ...cluster.cpu.costs, ...member.cpu?.costs },
   });
   const releases = {
-    ...{ '3.4': inRelease('3.4'), '3.5': inRelease('3.5') },
-    ...{ '3.6': inRelease('3.6'), '3.7': inRelease('3.7') },
+    '3.4': inRelease('3.4'),
+    '3.5': inRelease('3.5'),
+    '3.6': inRelease('3.6'),
+    '3.7': inRelease('3.7'),
   };
   return {
     name: member.name,

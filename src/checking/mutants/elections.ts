@@ -18,12 +18,20 @@ const UNHEARD_CAMPAIGN = [
 /** Two of four members are not a majority. If a duplicated vote counts twice, both halves elect a leader. */
 const TWO_HALVES = [
   ...['m1', 'm2', 'm3', 'm4'].map((target) => ({
-    ...{ kind: 'fault', atMs: 0, action: 'message-duplication', target, forMs: 0 },
+    kind: 'fault',
+    atMs: 0,
+    action: 'message-duplication',
+    target,
+    forMs: 0,
     options: { ratio: 0.5, delay: '50ms' },
   })),
   ...['m1', 'm2'].flatMap((target) =>
     ['m3', 'm4'].map((peer) => ({
-      ...{ kind: 'fault', atMs: 300, action: 'cut-link', target, forMs: 0 },
+      kind: 'fault',
+      atMs: 300,
+      action: 'cut-link',
+      target,
+      forMs: 0,
       options: { direction: 'both', peer },
     })),
   ),

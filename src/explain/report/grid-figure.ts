@@ -30,7 +30,11 @@ export function gridFigure(grid: Grid, { title, label }: Shown): PaperFigure | u
   if (along === undefined) return { title, ...bars(grid, all, label) };
   const others = axes.filter((axis) => axis !== along && axis.values.length > 1);
   const frameOf = (axis: WordedAxis) => ({
-    ...{ title, aside: `by ${axis.quantity}`, xLabel: axis.quantity, xUnit: axis.unit, yLabel: label },
+    title,
+    aside: `by ${axis.quantity}`,
+    xLabel: axis.quantity,
+    xUnit: axis.unit,
+    yLabel: label,
     ...(axis.isLogarithmic && { isLogarithmic: true }),
   });
   const lines = [...groupBy(all, nameBy(others))];
@@ -118,13 +122,17 @@ function bars(grid: Grid, all: readonly GridCell[], label: string): Omit<RankFig
         each !== undefined && leaders.get(each)?.interval.mean === each.interval.mean ? [row] : [],
       );
       return {
-        ...{ title, label, best: best.length === rows.length ? [] : best },
+        title,
+        label,
+        best: best.length === rows.length ? [] : best,
         values: found.map((each) => each && [each.interval.mean, each.interval.ciLow, each.interval.ciHigh]),
       };
     }),
   );
   return {
-    ...{ rows, panels, aside: compared && `by ${compared.quantity}` },
+    rows,
+    panels,
+    aside: compared && `by ${compared.quantity}`,
     note: every.length > rows.length ? leftOutText(rows.length, every.length, 'values') : note,
   };
 }

@@ -25,7 +25,9 @@ export function checkScenario(settings: CheckSettings): ResolvedScenario {
       maxSizePerMsgBytes: settings.maxMessageBytes,
     },
     disk: {
-      ...{ syncUs: 0, kernelUs: 0, writeBytesPerSec: 0 },
+      syncUs: 0,
+      kernelUs: 0,
+      writeBytesPerSec: 0,
       fsync: { kind: 'constant' as const, valueUs: settings.fsyncMs * 1000 },
     },
   }));

@@ -15,9 +15,17 @@ const MOST_ATTEMPTS = 300;
 
 /** The settings of the simplest cluster. */
 const PLAIN: Partial<CheckSettings> = {
-  ...{ spares: 0, clients: 1, delayMs: 0, jitterMs: 0, fsyncMs: 1 },
-  ...{ snapshotCount: 10_000, maxInflight: 512, maxMessageBytes: 1_048_576 },
-  ...{ balancer: 'round-robin', preVote: false, checkQuorum: true },
+  spares: 0,
+  clients: 1,
+  delayMs: 0,
+  jitterMs: 0,
+  fsyncMs: 1,
+  snapshotCount: 10_000,
+  maxInflight: 512,
+  maxMessageBytes: 1_048_576,
+  balancer: 'round-robin',
+  preVote: false,
+  checkQuorum: true,
 };
 
 /**

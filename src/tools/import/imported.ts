@@ -166,7 +166,9 @@ function withoutSources({ members, readings }: Findings): Pick<Findings, 'member
     readings: readings.map(hidden),
     members: members.map(({ status, pages, logs, ...member }) => ({
       ...member,
-      ...{ status: status && hidden(status), pages: pages.map(hidden), logs: logs.map(hidden) },
+      status: status && hidden(status),
+      pages: pages.map(hidden),
+      logs: logs.map(hidden),
     })),
   };
 }

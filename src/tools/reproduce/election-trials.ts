@@ -127,7 +127,14 @@ export class ElectionTrials {
     const program = new Program(cpu);
     const wal = new Wal({ simulator, program, config, metrics, disk, publish: {} });
     const driver = new RaftDriver({
-      ...{ simulator, program, config, storage, wal, id, decisions: etcdDecisions, appliedIndex: 0 },
+      simulator,
+      program,
+      config,
+      storage,
+      wal,
+      id,
+      decisions: etcdDecisions,
+      appliedIndex: 0,
       messageLog: undefined,
     });
     const candidate: Candidate = { id, driver, program, lead: NONE };

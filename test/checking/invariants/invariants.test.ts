@@ -11,7 +11,10 @@ type Step = readonly [member: string, event: Event];
 const contents = Array.from({ length: 100 }, (_, i) => ({ content: i }));
 /** @param content 0 for the empty entry of a new leader */
 const entry = (index: number, term: number, content = index): Entry => ({
-  ...{ index, term, type: 'EntryNormal', dataBytes: 0 },
+  index,
+  term,
+  type: 'EntryNormal',
+  dataBytes: 0,
   data: content === 0 ? undefined : contents[content],
 });
 const append = (...entries: Entry[]): Event => ({ kind: 'entries-stored', entries });

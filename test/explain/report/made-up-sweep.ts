@@ -26,7 +26,9 @@ export function madeUpSweep(
     }),
   );
   return {
-    ...{ name: 'made-up', set: [], cells },
+    name: 'made-up',
+    set: [],
+    cells,
     text: 'name: made-up\nworkload: { kind: closed-loop, operations: put, clients: 2, count: 10 }',
     axes: Object.entries(axes).map(([path, values]) => ({ path, values })),
   };

@@ -13,7 +13,10 @@ function check({ silentMs = 0, version = '3.6' as const, patch }: Setting = {}) 
   const asked: ReadDone[] = [];
   const told: boolean[] = [];
   const part = new LeadershipCheck({
-    ...{ ...context, decisions: etcdDecisions, raft, driver: { tickedUs: -1000 * silentMs } },
+    ...context,
+    decisions: etcdDecisions,
+    raft,
+    driver: { tickedUs: -1000 * silentMs },
     reads: { read: (done) => asked.push(done) },
   });
   part.confirm((leads) => told.push(leads));

@@ -16,7 +16,8 @@ function keeper(checkpointIntervalUs = 0) {
   /** Each is told whether the member still leads. */
   const asked: ((leads: boolean) => void)[] = [];
   const part = new LeaseKeeper({
-    ...{ ...context, lessor },
+    ...context,
+    lessor,
     leadershipCheck: { confirm: (done) => asked.push(done) },
     proposals: { propose: (command) => proposed.push(command) },
   });

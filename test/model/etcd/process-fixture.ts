@@ -33,7 +33,12 @@ export function processContext({ version = '3.6', patch, raft = {}, fsyncUs = 0 
     cpu: CPU_COSTS,
   };
   return {
-    ...{ simulator, config, decisions: etcdDecisions, publish: {}, firstNumber: 0, messageLog: undefined },
+    simulator,
+    config,
+    decisions: etcdDecisions,
+    publish: {},
+    firstNumber: 0,
+    messageLog: undefined,
     program: new Program(cpu),
     metrics: new MemberMetrics(),
     disk: new Disk({ simulator, cpu, config: config.disk, owner: 'm1' }),

@@ -24,7 +24,10 @@ function proposals() {
   const ends: Outcome[] = [];
   const answer: { error: StepError } = { error: undefined };
   const part = new Proposals({
-    ...{ ...context, raft, driver: { kick: () => {} }, applier: { appliedIndex: 0 } },
+    ...context,
+    raft,
+    driver: { kick: () => {} },
+    applier: { appliedIndex: 0 },
     peers: { connectedSince: (_leader, sinceUs) => connection.sinceUs <= sinceUs },
   });
   const propose = (revision: number, { bytes = 10, deadlineUs = NEVER } = {}): number =>

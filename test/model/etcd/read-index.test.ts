@@ -13,7 +13,9 @@ function loop() {
   const asked: unknown[] = [];
   const ends: [string, ErrorResponse | undefined][] = [];
   const reads = new ReadIndexLoop({
-    ...{ ...context, applier, driver: { kick: () => {} } },
+    ...context,
+    applier,
+    driver: { kick: () => {} },
     raft: { state: 'StateFollower', readIndex: (round: unknown) => asked.push(round) } as unknown as RawNode,
   });
   const read = (name: string): void => reads.read((error) => ends.push([name, error]));

@@ -30,7 +30,10 @@ function struck(configs: readonly Partial<FaultConfig>[], setting: Setting = {})
 describe('two faults that overlap', () => {
   test('the longer delay applies, and the original delay returns afterwards', () => {
     const delayed = (atS: number, forS: number, delay: string): Partial<FaultConfig> => ({
-      ...{ action: 'egress-delay', atUs: atS * SECOND_US, forUs: forS * SECOND_US, options: { delay } },
+      action: 'egress-delay',
+      atUs: atS * SECOND_US,
+      forUs: forS * SECOND_US,
+      options: { delay },
     });
     const { test, runTo } = struck([delayed(1, 4, '50ms'), delayed(2, 2, '20ms'), delayed(3, 4, '10ms')], {
       delay: '3ms',
@@ -69,8 +72,11 @@ describe('two faults that overlap', () => {
 
   test('the latest change of membership applies, and the original membership returns afterwards', () => {
     const change = (atS: number, forS: number, kind: string): Partial<FaultConfig> => ({
-      ...{ action: 'change-members', target: 'm3', options: { change: kind } },
-      ...{ atUs: atS * SECOND_US, forUs: forS * SECOND_US },
+      action: 'change-members',
+      target: 'm3',
+      options: { change: kind },
+      atUs: atS * SECOND_US,
+      forUs: forS * SECOND_US,
     });
     const { test, runTo } = struck([change(1, 6, 'remove'), change(3, 6, 'remove'), change(5, 6, 'add')]);
     const ins = [0.5, 2, 4, 6, 8, 10, 12].map((second) => {

@@ -292,7 +292,11 @@ describe('a power cut', () => {
     const dialled: string[] = [];
     const dial = () =>
       network.dial({
-        ...{ from: 'b', to: 'a', port: 'client', roundTrips: 1, timeoutUs: 500_000 },
+        from: 'b',
+        to: 'a',
+        port: 'client',
+        roundTrips: 1,
+        timeoutUs: 500_000,
         opened: () => dialled.push('opened'),
         failed: (reason) => dialled.push(reason),
       });

@@ -37,7 +37,7 @@ function run(setting: Setting) {
         ...event,
         sentSec: (event.atUs - startUs) / 1e6,
         tookSec: end && (end.atUs - event.atUs) / 1e6,
-        ...{ failure: end?.failure },
+        failure: end?.failure,
       },
     ];
   });

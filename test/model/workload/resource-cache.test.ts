@@ -3,7 +3,11 @@ import type { KeyValue } from '../../../src/model/api/index.js';
 import { ResourceCache } from '../../../src/model/workload/apiserver/resource-cache.js';
 
 const object = (key: string, modRevision: number): KeyValue => ({
-  ...{ key, modRevision, createRevision: 1, version: 1, leaseId: 0 },
+  key,
+  modRevision,
+  createRevision: 1,
+  version: 1,
+  leaseId: 0,
   value: { text: `${key}@${modRevision}`, sizeBytes: 10 },
 });
 

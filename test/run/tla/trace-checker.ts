@@ -188,8 +188,15 @@ class Checker {
     this.restarts++;
     const { durable } = node;
     Object.assign(node, {
-      ...{ role: 'StateFollower', term: durable.term, vote: durable.vote, commit: durable.commit, conf: durable.conf },
-      ...{ log: node.log.slice(0, durable.log), match: new Map(), pendingChange: 0, queued: [] },
+      role: 'StateFollower',
+      term: durable.term,
+      vote: durable.vote,
+      commit: durable.commit,
+      conf: durable.conf,
+      log: node.log.slice(0, durable.log),
+      match: new Map(),
+      pendingChange: 0,
+      queued: [],
     });
     this.agrees(event, node);
   }

@@ -24,7 +24,11 @@ export async function judge(today: Document, advised: Document): Promise<Verdict
   const metricsOf = async (document: Document, faults: readonly object[], seconds: number) => {
     const fresh = { ...document, seed: 'judge', faults, stop: { after: `${seconds}s` } };
     const { cells } = await runSweep({
-      ...{ text: JSON.stringify(fresh), fileName: 'cluster', jobs: 1, version: 'test', replications: REPLICATIONS },
+      text: JSON.stringify(fresh),
+      fileName: 'cluster',
+      jobs: 1,
+      version: 'test',
+      replications: REPLICATIONS,
     });
     return (metric: string): readonly number[] => cells.map(({ metrics }) => metrics[metric]?.value ?? Number.NaN);
   };

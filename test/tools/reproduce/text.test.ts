@@ -33,7 +33,12 @@ describe('the results that ship', () => {
     fileURLToPath(new URL('../../../results/reproduce', import.meta.url)),
   );
   const outcomes = suites.map((suite) => ({
-    ...{ suite: suite.name, skipped: undefined, scenarios: {}, runs: [], notes: [], figures: [] },
+    suite: suite.name,
+    skipped: undefined,
+    scenarios: {},
+    runs: [],
+    notes: [],
+    figures: [],
     rows: rows.filter((row) => row.suite === suite.name),
     startUp: 'startUp' in suite ? suite.startUp : undefined,
   }));

@@ -49,7 +49,13 @@ export function failedEndpoints(text: string, source: string): readonly ListedMe
   return [...new Map([...text.matchAll(FAILED)].map(([, endpoint, failure]) => [endpoint!, failure!]))].map(
     ([endpoint, failure]) => ({
       kind: 'listed-member',
-      ...{ source, failure, memberId: '', name: undefined, endpoints: [endpoint], peerUrls: [], isLearner: false },
+      source,
+      failure,
+      memberId: '',
+      name: undefined,
+      endpoints: [endpoint],
+      peerUrls: [],
+      isLearner: false,
     }),
   );
 }

@@ -85,23 +85,35 @@ const defragmentations = DEFRAGMENTATIONS.map((rows) => {
     run[`${metric}_${run['operation_time_defragment_m1'] === undefined ? 'm2' : 'm1'}`]!;
   const figures: Measurement[] = [
     {
-      ...{ name: 'duration', cell, unit: 's', tolerance: WITHIN },
+      name: 'duration',
+      cell,
+      unit: 's',
+      tolerance: WITHIN,
       measured: median(rows.map(({ seconds }) => seconds)),
       simulated: average(runs, (run) => of(run, 'operation_time_defragment')),
     },
     {
-      ...{ name: 'size afterwards', cell, unit: 'MB', tolerance: 0.05 },
+      name: 'size afterwards',
+      cell,
+      unit: 'MB',
+      tolerance: 0.05,
       measured: mean(rows.map(({ sizeAfterMB }) => sizeAfterMB)),
       simulated: average(runs, (run) => of(run, 'database') / 1e6),
     },
     {
-      ...{ name: 'longest put there', cell, unit: 'ms', tolerance: WITHIN },
+      name: 'longest put there',
+      cell,
+      unit: 'ms',
+      tolerance: WITHIN,
       measured: median(rows.map(({ longestPutMs }) => longestPutMs)),
       simulated: average(runs, 'put_latency_max'),
     },
     {
       // Of six defragmentations of 517 MB, one took longer than the clients' timeout.
-      ...{ name: 'failed requests', cell, unit: 'count', absolute: true },
+      name: 'failed requests',
+      cell,
+      unit: 'count',
+      absolute: true,
       measured: mean(rows.map(({ errors }) => errors)),
       simulated: average(runs, 'errors'),
       tolerance: { from: 0, to: Math.max(...rows.map(({ errors }) => errors)) },
@@ -124,14 +136,20 @@ const compactions = COMPACTIONS.map((rows) => {
   const cell = { action: 'compact', keys: String(keys), history: String(history) };
   const figures: Measurement[] = [
     {
-      ...{ name: 'duration', cell, unit: 's', tolerance: WITHIN },
+      name: 'duration',
+      cell,
+      unit: 's',
+      tolerance: WITHIN,
       measured: median(rows.map(({ seconds }) => seconds)),
       simulated: average(runs, 'operation_time_compact_m1'),
     },
   ];
   if (inUseAfterMB !== undefined) {
     figures.push({
-      ...{ name: 'in use afterwards', cell, unit: 'MB', tolerance: WITHIN },
+      name: 'in use afterwards',
+      cell,
+      unit: 'MB',
+      tolerance: WITHIN,
       measured: inUseAfterMB,
       simulated: average(runs, (run) => run['database_in_use_m1']! / 1e6),
     });

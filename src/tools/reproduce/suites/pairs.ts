@@ -138,7 +138,10 @@ function latencyFigures({ conditions, leader, members }: Pair, runs: Runs): Meas
     members.flatMap(({ name, latencies: { [operation]: measured } }): Measurement[] => {
       const cell = { cluster: conditions.name, member: name === leader ? `${name}, the leader` : name };
       const figure = (quantile: 'p50' | 'p99', label: string, tolerance: Measurement['tolerance']): Measurement => ({
-        ...{ name: `${operation}, ${label}`, cell, unit: 'ms', tolerance },
+        name: `${operation}, ${label}`,
+        cell,
+        unit: 'ms',
+        tolerance,
         measured: measured[quantile],
         simulated: average(runs, sampleName(operation, name, quantile)),
       });
