@@ -98,8 +98,8 @@ const PICTURES = { 'docs/images/round-trip-time.svg': distanceFigure, 'docs/imag
 
 /** The pages that may have blocks: README.md and its neighbours, and everything in docs/. */
 export function pages() {
-  const markdownIn = (folder) => readdirSync(join(ROOT, folder)).filter((name) => name.endsWith('.md'));
-  return [...markdownIn('.'), ...markdownIn('docs').map((name) => `docs/${name}`)].sort();
+  const inDocs = readdirSync(join(ROOT, 'docs'), { recursive: true }).map((name) => `docs/${name}`);
+  return [...readdirSync(ROOT), ...inDocs].filter((name) => name.endsWith('.md')).sort();
 }
 
 /** The names of the blocks in a page's text. */

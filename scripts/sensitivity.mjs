@@ -1,6 +1,6 @@
 // npm run sensitivity -- [SUITE...]: what a change of 20 % in one parameter does to the figures of each suite.
 // Writes results/sensitivity/sensitivity.csv (the mean relative change of the simulated figures, for each parameter and
-// suite) and the table in docs/parameters.md. Without names it runs the five suites of that table, which takes an hour.
+// suite) and the table in docs/internals/parameters.md. Without names it runs the five suites of that table, which takes an hour.
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,5 +1,5 @@
 /*
- * etcdsim as a library. docs/library.md explains it with examples:
+ * etcdsim as a library. docs/guides/library.md explains it with examples:
  *
  *     const { result } = runScenario(parseScenario(text));
  */
@@ -33,7 +33,7 @@ export { type ErrorPlace, InvalidScenario, type ScenarioError } from './scenario
 
 export { type Observation, Observations, type Topic, type Topics } from './model/observations.js';
 
-// Writing a balancer, workload, fault or invariant of your own: see docs/writing-a-balancer.md.
+// Writing a balancer, workload, fault or invariant of your own: see docs/guides/plug-ins.md.
 
 export type { ClusterView } from './checking/invariants/cluster-view.js';
 export { type Invariant, type InvariantCheck, ownInvariant as invariant } from './checking/invariants/invariant.js';
@@ -90,7 +90,7 @@ export { livenessAtlas, suites } from './earlier-library.js';
 export type { AtlasOptions, AtlasRow } from './tools/atlas/atlas.js';
 export { runSuite, type Suite, type SuiteOptions } from './tools/reproduce/index.js';
 
-// What programs of the first release use: see docs/stability.md.
+// What programs of the first release use: see docs/reference/compatibility.md.
 
 export {
   balancerNames,

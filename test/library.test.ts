@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { InvalidScenario, parseScenario, runScenario, runSweep } from '../src/index.js';
 
 /*
- * The library as docs/library.md describes it. test/package.test.ts runs the examples of that page.
+ * The library as docs/guides/library.md describes it. test/package.test.ts runs the examples of that page.
  */
 
 const PUTS = 'name: puts\nworkload: { kind: sequential, operations: put, count: 5 }\n';

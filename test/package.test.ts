@@ -82,8 +82,8 @@ function examplesIn(page: string): (readonly [heading: string, code: string])[] 
   );
 }
 
-const PROGRAMS = examplesIn('library.md');
-const BALANCERS = examplesIn('writing-a-balancer.md');
+const PROGRAMS = examplesIn('guides/library.md');
+const BALANCERS = examplesIn('guides/plug-ins.md');
 const PLUG_INS = readdirSync(join(ROOT, 'examples')).filter((name) => name.endsWith('.js'));
 
 /** What `tsc --init` writes, except that a CommonJS file may import, and that the package's own types are checked too. */
@@ -182,14 +182,14 @@ describe('the package as it is published', () => {
     }
   }, 300_000);
 
-  test.each(PROGRAMS)('runs the example in docs/library.md: %s', (_, code) => {
+  test.each(PROGRAMS)('runs the example in docs/guides/library.md: %s', (_, code) => {
     writeFileSync(join(project, 'example.mjs'), code);
     const printed = run(project, 'node', 'example.mjs');
     const expected = [...code.matchAll(/^ *\/\/ (.*)$/gm)].map(([, line]) => line!);
     for (const line of expected) expect(printed).toMatch(withGaps(line));
   });
 
-  test.each(BALANCERS)('runs the example in docs/writing-a-balancer.md: %s', (_, code) => {
+  test.each(BALANCERS)('runs the example in docs/guides/plug-ins.md: %s', (_, code) => {
     writeFileSync(join(project, 'mine.js'), code);
     const printed = etcdsim(project, 'run', 'hello', '--balancer', './mine.js', '--format', 'json');
     expect(JSON.parse(printed).manifest.scenario.client.balancer).toBe('mine');

@@ -1,4 +1,4 @@
-# A Kubernetes cluster in three zones of one region. docs/decisions.md asks several questions of it.
+# A Kubernetes cluster in three zones of one region. docs/guides/design.md asks several questions of it.
 #
 #   etcdsim compare decisions/zones --vary cluster.members=3,5 --drills
 name: zones

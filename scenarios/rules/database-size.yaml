@@ -1,4 +1,4 @@
-# How large may etcd's database get? etcd suggests 8 GiB at most. docs/rules.md has the answer.
+# How large may etcd's database get? etcd suggests 8 GiB at most. docs/studies/rules.md has the answer.
 #
 #   etcdsim sweep rules/database-size
 name: database-size

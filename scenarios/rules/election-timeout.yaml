@@ -1,4 +1,4 @@
-# Must etcd's election timeout be ten times the round-trip time? etcd's tuning page says so. docs/rules.md has the answer.
+# Must etcd's election timeout be ten times the round-trip time? etcd's tuning page says so. docs/studies/rules.md has the answer.
 #
 #   etcdsim sweep rules/election-timeout
 name: election-timeout

@@ -1,4 +1,4 @@
-# Should etcd's heartbeat interval be the round-trip time? etcd's tuning page says so. docs/rules.md has the answer.
+# Should etcd's heartbeat interval be the round-trip time? etcd's tuning page says so. docs/studies/rules.md has the answer.
 #
 #   etcdsim sweep rules/heartbeat-interval
 name: heartbeat-interval

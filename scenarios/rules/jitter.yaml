@@ -1,4 +1,4 @@
-# Does jitter cost the leader its leadership? Red Hat says that 80 ms of latency (here: RTT) with 30 ms of jitter does. docs/rules.md
+# Does jitter cost the leader its leadership? Red Hat says that 80 ms of latency (here: RTT) with 30 ms of jitter does. docs/studies/rules.md
 # has the answer.
 #
 #   etcdsim sweep rules/jitter

@@ -1,4 +1,4 @@
-# How long are there no writes after the leader's death, with the timeouts that vendors recommend? docs/rules.md has the
+# How long are there no writes after the leader's death, with the timeouts that vendors recommend? docs/studies/rules.md has the
 # answer.
 #
 #   etcdsim sweep rules/leader-dies

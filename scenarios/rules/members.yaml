@@ -1,4 +1,4 @@
-# Are five members better than three, and does it matter how many of them are lost at once? docs/rules.md has the answer.
+# Are five members better than three, and does it matter how many of them are lost at once? docs/studies/rules.md has the answer.
 #
 #   etcdsim sweep rules/members
 name: members

@@ -1,4 +1,4 @@
-# How high may the RTT between etcd members be? Vendors say 33, 50, 66 or 100 ms. docs/rules.md has the answer.
+# How high may the RTT between etcd members be? Vendors say 33, 50, 66 or 100 ms. docs/studies/rules.md has the answer.
 #
 #   etcdsim sweep rules/round-trip-time
 #   etcdsim run rules/round-trip-time --set network.members.egress.delay=20ms        an RTT of 40 ms

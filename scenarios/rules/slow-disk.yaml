@@ -1,5 +1,5 @@
 # How slow may etcd's disk be? etcd's documentation says that the p99 of WAL fsyncs should be below 10 ms, and that of backend
-# commits below 25 ms. docs/rules.md has the answer.
+# commits below 25 ms. docs/studies/rules.md has the answer.
 #
 #   etcdsim sweep rules/slow-disk
 #   etcdsim sweep rules/slow-disk --metrics 'fsync_p99_*,commit_p99_*'      what the members' own metrics say about the disks

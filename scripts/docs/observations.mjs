@@ -66,7 +66,7 @@ const MEANINGS = {
     'The member will start an election at `endsUs` unless it hears something first. A leader has no `endsUs`.',
 
   'fault-struck':
-    'A fault was injected. `index` is its place in the scenario, `effect` what it [declares](writing-a-balancer.md#the-effect-of-a-fault).',
+    'A fault was injected. `index` is its place in the scenario, `effect` what it [declares](plug-ins.md#the-effect-of-a-fault).',
   'fault-ended': 'A fault ended.',
   'fault-missed': 'A fault had no target, for example because there was no leader.',
   'operation-refused': 'etcd rejected an operator command. `error` is the error that it returned.',

@@ -1,4 +1,4 @@
-// Published rules about etcd, each with its source and the sweep that tests it. docs/rules.md is made from this.
+// Published rules about etcd, each with its source and the sweep that tests it. docs/studies/rules.md is made from this.
 //
 // To add a rule, add an entry to RULES. A new scenario goes into scenarios/rules/, and its figures into RULE_SWEEPS.
 

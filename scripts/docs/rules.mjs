@@ -1,4 +1,4 @@
-// The tables of docs/rules.md: what the sweeps of results/rules/ say about published rules.
+// The tables of docs/studies/rules.md: what the sweeps of results/rules/ say about published rules.
 
 import { RULES } from './published-rules.mjs';
 import { markdownTable } from './results.mjs';

@@ -27,7 +27,7 @@ export function simplificationsList() {
   return PARTS.map(([heading, folder], i) => {
     const earlier = PARTS.slice(0, i).map(([, each]) => each);
     const own = entries.filter(({ path }) => folder.test(path) && !earlier.some((each) => each.test(path)));
-    const lines = own.map(({ path, text }) => `- [\`${path}\`](../src/${path}): ${text}`);
+    const lines = own.map(({ path, text }) => `- [\`${path}\`](../../src/${path}): ${text}`);
     return `## ${heading}\n\n${lines.join('\n')}`;
   }).join('\n\n');
 }

@@ -38,7 +38,7 @@ function time(ms) {
   return ms >= 1000 ? `${Number((ms / 1000).toPrecision(2))} s` : `${Number(ms.toPrecision(2))} ms`;
 }
 
-const link = (incident) => `[${incident}](../scenarios/incidents/${incident}.yaml)`;
+const link = (incident) => `[${incident}](../../scenarios/incidents/${incident}.yaml)`;
 
 /** One line per incident: what clients see, and what one change does for writes. */
 export function symptomsTable() {

@@ -3,7 +3,7 @@ import { toJson } from '../report/json.js';
 import { commit, version } from './package-info.js';
 import { hideSecrets } from './secrets.js';
 
-/** The number of each format in which commands write results into a folder. docs/stability.md lists all formats. */
+/** The number of each format in which commands write results into a folder. docs/reference/compatibility.md lists all formats. */
 const NUMBERS = {
   run: 2,
   sweep: 4,

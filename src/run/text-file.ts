@@ -25,7 +25,7 @@ export interface TextFileOptions {
   readonly largest?: number;
 }
 
-/** Bytes. The longest text that Node holds is not much longer. docs/files.md names the limits. */
+/** Bytes. The longest text that Node holds is not much longer. docs/reference/files.md names the limits. */
 const LARGEST = 400e6;
 
 /** Instead of a path. */

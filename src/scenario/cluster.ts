@@ -168,7 +168,7 @@ export const CPU = {
     },
     { optional: 'none' },
   ),
-  costs: map('CPU cost of each step; docs/parameters.md has their sources', COSTS, {
+  costs: map('CPU cost of each step; docs/internals/parameters.md has their sources', COSTS, {
     isLayer: true,
     default: {},
   }),
@@ -179,7 +179,7 @@ export const CPU = {
 const CLIENT_SPIN = cpuTime('spinning before going idle; adds no latency', { default: '270us' });
 
 const version = keyOf({ type: 'one-of', words: ['3.4', '3.5', '3.6', '3.7'] });
-const patch = wholeNumber('the patch release, 23 for 3.4.23; docs/versions.md says where it matters', {
+const patch = wholeNumber('the patch release, 23 for 3.4.23; docs/reference/versions.md says where it matters', {
   min: 0,
   max: 1000,
   optional: 'the newest',

@@ -1,6 +1,6 @@
 import type { DiskConfig, OperationLimit } from '../model/etcd/config.js';
 
-/* The block storage of AWS, Google Cloud and Azure. docs/parameters.md lists the sources. */
+/* The block storage of AWS, Google Cloud and Azure. docs/internals/parameters.md lists the sources. */
 
 const GIB = 2 ** 30;
 const MIB = 2 ** 20;

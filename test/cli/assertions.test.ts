@@ -168,7 +168,7 @@ describe('what was not checked has not passed', () => {
 const commandsIn = (lines: readonly string[]): readonly string[] =>
   lines.filter((line) => line.startsWith('npx etcdsim ')).map((line) => line.slice('npx '.length));
 
-test('the builds in docs/ci.md pass', async () => {
+test('the builds in docs/guides/ci.md pass', async () => {
   const folder = emptyFolder();
   cpSync('examples/ci', folder, { recursive: true });
   const read = (name: string) => parse(readFileSync(join(folder, name), 'utf8'));

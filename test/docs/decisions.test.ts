@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { emptyFolder, typed } from '../cli/invoke.js';
 
-const PAGE = readFileSync(new URL('../../docs/decisions.md', import.meta.url), 'utf8');
+const PAGE = readFileSync(new URL('../../docs/guides/design.md', import.meta.url), 'utf8');
 const COMMANDS = [...PAGE.matchAll(/^ {4}\$ (etcdsim .*)$/gm)].map(([, line]) => line!);
 
 const SHORT = '--jobs 1 --set stop.after=3s --set workload.pod-lifetime=1s';
@@ -31,7 +31,7 @@ const EXPECTED: readonly (readonly [smaller: string, conclusion: RegExp])[] = [
   [`${SMALL} --replications 5`, /pick leader is \d+ % faster/],
 ];
 
-test('docs/decisions.md has six commands', () => {
+test('docs/guides/design.md has six commands', () => {
   expect(COMMANDS).toHaveLength(EXPECTED.length);
 });
 

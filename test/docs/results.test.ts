@@ -8,10 +8,12 @@ import { pathOf } from '../../scripts/optional-programs.mjs';
 import { inShell } from '../cli/invoke.js';
 import { spawnSync } from '../processes.js';
 
-/* What docs/results.md tells people to type, typed. */
+/* What docs/guides/experiments.md tells people to type, typed. */
 // @module-tag bash
 
-const page = readFileSync(fileURLToPath(new URL('../../docs/results.md', import.meta.url)), 'utf8');
+const page = readFileSync(fileURLToPath(new URL('../../docs/guides/experiments.md', import.meta.url)), 'utf8')
+  .split(/^## /m)
+  .find((section) => section.startsWith('Results as data'))!;
 const command = /^ {4}etcdsim .*(?<=\\)\n.*$/m.exec(page)![0];
 const examples = (language: string): readonly string[] =>
   [...page.matchAll(new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\``, 'gms'))].map(([, code]) => code!);
@@ -33,7 +35,7 @@ async function query(sql: string): Promise<readonly (readonly unknown[])[]> {
 
 /** The example in each row of the table under a heading. */
 function exampleRow(heading: string): readonly string[] {
-  const section = page.split(`## ${heading}\n`)[1]!.split('\n## ')[0]!;
+  const section = page.split(`## ${heading}\n`)[1]!.split('\n### ')[0]!;
   return [...section.matchAll(/^\| `.*?\| (.*?) \|/gm)].flatMap(([, example]) => example!.split(', '));
 }
 
@@ -43,7 +45,7 @@ function rowsOf(file: string): readonly (readonly string[])[] {
   return lines.map((line) => line.split(',').map((cell) => (/^\d+\.\d+$/.test(cell) ? Number(cell).toFixed(1) : cell)));
 }
 
-describe('docs/results.md', () => {
+describe('docs/guides/experiments.md', () => {
   test('the example of a row is one', async () => {
     expect(rowsOf('results/mine/runs.csv')).toContainEqual(
       exampleRow('The columns')

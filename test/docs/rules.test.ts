@@ -11,7 +11,7 @@ import { runScenario } from '../../src/run/index.js';
 import { suites } from '../../src/tools/reproduce/index.js';
 import { shippedScenario } from '../../src/tools/reproduce/runner.js';
 
-/* docs/rules.md: how a verdict is found, and whether what the page says about the figures is true. */
+/* docs/studies/rules.md: how a verdict is found, and whether what the page says about the figures is true. */
 
 const SCENARIOS = fileURLToPath(new URL('../../scenarios/rules/', import.meta.url));
 

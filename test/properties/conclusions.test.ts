@@ -29,7 +29,7 @@ interface Row {
   readonly best: string | null;
 }
 
-/** The harms and thresholds of docs/conclusions.md, the worst first. */
+/** The harms and thresholds of docs/reference/conclusions.md, the worst first. */
 const HARMS = [
   { metric: /^acknowledged_writes_lost$/, least: 0, share: 0 },
   { metric: /^(no_writes|recovery|without_\w+)$/, least: 0.5, share: 0.2 },

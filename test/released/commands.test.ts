@@ -11,7 +11,7 @@ import { type Format, shapeOf } from './shape.js';
  */
 
 /**
- * Where one output cannot serve both releases, that of the later one stays, and docs/stability.md says what to change: columns have short
+ * Where one output cannot serve both releases, that of the later one stays, and docs/reference/compatibility.md says what to change: columns have short
  * names with units, options are lists with their types. Workloads of plug-ins are named like others now. A single run
  * has no interval. An error has a row only if it happened, and a build knows its commit only where git is installed.
  */

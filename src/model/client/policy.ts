@@ -90,7 +90,7 @@ export interface PolicyEnv<Declared extends OptionDeclarations = OptionDeclarati
  * A client policy, which chooses the subconnection for each call. Each policy is one file in `balancers/`.
  *
  * The optional `shared` creates the state that all channels of a program share, such as a leader poll. The optional
- * `remember` creates the state of one channel. docs/balancers.md has the rules for policies.
+ * `remember` creates the state of one channel. docs/studies/balancers.md has the rules for policies.
  */
 export interface PickerPolicy<
   Shared = unknown,

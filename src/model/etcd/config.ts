@@ -34,7 +34,7 @@ export interface PeerAddress {
   readonly host: string;
 }
 
-/** Which release a member behaves like; `release.ts` and docs/versions.md list the differences. */
+/** Which release a member behaves like; `release.ts` and docs/reference/versions.md list the differences. */
 export type EtcdVersion = '3.4' | '3.5' | '3.6' | '3.7';
 
 /** etcd's own flags, and a few of LogCabin's. */

@@ -17,7 +17,7 @@ export type ApiCaller =
   | 'lease-holder'
   | 'standby';
 
-/** Why a call of the Kubernetes API has failed. docs/kubernetes.md explains each. */
+/** Why a call of the Kubernetes API has failed. docs/internals/kubernetes.md explains each. */
 export type ApiFailure =
   | 'timeout'
   | 'etcd-timeout'

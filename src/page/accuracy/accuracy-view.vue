@@ -112,8 +112,8 @@ const docs = __DOCS__;
       </table>
     </div>
     <p>
-      <a :href="`${docs}accuracy.md`">Accuracy</a> has the method, and what a blind test of failures got wrong.
-      <a :href="`${docs}model.md`">The model</a> says what is simulated and what is left out.
+      <a :href="`${docs}reference/accuracy.md`">Accuracy</a> has the method, and what a blind test of failures got wrong.
+      <a :href="`${docs}internals/model.md`">The model</a> says what is simulated and what is left out.
       <code>etcdsim reproduce</code> repeats the comparisons on your own machine.
     </p>
   </article>

@@ -1,4 +1,4 @@
-/** The rules for plug-ins: B for balancers (docs/balancers.md explains them), P for the other kinds. Ids never change. */
+/** The rules for plug-ins: B for balancers (docs/studies/balancers.md explains them), P for the other kinds. Ids never change. */
 export const RULES = {
   B1: 'is one object with a name (kebab-case), a summary and a newPicker; optional members have the right types',
   B2: 'pick returns complete, queue, transient-failure or drop, each with its required fields',

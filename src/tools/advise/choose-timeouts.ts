@@ -163,7 +163,7 @@ function changeTo([today, advice]: readonly TimeoutsRow[], pairs: Paired | undef
   };
 }
 
-/** What is often recommended. docs/advise.md has the sources. */
+/** What is often recommended. docs/guides/advise.md has the sources. */
 function usualTimeouts({ roundTripMs }: Situation): readonly (Timeouts & { readonly whose: string })[] {
   // etcd refuses fractions of a millisecond, and 10 ms are the least that anybody recommends.
   const heartbeatMs = Math.max(10, Math.ceil(roundTripMs));

@@ -155,7 +155,7 @@ function catchText(change: Change, changes: readonly Change[]): string {
   const earlier = triedWith(change, changes).map(shortName);
   return sentences(
     `${capital(shortName(change))}, after the next election: ${afterElectionText(change)}.`,
-    change.needsPatchedClient && 'kube-apiserver has no flag for this; docs/balancers.md says what it takes.',
+    change.needsPatchedClient && 'kube-apiserver has no flag for this; docs/studies/balancers.md says what it takes.',
     earlier.length === 0 ? '' : `It was tried on top of: ${earlier.join('; ')}.`,
   );
 }

@@ -65,7 +65,7 @@ async function checkBalancer(
   const broken = verdicts.find(({ status }) => status === 'broken');
   if (broken === undefined) return;
   say(
-    `error: ${balancer}: [${broken.rule}] ${broken.says}: ${broken.text}\nhint: docs/balancers.md explains the rules`,
+    `error: ${balancer}: [${broken.rule}] ${broken.says}: ${broken.text}\nhint: docs/studies/balancers.md explains the rules`,
   );
   session.setExitCode(EXIT.badInput);
 }

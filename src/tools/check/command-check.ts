@@ -12,7 +12,7 @@ export const checkCommand = () =>
     .argument('[scenario]', 'sets up the cluster and selects the kinds of faults (default: all kinds)')
     .option(
       '--balancer <name|file>',
-      `checks a balancer against the rules in docs/balancers.md instead: a built-in one, or a file (${RIGHTS}; example: --balancer ./mine.js)`,
+      `checks a balancer against the rules in docs/studies/balancers.md instead: a built-in one, or a file (${RIGHTS}; example: --balancer ./mine.js)`,
     )
     .addOption(invariantOption())
     .option(

@@ -18,5 +18,5 @@ export const forecastCommand = (session: Session) =>
     .addCommand(cached(valueCommand()).action(loaded(session, () => import('./action-value.js'))))
     .addHelpText(
       'after',
-      '\nTo use a forecaster in a scenario: client.balancer: pick-leader-forecast. More in docs/forecast.md\n',
+      '\nTo use a forecaster in a scenario: client.balancer: pick-leader-forecast. More in docs/studies/thesis.md\n',
     );

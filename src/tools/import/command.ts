@@ -12,7 +12,7 @@ export const importCommand = () =>
     )
     .argument(
       '[sources...]',
-      'files, folders, - for stdin, or addresses of running members (example: http://10.0.0.1:2381/metrics): metrics, manifests, logs, the output of etcdctl, ping and fio, and more; docs/import.md lists them',
+      'files, folders, - for stdin, or addresses of running members (example: http://10.0.0.1:2381/metrics): metrics, manifests, logs, the output of etcdctl, ping and fio, and more; docs/guides/import.md lists them',
     )
     .option('--out <file>', 'the scenario file to write; default: stdout (example: --out my-cluster.yaml)')
     .option(

@@ -4,7 +4,7 @@ import { yamlData } from './measurements.js';
 /** Rows of one suite that are outside their tolerance for the same reason. */
 export interface KnownMisses {
   readonly suite: string;
-  /** What is off, and why as far as that is known. The terminal, docs/accuracy.md and the playground show it. */
+  /** What is off, and why as far as that is known. The terminal, docs/reference/accuracy.md and the playground show it. */
   readonly cause: string;
   /** The simulated value of each row, by its name and the values of its cell. A row that gets worse than this fails. */
   readonly expected: Readonly<Record<string, number>>;

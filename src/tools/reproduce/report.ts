@@ -36,7 +36,7 @@ export function reproduceReport(results: readonly SuiteOutcome[]): ReportOfComma
           rows: ran.flatMap((result) => result.rows.map((row, i) => rowOf(result, row, i, runs))),
         },
         notes: [
-          'Only validation rows were held out while the model was built. docs/accuracy.md explains the known misses.',
+          'Only validation rows were held out while the model was built. docs/reference/accuracy.md explains the known misses.',
         ],
       },
     ],

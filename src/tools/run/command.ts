@@ -36,7 +36,7 @@ export const runCommand = () =>
     .addOption(startTimeOption())
     .option(
       '--tla <file>',
-      "writes a trace that etcd-io/raft's TLA+ specification can check, see docs/checking.md (example: --tla run.ndjson)",
+      "writes a trace that etcd-io/raft's TLA+ specification can check, see docs/guides/checking.md (example: --tla run.ndjson)",
     )
     .option('--explain', 'finds the causes by experiment, however long that takes; adds "causes" to JSON')
     .addOption(jobsOption())

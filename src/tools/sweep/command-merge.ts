@@ -17,7 +17,7 @@ export const mergeCommand = () =>
       'after',
       `
 If runs are missing, nothing is written, and the commands to run them are printed. The scenario's files are not needed.
-docs/scale.md shows how to run the shards with Slurm, Kubernetes, GNU parallel and in CI.
+docs/guides/experiments.md shows how to run the shards with Slurm, Kubernetes, GNU parallel and in CI.
 
 Examples:
   etcdsim merge shards --out results

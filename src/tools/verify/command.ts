@@ -40,7 +40,7 @@ export const verifyCommand = () =>
       'after',
       `
 It starts its own servers, and talks to no others. Exit code 1: the two sides disagree, the real
-history is not linearizable, or the machine was too busy to tell. See docs/verify.md.
+history is not linearizable, or the machine was too busy to tell. See docs/guides/verify.md.
 
 Examples:
   etcdsim verify hello

@@ -5,10 +5,10 @@ import { describe, expect, it } from 'vitest';
 import { checkPolicy } from '../../../src/tools/check/contract/suite.js';
 
 /*
- * What docs/writing-a-balancer.md shows works as it says. test/package.test.ts compiles and runs the same examples.
+ * What docs/guides/plug-ins.md shows works as it says. test/package.test.ts compiles and runs the same examples.
  */
 
-const page = readFileSync(fileURLToPath(new URL('../../../docs/writing-a-balancer.md', import.meta.url)), 'utf8');
+const page = readFileSync(fileURLToPath(new URL('../../../docs/guides/plug-ins.md', import.meta.url)), 'utf8');
 
 /** The balancer of the example that contains these words, with some of them replaced. */
 function balancerWith(words: string, replaced = '', by = ''): unknown {

@@ -10,7 +10,7 @@ import { execFile } from '../../processes.js';
 import { RealKubernetes } from './real-kubernetes.js';
 import { RealSlurm } from './real-slurm.js';
 
-/* The examples of docs/scale.md, as they are, except that they have 4 parts. What they merge is the whole sweep. */
+/* The examples of docs/guides/experiments.md, as they are, except that they have 4 parts. What they merge is the whole sweep. */
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 const PARTS = 4;

@@ -5,7 +5,7 @@ import { type Additions, extended, type Recording } from './recording.js';
 import { CPU, CPU_1_34 } from './timing.js';
 
 /**
- * What differs from one release of Kubernetes to another, as far as etcd notices. docs/versions.md has a table.
+ * What differs from one release of Kubernetes to another, as far as etcd notices. docs/reference/versions.md has a table.
  *
  * Source: each field names the file in kubernetes/kubernetes that changed it.
  *

@@ -2,7 +2,7 @@ import type { Reading } from '../reading.js';
 
 /** A kind of text that `import` understands. */
 export interface Format {
-  /** What it is, as an error message and docs/import.md list it. */
+  /** What it is, as an error message and docs/guides/import.md list it. */
   readonly summary: string;
   /** How people get it: commands, or where the file is. */
   readonly get: string;

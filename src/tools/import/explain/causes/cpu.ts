@@ -7,7 +7,7 @@ import { standstillOf } from './standstill.js';
 /** Go lets one task run for so long while others wait. Source: Go, runtime/proc.go: forcePreemptNS. */
 const SLICE_MS = 10;
 
-/** Processor time for one byte of an answer, as measured (measurements/etcd-3.4/overload.csv; docs/parameters.md: `byte`, `send-byte`). */
+/** Processor time for one byte of an answer, as measured (measurements/etcd-3.4/overload.csv; docs/internals/parameters.md: `byte`, `send-byte`). */
 const SEC_PER_BYTE = 5e-9;
 
 /** Changing the database in memory usually takes less than a tenth of this. */

@@ -1,0 +1,73 @@
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { expect, test } from 'vitest';
+
+const FOLDERS = [
+  'bench',
+  'docs',
+  'examples',
+  'measurements',
+  'notebooks',
+  'scenarios',
+  'schema',
+  'scripts',
+  'src',
+  'test',
+];
+const FILES = [
+  ...readdirSync('.'),
+  ...FOLDERS.flatMap((folder) => readdirSync(folder, { recursive: true }).map((name) => `${folder}/${name}`)),
+].filter(
+  (path) => /\.(md|ts|vue|mjs|js|yaml|json|sh)$/.test(path) && !/^test\/(released\/.*\/|docs\/links)/.test(path),
+);
+
+const withoutCode = (text) => text.replace(/^```.*?^```/gms, '');
+
+/** The anchors that GitHub gives to the headings of a page. */
+function anchorsIn(text) {
+  const headings = [...withoutCode(text).matchAll(/^#+ (.*)$/gm)];
+  return headings.map(([, title]) =>
+    title
+      .toLowerCase()
+      .replace(/[^\p{L}\d _-]/gu, '')
+      .replaceAll(' ', '-'),
+  );
+}
+
+/** Markdown's links and images are relative to their page. Help, messages and comments name pages from the root. */
+function linksIn(path, text) {
+  const fromRoot = [...text.matchAll(/(?<![\w/.-])docs\/[\w/-]+\.md(#[\w-]+)?/g)].map(([link]) => link);
+  if (!path.endsWith('.md')) {
+    return [...fromRoot, ...[...text.matchAll(/\$\{docs\}([\w/.#-]+)/g)].map(([, link]) => `docs/${link}`)];
+  }
+  const relative = [...withoutCode(text).matchAll(/(?:\]\(|<img [^>]*src="|srcset=")([^)"\s]+)/g)]
+    .map(([, link]) => link)
+    .filter((link) => !/^[a-z]+:/.test(link))
+    .map((link) => (link.startsWith('#') ? `${path}${link}` : join(dirname(path), link)));
+  return [...fromRoot, ...relative];
+}
+
+function isBroken(link) {
+  const [path, anchor] = link.split('#');
+  return !existsSync(path) || (anchor !== undefined && !anchorsIn(readFileSync(path, 'utf8')).includes(anchor));
+}
+
+const linksOf = (path) => linksIn(path, readFileSync(path, 'utf8'));
+
+test('every internal link leads somewhere, in help and error messages too', () => {
+  const broken = FILES.flatMap((path) =>
+    linksOf(path)
+      .filter(isBroken)
+      .map((link) => `${path}: ${link}`),
+  );
+  expect(broken).toEqual([]);
+});
+
+test('a missing page and a missing heading are found', () => {
+  const page = linksIn(
+    'docs/a.md',
+    '[a](../README.md#licence) [b](../README.md#none) [c](none.md) [d](https://etcd.io)',
+  );
+  expect(page.filter(isBroken)).toEqual(['README.md#none', 'docs/none.md']);
+  expect(linksIn('src/a.ts', "hint: 'see docs/none.md'").filter(isBroken)).toEqual(['docs/none.md']);
+});
