@@ -12,9 +12,55 @@ export interface RecordedOperation {
 /** What a client can conclude from the end of a call. */
 type Certainty = 'answered' | 'did-not-happen' | 'unknown';
 
-/** Errors from before the proposal, or from a state machine that changed nothing. */
-const REFUSAL_CODES = ['InvalidArgument', 'FailedPrecondition', 'OutOfRange', 'NotFound', 'ResourceExhausted'];
-const NEVER_SENT: readonly string[] = [ETCD_ERRORS.proposalDropped.text, CLIENT_ERRORS.allSubconnectionsFailed.text];
+/** Where an error arises: before the proposal, in a state machine that then changes nothing, or while the proposal may take effect. */
+type Source = 'before-proposal' | 'state-machine' | 'after-proposal';
+
+/** Source: etcd server/etcdserver/v3_server.go, api/v3rpc/key.go, apply/apply.go. */
+const SOURCES: Readonly<Record<keyof typeof ETCD_ERRORS, Source>> = {
+  tooManyRequests: 'before-proposal',
+  requestTooLarge: 'before-proposal',
+  duplicateKey: 'before-proposal',
+  emptyKey: 'before-proposal',
+  proposalDropped: 'before-proposal',
+  notLeader: 'before-proposal',
+  notForLearner: 'before-proposal',
+  notForLearnerBefore3_6: 'before-proposal',
+  noRangeStream: 'before-proposal',
+  badLeaderTransferee: 'before-proposal',
+  learnerNotReady: 'before-proposal',
+  compacted: 'state-machine',
+  futureRevision: 'state-machine',
+  leaseNotFound: 'state-machine',
+  leaseExists: 'state-machine',
+  peerExists: 'state-machine',
+  memberNotFound: 'state-machine',
+  noLearner: 'state-machine',
+  tooManyLearners: 'state-machine',
+  // The quota is checked again when a write is applied. One that fails only there is executed all the same.
+  noSpace: 'after-proposal',
+  timeout: 'after-proposal',
+  timeoutDueToLeaderFail: 'after-proposal',
+  timeoutDueToConnectionLost: 'after-proposal',
+  timeoutLeaderTransfer: 'after-proposal',
+  leaderChanged: 'after-proposal',
+  // A member repeats the renewal of a lease, so an earlier attempt may have succeeded.
+  noLeader: 'after-proposal',
+  notPrimary: 'after-proposal',
+  timeoutWaitAppliedIndex: 'after-proposal',
+  // A client cannot tell these from a deadline that has passed later.
+  notProposed: 'after-proposal',
+  notProposedWithOldGrpc: 'after-proposal',
+};
+
+const WITHOUT_EFFECT: ReadonlySet<string> = new Set([
+  ...Object.entries(ETCD_ERRORS).flatMap(([name, { text }]) =>
+    SOURCES[name as keyof typeof SOURCES] === 'after-proposal' ? [] : text,
+  ),
+  CLIENT_ERRORS.allSubconnectionsFailed.text,
+]);
+
+/** etcd gives these codes only to requests that change nothing. That decides for errors with other texts. */
+const REFUSAL_CODES: readonly string[] = ['InvalidArgument', 'FailedPrecondition', 'OutOfRange', 'NotFound'];
 
 /**
  * Whether an operation happened. After a timeout, a lost connection or a change of leader this is unknown, since the
@@ -23,6 +69,5 @@ const NEVER_SENT: readonly string[] = [ETCD_ERRORS.proposalDropped.text, CLIENT_
 export function certaintyOf({ outcome }: RecordedOperation): Certainty {
   if (outcome === undefined) return 'unknown';
   if (outcome.kind !== 'error') return 'answered';
-  if (REFUSAL_CODES.includes(outcome.code) || NEVER_SENT.includes(outcome.text)) return 'did-not-happen';
-  return 'unknown';
+  return WITHOUT_EFFECT.has(outcome.text) || REFUSAL_CODES.includes(outcome.code) ? 'did-not-happen' : 'unknown';
 }
