@@ -1,6 +1,4 @@
-# Faults at which nobody looked while the model of failures was built. This predicts those that the file lacks, and then runs them for real:
-#
-#   node scripts/verify-random.mjs --scenarios measurements/failures/held-out.yaml --file measurements/failures/held-out.json
+# Faults at which nobody looked while the model of failures was built. They were predicted, and then run for real: see held-out.json.
 
 - &external
   name: leader-loses-power

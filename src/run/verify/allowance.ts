@@ -1,10 +1,17 @@
+import { optionValues } from '../../engine/index.js';
+import type { Setting } from '../../scenario/index.js';
 import type { Usual } from '../drills/usual.js';
-import type { Observed } from './observed.js';
+import { type Observed, operationOf } from './observed.js';
+
+/** How long the simulator takes for a call that a member answers at once, without any delay. A test checks it. */
+export const SIMULATED_CALL_MS = 0.9;
 
 /** What the machine did to the real requests, and that is not the model's error. Both sides are judged with it. */
 export interface Allowance {
-  /** What the client and the packet switch added to each call, ms. */
+  /** What the client and the packet switch added to a small call, ms. */
   readonly overheadMs: number;
+  /** The same for each operation, with all its messages and bytes; default: `overheadMs`. */
+  readonly overheadsMs?: Readonly<Record<string, number>> | undefined;
   /** The longest stall of the harness plus that of the disk, ms. */
   readonly stallMs: number;
 }
@@ -14,17 +21,26 @@ export const NO_ALLOWANCE: Allowance = { overheadMs: 0, stallMs: 0 };
 /** @param conditions of one trial */
 export function allowanceOf(conditions: {
   readonly overheadMs?: number | undefined;
+  readonly overheadsMs?: Allowance['overheadsMs'];
   readonly stallMs: number;
   readonly diskStallMs: number;
 }): Allowance {
-  return { overheadMs: conditions.overheadMs ?? 0, stallMs: conditions.stallMs + conditions.diskStallMs };
+  const { overheadMs = 0, overheadsMs, stallMs, diskStallMs } = conditions;
+  return { overheadMs, overheadsMs, stallMs: stallMs + diskStallMs };
+}
+
+/** @param operation `put`, `lget` */
+export function overheadMsOf({ overheadMs, overheadsMs }: Allowance, operation: string): number {
+  return overheadsMs?.[operation] ?? overheadMs;
 }
 
 /** A simulated run as the harness would have seen it. */
-export function withOverhead(observed: Observed, { overheadMs }: Allowance): Observed {
-  const requests = observed.requests.map((request) =>
-    request.endedUs === undefined ? request : { ...request, endedUs: request.endedUs + 1000 * overheadMs },
-  );
+export function withOverhead(observed: Observed, allowance: Allowance): Observed {
+  const requests = observed.requests.map((request) => {
+    const { kind, endedUs } = request;
+    if (endedUs === undefined) return request;
+    return { ...request, endedUs: endedUs + 1000 * overheadMsOf(allowance, operationOf(kind)) };
+  });
   return { ...observed, requests };
 }
 
@@ -32,4 +48,26 @@ export function withOverhead(observed: Observed, { overheadMs }: Allowance): Obs
 export function withStalls(usual: Usual, { stallMs }: Allowance): Usual {
   const limits = Object.entries(usual.limitsUs).map(([kind, us]) => [kind, us + 1000 * stallMs]);
   return { ...usual, limitsUs: Object.fromEntries(limits) };
+}
+
+type Section = Readonly<Record<string, unknown>>;
+const THINK_TIME = { 'think-time': { type: 'duration', default: '0s', help: '' } } as const;
+
+/**
+ * Callers that wait for each response send fewer requests through the harness. These settings make the simulated ones pause for its
+ * overhead.
+ *
+ * @param document a scenario as it is written
+ */
+export function slowedCallers(document: Section, { overheadMs, overheadsMs = {} }: Allowance): readonly Setting[] {
+  const workload = document['workload'] as Section;
+  const all = Object.values(overheadsMs);
+  const addedUs = 1000 * (all.length === 0 ? overheadMs : all.reduce((sum, ms) => sum + ms) / all.length);
+  const slowed = (path: string, { 'think-time': written = '0s' }: Section): Setting => {
+    const { thinkTimeUs } = optionValues(THINK_TIME, { 'think-time': written });
+    return { path: `${path}.think-time`, value: `${Math.round(thinkTimeUs + addedUs)}us` };
+  };
+  if (workload['kind'] === 'sequential' || workload['kind'] === 'closed-loop') return [slowed('workload', workload)];
+  const streams = Object.entries((workload['streams'] ?? {}) as Readonly<Record<string, Section>>);
+  return streams.flatMap(([name, stream]) => ('rate' in stream ? [] : slowed(`workload.streams.${name}`, stream)));
 }

@@ -3,7 +3,7 @@ import type { ComponentEvent } from '../../model/workload/events.js';
 import { impactOf } from '../drills/impact.js';
 import type { SeenRequest } from '../drills/request-log.js';
 import { type Usual, usualOf } from '../drills/usual.js';
-import { median } from '../sweep/statistics.js';
+import { median, quantile } from '../sweep/statistics.js';
 import { isUnanswered } from '../unanswered.js';
 
 /** A request as its caller has recorded it. */
@@ -26,8 +26,8 @@ export interface Observed {
   readonly components?: readonly ComponentEvent[] | undefined;
   /** When a control plane reached each step of its start, s, by the name of the metric. */
   readonly milestones?: Readonly<Record<string, number>> | undefined;
-  /** When the first fault was injected; undefined if none was. */
-  readonly strikeUs: number | undefined;
+  /** When faults were injected, in order. */
+  readonly strikesUs: readonly number[];
   readonly endUs: number;
 }
 
@@ -39,6 +39,7 @@ export type Values = Readonly<Record<string, number>>;
 
 export function unitOf(metric: string): 'ms' | 's' | 'count' {
   if (metric.includes('_latency_')) return 'ms';
+  if (metric.startsWith('time_to_leader')) return 's';
   return [...MILESTONES, 'no_writes', 'recovery', 'no_controllers'].includes(metric) ? 's' : 'count';
 }
 
@@ -46,8 +47,13 @@ export function unitOf(metric: string): 'ms' | 's' | 'count' {
 const OPERATIONS: Readonly<Record<string, string>> = {
   range: 'lget',
   'serializable range': 'sget',
+  'serializable list': 'list',
   'delete-range': 'delete',
 };
+
+export function operationOf(kind: string): string {
+  return OPERATIONS[kind] ?? kind.replaceAll('-', '_');
+}
 
 /**
  * The metrics that `verify` compares. Both sides get them from this function.
@@ -55,7 +61,8 @@ const OPERATIONS: Readonly<Record<string, string>> = {
  * @param usual from a run without the faults; undefined if the scenario has none
  */
 export function valuesOf(observed: Observed, usual: Usual | undefined): Values {
-  const { electedUs, components, milestones, strikeUs, endUs } = observed;
+  const { electedUs, components, milestones, endUs } = observed;
+  const [strikeUs] = observed.strikesUs;
   // What was not reached took until the end at least.
   if (milestones !== undefined) {
     const steps = MILESTONES.map((step) => [step, milestones[step] ?? endUs / 1e6]);
@@ -64,7 +71,7 @@ export function valuesOf(observed: Observed, usual: Usual | undefined): Values {
   const requests = seenOf(observed);
   const withOutcome = (wanted: SeenRequest['outcome']) => requests.filter(({ outcome }) => outcome === wanted);
   const succeeded = withOutcome('succeeded');
-  const latencies = [...groupBy(succeeded, ({ kind }) => OPERATIONS[kind] ?? kind)]
+  const latencies = [...groupBy(succeeded, ({ kind }) => operationOf(kind))]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, own]) => [`${name}_latency_median`, median(own.map(tookUs)) / 1000]);
   // The tail is counted: in one short trial, a p95 shows the machine's jitter more than etcd.
@@ -82,12 +89,31 @@ export function valuesOf(observed: Observed, usual: Usual | undefined): Values {
     errors: withOutcome('failed').length,
     unanswered: withOutcome('unanswered').length,
     leader_changes: electedUs.length,
+    ...timesToLeader(observed),
     ...(components && {
       leases_lost: components.filter(({ kind, atUs }) => kind === 'component-lost-lease' && atUs >= 0).length,
       no_controllers: withoutControllersSec ?? 0,
     }),
     ...(withoutWritesSec !== undefined && { no_writes: withoutWritesSec }),
     ...(usual !== undefined && { recovery: strikeUs === undefined ? 0 : (recoverySec ?? watchedSec) }),
+  };
+}
+
+/** With so many faults, a run has a distribution of times to a new leader. */
+const REPEATED_FAULTS = 4;
+
+/** From each fault to the next election, if there is one before the next fault: the median, and after many faults the quartiles too. */
+function timesToLeader({ strikesUs, electedUs }: Observed): Values {
+  const seconds = strikesUs.flatMap((strikeUs, i) => {
+    const atUs = electedUs.find((each) => each >= strikeUs);
+    return atUs === undefined || atUs >= (strikesUs[i + 1] ?? Number.POSITIVE_INFINITY) ? [] : (atUs - strikeUs) / 1e6;
+  });
+  if (seconds.length === 0) return {};
+  if (strikesUs.length < REPEATED_FAULTS) return { time_to_leader: median(seconds) };
+  return {
+    time_to_leader_p25: quantile(seconds, 0.25),
+    time_to_leader: median(seconds),
+    time_to_leader_p75: quantile(seconds, 0.75),
   };
 }
 

@@ -49,6 +49,10 @@ export function observe(observations: Observations, { workload }: ResolvedScenar
     });
   }
   const events = recordEvents(observations);
+  const strikesUs: number[] = [];
+  observations.subscribe('faults', ({ kind, atUs }) => {
+    if (kind === 'fault-struck') strikesUs.push(atUs);
+  });
   return ({ startUs, endUs, result: { metrics } }) => ({
     requests: [...requests.values()]
       .filter(({ sentUs }) => sentUs >= startUs)
@@ -58,7 +62,7 @@ export function observe(observations: Observations, { workload }: ResolvedScenar
     milestones: isStarting
       ? Object.fromEntries(MILESTONES.flatMap((step) => (metrics[step] ? [[step, metrics[step].value]] : [])))
       : undefined,
-    strikeUs: events.strikeUs === undefined ? undefined : events.strikeUs - startUs,
+    strikesUs: strikesUs.map((atUs) => atUs - startUs),
     endUs: endUs - startUs,
   });
 }

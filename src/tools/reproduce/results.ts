@@ -41,6 +41,11 @@ export class Results {
     return values as number[];
   }
 
+  /** All that each run has given. */
+  samplesOf(runs: Runs): readonly Sample[] {
+    return (this.samples.get(runs) ?? []).map(({ sample }) => sample);
+  }
+
   mean(runs: Runs, metric: Metric, cell?: Cell): number {
     return mean(this.values(runs, metric, cell));
   }

@@ -10,7 +10,7 @@ import { interruption, type Session } from '../../cli/session.js';
 import { openPool, type WorkerModule } from '../../run/tasks/pool.js';
 import type { PoolOptions } from '../../run/tasks/task.js';
 import { REPLICATIONS } from '../../run/verify/agreement.js';
-import { NO_ALLOWANCE } from '../../run/verify/allowance.js';
+import { NO_ALLOWANCE, slowedCallers } from '../../run/verify/allowance.js';
 import { withoutFaults } from '../../run/verify/simulated.js';
 import type { ResolvedScenario } from '../../scenario/index.js';
 import { durationText } from '../../words/duration.js';
@@ -20,7 +20,7 @@ import type { verifyCommand } from './command.js';
 import { allowanceFor, compare, hasPassed, type JudgedTrial, judgeTrial } from './comparison.js';
 import { isKubernetes } from './feasible.js';
 import { verifyCsv, verifyFiles } from './files.js';
-import { inspectMachine, type Machine } from './machine.js';
+import { busyWarning, inspectMachine, type Machine } from './machine.js';
 import { type Feasible, feasible, fittedTo } from './plan.js';
 import { startTrial } from './real/start-trial.js';
 import type { Trial } from './real/trial.js';
@@ -33,6 +33,9 @@ const WORKER: WorkerModule<SimulationOrder, Simulated> = {
   load: () => import('./simulation-worker.js'),
 };
 
+/** By default. More would hardly move the ranges. */
+const MOST_REPLICATIONS = 200;
+
 export default async function verify(
   session: Session,
   name: string,
@@ -42,28 +45,37 @@ export default async function verify(
   const source = readScenario(name);
   const valid = await loadScenario(source, { set: settingsOf(options), sweep: 'ignored' });
   const possible = feasible(source, valid, options.leaveOut === true);
+  if (possible.warning !== undefined) say(`warning: ${possible.warning}`);
   const signal = interruption(session);
   const machine = inspectMachine({ ...options, hasKubernetes: isKubernetes(possible.scenario) });
   const plan = fittedTo(machine, possible);
-  const { trials: count, replications = REPLICATIONS, jobs = availableParallelism() } = options;
+  const {
+    trials: count,
+    replications = Math.min(count * REPLICATIONS, MOST_REPLICATIONS),
+    jobs = availableParallelism(),
+  } = options;
 
   const task = { text: plan.text, fileName: source.shownAs, set: [], plugIns: [], stepUs: undefined };
   const [first] = await simulateAll([{ ...task, replication: 0, allowance: NO_ALLOWANCE }], { threads: 1, signal });
   const lengthUs = first!.endUs;
   say(sentences(...(options.format === 'table' ? [] : plan.notes), forecast(plan.scenario, lengthUs, count)));
+  const warning = busyWarning(machine);
+  if (warning !== undefined) say(warning);
   const trials = await runTrials(plan, machine, { count, lengthUs, signal, keepsFiles: options.out !== undefined });
 
   // These runs need the trials' conditions. They go on after a first Ctrl-C, or the trials would be lost.
-  const common = { ...task, stepUs: destination.report && stepFor(lengthUs), allowance: allowanceFor(trials) };
+  const allowance = allowanceFor(trials);
+  const set = slowedCallers(plan.document, allowance);
+  const common = { ...task, set, stepUs: destination.report && stepFor(lengthUs), allowance };
   const tasks = Array.from({ length: replications }, (_, replication) => ({ ...common, replication }));
   const simulated = await simulateAll(tasks, { threads: Math.min(jobs, replications) });
-  const comparison = compare(plan.scenario.name, trials, simulated);
+  const comparison = compare(plan, trials, simulated);
   await destination.deliver({
     files: () => verifyFiles(plan, comparison, machine),
     report: async () => verifyReport(plan, comparison, stepFor(lengthUs)),
     data: comparison.rows,
     csv: () => verifyCsv(comparison.rows),
-    text: (color) => verifyText(comparison, plan.notes, color),
+    text: (color) => verifyText(comparison, plan, color),
   });
   if (signal.aborted) session.setExitCode(EXIT.interrupted);
   else if (!hasPassed(comparison)) session.setExitCode(EXIT.checkFailed);

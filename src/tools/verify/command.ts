@@ -13,10 +13,15 @@ export const verifyCommand = () =>
       '--etcd <file>',
       'the etcd program to start; default: the one on the PATH (example: --etcd ./etcd-v3.5.30-linux-amd64/etcd)',
     )
-    .option('--trials <n>', 'runs on real etcd, whose median counts (example: --trials 3)', positiveCount, 1)
+    .option(
+      '--trials <n>',
+      'runs on real etcd, which together tell smaller errors from chance (example: --trials 3)',
+      positiveCount,
+      1,
+    )
     .option(
       '--replications <n>',
-      'simulated runs, which give the range; default: 20 (example: --replications 50)',
+      'simulated runs, which give the range; default: 40 per trial (example: --replications 100)',
       positiveCount,
     )
     .option('--leave-out', 'leaves out of both sides what cannot be done for real, instead of refusing it')
@@ -39,8 +44,9 @@ export const verifyCommand = () =>
     .addHelpText(
       'after',
       `
-It starts its own servers, and talks to no others. Exit code 1: the two sides disagree, the real
-history is not linearizable, or the machine was too busy to tell. See docs/guides/verify.md.
+It starts its own servers, and talks to no others. Exit code 1: the two sides disagree, an assertion
+fails, the real history is not shown to be linearizable, or the machine was too busy to tell.
+See docs/guides/verify.md.
 
 Examples:
   etcdsim verify hello

@@ -2,17 +2,26 @@ import { explanationText } from '../../checking/history/index.js';
 import { usualOf } from '../../run/drills/usual.js';
 import type { ReproduceRow } from '../../run/result.js';
 import { median } from '../../run/sweep/statistics.js';
-import { rangeOf, rowOf, valuesIn } from '../../run/verify/agreement.js';
+import { judgeValues, type MetricVerdict, rowOf, ruleOf, valuesIn } from '../../run/verify/agreement.js';
 import { type Allowance, allowanceOf, withStalls } from '../../run/verify/allowance.js';
 import { seenOf, type Values, valuesOf } from '../../run/verify/observed.js';
 import { millisecondsText } from '../../words/duration.js';
 import { percentText } from '../../words/number.js';
+import { checkAssertions, type RealAssertion } from './assertions.js';
 import { judgeRealHistory } from './history.js';
+import type { Feasible } from './plan.js';
 import type { Trial } from './real/trial.js';
 import type { Simulated } from './simulation-worker.js';
 
 /** `inconclusive`: the machine stalled or was saturated in every trial. */
-export type VerifyRow = Omit<ReproduceRow, 'status'> & { readonly status: ReproduceRow['status'] | 'inconclusive' };
+export interface VerifyRow
+  extends Omit<ReproduceRow, 'status'>,
+    Pick<MetricVerdict, 'outcome' | 'trials' | 'trialsNeeded'> {
+  readonly status: ReproduceRow['status'] | 'inconclusive';
+  /** The limits for `measured`. */
+  readonly acceptedLow: number;
+  readonly acceptedHigh: number;
+}
 
 export interface JudgedTrial {
   readonly trial: Trial;
@@ -31,6 +40,9 @@ export interface Comparison {
   /** Those that count: the conclusive ones, or else all. */
   readonly counted: readonly JudgedTrial[];
   readonly simulated: readonly Simulated[];
+  /** How often these rows would reject a simulation that is right. */
+  readonly falseAlarmRatio: number;
+  readonly assertions: readonly RealAssertion[];
 }
 
 /** Past these, the machine decides the results. A stall of 250 ms hides two heartbeats. */
@@ -44,8 +56,8 @@ const LIMITS = {
 
 export function troubleOf({
   conditions,
-  overheadMs = 0,
-}: Pick<Trial, 'conditions' | 'overheadMs'>): string | undefined {
+  overhead: { overheadMs },
+}: Pick<Trial, 'conditions' | 'overhead'>): string | undefined {
   const { stallMs, diskStallMs, saturatedRatio, clientBusyRatio, packetLatenessMs } = conditions;
   if (stallMs > LIMITS.stallMs) return `the machine stalled for ${millisecondsText(stallMs)}`;
   if (diskStallMs > LIMITS.stallMs) return `the disk stalled for ${millisecondsText(diskStallMs)}`;
@@ -80,31 +92,50 @@ function countedOf(trials: readonly JudgedTrial[]): readonly JudgedTrial[] {
 
 /** What the simulated side gets: the median of the trials that count. */
 export function allowanceFor(trials: readonly JudgedTrial[]): Allowance {
-  const all = countedOf(trials).map(({ trial }) => allowanceOf({ ...trial.conditions, overheadMs: trial.overheadMs }));
+  const all = countedOf(trials).map(({ trial }) => allowanceOf({ ...trial.conditions, ...trial.overhead }));
+  const each = all.map(({ overheadsMs = {} }) => overheadsMs);
   return {
     overheadMs: median(all.map(({ overheadMs }) => overheadMs)),
+    overheadsMs: Object.fromEntries(each.flatMap(Object.keys).map((name) => [name, median(valuesIn(each, name))])),
     stallMs: median(all.map(({ stallMs }) => stallMs)),
   };
 }
 
 /** @param simulated with the `allowanceFor` these trials */
-export function compare(name: string, trials: readonly JudgedTrial[], simulated: readonly Simulated[]): Comparison {
+export function compare(
+  { scenario, expect }: Pick<Feasible, 'scenario' | 'expect'>,
+  trials: readonly JudgedTrial[],
+  simulated: readonly Simulated[],
+): Comparison {
   const counted = countedOf(trials);
   const real = counted.map(({ values }) => values);
   const model = simulated.map(({ values }) => values);
-  const metrics = [...new Set(real.flatMap(Object.keys))].filter((metric) => valuesIn(model, metric).length > 0);
-  const rows = metrics.map((metric): VerifyRow => {
-    const row = rowOf(metric, median(valuesIn(real, metric)), rangeOf(valuesIn(model, metric)));
-    const status = counted[0]!.trouble === undefined ? row.status : 'inconclusive';
-    return { suite: 'verify', ...row, cell: { scenario: name }, status };
+  const rule = ruleOf(model, real.length);
+  const rows = judgeValues(real, rule).map((verdict): VerifyRow => {
+    const { outcome, trials: values, trialsNeeded, from, to } = verdict;
+    const row = rowOf(verdict);
+    return {
+      suite: 'verify',
+      ...row,
+      cell: { scenario: scenario.name },
+      status: counted[0]!.trouble === undefined ? row.status : 'inconclusive',
+      outcome,
+      acceptedLow: from,
+      acceptedHigh: to,
+      trials: values,
+      ...(trialsNeeded !== undefined && { trialsNeeded }),
+    };
   });
-  return { rows, trials, counted, simulated };
+  const assertions = checkAssertions(expect, counted);
+  return { rows, trials, counted, simulated, falseAlarmRatio: rule.falseAlarmRatio, assertions };
 }
 
 /** What was not checked has not passed. */
-export function hasPassed({ rows, trials }: Comparison): boolean {
+export function hasPassed({ rows, trials, assertions }: Comparison): boolean {
   return (
     rows.every(({ status }) => status === 'ok') &&
-    trials.every(({ history, trial }) => history !== 'not-linearizable' && trial.failures.length === 0)
+    rows.some(({ outcome }) => outcome === 'agrees') &&
+    assertions.every(({ status }) => status !== 'failed') &&
+    trials.every(({ history = 'linearizable', trial }) => history === 'linearizable' && trial.failures.length === 0)
   );
 }

@@ -2,7 +2,7 @@ import { meanUs } from '../../engine/index.js';
 import { balancers } from '../../model/client/index.js';
 import type { Document } from '../../scenario/change.js';
 import type { ResolvedScenario } from '../../scenario/index.js';
-import { type Path, valueAt } from '../../scenario/path.js';
+import { formatPath, type Path, valueAt } from '../../scenario/path.js';
 import { REAL_FAULTS } from './real/faults.js';
 
 /** A setting that cannot be had on real servers. */
@@ -12,6 +12,8 @@ export interface Infeasible {
   readonly what?: string;
   /** What takes its place if it is left out; default: its default. */
   readonly instead?: number;
+  /** Whether it is what makes the cluster unhealthy. */
+  readonly isFault?: boolean;
 }
 
 const RAFT = `heartbeat-interval election-timeout pre-vote snapshot-count max-request-bytes backend-batch-interval
@@ -27,7 +29,7 @@ const below = (prefix: string, keys: string): readonly string[] => keys.split(/\
 const FOR_ALL: readonly string[] = [
   ...'name description seed stop allow-quorum-loss expect measure sweep faults workload.kind'.split(' '),
   ...below('network', 'base-latency members clients hosts zones links'),
-  ...below('cluster', 'version patch topology apiservers leader disk members.*.name members.*.zone'),
+  ...below('cluster', 'version patch topology apiservers leader disk members.*.name members.*.zone members.*.disk'),
   ...below('cluster.raft', RAFT),
   ...below('cluster.members.*.raft', RAFT),
   'client.balancer',
@@ -63,11 +65,11 @@ export function infeasibleIn(document: Document, scenario: ResolvedScenario): re
   const { balancer } = scenario.client;
   return [
     ...unknownIn(document, [], known).map((path) => ({ path })),
-    ...(hasSlowDisk(document, scenario) ? [{ path: ['cluster', 'disk'], what: 'a slow disk' }] : []),
+    ...slowDisks(document, scenario).map((path) => ({ path, what: 'a slow disk', isFault: true })),
     ...(hasRealBalancer(scenario) ? [] : [{ path: ['client', 'balancer'], what: balancer.name }]),
     ...(scenario.workload.kind === 'kubernetes' ? aroundControlPlane(scenario) : []),
     ...scenario.faults.flatMap(({ action, options }, i): readonly Infeasible[] => {
-      if (!REAL_FAULTS.has(action)) return [{ path: ['faults', i], what: action }];
+      if (!REAL_FAULTS.has(action)) return [{ path: ['faults', i], what: action, isFault: true }];
       return 'version' in options ? [{ path: ['faults', i, 'version'], what: 'an upgrade' }] : [];
     }),
   ];
@@ -82,12 +84,14 @@ function unknownIn(data: unknown, path: Path, known: readonly (readonly string[]
   return entries.flatMap(([key, value]) => unknownIn(value, [...path, key], fitting));
 }
 
-function hasSlowDisk(document: Document, { cluster }: ResolvedScenario): boolean {
-  // A member's own disk is named anyway.
-  const common = cluster.members.find((_, i) => valueAt(document, ['cluster', 'members', i, 'disk']) === undefined);
-  if (common === undefined) return false;
-  const { fsync, slowPhases, neighbours } = common.disk;
-  return meanUs(fsync) > SLOW_FSYNC_US || slowPhases !== undefined || neighbours !== undefined;
+/** Where they are set. */
+function slowDisks(document: Document, { cluster }: ResolvedScenario): readonly Path[] {
+  const paths = cluster.members.flatMap(({ disk: { fsync, slowPhases, neighbours } }, i): readonly Path[] => {
+    if (meanUs(fsync) <= SLOW_FSYNC_US && slowPhases === undefined && neighbours === undefined) return [];
+    const own = ['cluster', 'members', i, 'disk'];
+    return [valueAt(document, own) === undefined ? ['cluster', 'disk'] : own];
+  });
+  return [...new Map(paths.map((path) => [formatPath(path), path])).values()];
 }
 
 function hasRealBalancer(scenario: ResolvedScenario): boolean {

@@ -13,6 +13,9 @@ export function verifyCsv(rows: readonly VerifyRow[]): string {
   return csvOf(rows, {
     name: ({ name }) => name,
     ...AGREEMENT_COLUMNS,
+    outcome: ({ outcome }) => outcome,
+    accepted_low: ({ acceptedLow }) => acceptedLow,
+    accepted_high: ({ acceptedHigh }) => acceptedHigh,
   });
 }
 
@@ -23,9 +26,10 @@ export function verifyFiles(plan: Feasible, comparison: Comparison, machine: Mac
     Object.entries(trialFiles(trial)).map(([name, text]) => [`trial-${i + 1}/${name}`, text]),
   );
   return {
-    'verify.txt': verifyText(comparison, plan.notes, colors(false)),
+    'verify.txt': verifyText(comparison, plan, colors(false)),
     'verify.csv': verifyCsv(rows),
     'verify.json': toJson(rows),
+    'assertions.json': toJson(comparison.assertions),
     'scenario.yaml': plan.text,
     ...Object.fromEntries(ofTrials),
     'manifest.json': manifestJson('verification', {
@@ -36,13 +40,14 @@ export function verifyFiles(plan: Feasible, comparison: Comparison, machine: Mac
       etcd: machine.etcd.version,
       kubernetes: machine.kubernetes?.version,
       network: machine.network,
+      congestionControl: machine.congestionControl,
       scenario: plan.document,
     }),
   };
 }
 
 function trialFiles({ trial, values, trouble, history }: JudgedTrial): Record<string, string> {
-  const { requests, conditions, timeline, failures, files, overheadMs } = trial;
+  const { requests, conditions, timeline, failures, files, overhead } = trial;
   return {
     ...files,
     'requests.csv': csvOf(requests, {
@@ -56,7 +61,7 @@ function trialFiles({ trial, values, trouble, history }: JudgedTrial): Record<st
     'trial.json': toJson({
       values,
       inconclusive: trouble,
-      conditions: { ...conditions, overheadMs },
+      conditions: { ...conditions, ...overhead },
       history,
       failures,
       timeline,

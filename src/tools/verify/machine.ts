@@ -1,15 +1,17 @@
 import { spawnSync } from 'node:child_process';
 import { closeSync, fdatasyncSync, openSync, rmSync, writeSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpus, tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { UsageError } from '../../cli/failure.js';
 import { log } from '../../engine/index.js';
 import { ETCD_VERSIONS } from '../../model/etcd/index.js';
 import { KUBERNETES_VERSIONS } from '../../model/workload/apiserver/release.js';
 import { median, quantile } from '../../run/sweep/statistics.js';
+import { percentText } from '../../words/number.js';
 import { nowUs } from './real/clock.js';
 import { COMPONENTS, type KubernetesPrograms } from './real/control-plane.js';
-import { PROBE, UNSHARE } from './real/namespaces.js';
+import { watchCores } from './real/machine-watch.js';
+import { CONGESTION_CONTROL, PROBE, UNSHARE } from './real/namespaces.js';
 import { type Command, cleanEnvironment, findProgram, isExecutable } from './real/processes.js';
 import { temporaryFolder } from './real/start-trial.js';
 import type { NetworkKind } from './real/trial.js';
@@ -31,6 +33,10 @@ export interface Machine {
   readonly network: NetworkKind;
   /** Why there are no namespaces, unless they were not wanted. */
   readonly whyLoopback: string | undefined;
+  /** That of TCP in the trial; undefined on loopback, where no packet is lost. */
+  readonly congestionControl: string | undefined;
+  /** The share of the cores' time that other programs used while the disk was measured. */
+  readonly busyRatio: number;
   /** A log-normal distribution. */
   readonly fsync: { readonly medianUs: number; readonly sigma: number };
 }
@@ -68,13 +74,26 @@ export function inspectMachine({ etcd, network, hasKubernetes }: Needs): Machine
     const hint = 'they need util-linux, iproute2, VXLAN and unprivileged user namespaces; or use --network loopback';
     throw new UsageError(`--network namespaces: ${whyLoopback}`, hint);
   }
+  const kind = network ?? (whyLoopback === undefined ? 'namespaces' : 'loopback');
+  const busyRatio = watchCores();
   return {
     etcd: { ...release, path },
     kubernetes,
-    network: network ?? (whyLoopback === undefined ? 'namespaces' : 'loopback'),
+    network: kind,
     whyLoopback,
+    congestionControl: kind === 'namespaces' ? CONGESTION_CONTROL : undefined,
     fsync: measureFsync(),
+    busyRatio: busyRatio(),
   };
+}
+
+/** A trial needs about so many idle cores. */
+const IDLE_CORES = 1.5;
+
+/** What to say before the trials if other programs use the cores; undefined if they leave enough. */
+export function busyWarning({ busyRatio }: Pick<Machine, 'busyRatio'>, cores = cpus().length): string | undefined {
+  if (cores * (1 - busyRatio) >= Math.min(IDLE_CORES, 0.75 * cores)) return undefined;
+  return `warning: other programs use ${percentText(busyRatio)} of this machine's CPU time, so the trial may be inconclusive`;
 }
 
 function findKubernetes(): Machine['kubernetes'] {

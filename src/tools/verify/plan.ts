@@ -4,7 +4,7 @@ import type { ScenarioSource, ValidScenario } from '../../cli/scenario-file.js';
 import { changed, type Document } from '../../scenario/change.js';
 import { readDocument } from '../../scenario/document.js';
 import { InvalidScenario, parseScenario, type ResolvedScenario, type ScenarioError } from '../../scenario/index.js';
-import { formatPath, parsePath, startsWith, withoutValueAt } from '../../scenario/path.js';
+import { formatPath, parsePath, startsWith, valueAt, withoutValueAt } from '../../scenario/path.js';
 import { durationText } from '../../words/duration.js';
 import { eitherOf, listed } from '../../words/list.js';
 import { type Infeasible, infeasibleIn, isKubernetes, REAL_WORKLOADS, soleEndpoint } from './feasible.js';
@@ -19,6 +19,10 @@ export interface Feasible {
   readonly text: string;
   /** How it differs from the user's, as sentences. */
   readonly notes: readonly string[];
+  /** What a reader has to know before anything else. */
+  readonly warning: string | undefined;
+  /** The assertions of the user's scenario. */
+  readonly expect: readonly string[];
 }
 
 /**
@@ -45,7 +49,10 @@ export function feasible(source: ScenarioSource, valid: ValidScenario, leavesOut
   );
   const names = found.map(({ path, what }) => `${formatPath(path)}${what === undefined ? '' : ` (${what})`}`);
   const notes = names.length === 0 ? [] : [`Left out of both sides: ${listed(names)}.`];
-  return read(changed(document, { sweep: undefined, expect: undefined, measure: undefined }), notes);
+  const plan = read(changed(document, { sweep: undefined, expect: undefined, measure: undefined }), notes);
+  const isHealthy = found.some(({ isFault }) => isFault) && plan.scenario.faults.length === 0;
+  const warning = isHealthy ? 'Every fault was left out, so this checks only a healthy cluster.' : undefined;
+  return { ...plan, warning, expect: valid.scenario.expect ?? [] };
 }
 
 function refusal({ path, what }: Infeasible, source: ScenarioSource, { set }: ValidScenario): ScenarioError {
@@ -68,12 +75,16 @@ const PROBE = { updates: '10/s', lists: '10/s' } as const;
 const USERS = ['probe', 'pod-lists', 'custom-resource-updates'];
 
 /** Gives the simulated side this machine's releases and disk, and both sides the same client. */
-export function fittedTo(machine: Machine, { document, scenario, notes }: Feasible): Feasible {
+export function fittedTo(machine: Machine, plan: Feasible): Feasible {
+  const { document, scenario, notes } = plan;
   const { etcd, kubernetes, fsync } = machine;
   const { kind, options } = scenario.workload;
   const sole = isKubernetes(scenario) ? soleEndpoint(scenario) : undefined;
   const needsProbe = kind === 'kubernetes' && !USERS.some((key) => key in options);
+  const ownDisks = scenario.cluster.members.map((_, i) => ['cluster', 'members', i, 'disk']);
+  const replaced = ownDisks.filter((path) => valueAt(document, path) !== undefined);
   const changes = {
+    ...Object.fromEntries(replaced.map((path) => [formatPath(path), undefined])),
     'cluster.version': etcd.simulated,
     'cluster.patch': etcd.patch,
     'cluster.disk': { fsync: { lognormal: { median: `${fsync.medianUs}us`, sigma: fsync.sigma } } },
@@ -91,7 +102,7 @@ export function fittedTo(machine: Machine, { document, scenario, notes }: Feasib
   };
   const release = kubernetes && `Kubernetes ${kubernetes.version}`;
   const nearest = kubernetes?.patch === undefined ? `${release} (simulated as ${kubernetes?.simulated})` : release;
-  return read(changed(document, changes), [
+  const fitted = read(changed(document, changes), [
     `Both sides have ${kubernetes ? `${nearest}, ` : ''}etcd ${etcd.version} and this machine's disk (fsync: median ${fsync.medianUs < 1000 ? `${fsync.medianUs} µs` : durationText(fsync.medianUs)}), instead of the scenario's.`,
     ...(kubernetes === undefined ? ['Neither client retries.'] : []),
     ...(sole === undefined ? [] : [`--etcd-servers names only ${sole}.`]),
@@ -100,10 +111,13 @@ export function fittedTo(machine: Machine, { document, scenario, notes }: Feasib
     ...notes,
     networkNote(machine, scenario),
   ]);
+  return { ...plan, ...fitted };
 }
 
-function networkNote({ network, whyLoopback }: Machine, { faults }: ResolvedScenario): string {
-  if (network === 'namespaces') return 'Each real member has a network namespace.';
+function networkNote({ network, whyLoopback, congestionControl }: Machine, { faults }: ResolvedScenario): string {
+  if (network === 'namespaces') {
+    return `Each real member has a network namespace, where TCP's congestion control is ${congestionControl}, as in the simulator.`;
+  }
   const rough = [...new Set(faults.map(({ action }) => action))].filter((action) => action in APPROXIMATED);
   return [
     `The real members are on loopback, behind TCP relays${whyLoopback === undefined ? '' : `, because ${whyLoopback}`}.`,
@@ -112,7 +126,7 @@ function networkNote({ network, whyLoopback }: Machine, { faults }: ResolvedScen
   ].join(' ');
 }
 
-function read(document: Document, notes: readonly string[]): Feasible {
+function read(document: Document, notes: readonly string[]): Omit<Feasible, 'warning' | 'expect'> {
   const text = stringify(document, { lineWidth: 0 });
   const parsed = parseScenario(text, 'the scenario as verify would run it', { sweep: 'ignored' });
   if (!parsed.ok) throw new InvalidScenario(parsed.errors);

@@ -4,6 +4,7 @@ import { RunList } from '../../explain/report/run-list.js';
 import type { BarFigureSpec, FigureSeries, FigureSpec } from '../../run/result.js';
 import { rangeOf } from '../../run/verify/agreement.js';
 import { type Moment, momentsOf } from '../../run/verify/observed.js';
+import { sentences } from '../../words/list.js';
 import type { Comparison } from './comparison.js';
 import type { Feasible } from './plan.js';
 import { comparisonTable, conclusionOf, remarksOf } from './text.js';
@@ -36,7 +37,7 @@ export function verifyReport(plan: Feasible, comparison: Comparison, stepUs: num
   const perSec = (count: number): number => (count * 1e6) / stepUs;
   const summary: Article = {
     question: ['Does real etcd behave as ', { setting: name }, ' is simulated?'],
-    answer,
+    answer: sentences(plan.warning ?? '', answer),
     reason,
     figure: isStart
       ? stepsFigure(comparison)

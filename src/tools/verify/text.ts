@@ -1,15 +1,22 @@
 import { significant } from '../../report/numbers.js';
 import { answerLines, type Colors, renderTable, terminalLines } from '../../report/table.js';
-import { distanceOf, TOLERANCES } from '../../run/verify/agreement.js';
+import type { Outcome } from '../../run/verify/agreement.js';
 import { millisecondsText } from '../../words/duration.js';
 import { listed, sentences } from '../../words/list.js';
 import { counted, countText, percentText } from '../../words/number.js';
+import { isUnrecovered } from './assertions.js';
 import { allowanceFor, type Comparison, type VerifyRow } from './comparison.js';
+import type { Feasible } from './plan.js';
 
-export function verifyText(comparison: Comparison, notes: readonly string[], color: Colors): string {
+export function verifyText(
+  comparison: Comparison,
+  { warning, notes }: Pick<Feasible, 'warning' | 'notes'>,
+  color: Colors,
+): string {
   const { head, rows } = comparisonTable(comparison);
   const marked = rows.map((row, i) => (comparison.rows[i]!.status === 'miss' ? row.map(color.red) : row));
   return `${[
+    ...(warning === undefined ? [] : [color.bold(warning)]),
     paragraph(notes),
     renderTable({ head, rows: marked, right: [1, 2, 3] }, color),
     paragraph(remarksOf(comparison)),
@@ -23,74 +30,86 @@ function paragraph(texts: readonly string[]): string {
   return terminalLines(sentences(...texts).replace(/(?<=\d) (?=%|m?s\b)/g, '_')).replace(/(?<=\d)_(?=%|m?s\b)/g, ' ');
 }
 
-const STATUS: Readonly<Record<VerifyRow['status'], string>> = {
-  ok: 'agrees',
-  known: 'DISAGREES',
-  miss: 'DISAGREES',
-  inconclusive: 'inconclusive',
+const OUTCOMES: Readonly<Record<Outcome, string>> = {
+  agrees: 'agrees',
+  disagrees: 'DISAGREES',
+  zero: 'both 0',
+  'cannot-tell': 'cannot tell',
 };
 
-export function comparisonTable({ rows, counted: trials, simulated }: Comparison) {
-  const measured = trials.length === 1 ? 'measured' : `measured (${trials.length} trials)`;
+export function comparisonTable({ rows, counted: trials }: Comparison) {
+  const measured = trials.length === 1 ? 'measured' : `mean of ${trials.length} trials`;
   return {
-    head: ['metric', measured, 'simulated', `range of ${simulated.length}`, ''],
+    head: ['metric', measured, 'simulated', 'accepted', ''],
     rows: rows.map((row) => [
       row.name,
       amount(row.measured, row),
       amount(row.simulated, row),
-      rangeText(row),
-      STATUS[row.status],
+      acceptedText(row),
+      row.status === 'inconclusive' ? row.status : OUTCOMES[row.outcome],
     ]),
   };
 }
 
-function digits(value: number, { unit }: VerifyRow): string {
-  if (unit === 'count') return countText(Math.round(value));
-  return unit === 's' ? value.toFixed(1) : significant(value, 3);
+function digits(value: number, { unit, trials }: VerifyRow): string {
+  if (unit === 'ms') return significant(value, 3);
+  if (unit === 's') return value.toFixed(value < 10 ? 2 : 1);
+  return trials.length > 1 && value < 10 ? String(Number(value.toFixed(1))) : countText(Math.round(value));
 }
 
 function amount(value: number, row: VerifyRow): string {
+  if (Number.isNaN(value)) return 'none';
   return row.unit === 'count' ? digits(value, row) : `${digits(value, row)} ${row.unit}`;
 }
 
-function rangeText(row: VerifyRow): string {
-  const [low, high] = [digits(row.ciLow, row), digits(row.ciHigh, row)];
-  return low === high ? amount(row.ciHigh, row) : `${low} to ${amount(row.ciHigh, row)}`;
+function intervalText(low: number, high: number, row: VerifyRow): string {
+  if (Number.isNaN(low) || digits(low, row) === digits(high, row)) return amount(high, row);
+  return `${digits(low, row)} to ${amount(high, row)}`;
 }
 
-/** The tolerances, the histories, and what went wrong in single trials. */
-export function remarksOf({ trials, counted: used, rows }: Comparison): readonly string[] {
-  const { overheadMs, stallMs } = allowanceFor(trials);
-  const { ms, s, count } = TOLERANCES;
+function acceptedText(row: VerifyRow): string {
+  const { acceptedLow: low, acceptedHigh: high, unit, trials } = row;
+  const isWhole = unit === 'count' && trials.length === 1;
+  return isWhole ? intervalText(Math.ceil(low), Math.floor(high), row) : intervalText(low, high, row);
+}
+
+/** The rule, the allowances, the histories, the assertions, and what went wrong in single trials. */
+export function remarksOf(comparison: Comparison): readonly string[] {
+  const { trials, counted: used, rows, simulated, falseAlarmRatio, assertions } = comparison;
+  const { overheadsMs = {}, stallMs } = allowanceFor(trials);
+  const overheads = Object.entries(overheadsMs).map(([name, ms]) => `${millisecondsText(ms)} for ${name}`);
   const named = (i: number): string => (trials.length === 1 ? 'The trial' : `Trial ${i + 1}`);
   const requests = trials.reduce((sum, { trial }) => sum + (trial.history?.length ?? 0), 0);
   const histories = trials.map(({ history }) => history);
-  const about = `What the real clients saw (${counted(requests, 'request')})`;
-  const unrecovered = used.some(
-    ({ trial, values }) => values['recovery'] === (trial.endUs - (trial.strikeUs ?? 0)) / 1e6,
-  );
   return [
-    `Tolerances beyond the range: ${percentText(ms.share)} or ${ms.least} ms for latency, ${percentText(s.share)} or ${s.least} s for times, ${percentText(count.share)} or ${count.least} for counts.`,
-    ...(overheadMs < 0.05
-      ? []
-      : [`Simulated latencies include the ${millisecondsText(overheadMs)} that the harness added to each real call.`]),
+    `The limits come from ${counted(simulated.length, 'simulated run')}, and reject a right simulation about ${percentText(falseAlarmRatio)} of the time.`,
+    ...(overheads.length === 0 ? [] : [`Simulated latencies include the harness's overhead: ${listed(overheads)}.`]),
     ...(rows.some(({ name }) => name === 'recovery')
       ? [
           `On both sides, recovery ignores ${millisecondsText(stallMs)} of extra latency, since the machine stalled for that long.`,
         ]
       : []),
-    ...(unrecovered ? ['The real cluster had not recovered by the end, so recovery counts until then.'] : []),
+    ...(used.some(isUnrecovered)
+      ? ['The real cluster had not recovered by the end, so recovery counts until then.']
+      : []),
     ...trials.flatMap((each, i) => (used.includes(each) ? [] : `${named(i)} does not count: ${each.trouble}.`)),
     ...(histories.includes(undefined) ? ["The API servers' history is not checked for linearizability."] : []),
-    ...(histories.every((history) => history === 'linearizable') ? [`${about} is linearizable.`] : []),
-    ...(histories.includes('undecided') ? [`${about} is too tangled to decide whether it is linearizable.`] : []),
+    ...(histories.every((history) => history === 'linearizable')
+      ? [`What the real clients saw (${counted(requests, 'request')}) is linearizable.`]
+      : []),
+    ...assertions.map(({ text, status, detail }) => `Assertion ${text}: ${status}${detail && ` (${detail})`}.`),
   ];
 }
 
 /** So many disagreements are spelled out. */
 const MOST_NAMED = 3;
 
-export function conclusionOf({ rows, trials }: Comparison): { readonly answer: string; readonly reason: string } {
+interface Conclusion {
+  readonly answer: string;
+  readonly reason: string;
+}
+
+export function conclusionOf({ rows, trials, assertions }: Comparison): Conclusion {
   if (trials.some(({ history }) => history === 'not-linearizable')) {
     const reason = 'That is a bug in this build of etcd, or in etcdsim. Keep the trial with --out, and report it.';
     return { answer: "What the real cluster's clients saw is not linearizable.", reason };
@@ -101,17 +120,45 @@ export function conclusionOf({ rows, trials }: Comparison): { readonly answer: s
     const reason = 'That says nothing about the model. Try again on an idle machine, or with less load.';
     return { answer: `Inconclusive: ${trials[0]!.trouble}.`, reason };
   }
-  const distance = (row: VerifyRow): number =>
-    distanceOf(row.name, row.measured, { median: row.simulated, least: row.ciLow, most: row.ciHigh });
-  const misses = rows.filter(({ status }) => status !== 'ok').sort((a, b) => distance(b) - distance(a));
-  if (misses.length === 0) {
-    return { answer: `Real etcd and the simulation agree on all ${rows.length} metrics.`, reason: '' };
-  }
-  const worst = misses
-    .slice(0, MOST_NAMED)
-    .map((row) => `${row.name}: measured ${amount(row.measured, row)}, simulated ${rangeText(row)}.`);
+  const failed = assertions.filter(({ status }) => status === 'failed').map(({ text }) => text);
+  const problems = [
+    ...(failed.length === 0 ? [] : [`Real etcd fails ${listed(failed)}.`]),
+    ...(trials.some(({ history }) => history === 'undecided')
+      ? ['Whether the real history is linearizable is undecided; a shorter trial may decide it.']
+      : []),
+  ];
+  const { answer, reason } = rows.some(({ status }) => status === 'miss') ? disagreement(rows) : agreement(rows);
+  return problems.length === 0
+    ? { answer, reason }
+    : { answer: sentences(...problems), reason: sentences(answer, reason) };
+}
+
+const namesOf = (rows: readonly VerifyRow[]): string => listed(rows.map(({ name }) => name));
+
+function disagreement(rows: readonly VerifyRow[]): Conclusion {
+  // In units of what is accepted. What only one side has comes first.
+  const distance = ({ error, tolerance }: VerifyRow): number => Math.min(Math.abs(error / tolerance) || 1e9, 1e9);
+  const misses = rows.filter(({ status }) => status === 'miss').sort((a, b) => distance(b) - distance(a));
+  const worst = misses.slice(0, MOST_NAMED).map((row) => {
+    const { name, trials, ciLow, ciHigh } = row;
+    const measured = trials.length === 0 ? 'none' : intervalText(Math.min(...trials), Math.max(...trials), row);
+    return `${name}: measured ${measured}, simulated ${intervalText(ciLow, ciHigh, row)}.`;
+  });
+  return { answer: `Real etcd and the simulation disagree on ${namesOf(misses)}.`, reason: sentences(...worst) };
+}
+
+function agreement(rows: readonly VerifyRow[]): Conclusion {
+  const having = (wanted: Outcome): readonly VerifyRow[] => rows.filter(({ outcome }) => outcome === wanted);
+  const [agreed, zero, open] = [having('agrees').length, having('zero').length, having('cannot-tell')];
+  const needs = open.map(({ name, trialsNeeded }) => `${name} needs --trials ${trialsNeeded}`);
   return {
-    answer: `Real etcd and the simulation disagree on ${listed(misses.map(({ name }) => name))}.`,
-    reason: sentences(...worst),
+    answer:
+      agreed === 0
+        ? 'Nothing disagrees, but no metric could have shown it.'
+        : `Real etcd and the simulation agree on ${counted(agreed, 'metric')}.`,
+    reason: sentences(
+      zero === 0 ? '' : `Not counted: ${zero} that ${zero === 1 ? 'is' : 'are'} 0 on both sides.`,
+      open.length === 0 ? '' : `To tell an error by a factor of two from chance, ${listed(needs)}.`,
+    ),
   };
 }

@@ -2,8 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { RecordedOperation } from '../../../src/checking/history/index.js';
 import { CLIENT_ERRORS } from '../../../src/model/api/index.js';
 import { colors } from '../../../src/report/table.js';
-import { rowOf, SIMULATED_CALL_MS } from '../../../src/run/verify/agreement.js';
-import { withOverhead } from '../../../src/run/verify/allowance.js';
+import { SIMULATED_CALL_MS, slowedCallers, withOverhead } from '../../../src/run/verify/allowance.js';
 import { valuesOf } from '../../../src/run/verify/observed.js';
 import { simulatedValues } from '../../../src/run/verify/simulated.js';
 import { shippedScenario } from '../../../src/tools/reproduce/runner.js';
@@ -19,58 +18,82 @@ const CALM = { stallMs: 3, diskStallMs: 1, saturatedRatio: 0, clientBusyRatio: 0
 function trialOf(latencyMs: number, more: Partial<Trial> = {}): Trial {
   const requests = Array.from({ length: 100 }, (_, i) => {
     const times = { sentUs: i * 1e5, endedUs: i * 1e5 + 1000 * latencyMs };
-    return { client: 'c', kind: 'put', isWrite: true, ...times, member: 'm1', error: undefined };
+    return { client: 'c', kind: 'put', isWrite: true, bytes: 0, ...times, member: 'm1', error: undefined };
   });
-  const rest = { electedUs: [], strikeUs: undefined, timeline: [], failures: [], files: {}, history: [] };
-  return { requests, endUs: 10e6, conditions: CALM, ...rest, ...more };
+  const rest = { electedUs: [], strikesUs: [], timeline: [], failures: [], files: {}, history: [] };
+  return { requests, endUs: 10e6, conditions: CALM, overhead: { overheadMs: 0, overheadsMs: {} }, ...rest, ...more };
 }
 
-function compared(...trials: readonly Trial[]) {
+const compared = (...trials: readonly Trial[]) => comparedWith([], trials);
+
+function comparedWith(assertions: readonly string[], trials: readonly Trial[]) {
   const judged = trials.map((trial) => judgeTrial(trial, undefined));
   const simulated = [49, 50, 51].map((ms, replication) => {
     const values = valuesOf(withOverhead(trialOf(ms), allowanceFor(judged)), undefined);
     return { replication, values, moments: [], timeline: [], endUs: 10e6 };
   });
-  const comparison = compare('test', judged, simulated);
-  const text = verifyText(comparison, [], colors(false));
+  const comparison = compare({ scenario: shippedScenario('hello'), expect: assertions }, judged, simulated);
+  const text = verifyText(comparison, { warning: undefined, notes: [] }, colors(false));
   return { ...comparison, ...conclusionOf(comparison), passed: hasPassed(comparison), text };
 }
 
-describe('a measured value agrees within the widened range', () => {
-  it.for([
-    ['put_latency_median', [50, 60], [45, 66], [44.9, 66.1]],
-    ['put_latency_median', [2, 3], [1, 4], [0.9, 4.1]],
-    ['no_writes', [0, 20], [0, 24], [24.1]],
-    ['recovery', [2, 2], [1, 3], [0.9, 3.1]],
-    ['errors', [100, 100], [65, 135], [64, 136]],
-    ['errors', [11, 12], [1, 22], [0, 23]],
-  ] as const)('%s, simulated %j', ([metric, [least, most], inside, outside]) => {
-    for (const measured of [...inside, ...outside]) {
-      const { status, error, tolerance } = rowOf(metric, measured, { least, most, median: (least + most) / 2 });
-      expect(status).toBe((inside as readonly number[]).includes(measured) ? 'ok' : 'miss');
-      expect(Math.abs(error) <= tolerance + 1e-9).toBe(status === 'ok');
-    }
-  });
-});
-
 describe('the conclusion', () => {
   it('is that they agree', () => {
-    expect(compared(trialOf(52))).toMatchObject({ passed: true, answer: expect.stringContaining('agree on all') });
+    expect(compared(trialOf(52))).toMatchObject({
+      passed: true,
+      answer: expect.stringContaining('agree on two metrics'),
+      reason: 'Not counted: 6 that are 0 on both sides.',
+    });
   });
 
-  it('names where they do not, by the median of the trials', () => {
+  it('is no agreement if a cluster that should be calm has ten elections, errors and unanswered requests', () => {
+    const requests = trialOf(50).requests.map((request, i) => {
+      if (i < 10) return { ...request, endedUs: undefined };
+      return i < 20 ? { ...request, error: 'Unavailable' } : request;
+    });
+    const { passed, rows } = compared(trialOf(50, { requests, electedUs: Array.from({ length: 10 }, (_, i) => i) }));
+    expect(passed).toBe(false);
+    expect(rows.filter(({ status }) => status === 'miss').map(({ name }) => name)).toEqual(
+      expect.arrayContaining(['errors', 'unanswered', 'leader_changes']),
+    );
+  });
+
+  it('is no agreement if all requests fail, so that only one side has a latency', () => {
+    const requests = trialOf(50).requests.map((request) => ({ ...request, error: 'Unavailable' }));
+    const { passed, reason } = compared(trialOf(50, { requests }));
+    expect(passed).toBe(false);
+    expect(reason).toContain('put_latency_median: measured none, simulated 49 to 51 ms.');
+  });
+
+  it('is no pass if linearizability is undecided', () => {
+    const agreed = compared(trialOf(50));
+    const undecided = { ...agreed, trials: [{ ...agreed.trials[0]!, history: 'undecided' as const }] };
+    expect(hasPassed(undecided)).toBe(false);
+    expect(conclusionOf(undecided).answer).toContain('undecided');
+  });
+
+  it("is no pass if real etcd fails the scenario's assertions, and names those that it cannot check", () => {
+    const texts = ['errors = 0', 'put_latency_p99 < 40ms', 'member_memory_peak < 1GB', 'drill.leader-dies.p99 < 1s'];
+    const { passed, assertions, answer, text } = comparedWith(texts, [trialOf(50)]);
+    expect(assertions.map(({ status }) => status)).toEqual(['passed', 'failed', 'skipped', 'skipped']);
+    expect({ passed, answer }).toEqual({ passed: false, answer: 'Real etcd fails put_latency_p99 < 40ms.' });
+    expect(text.replace(/\s+/g, ' ')).toContain('member_memory_peak < 1GB: skipped');
+    expect(comparedWith(['put_latency_p99 < 60ms'], [trialOf(50)]).passed).toBe(true);
+  });
+
+  it('names where they do not, with the values of the trials', () => {
     const { passed, answer, reason, text } = compared(trialOf(50), trialOf(70), trialOf(80));
     expect({ passed, answer }).toEqual({
       passed: false,
       answer: expect.stringMatching(/disagree on put_latency_median\.$/),
     });
-    expect(reason).toContain('measured 70 ms, simulated 49 to 51 ms');
+    expect(reason).toContain('measured 50 to 80 ms, simulated 49 to 51 ms');
     expect(text.split('\n').filter((line) => line.length > 100)).toEqual([]);
   });
 
   it("does not blame the model for the harness's own latency", () => {
     expect(compared(trialOf(58)).passed).toBe(false);
-    expect(compared(trialOf(58, { overheadMs: 2 })).passed).toBe(true);
+    expect(compared(trialOf(58, { overhead: { overheadMs: 1, overheadsMs: { put: 2 } } })).passed).toBe(true);
   });
 
   it.for([
@@ -175,6 +198,18 @@ describe('the simulated side', () => {
     const recoveryWith = (stallMs: number) => simulatedValues(scenario, 0, { overheadMs: 0, stallMs })['recovery'];
     expect(recoveryWith(0)).toBeGreaterThan(3);
     expect(recoveryWith(20)).toBeLessThan(0.5);
+  });
+
+  it("slows callers that wait for each response by the harness's overhead", () => {
+    const allowance = { overheadMs: 1, overheadsMs: { put: 3, lget: 2 }, stallMs: 0 };
+    const slowed = (workload: object) => slowedCallers({ workload }, allowance);
+    expect(slowed({ kind: 'sequential', 'think-time': '20ms' })).toEqual([
+      { path: 'workload.think-time', value: '22500us' },
+    ]);
+    expect(slowed({ kind: 'open-loop', rate: '5/s' })).toEqual([]);
+    expect(slowed({ kind: 'mixed', streams: { paced: { rate: '5/s' }, busy: {} } })).toEqual([
+      { path: 'workload.streams.busy.think-time', value: '2500us' },
+    ]);
   });
 
   it('has the values that run reports', async () => {

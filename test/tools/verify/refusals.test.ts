@@ -2,7 +2,7 @@ import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { loadScenario, readScenario } from '../../../src/cli/scenario-file.js';
-import type { Machine } from '../../../src/tools/verify/machine.js';
+import { busyWarning, type Machine } from '../../../src/tools/verify/machine.js';
 import { feasible, fittedTo } from '../../../src/tools/verify/plan.js';
 import { cleanEnvironment } from '../../../src/tools/verify/real/processes.js';
 import { emptyFolder, invoke } from '../../cli/invoke.js';
@@ -33,6 +33,8 @@ const MACHINE: Machine = {
   kubernetes: undefined,
   network: 'loopback',
   whyLoopback: 'ip is not installed',
+  congestionControl: undefined,
+  busyRatio: 0,
   fsync: { medianUs: 700, sigma: 0.3 },
 };
 
@@ -47,9 +49,9 @@ describe('what cannot be done for real', () => {
     const { exitCode, stderr } = await invoke('verify', saved(IMPOSSIBLE));
     expect(exitCode).toBe(2);
     expect([...stderr.matchAll(/yaml:(\d+):\d+: (\S+):/g)].map(([, line, path]) => `${line} ${path}`)).toEqual([
-      '3 cluster.members[1].disk',
       '4 cluster.cpu',
       '5 cluster.raft.check-quorum',
+      '3 cluster.members[1].disk',
       '8 faults[0]',
       '10 faults[2].version',
     ]);
@@ -78,6 +80,17 @@ describe('what cannot be done for real', () => {
     });
     expect(notes.join(' ')).toMatch(/Left out of both sides: .*cluster\.cpu.*faults\[0\] \(slow-disk\)/);
   });
+});
+
+it('warns if every fault is left out', async () => {
+  expect((await planned('incidents/slow-leader-disk')).warning).toMatch(/only a healthy cluster/);
+  expect((await planned(saved(IMPOSSIBLE))).warning).toBeUndefined();
+  expect((await planned('hello')).warning).toBeUndefined();
+});
+
+it('warns of a machine whose cores are in use', () => {
+  expect(busyWarning({ busyRatio: 0.5 }, 2)).toContain('50 %');
+  expect([busyWarning({ busyRatio: 0.1 }, 2), busyWarning({ busyRatio: 0.5 }, 16)]).toEqual([undefined, undefined]);
 });
 
 describe('the simulated side', () => {

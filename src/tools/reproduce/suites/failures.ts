@@ -290,6 +290,6 @@ export const failures: Suite = {
     "Accepted: time without writes 20 % or 1 s; calls 35 % or 10; a member's return 30 % or 2 s; controllers 30 % or 5 s.",
     'The time without a controller counts from its failure to renew the lease; a scheduler exits up to 5 s later.',
     'Whether etcd 3.4 ran with PreVote was not recorded. Its return caused no election, so the runs have it.',
-    'A row that names a trial is one run of etcdsim verify, and is judged as there: against the range of 20 simulated runs.',
+    'A row that names a trial is one run of etcdsim verify, and is judged as there: against 40 simulated runs.',
   ],
 };

@@ -1,19 +1,22 @@
 import { readFileSync } from 'node:fs';
-import { REPLICATIONS, rangeOf, rowOf } from '../../../run/verify/agreement.js';
-import { allowanceOf } from '../../../run/verify/allowance.js';
+import { judgeValues, type MetricVerdict, REPLICATIONS, rowOf, ruleOf } from '../../../run/verify/agreement.js';
+import { allowanceOf, slowedCallers } from '../../../run/verify/allowance.js';
 import { unitOf, type Values } from '../../../run/verify/observed.js';
 import { simulatedValues } from '../../../run/verify/simulated.js';
 import { RAW_MEASUREMENTS } from '../measurements.js';
+import type { Results } from '../results.js';
 import type { Runs } from '../runs.js';
 import type { Measurement, Suite } from '../suite.js';
 
-/** A trial as `scripts/verify-random.mjs` stores it. */
+/** A trial of `etcdsim verify`, as it is stored. */
 interface StoredTrial {
   readonly name: string;
   /** With the release and the disk that it had. */
   readonly scenario: Readonly<Record<string, unknown>>;
   readonly values: Values;
   readonly conditions: Parameters<typeof allowanceOf>[0];
+  /** The stall that `recovery` ignores, ms; default: that of the conditions. */
+  readonly allowedStallMs?: number;
 }
 
 /**
@@ -22,46 +25,63 @@ interface StoredTrial {
  * @param calibrated the trials whose disagreement has led to a change. All their rows are calibration.
  */
 export function verifiedRows(file: string, calibrated: readonly string[]): Pick<Suite, 'runs' | 'figures'> {
-  const trials: readonly StoredTrial[] = JSON.parse(readFileSync(`${RAW_MEASUREMENTS}${file}`, 'utf8'));
-  const all = trials.map(({ name: trial, scenario, values, conditions }) => {
-    const runs: Runs = {
-      scenario: 'reproduce/verify',
-      set: Object.fromEntries(Object.entries(scenario).map(([section, value]) => [section, JSON.stringify(value)])),
-      replications: REPLICATIONS,
-      simulate: (resolved, replication) => [simulatedValues(resolved, replication, allowanceOf(conditions))],
-    };
-    const figures = Object.entries(values).map(([name, measured]): Measurement => {
-      const unit = unitOf(name);
-      return {
-        name,
-        cell: { trial },
-        unit,
-        measured,
-        absolute: unit === 'count' || measured === 0,
-        isOneTrial: true,
-        role: calibrated.includes(trial) ? 'calibration' : 'validation',
-        simulated(results) {
-          const simulated = results.values(runs, name);
-          const { median, least, most } = rangeOf(simulated);
-          return { mean: median, ciLow: least, ciHigh: most, n: simulated.length };
-        },
-        tolerance: ({ mean, ciLow, ciHigh }) =>
-          rowOf(name, measured, { median: mean, least: ciLow, most: ciHigh }).tolerance,
-      };
-    });
-    return { runs, figures };
-  });
+  const stored: readonly Partial<StoredTrial>[] = JSON.parse(readFileSync(`${RAW_MEASUREMENTS}${file}`, 'utf8'));
+  const trials = stored.filter((each): each is StoredTrial => each.values !== undefined);
+  const all = trials.map((trial) => rowsOf(trial, calibrated.includes(trial.name) ? 'calibration' : 'validation'));
   return { runs: all.map(({ runs }) => runs), figures: all.flatMap(({ figures }) => figures) };
 }
 
-/** Source: `node scripts/verify-random.mjs`, on etcd 3.4.23 and 3.5.30. */
+function rowsOf(trial: StoredTrial, role: 'calibration' | 'validation') {
+  const { scenario, values, conditions, allowedStallMs } = trial;
+  const allowance = { ...allowanceOf(conditions), ...(allowedStallMs !== undefined && { stallMs: allowedStallMs }) };
+  const runs: Runs = {
+    scenario: 'reproduce/verify',
+    set: Object.fromEntries([
+      ...Object.entries(scenario).map(([section, value]) => [section, JSON.stringify(value)]),
+      ...slowedCallers(scenario, allowance).map(({ path, value }) => [path, value]),
+    ]),
+    replications: REPLICATIONS,
+    // Older trials did not record every metric.
+    simulate: (resolved, replication) => [
+      Object.fromEntries(
+        Object.entries(simulatedValues(resolved, replication, allowance)).filter(([name]) => name in values),
+      ),
+    ],
+  };
+  const verdicts = new WeakMap<Results, readonly MetricVerdict[]>();
+  const figures = Object.entries(values).map(([name, measured]): Measurement => {
+    const verdictIn = (results: Results): MetricVerdict => {
+      if (!verdicts.has(results)) verdicts.set(results, judgeValues([values], ruleOf(results.samplesOf(runs))));
+      return verdicts.get(results)!.find(({ metric }) => metric === name)!;
+    };
+    const unit = unitOf(name);
+    return {
+      name,
+      cell: { trial: trial.name },
+      unit,
+      measured,
+      absolute: unit === 'count' || measured === 0,
+      isOneTrial: true,
+      role,
+      simulated(results) {
+        const { simulated, least, most } = verdictIn(results);
+        const { tolerance } = rowOf(verdictIn(results));
+        return { mean: simulated, ciLow: least, ciHigh: most, n: results.samplesOf(runs).length, tolerance };
+      },
+      tolerance: (simulated) => (simulated as typeof simulated & { readonly tolerance: number }).tolerance,
+    };
+  });
+  return { runs, figures };
+}
+
+/** Source: `node scripts/random-scenarios.mjs`, each run once, on etcd 3.4.23 and 3.5.30. */
 export const verify: Suite = {
   name: 'verify',
   summary: 'random scenarios with one or two faults, each run once on real etcd by etcdsim verify',
   ...verifiedRows('verify/trials.json', ['random-1-04', 'random-1-13', 'random-1-15', 'random-1-21', 'random-1-37']),
   notes: [
-    'Each measured value is one trial. The simulated one is the median of 20 runs, and the interval is their range.',
-    'Accepted beyond that range: 10 % or 1 ms for latency, 20 % or 1 s for times, 35 % or 10 for counts.',
+    'Each measured value is one trial. The simulated one is the median of 40 runs, and the interval is their range.',
+    'The rule of etcdsim verify accepts the rows. It rejects a right simulation in one trial of twenty.',
     'measurements/verify/trials.json has the scenario of each trial.',
   ],
 };

@@ -26,6 +26,8 @@ interface Calls {
   readonly perSec: number | undefined;
   /** When the first is sent, µs. */
   readonly offsetUs?: number;
+  /** Of what each writes to etcd. */
+  readonly bytes?: number;
   readonly request: (number: number) => ApiRequest;
 }
 
@@ -70,6 +72,7 @@ export class ApiLoad {
     const updates = (objects: Objects, perSec: number | undefined): Calls => ({
       verb: 'update',
       perSec: objects.count > 0 ? perSec : undefined,
+      bytes: objects.sizeBytes,
       request(number) {
         const body = configMap(objects, objects.count + number);
         return { method: 'PUT', path: `${CONFIG_MAPS}/${body.metadata.name}`, body };
@@ -98,7 +101,7 @@ export class ApiLoad {
     return chosen === undefined ? this.plane.machines : [chosen - 1];
   }
 
-  private async send({ verb, perSec, offsetUs = 0, request }: Calls, startUs: number): Promise<void> {
+  private async send({ verb, perSec, offsetUs = 0, bytes = 0, request }: Calls, startUs: number): Promise<void> {
     if (perSec === undefined) return;
     const { machines } = this;
     const clients: readonly ApiClient[] = machines.map((machine) => this.plane.client(machine));
@@ -110,6 +113,7 @@ export class ApiLoad {
         client: 'user',
         kind: verb,
         isWrite: verb === 'update',
+        bytes,
         sentUs: nowUs() - startUs,
         endedUs: undefined,
         member: `apiserver${machines[place]! + 1}`,

@@ -2,7 +2,10 @@ import { type ChannelOptions, Client, credentials, status } from '@grpc/grpc-js'
 import protobuf from 'protobufjs';
 import type { ErrorResponse, KeyValue, Outcome, Request, StatusCode, Value } from '../../../model/api/index.js';
 
-/** The fields of etcd's API that are used here. Source of their numbers: etcd, api/etcdserverpb/rpc.proto and api/mvccpb/kv.proto. */
+/**
+ * The fields of etcd's API that are used here, and a `padding` that etcd ignores. Source of their numbers: etcd,
+ * api/etcdserverpb/rpc.proto and api/mvccpb/kv.proto.
+ */
 const { root } = protobuf.parse(`
   syntax = "proto3";
   message Header { uint64 cluster_id = 1; uint64 member_id = 2; int64 revision = 3; uint64 raft_term = 4; }
@@ -19,7 +22,7 @@ const { root } = protobuf.parse(`
   message TxnResponse { Header header = 1; bool succeeded = 2; }
   message CompactRequest { int64 revision = 1; bool physical = 2; }
   message CompactResponse { Header header = 1; }
-  message StatusRequest {}
+  message StatusRequest { string padding = 100; }
   message StatusResponse {
     Header header = 1; string version = 2; int64 dbSize = 3; uint64 leader = 4; uint64 raftIndex = 5; uint64 raftTerm = 6;
     uint64 raftAppliedIndex = 7; repeated string errors = 8; int64 dbSizeInUse = 9; int64 dbSizeQuota = 12;

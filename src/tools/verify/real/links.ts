@@ -38,6 +38,8 @@ export interface Place {
   readonly peerAddress: string;
   /** Where the harness reaches it, without delays and faults. */
   readonly directAddress: string;
+  /** The same, and past the packet switch too. */
+  readonly bypassAddress: string;
 }
 
 /** A network with a scenario's delays and losses, between processes of this machine. */

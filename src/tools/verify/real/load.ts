@@ -9,20 +9,13 @@ import { openLoop } from '../../../model/workload/open-loop.js';
 import { OPERATION_OPTIONS, OperationSource } from '../../../model/workload/operation-source.js';
 import { sequential } from '../../../model/workload/sequential.js';
 import { isWrite } from '../../../run/drills/request-log.js';
-import { median } from '../../../run/sweep/statistics.js';
 import { kindOf } from '../../../run/unanswered.js';
-import { SIMULATED_CALL_MS } from '../../../run/verify/agreement.js';
 import type { ResolvedScenario } from '../../../scenario/index.js';
 import { call, RealProgram } from './client.js';
 import { nowUs, sleepUntil } from './clock.js';
 import type { RealCluster } from './etcd-cluster.js';
 import { asStored } from './etcd-grpc.js';
 import type { RealRequest, RealWorkload, WorkloadRecord } from './workload.js';
-
-/** Enough for V8 to compile the client's code, which would otherwise slow down the first requests. */
-const WARM_UP_CALLS = 100;
-/** So often, a member is asked for its status past all delays. That shows what the harness itself adds to a call, ms. */
-const CONTROL_MS = 200;
 
 interface Client {
   readonly name: string;
@@ -34,13 +27,11 @@ type Operation = { -readonly [Key in keyof RecordedOperation]: RecordedOperation
 /** The workloads `sequential`, `open-loop` and `closed-loop` on real members. They draw the same operations as in the simulator. */
 export class RealLoad implements RealWorkload {
   private readonly scenario: ResolvedScenario;
-  private readonly cluster: RealCluster;
   private readonly streams: Streams;
   private readonly programs: readonly RealProgram[];
   private readonly source: OperationSource;
   private readonly timeoutUs: number;
   private readonly history: Operation[] = [];
-  private readonly controlUs: number[] = [];
   private left: number;
   private startUs = 0;
 
@@ -49,7 +40,6 @@ export class RealLoad implements RealWorkload {
     const { workload, client: config } = scenario;
     const options = optionValues(OPERATION_OPTIONS, only(workload.options, Object.keys(OPERATION_OPTIONS)));
     this.scenario = scenario;
-    this.cluster = cluster;
     this.streams = new Streams(seed);
     this.source = new OperationSource(this.streams, workload.kind, options);
     this.timeoutUs = options.timeoutUs > 0 ? options.timeoutUs : config.requestTimeoutUs;
@@ -62,18 +52,7 @@ export class RealLoad implements RealWorkload {
     });
   }
 
-  async prepare(): Promise<void> {
-    const config = { ...this.scenario.client, balancer: { name: 'round-robin', options: {} } };
-    const endpoints = new Map(this.cluster.members.map(({ name, url }) => [name, new URL(url).host]));
-    const program = new RealProgram({ name: 'control', endpoints, names: new Map(), config, streams: this.streams });
-    const channel = await program.dial('control');
-    for (let i = 0; i < WARM_UP_CALLS; i++) await call(channel, { kind: 'range', key: '-', serializable: true }, 1e6);
-    setInterval(async () => {
-      const sentUs = nowUs();
-      const { kind } = await call(channel, { kind: 'status' }, 1e6);
-      if (kind !== 'error') this.controlUs.push(nowUs() - sentUs);
-    }, CONTROL_MS);
-  }
+  async prepare(): Promise<void> {}
 
   async run(startUs: number): Promise<void> {
     this.startUs = startUs;
@@ -98,8 +77,7 @@ export class RealLoad implements RealWorkload {
     this.left = 0;
     const history = this.history.map((operation) => ({ ...operation }));
     for (const program of this.programs) program.close();
-    const controlMs = this.controlUs.length === 0 ? 0 : median(this.controlUs) / 1000;
-    return { requests: history.map(requestOf), history, overheadMs: Math.max(0, controlMs - SIMULATED_CALL_MS) };
+    return { requests: history.map(requestOf), history };
   }
 
   private async dial(place: number, name: string): Promise<Client> {
@@ -149,11 +127,18 @@ function storable<Kind extends Request>(request: Kind): Kind {
   return request.kind === 'txn' ? { ...request, success: request.success.map(storable) } : request;
 }
 
+function bytesOf(request: Request, outcome: Outcome | undefined): number {
+  if (request.kind === 'put') return request.value.sizeBytes;
+  if (request.kind === 'txn') return request.success.reduce((sum, each) => sum + bytesOf(each, undefined), 0);
+  return outcome?.kind === 'range' ? outcome.kvs.reduce((sum, { value }) => sum + value.sizeBytes, 0) : 0;
+}
+
 function requestOf({ client, request, invokedUs, returnedUs, outcome }: RecordedOperation): RealRequest {
   return {
     client,
     kind: kindOf(request),
     isWrite: isWrite(request),
+    bytes: bytesOf(request, outcome),
     sentUs: invokedUs,
     endedUs: returnedUs,
     member: outcome?.kind === 'error' ? undefined : outcome?.header.member,

@@ -33,12 +33,11 @@ export function watchMachine(folder: string): () => Omit<Conditions, 'packetLate
     found.stallMs = Math.max(found.stallMs, (nowUs() - tickedUs) / 1000 - TICK_MS);
     tickedUs = nowUs();
   };
-  let before = cpuTimes();
+  let busyRatio = watchCores();
   const look = (): void => {
-    const now = cpuTimes();
     found.looks++;
-    if (now.idle - before.idle < (1 - BUSY_RATIO) * (now.all - before.all)) found.saturated++;
-    before = now;
+    if (busyRatio() > BUSY_RATIO) found.saturated++;
+    busyRatio = watchCores();
   };
   const timers = [setInterval(tick, TICK_MS), setInterval(look, LOOK_MS)];
   const watchDisk = async (): Promise<void> => {
@@ -60,6 +59,15 @@ export function watchMachine(folder: string): () => Omit<Conditions, 'packetLate
     const { stallMs, diskStallMs, looks, saturated } = found;
     const clientBusyRatio = performance.eventLoopUtilization(loop).utilization;
     return { stallMs, diskStallMs, saturatedRatio: saturated / Math.max(1, looks), clientBusyRatio };
+  };
+}
+
+/** Begins to look at the cores. @returns the share of their time that has been used since */
+export function watchCores(): () => number {
+  const before = cpuTimes();
+  return () => {
+    const now = cpuTimes();
+    return now.all === before.all ? 0 : 1 - (now.idle - before.idle) / (now.all - before.all);
   };
 }
 

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { TrialFailed, until } from './clock.js';
 import type { LinkChange, Place, RealNetwork, Topology } from './links.js';
 import type { SwitchOrder } from './packet-switch.js';
-import { addressOf, DIRECT_SUBNET, HARNESS, MAC, PEER_SUBNET, UNDERLAY, VXLAN_PORT } from './packets.js';
+import { addressOf, bypassOf, DIRECT_SUBNET, HARNESS, MAC, PEER_SUBNET, UNDERLAY, VXLAN_PORT } from './packets.js';
 import { type Command, type Processes, signalled } from './processes.js';
 
 /** Starts a process as root of a user namespace with a network of its own. When it ends, the kernel kills all that it has started. */
@@ -15,6 +15,12 @@ export const UNSHARE: Command = [
 
 /** Commands of `ip -batch` that succeed inside `UNSHARE` if this machine has all that is needed. */
 export const PROBE = `link add one type veth peer name other\nlink add tunnel type vxlan id 1 dstport ${VXLAN_PORT}\n`;
+
+/**
+ * The one that the simulator has; a namespace would inherit the host's. It is set on the routes of the trial's own tunnels, so no sysctl
+ * is written.
+ */
+export const CONGESTION_CONTROL = 'reno';
 
 const CLIENT_PORT = 2379;
 const PEER_PORT = 2380;
@@ -58,6 +64,7 @@ export class Namespaces implements RealNetwork {
       listensForPeers: `${addressOf(PEER_SUBNET, host)}:${PEER_PORT}`,
       peerAddress: `${addressOf(PEER_SUBNET, host)}:${PEER_PORT}`,
       directAddress: `${addressOf(DIRECT_SUBNET, host)}:${CLIENT_PORT}`,
+      bypassAddress: `${bypassOf(host).member}:${CLIENT_PORT}`,
     };
   }
 
@@ -74,7 +81,7 @@ export class Namespaces implements RealNetwork {
   async reboot(member: string): Promise<void> {
     const holder = this.holders.get(member)!;
     // Sockets that still retransmit keep the old namespace alive, and with it the id of its tunnel.
-    await this.ip(holder, [`link delete tunnel${this.hostOf(member)}`]);
+    await this.ip(holder, [`link delete tunnel${this.hostOf(member)}`, 'link delete bypass']);
     await signalled(holder, 'SIGKILL');
     await this.boot(member);
   }
@@ -93,16 +100,25 @@ export class Namespaces implements RealNetwork {
     await until(`the namespace of ${member}`, () => namespaceOf(holder.pid) !== namespaceOf('self'), { everyMs: 2 });
     const host = this.hostOf(member);
     // A tunnel sends through the namespace in which it was made.
-    await this.ip(undefined, [tunnel(host), `link set tunnel${host} netns ${holder.pid}`]);
-    await this.ip(holder, ['link set lo up', ...this.interfaceOf(host)]);
+    await this.ip(undefined, [
+      tunnel(host),
+      `link set tunnel${host} netns ${holder.pid}`,
+      `link add bypass${host} type veth peer name bypass netns ${holder.pid}`,
+      ...bypass(`bypass${host}`, bypassOf(host).harness),
+    ]);
+    await this.ip(holder, ['link set lo up', ...this.interfaceOf(host), ...bypass('bypass', bypassOf(host).member)]);
     this.holders.set(member, holder);
   }
 
   private interfaceOf(host: number): readonly string[] {
     const subnets = [PEER_SUBNET, DIRECT_SUBNET, ...this.topology.programHosts.map((_, i) => i + 1)];
     return [
-      ...subnets.map((subnet) => `address add ${addressOf(subnet, host)}/24 dev tunnel${host}`),
+      ...subnets.map((subnet) => `address add ${addressOf(subnet, host)}/24 dev tunnel${host} noprefixroute`),
       `link set tunnel${host} arp off up`,
+      ...subnets.map(
+        (subnet) =>
+          `route add ${addressOf(subnet, 0)}/24 dev tunnel${host} src ${addressOf(subnet, host)} congctl ${CONGESTION_CONTROL}`,
+      ),
     ];
   }
 
@@ -133,6 +149,10 @@ export class Namespaces implements RealNetwork {
 
 function enter({ pid }: ChildProcess): Command {
   return ['nsenter', '--target', String(pid), '--net'];
+}
+
+function bypass(device: string, address: string): readonly string[] {
+  return [`address add ${address}/24 dev ${device}`, `link set ${device} up`];
 }
 
 /** Without segmentation offload, so that each packet is delayed or lost by itself. */

@@ -15,6 +15,9 @@ export const DIRECT_SUBNET = 255;
 
 export const addressOf = (subnet: number, host: number): string => `10.77.${subnet}.${host}`;
 
+/** The two ends of a link from the harness to a member that does not pass the switch. */
+export const bypassOf = (host: number) => ({ harness: `10.78.${host}.1`, member: `10.78.${host}.2` });
+
 const ETHERNET = 8;
 const IP = ETHERNET + 14;
 const TCP = 6;

@@ -56,6 +56,7 @@ export class Relays implements RealNetwork {
         listensForPeers: forPeers,
         peerAddress: peerAddresses[i]!,
         directAddress: forClients,
+        bypassAddress: forClients,
       });
     }
     return relays;

@@ -7,6 +7,7 @@ import { type RealNetwork, topologyOf } from './links.js';
 import { RealLoad } from './load.js';
 import { type Conditions, watchMachine } from './machine-watch.js';
 import { Namespaces } from './namespaces.js';
+import { type Overhead, OverheadMeter } from './overhead.js';
 import type { Processes } from './processes.js';
 import { RealKubernetes } from './real-kubernetes.js';
 import { Relays } from './relays.js';
@@ -31,11 +32,12 @@ export interface TrialOrder {
 /** What happened in a trial. Times count from the start of the workload. */
 export interface Trial extends WorkloadRecord {
   readonly electedUs: readonly number[];
-  /** When the first fault was injected; undefined if none was. */
-  readonly strikeUs: number | undefined;
+  /** When faults were injected, in order. */
+  readonly strikesUs: readonly number[];
   readonly endUs: number;
   readonly timeline: readonly { readonly timeMs: number; readonly text: string }[];
   readonly conditions: Conditions;
+  readonly overhead: Overhead;
   /** Why members have exited that were not told to. */
   readonly failures: readonly string[];
   /** By name; empty unless asked for. */
@@ -61,6 +63,7 @@ export async function runTrial(order: TrialOrder, processes: Processes, begins: 
       ? new RealLoad(scenario, cluster, seed)
       : new RealKubernetes(scenario, cluster, kubernetes);
   await workload.prepare();
+  const meter = await OverheadMeter.start(cluster);
   const scrapes = keepsFiles ? await scrapesOf(cluster, 'start') : {};
 
   await network.lateness();
@@ -69,10 +72,8 @@ export async function runTrial(order: TrialOrder, processes: Processes, begins: 
   const startUs = nowUs();
   const notes = [{ atUs: startUs, text: `start: ${cluster.leader?.name ?? 'nobody'} leads` }];
   const scene = { cluster, topology, workload, note: (text: string) => void notes.push({ atUs: nowUs(), text }) };
-  let strikeUs: number | undefined;
-  const struck = (): void => {
-    strikeUs ??= nowUs() - startUs;
-  };
+  const strikesUs: number[] = [];
+  const struck = (): void => void strikesUs.push(nowUs() - startUs);
   const never = (): Promise<never> => new Promise(() => {});
   await Promise.race([
     sleepUntil(startUs + scenario.stop.afterUs),
@@ -89,7 +90,8 @@ export async function runTrial(order: TrialOrder, processes: Processes, begins: 
   return {
     ...record,
     electedUs: elections.map(({ atUs }) => atUs - startUs),
-    strikeUs,
+    strikesUs: strikesUs.filter((atUs) => atUs <= endUs),
+    overhead: meter.overheadOf(record.requests, startUs),
     endUs,
     timeline: events
       .sort((a, b) => a.atUs - b.atUs)

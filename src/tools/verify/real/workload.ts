@@ -6,6 +6,8 @@ export interface RealRequest {
   readonly client: string;
   readonly kind: string;
   readonly isWrite: boolean;
+  /** Of the values that it wrote or read. */
+  readonly bytes: number;
   readonly sentUs: number;
   /** Undefined if it was still in flight at the end. */
   readonly endedUs: number | undefined;
@@ -18,8 +20,6 @@ export interface WorkloadRecord {
   readonly requests: readonly RealRequest[];
   /** The same requests with their content, if they went to etcd itself. */
   readonly history?: readonly RecordedOperation[];
-  /** How much longer than in the simulator a call without any delay took, ms; undefined if that was not measured. */
-  readonly overheadMs?: number;
   readonly components?: readonly ComponentEvent[];
   /** When a control plane reached each step of its start, s, by the name of the metric. */
   readonly milestones?: Readonly<Record<string, number>>;

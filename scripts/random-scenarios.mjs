@@ -1,0 +1,63 @@
+// node scripts/random-scenarios.mjs [--count N] [--seed S] > list.yaml
+//
+// Draws scenarios with one or two faults for scripts/record-trials.mjs. Run `npm run build` first.
+
+import { parseArgs } from 'node:util';
+import { stringify } from 'yaml';
+import { Streams } from '../dist/engine/index.js';
+
+const { values: options } = parseArgs({
+  options: { count: { type: 'string', default: '40' }, seed: { type: 'string', default: '1' } },
+});
+
+/** How long a trial goes on after its last fault has ended, s. */
+const AFTERMATH_SEC = 20;
+
+/** Each draws the rest of a fault. One without `for` ends by itself. */
+const FAULTS = {
+  crash: (draw) => ({ for: draw(2, 5, 10, 20) }),
+  stop: (draw) => ({ for: draw(2, 5, 10) }),
+  pause: (draw) => ({ for: draw(0.5, 2, 5, 10, 20) }),
+  'power-off': (draw) => ({ for: draw(2, 5, 10, 20) }),
+  partition: (draw) => ({
+    for: draw(2, 5, 10, 20),
+    from: draw('peers', 'peers', 'clients', 'all'),
+    direction: draw('both', 'both', 'in', 'out'),
+  }),
+  'cut-link': (draw) => ({ for: draw(5, 10, 20), direction: draw('both', 'both', 'in', 'out') }),
+  'packet-loss': (draw) => ({ for: draw(5, 10), ratio: draw('2%', '10%', '30%') }),
+  'egress-delay': (draw) => ({ for: draw(5, 10), delay: draw('50ms', '200ms', '700ms') }),
+  restart: () => ({}),
+  'rolling-restart': () => ({ pause: '2s' }),
+  'move-leader': () => ({ target: 'follower' }),
+  defragment: () => ({}),
+  compact: () => ({}),
+};
+
+function drawScenario(name) {
+  const stream = new Streams(name).stream('scenario');
+  const draw = (...values) => stream.pickFrom(values);
+  const faults = Array.from({ length: draw(1, 2) }, (_, i) => {
+    const action = draw(...Object.keys(FAULTS));
+    return { at: 3 + i * draw(1, 4, 8), action, target: draw('leader', 'follower'), ...FAULTS[action](draw) };
+  });
+  const endSec = Math.max(...faults.map((fault) => fault.at + (fault.for ?? 5))) + AFTERMATH_SEC;
+  const load = draw(
+    { kind: 'open-loop', rate: '20/s' },
+    { kind: 'open-loop', rate: '40/s' },
+    { kind: 'sequential', 'think-time': '20ms' },
+    { kind: 'closed-loop', clients: 4, connections: 2, 'think-time': '100ms' },
+  );
+  return {
+    name,
+    cluster: { members: draw(3, 3, 5), leader: 'm1' },
+    network: { members: { egress: { delay: draw('2.5ms', '5ms', '10ms', '20ms', '40ms') } } },
+    client: { balancer: draw('round-robin', 'round-robin', 'pick-leader', { name: 'fixed', to: 'm2' }) },
+    workload: { ...load, operations: { put: 1, lget: 1 }, timeout: draw('1s', '2s', '5s', '10s') },
+    faults: faults.map((fault) => ({ ...fault, at: `${fault.at}s`, ...(fault.for && { for: `${fault.for}s` }) })),
+    stop: { after: `${endSec}s` },
+  };
+}
+
+const names = Array.from({ length: Number(options.count) }, (_, i) => String(i + 1).padStart(2, '0'));
+process.stdout.write(stringify(names.map((number) => drawScenario(`random-${options.seed}-${number}`))));

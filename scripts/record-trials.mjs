@@ -1,0 +1,131 @@
+// node scripts/record-trials.mjs predict LIST.yaml [--etcd FILE] [NAME...]
+// node scripts/record-trials.mjs measure LIST.yaml [--etcd FILE] [NAME...]
+//
+// Records trials that are predicted before they are measured, in LIST.json beside the list of scenarios. `predict` stores the simulated
+// runs of each scenario. `measure` runs it on real etcd, and stores its score against those runs. Neither touches what is stored, so
+// after Ctrl-C the same command goes on. An inconclusive trial is only counted, and runs again next time. Run `npm run build` first.
+
+import { execFileSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { parseArgs } from 'node:util';
+import { parse } from 'yaml';
+import { writeWhole } from '../dist/cli/whole-file.js';
+import { usualOf } from '../dist/run/drills/usual.js';
+import { judgeValues, REPLICATIONS, ruleOf } from '../dist/run/verify/agreement.js';
+import { NO_ALLOWANCE, overheadMsOf, slowedCallers, withStalls } from '../dist/run/verify/allowance.js';
+import { seenOf, valuesOf } from '../dist/run/verify/observed.js';
+import { simulatedValues, withoutFaults } from '../dist/run/verify/simulated.js';
+import { InvalidScenario, parseScenario } from '../dist/scenario/index.js';
+import { judgeTrial } from '../dist/tools/verify/comparison.js';
+import { isKubernetes } from '../dist/tools/verify/feasible.js';
+import { inspectMachine } from '../dist/tools/verify/machine.js';
+import { feasible, fittedTo } from '../dist/tools/verify/plan.js';
+import { startTrial } from '../dist/tools/verify/real/start-trial.js';
+
+const { values: options, positionals } = parseArgs({ options: { etcd: { type: 'string' } }, allowPositionals: true });
+const [step, list, ...names] = positionals;
+if (!['predict', 'measure'].includes(step) || !list?.endsWith('.yaml')) {
+  console.error('usage: node scripts/record-trials.mjs predict|measure LIST.yaml [--etcd FILE] [NAME...]');
+  process.exit(2);
+}
+
+/** A prediction cannot know the trial's conditions. It assumes these, and the measured overhead is added to its latencies later. */
+const ASSUMED = { overheadMs: 2, stallMs: 100 };
+
+const file = list.replace(/yaml$/, 'json');
+const records = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : [];
+const isWanted = ({ name }) => names.length === 0 || names.includes(name);
+const rounded = (_, value) => (typeof value === 'number' ? Number(value.toFixed(3)) : value);
+const line = ({ name, scenario, ...rest }) =>
+  `${JSON.stringify({ name, scenario }).slice(0, -1)},${JSON.stringify(rest, rounded).slice(1)}`;
+const save = () => writeWhole(file, `[\n${records.map(line).join(',\n')}\n]\n`);
+
+function parsed(document, set = []) {
+  const result = parseScenario(JSON.stringify(document), document.name, { set });
+  if (!result.ok) throw new InvalidScenario(result.errors);
+  return result;
+}
+
+const machineFor = (scenario) => inspectMachine({ etcd: options.etcd, hasKubernetes: isKubernetes(scenario) });
+
+async function predict(written) {
+  const source = { bytes: Buffer.from(JSON.stringify(written)), shownAs: written.name };
+  const possible = feasible(source, { ...parsed(written), set: [] }, false);
+  const { document } = fittedTo(machineFor(possible.scenario), possible);
+  const { scenario } = parsed(document, slowedCallers(document, ASSUMED));
+  const allowance = { ...NO_ALLOWANCE, stallMs: ASSUMED.stallMs };
+  const runs = Array.from({ length: REPLICATIONS }, (_, i) => simulatedValues(scenario, i, allowance));
+  const metrics = [...new Set(runs.flatMap(Object.keys))];
+  const commit = execFileSync('git', ['describe', '--always', '--dirty', '--exclude=*'], { encoding: 'utf8' }).trim();
+  const columns = Object.fromEntries(metrics.map((metric) => [metric, runs.map((run) => run[metric] ?? null)]));
+  const predicted = { at: new Date().toISOString(), commit, runs: columns };
+  records.push({ name: written.name, scenario: document, allowedStallMs: ASSUMED.stallMs, predicted });
+  console.log(`${written.name}: predicted`);
+  await save();
+}
+
+/** The stored runs, as the harness would have seen them. */
+function runsOf({ runs }, overhead) {
+  const added = (metric) => (metric.includes('_latency_') ? overheadMsOf(overhead, metric.split('_latency_')[0]) : 0);
+  const columns = Object.entries(runs);
+  return columns[0][1].map((_, i) =>
+    Object.fromEntries(columns.flatMap(([metric, all]) => (all[i] === null ? [] : [[metric, all[i] + added(metric)]]))),
+  );
+}
+
+const interruption = new AbortController();
+/** The trials without faults, which scenarios with the same members, network and load share. */
+const quietTrials = new Map();
+
+async function measure(record) {
+  const { scenario } = parsed(record.scenario);
+  const { etcd, kubernetes, network, congestionControl } = machineFor(scenario);
+  const { cluster, client, workload } = record.scenario;
+  if (etcd.version !== `${cluster.version}.${cluster.patch}`) {
+    return console.log(`${record.name}: skipped, since it was not predicted for etcd ${etcd.version}`);
+  }
+  const order = { network, etcd: etcd.path, kubernetes: kubernetes?.programs, replication: 0, keepsFiles: false };
+  const run = (of) => startTrial({ ...order, scenario: of }, { signal: interruption.signal, begins() {} });
+  const key = JSON.stringify([{ ...cluster, raft: 0, disk: 0 }, record.scenario.network, client, workload]);
+  const quiet = withoutFaults(scenario) && (quietTrials.get(key) ?? (await run(withoutFaults(scenario))));
+  const { trial, trouble, history } = judgeTrial(await run(scenario), quiet);
+  if (trouble !== undefined) {
+    record.inconclusive = (record.inconclusive ?? 0) + 1;
+    console.log(`${record.name}: inconclusive, since ${trouble}`);
+    return save();
+  }
+  quietTrials.set(key, quiet);
+  const usual = quiet && withStalls(usualOf(seenOf(quiet)), { stallMs: record.allowedStallMs });
+  const values = valuesOf(trial, usual);
+  const verdicts = judgeValues([values], ruleOf(runsOf(record.predicted, trial.overhead)));
+  const score = verdicts.map(({ trials, least, most, trialsNeeded, ...kept }) => kept);
+  const machine = { cores: availableParallelism(), network, congestionControl };
+  Object.assign(record, {
+    measuredAt: new Date().toISOString(),
+    etcd: etcd.version,
+    kubernetes: kubernetes?.version,
+    values,
+    history,
+    conditions: { ...machine, ...trial.conditions, ...trial.overhead },
+    score,
+  });
+  const misses = score.filter(({ outcome }) => outcome === 'disagrees');
+  console.log(`${record.name}: ${misses.length === 0 ? 'agrees' : 'disagrees'}${history ? `, ${history}` : ''}`);
+  for (const miss of misses) console.log(`  ${JSON.stringify(miss, rounded)}`);
+  await save();
+}
+
+if (step === 'predict') {
+  for (const written of parse(readFileSync(list, 'utf8'), { merge: true }).filter(isWanted)) {
+    if (!records.some(({ name }) => name === written.name)) await predict(written);
+  }
+} else {
+  process.once('SIGINT', () => interruption.abort());
+  try {
+    for (const record of records.filter(isWanted)) if (record.score === undefined) await measure(record);
+  } catch (error) {
+    if (!interruption.signal.aborted) throw error;
+    process.exitCode = 130;
+  }
+}

@@ -1,0 +1,93 @@
+import { groupBy } from '../../engine/index.js';
+import { type Assertion, readAssertion } from '../../run/assertions.js';
+import { failedRuns } from '../../run/judgement.js';
+import type { MetricValue } from '../../run/result.js';
+import { mean, quantile } from '../../run/sweep/statistics.js';
+import { allowanceOf, overheadMsOf } from '../../run/verify/allowance.js';
+import { MILESTONES, operationOf, seenOf, tookUs, unitOf, type Values } from '../../run/verify/observed.js';
+import type { Trial } from './real/trial.js';
+
+/** One of the scenario's `expect`, on the real side. */
+export interface RealAssertion {
+  readonly text: string;
+  readonly status: 'passed' | 'failed' | 'skipped';
+  /** What was measured, or why it was skipped; empty if it passed. */
+  readonly detail: string;
+}
+
+interface Measured {
+  readonly trial: Trial;
+  readonly values: Values;
+}
+
+const STATISTICS: Readonly<Record<string, (values: readonly number[]) => number>> = {
+  mean: (values) => mean(values),
+  median: (values) => quantile(values, 0.5),
+  p95: (values) => quantile(values, 0.95),
+  p99: (values) => quantile(values, 0.99),
+  min: (values) => quantile(values, 0),
+  max: (values) => quantile(values, 1),
+};
+
+/** The metrics that mean the same in `run` and in a trial. Under Kubernetes, `run` counts other requests than a trial sees. */
+const ALWAYS = ['leader_changes', 'no_controllers', ...MILESTONES];
+const OF_REQUESTS = new RegExp(
+  `^(operations|errors|unanswered|throughput|no_writes|recovery|(put|txn|[ls]get|list|delete)_latency_(${Object.keys(STATISTICS).join('|')}))$`,
+);
+
+/** Checks each assertion on every trial, if a trial shows its metric. */
+export function checkAssertions(texts: readonly string[], trials: readonly Measured[]): readonly RealAssertion[] {
+  const runs = trials.map((each) => ({ metrics: metricsOf(each) }));
+  const seesRequests = trials[0]!.trial.history !== undefined;
+  const isSeen = ({ metric }: Assertion): boolean =>
+    (ALWAYS.includes(metric) && metric in trials[0]!.values) || (seesRequests && OF_REQUESTS.test(metric));
+  return texts.map((text): RealAssertion => {
+    const assertion = readAssertion(text, { failures: [] });
+    if (!('metric' in assertion) || !isSeen(assertion)) {
+      return { text, status: 'skipped', detail: 'a trial does not measure it' };
+    }
+    const finding = failedRuns(assertion, runs)[0]?.finding;
+    if (finding === undefined) return { text, status: 'passed', detail: '' };
+    if (!('found' in finding)) {
+      return { text, status: finding.kind === 'not-checked' ? 'skipped' : 'failed', detail: finding.why };
+    }
+    const { value, withUnanswered = value, unit } = finding.found;
+    const amount = `${Number(withUnanswered.toPrecision(4))}${unit === 'count' ? '' : ` ${unit}`}`;
+    const detail = `measured ${amount}${withUnanswered > value ? ', with the unanswered requests' : ''}`;
+    return { text, status: 'failed', detail };
+  });
+}
+
+/** Latencies are without the harness's overhead. */
+function metricsOf({ trial, values }: Measured): Readonly<Record<string, MetricValue>> {
+  const requests = seenOf(trial);
+  const allowance = allowanceOf({ ...trial.conditions, ...trial.overhead });
+  const counting = (value: number, withUnanswered: number, unit: string): MetricValue =>
+    withUnanswered > value ? { value, unit, withUnanswered } : { value, unit };
+  const latencies = [...groupBy(requests, ({ kind }) => operationOf(kind))].flatMap(([operation, own]) => {
+    const [succeeded, open] = ['succeeded', 'unanswered'].map((wanted) =>
+      own
+        .filter(({ outcome }) => outcome === wanted)
+        .map((request) => Math.max(0, tookUs(request) / 1000 - overheadMsOf(allowance, operation))),
+    ) as [number[], number[]];
+    if (succeeded.length === 0) return [];
+    return Object.entries(STATISTICS).map(([name, of]) => [
+      `${operation}_latency_${name}`,
+      counting(of(succeeded), of([...succeeded, ...open]), 'ms'),
+    ]);
+  });
+  const { operations = 0, errors = 0, unanswered = 0, recovery = 0 } = values;
+  return {
+    ...Object.fromEntries(Object.entries(values).map(([name, value]) => [name, { value, unit: unitOf(name) }])),
+    ...Object.fromEntries(latencies),
+    ended_requests: { value: operations + errors, unit: 'count' },
+    errors: counting(errors, errors + unanswered, 'count'),
+    throughput: { value: (1e6 * operations) / trial.endUs, unit: '1/s' },
+    recovery: { value: recovery, unit: 's', ...(isUnrecovered({ trial, values }) && { isLowerBound: true }) },
+  };
+}
+
+/** Whether `recovery` counts until the end of the trial. */
+export function isUnrecovered({ trial, values }: Measured): boolean {
+  return values['recovery'] === (trial.endUs - (trial.strikesUs[0] ?? 0)) / 1e6;
+}

@@ -1,0 +1,106 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Client } from '@grpc/grpc-js';
+import { groupBy } from '../../../engine/index.js';
+import { median } from '../../../run/sweep/statistics.js';
+import { SIMULATED_CALL_MS } from '../../../run/verify/allowance.js';
+import { operationOf } from '../../../run/verify/observed.js';
+import { nowUs } from './clock.js';
+import type { RealCluster } from './etcd-cluster.js';
+import { openConnection, send } from './etcd-grpc.js';
+import type { RealRequest } from './workload.js';
+
+/** What the harness adds to the latency of requests, ms. */
+export interface Overhead {
+  /** To a small call that a member answers at once. */
+  readonly overheadMs: number;
+  /** To the median request of each operation, with all its messages and bytes. */
+  readonly overheadsMs: Readonly<Record<string, number>>;
+}
+
+/** Enough for V8 to compile the code of the client and the switch, which would otherwise slow down the first requests. */
+const WARM_UP_CALLS = 150;
+const LARGE = { bytes: 32_000, calls: 15, pauseMs: 5 } as const;
+/** The time between two small calls during the trial. */
+const CONTROL_MS = 100;
+
+/** One way to the members, and how long calls took on it, ms. */
+interface Route {
+  readonly connections: readonly Client[];
+  readonly small: number[];
+  readonly large: number[];
+}
+
+/**
+ * Measures the harness with status calls that no delay or fault touches, small ones and padded ones. Half of them pass the packet switch,
+ * so the difference is the switch's cost. What the others take longer than in the simulator is the client's.
+ */
+export class OverheadMeter {
+  private readonly cluster: RealCluster;
+  private readonly routes: readonly [bypass: Route, switched: Route];
+
+  private constructor(cluster: RealCluster) {
+    const places = cluster.members.map(({ name }) => cluster.parts.network.placeOf(name));
+    const route = (address: 'bypassAddress' | 'directAddress'): Route => ({
+      connections: places.map((place) => openConnection(place[address])),
+      small: [],
+      large: [],
+    });
+    this.cluster = cluster;
+    this.routes = [route('bypassAddress'), route('directAddress')];
+  }
+
+  /** Large calls would disturb the workload, so they are measured before it begins. */
+  static async start(cluster: RealCluster): Promise<OverheadMeter> {
+    const meter = new OverheadMeter(cluster);
+    for (let turn = 0; turn < 2 * WARM_UP_CALLS; turn++) await meter.call(turn, turn < 20 ? LARGE.bytes : 0);
+    for (let turn = 0; turn < 2 * LARGE.calls; turn++) {
+      await sleep(LARGE.pauseMs);
+      meter.routes[turn % 2]!.large.push(...(await meter.call(turn, LARGE.bytes)));
+    }
+    let turn = 0;
+    setInterval(async () => meter.routes[++turn % 2]!.small.push(...(await meter.call(turn, 0))), CONTROL_MS);
+    return meter;
+  }
+
+  /** @param startUs when the requests' time begins */
+  overheadOf(requests: readonly RealRequest[], startUs: number): Overhead {
+    const [bypass, switched] = this.routes;
+    const more = (of: readonly number[], than: readonly number[]): number =>
+      of.length === 0 || than.length === 0 ? 0 : Math.max(0, median(of) - median(than));
+    const clientMs = more(bypass.small, [SIMULATED_CALL_MS]);
+    const hopMs = more(switched.small, bypass.small) / 2;
+    const clientMsPerByte = more(bypass.large, bypass.small) / LARGE.bytes;
+    const hopMsPerByte = Math.max(0, more(switched.large, bypass.large) - 2 * hopMs) / LARGE.bytes;
+    const added = (request: RealRequest): number => {
+      const { hops, copies } = this.pathOf(request, startUs);
+      return clientMs + hops * hopMs + request.bytes * (clientMsPerByte + copies * hopMsPerByte);
+    };
+    const succeeded = requests.filter(({ endedUs, error }) => endedUs !== undefined && error === undefined);
+    const operations = [...groupBy(succeeded, ({ kind }) => operationOf(kind))];
+    return {
+      overheadMs: clientMs + 2 * hopMs,
+      overheadsMs: Object.fromEntries(operations.map(([name, own]) => [name, median(own.map(added))])),
+    };
+  }
+
+  /** How many messages a request waits for, one after another, and how often its payload passes the switch meanwhile. */
+  private pathOf({ kind, isWrite, member, sentUs }: RealRequest, startUs: number) {
+    const { members, roles } = this.cluster;
+    if (members.length === 1 || kind.startsWith('serializable')) return { hops: 2, copies: 1 };
+    // Behind an API server the member is not known, and most are followers.
+    const leader = roles.findLast(({ role, atUs }) => role === 'leader' && atUs <= startUs + sentUs);
+    const forwards = leader?.member === member ? 0 : 1;
+    return { hops: 4 + 2 * forwards, copies: isWrite ? members.length + forwards : 1 };
+  }
+
+  /** Even turns bypass the switch. @returns how long the call took, ms, unless it failed */
+  private call(turn: number, bytes: number): Promise<readonly number[]> {
+    const { connections } = this.routes[turn % 2]!;
+    const connection = connections[Math.floor(turn / 2) % connections.length]!;
+    const call = { method: 'Status', message: { padding: ' '.repeat(bytes) }, timeoutUs: 1e6 } as const;
+    const sentUs = nowUs();
+    return new Promise((done) => {
+      send(connection, call, (reply) => done('kind' in reply ? [] : [(nowUs() - sentUs) / 1000]));
+    });
+  }
+}
