@@ -81,8 +81,12 @@ export function remarksOf(comparison: Comparison): readonly string[] {
   const named = (i: number): string => (trials.length === 1 ? 'The trial' : `Trial ${i + 1}`);
   const requests = trials.reduce((sum, { trial }) => sum + (trial.history?.length ?? 0), 0);
   const histories = trials.map(({ history }) => history);
+  const alarms =
+    falseAlarmRatio > 0.25
+      ? 'often reject a right simulation: raise --replications'
+      : `reject a right simulation about ${percentText(falseAlarmRatio)} of the time`;
   return [
-    `The limits come from ${counted(simulated.length, 'simulated run')}, and reject a right simulation about ${percentText(falseAlarmRatio)} of the time.`,
+    `The limits come from ${counted(simulated.length, 'simulated run')}, and ${alarms}.`,
     ...(overheads.length === 0 ? [] : [`Simulated latencies include the harness's overhead: ${listed(overheads)}.`]),
     ...(rows.some(({ name }) => name === 'recovery')
       ? [
