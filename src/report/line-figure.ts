@@ -41,7 +41,7 @@ export function lineFigureSvg(figure: FigureSpec, width = WIDTH): string {
   const widest = named.reduce((most, { name }) => Math.max(most, textWidth(name, NAME)), 0);
   // Dots have no end at which a name could stand.
   const areBeside =
-    widest <= width * MOST_BESIDE && named.length <= 12 && series.every(({ hasDots }) => hasDots !== true);
+    widest <= width * MOST_BESIDE && named.length <= 12 && named.every(({ hasDots }) => hasDots !== true);
   const isBrief = aside !== undefined;
   const unit = unitOf(yLabel);
   const heading: Heading = {
@@ -56,7 +56,7 @@ export function lineFigureSvg(figure: FigureSpec, width = WIDTH): string {
         : named
             .filter(({ name }) => name !== '')
             .map(({ name, measured }) => keyOf(name, colors.get(name)!, measured ?? false))),
-      ...sourcesOf(series).map((source) => keyOf(source, SOFT, true)),
+      ...sourceKeys(series),
     ],
   };
   const scaled = scaleLinear()
@@ -99,12 +99,12 @@ function keyOf(name: string, color: string, isMeasured: boolean): Key {
 }
 
 /** Where the measured series that belong to a line come from. */
-function sourcesOf(series: readonly FigureSeries[]): readonly string[] {
+function sourceKeys(series: readonly FigureSeries[]): readonly Key[] {
   const sources = series.flatMap((each) => {
     const simulated = counterpart(each, series);
-    return simulated === undefined ? [] : [sourceOf(each, simulated)];
+    return simulated === undefined ? [] : [[sourceOf(each, simulated), each.hasDots !== true] as const];
   });
-  return [...new Set(sources)];
+  return [...new Map(sources)].map(([source, isRing]) => keyOf(source, SOFT, isRing));
 }
 
 interface Beside {
@@ -206,7 +206,7 @@ interface Scales {
 
 function drawSeries(series: FigureSeries, color: string, { x, y, frame }: Scales): string {
   const points = series.points.filter(isFinitePoint);
-  if (series.measured) return points.map(([px0, py0]) => ring(x(px0), y(py0), color)).join('');
+  if (series.measured) return points.map(([px0, py0]) => ring(x(px0), y(py0), color, series.hasDots)).join('');
   if (series.hasDots) return points.map(([px0, py0]) => dot(x(px0), y(py0), color)).join('');
   const band = area<Point>()
     .x(([at]) => x(at))
@@ -235,6 +235,6 @@ function dot(cx: number, cy: number, color: string): string {
   return `<circle cx="${px(cx)}" cy="${px(cy)}" r="4" fill="${color}" fill-opacity="0.75"/>`;
 }
 
-function ring(cx: number, cy: number, color: string): string {
-  return `<circle cx="${px(cx)}" cy="${px(cy)}" r="5" fill="${CARD}" stroke="${color}" stroke-width="2"/>`;
+function ring(cx: number, cy: number, color: string, isFilled = false): string {
+  return `<circle cx="${px(cx)}" cy="${px(cy)}" r="5" fill="${isFilled ? color : CARD}" stroke="${color}" stroke-width="2"/>`;
 }

@@ -54,3 +54,12 @@ export function unbroken(text: string): string {
 export function roughSize(bytes: number): string {
   return bytes < 999_500_000 ? `${Math.max(1, Math.round(bytes / 1e6))} MB` : `${trimmed(bytes / 1e9)} GB`;
 }
+
+/** The unit in which people read values up to `largest`: `MB/s` for millions of `bytes/s`. Other units stay as they are. */
+export function readableUnit(unit: string, largest: number): { readonly unit: string; readonly size: number } {
+  const prefixes = ['k', 'M', 'G', 'T'].filter((_, i) => unit.startsWith('bytes') && largest >= 1000 ** (i + 1));
+  return {
+    unit: unit.replace('bytes', prefixes.length === 0 ? 'bytes' : `${prefixes.at(-1)}B`),
+    size: 1000 ** prefixes.length,
+  };
+}

@@ -19,6 +19,8 @@ export interface VariedScenario {
   readonly cells?: readonly { readonly cell: Readonly<Record<string, string>> }[];
   /** With the names from plug-ins; default: what ships. */
   readonly choices?: Choices | undefined;
+  /** Values that are worded as others, such as a `pick-first` that stands for `pick-leader`. */
+  readonly aliases?: Readonly<Record<string, string>> | undefined;
 }
 
 /** Each value's sentence takes a few milliseconds, and a longer axis consists of numbers that need no words. */
@@ -166,7 +168,7 @@ export function wordsOf(scenario: VariedScenario): {
     changed.set(place, own);
     const unit = commonUnit(own);
     // Beside a chart, the names that people typed are shorter than the sentence's words, and cannot be confused.
-    const isWorded = unit !== undefined || values.every((value) => BALANCERS.has(value));
+    const isWorded = unit !== undefined || values.every((value) => BALANCERS.has(scenario.aliases?.[value] ?? value));
     if (!isWorded) return { path, ...names, ...plainValues({ path, values }) };
     return {
       path,
@@ -194,11 +196,14 @@ export function wordsOf(scenario: VariedScenario): {
 
 /** The sentence of the first cell, or with other values; undefined if there is no such cell. */
 function sentenceWith(
-  { text, set, axes, cells, choices }: VariedScenario,
+  { text, set, axes, cells, choices, aliases }: VariedScenario,
   changed: Readonly<Record<string, string>>,
 ): Sentence | undefined {
   const cell = { ...cells?.[0]?.cell, ...changed };
-  const values = axes.map(({ path, values: [first] }) => ({ path, value: cell[path] ?? first! }));
+  const values = axes.map(({ path, values: [first] }) => {
+    const value = cell[path] ?? first!;
+    return { path, value: aliases?.[value] ?? value };
+  });
   const all = [...set, ...values, { path: 'sweep', value: '{}' }];
   const parsed = parseScenario(text, 'scenario.yaml', { set: all, ...(choices && { choices }) });
   if (!parsed.ok && Object.keys(changed).length > 0) return undefined;

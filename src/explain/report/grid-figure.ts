@@ -50,7 +50,10 @@ export function gridFigure(grid: Grid, { title, label }: Shown): PaperFigure | u
     return { ...frameOf(telling), ...limited(panels) };
   }
   if (lines.length > MOST_LINES) return { ...frameOf(along), ...limited(panelsOf(all, { along, others, compared })) };
-  return { ...frameOf(along), series: lines.flatMap(([name, own]) => withMeasured(along, name, own)) };
+  return {
+    ...frameOf(along),
+    series: lines.flatMap(([name, own]) => [lineOf(along, name, own), ...measuredOf(grid, along, [name, own])]),
+  };
 }
 
 function nameBy(axes: readonly WordedAxis[]): (found: Pick<GridCell, 'cell'>) => string {
@@ -95,14 +98,19 @@ function lineOf(along: WordedAxis, name: string, own: readonly GridCell[]): Figu
   return { name, points: points.sort(([a], [b]) => a - b) };
 }
 
-function withMeasured(along: WordedAxis, name: string, own: readonly GridCell[]): readonly FigureSeries[] {
-  const points = own
-    .flatMap(({ cell, measured }) =>
-      measured === undefined ? [] : [[numberOf(along, cell[along.path]), measured] as const],
-    )
-    .sort(([a], [b]) => a - b);
-  const line = lineOf(along, name, own);
-  return points.length === 0 ? [line] : [line, { name: `${name}, measured`, points, measured: true }];
+/** The measurements beside a line: rings, and dots for those that were held out. */
+function measuredOf(
+  { isHeldOut }: Grid,
+  along: WordedAxis,
+  [name, own]: readonly [string, readonly GridCell[]],
+): readonly FigureSeries[] {
+  const measured = own.filter((each) => each.measured !== undefined);
+  return [...groupBy(measured, ({ cell }) => isHeldOut?.(cell) === true)].map(([hasDots, cells]) => ({
+    name: `${name}, ${hasDots ? 'measured and held out' : 'measured'}`,
+    points: cells.map(({ cell, measured }) => [numberOf(along, cell[along.path]), measured!] as const),
+    measured: true,
+    hasDots,
+  }));
 }
 
 /** One bar per compared value, and one panel per combination of the other axes. */

@@ -7,6 +7,7 @@ import { confidenceInterval, type Interval } from '../../run/sweep/statistics.js
 import { countText, factorText, LEAST_FACTOR } from '../../words/number.js';
 import type { ArticleCell, ArticleRow, ArticleTable } from './article.js';
 import { labelOf, settingOf, type VariedScenario, type WordedAxis } from './axis-words.js';
+import { metricWords } from './metric-words.js';
 import type { RunList } from './run-list.js';
 
 /** One metric of every cell of a sweep. */
@@ -23,6 +24,8 @@ export interface Grid {
   readonly error?: number | undefined;
   /** What was measured on real machines, where it was. */
   readonly measured?: ((cell: CellResult['cell']) => number | undefined) | undefined;
+  /** Whether that measurement was held out while the model was built. */
+  readonly isHeldOut?: ((cell: CellResult['cell']) => boolean) | undefined;
 }
 
 export interface GridCell {
@@ -90,7 +93,7 @@ export function gridTable(grid: Grid, runs: RunList): GridTable {
   const values = across?.values ?? [undefined];
   const columns = isPair && values[0]!.value === grid.best ? [...values].reverse() : values;
   const heads = columns.flatMap((value): ArticleCell[] => [
-    value === undefined ? grid.metric : settingOf(across!, value.value),
+    value === undefined ? metricWords(grid.metric, '').title : settingOf(across!, value.value),
     ...(hasMeasured ? [{ text: 'measured', look: 'soft' as const }] : []),
   ]);
   const isList = compared !== undefined && across === undefined;

@@ -9,6 +9,7 @@ import { errorForAll, withError } from '../../run/sweep/many-comparisons.js';
 import { pairedDifferences } from '../../run/sweep/paired-differences.js';
 import { mean } from '../../run/sweep/statistics.js';
 import { listed, sentences } from '../../words/list.js';
+import { readableUnit } from '../../words/number.js';
 import type { Article } from './article.js';
 import { assertedMetric, assertionAnswer } from './assertion-answer.js';
 import {
@@ -40,7 +41,10 @@ import { metricWords, type Yardstick, yardstickOf } from './metric-words.js';
 import { RunList } from './run-list.js';
 import { mostTellingAxis, numberOf } from './scatter.js';
 
-export interface SweptScenario extends VariedScenario, Pick<Grid, 'measured'>, Pick<Swept, 'metric' | 'axis'> {
+export interface SweptScenario
+  extends VariedScenario,
+    Pick<Grid, 'measured' | 'isHeldOut'>,
+    Pick<Swept, 'metric' | 'axis'> {
   /** Where the measurements are from. */
   readonly source?: string | undefined;
   readonly name: string;
@@ -107,12 +111,24 @@ function studyOf(swept: SweptScenario): Study {
 function gridOf(swept: SweptScenario, axes: readonly WordedAxis[], { metric, compared, ranked }: Focus): Grid {
   // A single axis may look like numbers and have none, as `1s` beside `1MB`.
   const path = compared ?? (alongOf(axes, undefined) === undefined ? ranked?.axis : undefined);
-  const { cells, measured } = swept;
+  const { measured, isHeldOut } = swept;
+  const cells = inReadableUnit(swept.cells, metric);
   const found = axes.find((axis) => axis.path === path);
-  return { scenario: swept, axes, cells, metric, compared: found, best: ranked?.best, measured };
+  return { scenario: swept, axes, cells, metric, compared: found, best: ranked?.best, measured, isHeldOut };
 }
 
-function unitOf({ cells, metric }: Grid): string {
+/** The same runs, with `metric` in kB, MB or GB if it is a size. */
+function inReadableUnit(cells: readonly CellResult[], metric: string): readonly CellResult[] {
+  const largest = cells.reduce((most, { metrics }) => Math.max(most, Math.abs(metrics[metric]?.value ?? 0)), 0);
+  const { unit, size } = readableUnit(unitOf({ cells, metric }), largest);
+  if (size === 1) return cells;
+  return cells.map((run) => {
+    const own = run.metrics[metric];
+    return own ? { ...run, metrics: { ...run.metrics, [metric]: { ...own, unit, value: own.value / size } } } : run;
+  });
+}
+
+function unitOf({ cells, metric }: Pick<Grid, 'cells' | 'metric'>): string {
   return cells.find(({ metrics }) => metric in metrics)?.metrics[metric]?.unit ?? '';
 }
 
@@ -141,7 +157,11 @@ function sweepArticle(swept: SweptScenario, runs: RunList): Article {
 const THIN = 0.02;
 
 function intervalsText(grid: Grid, figure: PaperFigure | undefined): string {
-  if (figure === undefined || ('series' in figure && figure.series.some(({ hasDots }) => hasDots))) return '';
+  if (
+    figure === undefined ||
+    ('series' in figure && figure.series.some(({ hasDots, measured }) => hasDots && !measured))
+  )
+    return '';
   const intervals = gridCells(grid).map(({ interval }) => interval);
   const highest = intervals.reduce((most, each) => Math.max(most, each.mean), 0);
   if (intervals.every(({ ciLow, ciHigh }) => ciHigh - ciLow <= THIN * highest)) {
@@ -154,8 +174,9 @@ const MOST_OTHERS = 5;
 
 function alsoDifferentText(grid: Grid, { alsoDifferent }: Focus): string {
   const others = alsoDifferent.slice(0, MOST_OTHERS).map((metric) => {
-    const means = gridCells({ ...grid, metric }).map(({ interval }) => interval.mean);
-    return `${metric} (${rangeText(means, unitText(grid, metric))})`;
+    const own = { ...grid, metric, cells: inReadableUnit(grid.cells, metric) };
+    const means = gridCells(own).map(({ interval }) => interval.mean);
+    return `${metric} (${rangeText(means, unitText(own, metric))})`;
   });
   const left = alsoDifferent.length - others.length;
   const all = listed(left === 0 ? others : [...others, `${left} more`]);

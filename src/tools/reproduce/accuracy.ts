@@ -4,7 +4,7 @@ import { agreementByRole, rowText, valueText } from '../../report/accuracy.js';
 import type { SuiteResult } from '../../run/result.js';
 import { suites } from './index.js';
 import { knownMisses, missesWith } from './known-misses.js';
-import { startUpTable } from './start-up.js';
+import { newestFirst, startUpTable } from './start-up.js';
 
 /**
  * What the docs and the playground say about accuracy.
@@ -24,7 +24,9 @@ export function accuracyIn(folder: string) {
     byRole,
     /** Validation first. */
     bySuite: byRole.flatMap(({ role }) => bySuite.filter(({ agreement }) => agreement.role === role)),
-    startUp: stored.flatMap((each) => ('startUp' in each.suite ? [startUpTable(each.suite.startUp!, each.rows)] : [])),
+    startUp: stored
+      .flatMap((each) => ('startUp' in each.suite ? [startUpTable(each.suite.startUp!, each.rows)] : []))
+      .sort(newestFirst),
     knownMisses: knownMisses().map((misses) => ({
       suite: misses.suite,
       cause: misses.cause,

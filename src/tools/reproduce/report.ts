@@ -1,7 +1,7 @@
 import type { ArticleRow } from '../../explain/report/article.js';
 import type { ReportOfCommand } from '../../explain/report/document.js';
 import { RunList } from '../../explain/report/run-list.js';
-import { sweepReport } from '../../explain/report/sweep-report.js';
+import { type SweptScenario, sweepReport } from '../../explain/report/sweep-report.js';
 import {
   agreementByRole,
   agreementText,
@@ -12,13 +12,15 @@ import {
 } from '../../report/accuracy.js';
 import type { ReproduceRow } from '../../run/result.js';
 import type { SuiteOutcome } from './runner.js';
+import { DELAY } from './runs.js';
+import { newestFirst, type StartUpTable, startUpAnswer, startUpTable } from './start-up.js';
 import { verdictOf } from './text.js';
 
 /** The suites' own questions and answers if each has one, or else how well they agree with reality. */
 export function reproduceReport(results: readonly SuiteOutcome[]): ReportOfCommand {
   const ran = results.filter(({ skipped }) => skipped === undefined);
-  const swept = ran.flatMap((result) => result.swept ?? []);
-  if (swept.length > 0 && swept.length === ran.length) return sweepReport(...swept);
+  if (ran.length > 0 && ran.every(({ swept }) => swept !== undefined))
+    return questionsReport(ran.sort((a, b) => newestFirst(a.startUp, b.startUp)));
   const rows = ran.flatMap((result) => result.rows);
   const [answer = 'Nothing was compared.', ...others] = agreementByRole(rows).map(agreementText);
   const runs = new RunList();
@@ -41,6 +43,24 @@ export function reproduceReport(results: readonly SuiteOutcome[]): ReportOfComma
       },
     ],
     content: runs,
+  };
+}
+
+/** One article per suite. Those on start-up times lead with the time that pick leader saves. */
+function questionsReport(results: readonly SuiteOutcome[]): ReportOfCommand {
+  const tables = results.map(({ startUp, rows }) => startUp && startUpTable(startUp, rows));
+  const { content, articles: plain } = sweepReport(...results.map(({ swept }, i) => withStartUp(swept!, tables[i])));
+  const articles = plain.map((article, i) => ({ ...article, ...(tables[i] && startUpAnswer(tables[i])) }));
+  return { title: `${results[0]!.swept!.name}: ${articles[0]!.answer}`, articles, content };
+}
+
+function withStartUp(swept: SweptScenario, table: StartUpTable | undefined): SweptScenario {
+  if (table === undefined) return swept;
+  const heldOut = table.times.filter(({ pickLeader }) => pickLeader.role === 'validation');
+  return {
+    ...swept,
+    aliases: { [table.pickLeader]: 'pick-leader' },
+    isHeldOut: (cell) => heldOut.some(({ pickLeader }) => pickLeader.cell[DELAY] === cell[DELAY]),
   };
 }
 

@@ -1,7 +1,10 @@
+import type { Answer } from '../../explain/report/difference-answer.js';
+import { amountText } from '../../explain/report/metric-words.js';
 import { percentText } from '../../report/accuracy.js';
 import { type Colors, terminalLines } from '../../report/table.js';
 import type { ReproduceRow } from '../../run/result.js';
-import { listed } from '../../words/list.js';
+import { capital, listed, sentences } from '../../words/list.js';
+import { countWord } from '../../words/number.js';
 import { BALANCER, DELAY } from './runs.js';
 import type { StartUp } from './suite.js';
 
@@ -29,6 +32,11 @@ export function startUpTable(startUp: StartUp, rows: readonly ReproduceRow[]): S
       pickLeader,
     }));
   return { ...startUp, times: times.sort((a, b) => a.delayMs - b.delayMs) };
+}
+
+/** Puts what has the start-up times of a later release first. */
+export function newestFirst(a: { readonly release: string } | undefined, b: typeof a): number {
+  return Number((a?.release ?? '') < (b?.release ?? '')) - Number((a?.release ?? '') > (b?.release ?? ''));
 }
 
 const SIDES = ['measured', 'simulated'] as const;
@@ -67,21 +75,39 @@ export function startUpText(tables: readonly StartUpTable[], color: Colors): str
   ].join('\n');
 }
 
+/** The times with the highest delay, if pick leader wins wherever there is a delay, both measured and simulated. */
+function furthestWin({ times }: StartUpTable): StartUpTimes | undefined {
+  const delayed = times.filter(({ delayMs }) => delayMs > 0);
+  return delayed.every((each) => SIDES.every((side) => savedPercent(each, side) > 0)) ? delayed.at(-1) : undefined;
+}
+
+const NO_WIN = 'Pick leader does not win at every delay: see the table.';
+
 /** Which balancer wins and by how much, as measured and as simulated. */
 export function conclusion(tables: readonly StartUpTable[]): string {
-  const delayed = tables.map(({ release, times }) => ({ release, times: times.filter(({ delayMs }) => delayMs > 0) }));
-  const all = delayed.flatMap(({ times }) => times);
-  if (!all.every((times) => SIDES.every((side) => savedPercent(times, side) > 0))) {
-    return 'Pick leader does not win at every delay: see the table.';
-  }
-  const range = (values: readonly number[]): string =>
-    [...new Set([Math.min(...values), Math.max(...values)])].join(' to ');
-  const saved = delayed.map(({ release, times }) => {
-    const [measured, simulated] = SIDES.map((side) => range(times.map((each) => savedPercent(each, side))));
-    return `${simulated} % for ${release} (measured: ${measured} %)`;
+  const wins = tables.map(furthestWin);
+  if (!wins.every((win) => win !== undefined)) return NO_WIN;
+  const saved = wins.map((win, i) => {
+    const [measured, simulated] = SIDES.map((side) => savedPercent(win, side));
+    return `${simulated} % for ${tables[i]!.release} (measured: ${measured} %)`;
   });
-  const delays = range(all.map(({ delayMs }) => delayMs));
-  return `Pick leader wins: with a one-way delay of ${delays} ms it cuts the start-up time by ${listed(saved)}.`;
+  const delays = listed([...new Set(wins.map(({ delayMs }) => `${delayMs} ms`))]);
+  return `With a one-way delay of ${delays}, pick leader cuts the start-up time by ${listed(saved)}.`;
+}
+
+/** The headline of one release's report. */
+export function startUpAnswer(table: StartUpTable): Answer {
+  const win = furthestWin(table);
+  if (win === undefined) return { answer: NO_WIN, reason: '' };
+  const [roundRobin, pickLeader] = [win.roundRobin, win.pickLeader].map(({ simulated }) => amountText(simulated, 's'));
+  return {
+    answer: `Pick leader cuts the start-up time by up to ${savedPercent(win, 'simulated')} %.`,
+    reason: sentences(
+      `With a one-way delay of ${win.delayMs} ms, it takes ${pickLeader} instead of ${roundRobin}.`,
+      `A real control plane gained ${savedPercent(win, 'measured')} %.`,
+      heldOutText([table]),
+    ),
+  };
 }
 
 /** How close the held-out times are; empty if there are none. */
@@ -89,7 +115,7 @@ export function heldOutText(tables: readonly StartUpTable[]): string {
   const rows = tables.flatMap(({ times }) => times.flatMap(({ roundRobin, pickLeader }) => [roundRobin, pickLeader]));
   const errors = rows.filter(({ role }) => role === 'validation').map(({ error }) => Math.abs(error));
   if (errors.length === 0) return '';
-  return `The ${errors.length} held-out totals are predicted within ${percentText(Math.max(...errors))}; the other validation rows are their phases.`;
+  return `${capital(countWord(errors.length))} of the measured times were held out while the model was built, and it predicts them within ${percentText(Math.max(...errors))}.`;
 }
 
 /** The conclusion, and how far it can be trusted. */

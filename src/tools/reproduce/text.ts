@@ -5,7 +5,7 @@ import { type Colors, renderTable, terminalLines } from '../../report/table.js';
 import type { ReproduceRow } from '../../run/result.js';
 import { missesWith } from './known-misses.js';
 import type { SuiteOutcome } from './runner.js';
-import { conclusionText, startUpTable, startUpText } from './start-up.js';
+import { conclusionText, newestFirst, startUpTable, startUpText } from './start-up.js';
 
 /** Whether all suites are about the start of a control plane, so that the output can answer that question. */
 export function isAboutStartUp(suites: readonly SuiteOutcome[]): boolean {
@@ -18,7 +18,9 @@ export function isAboutStartUp(suites: readonly SuiteOutcome[]): boolean {
  * @param all shows every row, and each suite's notes
  */
 export function reproduceText(suites: readonly SuiteOutcome[], color: Colors, { all = false } = {}): string {
-  const tables = isAboutStartUp(suites) ? suites.map(({ startUp, rows }) => startUpTable(startUp!, rows)) : [];
+  const tables = isAboutStartUp(suites)
+    ? suites.map(({ startUp, rows }) => startUpTable(startUp!, rows)).sort(newestFirst)
+    : [];
   const details = suites.map((suite) => (all ? everyRow(suite, color) : rowsThatAreOff(suite, color)));
   const parts =
     tables.length === 0

@@ -86,7 +86,7 @@ describe('the results that ship', () => {
     // npm's own lines, the report's path and the next steps come on top.
     expect(text.trimEnd().split('\n').length).toBeLessThanOrEqual(26);
     expect(widest(text)).toBeLessThanOrEqual(100);
-    expect(text).toMatch(/Pick leader wins/);
+    expect(text).toMatch(/pick leader cuts the start-up time by 2\d %/);
     expect(text).toMatch(/^ +45 ms +94\.5 s +9\d\.\d s +67\.9 s +6\d\.\d s +28 % +\d+ % +validation$/m);
   });
 });

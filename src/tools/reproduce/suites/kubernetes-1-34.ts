@@ -218,7 +218,7 @@ export const kubernetes134: Suite = {
     source: 'Kubernetes 1.34.3 on etcd 3.5.30, medians of four starts',
     notes: [
       'Why? Some 230 objects are created one after another, and a follower has to forward each of them to the leader.',
-      `Here ${LEADER} is pick leader as it can be had today: --etcd-servers has only the leader's address.`,
+      "Pick leader is set up as it can be today: --etcd-servers has only the leader's address.",
     ],
   },
   plots: (results) => ({
