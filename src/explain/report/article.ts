@@ -77,7 +77,9 @@ function articleHtml(article: Article, heading: 'h1' | 'h2', isOpen: boolean): s
     `<${heading}>${words.join('')}</${heading}>`,
     ...(answer === ''
       ? []
-      : [`<p class="answer"><strong>${escapeXml(answer)}</strong> <span>${escapeXml(reason)}</span></p>`]),
+      : [
+          `<p class="answer"><strong>${escapeXml(unbroken(answer))}</strong> <span>${escapeXml(unbroken(reason))}</span></p>`,
+        ]),
     ...(cause === undefined ? [] : [`<p class="answer"><span>${escapeXml(cause)}</span></p>`]),
     '<div class="beside">',
     ...(figure === undefined ? [] : [figureHtml(figure)]),
@@ -92,22 +94,32 @@ function figureHtml(figure: Figure): string {
   return `<figure class="card">${figureSvg(figure)}${narrow}</figure>`;
 }
 
+/** A table with so many columns stands below its figure. On a phone, each of its rows becomes a block. */
+const WIDE = 5;
+
 function tableHtml({ head, rows }: ArticleTable, isOpen: boolean): string {
-  const heads = head.map((cell) => {
-    const { text, look = '' } = typeof cell === 'string' ? { text: cell } : cell;
-    return `<th scope="col" class="${look}">${escapeXml(text)}</th>`;
-  });
-  const body = rows.map(({ cells }) => {
-    const styled =
-      cells.length === 1 && typeof cells[0] === 'string' ? [{ text: cells[0], look: 'strong' as const }] : cells;
-    return `<tr>${styled.map((cell, i) => cellHtml(cell, i, isOpen)).join('')}</tr>`;
-  });
-  return `<table><thead><tr>${heads.join('')}</tr></thead><tbody>${body.join('\n')}</tbody></table>`;
+  const columns = head.map(styled);
+  const heads = columns.map(({ text, look }) => `<th scope="col"${classes(look, look)}>${escapeXml(text)}</th>`);
+  const cellHtml = ({ text, look, run }: StyledCell, i: number): string => {
+    const content = run === undefined || !isOpen ? escapeXml(text) : `<a href="#run=${run}">${escapeXml(text)}</a>`;
+    if (i === 0) return `<th scope="row"${classes(look)}>${content}</th>`;
+    return `<td${classes(look, columns[i]?.look)} data-label="${escapeXml(columns[i]?.text ?? '')}">${content}</td>`;
+  };
+  const body = rows.map(({ cells }) =>
+    cells.length === 1 && typeof cells[0] === 'string'
+      ? `<tr><th scope="rowgroup" class="strong" colspan="${head.length}">${escapeXml(cells[0])}</th></tr>`
+      : `<tr>${cells.map(styled).map(cellHtml).join('')}</tr>`,
+  );
+  const isWide = columns.filter(({ look }) => look !== 'soft').length >= WIDE;
+  return `<table${isWide ? ' class="wide"' : ''}><thead><tr>${heads.join('')}</tr></thead><tbody>${body.join('\n')}</tbody></table>`;
 }
 
-function cellHtml(cell: ArticleCell, i: number, isOpen: boolean): string {
-  const { text, look, run }: StyledCell = typeof cell === 'string' ? { text: cell } : cell;
-  const styled = look === undefined ? '' : ` class="${look}"`;
-  const content = run === undefined || !isOpen ? escapeXml(text) : `<a href="#run=${run}">${escapeXml(text)}</a>`;
-  return i === 0 ? `<th scope="row"${styled}>${content}</th>` : `<td${styled}>${content}</td>`;
+function styled(cell: ArticleCell): StyledCell {
+  return typeof cell === 'string' ? { text: cell } : cell;
+}
+
+/** A column with a soft heading is optional: small screens leave it out. */
+function classes(look: StyledCell['look'], ofColumn?: StyledCell['look']): string {
+  const names = [look ?? [], ofColumn === 'soft' ? 'optional' : []].flat();
+  return names.length === 0 ? '' : ` class="${names.join(' ')}"`;
 }

@@ -3,7 +3,7 @@ import { isMoreBetter } from '../../report/sweep-focus.js';
 import type { Assertion } from '../../run/assertions.js';
 import { harmOf } from '../../run/harm.js';
 import { declarationOf } from '../../run/metrics.js';
-import { countText, roughSize } from '../../words/number.js';
+import { countText, readableUnit } from '../../words/number.js';
 
 /** How reports talk about a metric of a run. */
 export interface MetricWords {
@@ -48,6 +48,12 @@ const TITLES: Readonly<Record<string, string>> = {
   after_fault_errors: 'Failed requests after the fault',
   leader_changes: 'Leader changes',
   acknowledged_writes_lost: 'Lost writes',
+  etcd_requests: 'Requests to etcd',
+  peer_sent: 'Peer traffic',
+  'database_in_use_*': 'Database in use',
+  'database_*': 'Database file',
+  'peak_memory_*': 'Peak memory',
+  'memory_*': 'Memory',
   benchmark_requests_per_second: 'Benchmark throughput',
   benchmark_average: 'Benchmark latency',
   benchmark_total: 'Benchmark duration',
@@ -80,7 +86,8 @@ export function metricWords(metric: string, unit: string): MetricWords {
 export function amountText(value: number, unit: string): string {
   if (unit === 'ms' && Math.abs(value) >= 1000) return amountText(value / 1000, 's');
   if (unit === 's' && value > 0 && value < 0.1) return amountText(value * 1000, 'ms');
-  if (unit === 'bytes' && value >= 1000) return value < 1e6 ? `${countText(value / 1000)} kB` : roughSize(value);
+  const readable = readableUnit(unit, Math.abs(value));
+  if (readable.size > 1) return amountText(value / readable.size, readable.unit);
   const digits = Math.abs(value) < 1000 ? significant(value, 3) : countText(value);
   if (unit === '1/s') return `${digits}/s`;
   return ['', 'count', 'ratio'].includes(unit) ? digits : `${digits} ${unit}`;
@@ -114,9 +121,12 @@ export function yardstickOf(metric: string, assertions: readonly Assertion[] = [
 
 function titleOf(metric: string): string {
   const declared = declarationOf(metric);
+  if (declared === undefined) return Object.hasOwn(TITLES, metric) ? TITLES[metric]! : metric;
+  if (declared.name.endsWith('*') && declared.name in TITLES) {
+    return `${TITLES[declared.name]}, ${metric.slice(declared.name.length - 1)}`;
+  }
   // Only its name says which member or stream it is about.
-  if (declared === undefined || declared.name.includes('*'))
-    return Object.hasOwn(TITLES, metric) ? TITLES[metric]! : metric;
+  if (declared.name.includes('*')) return Object.hasOwn(TITLES, metric) ? TITLES[metric]! : metric;
   const statistic = declared.sampled ? STATISTICS[metric.slice(declared.name.length + 1)] : '';
   return statistic === undefined ? metric : `${TITLES[declared.name] ?? declared.help}${statistic}`;
 }

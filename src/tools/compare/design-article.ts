@@ -152,7 +152,7 @@ export function designsReport(results: SideBySide): ReportOfCommand {
       value === undefined ? '-' : { text: valueText(value, line.unit), run: open(i, line.failure) },
       ...(i === 0 ? [] : [{ text: differenceText(value, line.unit), look: 'soft' as const }]),
     ]);
-    const row = { cells: [line.failure ? `  ${titleOf(line).toLowerCase()}` : line.metric, ...values] };
+    const row = { cells: [line.failure ? `  ${titleOf(line).toLowerCase()}` : titleOf(line), ...values] };
     return line.failure === lines[at - 1]?.failure ? [row] : [{ cells: [drillOf(line)!.title] }, row];
   });
   const settings = differingSettings(outcomes.map(({ design }) => design));

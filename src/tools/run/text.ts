@@ -4,6 +4,7 @@ import { type Colors, renderTable } from '../../report/table.js';
 import { requestCount } from '../../run/meters/traffic.js';
 import { declarationOf, headlinesOf, STATISTICS } from '../../run/metrics.js';
 import type { MemberSummary, RunResult } from '../../run/result.js';
+import { readableUnit } from '../../words/number.js';
 
 const MOST_TIMELINE_LINES = 20;
 
@@ -47,7 +48,11 @@ export function metricsText({ metrics }: RunResult, names: readonly string[], co
   const inTable = sampled.flatMap(statisticsOf);
   const values = names
     .filter((name) => !inTable.includes(name))
-    .map((name) => [name, `${boundText(metrics[name]!)}${significant(metrics[name]!.value, 4)}`, metrics[name]!.unit]);
+    .map((name) => {
+      const metric = metrics[name]!;
+      const { unit, size } = readableUnit(metric.unit, Math.abs(metric.value));
+      return [name, `${boundText(metric)}${significant(metric.value / size, 4)}`, unit];
+    });
   const tables: string[] = [];
   if (distributions.length > 0) {
     const head = ['', ...STATISTICS, 'unit'];

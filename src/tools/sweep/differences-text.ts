@@ -8,6 +8,7 @@ import { type Colors, renderTable } from '../../report/table.js';
 import type { DifferenceRow } from '../../run/result.js';
 import { isShown, readTogether } from '../../run/sweep/many-comparisons.js';
 import { pairedDifferences } from '../../run/sweep/paired-differences.js';
+import { readableUnit } from '../../words/number.js';
 
 /** More differences than these are summed up. */
 const MOST_LINES = 20;
@@ -62,10 +63,11 @@ function noteFor({ length }: readonly DifferenceRow[]): string {
 export function differenceWords(row: DifferenceRow): string {
   if (!isShown(row)) return 'no significant difference';
   const { lower, higher } = metricWords(row.metric, row.unit);
-  const half = (row.ciHigh - row.ciLow) / 2;
-  const unit = row.unit === 'count' || row.unit === 'ratio' ? '' : row.unit === '1/s' ? '/s' : ` ${row.unit}`;
+  const { unit: name, size } = readableUnit(row.unit, Math.abs(row.difference));
+  const half = (row.ciHigh - row.ciLow) / 2 / size;
+  const unit = name === 'count' || name === 'ratio' ? '' : name === '1/s' ? '/s' : ` ${name}`;
   const word = row.difference < 0 ? lower : higher;
-  const amount = Math.abs(row.difference);
+  const amount = Math.abs(row.difference) / size;
   // Equal differences may differ by rounding errors.
   if (half <= 1e-9 * amount) return `${significant(amount, 3)}${unit} ${word}`;
   const decimals = decimalsFor(half, 1);

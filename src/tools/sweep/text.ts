@@ -5,6 +5,7 @@ import { type Colors, renderTable } from '../../report/table.js';
 import type { Shortfall } from '../../run/index.js';
 import { inReadingOrder, isHeadline } from '../../run/metrics.js';
 import type { SweepRow } from '../../run/result.js';
+import { readableUnit } from '../../words/number.js';
 
 /** The number of values of an axis that fit side by side. */
 const MOST_COLUMNS = 6;
@@ -35,7 +36,7 @@ export function sweepText(
   }
   const aboveZero = new Set(candidates.filter(({ mean }) => mean !== 0).map(({ metric }) => metric));
   for (const metric of names.keys()) names.set(metric, isShown(metric, !aboveZero.has(metric)));
-  const rows = candidates.filter(({ metric }) => names.get(metric));
+  const rows = inReadableUnits(candidates.filter(({ metric }) => names.get(metric)));
   if (names.size === 0) return 'nothing to show\n';
   const axes = axesOf(rows);
   const across = axes.findLast((axis) => valuesOf(rows, axis).length <= MOST_COLUMNS);
@@ -166,4 +167,16 @@ export function shortfallText(missed: readonly Shortfall[]): string {
     ...(left > 0 ? [`  and ${left} more`] : []),
     `hint: ${hint}`,
   ].join('\n');
+}
+
+/** Sizes in kB, MB or GB, with one unit for all rows of a metric. */
+function inReadableUnits(rows: readonly SweepRow[]): readonly SweepRow[] {
+  const largest = new Map<string, number>();
+  for (const { metric, mean } of rows) largest.set(metric, Math.max(largest.get(metric) ?? 0, Math.abs(mean)));
+  return rows.map((row) => {
+    const { unit, size } = readableUnit(row.unit, largest.get(row.metric)!);
+    return size === 1
+      ? row
+      : { ...row, unit, mean: row.mean / size, ciLow: row.ciLow / size, ciHigh: row.ciHigh / size };
+  });
 }
