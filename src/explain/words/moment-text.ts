@@ -7,7 +7,7 @@ import { wordsOfFault } from './fault-words.js';
 
 /** What a control plane reaches while it starts. Texts of other workloads are shown as they are. */
 const MILESTONES: Readonly<Record<string, string>> = {
-  serving: 'The API server accepts requests.',
+  serving: 'The API server listens, but is not ready yet.',
   readyz: 'The API server is ready. The controllers start.',
   'kcm lease': 'The controller manager has its lease.',
   'scheduler lease': 'The scheduler has its lease.',

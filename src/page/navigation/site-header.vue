@@ -21,8 +21,8 @@ const pages = computed(() => [
       <a v-for="{ hash, text, isShown } in pages" :key="text" :href="hash" :aria-current="isShown ? 'page' : undefined">
         {{ text }}
       </a>
+      <StoryEntry />
     </nav>
-    <StoryEntry v-if="content === undefined" />
     <div v-if="isPlayground(place) && !showsArticle && !openedCounterexample" class="panels">
       <button type="button" :aria-expanded="panel === 'yaml'" @click="togglePanel('yaml')">YAML</button>
       <button type="button" :aria-expanded="panel === 'share'" @click="togglePanel('share')">Share</button>
@@ -81,7 +81,9 @@ button[aria-expanded="true"] {
   nav {
     order: 1;
     flex-basis: 100%;
-    gap: 20px;
+    gap: 16px;
+    font-size: 14px;
+    white-space: nowrap;
   }
 }
 </style>

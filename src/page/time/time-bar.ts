@@ -111,8 +111,8 @@ export interface Phase {
 
 /** What a control plane does until it reaches each of these milestones, in their order. */
 const UNTIL: Readonly<Record<string, string>> = {
-  serving: 'the apiserver starts',
-  readyz: 'its hooks run, one request after another',
+  serving: 'the API server starts',
+  readyz: 'the API server creates its default objects',
   'controllers started': 'controllers start',
   'caches synced': 'caches fill',
 };
