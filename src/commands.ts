@@ -32,7 +32,7 @@ async function list() {
 }
 
 /** All commands. What a command does is loaded when it runs, so that help is quick. */
-function commands(session: Session) {
+export function commands(session: Session) {
   return newCommand('etcdsim')
     .description('A deterministic discrete-event simulator of an etcd cluster and of the Kubernetes traffic to it.')
     .version(build())
@@ -47,19 +47,19 @@ function commands(session: Session) {
     .commandsGroup('Run experiments:')
     .addCommand(cached(sweepCommand()).action(loaded(session, () => import('./tools/sweep/action.js'))))
     .addCommand(cached(compareCommand()).action(loaded(session, () => import('./tools/compare/action.js'))))
-    .addCommand(mergeCommand().action(loaded(session, () => import('./tools/sweep/action-merge.js'))))
-    .addCommand(forecastCommand(session))
     .commandsGroup('Check the simulator and Raft:')
     .addCommand(cached(reproduceCommand()).action(loaded(session, () => import('./tools/reproduce/action.js'))))
     .addCommand(cached(verifyCommand()).action(loaded(session, () => import('./tools/verify/action.js'))))
     .addCommand(checkCommand().action(loaded(session, () => import('./tools/check/action-check.js'))))
     .addCommand(replayCommand().action(loaded(session, () => import('./tools/check/action-replay.js'))))
-    .addCommand(atlasCommand().action(loaded(session, () => import('./tools/atlas/action.js'))))
     .commandsGroup('Write scenarios:')
     .addCommand(listCommand().action(loaded(session, list)))
     .addCommand(lintCommand(session))
     .addCommand(schemaCommand())
     .commandsGroup('Other:')
+    .addCommand(mergeCommand().action(loaded(session, () => import('./tools/sweep/action-merge.js'))))
+    .addCommand(atlasCommand().action(loaded(session, () => import('./tools/atlas/action.js'))))
+    .addCommand(forecastCommand(session))
     .addCommand(cacheCommand().action(loaded(session, () => import('./tools/cache/action.js'))))
     .helpCommand(true)
     .addHelpText(

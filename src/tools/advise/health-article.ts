@@ -23,7 +23,7 @@ function symptomsText({ symptoms }: Health): string {
   return listed(symptoms.map((each) => SYMPTOMS[each]));
 }
 
-/** What is wrong with an unhealthy cluster, and what cures it. @param open adds a run to the report */
+/** What is wrong with an unhealthy cluster, and what fixes it. @param open adds a run to the report */
 export function healthArticle(
   { scenario, health, fixRollout }: Advice,
   document: Document,
@@ -43,14 +43,14 @@ export function healthArticle(
       ...health.cure.map(({ caveat }) => caveat),
     ),
     table: { head, rows: rows.map((cells, i) => ({ cells: i === 0 ? cells.map(linked) : cells })) },
-    commands: settings.length === 0 ? [] : [['# The cure in the scenario:', ...settings].join('\n')],
+    commands: settings.length === 0 ? [] : [['# The fix in the scenario:', ...settings].join('\n')],
     notes: remarks(health),
   };
 }
 
 function fixText({ status, cure, tried }: Diagnosis): string {
-  if (status === 'cured') return `The cure, shown by a run: ${cure.map(({ name }) => name).join('; and ')}.`;
-  return tried.length === 0 ? 'No setting was found to try.' : `Nothing that was tried cures it: ${tried.join('; ')}.`;
+  if (status === 'cured') return `The fix, shown by a run: ${cure.map(({ name }) => name).join('; and ')}.`;
+  return tried.length === 0 ? 'No setting was found to try.' : `Nothing that was tried fixes it: ${tried.join('; ')}.`;
 }
 
 /** What else there is to know, as sentences. */
@@ -72,7 +72,7 @@ function healthTable({ status, before, after }: Diagnosis): { head: string[]; ro
   const growthText = ({ growth }: Health): string =>
     growth ? `${millisecondsText(growth.fromMs)} to ${millisecondsText(growth.toMs)}` : 'no';
   return {
-    head: ['', 'as it is', status === 'cured' ? 'with the cure' : 'with changes combined'].slice(0, both.length + 1),
+    head: ['', 'as it is', status === 'cured' ? 'with the fix' : 'with changes combined'].slice(0, both.length + 1),
     rows: [
       row(
         'observed in',
@@ -93,7 +93,7 @@ function healthTable({ status, before, after }: Diagnosis): { head: string[]; ro
   };
 }
 
-/** The cure as options of etcdsim, one for each value. */
+/** The fix as options of etcdsim, one for each value. */
 function settingsOfFix({ cure }: Diagnosis): readonly string[] {
   return cure.flatMap(({ set }) => asSettings(set).map(({ path, value }) => `--set ${shellWord(`${path}=${value}`)}`));
 }

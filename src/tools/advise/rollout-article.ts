@@ -40,7 +40,7 @@ export function rolloutArticle(
 export function fixRolloutArticle({ health, fixRollout }: Advice, scenario: ResolvedScenario): readonly Article[] {
   if (fixRollout === undefined) return [];
   const flags = flagsIn(health.cure.map(({ flags, timeouts }) => (timeouts ? '' : flags)).join(' '));
-  return [articleOf('the cure', fixRollout, restartSnippets(fixRollout, flags, scenario))];
+  return [articleOf('the fix', fixRollout, restartSnippets(fixRollout, flags, scenario))];
 }
 
 function articleOf(what: string, { order, isSafe, steps, inOneStep }: Rollout, snippets: readonly string[]): Article {

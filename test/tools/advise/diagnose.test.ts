@@ -177,7 +177,7 @@ describe('advise', { timeout: 900_000 }, () => {
   it('says what it tried if nothing cures a cluster', async () => {
     const { exitCode, stdout } = await invoke('advise', 'hello', '--set', `${DELAY}=2m`, '--jobs', '1');
     expect(exitCode).toBe(0);
-    expect(stdout).toMatch(/unhealthy.*no leader.*Nothing that was tried cures it: .*election\s+timeout/s);
+    expect(stdout).toMatch(/unhealthy.*no leader.*Nothing that was tried fixes it: .*election\s+timeout/s);
     expect(stdout).not.toContain('Nothing to gain');
   });
 });
