@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import { basename, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { RULE_SWEEPS } from './docs/published-rules.mjs';
+import { recordTranscripts } from './docs/transcripts.mjs';
 import { outdatedPages, writePages } from './docs.mjs';
 import { refresh } from './notebooks.mjs';
 import { recordPerLine } from './record-per-line.mjs';
@@ -23,7 +24,7 @@ const INCIDENTS = readdirSync(join(ROOT, 'scenarios/incidents'))
   .map((file) => file.slice(0, -'.yaml'.length))
   .sort();
 
-/** The arguments of etcdsim for each folder of results/, without --out; or for each of its subfolders. */
+/** The arguments of etcdsim for each folder of results/, without --out; or for each of its subfolders; or a function that writes it. */
 export const PARTS = {
   reproduce: ['reproduce'],
   'leader-crash': ['sweep', 'leader-crash'],
@@ -47,6 +48,7 @@ export const PARTS = {
       ['sweep', `rules/${scenario}`, '--metrics', metrics.join(',')],
     ]),
   ),
+  transcripts: recordTranscripts,
 };
 
 /** The single runs of sweeps, which are not kept: they fill megabytes. */
@@ -61,7 +63,8 @@ const LEFT_OUT = new Set(['machine.json']);
 
 function make(name, folder) {
   const part = PARTS[name];
-  if (Array.isArray(part)) call([...part, '--out', folder]);
+  if (typeof part === 'function') part(folder);
+  else if (Array.isArray(part)) call([...part, '--out', folder]);
   else for (const [sub, args] of Object.entries(part)) call([...args, '--out', join(folder, sub)]);
   for (const path of filesBelow(folder)) {
     if (SINGLE_RUNS.has(basename(path))) rmSync(path);

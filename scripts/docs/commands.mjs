@@ -1,0 +1,60 @@
+// The command reference, from the same declarations as --help.
+
+import { markdownTable } from './results.mjs';
+
+/** An option that so many commands declare in the same words is described once. */
+const SHARED_BY = 2;
+
+/** Every command and subcommand, in the order of the help. */
+export async function allCommands() {
+  const { commands } = await import('../../dist/commands.js');
+  const below = (parent) => parent.commands.flatMap((command) => [command, ...below(command)]);
+  return below(commands({}));
+}
+
+export const nameOf = (command) =>
+  command.parent.parent === null ? command.name() : `${nameOf(command.parent)} ${command.name()}`;
+
+const cell = (text) => text.replace(/[|*<]/g, '\\$&');
+
+function optionRows(command) {
+  const help = command.createHelp();
+  return command.options
+    .filter(({ hidden }) => !hidden)
+    .map((option) => [
+      `\`${option.flags.replaceAll('|', '\\|')}\``,
+      cell(withoutExample(help.optionDescription(option))),
+    ]);
+}
+
+/** `--help` has the examples. */
+const withoutExample = (text) => text.replace(/ \(examples?: (?:[^()]|\([^()]*\))*\)/g, '');
+
+export async function commandReference() {
+  const commands = await allCommands();
+  const counts = new Map();
+  for (const row of commands.flatMap(optionRows)) counts.set(row.join('\n'), (counts.get(row.join('\n')) ?? 0) + 1);
+  // Of several wordings of one option, only the most common one is shared.
+  const byCount = [...counts].filter(([, count]) => count >= SHARED_BY).sort(([, a], [, b]) => a - b);
+  const shared = new Map(byCount.map(([row]) => row.split('\n')));
+  const isShared = ([flags, text]) => shared.get(flags) === text;
+  const sections = commands.map((command) => {
+    const rows = optionRows(command);
+    const args = command.registeredArguments.map((each) => [
+      `\`${each.name()}\``,
+      cell(withoutExample(command.createHelp().argumentDescription(each))),
+    ]);
+    const own = [...args, ...rows.filter((row) => !isShared(row))];
+    const common = rows.filter(isShared).map(([flags]) => `\`${/--[\w-]+/.exec(flags)[0]}\``);
+    return [
+      `## ${nameOf(command)}`,
+      `    etcdsim ${nameOf(command)} ${command.usage()}`,
+      cell(command.description()),
+      ...(own.length === 0 ? [] : [markdownTable(['', 'meaning'], own)]),
+      ...(common.length === 0 ? [] : [`[Shared options](#shared-options): ${common.join(', ')}.`]),
+    ].join('\n\n');
+  });
+  const index = commands.map((command) => `[${nameOf(command)}](#${nameOf(command).replaceAll(' ', '-')})`).join(' · ');
+  const sharedRows = [...shared].sort(([a], [b]) => (a < b ? -1 : 1));
+  return [index, ...sections, '## Shared options', markdownTable(['', 'meaning'], sharedRows)].join('\n\n');
+}

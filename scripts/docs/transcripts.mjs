@@ -1,0 +1,99 @@
+// The output of commands that the docs quote. `npm run results -- transcripts` runs them, and stores it in results/transcripts/.
+// An entry NAME is the block `output-NAME`.
+
+import { execFileSync } from 'node:child_process';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+const ROOT = fileURLToPath(new URL('../../', import.meta.url));
+
+/**
+ * `paragraphs` are those of stdout that the docs show, as the arguments of `slice`; default: all.
+ * The tests run each command again, unless it `isSlow`. Those are checked by `npm run results -- --check`.
+ */
+export const TRANSCRIPTS = {
+  hello: { command: 'run hello', paragraphs: [0, 3] },
+  'pick-leader': { command: 'run hello --balancer pick-leader', paragraphs: [2, 3] },
+  crash: { command: 'run mine.yaml', paragraphs: [-1] },
+  timeouts: {
+    command: 'sweep mine.yaml --vary cluster.raft.election-timeout=500ms,1s,2s --replications 10 --metrics no_writes',
+    paragraphs: [0, 2],
+  },
+  drill: { command: 'drill mine.yaml --failures leader-dies,leader-paused,slow-disk --replications 3' },
+  members: {
+    command: 'compare decisions/zones --vary cluster.members=3,5 --replications 3 --drills',
+    paragraphs: [1],
+    isSlow: true,
+  },
+  witness: { command: 'advise decisions/witness', paragraphs: [-1], isSlow: true },
+  disks: { command: 'compare decisions/zones --vary cluster.disk=gp3,io2,nvme', paragraphs: [-1], isSlow: true },
+  nodes: {
+    command: "limit decisions/capacity --vary workload.nodes=100..20000 --expect 'api_latency_p99 < 1s'",
+    paragraphs: [-1],
+    isSlow: true,
+  },
+  events: {
+    command: 'compare decisions/zones --vary workload.events=shared,elsewhere,only',
+    paragraphs: [-1],
+    isSlow: true,
+  },
+  balancer: {
+    command: 'compare decisions/zones --vary client.balancer=round-robin,pick-leader --replications 5',
+    paragraphs: [-1],
+    isSlow: true,
+  },
+};
+
+/** Gives a folder the files that the commands name. */
+export function prepare(folder) {
+  cpSync(join(ROOT, 'examples/tutorial.yaml'), join(folder, 'mine.yaml'));
+  cpSync(join(ROOT, 'examples'), join(folder, 'examples'), { recursive: true });
+}
+
+export const storedOutput = (name) => readFileSync(join(ROOT, `results/transcripts/${name}.txt`), 'utf8');
+
+/** Runs the commands in order, in one temporary folder, and writes their output to `out`. */
+export function recordTranscripts(out, names = Object.keys(TRANSCRIPTS)) {
+  const cwd = mkdtempSync(join(tmpdir(), 'etcdsim-transcripts-'));
+  prepare(cwd);
+  mkdirSync(out, { recursive: true });
+  for (const name of names) {
+    console.log(`etcdsim ${TRANSCRIPTS[name].command}`);
+    writeFileSync(join(out, `${name}.txt`), outputOf(TRANSCRIPTS[name].command, cwd));
+  }
+  rmSync(cwd, { recursive: true });
+  const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
+  const commands = Object.fromEntries(Object.entries(TRANSCRIPTS).map(([name, { command }]) => [name, command]));
+  writeFileSync(join(out, 'manifest.json'), `${JSON.stringify({ version, commands }, null, 2)}\n`);
+}
+
+function outputOf(command, cwd) {
+  const args = [...command.matchAll(/'(.*?)'|\S+/g)].map(([word, quoted]) => quoted ?? word);
+  const options = { cwd, encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'], timeout: 3_600_000 };
+  try {
+    return execFileSync(process.execPath, [join(ROOT, 'dist/main.js'), ...args], options);
+  } catch (error) {
+    // 1: a check has failed, which is what the docs want to show.
+    if (error.status === 1) return error.stdout;
+    throw error;
+  }
+}
+
+function transcript(name) {
+  const { command, paragraphs = [0] } = TRANSCRIPTS[name];
+  const all = storedOutput(name).trimEnd().split('\n\n');
+  const shown = all.slice(...paragraphs);
+  const [before, after] = [shown[0] !== all[0], shown.at(-1) !== all.at(-1)].map((isCut) => (isCut ? ['...'] : []));
+  return ['```console', `$ etcdsim ${command}`, ...before, shown.join('\n\n'), ...after, '```'].join('\n');
+}
+
+export const transcriptBlocks = Object.fromEntries(
+  Object.keys(TRANSCRIPTS).map((name) => [`output-${name}`, () => transcript(name)]),
+);
+
+// node scripts/docs/transcripts.mjs NAME...: records only these.
+if (process.argv[1] === fileURLToPath(import.meta.url)) {
+  recordTranscripts(join(ROOT, 'results/transcripts'), process.argv.slice(2));
+}
