@@ -32,7 +32,9 @@ describe('quoted output is what the command prints (npm run results -- transcrip
   test.each(Object.entries(TRANSCRIPTS).filter(([, { isSlow }]) => !isSlow))('%s', async (name, { command }) => {
     const folder = emptyFolder();
     prepare(folder);
-    expect((await typed(`etcdsim ${command}`, folder)).stdout).toBe(storedOutput(name));
+    const { stdout } = await typed(`etcdsim ${command}`, folder);
+    // Tests run with long lines.
+    expect(stdout.split(/\s+/)).toEqual(storedOutput(name).split(/\s+/));
   });
 });
 
