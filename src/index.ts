@@ -33,7 +33,7 @@ export { type ErrorPlace, InvalidScenario, type ScenarioError } from './scenario
 
 export { type Observation, Observations, type Topic, type Topics } from './model/observations.js';
 
-// Writing a balancer, workload, fault or invariant of your own: see docs/guides/plug-ins.md.
+// Writing a balancer, variant, workload, fault or invariant of your own: see docs/guides/plug-ins.md.
 
 export type { ClusterView } from './checking/invariants/cluster-view.js';
 export { type Invariant, type InvariantCheck, ownInvariant as invariant } from './checking/invariants/invariant.js';
@@ -64,6 +64,15 @@ export type {
   ReadySubconnections,
 } from './model/client/index.js';
 export type { Member, MemberEvent } from './model/etcd/index.js';
+export {
+  type FollowerView,
+  type QuorumQuestion,
+  type Variant,
+  type VariantDecisions,
+  type VariantMember,
+  type VoteQuestion,
+  variant,
+} from './model/etcd/variant.js';
 export type { FaultEffect, FaultEnv } from './model/faults/index.js';
 export type { NetworkApi } from './model/network/index.js';
 export type { WorkloadEnv } from './model/workload/index.js';

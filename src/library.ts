@@ -2,6 +2,7 @@ import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
 import { version } from './cli/package-info.js';
 import { verdictOf } from './explain/verdict/verdict.js';
+import type { Variant } from './model/etcd/variant.js';
 import type { Observations } from './model/observations.js';
 import { openCache, remembered } from './run/cache/cache.js';
 import { type Cause, causesIn, investigate } from './run/experiments/findings.js';
@@ -46,7 +47,7 @@ export interface ParseOptions {
   /** Where relative paths of recordings start; default: the current folder. */
   readonly folder?: string;
   /** Balancers, workloads and faults of your own, which the scenario may then name. All runs share these objects. */
-  readonly plugIns?: readonly (PickerPolicy | Workload | Fault)[];
+  readonly plugIns?: readonly (PickerPolicy | Variant | Workload | Fault)[];
 }
 
 /** A valid scenario, ready to run. */

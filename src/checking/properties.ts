@@ -1,13 +1,49 @@
-import { invariants } from './invariants/index.js';
+import type { DecisionName } from '../model/etcd/variant.js';
+import { configIntersection } from './invariants/config-intersection.js';
+import { durableAcknowledgement } from './invariants/durable-acknowledgement.js';
+import { type Invariant, invariants } from './invariants/index.js';
 
-/** What `etcdsim check` looks for in every run, by what it is about. A violation names one of these. */
-export const CHECKED_PROPERTIES: Readonly<Record<string, readonly string[]>> = {
-  safety: [...invariants.map(({ property }) => property), 'No Panic'],
-  'client histories': ['Linearizability', 'Serializable Reads', 'Monotone Session'],
-  watches: ['Watch Ordered', 'Watch Unique', 'Watch Reliable', 'Watch Atomic', 'Watch Resumable', 'Watch Bookmarkable'],
-  leases: ['Lease Lives Its Time', 'Lease Ends'],
-  'liveness, if a majority is left': [
-    ...['A Leader Stands', 'Every Member Is Back', 'Every Member Catches Up', 'Every Operation Ends'],
-    ...['Every Client Gets Through', 'A Change Ends', 'No Livelock'],
-  ],
-};
+type Decisions = readonly DecisionName[];
+
+/** Whether a variant with these decisions may need more, or other, members than a majority. */
+export function hasOwnQuorums(decisions: Decisions = []): boolean {
+  return decisions.some((name) => name === 'isElectionQuorum' || name === 'isCommitQuorum' || name === 'isReadQuorum');
+}
+
+/**
+ * The invariants that a variant with these decisions must keep. Two of them count majorities, so they do not apply to other commit
+ * quorums. A write that such a quorum loses violates Leader Completeness.
+ */
+export function invariantsFor(decisions: Decisions = []): readonly Invariant[] {
+  if (!decisions.includes('isCommitQuorum')) return invariants;
+  return invariants.filter((each) => each !== durableAcknowledgement && each !== configIntersection);
+}
+
+/** The names of properties, by what they are about. */
+export type Properties = Readonly<Record<string, readonly string[]>>;
+
+/** What `etcdsim check` looks for in every run. A violation names one of these. @param decisions those that a variant replaces */
+export function checkedProperties(decisions: Decisions = []): Properties {
+  return {
+    safety: [...invariantsFor(decisions).map(({ property }) => property), 'No Panic'],
+    'client histories': ['Linearizability', 'Serializable Reads', 'Monotone Session'],
+    watches: [
+      'Watch Ordered',
+      'Watch Unique',
+      'Watch Reliable',
+      'Watch Atomic',
+      'Watch Resumable',
+      'Watch Bookmarkable',
+    ],
+    leases: ['Lease Lives Its Time', 'Lease Ends'],
+    [hasOwnQuorums(decisions) ? 'liveness, if all voters are left' : 'liveness, if a majority is left']: [
+      'A Leader Stands',
+      'Every Member Is Back',
+      'Every Member Catches Up',
+      'Every Operation Ends',
+      'Every Client Gets Through',
+      'A Change Ends',
+      'No Livelock',
+    ],
+  };
+}

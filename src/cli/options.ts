@@ -23,6 +23,12 @@ export const balancerOption = () =>
     `short for --set client.balancer=NAME, or a balancer plug-in file (${RIGHTS}); default: the scenario's, else round-robin (example: --balancer pick-leader)`,
   );
 
+export const variantOption = () =>
+  new Option(
+    '--variant <name|file>',
+    `short for --set cluster.variant=FILE: a plug-in that changes Raft or the members (${RIGHTS}); default: the scenario's, else etcd (example: --variant ./mine.js)`,
+  );
+
 const repeatable = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
 
 export const workloadOption = () =>
@@ -94,15 +100,17 @@ export function settingsOf(options: {
   readonly set?: readonly Setting[] | undefined;
   readonly seed?: string | undefined;
   readonly balancer?: string | undefined;
+  readonly variant?: string | undefined;
   readonly samples?: number | undefined;
   readonly metrics?: readonly string[] | undefined;
   readonly expect?: readonly string[] | undefined;
 }): readonly Setting[] {
-  const { set = [], seed, balancer, samples, metrics = [], expect = [] } = options;
-  const isOption = ({ path }: Setting) => path.startsWith('client.balancer.');
+  const { set = [], seed, balancer, variant, samples, metrics = [], expect = [] } = options;
+  const isOption = ({ path }: Setting) => path.startsWith('client.balancer.') || path.startsWith('cluster.variant.');
   const settings = set.filter((setting) => !isOption(setting));
   if (seed !== undefined) settings.push({ path: 'seed', value: seed, flag: '--seed' });
   if (balancer !== undefined) settings.push({ path: 'client.balancer', value: balancer, flag: '--balancer' });
+  if (variant !== undefined) settings.push({ path: 'cluster.variant', value: variant, flag: '--variant' });
   if (samples !== undefined) settings.push({ path: 'sweep.samples', value: String(samples), flag: '--samples' });
   if ([...metrics, ...expect].some(namesRecovery)) settings.push({ path: 'measure', value: '[recovery]' });
   return [...settings, ...set.filter(isOption)];

@@ -76,7 +76,7 @@ function tidy(path: string): string {
 export type ValidScenario = Extract<Parsed, { ok: true }> & {
   readonly plugIns: readonly string[];
   readonly described: readonly PlugInDescription[];
-  /** The settings and axes to read it with, with the names of balancers instead of their files. */
+  /** The settings and axes to read it with, with the names of plug-ins instead of their files. */
   readonly set: readonly Setting[];
   readonly vary: readonly SweepAxis[];
   readonly where: readonly string[] | undefined;
@@ -124,7 +124,21 @@ export async function loadScenario(
     say(formatScenarioError(warning, 'warning'));
   const valid = { ...parsed, ...named, where: options.where, choices, namedFiles: files };
   await warnOfLargeCells(source, valid, heapBytes);
+  await sayIfNotEtcd(source, valid);
   return valid;
+}
+
+/** Every command says so if a run is not of etcd, whatever the format of its output. */
+async function sayIfNotEtcd(source: ScenarioSource, { scenario, set, choices }: ValidScenario): Promise<void> {
+  const { departureFromEtcd, parseScenario } = await import('../scenario/index.js');
+  const cells = scenario.sweep.axes
+    .filter(({ path }) => /^cluster(\.variant(\.name)?|.*\.read-only-option|\.raft)?$/.test(path))
+    .flatMap(({ path, values }) => values.map((value) => [...set, { path, value }]))
+    .map((cell) => parseScenario(source.bytes, source.shownAs, { set: cell, choices, sweep: 'ignored' }));
+  const runs = [scenario, ...cells.flatMap((parsed) => (parsed.ok ? [parsed.scenario] : []))];
+  for (const departure of new Set(runs.map(departureFromEtcd))) {
+    if (departure !== undefined) say(`note: results with ${departure} are not those of etcd`);
+  }
 }
 
 /** Values are usually listed in order, so the largest run of a sweep is its first or its last. */
@@ -205,7 +219,7 @@ export interface OwnFiles {
 const STRIKE = { at: '1s', target: 'leader' } as const;
 
 /**
- * Finds the plug-ins that the scenario and the command line name, and replaces a balancer's file by its name. Adds the
+ * Finds the plug-ins that the scenario and the command line name, and replaces the file of a balancer or variant by its name. Adds the
  * workload and the faults of the command line to the scenario.
  */
 async function withPlugIns(
@@ -214,24 +228,28 @@ async function withPlugIns(
   vary: readonly SweepAxis[],
   { workload, faults = [], invariants = [], runPlugIns = true }: OwnFiles,
 ) {
-  const { isPlugInFile, namedFiles, SHIPPED_CHOICES } = await import('../scenario/index.js');
+  const { CHOICE_KEYS, namedFiles, SHIPPED_CHOICES } = await import('../scenario/index.js');
   const named = namedFiles(source.bytes, source.shownAs, set);
-  const isBalancer = ({ path }: { readonly path: string }) => BALANCER_PATHS.includes(path);
-  const varied = vary.filter(isBalancer).flatMap(({ values }) => values.filter(isPlugInFile));
-  const setter = set.findLast(isBalancer);
+  const kindAt = ({ path }: { readonly path: string }) =>
+    (['balancer', 'variant'] as const).find((kind) => [CHOICE_KEYS[kind], `${CHOICE_KEYS[kind]}.name`].includes(path));
+  const varied = vary
+    .filter(kindAt)
+    .flatMap(({ values }) => values.flatMap((value) => value.match(FILE_IN_VALUE) ?? []));
   // A path on the command line starts from the current folder, one in a file from the file's folder.
   const fromFile = (file: string) => resolve(dirname(source.path), file);
-  const { balancer } = named;
-  const balancerFile = balancer && (setter === undefined ? fromFile(balancer.file) : resolve(balancer.file));
+  const chosen = named.chosen.map((choice) => {
+    const setter = set.findLast((setting) => kindAt(setting) === choice.kind);
+    return { ...choice, setter, path: setter === undefined ? fromFile(choice.file) : resolve(choice.file) };
+  });
   const own = [...(workload === undefined ? [] : [workload]), ...faults, ...invariants];
-  const given = [...(balancerFile === undefined ? [] : [balancerFile]), ...[...varied, ...own].map((f) => resolve(f))];
+  const given = [...chosen.map(({ path }) => path), ...[...varied, ...own].map((file) => resolve(file))];
   const plugIns = [...new Set([...named.plugIns.map(fromFile), ...given])].map(tidy);
   if (plugIns.length === 0) return { set, vary, plugIns, described: [], choices: SHIPPED_CHOICES };
   if (!runPlugIns) {
     const missing = plugIns.find((file) => !existsSync(file));
     if (missing !== undefined) throw new UsageError(`${missing}: no such file`, 'the scenario names it as a plug-in');
-    // The name of a balancer is only known to its code, so any name will do.
-    const naming = balancer === undefined ? [] : [{ path: balancer.at, value: 'unloaded' }];
+    // The name of a balancer or variant is only known to its code, so any name will do.
+    const naming = chosen.map(({ at }) => ({ path: at, value: 'unloaded' }));
     const choices = { ...SHIPPED_CHOICES, unloadedPlugIns: true };
     return { set: [...set, ...naming], vary, plugIns, described: [], choices };
   }
@@ -239,11 +257,14 @@ async function withPlugIns(
   const described = await describePlugIns(plugIns);
   const nameOf = (path: string, kind: PlugInKind): string => nameIn(described, resolve(path), kind);
   for (const file of invariants) nameOf(file, 'invariant');
-  const naming: Setting[] = [];
-  if (balancerFile && balancer) {
-    const value = nameOf(balancerFile, 'balancer');
-    naming.push({ path: balancer.at, value, flag: setter?.flag, isDerived: setter === undefined });
-  }
+  const naming = chosen.map(
+    ({ kind, at, path, setter }): Setting => ({
+      path: at,
+      value: nameOf(path, kind),
+      flag: setter?.flag,
+      isDerived: setter === undefined,
+    }),
+  );
   if (workload !== undefined && named.workload !== nameOf(workload, 'workload')) {
     const value = JSON.stringify({ kind: nameOf(workload, 'workload') });
     naming.push({ path: 'workload', value, flag: '--workload' });
@@ -256,15 +277,17 @@ async function withPlugIns(
     naming.push({ path: 'faults', value: JSON.stringify([...named.faults, ...strikes]), flag: '--fault' });
   }
   // The manifest of a result then names these files.
-  const files = [...named.plugIns, ...(balancer === undefined ? [] : [balancer.file]), ...varied, ...own];
+  const files = [...named.plugIns, ...chosen.map(({ file }) => file), ...varied, ...own];
   return {
     set: [...set, ...naming, { path: 'plug-ins', value: JSON.stringify(files) }],
-    vary: vary.map((axis) => ({
-      ...axis,
-      values: isBalancer(axis)
-        ? axis.values.map((value) => (isPlugInFile(value) ? nameOf(value, 'balancer') : value))
-        : axis.values,
-    })),
+    vary: vary.map((axis) => {
+      const kind = kindAt(axis);
+      if (kind === undefined) return axis;
+      return {
+        ...axis,
+        values: axis.values.map((value) => value.replace(FILE_IN_VALUE, (_, file) => nameOf(file, kind))),
+      };
+    }),
     plugIns,
     described,
     choices: choicesWith(described),
@@ -295,4 +318,5 @@ export async function ofOneKind(files: readonly string[], kind: PlugInKind): Pro
   return described.map(({ file }) => file);
 }
 
-const BALANCER_PATHS = ['client.balancer', 'client.balancer.name'];
+/** The file of a plug-in in the value of an axis: the whole value, or the name in a map. */
+const FILE_IN_VALUE = /(?<=^|\bname:\s+)([^\s{][^,{}]*\.[cm]?[jt]s)(?=\s*(?:$|[,}]))/g;

@@ -20,7 +20,7 @@ interface ClusterOptions {
   readonly observations?: Observations;
   /** That of another cluster in the same run; default: a new one with the seed. */
   readonly simulator?: Simulator;
-  /** Changes the behaviour of members, for checks; default: as etcd. */
+  /** That of a variant or a mutant; default: as etcd. */
   readonly conduct?: MemberConduct | undefined;
   /** The voters of the first configuration; default: all members. */
   readonly initialVoters?: readonly MemberId[];
@@ -50,6 +50,7 @@ export class Cluster {
   constructor(scenario: ResolvedScenario, seed: string, options: ClusterOptions = {}) {
     const { cluster, network, client } = scenario;
     const { simulator = new Simulator(seed) } = options;
+    invariant(cluster.variant === undefined || options.conduct !== undefined, 'a variant needs its plug-in');
     this.clientWakeUp = cluster.clientWakeUp;
     this.simulator = simulator;
     this.network = new Network(simulator, network.config);

@@ -34,6 +34,7 @@ export function startOtherEtcd(
       topology: 'external',
       apiservers: 0,
       prefill: undefined,
+      variant: undefined,
       sharedCores: undefined,
     },
     network: {

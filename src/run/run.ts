@@ -1,4 +1,4 @@
-import { SafetyMonitor } from '../checking/invariants/index.js';
+import { panicOf, SafetyMonitor, ViolationError } from '../checking/invariants/index.js';
 import { invariant } from '../engine/index.js';
 import type { Operation } from '../model/client/index.js';
 import { type Fault, faults, scheduleFaults } from '../model/faults/index.js';
@@ -6,6 +6,7 @@ import type { Classifier } from '../model/forecast/classifier.js';
 import type { MetricRegistry } from '../model/metrics/index.js';
 import { Observations } from '../model/observations.js';
 import type { ResolvedScenario } from '../scenario/config.js';
+import { departureFromEtcd } from '../scenario/not-etcd.js';
 import { zoneAround } from '../scenario/placement.js';
 import { Availability } from './availability.js';
 import { Cluster, policyNamed } from './cluster.js';
@@ -76,14 +77,18 @@ export interface RunOutput {
  * The cluster starts first; times in the result count from the start of the workload.
  *
  * @throws InvariantError if the simulator or a member contradicts itself; PlugInError if a plug-in breaks its rules;
- *   ViolationError if a plug-in's invariant does not hold;
+ *   ViolationError if a plug-in's invariant does not hold, or a variant makes a member panic;
  *   UntraceableError if the run does something that the specification of `tla` does not cover
  */
 export function runScenario(scenario: ResolvedScenario, options: RunOptions): RunOutput {
   try {
     return run(scenario, options);
   } catch (error) {
-    throw options.plugIns?.blame(error) ?? error;
+    const blamed = options.plugIns?.blame(error) ?? error;
+    const { variant } = scenario.cluster;
+    // With a variant, an impossible state is a result, and no bug of the simulator.
+    const panic = variant && options.plugIns && panicOf(blamed, options.plugIns.nowUs);
+    throw panic ? new ViolationError({ ...panic, text: `with the variant ${variant.name}: ${panic.text}` }) : blamed;
   }
 }
 
@@ -130,6 +135,7 @@ function run(scenario: ResolvedScenario, options: RunOptions): RunOutput {
 
   const cluster: Cluster = new Cluster(scenario, `${scenario.seed}/${replication}`, {
     observations,
+    conduct: scenario.cluster.variant && plugIns?.variant(scenario.cluster.variant).conduct,
     policyNamed: (name) => plugIns?.balancer(name) ?? policyNamed(name),
   });
   const { simulator, network, members, clientHosts } = cluster;
@@ -145,6 +151,8 @@ function run(scenario: ResolvedScenario, options: RunOptions): RunOutput {
   // The leader may have been lost again while the workload prepared itself.
   const leader = isSettled ? cluster.leader : undefined;
   note(leader ? `start: ${leader.name} leads` : 'start: no leader that all members follow');
+  const departure = departureFromEtcd(scenario);
+  if (departure !== undefined) note(`not etcd: the members use ${departure}`);
   const contents = scenario.cluster.prefill && databaseContents(scenario.cluster.prefill);
   if (contents !== undefined) note(`the databases have ${contents}`);
   for (const meter of running) meter.start?.();

@@ -4,6 +4,7 @@ import { valueBytes } from '../model/etcd/database/prefill.js';
 import { LONGEST_ELECTION_TIMEOUT_US, leastHeartbeats } from '../model/etcd/election-timer.js';
 import { OPTIONS as KUBERNETES } from '../model/workload/kubernetes/options.js';
 import { type CheckContext, checkName } from './check-context.js';
+import { checkChoice } from './check-options.js';
 import { DEFAULT_VERSION, type MemberFile } from './cluster.js';
 import { type Path, valueAt } from './path.js';
 import { resolvePrefill, resolveRaft } from './resolve.js';
@@ -18,7 +19,7 @@ export function checkCluster(context: CheckContext): void {
   if (members === undefined) return;
   checkMemberNames(context, members);
   const names = members.map((member) => member.name);
-  const { leader, topology, apiservers = 1, version = DEFAULT_VERSION, raft = {} } = file.cluster ?? {};
+  const { leader, variant, topology, apiservers = 1, version = DEFAULT_VERSION, raft = {} } = file.cluster ?? {};
   if (leader !== undefined) {
     checkName(context, { path: ['cluster', 'leader'], name: leader, what: 'member', known: names });
   }
@@ -29,6 +30,7 @@ export function checkCluster(context: CheckContext): void {
       hint: 'add members, or set topology: external',
     });
   }
+  if (variant !== undefined) checkChoice(context, 'variant', variant, ['cluster', 'variant']);
   checkPrefill(context);
   checkCpuNeighbours(context, members);
   if (context.isBroken('cluster.raft')) return;
@@ -45,6 +47,7 @@ export function checkCluster(context: CheckContext): void {
       },
     };
     checkTimeouts(check);
+    checkLeaseReads(check);
     checkCompaction(check, member.raft?.autoCompactionMode ?? raft.autoCompactionMode ?? 'periodic');
   }
 }
@@ -131,6 +134,12 @@ function checkMemberNames({ data, hosts, add }: CheckContext, members: readonly 
       add({ path, message: `expected a name that no host has, found ${name}`, hint });
     }
   }
+}
+
+function checkLeaseReads({ settings, placeOf, complain }: RaftCheck): void {
+  if (settings.readOnlyOption !== 'lease-based' || settings.checkQuorum) return;
+  const hint = 'the lease ends when CheckQuorum makes the leader step down, so etcd-io/raft requires it';
+  complain(placeOf('check-quorum'), 'check-quorum: true with lease-based reads', 'false', hint);
 }
 
 /** A retention is a duration in one mode and a number of revisions in the other. */

@@ -69,10 +69,11 @@ export function checkName({ add, choices }: CheckContext, { name, what, known, .
 }
 
 /** Kinds of names that a plug-in can add. */
-const OF_PLUG_INS: readonly string[] = ['balancer', 'fault', 'workload'];
+const OF_PLUG_INS: readonly string[] = ['balancer', 'variant', 'fault', 'workload'];
 
 const WHERE_LISTED: Readonly<Record<string, string>> = {
   balancer: 'etcdsim list balancers says what each does',
+  variant: 'name its file instead, or list the file under plug-ins',
   fault: 'etcdsim list faults says what each does',
   workload: 'etcdsim list workloads says what each does',
 };

@@ -64,7 +64,7 @@ function checkMeaning(
       }
       break;
     case 'balancer':
-      checkBalancer(context, readValue(option, value).value as BalancerChoice, path);
+      checkChoice(context, 'balancer', readValue(option, value).value as BalancerChoice, path);
       break;
     case 'list':
       if (option.of.type === 'map') checkElements(context, option.of.of, value as readonly WrittenOptions[], path);
@@ -86,13 +86,27 @@ function checkMeaning(
   }
 }
 
-/** @param path of the balancer's name, or of a map with its name and options */
-export function checkBalancer(context: CheckContext, { name, options }: BalancerChoice, path: Path): void {
+/** @param path of the name of a balancer or variant, or of a map with its name and options */
+export function checkChoice(
+  context: CheckContext,
+  what: 'balancer' | 'variant',
+  { name, options }: BalancerChoice,
+  path: Path,
+): void {
   const at = typeof valueAt(context.data, path) === 'object' ? [...path, 'name'] : path;
-  const { balancers } = context.choices;
-  if (!checkName(context, { path: at, name, what: 'balancer', known: balancers.map((each) => each.name) })) return;
-  const declared = balancers.find((each) => each.name === name)?.options ?? {};
+  const choices = context.choices[`${what}s`];
+  if (!checkName(context, { path: at, name, what, known: choices.map((each) => each.name) })) return;
+  const declared = choices.find((each) => each.name === name)?.options ?? {};
   checkOptions(context, declared, options, { path, others: ['name'] });
+  if (what !== 'variant') return;
+  // A variant that singles out a member which is not there would silently be etcd.
+  const members = context.members?.map((member) => member.name);
+  for (const [option, { type, default: member }] of Object.entries(declared)) {
+    if (type !== 'member' || member === undefined || option in options || members?.includes(String(member)) !== false)
+      continue;
+    const message = `the option ${option} of ${name} is "${String(member)}" by default, expected one of ${members.join(', ')}`;
+    context.add({ path, message, hint: `set cluster.variant.${option}` });
+  }
 }
 
 function checkMember(

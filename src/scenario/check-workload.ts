@@ -1,7 +1,7 @@
 import { type OptionValues, optionProblems, optionValues } from '../engine/index.js';
 import type { OPTIONS as KUBERNETES_OPTIONS } from '../model/workload/kubernetes/options.js';
 import { type CheckContext, checkName } from './check-context.js';
-import { checkBalancer, checkOptions } from './check-options.js';
+import { checkChoice, checkOptions } from './check-options.js';
 import { namesOf } from './choices.js';
 import { DEFAULT_VERSION } from './cluster.js';
 import { resolveRaft } from './resolve.js';
@@ -10,7 +10,7 @@ import { resolveRaft } from './resolve.js';
 export function checkWorkload(context: CheckContext): void {
   const { client, workload } = context.file;
   const { workloads } = context.choices;
-  if (client?.balancer !== undefined) checkBalancer(context, client.balancer, ['client', 'balancer']);
+  if (client?.balancer !== undefined) checkChoice(context, 'balancer', client.balancer, ['client', 'balancer']);
   if (workload?.kind === undefined || workload.options === undefined) return;
   const { kind, options } = workload;
   const path = ['workload', 'kind'];

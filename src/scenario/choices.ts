@@ -1,9 +1,10 @@
 import type { NamedOptions } from '../engine/index.js';
 import { balancers } from '../model/client/balancers/index.js';
+import { STOCK_ETCD } from '../model/etcd/variant.js';
 import { type Fault, faults } from '../model/faults/index.js';
 import { type Workload, workloads } from '../model/workload/index.js';
 
-/** A balancer, fault or workload that scenarios can name: one that ships or a plug-in. */
+/** A balancer, variant, fault or workload that scenarios can name: one that ships or a plug-in. */
 export interface Choice extends NamedOptions {
   readonly summary: string;
   /** Says more about the phrase, in words for everybody. */
@@ -14,6 +15,7 @@ export interface Choices {
   /** Whether there are plug-ins whose code has not been loaded: unknown names may be theirs, and are accepted. */
   readonly unloadedPlugIns?: boolean;
   readonly balancers: readonly Choice[];
+  readonly variants: readonly Choice[];
   readonly faults: readonly (Choice &
     Pick<Fault, 'isMomentary' | 'isOperation' | 'whyNotLeader' | 'effect' | 'example'>)[];
   readonly workloads: readonly (Choice & Pick<Workload, 'isEndless' | 'prepare'>)[];
@@ -21,6 +23,7 @@ export interface Choices {
 
 export const SHIPPED_CHOICES: Choices = {
   balancers,
+  variants: [{ name: STOCK_ETCD, summary: 'etcd as it is' }],
   faults,
   workloads: workloads.map(({ kind, ...workload }) => ({ name: kind, ...workload })),
 };

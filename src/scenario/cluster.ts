@@ -1,6 +1,8 @@
 import { type OptionValues, optionValues } from '../engine/index.js';
 import type { AutoCompaction, CpuCosts } from '../model/etcd/config.js';
-import { DISTRIBUTIONS } from './config.js';
+import { STOCK_ETCD } from '../model/etcd/variant.js';
+import { SHIPPED_CHOICES } from './choices.js';
+import { DISTRIBUTIONS, type VariantChoice } from './config.js';
 import {
   cpuTime,
   derived,
@@ -49,6 +51,11 @@ export const RAFT = {
   'pre-vote': flag('whether a member runs a PreVote round before an election; off in 3.4', { default: true }),
   // Source: etcd, server/etcdserver/raft.go: newRaftNode's raft.Config, maxSizePerMsg, maxInflightMsgs.
   'check-quorum': flag('whether a leader steps down when it cannot reach a quorum', { default: true }),
+  // Source: etcd-io/raft, raft.go: ReadOnlyOption.
+  'read-only-option': keyOf({ type: 'one-of', words: ['safe', 'lease-based'] })(
+    'lease-based: the leader answers ReadIndex without asking a quorum; etcd-io/raft has this option, etcd does not',
+    { optional: 'safe' },
+  ),
   // Source: etcd, server/etcdserver/server.go: DefaultSnapshotCount, DefaultSnapshotCatchUpEntries.
   'snapshot-count': wholeNumber('entries applied between two snapshots; 10000 from 3.6 on', {
     min: 1,
@@ -274,12 +281,34 @@ const PREFILL = keyOf({
   ],
 });
 
+const variantName = keyOf({ type: 'text' });
+
+/** The name of a variant, or a map of its name and options. */
+const VARIANT = derived(
+  {
+    type: 'any-of',
+    of: [
+      variantName(''),
+      map(
+        '',
+        { name: variantName("the variant's name or file") },
+        { others: { by: 'name', choices: SHIPPED_CHOICES.variants } },
+      ),
+    ],
+  },
+  (variant): VariantChoice => (typeof variant === 'string' ? { name: variant, options: {} } : variant),
+);
+
 export const CLUSTER = {
   members: keyOf(MEMBERS)('number of members (m1, m2, ...), or a list of their names or maps', { default: 3 }),
   version: version('the etcd release of all members; 3.6 and 3.7 follow the sources, and were not measured', {
     default: DEFAULT_VERSION,
   }),
   patch,
+  variant: keyOf(VARIANT)(
+    'a plug-in that changes Raft or the members: its file, its name, or a map of name and options',
+    { default: STOCK_ETCD },
+  ),
   distribution: keyOf({ type: 'one-of', words: DISTRIBUTIONS })(
     'what runs etcd; advise gives settings in its form, and no default changes',
     { optional: 'none' },

@@ -1,4 +1,4 @@
-import type { WakeUp } from '../engine/index.js';
+import type { WakeUp, WrittenOptions } from '../engine/index.js';
 import type { ClientConfig } from '../model/client/config.js';
 import type {
   CpuCosts,
@@ -43,6 +43,8 @@ export interface ClusterConfig {
   /** What runs etcd. It changes nothing in a run. */
   readonly distribution?: Distribution;
   readonly members: readonly MemberSetting[];
+  /** Undefined: the members are etcd. */
+  readonly variant?: VariantChoice | undefined;
   /** Undefined: the database is empty at first. */
   readonly prefill: Prefill | undefined;
   /** Number of apiservers that run the workload; in the stacked topology at most one per member. */
@@ -59,6 +61,12 @@ export interface ClusterConfig {
   /** Speed of the client hosts' cores relative to the ground truth's machine. */
   readonly clientSpeed: number;
   readonly clientWakeUp: WakeUp;
+}
+
+/** A variant's name, and its options as written. */
+export interface VariantChoice {
+  readonly name: string;
+  readonly options: WrittenOptions;
 }
 
 /** CPU time of a packet switch that runs as a program, as on the ground truth's testbed. */

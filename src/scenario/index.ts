@@ -3,7 +3,9 @@ export { type Choice, type Choices, namesOf, SHIPPED_CHOICES } from './choices.j
 export * from './config.js';
 export { type ErrorPlace, formatScenarioError, InvalidScenario, type ScenarioError } from './error.js';
 export { jsonSchema } from './json-schema.js';
+export { departureFromEtcd } from './not-etcd.js';
 export {
+  CHOICE_KEYS,
   isPlugInFile,
   type NamedFiles,
   namedFiles,

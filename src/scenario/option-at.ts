@@ -6,7 +6,7 @@ import {
   quantityOf,
   readValue,
 } from '../engine/index.js';
-import type { Choices } from './choices.js';
+import { type Choices, SHIPPED_CHOICES } from './choices.js';
 import { readYamlValue } from './document.js';
 import { formatPath, type Path, type PathSegment, parsePath, valueAt, withValueAt } from './path.js';
 import { SCENARIO } from './schema.js';
@@ -62,17 +62,13 @@ function optionsOf({ of, written, choices }: Written): OptionDeclarations {
   if (of.type !== 'map') return {};
   if (of.others === undefined) return of.of;
   const { by, choices: declared } = of.others;
-  const list = CHOSEN_BY[by];
+  // Plug-ins add to the lists that ship.
+  const list = (['balancers', 'variants', 'faults', 'workloads'] as const).find(
+    (each) => SHIPPED_CHOICES[each] === declared,
+  );
   const known = list === undefined ? declared : choices[list];
   return { ...known.find(({ name }) => name === valueAt(written, [by]))?.options, ...of.of };
 }
-
-/** The keys that choose something which plug-ins can add to. */
-const CHOSEN_BY: Readonly<Record<string, 'balancers' | 'faults' | 'workloads'>> = {
-  name: 'balancers',
-  action: 'faults',
-  kind: 'workloads',
-};
 
 /** Of several types, the one that has keys or elements, as the value does. */
 function containerOf(type: OptionType, written: unknown): OptionType | undefined {

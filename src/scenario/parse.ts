@@ -54,11 +54,14 @@ export function parseScenario(input: string | Uint8Array, fileName: string, opti
 
 const NO_SWEEP: SweepReading = { axes: [], errors: [] };
 
+/** The keys whose value may be the file of a plug-in. */
+export const CHOICE_KEYS = { balancer: 'client.balancer', variant: 'cluster.variant' } as const;
+
 /** What a scenario names that may come from plug-ins, whose files are loaded before it is checked. */
 export interface NamedFiles {
   readonly plugIns: readonly string[];
-  /** The balancer, if it is named by its file; `at` is the path of the name. */
-  readonly balancer: { readonly file: string; readonly at: string } | undefined;
+  /** The balancer and the variant, if they are named by their files; `at` is the path of the name. */
+  readonly chosen: readonly { readonly kind: keyof typeof CHOICE_KEYS; readonly file: string; readonly at: string }[];
   readonly workload: string | undefined;
   readonly faults: readonly unknown[];
 }
@@ -68,14 +71,17 @@ export function namedFiles(input: string | Uint8Array, fileName: string, set: re
   const reading = readDocument(input, fileName);
   const data = inCurrentForm(applySettings(reading.ok ? reading.document.data : undefined, set).data);
   const list = valueAt(data, ['plug-ins']);
-  const named = valueAt(data, ['client', 'balancer']);
   const workload = valueAt(data, ['workload', 'kind']);
   const faults = valueAt(data, ['faults']);
-  const at = typeof named === 'string' ? 'client.balancer' : 'client.balancer.name';
-  const file = typeof named === 'string' ? named : valueAt(data, ['client', 'balancer', 'name']);
+  const chosen = (['balancer', 'variant'] as const).flatMap((kind) => {
+    const key = CHOICE_KEYS[kind];
+    const at = typeof valueAt(data, key.split('.')) === 'string' ? key : `${key}.name`;
+    const file = valueAt(data, at.split('.'));
+    return typeof file === 'string' && isPlugInFile(file) ? [{ kind, file, at }] : [];
+  });
   return {
     plugIns: Array.isArray(list) ? list.filter((file): file is string => typeof file === 'string') : [],
-    balancer: typeof file === 'string' && isPlugInFile(file) ? { file, at } : undefined,
+    chosen,
     workload: typeof workload === 'string' ? workload : undefined,
     faults: Array.isArray(faults) ? faults : [],
   };

@@ -2,6 +2,7 @@ import { optionValues } from '../engine/index.js';
 import type { ClientConfig } from '../model/client/config.js';
 import type { EtcdVersion, RaftSettings, ReleaseConfig, TlsRoundTrips } from '../model/etcd/config.js';
 import { type Prefill, prefillOf } from '../model/etcd/database/prefill.js';
+import { STOCK_ETCD } from '../model/etcd/variant.js';
 import type { FaultConfig } from '../model/faults/config.js';
 import type { WorkloadConfig } from '../model/workload/config.js';
 import { OPTIONS as KUBERNETES } from '../model/workload/kubernetes/options.js';
@@ -43,6 +44,7 @@ function resolveCluster(file: ClusterFile, workload: WorkloadConfig): ClusterCon
     topology: file.topology,
     ...(file.distribution && { distribution: file.distribution }),
     members: file.members.map((member) => resolveMember(member, file)),
+    ...(file.variant.name !== STOCK_ETCD && { variant: file.variant }),
     prefill: file.prefill && resolvePrefill(file.prefill, workload),
     apiservers: file.apiservers,
     leader: file.leader,

@@ -40,7 +40,7 @@ const SECTIONS = {
     { others: { by: 'kind', choices: SHIPPED_CHOICES.workloads } },
   ),
   'plug-ins': keyOf({ type: 'list', of: { type: 'text' }, maxLength: 100 })(
-    "files with balancers, workloads, faults or invariants of your own; paths are relative to the scenario's folder",
+    "files with balancers, variants, workloads, faults or invariants of your own; paths are relative to the scenario's folder",
     { optional: 'none' },
   ),
   faults: keyOf({

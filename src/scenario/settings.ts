@@ -85,10 +85,15 @@ function withMapAbove(
   if (length <= 0) return { opened: data };
   const at = path.slice(0, length);
   const word = valueAt(data, at);
-  const isName = at.at(-1) === 'balancer';
+  const isName = isChoice(at);
   const written = withValueAt(data, at, isName ? { name: word } : {});
   const opened = 'data' in written ? written.data : data;
   return isName ? { opened } : { opened, replaced: { at, word } };
+}
+
+/** The name of a balancer or variant is short for a map with that name. */
+function isChoice(path: Path): boolean {
+  return path.at(-1) === 'balancer' || path.at(-1) === 'variant';
 }
 
 /** A problem is blamed on the flag that set the value or created the map around it; otherwise on the file. */
@@ -142,8 +147,7 @@ function asGiven({ path: written, value: text, flag }: Setting): readonly Given[
   const path = parsePath(written);
   const read = path && readYamlValue(text, path);
   if (read === undefined || 'problem' in read) return [];
-  // The name of a balancer is short for a map with that name.
-  const isName = path?.at(-1) === 'balancer' && typeof read.value === 'string';
+  const isName = isChoice(path!) && typeof read.value === 'string';
   const value = isName ? { name: read.value } : read.value;
   return [{ path: path!, value, text: `${flag ?? `--set ${written}`}=${text}` }];
 }

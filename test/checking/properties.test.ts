@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { CHECKED_PROPERTIES } from '../../src/checking/properties.js';
+import { checkedProperties } from '../../src/checking/properties.js';
 
 test('the properties that check names are those that its judges can report', () => {
   const folders = ['checking', 'checking/history', 'checking/invariants', 'run/schedules'];
@@ -9,5 +9,5 @@ test('the properties that check names are those that its judges can report', () 
     return readdirSync(url).flatMap((file) => (file.endsWith('.ts') ? [readFileSync(new URL(file, url), 'utf8')] : []));
   });
   const reported = [...code.join('').matchAll(/(?:property: |blame\(\s*)'([^']+)'/g)].map(([, name]) => name);
-  expect(new Set(Object.values(CHECKED_PROPERTIES).flat())).toEqual(new Set(reported));
+  expect(new Set(Object.values(checkedProperties()).flat())).toEqual(new Set(reported));
 });

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { CHECKED_PROPERTIES } from '../../src/checking/properties.js';
+import { checkedProperties } from '../../src/checking/properties.js';
 import { measured } from '../measurements.js';
 import { emptyFolder, invokeBuilt } from './invoke.js';
 
@@ -88,7 +88,7 @@ describe('the output of', () => {
 test('check names the properties that it has checked', async () => {
   const { stdout } = await invokeBuilt(['check', '--runs', '1', '--seed', '1']);
   const words = stdout.replace(/\s+/g, ' ');
-  for (const property of ['Election Safety', 'Linearizability', ...CHECKED_PROPERTIES['watches']!]) {
+  for (const property of ['Election Safety', 'Linearizability', ...checkedProperties()['watches']!]) {
     expect(words).toContain(property);
   }
   expect(stdout).toMatch(/\nno violation in 1 run\n$/);

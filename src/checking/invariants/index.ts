@@ -13,7 +13,7 @@ import { oneVotePerTerm } from './one-vote-per-term.js';
 import { stateMachineSafety } from './state-machine-safety.js';
 
 export { type Invariant, milliseconds } from './invariant.js';
-export { SafetyMonitor, type Violation, ViolationError, violationText } from './safety-monitor.js';
+export { panicOf, SafetyMonitor, type Violation, ViolationError, violationText } from './safety-monitor.js';
 
 /** If one event violates several of them, the first one is reported. */
 export const invariants: readonly Invariant[] = [

@@ -1,3 +1,4 @@
+import { InvariantError } from '../../engine/index.js';
 import type { MemberEvent } from '../../model/etcd/index.js';
 import type { Observations } from '../../model/observations.js';
 import { ClusterView } from './cluster-view.js';
@@ -13,7 +14,7 @@ export interface Violation {
   readonly text: string;
 }
 
-/** The simulated cluster violated a property, because of a bug or a mutant. */
+/** The simulated cluster violated a property, because of a bug, a variant or a mutant. */
 export class ViolationError extends Error {
   override readonly name = 'ViolationError';
   readonly violation: Violation;
@@ -26,6 +27,12 @@ export class ViolationError extends Error {
 
 export function violationText({ property, atUs, text }: Violation): string {
   return `violated: ${property} at ${milliseconds(atUs)}\n  ${text}`;
+}
+
+/** A member that finds itself in an impossible state throws an InvariantError. etcd panics there. Undefined for other errors. */
+export function panicOf(error: unknown, atUs: number): Violation | undefined {
+  if (!(error instanceof InvariantError)) return undefined;
+  return { property: 'No Panic', atUs, member: '', text: error.message.split('\n')[0]! };
 }
 
 /** Checks every event of a run against every invariant. */

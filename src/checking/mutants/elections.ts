@@ -2,7 +2,7 @@ import { jointIds } from '../../model/raft/quorum/joint.js';
 import { majorityVote } from '../../model/raft/quorum/majority.js';
 import { etcdRules } from '../../model/raft/rules.js';
 import { type MemberId, NONE } from '../../model/raft/types.js';
-import { type Mutant, withDecisions, withRules } from './mutant.js';
+import { type Mutant, withDecisions, withRules, withVariant } from './mutant.js';
 
 /**
  * A member whose messages do not arrive campaigns without a pre-vote. When the leader crashes for good, this member has a higher
@@ -35,6 +35,13 @@ const TWO_HALVES = [
       options: { direction: 'both', peer },
     })),
   ),
+];
+
+/** The leader crashes for good after it has committed entries with m3 alone. */
+const ONLY_M3_HAS_ALL = [
+  { kind: 'fault', atMs: 300, action: 'partition', target: 'follower', forMs: 600, options: {} },
+  ...[400, 450, 500].map((atMs) => ({ kind: 'client', atMs, client: 0, ask: 'put', key: 0 })),
+  { kind: 'fault', atMs: 800, action: 'crash', target: 'leader', forMs: 0, options: {}, lasting: true },
 ];
 
 /** Bugs in votes, terms and timeouts. */
@@ -110,7 +117,7 @@ export const electionMutants: readonly Mutant[] = [
     aim: {
       actions: ['message-duplication', 'crash', 'pause'],
       settings: { preVote: false, checkQuorum: true, voters: 4, spares: 0, electionTicks: 3, fsyncMs: 1, delayMs: 1 },
-      sketch: TWO_HALVES,
+      sketches: [TWO_HALVES],
     },
   },
   {
@@ -160,8 +167,19 @@ export const electionMutants: readonly Mutant[] = [
     name: 'timeouts-not-randomised',
     source: 'Raft paper §5.2 and §9.3: without randomness, votes are split again and again',
     property: 'A Leader Stands',
-    conduct: withDecisions(() => ({ electionTimeout: (electionTick) => electionTick })),
+    conduct: withVariant({ electionTimeoutUs: (member) => member.electionTimeoutUs }),
     aim: { settings: { voters: 5, delayMs: 150, jitterMs: 0, electionTicks: 10, preVote: false, tickMs: 100 } },
+  },
+  {
+    name: 'voter-never-campaigns',
+    source: 'Raft paper §5.4.1: the only member of a quorum that has all committed entries must be able to lead',
+    property: 'A Leader Stands',
+    conduct: withRules({ mayCampaign: (raft) => raft.id !== 3 }),
+    aim: {
+      settings: { voters: 3, spares: 0, clients: 2 },
+      actions: ['crash', 'partition'],
+      sketches: [ONLY_M3_HAS_ALL],
+    },
   },
   {
     name: 'lower-term-prevotes-not-answered',
@@ -177,7 +195,7 @@ export const electionMutants: readonly Mutant[] = [
     })),
     aim: {
       settings: { preVote: true, checkQuorum: true, voters: 3, spares: 0, clients: 2, delayMs: 10 },
-      sketch: UNHEARD_CAMPAIGN,
+      sketches: [UNHEARD_CAMPAIGN],
     },
   },
   {

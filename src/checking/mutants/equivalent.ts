@@ -1,5 +1,5 @@
 import { etcdRules } from '../../model/raft/rules.js';
-import { type Mutant, withDecisions, withRules } from './mutant.js';
+import { type Mutant, withDecisions, withRules, withVariant } from './mutant.js';
 import { CHECKPOINT_US } from './service.js';
 
 const changes: readonly Mutant[] = [
@@ -66,7 +66,7 @@ const changes: readonly Mutant[] = [
     name: 'longer-election-timeouts',
     source: 'Raft paper §5.6: any timeout far above the round trip',
     property: 'none: elections take longer',
-    conduct: withDecisions(() => ({ electionTimeout: (electionTick, drawn) => drawn + electionTick })),
+    conduct: withVariant({ electionTimeoutUs: (member, { etcd }) => etcd + member.electionTimeoutUs }),
   },
   {
     name: 'transfer-to-a-member-that-lags',

@@ -1,4 +1,6 @@
 import { etcdDecisions, type MemberConduct, type MemberDecisions } from '../../model/etcd/index.js';
+import type { VariantDecisions } from '../../model/etcd/variant.js';
+import { conductOf } from '../../model/etcd/variant-conduct.js';
 import { etcdRules, type RaftRules } from '../../model/raft/rules.js';
 
 /** Replaces a client's choice of a member. */
@@ -15,7 +17,7 @@ export interface MutantAim {
   readonly actions?: readonly string[];
   readonly asks?: readonly string[];
   /** Steps that half of the schedules start from, in the format of a schedule: what has to happen, roughly in order. */
-  readonly sketch?: readonly Readonly<Record<string, unknown>>[];
+  readonly sketches?: readonly (readonly Readonly<Record<string, unknown>>[])[];
 }
 
 /** A seeded bug, taken from a real Raft or etcd implementation; or an equivalent change, which is not a bug. */
@@ -28,19 +30,23 @@ export interface Mutant {
   /** The number of runs within which a check must find it, if the default is not enough. */
   readonly budgetRuns?: number;
   readonly equivalent?: boolean;
-  /** Called for each run, since some mutants have state. */
-  readonly conduct?: () => MemberConduct;
+  readonly conduct?: MemberConduct;
   readonly client?: ClientMutation;
   readonly aim?: MutantAim;
 }
 
+/** Replaces decisions that variants can replace too. */
+export function withVariant(decisions: VariantDecisions): MemberConduct {
+  return conductOf({ decisions });
+}
+
 /** Replaces some of Raft's rules. */
-export function withRules(rules: Partial<RaftRules>): () => MemberConduct {
+export function withRules(rules: Partial<RaftRules>): MemberConduct {
   const replaced: RaftRules = { ...etcdRules, ...rules };
   return () => ({ rules: replaced });
 }
 
 /** Replaces some of a member's decisions. `decisions` is called for each process. */
-export function withDecisions(decisions: () => Partial<MemberDecisions>): () => MemberConduct {
-  return () => ({ decisions: () => ({ ...etcdDecisions, ...decisions() }) });
+export function withDecisions(decisions: () => Partial<MemberDecisions>): MemberConduct {
+  return () => ({ decisions: { ...etcdDecisions, ...decisions() } });
 }

@@ -1,7 +1,7 @@
 import type { MemberState } from '../../model/raft/member-state.js';
 import { majorityIndex } from '../../model/raft/quorum/majority.js';
 import type { MemberId } from '../../model/raft/types.js';
-import { type Mutant, withDecisions, withRules } from './mutant.js';
+import { type Mutant, withDecisions, withRules, withVariant } from './mutant.js';
 
 const PUT = { kind: 'client', ask: 'put', key: 0 } as const;
 const CUT_OFF = { kind: 'fault', action: 'partition', target: 'subject', options: {} } as const;
@@ -89,7 +89,7 @@ export const replicationMutants: readonly Mutant[] = [
         snapshotCount: 10_000,
         balancer: 'round-robin',
       },
-      sketch: FIGURE_8,
+      sketches: [FIGURE_8],
     },
   },
   {
@@ -184,7 +184,7 @@ export const replicationMutants: readonly Mutant[] = [
     name: 'acknowledges-before-the-fsync',
     source: 'Raft paper §5.2: persistent state before responding; Protocol-aware recovery, FAST 2018',
     property: 'Durable Acknowledgement',
-    conduct: withDecisions(() => ({ answersAfterSaved: () => false })),
+    conduct: withVariant({ waitsForFsync: () => false }),
     aim: { settings: { fsyncMs: 20 } },
   },
   {
@@ -204,7 +204,7 @@ export const replicationMutants: readonly Mutant[] = [
     aim: {
       settings: { voters: 3, spares: 0, clients: 2, electionTicks: 3, snapshotCount: 3, catchUpEntries: 1 },
       actions: ['partition', 'crash', 'cut-link', 'pause'],
-      sketch: LONELY_LEADER,
+      sketches: [LONELY_LEADER],
     },
   },
   {
@@ -255,7 +255,7 @@ export const replicationMutants: readonly Mutant[] = [
     aim: {
       settings: { snapshotCount: 3, catchUpEntries: 1 },
       actions: ['message-loss', 'crash', 'partition', 'cut-link', 'failing-disk'],
-      sketch: LOST_SNAPSHOT,
+      sketches: [LOST_SNAPSHOT],
     },
   },
 ];

@@ -1,5 +1,5 @@
 import type { WatchResponse } from '../../model/api/index.js';
-import { type Mutant, withDecisions, withRules } from './mutant.js';
+import { type Mutant, withDecisions, withRules, withVariant } from './mutant.js';
 
 const READS = ['put', 'get', 'get', 'get-all'];
 /** Well below the TTL of idle leases in a check, which is six seconds. */
@@ -12,14 +12,14 @@ export const serviceMutants: readonly Mutant[] = [
     name: 'reads-served-locally',
     source: 'Jepsen: etcd 0.4.1 and Consul, 2014: reads from the local state',
     property: 'Linearizability',
-    conduct: withDecisions(() => ({ confirmsReads: () => false })),
+    conduct: withVariant({ readsLocally: () => true }),
     aim: { asks: READS },
   },
   {
     name: 'leader-reads-served-locally',
     source: 'Jepsen: etcd 0.4.1, 2014: a deposed leader answers from its own state',
     property: 'Linearizability',
-    conduct: withDecisions(() => ({ confirmsReads: (leads) => !leads })),
+    conduct: withVariant({ readsLocally: (member) => member.role === 'leader' }),
     aim: { asks: READS },
   },
   {
@@ -54,7 +54,7 @@ export const serviceMutants: readonly Mutant[] = [
     source: 'Raft thesis §6.4.1: leases trust the clocks; etcd docs on ReadOnlyLeaseBased',
     property: 'Linearizability',
     budgetRuns: 6000,
-    conduct: withDecisions(() => ({ readOnlyOption: 'lease-based' })),
+    conduct: withRules({ holdsLease: () => true }),
     aim: {
       asks: READS,
       settings: { checkQuorum: true, electionTicks: 3 },
@@ -71,9 +71,11 @@ export const serviceMutants: readonly Mutant[] = [
       asks: ['lease', 'put'],
       actions: ['pause'],
       settings: { voters: 3, spares: 0, electionTicks: 3, checkQuorum: true },
-      sketch: [
-        { kind: 'client', atMs: 160, client: 0, ask: 'lease', key: 0 },
-        { kind: 'fault', atMs: 300, action: 'pause', target: 'leader', forMs: 1200, options: {} },
+      sketches: [
+        [
+          { kind: 'client', atMs: 160, client: 0, ask: 'lease', key: 0 },
+          { kind: 'fault', atMs: 300, action: 'pause', target: 'leader', forMs: 1200, options: {} },
+        ],
       ],
     },
   },

@@ -1,5 +1,6 @@
 import { invariants } from '../../checking/invariants/index.js';
-import type { Counterexample } from '../../run/schedules/counterexample.js';
+import { type Counterexample, departuresOf } from '../../run/schedules/counterexample.js';
+import { withNames } from '../../run/schedules/schedule.js';
 import { capital } from '../../words/list.js';
 import { stepText } from '../words/step-text.js';
 import type { Article } from './article.js';
@@ -31,7 +32,8 @@ export function violationArticle({ violation, schedule, mutant }: Counterexample
   const members = `${voters} ${voters === 1 ? 'member' : 'members'}${spares > 0 ? ` and ${spares} to spare` : ''}`;
   const harm = HARMS[violation.property];
   const meaning = invariants.find(({ property }) => property === violation.property)?.meaning;
-  const seeded = mutant === undefined ? '' : `, with the seeded bug "${mutant}",`;
+  const changes = [...(mutant === undefined ? [] : [`the seeded bug "${mutant}"`]), ...departuresOf(schedule)];
+  const seeded = changes.length === 0 ? '' : `, with ${changes.join(', ')},`;
   return {
     question: [`A cluster of ${members}${seeded} went through ${schedule.steps.length} steps of requests and faults.`],
     answer: `${violation.property} is violated.`,
@@ -48,7 +50,9 @@ export function violationArticle({ violation, schedule, mutant }: Counterexample
         { text: 'when', look: 'text' },
         { text: 'what', look: 'text' },
       ],
-      rows: schedule.steps.map(stepText).map(({ when, what }) => ({ cells: [when, { text: what, look: 'text' }] })),
+      rows: schedule.steps
+        .map((step) => stepText(withNames(step, schedule.settings)))
+        .map(({ when, what }) => ({ cells: [when, { text: what, look: 'text' }] })),
     },
     notes: ['Times are relative to the election of the first leader.'],
   };

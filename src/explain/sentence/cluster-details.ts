@@ -2,6 +2,7 @@ import { meanUs, readValue } from '../../engine/index.js';
 import type { RaftSettings } from '../../model/etcd/config.js';
 import { databaseContents } from '../../run/database-contents.js';
 import type { MemberSetting } from '../../scenario/config.js';
+import { departureFromEtcd } from '../../scenario/not-etcd.js';
 import { type Control, type MenuChoice, removal } from './control.js';
 import { type Described, type Details, writtenAt, writtenTime } from './described.js';
 import type { Edit } from './edit.js';
@@ -9,7 +10,12 @@ import { countControl, durationControl, spreadText } from './number-control.js';
 
 /** What is unusual about API servers, disks and timeouts, in short sentences. */
 export function clusterDetails(described: Described): Details {
-  return [apiservers, databaseDetails, diskDetails, timeouts, patience].flatMap((detail) => detail(described));
+  return [apiservers, databaseDetails, diskDetails, timeouts, patience, notEtcd].flatMap((detail) => detail(described));
+}
+
+function notEtcd({ settings }: Described): Details {
+  const departure = departureFromEtcd(settings);
+  return departure === undefined ? [] : [[`the members use ${departure}, so this is not etcd`]];
 }
 
 function apiservers({ settings }: Described): Details {

@@ -138,7 +138,7 @@ export class CallHandler {
       done(ETCD_ERRORS.noRangeStream);
       return;
     }
-    const { simulator, program, metrics, config, backend, decisions, leadership, reads, memory } = this.parts;
+    const { simulator, program, metrics, config, backend, decisions, reads, memory } = this.parts;
     const startUs = simulator.nowUs;
     const serializable =
       request.kind === 'range'
@@ -169,7 +169,7 @@ export class CallHandler {
       };
       readPart(parts);
     };
-    if (serializable || !decisions.confirmsReads(leadership.leads)) {
+    if (serializable || !decisions.confirmsReads()) {
       backend.whenFree(begin);
       return;
     }

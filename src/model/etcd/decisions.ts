@@ -1,16 +1,22 @@
+import type { Streams } from '../../engine/index.js';
 import type { WatchResponse } from '../api/index.js';
 import type { MemoryStorage } from '../raft/memory-storage.js';
 import type { RawNode } from '../raft/raw-node.js';
 import type { RaftRules } from '../raft/rules.js';
 import type { HardState, Message, Snapshot } from '../raft/types.js';
+import type { MemberConfig, PeerAddress } from './config.js';
 
 /**
  * The decisions of a member outside raft that durability, reads, leases and watches depend on, one small function each.
  *
- * There is one correct set, `etcdDecisions`. A seeded bug ("mutant") replaces one function of it. Only tests and
- * checkers use other sets. Raft's own decisions are in `RaftRules`.
+ * etcd's set is `etcdDecisions`. Variants and seeded bugs ("mutants") replace functions of it. Raft's own decisions are in `RaftRules`.
  */
 export interface MemberDecisions {
+  /** The process is complete, and about to run. */
+  started(process: DecidingProcess): void;
+  /** Raft has ticked. */
+  ticked(raw: RawNode): void;
+  heartbeatSent(heartbeat: Message): void;
   /** Has raft process a message from another member. */
   step(raw: RawNode, message: Message): void;
   /** The hard state to write to disk, where `stored` is at present. Raft paper, figure 2: persistent state. */
@@ -21,12 +27,10 @@ export interface MemberDecisions {
   reportsLostSnapshots(): boolean;
   /** Whether a follower answers only when what it promises is on disk. etcd: raftNode.start. */
   answersAfterSaved(): boolean;
-  /** The election timeout to use instead of the one drawn, ticks. Raft paper §5.2 */
-  electionTimeout(electionTick: number, drawn: number): number;
-  /** How a leader makes sure that it still leads before it answers a read. Thesis §6.4 */
-  readonly readOnlyOption: 'safe' | 'lease-based';
+  /** The election timeout to use instead of the one drawn. Raft paper §5.2 */
+  electionTimeoutUs(drawnUs: number): number;
   /** Whether a linearizable read waits for the leader's confirmation. etcd: linearizableReadNotify. */
-  confirmsReads(leads: boolean): boolean;
+  confirmsReads(): boolean;
   /** Identifies a ReadIndex round. etcd: requestIDs. */
   readContext(): unknown;
   /** The index after which a restarted member starts to apply. The state on its disk is that of `snapshotIndex`. */
@@ -48,6 +52,9 @@ export interface MemberDecisions {
 }
 
 export const etcdDecisions: MemberDecisions = Object.freeze<MemberDecisions>({
+  started: () => {},
+  ticked: () => {},
+  heartbeatSent: () => {},
   hardStateToStore: (next) => next,
   step: (raw, message) => {
     raw.step(message);
@@ -55,8 +62,7 @@ export const etcdDecisions: MemberDecisions = Object.freeze<MemberDecisions>({
   storeSnapshot: (storage, snapshot) => storage.applySnapshot(snapshot),
   reportsLostSnapshots: () => true,
   answersAfterSaved: () => true,
-  electionTimeout: (_electionTick, drawn) => drawn,
-  readOnlyOption: 'safe',
+  electionTimeoutUs: (drawnUs) => drawnUs,
   confirmsReads: () => true,
   readContext: () => ({}),
   resumesAfter: (snapshotIndex) => snapshotIndex,
@@ -69,9 +75,31 @@ export const etcdDecisions: MemberDecisions = Object.freeze<MemberDecisions>({
   heedsRemoval: () => true,
 });
 
-/** How a member behaves beyond its configuration. Only checkers change it. */
-export interface MemberConduct {
-  readonly rules?: RaftRules;
-  /** Called for each process, because some sets keep a count. */
-  readonly decisions?: () => MemberDecisions;
+/** What decisions may know of their process. */
+export interface DecidingProcess {
+  readonly raw: RawNode;
+  readonly applier: { readonly appliedIndex: number };
+  readonly config: MemberConfig;
+  readonly addresses: readonly PeerAddress[];
+  readonly streams: Streams;
+  /** Time since the start of the process, on the member's own clock. */
+  clockUs(): number;
+}
+
+/**
+ * How members differ from etcd: the one place at which variants and mutants enter a run. It is called for each process, since the
+ * rules and decisions may have state.
+ */
+export type MemberConduct = () => { readonly rules?: RaftRules; readonly decisions?: MemberDecisions };
+
+export const ROLE_OF_STATE = {
+  StateFollower: 'follower',
+  StatePreCandidate: 'pre-candidate',
+  StateCandidate: 'candidate',
+  StateLeader: 'leader',
+} as const;
+
+/** An election timeout in whole ticks. */
+export function ticksOf(timeoutUs: number, tickUs: number): number {
+  return Math.max(1, Math.round(timeoutUs / tickUs));
 }

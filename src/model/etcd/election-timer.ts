@@ -3,12 +3,14 @@ import type { RawNode } from '../raft/raw-node.js';
 import type { Message } from '../raft/types.js';
 import type { RaftSettings } from './config.js';
 import type { ProcessContext } from './context.js';
+import type { MemberDecisions } from './decisions.js';
 import type { TimerChange } from './events.js';
 
 export interface ElectionTimerParts {
   readonly simulator: Simulator;
   readonly settings: Pick<RaftSettings, 'electionTimer' | 'electionTimeoutUs' | 'electionTimeoutMaxUs'>;
   readonly draws: Stream;
+  readonly decisions: Pick<MemberDecisions, 'electionTimeoutUs'>;
   /** Called when the timer ends. If the member then campaigns, it has to call `restart`. */
   readonly expired: () => void;
 }
@@ -62,14 +64,18 @@ export class ElectionTimer {
 
   /** @param clockRate seconds that the member's clock counts per true second */
   restart(clockRate: number): void {
-    this.due = false;
-    const { simulator, draws, settings } = this.parts;
+    const { draws, settings, decisions } = this.parts;
     const { electionTimeoutUs: minUs, electionTimeoutMaxUs: maxUs } = settings;
-    simulator.cancel(this.timer);
     const drawnUs = minUs + draws.uniform() * (maxUs - minUs);
     // Source: LogCabin, Core/Random.cc: randomRange rounds, so the two ends of the range are half as likely as the rest.
     const timeoutUs = settings.electionTimer === 'milliseconds' ? 1000 * Math.round(drawnUs / 1000) : drawnUs;
-    const lengthUs = Math.round(timeoutUs / clockRate);
+    this.endIn(Math.round(decisions.electionTimeoutUs(timeoutUs) / clockRate));
+  }
+
+  endIn(lengthUs: number): void {
+    const { simulator } = this.parts;
+    this.due = false;
+    simulator.cancel(this.timer);
     this.endsUs = simulator.nowUs + lengthUs;
     this.timer = simulator.startTimer(lengthUs, this.onEnd, undefined);
   }

@@ -62,17 +62,22 @@ export class MemberProcess implements RaftDriverOwner, ApplierOwner, PeersOwner 
   readonly parts: ReturnType<typeof buildParts>;
   private readonly options: ProcessOptions;
   private isStopping = false;
+  /** What the member's own clock showed when its rate was last set, and when that was. */
+  private clock: { readonly shownUs: number; readonly setUs: number };
 
   constructor(options: ProcessOptions) {
     this.options = options;
     this.program = options.program;
     this.parts = buildParts(options);
+    this.clock = { shownUs: 0, setUs: options.simulator.nowUs };
     options.metrics.startSeconds.value = options.simulator.nowUs / 1e6;
   }
 
   start(isRestart: boolean): void {
-    const { config, publish } = this.options;
+    const { config, publish, decisions, addresses, simulator } = this.options;
     const { driver, applier, server, peers, keeper, roster, reporter, compactor } = this.parts;
+    const { streams } = simulator;
+    decisions.started({ raw: driver.raw, applier, config, addresses, streams, clockUs: () => this.clockUs });
     applier.start(this, this.parts);
     driver.start(this, this.parts);
     server.listen(this.parts);
@@ -89,6 +94,11 @@ export class MemberProcess implements RaftDriverOwner, ApplierOwner, PeersOwner 
     if (!isRestart) reporter?.began(this.options.storage);
     reporter?.turned();
     this.parts.memory.look();
+  }
+
+  private get clockUs(): number {
+    const { shownUs, setUs } = this.clock;
+    return shownUs + Math.round((this.options.simulator.nowUs - setUs) * this.parts.driver.clockRate);
   }
 
   /** Before 3.6, a member that starts again finds the others in its snapshot, if it has one, or else in the log that it replays. */
@@ -111,6 +121,7 @@ export class MemberProcess implements RaftDriverOwner, ApplierOwner, PeersOwner 
     wal.slowdown = { factor: condition.fsyncFactor, extraUs: condition.fsyncExtraUs };
     wal.failed = condition.diskFails ? die : undefined;
     quota.isIgnored = condition.ignoresQuota;
+    this.clock = { shownUs: this.clockUs, setUs: simulator.nowUs };
     driver.clockRate = condition.clockRate;
     disturbance.condition = condition;
     const wasPaused = program.paused;
@@ -138,7 +149,10 @@ export class MemberProcess implements RaftDriverOwner, ApplierOwner, PeersOwner 
   /** The driver has a message for another member. */
   dispatch(message: Message): void {
     const { leadership, snapshotter, disturbance, peers } = this.parts;
-    if (message.type === 'MsgHeartbeat') leadership.heartbeatSent(message.to);
+    if (message.type === 'MsgHeartbeat') {
+      leadership.heartbeatSent(message.to);
+      this.options.decisions.heartbeatSent(message);
+    }
     const sent = message.type === 'MsgSnap' ? snapshotter.withCurrentState(message) : message;
     this.options.messageLog?.sent(sent, this.options.self.id);
     if (disturbance.isActive) disturbance.send(sent);

@@ -1,13 +1,13 @@
 import { type Changes, type Cpu, Disturbances, invariant, Program } from '../../engine/index.js';
 import { BOOTSTRAP_TERM, MemoryStorage } from '../raft/memory-storage.js';
 import type { RawNode } from '../raft/raw-node.js';
-import { type ConfChangeSingle, type MemberId, NONE, type RaftState } from '../raft/types.js';
+import { type ConfChangeSingle, type MemberId, NONE } from '../raft/types.js';
 import type { StateSnapshot } from './applier.js';
 import { type MemberCondition, UNDISTURBED, WORSE_FOR_MEMBERS } from './condition.js';
 import type { EtcdVersion, MemberConfig, PeerAddress, RaftSettings } from './config.js';
 import type { ProcessContext } from './context.js';
 import { DatabaseFile, openingTimeUs, PROGRAM_START_US } from './database/database-file.js';
-import { etcdDecisions, type MemberConduct } from './decisions.js';
+import { etcdDecisions, type MemberConduct, ROLE_OF_STATE } from './decisions.js';
 import { Disk } from './disk.js';
 import { type MemberPublishers, type OwnPublishers, ownPublishers } from './events.js';
 import type { Maintenance } from './maintenance.js';
@@ -17,13 +17,6 @@ import type { MessageLog } from './message-log.js';
 import { MemberMetrics } from './metrics.js';
 import { fullVersionOf } from './release.js';
 import type { MvccStore, SharedHistory } from './storage/index.js';
-
-const ROLE_OF_STATE: Readonly<Record<RaftState, MemberRole>> = {
-  StateFollower: 'follower',
-  StatePreCandidate: 'pre-candidate',
-  StateCandidate: 'candidate',
-  StateLeader: 'leader',
-};
 
 /** More than a process can use, and small enough for a million processes within a double's whole numbers. */
 const NUMBERS_PER_PROCESS = 2 ** 33;
@@ -342,6 +335,7 @@ export class Member {
     this.started = true;
     const { simulator, network, addresses, conduct, messageLog, history } = this.parts;
     const { config, metrics, disk, storage, file, publish } = this;
+    const { rules, decisions = etcdDecisions } = conduct?.() ?? {};
     this.running = new MemberProcess({
       simulator,
       network,
@@ -355,8 +349,8 @@ export class Member {
       file,
       publish,
       program,
-      decisions: conduct?.decisions?.() ?? etcdDecisions,
-      rules: conduct?.rules,
+      decisions,
+      rules,
       joinsAsLearner: this.joinsAsLearner,
       disturbances: this.disturbances,
       self: this.address,

@@ -7,7 +7,7 @@ import { type Entry, type Message, NONE, type Ready, type SoftState } from '../r
 import type { Applier, CommittedBatch } from './applier.js';
 import type { CpuCosts } from './config.js';
 import type { ProcessContext } from './context.js';
-import type { MemberDecisions } from './decisions.js';
+import { type MemberDecisions, ticksOf } from './decisions.js';
 import { ElectionTimer, TimerReporter } from './election-timer.js';
 import type { ReadIndexLoop } from './read-index.js';
 import type { StepReporter } from './step-reporter.js';
@@ -73,6 +73,8 @@ export class RaftDriver {
   private readyBusy = false;
   private batch: CommittedBatch | undefined = undefined;
   private leads = false;
+  /** Whether the messages of the current Ready wait for its write. */
+  private sendsAfterSave = false;
   private waitsForApply = false;
 
   private electionTimer: ElectionTimer | undefined = undefined;
@@ -105,7 +107,8 @@ export class RaftDriver {
     this.draws = simulator.streams.stream(`etcd/${config.name}/election`);
     this.leaderHeardUs = simulator.nowUs;
     this.tickedUs = simulator.nowUs;
-    const electionTick = Math.round(settings.electionTimeoutUs / settings.heartbeatIntervalUs);
+    const tickUs = settings.heartbeatIntervalUs;
+    const electionTick = Math.round(settings.electionTimeoutUs / tickUs);
     const raftConfig = defaultRaftConfig(id, storage, {
       electionTick,
       applied: parts.appliedIndex,
@@ -114,13 +117,13 @@ export class RaftDriver {
       maxInflightMsgs: settings.maxInflightMsgs,
       checkQuorum: settings.checkQuorum,
       preVote: settings.preVote,
-      readOnlyOption: decisions.readOnlyOption,
+      readOnlyOption: settings.readOnlyOption ?? 'safe',
       // Model: a leader that is removed from the cluster steps down at once. In etcd it continues for a second. If one
       // voter is left, the removed leader serves reads by itself then, stale ones too.
       stepDownOnRemoval: decisions.heedsRemoval(),
       drawElectionTimeout: () =>
         settings.electionTimer === 'ticks'
-          ? decisions.electionTimeout(electionTick, electionTick + this.draws.below(electionTick))
+          ? ticksOf(decisions.electionTimeoutUs((electionTick + this.draws.below(electionTick)) * tickUs), tickUs)
           : Number.POSITIVE_INFINITY,
     });
     this.raw = new RawNode(raftConfig, parts.hooks);
@@ -131,13 +134,13 @@ export class RaftDriver {
   start(owner: RaftDriverOwner, receivers: ReadyReceivers): void {
     this.owner = owner;
     this.receivers = receivers;
-    const { simulator, config } = this.parts;
+    const { simulator, config, decisions } = this.parts;
     const settings = config.raft;
     // Members do not start at the same instant: each ticks in its own phase.
     simulator.schedule(this.draws.below(settings.heartbeatIntervalUs), this.onTickTimer, undefined);
     if (settings.electionTimer !== 'ticks') {
       const expired = (): void => this.program.run(TICK_COST_US, this.onElectionTimeout, undefined);
-      this.electionTimer = new ElectionTimer({ simulator, settings, draws: this.draws, expired });
+      this.electionTimer = new ElectionTimer({ simulator, settings, draws: this.draws, decisions, expired });
       this.electionTimer.restart(this.clockRate);
     }
   }
@@ -228,12 +231,18 @@ export class RaftDriver {
     if (this.ready !== undefined && ++this.ticksInReady > 1) return;
     this.tickedUs = this.parts.simulator.nowUs;
     this.raw.tick();
+    this.decisions.ticked(this.raw);
     this.afterTurn();
   }
 
   private campaign(): void {
     const timer = this.electionTimer!;
     if (!timer.due || this.holds(this.onElectionTimeout)) return;
+    const { raft } = this.raw;
+    if (raft.state !== 'StateLeader' && !raft.rules.mayCampaign(raft, false)) {
+      timer.endIn(this.parts.config.raft.heartbeatIntervalUs);
+      return;
+    }
     timer.restart(this.clockRate);
     this.raw.campaign();
     this.afterTurn();
@@ -271,7 +280,8 @@ export class RaftDriver {
       this.batch = { entries: ready.committedEntries, snapshot: ready.snapshot, onDisk: false, applied: false };
       this.receivers.applier.add(this.batch);
     }
-    if (this.leads || !this.decisions.answersAfterSaved()) this.send(ready);
+    this.sendsAfterSave = !this.leads && this.decisions.answersAfterSaved();
+    if (!this.sendsAfterSave) this.send(ready);
     if (ready.entries.length > 0 || ready.hardState !== undefined || ready.snapshot !== undefined) {
       if (this.votesInNewTerm(ready)) this.parts.wal.save(WAL_RECORD_OVERHEAD_BYTES, true, this.onTermSaved);
       else this.save(ready);
@@ -334,7 +344,7 @@ export class RaftDriver {
   }
 
   private endReady(): void {
-    if (!this.leads && this.decisions.answersAfterSaved()) this.send(this.ready!);
+    if (this.sendsAfterSave) this.send(this.ready!);
     if (this.ticksInReady > 1) this.tickedUs = this.parts.simulator.nowUs;
     this.ticksInReady = 0;
     this.ready = undefined;

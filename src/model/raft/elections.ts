@@ -16,6 +16,7 @@ export function tick(raft: Raft): void {
 function tickFollower(raft: Raft): void {
   raft.electionElapsed++;
   if (raft.electionElapsed < raft.electionTimeout || !raft.rules.isPromotable(raft)) return;
+  if (!raft.rules.mayCampaign(raft, false)) return;
   raft.electionElapsed = 0;
   hup(raft, raft.config.preVote ? 'pre-election' : 'election', { kind: 'election-timeout' });
 }

@@ -9,7 +9,7 @@ import { type Message, NONE, type RaftConfig, type ReadState } from './types.js'
 
 /** The rules that a member follows, and the function that hears of its steps. */
 export interface RaftHooks {
-  /** The decisions of Raft, by default etcd's. Only seeded bugs replace them (see README.md here). */
+  /** The decisions of Raft, by default etcd's. Only variants and seeded bugs replace them (see README.md here). */
   readonly rules?: RaftRules | undefined;
   readonly publish?: ((step: RaftFacts & RaftStep) => void) | undefined;
 }

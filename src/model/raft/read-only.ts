@@ -31,6 +31,11 @@ export class ReadOnly {
     if (position > (this.answered.get(from) ?? 0)) this.answered.set(from, position);
   }
 
+  /** How many reads a member has confirmed. */
+  positionOf(id: MemberId): number {
+    return this.answered.get(id) ?? 0;
+  }
+
   quorumPosition(voters: JointVoters): number {
     return jointCommitted(voters, (id) => this.answered.get(id));
   }

@@ -40,7 +40,7 @@ export function answerPostponedReads(raft: Raft): void {
 
 /** Handles the read position in a heartbeat response: answers the reads that a quorum has confirmed by now. */
 export function handleReadConfirmation(raft: Raft, response: Message): void {
-  if (raft.config.readOnlyOption !== 'safe' || typeof response.context !== 'number') return;
+  if (typeof response.context !== 'number') return;
   raft.readOnly.acknowledge(response.from, response.context);
   for (const read of raft.readOnly.release(raft.rules.confirmedReads(raft))) answerRead(raft, read.request, read.index);
 }
@@ -48,7 +48,7 @@ export function handleReadConfirmation(raft: Raft, response: Message): void {
 function confirmRead(raft: Raft, request: Message): void {
   const index = raft.log.committed;
   // A lease replaces the quorum's answer.
-  if (raft.config.readOnlyOption === 'lease-based') {
+  if (raft.rules.holdsLease(raft)) {
     answerRead(raft, request, index);
     return;
   }

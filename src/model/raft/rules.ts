@@ -11,7 +11,7 @@ export type RaftRules = typeof etcdRules;
 
 /**
  * Raft's decisions as etcd makes them, one small function each. The safety argument rests on these, not on the bookkeeping
- * around them. Tests and checkers replace single functions to seed a bug ("mutant").
+ * around them. Variants and seeded bugs ("mutants") replace single functions.
  *
  * § refers to the Raft paper, unless the thesis is named.
  */
@@ -48,6 +48,10 @@ export const etcdRules = Object.freeze({
   isPromotable(member: MemberState): boolean {
     const self = member.tracker.progress(member.id);
     return self !== undefined && !self.isLearner && member.log.unstable.snapshot === undefined;
+  },
+  /** Whether a member that could campaign does so, after its election timeout or at the leader's request. §5.2 */
+  mayCampaign(_member: MemberState, _isTransfer: boolean): boolean {
+    return true;
   },
   /** Whether a campaign must wait until a committed configuration change is applied. */
   mustApplyBeforeCampaign(member: MemberState): boolean {
@@ -135,6 +139,10 @@ export const etcdRules = Object.freeze({
   /** Whether the leader knows that its commit index is current, because it has committed in its own term. Thesis §6.4 */
   mayAnswerReads(member: MemberState): boolean {
     return member.log.termOrZero(member.log.committed) === member.term;
+  },
+  /** Whether the leader answers a read without asking a quorum. Thesis §6.4.1 */
+  holdsLease(member: MemberState): boolean {
+    return member.config.readOnlyOption === 'lease-based';
   },
   /** How many reads a quorum has confirmed since the term began. Thesis §6.4 */
   confirmedReads(member: MemberState): number {

@@ -64,7 +64,7 @@ export function handleTimeoutNow(raft: Raft, message: Message): void {
   raft.info?.(
     `[term ${raft.term}] received MsgTimeoutNow from ${hex(message.from)} and starts an election to get leadership.`,
   );
-  hup(raft, 'transfer', { kind: 'leader-transfer', from: message.from });
+  if (raft.rules.mayCampaign(raft, true)) hup(raft, 'transfer', { kind: 'leader-transfer', from: message.from });
 }
 
 function sendTimeoutNow(raft: Raft, to: MemberId): void {

@@ -104,8 +104,8 @@ function fileIn(text: string): string | undefined {
     if (/[./\\]/.test(file)) files.push(file);
   };
   parseScenario(text, 'link', { fileProblem });
-  const { plugIns, balancer } = namedFiles(text, 'link');
-  return plugIns[0] ?? balancer?.file ?? files[0];
+  const { plugIns, chosen } = namedFiles(text, 'link');
+  return plugIns[0] ?? chosen[0]?.file ?? files[0];
 }
 
 function through(bytes: Uint8Array, transform: CompressionStream | DecompressionStream): ReadableStream<Uint8Array> {

@@ -42,7 +42,8 @@ export function keyOf({ scenario, model, replication, question, plugIns }: Asked
 
 /** A scenario without what no run looks at, and with options as their values: `1s` and `1000ms` are the same, and so is a default. */
 function understood(scenario: ResolvedScenario, choices: Choices): object {
-  const { name, description, sweep, expect, workload, faults, client, ...rest } = scenario;
+  const { name, description, sweep, expect, workload, faults, client, cluster, ...rest } = scenario;
+  const { variant } = cluster;
   const { balancer } = client;
   const valuesOf = (among: readonly NamedOptions[], choice: string, written: WrittenOptions): object => {
     const declared = among.find((each) => each.name === choice)?.options;
@@ -53,6 +54,10 @@ function understood(scenario: ResolvedScenario, choices: Choices): object {
   };
   return {
     ...rest,
+    cluster: {
+      ...cluster,
+      variant: variant && [variant.name, valuesOf(choices.variants, variant.name, variant.options)],
+    },
     workload: { ...workload, options: valuesOf(choices.workloads, workload.kind, workload.options) },
     faults: faults.map((fault) => ({ ...fault, options: valuesOf(choices.faults, fault.action, fault.options) })),
     client: { ...client, balancer: [balancer.name, valuesOf(choices.balancers, balancer.name, balancer.options)] },

@@ -18,6 +18,7 @@ const SHIPPED: Readonly<Record<PlugInKind, readonly string[]>> = {
   fault: SHIPPED_CHOICES.faults.map(({ name }) => name),
   workload: SHIPPED_CHOICES.workloads.map(({ name }) => name),
   invariant: invariants.map(({ property }) => property),
+  variant: SHIPPED_CHOICES.variants.map(({ name }) => name),
 };
 
 /**

@@ -1,10 +1,12 @@
 import type { Invariant } from '../../checking/invariants/invariant.js';
 import { declarationProblem, type OptionDeclarations, type Phrase } from '../../engine/index.js';
 import type { PickerPolicy } from '../../model/client/index.js';
+import type { DecisionName, Variant } from '../../model/etcd/variant.js';
 import type { Fault } from '../../model/faults/index.js';
 import type { Workload } from '../../model/workload/index.js';
 import { type Choices, SHIPPED_CHOICES } from '../../scenario/index.js';
 import { describe } from './arguments.js';
+import { decisionsOf, decisionsProblem } from './caged-variant.js';
 import { areTexts, inCurrentForm } from './earlier/plug-in.js';
 import { PlugInError, ruleAgainst } from './rules.js';
 
@@ -13,7 +15,8 @@ export type PlugIn =
   | { readonly kind: 'balancer'; readonly file: string; readonly object: PickerPolicy }
   | { readonly kind: 'workload'; readonly file: string; readonly object: Workload }
   | { readonly kind: 'fault'; readonly file: string; readonly object: Fault }
-  | { readonly kind: 'invariant'; readonly file: string; readonly object: Invariant };
+  | { readonly kind: 'invariant'; readonly file: string; readonly object: Invariant }
+  | { readonly kind: 'variant'; readonly file: string; readonly object: Variant };
 
 export type PlugInKind = PlugIn['kind'];
 
@@ -28,6 +31,8 @@ export interface PlugInDescription {
   /** What the page says about that choice instead of the summary. */
   readonly explanation?: string;
   readonly options: OptionDeclarations;
+  /** Of a variant: the decisions that it replaces. */
+  readonly decisions?: readonly DecisionName[];
 }
 
 type MemberType = 'name' | 'text' | 'phrase' | 'function' | 'object';
@@ -83,6 +88,12 @@ const SHAPES: Readonly<Record<PlugInKind, Shape>> = {
     summary: 'summary',
     members: { kind: 'text', summary: 'text', phrase: 'phrase?', start: 'function', options: 'object?' },
   },
+  variant: {
+    mark: 'decisions',
+    name: 'name',
+    summary: 'summary',
+    members: { name: 'name', summary: 'text', decisions: 'object', remember: 'function?', options: 'object?' },
+  },
 };
 const KINDS = Object.keys(SHAPES) as readonly PlugInKind[];
 
@@ -112,6 +123,7 @@ export function shapeProblem(kind: PlugInKind, candidate: unknown): string | und
     if (!FITS[type](value)) return `${member} is ${describe(value)}, expected ${WORDS[type]}`;
   }
   const { options } = object;
+  if (kind === 'variant') return decisionsProblem(candidate as Variant) ?? declarationProblem(options ?? {});
   return options === undefined || areTexts(options) ? undefined : declarationProblem(options);
 }
 
@@ -159,7 +171,8 @@ function kindOf(object: unknown): PlugInKind | undefined {
   return FITS.object(object) ? KINDS.find((kind) => SHAPES[kind].mark in (object as object)) : undefined;
 }
 
-export function description({ kind, file, object }: PlugIn): PlugInDescription {
+export function description(plugIn: PlugIn): PlugInDescription {
+  const { kind, file, object } = plugIn;
   const { name, summary } = SHAPES[kind];
   const {
     options = {},
@@ -168,7 +181,8 @@ export function description({ kind, file, object }: PlugIn): PlugInDescription {
     ...members
   } = object as unknown as Readonly<Record<string, string>> & PlugInDescription;
   const words = { ...(phrase && { phrase }), ...(explanation && { explanation }) };
-  return { kind, file, name: members[name]!, summary: members[summary]!, ...words, options: { ...options } };
+  const own = plugIn.kind === 'variant' && { decisions: decisionsOf(plugIn.object) };
+  return { kind, file, name: members[name]!, summary: members[summary]!, ...words, options: { ...options }, ...own };
 }
 
 /** What a scenario may name if it has these plug-ins. */
@@ -178,5 +192,6 @@ export function choicesWith(plugIns: readonly PlugInDescription[]): Choices {
     balancers: [...SHIPPED_CHOICES.balancers, ...of('balancer')],
     faults: [...SHIPPED_CHOICES.faults, ...of('fault')],
     workloads: [...SHIPPED_CHOICES.workloads, ...of('workload')],
+    variants: [...SHIPPED_CHOICES.variants, ...of('variant')],
   };
 }

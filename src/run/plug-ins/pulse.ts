@@ -1,3 +1,5 @@
+import { DECISION_NAMES } from '../../model/etcd/variant.js';
+
 const BALANCERS_DO = [
   'shared',
   'remember',
@@ -16,6 +18,8 @@ const DOINGS = [
   ...BALANCERS_DO,
   ...(['loading', 'start', 'a handler', 'CPU work', 'a dial', 'a response', 'a watch', 'the end'] as const),
   ...(['strike', 'undo', 'before', 'after'] as const),
+  "a member's remember",
+  ...DECISION_NAMES,
 ] as const;
 
 export type Doing = (typeof DOINGS)[number];

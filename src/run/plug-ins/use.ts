@@ -1,12 +1,17 @@
 import type { Invariant } from '../../checking/invariants/invariant.js';
-import type { Simulator } from '../../engine/index.js';
+import { invariant, optionValues, type Simulator } from '../../engine/index.js';
 import type { PickerPolicy } from '../../model/client/index.js';
+import type { MemberConduct } from '../../model/etcd/index.js';
+import type { DecisionName } from '../../model/etcd/variant.js';
+import { conductOf } from '../../model/etcd/variant-conduct.js';
 import type { Fault } from '../../model/faults/index.js';
 import type { Workload } from '../../model/workload/index.js';
+import type { VariantChoice } from '../../scenario/config.js';
 import { Cage } from './cage.js';
 import { cagedBalancer } from './caged-balancer.js';
 import { cagedFault } from './caged-fault.js';
 import { cagedInvariant } from './caged-invariant.js';
+import { cagedVariant, decisionsOf } from './caged-variant.js';
 import { cagedWorkload } from './caged-workload.js';
 import { description, type PlugIn, type PlugInKind } from './plug-in.js';
 import type { Pulse } from './pulse.js';
@@ -52,6 +57,20 @@ export class PlugInUse {
   fault(name: string): Fault | undefined {
     const found = this.of('fault').find((each) => each.name === name);
     return found && cagedFault(found.object, found.cage);
+  }
+
+  /** How the members behave that run this variant, and which decisions it replaces. */
+  variant({ name, options }: VariantChoice): { conduct: MemberConduct; decisions: readonly DecisionName[] } {
+    const found = this.of('variant').find((each) => each.name === name);
+    invariant(found !== undefined, 'a scenario must name a variant that is loaded', { name });
+    const { object, cage } = found;
+    const values = Object.freeze(optionValues(object.options ?? {}, options));
+    return { conduct: conductOf(cagedVariant(object, cage), values), decisions: decisionsOf(object) };
+  }
+
+  /** The run's virtual time. */
+  get nowUs(): number {
+    return this.clock.nowUs;
   }
 
   get invariants(): readonly Invariant[] {

@@ -2,7 +2,7 @@ import { NETEM_OFF } from '../../model/network/types.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import { resolve } from '../../scenario/resolve.js';
 import { readSections } from '../../scenario/schema.js';
-import type { CheckSettings } from './schedule.js';
+import { type CheckSettings, memberNames } from './schedule.js';
 
 /** The cluster that the settings of a schedule describe. */
 export function checkScenario(settings: CheckSettings): ResolvedScenario {
@@ -10,15 +10,16 @@ export function checkScenario(settings: CheckSettings): ResolvedScenario {
   const pattern = cluster.members[0]!;
   const delayUs = settings.delayMs * 1000;
   const egress = { ...NETEM_OFF, delayUs, jitterUs: Math.min(delayUs, settings.jitterMs * 1000) };
-  const members = Array.from({ length: settings.voters + settings.spares }, (_, i) => ({
+  const members = memberNames(settings).map((name, i) => ({
     ...(cluster.members[i] ?? pattern),
-    name: `m${i + 1}`,
+    name,
     raft: {
       ...pattern.raft,
       heartbeatIntervalUs: settings.tickMs * 1000,
       electionTimeoutUs: settings.tickMs * settings.electionTicks * 1000,
       preVote: settings.preVote,
       checkQuorum: settings.checkQuorum,
+      readOnlyOption: settings.leaseReads ? ('lease-based' as const) : undefined,
       snapshotCount: settings.snapshotCount,
       snapshotCatchupEntries: settings.catchUpEntries,
       maxInflightMsgs: settings.maxInflight,
@@ -33,7 +34,14 @@ export function checkScenario(settings: CheckSettings): ResolvedScenario {
   }));
   return {
     ...PLAIN,
-    cluster: { ...cluster, topology: 'external', members, apiservers: settings.clients, leader: undefined },
+    cluster: {
+      ...cluster,
+      topology: 'external',
+      members,
+      apiservers: settings.clients,
+      leader: undefined,
+      variant: settings.variant,
+    },
     network: {
       ...network,
       hosts: [

@@ -5,7 +5,7 @@ import { jsonProblem } from '../../words/json-problem.js';
 import { type DiagramEvent, type DiagramRow, diagramRows } from './diagram-rows.js';
 import { fromFirstFormat } from './earlier-counterexample.js';
 import { type CheckRunOptions, runSchedule } from './run-schedule.js';
-import { describeStep, type Schedule, scheduleShape } from './schedule.js';
+import { describeStep, memberNames, type Schedule, scheduleShape, withNames } from './schedule.js';
 
 const FORMAT = 'etcdsim-counterexample-2';
 const FIRST_FORMAT = 'etcdsim-counterexample-1';
@@ -18,6 +18,8 @@ const counterexampleShape = object({
   'mutant?': fitting<string>('the name of a mutant', (name) => mutantNamed(String(name)) !== undefined),
   /** The files of the plug-ins that were used. */
   'plugIns?': list(text),
+  /** The file of the schedule's variant, which is among the plug-ins, and the fingerprint of its code. */
+  'variant?': object({ file: text, fingerprint: text }),
   /** The steps of the schedule in words. */
   steps: list(text),
   schedule: scheduleShape,
@@ -25,21 +27,25 @@ const counterexampleShape = object({
 });
 export type Counterexample = Shaped<typeof counterexampleShape>;
 
+export interface CounterexampleOrigin {
+  readonly version: string;
+  readonly mutant?: Mutant | undefined;
+  readonly plugIns?: readonly string[] | undefined;
+  readonly variant?: Counterexample['variant'] | undefined;
+}
+
 export function newCounterexample(
   schedule: Schedule,
   violation: Counterexample['violation'],
-  {
-    version,
-    mutant,
-    plugIns = [],
-  }: { version: string; mutant?: Mutant | undefined; plugIns?: readonly string[] | undefined },
+  { version, mutant, plugIns = [], variant }: CounterexampleOrigin,
 ): Counterexample {
   return {
     format: FORMAT,
     version,
     ...(mutant === undefined ? {} : { mutant: mutant.name }),
     ...(plugIns.length === 0 ? {} : { plugIns }),
-    steps: schedule.steps.map(describeStep),
+    ...(variant && { variant }),
+    steps: schedule.steps.map((step) => describeStep(withNames(step, schedule.settings))),
     schedule,
     violation,
   };
@@ -56,7 +62,11 @@ export function readCounterexample(content: string): Counterexample | string {
   }
   if (Object(read).format === FIRST_FORMAT) read = { ...fromFirstFormat(Object(read)), format: FORMAT };
   const problems = counterexampleShape(read, 'counterexample');
-  return problems.length === 0 ? (read as Counterexample) : problems.join('\n');
+  if (problems.length > 0) return problems.join('\n');
+  const counterexample = read as Counterexample;
+  if ((counterexample.variant === undefined) === (counterexample.schedule.settings.variant === undefined))
+    return counterexample;
+  return 'counterexample: expected both variant and schedule.settings.variant, or neither';
 }
 
 export interface ReplayedRun {
@@ -74,11 +84,17 @@ export function replaySchedule(schedule: Schedule, options: CheckRunOptions = {}
     observations.subscribe(topic, (event: DiagramEvent) => void events.push(event));
   }
   const { violation } = runSchedule(schedule, { ...options, observations });
-  const { voters, spares } = schedule.settings;
-  const members = Array.from({ length: voters + spares }, (_, i) => `m${i + 1}`);
-  return { violation, trace: diagramRows(events), members };
+  return { violation, trace: diagramRows(events), members: memberNames(schedule.settings) };
 }
 
 export function mutantNamed(name: string | undefined): Mutant | undefined {
   return mutants.find((mutant) => mutant.name === name);
+}
+
+/** How the members of a schedule differ from etcd: `variant mine, delay=1s`, `lease-based reads`; empty if they do not. */
+export function departuresOf({ settings: { variant, leaseReads } }: Schedule): readonly string[] {
+  const options = Object.entries(variant?.options ?? {}).map(
+    ([name, value]) => `${name}=${typeof value === 'string' ? value : JSON.stringify(value)}`,
+  );
+  return [...(variant ? [`variant ${variant.name}`, ...options] : []), ...(leaseReads ? ['lease-based reads'] : [])];
 }

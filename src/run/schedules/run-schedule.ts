@@ -1,18 +1,19 @@
 import {
   acknowledgedEvents,
   certaintyOf,
-  invariants,
   judgeEtcdHistory,
   judgeLeases,
   judgeLiveness,
   judgeSessions,
   judgeWatches,
   type MemberRestart,
+  panicOf,
   SafetyMonitor,
   type Violation,
   ViolationError,
 } from '../../checking/index.js';
 import type { Mutant } from '../../checking/mutants/index.js';
+import { hasOwnQuorums, invariantsFor } from '../../checking/properties.js';
 import type { Member, MemberEvent } from '../../model/etcd/index.js';
 import type { FaultEvent } from '../../model/faults/index.js';
 import { Observations } from '../../model/observations.js';
@@ -25,7 +26,7 @@ import { CoverageMeter, type RunCoverage } from './coverage.js';
 import { someoneCanWin } from './electable.js';
 import { FaultSteps } from './fault-steps.js';
 import { mutatedPolicy } from './mutated-policy.js';
-import type { Schedule } from './schedule.js';
+import { type Schedule, withNames } from './schedule.js';
 
 /** How long a cluster without faults may take to recover. */
 const QUIET_US = 30_000_000;
@@ -55,7 +56,7 @@ export interface CheckedRun {
 export interface CheckRunOptions {
   readonly mutant?: Mutant | undefined;
   readonly observations?: Observations;
-  /** Creates invariants and balancers of the user's own for each run. */
+  /** Creates the user's own invariants, balancers and variant for each run. */
   readonly plugIns?: (() => PlugInUse) | undefined;
 }
 
@@ -71,6 +72,8 @@ export function runSchedule(schedule: Schedule, options: CheckRunOptions = {}): 
 class CheckRun {
   private readonly schedule: Schedule;
   private readonly plugIns: PlugInUse | undefined;
+  /** Whether liveness is judged only if no voter has a lasting fault. */
+  private readonly needsAllVoters: boolean;
   private readonly cluster: Cluster;
   private readonly coverage = new CoverageMeter();
   private readonly clients: CheckClients;
@@ -88,13 +91,17 @@ class CheckRun {
     this.schedule = schedule;
     const { settings, seed } = schedule;
     this.plugIns = plugIns?.();
-    new SafetyMonitor([...invariants, ...(this.plugIns?.invariants ?? [])]).listenTo(observations);
+    const variant = settings.variant && this.plugIns?.variant(settings.variant);
+    this.needsAllVoters = hasOwnQuorums(variant?.decisions);
+    new SafetyMonitor([...invariantsFor(variant?.decisions), ...(this.plugIns?.invariants ?? [])]).listenTo(
+      observations,
+    );
     observations.subscribe('roles', this.heard);
     observations.subscribe('steps', this.heard);
-    const { client, conduct } = mutant ?? {};
+    const client = mutant?.client;
     this.cluster = new Cluster(checkScenario(settings), `check/${seed}`, {
       observations,
-      conduct: conduct?.(),
+      conduct: (variant ?? mutant)?.conduct,
       policyNamed: client ? mutatedPolicy(client) : (name) => this.plugIns?.balancer(name) ?? policyNamed(name),
       initialVoters: Array.from({ length: settings.voters }, (_, i) => (i + 1) as MemberId),
     });
@@ -141,7 +148,7 @@ class CheckRun {
     this.started = true;
     this.startUs = simulator.nowUs;
     for (const step of schedule.steps) {
-      if (step.kind === 'fault') faults.schedule(step);
+      if (step.kind === 'fault') faults.schedule(withNames(step, schedule.settings));
       else simulator.schedule(step.atMs * 1000, () => clients.ask(step), undefined);
     }
     this.runUntil(simulator.nowUs + schedule.runMs * 1000);
@@ -154,7 +161,8 @@ class CheckRun {
 
   private judge(): Violation | undefined {
     const { clients, restarts, leaderChangesUs, healedUs } = this;
-    const isAlive = 2 * this.required().length > this.voters().length;
+    const [left, voters] = [this.required().length, this.voters().length];
+    const isAlive = this.needsAllVoters ? left === voters : 2 * left > voters;
     const unserved = isAlive ? this.serveEveryClient() : [];
     const judgesLiveness = isAlive && this.canHaveLeader();
     const { operations, watches } = clients;
@@ -300,9 +308,8 @@ function isSettled({ leader, members }: Cluster, voters: number): boolean {
   return members.slice(0, voters).every((member) => member.leader === leader.name);
 }
 
-/** A member that finds itself in an impossible state throws an InvariantError. etcd panics there. */
 function violationOf(error: unknown, atUs: number): Violation {
-  if (error instanceof ViolationError) return error.violation;
-  if (!(error instanceof Error && error.name === 'InvariantError')) throw error;
-  return { property: 'No Panic', atUs, member: '', text: error.message.split('\n')[0]! };
+  const violation = error instanceof ViolationError ? error.violation : panicOf(error, atUs);
+  if (violation === undefined) throw error;
+  return violation;
 }

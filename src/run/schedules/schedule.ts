@@ -37,8 +37,17 @@ const settingsShape = object({
   fsyncMs: ms,
   balancer: text,
   requestTimeoutMs: ms,
+  /** The names of the first members, if they are not m1, m2, ... Steps still name them by their number. */
+  'names?': list(text),
+  /** Whether reads are lease-based. */
+  'leaseReads?': flag,
+  'variant?': object({ name: text, options: fitting<Readonly<Record<string, unknown>>>('an object', isObject) }),
 });
 export type CheckSettings = Shaped<typeof settingsShape>;
+
+export function memberNames({ voters, spares, names = [] }: CheckSettings): readonly string[] {
+  return Array.from({ length: voters + spares }, (_, i) => names[i] ?? `m${i + 1}`);
+}
 
 /** What a client can do, with its weight in random schedules. */
 export const ASKS = {
@@ -121,6 +130,15 @@ export const scheduleShape = object({
   steps: list(oneOf({ client: clientStep, fault: faultStep })),
 });
 export type Schedule = Shaped<typeof scheduleShape>;
+
+/** The step with the names of its members in place of m1, m2, ... */
+export function withNames<Of extends Step>(step: Of, { names = [] }: CheckSettings): Of {
+  if (step.kind !== 'fault') return step;
+  const nameOf = (member: string): string => names[Number(/^m(\d+)$/.exec(member)?.[1]) - 1] ?? member;
+  const { peer } = step.options;
+  const options = typeof peer === 'string' ? { ...step.options, peer: nameOf(peer) } : step.options;
+  return { ...step, target: nameOf(step.target), options };
+}
 
 /** Such as `1200 ms crash leader for 400 ms`. */
 export function describeStep(step: Step): string {

@@ -1,5 +1,6 @@
 import type { OptionsOf } from '../../cli/command.js';
 import { EXIT, UsageError } from '../../cli/failure.js';
+import { settingsOf } from '../../cli/options.js';
 import { print, printText, say, wantsColor } from '../../cli/output.js';
 import { ReportFile } from '../../cli/report-file.js';
 import type { Session } from '../../cli/session.js';
@@ -19,6 +20,8 @@ export default async function check(
     balancer,
     history,
     mutant,
+    variant,
+    set: given,
     invariant: invariants = [],
     runs,
     seed,
@@ -36,12 +39,18 @@ export default async function check(
   if (report !== undefined && (balancer !== undefined || history !== undefined)) {
     throw new UsageError('--report: expected no --balancer or --history beside it, since they have no run to show');
   }
+  const set = settingsOf({ set: given, variant });
+  if (set.length > 0 && (balancer !== undefined || history !== undefined)) {
+    throw new UsageError(
+      '--variant and --set: expected no --balancer or --history beside them, since they have no cluster',
+    );
+  }
   const reportFile = await ReportFile.at({ report, out });
   if (balancer !== undefined) await checkBalancer(session, balancer, { runs, seed, format });
   else if (history !== undefined) {
     await checkHistory(session, history, format);
   } else {
-    const options = { scenario, invariants, runs, seed, format, out, report: reportFile };
+    const options = { scenario, set, invariants, runs, seed, format, out, report: reportFile };
     if (mutant === undefined) await checkCore(session, options);
     else await checkMutants(session, mutant, options);
   }

@@ -18,17 +18,19 @@ import {
   replaySchedule,
 } from './index.js';
 import { violationReport } from './report.js';
+import { withVariant } from './variant-file.js';
 
 export default async function replay(
   session: Session,
   file: string,
-  { out, report }: OptionsOf<typeof replayCommand>,
+  { out, report, variant: replacement }: OptionsOf<typeof replayCommand>,
 ): Promise<void> {
   const reportFile = await ReportFile.at({ report, out });
-  const read = readCounterexample(readTextFile(file, { expected: 'a counterexample' }));
-  if (typeof read === 'string') throw new UsageError(`${file}: ${read}`);
+  const recorded = readCounterexample(readTextFile(file, { expected: 'a counterexample' }));
+  if (typeof recorded === 'string') throw new UsageError(`${file}: ${recorded}`);
+  const read = await withVariant(recorded, file, replacement);
   const mutant = mutantNamed(read.mutant);
-  const { plugIns } = read;
+  const { plugIns, variant } = read;
   const run =
     plugIns === undefined
       ? replaySchedule(read.schedule, { mutant })
@@ -36,7 +38,7 @@ export default async function replay(
   const same = JSON.stringify(run.violation) === JSON.stringify(read.violation);
   if (run.violation !== undefined) {
     session.setExitCode(EXIT.checkFailed);
-    const again = newCounterexample(read.schedule, run.violation, { version: version(), mutant, plugIns });
+    const again = newCounterexample(read.schedule, run.violation, { version: version(), mutant, plugIns, variant });
     if (out !== undefined) await writeCounterexample(out, basename(file, '.json'), again, run);
     if (reportFile !== undefined) await reportFile.write(violationReport(again));
     if (!reportFile?.isPrinted) await printText(counterexampleText(again, file));
@@ -45,7 +47,8 @@ export default async function replay(
   }
   // The exit code is 1 either way, so scripts look for these words.
   say(same ? 'the same as recorded' : `${alike(run, read)}${whyDifferent(read)}`);
-  if (!same) session.setExitCode(EXIT.checkFailed);
+  // With another file, the question is whether the violation is gone.
+  if (!same && replacement === undefined) session.setExitCode(EXIT.checkFailed);
 }
 
 function alike({ violation }: ReplayedRun, recorded: Counterexample): string {

@@ -11,8 +11,8 @@ export interface Universe {
   /** The names of the faults to draw from. */
   readonly actions?: readonly string[];
   readonly asks?: readonly Ask[];
-  /** Every other schedule keeps most of these steps and adds some random ones. */
-  readonly sketch?: readonly Step[];
+  /** Every other schedule keeps most of the steps of one of these, and adds some random ones. */
+  readonly sketches?: readonly (readonly Step[])[];
 }
 
 type Choices = Readonly<Record<string, readonly (string | number)[]>>;
@@ -148,7 +148,10 @@ export function fitted(steps: readonly Step[], { clients, voters, spares }: Chec
   // After a removal, a lasting fault could leave no quorum.
   const changes = steps.some((step) => step.kind === 'fault' && step.action === 'change-members');
   let lastingLeft = voters >= 3 && !changes ? 1 : 0;
+  const isPossible = (step: Step): boolean =>
+    step.kind === 'client' || Number(/^m(\d+)$/.exec(String(step.options['peer']))?.[1] ?? 0) <= members;
   return steps
+    .filter(isPossible)
     .map((step): Step => {
       const atMs = step.kind === 'fault' && step.after !== undefined ? step.atMs : step.atMs % runMs;
       if (step.kind === 'client') return { ...step, atMs, client: step.client % clients };

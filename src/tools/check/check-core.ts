@@ -1,11 +1,10 @@
 import { randomInt } from 'node:crypto';
 import { mutants } from '../../checking/mutants/index.js';
-import { CHECKED_PROPERTIES } from '../../checking/properties.js';
+import { checkedProperties, type Properties } from '../../checking/properties.js';
 import { EXIT, UsageError } from '../../cli/failure.js';
 import { print, printText, say, wantsColor } from '../../cli/output.js';
 import { version } from '../../cli/package-info.js';
 import type { ReportFile } from '../../cli/report-file.js';
-import { loadScenario, ofOneKind, readScenario } from '../../cli/scenario-file.js';
 import type { Session } from '../../cli/session.js';
 import { steered } from '../../cli/steering.js';
 import { nearest } from '../../engine/index.js';
@@ -16,20 +15,18 @@ import { inWorker } from './check-in-worker.js';
 import { coverageText, killTable, noViolationText } from './check-text.js';
 import { counterexampleText, writeCounterexample } from './counterexample-files.js';
 import {
-  CHECKED_FAULTS,
   type Counterexample,
   type MutantVerdict,
   newCounterexample,
   replaySchedule,
   type SearchOrder,
-  type Universe,
 } from './index.js';
-import { mutantReport, noViolationReport, violationReport } from './report.js';
 
-interface CoreCheckOptions {
-  readonly scenario: string | undefined;
-  /** The files of the user's own invariants. */
-  readonly invariants: readonly string[];
+import { mutantReport, noViolationReport, violationReport } from './report.js';
+import { type SearchInput, type SearchSpace, searchSpace } from './search-space.js';
+import { variantFile } from './variant-file.js';
+
+interface CoreCheckOptions extends SearchInput {
   readonly runs: number | undefined;
   readonly seed: string | undefined;
   readonly format: 'table' | 'json';
@@ -40,17 +37,19 @@ interface CoreCheckOptions {
 
 const DEFAULT_RUNS = 500;
 
-/** Runs random schedules on the unmodified core. */
+/** Runs random schedules on etcd, or on a variant of it. */
 export async function checkCore(session: Session, options: CoreCheckOptions): Promise<void> {
-  const { universe, plugIns } = await searchSpace(options);
+  const space = await searchSpace(options);
+  const { universe, plugIns } = space;
+  const variant = space.variant && (await variantFile(space.variant.file));
   const { runs: wanted = DEFAULT_RUNS, seed = String(randomInt(1_000_000_000)), format, out, report } = options;
-  const order: SearchOrder = { runs: wanted, seed, universe, plugIns, version: version() };
+  const order: SearchOrder = { runs: wanted, seed, universe, plugIns, variant, version: version() };
   const { found, runs, coverage, operations, events } = await steered(session, 'runs', ({ memory }) => {
     say(`seed ${seed}`);
     return inWorker({ kind: 'search', order, steering: memory }, plugIns);
   });
   if (runs < wanted && found === undefined) say(`interrupted after ${runs} of ${wanted} runs`);
-  const properties = await checkedProperties(plugIns);
+  const properties = await propertiesOf(space);
   let text = '';
   if (found !== undefined) {
     session.setExitCode(EXIT.checkFailed);
@@ -59,8 +58,9 @@ export async function checkCore(session: Session, options: CoreCheckOptions): Pr
     text = counterexampleText(counterexample, path);
   }
   if (report !== undefined) {
+    const subject = space.variant === undefined ? 'Raft and etcd' : `the variant ${space.variant.name}`;
     await report.write(
-      found === undefined ? noViolationReport(coverage, properties) : violationReport(found.counterexample),
+      found === undefined ? noViolationReport(coverage, properties, subject) : violationReport(found.counterexample),
     );
     if (report.isPrinted) return;
   }
@@ -69,6 +69,7 @@ export async function checkCore(session: Session, options: CoreCheckOptions): Pr
     await print(
       toJson({
         seed,
+        ...(universe.settings?.variant && { variant: universe.settings.variant }),
         runs,
         operations,
         events,
@@ -85,9 +86,9 @@ export async function checkCore(session: Session, options: CoreCheckOptions): Pr
   await printText(`${coverageText(coverage, color)}\n${text === '' ? noViolationText(runs, properties, color) : text}`);
 }
 
-async function checkedProperties(plugIns: readonly string[]): Promise<typeof CHECKED_PROPERTIES> {
+async function propertiesOf({ plugIns, variant }: SearchSpace): Promise<Properties> {
   const own = (await describePlugIns(plugIns)).filter(({ kind }) => kind === 'invariant').map(({ name }) => name);
-  return { ...CHECKED_PROPERTIES, ...(own.length > 0 && { 'your invariants': own }) };
+  return { ...checkedProperties(variant?.decisions), ...(own.length > 0 && { 'your invariants': own }) };
 }
 
 /** Checks whether the search finds a mutant, or every mutant if `which` is `all`. */
@@ -99,8 +100,11 @@ export async function checkMutants(session: Session, which: string, options: Cor
     const hint = close === undefined ? '"etcdsim list mutants" shows them' : `did you mean ${close}?`;
     throw new UsageError(`--mutant ${which}: no such mutant`, hint);
   }
-  const { scenario, seed = '1', runs, format, out, report } = options;
-  const universe = scenario === undefined ? undefined : (await searchSpace(options)).universe;
+  const { seed = '1', runs, format, out, report } = options;
+  const { universe, variant } = await searchSpace(options);
+  if (variant !== undefined) {
+    throw new UsageError(`--mutant: expected no variant beside it, found ${variant.name}`, 'add --variant etcd');
+  }
   const counterexamples = new Map<string, Counterexample>();
   const verdicts = await steered(session, 'mutants', async (steering) => {
     const finished: (MutantVerdict & { readonly seconds: number })[] = [];
@@ -138,40 +142,4 @@ export async function checkMutants(session: Session, which: string, options: Cor
     return;
   }
   await printText(killTable(verdicts, colors(wantsColor())));
-}
-
-/**
- * What a check takes from a scenario: the size and settings of the cluster, and the kinds of faults. Of the scenario's plug-ins,
- * only invariants and balancers are used, since a check has its own requests and faults.
- */
-async function searchSpace({
-  scenario,
-  invariants,
-}: CoreCheckOptions): Promise<{ universe: Universe; plugIns: readonly string[] }> {
-  if (scenario === undefined) return { universe: {}, plugIns: await ofOneKind(invariants, 'invariant') };
-  const { scenario: resolved, described } = await loadScenario(readScenario(scenario), { own: { invariants } });
-  const { cluster, faults, network, client } = resolved;
-  const { raft } = cluster.members[0]!;
-  const actions = [...new Set(faults.map(({ action }) => action))].filter((action) => CHECKED_FAULTS.includes(action));
-  const { egress } = network.hosts[0]!;
-  const ms = (us: number): number => Math.round(us / 1000);
-  const unused = described.filter(({ kind }) => kind === 'workload' || kind === 'fault');
-  for (const { kind, name } of unused) say(`the ${kind} ${name} is ignored: a check has its own`);
-  return {
-    plugIns: described.filter((each) => !unused.includes(each)).map(({ file }) => file),
-    universe: {
-      settings: {
-        voters: Math.min(7, cluster.members.length),
-        spares: 0,
-        tickMs: Math.max(1, ms(raft.heartbeatIntervalUs)),
-        electionTicks: Math.max(2, Math.round(raft.electionTimeoutUs / raft.heartbeatIntervalUs)),
-        preVote: raft.preVote,
-        checkQuorum: raft.checkQuorum,
-        delayMs: ms(egress.delayUs),
-        jitterMs: ms(egress.jitterUs),
-        balancer: client.balancer.name,
-      },
-      ...(actions.length > 0 ? { actions } : {}),
-    },
-  };
 }

@@ -1,4 +1,4 @@
-import type { CHECKED_PROPERTIES } from '../../checking/properties.js';
+import type { Properties } from '../../checking/properties.js';
 import { type Colors, renderTable } from '../../report/table.js';
 import type { CoverageSummary, MutantVerdict } from './index.js';
 
@@ -22,7 +22,7 @@ export function coverageText({ runs, states, highestTerm, reached, faults }: Cov
 }
 
 /** The conclusion of a check that has found nothing. @param properties by what they are about */
-export function noViolationText(runs: number, properties: typeof CHECKED_PROPERTIES, color: Colors): string {
+export function noViolationText(runs: number, properties: Properties, color: Colors): string {
   if (runs === 0) return 'no run, so nothing was checked\n';
   const rows = Object.entries(properties).map(([about, names]) => [about, names.join(', ')]);
   const table = renderTable({ head: ['checked', 'properties'], rows, right: [] }, color);

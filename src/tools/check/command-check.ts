@@ -1,5 +1,5 @@
 import { newCommand } from '../../cli/command.js';
-import { checkFormatOption, invariantOption, RIGHTS, seedOption } from '../../cli/options.js';
+import { checkFormatOption, invariantOption, RIGHTS, seedOption, setOption, variantOption } from '../../cli/options.js';
 import { reportOption } from '../../cli/report-file.js';
 
 /** `etcdsim check`: looks for bugs. */
@@ -7,13 +7,15 @@ export const checkCommand = () =>
   newCommand('check')
     .description(
       'Looks for bugs: runs random schedules of requests and faults until one violates a property of Raft or etcd, and ' +
-        'shrinks that schedule. It can also check a recorded history or a balancer plug-in.',
+        'shrinks that schedule. It can also check a variant, a recorded history or a balancer plug-in.',
     )
     .argument('[scenario]', 'sets up the cluster and selects the kinds of faults (default: all kinds)')
     .option(
       '--balancer <name|file>',
       `checks a balancer against the rules in docs/studies/balancers.md instead: a built-in one, or a file (${RIGHTS}; example: --balancer ./mine.js)`,
     )
+    .addOption(variantOption())
+    .addOption(setOption())
     .addOption(invariantOption())
     .option(
       '--history <file>',
@@ -41,6 +43,7 @@ Examples:
   etcdsim check --runs 10000
   etcdsim check --mutant all --format json
   etcdsim check --mutant commits-older-terms --report bug.html
+  etcdsim check --variant examples/variants/lease-reads.js --set cluster.members=3
   etcdsim check --history etcd_003.log
   etcdsim check --balancer examples/sticky-balancer.js --runs 50 --seed 7
   etcdsim check --invariant examples/applied-order-invariant.js

@@ -1,4 +1,5 @@
 import { newCommand } from '../../cli/command.js';
+import { RIGHTS } from '../../cli/options.js';
 import { reportOption } from '../../cli/report-file.js';
 
 /** `etcdsim replay FILE`: runs a counterexample again. */
@@ -6,6 +7,10 @@ export const replayCommand = () =>
   newCommand('replay')
     .description('Replays a counterexample of "etcdsim check" to reproduce its violation.')
     .argument('<file>', 'a counterexample (example: counterexamples/commits-older-terms.json)')
+    .option(
+      '--variant <file>',
+      `runs the schedule on this variant instead of the recorded one, to try a fix (${RIGHTS}; example: --variant ./mine.js)`,
+    )
     .option('--out <folder>', 'also writes the counterexample, its diagrams and its ShiViz log to this folder')
     .addOption(reportOption('the violation, explained and replayable'))
     .addHelpText(

@@ -1,5 +1,6 @@
 import { violationText } from '../../checking/index.js';
 import { writeAll } from '../../cli/out-files.js';
+import { departuresOf } from '../../run/schedules/counterexample.js';
 import { shellWord } from '../../words/shell.js';
 import type { Counterexample, ReplayedRun } from './index.js';
 
@@ -25,11 +26,14 @@ export async function writeCounterexample(
 
 /** The last line is the command that replays the counterexample. */
 export function counterexampleText({ violation, mutant, steps, schedule }: Counterexample, path: string): string {
-  const { voters, spares } = schedule.settings;
+  const { voters, spares, tickMs, electionTicks, preVote, checkQuorum } = schedule.settings;
+  const flags = `election-timeout ${tickMs * electionTicks}ms, pre-vote ${preVote}, check-quorum ${checkQuorum}`;
   const [headline, text] = violationText(violation).split('\n');
+  const changes = [...(mutant === undefined ? [] : [`mutant ${mutant}`]), ...departuresOf(schedule)];
   const lines = [
-    `${headline}${mutant === undefined ? '' : ` (mutant ${mutant})`}`,
+    `${headline}${changes.length === 0 ? '' : ` (${changes.join(', ')})`}`,
     text,
+    ...(departuresOf(schedule).length > 0 ? [flags] : []),
     `${voters} members${spares > 0 ? `, ${spares} spare` : ''}, seed ${schedule.seed}, ${steps.length} steps:`,
     ...steps.map((step) => `  ${step}`),
     `replay: etcdsim replay ${shellWord(path)}`,

@@ -40,6 +40,7 @@ const BATCH = 64;
 export async function explore(options: ExploreOptions): Promise<Exploration> {
   const { runs, seed, universe = {}, stop, progress, mutant, withPlugIns = withoutPlugIns } = options;
   const { default: fc } = await import('fast-check');
+  const { sketches } = universe;
   const arbitrary = schedules(fc, universe);
   const draws = new Streams(seed).stream('check');
   const coverage = new CoverageReport();
@@ -53,7 +54,7 @@ export async function explore(options: ExploreOptions): Promise<Exploration> {
     run++;
     if (fresh.length === 0) fresh = fc.sample(arbitrary, { seed: draws.below(0x7fffffff), numRuns: BATCH });
     const next = fresh.pop()!;
-    const sketched = universe.sketch && draws.chance(0.5) ? { ...next, steps: universe.sketch } : undefined;
+    const sketched = sketches && draws.chance(0.5) ? { ...next, steps: sketches[run % sketches.length]! } : undefined;
     const parent = sketched ?? (corpus.length > 0 && draws.chance(0.5) ? draws.pickFrom(corpus) : undefined);
     const schedule = parent === undefined ? next : crossed(parent, next, draws);
     const result = await withPlugIns((plugIns) => runSchedule(schedule, { mutant, plugIns }));

@@ -1,4 +1,4 @@
-import type { CHECKED_PROPERTIES } from '../../checking/properties.js';
+import type { Properties } from '../../checking/properties.js';
 import type { ReportOfCommand } from '../../explain/report/document.js';
 import { RunList } from '../../explain/report/run-list.js';
 import { violationArticle } from '../../explain/report/violation-article.js';
@@ -20,7 +20,8 @@ export function violationReport(counterexample: Counterexample): ReportOfCommand
 /** What a check without a violation has looked at. */
 export function noViolationReport(
   { runs, states, reached, faults }: CoverageSummary,
-  properties: typeof CHECKED_PROPERTIES,
+  properties: Properties,
+  subject: string,
 ): ReportOfCommand {
   const answer = runs === 0 ? 'Nothing was checked.' : 'No property was violated.';
   const rows = [...reached, ...faults].map((each) => ({ cells: [each.name, String(each.runs)] }));
@@ -28,7 +29,7 @@ export function noViolationReport(
     title: answer,
     articles: [
       {
-        question: [`${runs} random schedules of requests and faults looked for a bug in Raft and etcd.`],
+        question: [`${runs} random schedules of requests and faults looked for a bug in ${subject}.`],
         answer,
         reason: `They reached ${states} distinct states of the cluster.`,
         table: { head: ['event or fault', 'runs affected'], rows },

@@ -15,8 +15,9 @@ export interface SearchOrder {
   readonly runs: number;
   readonly seed: string;
   readonly universe: Universe;
-  /** The files of invariants and balancers to use. */
+  /** The files of the invariants, the balancers and the variant to use. */
   readonly plugIns: readonly string[];
+  readonly variant?: Counterexample['variant'] | undefined;
   /** The version of etcdsim, for the counterexample. */
   readonly version: string;
 }
@@ -28,7 +29,7 @@ export type SearchResult = Omit<Exploration, 'found'> & {
 
 /** Looks for a schedule that violates a property, and shrinks it. */
 export async function search(
-  { runs, seed, universe, plugIns: files, version }: SearchOrder,
+  { runs, seed, universe, plugIns: files, variant, version }: SearchOrder,
   { pulse, ...control }: Pick<ExploreOptions, 'stop' | 'progress'> & { readonly pulse?: Pulse | undefined } = {},
 ): Promise<SearchResult> {
   const withPlugIns = withPlugInFiles(files, pulse);
@@ -37,10 +38,11 @@ export async function search(
   const schedule = await shrinkSchedule(found.schedule, {
     property: found.violation.property,
     withPlugIns,
+    chosen: universe.settings,
     stop: control.stop,
   });
   const replayed = await withPlugIns((plugIns) => replaySchedule(schedule, { plugIns }));
   const violation = replayed.violation ?? found.violation;
-  const counterexample = newCounterexample(schedule, violation, { version, plugIns: files });
+  const counterexample = newCounterexample(schedule, violation, { version, plugIns: files, variant });
   return { ...rest, found: { counterexample, replayed } };
 }

@@ -7,6 +7,8 @@ interface ShrinkOptions extends Pick<CheckRunOptions, 'mutant'> {
   readonly withPlugIns?: WithPlugIns | undefined;
   /** The property that the schedule violates. A smaller schedule must violate the same one. */
   readonly property: string;
+  /** The settings that the user has chosen. The size of the cluster, PreVote and CheckQuorum stay as they are there. */
+  readonly chosen?: Partial<CheckSettings> | undefined;
   /** Checked before each attempt. If true, the smallest schedule so far is returned. */
   readonly stop?: (() => boolean) | undefined;
 }
@@ -35,10 +37,12 @@ const PLAIN: Partial<CheckSettings> = {
  * smaller cluster, a shorter run and round times, until none of this changes anything. The result is deterministic.
  */
 export async function shrinkSchedule(schedule: Schedule, options: ShrinkOptions): Promise<Schedule> {
-  const { mutant, withPlugIns = withoutPlugIns } = options;
+  const { mutant, chosen = {}, withPlugIns = withoutPlugIns } = options;
+  const kept = (['voters', 'preVote', 'checkQuorum'] as const).filter((name) => name in chosen);
   let left = MOST_ATTEMPTS;
   const fails = async (candidate: Schedule): Promise<boolean> => {
     if (left <= 0 || options.stop?.()) return false;
+    if (kept.some((name) => candidate.settings[name] !== chosen[name])) return false;
     left--;
     const { violation } = await withPlugIns((plugIns) => runSchedule(candidate, { mutant, plugIns }));
     return violation?.property === options.property;

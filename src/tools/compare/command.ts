@@ -13,6 +13,7 @@ import {
   samplesOption,
   seedOption,
   setOption,
+  variantOption,
   varyOption,
   whereOption,
   workloadOption,
@@ -74,6 +75,7 @@ export const compareCommand = () =>
     .addOption(jobsOption())
     .addOption(setOption())
     .addOption(seedOption())
+    .addOption(variantOption())
     .addOption(workloadOption())
     .addOption(faultOption())
     .addOption(invariantOption())

@@ -2,7 +2,7 @@ import { positiveCount } from '../../cli/arguments.js';
 import { expectOption, junitOption } from '../../cli/assertions.js';
 import { newCommand } from '../../cli/command.js';
 import { chosenFailures, failureRateOption } from '../../cli/failure-choice.js';
-import { formatOption, jobsOption, outOption, seedOption, setOption } from '../../cli/options.js';
+import { formatOption, jobsOption, outOption, seedOption, setOption, variantOption } from '../../cli/options.js';
 import { reportOption } from '../../cli/report-file.js';
 import { drills } from '../../run/drills/drills.js';
 
@@ -29,6 +29,7 @@ export const drillCommand = () =>
     .addOption(jobsOption())
     .addOption(setOption())
     .addOption(seedOption())
+    .addOption(variantOption())
     .addOption(formatOption())
     .addOption(outOption('drill.txt, drill.csv, drill.json, drill.svg, paper.svg, manifest.json and machine.json'))
     .addOption(expectOption('drill.leader-dies.no_writes < 3s'))

@@ -2,7 +2,15 @@ import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import { collectAxis, positiveCount } from '../../cli/arguments.js';
 import { expectOption } from '../../cli/assertions.js';
 import { newCommand } from '../../cli/command.js';
-import { balancerOption, formatOption, jobsOption, outOption, seedOption, setOption } from '../../cli/options.js';
+import {
+  balancerOption,
+  formatOption,
+  jobsOption,
+  outOption,
+  seedOption,
+  setOption,
+  variantOption,
+} from '../../cli/options.js';
 import { reportOption } from '../../cli/report-file.js';
 
 /** Replications of a value, unless the scenario asks for several. */
@@ -34,6 +42,7 @@ export const limitCommand = () =>
     .addOption(setOption())
     .addOption(seedOption())
     .addOption(balancerOption())
+    .addOption(variantOption())
     .addOption(formatOption())
     .addOption(outOption('limit.txt, limit.json, limit.csv, limit.svg, manifest.json and machine.json'))
     .addOption(reportOption('the limit, the curve with its threshold, and values that open as runs'))

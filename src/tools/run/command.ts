@@ -11,6 +11,7 @@ import {
   outOption,
   seedOption,
   setOption,
+  variantOption,
   workloadOption,
 } from '../../cli/options.js';
 import { reportOption } from '../../cli/report-file.js';
@@ -24,6 +25,7 @@ export const runCommand = () =>
     .addOption(setOption())
     .addOption(seedOption())
     .addOption(balancerOption())
+    .addOption(variantOption())
     .addOption(workloadOption())
     .addOption(faultOption())
     .addOption(invariantOption())

@@ -1,6 +1,6 @@
 import { extent } from 'd3-array';
 import { placementText } from '../../explain/words/placement.js';
-import type { ResolvedScenario } from '../../scenario/index.js';
+import { departureFromEtcd, type ResolvedScenario } from '../../scenario/index.js';
 import { roundTripUs } from '../../scenario/resolve-network.js';
 import { durationText } from '../../words/duration.js';
 
@@ -16,10 +16,12 @@ export function setupText(scenario: ResolvedScenario): string {
     return [`${kind} RTT ${[...new Set([leastUs, mostUs].map((us) => durationText(us)))].join(' to ')}`];
   };
   const delays = [...rtt('peer', members), ...rtt('client', clients)];
+  const departure = departureFromEtcd(scenario);
   const setup = [
     `${members.length} ${members.length === 1 ? 'member' : 'members'}`,
     ...(delays.length > 0 ? delays : ['no added delay']),
     `balancer ${client.balancer.name}`,
+    ...(departure === undefined ? [] : [`with ${departure} (not etcd)`]),
   ].join(', ');
   return `${setup}\n${placementText(scenario)}`.trimEnd();
 }

@@ -13,6 +13,7 @@ import {
   seedOption,
   setOption,
   untilOption,
+  variantOption,
   varyOption,
   whereOption,
   workloadOption,
@@ -39,6 +40,7 @@ export const sweepCommand = () =>
     .addOption(setOption())
     .addOption(seedOption())
     .addOption(balancerOption())
+    .addOption(variantOption())
     .addOption(workloadOption())
     .addOption(faultOption())
     .addOption(invariantOption())

@@ -4,7 +4,10 @@ import type { ScenarioSource, ValidScenario } from '../../cli/scenario-file.js';
 import { changed, type Document } from '../../scenario/change.js';
 import { readDocument } from '../../scenario/document.js';
 import { InvalidScenario, parseScenario, type ResolvedScenario, type ScenarioError } from '../../scenario/index.js';
+
+import { departureFromEtcd } from '../../scenario/not-etcd.js';
 import { formatPath, parsePath, startsWith, valueAt, withoutValueAt } from '../../scenario/path.js';
+
 import { durationText } from '../../words/duration.js';
 import { eitherOf, listed } from '../../words/list.js';
 import { type Infeasible, infeasibleIn, isKubernetes, REAL_WORKLOADS, soleEndpoint } from './feasible.js';
@@ -31,6 +34,11 @@ export interface Feasible {
  * @throws InvalidScenario with all of it otherwise; UsageError for a workload that cannot
  */
 export function feasible(source: ScenarioSource, valid: ValidScenario, leavesOut: boolean): Feasible {
+  const departure = departureFromEtcd(valid.scenario);
+  if (departure !== undefined) {
+    const hint = 'verify compares with real etcd; verify the scenario without it, as the baseline';
+    throw new UsageError(`${source.shownAs}: expected etcd, found ${departure}, which no real member can run`, hint);
+  }
   const { kind, name = kind } = valid.scenario.workload;
   if (!REAL_WORKLOADS.includes(kind)) {
     throw new UsageError(

@@ -17,6 +17,7 @@ const BROKEN_CLAIMS: Readonly<Record<string, string>> = {
   'joint-election-by-the-new-half': 'needs a majority of both halves',
   'learner-campaigns': 'a learner neither times out nor campaigns',
   'campaign-before-a-change-is-applied': 'does not campaign before it has applied it',
+  'voter-never-campaigns': 'campaigns not before it is stored',
   'higher-term-not-followed': 'takes over a higher term that it meets',
   'leader-without-a-quorum': 'that no majority answers for an election timeout steps down',
   // Replication.
@@ -40,13 +41,15 @@ const BROKEN_CLAIMS: Readonly<Record<string, string>> = {
   'commit-not-checked-after-a-change': 'commits what the smaller quorum holds',
   'transfer-to-a-member-that-lags': 'a member that lags is caught up first',
   'read-index-before-the-first-commit': 'answers no read before it has committed in its own term',
+  'lease-reads-on-a-paused-leader': 'a read waits for a majority to answer',
   'read-confirmed-by-one-answer': 'a read waits for a majority to answer',
 };
 
 /** The mutants that decide by other rules than etcd's. */
 const ruleMutants = mutants.flatMap(({ name, conduct }) => {
-  const rules = conduct?.().rules;
-  return rules === undefined ? [] : [{ name, rules }];
+  // Those that are written as variants need a whole member.
+  const { rules, decisions } = conduct?.() ?? {};
+  return rules === undefined || decisions !== undefined ? [] : [{ name, rules }];
 });
 
 describe('seeded bugs in the rules', () => {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { keyOf } from '../../../src/run/cache/key.js';
 import { withTrace } from '../../../src/run/trace-file.js';
-import { InvalidScenario, parseScenario } from '../../../src/scenario/index.js';
+import { InvalidScenario, parseScenario, SHIPPED_CHOICES } from '../../../src/scenario/index.js';
 import { emptyFolder } from '../../empty-folder.js';
 
 function key(text: string, asked = {}, folder = 'scenarios') {
@@ -24,6 +24,7 @@ describe('the key of a run', () => {
     ['name: a', 'name: b\ndescription: another label # and a comment'],
     ['name: a', 'name: a\nseed: 1\ncluster: { members: 3 }'],
     ['name: a', "name: a\nexpect: ['errors = 0']\nsweep: { replications: 9 }"],
+    ['name: a', 'name: a\ncluster: { variant: etcd }'],
     ['10ms', '0.01s'],
     ['rate: 50/s, count: 100', 'count: 100, rate: 3000/min'],
     ['extra: 1s', 'extra: 1000ms'],
@@ -52,6 +53,22 @@ describe('the key of a run', () => {
       ...questions.map((question) => key(TEXT, { question })),
     ];
     expect(new Set(keys).size).toBe(keys.length);
+  });
+
+  test("follows a variant's name and the values of its options", () => {
+    const options = { wait: { type: 'duration', default: '1s', help: 'how long' } } as const;
+    const variants = ['one', 'two'].map((name) => ({ name, summary: name, options }));
+    const choices = { ...SHIPPED_CHOICES, variants };
+    const [one, same, longer, two] = ['one', '{ name: one, wait: 1000ms }', '{ name: one, wait: 2s }', 'two'].map(
+      (variant) => {
+        const parsed = parseScenario(`${TEXT}cluster: { variant: ${variant} }`, 'a.yaml', { choices });
+        if (!parsed.ok) throw new InvalidScenario(parsed.errors);
+        const plugIns = { inputs: [], unknown: [], prints: false, choices };
+        return keyOf({ scenario: parsed.scenario, replication: 0, question: 'figures', plugIns });
+      },
+    );
+    expect(same).toBe(one);
+    expect(new Set([one, longer, two, key(TEXT)]).size).toBe(4);
   });
 
   test('is missing if something cannot be compared', () => {

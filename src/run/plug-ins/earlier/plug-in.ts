@@ -1,5 +1,6 @@
 import { type OptionDeclarations, valueName } from '../../../engine/index.js';
 import type { PickerPolicy, PolicyEnv } from '../../../model/client/index.js';
+import type { Variant } from '../../../model/etcd/variant.js';
 import { type Fault, isFaultEffect } from '../../../model/faults/index.js';
 import type { Workload } from '../../../model/workload/index.js';
 import { withEarlierMethods } from './fault.js';
@@ -17,6 +18,7 @@ export const inCurrentForm = {
   fault: currentFault,
   workload: currentWorkload,
   invariant: withCurrentEvents,
+  variant: (variant: Variant): Variant => variant,
 };
 
 /** Options were texts that said what each means. A plug-in got their values as the scenario had them. */

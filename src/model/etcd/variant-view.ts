@@ -1,0 +1,126 @@
+import type { Stream } from '../../engine/index.js';
+import type { Raft } from '../raft/raft.js';
+import type { MemberId, Message } from '../raft/types.js';
+import { type DecidingProcess, ROLE_OF_STATE } from './decisions.js';
+import type { FollowerView, VariantMember } from './variant.js';
+
+/**
+ * When a heartbeat was sent, on its sender's clock; for a response, when its heartbeat was.
+ *
+ * Model: a variant learns which heartbeat a response belongs to at no cost. A real implementation would add a timestamp of 8 bytes to both.
+ */
+const SENT_US = new WeakMap<Message, number>();
+
+/** What a variant sees of one process, and the bookkeeping that etcd itself does not need. */
+export class VariantView {
+  readonly member: VariantMember;
+  private readonly process: DecidingProcess;
+  private readonly raft: Raft;
+  private readonly acks = new Map<MemberId, { term: number; ackedUs: number; rttUs: number }>();
+  private leaderHeardUs = 0;
+  private handedOverInTerm = -1;
+
+  constructor(process: DecidingProcess, own: Pick<VariantMember, 'options' | 'memory'>) {
+    this.process = process;
+    this.raft = process.raw.raft;
+    this.member = Object.freeze(this.newMember(own));
+  }
+
+  readonly nameOf = (id: MemberId): string => this.process.addresses[id - 1]!.name;
+
+  idOf(name: string): MemberId {
+    return this.process.addresses.find((address) => address.name === name)!.id;
+  }
+
+  heartbeatSent(heartbeat: Message): void {
+    SENT_US.set(heartbeat, this.process.clockUs());
+  }
+
+  ticked(): void {
+    if (this.raft.state === 'StateLeader') this.leaderHeardUs = this.process.clockUs();
+  }
+
+  handedOver(): void {
+    this.handedOverInTerm = this.raft.term;
+  }
+
+  /** Raft has processed this message. */
+  stepped(message: Message): void {
+    const { type, from, term } = message;
+    const { raft } = this;
+    if (term !== raft.term) return;
+    const nowUs = this.process.clockUs();
+    if (type === 'MsgApp' || type === 'MsgHeartbeat' || type === 'MsgSnap') this.leaderHeardUs = nowUs;
+    const sentUs = SENT_US.get(message);
+    if (sentUs === undefined) return;
+    if (type === 'MsgHeartbeat') {
+      const response = raft.messages.at(-1);
+      if (response?.type === 'MsgHeartbeatResp') SENT_US.set(response, sentUs);
+    } else if (sentUs > (this.acks.get(from)?.ackedUs ?? -1)) {
+      this.acks.set(from, { term, ackedUs: sentUs, rttUs: nowUs - sentUs });
+    }
+  }
+
+  private followers(): readonly FollowerView[] {
+    const { state, tracker, term, id: self } = this.raft;
+    if (state !== 'StateLeader') return [];
+    const others = tracker.configuration.voters.incoming.filter((id) => id !== self);
+    return others.map((id) => {
+      const known = this.acks.get(id);
+      const ack = known?.term === term ? known : undefined;
+      const matchIndex = tracker.progress(id)!.match;
+      return { name: this.nameOf(id), matchIndex, ackedUs: ack?.ackedUs, rttUs: ack?.rttUs };
+    });
+  }
+
+  /** Only getters and values, so that a variant cannot reach the process through it. */
+  private newMember({ options, memory }: Pick<VariantMember, 'options' | 'memory'>): VariantMember {
+    const view = this;
+    const { process, raft, nameOf } = this;
+    const { name, raft: settings } = process.config;
+    return {
+      name,
+      options,
+      memory,
+      heartbeatIntervalUs: settings.heartbeatIntervalUs,
+      electionTimeoutUs: settings.electionTimeoutUs,
+      stream: (purpose): Stream => process.streams.stream(`etcd/${name}/variant/${purpose}`),
+      get role() {
+        return ROLE_OF_STATE[raft.state];
+      },
+      get term() {
+        return raft.term;
+      },
+      get leader() {
+        return process.addresses[raft.lead - 1]?.name;
+      },
+      get voters() {
+        return raft.tracker.configuration.voters.incoming.map(nameOf);
+      },
+      get lastIndex() {
+        return raft.log.lastIndex();
+      },
+      get lastTerm() {
+        return raft.log.lastTerm();
+      },
+      get commitIndex() {
+        return raft.log.committed;
+      },
+      get appliedIndex() {
+        return process.applier.appliedIndex;
+      },
+      get clockUs() {
+        return process.clockUs();
+      },
+      get leaderHeardUs() {
+        return view.leaderHeardUs;
+      },
+      get followers() {
+        return view.followers();
+      },
+      get hasHandedOver() {
+        return view.handedOverInTerm === raft.term;
+      },
+    };
+  }
+}

@@ -1,0 +1,64 @@
+import { nearest } from '../../engine/index.js';
+import {
+  DECISION_NAMES,
+  DECISIONS,
+  type DecisionName,
+  type Variant,
+  type VariantMember,
+} from '../../model/etcd/variant.js';
+import { describe } from './arguments.js';
+import type { Cage } from './cage.js';
+
+type Decision = (member: VariantMember, question: object) => unknown;
+
+/** For each type of answer, what was expected if this one does not fit. */
+const EXPECTED: Readonly<
+  Record<(typeof DECISIONS)[DecisionName], (answer: unknown, member: VariantMember) => string | undefined>
+> = {
+  flag: (answer) => (typeof answer === 'boolean' ? undefined : 'true or false'),
+  duration: (answer) => (Number.isFinite(answer) && (answer as number) > 0 ? undefined : 'a number of µs above 0'),
+  voter: (answer, { voters }) =>
+    answer === undefined || voters.includes(answer as string) ? undefined : `undefined or one of ${voters.join(', ')}`,
+  nothing: (answer) => (answer instanceof Promise ? 'nothing: virtual time does not wait for it' : undefined),
+};
+
+/** Wraps a variant so that its code runs in a `Cage`, and checks every answer. */
+export function cagedVariant(variant: Variant, cage: Cage): Variant {
+  const decisions = variant.decisions as Readonly<Record<string, Decision>>;
+  const caged =
+    (name: DecisionName): Decision =>
+    (member, question) => {
+      const answer = cage.run(name, () => decisions[name]!(member, question));
+      const expected = EXPECTED[DECISIONS[name]](answer, member);
+      if (expected === undefined) return answer;
+      // The plug-in's mistake is reported here, so a rejection must not end the process as well.
+      if (answer instanceof Promise) answer.catch(() => {});
+      const found = answer instanceof Promise ? 'a Promise' : describe(answer);
+      return cage.broken('value', `${name} returned ${found} on ${member.name}, expected ${expected}`);
+    };
+  return {
+    ...variant,
+    remember: () => cage.run("a member's remember", () => variant.remember?.()),
+    decisions: Object.fromEntries(decisionsOf(variant).map((name) => [name, caged(name)])),
+  };
+}
+
+/** The names of the decisions that a variant replaces. */
+export function decisionsOf({ decisions }: Pick<Variant, 'decisions'>): readonly DecisionName[] {
+  return DECISION_NAMES.filter((name) => decisions[name] !== undefined);
+}
+
+/** Describes a decision that does not exist, is misplaced or is no function; undefined if there is none. */
+export function decisionsProblem(variant: Variant): string | undefined {
+  const misplaced = DECISION_NAMES.find((name) => name in variant);
+  if (misplaced !== undefined) return `has ${misplaced} beside its decisions\nhint: move it into decisions: { ... }`;
+  for (const [name, decision] of Object.entries(variant.decisions)) {
+    if (!Object.hasOwn(DECISIONS, name)) {
+      const close = nearest(name, DECISION_NAMES);
+      const hint = close === undefined ? '' : `\nhint: did you mean ${close}?`;
+      return `no decision "${name}"; expected one of ${DECISION_NAMES.join(', ')}${hint}`;
+    }
+    if (typeof decision !== 'function') return `decisions.${name} is ${describe(decision)}, expected a function`;
+  }
+  return undefined;
+}

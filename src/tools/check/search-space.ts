@@ -1,0 +1,105 @@
+import { say } from '../../cli/output.js';
+import { loadScenario, ofOneKind, readScenario, type ScenarioSource } from '../../cli/scenario-file.js';
+import type { PlugInDescription } from '../../run/plug-ins/index.js';
+import type { CheckSettings } from '../../run/schedules/schedule.js';
+import type { ResolvedScenario, Setting } from '../../scenario/index.js';
+import { valueAt } from '../../scenario/path.js';
+import { listed } from '../../words/list.js';
+import { CHECKED_FAULTS, type Universe } from './arbitraries.js';
+import { variantSketches } from './sketches.js';
+
+export interface SearchInput {
+  readonly scenario: string | undefined;
+  readonly set: readonly Setting[];
+  /** The files of the user's own invariants. */
+  readonly invariants: readonly string[];
+}
+
+export interface SearchSpace {
+  readonly universe: Universe;
+  /** The files of the invariants, the balancers and the variant. */
+  readonly plugIns: readonly string[];
+  readonly variant?: PlugInDescription | undefined;
+}
+
+const BLANK = 'name: check\nworkload: { kind: idle }\nstop: { after: 1s }\n';
+const NO_SCENARIO: ScenarioSource = { path: 'check.yaml', shownAs: 'check', text: BLANK, bytes: Buffer.from(BLANK) };
+
+/** The scenario keys that a check takes over, and the settings of a schedule that each fixes. */
+const KEYS: Readonly<Record<string, readonly (keyof CheckSettings)[]>> = {
+  'cluster.members': ['voters', 'spares', 'names'],
+  'cluster.variant': ['variant'],
+  'cluster.raft.heartbeat-interval': ['tickMs', 'electionTicks'],
+  'cluster.raft.election-timeout': ['tickMs', 'electionTicks'],
+  'cluster.raft.pre-vote': ['preVote'],
+  'cluster.raft.check-quorum': ['checkQuorum'],
+  'cluster.raft.read-only-option': ['leaseReads', 'checkQuorum'],
+  'network.members.egress.delay': ['delayMs', 'jitterMs'],
+  'network.members.egress.jitter': ['delayMs', 'jitterMs'],
+  'client.balancer': ['balancer'],
+};
+
+/**
+ * What a check takes from a scenario: the size and settings of the cluster, its variant, and the kinds of faults. Without a scenario, only
+ * what `--set` names is fixed. Workloads and faults of plug-ins are not used, since a check has its own.
+ */
+export async function searchSpace({ scenario, set, invariants }: SearchInput): Promise<SearchSpace> {
+  if (scenario === undefined && set.length === 0) {
+    return { universe: {}, plugIns: await ofOneKind(invariants, 'invariant') };
+  }
+  const source = scenario === undefined ? NO_SCENARIO : readScenario(scenario);
+  const loaded = await loadScenario(source, { set, own: { invariants }, sweep: 'ignored' });
+  const { scenario: resolved, described, document } = loaded;
+  const keys = Object.keys(KEYS);
+  for (const { path } of set) {
+    const isUsed = [...keys, 'faults', 'plug-ins'].some((key) => isBelow(path, key) || isBelow(key, path));
+    if (!isUsed) say(`warning: --set ${path} has no effect on a check\nhint: it takes faults, ${keys.join(', ')}`);
+  }
+  const fixed = keys.flatMap((key) => (valueAt(document, key.split('.')) === undefined ? [] : KEYS[key]!));
+  const all = Object.entries(settingsOf(resolved));
+  const settings: Partial<CheckSettings> = Object.fromEntries(
+    all.filter(([name]) => scenario !== undefined || fixed.includes(name as keyof CheckSettings)),
+  );
+
+  const named = new Set(resolved.faults.map(({ action }) => action));
+  const actions = [...named].filter((action) => CHECKED_FAULTS.includes(action));
+  if (actions.length > 0) say(`only the scenario's kinds of faults are injected: ${listed(actions)}`);
+  const isChanged = settings.variant !== undefined || settings.leaseReads === true;
+  const sketches = isChanged ? variantSketches(actions.length > 0 ? actions : CHECKED_FAULTS) : [];
+
+  const ignored = described.filter(({ kind }) => kind === 'workload' || kind === 'fault');
+  for (const { kind, name } of ignored) say(`the ${kind} ${name} is ignored: a check has its own`);
+  const variant = described.find(({ kind, name }) => kind === 'variant' && name === settings.variant?.name);
+  const used = described.filter((each) => (each.kind === 'variant' ? each === variant : !ignored.includes(each)));
+  return {
+    universe: { settings, ...(actions.length > 0 && { actions }), ...(sketches.length > 0 && { sketches }) },
+    plugIns: used.map(({ file }) => file),
+    variant,
+  };
+}
+
+function isBelow(path: string, key: string): boolean {
+  return path === key || path.startsWith(`${key}.`) || path.startsWith(`${key}[`);
+}
+
+function settingsOf({ cluster, network, client }: ResolvedScenario): Partial<CheckSettings> {
+  const { members, variant } = cluster;
+  const { raft } = members[0]!;
+  const { egress } = network.hosts[0]!;
+  const ms = (us: number): number => Math.round(us / 1000);
+  const voters = members.slice(0, 7);
+  return {
+    voters: voters.length,
+    spares: 0,
+    tickMs: Math.max(1, ms(raft.heartbeatIntervalUs)),
+    electionTicks: Math.max(2, Math.round(raft.electionTimeoutUs / raft.heartbeatIntervalUs)),
+    preVote: raft.preVote,
+    checkQuorum: raft.checkQuorum,
+    delayMs: ms(egress.delayUs),
+    jitterMs: ms(egress.jitterUs),
+    balancer: client.balancer.name,
+    ...(members.some((member) => member.raft.readOnlyOption === 'lease-based') && { leaseReads: true }),
+    // A variant may tell members apart by their names.
+    ...(variant && { variant, names: voters.map(({ name }) => name) }),
+  };
+}

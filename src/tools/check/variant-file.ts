@@ -1,0 +1,59 @@
+import { existsSync } from 'node:fs';
+import { UsageError } from '../../cli/failure.js';
+import { ofOneKind } from '../../cli/scenario-file.js';
+import { describeOptions, optionProblems } from '../../engine/index.js';
+import { fingerprint } from '../../run/cache/fingerprints.js';
+import { inspectPlugIns } from '../../run/plug-ins/index.js';
+import type { Counterexample } from './index.js';
+
+type VariantFile = NonNullable<Counterexample['variant']>;
+
+/** The file of a variant, with a fingerprint of its code and of all that it imports. */
+export async function variantFile(file: string): Promise<VariantFile> {
+  const { inputs } = (await inspectPlugIns([file])).identity;
+  return { file, fingerprint: fingerprint(inputs.map((input) => input.fingerprint).join()) };
+}
+
+/**
+ * Makes sure that a counterexample runs with the variant that it was found in, unless the user names another file.
+ *
+ * @param path of the counterexample
+ * @throws UsageError if the variant is missing, has changed, or does not take the recorded options
+ */
+export async function withVariant(
+  recorded: Counterexample,
+  path: string,
+  replacement: string | undefined,
+): Promise<Counterexample> {
+  const { variant: was, schedule, plugIns = [] } = recorded;
+  const chosen = schedule.settings.variant;
+  if (was === undefined || chosen === undefined) {
+    if (replacement === undefined) return recorded;
+    throw new UsageError(`--variant: expected a counterexample of a variant, but ${path} has none`);
+  }
+  if (replacement === undefined && !existsSync(was.file)) {
+    const hint = 'replay it from the folder in which check ran, or name the file with --variant';
+    throw new UsageError(`${path}: needs the variant ${chosen.name}, but there is no file ${was.file}`, hint);
+  }
+  const [file] = await ofOneKind([replacement ?? was.file], 'variant');
+  const variant = await variantFile(file!);
+  if (replacement === undefined && variant.fingerprint !== was.fingerprint) {
+    const hint = `restore it, or add --variant ${was.file} to run the same schedule on the new code`;
+    throw new UsageError(`${path}: ${was.file}, or a file that it imports, has changed since check wrote this`, hint);
+  }
+  const { name, options } = (await inspectPlugIns([file!])).described[0]!;
+  const [problem] = optionProblems(options, chosen.options);
+  if (problem !== undefined) {
+    const known = describeOptions(options).map((option) => option.name);
+    throw new UsageError(
+      `${path}: schedule.settings.variant.options.${problem.path.join('.')} does not fit the variant ${name}`,
+      known.length === 0 ? 'it has no options' : `its options are ${known.join(', ')}`,
+    );
+  }
+  return {
+    ...recorded,
+    variant,
+    plugIns: [...plugIns.filter((each) => each !== was.file), file!],
+    schedule: { ...schedule, settings: { ...schedule.settings, variant: { ...chosen, name } } },
+  };
+}

@@ -1,0 +1,112 @@
+// @module-tag long
+import { appendFileSync, copyFileSync, existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { describe, expect, test } from 'vitest';
+import { explore } from '../../../src/tools/check/explore.js';
+import { searchSpace } from '../../../src/tools/check/search-space.js';
+import { withPlugInFiles } from '../../../src/tools/check/with-plug-ins.js';
+import { emptyFolder, typed } from '../../cli/invoke.js';
+
+const EXAMPLES = fileURLToPath(new URL('../../../examples/variants/', import.meta.url));
+const quorums = (election: number, commit: number, read: number) => ({
+  'cluster.members': '5',
+  'cluster.variant': `{name: ${EXAMPLES}flexible-quorums.js, election: ${election}, commit: ${commit}, read: ${read}}`,
+});
+
+/** The property that a search finds violated. */
+async function violated(settings: Readonly<Record<string, string>>, runs = 100): Promise<string | undefined> {
+  const set = Object.entries(settings).map(([path, value]) => ({ path, value }));
+  const { universe, plugIns } = await searchSpace({ scenario: undefined, set, invariants: [] });
+  const { found } = await explore({ runs, seed: '1', universe, withPlugIns: withPlugInFiles(plugIns, undefined) });
+  return found?.violation.property;
+}
+
+describe('the examples', () => {
+  test.each([
+    ['Election Safety', quorums(2, 4, 4)],
+    ['Leader Completeness', quorums(3, 2, 3)],
+    ['Linearizability', quorums(3, 3, 2)],
+    ['Linearizability', { 'cluster.members': '3', 'cluster.raft.read-only-option': 'lease-based' }],
+    [
+      'A Leader Stands',
+      {
+        'cluster.members': '[a, b, witness]',
+        'cluster.variant': `{name: ${EXAMPLES}election-priority.js, campaigns: false}`,
+      },
+    ],
+  ])('violate %s with %j', async (property, settings) => {
+    expect(await violated(settings)).toBe(property);
+  });
+
+  test('a commit quorum below a majority is no violation by itself', async () => {
+    expect(await violated(quorums(4, 2, 2), 15)).toBeUndefined();
+  });
+});
+
+const STALE = "export default { name: 'mine', summary: 'reads locally', decisions: { readsLocally: () => true } };\n";
+
+test('replay runs the variant that check found, and no other unless it is asked to', async () => {
+  const folder = emptyFolder();
+  const file = join(folder, 'mine.mjs');
+  const code = (decision: string): string => STALE.replace('readsLocally: () => true', decision);
+  writeFileSync(file, code('isCommitQuorum: () => true'));
+  const checked = await typed('etcdsim check --variant mine.mjs --set cluster.members=3 --seed 1 --format json', folder);
+  const { runs, counterexample } = JSON.parse(checked.stdout);
+  expect(counterexample.steps.length).toBeLessThan(10);
+  const replay = (more = '') => typed(`etcdsim replay counterexamples/seed-1-run-${runs}.json ${more}`, folder);
+  expect(await replay()).toMatchObject({
+    exitCode: 1,
+    stdout: expect.stringContaining('(variant mine)'),
+    stderr: 'the same as recorded\n',
+  });
+
+  writeFileSync(file, code('isCommitQuorum: (member, { etcd }) => etcd'));
+  const changed = await replay();
+  expect([changed.exitCode, changed.stdout]).toEqual([2, '']);
+  expect(changed.stderr).toMatch(/mine\.mjs, or a file that it imports, has changed/);
+
+  renameSync(file, join(folder, 'fixed.mjs'));
+  const missing = await replay();
+  expect(missing.exitCode).toBe(2);
+  expect(missing.stderr).toMatch(/needs the variant mine, but there is no file mine\.mjs/);
+  expect(await replay('--variant fixed.mjs')).toMatchObject({ exitCode: 0, stdout: 'no violation\n' });
+});
+
+test('a sweep has variants as an axis, says that they are not etcd, and does not resume with changed code', async () => {
+  const folder = emptyFolder();
+  writeFileSync(join(folder, 'mine.mjs'), STALE);
+  copyFileSync(`${EXAMPLES}wan.yaml`, join(folder, 'wan.yaml'));
+  const line = 'etcdsim sweep wan.yaml --set stop.after=1s --vary cluster.variant=etcd,mine.mjs --jobs 1 --out out';
+  const { stdout, stderr } = await typed(`${line} --metrics lget_latency_mean --format json`, folder);
+  const [stock, own] = JSON.parse(stdout);
+  expect(own.cell).toEqual({ 'cluster.variant': 'mine' });
+  expect(own.mean).toBeLessThan(stock.mean / 2);
+  expect(stderr).toContain('note: results with the variant mine are not those of etcd');
+
+  const journal = readFileSync(join(folder, 'out/cells.jsonl'), 'utf8');
+  appendFileSync(join(folder, 'mine.mjs'), '// changed\n');
+  const resumed = await typed(`${line} --resume`, folder);
+  expect(resumed.exitCode).toBe(2);
+  expect(resumed.stderr).toContain('the variant mine');
+  expect(readFileSync(join(folder, 'out/cells.jsonl'), 'utf8')).toBe(journal);
+});
+
+test.each([
+  [
+    `verify hello --set cluster.variant=${EXAMPLES}lease-reads.js --leave-out`,
+    /expected etcd, found the variant lease-reads/,
+  ],
+  ['verify hello --set cluster.raft.read-only-option=lease-based', /expected etcd, found lease-based reads/],
+  ['run hello --variant mine', /no variant "mine"; expected one of etcd/],
+  [`run hello --variant ${EXAMPLES}election-priority.js`, /is "witness" by default, expected one of m1, m2, m3/],
+  [
+    'run hello --set cluster.raft.read-only-option=lease-based --set cluster.raft.check-quorum=false',
+    /expected check-quorum: true/,
+  ],
+])('etcdsim %s is refused', async (args, message) => {
+  const folder = emptyFolder();
+  const { exitCode, stderr } = await typed(`etcdsim ${args} --out out`, folder);
+  expect(stderr).toMatch(message);
+  expect([exitCode, existsSync(join(folder, 'out'))]).toEqual([2, false]);
+});
