@@ -5,7 +5,7 @@ import type { WorkerAnswer, WorkerOrder } from './worker.js';
 import SimulationWorker from './worker.js?worker&inline';
 
 /** A run that will end within this time may do so although a newer one waits: a new thread would take as long. */
-const PATIENCE_MS = 1000;
+const GRACE_MS = 1000;
 /** Even a long run gets this time, so that a number that is being dragged does not start a thread with every step. */
 const LEAST_MS = 300;
 
@@ -54,7 +54,7 @@ export class SimulationThread {
         return;
       } else this.waiting = { order, answer };
       if (present === undefined) this.begin();
-      else this.giveUp ??= setTimeout(() => this.abandon(), this.patienceMs(present.sinceMs));
+      else this.giveUp ??= setTimeout(() => this.abandon(), this.graceMs(present.sinceMs));
     });
   }
 
@@ -65,10 +65,10 @@ export class SimulationThread {
     if (this.present !== undefined) this.abandon();
   }
 
-  private patienceMs(sinceMs: number): number {
+  private graceMs(sinceMs: number): number {
     const goneMs = performance.now() - sinceMs;
     const leftMs = this.lastMs - goneMs;
-    return leftMs > PATIENCE_MS ? Math.max(0, LEAST_MS - goneMs) : Math.max(0, leftMs) + PATIENCE_MS;
+    return leftMs > GRACE_MS ? Math.max(0, LEAST_MS - goneMs) : Math.max(0, leftMs) + GRACE_MS;
   }
 
   private abandon(): void {

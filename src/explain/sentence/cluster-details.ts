@@ -10,7 +10,9 @@ import { countControl, durationControl, spreadText } from './number-control.js';
 
 /** What is unusual about API servers, disks and timeouts, in short sentences. */
 export function clusterDetails(described: Described): Details {
-  return [apiservers, databaseDetails, diskDetails, timeouts, patience, notEtcd].flatMap((detail) => detail(described));
+  return [apiservers, databaseDetails, diskDetails, timeouts, requestTimeout, notEtcd].flatMap((detail) =>
+    detail(described),
+  );
 }
 
 function notEtcd({ settings }: Described): Details {
@@ -88,7 +90,7 @@ function timeOf(written: unknown): number {
 }
 
 /** How long clients wait for a response. */
-function patience(described: Described): Details {
+function requestTimeout(described: Described): Details {
   const { requestTimeoutUs } = described.settings.client;
   const ofWorkload = writtenAt(described, 'workload.timeout');
   const id = ofWorkload === undefined ? 'client.request-timeout' : 'workload.timeout';

@@ -76,7 +76,7 @@ class Argument {
     const withoutAll = this.evidence(group, ({ withoutAll }) => withoutAll);
     if (source === 'background') return `No fault caused ${what}: without any, ${withoutAll}.`;
     if (source === 'chance')
-      return `No cause of ${what} stands out from chance: only ${rarity} ${shown === 1 ? 'has' : 'have'} more than without faults.`;
+      return `No significant cause of ${what} was found: only ${rarity} ${shown === 1 ? 'has' : 'have'} more than without faults.`;
     const blamed = group[0]!.without.map(({ fault }) => fault);
     const isAdditive = group.some(({ mostAlone, damage }) => mostAlone > damage.amount / 4);
     const claim = this.claim(subsets, blamed, { what, isAdditive });

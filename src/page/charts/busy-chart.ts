@@ -16,7 +16,7 @@ export const cpuChart = busyChart({
   name: 'cpu',
   title: 'Processors',
   unit: '% busy',
-  thing: 'processor',
+  thing: 'CPU',
   sharesOf({ recording, settings }, widthS) {
     const { perS } = cpuBusy(recording, widthS);
     return { widthS, perS: perS.map((busy, i) => busy.map((cores) => cores / settings.cluster.members[i]!.cores)) };

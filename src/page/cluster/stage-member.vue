@@ -31,19 +31,19 @@ const colors = computed(() => ({ '--member': memberColor(props.number), '--solid
 /** The election timer. A leader has none, and takes its room. */
 const ring = computed(() => {
   const width = props.layout.radius < 20 ? 3.5 : 5;
-  const share = Math.min(1, (props.scene.patienceUs ?? 0) / props.fullRingUs);
+  const share = Math.min(1, (props.scene.timerLeftUs ?? 0) / props.fullRingUs);
   return { width, radius: props.layout.radius - width / 2, share: share.toFixed(4) };
 });
 const bodyRadius = computed(
-  () => props.layout.radius - (props.scene.patienceUs === undefined ? 1 : ring.value.width + 2),
+  () => props.layout.radius - (props.scene.timerLeftUs === undefined ? 1 : ring.value.width + 2),
 );
 /** What the ring says, as a number where there is room for one. */
-const patience = computed(() => {
-  const { patienceUs } = props.scene;
-  if (patienceUs === undefined || props.layout.radius < 27) return '';
+const timerText = computed(() => {
+  const { timerLeftUs } = props.scene;
+  if (timerLeftUs === undefined || props.layout.radius < 27) return '';
   if (props.hides.includes('ring')) return '?';
   if (props.hides.includes('countdown')) return '';
-  return `${(patienceUs / 1e6).toFixed(props.fullRingUs < 1e6 ? 2 : 1)} s`;
+  return `${(timerLeftUs / 1e6).toFixed(props.fullRingUs < 1e6 ? 2 : 1)} s`;
 });
 const hasLog = computed(() => !props.hidesLog && props.layout.isRoomy && props.scene.role !== 'down');
 /** Where the words begin, and how they are aligned. */
@@ -113,7 +113,7 @@ const clip = useId();
     >
       <circle :r="layout.radius + 5" class="halo" />
       <circle ref="whole" :r="layout.radius" class="paper" />
-      <g v-if="scene.patienceUs !== undefined" class="ring" :stroke-width="ring.width" transform="rotate(-90)">
+      <g v-if="scene.timerLeftUs !== undefined" class="ring" :stroke-width="ring.width" transform="rotate(-90)">
         <circle :r="ring.radius" class="track" />
         <circle v-if="hides.includes('ring')" :r="ring.radius" pathLength="24" class="covered" />
         <circle v-else data-ring :r="ring.radius" pathLength="1" :stroke-dasharray="`${ring.share} 2`" />
@@ -123,10 +123,10 @@ const clip = useId();
         <rect :x="-bodyRadius" :y="bodyRadius * (1 - 2 * cpuShare)" :width="2 * bodyRadius" :height="2 * bodyRadius * cpuShare" />
       </clipPath>
       <circle :r="bodyRadius" class="cpu" :clip-path="`url(#${clip})`" />
-      <text :y="patience ? 1 : 5" text-anchor="middle" class="name" :class="{ small: layout.radius < 20 }">{{ name }}</text>
+      <text :y="timerText ? 1 : 5" text-anchor="middle" class="name" :class="{ small: layout.radius < 20 }">{{ name }}</text>
     </g>
     <g class="words" aria-hidden="true">
-      <text v-if="patience" :x="spot.x" :y="spot.y + 14" text-anchor="middle" class="patience">{{ patience }}</text>
+      <text v-if="timerText" :x="spot.x" :y="spot.y + 14" text-anchor="middle" class="timerText">{{ timerText }}</text>
       <text
         v-for="(line, i) in lines"
         :key="i"
@@ -219,7 +219,7 @@ const clip = useId();
 .stopped .ring {
   opacity: 0.4;
 }
-.patience {
+.timerText {
   font-size: 10.5px;
   pointer-events: none;
 }

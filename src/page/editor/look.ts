@@ -35,7 +35,7 @@ const theme = EditorView.theme({
   },
   '.cm-lintRange-error': { backgroundImage: 'none', textDecoration: 'underline wavy var(--trouble)' },
   '.cm-lintRange-warning': { backgroundImage: 'none', textDecoration: 'underline wavy var(--soft)' },
-  '.mistake': {
+  '.diagnostic': {
     paddingLeft: '2ch',
     color: 'var(--trouble)',
     font: '13px "Inter Variable", sans-serif',

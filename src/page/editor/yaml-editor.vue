@@ -8,8 +8,8 @@ import { EditorView, highlightActiveLine, hoverTooltip, keymap, lineNumbers } fr
 import { onBeforeUnmount, onMounted, ref, watch } from 'vue';
 import { session } from '../session.js';
 import { completions, meaningOf } from './assistance.js';
+import { diagnostics } from './diagnostics.js';
 import { look } from './look.js';
-import { mistakes } from './mistakes.js';
 
 /** The scenario's text. It follows the sentence, and the sentence follows it. */
 
@@ -59,7 +59,7 @@ onMounted(() => {
         keymap.of([...completionKeymap, ...historyKeymap, ...lintKeymap, ...defaultKeymap]),
         EditorView.contentAttributes.of({ 'aria-label': 'the scenario as YAML', tabindex: '0' }),
         help,
-        mistakes(),
+        diagnostics(),
         look,
         changed,
       ],

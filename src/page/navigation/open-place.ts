@@ -79,8 +79,8 @@ async function openLink(packed: string): Promise<void> {
   }
   await session.open(text, pinned);
   const { run, errors } = session;
-  const mistake = errors.value[0];
-  if (mistake !== undefined) throw new BadLink(`The scenario in this link has an error: ${mistake.message}`);
+  const problem = errors.value[0];
+  if (problem !== undefined) throw new BadLink(`The scenario in this link has an error: ${problem.message}`);
   if (run.value?.text === text) player.seek(run.value.recording.startUs + atS * 1e6);
 }
 

@@ -8,7 +8,7 @@ const LONG = 800;
 /** No run lasts longer than this: a link may come from a stranger. */
 const LONGEST = 60_000;
 /** A long run that a report shows gets several times what it took before. */
-const PATIENCE = 5;
+const TIMEOUT_FACTOR = 5;
 
 const isLong = ref(false);
 const wasStopped = ref(false);
@@ -31,7 +31,7 @@ watch(
     clear();
     if (!isRunning) return;
     wasStopped.value = false;
-    const longest = Math.max(LONGEST, PATIENCE * (session.run.value?.known?.tookMs ?? 0));
+    const longest = Math.max(LONGEST, TIMEOUT_FACTOR * (session.run.value?.known?.tookMs ?? 0));
     timers = [setTimeout(() => (isLong.value = true), LONG), setTimeout(stop, longest)];
   },
   { immediate: true },

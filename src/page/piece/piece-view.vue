@@ -22,7 +22,7 @@ const piece = computed(() => pieceAt(props.address));
 const chart = computed(() => charts.find(({ name }) => name === piece.value.shows));
 
 /** What is wrong with the address, for whoever wrote it. */
-const mistake = computed((): string | undefined => {
+const problem = computed((): string | undefined => {
   const { shows, source } = piece.value;
   if (shows !== CLUSTER && chart.value === undefined) {
     return `An embed cannot show "${shows}". It can show ${eitherOf([CLUSTER, ...charts.map(({ name }) => name)])}.`;
@@ -31,7 +31,7 @@ const mistake = computed((): string | undefined => {
   return run.value === undefined ? notice.value || failure.value : undefined;
 });
 
-const dragMistake = computed((): string | undefined => {
+const dragProblem = computed((): string | undefined => {
   const { drag } = piece.value;
   if (drag === undefined || valid.value === undefined) return undefined;
   const numbers = sentenceOf(valid.value.settings, valid.value).flatMap((part) =>
@@ -62,12 +62,12 @@ watchEffect(() => {
 </script>
 
 <template>
-  <article class="piece" :data-ready="mistake || run ? '' : undefined">
-    <h1 v-if="mistake" class="mistake">{{ mistake }}</h1>
+  <article class="piece" :data-ready="problem || run ? '' : undefined">
+    <h1 v-if="problem" class="problem">{{ problem }}</h1>
     <template v-else-if="valid">
       <p v-if="askedQuestion" class="question">{{ askedQuestion }}</p>
       <SentenceLine :only="piece.drag ?? ''" />
-      <p v-if="failure || dragMistake" class="mistake" role="alert">{{ failure ?? dragMistake }}</p>
+      <p v-if="failure || dragProblem" class="problem" role="alert">{{ failure ?? dragProblem }}</p>
       <button v-if="isAnswerHidden" type="button" class="main reveal" @click="isAnswerHidden = false">Show the answer</button>
       <template v-else-if="run">
         <p class="answer">
@@ -79,7 +79,7 @@ watchEffect(() => {
       </template>
     </template>
     <footer>
-      <span>{{ valid && piece.drag && !dragMistake ? 'Drag the blue number.' : '' }}</span>
+      <span>{{ valid && piece.drag && !dragProblem ? 'Drag the blue number.' : '' }}</span>
       <button type="button" class="licences" popovertarget="licences">Licences</button>
       <a :href="whole" target="_blank" rel="noopener" @focus="updateWhole" @pointerenter="updateWhole">Open in etcdsim</a>
     </footer>
@@ -133,7 +133,7 @@ strong {
 .reveal {
   margin: auto;
 }
-.mistake {
+.problem {
   color: var(--trouble);
   overflow-wrap: anywhere;
 }

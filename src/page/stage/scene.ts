@@ -31,7 +31,7 @@ export interface MemberScene {
   /** Cores that it keeps busy. */
   readonly cpu: number;
   /** How much longer it waits before it stands for election; undefined if its election timer does not run. */
-  readonly patienceUs: number | undefined;
+  readonly timerLeftUs: number | undefined;
 }
 
 type LogEntry = 'committed' | 'waiting' | 'missing';
@@ -103,7 +103,7 @@ export class Scenes {
       downSinceUs: role === 'down' ? state.role.atUs[lastUntil(state.role.atUs, atUs)] : undefined,
       writeUs,
       cpu: valueAt(state.cpu, atUs),
-      patienceUs: timerEndUs === 0 ? undefined : Math.max(0, timerEndUs - countedUs),
+      timerLeftUs: timerEndUs === 0 ? undefined : Math.max(0, timerEndUs - countedUs),
     };
   }
 

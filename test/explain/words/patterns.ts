@@ -40,7 +40,7 @@ const WHYS: Examples<typeof why> = {
   ],
   stageTook: [
     ['passing it on to m1', S, 0],
-    ["waiting for m1's processor", S, 5000],
+    ["waiting for m1's CPU", S, 5000],
   ],
   waitedWhile: [['Executing it at m1 took 1 s.', STRUCK]],
   foundNoMember: [[]],

@@ -91,7 +91,7 @@ describe('the sentence and the editor in Chromium', { tags: 'chromium' }, () => 
     await line.click();
     await page.keyboard.press('End');
     await page.keyboard.type('x');
-    await line.locator('.mistake', { hasText: 'did you mean round-robin?' }).waitFor();
+    await line.locator('.diagnostic', { hasText: 'did you mean round-robin?' }).waitFor();
     await page.locator('h1[inert]').waitFor();
     for (let i = 0; i < 'round-robinx'.length; i++) await page.keyboard.press('Backspace');
     await page.keyboard.type('random');

@@ -16,7 +16,7 @@ stop: { after: ${after} }
 `);
   const { recording } = run;
   const scenes = new Scenes(recording, new Ways(recording));
-  const at = (atUs: number) => scenes.at({ atUs, sinceUs: atUs }).members.map(({ patienceUs }) => patienceUs);
+  const at = (atUs: number) => scenes.at({ atUs, sinceUs: atUs }).members.map(({ timerLeftUs }) => timerLeftUs);
   return { ...run, at, second: (s: number) => at(recording.startUs + s * 1e6) };
 }
 
@@ -61,7 +61,7 @@ describe('the ring of a member', () => {
     const thinned = thinnedRecording(recording, 1);
     const scenes = new Scenes(thinned, new Ways(thinned));
     const thin = (s: number) =>
-      scenes.at({ atUs: recording.startUs + s * 1e6, sinceUs: 0 }).members.map(({ patienceUs }) => patienceUs);
+      scenes.at({ atUs: recording.startUs + s * 1e6, sinceUs: 0 }).members.map(({ timerLeftUs }) => timerLeftUs);
     expect(thin(2.5)).toEqual(second(2.5));
     expect(thin(15)).toEqual([undefined, undefined, undefined]);
   });

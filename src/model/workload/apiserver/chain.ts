@@ -244,7 +244,7 @@ export class Chain {
         yield* apiserver.recordEvent(object());
         break;
       default:
-        invariant(false, 'a step that nobody can carry out', { verb });
+        invariant(false, 'unknown step', { verb });
     }
   }
 
@@ -332,7 +332,7 @@ export class Chain {
 
 function timerUs(name: string): number {
   const us = TIMERS_US[name as keyof typeof TIMERS_US];
-  invariant(us !== undefined, 'a timer that nobody knows', { name });
+  invariant(us !== undefined, 'unknown timer', { name });
   return us;
 }
 

@@ -47,7 +47,7 @@ function sectionsOf(sources: Findings): {
   if (!hasState) return { evidence: [], conclusion: metrics };
   const ofLogs: readonly Section[] = [
     { heading: `In the logs, ${spanOf(incident)}`, rows: timelineOf(incident) },
-    { heading: 'Lines that show trouble, but not its cause', rows: grouped(symptoms) },
+    { heading: 'Symptoms without a known cause', rows: grouped(symptoms) },
     { heading: 'Warnings that import does not know, and damaged lines', rows: grouped(unread) },
     { heading: 'What the logs cannot tell', rows: limitsOf(sources, diagnosis).map((text) => ({ label: '-', text })) },
   ];
@@ -126,7 +126,7 @@ function causesOf(
     delay &&
     `The longest delay is brief: ${secondsText(delay.tookSec)}${delay.kind === 'slow' ? ' for a request' : ' between two heartbeats'}, as a slow disk or a busy CPU causes.`;
   if (verdict === 'all-clear')
-    return [sentences("All clear: every member's log was read, and none shows trouble.", brief)];
+    return [sentences("All clear: every member's log was read, and none shows a problem.", brief)];
   const told = findings
     .slice(0, MOST_FINDINGS)
     .map(({ isCause, text }, i) => `${isCause ? (i === 0 ? 'Likely cause' : 'Also') : 'Seen'}: ${text}`);
@@ -141,9 +141,9 @@ function causesOf(
   const isTroubled = findings.length + symptoms.length + state.absent.size + state.leaderless.length > 0;
   const quiet = hasLogs
     ? 'this is not enough to call the cluster healthy.'
-    : 'this shows no trouble now, and says nothing about the past.';
+    : 'this shows no problem now, and says nothing about the past.';
   return [
-    sentences(`Inconclusive: ${isTroubled ? 'this shows trouble, but not its cause.' : quiet}`, left, brief),
+    sentences(`Inconclusive: ${isTroubled ? 'this shows a problem, but not its cause.' : quiet}`, left, brief),
     ...told,
     ...more,
     ...changes,

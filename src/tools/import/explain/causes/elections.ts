@@ -61,7 +61,7 @@ export const restlessLeader: Cause = {
       evidence: [
         'Each time, all writes wait for a second or longer (etcd_server_leader_changes_seen_total).',
         late > 0
-          ? `Leaders sent ${late} heartbeats too late (etcd_server_heartbeat_send_failures_total). They were busy or stood still, and their slowest fsyncs took up to ${millisecondsText(slowest)}.`
+          ? `Leaders sent ${late} heartbeats too late (etcd_server_heartbeat_send_failures_total). They were busy or stalled, and their slowest fsyncs took up to ${millisecondsText(slowest)}.`
           : 'Leaders sent all heartbeats in time, so these were lost or late on their way.',
       ],
       helps:

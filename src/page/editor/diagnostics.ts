@@ -8,7 +8,7 @@ import type { ScenarioError } from '../../scenario/index.js';
 const PAUSE = 250;
 
 /** Underlines mistakes in a scenario, and says beside each what is expected. */
-export function mistakes(): Extension {
+export function diagnostics(): Extension {
   return [linter(({ state }) => diagnosticsOf(state), { delay: PAUSE, tooltipFilter: () => [] }), messages];
 }
 
@@ -48,7 +48,7 @@ class Message extends WidgetType {
 
   toDOM(): HTMLElement {
     const element = document.createElement('span');
-    element.className = 'mistake';
+    element.className = 'diagnostic';
     element.textContent = this.text;
     return element;
   }
