@@ -1,4 +1,4 @@
-# A cluster for trying variants on. docs/guides/variants.md has the commands.
+# A cluster for trying variants on.
 name: wan
 description: Five members, each with a one-way delay of 15 ms, serve four reads per write.
 cluster: { members: 5, leader: m1 }
