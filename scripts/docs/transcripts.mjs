@@ -22,28 +22,6 @@ export const TRANSCRIPTS = {
     paragraphs: [0, 2],
   },
   drill: { command: 'drill mine.yaml --failures leader-dies,leader-paused,slow-disk --replications 3' },
-  members: {
-    command: 'compare decisions/zones --vary cluster.members=3,5 --replications 3 --drills',
-    paragraphs: [1],
-    isSlow: true,
-  },
-  witness: { command: 'advise decisions/witness', paragraphs: [-1], isSlow: true },
-  disks: { command: 'compare decisions/zones --vary cluster.disk=gp3,io2,nvme', paragraphs: [-1], isSlow: true },
-  nodes: {
-    command: "limit decisions/capacity --vary workload.nodes=100..20000 --expect 'api_latency_p99 < 1s'",
-    paragraphs: [-1],
-    isSlow: true,
-  },
-  events: {
-    command: 'compare decisions/zones --vary workload.events=shared,elsewhere,only',
-    paragraphs: [-1],
-    isSlow: true,
-  },
-  balancer: {
-    command: 'compare decisions/zones --vary client.balancer=round-robin,pick-leader --replications 5',
-    paragraphs: [-1],
-    isSlow: true,
-  },
 };
 
 /** Gives a folder the files that the commands name. */
@@ -71,9 +49,9 @@ export function recordTranscripts(out, names = Object.keys(TRANSCRIPTS)) {
 
 function outputOf(command, cwd) {
   const args = [...command.matchAll(/'(.*?)'|\S+/g)].map(([word, quoted]) => quoted ?? word);
-  const options = { cwd, encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'], timeout: 3_600_000 };
+  const options = { cwd, encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] };
   try {
-    return execFileSync(process.execPath, [join(ROOT, 'dist/main.js'), ...args], options);
+    return execFileSync(process.execPath, [join(ROOT, 'dist/main.js'), ...args], { ...options, timeout: 3_600_000 });
   } catch (error) {
     // 1: a check has failed, which is what the docs want to show.
     if (error.status === 1) return error.stdout;
