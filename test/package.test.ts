@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
+// @ts-expect-error: a plain script
 import { recordPerLine } from '../scripts/record-per-line.mjs';
 import { execFileSync, spawnSync } from './processes.js';
 

@@ -11,7 +11,7 @@ const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 
 /**
  * `paragraphs` are those of stdout that the docs show, as the arguments of `slice`; default: all.
- * The tests run each command again, unless it `isSlow`. Those are checked by `npm run results -- --check`.
+ * The tests run each command again.
  */
 export const TRANSCRIPTS = {
   hello: { command: 'run hello', paragraphs: [0, 3] },
@@ -27,7 +27,6 @@ export const TRANSCRIPTS = {
 /** Gives a folder the files that the commands name. */
 export function prepare(folder) {
   cpSync(join(ROOT, 'examples/tutorial.yaml'), join(folder, 'mine.yaml'));
-  cpSync(join(ROOT, 'examples'), join(folder, 'examples'), { recursive: true });
 }
 
 export const storedOutput = (name) => readFileSync(join(ROOT, `results/transcripts/${name}.txt`), 'utf8');

@@ -1,21 +1,24 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+// @ts-expect-error: a plain script
 import { allCommands, nameOf } from '../../scripts/docs/commands.mjs';
+// @ts-expect-error: a plain script
 import { prepare, storedOutput, TRANSCRIPTS } from '../../scripts/docs/transcripts.mjs';
+// @ts-expect-error: a plain script
 import { pages } from '../../scripts/docs.mjs';
 import { emptyFolder, typed } from '../cli/invoke.js';
 
-const PAGES = pages()
+const PAGES = (pages() as string[])
   .filter((page) => page !== 'CHANGELOG.md')
-  .map((page) => [page, readFileSync(page, 'utf8')]);
+  .map((page) => [page, readFileSync(page, 'utf8')] as const);
 
 test('every command line in the docs has a command and options that exist', async () => {
-  const commands = await allCommands();
+  const commands: { options: { long: string }[] }[] = await allCommands();
   const lines = PAGES.flatMap(([, text]) => [
     ...text.matchAll(/(?:^ {4}(?:npx )?|`)etcdsim ([a-z](?:\\\n|[^\n`#|>])*)/gm),
   ]);
   expect(lines.length).toBeGreaterThan(50);
-  const wrong = lines.flatMap(([, line]) => {
+  const wrong = lines.flatMap(([, line = '']) => {
     const command = commands.findLast((each) => `${line} `.startsWith(`${nameOf(each)} `));
     if (command === undefined) return [line];
     const known = ['--help', ...command.options.map(({ long }) => long)];
@@ -29,7 +32,7 @@ test('every command line in the docs has a command and options that exist', asyn
 describe('quoted output is what the command prints (npm run results -- transcripts records it)', {
   tags: 'long',
 }, () => {
-  test.each(Object.entries(TRANSCRIPTS).filter(([, { isSlow }]) => !isSlow))('%s', async (name, { command }) => {
+  test.each(Object.entries<{ command: string }>(TRANSCRIPTS))('%s', async (name, { command }) => {
     const folder = emptyFolder();
     prepare(folder);
     const { stdout } = await typed(`etcdsim ${command}`, folder);

@@ -21,12 +21,12 @@ const FILES = [
   (path) => /\.(md|ts|vue|mjs|js|yaml|json|sh)$/.test(path) && !/^test\/(released\/.*\/|docs\/links)/.test(path),
 );
 
-const withoutCode = (text) => text.replace(/^```.*?^```/gms, '');
+const withoutCode = (text: string) => text.replace(/^```.*?^```/gms, '');
 
 /** The anchors that GitHub gives to the headings of a page. */
-function anchorsIn(text) {
+function anchorsIn(text: string) {
   const headings = [...withoutCode(text).matchAll(/^#+ (.*)$/gm)];
-  return headings.map(([, title]) =>
+  return headings.map(([, title = '']) =>
     title
       .toLowerCase()
       .replace(/[^\p{L}\d _-]/gu, '')
@@ -35,24 +35,24 @@ function anchorsIn(text) {
 }
 
 /** Markdown's links and images are relative to their page. Help, messages and comments name pages from the root. */
-function linksIn(path, text) {
+function linksIn(path: string, text: string): string[] {
   const fromRoot = [...text.matchAll(/(?<![\w/.-])docs\/[\w/-]+\.md(#[\w-]+)?/g)].map(([link]) => link);
   if (!path.endsWith('.md')) {
     return [...fromRoot, ...[...text.matchAll(/\$\{docs\}([\w/.#-]+)/g)].map(([, link]) => `docs/${link}`)];
   }
   const relative = [...withoutCode(text).matchAll(/(?:\]\(|<img [^>]*src="|srcset=")([^)"\s]+)/g)]
-    .map(([, link]) => link)
+    .map(([, link = '']) => link)
     .filter((link) => !/^[a-z]+:/.test(link))
     .map((link) => (link.startsWith('#') ? `${path}${link}` : join(dirname(path), link)));
   return [...fromRoot, ...relative];
 }
 
-function isBroken(link) {
-  const [path, anchor] = link.split('#');
+function isBroken(link: string) {
+  const [path = '', anchor] = link.split('#');
   return !existsSync(path) || (anchor !== undefined && !anchorsIn(readFileSync(path, 'utf8')).includes(anchor));
 }
 
-const linksOf = (path) => linksIn(path, readFileSync(path, 'utf8'));
+const linksOf = (path: string) => linksIn(path, readFileSync(path, 'utf8'));
 
 test('every internal link leads somewhere, in help and error messages too', () => {
   const broken = FILES.flatMap((path) =>

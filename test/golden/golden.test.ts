@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+// @ts-expect-error: a plain script
 import { recordPerLine } from '../../scripts/record-per-line.mjs';
 import { type RunResult, runScenario } from '../../src/run/index.js';
 import { parseScenario } from '../../src/scenario/index.js';

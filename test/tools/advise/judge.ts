@@ -27,7 +27,6 @@ export async function judge(today: Document, advised: Document): Promise<Verdict
       text: JSON.stringify(fresh),
       fileName: 'cluster',
       jobs: 1,
-      version: 'test',
       replications: REPLICATIONS,
     });
     return (metric: string): readonly number[] => cells.map(({ metrics }) => metrics[metric]?.value ?? Number.NaN);

@@ -51,7 +51,10 @@ test('replay runs the variant that check found, and no other unless it is asked 
   const file = join(folder, 'mine.mjs');
   const code = (decision: string): string => STALE.replace('readsLocally: () => true', decision);
   writeFileSync(file, code('isCommitQuorum: () => true'));
-  const checked = await typed('etcdsim check --variant mine.mjs --set cluster.members=3 --seed 1 --format json', folder);
+  const checked = await typed(
+    'etcdsim check --variant mine.mjs --set cluster.members=3 --seed 1 --format json',
+    folder,
+  );
   const { runs, counterexample } = JSON.parse(checked.stdout);
   expect(counterexample.steps.length).toBeLessThan(10);
   const replay = (more = '') => typed(`etcdsim replay counterexamples/seed-1-run-${runs}.json ${more}`, folder);
