@@ -34,7 +34,7 @@ export function startUpTable(startUp: StartUp, rows: readonly ReproduceRow[]): S
   return { ...startUp, times: times.sort((a, b) => a.delayMs - b.delayMs) };
 }
 
-/** Puts what has the start-up times of a later release first. */
+/** Sorts by Kubernetes release, descending. */
 export function newestFirst(a: { readonly release: string } | undefined, b: typeof a): number {
   return Number((a?.release ?? '') < (b?.release ?? '')) - Number((a?.release ?? '') > (b?.release ?? ''));
 }
@@ -75,17 +75,18 @@ export function startUpText(tables: readonly StartUpTable[], color: Colors): str
   ].join('\n');
 }
 
-/** The times with the highest delay, if pick leader wins wherever there is a delay, both measured and simulated. */
-function furthestWin({ times }: StartUpTable): StartUpTimes | undefined {
+/** The times at which pick leader saves most, if pick leader wins wherever there is a delay, both measured and simulated. */
+function largestWin({ times }: StartUpTable): StartUpTimes | undefined {
   const delayed = times.filter(({ delayMs }) => delayMs > 0);
-  return delayed.every((each) => SIDES.every((side) => savedPercent(each, side) > 0)) ? delayed.at(-1) : undefined;
+  if (!delayed.every((each) => SIDES.every((side) => savedPercent(each, side) > 0))) return undefined;
+  return delayed.sort((a, b) => savedPercent(a, 'simulated') - savedPercent(b, 'simulated')).at(-1);
 }
 
 const NO_WIN = 'Pick leader does not win at every delay: see the table.';
 
 /** Which balancer wins and by how much, as measured and as simulated. */
 export function conclusion(tables: readonly StartUpTable[]): string {
-  const wins = tables.map(furthestWin);
+  const wins = tables.map(largestWin);
   if (!wins.every((win) => win !== undefined)) return NO_WIN;
   const saved = wins.map((win, i) => {
     const [measured, simulated] = SIDES.map((side) => savedPercent(win, side));
@@ -97,7 +98,7 @@ export function conclusion(tables: readonly StartUpTable[]): string {
 
 /** The headline of one release's report. */
 export function startUpAnswer(table: StartUpTable): Answer {
-  const win = furthestWin(table);
+  const win = largestWin(table);
   if (win === undefined) return { answer: NO_WIN, reason: '' };
   const [roundRobin, pickLeader] = [win.roundRobin, win.pickLeader].map(({ simulated }) => amountText(simulated, 's'));
   return {
