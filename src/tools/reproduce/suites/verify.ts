@@ -81,7 +81,7 @@ export const verify: Suite = {
   ...verifiedRows('verify/trials.json', ['random-1-04', 'random-1-13', 'random-1-15', 'random-1-21', 'random-1-37']),
   notes: [
     'Each measured value is one trial. The simulated one is the median of 40 runs, and the interval is their range.',
-    'The rule of etcdsim verify accepts the rows. It rejects a right simulation in one trial of twenty.',
+    'The rule of etcdsim verify accepts the rows. It aims to reject a right simulation in at most one trial of twenty.',
     'measurements/verify/trials.json has the scenario of each trial.',
   ],
 };
