@@ -62,11 +62,7 @@ function whatHappens(run: JudgedRun, verdict: Verdict): Verdict | undefined {
   const { struck, winner, struckUs, electedUs } = succession;
   const failed = run.result.metrics['errors']?.value ?? 0;
   const failures =
-    failed === 0
-      ? 'Requests wait out the outage without failing'
-      : failed === 1
-        ? 'One request failed'
-        : `${failed} requests failed`;
+    failed === 0 ? 'Requests only wait' : failed === 1 ? 'One request failed' : `${failed} requests failed`;
   return {
     answer: `${winner} takes over after ${durationText(electedUs - struckUs)}.`,
     reason:
