@@ -17,10 +17,11 @@ export const trainCommand = () =>
     )
     .option('--unseen <share>', 'share of the episodes of each state to hold out as the test set', unseenShare, 0.25)
     .option('--seed <text>', 'seed for choosing these episodes (example: --seed 7)', '1')
-    .option(
-      '--tensorflow <folder>',
-      'folder that TensorFlow.js is installed in; only for ann',
-      join(PACKAGE_ROOT, 'training'),
+    .addOption(
+      new Option('--tensorflow <folder>', 'folder that TensorFlow.js is installed in; only for ann').default(
+        join(PACKAGE_ROOT, 'training'),
+        'training/ in the package',
+      ),
     )
     .option(
       '--predictions <file>',
