@@ -26,7 +26,7 @@ const EXPECTED: readonly (readonly [smaller: string, conclusion: RegExp])[] = [
   ],
   [
     `${SMALL} --replications 1`,
-    /etcd_requests .* with events shared, .* with events elsewhere and .* with events only/,
+    /Requests to etcd .* with events shared, .* with events elsewhere and .* with events only/,
   ],
   [`${SMALL} --replications 5`, /pick leader is \d+ % faster/],
 ];
