@@ -92,7 +92,6 @@ function timelineText(timeline: RunResult['timeline'], color: Colors): string {
 }
 
 function bytes(count: number): string {
-  if (count < 1000) return `${count} B`;
-  if (count < 1e6) return `${(count / 1e3).toFixed(1)} kB`;
-  return count < 1e9 ? `${(count / 1e6).toFixed(1)} MB` : `${(count / 1e9).toFixed(1)} GB`;
+  const { unit, size } = readableUnit('bytes', count);
+  return size === 1 ? `${count} B` : `${(count / size).toFixed(1)} ${unit}`;
 }
