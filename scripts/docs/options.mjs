@@ -4,17 +4,23 @@ import { markdownTable } from './results.mjs';
 
 const load = (path) => import(new URL(`../../dist/${path}`, import.meta.url).href);
 
+/** An option that several owners declare alike is described only under the first of them. */
 async function optionsTable(owners) {
   const { describeOptions } = await load('engine/index.js');
-  const rows = owners.flatMap(({ name, options = {} }) =>
-    describeOptions(options).map((option, i) => [
-      i === 0 ? `\`${name}\`` : '',
-      `\`${option.name}\``,
-      option.help,
-      option.type,
-      option.default.replace(/^default:? /, ''),
-    ]),
-  );
+  const firstOwners = new Map();
+  const rows = owners.flatMap(({ name, options = {} }) => {
+    const own = [];
+    const repeated = new Map();
+    for (const option of describeOptions(options)) {
+      const row = [`\`${option.name}\``, option.help, option.type, option.default.replace(/^default:? /, '')];
+      const first = firstOwners.get(row.join()) ?? name;
+      firstOwners.set(row.join(), first);
+      if (first === name) own.push(row);
+      else repeated.set(first, [...(repeated.get(first) ?? []), row[0]]);
+    }
+    const references = [...repeated].map(([first, names]) => [names.join(', '), `as in \`${first}\``, '', '']);
+    return [...own, ...references].map((row, i) => [i === 0 ? `\`${name}\`` : '', ...row]);
+  });
   return markdownTable(['name', 'option', 'meaning', 'value', 'default'], rows);
 }
 
