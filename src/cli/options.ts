@@ -88,7 +88,7 @@ export const checkFormatOption = () =>
   new Option('--format <format>', 'output format').choices(['table', 'json']).default('table' as const);
 
 export const outOption = (what: string) =>
-  new Option('--out <folder>', `writes ${what} there; default: nothing is written (example: --out results/mine)`);
+  new Option('--out <folder>', `writes ${what} there, with a manifest (example: --out results/mine)`);
 
 export const jobsOption = () =>
   new Option('--jobs <n>', 'number of parallel runs; default: one per core (example: --jobs 4)').argParser(

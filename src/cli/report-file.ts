@@ -16,7 +16,7 @@ import { writeWhole } from './whole-file.js';
 export const reportOption = (what: string) =>
   new Option(
     '--report <file>',
-    `writes one HTML file (3 MB, up to 6 MB for a run of over 10 s) with ${what}; it needs no server and no network; - prints it instead of the results (example: --report report.html)`,
+    `writes a self-contained HTML file with ${what}; - for stdout (example: --report report.html)`,
   );
 
 interface OutputOptions {

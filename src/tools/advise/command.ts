@@ -23,9 +23,7 @@ export const adviseCommand = () =>
     .addOption(setOption())
     .addOption(seedOption())
     .addOption(checkFormatOption())
-    .addOption(
-      outOption('advice.txt, advice.json, the changed scenario (advised.yaml), manifest.json and machine.json'),
-    )
+    .addOption(outOption('advice.txt, advice.json and the changed scenario (advised.yaml)'))
     .addOption(reportOption('the advice, the flags to paste, and what was tried, which opens as runs'))
     .addHelpText(
       'after',

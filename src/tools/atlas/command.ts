@@ -16,7 +16,7 @@ export const atlasCommand = () =>
     .option('--replications <n>', 'runs per initial leader (example: --replications 10)', positiveCount, REPLICATIONS)
     .addOption(seedOption(SEED))
     .addOption(formatOption())
-    .addOption(outOption('atlas.csv, atlas.txt, figures, manifest.json and machine.json'))
+    .addOption(outOption('atlas.csv, atlas.txt and figures'))
     .addHelpText(
       'after',
       `

@@ -80,11 +80,7 @@ export const compareCommand = () =>
     .addOption(faultOption())
     .addOption(invariantOption())
     .addOption(formatOption())
-    .addOption(
-      outOption(
-        'summary.md and .svg, differences.csv and .txt, one figure per metric, paper.svg, manifest.json and machine.json',
-      ),
-    )
+    .addOption(outOption('summary.md and .svg, differences.csv and .txt, one figure per metric and paper.svg'))
     .addOption(expectOption())
     .addOption(junitOption())
     .addOption(reportOption('a summary of each scenario, and values that open as runs'))

@@ -31,7 +31,7 @@ export const drillCommand = () =>
     .addOption(seedOption())
     .addOption(variantOption())
     .addOption(formatOption())
-    .addOption(outOption('drill.txt, drill.csv, drill.json, drill.svg, paper.svg, manifest.json and machine.json'))
+    .addOption(outOption('drill.txt, drill.csv, drill.json, drill.svg and paper.svg'))
     .addOption(expectOption('drill.leader-dies.no_writes < 3s'))
     .addOption(junitOption())
     .addOption(reportOption('a summary, a chart and a table whose failures open as runs'))

@@ -16,7 +16,7 @@ export const dataSetCommand = () =>
     .option('--episodes <n>', 'number of episodes; default: from --setting (example: --episodes 24)', positiveCount)
     .option('--seed <text>', 'a whole number or a word (example: --seed 7)', '1')
     .addOption(jobsOption())
-    .addOption(outOption('windows.csv, episodes.csv, manifest.json and machine.json; else windows.csv is printed'))
+    .addOption(outOption('windows.csv (by default on stdout) and episodes.csv'))
     .addHelpText(
       'after',
       '\nExample:\n  etcdsim forecast dataset --setting recorded --episodes 24 --out data/recorded\n',

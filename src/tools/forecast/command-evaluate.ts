@@ -30,7 +30,7 @@ export const evaluateCommand = () =>
     .option('--seed <text>', 'seed of new episodes and of the repeats', UNSEEN_SEED)
     .addOption(jobsOption())
     .addOption(formatOption())
-    .addOption(outOption('scores.csv, report.txt, confusion-MODEL.svg, manifest.json and machine.json'))
+    .addOption(outOption('scores.csv, report.txt and confusion-MODEL.svg'))
     .addHelpText(
       'after',
       '\nExamples:\n  etcdsim forecast evaluate --setting thesis --out results/forecast/thesis\n' +

@@ -21,6 +21,6 @@ export const valueCommand = () =>
     .addOption(jobsOption())
     .addOption(setOption())
     .addOption(seedOption())
-    .addOption(outOption('answer.md, differences.csv, by-length.svg, manifest.json and machine.json'))
+    .addOption(outOption('answer.md, differences.csv and by-length.svg'))
     .addOption(reportOption('a summary, a chart and a table whose verdicts open as runs'))
     .addHelpText('after', '\nExample:\n  etcdsim forecast value --out results/forecast/value\n');

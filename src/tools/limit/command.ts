@@ -44,7 +44,7 @@ export const limitCommand = () =>
     .addOption(balancerOption())
     .addOption(variantOption())
     .addOption(formatOption())
-    .addOption(outOption('limit.txt, limit.json, limit.csv, limit.svg, manifest.json and machine.json'))
+    .addOption(outOption('limit.txt, limit.json, limit.csv and limit.svg'))
     .addOption(reportOption('the limit, the curve with its threshold, and values that open as runs'))
     .addHelpText(
       'after',

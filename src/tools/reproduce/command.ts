@@ -28,7 +28,7 @@ export const reproduceCommand = () =>
     )
     .addOption(jobsOption())
     .addOption(formatOption())
-    .addOption(outOption('SUITE.csv, SUITE.json and SUITE.manifest.json, the figures (*.svg) and machine.json'))
+    .addOption(outOption('SUITE.csv, SUITE.json and the figures'))
     .addOption(reportOption('the results beside the measurements, and values that open as runs'))
     .addHelpText(
       'after',

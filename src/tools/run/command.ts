@@ -31,7 +31,7 @@ export const runCommand = () =>
     .addOption(invariantOption())
     .addOption(metricsOption('the key metrics'))
     .addOption(formatOption())
-    .addOption(outOption('run.json, metrics.csv, series.csv, run.svg, paper.svg, manifest.json and machine.json'))
+    .addOption(outOption('run.json, metrics.csv, series.csv, run.svg and paper.svg'))
     .option('--requests', 'also writes one row per request to --out: requests.csv and requests.parquet')
     .addOption(openMetricsOption())
     .addOption(scrapeIntervalOption())

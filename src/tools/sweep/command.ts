@@ -47,9 +47,7 @@ export const sweepCommand = () =>
     .addOption(metricsOption('the key metrics'))
     .addOption(formatOption())
     .addOption(
-      outOption(
-        'sweep.json, .csv and .svg, paper.svg, the individual runs (runs.csv, .parquet, cells.jsonl), manifest.json and machine.json',
-      ),
+      outOption('sweep.json, .csv and .svg, paper.svg, and the individual runs (runs.csv, .parquet, cells.jsonl)'),
     )
     .addOption(expectOption())
     .addOption(junitOption())
