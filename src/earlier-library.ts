@@ -22,7 +22,7 @@ import { checkBalancerFile as check } from './tools/check/check-balancer.js';
 import { type ContractOptions, checkPolicy, type RuleVerdict } from './tools/check/contract/suite.js';
 import * as reproduce from './tools/reproduce/index.js';
 
-/** A mistake, taken apart as well. */
+/** An error, with its parts as fields. */
 interface DetailedError extends ScenarioError {
   readonly expected?: string | undefined;
   readonly found?: string | undefined;
@@ -41,7 +41,7 @@ interface EarlierParseOptions {
 }
 
 export function parseScenario(text: string | Uint8Array, options?: library.ParseOptions): library.Scenario;
-/** @deprecated Leave out the file's name, or pass it as an option. Mistakes are then thrown. */
+/** @deprecated Leave out the file's name, or pass it as an option. Errors are then thrown. */
 export function parseScenario(text: string | Uint8Array, fileName: string, options?: EarlierParseOptions): Parsed;
 export function parseScenario(
   text: string | Uint8Array,
@@ -135,7 +135,7 @@ interface WatchOptions {
   readonly stuck: (error: run.PlugInError) => void;
 }
 
-/** Calls `stuck` if a thread with plug-ins stands still, until `over` is called. */
+/** Calls `stuck` if a thread with plug-ins stalls, until `over` is called. */
 export function watchPulse(pulse: run.Pulse, { stuck, ...plugIns }: WatchOptions): { readonly over: () => void } {
   let over = (): void => {};
   const work = new Promise<void>((resolve) => {

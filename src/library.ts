@@ -192,7 +192,7 @@ export interface SweepOptions {
   readonly jobs?: number;
   /** Where relative paths of recordings start; default: the current folder. */
   readonly folder?: string;
-  /** Files with balancers, workloads and faults of your own. Files, because each run loads them anew. */
+  /** Files with balancers, workloads and faults of your own. Files, because each run loads them again. */
   readonly plugInFiles?: readonly string[];
   /** Ends the sweep early, with an `AbortError`. */
   readonly signal?: AbortSignal;

@@ -10,6 +10,6 @@ process.stderr.on('error', () => {});
 void import('./commands.js')
   .then(({ etcdsim }) => etcdsim(process.argv.slice(2)))
   .then((exitCode) => {
-    // Not process.exit: what was printed may still be under way.
+    // Not process.exit: stdout may not be flushed yet.
     process.exitCode = exitCode;
   });

@@ -8,7 +8,7 @@ export interface NamedRun extends MeasuredValues {
   readonly name: string;
 }
 
-/** What became of an assertion. */
+/** The outcome of one assertion. */
 export type Outcome = { readonly assertion: Assertion } & (
   | { readonly skipped: string }
   | {
@@ -20,7 +20,7 @@ export type Outcome = { readonly assertion: Assertion } & (
     }
 );
 
-/** The assertions of one scenario, and what became of them. */
+/** The assertions of one scenario, and their outcomes. */
 export interface JudgedScenario {
   readonly scenario: string;
   readonly outcomes: readonly Outcome[];
@@ -28,7 +28,7 @@ export interface JudgedScenario {
   readonly warnings: readonly string[];
 }
 
-/** So many of the runs that fail an assertion are named. */
+/** Maximum number of failed runs to list. */
 const MOST_NAMED = 3;
 
 /** `failed: errors = 0, in 2 of 5 runs`, then the worst runs and the verdict. */

@@ -26,7 +26,7 @@ export const expectOption = (example = 'put_latency_p99 < 100ms') =>
 export const junitOption = () =>
   new Option('--junit <file>', 'writes the assertions as a JUnit report, for CI (example: --junit assertions.xml)');
 
-/** A run with what it takes to repeat it. */
+/** A run, and the task that reproduces it. */
 export interface RepeatableRun extends NamedRun {
   readonly task: SimulationTask;
   /** Gives its verdict, for a command that has more than the task. */
@@ -38,7 +38,7 @@ export interface RepeatableRun extends NamedRun {
 /** Why a command cannot check an assertion. */
 export interface OutOfScope {
   readonly reason: string;
-  /** For somebody who has asked for it with `--expect`. */
+  /** Shown if the assertion came from `--expect`. */
   readonly hint?: string | undefined;
 }
 

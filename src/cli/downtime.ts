@@ -13,7 +13,7 @@ import { say } from './output.js';
 
 /** The drill that measures the failover after each kind of failure. */
 const DRILLS = { member: 'leader-dies', zone: 'zone-gone' } as const;
-/** All their combinations are counted. */
+/** Maximum number of members and zones, since every combination of failures is enumerated. */
 const MOST_COMPONENTS = 18;
 
 /** @throws UsageError if the rates do not fit a scenario or the chosen drills; before any work is done */

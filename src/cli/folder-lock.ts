@@ -7,9 +7,9 @@ import { say } from './output.js';
 
 const FILE = '.etcdsim.lock';
 
-/** How often a process shows that it is alive, by the time of its lock. */
+/** Heartbeat interval: the owner updates the lock's modification time. */
 const BEAT_MS = 1000;
-/** A process that shows nothing for so long is dead. It may be late on a busy machine or a slow network drive. */
+/** A lock that is not renewed for this long is stale. Heartbeats may be late on a busy machine or a slow network drive. */
 const PATIENCE_MS = 30_000;
 
 /** Locks of this process, by path. The process ID in the file does not suffice: a dead process may have had the same. */

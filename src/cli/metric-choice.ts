@@ -17,7 +17,7 @@ function splitNames(text: string): readonly string[] {
 /**
  * Complains about unknown names before anything runs.
  *
- * @param hasPlugIns allows every name, since plug-ins may report figures of their own
+ * @param hasPlugIns allows every name, since plug-ins may report metrics of their own
  * @param flag that names them
  */
 export function checkMetricNames(names: readonly string[] = [], hasPlugIns: boolean, flag = '--metrics'): void {

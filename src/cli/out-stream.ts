@@ -7,12 +7,12 @@ import { say } from './output.js';
 /** What a file holds. Large texts come in pieces, which are made as they are written. */
 export type FileContent = string | Uint8Array | Iterable<string>;
 
-/** How often to look whether somebody reads a named pipe. */
+/** Interval for polling a named pipe for a reader. */
 const LOOK_MS = 20;
-/** When to say that nobody does. */
+/** Delay before warning that the pipe has no reader. */
 const PATIENCE_MS = 2000;
 
-/** Writes into a pipe or device that has a path. A reader that goes away early has had enough, which is no error. */
+/** Writes into a pipe or device that has a path. A reader that closes it early is not an error. */
 export async function writeInto(path: string, isPipe: boolean, content: FileContent): Promise<void> {
   if (isPipe) {
     const pipe = await openPipe(path);
@@ -29,7 +29,7 @@ export async function writeInto(path: string, isPipe: boolean, content: FileCont
   }
 }
 
-/** Writes to an open file of this process, such as the /dev/fd/63 of `>(gzip > a.gz)`, where it stands. */
+/** Writes to an open file of this process, such as the /dev/fd/63 of `>(gzip > a.gz)`, at its current offset. */
 export async function writeToDescriptor(descriptor: number, path: string, content: FileContent): Promise<void> {
   // Node writes to these two itself, in the order of the calls.
   if (descriptor === 1) return sendAll(process.stdout, content);
@@ -57,7 +57,7 @@ async function openPipe(path: string): Promise<Socket> {
   }
 }
 
-/** `sendAll` hears of every write that fails. */
+/** Ignores stream errors, since `sendAll` reports every failed write. */
 function silent<T extends Writable>(stream: T): T {
   return stream.on('error', () => {});
 }

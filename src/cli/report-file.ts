@@ -113,7 +113,7 @@ export async function filesForAll(
   return { files: Object.assign({}, ...named.map((each) => each.files)), ...embeddedPlugIns([...described.values()]) };
 }
 
-/** Reads the code of plug-ins. One that imports something cannot travel, since the page has no other files. */
+/** Reads the code of plug-ins. One with imports cannot be embedded, since the page has no other files. */
 export function embeddedPlugIns(
   described: readonly PlugInDescription[],
 ): Required<Pick<ReportOfCommand, 'plugIns' | 'missing'>> {

@@ -87,7 +87,7 @@ export type ValidScenario = Extract<Parsed, { ok: true }> & {
 };
 
 /**
- * Reads, checks and resolves a scenario. Prints what is probably a mistake on stderr.
+ * Reads, checks and resolves a scenario. Prints warnings on stderr.
  *
  * @throws InvalidScenario with everything that is wrong with it
  */
@@ -215,7 +215,7 @@ export interface OwnFiles {
   readonly runPlugIns?: boolean;
 }
 
-/** When and whom a fault of the command line strikes, unless the scenario's faults name it. */
+/** The default time and target of a `--fault`, unless the scenario's faults name it. */
 const STRIKE = { at: '1s', target: 'leader' } as const;
 
 /**

@@ -18,7 +18,7 @@ export function interruption(session: Session): AbortSignal {
 }
 
 /**
- * Asks a command that can stop in order to do so at the first Ctrl-C (or SIGTERM); the second ends it. For the others, signals end
+ * Asks a command to shut down gracefully at the first Ctrl-C (or SIGTERM); the second ends it. For the others, signals end
  * the process as usual, however busy it is.
  */
 export function onInterrupt(stop: () => void): void {

@@ -15,7 +15,7 @@ export interface Table {
 }
 
 /**
- * Splits a table as people and spreadsheets save it into rows. Yields one reading per character that may separate its columns, the
+ * Splits a table as people and spreadsheets save it into rows. Yields one interpretation per candidate separator, the
  * likeliest first.
  */
 export function* tablesIn(text: string): Generator<Table> {

@@ -30,7 +30,7 @@ export function checkSize({ scenario }: ValidScenario, plan: Plan): void {
   if (warning !== undefined) say(`warning: ${warning}`);
 }
 
-/** In a larger sweep, only so many cells at each end are read. Values are usually listed in order. */
+/** In a larger sweep, only this many cells at each end are read. Values are usually listed in order. */
 const MOST_READ = 100;
 
 /** Warns of cells whose database is full before they begin. The scenario without its axes has had its own warning. */
@@ -106,7 +106,7 @@ export function sweepManifest({ scenario, document, where }: ValidScenario, repl
   };
 }
 
-/** What a report says about a sweep. @param metric the figure that it is about; default: the most important one */
+/** What a report says about a sweep. @param metric the headline metric; default: the most important one */
 export function sweptScenario(
   source: ScenarioSource,
   { scenario, set, choices }: ValidScenario,

@@ -1,6 +1,6 @@
 import { onlyExport, type PlugIn, type PlugInDescription, recognise } from '../run/plug-ins/plug-in.js';
 
-/** A plug-in that travels with a report. */
+/** A plug-in that is embedded in a report. */
 export interface EmbeddedPlugIn {
   readonly description: PlugInDescription;
   /** Its code: one ES module that imports nothing. */

@@ -6,7 +6,7 @@ import type { RunAnswer } from './simulate.js';
 
 export type FinishedRun = Extract<RunAnswer, { kind: 'ran' }>;
 
-/** A scenario without mistakes. */
+/** A scenario without errors. */
 export interface ValidScenario {
   /** As YAML. */
   readonly text: string;
@@ -30,7 +30,7 @@ export interface Limits {
   readonly metricsBytes: number;
 }
 
-/** Room for a hundred runs like the first one of the page, each with its twenty more, which a phone can spare. */
+/** Cache limits that fit a phone: about a hundred runs of the default scenario, with their replications. */
 const LIMITS: Limits = { recordedBytes: 128e6, metricsBytes: 16e6 };
 
 /**
@@ -83,7 +83,7 @@ export class KnownRuns {
   }
 }
 
-/** Everything that decides how a run goes. Names, comments, sweeps, promises and the way to write a value do not. */
+/** Everything that decides how a run goes. Names, comments, sweeps, assertions and the way to write a value do not. */
 export function keyOf({ scenario, replication }: Pick<WantedRun, 'scenario' | 'replication'>): string {
   const { name, description, sweep, expect, workload, client, faults, ...others } = scenario.settings;
   const { workloads, balancers, faults: knownFaults } = SHIPPED_CHOICES;

@@ -106,7 +106,7 @@ watch(session.run, (run, before) => {
   player.seek(isOther ? openingUs(run.recording, elections.value) : run.recording.startUs + sinceStartUs);
 });
 
-/** How long the way to a stop should take to watch at least, s. The next speed may take over twice as long. */
+/** Minimum playback time until a stop, s. The next speed may take over twice as long. */
 const WATCHED_S = 1.6;
 
 const goalUs = ref<number>();
@@ -139,7 +139,7 @@ watch(player.nowUs, (nowUs) => {
   player.slowDownByItself();
 });
 
-// Whoever stops on the way goes on from there without a goal.
+// Pausing discards the target time.
 watch(player.isPlaying, (isPlaying) => {
   if (isPlaying || goalUs.value === undefined) return;
   goalUs.value = undefined;

@@ -42,13 +42,13 @@ const toPin = shallowRef<ValidScenario>();
 /** Counts the orders, so that each knows whether it is still the newest. */
 let orders = 0;
 
-/** Undefined if the text has a mistake. */
+/** Undefined if the text has an error. */
 export function validScenario(written: string): ValidScenario | undefined {
   const parsed = readScenario(written);
   return parsed.ok ? { text: written, settings: parsed.scenario, data: parsed.document } : undefined;
 }
 
-/** Takes a text as the present one. @returns undefined if it has a mistake */
+/** Takes a text as the present one. @returns undefined if it has an error */
 function read(written: string): ValidScenario | undefined {
   text.value = written;
   const parsed = readScenario(written);
@@ -73,12 +73,12 @@ async function played(scenario: ValidScenario): Promise<PlayedRun | undefined> {
 /**
  * The scenario that the page is about, and its newest run.
  *
- * Whoever changes the scenario calls `write` or `edit`; the run follows by itself.
+ * `write` and `edit` change the scenario, and start a new run.
  */
 export const session = {
   /** The scenario as YAML. */
   text,
-  /** The newest text that had no mistakes. Its run may still be under way. */
+  /** The newest text that had no errors. Its run may still be in progress. */
   valid,
   /** What is wrong with the text. The run is then still that of the last valid text. */
   errors,
@@ -118,7 +118,7 @@ export const session = {
     if (toPin.value !== undefined) await played(toPin.value);
     const ran = order === orders ? await played(scenario) : undefined;
     if (order === orders) isRunning.value = false;
-    // While a number is dragged, the answers to older texts are shown too.
+    // While a number is dragged, intermediate results are shown too.
     if (ran === undefined) return;
     previous.value = before;
     run.value = ran;
@@ -149,7 +149,7 @@ export const session = {
   },
 
   edit(edits: readonly Edit[], change: Change = {}): Promise<void> {
-    // Whoever is in the middle of writing keeps every word.
+    // Never overwrite text that is being edited.
     if (errors.value.length > 0) return Promise.resolve();
     if (!change.continues) past.push(text.value);
     const changed = applyEdits(text.value, edits);
@@ -163,7 +163,7 @@ export const session = {
     if (last !== undefined) await session.write(last);
   },
 
-  /** Ends the run under way. The page keeps showing the one before. */
+  /** Ends the run in progress. The page keeps showing the one before. */
   stop(): void {
     orders++;
     toPin.value = undefined;

@@ -18,7 +18,7 @@ import type { ResolvedScenario } from '../scenario/config.js';
 import type { ScenarioError } from '../scenario/error.js';
 import type { Setting } from '../scenario/settings.js';
 
-/** A run that the page wants. */
+/** A request for a run. */
 export interface RunOrder {
   /** The scenario as YAML. */
   readonly text: string;
@@ -102,7 +102,7 @@ function prepare({ text, set = [], version, files = {}, plugIns = [] }: Omit<Run
 /** What a run of `check` needs to happen again. */
 export type ReplayedSchedule = Pick<Counterexample, 'schedule' | 'mutant'>;
 
-/** A counterexample that the page wants to show. */
+/** A request to replay a counterexample. */
 export interface ReplayOrder {
   readonly counterexample: ReplayedSchedule;
   readonly version: string;

@@ -4,7 +4,7 @@ import type { ExperimentsOrder, ReplayOrder } from './simulate.js';
 import type { WorkerAnswer, WorkerOrder } from './worker.js';
 import SimulationWorker from './worker.js?worker&inline';
 
-/** A run that will end within this time may do so although a newer one waits: a new thread would take as long. */
+/** A superseded run may finish if it needs at most this long, which is the cost of restarting the worker. */
 const GRACE_MS = 1000;
 /** Even a long run gets this time, so that a number that is being dragged does not start a thread with every step. */
 const LEAST_MS = 300;
@@ -25,8 +25,8 @@ interface Task {
 /**
  * Runs scenarios one after the other on a thread of its own, so that the page never waits for them.
  *
- * Only the newest order counts: it replaces one that waits, and ends one under way unless that is nearly done. No run is
- * computed twice: one that is known is answered at once, and one that is under way goes on for whoever asks again.
+ * Only the newest order counts: it replaces one that waits, and ends one in progress unless that is nearly done. No run is
+ * computed twice: one that is known is answered at once, and one that is in progress goes on for whoever asks again.
  */
 export class SimulationThread {
   private worker: Worker | undefined;
@@ -58,7 +58,7 @@ export class SimulationThread {
     });
   }
 
-  /** Ends the run under way at once, and forgets the one that waits. */
+  /** Ends the run in progress at once, and forgets the one that waits. */
   stop(): void {
     this.waiting?.answer(undefined);
     this.waiting = undefined;

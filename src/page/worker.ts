@@ -15,7 +15,7 @@ import {
 /** An answer, or what went wrong inside the simulator. */
 export type WorkerAnswer = RunAnswer | ExperimentsAnswer | { readonly kind: 'failed'; readonly message: string };
 
-/** What the page wants, with the plug-ins of its report. They are loaded once. */
+/** A request to the worker, with the plug-ins of the report. They are loaded once. */
 export type WorkerOrder = (Omit<RunOrder, 'plugIns'> | Omit<ExperimentsOrder, 'plugIns'> | ReplayOrder) & {
   readonly plugIns: readonly EmbeddedPlugIn[];
 };

@@ -19,7 +19,7 @@ export interface Shift {
   readonly end: 'lost-lease' | 'stopped' | undefined;
 }
 
-/** A time in which nobody did the work of a component. */
+/** An interval in which no instance of a component was active. */
 export interface Absence extends Pick<Shift, 'component' | 'fromUs' | 'toUs'> {
   /** How it began. */
   readonly cause: 'lost-lease' | 'stopped';

@@ -30,14 +30,14 @@ export function harmOf(metric: string): Harm {
   return HARM_ORDER.find((harm) => HARMS[harm].metrics.some((each) => each === name)) ?? 'latency';
 }
 
-/** Whether two values of a metric are far enough apart to matter to anybody. */
+/** Whether the difference between two values of a metric is material. */
 export function isMaterial(metric: string, one: number, other: number): boolean {
   const { least, share } = HARMS[harmOf(metric)];
   const gap = Math.abs(one - other);
   return gap > 0 && gap >= least && gap >= share * Math.max(Math.abs(one), Math.abs(other));
 }
 
-/** So many events more or less may be chance in a single run. */
+/** A count in a single run may differ by this much by chance. */
 export const HANDFUL = 5;
 
 /** Whether a difference is significant. One pair of runs has no interval: it shows what it shows, unless that is a handful of events. */
@@ -46,7 +46,7 @@ export function isCertain(row: DifferenceRow): boolean {
   return row.unit !== 'count' || harmOf(row.metric) === 'lost writes' || Math.abs(row.difference) > HANDFUL;
 }
 
-/** Whether the lower value is only a lower bound, so that nobody knows which is higher. */
+/** Whether the lower value is only a lower bound, so that their order is unknown. */
 function isOpen(row: DifferenceRow): boolean {
   return (row.difference < 0 ? row.isLowerBound : row.isBaselineLowerBound) === true;
 }
@@ -56,7 +56,7 @@ export function isDecisive(row: DifferenceRow): boolean {
   return !isOpen(row) && isCertain(row) && isMaterial(row.metric, row.mean, row.baselineMean);
 }
 
-/** Whether the higher of two values is at least one and a half times the lower, which is worth a word even if it may be chance. */
+/** Whether the higher of two values is at least one and a half times the lower, which is mentioned even if it is not significant. */
 export function isLarge(row: DifferenceRow): boolean {
   const { metric, mean, baselineMean } = row;
   return (

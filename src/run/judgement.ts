@@ -15,7 +15,7 @@ export type Finding =
   /** The value with the unanswered requests is out of bounds. */
   | { readonly kind: 'unanswered'; readonly found: MetricValue & { readonly withUnanswered: number } }
   | { readonly kind: 'not-measured'; readonly why: string }
-  /** The run cannot tell: a longer one might pass, or fail. */
+  /** Inconclusive: a longer run might pass, or fail. */
   | { readonly kind: 'not-checked'; readonly why: string };
 
 export const NOT_MEASURED = 'not measured';

@@ -1,7 +1,7 @@
 import METRICS from './metrics.json' with { type: 'json' };
 import type { RunResult } from './result.js';
 
-/** A figure of a run, as tables, `--metrics`, `list metrics` and the docs show it. */
+/** A metric of a run, as tables, `--metrics`, `list metrics` and the docs show it. */
 export interface MetricDeclaration {
   /** `*` stands for what varies, such as the name of a member. */
   readonly name: string;
@@ -9,7 +9,7 @@ export interface MetricDeclaration {
   readonly help: string;
   /** Measured many times in a run: the run gives its mean, quantiles, least, most and count. */
   readonly sampled?: boolean;
-  /** Among the first that a person wants to see. */
+  /** Whether it is printed by default. */
   readonly headline?: boolean;
   /** The same, wherever it is not 0. */
   readonly headlineUnlessZero?: boolean;
@@ -53,7 +53,7 @@ export function inReadingOrder(metrics: readonly string[]): readonly string[] {
 }
 
 /**
- * Whether a person wants to see a metric first. What a plug-in measures is what its author asks for.
+ * Whether a metric is printed by default. Those of plug-ins always are.
  *
  * @param isZero whether it is 0 in all runs that are shown
  */

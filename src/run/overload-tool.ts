@@ -47,7 +47,7 @@ const ERROR_PAUSE_US = 100_000;
  * the commit index.
  */
 export class OverloadTool {
-  /** What became of the reads so far; `totalUs` is the time that the successful ones took together. */
+  /** The outcomes of the reads so far; `totalUs` is the time that the successful ones took together. */
   readonly record = { gets: 0, errors: 0, totalUs: 0 };
   private readonly cluster: Cluster;
   private readonly config: ClientConfig;

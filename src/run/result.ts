@@ -149,7 +149,7 @@ export interface FigureSpec {
   /** Spaces the horizontal axis by factors. All x must be above 0. */
   readonly isLogarithmic?: boolean;
   readonly yLabel: string;
-  /** Stands beside the title. The units then stand at the ticks, and the labels of the axes are left out. */
+  /** Shown beside the title. The ticks then have the units, and the labels of the axes are left out. */
   readonly aside?: string;
   readonly series: readonly FigureSeries[];
   /** A dashed horizontal line. */

@@ -26,7 +26,7 @@ export interface UnansweredRequest {
   readonly waitedUs: number;
 }
 
-/** Hears of every request that ends. */
+/** Is called when a request ends. */
 export type EndListener = (kind: RequestKind, sinceUs: number, hasSucceeded: boolean) => void;
 
 /** Keeps the open requests of a run, and finds those that are unanswered at its end. */

@@ -65,7 +65,7 @@ export class RunningWorkload {
     else this.env.note(`the workload is still not ready after ${PREPARE_US / 60e6} minutes`);
   }
 
-  /** The warm-up is over: from now on, its figures count. */
+  /** The warm-up is over: from now on, its metrics count. */
   restart(): void {
     this.requests.restart();
     for (const restart of this.restarts) restart();

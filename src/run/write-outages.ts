@@ -12,11 +12,11 @@ export interface LateRequest {
   readonly isWrite?: boolean;
 }
 
-/** Nobody would call a shorter time an outage, µs. */
+/** Minimum duration of an outage, µs. */
 export const LEAST_OUTAGE_US = 200_000;
 /** Requests that waited for the end of an outage are answered within this time after it, µs. */
 const ECHO_US = 100_000;
-/** A gap that is longer, or in which more requests fail, is no chance. */
+/** A longer gap, or one with more failed requests, is certainly an outage. */
 const SURE = { us: 1_000_000, requests: 10 } as const;
 
 /** How long a successful request must take to be late, µs. Where all have become slower, it must wait for much longer than the others. */
@@ -46,7 +46,7 @@ export class WriteOutages {
   }
 
   /**
-   * The times in which no write succeeded and somebody felt it. If nobody wants anything, nobody misses anything.
+   * The intervals in which no write succeeded while requests waited or failed. Idle time does not count.
    *
    * An outage begins with the oldest of the late requests that were sent since the last success and ended with the gap.
    * Those that have waited for longer, for a member without power for example, do not count, since others succeeded meanwhile.
@@ -87,7 +87,7 @@ export class WriteOutages {
   }
 }
 
-/** Where only reads have waited, and the next write comes much later, nobody has missed it. */
+/** If only reads waited and the next write comes much later, the outage ends with the reads. */
 function feltUntilUs(gap: Span, waiting: readonly LateRequest[]): number {
   const lastUs = waiting.at(-1)?.endedUs ?? gap.endUs;
   return gap.endUs - lastUs > SURE.us && waiting.every(({ isWrite }) => isWrite === false) ? lastUs : gap.endUs;

@@ -6,10 +6,10 @@ import { startsWith } from './path.js';
 import { clientHostNames, MONITOR_HOST } from './resolve-network.js';
 import type { ValidSections } from './schema.js';
 
-/** Looks at a file that the scenario names, and says what is wrong with it. Left out where nobody can read files. */
+/** Validates a file that the scenario names. Undefined where there is no file system. */
 export type FileProblem = (holds: FileContent, name: string) => string | undefined;
 
-/** Says what is wrong with an assertion. Left out where nobody looks at the figures of a run. */
+/** Validates an assertion. Undefined if the caller evaluates none. */
 export type AssertionProblem = (text: string) => Pick<Problem, 'message' | 'hint'> | undefined;
 
 /** What the checks look at, and where they report what they found. */

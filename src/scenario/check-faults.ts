@@ -53,7 +53,7 @@ export function checkQuorum(context: CheckContext): void {
   const names = members.filter(({ spare }) => !spare).map((member) => member.name);
   const majority = Math.floor(names.length / 2) + 1;
   const lost = new Set<string>();
-  /** Members lost as `leader` or `follower`: nobody knows which, but none of those lost before. */
+  /** Members lost as `leader` or `follower`: not known before the run, but distinct from those lost earlier. */
   let lostUnnamed = 0;
   const reachable = () => {
     const left = names.filter((name) => !lost.has(name));
@@ -69,7 +69,7 @@ export function checkQuorum(context: CheckContext): void {
   }
   for (const { fault, i } of lastingFaults(context)) {
     if (names.includes(fault.target)) {
-      // This may be the member that was struck as `leader` before.
+      // This may be the member that an earlier fault targeted as `leader`.
       if (!lost.has(fault.target) && lostUnnamed > 0) lostUnnamed--;
       lost.add(fault.target);
     } else if (fault.target === 'leader' || fault.target === 'follower') {
@@ -82,7 +82,7 @@ export function checkQuorum(context: CheckContext): void {
   }
 }
 
-/** Faults that disable a member until the end of the run, in the order in which they strike. */
+/** Faults that disable a member until the end of the run, in injection order. */
 function lastingFaults({ file, choices }: CheckContext): readonly { readonly fault: FaultFile; readonly i: number }[] {
   const end = file.stop?.afterUs ?? Number.POSITIVE_INFINITY;
   const start = (fault: FaultFile) => fault.atUs ?? fault.everyUs ?? 0;

@@ -2,7 +2,7 @@ import { clusterVersionOf, ETCD_VERSIONS, type EtcdVersion, refusedRelease } fro
 import type { CheckContext } from './check-context.js';
 import { DEFAULT_VERSION } from './cluster.js';
 
-/** Complains about upgrades that etcd refuses, as far as the scenario tells. What only happens in a run is refused there. */
+/** Reports the upgrades that etcd would refuse. Cases that depend on the run are refused at run time. */
 export function checkUpgrades({ file, members, isBroken, add }: CheckContext): void {
   if (members === undefined || isBroken('cluster.version')) return;
   const { version: ofAll = DEFAULT_VERSION } = file.cluster ?? {};

@@ -38,7 +38,7 @@ export interface Demand {
  */
 export const HEAP_BYTES = {
   waitingRequest: 1200,
-  /** Its deadline has passed, but it still stands in a CPU's queue. */
+  /** Its deadline has passed, but it is still in a CPU's queue. */
   expiredRequest: 500,
   /** It waits for one of a stream's callers. */
   waitingArrival: 45,

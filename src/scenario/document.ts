@@ -39,7 +39,7 @@ let last: { readonly input: string | Uint8Array; readonly file: string; readonly
 /**
  * Reads YAML, or says with line and column why it is not YAML.
  *
- * Whoever reads a scenario often reads it again with other settings, as a sweep does for each cell. The YAML is then not parsed again.
+ * Caches the parsed YAML, since a sweep reads the same scenario once per cell.
  */
 export function readDocument(input: string | Uint8Array, file: string): DocumentReading {
   if (last?.input !== input || last.file !== file) last = { input, file, reading: read(input, file) };

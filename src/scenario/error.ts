@@ -23,7 +23,7 @@ export type ErrorPlace =
     }
   | { readonly kind: 'flag'; readonly flag: string };
 
-/** A scenario with mistakes. Its message lists all of them, as a person would want to read them. */
+/** A scenario with errors. Its message lists all of them. */
 export class InvalidScenario extends Error {
   override readonly name = 'InvalidScenario';
   readonly errors: readonly ScenarioError[];

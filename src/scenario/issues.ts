@@ -10,7 +10,7 @@ export interface Problem {
   readonly atKey?: boolean;
   readonly message: string;
   readonly hint?: string | undefined;
-  /** Allowed, but probably a mistake: the user is told, and the scenario runs. */
+  /** Whether it is only a warning, so that the scenario still runs. */
   readonly isWarning?: boolean;
 }
 

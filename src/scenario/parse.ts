@@ -22,7 +22,7 @@ export type Parsed =
       readonly scenario: ResolvedScenario;
       /** The file's content after `--set`, as plain data. */
       readonly document: unknown;
-      /** What is allowed, but probably a mistake. */
+      /** Warnings: valid settings that are probably unintended. */
       readonly warnings: readonly ScenarioError[];
     }
   | { readonly ok: false; readonly errors: readonly ScenarioError[] };
@@ -91,7 +91,7 @@ export function isPlugInFile(text: string): boolean {
   return /\.[cm]?[jt]s$/.test(text);
 }
 
-/** Nobody reads more at once; the others show up when these are fixed. */
+/** Maximum number of errors to report at once. */
 const MOST_PROBLEMS = 100;
 
 function inOrder(errors: readonly ScenarioError[]): readonly ScenarioError[] {

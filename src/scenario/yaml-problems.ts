@@ -73,7 +73,7 @@ export function lowerFirst(text: string): string {
   return text.charAt(0).toLowerCase() + text.slice(1);
 }
 
-/** What is YAML, but no scenario has: repeated keys, keys that are no names, aliases that lead nowhere, depth. */
+/** Valid YAML that no scenario may have: repeated keys, keys that are not names, dangling aliases, deep nesting. */
 export function structuralProblems(document: Document.Parsed, at: (offset: number) => ErrorPlace): ScenarioError[] {
   const errors: ScenarioError[] = [];
   const anchors = new Map<string, unknown>();

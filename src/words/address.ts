@@ -19,7 +19,7 @@ const NUMERIC_HOST = /^(?:\[[\da-f:.]+\]|\d+(?:\.\d+){3}|localhost)(?::\d*)?$/i;
 /**
  * Splits a URL, also one whose password has `@`, `/`, `?` or `#` without percent-encoding.
  *
- * @returns undefined if it cannot be told where the password ends
+ * @returns undefined if the end of the password is ambiguous
  */
 export function addressParts(text: string): AddressParts | undefined {
   const scheme = SCHEME.exec(text)?.[0] ?? '';

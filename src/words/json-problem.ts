@@ -9,7 +9,7 @@ export interface JsonProblem {
   readonly text: string;
 }
 
-/** What was expected, by the parser's number for the mistake. */
+/** What was expected, by the parser's number for the error. */
 const EXPECTED: Readonly<Record<number, string>> = {
   3: 'a name in double quotes',
   5: 'a colon',
@@ -25,11 +25,11 @@ const EXPECTED: Readonly<Record<number, string>> = {
   16: 'no control character',
 };
 
-/** @param text that `JSON.parse` has refused @returns its first mistake */
+/** @param text that `JSON.parse` has refused @returns its first error */
 export function jsonProblem(text: string): JsonProblem {
   let first: JsonProblem | undefined;
   const onError = (code: number, at: number, length: number, line: number, character: number): never => {
-    // Where something is missing, the parser names what stands before it.
+    // Where something is missing, the parser names the preceding token.
     const isEnd = text.slice(at + (code === 7 || code === 8 ? length : 0)).trim() === '';
     const found = isEnd ? 'the end' : JSON.stringify(text.slice(at, at + 20).split('\n')[0]);
     first = { line: line + 1, column: character + 1, text: `expected ${EXPECTED[code] ?? 'a value'}, found ${found}` };

@@ -16,7 +16,7 @@ export function capital(text: string): string {
   return /^[a-z]+-?\d/.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1);
 }
 
-/** One behind the other, without those that are empty. */
+/** Joins sentences, and skips empty ones. */
 export function sentences(...texts: readonly (string | undefined)[]): string {
   return texts.filter((text) => text !== undefined && text !== '').join(' ');
 }

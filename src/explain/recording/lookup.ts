@@ -1,6 +1,6 @@
 import type { Steps } from './recording.js';
 
-/** The place of the last of the ascending `times` that is not after `atUs`; -1 if all are. */
+/** The index of the last of the ascending `times` that is not after `atUs`; -1 if all are. */
 export function lastUntil(times: Float64Array, atUs: number): number {
   let low = 0;
   let high = times.length;
@@ -20,7 +20,7 @@ export function valueAt({ atUs: times, values }: Steps, atUs: number, before = 0
 const BLOCK = 256;
 
 /**
- * Finds the rows that last at a given time, such as the messages under way.
+ * Finds the rows that last at a given time, such as the messages in flight.
  *
  * Rows are in the order of their start. For each block of rows the latest end is known, so that most blocks can be skipped.
  */

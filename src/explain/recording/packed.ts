@@ -81,7 +81,7 @@ function isMark(value: unknown): value is ColumnMark {
 class Latest {
   private times: Float64Array | undefined;
 
-  /** What the column of this name is close to. */
+  /** The reference values for delta-encoding this column. */
   before(name: string): Float64Array | undefined {
     return isTime(name) ? this.times : undefined;
   }

@@ -24,7 +24,7 @@ interface ProposalData {
   readonly sequence: number;
 }
 
-/** Writes down what can be seen of a run. Create it before the run begins. */
+/** Records the observable events of a run. Create it before the run begins. */
 export class Recorder {
   private readonly members: readonly string[];
   private readonly numbers: ReadonlyMap<string, number>;
@@ -56,7 +56,7 @@ export class Recorder {
     });
     observations.subscribe('timers', ({ atUs, member, endsUs = 0 }) => this.stateOf(member).timerEnd.set(atUs, endsUs));
     observations.subscribe('faults', (event) => {
-      // A run of `check` says so even if nothing was broken.
+      // A run of `check` has this field even without a violation.
       const isNews = event.kind !== 'all-healed' || this.moments.some(({ kind }) => kind === 'fault-struck');
       if (isNews) this.moments.push(event);
     });

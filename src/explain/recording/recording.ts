@@ -70,7 +70,7 @@ export const REQUEST_COLUMNS = [
   'kind',
   /** Index of its log entry, if it is a write. */
   'entry',
-  /** Place in `errors`; -1 for an answer. */
+  /** Index into `errors`; -1 for a response. */
   'error',
 ] as const;
 export type RequestColumn = (typeof REQUEST_COLUMNS)[number];

@@ -43,7 +43,7 @@ export class GrowingColumns<const Name extends string> {
   }
 }
 
-/** Numbers texts in the order of their first use, so that a column can hold them. */
+/** Interns strings in the order of their first use, so that a column can hold them. */
 export class Words {
   readonly list: string[] = [];
   private readonly numbers = new Map<string, number>();

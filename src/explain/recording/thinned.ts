@@ -1,7 +1,7 @@
 import type { MemberStates, Recording, RequestColumn, Steps } from './recording.js';
 import type { Columns } from './table.js';
 
-/** Messages are kept for so long before and after whatever happens to the cluster, µs. */
+/** Messages are kept for this long before and after whatever happens to the cluster, µs. */
 const AROUND_US = 3_000_000;
 /** Log indexes and CPU change this often at most. */
 const MOST_STEPS = 10_000;
@@ -12,7 +12,7 @@ const STEADY = ['stored', 'committed', 'applied', 'cpu'] as const;
  *
  * What happens to members stays. Messages and election timers stay around elections, faults and the slowest request.
  *
- * @param factor one of so many answered requests is kept; failed ones are all kept
+ * @param factor one of this many answered requests is kept; failed ones are all kept
  */
 export function thinnedRecording(recording: Recording, factor: number): Recording {
   const { startUs, endUs, states, requests, messages, moments, disks } = recording;
@@ -47,7 +47,7 @@ export function thinnedRecording(recording: Recording, factor: number): Recordin
 const GOLDEN_RATIO = (Math.sqrt(5) - 1) / 2;
 
 /**
- * Whether a row is one of those that stand for all.
+ * Whether a row is in the sample.
  *
  * Every fourth request would always be for the same member if two of them take turns. Multiples of the golden ratio are
  * spread evenly, whatever the rhythm.

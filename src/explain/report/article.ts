@@ -37,7 +37,7 @@ export type ArticleCell = string | StyledCell;
 
 interface StyledCell {
   readonly text: string;
-  /** Numbers stand at the right, texts at the left. */
+  /** Numbers are right-aligned, and text is left-aligned. */
   readonly look?: 'soft' | 'strong' | 'text';
   /** The run that it opens: its place in `ReportContent.runs`. */
   readonly run?: number;
@@ -94,7 +94,7 @@ function figureHtml(figure: Figure): string {
   return `<figure class="card">${figureSvg(figure)}${narrow}</figure>`;
 }
 
-/** A table with so many columns stands below its figure. On a phone, each of its rows becomes a block. */
+/** A table with this many columns stands below its figure. On a phone, each of its rows becomes a block. */
 const WIDE = 5;
 
 function tableHtml({ head, rows }: ArticleTable, isOpen: boolean): string {

@@ -35,7 +35,7 @@ export function assertedMetric({
   return (measured.find((assertion) => fails(assertion, cells)) ?? measured.find(varies))?.metric;
 }
 
-/** So many cells or lines of cells are named. */
+/** Maximum number of cells, or lines of cells, to list. */
 const MOST_NAMED = 4;
 
 /** Where in a sweep its assertions pass. Undefined if it has none, or only one cell. */
@@ -91,7 +91,7 @@ function lineText(along: WordedAxis, line: readonly JudgedCell[]): string {
     : `from ${at(change)} on (not at ${at(change - 1)})`;
 }
 
-/** A cell that does not pass may merely have been unable to tell. */
+/** Lists the cells whose assertions could not be checked. */
 function uncheckedText({ cells }: Grid, axes: readonly WordedAxis[], assertions: readonly Assertion[]): string {
   const unchecked = assertions
     .flatMap((each) => failedRuns(each, cells))
@@ -103,7 +103,7 @@ function uncheckedText({ cells }: Grid, axes: readonly WordedAxis[], assertions:
   return `It could not be checked with ${settingsText(axes, first.cell)}, since ${first.why}${more}.`;
 }
 
-/** Reading a cell's scenario takes milliseconds. */
+/** Maximum number of cells to parse, since each takes milliseconds. */
 const MOST_READ = 50;
 
 /** A database that is full from the start hides whatever else the sweep was to show. */

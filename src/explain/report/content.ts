@@ -10,7 +10,7 @@ export const CONTENT_ID = 'etcdsim-report';
 /** The element that holds the part that reads without scripts. */
 export const ARTICLE_ID = 'report';
 
-/** What a report contains besides the page: everything that its runs need to happen again. */
+/** What a report contains besides the page: everything needed to reproduce its runs. */
 export interface ReportContent {
   /** The version of etcdsim that made it. */
   readonly version: string;
@@ -35,7 +35,7 @@ export interface ScenarioRun {
   readonly set: readonly Setting[];
   /** What the experiments on it have shown, so that the page says the same at once. */
   readonly findings?: Findings | undefined;
-  /** Of a long run, which opens at once and happens again only when the reader asks for it. */
+  /** The recording of a long run, which is simulated again only on request. */
   readonly recorded?: RecordedRun | undefined;
 }
 

@@ -49,7 +49,7 @@ export function isAnyDifferent(rows: readonly DifferenceRow[]): boolean {
   return rows.some((row) => effectOf(row) !== 'none');
 }
 
-/** Means that are this far apart are not called equal, whatever their intervals say. */
+/** Relative difference above which means are never called equal, even if it is not significant. */
 const FAR_SHARE = 0.15;
 
 /** Whether the means are further apart than this share, on average. */
@@ -132,7 +132,7 @@ function elsewhereText(told: readonly DifferenceRow[], none: readonly Difference
   return `That holds from ${words.setting(told[0]!)} upwards; ${same}.`;
 }
 
-/** So many values are named one by one, and so long may an answer be. */
+/** Maximum number of values to list, and maximum length of an answer. */
 const MOST_NAMED = 2;
 const MOST_LETTERS = 60;
 
@@ -146,7 +146,7 @@ export function rankingAnswer(rows: readonly DifferenceRow[], words: ComparisonW
   const values = [...groupBy(rows, ({ value }) => value).values()];
   const behind = values.filter((own) => those(own, 'worse').length > 0).sort((a, b) => gapOf(a) - gapOf(b));
   const rest = values.filter((own) => !behind.includes(own));
-  // With few runs, a value may be far behind and still not be shown to be.
+  // With few runs, even a large difference may not be significant.
   const unsure = rest.filter((own) => mayDiffer(own, FAR_SHARE)).map((own) => own[0]!.value);
   const equals = [baseline, ...rest.map((own) => own[0]!.value).filter((value) => !unsure.includes(value))];
   const beaten = those(rows, 'better');
@@ -203,7 +203,7 @@ function behindText(behind: readonly (readonly DifferenceRow[])[], words: Compar
   return `${words.subjectAtStart(first[0]!.value)} ${verb} ${amount(first)}${more}.`;
 }
 
-/** Where the best is beaten by most. */
+/** Names the cell in which another value beats the best one by the largest margin. */
 function exceptionText(beaten: readonly DifferenceRow[], words: ComparisonWords): string {
   if (beaten.length === 0) return '';
   const row = largest(beaten);
@@ -226,7 +226,7 @@ function effectText(rows: readonly DifferenceRow[], words: ComparisonWords): str
   return `is ${sharesText(rows)} ${effectOf(rows[0]!) === 'better' ? 'faster' : 'slower'}`;
 }
 
-/** Nothing is a share of 0, and a share of a count says less than the count. */
+/** Whether to give percentages: not for a baseline of 0, and not for counts. */
 function hasShares(rows: readonly DifferenceRow[], { isSpeed }: MetricWords): boolean {
   return isSpeed && rows.every((row) => row.baselineMean > 0 && row.mean > 0);
 }

@@ -15,7 +15,7 @@ export interface ReportOfCommand extends Omit<Report, 'content'> {
   readonly content: Pick<ReportContent, 'scenarios' | 'runs'> & Partial<Pick<ReportContent, 'isOneRun'>>;
   readonly files?: ReportContent['files'];
   readonly plugIns?: ReportContent['plugIns'];
-  /** The plug-ins that cannot travel with the report. The page then only shows the results. */
+  /** The plug-ins that cannot be embedded in the report. The page then only shows the results. */
   readonly missing?: readonly string[];
 }
 
@@ -33,7 +33,7 @@ export function reportDocument(page: string, { title, articles, content }: Repor
   ].join('\n');
 }
 
-/** JSON that no text in it can end or leave. */
+/** JSON that is escaped for use inside a script element. */
 function scriptJson(data: unknown): string {
   return JSON.stringify(data).replace(/</g, '\\u003c');
 }

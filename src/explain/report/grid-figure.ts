@@ -15,9 +15,9 @@ export interface Shown {
   readonly label: string;
 }
 
-/** So many lines can be told apart. More go into panels. */
+/** Maximum number of distinguishable lines. More go into panels. */
 const MOST_LINES = SERIES_COLORS.length;
-/** Nobody finds anything among more. The figure says what it leaves out. */
+/** Maximum number of panels. A note says how many are omitted. */
 const MOST_PANELS = 36;
 const MOST_ROWS = 60;
 
@@ -38,7 +38,7 @@ export function gridFigure(grid: Grid, { title, label }: Shown): PaperFigure | u
     ...(axis.isLogarithmic && { isLogarithmic: true }),
   });
   const lines = [...groupBy(all, nameBy(others))];
-  // Of samples, no two differ in one axis alone.
+  // Samples differ in all axes at once, so they are drawn as dots.
   if (lines.length > 1 && lines.every(([, own]) => own.length === 1)) {
     const telling = mostTellingAxis(
       axes.filter((axis) => axis !== compared),

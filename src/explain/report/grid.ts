@@ -37,7 +37,7 @@ export interface GridCell {
   readonly isLowerBound: boolean;
 }
 
-/** More values than these stand below each other. */
+/** An axis with more values gets rows instead of columns. */
 const MOST_COLUMNS = 4;
 
 /** The metric's mean in each cell, in the order of the sweep. */

@@ -93,7 +93,7 @@ export function amountText(value: number, unit: string): string {
   return ['', 'count', 'ratio'].includes(unit) ? digits : `${digits} ${unit}`;
 }
 
-/** What a difference in a metric is held against, to see whether it matters. */
+/** A reference limit, for judging whether a difference matters. */
 export interface Yardstick {
   /** In the metric's unit. */
   readonly value: number;

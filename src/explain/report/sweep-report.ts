@@ -153,7 +153,7 @@ function sweepArticle(swept: SweptScenario, runs: RunList): Article {
   return { question, ...answerOf(grid, swept, focus), figure, table, notes };
 }
 
-/** An interval below this share of the highest value hides behind its line. */
+/** An interval narrower than this share of the highest value is invisible in the chart. */
 const THIN = 0.02;
 
 function intervalsText(grid: Grid, figure: PaperFigure | undefined): string {
@@ -227,7 +227,7 @@ function metricAnswer(grid: Grid, swept: SweptScenario, { ranked }: Focus): Answ
   const others = grid.axes.filter((axis) => axis !== compared && axis.values.length > 1);
   const same = samenessAnswer(rows, words);
   if (others.length !== 1 || alongOf(others, undefined) === undefined) return same;
-  // What does make a difference says more than what does not.
+  // Lead with the axis that has an effect.
   const cells = grid.cells.filter(({ cell }) => cell[compared.path] === best);
   if (isFlat(gridCells({ ...grid, cells }))) return same;
   const { answer, reason } = courseAnswer({ ...grid, axes: others, cells }, false, yardstick);
@@ -316,7 +316,7 @@ function courseAnswer(grid: Grid, areSamples: boolean, yardstick: Yardstick | un
   };
 }
 
-/** A value that lies this much outside of those at both ends is worth a word. */
+/** Factor by which an interior value must exceed both ends to count as a peak or valley. */
 const TURN = 1.1;
 
 /** The peak or the valley that the two ends hide. */

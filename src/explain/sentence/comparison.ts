@@ -11,7 +11,7 @@ import { DISTANCES_US, delayText, oneRegionChoice } from './zones-clause.js';
 export interface Differences {
   /** What the other scenario says instead, by the control's id: `round robin`. */
   readonly instead: ReadonlyMap<string, string>;
-  /** Whether these words tell everything; otherwise one of the two has clauses that the other lacks. */
+  /** Whether this description is complete; otherwise one of the two has clauses that the other lacks. */
   readonly isAll: boolean;
 }
 
@@ -20,7 +20,7 @@ export function differencesOf(sentence: Sentence, other: Sentence): Differences 
   const there = wordsOf(other);
   const instead = new Map<string, string>();
   for (const [id, text] of there) if (here.has(id) && here.get(id) !== text) instead.set(id, text);
-  // Where the members are goes without saying if one of the two has no delay.
+  // Omit the members' location if one of the two scenarios has no delay.
   const isTold = (id: string): boolean => (here.has(id) && there.has(id)) || id === 'togetherness';
   return { instead, isAll: [...here.keys(), ...there.keys()].every(isTold) };
 }

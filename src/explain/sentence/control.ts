@@ -42,13 +42,13 @@ export interface MenuChoice {
   readonly edits: readonly Edit[];
 }
 
-/** Takes back the clause before it. */
+/** A control that removes the preceding clause. */
 export interface RemovalInput {
   readonly kind: 'removal';
   readonly edits: readonly Edit[];
 }
 
-/** @param id of what is taken back */
+/** @param id of the control to remove */
 export function removal(id: string, edits: readonly Edit[]): Control {
   return { id: `${id}.remove`, label: 'without this', text: '', input: { kind: 'removal', edits } };
 }

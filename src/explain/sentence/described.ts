@@ -12,7 +12,7 @@ export interface Described {
   readonly lengthUs: number;
   /** The path of the egress delay that a sweep varies, if one sentence describes all its values. */
   readonly variedDelay?: string | undefined;
-  /** Places in `settings.faults`, in the order in which they are told; default: as they happen. */
+  /** Indexes into `settings.faults`, in the order of the sentence; default: chronological. */
   readonly faultOrder?: readonly number[] | undefined;
 }
 

@@ -34,7 +34,7 @@ export function distancePath(described: Described): string {
   return areSideBySide(described) ? CLIENTS : MEMBERS;
 }
 
-/** The distance with another value, in whatever way the scenario says it. */
+/** Changes the distance, in whichever form the scenario has it. */
 export function distanceEdits(described: Described, us: number): readonly Edit[] {
   return [{ path: `${distancePath(described)}.delay`, value: writtenTime(us) }];
 }
@@ -66,7 +66,7 @@ function usualEgress(hosts: readonly HostConfig[]): HostConfig['egress'] {
   return hosts.reduce((best, host) => (alike(host) > alike(best) ? host : best)).egress;
 }
 
-/** What delays the way to etcd and back. */
+/** The delays between clients and etcd. */
 function farEgress(described: Described): HostConfig['egress'] {
   const { members, clients } = sidesOf(described);
   return usualEgress(areSideBySide(described) ? clients : members);

@@ -12,7 +12,7 @@ export interface Edit {
 /**
  * Changes settings in the text of a scenario, and keeps its comments and layout.
  *
- * What no longer fits afterwards is put right too: a fault whose member is gone strikes a follower instead.
+ * It also repairs settings that the change invalidates: a fault whose member is gone targets a follower instead.
  */
 export function applyEdits(text: string, edits: readonly Edit[]): string {
   let changed = text;

@@ -24,7 +24,7 @@ export function faultClauses(described: Described): readonly (readonly SentenceP
 /**
  * What fails and when: `after 8 s the leader dies for 10 s`. Or what is done: `after 8 s an operator restarts m1`.
  *
- * @param before the fault that has just been told
+ * @param before the fault that was described last
  */
 function faultClause(described: Described, i: number, before: FaultConfig | undefined): readonly SentencePart[] {
   const fault = described.settings.faults[i]!;

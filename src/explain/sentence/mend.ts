@@ -4,13 +4,13 @@ import { type Path, parsePath } from '../../scenario/path.js';
 import { readScenario } from '../read-scenario.js';
 import { withoutValue, withWritten } from './splice.js';
 
-/** A change seldom breaks more than one or two things, but a list of axes can hold many values. */
+/** Maximum number of repairs: a list of axes can hold many invalid values. */
 const MOST_REPAIRS = 60;
 
 /**
- * Puts right what a change of other settings has made impossible, such as a fault whose member no longer exists.
+ * Repairs settings that another change has invalidated, such as a fault whose member no longer exists.
  *
- * @returns the text as it is where nobody can say what was meant
+ * @returns the text unchanged if no repair applies
  */
 export function mended(text: string): string {
   let valid = text;
@@ -43,7 +43,7 @@ type Repair = (text: string, path: Path) => string;
 const remove: Repair = withoutValue;
 const allowQuorumLoss: Repair = (text) => withWritten(text, ['allow-quorum-loss'], true);
 
-/** What to do about a mistake, by its path. The first that fits counts. */
+/** Repairs by the path of the error. The first match applies. */
 const REPAIRS: readonly (readonly [where: RegExp, repair: Repair])[] = [
   [/^faults\[\d+\]\.target$/, (text, path) => withWritten(text, path, 'follower')],
   [/^faults\[\d+\]$/, allowQuorumLoss],

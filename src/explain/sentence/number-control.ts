@@ -77,7 +77,7 @@ export function valueAfter({ value, min, max, step }: NumberInput, steps: number
   return Math.max(min, Math.min(max, Number(round.toPrecision(9))));
 }
 
-/** Reads what a person typed: `1,000`, `20`, `1.5 s`; undefined if it is no number. */
+/** Reads what a person typed: `1,000`, `20`, `1.5 s`; undefined if it is not a number. */
 export function typedValue({ min, max, unit }: NumberInput, text: string): number | undefined {
   const plain = text.replace(/[\s,%]/g, '');
   const isTime = unit === 'ms' || unit === 's';

@@ -52,7 +52,7 @@ export function saysLength(choice: NamedOptions, written: WrittenOptions): boole
   return phraseOf(choice, written)?.includes(LENGTH) === true;
 }
 
-/** These are no options. */
+/** Placeholders that are not options. */
 const IS_GIVEN: ReadonlySet<string> = new Set(['target', 'length']);
 
 /** The first phrase whose options are all set, otherwise the last. */

@@ -41,7 +41,7 @@ function contextOf(described: Described, written: WrittenOptions, options: reado
   };
 }
 
-/** The choice of another workload; none if it needs what nobody can guess, such as a recording. */
+/** The choice of another workload; none if it has a required option without a sensible value, such as a recording. */
 function otherWorkload(described: Described, workload: Workload, isChosen: boolean): readonly MenuChoice[] {
   const { name, options = {}, summary } = workload;
   const before = described.settings.workload.options;

@@ -144,7 +144,7 @@ function farFrom(other: HostConfig | undefined, latenciesUs: Readonly<Record<str
   return { explanation: `${Math.round((2 * us) / 1000)} ms RTT to ${other.name}` };
 }
 
-/** Where the scenario says it, or the usual place. */
+/** Its path in the scenario, or the default path. */
 function zonePath(described: Described, host: string): string {
   const i = memberNames(described).indexOf(host);
   const usual = `network.zones.of.${host}`;

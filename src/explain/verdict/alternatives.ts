@@ -30,7 +30,7 @@ export function alternativesOf(settings: ResolvedScenario, figure: VerdictMetric
       edits: [{ path: 'client.balancer', value: isLeaderOnly ? 'round-robin' : 'pick-leader' }],
     });
   }
-  // Without a fault, an outage or an election would be missing altogether, which goes without saying.
+  // Removing the fault is not offered, since it would trivially remove the outage or election.
   if (faults.length > 0 && (figure.metric === 'total' || figure.metric.endsWith('_mean'))) {
     alternatives.push({ before: 'If ', phrase: 'nothing fails', edits: [{ path: 'faults', value: [] }] });
   }
@@ -66,7 +66,7 @@ export function compare(alternative: Alternative, values: readonly number[], oth
   return { alternative, value, change, isChance: !isClear || Math.abs(change) < LEAST_SHARE };
 }
 
-/** The comparison that teaches most: the largest significant difference, or else the first. */
+/** The most informative comparison: the largest significant difference, or else the first. */
 export function mostTelling(comparisons: readonly Comparison[]): Comparison | undefined {
   const clear = comparisons.filter(({ isChance }) => !isChance);
   return clear.sort((a, b) => Math.abs(b.change) - Math.abs(a.change))[0] ?? comparisons[0];

@@ -86,7 +86,7 @@ class Argument {
         const left = explanation.without.filter(({ fault }) => faults.includes(fault));
         return { amount: max(left, ({ amount }) => amount)!, total: max(left, ({ total }) => total)! };
       };
-    // Where another fault takes its place, the absence of one shows nothing.
+    // Removing one fault proves nothing if another causes the same damage.
     const needed = blamed.filter(
       (fault) =>
         group.some((each) => leftWithout([fault])(each).amount < each.damage.amount) &&

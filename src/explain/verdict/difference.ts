@@ -9,7 +9,7 @@ import { type JudgedRun, verdictOf } from './verdict.js';
 
 /** Smaller differences are not worth a sentence. */
 const LEAST_SHARE = 0.03;
-/** Nothing is compared with what must never happen. */
+/** Safety violations are not compared. */
 const INCOMPARABLE = ['acknowledged_writes_lost'];
 
 interface DifferenceVerdict extends Verdict {

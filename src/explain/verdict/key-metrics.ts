@@ -8,7 +8,7 @@ export interface KeyMetric {
   /** A few plain words: `failed requests`. */
   readonly label: string;
   readonly text: string;
-  /** A sentence for those who ask. */
+  /** The tooltip. */
   readonly help: string;
 }
 
@@ -16,7 +16,7 @@ interface MetricKind {
   readonly metric: string;
   readonly label: string;
   readonly help: string;
-  /** Whether the value says something. Most metrics always do. */
+  /** Whether the value is worth showing; default: always. */
   readonly matters?: (value: number, metrics: RunResult['metrics']) => boolean;
 }
 

@@ -19,7 +19,7 @@ import { requestNoun, type Verdict } from './answer.js';
 
 /** What a run shows of one kind of damage. */
 interface Observation extends Verdict {
-  /** It comes first, however few requests have suffered. */
+  /** Whether it comes first, however few requests were affected. */
   readonly isGrave?: true;
 }
 

@@ -31,7 +31,7 @@ export function votersAt({ members, states }: Recording, atUs: number): readonly
   });
 }
 
-/** Those of them that answered nobody. */
+/** Those of them that did not respond at all. */
 export function silencedAt(recording: Recording, atUs: number): readonly string[] {
   const lasting = silencing(recording).filter(({ fromUs, toUs }) => fromUs <= atUs && atUs < toUs);
   // A member that shuts down gracefully takes part until its process ends.

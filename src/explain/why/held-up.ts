@@ -7,7 +7,7 @@ import { silencedAt, votersAt } from './blocked-writes.js';
 import { type FaultSpan, faultSpans } from './fault-spans.js';
 import type { Stage } from './stages.js';
 
-/** An answer takes less, µs. What a member does when its client gives up has nothing to do with it. */
+/** Upper bound on a normal response time, µs. Events this close to the client's timeout are ignored. */
 const LATE_US = 1_000_000;
 
 /** A time in which a request waited, and the members that it waited for. */
@@ -79,7 +79,7 @@ function waitOf(
   return { fromUs, toUs, involved, isRead: requests.kinds[requests.columns.kind[row]!] === 'read' };
 }
 
-/** What the recording has about a wait, from what explains everything else to what may be a mere consequence. */
+/** The recorded explanation of a wait. Root causes are tried before possible consequences. */
 function recordedText(recording: Recording, wait: Wait): string | undefined {
   for (const obstacle of [majorityText, diskText, lossText, latenessText, leaderlessText]) {
     const text = obstacle(recording, wait);
@@ -88,7 +88,7 @@ function recordedText(recording: Recording, wait: Wait): string | undefined {
   return undefined;
 }
 
-/** Members may come back just before the client gives up, so the middle of the wait tells. */
+/** Members may come back just before the client gives up, so the quorum is checked in the middle of the wait. */
 function majorityText(recording: Recording, { fromUs, toUs, involved }: Wait): string | undefined {
   const atUs = (fromUs + toUs) / 2;
   const [missing, voters] = [silencedAt(recording, atUs), votersAt(recording, atUs)];
@@ -120,7 +120,7 @@ function diskText({ disks, members }: Recording, { fromUs, toUs, involved }: Wai
     own.untilUs = endUs;
     own.longestUs = Math.max(own.longestUs, endedUs[row]! - askedUs[row]!);
   }
-  // A disk that does many quick writes for others is busy too, but keeps nobody waiting.
+  // Many quick writes of other programs raise the utilisation, but not the latency.
   const isBusy = (place: number): boolean =>
     busy[place]!.us >= (toUs - fromUs) / 2 && busy[place]!.longestUs >= (toUs - fromUs) / 20;
   const others = members.map((_, place) => place).filter(isBusy);
@@ -168,7 +168,7 @@ function lossText(recording: Recording, wait: Wait): string | undefined {
   return most && say.messageLost(most[0]!.sender, most[0]!.what, most.length);
 }
 
-/** No network is this slow unless something is wrong with it, or it goes round the world, µs. */
+/** Delay above which a message counts as late, µs. */
 const LATE_MESSAGE_US = 200_000;
 
 function latenessText(recording: Recording, wait: Wait): string | undefined {

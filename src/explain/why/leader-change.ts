@@ -9,7 +9,7 @@ import type { Told } from './story.js';
 export interface LeaderChange {
   /** `m2 leads because m1 was killed.` */
   readonly title: string;
-  /** How long nobody led. */
+  /** The time without a leader. */
   readonly reason: string;
   /** From the first cause to the election, in the order in which they happened. */
   readonly causes: readonly Told[];

@@ -18,7 +18,7 @@ interface Wanted {
   readonly sinceUs: number;
 }
 
-/** Messages that are searched for at most. More than this passed between a request and its answer only in a jam. */
+/** Maximum number of messages to search. */
 const MOST = 100_000;
 
 /** Finds single messages around a time. */

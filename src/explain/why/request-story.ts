@@ -32,7 +32,7 @@ interface RequestStory {
 
 /** Stages shorter than this share of the wait are not shown. */
 const LEAST_SHARE = 0.01;
-/** From this many times the usual wait on, a request is worth an explanation. */
+/** A request counts as slow at this multiple of the usual latency. */
 const SLOW = 1.25;
 
 const NOUNS: Readonly<Record<string, string>> = { read: 'read', 'stale read': 'stale read' };
@@ -78,10 +78,10 @@ export function requestStory(recording: Recording, routes: readonly Route[], row
   };
 }
 
-/** Five ways across the network instead of three are normal. A route that takes much longer was never seen without trouble. */
+/** A route that is this much slower than the fastest is abnormal: a follower takes only 5/3 of the leader's time. */
 const TROUBLED = 4;
 
-/** What is normal for requests of this kind: those that took the same way, unless all of them had trouble. */
+/** What is normal for requests of this kind: those that took the same way, unless all of them were affected. */
 function usualRoute(routes: readonly Route[], way: Pick<Route, 'kind' | 'isThroughLeader'>): Route | undefined {
   const known = routes.filter(({ kind }) => kind === way.kind).sort((a, b) => a.medianUs - b.medianUs);
   const same = known.find(({ isThroughLeader }) => isThroughLeader === way.isThroughLeader);
@@ -116,7 +116,7 @@ function forwardedTo({ states, requests }: Recording, row: number): number | und
   const { member, proposedUs, endedUs, entry } = requests.columns;
   const number = member[row]!;
   if (Number.isNaN(proposedUs[row]!)) return undefined;
-  // What has waited in a connection may still arrive, long after anybody cares.
+  // A proposal that is queued in a connection may arrive after the client has timed out.
   const untilUs = Number.isNaN(endedUs[row]!) ? Number.POSITIVE_INFINITY : endedUs[row]!;
   // If its own member died, the client learned of that and did not wait for the leader.
   if (ROLES[valueAt(states[number]!.role, untilUs)] === 'down') return undefined;

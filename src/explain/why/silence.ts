@@ -9,7 +9,7 @@ import { type FaultSpan, faultSpans } from './fault-spans.js';
 export interface Silence {
   readonly member: string;
   readonly leader: string;
-  /** When the member lost its patience, and how long it had heard nothing. */
+  /** When the member's election timer fired, and how long it had heard nothing. */
   readonly atUs: number;
   readonly silentUs: number;
 }

@@ -7,12 +7,12 @@ export type StageName =
   /** Its client looks for a member that it can send it to, or tries others first. */
   | 'client'
   | 'request'
-  /** The member's processor is busy. */
+  /** The member's CPU is busy. */
   | 'queue'
   /** Reads that came later than the current ReadIndex round wait for the next one. */
   | 'round'
   | 'forward'
-  /** The write was under way when its leader failed. */
+  /** The write was in flight when its leader failed. */
   | 'election'
   /** The leader prepares the copies, or the question to the others. */
   | 'prepare'

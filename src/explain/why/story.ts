@@ -90,7 +90,7 @@ class Teller {
     }
   }
 
-  /** The answers to members that ask for votes. */
+  /** The responses to members that ask for votes. */
   votes(): readonly Told[] {
     const { messages, members, startUs } = this.recording;
     const { type, sentUs, from, to, reject } = messages.columns;
@@ -99,7 +99,7 @@ class Teller {
     for (let row = lastUntil(sentUs, startUs - 1) + 1; row < type.length; row++) {
       if (type[row] !== vote && type[row] !== preVote) continue;
       const [voter, candidate] = [members[from[row]!]!, members[to[row]!]!];
-      // Answers to old questions, which waited in the network, decide nothing.
+      // Delayed responses to earlier vote requests are ignored.
       if (!CAMPAIGNS.has(this.roleAt(to[row]!, sentUs[row]!))) continue;
       const agrees = type[row] === vote ? 'has agreed; its vote is on the way' : `would vote for ${candidate}`;
       const refuses = type[row] === vote ? `refuses to vote for ${candidate}` : `would not vote for ${candidate}`;
@@ -113,14 +113,14 @@ class Teller {
     return ROLES[valueAt(this.recording.states[member]!.role, atUs)]!;
   }
 
-  /** Whether the member starts again at this moment, which is told by itself. */
+  /** Whether the member starts again at this moment, which is reported separately. */
   private restarts(member: string, atUs: number): boolean {
     return this.recording.moments.some(
       (moment) => moment.kind === 'started' && moment.member === member && moment.atUs === atUs,
     );
   }
 
-  /** How many calls had no answer yet. */
+  /** How many calls had no response yet. */
   private waitingAt(atUs: number): number {
     const { issuedUs, endedUs } = this.recording.requests.columns;
     this.endsUs ??= endedUs.filter((endUs) => !Number.isNaN(endUs)).sort();

@@ -8,7 +8,7 @@ import { type NamedFault, wordsOfFault } from './fault-words.js';
 
 export type Outcome = 'answered' | 'failed' | 'waiting';
 
-/** An error that comes sooner is a refusal, not a wait in vain, µs. */
+/** An error within this time counts as an immediate rejection, µs. */
 const AT_ONCE_US = 1_000_000;
 
 /** @param member undefined if it never had one */

@@ -8,10 +8,10 @@ import { stretchFinder } from './rate-chart.js';
 import { barWidthS, type Rates } from './request-rates.js';
 import { lengthS, secondsAt } from './time.js';
 
-/** From this share on, a processor or disk decides how long requests take. */
+/** Utilisation from which a CPU or disk counts as the bottleneck. */
 const BUSY = 0.7;
 
-/** How busy the members' processors were. */
+/** How busy the members' CPUs were. */
 export const cpuChart = busyChart({
   name: 'cpu',
   title: 'Processors',
@@ -118,5 +118,5 @@ export function cpuBusy(recording: Recording, widthS: number): Rates {
   return { widthS, perS };
 }
 
-/** How often a run publishes what its processors did. */
+/** How often a run publishes what its CPUs did. */
 const INTERVAL_S = 0.1;

@@ -12,7 +12,7 @@ export interface Chart {
   readonly byMember: string | undefined;
   /** Height of the plot area in pixels. */
   readonly height: number;
-  /** Whether it matters at first sight, is worth a click, or has nothing to show. */
+  /** Whether the chart is shown by default, on request, or not at all. */
   relevance(run: JudgedRun): 'first' | 'more' | 'none';
   /**
    * How high its axis must reach for this run; undefined for a chart without a vertical axis.

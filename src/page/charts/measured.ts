@@ -22,7 +22,7 @@ export interface Measured {
 
 const known = new WeakMap<Experiment, ReadonlyMap<string, readonly Measured[]>>();
 
-/** What was measured with exactly these settings; empty if nobody did. */
+/** What was measured with exactly these settings; empty if nothing was. */
 export function measuredWith(settings: ResolvedScenario, experiments: readonly Experiment[]): readonly Measured[] {
   const conditions = conditionsOf(settings);
   return experiments.flatMap((experiment) => {

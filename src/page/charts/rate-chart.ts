@@ -29,7 +29,7 @@ export const rateChart: Chart = {
   finder: ({ run, ...scene }) => {
     const rates = requestRates(run.recording, rateWidthS(scene.endS));
     return stretchFinder(rates, scene, (place) => {
-      // A second is a long time in a short run: what was really counted says more than a rate.
+      // A short run shows counts instead of rates per second.
       const count = (rate: number): string => rateText(rates.widthS < 1 ? Math.round(rate * rates.widthS) : rate);
       const parts = run.recording.members.map((name, i) => `${name} ${count(rates.perS[i]![place]!)}`);
       const unit = rates.widthS < 1 ? `in ${rates.widthS} s` : 'per second';
@@ -56,7 +56,7 @@ export function stackedBars({ perS, widthS }: Rates, colors: readonly string[]) 
   return rectY(shown, { x1: 'x1', x2: 'x2', y1: 'y1', y2: 'y2', fill: 'color', insetRight: 1, fillOpacity: 0.85 });
 }
 
-/** Tells about the stretch of time below the pointer. */
+/** Describes the interval under the pointer. */
 export function stretchFinder(
   { perS, widthS }: Rates,
   { width, endS }: Pick<Scene, 'width' | 'endS'>,

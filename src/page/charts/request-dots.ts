@@ -20,7 +20,7 @@ export function latenciesMs({ requests }: Recording): Float64Array {
 export interface Dot {
   /** Its row in `Recording.requests`. */
   readonly row: number;
-  /** How many requests it stands for. */
+  /** The number of requests that it represents. */
   readonly count: number;
 }
 

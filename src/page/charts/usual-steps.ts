@@ -37,7 +37,7 @@ export function usualWays({ recording, settings }: JudgedRun): UsualWays | undef
   const { hosts } = settings.network;
   const memberMs = commonDelayMs(hosts.slice(0, recording.members.length));
   const clientMs = commonDelayMs(hosts.slice(recording.members.length));
-  // With the members side by side, only the way to them and back is long.
+  // With co-located members, only the clients' RTT is high.
   const areSideBySide = memberMs === 0 && clientMs !== undefined;
   const stepMs = areSideBySide ? clientMs : memberMs;
   if (stepMs === undefined || stepMs < 2 || (!areSideBySide && (clientMs ?? 0) > 0)) return undefined;

@@ -18,7 +18,7 @@ const SVG = 'http://www.w3.org/2000/svg';
  * Plays the run from the cursor on, as it stands on the page, and draws it as an animated GIF for a slide.
  *
  * @param lengthS how long the animation lasts
- * @param progress is told the share that is done
+ * @param progress receives the completed fraction
  */
 export async function animationOf(lengthS: number, progress: (share: number) => void): Promise<Blob> {
   const stage = document.querySelector<SVGSVGElement>('[data-stage]')!;

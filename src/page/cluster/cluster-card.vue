@@ -15,7 +15,7 @@ import { clusterView as view } from './view.js';
 
 defineProps<{
   look?: StageLook | undefined;
-  /** Whether somebody else tells what happens, so that the card does not give it away. */
+  /** Whether a lesson narrates the run, in which case the card hides its own event list. */
   isTold?: boolean;
 }>();
 

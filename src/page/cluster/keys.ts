@@ -14,9 +14,9 @@ export const KEYS: readonly { readonly keys: string; readonly text: string }[] =
   { keys: '+ − 0', text: 'zoom the time bar in, out, and back, when it has the focus' },
 ];
 
-/** Whatever takes keys itself. */
+/** Elements that handle key presses themselves. */
 const TAKERS = 'input, textarea, select, [contenteditable], [role=menu], [role=dialog], [role=listbox], [role=tablist]';
-/** What the space bar presses. */
+/** Elements that the space bar activates. */
 const PRESSED = 'button, a, summary, [role=button]';
 
 /** Moves the cursor by keys, wherever the focus is, unless what has the focus takes them itself. */
@@ -37,7 +37,7 @@ export function onKey(event: KeyboardEvent): void {
   action();
 }
 
-/** Whoever writes takes back words, not changes of the scenario. */
+/** Whether a key press undoes a scenario change. In a text field, it undoes typing instead. */
 function isUndo({ key, ctrlKey, metaKey, shiftKey, altKey, target, defaultPrevented }: KeyboardEvent): boolean {
   const isPressed = key.toLowerCase() === 'z' && (ctrlKey || metaKey) && !shiftKey && !altKey && !defaultPrevented;
   return isPressed && target instanceof Element && target.closest('input, textarea, [contenteditable]') === null;

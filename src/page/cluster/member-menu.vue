@@ -52,7 +52,7 @@ defineExpose({ open });
 async function strike(intervention: Intervention): Promise<void> {
   menu.value!.hidePopover();
   const { startUs, endUs } = session.run.value!.recording;
-  // The cursor stands at the fault itself, so that it can be seen.
+  // The cursor is at the fault itself, so that it can be seen.
   const atUs = startUs + readableTimeUs(nowUs.value - startUs, endUs - startUs);
   player.seek(atUs);
   const strikeAt = { member: name.value, atUs: atUs - startUs, forUs: seconds.value * 1e6 };

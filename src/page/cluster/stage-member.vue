@@ -37,7 +37,7 @@ const ring = computed(() => {
 const bodyRadius = computed(
   () => props.layout.radius - (props.scene.timerLeftUs === undefined ? 1 : ring.value.width + 2),
 );
-/** What the ring says, as a number where there is room for one. */
+/** The remaining election timeout as text, if there is room. */
 const timerText = computed(() => {
   const { timerLeftUs } = props.scene;
   if (timerLeftUs === undefined || props.layout.radius < 27) return '';
@@ -64,7 +64,7 @@ const squares = computed(() => {
   const top = text.value.y + (isBeside.value ? 25 : 7);
   return props.scene.log.map((entry, i) => ({ entry, x: left + i * SQUARE, y: top }));
 });
-/** The words, and how far below the first each line stands. In a crowd, only what is special is said. */
+/** The words, and how far below the first each line stands. With many members, only unusual states are labelled. */
 const lines = computed(() => {
   const { role, detail, isStopped, trouble, busy } = props.words;
   const look = isStopped ? 'trouble' : 'role';

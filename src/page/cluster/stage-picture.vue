@@ -15,7 +15,7 @@ import StageFlights from './stage-flights.vue';
 import StageMember from './stage-member.vue';
 
 const props = defineProps<{
-  /** Whether it fills the box that it stands in, with everything as large as there is room for. */
+  /** Whether it scales to fill its container. */
   fills?: boolean;
   look?: StageLook | undefined;
 }>();
@@ -27,7 +27,7 @@ const HIGHEST = 340;
 const AROUND = 616;
 /** The height for many members, px. */
 const TALL = 430;
-/** How long the eye still sees what has moved, s. */
+/** Duration of a motion trail, s. */
 const GLANCE_S = 0.12;
 /** What lasts a shorter time than this on the screen cannot be read, s. */
 const READABLE_S = 0.25;

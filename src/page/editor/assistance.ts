@@ -16,7 +16,7 @@ export function completions({ state, pos, explicit }: CompletionContext): Comple
   return options.length === 0 ? null : { from, options, validFor: /^[\w./%-]*$/ };
 }
 
-/** What a key means, with its default; undefined for what is no key. */
+/** What a key means, with its default; undefined for an unknown key. */
 export function meaningOf(text: string, offset: number): { readonly key: string; readonly help: string } | undefined {
   const end = offset + /^[\w.-]*/.exec(text.slice(offset))![0].length;
   const { path, expects, from } = cursorPlace(text, end);

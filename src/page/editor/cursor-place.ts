@@ -33,7 +33,7 @@ export function cursorPlace(text: string, offset: number): CursorPlace {
 function pathAbove(lines: readonly string[], { indent, dashes }: { readonly indent: number; readonly dashes: string }) {
   const path: PathSegment[] = [];
   let column = indent + dashes.length;
-  /** Whether a list has just been left, whose key may stand in the same column as its dashes. */
+  /** Whether a list has just been left, whose key may be in the same column as its dashes. */
   let isBelowDash = false;
   if (dashes !== '') {
     path.unshift(0);

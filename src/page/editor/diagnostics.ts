@@ -7,7 +7,7 @@ import type { ScenarioError } from '../../scenario/index.js';
 /** How long a person has to pause before a text is checked, ms. */
 const PAUSE = 250;
 
-/** Underlines mistakes in a scenario, and says beside each what is expected. */
+/** Underlines errors in a scenario, and says beside each what is expected. */
 export function diagnostics(): Extension {
   return [linter(({ state }) => diagnosticsOf(state), { delay: PAUSE, tooltipFilter: () => [] }), messages];
 }

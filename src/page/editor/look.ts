@@ -42,7 +42,7 @@ const theme = EditorView.theme({
   },
 });
 
-/** Few colours, so that mistakes stand out. */
+/** Few colours, so that errors stand out. */
 const words = HighlightStyle.define([
   { tag: [tags.propertyName, tags.definition(tags.propertyName)], color: 'var(--ink)' },
   { tag: [tags.string, tags.content, tags.literal], color: 'var(--ink)', fontWeight: '600' },

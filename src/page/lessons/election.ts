@@ -30,7 +30,7 @@ stop:
 `;
 
 const FOLLOWERS = ['m2', 'm3'];
-/** Before the first guess, nobody has heard of terms, and the timers' numbers would answer it. */
+/** Hidden before the first guess: terms are not introduced yet, and the timers would reveal the answer. */
 const UNTOLD = ['term', 'countdown'] as const;
 
 const heartbeatAfter =

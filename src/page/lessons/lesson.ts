@@ -54,7 +54,7 @@ export interface Guess {
   readonly firstKey?: number;
   /** What would give the answer away in the picture. */
   readonly hides?: StageLook['hides'];
-  /** The place of the option that has come true. */
+  /** The index of the correct option. */
   readonly answer: (run: JudgedRun) => number;
 }
 

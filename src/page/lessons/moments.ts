@@ -19,17 +19,17 @@ export function firstMoment<Kind extends Moment['kind']>(
   );
 }
 
-/** When the first fault struck. */
+/** When the first fault was injected. */
 export function struckUs(run: JudgedRun): number | undefined {
   return firstMoment(run, 'fault-struck')?.atUs;
 }
 
-/** A time that lies so long after the first fault. */
+/** A time, relative to the first fault. */
 export function afterStrike(laterUs: number): (run: JudgedRun) => number {
   return (run) => (struckUs(run) ?? Number.NaN) + laterUs;
 }
 
-/** When the last fault struck. */
+/** When the last fault was injected. */
 export function lastStruckUs({ recording }: JudgedRun): number {
   return recording.moments.findLast(({ kind }) => kind === 'fault-struck')?.atUs ?? Number.NaN;
 }

@@ -13,7 +13,7 @@ import { SHIPPED } from './shipped.js';
 /** What the reader should know about the link that was opened; empty if nothing. */
 export const notice = ref('');
 
-/** The texts that the address already stands for. */
+/** The scenario texts that the URL already encodes. */
 let opened = '';
 /** The packed run that this page wrote into the address itself. */
 let written = '';
@@ -49,7 +49,7 @@ async function open(wanted: Place): Promise<void> {
   } catch (error) {
     if (!(error instanceof BadLink)) throw error;
     notice.value = error.message;
-    // In somebody else's page, another run would pass for the one that was meant.
+    // An embed must not fall back to the default run, which would be mistaken for the requested one.
     if (wanted.kind === 'piece') session.run.value = undefined;
     else await openNamed({ kind: 'question', name: undefined });
   } finally {

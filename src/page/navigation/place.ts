@@ -1,6 +1,6 @@
 import { computed, ref, watch } from 'vue';
 
-/** What the page shows. It stands in the URL's hash, so that reloading, bookmarks and the back button work. */
+/** What the page shows. It is stored in the URL fragment, so that reloading, bookmarks and the back button work. */
 export type Place =
   /** Without a name: the first question. */
   | { readonly kind: 'question'; readonly name: string | undefined }

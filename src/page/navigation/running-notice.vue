@@ -5,9 +5,9 @@ import { place } from './place.js';
 
 /** A run that takes longer than this gets a notice, ms. */
 const LONG = 800;
-/** No run lasts longer than this: a link may come from a stranger. */
+/** Time limit of a run, since links are untrusted. */
 const LONGEST = 60_000;
-/** A long run that a report shows gets several times what it took before. */
+/** Time limit of a report's long run, as a multiple of its recorded duration. */
 const TIMEOUT_FACTOR = 5;
 
 const isLong = ref(false);

@@ -21,7 +21,7 @@ const { run, failure, valid } = session;
 const piece = computed(() => pieceAt(props.address));
 const chart = computed(() => charts.find(({ name }) => name === piece.value.shows));
 
-/** What is wrong with the address, for whoever wrote it. */
+/** The error message for an invalid address. */
 const problem = computed((): string | undefined => {
   const { shows, source } = piece.value;
   if (shows !== CLUSTER && chart.value === undefined) {
@@ -40,7 +40,7 @@ const dragProblem = computed((): string | undefined => {
   return numbers.includes(drag) ? undefined : `There is no number "${drag}" to drag, only ${eitherOf(numbers)}.`;
 });
 
-// A piece only needs them to tell a difference from chance. Its readers may not even look at it.
+// An embed runs replications only to test a difference for significance.
 followWithMoreRuns({ isForDifferences: true });
 
 const { dataset } = document.documentElement;

@@ -28,7 +28,7 @@ function killing(members: readonly string[]): string {
   return members.length === 0 ? '' : `\nfaults:\n${faults.join('')}`;
 }
 
-/** Passed if writes work again after the strike. */
+/** Passed if writes work again after the fault. */
 function recovery(run: JudgedRun): Finding {
   const struckUs = run.recording.startUs + STRIKE_US;
   const write = firstRequest(run, ({ issuedUs, error }) => issuedUs > struckUs && error === -1);

@@ -37,7 +37,7 @@ const headline = computed(() => {
 });
 const hasStage = computed(() => session.run.value?.settings.name === puzzle.value.name && trials.value.length > 0);
 
-/** Counts what has been begun, so that whatever has been overtaken can tell. */
+/** A generation counter, by which superseded attempts detect that they are stale. */
 let turn = 0;
 
 /** @returns undefined if something else has been opened meanwhile */

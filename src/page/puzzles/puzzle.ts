@@ -40,7 +40,7 @@ export interface Knob {
 export type Choice = Readonly<Record<string, readonly string[]>>;
 
 export interface Attempt {
-  /** Tells it from the other trials of the choice; empty if there are none. */
+  /** Distinguishes it from the other candidates of the choice; empty if there are none. */
   readonly name: string;
   /** The scenario as YAML. */
   readonly scenario: string;

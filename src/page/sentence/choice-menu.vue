@@ -18,7 +18,7 @@ const groups = computed(() => {
   return [...found];
 });
 
-/** Longer lists stand in columns, so that one sees all of them. */
+/** Longer lists are laid out in columns, so that they need no scrolling. */
 const MOST_IN_A_COLUMN = 10;
 /** In still longer ones, only the entry that is pointed at is explained, below them. */
 const MOST_EXPLAINED = 20;

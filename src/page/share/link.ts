@@ -13,7 +13,7 @@ export interface SharedRun {
   readonly pinned?: string | undefined;
   /** The version of etcdsim that made the link. */
   readonly version: string;
-  /** A question of whoever shares it. */
+  /** The sender's question. */
   readonly question?: string;
   /** With a question: whether the reader is to think first. */
   readonly hidesAnswer?: boolean;
@@ -143,7 +143,7 @@ async function readAll(stream: ReadableStream<Uint8Array>, most: number): Promis
 /**
  * Writes down which releases a scenario meant in the first format of links. Since then, others are the default.
  *
- * @returns the same text if it names them, or has a mistake
+ * @returns the same text if it names them, or has an error
  */
 function withFormerReleases(text: string): string {
   const parsed = parseScenario(text, 'link');

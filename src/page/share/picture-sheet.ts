@@ -2,9 +2,9 @@ import { encode } from 'uqr';
 import { COLORS } from '../../report/colors.js';
 import { unbroken } from '../../words/number.js';
 
-/** What stands in a picture to forward, besides the cluster. */
+/** The content of a shared image, besides the cluster. */
 export interface PictureWords {
-  /** Empty if nobody asked one. */
+  /** Empty if there is none. */
   readonly question: string;
   readonly answer: string;
   /** How sure the answer is; may be empty. */

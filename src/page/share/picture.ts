@@ -32,7 +32,7 @@ const LAST_FRAME_MS = 2500;
 /**
  * Draws one picture to forward: question, answer, the decisive seconds and the link. In a GIF, the seconds play.
  *
- * @param progress is told the share that is done
+ * @param progress receives the completed fraction
  * @returns undefined if the scenario was changed meanwhile
  */
 export async function pictureOf(format: PictureFormat, progress: (share: number) => void): Promise<Blob | undefined> {
@@ -83,7 +83,7 @@ async function wordsOf({ events, stopsUs }: DecisiveSeconds): Promise<PictureWor
   };
 }
 
-/** The fewer characters, the larger the squares of its code. Undefined if nobody else could open it. */
+/** The shortest link, which gives the coarsest QR code. Undefined if it works only on this computer. */
 async function shortLink(atS: number): Promise<string | undefined> {
   if (content !== undefined || isPrivate(linkReach.value)) return undefined;
   const shown = shownRun()!;

@@ -26,7 +26,7 @@ export function takeQuestion({
   isAnswerHidden.value = hidesAnswer;
 }
 
-/** The question that the run answers, whoever asked it; empty if nobody did. */
+/** The question that the run answers; empty if there is none. */
 export const askedQuestion = computed((): string => {
   const text = session.text.value;
   // Until its run is there, a question is recognised by its scenario.

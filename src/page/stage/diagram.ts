@@ -49,7 +49,7 @@ export interface DiagramFrame {
   readonly isStressed?: ((way: Way) => boolean) | undefined;
 }
 
-/** More lines than this would be a blur. */
+/** Maximum number of arrows to draw. */
 const MOST_ARROWS = 300;
 /** Among more lines than this, only words of this rank are written: votes and snapshots. */
 const FEW_ARROWS = 70;
@@ -57,7 +57,7 @@ const RANK_IN_CROWD = 6;
 const CHARACTER = 6.4;
 const LINE_HEIGHT = 13;
 
-/** How long a stretch around a moment can be so that its messages can still be told apart, µs. */
+/** The longest window around a moment in which messages are still distinguishable, µs. */
 export function readableSpanUs(ways: Ways, atUs: number): number {
   const { typicalUs } = ways;
   for (const travels of [9, 6, 4]) {

@@ -10,7 +10,7 @@ export interface DrawnFlight {
   readonly label: (Spot & { readonly anchor: 'start' | 'end' }) | undefined;
 }
 
-/** Length of the tail of something that stands still, as a share of its way. */
+/** Length of the tail of something that stalls, as a share of its way. */
 const TAIL = 0.13;
 const LABEL_HEIGHT = 16;
 const CHARACTER = 6.7;

@@ -5,7 +5,7 @@ import type { Recording } from '../../explain/recording/recording.js';
 export interface Election {
   /** When the first member asked whether it would get votes. */
   readonly fromUs: number;
-  /** When the new leader was elected; the end of the run if nobody was. */
+  /** When the new leader was elected; the end of the run if none was. */
   readonly toUs: number;
   readonly winner: string | undefined;
   /** How many times a member stood for election. */

@@ -5,7 +5,7 @@ import { isHeartbeat } from './message-words.js';
 /**
  * The moments at which something visible happens: a message or a request leaves or arrives, or a member changes.
  *
- * Heartbeats are left out. There are so many that a person would step through nothing else.
+ * Heartbeats are skipped, since they would dominate the steps.
  */
 export class EventTimes {
   private readonly timesUs: Float64Array;

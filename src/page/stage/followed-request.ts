@@ -3,7 +3,7 @@ import type { Recording } from '../../explain/recording/recording.js';
 import { type FoundMessage, MessageSearch } from '../../explain/why/message-search.js';
 import type { Way } from './ways.js';
 
-/** A request with all messages that it caused, until its answer. */
+/** A request with all messages that it caused, until its response. */
 export interface FollowedRequest {
   readonly fromUs: number;
   readonly toUs: number;

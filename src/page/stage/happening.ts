@@ -25,7 +25,7 @@ export function happeningAt({ recording, ways, story }: ToldRun, atUs: number): 
   );
 }
 
-/** More than this does not happen at one moment. */
+/** Upper bound on simultaneous events. */
 const MOST_AT_ONCE = 100;
 
 /** What can be seen to leave, arrive or get lost. */

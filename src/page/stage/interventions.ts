@@ -45,7 +45,7 @@ interface Strike {
 /**
  * The next time that reads well, such as 2.9 s for 2.8995 s. It is never earlier, so that the past stays the same.
  *
- * @param endUs of the run: a fault after it would not strike
+ * @param endUs of the run: a later fault is never injected
  */
 export function readableTimeUs(sinceStartUs: number, endUs: number): number {
   const roundUs = Math.ceil(sinceStartUs / 10_000) * 10_000;
@@ -63,12 +63,12 @@ export function addFault(
   const faults = parseDocument(text).toJS()?.faults;
   const count = Array.isArray(faults) ? faults.length : 0;
   const edits: Edit[] = [{ path: count === 0 ? 'faults' : `faults[${count}]`, value: count === 0 ? [fault] : fault }];
-  // Otherwise, the scenario would be refused as a mistake.
+  // Otherwise, the scenario would be refused as an error.
   if (silences && forUs === 0) edits.push({ path: 'allow-quorum-loss', value: true });
   return edits;
 }
 
-/** A fault of the scenario that has struck a member. */
+/** A fault of the scenario that was injected into a member. */
 export interface StruckFault {
   /** Place in the scenario's list of faults. */
   readonly number: number;
@@ -77,7 +77,7 @@ export interface StruckFault {
   readonly atUs: number;
 }
 
-/** The faults that strike a member during a run, in the order of the scenario. Each can be removed. */
+/** The faults that are injected into a member during a run, in the order of the scenario. Each can be removed. */
 export function faultsOn(
   member: string,
   faults: readonly FaultConfig[],

@@ -34,7 +34,7 @@ interface ZoneArea extends Area {
   readonly name: string;
 }
 
-/** How long a message and its answer take between two places. */
+/** How long a message and its response take between two places. */
 export interface DistanceText extends Spot {
   readonly text: string;
   readonly anchor: 'start' | 'middle';
@@ -48,7 +48,7 @@ export interface StageLook {
   readonly staysLarge?: boolean | undefined;
   /** What is marked, because the text is about it. */
   readonly pointsAt?: 'clients' | 'log' | undefined;
-  /** What is left out, because it has not been explained yet or would give an answer away. */
+  /** What is left out, because it has not been explained yet or would reveal an answer. */
   readonly hides?: readonly Hidden[] | undefined;
   /** Zones that are always drawn, even if they have no host. */
   readonly zones?: readonly string[] | undefined;

@@ -44,7 +44,7 @@ export function linksOf(members: readonly MemberScene[], clients: number): reado
   return links;
 }
 
-/** Whom a fault takes away from the member that it struck. */
+/** The hosts that a fault makes unreachable from its target. */
 interface Cut {
   readonly target: number;
   readonly peers: 'all' | 'none' | number;

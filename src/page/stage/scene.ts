@@ -26,7 +26,7 @@ export interface MemberScene {
   readonly conditions: readonly Condition[];
   /** Since when it has been down; undefined if it runs. */
   readonly downSinceUs: number | undefined;
-  /** The write to its disk under way that takes longest; 0 if there is none. */
+  /** The duration of its longest disk write in flight; 0 if there is none. */
   readonly writeUs: number;
   /** Cores that it keeps busy. */
   readonly cpu: number;
@@ -37,7 +37,7 @@ export interface MemberScene {
 type LogEntry = 'committed' | 'waiting' | 'missing';
 
 const LOG_LENGTH = 6;
-/** More dots than this would be a blur. */
+/** Maximum number of messages to draw. */
 const MOST_SHOWN = 150;
 
 /** Finds what can be seen at any moment of a run, without walking over all of it. */
@@ -107,7 +107,7 @@ export class Scenes {
     };
   }
 
-  /** How long each member's longest write takes that is under way. */
+  /** The duration of each member's longest write in flight. */
   private writesAt(atUs: number): readonly number[] {
     const { members, disks } = this.recording;
     const writes = members.map(() => 0);
@@ -143,7 +143,7 @@ export interface Condition {
   readonly toUs: number;
 }
 
-/** All faults of a run that last, in the order in which they struck. */
+/** All faults of a run that last, in injection order. */
 function conditionsOf({ moments, members, endUs }: Recording): readonly Condition[] {
   return faultSpans(moments).flatMap(({ fault, effect, member, peer = '', fromUs, toUs }) =>
     // Faults that happen at one moment leave nothing to show.

@@ -8,7 +8,7 @@ export interface WayPoint {
   readonly number: number;
 }
 
-/** The way of a message, a request or an answer from one place to another. */
+/** The way of a message, a request or a response from one place to another. */
 export interface Way {
   /** Differs between all ways of a run. */
   readonly key: string;
@@ -71,7 +71,7 @@ export class Ways {
       .map((row) => this.known.get(`m${row}`) ?? this.keep(this.message(row)));
   }
 
-  /** The same for requests and their answers, and the number of requests that each apiserver waits for at `untilUs`. */
+  /** The same for requests and their responses, and the number of requests that each apiserver waits for at `untilUs`. */
   ofClients(sinceUs: number, untilUs: number, most: number): { readonly ways: Way[]; readonly waiting: number[] } {
     const { columns, eachStandsFor = 1 } = this.recording.requests;
     const waiting = Array.from({ length: Math.max(0, ...this.apiservers) + 1 }, () => 0);
@@ -81,7 +81,7 @@ export class Ways {
       if (client < 0) continue;
       if (!(columns.endedUs[row]! <= untilUs)) waiting[client]! += columns.error[row] === -1 ? eachStandsFor : 1;
       if (ways.length >= most) continue;
-      // Not true for NaN: a request without `sentUs` waits for a connection, and one without `executedUs` for its answer.
+      // Not true for NaN: a request without `sentUs` waits for a connection, and one without `executedUs` for its response.
       if (columns.sentUs[row]! <= untilUs) {
         const way = this.known.get(`r${row}`) ?? this.keep(this.request(row, client));
         const goneUs = Number.isNaN(way.arrivedUs) ? way.lostUs + way.usualUs / 2 : way.arrivedUs;

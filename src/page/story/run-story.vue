@@ -23,7 +23,7 @@ const ending = computed(() => {
 const slides = computed(() =>
   slidesOf(run.value.recording, runStory.value, { ending: ending.value.answer, travelUs: ways.value!.typicalUs }),
 );
-/** The story has no place of its own: it is where the player is, so that the reader can also play, or strike a member. */
+/** The story has no place of its own: it is where the player is, so that the reader can also play, or inject a fault. */
 const place = computed(() =>
   Math.max(
     0,

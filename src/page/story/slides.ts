@@ -10,9 +10,9 @@ export interface Slide {
 
 /** How long before the first fault the cluster is shown as it was, µs. */
 const BEFORE_US = 300_000;
-/** A member that asks in vain again and again is heard so many times. */
+/** Maximum number of failed campaigns to narrate per member. */
 const MOST_CAMPAIGNS = 2;
-/** What happens within this time is one moment to the eye, µs. */
+/** Events within this time share a slide, µs. */
 const AT_ONCE_US = 1500;
 /** More sentences than this do not fit on the screen. */
 const MOST_SENTENCES = 2;
@@ -55,7 +55,7 @@ export function slidesOf(
   return [...slides, { atUs: recording.endUs, text: [...closing, ending].join(' ') }];
 }
 
-/** Without a majority, members ask for votes until the run ends. The first times say it all. */
+/** Without a majority, members ask for votes until the run ends. Only the first campaigns are shown. */
 function withoutVainCampaigns(story: readonly Told[]): readonly Told[] {
   let campaigns = new Map<string, number>();
   let isRepeated = false;

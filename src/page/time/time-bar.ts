@@ -6,13 +6,13 @@ import { faults } from '../../model/faults/index.js';
 export interface TimeMark {
   readonly atUs: number;
   readonly text: string;
-  /** Place of the member whose colour it has; undefined: it is trouble. */
+  /** Index of the member whose colour it has; undefined for a fault. */
   readonly member: number | undefined;
   /** Marks of a higher rank get their label first. */
   readonly rank: number;
 }
 
-/** What happened matters more than that it is over. */
+/** Label priorities: the start of a fault outranks its end. */
 const RANKS: Readonly<Partial<Record<Moment['kind'], number>>> = {
   'program-panicked': 4,
   'fault-struck': 4,
@@ -24,7 +24,7 @@ const RANKS: Readonly<Partial<Record<Moment['kind'], number>>> = {
 const TROUBLE = 4;
 /** From this rank on, a mark should not go without its label. */
 export const NEWS = 3;
-/** As important, but no trouble. */
+/** The same rank for an operator's action, which is not drawn as a fault. */
 const OPERATION = 3.5;
 const OPERATIONS: ReadonlySet<string> = new Set(
   faults.filter(({ isOperation }) => isOperation).map(({ name }) => name),

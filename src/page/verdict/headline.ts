@@ -56,7 +56,7 @@ const NEW_LEADER = { metric: 'after_fault_new_leader', unit: 'time' } as const;
 function whatHappens(run: JudgedRun, verdict: Verdict): Verdict | undefined {
   const succession = successionIn(run);
   const totalS = run.result.metrics['total']?.value;
-  // Any other verdict tells of more harm than a late start.
+  // Any other verdict reports worse damage than a late start, and takes precedence.
   const isStart = verdict.figure?.metric === 'total' && totalS !== undefined;
   if (succession === undefined || !isStart) return undefined;
   const { struck, winner, struckUs, electedUs } = succession;

@@ -11,9 +11,9 @@ import { type PlayedRun, session, validScenario } from '../session.js';
 import { plainVerdict, presentVerdict } from '../shown-run.js';
 import { knownRuns, SimulationThread } from '../simulation-thread.js';
 
-/** Runs of which the range is told, with the one that the page shows. */
+/** Number of runs behind the range, including the one on the page. */
 const RUNS = 20;
-/** Fewer runs than this say nothing about chance. */
+/** Minimum number of runs for a range. */
 const LEAST_RUNS = 5;
 /** Runs of an alternative, each beside a run of the scenario with the same random numbers. */
 const PAIRS = 5;
@@ -145,7 +145,7 @@ class MoreRuns {
     return own.length < PAIRS ? undefined : { own, others };
   }
 
-  /** Runs the scenario itself until so many results are there. @returns whether they are */
+  /** Runs the scenario itself until this many results are there. @returns whether they are */
   private async fill(count: number): Promise<boolean> {
     while (this.results.length < count) {
       const result = await this.resultOf(session.valid.value, this.results.length);

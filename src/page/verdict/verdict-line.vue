@@ -85,7 +85,7 @@ p {
   color: var(--soft);
   text-wrap: pretty;
 }
-/* These two lines keep their place while the runs behind them are under way. */
+/* These two lines keep their place while the runs behind them are in progress. */
 .range,
 .other {
   min-height: 24px;

@@ -36,7 +36,7 @@ export function contentsOf(inputs: readonly Input[]): string[] {
   return [...new Set(of(inputs.filter(({ path }) => path))), ...of(inputs.filter(({ path }) => !path))];
 }
 
-/** Plain data in which the number of each input's content stands in place of its path. */
+/** Plain data in which the number of each input's content replaces its path. */
 export function withoutPaths<Data>(data: Data, inputs: readonly Input[]): Data {
   const contents = contentsOf(inputs);
   const numbers = new Map<string, string>();

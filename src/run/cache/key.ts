@@ -5,14 +5,14 @@ import { modelOf } from '../forecast/models.js';
 import { programFingerprint } from './fingerprints.js';
 import type { Input, PlugInIdentity } from './identity.js';
 
-/** All that decides about the answer of a run, apart from the program. */
+/** Every input that determines a run's result, apart from the program. */
 export interface Asked {
   /** With its recording. */
   readonly scenario: ResolvedScenario;
   /** The model that its forecaster uses; default: the present content of its file. */
   readonly model?: Input | undefined;
   readonly replication: number;
-  /** What is observed, as plain data. Whoever answers differently has to ask differently. */
+  /** What is observed, as plain data. It is part of the key, so it must differ whenever the result would. */
   readonly question: unknown;
   readonly plugIns?: PlugInIdentity & { readonly choices: Choices };
 }
@@ -20,7 +20,7 @@ export interface Asked {
 /** The workloads and balancers that ship. The files that their options name are read before a run. */
 const READ_FILES = [...SHIPPED_CHOICES.workloads, ...SHIPPED_CHOICES.balancers].map(({ name }) => name);
 
-/** The address of an answer: 64 hexadecimal digits. Undefined if it must not be kept. */
+/** The cache key: 64 hexadecimal digits. Undefined if the result must not be cached. */
 export function keyOf({ scenario, model, replication, question, plugIns }: Asked): string | undefined {
   if (plugIns !== undefined && (plugIns.unknown.length > 0 || plugIns.prints)) return undefined;
   try {
@@ -64,7 +64,7 @@ function understood(scenario: ResolvedScenario, choices: Choices): object {
   };
 }
 
-/** Tells apart what JSON would write alike. @throws for what cannot be compared by its content, such as a function */
+/** Distinguishes values that JSON would serialise alike. @throws for what cannot be compared by its content, such as a function */
 function exactly(_: string, value: unknown): unknown {
   if (typeof value === 'number') return Number.isFinite(value) ? value : { number: String(value) };
   if (typeof value === 'function') throw new TypeError('expected plain data');

@@ -17,7 +17,7 @@ export interface Origin {
 
 /** Up to this many faults, all subsets are tried. */
 const MOST_EXHAUSTIVE = 6;
-/** A subset that reaches a share of the damage within this range is near enough to a half for chance to decide. */
+/** A subset's share of the damage within this range is too close to the threshold, and needs more seeds. */
 const CLOSE = [0.3, 0.7] as const;
 /** The faults add a damage if the run without them has less than this share of it. */
 const BACKGROUND = 0.8;
@@ -59,7 +59,7 @@ class SubsetTest {
     this.damage = damage;
   }
 
-  /** The seeds with which all faults together add the damage. The others say nothing about its cause. */
+  /** The seeds in which all faults together reproduce the damage. The others are ignored. */
   showing(seeds: readonly number[]): readonly number[] {
     return seeds.filter((seed) => this.amount(this.lab.all, seed) > 0 && !this.isBackground(seed));
   }

@@ -30,7 +30,7 @@ interface Kind {
 }
 
 export const WHOLE_RUN: Span = { fromUs: 0, toUs: Number.MAX_SAFE_INTEGER };
-/** A shorter time without a success is no outage, µs. */
+/** Minimum gap between successes that counts as an outage, µs. */
 export const SHORTEST_OUTAGE_US = 300_000;
 const SECOND_US = 1_000_000;
 
@@ -125,7 +125,7 @@ function lastLedUs({ moments, endUs }: RunSummary): number {
   return leadershipsOf(moments, endUs).at(-1)?.toUs ?? 0;
 }
 
-/** Nobody calls a request slow that takes less, µs. */
+/** Minimum latency of a slow request, µs. */
 const LEAST_SLOW_US = 100_000;
 
 /** The latency above which a request is slow: the second limit above the usual p95. */
@@ -139,7 +139,7 @@ const LATE_PODS = { s: 5, times: 3 };
 /**
  * The damages of a run, the worst kind first.
  *
- * What is small beside a worse damage at the same time is left out. Faults play no part here, so one that does nothing changes nothing.
+ * Minor concurrent damage is omitted. Faults play no part here, so one that does nothing changes nothing.
  */
 export function damagesOf(run: RunSummary): readonly Damage[] {
   const whole = (kind: DamageKind, isThere = true): readonly Damage[] => {

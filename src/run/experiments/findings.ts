@@ -25,7 +25,7 @@ import {
 } from './laboratory.js';
 import type { RunSummary } from './summary.js';
 
-/** The events that the experiments of one verdict may have, unless somebody asks for more: a few seconds of one core. */
+/** The default budget of events for the experiments of one verdict: a few seconds of one core. */
 export const BUDGET_EVENTS = 8_000_000;
 
 /** What the experiments on a run have shown. It survives JSON. */

@@ -16,7 +16,7 @@ export interface Experiment {
 /** Yields the runs that it needs, and gets their summaries in the same order: undefined for one with too many events. */
 export type Investigation<Result> = Generator<readonly Experiment[], Result, readonly (RunSummary | undefined)[]>;
 
-/** Every comparison has the first seeds; where they leave doubt, it gets all. Seed 0 is that of the run itself. */
+/** Every comparison has the first seeds; if they are inconclusive, it gets all. Seed 0 is that of the run itself. */
 export const FIRST_SEEDS = [0, 1] as const;
 export const ALL_SEEDS = [0, 1, 2, 3, 4] as const;
 

@@ -56,7 +56,7 @@ export type SummaryMoment =
   | FaultEvent
   | WorkloadEvent
   | Exclude<RoleEvent, { kind: 'campaigned' | 'leader-changed' }>
-  /** A leader was elected that nobody had handed over to. */
+  /** A leader was elected without a leadership transfer. */
   | { readonly kind: 'elected'; readonly atUs: number; readonly member: string }
   | { readonly kind: 'program-panicked'; readonly atUs: number; readonly text: string };
 

@@ -6,7 +6,7 @@ export type Regime = 'none' | 'slow-disk' | 'lossy-link' | 'follower-delay' | 'f
 /** One episode of a data set: a period in which the cluster is in one state. */
 export interface Episode {
   readonly episode: number;
-  /** The state of the leader while it is the member in trouble, which is what a classifier should say. */
+  /** The state of the leader while it is the affected member, which is what a classifier should say. */
   readonly state: State;
   readonly regime: Regime;
   /** Seconds since the start of the session. */

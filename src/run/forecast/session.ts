@@ -22,10 +22,10 @@ export interface WindowRow {
   readonly timeS: number;
   /** 1-based, as the members' ids. */
   readonly leader: number;
-  /** The member in trouble. */
+  /** The affected member. */
   readonly target: number;
   readonly sinceChangeS: number;
-  /** The leader's true state: idle if the member in trouble no longer leads. */
+  /** The leader's true state: idle if the affected member no longer leads. */
   readonly state: State;
   /** The leader and its state were the same over the whole window. */
   readonly steady: boolean;
@@ -126,14 +126,14 @@ function stateOfTarget({ delayMs, clients }: Episode): State {
   return ((delayMs > 0 ? 1 : 0) + (clients > 0 ? 2 : 0)) as State;
 }
 
-/** The member in trouble: the leader, or another one in the regimes that say so. */
+/** The affected member: the leader, or another one in the regimes that say so. */
 function targetOf({ leader, members }: Cluster, { regime }: Episode): Member {
   const leading = leader ?? members[0]!;
   if (regime !== 'follower-delay' && regime !== 'follower-overload') return leading;
   return members.find((member) => member !== leading)!;
 }
 
-/** Begins the episode's trouble. @returns ends it */
+/** Injects the episode's fault. @returns a function that ends it */
 function strike(
   cluster: Cluster,
   overload: OverloadTool,

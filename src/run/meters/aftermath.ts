@@ -10,7 +10,7 @@ interface Struck {
 /**
  * Measures what follows the last fault: the election, and the operations that begin after the fault.
  *
- * See `metrics.json` for the figures. `terms_to_leader` exceeds 1 after a split vote, or if a voter still trusts the old leader.
+ * See `metrics.json` for the metrics. `terms_to_leader` exceeds 1 after a split vote, or if a voter still trusts the old leader.
  */
 class Aftermath implements Meter {
   private readonly run: MeasuredRun;
@@ -64,7 +64,7 @@ class Aftermath implements Meter {
     if (returnedUs < this.firstSuccessUs) this.firstSuccessUs = returnedUs;
   }
 
-  /** Reports nothing if no fault struck, and leaves out what did not happen. */
+  /** Reports nothing if no fault was injected, and leaves out what did not happen. */
   report({ figure, unanswered }: Findings): void {
     const { struck } = this;
     if (struck === undefined) return;

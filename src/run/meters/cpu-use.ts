@@ -2,7 +2,7 @@ import { sum } from 'd3-array';
 import type { Cluster } from '../cluster.js';
 import { sinceStart } from './meter.js';
 
-/** The processor time of members and clients. */
+/** The CPU time of members and clients. */
 export const cpuUse = sinceStart(busyUs, ({ figure }, before, now) => {
   for (const [name, us] of now) figure(`cpu_${name}`, 's', (us - before.get(name)!) / 1e6);
 });

@@ -1,7 +1,7 @@
 import { sum } from 'd3-array';
 import { sinceStart } from './meter.js';
 
-/** bbolt lets a file grow by this much at once. Below that, nobody asks for the size of a database. */
+/** bbolt lets a file grow by this much at once. Smaller databases are not reported. */
 const SMALL_BYTES = 16 * 2 ** 20;
 /** What an idle member with such a database needs. */
 const SMALL_MEMORY_BYTES = 50e6 + SMALL_BYTES;

@@ -2,7 +2,7 @@ import { sum } from 'd3-array';
 import type { Member } from '../../model/etcd/index.js';
 import { sinceStart } from './meter.js';
 
-/** The histograms that etcd's documentation judges a disk by, and the names of their figures. */
+/** The histograms that etcd's documentation judges a disk by, and the names of their metrics. */
 const HISTOGRAMS = { fsync_p99: 'walFsync', commit_p99: 'backendCommit' } as const;
 
 type Histogram = (typeof HISTOGRAMS)[keyof typeof HISTOGRAMS];

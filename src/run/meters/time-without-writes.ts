@@ -59,7 +59,7 @@ class TimeWithoutWrites implements Meter {
     this.start();
   }
 
-  /** Reports nothing if nobody writes. */
+  /** Reports nothing if there are no writes. */
   report({ figure, unanswered, late: waiting, outages }: Findings): void {
     const endUs = this.run.cluster.simulator.nowUs;
     const open = unanswered.filter(({ kind }) => kind.counter === 'unanswered');

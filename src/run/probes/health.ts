@@ -10,7 +10,7 @@ const LONG_WAIT_US = 1_000_000;
 const FEWEST_PER_QUARTER = 20;
 
 /**
- * Whether a cluster keeps its leader and serves its clients while the workload runs. Leader transfers are no losses.
+ * Whether a cluster keeps its leader and serves its clients while the workload runs. Leadership transfers do not count.
  *
  * One value each: `watched` and `leaderless` in s; `lost`: leaders that stepped down, `noQuorum` of them for lack of a quorum. Of the
  * requests to etcd: `succeeded`, and a count for each error; `sentLate` and `endedLate` in the second half of the run; `waiting` at its

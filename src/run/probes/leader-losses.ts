@@ -1,7 +1,7 @@
 import type { Probe } from './probe.js';
 
 /**
- * In ms, `outage`: for each leader that a fault strikes, the time until there is a new one. It is empty if there was no leader to strike.
+ * In ms, `outage`: for each leader that a fault hits, the time until there is a new one. It is empty if there was no leader.
  *
  * If the new leader steps down for lack of a quorum, the outage goes on.
  */
@@ -28,7 +28,7 @@ export const leaderLosses: Probe = (observations) => {
     }
   });
   return ({ endUs }) => {
-    // Nobody has won yet: it takes at least this long.
+    // No leader has been elected yet, so this is a lower bound.
     end(endUs);
     return { outage: outagesUs.map((us) => us / 1000) };
   };

@@ -1,10 +1,10 @@
 import type { MessageType } from '../../model/raft/types.js';
 import type { Probe } from './probe.js';
 
-/** What makes a follower wait for its leader again. */
+/** Messages that reset a follower's election timer. */
 const SIGNS_OF_LIFE: ReadonlySet<MessageType> = new Set(['MsgHeartbeat', 'MsgApp', 'MsgSnap']);
 
-/** What tells a leader that a follower is still there. */
+/** Messages that mark a follower as active for CheckQuorum. */
 const RESPONSES: ReadonlySet<MessageType> = new Set(['MsgHeartbeatResp', 'MsgAppResp']);
 
 /** Only the longest matter. */

@@ -9,7 +9,7 @@ const COUNT_SEC = 30;
 const COUNT_FAILED_SEC = 5;
 /** Weight of the newest probe. */
 const SMOOTHING = 1 / 8;
-/** What a probe takes besides the network and its waiting for processors: an HTTP request to a process that sleeps (pairs/). */
+/** What a probe takes besides the network and its waiting for CPUs: an HTTP request to a process that sleeps (pairs/). */
 const REQUEST_US = 1000;
 
 /** One of a member's two probes of a peer. */
@@ -50,7 +50,7 @@ export function probePeers({ simulator, network, members }: Cluster): void {
     for (const prober of probers) {
       const { member } = prober;
       if (!member.up || member.condition.isPaused) continue;
-      // A new process begins anew.
+      // A new process begins again.
       if (prober.metrics !== member.metrics) {
         const others = members.filter((other) => other !== member);
         prober.metrics = member.metrics;

@@ -10,7 +10,7 @@ export interface ScrapedSeries {
 }
 
 export interface ScrapedFamily extends Pick<MetricSample, 'name' | 'help'> {
-  /** OpenMetrics demands `_total` at the end of a counter's name. Two of etcd's have none, so their type is not told. */
+  /** OpenMetrics demands `_total` at the end of a counter's name. Two of etcd's have none, so their type is omitted. */
   readonly type: MetricSample['type'] | 'unknown';
   readonly series: readonly ScrapedSeries[];
 }

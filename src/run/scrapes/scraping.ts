@@ -101,7 +101,7 @@ function kubernetesOf({ kind, options }: WorkloadConfig): string {
 
 const SECOND_US = 1_000_000;
 
-/** How often a run is scraped until it has taken so long. Each interval is a multiple of the one before. */
+/** Scrape intervals by the length of the run. Each interval is a multiple of the one before. */
 const STAGES = [
   { untilUs: 600 * SECOND_US, intervalUs: 5 * SECOND_US },
   { untilUs: 4 * 3600 * SECOND_US, intervalUs: 15 * SECOND_US },

@@ -7,7 +7,7 @@ import { FIRST_REPLICATIONS } from './replicate-until.js';
 export interface Plan {
   /** Replications of each cell; with `until`, at most. */
   readonly replications: number;
-  /** Repeats each cell until its figures are known this exactly. */
+  /** Replicates each cell until its metrics have this precision. */
   readonly until?: readonly Precision[] | undefined;
   /** Plans only every `of`-th run, or with `until` every `of`-th cell, starting with the `index`-th (1-based). */
   readonly shard?: { readonly index: number; readonly of: number } | undefined;

@@ -30,7 +30,7 @@ export function plannedRuns(
       const skipped = (own - 1 - (first % of) + of) % of;
       return Array.from({ length: Math.ceil((most - skipped) / of) }, (_, n) => run(skipped + n * of));
     }
-    // Only all replications of a cell together tell when they are enough, so no other part may have some of them.
+    // The stopping rule needs all replications of a cell, so they belong to one shard.
     if (i % of !== own - 1) return [];
     return Array.from({ length: replicationsOf(first, until, most, results) }, (_, n) => run(n));
   });

@@ -1,23 +1,23 @@
 import { type OptionType, readValue } from '../../engine/index.js';
 import { declarationOf, RUN_METRICS } from '../metrics.js';
 
-/** How narrow the 95 % interval of a figure's mean has to be: `total: 1%` is at most 1 % of the mean to either side. */
+/** How narrow the 95 % interval of a metric's mean has to be: `total: 1%` is at most 1 % of the mean to either side. */
 export interface Precision {
   readonly metric: string;
   /** As written: `1%`, `50ms`. */
   readonly within: string;
 }
 
-/** A precision that cannot be read, or has a unit that its figure does not have. */
+/** A precision that cannot be read, or has a unit that its metric does not have. */
 export class BadPrecision extends Error {
   override readonly name = 'BadPrecision';
 }
 
 const PERCENT = /^(\d+(?:\.\d+)?|\.\d+) ?%$/;
 
-/** Reads `total: 1%` or `put_latency: 0.5ms`. The figure may be a plug-in's. @throws BadPrecision */
+/** Reads `total: 1%` or `put_latency: 0.5ms`. The metric may be a plug-in's. @throws BadPrecision */
 export function readPrecision(text: string): Precision {
-  // Names of figures may contain colons.
+  // Names of metrics may contain colons.
   const match = /^(.+)[:=]\s*([^:=]+)$/.exec(text.trim());
   if (match === null) {
     throw new BadPrecision(`"${text}": expected a metric and its precision, as in total: 1%`);

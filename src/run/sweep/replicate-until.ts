@@ -8,14 +8,14 @@ import { confidenceInterval, type Interval } from './statistics.js';
  *
  * Whoever stops as soon as an interval is narrow stops too often where it is narrow by chance, and the interval then misses the
  * true mean more often than 5 % of the time. Few looks, and none too early, keep that loss small. Of normally distributed
- * figures, intervals cover the mean in at least 94 % of cases with 15 replications first, in 93.5 % with 10, in 92 % with 5.
+ * metrics, intervals cover the mean in at least 94 % of cases with 15 replications first, in 93.5 % with 10, in 92 % with 5.
  *
  * Sources: Law, Simulation Modeling and Analysis, 5th edition, §9.4.1 (at least 10); Chow and Robbins, On the asymptotic theory
  * of fixed-width sequential confidence intervals for the mean, 1965. A test repeats the measurement.
  */
 export const FIRST_REPLICATIONS = 15;
 
-/** Replications of every cell at most, unless somebody says otherwise. */
+/** Default maximum of replications per cell. */
 export const MOST_REPLICATIONS = 200;
 
 /** A cell whose interval is still too wide. */
@@ -50,7 +50,7 @@ export function replicationsWanted(
   return Math.min(most, 2 * done, Math.max(Math.ceil(1.1 * done), ...needed));
 }
 
-/** Every cell and figure whose interval is wider than it should be. @param cells in the order of the sweep */
+/** Every cell and metric whose interval is wider than it should be. @param cells in the order of the sweep */
 export function shortfalls(cells: readonly CellResult[], precisions: readonly Precision[]): readonly Shortfall[] {
   const groups = groupBy(cells, ({ cell }) => JSON.stringify(cell));
   return [...groups.values()].flatMap((results) => shortfallsOf(results, precisions));
@@ -73,7 +73,7 @@ function shortfallsOf(results: readonly CellResult[], precisions: readonly Preci
   });
 }
 
-/** A figure of each replication that has it. A count that a replication does not report is 0. */
+/** A metric of each replication that has it. A count that a replication does not report is 0. */
 export function valuesOf(
   results: readonly CellResult[],
   { metric, unit }: { readonly metric: string; readonly unit: string },

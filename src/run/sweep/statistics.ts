@@ -49,7 +49,7 @@ export function confidenceInterval(values: readonly number[], error = ERROR): In
   return { mean: centre, ciLow: centre - half, ciHigh: centre + half, n };
 }
 
-/** The interval for readers of the results: of one value, nobody knows how far off it is. */
+/** The interval for readers of the results: a single value has none. */
 export function published<Of extends Omit<Interval, 'mean'>>(interval: Of): Of {
   return interval.n > 1 ? interval : { ...interval, ciLow: Number.NaN, ciHigh: Number.NaN };
 }

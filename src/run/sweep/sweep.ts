@@ -21,7 +21,7 @@ export interface SweepOptions {
   /** Conditions that cells have to meet, in addition to the file's. */
   readonly where?: readonly string[] | undefined;
   readonly replications?: number | undefined;
-  /** Repeats each cell until its figures are known this exactly, `replications` times at most. */
+  /** Replicates each cell until its metrics have this precision, `replications` times at most. */
   readonly until?: readonly Precision[] | undefined;
   /** Worker threads; with 1, and no signal, everything runs in the calling one. */
   readonly jobs: number;
@@ -39,7 +39,7 @@ export interface SweepOptions {
   readonly folder?: string | undefined;
   /** What the scenario's files and plug-ins have to contain; default: whatever they do. */
   readonly inputs?: readonly Input[] | undefined;
-  /** Where runs may be known; default: that of the command which is running. */
+  /** The cache; default: that of the running command. */
   readonly cache?: Cache | undefined;
 }
 

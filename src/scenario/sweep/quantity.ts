@@ -31,7 +31,7 @@ function sizeOf(unit: string, kind: OptionType): number | undefined {
 /**
  * Reads quantities that belong together.
  *
- * @returns undefined if one of them is no number, or if they have units of different kinds, as `10ms` and `5MB` have
+ * @returns undefined if one of them is not a number, or if they have units of different kinds, as `10ms` and `5MB` have
  */
 export function readQuantities(texts: readonly string[]): readonly Quantity[] | undefined {
   const parts = texts.map((text) => TEXT.exec(text.trim()));

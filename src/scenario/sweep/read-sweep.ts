@@ -131,7 +131,7 @@ interface Sweep {
   readonly choices: Choices;
 }
 
-/** The cells that meet all conditions. A condition that all cells meet, or none, is a mistake. */
+/** The cells that meet all conditions. A condition that all cells meet, or none, is an error. */
 function cellsThatMeet(
   conditions: readonly PlacedCondition[],
   { cells, data, choices }: Sweep,

@@ -112,7 +112,7 @@ export class BareCluster {
   private send(from: number, message: Message): void {
     const to = message.to - 1;
     const arrive = (): void => {
-      // Messages that are still under way when the link is cut are lost.
+      // Messages that are still in flight when the link is cut are lost.
       if (!this.links[from]![to]) return;
       this.nodes[to]!.step(message);
       this.handle(to);

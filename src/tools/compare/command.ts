@@ -20,7 +20,7 @@ import {
 } from '../../cli/options.js';
 import { reportOption } from '../../cli/report-file.js';
 
-/** The metrics that are compared unless somebody chooses others. */
+/** The metrics that are compared by default. */
 export const METRICS = [
   'total',
   'wait_mean',

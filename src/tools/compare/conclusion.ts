@@ -14,13 +14,13 @@ export interface Conclusion {
   readonly best: string | undefined;
   /** The metrics that rule designs out, the headline's first. Empty if no difference is significant and material. */
   readonly deciding: readonly string[];
-  /** In the same harm as the last of these, a metric that speaks for another design. */
+  /** A metric of the same harm as the last of these that favours another design. */
   readonly contrary: string | undefined;
   /** A worse harm than the headline's, which differs much but not significantly. */
   readonly uncertain: string | undefined;
 }
 
-/** A second without writes weighs as much as so many seconds of any other unavailability, in which some requests are served. */
+/** A second without writes weighs as much as this many seconds of any other unavailability, in which some requests are served. */
 const OUTAGE_WEIGHT = 3;
 
 /**

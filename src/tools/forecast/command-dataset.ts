@@ -4,7 +4,7 @@ import { newCommand } from '../../cli/command.js';
 import { jobsOption, outOption } from '../../cli/options.js';
 import { EPISODE_SETTINGS } from '../../run/forecast/episode.js';
 
-/** `etcdsim forecast dataset`: simulates episodes of trouble and records the leader's counters. */
+/** `etcdsim forecast dataset`: simulates episodes with faults and records the leader's counters. */
 export const dataSetCommand = () =>
   newCommand('dataset')
     .description("Simulates episodes of idleness, delay, overload and both, and records the leader's counters.")

@@ -3,7 +3,7 @@ import { newCommand } from '../../cli/command.js';
 import { jobsOption, outOption, seedOption, setOption } from '../../cli/options.js';
 import { reportOption } from '../../cli/report-file.js';
 
-/** `etcdsim forecast value`: says in words what forecasting is worth from end to end. */
+/** `etcdsim forecast value`: describes the end-to-end gain of forecasting. */
 export const valueCommand = () =>
   newCommand('value')
     .description('Sweeps a scenario over client.balancer, faults and workload, and says where forecasting pays.')

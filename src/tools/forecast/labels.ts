@@ -8,9 +8,9 @@ const FORECASTER = 'pick-leader-forecast';
 /** What goes wrong in a cell, in words. */
 export interface Regime {
   readonly label: string;
-  /** The label without the length of the trouble. */
+  /** The label without the duration of the fault. */
   readonly family: string;
-  /** Undefined without trouble, or with troubles of several lengths. */
+  /** Undefined without a fault, or with faults of several durations. */
   readonly lengthS: number | undefined;
 }
 

@@ -133,7 +133,7 @@ ${lines.join('\n')}`;
 
 type CellWithLength = Cell & { readonly lengthS: number };
 
-/** Groups of cells that differ only in the length of the trouble, shortest first, if there are at least three lengths. */
+/** Groups of cells that differ only in the duration of the fault, shortest first, if there are at least three lengths. */
 function families(cells: readonly Cell[]): CellWithLength[][] {
   const withLength = cells
     .filter((cell): cell is CellWithLength => cell.lengthS !== undefined)
@@ -217,7 +217,7 @@ function meanAndDifference(row: DifferenceRow): string {
   return `${mean} (${row.difference > 0 ? '+' : ''}${significant(row.difference, 2)} ± ${half})`;
 }
 
-/** The mean write's difference to the baseline by length of the trouble, one line per policy; undefined without lengths. */
+/** The mean write's difference to the baseline by duration of the fault, one line per policy; undefined without lengths. */
 export function lengthFigure({ baseline, cells }: ValueReport): FigureSpec | undefined {
   const steady = families(cells).find(([first]) => first!.family.startsWith('steady'));
   if (steady === undefined) return undefined;

@@ -23,14 +23,14 @@ import { claimsAbout, isPlaceholder, memberOf } from './settings/claims.js';
 import { flagCalled, isSimulated, sameValue, TIMEOUTS, writtenValue } from './settings/flags.js';
 import { type Setup, setupsOf } from './settings/setups.js';
 
-/** What became of one source. */
+/** The result of reading one source. */
 export interface Account extends Told {
   readonly source: string;
 }
 
 const TOLD_NOTHING: Told = { told: [], unused: [] };
 
-/** What each source told, in the order in which they were given. */
+/** The findings of each source, in the order in which they were given. */
 export function accountsOf(
   readings: readonly Reading[],
   members: readonly MeasuredMember[],
@@ -103,7 +103,7 @@ function accountOf(alike: readonly Reading[], { members, readings, cast }: Clust
 }
 
 function joined(parts: readonly Told[]): Told {
-  // Of two pages in one source, the second one's text says it all.
+  // Of two scrapes in one source, the second is enough.
   const all = (texts: readonly string[]): readonly string[] =>
     [...new Set(texts)].filter((text, _, own) => !own.some((other) => other.startsWith(`${text}, `)));
   return { told: all(parts.flatMap(({ told }) => told)), unused: all(parts.flatMap(({ unused }) => unused)) };
@@ -189,7 +189,7 @@ function shownValue(flag: string, value: string): string {
   return String('value' in read ? (read.value ?? value) : value);
 }
 
-/** What a source said about flags, and what became of it. */
+/** The flags in one source, and whether each was used. */
 function settingsAccount(settings: Settings, { members, readings }: FlagFacts): Told {
   const setups = setupsOf(readingsOf(readings, 'settings'));
   const { source, form } = settings;

@@ -121,7 +121,7 @@ async function comparisonOf(cluster: ImportedCluster, isColored: boolean): Promi
   return comparisonText(hasMetrics ? compareWithTwin(cluster, await runTwin(cluster)) : [], colors(isColored));
 }
 
-/** The name of an anonymous cluster says nothing either. */
+/** The scenario's name, which is generic for an anonymous cluster. */
 function nameFor({ name, out, anonymous }: ImportOptions): string | undefined {
   const ofFile = asName(basename(out ?? '').replace(/\.ya?ml$/, ''));
   return name ?? (anonymous || ofFile === '' ? undefined : ofFile);

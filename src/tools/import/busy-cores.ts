@@ -45,16 +45,16 @@ export async function importOnBusyCores(
   return use === undefined ? cluster : importCluster(readings, { ...options, cpuUse: use });
 }
 
-/** Smaller differences come from the model. */
+/** Differences below this are within the model's error. */
 const CLEARLY = 1.05;
 
-/** Most of the cores that neighbours can have. */
+/** Maximum share of the cores that other programs may use. */
 const MOST = 0.6;
 const FIRST_GUESS = 0.2;
 const STEPS = 4;
 const CLOSE = 0.01;
 
-/** The twin's fsyncs include its own waits for a core, so they become longer. More than this is too much. */
+/** The twin's fsyncs include its own waits for a core, so they become longer. This is the maximum inflation. */
 const LONGER = 1.6;
 
 /**
@@ -62,7 +62,7 @@ const LONGER = 1.6;
  *
  * While a member waits for a core, work piles up, and then it does more at a time. So it needs fewer fsyncs and less CPU time for
  * the same writes. If both are lower than those of the twin, this looks for the neighbours with which the twin needs as much CPU
- * time as the original. One of the two alone has other causes: a faster processor, or a slower disk.
+ * time as the original. One of the two alone has other causes: a faster CPU, or a slower disk.
  */
 async function neighboursOf(cluster: ImportedCluster, own: Effort, calm: Effort): Promise<number | undefined> {
   if (!(calm.cpu > own.cpu * CLEARLY && own.batch > calm.batch * CLEARLY)) return undefined;

@@ -23,7 +23,7 @@ export interface ClusterFacts {
   /** Without learners. */
   readonly members: readonly MeasuredMember[];
   readonly readings: readonly Reading[];
-  /** Time between two pages of the same process, if the user told. */
+  /** Time between two scrapes of the same process, from `--for`. */
   readonly betweenSec?: number | undefined;
   readonly cpuUse?: CpuUse | undefined;
   readonly replay?: Replay | undefined;
@@ -95,7 +95,7 @@ function withAddress({ name, addresses }: MeasuredMember): Noted | string {
   return address === undefined || address.includes(name) ? name : read(name, address);
 }
 
-/** The disks of the members whose metrics tell, and that of all others, which is likely to be of the same kind. */
+/** The disks of the members that have metrics, and that of all others, which is likely to be of the same kind. */
 function disksOf(members: readonly MeasuredMember[], readings: readonly Reading[]) {
   const histories = readingsOf(readings, 'disk-history');
   const disks = new Map<string, Noted>();
@@ -110,7 +110,7 @@ function disksOf(members: readonly MeasuredMember[], readings: readonly Reading[
   return { disks, othersDisk: assumed(disk.value, `all have a disk like that of ${name},\n${disk.note}`) };
 }
 
-/** With so many times as many requests at the members, and so many more per second, pages of apiservers are missing. */
+/** With this many times as many requests at the members, and this many more per second, scrapes of apiservers are missing. */
 const MANY_TIMES = 1.5;
 const MANY_PER_SEC = 5;
 

@@ -18,23 +18,23 @@ export interface Gained {
   readonly isSinceStart: boolean;
 }
 
-/** A member whose pages bear no time. */
+/** A member whose scrapes have no timestamps. */
 export interface Untimed extends Gained {
   readonly pages: readonly Pick<MemberPage, 'savedSec'>[];
 }
 
-/** The time between two pages, and what speaks against it. */
+/** The time between two scrapes, and any conflicting evidence. */
 export interface Elapsed {
-  /** Undefined if nothing tells. */
+  /** Undefined if no source has it. */
   readonly seconds: number | undefined;
   readonly warning: string | undefined;
 }
 
-/** Smaller differences come from the estimates. */
+/** Differences below this are within the estimates' error. */
 const ALIKE = 0.25;
 
 /**
- * Finds the time between two pages that bear no time themselves.
+ * Finds the time between two scrapes without timestamps.
  *
  * @param toldSec what the user says
  */
@@ -86,12 +86,12 @@ interface Limits {
 }
 
 /**
- * What certainly lies between two pages: members observe the round trips to each other every 30 s, and collect their garbage every two
+ * What certainly lies between two scrapes: members observe the round trips to each other every 30 s, and collect their garbage every two
  * minutes at the latest.
  */
 function limitsOf(members: readonly Untimed[]): Limits {
   const limits = members.flatMap(({ now, gained }) => {
-    // Nobody probes a member that has been removed, but its series remain.
+    // A removed member is no longer probed, but its series remain.
     const observed = gained
       .series(`${PROBE}_count`)
       .filter(({ value }) => value > 0)
@@ -102,11 +102,11 @@ function limitsOf(members: readonly Untimed[]): Limits {
   });
   const leastSec = Math.max(...limits.map(([seconds, within]) => seconds - within), 1);
   const mostSec = Math.min(...limits.map(([seconds, within]) => seconds * SLACK + within), Number.POSITIVE_INFINITY);
-  // Damaged pages may contradict each other.
+  // Damaged scrapes may contradict each other.
   return leastSec < mostSec ? { leastSec, mostSec } : { leastSec: 0, mostSec: Number.POSITIVE_INFINITY };
 }
 
-/** A busy process is late. */
+/** Tolerance for the timers of a busy process, which fire late. */
 const SLACK = 1.05;
 
 /** With fewer garbage collections, the memory in use does not grow evenly enough between two. */
@@ -119,7 +119,7 @@ const ENOUGH_COLLECTIONS = 8;
  * In six clusters (pairs/), this is right to within 0.5 %, by the number of requests that their clients counted.
  * Source: Go, "A Guide to the Go Garbage Collector".
  *
- * @param startSec what the times of collections count from: the start of the process, or 0 if two pages are compared
+ * @param startSec what the times of collections count from: the start of the process, or 0 if two scrapes are compared
  */
 function byCollections(now: Samples, gained: Samples, startSec = 0): number | undefined {
   const value = (name: string): number => gained.value(name) ?? 0;
@@ -131,7 +131,7 @@ function byCollections(now: Samples, gained: Samples, startSec = 0): number | un
   return toLastSec / (1 - Math.min(sinceLast / taken, 0.5));
 }
 
-/** Below this many commits, chance decides. */
+/** Minimum number of commits for an estimate. */
 const ENOUGH_COMMITS = 50;
 
 /**
@@ -153,7 +153,7 @@ function byCommits(gained: Samples): number | undefined {
   return seconds;
 }
 
-/** How long a process had been running when it wrote its page. */
+/** How long a process had been running when it wrote its scrape. */
 export function uptimeSec({ samples, atSec }: Pick<MemberPage, 'samples' | 'atSec'>): number | undefined {
   const startSec = samples.value(START);
   if (startSec === undefined) return undefined;

@@ -37,7 +37,7 @@ export interface Findings {
   readonly learners: readonly MeasuredMember[];
   /** With the members' own names in round trips. */
   readonly readings: readonly Reading[];
-  /** What each source told. */
+  /** The findings of each source. */
   readonly accounts: readonly Account[];
   /** What may be wrong with the sources, as messages. */
   readonly warnings: readonly string[];
@@ -173,7 +173,7 @@ function withoutSources({ members, readings }: Findings): Pick<Findings, 'member
   };
 }
 
-/** What stands in comments for the name of a source. */
+/** The label of a source in comments. */
 const ANONYMOUS: Readonly<Record<Reading['kind'], string>> = {
   'member-page': 'a scrape',
   'apiserver-page': 'a scrape',

@@ -15,16 +15,16 @@ export interface MeasuredMember {
   readonly knownAs: readonly string[];
   /** Hosts with their ports; none of an anonymous member. */
   readonly addresses: readonly string[];
-  /** The latest page; without series if there is none. */
+  /** The latest scrape; without series if there is none. */
   readonly now: Samples;
   /** What its counters gained in `seconds`. */
   readonly gained: Samples;
-  /** Time between its two pages, or since its start if there is one page; undefined if there is none, or nothing tells. */
+  /** Time between its two scrapes, or since its start if there is one scrape; undefined if there is none, or no source has it. */
   readonly seconds: number | undefined;
   readonly isSinceStart: boolean;
   readonly status: MemberStatus | undefined;
   readonly logs: readonly MemberLog[];
-  /** All its different pages, the earliest first. The first and the last one tell what happened. */
+  /** All its different scrapes, the earliest first. Rates come from the first and the last. */
   readonly pages: readonly MemberPage[];
   /** Whether it gets all data, and has no vote. */
   readonly isLearner: boolean;
@@ -33,7 +33,7 @@ export interface MeasuredMember {
 export interface MemberOptions {
   /** Names members m1, m2, ... instead of what their sources call them. */
   readonly isAnonymous?: boolean;
-  /** Time between the two pages of each member, if the user told. */
+  /** Time between the two scrapes of each member, from `--for`. */
   readonly betweenSec?: number | undefined;
 }
 
@@ -102,17 +102,17 @@ interface MemberSources {
 
 type Progress = Pick<MeasuredMember, 'now' | 'gained' | 'isSinceStart' | 'seconds' | 'pages'>;
 
-/** The first and the last of a member's pages, in whatever order they were given. */
+/** The first and the last of a member's scrapes, in whatever order they were given. */
 function progress(given: readonly MemberPage[]): Progress {
   const sorted = [...given].sort(byTime);
-  // Somebody may have saved the same page under two names.
+  // The same scrape may have been saved under two names.
   const pages = sorted.filter(({ samples }, i) => i === 0 || !samples.equals(sorted[i - 1]!.samples));
   const [first, last] = [pages[0], pages.at(-1)];
   if (first === undefined || last === undefined) {
     return { now: NOTHING, gained: NOTHING, isSinceStart: true, seconds: undefined, pages };
   }
   const now = last.samples;
-  // After a restart, all counters begin anew.
+  // After a restart, all counters begin again.
   if (first === last || isRestarted(first.samples, now)) {
     return { now, gained: now, isSinceStart: true, seconds: uptimeSec(last), pages };
   }

@@ -1,6 +1,6 @@
 import { Document, isMap, isScalar, isSeq, type Node, Pair, Scalar, type YAMLMap } from 'yaml';
 
-/** How a value is known: a source has it, it follows from what sources have, or nothing tells. */
+/** How a value is known: a source has it, it follows from what sources have, or no source has it. */
 export type Basis = 'read' | 'derived' | 'assumed';
 
 /** A value with a comment that says where it comes from. Without a value, the scenario's default is meant, and no line is written. */

@@ -106,7 +106,7 @@ export interface LogEvent extends Meaning, Pick<LogLine, 'atSec' | 'damage'> {
   readonly message: string;
 }
 
-/** What became of the lines of a source that has a log. Each is understood, routine or unread. */
+/** Line counts of a log. Each line is understood, routine or unread. */
 export interface LogLines extends Readonly<Record<'understood' | 'routine' | 'unread' | 'cut' | 'wrapped', number>> {
   readonly kind: 'log-lines';
   readonly source: string;
@@ -122,7 +122,7 @@ export interface Topology {
   readonly kind: 'topology';
   readonly source: string;
   readonly topology: 'stacked' | 'external';
-  /** From what it follows; undefined if `--etcd-servers` says it. */
+  /** The evidence that it was derived from; undefined if it was read from `--etcd-servers`. */
   readonly why: string | undefined;
 }
 
@@ -141,7 +141,7 @@ export interface ListedMember {
   readonly isLearner: boolean;
 }
 
-/** The round trip between two members, as somebody measured it. */
+/** A measured RTT between two members. */
 export interface RoundTrip {
   readonly kind: 'round-trip';
   readonly source: string;
@@ -154,7 +154,7 @@ export interface RoundTrip {
 export interface Ping {
   readonly kind: 'ping';
   readonly source: string;
-  /** The member that sent them, if the source says it. */
+  /** The member that sent them, if known. */
   readonly from: string | undefined;
   /** Name and address of the other one. */
   readonly to: readonly string[];
@@ -189,7 +189,7 @@ export interface Settings {
   readonly flags: Flags;
   /** What a distribution sets besides, unless a flag says otherwise. */
   readonly usual?: Flags;
-  /** A command whose variables may stand in other sources. It sets further flags. */
+  /** A command whose variables may be defined in other sources. It sets further flags. */
   readonly command?: string;
   /** Variables that such a command may use. */
   readonly variables?: Variables;
@@ -207,7 +207,7 @@ export interface Settings {
  */
 export type SettingsForm = 'log' | 'command' | 'file' | 'variables';
 
-/** Something that was given, and tells nothing that a scenario needs. */
+/** An input without any information for a scenario. */
 export interface Unused {
   readonly kind: 'unused';
   readonly source: string;
@@ -231,7 +231,7 @@ export interface DiskStep {
   readonly gained: Samples;
 }
 
-/** What became of the readings of a source. */
+/** The result of reading a source. */
 export interface Told {
   /** What a scenario has from it. */
   readonly told: readonly string[];

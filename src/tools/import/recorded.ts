@@ -41,7 +41,7 @@ export function recordedIn(all: readonly RecordedSeries[], given?: string): read
   });
 }
 
-/** People ask a Prometheus for one metric after the other. Together, the answers make pages. */
+/** People ask a Prometheus for one metric after the other. Together, the answers make scrapes. */
 export function withRecordedPages(readings: readonly Reading[]): readonly Reading[] {
   const parts = readings.filter((each): each is RecordedMetrics => each.kind === 'recorded-metrics');
   if (parts.length === 0) return readings;

@@ -72,7 +72,7 @@ export function rosterOf(readings: readonly Reading[]): ReadonlyMap<string, Read
     const key = idAt(log.endpoints[0]) ?? writerAmong(roster, log);
     if (key !== undefined) at(key).logs.push(log);
   }
-  // A cluster of two is hardly ever built, and a log mentions only the peers with which there was trouble.
+  // Clusters of two are rare, and a log mentions only the peers that had problems.
   if (roster.size === 2 && logs.length > 0 && countBasis(readings).basis === 'assumed') at('the third');
   return roster;
 }

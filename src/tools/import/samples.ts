@@ -82,7 +82,7 @@ export class Samples {
       .sort((a, b) => (a.upToUs < b.upToUs ? -1 : 1));
   }
 
-  /** Where a source left out the number and the sum of a histogram's values, its buckets tell them; the sum roughly. */
+  /** If a histogram lacks its count and sum, they are derived from the buckets; the sum is approximate. */
   withTotals(): Samples {
     const added = [...this.byName].flatMap(([name, series]): [string, Labels, number][] => {
       const histogram = /^(.*)_bucket$/.exec(name)?.[1];

@@ -5,7 +5,7 @@ import type { Account } from './accounts.js';
 import { type ImportedCluster, whatWasRead } from './imported.js';
 import { adviceLines, knowledgeLines } from './knowledge.js';
 
-/** What each source told, how each setting is known, and what to add for a better twin. */
+/** The findings of each source, how each setting is known, and what to add for a better twin. */
 export function summary(cluster: ImportedCluster): string {
   const { members, learners, accounts, slowAtTimes, knowledge, warnings, replay } = cluster;
   const names = members.map(({ name }) => name).join(', ');

@@ -7,7 +7,7 @@ import { hostOf } from './roster.js';
 interface NamedTables {
   /** With the members' own names in tables of round trips, and without times to anybody else. */
   readonly readings: readonly Reading[];
-  /** Names in tables that are no member's, as messages. */
+  /** Warnings about names in tables that match no member. */
   readonly warnings: readonly string[];
 }
 
@@ -52,7 +52,7 @@ export function memberCalled(name: string, members: readonly MeasuredMember[]): 
     (own) => own === called || own.split(':')[0] === called || own.startsWith(`[${name.toLowerCase()}]`),
   );
   if (exact.length > 0) return exact[0];
-  // `m1` for `m1-end`, or `m1.example.org` for `m1`; the parts of an address are no names.
+  // `m1` for `m1-end`, or `m1.example.org` for `m1`; an IP address is not split.
   const alike = /^\d/.test(called) ? [] : matching((own) => isPartOf(called, own) || isPartOf(own, called));
   return alike.length === 1 ? alike[0] : undefined;
 }

@@ -7,7 +7,7 @@ import type { RunOutput } from '../../run/run.js';
 import type { ResolvedScenario } from '../../scenario/index.js';
 import type { ReportedAnswer } from './run-order.js';
 
-/** A reader does not want to wait longer than this before anything can be seen. */
+/** A run that takes longer is embedded as a recording, so that its report opens at once. */
 const LONG_MS = 10_000;
 
 /** Records a run that is about to begin, for its report. */

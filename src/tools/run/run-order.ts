@@ -7,7 +7,7 @@ import type { ScrapedMetrics, SimulationTask } from '../../run/index.js';
 import type { RunResult } from '../../run/result.js';
 import type { ResolvedScenario } from '../../scenario/index.js';
 
-/** What the command wants to know of a run. */
+/** The outputs that the command needs from a run. */
 export interface RunOrder extends SimulationTask {
   /** Whether a report is wanted. */
   readonly report: boolean;
@@ -42,7 +42,7 @@ export interface TlaAnswer {
   readonly end: { readonly atUs: number; readonly reason: string } | undefined;
 }
 
-/** A scenario without mistakes, as read from its file. */
+/** A scenario without errors, as read from its file. */
 export interface ReadScenario {
   readonly scenario: ResolvedScenario;
   readonly document: unknown;

@@ -89,7 +89,7 @@ export class SweepJournal {
 
   /** Appends in the order of the calls. @throws the file system's error, with the path */
   add(result: CellResult): Promise<void> {
-    // What comes while a write is under way is written together afterwards.
+    // What comes while a write is in flight is written together afterwards.
     if (this.waiting.push(journalLine(this.id, result)) === 1) this.written = this.written.then(() => this.write());
     return this.written;
   }

@@ -26,7 +26,7 @@ export function missingRuns(runsOf: RunsOf, results: ReadonlyMap<number, CellRes
   const missingIn = (runs: readonly PlannedRun[]): number => runs.filter(({ index }) => !results.has(index)).length;
   const all = runsOf();
   const missing = missingIn(all);
-  // Whoever runs a sweep in 4 parts and then in 8 goes on with 8.
+  // If the number of shards has changed, the latest one applies.
   const of = Math.max(...parts.map((part) => shardOf(part)?.of ?? 1));
   const incomplete =
     missing === 0

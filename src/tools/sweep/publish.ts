@@ -37,7 +37,7 @@ interface Publication {
   readonly journal: SweepJournal | undefined;
   readonly out: Pick<OutFolder, 'folder' | 'write'>;
   readonly report: ReportFile | undefined;
-  /** What became of the assertions; default: there are none. */
+  /** The outcomes of the assertions; default: none. */
   readonly kept?: readonly JudgedScenario[];
   readonly options: { readonly metrics?: readonly string[] | undefined; readonly format: Format };
 }

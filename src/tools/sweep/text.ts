@@ -13,7 +13,7 @@ const MOST_COLUMNS = 6;
 interface Shown {
   /** Shows every metric; otherwise only the most important ones, and of distributions only the mean. */
   readonly all?: boolean;
-  /** The metric that the sweep is about, and others that stand at the top if they are shown. */
+  /** The metric that the sweep is about, and others that come first if they are shown. */
   readonly first?: readonly string[];
 }
 
@@ -111,7 +111,7 @@ function labelsOf(rows: readonly SweepRow[], axis: string): ReadonlyMap<string, 
   return new Map(values.map((value, i) => [value, labels[i]!]));
 }
 
-/** A table with more lines for each metric is not read by anybody. */
+/** Maximum number of cells to list per metric; larger sweeps get a summary. */
 const MOST_CELLS_LISTED = 200;
 
 /** For a sweep with very many cells: where each metric is least and greatest. @param shown the metrics, in order */

@@ -16,7 +16,7 @@ export interface Finding {
   readonly kind: Episode['kind'] | 'sign' | 'slow';
   readonly member: string | undefined;
   readonly peer?: string | undefined;
-  /** False if it only shows trouble, and not where that comes from. */
+  /** False if it is only a symptom. */
   readonly isCause: boolean;
   /** Sentences. The first letter is small, since it may be a name's. */
   readonly text: string;
@@ -31,7 +31,7 @@ export interface Diagnosis {
   readonly findings: readonly Finding[];
   /** Warnings that nothing here accounts for, and lines that were damaged. */
   readonly unread: readonly Logged[];
-  /** Lines that show trouble and not its cause; empty if a finding tells more. */
+  /** Log lines that are only symptoms; empty if a finding explains them. */
   readonly symptoms: readonly Logged[];
   /** Whether every member has a log that begins with its start, or a log and a status. */
   readonly isWhole: boolean;
@@ -177,7 +177,7 @@ function slowRequests({ member, tookSec }: Logged): Finding {
   return { kind: 'slow', member, isCause: false, text, helps: SCRAPES };
 }
 
-/** A database is worth a warning from this share of its quota on. */
+/** Share of the quota from which the database size gets a warning. */
 const NEARLY_FULL = 0.8;
 const DEFAULT_QUOTA_BYTES = 2 ** 31;
 /** From 5,000 on, etcd refuses requests. */

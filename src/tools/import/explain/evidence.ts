@@ -102,7 +102,7 @@ export function grouped(lines: readonly Logged[]): readonly Row[] {
 
 const DAMAGES = { cut: 'cut off and read in part', wrapped: 'wrapped and joined again' } as const;
 
-/** What the logs cannot tell. */
+/** What the logs leave unknown. */
 export function limitsOf({ cast, readings }: Findings, { findings }: Diagnosis): readonly string[] {
   const missing = cast.filter(({ logs }) => logs.length === 0).map(({ name }) => name);
   const mixed = readingsOf(readings, 'log-lines').filter(({ unsigned }) => unsigned > 0);

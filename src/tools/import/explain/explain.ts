@@ -11,7 +11,7 @@ interface NamedFinding extends Finding {
   readonly name: string;
 }
 
-/** What is wrong with a cluster, as far as its metrics tell. */
+/** Diagnoses a cluster from its metrics. */
 export type Explanation =
   | { readonly kind: 'no-metrics' }
   | { readonly kind: 'healthy'; readonly vitals: ClusterVitals }
@@ -26,11 +26,11 @@ export type Explanation =
       readonly findings: readonly [NamedFinding, ...NamedFinding[]];
     };
 
-/** A cause explains what requests take if that is less than so many times its own estimate. */
+/** A cause explains what requests take if that is less than this many times its own estimate. */
 const ROUGHLY = 2.5;
 
 /**
- * Names the most likely cause of a cluster's troubles.
+ * Names the most likely cause of a cluster's problems.
  *
  * Each cause says how much longer requests take because of it, from the metrics that it changes. The largest wins.
  */
@@ -54,20 +54,20 @@ export function explain(members: readonly MeasuredMember[]): Explanation {
   return signs.length === 0 ? { kind: 'healthy', vitals } : { kind: 'unsettled', vitals, signs };
 }
 
-/** Fewer writes under way may be an accident. */
+/** Minimum number of pending writes for an estimate. */
 const ENOUGH_PENDING = 5;
 
 /** etcd calls a request slow from 100 ms on. Those that are usually take several times as long. */
 const SLOW_MS = 500;
 
-/** If the average request is known to take so much longer, slow ones are no surprise. */
+/** A known cause that adds this much to the mean latency also explains slow requests. */
 const EXPECTED_MS = 50;
 
 /** How long the average request takes, whatever the reason. */
 function observedWaitMs({ members, seconds }: ClusterVitals, explainedMs: number): number {
   const pending = sumOf(members, (member) => member.pending);
   const writesPerMs = Math.max(...members.map(({ writes }) => writes)) / seconds / 1000;
-  // Little's law: as many are under way as come in the time that one takes.
+  // Little's law: requests in flight = arrival rate x latency.
   const writeMs = pending < ENOUGH_PENDING || writesPerMs === 0 ? 0 : pending / writesPerMs;
   const slow = sumOf(members, ({ slowRequests }) => slowRequests);
   const all = sumOf(members, ({ requests }) => requests);
@@ -78,15 +78,15 @@ function observedWaitMs({ members, seconds }: ClusterVitals, explainedMs: number
 /** Something that a healthy cluster does not show, although the average request is fast. */
 interface Sign {
   readonly seen: string;
-  /** What would tell more. */
+  /** Further evidence to collect. */
   readonly ask: string;
 }
 
-/** Clients notice if a member takes so many times as long as the others, and so much longer. */
+/** Clients notice if a member is slower than the others by both this factor and this margin. */
 const UNEVEN = 2;
 const UNEVEN_MS = 10;
 
-/** Fewer are accidents: a restart, a backup. */
+/** Minimum count, since restarts and backups cause a few. */
 const ENOUGH = 10;
 const HOUR_SEC = 3600;
 const SLOW_SHARE = 0.01;

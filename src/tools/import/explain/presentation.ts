@@ -61,7 +61,7 @@ function sectionsOf(sources: Findings): {
     answer: headline(state),
     rows: stateRows(state, has('member-status')),
   };
-  // A status without trouble leaves the last word to the metrics.
+  // If the status shows no problem, the metrics decide.
   const isQuiet = !has('log-lines') && findings.length + state.absent.size + state.leaderless.length === 0;
   if (isQuiet && metrics.length > 0) return { evidence: [], conclusion: [now, ...metrics] };
   const steps = stepsFor(diagnosis, sources).map(({ text, commands = [] }, i) => ({

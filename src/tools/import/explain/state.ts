@@ -89,7 +89,7 @@ export function stateOf(findings: Findings): State {
       ? undefined
       : loggedLeader(findings, absent, removed);
   const search = open.toSorted((a, b) => b.toSec - b.fromSec - (a.toSec - a.fromSec))[0];
-  // That etcdctl reaches nobody may be its own fault, and so may a size that is assumed.
+  // Not conclusive: etcdctl may be misconfigured, and an assumed size may be wrong.
   const isSure = isSizeKnown
     ? logged.length > 0 || leaderless.length > 0
     : leaderless.length > 0 &&

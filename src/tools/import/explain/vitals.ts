@@ -23,14 +23,14 @@ export interface MemberVitals {
   readonly writes: number;
   readonly requests: number;
   readonly slowRequests: number;
-  /** Proposals under way when the pages were written: on average, if there are two. */
+  /** Proposals in flight when the scrapes were written: on average, if there are two. */
   readonly pending: number;
   readonly leaderChanges: number;
   readonly heartbeatFailures: number;
   /** Requests refused with ResourceExhausted, and those answered with Unavailable. */
   readonly refused: number;
   readonly unavailable: number;
-  /** Processor time, as a share of all that it may use as far as it knows. */
+  /** CPU time, as a share of all that it may use as far as it knows. */
   readonly cpuShare: number;
   readonly cpuSec: number;
   readonly sentBytes: number;
@@ -59,10 +59,10 @@ export interface ClusterVitals {
   readonly seconds: number;
 }
 
-/** Time between two pages if nothing tells it. A cluster that writes hardly anything, because it has no leader, shows no time. */
+/** Assumed time between two scrapes. It cannot be inferred for a leaderless cluster, which writes almost nothing. */
 const ASSUMED_SEC = 60;
 
-/** What the members' metrics say about their health. @returns undefined if there are none, or nothing tells their time */
+/** What the members' metrics say about their health. @returns undefined if there are none, or their interval is unknown */
 export function vitalsOf(all: readonly MeasuredMember[]): ClusterVitals | undefined {
   const leading = leaderOf(all)?.value;
   const { us, otherwise, waiting } = probedRoundTrips(all);
@@ -99,7 +99,7 @@ export function vitalsOf(all: readonly MeasuredMember[]): ClusterVitals | undefi
         requests: sum(METHODS, (method) => counted(member, method)?.count ?? 0),
         slowRequests: count('etcd_server_slow_apply_total'),
         pending: (pending + pendingBefore) / 2,
-        // The first leader is no change.
+        // The first leader does not count as a change.
         leaderChanges: Math.max(count('etcd_server_leader_changes_seen_total') - (member.isSinceStart ? 1 : 0), 0),
         heartbeatFailures: count('etcd_server_heartbeat_send_failures_total'),
         refused: count('grpc_server_handled_total', { grpc_code: 'ResourceExhausted' }),
@@ -128,7 +128,7 @@ export function vitalsOf(all: readonly MeasuredMember[]): ClusterVitals | undefi
 
 const COMMIT = 'etcd_disk_backend_commit_duration_seconds';
 
-/** Fewer requests have no mean to speak of. */
+/** Minimum number of requests for a mean. */
 const ENOUGH_REQUESTS = 20;
 
 /** With `--metrics extensive`, or from 3.7 on. */
@@ -165,12 +165,12 @@ interface Stall {
   /** Half of them were faster. */
   readonly medianMs: number;
   readonly p99Ms: number;
-  /** So many were longer than two heartbeat intervals, after which etcd counts a heartbeat as late. */
+  /** The number that were longer than two heartbeat intervals, after which etcd counts a heartbeat as late. */
   readonly longCount: number;
-  /** None was slower, as far as the histogram tells. */
+  /** The upper bound of the highest non-empty bucket. */
   readonly longestMs: number;
   /**
-   * How long a request takes that needs one of these: the rest of the one that is under way when it arrives, and its own.
+   * How long a request takes that needs one of these: the rest of the one that is in flight when it arrives, and its own.
    *
    * A few long ones cost more than many short ones of the same total, since more requests arrive during a long one.
    */
@@ -208,7 +208,7 @@ export function stallOf(buckets: readonly HistogramBucket[], sumSec: number, sec
     }
     return meanMs;
   };
-  // Renewal theory: whoever comes at a random moment waits for half the mean square, divided by the time between two.
+  // Renewal theory: the mean residual wait is E[duration²] / (2 x the mean interval).
   const restMs = squares / (2 * seconds * 1000);
   const longCount = sum(classes, (each) => (each.toMs > LATE_MS ? each.count : 0));
   const longestMs = classes.findLast((each) => each.count > 0)?.toMs ?? 0;

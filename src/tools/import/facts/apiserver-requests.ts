@@ -52,8 +52,8 @@ interface Requests {
  * The requests of kube-apiservers, by what they do and to which resource.
  *
  * @param pages once or twice for each apiserver
- * @param betweenSec time between two pages of the same one, if they do not tell
- * @returns none if there is no apiserver, or nothing tells how long its counters have been counting
+ * @param betweenSec time between two scrapes of one member, if they have no timestamps
+ * @returns none if there is no apiserver, or the interval of its counters is unknown
  */
 export function apiserverStreams(
   pages: readonly ApiserverPage[],
@@ -94,7 +94,7 @@ export function apiserverStreams(
   ]);
 }
 
-/** How many requests apiservers send to etcd per second; 0 if nothing tells how long they have been counted. */
+/** How many requests apiservers send to etcd per second; 0 if the counters' interval is unknown. */
 export function apiserverRate(pages: readonly ApiserverPage[], betweenSec: number | undefined): number {
   const servers = [...groupBy(pages, startOf).values()].map((own) => progress(own, betweenSec));
   return sum(servers.flatMap(requestsTo), ({ perSec }) => perSec);

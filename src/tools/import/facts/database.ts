@@ -30,7 +30,7 @@ const LEAST_SHARE = 0.05;
 export function databaseOf(members: readonly MeasuredMember[], streams: readonly Stream[], quotaBytes: number) {
   const largest = members.map(contentOf).reduce((a, b) => (b.bytes > a.bytes ? b : a));
   const { keys, history: all, source } = largest;
-  // After an alarm, somebody may have made room.
+  // Space may have been freed since the alarm.
   const isAtQuota = members.some(isFull) && (largest.bytes === 0 || Math.abs(largest.bytes / quotaBytes - 1) < 0.1);
   const bytes = isAtQuota ? 1.005 * quotaBytes : largest.bytes;
   const used = largest.usedBytes || bytes;

@@ -12,7 +12,7 @@ import { memberCalled } from '../table-names.js';
 
 export const FSYNC = 'etcd_disk_wal_fsync_duration_seconds';
 
-/** Fewer fsyncs do not tell how a disk behaves. */
+/** Minimum number of fsyncs for a disk model. */
 const ENOUGH = 100;
 
 /**
@@ -46,10 +46,10 @@ function compact(buckets: readonly HistogramBucket[]): readonly HistogramBucket[
 const SLOWER = 3;
 const LONGER_SEC = 0.005;
 
-/** Fewer fsyncs in a step say nothing. */
+/** Minimum number of fsyncs per step. */
 const ENOUGH_IN_A_STEP = 20;
 
-/** With fewer slow steps than these, chance may have made them. */
+/** Minimum number of slow steps that count as slow phases. */
 const LEAST_SLOW = 2;
 
 /**

@@ -4,7 +4,7 @@ import { derived, type Noted, read } from '../noted.js';
 const IS_LEADER = 'etcd_server_is_leader';
 const RECEIVED = 'etcd_network_peer_received_bytes_total';
 
-/** The member that led when the latest page was written. @returns undefined if nothing tells */
+/** The member that led when the latest scrape was written. @returns undefined if unknown */
 export function leaderOf(members: readonly MeasuredMember[]): Noted | undefined {
   const leading = members.find(({ now }) => now.value(IS_LEADER) === 1);
   if (leading !== undefined) return read(leading.name, IS_LEADER);

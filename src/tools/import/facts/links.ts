@@ -111,12 +111,12 @@ interface Pair {
   readonly otherwiseUs: number;
 }
 
-/** Between closer members, certificates cannot be told from waits for a processor, and make no difference. */
+/** Below this RTT, TLS cannot be told from CPU contention, and makes no difference. */
 const FAR_US = 5000;
 /** Smaller differences do not matter. */
 const NOTABLE_US = 1000;
 
-/** Whether the members talk over TLS. Where the metrics do not tell, their RTT depends on that. */
+/** Whether the members talk over TLS. If the metrics are ambiguous, the inferred RTT depends on it. */
 function tlsOf({ connections: { tls } }: ProbedTrips, pairs: readonly Pair[]): Noted | undefined {
   if (pairs.every(({ us }) => us < FAR_US)) return undefined;
   const difference = ({ us, otherwiseUs }: Pair) => Math.abs(us - otherwiseUs);
@@ -135,7 +135,7 @@ function tlsOf({ connections: { tls } }: ProbedTrips, pairs: readonly Pair[]): N
 
 const capital = (word: string): string => word.charAt(0).toUpperCase() + word.slice(1);
 
-/** Two digits are as much as anybody can measure. */
+/** Rounds to two significant digits. */
 function inMs(us: number): string {
   return us < 1000 ? `${Number(us.toPrecision(2))}us` : `${Number((us / 1000).toPrecision(us < 1e5 ? 3 : 4))}ms`;
 }

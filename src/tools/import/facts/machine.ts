@@ -12,7 +12,7 @@ const STARTED = 'process_start_time_seconds';
 const TOGETHER_SEC = 2;
 const MOMENT_SEC = 0.05;
 
-/** Whoever knows that the members have machines of their own deletes the lines. */
+/** The comment that tells users to delete these lines if the members have dedicated machines. */
 const ADVICE = 'If each has a machine of its own, delete shared-cores and cpu.';
 
 /**

@@ -38,7 +38,7 @@ export interface Expected {
   readonly trip: number;
 }
 
-/** More values say no more, since each depends on the one before. */
+/** Cap on the effective sample size, since smoothed values are correlated. */
 const ENOUGH = 20;
 
 interface Process {
@@ -71,9 +71,9 @@ export function probedPeer({ now, gained, startsAtZero }: Process, to: string): 
   };
 }
 
-/** So many in the lowest bucket cannot be first probes of a peer next door. */
+/** Count in the lowest bucket that rules out their being the first probes of a local peer. */
 const SEVERAL = 4;
-/** Nor can any if the next values are so many times as long: a smoothed time grows to five times the first one in 30 s. */
+/** Nor can any if the next values are this many times as long: a smoothed time grows to five times the first one in 30 s. */
 const JUMP = 8;
 
 /** How many values there are from before a peer first answered. */
@@ -96,7 +96,7 @@ function valuesIn(buckets: readonly HistogramBucket[], missed: number): ProbedPe
   });
 }
 
-/** Of a long time, so many moments stand for all. */
+/** Number of instants at which a long interval is sampled. */
 const MOMENTS = 60;
 
 /** A late peer answers one or two probes before it is counted. */

@@ -7,7 +7,7 @@ export interface Rate {
   readonly perSec: number;
 }
 
-/** Rarer requests change nothing that anybody could see, and there may be a few from whoever read the metrics. */
+/** Minimum request rate to import. Lower rates have no effect, and may come from the scraper. */
 export const LEAST_PER_SEC = 0.05;
 
 /** Shares that differ by less count as equal. */

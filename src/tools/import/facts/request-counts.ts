@@ -14,11 +14,11 @@ type Method = (typeof METHODS)[number];
 /** Calls that a member got. */
 export interface Counted {
   readonly count: number;
-  /** The metric that tells. */
+  /** The metric that it was read from. */
   readonly source: string;
 }
 
-/** @returns how many calls a member got; undefined if its metrics do not tell */
+/** @returns how many calls a member got; undefined if its metrics lack the counters */
 export type CountRequests = (member: MeasuredMember, method: Method) => Counted | undefined;
 
 /** Reads gRPC's counters, or else etcd's own. */
@@ -38,7 +38,7 @@ export function requestCounts(members: readonly MeasuredMember[]): CountRequests
   };
 }
 
-/** Calls that all members got per second, as far as their metrics tell. */
+/** Calls that all members got per second, according to their metrics. */
 export function requestRate(members: readonly MeasuredMember[]): number {
   const counted = requestCounts(members);
   return sum(members, (member) =>

@@ -21,7 +21,7 @@ const KINDS = [
   { name: 'reads', method: 'Range', stream: { operation: 'get' }, writes: false },
 ] as const;
 
-/** The streams of operations that the members' counters tell of. */
+/** The streams of operations, derived from the members' counters. */
 export function requestStreams(members: readonly MeasuredMember[]): Readonly<Record<string, Stream>> {
   const sizes = { keys: keyCount(members), 'value-size': writtenSize(members) };
   const watched = watchedShare(members);
@@ -96,7 +96,7 @@ const putsIn = (members: readonly MeasuredMember[]): number =>
 const hasSizes = (members: readonly MeasuredMember[]): boolean =>
   members.some(({ gained }) => (gained.value(PUT_BYTES) ?? 0) > 0);
 
-/** @returns undefined if nothing was written, or nothing tells */
+/** @returns undefined if nothing was written, or that is unknown */
 function writtenBytes(members: readonly MeasuredMember[]): number | undefined {
   const puts = putsIn(members);
   // Each member counts all writes, but only what it got from clients. That is mostly what they write.

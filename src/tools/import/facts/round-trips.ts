@@ -33,9 +33,9 @@ interface Probed {
   readonly lately: ProbedPeer;
 }
 
-/** Nearly all clusters use TLS between their members, so metrics have to speak clearly against it, as a logarithm of likelihoods. */
+/** Nearly all clusters use TLS between their members, so this is its prior, as a log likelihood ratio. */
 const TLS_IS_USUAL = 5;
-/** With a smaller difference, they do not tell. */
+/** Minimum log likelihood ratio for a decision. */
 const CLEARLY = 10;
 
 /**
@@ -95,7 +95,7 @@ function handshakeIn(probed: readonly Probed[], connections: PeerConnections): H
     : { medianUs: Math.max(median(near.map(({ handshakeUs }) => handshakeUs)), 1000), sigma: ALIKE };
 }
 
-/** With fewer values, chance decides. */
+/** Minimum sample size. */
 const SEVERAL = 4;
 
 /** A new connection takes two round trips or more, so its values lie in a higher bucket: the bounds are powers of two. */
@@ -147,8 +147,8 @@ const TLS_1_3: PeerConnections = { tls: '1.3', roundTrips: 3 };
 const TLS_1_2: PeerConnections = { tls: '1.2', roundTrips: 4 };
 
 /**
- * Certificates take processor time on both sides, each time. Source: 5 ms with RSA keys on one machine (tls/), 13 ms in a cluster
- * whose page is public, and up to 30 ms where the cores are busy. Elliptic curves take 1 or 2 ms.
+ * Certificates take CPU time on both sides, each time. Source: 5 ms with RSA keys on one machine (tls/), 13 ms in a cluster
+ * whose scrape is public, and up to 30 ms where the cores are busy. Elliptic curves take 1 or 2 ms.
  */
 const USUAL_HANDSHAKE: Handshake = { medianUs: 6000, sigma: 0.9 };
 
@@ -189,7 +189,7 @@ function fitTrip(
   return best;
 }
 
-/** Between close members, handshakes can take so many times as long as a round trip. */
+/** Between close members, handshakes can take this many times as long as a round trip. */
 const LEAST = 200;
 const LEAST_US = 50;
 const STEP = 1.06;
@@ -197,7 +197,7 @@ const STEP = 1.06;
 /** How much the values vary, as standard deviations of their logarithms: on an idle machine, and on ever busier ones. */
 const NOISE = [0.015, 0.06, 0.12, 0.24];
 
-/** A few values come from something else, such as a member that stood still. */
+/** A few values come from something else, such as a member that stalled. */
 const OTHERS = 0.05;
 const BUCKETS = 16;
 

@@ -4,7 +4,7 @@ import { type Reading, readingsOf } from '../reading.js';
 import { setupsOf } from '../settings/setups.js';
 import { RANCHER } from '../settings/start.js';
 
-/** Whether each API server knows only the member beside it, for the section `cluster`. Empty if nothing tells. */
+/** Whether each API server knows only the member beside it, for the section `cluster`. Empty if no source has it. */
 export function topologyOf(
   members: readonly MeasuredMember[],
   readings: readonly Reading[],

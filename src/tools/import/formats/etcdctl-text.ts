@@ -14,7 +14,7 @@ export const etcdctlText: Format = {
   tells: 'the same, with rounded sizes',
   read(text, source) {
     const rows = [...tableRows(text), ...simpleRows(text), ...fieldRows(text)];
-    // Somebody may have looked at them again and again. What was seen last counts.
+    // The command may have been run repeatedly. The last output counts.
     const latest = (isIt: (row: Row) => boolean) => [
       ...new Map(rows.filter(isIt).map((row) => [row.get('id'), row])).values(),
     ];

@@ -6,7 +6,7 @@ export interface Format {
   readonly summary: string;
   /** How people get it: commands, or where the file is. */
   readonly get: string;
-  /** What a scenario gains from it. */
+  /** The information that this format provides. */
   readonly tells: string;
   /** Number of characters. What is longer is something else, such as a log, in which it would take minutes to find nothing. */
   readonly longest?: number;

@@ -9,7 +9,7 @@ export function parseWithIds(text: string): unknown {
   const start = text.trimStart()[0];
   if (start !== '{' && start !== '[') return undefined;
   try {
-    // A null says no more than a missing value.
+    // Treat null as missing.
     return JSON.parse(text.replace(LONG_NUMBER, '"$1"'), (_, value) => value ?? undefined);
   } catch {
     return undefined;

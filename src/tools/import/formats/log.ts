@@ -14,14 +14,14 @@ import { metricsPage } from './metrics-page.js';
 
 /** What people paste between the lines of a log. */
 const BESIDE = [metricsPage, endpointStatus, memberList, etcdctlText];
-/** One of these stands in every text that has a log, or the output of several commands. */
+/** Matches every text that contains a log, or the output of several commands. */
 const SIGNS =
   /"(?:msg|level)\\?":|\.go:\d| [CEWNI] \| |raft|etcd\S*\]: |panic: |etcdserver: |wal: |[$#%] .*etcdctl |^\[\{"/im;
 /** A setting in the old text format: `heartbeat = 100ms`. */
 const OLD_FLAG = /^(?<name>[a-z][\w -]*?) ?= ?(?<value>\S.*)$/;
 /** A frame of Go's stack traces, which follow a panic. */
 const FRAME = /\.go:\d+(?: \+0x\w+)?$|\w\([^ ]*(?:, [^ ]*)*\)$/;
-/** The diagnosis needs so much memory for each line, on top of what reading takes. */
+/** Memory that the diagnosis needs per line, in addition to parsing. */
 const LINE_BYTES = 300;
 
 export const etcdLog: Format = {
@@ -58,7 +58,7 @@ export const etcdLog: Format = {
   },
 };
 
-/** Somebody may have asked again and again. What was said last about a member counts. */
+/** The last status of each member, since the command may have been run repeatedly. */
 function latestOf(readings: readonly Reading[]): readonly Reading[] {
   const keyOf = (each: Reading): unknown => {
     if (each.kind === 'listed-member') return `${each.kind} ${each.memberId || each.endpoints}`;

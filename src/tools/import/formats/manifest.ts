@@ -12,7 +12,7 @@ import { variables } from './variables.js';
 const KNOWN =
   /^[\s-]*["']?(?:apiVersion|kind|containers|command|etcd|etcd-arg|data-dir|services|cluster|env)["']?\s*:/m;
 
-/** A text that begins otherwise is no YAML. Finding that out by parsing a long log would take minutes. */
+/** A text that begins otherwise is not YAML. Finding that out by parsing a long log would take minutes. */
 const BEGINS = /^(?:\s*(?:#.*|---.*|%YAML.*)?\n)*\s*(?:["']?[\w./-]+["']?\s*:(?:\s|$)|- |[[{])/;
 
 export const manifest: Format = {
@@ -85,7 +85,7 @@ function readInner(text: string, source: string): readonly Reading[] {
   return [];
 }
 
-/** Aliases that multiply are no manifest. */
+/** A document with excessive aliases is not a manifest. */
 function plain(read: () => unknown): unknown {
   try {
     return read();

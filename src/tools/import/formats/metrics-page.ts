@@ -30,7 +30,7 @@ export const metricsPage: Format = {
   },
 };
 
-/** Behind a value, there may be the time of the page: in ms, or in seconds as in OpenMetrics. */
+/** Behind a value, there may be the time of the scrape: in ms, or in seconds as in OpenMetrics. */
 function timeOf(page: string): number | undefined {
   const time = Number(/^(?:etcd|go|process)_\w+(?:\{.*\})? \S+ (\d{10,13}(?:\.\d+)?)$/m.exec(page)?.[1]);
   return Number.isNaN(time) ? undefined : time / (time > 1e11 ? 1000 : 1);
@@ -39,7 +39,7 @@ function timeOf(page: string): number | undefined {
 /** What `grep` and `grep -n` put before each line if they search several files: `m1.txt:`, `m1.txt:12:`. */
 const PREFIX = /^(?<file>[^\s"{}]+?):(?:\d+:)?(?=(?:# (?:HELP|TYPE) )?(?:apiserver|etcd|go|grpc|os|process)_\w+[{ ])/;
 
-/** A line as it is on the page itself. */
+/** A line in the exposition format. */
 const PLAIN = /^(?:apiserver|etcd|go|grpc|os|process)_\w+[{ ]/m;
 
 /** Takes the output of `grep` over several files apart. */
@@ -90,13 +90,13 @@ export function pagesOf(samples: Samples, source: string): readonly (MemberPage 
   ];
 }
 
-/** A line of a page that lacks its number, or a heading whose metric is missing. */
+/** A line of a scrape that lacks its number, or a heading whose metric is missing. */
 const HALF = /^(?:[a-zA-Z]\w*_\w*(?:\{[^}]*|\{.*\})? ?|# (?:HELP|TYPE) .*|# (?:H|HE|HEL|HELP|T|TY|TYP|TYPE))$/;
 /** A histogram ends with its sum and its count. */
 const BUCKET = /_bucket\{.*le="[^+].*\} \S+$/;
 /** Go writes an exponent with two digits, and these metrics count whole things. */
 const HALF_NUMBER = / [\d.]+e[+-]?\d?$|^\w+_(?:bytes|count|bucket)(?:\{.*\})? \d+\.\d*$/;
-/** Metrics that `import` reads. The last ones of a whole page are others. */
+/** Metrics that `import` reads. The last ones of a whole scrape are others. */
 const READ = /^(?:apiserver|etcd|go|grpc|process)_/;
 
 /** These are 0 or 1, so they have no further digits. */

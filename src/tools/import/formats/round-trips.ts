@@ -131,7 +131,7 @@ function pairs(rows: readonly Row[], isProse: boolean): readonly Pair[] | undefi
     isName(from) && isName(to) && times.some((time) => timeUs(time) !== undefined);
   const found = rows.filter(isPair);
   const known = new Set(found.flatMap(({ cells: [from, to] }) => [from, to]));
-  // A line with two members but without a time is no heading.
+  // A line with two members but no time is not a heading.
   const hasMember = ({ cells: [from, to] }: Row): boolean =>
     isName(from) && isName(to) && (known.has(from) || known.has(to));
   const first = rows.findIndex((row) => isPair(row) || hasMember(row));

@@ -27,7 +27,7 @@ export function otherUnitIn(above: readonly string[]): string | undefined {
   const words = above.map((text) => text.replaceAll('_', ' '));
   const isOther = (text: string): boolean => OTHER_UNIT.test(text) || OTHER_QUANTITY.test(text);
   const isTime = (text: string): boolean => TIME_WORD.test(text) || (NAMED_UNIT.test(text) && !isOther(text));
-  // What stands nearest to the numbers decides.
+  // The unit that is named closest to the numbers applies.
   const last = words.findLastIndex((text) => isTime(text) || isOther(text));
   return last < 0 || (isTime(words[last]!) && !/\bloss\b/i.test(words[last]!)) ? undefined : above[last];
 }

@@ -27,7 +27,7 @@ export const commandLine: Format = {
   longest: 2e5,
   read(text, source) {
     if (!/\b(?:etcd|k3s|rke2)\b/.test(text)) return undefined;
-    // `kubectl describe pod` has one argument per line, and so have command lines that were copied from a page.
+    // `kubectl describe pod` has one argument per line, and so have command lines that were copied from a web page.
     const starts = startsIn(text.replaceAll('\0', ' ').replace(/\\?\n\s*(?=--?[a-z])/g, ' '));
     if (starts.length === 0) return undefined;
     return starts.map((start) => ({ kind: 'settings', source, form: 'command', ...start }));

@@ -8,7 +8,7 @@ import { type Events, firstIn, type LeaderChange, type Logged, lastUpTo, overlap
  * line rules out the other end. Otherwise the episode is of a kind that names both.
  */
 
-/** What these conclusions start from. */
+/** The inputs of these conclusions. */
 export interface Scene {
   readonly events: Events;
   readonly searches: readonly Search[];
@@ -20,7 +20,7 @@ export interface Scene {
   readonly size: number;
 }
 
-/** A stream that carries nothing for so long is closed, s. Source: etcd, rafthttp.ConnReadTimeout. */
+/** A stream that carries nothing for this long is closed, s. Source: etcd, rafthttp.ConnReadTimeout. */
 const READ_TIMEOUT_SEC = 5;
 /** While a peer is missed, some line says so at least this often, s. */
 const REMINDER_SEC = 35;

@@ -2,7 +2,7 @@ import type { MeasuredMember } from '../members.js';
 import { type MemberLog, type Reading, readingsOf } from '../reading.js';
 import { dialedHosts, withoutPort } from '../roster.js';
 
-/** Somebody of whom a diagnosis speaks. */
+/** A member or client that a diagnosis mentions. */
 export interface Actor {
   /** One that the user knows: from etcd, a prefix or a file, or else the host or the id. A scenario may have another. */
   readonly name: string;
@@ -16,7 +16,7 @@ export type Cast = readonly Actor[];
 export function castOf(members: readonly MeasuredMember[], readings: readonly Reading[], isAnonymous = false): Cast {
   const logs = readingsOf(readings, 'member-log');
   const dialed = dialedHosts(readings);
-  // The name of the only file, such as etcd.log, tells no member from another.
+  // The name of the only file, such as etcd.log, does not identify a member.
   const isOneFile = new Set(logs.map(({ source }) => source)).size === 1;
   const isFileName = (name: string): boolean =>
     isOneFile && logs.some((log) => !log.isPrefixed && log.origin === name && log.name !== name);

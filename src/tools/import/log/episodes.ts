@@ -8,7 +8,7 @@ export interface Episode {
     | ('disk-stall' | 'stall' | 'defragmentation' | 'stop' | 'exit' | 'removed' | 'down' | 'cut-off' | 'silent')
     | ('no-space' | 'corrupt' | 'certificate' | 'mismatch' | 'clock' | 'large-lists')
     | ('late' | 'closed' | 'isolated' | 'link' | 'replaced' | 'client');
-  /** Undefined if nothing tells which, or if it is about all. */
+  /** Undefined if unknown, or if it concerns all. */
   readonly member: string | undefined;
   /** The other end of a connection, or the next leader. */
   readonly peer?: string | undefined;
@@ -28,7 +28,7 @@ export interface Timeouts {
 
 /** Lines this close together are about the same moment, s. */
 export const MOMENT_SEC = 0.5;
-/** Members redial every 100 ms, so a connection that stays closed for so long has lost its other end, s. */
+/** Members redial every 100 ms, so a connection that stays closed for this long has lost its other end, s. */
 export const REDIAL_SEC = 1;
 
 /** An episode from the first of some lines to the last. */
@@ -80,7 +80,7 @@ export function stallsIn(events: Events, { heartbeatSec, electionSec }: Timeouts
   ];
 }
 
-/** So many brief delays are usual in the time that some lines cover: five, and one more for each hour. */
+/** The normal number of brief delays in the time that some lines cover: five, and one more for each hour. */
 export function rareCount(lines: readonly Logged[]): number {
   return 5 + ((lines.at(-1)?.atSec ?? 0) - (lines[0]?.atSec ?? 0)) / 3600;
 }
@@ -107,7 +107,7 @@ export function isContradicted(events: Events, { other, atSec, failure }: Logged
   );
 }
 
-/** What a member's own words say outranks what its peers saw. */
+/** A member's own log outranks its peers' observations. */
 const RANKS: readonly Episode['kind'][] = ['closed', 'down', 'exit', 'stop', 'removed'];
 const OWN_WORDS: Partial<Record<Logged['kind'], Episode['kind']>> = {
   exited: 'exit',

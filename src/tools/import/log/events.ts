@@ -5,9 +5,9 @@ import type { LogEvent } from '../reading.js';
 /** A line in the order of time. Its `other` and `former` are names. */
 export interface Logged extends LogEvent {
   readonly atSec: number;
-  /** False if nothing says when it was written. It then stands at the end. */
+  /** False if it has no timestamp. It is then sorted last. */
   readonly hasTime: boolean;
-  /** Who wrote it; undefined if nothing tells, or if it is no member. */
+  /** Who wrote it; undefined if no source has it, or if it is no member. */
   readonly member: string | undefined;
 }
 

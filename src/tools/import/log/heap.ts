@@ -5,7 +5,7 @@ import { heapLimitBytes, liveHeapRatio } from '../../../run/tasks/memory.js';
 /** V8 loses the rest to fragmentation. */
 const USABLE = 0.85;
 
-/** V8 aborts when the heap is full, so ask before. @throws UsageError unless there is room for so many more bytes */
+/** V8 aborts when the heap is full, so ask before. @throws UsageError unless there is room for this many more bytes */
 export function needRoom(bytes: number, source: string): void {
   const limit = heapLimitBytes();
   const fits = (usedBytes: number): boolean => usedBytes + bytes < USABLE * limit;

@@ -11,7 +11,7 @@ export interface LogLine {
   readonly level: 'info' | 'warn' | 'fatal';
   readonly message: string;
   readonly fields: Readonly<Record<string, unknown>>;
-  /** The host, pod or container that stands before it; '' if none does. */
+  /** The host, pod or container in its prefix; '' without one. */
   readonly origin: string;
   /** What its form says about who wrote it. `none`: it has no form of a log, and may be anything. */
   readonly program: 'etcd' | 'client' | 'other' | 'none';
@@ -27,7 +27,7 @@ interface Entry extends Omit<LogLine, 'number'> {
 /** A container runtime splits long lines: all parts but the last are marked P. Source: Kubernetes, kubelet/kuberuntime/logs. */
 const CRI_PART = /^\S+ std(?:out|err) P /;
 const CRI_PREFIX = /^\S+ std(?:out|err) [PF] /;
-/** A terminal spreads an entry over so many lines at most. */
+/** A terminal spreads an entry over this many lines at most. */
 const MOST_PIECES = 64;
 
 /** Every line of a text but the empty ones. */
@@ -144,7 +144,7 @@ function entryIn(line: string): Entry {
   return entryOf(prefix, { msg, level }, prefix === '' ? 'none' : /^etcd/.test(unit) ? 'etcd' : 'other');
 }
 
-/** @param form who writes lines of this form; for zap's, the caller tells */
+/** @param form who writes lines of this form; for zap's, the caller field decides */
 function entryOf(prefix: string, fields: LogLine['fields'], form?: LogLine['program']): Entry {
   const [message, caller] = [String(fields['msg']), String(fields['caller'] ?? 'etcdserver/')];
   const { origin, time } = prefixOf(prefix);
@@ -185,7 +185,7 @@ function completeFields(text: string): LogLine['fields'] {
   return Object.fromEntries([...pairs].map(([, name, value]) => [name, jsonIn(value!)]));
 }
 
-/** Syslog's times have no year. They get this one, which has a 29 February and in which nobody ran etcd. */
+/** Syslog's times have no year. They get this one, a leap year before etcd existed. */
 export const NO_YEAR = 1972;
 
 /** Unix time, ISO 8601 and its relatives, or syslog's form. A time without a zone is taken as UTC. */

@@ -64,7 +64,7 @@ const MESSAGES = {
     'rejected (?:the )?stream from (?:remote peer|peer OTHER) \\w+ it was removed',
   ],
   alone: ['skipped leadership transfer for single voting member'],
-  // These follow from trouble, and do not say which.
+  // Symptoms that do not identify a cause.
   symptom: [
     'server is likely overloaded|leader is overloaded|ignored out-of-date read index|timed out sending read state',
     'dropped internal [Rr]aft message|failed to process [Rr]aft message|failed to find (?:remote peer in|member \\w+ in)',
@@ -99,7 +99,7 @@ const FAILURES = {
   silent: /i\/o timeout|timed out|no route to host|is unreachable|deadline exceeded|Timeout exceeded|no such host/,
 } as const;
 
-/** What a line says, besides when and where it stands. Ids are hexadecimal. */
+/** The content of a log line, without its time and position. Ids are hexadecimal. */
 export interface Meaning {
   /** `client`: any other complaint of a client. `unread`: a warning that is not in the table. */
   readonly kind: keyof typeof MESSAGES | keyof typeof ERRORS | 'client' | 'unread';

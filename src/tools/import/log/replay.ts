@@ -21,7 +21,7 @@ export interface Replay {
 
 /** When the first fault is injected, s. */
 const START_SEC = 10;
-/** A cluster has settled after so many election timeouts, and at least after so long. Longer quiet times are shortened to that. */
+/** A cluster has settled after this many election timeouts, and at least after so long. Longer quiet times are shortened to that. */
 const QUIET = { timeouts: 6, leastSec: 30 } as const;
 /** Maximum replayed outage, in seconds. */
 const LONGEST_SEC = 300;

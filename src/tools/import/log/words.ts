@@ -22,7 +22,7 @@ export function quoted({ message }: Logged): string {
 interface Parts {
   readonly who: string;
   readonly peer: string;
-  /** Such as ` for 4 s`; '' if the lines do not tell. */
+  /** Such as ` for 4 s`; '' if the duration is unknown. */
   readonly long: string;
   readonly line: Logged;
 }
@@ -35,7 +35,7 @@ interface Kind {
   /** Whether it leaves open which member is at fault, or whether any is. */
   readonly isOpen?: boolean;
   readonly helps: (who: string) => string;
-  /** etcd's page about it, below `DOCS`. */
+  /** The page of etcd's docs about it, below `DOCS`. */
   readonly page?: string;
   /** The fault that replays it. */
   readonly action?: string;

@@ -10,7 +10,7 @@ export interface KeptLine {
   readonly origin: string;
   /** Undefined for a routine line. */
   readonly event: LogEvent | undefined;
-  /** Only if it tells about settings or the database. */
+  /** Only if it has information on settings or the database. */
   readonly whole: LogLine | undefined;
 }
 

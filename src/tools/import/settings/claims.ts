@@ -39,7 +39,7 @@ export function memberOf({ flags, memberId }: Setup, members: readonly MeasuredM
   return byId ?? (name === undefined || name === 'default' ? undefined : memberCalled(name, members));
 }
 
-/** The last ones are the surest. */
+/** In ascending order of precedence. */
 const FORMS: readonly SettingsForm[] = ['variables', 'file', 'command', 'log'];
 
 /** What the surest sources say. Among equals, most decide. */

@@ -21,7 +21,7 @@ export type Found = Omit<Settings, 'kind' | 'source'> | Pick<Unused, 'why'> | Pi
 
 const stacked = (why: string): Found => ({ topology: 'stacked', why });
 
-/** Manifests that are this deep are none. */
+/** Maximum nesting depth of a manifest. */
 const DEEPEST = 50;
 
 /**

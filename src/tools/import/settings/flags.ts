@@ -46,7 +46,7 @@ export const isSimulated = (flag: string): boolean => Object.hasOwn(SIMULATED, f
 
 const TYPICAL = /^(?:initial-cluster|initial-advertise-peer-urls|listen-(?:client|peer)-urls|advertise-client-urls)$/;
 
-/** Whether hardly any other program has a flag of this name. */
+/** Whether the flag's name is specific to etcd. */
 export const isOfEtcd = (name: string): boolean => TYPICAL.test(name) || isSimulated(flagCalled(name));
 
 export const SIMULATED_FLAGS: readonly string[] = Object.keys(SIMULATED);

@@ -14,13 +14,13 @@ export interface SetFlag {
 export interface Setup {
   readonly form: SettingsForm;
   readonly settings: Settings;
-  /** The source that says it; those of its variables stand beside their flags. */
+  /** Its source. The sources of its variables are recorded with their flags. */
   readonly source: string;
   readonly flags: ReadonlyMap<string, SetFlag>;
   /** What a distribution sets besides. */
   readonly usual: Flags;
   readonly memberId: string | undefined;
-  /** Files with further flags that nobody gave. */
+  /** Configuration files that are referenced, but were not provided. */
   readonly missing: readonly string[];
 }
 

@@ -4,13 +4,13 @@ export type Variables = Readonly<Record<string, string>>;
 
 /** A program that a shell starts. */
 export interface Invocation {
-  /** Its name and arguments, without their quotes. A variable that nobody sets stays as it is written. */
+  /** Its name and arguments, without their quotes. An unset variable is not expanded. */
   readonly words: readonly string[];
   /** What is set when it starts. */
   readonly variables: Variables;
 }
 
-/** Scripts inside scripts inside scripts are no manifest. */
+/** Maximum nesting depth of shell scripts. */
 const DEEPEST = 5;
 
 /**

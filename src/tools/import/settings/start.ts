@@ -4,13 +4,13 @@ import { type Invocation, invocationsIn, type Variables, withScripts } from './s
 export type Flags = Readonly<Record<string, string>>;
 
 /**
- * What the servers of Rancher's distributions set, unless they are told otherwise. They name etcd's flags in their own `etcd-arg`.
+ * The defaults of K3s and RKE2. They name etcd's flags in their own `etcd-arg`.
  *
  * Source: K3s, pkg/etcd/etcd.go: cluster; RKE, docker/services/etcd.
  */
 export const RANCHER: Flags = { 'heartbeat-interval': '500', 'election-timeout': '5000' };
 
-/** What kubeadm sets, unless it is told otherwise. Source: Kubernetes, cmd/kubeadm/app/phases/etcd/local.go. */
+/** kubeadm's defaults. Source: Kubernetes, cmd/kubeadm/app/phases/etcd/local.go. */
 export const KUBEADM: Flags = { 'snapshot-count': '10000', 'watch-progress-notify-interval': '5s' };
 
 /** Stands for Talos, none of whose defaults is modelled. */
@@ -40,7 +40,7 @@ export function startsBy(words: readonly string[], variables: Variables = {}): r
 }
 
 /**
- * What a program is started with, if it is a server of etcd. Flags win over variables. Other programs may stand before it: `exec nice -n -19 etcd ...`,
+ * What a program is started with, if it is a server of etcd. Flags win over variables. Wrappers may precede it: `exec nice -n -19 etcd ...`,
  * `docker run ... quay.io/coreos/etcd:v3.5.0 --name=...`.
  */
 function startOf({ words, variables }: Invocation): readonly Start[] {

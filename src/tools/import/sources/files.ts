@@ -107,7 +107,7 @@ function textAt(path: string): SourceText {
   return { source: path, text: textIn(path), isNamed: true, savedSec: savedAt(path) };
 }
 
-/** A folder with more files holds something else. */
+/** Maximum number of files in a folder; more suggests the wrong folder. */
 const MOST_FILES = 1000;
 
 function textsInside(folder: string, skipped: (path: string, found?: string) => void): readonly SourceText[] {

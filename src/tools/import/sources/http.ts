@@ -19,7 +19,7 @@ export class Address {
 
   /**
    * @returns undefined if the text is no HTTP or HTTPS URL
-   * @throws UsageError if it cannot be told where its password ends
+   * @throws UsageError if the end of its password is ambiguous
    */
   static read(text: string): Address | undefined {
     const parts = addressParts(text);

@@ -129,7 +129,7 @@ export function compareWithTwin(
   })).filter(({ values }) => values.some(({ isAlike }) => isAlike !== undefined));
 }
 
-/** Fewer observations have no mean to speak of. */
+/** Minimum number of observations for a mean. */
 const ENOUGH = 20;
 
 function meanMs(gained: Samples, histogram: string, labels: Labels = {}): number | undefined {

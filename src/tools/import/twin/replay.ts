@@ -2,7 +2,7 @@ import { commandCache, simulate } from '../../../run/index.js';
 import { timesText } from '../../../words/number.js';
 import type { ImportedCluster } from '../imported.js';
 
-/** Election timeouts are random, so one stall may cost an election or not. So many seeds are tried at most. */
+/** Election timeouts are random, so one stall may cost an election or not. This many seeds are tried at most. */
 const SEEDS = 10;
 
 /** How a replay of the logs' incident went. */

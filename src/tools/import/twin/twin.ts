@@ -14,7 +14,7 @@ export interface TwinAnswer {
   readonly entriesPerFsync: number;
 }
 
-/** With so many requests, means are known, and nobody has to wait for long. */
+/** Number of requests to simulate: enough for stable means, and quick. */
 const ENOUGH_REQUESTS = 20_000;
 const LONGEST_SEC = 60;
 const SHORTEST_SEC = 5;

@@ -4,7 +4,7 @@ import type { ClusterVitals } from '../vitals.js';
 export interface Finding {
   /** How much longer the average request takes because of it. One that fails counts as `FAILED_MS`. */
   readonly waitMs: number;
-  /** Whether it matters even if the average request hardly notices it. */
+  /** Whether it is reported even if it barely affects the mean latency. */
   readonly isSerious?: boolean;
   /** One or two sentences. */
   readonly what: string;
@@ -24,8 +24,8 @@ export interface Cause {
   find(cluster: ClusterVitals, unexplainedMs: number): Finding | undefined;
 }
 
-/** Clients of a request that fails have usually waited for so long, or have to try again. etcd's own limit is 7 s. */
+/** The latency that a failed request is counted as. etcd's own limit is 7 s. */
 export const FAILED_MS = 7000;
 
-/** What a request may take longer without anybody looking for a cause. Source: etcd's FAQ allows a commit 25 ms. */
+/** Added latency below which no cause is reported. Source: etcd's FAQ allows a commit 25 ms. */
 export const NOTICED_MS = 25;

@@ -4,29 +4,29 @@ import { type ClusterVitals, type MemberVitals, sumOf } from '../vitals.js';
 import type { Cause } from './cause.js';
 import { standstillOf } from './standstill.js';
 
-/** Go lets one task run for so long while others wait. Source: Go, runtime/proc.go: forcePreemptNS. */
+/** Go lets one task run for this long while others wait. Source: Go, runtime/proc.go: forcePreemptNS. */
 const SLICE_MS = 10;
 
-/** Processor time for one byte of an answer, as measured (measurements/etcd-3.4/overload.csv; docs/internals/parameters.md: `byte`, `send-byte`). */
+/** CPU time for one byte of an answer, as measured (measurements/etcd-3.4/overload.csv; docs/internals/parameters.md: `byte`, `send-byte`). */
 const SEC_PER_BYTE = 5e-9;
 
 /** Changing the database in memory usually takes less than a tenth of this. */
 const SLOW_APPLY_MS = 0.3;
 
-/** So many writes under way at every member are no accident. */
+/** Number of pending writes at every member that indicates a queue. */
 const QUEUE = 3;
 
-/** With so many entries in one fsync, writes wait for something. If the disk is free for the rest of the time, it is not the disk. */
+/** Entries per fsync that indicate queueing. With an idle disk, that points at the CPU. */
 const BATCH = 2.5;
 const FREE = 0.3;
 
-/** How long requests wait for the processors of the busiest member, as in a queue with one server. */
+/** How long requests wait for the CPUs of the busiest member, as in a queue with one server. */
 function cpuWaitMs({ members }: ClusterVitals): number {
   const share = Math.min(Math.max(...members.map(({ cpuShare }) => cpuShare)), 0.99);
   return (SLICE_MS * share) / (1 - share);
 }
 
-/** Whether members are slow at what needs nothing but a processor. */
+/** Whether members are slow at what needs nothing but a CPU. */
 export function isSlowInMemory({ members, leader }: ClusterVitals): boolean {
   // Without a leader, writes wait for one.
   if (members.some(({ leaderChanges }) => leaderChanges > 1)) return false;
@@ -42,13 +42,13 @@ function isBatching({ fsync, writes, seconds }: MemberVitals): boolean {
   return writes > BATCH * fsync.count && busy < 1 - FREE;
 }
 
-/** The share of the members' processor time that goes into long answers. */
+/** The share of the members' CPU time that goes into long answers. */
 function answersShare({ members }: ClusterVitals): number {
   const cpuSec = sumOf(members, (member) => member.cpuSec);
   return cpuSec === 0 ? 0 : Math.min((sumOf(members, ({ sentBytes }) => sentBytes) * SEC_PER_BYTE) / cpuSec, 1);
 }
 
-/** Below this, something else needs most of the time. */
+/** Minimum share of CPU time at which large responses are blamed. */
 const MUCH = 0.3;
 
 export const largeLists: Cause = {
@@ -72,7 +72,7 @@ export const largeLists: Cause = {
 export const busyCpu: Cause = {
   name: 'busy-cpu',
   find(cluster, unexplainedMs) {
-    // Requests to a member that stands still pile up, too.
+    // Requests to a member that stalls pile up, too.
     if (largeLists.find(cluster, unexplainedMs) !== undefined || standstillOf(cluster) !== undefined) return undefined;
     const { members } = cluster;
     const slowMs = isSlowInMemory(cluster) ? unexplainedMs : 0;

@@ -3,7 +3,7 @@ import type { ClusterVitals, MemberVitals } from '../vitals.js';
 import type { Cause, Finding } from './cause.js';
 import { standstillOf } from './standstill.js';
 
-/** If requests wait so many times longer than a usual fsync takes, a few very slow ones are the reason. */
+/** If requests wait this many times longer than a usual fsync takes, a few very slow ones are the reason. */
 const CHANGING = 20;
 
 /** Source: etcd's FAQ wants 99 % of all fsyncs below 10 ms. */
@@ -22,7 +22,7 @@ interface SlowDisk {
 /**
  * The slowest disk, if it is slow at all.
  *
- * What slows down the fsyncs of all members alike, although most of them are fast, is no disk: they wait for processors.
+ * If all members have the same fsync tail but a fast median, the cause is CPU contention.
  */
 function slowestDisk(cluster: ClusterVitals): SlowDisk | undefined {
   const { members, leader } = cluster;

@@ -6,7 +6,7 @@ import { majorityTripMs } from './distance.js';
 /** With less between the members, no usual timeout is too short for it. etcd wants ten round trips, and its default is 1 s. */
 const SHORT_MS = 20;
 
-/** Single changes happen: a restart, an upgrade. */
+/** Minimum number of leader changes, since restarts and upgrades cause a few. */
 const SEVERAL = 2;
 
 export const shortElectionTimeout: Cause = {
@@ -40,7 +40,7 @@ export function leaderlessShare(cluster: ClusterVitals): number {
   return Math.min((changesOf(cluster) * ELECTION_SEC) / cluster.seconds, 1);
 }
 
-/** So many changes of the leader are more than restarts and upgrades explain. */
+/** Number of leader changes that restarts and upgrades cannot explain. */
 const RESTLESS = 3;
 const DAY_SEC = 86_400;
 
@@ -55,7 +55,7 @@ export const restlessLeader: Cause = {
     const slowest = Math.max(...members.map(({ fsync }) => fsync.longestMs));
     return {
       waitMs: leaderlessShare(cluster) * FAILED_MS,
-      // Each time, nobody can write for a second or two, however rare it is.
+      // Each one stops writes for a second or two, so even rare ones count.
       isSerious: true,
       what: `The leader changes repeatedly: ${changes} times.`,
       evidence: [

@@ -16,17 +16,17 @@ export function standstillOf(cluster: ClusterVitals): Standstill | undefined {
   return idleMember(cluster) ?? lateLeader(cluster) ?? silentMember(cluster);
 }
 
-/** Members that apply the same writes are at work for the same time. With less than this share of it, one must have stood still. */
+/** Members that apply the same writes are at work for the same time. With less than this share of it, one must have stalled. */
 const LESS = 0.88;
-/** Their pages may have been written so much earlier or later. */
+/** Maximum skew between their scrapes. */
 const TOGETHER_SEC = 3;
 
-/** With fewer writes, databases are idle most of the time, and chance decides. */
+/** Minimum write load for this comparison: idle databases differ by chance. */
 const BUSY = 0.3;
 
 function idleMember({ members }: ClusterVitals): Standstill | undefined {
   const working = members
-    // A member that is defragmented stands still, too.
+    // A member that is defragmented stalls, too.
     .filter(({ defragmentation }) => defragmentation.count === 0)
     .map((member) => ({ member, share: Math.max(member.activity, fsyncShare(member)) }))
     .sort((a, b) => a.share - b.share);
@@ -63,14 +63,14 @@ function lateLeader({ members }: ClusterVitals): Standstill | undefined {
   };
 }
 
-/** Its clients notice that. */
+/** Stall duration that clients notice. */
 const SILENT_MS = 25;
-/** Fewer long fsyncs happen anywhere. */
+/** Minimum number of long fsyncs, since every disk has a few. */
 const SEVERAL = 3;
-/** If half of its fsyncs take longer, it is the disk. */
+/** A median fsync above this points at the disk instead of a stall. */
 const FAST_MS = 20;
 
-/** One whose answers come late, although its own questions are answered at once, and that has the longest fsyncs too. */
+/** The member that responds late to probes, although its own probes are fast, and that has the longest fsyncs too. */
 function silentMember(cluster: ClusterVitals): Standstill | undefined {
   const far = farMemberOf(cluster);
   if (far === undefined || far.tripMs < SILENT_MS) return undefined;
@@ -89,7 +89,7 @@ function silentMember(cluster: ClusterVitals): Standstill | undefined {
 
 const FASTER = 3;
 
-/** How long a member stands still at a time, if nothing tells: such as a container that has used up its CPU time. */
+/** Assumed length of a stall, as of a throttled container. */
 const USUAL_MS = 500;
 
 export const hangingMember: Cause = {
@@ -98,13 +98,13 @@ export const hangingMember: Cause = {
     const found = standstillOf(cluster);
     if (found === undefined) return slowToAnswer(cluster);
     const { member, share, evidence } = found;
-    // Whoever comes at a random moment waits for half of the pause that is under way.
+    // A request that arrives during a pause waits for half of it on average.
     const pauseMs = Math.max(Math.min(member.commit.longestMs, member.fsync.longestMs), USUAL_MS);
     return { waitMs: (share * pauseMs) / 2, evidence: [evidence], ...about(member) };
   },
 };
 
-/** Where hardly anything is written, the others' probes are what is left. */
+/** With almost no writes, the other members' probes are the only evidence. */
 function slowToAnswer(cluster: ClusterVitals): Finding | undefined {
   const far = farMemberOf(cluster);
   if (far === undefined || !far.member.keepsWaiting) return undefined;

@@ -7,7 +7,7 @@ export const tooManyClients: Cause = {
   find(cluster) {
     const { members } = cluster;
     const refused = sumOf(members, (member) => member.refused);
-    // A full database and a member that stands still refuse requests with the same code.
+    // A full database and a member that stalls refuse requests with the same code.
     const isOther = fullQuota.find(cluster, 0) !== undefined || members.some((each) => each.defragmentation.count > 0);
     if (refused === 0 || isOther) return undefined;
     const requests = Math.max(
