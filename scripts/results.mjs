@@ -33,6 +33,7 @@ export const PARTS = {
     ...['balancers', 'balancers-zones', 'balancers-stacked'],
     ...['balancers-init', 'balancers-far-init', 'balancers-zones-init', 'balancers-stacked-init'],
   ],
+  hedging: ['sweep', 'balancers-hedging', '--metrics', 'lget_latency_*,put_latency_mean,hedges_*,cpu_m*'],
   atlas: ['atlas'],
   symptoms: Object.fromEntries(INCIDENTS.map((name) => [name, ['sweep', `incidents/${name}`]])),
   forecast: {

@@ -39,6 +39,8 @@ const MEANINGS = {
   'disk-written': 'A write reached the disk. It was requested at `askedUs`, and the disk started it at `begunUs`.',
 
   'operation-ended': 'A call ended, with a response or an error.',
+  'hedge-sent': 'A client sent an extra copy of a read.',
+  'hedge-won': 'An extra copy of a read was the first to get a response.',
   'program-panicked': 'A balancer crashed its client program.',
 
   'request-issued': 'A client made a call.',

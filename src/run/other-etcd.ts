@@ -44,7 +44,12 @@ export function startOtherEtcd(
   };
   const { network, members } = new Cluster(own, scenario.seed, { simulator });
   members[0]!.start();
-  const config = { ...scenario.client, balancer: { name: 'round-robin', options: {} }, tlsRoundTrips: 0 };
+  const config = {
+    ...scenario.client,
+    balancer: { name: 'round-robin', options: {} },
+    tlsRoundTrips: 0,
+    hedging: undefined,
+  };
   const shared = {
     simulator,
     network,

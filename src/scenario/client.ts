@@ -32,6 +32,21 @@ const ENDPOINTS = derived(
   (names): readonly string[] => (typeof names === 'string' ? names.split(',').map((name) => name.trim()) : names),
 );
 
+// Source: gRPC proposal A6, which also limits the attempts to 5.
+const HEDGING = derived(
+  {
+    type: 'any-of',
+    of: [
+      { type: 'one-of', words: ['off'] },
+      map('', {
+        delay: duration('time without a response after which a read is sent again, to another member if one is ready'),
+        attempts: wholeNumber('maximum number of copies of a read, the first included', { min: 2, max: 5, default: 2 }),
+      }),
+    ],
+  },
+  (hedging) => (hedging === 'off' ? undefined : hedging),
+);
+
 /** grpc-go and clientv3: how an etcd client behaves when its caller sets nothing. */
 export const CLIENT = {
   balancer: keyOf(BALANCER)('which member a call goes to: a name, a file of your own, or a map of name and options', {
@@ -62,6 +77,7 @@ export const CLIENT = {
     },
     { default: {} },
   ),
+  hedging: keyOf(HEDGING)('hedged reads, which clientv3 does not have: off, or a map', { default: 'off' }),
 } as const;
 
 export type ClientFile = OptionValues<typeof CLIENT>;

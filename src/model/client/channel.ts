@@ -24,7 +24,8 @@ interface Placed {
   readonly id: number;
   readonly info: PickInfo;
   readonly subconnection: Subconnection;
-  readonly picker: Picker;
+  /** Undefined if the picker chose another subconnection, and so is not told how the call ends. */
+  readonly picker: Picker | undefined;
   readonly placedUs: number;
 }
 
@@ -33,6 +34,8 @@ export interface ChannelCall {
   readonly deadlineUs: number;
   /** Number of the call in the stream of observations, if anybody subscribes. */
   readonly trace?: number | undefined;
+  /** For a copy of a hedged call: the endpoints of the earlier copies, which it avoids. Its own is added. */
+  readonly used?: string[];
 }
 
 export interface ChannelParts {
@@ -110,20 +113,25 @@ export class Channel {
   }
 
   /** Sends a unary call over the subconnection that the picker chooses. */
-  call({ request, deadlineUs, trace }: ChannelCall, done: (outcome: Outcome) => void): Attempt {
-    const attempt: Attempt = { placed: undefined };
+  call(
+    { request, deadlineUs, trace, used }: ChannelCall,
+    done: (outcome: Outcome) => void,
+    attempt: Attempt = { placed: undefined },
+  ): Attempt {
     const info: PickInfo = { kind: request.kind, mutation: isMutation(request) };
     this.place({
       attempt,
       info,
-      start: (subconnection, picker) => {
+      start: (picked, picker) => {
         const id = this.nextId++;
-        const placed: Placed = { id, info, subconnection, picker, placedUs: this.parts.clock.nowUs };
+        let placed: Placed = { id, info, subconnection: picked, picker, placedUs: this.parts.clock.nowUs };
+        if (used !== undefined) placed = this.avoiding(used, placed);
+        const { subconnection } = placed;
         attempt.placed = placed;
         if (trace !== undefined) this.parts.requests?.sent(trace, subconnection.endpoint);
         subconnection.call({ kind: 'call', id, request, deadlineUs, trace }, (outcome) => {
           attempt.placed = undefined;
-          if (picker.ended !== undefined) tell(placed, outcome);
+          tell(placed, outcome);
           done(outcome);
         });
       },
@@ -141,7 +149,7 @@ export class Channel {
     }
     placed.subconnection.cancel(placed.id);
     attempt.placed = undefined;
-    if (placed.picker.ended !== undefined) tell(placed, outcome);
+    tell(placed, outcome);
   }
 
   /** Opens a watch stream over the subconnection that the picker chooses, as soon as there is one. */
@@ -200,6 +208,21 @@ export class Channel {
     else this.queue.push(queued);
   }
 
+  /**
+   * Moves a copy of a hedged call to the next ready endpoint without one, if the picker chose one that has. For the picker, its choice
+   * was cancelled. gRPC leaves this to each balancer; here it works with all of them.
+   */
+  private avoiding(used: string[], placed: Placed): Placed {
+    const ready = this.ready();
+    const from = ready.indexOf(placed.subconnection);
+    const inTurn = [...ready.slice(from), ...ready.slice(0, from)];
+    const subconnection = inTurn.find(({ endpoint }) => !used.includes(endpoint)) ?? placed.subconnection;
+    used.push(subconnection.endpoint);
+    if (subconnection === placed.subconnection) return placed;
+    tell(placed, CLIENT_ERRORS.canceled);
+    return { ...placed, subconnection, picker: undefined };
+  }
+
   private control(): ChannelControl {
     const { subconnections } = this;
     const named = (endpoint: string): Subconnection => {
@@ -241,5 +264,5 @@ export class Channel {
 }
 
 function tell({ info, subconnection, picker, placedUs }: Placed, outcome: Outcome): void {
-  picker.ended!({ call: info, endpoint: subconnection.endpoint, placedUs, outcome });
+  picker?.ended?.({ call: info, endpoint: subconnection.endpoint, placedUs, outcome });
 }

@@ -12,6 +12,8 @@ export interface ClientConfig {
   /** CPU time of the client's part of it, µs; 0 if left out. */
   readonly handshakeCpuUs?: number;
   readonly retry: RetryConfig;
+  /** Undefined: reads are not hedged, as in clientv3. */
+  readonly hedging?: HedgingConfig | undefined;
   /** CPU time of the client's gRPC work for one call or one watch response, µs. */
   readonly callCpuUs: number;
   /** CPU time to wake a connection's reader or writer, however many frames wait, µs. */
@@ -30,6 +32,13 @@ export interface ClientConfig {
 }
 
 export type BalancerConfig = BalancerChoice;
+
+/** gRPC's hedgingDelay and maxAttempts. */
+export interface HedgingConfig {
+  readonly delayUs: number;
+  /** With the first copy. */
+  readonly attempts: number;
+}
 
 /** clientv3's retry interceptor, which repeats reads, and writes that were certainly not sent. */
 export interface RetryConfig {

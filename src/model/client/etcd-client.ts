@@ -3,6 +3,7 @@ import { CLIENT_ERRORS, type ErrorResponse, type Outcome, type Request } from '.
 import type { Attempt, Channel } from './channel.js';
 import type { ClientConfig } from './config.js';
 import type { ClientPublishers } from './events.js';
+import { HedgedCall, mayHedge } from './hedged-call.js';
 import { type WatchHandlers, type WatchOptions, WatchStream } from './watch-stream.js';
 
 /** A call with all its attempts. */
@@ -15,7 +16,7 @@ interface Call {
   attempts: number;
   over: boolean;
   /** The last one. */
-  attempt: Attempt | undefined;
+  attempt: Attempt | HedgedCall | undefined;
   /** Number of the call in the stream of observations, if anybody subscribes. */
   readonly trace: number | undefined;
   /** Result of the last attempt. */
@@ -120,11 +121,17 @@ export class EtcdClient {
   private readonly attempt = (call: Call): void => {
     if (call.over) return;
     call.attempts++;
-    call.attempt = this.parts.channel.call(call, (outcome) => {
+    const { simulator, channel, config, publish } = this.parts;
+    const done = (outcome: Outcome): void => {
       call.outcome = outcome;
       // The client's own work on the answer comes before its caller sees it.
       this.parts.program.run(this.parts.config.callCpuUs, this.onAnswer, call);
-    });
+    };
+    const policy = config.hedging;
+    call.attempt =
+      policy !== undefined && mayHedge(call.request)
+        ? new HedgedCall({ simulator, channel, policy, publish: publish.clients }, call, done)
+        : channel.call(call, done);
   };
 
   private readonly onAnswer = (call: Call): void => {
@@ -145,7 +152,8 @@ export class EtcdClient {
 
   private readonly onDeadline = (call: Call): void => {
     if (call.over) return;
-    this.parts.channel.cancel(call.attempt!, CLIENT_ERRORS.deadlineExceeded);
+    if (call.attempt instanceof HedgedCall) call.attempt.cancel(CLIENT_ERRORS.deadlineExceeded);
+    else this.parts.channel.cancel(call.attempt!, CLIENT_ERRORS.deadlineExceeded);
     this.end(call, CLIENT_ERRORS.deadlineExceeded);
   };
 

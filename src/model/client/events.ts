@@ -11,6 +11,8 @@ export interface Operation {
 
 export type ClientEvent = { readonly atUs: number } & (
   | { readonly kind: 'operation-ended'; readonly operation: Operation }
+  | { readonly kind: 'hedge-sent' }
+  | { readonly kind: 'hedge-won' }
   /** The balancer ended its program. */
   | { readonly kind: 'program-panicked'; readonly program: string; readonly text: string }
 );

@@ -49,6 +49,7 @@ const TOPICS: Groups = {
   'Load balancing': [
     'balancers',
     'thesis-init-time',
+    'balancers-hedging',
     'balancers-init',
     'balancers-far-init',
     'balancers-zones',

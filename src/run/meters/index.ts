@@ -3,6 +3,7 @@ import { aftermath } from './aftermath.js';
 import { cpuUse } from './cpu-use.js';
 import { databases } from './databases.js';
 import { fsyncs } from './fsyncs.js';
+import { hedges } from './hedges.js';
 import { leaderChanges } from './leader-changes.js';
 import type { MeasuredRun, Meter } from './meter.js';
 import { missedFaults } from './missed-faults.js';
@@ -30,6 +31,7 @@ export const meters: readonly ((run: MeasuredRun) => Meter)[] = [
   fsyncs,
   cpuUse,
   traffic,
+  hedges,
   requestRates,
   outlook,
 ];

@@ -1,0 +1,78 @@
+import { NO_TIMER, type Simulator, type Timer } from '../../engine/index.js';
+import type { Outcome, Request } from '../api/index.js';
+import type { Attempt, Channel, ChannelCall } from './channel.js';
+import type { HedgingConfig } from './config.js';
+import type { ClientPublishers } from './events.js';
+
+/** Only a read that comes in one response is safe to send twice and can be taken from either member. */
+export function mayHedge(request: Request): boolean {
+  return request.kind === 'range' && request.streamed !== true;
+}
+
+export interface HedgedCallParts {
+  readonly simulator: Simulator;
+  readonly channel: Channel;
+  readonly policy: HedgingConfig;
+  readonly publish: ClientPublishers['clients'];
+}
+
+/**
+ * A read that is sent again while it has no response. The first response wins, and the other copies are cancelled.
+ *
+ * It lies below clientv3's retries, for which it is one attempt. Unavailable is the only non-fatal status.
+ * Source: gRPC proposal A6, "Hedging Policy". clientv3 does not hedge.
+ *
+ * Model: hedged reads have no throttling and no server pushback, so they add their full load to an overloaded cluster. The stages that
+ * explain a hedged request are those of its first copy.
+ */
+export class HedgedCall {
+  private readonly parts: HedgedCallParts;
+  private readonly call: ChannelCall;
+  private readonly done: (outcome: Outcome) => void;
+  /** The endpoints that have got a copy. */
+  private readonly used: string[] = [];
+  private readonly open = new Set<Attempt>();
+  private sent = 0;
+  private timer: Timer = NO_TIMER;
+
+  constructor(parts: HedgedCallParts, call: ChannelCall, done: (outcome: Outcome) => void) {
+    this.parts = parts;
+    this.call = call;
+    this.done = done;
+    this.send();
+  }
+
+  /** Abandons all copies. @param outcome what the balancer is told of them */
+  cancel(outcome?: Outcome): void {
+    this.parts.simulator.cancel(this.timer);
+    for (const attempt of this.open) this.parts.channel.cancel(attempt, outcome);
+    this.open.clear();
+  }
+
+  private readonly send = (): void => {
+    const { simulator, channel, policy, publish } = this.parts;
+    const { request, deadlineUs, trace } = this.call;
+    const isHedge = this.sent++ > 0;
+    simulator.cancel(this.timer);
+    if (this.sent < policy.attempts) this.timer = simulator.startTimer(policy.delayUs, this.send, undefined);
+    if (isHedge) publish?.({ kind: 'hedge-sent', atUs: simulator.nowUs });
+    const attempt: Attempt = { placed: undefined };
+    // The channel may refuse the copy before `call` returns.
+    this.open.add(attempt);
+    const copy = { request, deadlineUs, trace: isHedge ? undefined : trace, used: this.used };
+    channel.call(copy, (outcome) => this.ended(attempt, outcome, isHedge), attempt);
+  };
+
+  private ended(attempt: Attempt, outcome: Outcome, isHedge: boolean): void {
+    // A connection that breaks fails its calls one by one, also those that were cancelled meanwhile.
+    if (!this.open.delete(attempt)) return;
+    const { simulator, policy, publish } = this.parts;
+    const isNonFatal = outcome.kind === 'error' && outcome.code === 'Unavailable';
+    if (isNonFatal && this.sent < policy.attempts) this.send();
+    else if (!isNonFatal || this.open.size === 0) {
+      if (isHedge && outcome.kind !== 'error') publish?.({ kind: 'hedge-won', atUs: simulator.nowUs });
+      this.cancel();
+      this.done(outcome);
+    }
+  }
+}
