@@ -37,18 +37,22 @@ export function differenceText(
     const units = metrics.map((metric) => `${metric} (${cell.find((row) => row.metric === metric)!.unit})`);
     const first = metrics.map((metric) => significant(cell.find((row) => row.metric === metric)!.baselineMean));
     const [base, ...labels] = readableLabels([baseline, ...values]);
-    const body = values.map((value, i) => [labels[i]!, ...metrics.map((metric) => shown(of(value, metric)))]);
+    const body = values.map((value, i) => [
+      labels[i]!,
+      'difference',
+      ...metrics.map((metric) => shown(of(value, metric))),
+    ]);
     const table = {
-      head: [axis, ...units],
-      rows: [[base!, ...first], ...body],
-      right: metrics.map((_, i) => i + 1),
+      head: [axis, '', ...units],
+      rows: [[base!, 'mean', ...first], ...body],
+      right: metrics.map((_, i) => i + 2),
     };
     parts.push(`${color.bold(label)}\n${renderTable(table, color)}\n`);
   }
   const runs = rows.reduce((most, { n }) => Math.max(most, n), 0);
   parts.push(
     color.dim(
-      `The first row is the baseline, ${readableLabel(baseline)}; the others are mean differences from it over ${runs} paired runs, ` +
+      `Differences are from ${readableLabel(baseline)}: means over ${runs} paired runs, ` +
         `with confidence intervals. "=": no significant difference. ${HOW_CERTAIN}`,
     ),
   );

@@ -48,7 +48,7 @@ describe('paired differences', () => {
     const rows = pairedDifferences('test', results(1), comparison);
     const text = differenceText(rows, { axis: AXIS, baseline: 'a' }, colors(false));
     expect(text).not.toContain('shown in latency');
-    expect(text).toMatch(/b +-1\.04 ± /);
+    expect(text).toMatch(/a +mean +\d.*\nb +difference +-1\.04 ± /);
     expect(differenceCsv(rows, { axis: AXIS, baseline: 'a' }).split('\n')[0]).toMatch(
       /^scenario,delay,client\.balancer,baseline,metric/,
     );
