@@ -1,6 +1,5 @@
 import { scaleLinear } from 'd3-scale';
 import { area, line } from 'd3-shape';
-import { log } from '../engine/index.js';
 import type { FigureSeries, FigureSpec } from '../run/result.js';
 import { CARD, px, SOFT, textAt, textWidth } from './figure-frame.js';
 import { significant } from './numbers.js';
@@ -15,6 +14,7 @@ import {
   WIDTH,
 } from './plot-frame.js';
 import { colorsByName, counterpart, sourceOf } from './series-names.js';
+import { xAxis } from './x-axis.js';
 
 type Point = FigureSeries['points'][number];
 type Scale = (value: number) => number;
@@ -26,7 +26,7 @@ const NAME_LINE = 18;
 const VALUE_LINE = 17;
 
 /**
- * Draws simulated series as lines with their 95 % bands or as dots, and measured ones as rings. Both axes start at 0 if possible.
+ * Draws simulated series as lines with their 95 % bands or as dots, and measured ones as rings. The vertical axis starts at 0 if possible.
  *
  * Each line has its name at its end.
  */
@@ -64,21 +64,22 @@ export function lineFigureSvg(figure: FigureSpec, width = WIDTH): string {
     .nice(5);
   const yTexts = tickTexts(scaled.ticks(5).map(scaled.tickFormat(5)), isBrief ? unit : '');
   const frame = plotArea(heading, { ticks: yTexts, beside: areBeside ? widest + 16 : 12 });
-  const x = isLogarithmic
-    ? logarithmicScale(xs, [frame.left, frame.right])
-    : scaleLinear().domain(extent(xs)).range([frame.left, frame.right]);
   const y = scaled.range([frame.bottom, frame.top]);
-  // A few points, as of a sweep, get a tick each. Many points, and the uneven ones of a search, get ticks at round numbers.
-  const own = [...new Set(xs)].sort((a, b) => a - b);
-  const most = width < WIDTH ? 5 : 8;
-  const xTicks = own.length > 0 && own.length <= most && threshold === undefined ? own : x.ticks(most);
-  const xTexts = xTicks.map((value) => String(Number(value.toPrecision(6))));
+  const count = width < WIDTH ? 5 : 8;
+  const { x, ticks } = xAxis(xs, {
+    range: [frame.left, frame.right],
+    isLogarithmic,
+    count,
+    // The points of a search for a threshold are uneven.
+    mostOwn: threshold === undefined ? count : 0,
+    unit: isBrief ? xUnit : '',
+  });
   const linesFirst = [...series].sort((a, b) => Number(a.measured ?? false) - Number(b.measured ?? false));
   return plotDocument(
     heading,
     {
       area: frame,
-      x: tickTexts(xTexts, isBrief ? xUnit : '').map((text, i) => ({ at: x(xTicks[i]!), text })),
+      x: ticks,
       y: y.ticks(5).map((value, i) => ({ at: y(value), text: yTexts[i]! })),
     },
     [
@@ -159,23 +160,7 @@ export function isFinitePoint([x, y]: Point): boolean {
   return Number.isFinite(x) && Number.isFinite(y);
 }
 
-/** As d3's, but with a logarithm that is the same everywhere. */
-export function logarithmicScale(values: readonly number[], range: readonly [number, number]) {
-  const logs = values.map((value) => log(value));
-  const [low, high] = [logs.reduce((a, b) => Math.min(a, b)), logs.reduce((a, b) => Math.max(a, b))];
-  const scale = scaleLinear()
-    .domain(high > low ? [low, high] : [low - 1, low + 1])
-    .range(range);
-  const rounds = (digits: readonly number[]): readonly number[] =>
-    Array.from({ length: 41 }, (_, i) => digits.map((digit) => Number(`${digit}e${i - 20}`)))
-      .flat()
-      .filter((value) => log(value) >= low - 1e-9 && log(value) <= high + 1e-9);
-  // Where there are few powers of ten, 2 and 5 help.
-  const ticks = () => (rounds([1]).length > 2 ? rounds([1]) : rounds([1, 2, 5]));
-  return Object.assign((value: number): number => scale(log(value)), { ticks });
-}
-
-/** The range of an axis: it contains 0, and is never empty. */
+/** The range of a vertical axis: it contains 0, and is never empty. */
 export function extent(values: readonly number[]): [number, number] {
   const low = values.reduce((least, value) => Math.min(least, value), 0);
   const high = values.reduce((most, value) => Math.max(most, value), 0);

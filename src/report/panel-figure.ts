@@ -3,10 +3,11 @@ import { area, line } from 'd3-shape';
 import type { FigureSeries, FigureSpec } from '../run/result.js';
 import { sentences } from '../words/list.js';
 import { CARD, GRID, INK, px, SOFT, textAt, textWidth } from './figure-frame.js';
-import { bandOf, extent, isFinitePoint, limitsOf, logarithmicScale } from './line-figure.js';
-import { type PlotArea, tickTexts, unitOf, WIDTH } from './plot-frame.js';
+import { bandOf, extent, isFinitePoint, limitsOf } from './line-figure.js';
+import { type PlotArea, type Tick, tickTexts, unitOf, WIDTH } from './plot-frame.js';
 import { colorsByName } from './series-names.js';
-import { OWN_SCALES, pageSheet, paperSheet, type Sheet, sharesScale, wrapTitle } from './sheet.js';
+import { OWN_SCALES, pageSheet, paperSheet, type Sheet, sharesScale, wrapLabel, wrapTitle } from './sheet.js';
+import { xAxis } from './x-axis.js';
 
 /** Small multiples: more lines than one figure can hold, in panels with the same axes. */
 export interface PanelFigureSpec extends Omit<FigureSpec, 'series'> {
@@ -106,17 +107,19 @@ function draw(figure: PanelFigureSpec, sheet: Sheet, layout: Layout, keys: reado
   const { panels, xLabel, xUnit, yLabel, isLogarithmic = false } = figure;
   const { isPaper, soft } = sheet;
   const columns = Math.ceil(panels.length / Math.ceil(panels.length / layout.mostColumns));
+  const widthFrom = (start: number): number => (sheet.right - start + GAP) / columns - GAP;
+  const height = Math.min(190, Math.max(100, 0.6 * widthFrom(sheet.left)));
   // In a paper, the name of the vertical axis stands at the left.
-  const left = sheet.left + (isPaper ? 20 : 0);
-  const width = (sheet.right - left + GAP) / columns - GAP;
-  const height = Math.min(190, Math.max(100, 0.6 * width));
+  const yLines = isPaper ? wrapLabel(yLabel, Math.ceil(panels.length / columns) * (height + 24)) : [];
+  const left = sheet.left + (isPaper ? yLines.length * LINE + 4 : 0);
+  const width = widthFrom(left);
   const count = width > 300 ? 5 : 3;
   const all = panels.flatMap(pointsOf);
   const isShared = hasOneScale(figure);
   const scales = panels.map((panel) => verticalScale(isShared ? all : pointsOf(panel), count));
   const yTexts = scales.map((y) => tickTexts(y.ticks(count).map(y.tickFormat(count)), isPaper ? '' : unitOf(yLabel)));
   const ticksWidth = Math.max(...yTexts.flat().map((text) => textWidth(text, { size: 12 }))) + 6;
-  const xs = [...new Set(all.map(([x]) => x))].sort((a, b) => a - b);
+  const xs = all.map(([x]) => x);
   const looks = looksOf(figure);
   const titles = panels.map(({ title }) => wrapTitle(title, width));
   const parts = [...keys];
@@ -128,11 +131,10 @@ function draw(figure: PanelFigureSpec, sheet: Sheet, layout: Layout, keys: reado
     for (let i = first; i < Math.min(panels.length, first + columns); i++) {
       const from = left + (i - first) * (width + GAP);
       const frame: PlotArea = { left: from + ticksWidth, right: from + width - 12, top, bottom };
-      const range = [frame.left, frame.right] as const;
-      const x = isLogarithmic ? logarithmicScale(xs, range) : scaleLinear().domain(extent(xs)).range(range);
+      // In a paper, marks and whiskers keep clear of the vertical axis.
+      const range = [frame.left + (isPaper ? 10 : 0), frame.right] as const;
+      const { x, ticks } = xAxis(xs, { range, isLogarithmic, count, mostOwn: count + 3, unit: isPaper ? '' : xUnit });
       const y = scales[i]!.range([bottom, top]);
-      const xTicks = withRoom(xs.length <= count + 2 ? xs : x.ticks(count), x);
-      const xTexts = tickTexts(xTicks.map(tickText), isPaper ? '' : xUnit);
       const above = top - 14 - (titles[i]!.length - 1) * LINE;
       const small = { size: 12, color: soft };
       parts.push(
@@ -145,38 +147,24 @@ function draw(figure: PanelFigureSpec, sheet: Sheet, layout: Layout, keys: reado
           const grid = `<path d="M${px(frame.left)},${px(y(value))}H${px(frame.right)}" stroke="${GRID}"/>`;
           return grid + textAt(frame.left - 6, y(value) + 4, yTexts[i]![k]!, { ...small, anchor: 'end' });
         }),
-        ...xTicks.map((value, k) => textAt(x(value), bottom + 17, xTexts[k]!, { ...small, anchor: 'middle' })),
-        ...(isPaper ? [axesOf(frame, xTicks.map(x))] : []),
+        ...ticks.map(({ at, text }) => textAt(at, bottom + 17, text, { ...small, anchor: 'middle' })),
+        ...(isPaper ? [axesOf(frame, ticks)] : []),
         ...panelParts(panels[i]!, { x, y, looks, isPaper }),
       );
     }
   }
   if (!isPaper) return sheet.finish(bottom + 30, parts);
+  const about = [xUnit, isLogarithmic ? 'log scale' : ''].filter((text) => text !== '').join(', ');
+  const middle = (layout.top + 12 + bottom) / 2;
   return sheet.finish(bottom + 38, [
     ...parts,
-    textAt((left + sheet.right) / 2, bottom + 35, xUnit === '' ? xLabel : `${xLabel} (${xUnit})`, { anchor: 'middle' }),
-    textAt(sheet.left + 11, (layout.top + 12 + bottom) / 2, yLabel, { anchor: 'middle', turn: -90 }),
+    textAt((left + sheet.right) / 2, bottom + 35, about === '' ? xLabel : `${xLabel} (${about})`, { anchor: 'middle' }),
+    ...yLines.map((text, k) => textAt(sheet.left + 11 + k * LINE, middle, text, { anchor: 'middle', turn: -90 })),
   ]);
 }
 
-function tickText(value: number): string {
-  return String(Number(value.toPrecision(6)));
-}
-
-/** Leaves out ticks whose texts would run into those of the next. The last one stays, since it has the unit. */
-function withRoom(ticks: readonly number[], x: (value: number) => number): readonly number[] {
-  const kept: number[] = [];
-  for (const value of [...ticks].reverse()) {
-    const [next] = kept;
-    const needed =
-      next === undefined ? 0 : textWidth(tickText(value) + tickText(next)) / 2 + (kept.length > 1 ? 6 : 16);
-    if (next === undefined || x(next) - x(value) >= needed) kept.unshift(value);
-  }
-  return kept;
-}
-
-function axesOf({ left, right, top, bottom }: PlotArea, ticks: readonly number[]): string {
-  const marks = ticks.map((at) => `M${px(at)},${px(bottom)}v4`).join('');
+function axesOf({ left, right, top, bottom }: PlotArea, ticks: readonly Tick[]): string {
+  const marks = ticks.map(({ at }) => `M${px(at)},${px(bottom)}v4`).join('');
   return `<path d="M${px(left)},${px(top)}V${px(bottom)}H${px(right)}${marks}" fill="none" stroke="${INK}"/>`;
 }
 

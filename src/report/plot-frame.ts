@@ -20,7 +20,7 @@ export interface PlotArea {
   readonly bottom: number;
 }
 
-interface Tick {
+export interface Tick {
   readonly at: number;
   /** May have several lines below the horizontal axis. */
   readonly text: string;

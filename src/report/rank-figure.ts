@@ -1,10 +1,11 @@
 import { scaleLinear } from 'd3-scale';
 import { sentences } from '../words/list.js';
+import { countText } from '../words/number.js';
 import { COLORS } from './colors.js';
 import { GRID, INK, px, textAt, textWidth, wrapText } from './figure-frame.js';
 import { significant } from './numbers.js';
 import { unitOf, WIDTH } from './plot-frame.js';
-import { OWN_SCALES, pageSheet, paperSheet, type Sheet, sharesScale, wrapTitle } from './sheet.js';
+import { OWN_SCALES, pageSheet, paperSheet, type Sheet, sharesScale, wrapLabel, wrapTitle } from './sheet.js';
 
 /** Things without a natural order, one below the other, each with a bar. Their names may be as long as they like. */
 export interface RankFigureSpec {
@@ -91,7 +92,9 @@ function draw({ rows, panels }: RankFigureSpec, sheet: Sheet, mostColumns: numbe
       const place = { from, width, top: rowsTop, bottom, middles, thickness: Math.min(22, LINE + padding - 6) };
       parts.push(...panelParts(panel, { ...place, reach: shared ?? reachOf(panel) }, sheet));
     }
-    top = bottom + (sheet.isPaper ? 42 : 34);
+    top =
+      bottom +
+      (sheet.isPaper ? 26 + LINE * Math.max(...beside.map(({ label }) => wrapLabel(label, width).length)) : 34);
   }
   return sheet.finish(top, parts);
 }
@@ -115,12 +118,16 @@ function panelParts({ values, label, best = [] }: RankPanel, place: Place, { isP
   const texts = values.map((each) =>
     each === undefined || isPaper ? '' : `${significant(each[0], 3)}${isRoomy ? unit : ''}`,
   );
-  const end = from + width - Math.max(14, ...texts.map((text) => textWidth(text, { size: 12 }) + 6));
-  const count = isRoomy ? 5 : width > 150 ? 3 : 2;
+  const tickWidth = textWidth(countText(reach));
+  const end = from + width - Math.max(14, tickWidth / 2 + 4, ...texts.map((text) => textWidth(text, { size: 12 }) + 6));
+  // There may be half as many ticks again as were asked for.
+  const count = Math.max(1, Math.min(isRoomy ? 5 : width > 150 ? 3 : 2, Math.floor((end - from) / (1.6 * tickWidth))));
   const x = scaleLinear()
     .domain([0, reach > 0 ? reach : 1])
     .range([from, end])
     .clamp(true);
+  // In a paper, values are read off the scale, so it ends at a tick.
+  if (isPaper) x.nice(count);
   const ticks = x.ticks(count).map((value, i, all) => {
     const text = `${x.tickFormat(count)(value)}${!isPaper && i === all.length - 1 ? unit : ''}`;
     const line = `<path d="M${px(x(value))},${px(top)}V${px(bottom)}" stroke="${value === 0 ? soft : GRID}"/>`;
@@ -130,13 +137,18 @@ function panelParts({ values, label, best = [] }: RankPanel, place: Place, { isP
     const y = middles[row]!;
     if (each === undefined) return textAt(from + 6, y + 4, 'not measured', { size: 12, color: soft });
     const [value, low = value, high = value] = each;
-    const opacity = best.length === 0 ? 0.6 : best.includes(row) ? 0.95 : 0.4;
+    const opacity = isPaper || best.length === 0 ? 0.6 : best.includes(row) ? 0.95 : 0.4;
     const bar = `<rect x="${px(from)}" y="${px(y - thickness / 2)}" width="${px(x(value) - from)}" height="${thickness}" fill="${BAR}" fill-opacity="${opacity}"/>`;
-    const caps = [low, high].filter((at) => at >= 0 && at <= reach).map((at) => `M${px(x(at))},${px(y - 3.5)}v7`);
+    const caps = [low, high]
+      .filter((at) => at >= 0 && at <= x.domain()[1]!)
+      .map((at) => `M${px(x(at))},${px(y - 3.5)}v7`);
     const whisker =
       high > low ? `<path d="M${px(x(low))},${px(y)}H${px(x(high))}${caps.join('')}" stroke="${INK}"/>` : '';
     const look = { size: 12, bold: best.includes(row), halo: true };
     return bar + whisker + (isPaper ? '' : textAt(x(Math.max(value, high)) + 6, y + 4, texts[row]!, look));
   });
-  return [...ticks, ...bars, ...(isPaper ? [textAt((from + end) / 2, bottom + 34, label, { anchor: 'middle' })] : [])];
+  const below = (isPaper ? wrapLabel(label, width) : []).map((line, i) =>
+    textAt((from + end) / 2, bottom + 34 + i * LINE, line, { anchor: 'middle' }),
+  );
+  return [...ticks, ...bars, ...below];
 }

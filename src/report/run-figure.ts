@@ -91,9 +91,9 @@ export function runPaperFigure({ series }: RunFigureSpec): FigureSpec {
   const widthS = WIDTHS_S.find((each) => endS / each <= MOST_POINTS) ?? WIDTHS_S.at(-1)!;
   return {
     title: 'Requests per second',
-    xLabel: 'time',
+    xLabel: 'Time',
     xUnit: 's',
-    yLabel: 'requests (1/s)',
+    yLabel: 'Requests per second',
     series: series.map(({ name, points }) => ({
       name: name.replace(/^requests /, ''),
       points: perSecond(points, widthS, endS).map((rate, i) => [Math.min(endS, (i + 1) * widthS), rate]),

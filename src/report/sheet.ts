@@ -77,6 +77,12 @@ export function wrapTitle(title: string, width: number): readonly string[] {
   return title.split(/(?<=,) /).flatMap((part) => wrapText(part, { width, ...look }));
 }
 
+/** The lines of the label of an axis. They are of similar length, so that the unit does not stand alone. */
+export function wrapLabel(label: string, width: number): readonly string[] {
+  const whole = textWidth(label);
+  return whole <= width ? [label] : wrapText(label, { width: Math.min(width, 0.65 * whole), size: 13 });
+}
+
 export const OWN_SCALES = 'Each panel has its own scale.';
 
 /** Panels whose highest values are further apart than this get scales of their own: on one, the small ones would lie flat. */

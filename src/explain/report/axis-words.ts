@@ -69,6 +69,11 @@ const NAMES: Readonly<Record<string, Pick<WordedAxis, 'name' | 'quantity'>>> = {
 /** A comparison of only these balancers uses their names in prose: `pick leader`. */
 const BALANCERS: ReadonlySet<string> = new Set(['pick-leader', 'round-robin']);
 
+/** What stands below an axis, without its unit: `One-way delay`, `Election timeout max`. */
+export function axisTitle({ path, quantity }: WordedAxis): string {
+  return capital(Object.hasOwn(NAMES, path) ? quantity : quantity.replace(/[-.]/g, ' '));
+}
+
 export function labelOf({ values }: WordedAxis, value: string | undefined): string {
   return values.find((each) => each.value === value)?.label ?? value ?? '';
 }
@@ -132,7 +137,7 @@ function phraseOf(axis: WordedAxis, value: string): string | undefined {
   return isMap ? `the configuration with ${listed(label.split(', '))}` : undefined;
 }
 
-/** The axes as tables name them, for a paper: `delay`, `round-robin`. */
+/** The axes as tables name them: `delay`, `round-robin`. */
 export function plainAxes(axes: readonly SweepAxis[]): readonly WordedAxis[] {
   const short = shortNames(axes.map(({ path }) => path));
   return axes.map((axis, i) => {

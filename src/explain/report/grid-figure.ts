@@ -3,13 +3,14 @@ import type { PaperFigure } from '../../report/figure.js';
 import type { LinePanel } from '../../report/panel-figure.js';
 import type { RankFigureSpec, RankPanel } from '../../report/rank-figure.js';
 import { SERIES_COLORS } from '../../report/series-names.js';
+import { isSpreadByFactors } from '../../report/x-axis.js';
 import type { FigureSeries } from '../../run/result.js';
 import { countText } from '../../words/number.js';
-import { labelOf, settingOf, type WordedAxis } from './axis-words.js';
+import { axisTitle, labelOf, settingOf, type WordedAxis } from './axis-words.js';
 import { alongOf, type Grid, type GridCell, gridCells, leadersOf } from './grid.js';
 import { dotsOf, mostTellingAxis, numberOf } from './scatter.js';
 
-/** What a figure shows: `Request latency`, and for its axis `wait_mean (ms)`. */
+/** What a figure shows: `Request latency`, and for its axis `Request latency (ms)`. */
 export interface Shown {
   readonly title: string;
   readonly label: string;
@@ -32,10 +33,10 @@ export function gridFigure(grid: Grid, { title, label }: Shown): PaperFigure | u
   const frameOf = (axis: WordedAxis) => ({
     title,
     aside: `by ${axis.quantity}`,
-    xLabel: axis.quantity,
+    xLabel: axisTitle(axis),
     xUnit: axis.unit,
     yLabel: label,
-    ...(axis.isLogarithmic && { isLogarithmic: true }),
+    isLogarithmic: axis.isLogarithmic || isSpreadByFactors(axis.values.flatMap(({ number }) => number ?? [])),
   });
   const lines = [...groupBy(all, nameBy(others))];
   // Samples differ in all axes at once, so they are drawn as dots.

@@ -8,7 +8,7 @@ import type { CellResult } from '../../run/sweep/cell.js';
 import { errorForAll, withError } from '../../run/sweep/many-comparisons.js';
 import { pairedDifferences } from '../../run/sweep/paired-differences.js';
 import { mean } from '../../run/sweep/statistics.js';
-import { listed, sentences } from '../../words/list.js';
+import { capital, listed, sentences } from '../../words/list.js';
 import { readableUnit } from '../../words/number.js';
 import type { Article } from './article.js';
 import { assertedMetric, assertionAnswer } from './assertion-answer.js';
@@ -16,7 +16,6 @@ import {
   DISTANCE,
   isNoFault,
   labelOf,
-  plainAxes,
   settingOf,
   startOf,
   subjectOf,
@@ -77,13 +76,9 @@ export function sweepFigure(swept: SweptScenario): PaperFigure | undefined {
   const { grid } = studyOf(swept);
   const unit = unitOf(grid);
   const { title } = metricWords(grid.metric, unit);
-  return gridFigure(grid, { title, label: `${title}${bracketed(unit === '1/s' ? '/s' : unit)}` });
-}
-
-/** The same figure in the names of the tables: `wait_mean`, `delay`, `round-robin`. */
-export function sweepPaperFigure(swept: SweptScenario): PaperFigure | undefined {
-  const grid = gridOf(swept, plainAxes(swept.axes), studyOf(swept).focus);
-  return gridFigure(grid, { title: grid.metric, label: `${grid.metric}${bracketed(unitOf(grid))}` });
+  // A metric without a title goes by its key.
+  const name = title === grid.metric ? capital(title.replaceAll('_', ' ')) : title;
+  return gridFigure(grid, { title, label: `${name}${bracketed(unit === '1/s' ? '/s' : unit)}` });
 }
 
 function bracketed(unit: string): string {

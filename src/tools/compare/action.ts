@@ -18,7 +18,7 @@ import { Destination } from '../../cli/results.js';
 import { checkAgainstAxes, loadScenario, readScenario, type ValidScenario } from '../../cli/scenario-file.js';
 import { interruption, type Session } from '../../cli/session.js';
 import { checkSize, repeatableRuns, sweepManifest, sweptScenario, wholeSweep } from '../../cli/whole-sweep.js';
-import { type SweptScenario, sweepAnswer, sweepPaperFigure, sweepReport } from '../../explain/report/sweep-report.js';
+import { type SweptScenario, sweepAnswer, sweepFigure, sweepReport } from '../../explain/report/sweep-report.js';
 import { readableLabel } from '../../report/cells.js';
 import { type ComparedWith, differenceCsv, differenceText } from '../../report/difference-text.js';
 import { paperSvg } from '../../report/figure.js';
@@ -168,7 +168,7 @@ function printedRows(rows: readonly DifferenceRow[], main: readonly string[]): r
 /** One figure for a paper per scenario. */
 function paperFiles(sweeps: readonly SweptScenario[]): Record<string, string> {
   const files = sweeps.flatMap((swept) => {
-    const figure = sweepPaperFigure(swept);
+    const figure = sweepFigure(swept);
     const name = sweeps.length === 1 ? 'paper' : `paper-${fileName(swept.name)}`;
     return figure === undefined ? [] : [[`${name}.svg`, paperSvg(figure)]];
   });

@@ -18,13 +18,13 @@ export function drillPaperFigure(rows: readonly DrillSummary[]): RankFigureSpec 
     values: rows.map(of).map((found) => found && [found.median, found.least, found.most]),
   });
   const panels = [
-    panel('without_writes (s)', (row) => row.withoutWritesSec),
-    panel('failed_requests', (row) => row.failedRequests),
-    panel('p99_during (ms)', (row) => row.p99DuringMs),
+    panel('Time without writes (s)', (row) => row.withoutWritesSec),
+    panel('Failed requests', (row) => row.failedRequests),
+    panel('p99 latency during the failure (ms)', (row) => row.p99DuringMs),
   ];
   return {
     title: 'Impact of each failure',
-    rows: rows.map(({ failure }) => failure),
+    rows: rows.map(({ title }) => title),
     panels: panels.filter(({ values }) => values.some((value) => value !== undefined)),
   };
 }

@@ -117,12 +117,12 @@ async function textOf(swept: SweptScenario, rows: Iterable<SweepRow>, all: boole
 }
 
 async function figuresOf(swept: SweptScenario): Promise<Readonly<Record<string, string>>> {
-  const [{ sweepFigure, sweepPaperFigure }, { figureSvg, paperSvg }] = await Promise.all([
+  const [{ sweepFigure }, { figureSvg, paperSvg }] = await Promise.all([
     import('../../explain/report/sweep-report.js'),
     import('../../report/figure.js'),
   ]);
-  const [figure, paper] = [sweepFigure(swept), sweepPaperFigure(swept)];
-  return figure && paper ? { 'sweep.svg': figureSvg(figure), 'paper.svg': paperSvg(paper) } : {};
+  const figure = sweepFigure(swept);
+  return figure ? { 'sweep.svg': figureSvg(figure), 'paper.svg': paperSvg(figure) } : {};
 }
 
 async function sayShortfalls(cells: readonly CellResult[], until: readonly string[]): Promise<void> {

@@ -31,7 +31,7 @@ test('a report of samples says what matters most, and draws a dot for each along
   expect(article!.answer).toBe('Request latency: 3.01 to 36.1 ms, in 12 samples.');
   expect(article!.reason).toContain('Of the settings that vary, the one-way delay matters most.');
   const { series, xLabel } = article!.figure as FigureSpec;
-  expect(xLabel).toBe('one-way delay');
+  expect(xLabel).toBe('One-way delay');
   expect(series.map(({ hasDots, points }) => [hasDots, points.length])).toEqual([[true, 12]]);
 });
 

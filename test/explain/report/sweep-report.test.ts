@@ -1,6 +1,6 @@
 // @module-tag long
 import { describe, expect, test } from 'vitest';
-import { sweepAnswer, sweepFigure, sweepPaperFigure, sweepReport } from '../../../src/explain/report/sweep-report.js';
+import { sweepAnswer, sweepFigure, sweepReport } from '../../../src/explain/report/sweep-report.js';
 import { figureSvg, type PaperFigure, paperSvg } from '../../../src/report/figure.js';
 import { BALANCER, DELAY, DISK, madeUpSweep } from './made-up-sweep.js';
 
@@ -162,14 +162,23 @@ describe('the picture of a sweep', () => {
     ['bars in panels', { [BALANCER]: BALANCERS, [DISK]: ['ssd', 'gp3'], 'cluster.version': ['"3.4"', '"3.5"'] }],
   ])('has every cell: %s', (_, axes) => {
     const sweep = counting(axes);
-    for (const figure of [sweepFigure(sweep)!, sweepPaperFigure(sweep)!]) {
-      expect(new Set(valuesIn(figure)).size).toBe(sweep.cells.length);
-      for (const svg of [figureSvg(figure), figureSvg(figure, 344), paperSvg(figure)]) {
-        expect(svg).not.toMatch(/NaN|undefined|Infinity|="-/);
-        const names = axes[BALANCER].length > 2 ? axes[BALANCER] : [];
-        expect(names.filter((name) => !svg.includes(`>${name}`))).toEqual([]);
-      }
+    const figure = sweepFigure(sweep)!;
+    expect(new Set(valuesIn(figure)).size).toBe(sweep.cells.length);
+    for (const svg of [figureSvg(figure), figureSvg(figure, 344), paperSvg(figure)]) {
+      expect(svg).not.toMatch(/NaN|undefined|Infinity|="-/);
+      const names = axes[BALANCER].length > 2 ? axes[BALANCER] : [];
+      expect(names.filter((name) => !svg.includes(`>${name}`))).toEqual([]);
     }
+  });
+
+  test.each([
+    [['1', '2', '4', '8', '16', '64', '512'], true],
+    [['10', '100', '1000'], true],
+    [numbers(30), false],
+    [['1', '2', '4'], false],
+    [['0', '1', '10', '100'], false],
+  ])('has a log axis if the values are spread by factors: %j', (values, isLogarithmic) => {
+    expect(sweepFigure(counting({ [DELAY]: values.map((value) => `${value}ms`) }))).toMatchObject({ isLogarithmic });
   });
 
   test('gives each of eight lines a colour of its own', () => {
@@ -186,10 +195,10 @@ describe('the picture of a sweep', () => {
     expect(figureSvg(sweepFigure(sweep)!)).toContain('These are the first 36 of 81 panels.');
   });
 
-  test('for a paper has the names of the tables, the width of a column, texts of 8 pt and no title', () => {
-    const svg = paperSvg(sweepPaperFigure(counting({ [DELAY]: numbers(3, 'ms'), [BALANCER]: BALANCERS.slice(0, 2) }))!);
+  test('for a paper has axes in words, the width of a column, texts of 8 pt and no title', () => {
+    const svg = paperSvg(sweepFigure(counting({ [DELAY]: numbers(3, 'ms'), [BALANCER]: BALANCERS.slice(0, 2) }))!);
     const words = [...svg.matchAll(/>([^<\d\n][^<]*)</g)].map(([, text]) => text);
-    expect(words).toEqual(['round-robin', 'pick-leader', 'delay (ms)', 'wait_mean (ms)']);
+    expect(words).toEqual(['round robin', 'pick leader', 'One-way delay (ms)', 'Request latency (ms)']);
     const [, millimetres, units] = /width="([\d.]+)mm".*viewBox="0 0 ([\d.]+)/.exec(svg)!;
     expect(Number(millimetres)).toBe(85);
     expect(((13 * 85) / Number(units) / 25.4) * 72).toBeCloseTo(8, 1);

@@ -1,0 +1,76 @@
+import { extent, max, pairs } from 'd3-array';
+import { scaleLinear } from 'd3-scale';
+import { log } from '../engine/index.js';
+import { textWidth } from './figure-frame.js';
+import { type Tick, tickTexts } from './plot-frame.js';
+
+interface AxisLayout {
+  /** Where the least and the greatest value stand, px. */
+  readonly range: readonly [number, number];
+  readonly isLogarithmic: boolean;
+  /** About how many ticks at round numbers it has. */
+  readonly count: number;
+  /** Up to so many values get a tick each instead. */
+  readonly mostOwn: number;
+  /** Follows the last tick; empty: nothing. */
+  readonly unit: string;
+}
+
+interface XAxis {
+  readonly x: (value: number) => number;
+  readonly ticks: readonly Tick[];
+}
+
+/** The horizontal axis of a line chart. It spans the values, and its ticks never overlap. */
+export function xAxis(values: readonly number[], { range, isLogarithmic, count, mostOwn, unit }: AxisLayout): XAxis {
+  const own = distinct(values);
+  const [low = 1, high = 1] = [own[0], own.at(-1)];
+  // d3's logarithm differs between engines.
+  const place = isLogarithmic ? log : (value: number) => value;
+  const scale = scaleLinear([place(low), place(high)], range);
+  const x = (value: number): number => scale(place(value));
+  const rounds = isLogarithmic ? powersBetween(low, high) : scale.ticks(count);
+  const wanted = own.length <= mostOwn ? own : rounds.length < 2 ? [low, high] : rounds;
+  const texts = tickTexts(
+    wanted.map((value) => String(Number(value.toPrecision(6)))),
+    unit,
+  );
+  return { x, ticks: withRoom(wanted.map((value, i) => ({ at: x(value), text: texts[i]! }))) };
+}
+
+/** Whether values span a factor of 10 or more, and are spread more evenly on a log axis than on a linear one. */
+export function isSpreadByFactors(values: readonly number[]): boolean {
+  const own = distinct(values);
+  if (own.length < 3 || own[0]! <= 0 || own.at(-1)! < 10 * own[0]!) return false;
+  return widestGap(own.map((value) => log(value))) < widestGap(own);
+}
+
+function distinct(values: readonly number[]): readonly number[] {
+  return [...new Set(values)].sort((a, b) => a - b);
+}
+
+/** The widest gap between neighbours, as a share of the axis. */
+function widestGap(sorted: readonly number[]): number {
+  const [low, high] = extent(sorted) as [number, number];
+  return max(pairs(sorted, (a, b) => b - a))! / (high - low);
+}
+
+/** Powers of ten; where there are few, also their doubles and halves. */
+function powersBetween(low: number, high: number): readonly number[] {
+  const rounds = (digits: readonly number[]): readonly number[] =>
+    Array.from({ length: 41 }, (_, i) => digits.map((digit) => Number(`${digit}e${i - 20}`)))
+      .flat()
+      .filter((value) => value >= low && value <= high);
+  return rounds([1]).length > 2 ? rounds([1]) : rounds([1, 2, 5]);
+}
+
+/** Leaves out ticks that would run into a neighbour. The last one stays, since it has the unit, and so does the first if it can. */
+function withRoom(ticks: readonly Tick[]): readonly Tick[] {
+  const areApart = (left: Tick, right: Tick): boolean =>
+    right.at - left.at >= textWidth(left.text + right.text) / 2 + 6;
+  const kept = ticks.slice(-1);
+  for (const tick of ticks.slice(0, -1).reverse()) {
+    if (areApart(tick, kept[0]!) && (tick === ticks[0] || areApart(ticks[0]!, tick))) kept.unshift(tick);
+  }
+  return kept;
+}
