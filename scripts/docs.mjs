@@ -28,6 +28,7 @@ import {
   forecastByLengthTable,
   forecastByTroubleTable,
   forecastScoresTable,
+  hedgingTable,
 } from './docs/comparisons.mjs';
 import { distanceFigure } from './docs/distance-figure.mjs';
 import { exampleFile } from './docs/examples.mjs';
@@ -68,6 +69,7 @@ export const BLOCKS = {
   'symptoms-messages-table': symptomsMessagesTable,
   'balancers-table': balancersTable,
   'balancers-in-trouble-table': balancersInTroubleTable,
+  'hedging-table': hedgingTable,
   'forecast-scores-table': forecastScoresTable,
   'forecast-by-length-table': forecastByLengthTable,
   'forecast-by-trouble-table': forecastByTroubleTable,
@@ -87,6 +89,7 @@ export const BLOCKS = {
   'rule-verdicts-table': ruleVerdictsTable,
   'rule-outcomes-table': ruleOutcomesTable,
   'example-assertions': exampleFile('ci/cluster.yaml'),
+  'example-variant': exampleFile('variants/ranked-timeouts.js'),
   'example-tutorial': exampleFile('tutorial.yaml'),
   'command-reference': commandReference,
   ...transcriptBlocks,

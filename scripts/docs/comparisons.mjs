@@ -162,3 +162,20 @@ export function forecastScoresTable() {
     }),
   );
 }
+
+/** One line per policy and hedging delay: what reads gain, and what the members pay. */
+export function hedgingTable() {
+  const rows = readCsv('hedging/sweep.csv');
+  const cells = rows.filter(({ metric }) => metric === 'lget_latency_p99');
+  return markdownTable(
+    ['policy', 'hedging delay', 'read p99', 'mean write', 'extra reads', "members' CPU time"],
+    cells.map(({ balancer, hedging, delay_ms: delayMs }) => {
+      const mean = (metric, of = hedging) => Number(findRow(rows, { balancer, hedging: of, metric }).mean);
+      const cpu = (of) => ['m1', 'm2', 'm3'].reduce((sum, member) => sum + mean(`cpu_${member}`, of), 0);
+      const latencies = ['lget_latency_p99', 'put_latency_mean'].map((metric) => `${mean(metric).toFixed(0)} ms`);
+      if (hedging === 'off') return [`\`${balancer}\``, 'off', ...latencies, '', ''];
+      const load = [mean('hedges_sent') / mean('lget_latency_count'), cpu(hedging) / cpu('off') - 1];
+      return ['', `${delayMs} ms`, ...latencies, ...load.map((ratio) => signedPercent(ratio, 0))];
+    }),
+  );
+}

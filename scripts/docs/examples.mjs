@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-/** A YAML file of examples/, whole. */
+/** A file of examples/, whole. */
 export const exampleFile = (name) => () => {
   const text = readFileSync(fileURLToPath(new URL(`../../examples/${name}`, import.meta.url)), 'utf8');
-  return `\`\`\`yaml\n${text}\`\`\``;
+  return `\`\`\`${name.split('.').at(-1)}\n${text}\`\`\``;
 };

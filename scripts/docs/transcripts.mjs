@@ -9,9 +9,25 @@ import { fileURLToPath } from 'node:url';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 
+const VARIANTS = 'examples/variants';
+const last = (command) => ({ command, paragraphs: [-1], isSlow: true });
+const table = (command) => ({ command, paragraphs: [1, 2], isSlow: true });
+const besideEtcd = (scenario, variant, more) =>
+  table(`compare ${scenario} --vary cluster.variant=etcd,${VARIANTS}/${variant}.js ${more}`);
+const priority = (faults) =>
+  besideEtcd(
+    'decisions/witness',
+    'election-priority',
+    `--set client.endpoints=m1,m2 --set stop.after=15s --set 'faults=[${faults}]' --metrics api_latency_median,no_writes --replications 12`,
+  );
+const quorums = (sizes) =>
+  last(
+    `check --set cluster.members=5 --set 'cluster.variant={name: ${VARIANTS}/flexible-quorums.js, ${sizes}}' --seed 1`,
+  );
+
 /**
  * `paragraphs` are those of stdout that the docs show, as the arguments of `slice`; default: all.
- * The tests run each command again.
+ * The tests run each command again, unless it `isSlow`: `npm run results -- --check transcripts` checks those.
  */
 export const TRANSCRIPTS = {
   hello: { command: 'run hello', paragraphs: [0, 3] },
@@ -22,11 +38,35 @@ export const TRANSCRIPTS = {
     paragraphs: [0, 2],
   },
   drill: { command: 'drill mine.yaml --failures leader-dies,leader-paused,slow-disk --replications 3' },
+  'lease-gain': besideEtcd(
+    `${VARIANTS}/wan.yaml`,
+    'lease-reads',
+    '--metrics lget_latency_mean,put_latency_mean,peer_sent',
+  ),
+  'lease-drift': last(`check --variant ${VARIANTS}/lease-reads.js --set cluster.members=3 --seed 1`),
+  'lease-pause': last('check --set cluster.raft.read-only-option=lease-based --set cluster.members=3 --seed 1'),
+  'priority-gain': priority('{at: 1s, action: crash, target: m1}'),
+  'priority-cost': priority(
+    '{at: 1s, action: partition, target: m2, for: 500ms}, {at: 1500ms, action: crash, target: m1}',
+  ),
+  'priority-never': last(
+    `check decisions/witness --variant ${VARIANTS}/election-priority.js --set cluster.variant.campaigns=false --seed 1`,
+  ),
+  'quorums-gain': besideEtcd(
+    `${VARIANTS}/wan.yaml`,
+    'flexible-quorums',
+    "--set 'network.hosts.m2.egress={delay: 1ms}' --metrics put_latency_mean,lget_latency_mean",
+  ),
+  'quorums-safe': quorums('election: 4, commit: 2, read: 2'),
+  'quorums-elections': quorums('election: 2, commit: 4, read: 4'),
+  'quorums-commits': quorums('election: 3, commit: 2, read: 3'),
+  'quorums-reads': quorums('election: 3, commit: 3, read: 2'),
 };
 
 /** Gives a folder the files that the commands name. */
 export function prepare(folder) {
   cpSync(join(ROOT, 'examples/tutorial.yaml'), join(folder, 'mine.yaml'));
+  cpSync(join(ROOT, VARIANTS), join(folder, VARIANTS), { recursive: true });
 }
 
 export const storedOutput = (name) => readFileSync(join(ROOT, `results/transcripts/${name}.txt`), 'utf8');

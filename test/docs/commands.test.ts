@@ -32,13 +32,20 @@ test('every command line in the docs has a command and options that exist', asyn
 describe('quoted output is what the command prints (npm run results -- transcripts records it)', {
   tags: 'long',
 }, () => {
-  test.each(Object.entries<{ command: string }>(TRANSCRIPTS))('%s', async (name, { command }) => {
+  const all = Object.entries<{ command: string; isSlow?: boolean }>(TRANSCRIPTS);
+  test.each(all.filter(([, { isSlow }]) => !isSlow))('%s', async (name, { command }) => {
     const folder = emptyFolder();
     prepare(folder);
     const { stdout } = await typed(`etcdsim ${command}`, folder);
     // Tests run with long lines.
     expect(stdout.split(/\s+/)).toEqual(storedOutput(name).split(/\s+/));
   });
+});
+
+const byHand = (text: string) => text.replace(/^<!-- generated .*?^<!-- \/generated -->$/gms, '');
+
+test('no page has pasted output: scripts/docs/transcripts.mjs quotes commands', () => {
+  expect(PAGES.filter(([, text]) => /^ *\$ (npx )?etcdsim /m.test(byHand(text))).map(([page]) => page)).toEqual([]);
 });
 
 test('the index lists every page', () => {
