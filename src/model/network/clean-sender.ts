@@ -1,7 +1,7 @@
 import { type Handler, NumberPairs, type Simulator } from '../../engine/index.js';
 import { LOST } from './netem.js';
-import type { Direction, Sender, Window } from './sender.js';
-import { MIN_OFFLOAD_SEGMENTS, MIN_RTO_US, rtoUs, SEGMENT_BYTES } from './tcp.js';
+import type { Direction, RttEstimate, Sender, Window } from './sender.js';
+import { MIN_OFFLOAD_SEGMENTS, MIN_RTO_US, SEGMENT_BYTES } from './tcp.js';
 
 /**
  * TCP on a path that loses nothing. A message costs one event, its arrival, which is computed when the message is sent.
@@ -26,7 +26,7 @@ export class CleanSender implements Sender {
     this.direction = direction;
     this.arrive = arrive;
     this.inFlight = new InFlight(direction.window);
-    this.timeout = new SpuriousTimeout(direction.typicalRttUs);
+    this.timeout = new SpuriousTimeout(direction.rtt);
   }
 
   get unacknowledgedBytes(): number {
@@ -38,9 +38,9 @@ export class CleanSender implements Sender {
     return this.nextSendUs > this.simulator.nowUs;
   }
 
-  /** Lets the window grow by what has been acknowledged since the last call. */
-  settle(): void {
-    this.inFlight.settle(this.simulator.nowUs);
+  /** When the next acknowledgement arrives, µs; now if none is due. */
+  get nextAckUs(): number {
+    return this.inFlight.nextAckAfter(this.simulator.nowUs);
   }
 
   /** False if packets could be lost, have to wait for the interface, or find a queue full. */
@@ -50,7 +50,7 @@ export class CleanSender implements Sender {
     if (!path.clean || !back.passable || (path.packetwise && this.mustQueue(sizeBytes))) return false;
     if (goesAhead && this.isBusy && !path.hasRate) {
       // It leaves with the next acknowledgement that makes room. The long message is late by a few bytes, which is left out.
-      const arrivalUs = path.groupLater(this.inFlight.nextAckAfter(simulator.nowUs));
+      const arrivalUs = path.groupLater(this.nextAckUs, sizeBytes);
       this.lastAheadUs = Math.max(arrivalUs, this.lastAheadUs);
       simulator.scheduleAt(this.lastAheadUs, this.arrive, message);
       return true;
@@ -79,7 +79,7 @@ export class CleanSender implements Sender {
     if (silentUntilUs > this.nextSendUs) this.nextSendUs = silentUntilUs;
     if (this.nextSendUs > nowUs) return this.transmitInRounds(this.nextSendUs, sizeBytes);
     inFlight.settle(nowUs);
-    if (nowUs - window.lastSendUs > MIN_RTO_US) window.restartAfterIdle(nowUs, rtoUs(direction.typicalRttUs, 0));
+    if (nowUs - window.lastSendUs > MIN_RTO_US) window.restartAfterIdle(nowUs, direction.rtt.timeoutUs);
     else if (nowUs > window.lastSendUs) window.lastSendUs = nowUs;
     if (inFlight.bytes + sizeBytes > window.cwndBytes) return this.transmitInRounds(nowUs, sizeBytes);
     let arrivalUs = path.group(nowUs, sizeBytes, flow);
@@ -120,7 +120,7 @@ export class CleanSender implements Sender {
         continue;
       }
       const part = Math.min(room, left);
-      const partArrivalUs = atUs === nowUs ? path.group(atUs, part) : path.groupLater(atUs);
+      const partArrivalUs = atUs === nowUs ? path.group(atUs, part) : path.groupLater(atUs, part);
       // Only the first part can find the queue full, and then nothing has been sent.
       if (partArrivalUs === LOST) return LOST;
       if (partArrivalUs > arrivalUs) arrivalUs = partArrivalUs;
@@ -176,7 +176,7 @@ class InFlight {
     while (this.head < sent.length && sent.firstAt(this.head) <= atUs) {
       const size = sent.secondAt(this.head);
       window.acknowledged(size);
-      if (window.mayGrow) window.grow(size, this.bytes);
+      if (window.mayGrow) window.grow(size);
       this.bytes -= size;
       this.head++;
     }
@@ -223,8 +223,7 @@ const PROBE_FLOOR_US = 8_000;
  * delay grows by more than 200 ms during a run.
  */
 class SpuriousTimeout {
-  private srttUs: number;
-  private deviationUs = 0;
+  private readonly rtt: RttEstimate;
   // These fields describe the current episode, or the last one if there is none.
   private probeUs = 0;
   private headTimeoutUs = 0;
@@ -232,9 +231,8 @@ class SpuriousTimeout {
   private probeFloorUs = 0;
   private untilUs = 0;
 
-  /** @param rttUs round trip of the handshake */
-  constructor(rttUs: number) {
-    this.srttUs = rttUs;
+  constructor(rtt: RttEstimate) {
+    this.rtt = rtt;
   }
 
   /** The earliest time at which data that is ready at `nowUs` may leave. */
@@ -251,9 +249,7 @@ class SpuriousTimeout {
     const rttUs = ackUs - nowUs;
     // No timeout is shorter than the minimum.
     if (rttUs > MIN_RTO_US) this.expire(nowUs, ackUs);
-    const differenceUs = rttUs - this.srttUs;
-    this.srttUs += differenceUs / 8;
-    this.deviationUs += (Math.abs(differenceUs) - this.deviationUs) / 4;
+    this.rtt.sample(rttUs);
   }
 
   /** More data postpones the probe. But with a second segment in flight, the probe also waits for less time. */
@@ -263,13 +259,13 @@ class SpuriousTimeout {
 
   /** Begins an episode if the acknowledgement comes after the timeout. */
   private expire(nowUs: number, ackUs: number): void {
-    const timeoutUs = rtoUs(this.srttUs, this.deviationUs);
+    const { timeoutUs, smoothedUs } = this.rtt;
     if (ackUs - nowUs <= timeoutUs) return;
     this.waitUs = timeoutUs;
     this.headTimeoutUs = nowUs + timeoutUs;
-    this.probeFloorUs = Math.round(2 * this.srttUs) + PROBE_FLOOR_US;
+    this.probeFloorUs = Math.round(2 * smoothedUs) + PROBE_FLOOR_US;
     // The acknowledgement of a single segment may be delayed on purpose, so the probe waits longer.
-    this.probeUs = Math.min(nowUs + Math.round(2 * this.srttUs) + MIN_RTO_US, this.headTimeoutUs);
+    this.probeUs = Math.min(nowUs + Math.round(2 * smoothedUs) + MIN_RTO_US, this.headTimeoutUs);
     this.untilUs = ackUs;
   }
 }

@@ -34,7 +34,7 @@ export class End implements ConnectionEnd<unknown, unknown>, Socket, Receiver {
   readonly host: Host;
   private readonly direction: Direction;
   private readonly clean: CleanSender;
-  private packetSender: PacketSender | undefined = undefined;
+  packetSender: PacketSender | undefined = undefined;
   private readonly turns = new Turns();
   /** The other end; `pair` sets it before anything can be sent. */
   private peer!: End;
@@ -190,16 +190,16 @@ export class End implements ConnectionEnd<unknown, unknown>, Socket, Receiver {
 
   private transmit(message: unknown, sizeBytes: number, goesAhead = false): void {
     if (this.packetSender?.busy || !this.clean.send(message, sizeBytes, goesAhead))
-      this.recover(message, sizeBytes, goesAhead);
+      this.sendPackets(message, sizeBytes, goesAhead);
   }
 
-  private recover(message: unknown, sizeBytes: number, goesAhead: boolean): void {
+  private sendPackets(message: unknown, sizeBytes: number, goesAhead: boolean): void {
     this.packetSender ??= new PacketSender(this.simulator, this.direction, {
       receiver: this.peer,
+      clean: this.clean,
       gaveUp: () => this.breakOff('timed-out'),
       breakAfterUs: this.unacknowledgedUs,
     });
-    this.clean.settle();
     this.packetSender.send(message, sizeBytes, goesAhead);
   }
 }

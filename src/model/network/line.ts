@@ -4,6 +4,9 @@ import { packetsOf, WIRE_OVERHEAD_BYTES } from './tcp.js';
 export class Flow {
   lastLeavesUs = 0;
   secondLastLeavesUs = 0;
+  /** When its latest packet had passed the last queue, and when that arrives. Only kept if the base latency is random. */
+  pathEnteredUs = -1;
+  pathLeftUs = 0;
 
   add(leavesUs: number): void {
     this.secondLastLeavesUs = this.lastLeavesUs;
@@ -20,7 +23,7 @@ export class Flow {
  * The wire behind a host's queueing discipline. Packets leave one after another, at the rate of the interface.
  *
  * Without netem, the discipline is Linux's default, fq_codel: a connection that has nothing waiting goes ahead of those
- * that do. Netem replaces it with a single queue.
+ * that do. A delay or a rate of netem replaces it with a single queue.
  *
  * Model: a packet that fq_codel sends first does not wait for the packet that is already on the wire, which takes at
  * most half a millisecond (64 KiB at 1 Gbit/s). Two connections never share a queue by accident. CoDel's dropping of

@@ -7,6 +7,11 @@ import type { NetemConfig } from './types.js';
 /** Returned instead of a time if a packet was dropped. */
 export const LOST = -1;
 
+/** Source: tc-netem(8). */
+const DEFAULT_LIMIT_PACKETS = 1000;
+/** More than the full windows of forty connections. */
+const AMPLE_PACKETS = 100_000;
+
 interface NetemParts {
   /** Prefix of its random streams: `network/m1/egress`. */
   readonly name: string;
@@ -26,6 +31,8 @@ interface NetemParts {
 export class Netem {
   /** True if only a full queue loses packets, and none are duplicated or reordered. Packets may then enter as a group. */
   lossless = true;
+  /** True if packets that only wait for their delay can fill the queue, so that each of them has to be counted. */
+  isShort = false;
   /** True if packets pass without delay. */
   idle = true;
   hasRate = false;
@@ -39,6 +46,7 @@ export class Netem {
   private readonly line: Line | undefined;
   private readonly backlog = new Backlog();
   private config: NetemConfig;
+  private limitPackets = 0;
   private reorders = false;
   private table: Float64Array | undefined = undefined;
   private delays: Stream | undefined = undefined;
@@ -69,6 +77,11 @@ export class Netem {
     this.hasRate = config.rateBitsPerSec > 0;
     this.keepsOwners = config.delayUs === 0 && config.jitterUs === 0 && !this.hasRate;
     this.idle = this.lossless && this.keepsOwners;
+    // Model: without a rate or a `limit`, netem's queue has no limit. In Linux it holds 1000 packets, but with segmentation offload
+    // these have up to 64 KiB, so a delay alone rarely fills it.
+    const isPaced = this.hasRate || this.line !== undefined;
+    this.limitPackets = config.limitPackets || (isPaced ? DEFAULT_LIMIT_PACKETS : Number.POSITIVE_INFINITY);
+    this.isShort = !isPaced && !this.keepsOwners && this.limitPackets < AMPLE_PACKETS;
     this.reorders = config.jitterUs > 0 || config.reorderRatio > 0;
     this.table = config.jitterUs > 0 ? jitterTable(config.distribution) : undefined;
     if (config.jitterUs > 0) this.delays = this.streams.stream(`${this.name}/delay`);
@@ -90,17 +103,18 @@ export class Netem {
   /**
    * Puts a message into a lossless discipline, as one group.
    *
-   * Model: all packets of one message get the same random delay. There is no jitter within a large response.
+   * Model: if there is jitter but no loss, a message arrives with the slowest of its packets, and TCP does not mistake packets that
+   * were overtaken for lost ones. Linux does until it has adapted, which adds a few percent to the latency of a busy connection.
    *
    * @param flow the connection's packets at the interface
    * @returns when its last byte leaves, µs; LOST if the queue cannot take all of it (then nothing has entered)
    */
   enterGroup(nowUs: number, sizeBytes: number, flow?: Flow): number {
-    const { config, backlog, packetBytes, line } = this;
+    const { backlog, packetBytes, line } = this;
     if (this.idle && line !== undefined) return this.leaves(line, nowUs, nowUs, sizeBytes, flow);
     const packets = packetsOf(sizeBytes, packetBytes);
-    if (backlog.sizeAt(nowUs) + packets > config.limitPackets) return LOST;
-    let leavesUs = nowUs + this.drawDelayUs();
+    if (backlog.sizeAt(nowUs) + packets > this.limitPackets) return LOST;
+    let leavesUs = nowUs + this.drawLongestDelayUs(packets);
     if (!this.hasRate) {
       if (line !== undefined) leavesUs = this.leaves(line, nowUs, leavesUs, sizeBytes, flow);
       backlog.add(leavesUs, packets);
@@ -116,9 +130,9 @@ export class Netem {
     return leavesUs;
   }
 
-  /** When a message leaves that will enter later. Assumes that the queue is empty then, and takes no room in it. */
-  enterLater(timeUs: number): number {
-    return timeUs + this.drawDelayUs();
+  /** When packets leave that will enter later. Only for a queue that has no rate and is not short, since they take no room in it. */
+  enterLater(timeUs: number, sizeBytes: number): number {
+    return timeUs + this.drawLongestDelayUs(packetsOf(sizeBytes, this.packetBytes));
   }
 
   /**
@@ -138,9 +152,9 @@ export class Netem {
   }
 
   private queue(nowUs: number, payloadBytes: number, flow: Flow | undefined): number {
-    const { config, line } = this;
+    const { line } = this;
     if (this.idle && line !== undefined) return this.leaves(line, nowUs, nowUs, payloadBytes, flow);
-    if (this.backlog.sizeAt(nowUs) >= config.limitPackets) return LOST;
+    if (this.backlog.sizeAt(nowUs) >= this.limitPackets) return LOST;
     let leavesUs = nowUs;
     if (!this.skipsQueue()) {
       leavesUs += this.drawDelayUs();
@@ -157,8 +171,8 @@ export class Netem {
    */
   private leaves(line: Line, nowUs: number, readyUs: number, bytes: number, flow: Flow | undefined): number {
     if (this.reorders) return readyUs + line.takesUs(bytes);
-    // Netem has a single queue. The default discipline prefers connections that have nothing waiting.
-    const ahead = this.idle && (flow === undefined || flow.lastLeavesUs <= nowUs);
+    // Where netem delays packets, it has a single queue. The default discipline prefers connections that have nothing waiting.
+    const ahead = this.keepsOwners && (flow === undefined || flow.lastLeavesUs <= nowUs);
     const leavesUs = line.leaves(readyUs, bytes, ahead ? 'ahead' : 'behind');
     if (this.keepsOwners) flow?.add(leavesUs);
     return leavesUs;
@@ -171,6 +185,12 @@ export class Netem {
     const wireBytes = payloadBytes + HEADER_BYTES * packetsOf(payloadBytes);
     this.lastDepartureUs = startUs + (wireBytes * 8e6) / this.config.rateBitsPerSec;
     return this.lastDepartureUs;
+  }
+
+  private drawLongestDelayUs(packets: number): number {
+    let delayUs = this.drawDelayUs();
+    if (this.config.jitterUs > 0) for (let i = 1; i < packets; i++) delayUs = Math.max(delayUs, this.drawDelayUs());
+    return delayUs;
   }
 
   /**

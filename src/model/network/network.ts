@@ -13,10 +13,14 @@ const WORSE_EGRESS: Worse<EgressDisturbance> = {
   lossRatio: Math.max,
   duplicateRatio: Math.max,
   reorderRatio: Math.max,
-  // 0 means unlimited.
-  rateBitsPerSec: (one, other) => (one === 0 || other === 0 ? Math.max(one, other) : Math.min(one, other)),
-  limitPackets: Math.min,
+  rateBitsPerSec: lowerLimit,
+  limitPackets: lowerLimit,
 };
+
+/** 0 means that none is set. */
+function lowerLimit(one: number, other: number): number {
+  return one === 0 || other === 0 ? Math.max(one, other) : Math.min(one, other);
+}
 
 /**
  * The network of one run: hosts, and the paths between them.

@@ -1,113 +1,108 @@
-import type { Handler, Simulator } from '../../engine/index.js';
+import { Fifo, NO_TIMER, type Simulator, type Timer } from '../../engine/index.js';
+import type { CleanSender } from './clean-sender.js';
+import { LossRecovery } from './loss-recovery.js';
 import { LOST } from './netem.js';
 import { RetransmissionTimer } from './retransmission-timer.js';
+import { Scoreboard, type Segment } from './scoreboard.js';
 import { SendQueue } from './send-queue.js';
 import type { Direction, Sender } from './sender.js';
-import { autosizedBytes, DUPLICATE_THRESHOLD, packetsOf } from './tcp.js';
+import { autosizedBytes, kernelExpiryUs, SEGMENT_BYTES, TIMER_SLACK_US } from './tcp.js';
 
-interface Segment {
-  readonly number: number;
-  readonly bytes: number;
-  /** Messages that end in this segment. */
-  readonly messages: readonly unknown[];
-  sentUs: number;
-  /** Number of the latest segment that existed at that time. */
-  sentAfter: number;
-  /** What it takes of the window: see `Window.chargeOf`. */
-  readonly chargeBytes: number;
-  /** Counted as in flight. */
-  flying: boolean;
-  lost: boolean;
-  retransmitted: boolean;
-  /** True once the receiver has it. */
-  arrived: boolean;
-  /** True once the sender knows that it has arrived. */
-  acked: boolean;
+interface Packet {
+  /** One, or several small ones that are retransmitted together. */
+  readonly segments: readonly Segment[];
+  readonly sentUs: number;
+  /** The latest acknowledgement of the other direction. */
+  readonly ack: Acknowledgement | undefined;
 }
 
 interface Acknowledgement {
-  /** All segments before this number have arrived. */
-  readonly upTo: number;
-  readonly segment: Segment;
+  /** How many segments have arrived, in or out of order. */
+  readonly arrivals: number;
+  /** When the packet was sent whose timestamp it echoes. */
+  readonly echoUs: number;
+  /** What has just arrived for the second time (D-SACK). */
+  readonly duplicate: Segment | undefined;
 }
 
 /** The part of the other end that deals with segments. */
 export interface Receiver {
+  /** The sender of the other direction, if it has needed one. */
+  readonly packetSender: PacketSender | undefined;
   /** True if no process receives what arrives here. */
   refuses(): boolean;
   receive(message: unknown): void;
+}
+
+interface PacketSenderParts {
+  readonly receiver: Receiver;
+  /** Has sent what came before. */
+  readonly clean: Pick<CleanSender, 'unacknowledgedBytes' | 'isBusy' | 'nextAckUs'>;
+  /** Called when the last retransmission has timed out. */
+  readonly gaveUp: () => void;
+  /** How long something may stay unacknowledged; default: TCP's own limit. */
+  readonly breakAfterUs: number | undefined;
 }
 
 /**
  * TCP, simulated packet by packet, for a direction in which packets may get lost or have to wait for the interface. There
  * are acknowledgements and retransmissions, and data behind a gap has to wait.
  *
- * It follows Linux's sender in outline: selective acknowledgements, fast retransmit by RACK, and a `RetransmissionTimer`.
- *
- * Model: TCP has no undo of spurious window reductions and no delayed acknowledgements, and RACK's allowance for reordering
- * does not grow. A tail loss probe always repeats the last packet, and there is none for what a full queue has dropped.
+ * Model: TCP acknowledges every packet at once, and each acknowledgement reports all gaps. Linux delays some, and reports three
+ * gaps at most, so losing an acknowledgement costs a little more in reality.
  */
 export class PacketSender implements Sender {
-  private readonly simulator: Simulator;
-  private readonly direction: Direction;
-  private readonly receiver: Receiver;
-  private readonly timer: RetransmissionTimer;
-  private readonly unsent = new SendQueue();
-  /** All segments sent, oldest first. */
-  private readonly segments: Segment[] = [];
-  /** Index in `segments` of the oldest unacknowledged one. Those before it are removed from time to time. */
-  private oldest = 0;
-  /** Number of the latest segment that was acknowledged, overtaken or counted as lost. All later ones were sent once, and are under way. */
-  private latestDecided = -1;
-  private nextNumber = 0;
-  /** Number of the next segment that the receiver is waiting for. */
-  private expected = 0;
-  private flyingBytes = 0;
   /** Sent or waiting, and not acknowledged. */
   unacknowledgedBytes = 0;
-  /** Fast recovery lasts until this segment number is acknowledged. */
-  private recoveryPoint = 0;
-  /** The latest time at which any acknowledged segment was sent, and that segment's RTT. */
-  private latestAckedSentUs = 0;
-  private latestRttUs = 0;
-  /** When segments that were overtaken are looked at again, µs. */
-  private lookAgainUs = 0;
-  private waitsForInterface = false;
-  private readonly onRoom: Handler<undefined> = () => {
-    this.waitsForInterface = false;
-    if (this.direction.path.from.powered) this.pump();
-  };
+  private readonly simulator: Simulator;
+  private readonly direction: Direction;
+  private readonly parts: PacketSenderParts;
+  private readonly unsent = new SendQueue();
+  private readonly board: Scoreboard;
+  private readonly recovery: LossRecovery;
+  private readonly timer: RetransmissionTimer;
+  private reorderingTimer: Timer = NO_TIMER;
+  /** The segment that a tail loss probe has repeated. */
+  private probed: Segment | undefined = undefined;
+  /** Whether a packet was dropped since everything was last acknowledged. */
+  private hasDropped = false;
+  private waitsUntilUs = 0;
+  private isStopped = false;
 
-  /**
-   * @param other.gaveUp called when the last retransmission has timed out
-   * @param other.breakAfterUs how long something may stay unacknowledged; default: TCP's own limit
-   */
-  constructor(
-    simulator: Simulator,
-    direction: Direction,
-    other: { readonly receiver: Receiver; readonly gaveUp: () => void; readonly breakAfterUs?: number | undefined },
-  ) {
+  // The receiving side.
+  private expected = 0;
+  private readonly outOfOrder = new Map<number, Segment>();
+  /** Segments that have arrived, of which the sender knows nothing yet. It knows of `knownArrivals` earlier ones. */
+  private readonly arrivals = new Fifo<Segment>();
+  private knownArrivals = 0;
+  private lastAck: Acknowledgement = { arrivals: 0, echoUs: 0, duplicate: undefined };
+
+  constructor(simulator: Simulator, direction: Direction, parts: PacketSenderParts) {
     this.simulator = simulator;
     this.direction = direction;
-    this.receiver = other.receiver;
+    this.parts = parts;
+    this.board = new Scoreboard(direction.rtt);
+    this.recovery = new LossRecovery(direction.window, this.board);
     this.timer = new RetransmissionTimer(simulator, {
-      rttUs: direction.typicalRttUs,
-      breakAfterUs: other.breakAfterUs,
+      rtt: direction.rtt,
+      breakAfterUs: parts.breakAfterUs,
       probe: () => this.probe(),
-      timedOut: (isFirst) => this.timedOut(isFirst),
-      gaveUp: other.gaveUp,
+      timedOut: (isFirst) => {
+        this.probed = undefined;
+        this.recovery.timedOut(isFirst, simulator.nowUs);
+        this.retransmit(this.board.oldest!);
+      },
+      gaveUp: parts.gaveUp,
     });
   }
 
   private get packetBytes(): number {
-    const { path, window } = this.direction;
-    return path.autosizes
-      ? autosizedBytes(window.cwndBytes, window.ssthreshBytes, this.timer.srttUs)
-      : window.segmentBytes;
+    const { path, window, rtt } = this.direction;
+    return path.autosizes ? autosizedBytes(window.cwndBytes, window.ssthreshBytes, rtt.smoothedUs) : window.segmentBytes;
   }
 
   get busy(): boolean {
-    return this.oldest < this.segments.length || this.hasUnsent;
+    return !this.isStopped && (this.board.oldest !== undefined || this.hasUnsent);
   }
 
   get isStalled(): boolean {
@@ -119,77 +114,67 @@ export class PacketSender implements Sender {
   }
 
   send(message: unknown, sizeBytes: number, goesAhead: boolean): true {
-    if (!this.busy) this.direction.window.restartAfterIdle(this.simulator.nowUs, this.timer.timeoutUs);
+    const { window, rtt } = this.direction;
+    // Asking lets the window grow by what has been acknowledged.
+    if (!this.busy && this.parts.clean.unacknowledgedBytes === 0) window.restartAfterIdle(this.simulator.nowUs, rtt.timeoutUs);
     this.unacknowledgedBytes += sizeBytes;
+    if (this.joinsLastPacket(message, sizeBytes)) return true;
     this.unsent.push(message, sizeBytes, goesAhead);
     this.pump();
     return true;
   }
 
+  /** What is in flight may still arrive. */
   stop(): void {
-    this.segments.length = 0;
+    this.isStopped = true;
     this.unsent.clear();
-    this.oldest = 0;
     this.unacknowledgedBytes = 0;
     this.timer.reset();
+    this.simulator.cancel(this.reorderingTimer);
+  }
+
+  /** Messages that are sent at the same instant are one write, and share a packet if they fit. */
+  private joinsLastPacket(message: unknown, sizeBytes: number): boolean {
+    const { board } = this;
+    const last = board.at(board.nextNumber - 1);
+    if (last?.sentUs !== this.simulator.nowUs || last.retransmitted || last.arrived || this.hasUnsent) return false;
+    // A rate limit has already been charged with the packet's size.
+    if (last.bytes + sizeBytes > SEGMENT_BYTES || this.direction.path.hasRate) return false;
+    last.messages.push(message);
+    last.bytes += sizeBytes;
+    board.flyingBytes += sizeBytes;
+    this.direction.window.sent(sizeBytes, this.recovery.flyingBytes);
+    return true;
   }
 
   /** Sends what the window has room for: lost segments first, then new data. */
-  private pump(): void {
-    const { segments } = this;
-    for (let i = this.oldest, last = this.lastDecidedIndex; i <= last; i++) {
-      const segment = segments[i]!;
-      if (!segment.lost || segment.acked) continue;
-      if (!this.hasRoomFor(segment.chargeBytes)) return;
-      segment.retransmitted = true;
-      this.transmit(segment);
+  private readonly pump = (): void => {
+    const { board, recovery } = this;
+    const { window, path } = this.direction;
+    if (this.isStopped || !path.from.powered) return;
+    let lost = recovery.sendsNewDataFirst && this.hasUnsent ? undefined : board.nextLost(board.ackedUpTo);
+    for (; lost !== undefined; lost = board.nextLost(lost.number)) {
+      if (!recovery.mustRetransmit && !this.hasRoomFor(lost.bytes)) return;
+      this.retransmit(lost);
     }
-    // Linux counts the window in packets. After a timeout it is one, however small, so new data waits until that is acknowledged.
-    if (this.isStalled) return;
     while (this.hasUnsent) {
       const bytes = this.unsent.nextBytes(this.packetBytes);
-      if (!this.hasRoomFor(this.direction.window.chargeOf(bytes)) || this.isHeld()) return;
-      const segment = this.take(bytes);
-      segments.push(segment);
-      this.transmit(segment);
-      this.direction.window.sent(bytes, this.flyingBytes);
+      if (!this.hasRoomFor(bytes) || this.isHeld()) return;
+      this.sendNew(bytes);
+      window.sent(bytes, recovery.flyingBytes);
       this.planProbe();
     }
-  }
-
-  /** No later packet will show that the last ones are lost. That needs a probe, unless a loss is being repaired already. */
-  private planProbe(): void {
-    const { segments, oldest, direction } = this;
-    if ((direction.path.clean && direction.back.clean) || this.lastDecidedIndex >= oldest) return;
-    this.timer.planProbe(oldest === segments.length - 1);
-  }
-
-  private probe(): void {
-    const last = this.segments.at(-1)!;
-    if (!last.flying) return;
-    this.flyingBytes -= last.chargeBytes;
-    last.retransmitted = true;
-    this.transmit(last);
-  }
-
-  private take(bytes: number): Segment {
-    return {
-      number: this.nextNumber++,
-      bytes,
-      messages: this.unsent.take(bytes),
-      chargeBytes: this.direction.window.chargeOf(bytes),
-      sentUs: 0,
-      sentAfter: 0,
-      flying: false,
-      lost: false,
-      retransmitted: false,
-      arrived: false,
-      acked: false,
-    };
-  }
+  };
 
   private hasRoomFor(bytes: number): boolean {
-    return this.flyingBytes === 0 || this.flyingBytes + bytes <= this.direction.window.cwndBytes;
+    const { window } = this.direction;
+    const { clean } = this.parts;
+    const { flyingBytes } = this.recovery;
+    const earlierBytes = clean.unacknowledgedBytes;
+    const roomBytes = clean.isBusy ? 0 : window.cwndBytes - earlierBytes - flyingBytes;
+    if (roomBytes >= window.chargeOf(bytes) || (flyingBytes === 0 && (roomBytes > 0 || earlierBytes === 0))) return true;
+    if (earlierBytes > 0) this.waitUntil(clean.nextAckUs);
+    return false;
   }
 
   /** TCP small queues: true while two packets wait at the interface. Sending resumes by itself once the first has left. */
@@ -197,175 +182,163 @@ export class PacketSender implements Sender {
     const { direction, simulator } = this;
     if (!direction.path.smallQueues) return false;
     const untilUs = direction.flow.heldUntilUs(simulator.nowUs);
-    if (untilUs === simulator.nowUs) return false;
-    if (!this.waitsForInterface) {
-      this.waitsForInterface = true;
-      simulator.scheduleAt(Math.ceil(untilUs), this.onRoom, undefined);
-    }
-    return true;
+    if (untilUs > simulator.nowUs) this.waitUntil(Math.ceil(untilUs));
+    return untilUs > simulator.nowUs;
   }
 
-  private transmit(segment: Segment): void {
+  private waitUntil(atUs: number): void {
+    if (this.waitsUntilUs > this.simulator.nowUs) return;
+    this.waitsUntilUs = atUs;
+    this.simulator.scheduleAt(atUs, this.pump, undefined);
+  }
+
+  /** No later packet will show that the last ones are lost. That needs a probe, unless a loss is suspected already. */
+  private planProbe(): void {
+    const { board, direction } = this;
+    if (direction.path.clean && direction.back.clean && !this.hasDropped) return;
+    if (this.recovery.state !== 'open' || board.sackedPackets > 0) return;
+    this.timer.planProbe(board.nextNumber - board.ackedUpTo === 1 && board.flyingBytes <= SEGMENT_BYTES);
+  }
+
+  private probe(): void {
+    const last = this.board.at(this.board.nextNumber - 1)!;
+    if (this.hasUnsent) {
+      const bytes = this.unsent.nextBytes(SEGMENT_BYTES);
+      this.sendNew(bytes);
+      this.direction.window.sent(bytes, this.recovery.flyingBytes);
+    } else if (last.state === 'flying') {
+      this.probed = last;
+      this.board.resend(last, this.simulator.nowUs, false);
+      this.transmit([last], last.bytes);
+    }
+  }
+
+  private sendNew(bytes: number): void {
+    const segment = this.board.add(this.unsent.take(bytes), bytes, this.simulator.nowUs);
+    this.recovery.sent(segment.wholeBytes);
+    this.transmit([segment], bytes);
+  }
+
+  /** Small segments that follow go into the same packet. Linux: tcp_retrans_try_collapse. */
+  private retransmit(first: Segment): void {
+    const { board } = this;
+    const { nowUs } = this.simulator;
+    const segments = [first];
+    let { bytes } = first;
+    for (let next = board.at(first.number + 1); next !== undefined; next = board.at(next.number + 1)) {
+      if (next.state === 'acked' || bytes + next.bytes > SEGMENT_BYTES) break;
+      segments.push(next);
+      bytes += next.bytes;
+    }
+    for (const segment of segments) board.resend(segment, nowUs, segment !== first);
+    this.probed = undefined;
+    this.recovery.retransmitted(first.wholeBytes, nowUs);
+    if (first === board.oldest || this.timer.willProbe) this.timer.restart();
+    this.transmit(segments, bytes);
+  }
+
+  private transmit(segments: readonly Segment[], bytes: number): void {
     const { simulator, direction } = this;
-    segment.sentUs = simulator.nowUs;
-    segment.sentAfter = this.nextNumber - 1;
-    direction.window.lastSendUs = simulator.nowUs;
-    segment.lost = false;
-    segment.flying = true;
-    this.flyingBytes += segment.chargeBytes;
+    const { path, flow, lastArrivalUs } = direction;
+    const { nowUs } = simulator;
+    direction.window.lastSendUs = nowUs;
     this.timer.start();
-    const arrivalUs = direction.path.packet(simulator.nowUs, segment.bytes, direction.flow);
-    if (arrivalUs === LOST) return;
-    // Segments must not overtake messages that `CleanSender` has sent.
-    simulator.scheduleAt(Math.max(arrivalUs, direction.lastArrivalUs), this.segmentArrives, segment);
+    const packet: Packet = { segments, sentUs: nowUs, ack: this.parts.receiver.packetSender?.lastAck };
+    const arrivalUs = path.packet(nowUs, bytes, flow);
+    // Packets must not overtake messages that `CleanSender` has sent.
+    if (arrivalUs === LOST) this.hasDropped = true;
+    else simulator.scheduleAt(Math.max(arrivalUs, lastArrivalUs), this.packetArrives, packet);
+    if (path.copyUs !== LOST) simulator.scheduleAt(Math.max(path.copyUs, lastArrivalUs), this.packetArrives, packet);
   }
 
-  private readonly segmentArrives = (segment: Segment): void => {
-    const { receiver, simulator, segments } = this;
-    if (receiver.refuses() || segments.length === 0) return;
-    segment.arrived = true;
+  private readonly packetArrives = ({ segments, sentUs, ack }: Packet): void => {
+    const { simulator, outOfOrder, arrivals } = this;
+    const { receiver } = this.parts;
+    if (receiver.refuses()) return;
+    // The echo is that of the last packet that has reached the first gap. Source: RFC 7323, 4.3.
+    const isAtGap = segments[0]!.number <= this.expected && segments.at(-1)!.number >= this.expected - 1;
+    const echoUs = isAtGap ? Math.max(sentUs, this.lastAck.echoUs) : this.lastAck.echoUs;
+    const duplicate = segments[0]!.arrived ? segments[0] : undefined;
     const complete: unknown[] = [];
-    const base = segments[0]!.number;
-    for (let next = segments[this.expected - base]; next?.arrived; next = segments[this.expected - base]) {
-      complete.push(...next.messages);
-      this.expected++;
+    for (const segment of segments) {
+      if (segment.arrived) continue;
+      segment.arrived = true;
+      arrivals.push(segment);
+      if (segment.number > this.expected) outOfOrder.set(segment.number, segment);
+      else this.takeInOrder(segment, complete);
     }
-    const ackUs = this.direction.back.packet(simulator.nowUs, 0);
-    if (ackUs !== LOST) simulator.scheduleAt(ackUs, this.acknowledgementArrives, { upTo: this.expected, segment });
+    this.lastAck = { arrivals: this.knownArrivals + arrivals.length, echoUs, duplicate };
+    const ackUs = this.isStopped ? LOST : this.direction.back.packet(simulator.nowUs, 0);
+    if (ackUs !== LOST) simulator.scheduleAt(ackUs, this.acknowledgementArrives, this.lastAck);
+    const opposite = receiver.packetSender;
+    if (opposite && ack && ack.arrivals > opposite.knownArrivals) opposite.acknowledgementArrives({ ...ack, duplicate: undefined });
     for (const message of complete) receiver.receive(message);
   };
 
-  private readonly acknowledgementArrives = (ack: Acknowledgement): void => {
-    const { segments } = this;
-    if (segments.length === 0 || !this.direction.path.from.powered) return;
-    const base = segments[0]!.number;
-    let ackedBytes = 0;
-    if (!ack.segment.acked) {
-      const { sentUs, sentAfter, retransmitted } = ack.segment;
-      const sinceUs = this.simulator.nowUs - sentUs;
-      if (!retransmitted) this.timer.sample(sinceUs);
-      // An acknowledgement that is faster than any measured round trip belongs to the first transmission.
-      if (sentUs >= this.latestAckedSentUs && (!retransmitted || sinceUs >= this.leastRttUs)) {
-        this.latestAckedSentUs = sentUs;
-        this.latestRttUs = sinceUs;
-        this.latestDecided = Math.max(this.latestDecided, sentAfter);
-      }
-      ackedBytes += this.acknowledge(ack.segment);
+  private takeInOrder(first: Segment, messages: unknown[]): void {
+    const { outOfOrder } = this;
+    for (let next: Segment | undefined = first; next !== undefined; ) {
+      messages.push(...next.messages);
+      this.expected++;
+      next = outOfOrder.size === 0 ? undefined : outOfOrder.get(this.expected);
+      if (next !== undefined) outOfOrder.delete(next.number);
     }
-    const before = this.oldest;
-    for (let i = this.oldest; i < ack.upTo - base; i++) ackedBytes += this.acknowledge(segments[i]!);
-    while (this.oldest < segments.length && segments[this.oldest]!.acked) this.oldest++;
-    const progress = this.oldest > before;
-    if (progress) {
-      this.cutOff();
-      this.timer.reset();
-      if (this.flyingBytes > 0) this.timer.start();
+  }
+
+  private readonly acknowledgementArrives = ({ arrivals, echoUs, duplicate }: Acknowledgement): void => {
+    const { board, recovery, timer, simulator } = this;
+    const { path, window, rtt } = this.direction;
+    if (this.isStopped || !path.from.powered || (arrivals <= this.knownArrivals && !duplicate?.retransmitted)) return;
+    const { nowUs } = simulator;
+    const { ackedUpTo } = board;
+    if (duplicate?.retransmitted) {
+      board.widenReorderingWindow(duplicate, nowUs);
+      recovery.duplicateReported();
+    }
+    let deliveredBytes = 0;
+    let original: Segment | undefined;
+    let isAmbiguous = false;
+    for (; this.knownArrivals < arrivals; this.knownArrivals++) {
+      const segment = this.arrivals.shift()!;
+      deliveredBytes += window.countsPackets ? segment.wholeBytes : segment.bytes;
+      if (segment.retransmitted) isAmbiguous = true;
+      else original ??= segment;
+      this.unacknowledgedBytes -= segment.bytes;
+      window.acknowledged(segment.bytes);
+      board.acknowledge(segment, nowUs, echoUs);
+      if (segment === this.probed && duplicate === undefined && echoUs >= segment.sentUs) recovery.probeWasNeeded();
+    }
+    const hasAdvanced = board.ackedUpTo > ackedUpTo;
+    if (original !== undefined && !isAmbiguous) rtt.sample(nowUs - original.sentUs);
+    else if (hasAdvanced) rtt.sample(nowUs - echoUs);
+    if (hasAdvanced) timer.reset();
+    const oldestOriginal = original?.number ?? Number.POSITIVE_INFINITY;
+    recovery.acknowledged({ deliveredBytes, hasAdvanced, oldestOriginal, echoUs, packetBytes: this.packetBytes }, nowUs);
+    if (board.oldest === undefined) this.hasDropped = false;
+    else if (hasAdvanced) {
+      timer.start();
       this.planProbe();
     }
-    const inRecovery = (segments[this.oldest]?.number ?? this.nextNumber) < this.recoveryPoint;
-    if (!inRecovery && ackedBytes > 0) {
-      this.direction.window.grow(ackedBytes, this.flyingBytes + ackedBytes, this.packetBytes);
-    }
-    if (this.busy && (this.marksLost() || progress || ackedBytes > 0)) this.pump();
-  };
-
-  private acknowledge(segment: Segment): number {
-    if (segment.acked) return 0;
-    segment.acked = true;
-    this.latestDecided = Math.max(this.latestDecided, segment.number);
-    segment.lost = false;
-    this.unacknowledgedBytes -= segment.bytes;
-    this.direction.window.acknowledged(segment.bytes);
-    if (segment.flying) {
-      segment.flying = false;
-      this.flyingBytes -= segment.chargeBytes;
-    }
-    return segment.chargeBytes;
-  }
-
-  /**
-   * Marks segments as lost that an acknowledged one has overtaken: a quarter of an RTT after they were due, or at once if three
-   * have, or if they were retransmitted (RACK: RFC 8985). Returns whether there were any.
-   */
-  private marksLost(): boolean {
-    const { segments } = this;
-    let overtaken = 0;
-    let found = false;
-    for (let i = this.lastDecidedIndex; i >= this.oldest; i--) {
-      const segment = segments[i]!;
-      if (segment.acked) overtaken += packetsOf(segment.bytes);
-      else if (segment.flying && this.isLost(segment, overtaken)) {
-        this.loses(segment);
-        found = true;
-      }
-    }
-    if (found && segments[this.oldest]!.number >= this.recoveryPoint) {
-      const { window } = this.direction;
-      window.halveThreshold();
-      window.cwndBytes = window.ssthreshBytes;
-      this.recoveryPoint = this.nextNumber;
-      // The first retransmission goes out even if the window has no room.
-      const first = segments.find((segment) => segment.lost)!;
-      first.retransmitted = true;
-      this.transmit(first);
-    }
-    return found;
-  }
-
-  /** If it is too early to tell, this looks again when it is time. @param overtaken by how many packets */
-  private isLost({ sentUs, retransmitted }: Segment, overtaken: number): boolean {
-    const { simulator } = this;
-    const isEarlier = sentUs < this.latestAckedSentUs;
-    if (retransmitted) return isEarlier;
-    if (overtaken >= DUPLICATE_THRESHOLD) return true;
-    if (!isEarlier && (overtaken === 0 || sentUs > this.latestAckedSentUs)) return false;
-    const dueUs = sentUs + this.latestRttUs + Math.ceil(this.leastRttUs / 4);
-    if (simulator.nowUs >= dueUs) return true;
-    if (this.lookAgainUs <= simulator.nowUs) {
-      this.lookAgainUs = dueUs;
-      simulator.scheduleAt(dueUs, this.lookAgain, undefined);
-    }
-    return false;
-  }
-
-  private readonly lookAgain = (): void => {
-    if (this.busy && this.marksLost()) this.pump();
-  };
-
-  /** The estimate stands in until there is a sample. */
-  private get leastRttUs(): number {
-    return Math.min(this.timer.leastRttUs, this.timer.srttUs);
-  }
-
-  /** Where in `segments` the search for lost ones can end; negative if there is nothing to search. */
-  private get lastDecidedIndex(): number {
-    return this.segments.length === 0 ? -1 : this.latestDecided - this.segments[0]!.number;
-  }
-
-  private loses(segment: Segment): void {
-    segment.lost = true;
-    this.latestDecided = Math.max(this.latestDecided, segment.number);
-    segment.flying = false;
-    this.flyingBytes -= segment.chargeBytes;
-  }
-
-  private timedOut(isFirst: boolean): void {
-    const { window } = this.direction;
-    if (isFirst) window.halveThreshold();
-    window.cwndBytes = window.segmentBytes;
-    this.recoveryPoint = 0;
-    for (const segment of this.segments.slice(this.oldest)) {
-      if (segment.acked) continue;
-      if (segment.flying) this.loses(segment);
-      segment.lost = true;
-      segment.retransmitted = false;
-    }
+    this.watchReordering();
     this.pump();
+  };
+
+  /** Looks again when a segment that was overtaken will count as lost. */
+  private watchReordering(): void {
+    const { simulator } = this;
+    const { nowUs } = simulator;
+    simulator.cancel(this.reorderingTimer);
+    this.reorderingTimer = NO_TIMER;
+    const waitUs = this.board.nextLossUs - nowUs;
+    if (waitUs === Number.POSITIVE_INFINITY) return;
+    const expiresUs = kernelExpiryUs(nowUs, { timeoutUs: waitUs + TIMER_SLACK_US });
+    this.reorderingTimer = simulator.startTimer(expiresUs - nowUs, this.reorderingTimesOut, undefined);
+    this.timer.cancelProbe();
   }
 
-  private cutOff(): void {
-    if (this.oldest < this.segments.length && this.oldest < 1024) return;
-    this.segments.splice(0, this.oldest);
-    this.oldest = 0;
-  }
+  private readonly reorderingTimesOut = (): void => {
+    this.recovery.reorderingTimedOut(this.simulator.nowUs);
+    this.watchReordering();
+    this.pump();
+  };
 }

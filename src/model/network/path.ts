@@ -97,7 +97,7 @@ export class Path {
     const { from, to, link, loopback } = this;
     const { egress, line } = from;
     this.passable = !this.isBlocked && from.powered && to.powered;
-    this.clean = this.passable && (loopback || (egress.lossless && (link?.lossless ?? true)));
+    this.clean = this.passable && (loopback || [egress, link].every((queue) => !queue || (queue.lossless && !queue.isShort)));
     this.idle = loopback || (egress.idle && line === undefined && (link?.idle ?? true));
     this.hasNetemRate = !loopback && (egress.hasRate || (link?.hasRate ?? false));
     this.hasRate = this.hasNetemRate || (!loopback && line !== undefined);
@@ -125,11 +125,11 @@ export class Path {
   }
 
   /** As `group`, for a part of a message that will be sent at some later time. */
-  groupLater(timeUs: number): number {
+  groupLater(timeUs: number, sizeBytes: number): number {
     let leavesUs = timeUs;
     if (!this.idle) {
-      leavesUs = this.from.egress.enterLater(leavesUs);
-      if (this.link !== undefined) leavesUs = this.link.enterLater(leavesUs);
+      leavesUs = this.from.egress.enterLater(leavesUs, sizeBytes);
+      if (this.link !== undefined) leavesUs = this.link.enterLater(leavesUs, sizeBytes);
     }
     this.tellTap();
     return this.arrive(leavesUs);
@@ -150,7 +150,7 @@ export class Path {
     const secondUs = egress.copyUs;
     if (secondUs !== LOST) this.copyUs = this.beyondEgress(secondUs, payloadBytes);
     if (firstUs === LOST) return LOST;
-    const arrivalUs = this.beyondEgress(firstUs, payloadBytes);
+    const arrivalUs = this.beyondEgress(firstUs, payloadBytes, flow);
     if (this.link !== undefined && this.copyUs === LOST && this.link.copyUs !== LOST) {
       this.copyUs = this.arrive(this.link.copyUs);
     }
@@ -166,9 +166,14 @@ export class Path {
     this.tappedUs = nowUs;
   }
 
-  private beyondEgress(timeUs: number, payloadBytes: number): number {
+  private beyondEgress(timeUs: number, payloadBytes: number, flow?: Flow): number {
     const leavesUs = this.link === undefined ? timeUs : this.link.enter(timeUs, payloadBytes);
-    return leavesUs === LOST ? LOST : this.arrive(leavesUs);
+    if (leavesUs === LOST) return LOST;
+    if (flow === undefined || this.drawBase === undefined || leavesUs < flow.pathEnteredUs) return this.arrive(leavesUs);
+    // The base latency reorders nothing, and packets that leave together arrive together, as in a group.
+    if (leavesUs > flow.pathEnteredUs) flow.pathLeftUs = Math.max(this.arrive(leavesUs), flow.pathLeftUs);
+    flow.pathEnteredUs = leavesUs;
+    return flow.pathLeftUs;
   }
 
   private arrive(timeUs: number): number {

@@ -11,49 +11,43 @@ export class SendQueue {
   private readonly unsent = new Fifo<Unsent>();
   /** Go before those in `unsent`. */
   private readonly ahead = new Fifo<Unsent>();
+  private bytes = 0;
 
   get isEmpty(): boolean {
     return this.unsent.length + this.ahead.length === 0;
   }
 
   push(message: unknown, sizeBytes: number, goesAhead: boolean): void {
+    this.bytes += sizeBytes;
     (goesAhead ? this.ahead : this.unsent).push({ bytes: sizeBytes, message });
   }
 
   clear(): void {
     this.unsent.drain();
     this.ahead.drain();
+    this.bytes = 0;
   }
 
-  /** Payload of the next packet: part of a long message, or as many whole short ones as fit. */
+  /** Payload of the next packet. */
   nextBytes(packetBytes: number): number {
-    const first = this.at(0)!.bytes;
-    if (packetBytes < first) return packetBytes;
-    let bytes = first;
-    for (let i = 1; ; i++) {
-      const next = this.at(i);
-      if (next === undefined || bytes + next.bytes > packetBytes) return bytes;
-      bytes += next.bytes;
-    }
+    return Math.min(packetBytes, this.bytes);
   }
 
   /** Removes the next bytes. @returns the messages that end in them */
-  take(bytes: number): readonly unknown[] {
+  take(bytes: number): unknown[] {
     const messages: unknown[] = [];
     let left = bytes;
-    for (let first = this.at(0); first !== undefined && first.bytes <= left; first = this.at(0)) {
+    this.bytes -= bytes;
+    for (let first = this.first; first !== undefined && first.bytes <= left; first = this.first) {
       left -= first.bytes;
       messages.push(first.message);
       (this.ahead.length > 0 ? this.ahead : this.unsent).shift();
     }
-    if (left > 0) this.at(0)!.bytes -= left;
+    if (left > 0) this.first!.bytes -= left;
     return messages;
   }
 
-  /** The message that is sent next, or after `i` others. */
-  private at(i: number): Unsent | undefined {
-    const { ahead, unsent } = this;
-    if (i < ahead.length) return ahead.at(i);
-    return i - ahead.length < unsent.length ? unsent.at(i - ahead.length) : undefined;
+  private get first(): Unsent | undefined {
+    return this.ahead.peek() ?? this.unsent.peek();
   }
 }

@@ -1,6 +1,6 @@
 import { Flow } from './line.js';
 import type { Path } from './path.js';
-import { INITIAL_WINDOW_BYTES, MAX_WINDOW_BYTES, SEGMENT_BYTES } from './tcp.js';
+import { INITIAL_WINDOW_BYTES, MAX_WINDOW_BYTES, rtoUs, SEGMENT_BYTES } from './tcp.js';
 
 /** Sends the messages of one direction of a connection, so that they arrive in order. */
 export interface Sender {
@@ -20,6 +20,7 @@ export class Direction {
   /** The path of the acknowledgements. */
   readonly back: Path;
   readonly window: Window;
+  readonly rtt: RttEstimate;
   readonly flow = new Flow();
   /** When the last message on the clean path arrives, µs. Later messages do not arrive before it. */
   lastArrivalUs = 0;
@@ -28,23 +29,46 @@ export class Direction {
     this.path = path;
     this.back = back;
     this.window = new Window(path.autosizes ? SEGMENT_BYTES : path.packetBytes);
+    this.rtt = new RttEstimate(path.typicalUs + back.typicalUs);
+  }
+}
+
+/** What a connection has measured of its RTT, µs. Source: RFC 6298. */
+export class RttEstimate {
+  smoothedUs: number;
+  leastUs: number;
+  private deviationUs = 0;
+
+  /** @param rttUs of the handshake */
+  constructor(rttUs: number) {
+    this.smoothedUs = rttUs;
+    this.leastUs = rttUs;
   }
 
-  get typicalRttUs(): number {
-    return this.path.typicalUs + this.back.typicalUs;
+  get timeoutUs(): number {
+    return rtoUs(this.smoothedUs, this.deviationUs);
+  }
+
+  sample(rttUs: number): void {
+    if (rttUs < this.leastUs) this.leastUs = rttUs;
+    const errorUs = rttUs - this.smoothedUs;
+    this.smoothedUs += errorUs / 8;
+    this.deviationUs += (Math.abs(errorUs) - this.deviationUs) / 4;
   }
 }
 
 /**
  * The congestion window of one direction of a connection. Each sender counts its own bytes in flight.
  *
- * Model: congestion control is slow start with NewReno instead of CUBIC. Long transfers recover more slowly after a
- * loss; otherwise the two behave alike. Windows are counted in bytes until a connection's first loss, and on clean
- * paths. Linux always counts packets.
+ * Model: congestion control is Reno, while Linux's default is CUBIC. That halves the window less sharply and widens it faster, so long
+ * transfers recover sooner after a loss. BBR largely ignores losses. Windows are counted in bytes until a connection's first loss, and
+ * on clean paths. Linux always counts packets.
  */
 export class Window {
   cwndBytes = INITIAL_WINDOW_BYTES;
   ssthreshBytes = Number.POSITIVE_INFINITY;
+  /** True from the first loss on. Once losses have made the window narrow, it matters that a small packet counts as a whole one. */
+  countsPackets = false;
   /** Growth of the window per round trip after a loss. Also the size of a full packet, unless connections size their own. */
   readonly segmentBytes: number;
   /** When something was last sent, µs; may lie in the future. */
@@ -60,9 +84,9 @@ export class Window {
     this.segmentBytes = segmentBytes;
   }
 
-  /** What a packet takes of the window. Once losses have made that narrow, it matters that a small one counts as a whole. */
+  /** What a packet takes of the window. */
   chargeOf(sizeBytes: number): number {
-    return this.ssthreshBytes === Number.POSITIVE_INFINITY ? sizeBytes : Math.max(sizeBytes, SEGMENT_BYTES);
+    return this.countsPackets ? Math.max(sizeBytes, SEGMENT_BYTES) : sizeBytes;
   }
 
   /** Records new data (no retransmission). `inFlightBytes` includes it. Linux: tcp_cwnd_validate. */
@@ -84,22 +108,23 @@ export class Window {
 
   /**
    * Grows the window, but only as far as it is used, like Linux: in slow start up to twice the most that was in flight,
-   * later only while there is no room for another packet.
-   *
-   * @param inFlightBytes what was in flight before the acknowledgement
+   * later only if there was no room for another packet.
    */
-  grow(ackedBytes: number, inFlightBytes: number, packetBytes = this.segmentBytes): void {
+  grow(ackedBytes: number, packetBytes = this.segmentBytes): void {
     if (this.cwndBytes < this.ssthreshBytes) {
-      if (this.cwndBytes < 2 * this.mostInFlightBytes) this.cwndBytes += this.wholePackets(ackedBytes);
-    } else if (inFlightBytes >= this.cwndBytes - packetBytes) {
-      this.cwndBytes += Math.floor((this.segmentBytes * ackedBytes) / this.cwndBytes);
+      if (!this.mayGrow) return;
+      this.cwndBytes = Math.min(this.cwndBytes + this.wholePackets(ackedBytes), this.ssthreshBytes);
+    } else if (this.mostInFlightBytes + packetBytes > this.cwndBytes) {
+      this.cwndBytes += Math.ceil(ackedBytes / Math.max(Math.floor(this.cwndBytes / this.segmentBytes), 1));
     }
     if (this.cwndBytes > MAX_WINDOW_BYTES) this.cwndBytes = MAX_WINDOW_BYTES;
   }
 
   /** After a loss, the window grows slowly beyond half of its present size. */
   halveThreshold(): void {
-    this.ssthreshBytes = Math.max(Math.floor(this.cwndBytes / 2), 2 * this.segmentBytes);
+    this.countsPackets = true;
+    this.mostInFlightBytes = this.chargeOf(this.mostInFlightBytes);
+    this.ssthreshBytes = Math.max(Math.floor(this.cwndBytes / this.segmentBytes / 2), 2) * this.segmentBytes;
   }
 
   /** Before sending, halves the window for each RTO of silence, down to its initial size (tcp_slow_start_after_idle). */

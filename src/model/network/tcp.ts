@@ -33,7 +33,9 @@ export const MAX_RTO_US = 120_000_000;
 export const BREAK_AFTER_US = 924_600_000;
 export const SYN_RTO_US = 1_000_000;
 export const SYN_RETRIES = 6;
-/** A segment counts as lost once this many later ones are acknowledged. */
+/** What probes and RACK's timer wait in addition. Linux: TCP_TIMEOUT_MIN_US. */
+export const TIMER_SLACK_US = 2000;
+/** Unless there has been reordering, a segment counts as lost once this many later ones are acknowledged. */
 export const DUPLICATE_THRESHOLD = 3;
 /** One-way latency between processes on the same host. */
 export const LOOPBACK_US = 15;
@@ -82,16 +84,16 @@ const JIFFY_US = 4000;
 const WHEEL_SLOTS = 63;
 
 /**
- * When a retransmission timeout that has been doubled expires, µs. Linux counts it in whole ticks, and rounds long timers up by as
+ * When a timer of TCP expires, µs. Linux counts it in whole ticks, and rounds long timers up by as
  * much as an eighth. Measured on loopback: retransmissions after 13.4, 26.7 and 53.8 s, where exact timers give 12.8, 25.6 and 51.2 s.
  * Source: Linux, kernel/time/timer.c (calc_wheel_index).
  *
  * Model: the kernel ticks 250 times per second. With another rate, retransmissions after a long silence come a few percent
- * earlier or later.
+ * earlier or later. At 1000 ticks per second, a lost packet with few others behind it is repaired some 4 ms sooner.
  */
-export function backedOffExpiryUs(
+export function kernelExpiryUs(
   nowUs: number,
-  { timeoutUs, backoff }: { readonly timeoutUs: number; readonly backoff: number },
+  { timeoutUs, backoff = 1 }: { readonly timeoutUs: number; readonly backoff?: number },
 ): number {
   const waitUs = Math.min(Math.ceil(timeoutUs / JIFFY_US) * JIFFY_US * backoff, MAX_RTO_US);
   let slotUs = JIFFY_US;

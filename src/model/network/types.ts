@@ -20,11 +20,11 @@ export interface NetemConfig {
   readonly reorderGap?: number | undefined;
   /** 0 = unlimited. */
   readonly rateBitsPerSec: number;
-  /** Capacity of the queue. Packets that do not fit are dropped. */
+  /** Capacity of the queue. Packets that do not fit are dropped. 0: tc-netem's 1000 if the queue has a rate, otherwise no limit. */
   readonly limitPackets: number;
 }
 
-/** A queueing discipline that does nothing; the limit is tc-netem's default. */
+/** A queueing discipline that does nothing. */
 export const NETEM_OFF: NetemConfig = {
   delayUs: 0,
   jitterUs: 0,
@@ -36,7 +36,7 @@ export const NETEM_OFF: NetemConfig = {
   duplicateRatio: 0,
   reorderRatio: 0,
   rateBitsPerSec: 0,
-  limitPackets: 1000,
+  limitPackets: 0,
 };
 
 /** The settings of an egress discipline that faults can change for a time. */

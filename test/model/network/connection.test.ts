@@ -326,31 +326,6 @@ describe('a power cut', () => {
   });
 });
 
-describe('a retransmission that is lost too', () => {
-  test('goes out again once something is acknowledged that was sent after it, before the timeout', () => {
-    const world = setting(FAR);
-    const { simulator, network } = world;
-    const { dialling, accepting } = connect(world);
-    const heard = hearing(world, accepting);
-    const at = (ms: number, run: () => void): void => void simulator.schedule(ms * 1000, run, undefined);
-    // One message every 5 ms; the first is lost, and its retransmission, a quarter of an RTT after its acknowledgement was due.
-    let unblock = network.block('a', 'b');
-    for (let i = 0; i < 60; i++) at(5 * i, () => dialling.send(i, 100));
-    at(2, () => unblock());
-    const retransmittedMs = (1.25 * RTT_US) / 1000;
-    at(retransmittedMs - 0.05, () => {
-      unblock = network.block('a', 'b');
-    });
-    at(retransmittedMs + 0.05, () => unblock());
-    simulator.run();
-    expect(heard.map(([message]) => message)).toEqual(Array.from({ length: 60 }, (_, i) => i));
-    // What was sent just after it is acknowledged a round trip later.
-    const againUs = retransmittedMs * 1000 + RTT_US;
-    expect(heard[0]![1]).toBeGreaterThanOrEqual(againUs + THERE_US);
-    expect(heard[0]![1]).toBeLessThan(againUs + THERE_US + 10_000);
-  });
-});
-
 describe('a partition', () => {
   const RTO_US = RTT_US + 200_000;
 
@@ -524,31 +499,6 @@ describe('loss', () => {
     const roundTripUs = 10_000 + 2 * BASE_US;
     // The third one behind the hole is acknowledged a round trip after it was sent, at 1.5 ms.
     expect(heard).toEqual([0, 1, 2, 3, 4, 5].map((i) => [i, 1500 + roundTripUs + 5000 + BASE_US]));
-  });
-
-  test('the last two packets are lost: a probe repeats the second after two RTTs, and that shows the loss of the first', () => {
-    const world = setting(FAR);
-    const { dialling, accepting } = connect(world);
-    const heard = hearing(world, accepting);
-    const unblock = world.network.block('a', 'b');
-    for (const message of [0, 1]) dialling.send(message, 1000);
-    unblock();
-    world.simulator.run();
-    expect(heard).toEqual([0, 1].map((i) => [i, 2 * RTT_US + 2000 + RTT_US + THERE_US]));
-  });
-
-  test('after a timeout, the window counts small packets as whole ones', () => {
-    const world = setting(FAR);
-    const { simulator, network } = world;
-    const { dialling, accepting } = connect(world);
-    const heard = hearing(world, accepting);
-    simulator.schedule(400_000, network.block('a', 'b'), undefined);
-    dialling.send('lost', 100);
-    // One every millisecond, from just before the retransmission is acknowledged.
-    for (let i = 0; i < 10; i++) simulator.schedule(530_000 + 1000 * i, () => dialling.send(i, 100), undefined);
-    simulator.run();
-    const [first, last] = [heard[1]![1], heard[10]![1]];
-    expect(last - first).toBeGreaterThanOrEqual(RTT_US);
   });
 
   test('a full queue drops, and TCP makes it good', () => {

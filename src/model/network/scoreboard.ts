@@ -1,0 +1,214 @@
+import type { RttEstimate } from './sender.js';
+import { DUPLICATE_THRESHOLD, packetsOf, SEGMENT_BYTES } from './tcp.js';
+
+/** The payload of a packet as it was first sent. */
+export interface Segment {
+  readonly number: number;
+  bytes: number;
+  /** Messages that end in this segment. */
+  readonly messages: unknown[];
+  state: 'flying' | 'lost' | 'acked';
+  /** Of its last transmission: the time, the place among all transmissions, and the number of the newest segment by then. */
+  sentUs: number;
+  order: number;
+  sentAfter: number;
+  /** What it takes of a window that counts packets; 0 if it shares the packet of the segment before. */
+  wholeBytes: number;
+  retransmitted: boolean;
+  /** True once the receiver has it. */
+  arrived: boolean;
+}
+
+/** The reordering window shrinks again after this many recoveries that were needed. Linux: TCP_RACK_RECOVERY_THRESH. */
+const RECOVERIES_TO_SHRINK = 16;
+const MOST_REORDERING_STEPS = 255;
+
+/**
+ * What a TCP sender knows about its segments: which are in flight, acknowledged or lost.
+ *
+ * A segment is lost if one that was sent later is acknowledged, and an RTT and the reordering window have passed (RACK). The window
+ * grows with each round trip in which a retransmission turns out to be needless. Source: RFC 8985; Linux, tcp_recovery.c.
+ */
+export class Scoreboard {
+  /** Payload in flight, and the same with small packets counted as full ones. */
+  flyingBytes = 0;
+  flyingWholeBytes = 0;
+  lostCount = 0;
+  /** Retransmitted segments in flight. */
+  retransmittedCount = 0;
+  /** Packets that are acknowledged behind a gap. */
+  sackedPackets = 0;
+  nextNumber = 0;
+  hasSeenReordering = false;
+  /** After `markLost`: when a segment that was overtaken will count as lost; Infinity if there is none. */
+  nextLossUs = Number.POSITIVE_INFINITY;
+  private readonly rtt: RttEstimate;
+  /** Oldest first. Those before `oldestIndex` are acknowledged, and are removed from time to time. */
+  private readonly segments: Segment[] = [];
+  private oldestIndex = 0;
+  private transmissions = 0;
+  /** The last transmission that is acknowledged, and the latest RTT. */
+  private rackOrder = -1;
+  private rackRttUs = 0;
+  /** All segments after this number were sent once, and have not been overtaken. */
+  private lastSuspect = -1;
+  private highestAcked = -1;
+  /** The reordering window, in quarters of the least RTT. */
+  private reorderingSteps = 1;
+  private widenedUs = -1;
+  private recoveriesToShrink = 0;
+
+  constructor(rtt: RttEstimate) {
+    this.rtt = rtt;
+  }
+
+  /** The first segment that is not acknowledged. */
+  get oldest(): Segment | undefined {
+    return this.oldestIndex < this.segments.length ? this.segments[this.oldestIndex] : undefined;
+  }
+
+  /** All segments before this number are acknowledged. */
+  get ackedUpTo(): number {
+    return this.oldest?.number ?? this.nextNumber;
+  }
+
+  at(number: number): Segment | undefined {
+    return number >= this.ackedUpTo ? this.segments[this.segments.length - (this.nextNumber - number)] : undefined;
+  }
+
+  /** Adds a segment that is sent now. */
+  add(messages: unknown[], bytes: number, nowUs: number): Segment {
+    const number = this.nextNumber++;
+    const segment: Segment = {
+      number,
+      bytes,
+      messages,
+      state: 'flying',
+      sentUs: nowUs,
+      order: this.transmissions++,
+      sentAfter: number,
+      wholeBytes: Math.max(bytes, SEGMENT_BYTES),
+      retransmitted: false,
+      arrived: false,
+    };
+    this.segments.push(segment);
+    this.count(segment, 1);
+    return segment;
+  }
+
+  /** Records a retransmission. */
+  resend(segment: Segment, nowUs: number, sharesPacket: boolean): void {
+    this.count(segment, -1);
+    segment.state = 'flying';
+    segment.retransmitted = true;
+    segment.sentUs = nowUs;
+    segment.order = this.transmissions++;
+    segment.sentAfter = this.nextNumber - 1;
+    segment.wholeBytes = sharesPacket ? 0 : Math.max(segment.bytes, SEGMENT_BYTES);
+    this.count(segment, 1);
+  }
+
+  /** @param echoUs when the packet was sent whose timestamp the acknowledgement echoes */
+  acknowledge(segment: Segment, nowUs: number, echoUs: number): void {
+    const { number, sentUs, retransmitted } = segment;
+    const rttUs = nowUs - sentUs;
+    if (number < this.highestAcked && !retransmitted) this.hasSeenReordering = true;
+    this.highestAcked = Math.max(this.highestAcked, number);
+    const isOfEarlierCopy = retransmitted && (rttUs < this.rtt.leastUs || (segment === this.oldest && echoUs < sentUs));
+    if (!isOfEarlierCopy) {
+      this.rackRttUs = rttUs;
+      this.rackOrder = Math.max(this.rackOrder, segment.order);
+      this.lastSuspect = Math.max(this.lastSuspect, segment.sentAfter);
+    }
+    this.change(segment, 'acked');
+    for (let next = this.oldest; next?.state === 'acked'; next = this.oldest) {
+      this.count(next, -1);
+      this.oldestIndex++;
+    }
+    if (this.oldestIndex < this.segments.length && this.oldestIndex < 1024) return;
+    this.segments.splice(0, this.oldestIndex);
+    this.oldestIndex = 0;
+  }
+
+  /** The first lost segment from this number on. */
+  nextLost(from: number): Segment | undefined {
+    for (let number = from; this.lostCount > 0 && number < this.nextNumber; number++) {
+      const segment = this.at(number);
+      if (segment?.state === 'lost') return segment;
+    }
+    return undefined;
+  }
+
+  /** @returns the worst that was lost */
+  markLost(nowUs: number, isRecovering: boolean): 'nothing' | 'data' | 'retransmission' {
+    this.nextLossUs = Number.POSITIVE_INFINITY;
+    const { lostCount, retransmittedCount } = this;
+    for (let number = this.ackedUpTo; number <= this.lastSuspect; number++) {
+      const segment = this.at(number)!;
+      if (segment.state !== 'flying' || segment.order > this.rackOrder) continue;
+      const dueUs = segment.sentUs + this.rackRttUs + this.reorderingWindowUs(isRecovering);
+      if (dueUs <= nowUs) this.change(segment, 'lost');
+      else this.nextLossUs = Math.min(this.nextLossUs, dueUs);
+    }
+    if (this.retransmittedCount < retransmittedCount) return 'retransmission';
+    return this.lostCount > lostCount ? 'data' : 'nothing';
+  }
+
+  /** After a timeout, everything is lost but what has only just been sent. Linux: tcp_timeout_mark_lost. */
+  markTimedOut(nowUs: number): void {
+    const sinceUs = nowUs - Math.max(this.rackRttUs, this.rtt.leastUs);
+    for (const segment of this.segments) {
+      if (segment.state !== 'flying') continue;
+      if (segment === this.oldest || segment.sentUs <= sinceUs) this.change(segment, 'lost');
+    }
+  }
+
+  /** What was counted as lost is only late. */
+  unmarkLost(): void {
+    for (let lost = this.nextLost(this.ackedUpTo); lost !== undefined; lost = this.nextLost(lost.number)) {
+      this.change(lost, 'flying');
+    }
+  }
+
+  /** A segment that was counted as lost has arrived. Those that were sent with it are given time until the next `markLost`. */
+  expectLatePackets(): void {
+    this.hasSeenReordering = true;
+    this.nextLossUs = Number.POSITIVE_INFINITY;
+  }
+
+  /** The receiver has got a retransmitted segment twice. */
+  widenReorderingWindow(duplicate: Segment, nowUs: number): void {
+    this.hasSeenReordering = true;
+    // What was sent before the last step says nothing about the window as it is now.
+    if (duplicate.sentUs <= this.widenedUs) return;
+    this.widenedUs = nowUs;
+    this.reorderingSteps = Math.min(this.reorderingSteps + 1, MOST_REORDERING_STEPS);
+    this.recoveriesToShrink = RECOVERIES_TO_SHRINK;
+  }
+
+  /** A recovery has ended that was needed. */
+  recovered(): void {
+    if (this.recoveriesToShrink > 0 && --this.recoveriesToShrink === 0) this.reorderingSteps = 1;
+  }
+
+  private reorderingWindowUs(isRecovering: boolean): number {
+    if (!this.hasSeenReordering && (isRecovering || this.sackedPackets >= DUPLICATE_THRESHOLD)) return 0;
+    return Math.ceil(Math.min((this.rtt.leastUs / 4) * this.reorderingSteps, this.rtt.smoothedUs));
+  }
+
+  private change(segment: Segment, state: Segment['state']): void {
+    this.count(segment, -1);
+    segment.state = state;
+    this.count(segment, 1);
+  }
+
+  private count(segment: Segment, sign: 1 | -1): void {
+    if (segment.state === 'lost') this.lostCount += sign;
+    else if (segment.state === 'acked') this.sackedPackets += sign * packetsOf(segment.bytes);
+    else {
+      this.flyingBytes += sign * segment.bytes;
+      this.flyingWholeBytes += sign * segment.wholeBytes;
+      if (segment.retransmitted) this.retransmittedCount += sign;
+    }
+  }
+}
