@@ -14,7 +14,7 @@ const VANISHING: Readonly<Record<string, (egress: Written) => { egress?: Written
   loss: () => ({ egress: { loss: ONE_IN_A_BILLION } }),
   duplicates: () => ({ egress: { duplicate: ONE_IN_A_BILLION } }),
   'loss at the leader, from some time on': () => ({
-    faults: [{ at: '300ms', action: 'packet-loss', target: 'm1', loss: ONE_IN_A_BILLION }],
+    faults: [{ at: '300ms', action: 'packet-loss', target: 'm1', ratio: ONE_IN_A_BILLION }],
   }),
   delay: ({ delay = '0us' }) => ({ egress: { delay: `${Number.parseInt(String(delay), 10) + 1}us` } }),
   'slow disk': () => ({ faults: [{ at: '0s', action: 'slow-disk', target: 'm1', factor: 1.000001 }] }),

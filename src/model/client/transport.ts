@@ -122,6 +122,7 @@ export class Transport {
   /** Wakes the reader, which processes everything that has arrived by the time it gets a core. */
   private arrive(frame: ServerFrame): void {
     this.arrived.push(frame);
+    if (frame.kind !== 'pong') this.end.ping();
     const { program, config } = this.env;
     const { loopCpuUs, byteCpuUs = 0 } = config;
     if (byteCpuUs > 0) this.unreadUs += byteCpuUs * serverFrameBytes(frame);

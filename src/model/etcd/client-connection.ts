@@ -92,6 +92,7 @@ export class ClientConnection {
     const arrive = (frame: ClientFrame): void => {
       const bytes = clientFrameBytes(frame);
       metrics.clientReceivedBytes.add(bytes);
+      if (frame.kind === 'call') end.ping();
       if (frame.kind === 'call') this.tell(frame, 'request-received');
       const wakeUs = this.frames.length === 0 ? costs.loopUs : 0;
       this.frames.push(frame);

@@ -63,6 +63,8 @@ export class RaftDriver {
   private receivers!: ReadyReceivers;
 
   private readonly inbox = new Fifo<Message>();
+  /** Proposals of other members wait here until a leader is known. Source: rafthttp/peer.go (propc). */
+  private readonly forwarded = new Fifo<Message>();
   private stepping = false;
   /** How many messages of the inbox the node loop is processing in this turn. */
   private taking = 0;
@@ -190,19 +192,27 @@ export class RaftDriver {
     if (this.holds(this.takeMessages)) return;
     for (; this.taking > 0; this.taking--) {
       const message = this.inbox.shift()!;
-      if (message.from === this.raw.lead) this.leaderHeardUs = this.parts.simulator.nowUs;
-      this.parts.messageLog?.received(message);
-      // The sender is not told if raft refuses a message (a dropped proposal, an unknown peer).
-      this.decisions.step(this.raw, message);
-      this.afterTurn(message);
+      if (message.type === 'MsgProp') this.forwarded.push(message);
+      else this.step(message);
       if (this.backlog !== undefined && --this.backlog.left === 0) {
         this.backlog.done();
         this.backlog = undefined;
       }
     }
+    // Model: forwarded proposals come last in a turn; in etcd they race with the other messages. So those that waited for a paused
+    // leader reach its successor, as most do in reality.
+    while (this.forwarded.length > 0 && this.raw.lead !== NONE) this.step(this.forwarded.shift()!);
     if (this.inbox.length > 0) this.wakeNode();
     else this.stepping = false;
   };
+
+  private step(message: Message): void {
+    if (message.from === this.raw.lead) this.leaderHeardUs = this.parts.simulator.nowUs;
+    this.parts.messageLog?.received(message);
+    // The sender is not told if raft refuses a message (a dropped proposal, an unknown peer).
+    this.decisions.step(this.raw, message);
+    this.afterTurn(message);
+  }
 
   /** @param message the one that the node loop has just processed, if any */
   private afterTurn(message?: Message): void {

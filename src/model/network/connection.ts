@@ -11,6 +11,10 @@ import type { CloseReason, ConnectionEnd, Owner } from './types.js';
 
 /** The last message of an end that has closed. */
 const FIN = { kind: 'FIN' };
+const PING = { kind: 'ping' };
+const PONG = { kind: 'pong' };
+/** With the window update that gRPC sends along. */
+const PING_BYTES = 30;
 
 function ignore(): void {}
 
@@ -42,6 +46,7 @@ export class End implements ConnectionEnd<unknown, unknown>, Socket, Receiver {
   private forgotten = false;
   /** Messages that arrived before the dial was complete; undefined once the owner knows of the connection. */
   private early: unknown[] | undefined = undefined;
+  private awaitsPong = false;
 
   private constructor(simulator: Simulator, direction: Direction, owner: Owner) {
     const { path } = direction;
@@ -99,6 +104,12 @@ export class End implements ConnectionEnd<unknown, unknown>, Socket, Receiver {
     else this.send(message, sizeBytes);
   }
 
+  ping(): void {
+    const { path, back } = this.direction;
+    if ((path.clean && back.clean) || this.awaitsPong || !path.passable) return;
+    this.awaitsPong = this.send(PING, PING_BYTES);
+  }
+
   probe(answered: () => void): void {
     const { simulator, direction } = this;
     const answer = (): void => {
@@ -146,6 +157,8 @@ export class End implements ConnectionEnd<unknown, unknown>, Socket, Receiver {
   receive(message: unknown): void {
     if (this.early !== undefined && !this.forgotten) this.early.push(message);
     else if (!this.open) this.receiveClosed(message);
+    else if (message === PING) this.send(PONG, PING_BYTES);
+    else if (message === PONG) this.awaitsPong = false;
     else if (message !== FIN) this.onMessage(message);
     else {
       this.open = false;

@@ -109,6 +109,13 @@ export interface ConnectionEnd<Outgoing, Incoming> {
    * Model: the heartbeats that keep an idle stream between members open take no time and no bandwidth while nothing can be lost.
    */
   pulse(message: Outgoing, sizeBytes: number): void;
+  /**
+   * gRPC measures a connection with a ping whenever data arrives and no ping is in flight. If one is lost, it holds up the messages
+   * behind it and narrows the window. Source: grpc-go, internal/transport/bdp_estimator.go.
+   *
+   * Model: gRPC's pings for flow control are only sent where packets can be lost, and take no CPU time of their own.
+   */
+  ping(): void;
   /** Sends a keepalive probe. The other kernel answers it, with a reset if it no longer knows the connection. */
   probe(answered: () => void): void;
   /** An orderly close: what was sent still arrives, then the other end's onClose('closed') is called. */
