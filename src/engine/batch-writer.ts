@@ -7,7 +7,10 @@ interface BatchWriterSettings<Frame> {
   readonly write: (frame: Frame, bytes: number) => void;
   /** CPU time per byte after writing, µs; 0 by default. */
   readonly outUsPerByte?: number;
-  /** Whether the writer runs ahead of other waiting work (`Program.runNext`). */
+  /**
+   * Whether the writer runs ahead of other waiting work (`Program.runNext`). If not, it lets that work go first, and its batch
+   * includes the frames that come of it.
+   */
   readonly next?: boolean;
 }
 
@@ -23,10 +26,10 @@ const TURN_BYTES = 1024 * 1024;
  * Model: half of the CPU time for each byte of a large response is spent before the response leaves, and half afterwards.
  * In reality the work in the kernel and the switch overlaps with the transfer. The split is calibrated against reads of
  * 700 kB over a delayed network (`loaded-episodes`).
- * Source: gRPC's loopy writer; etcd rafthttp/stream.go (streamWriter.run flushes when nothing more is waiting).
+ * Source: grpc-go, controlbuf.go (loopyWriter.run yields once before a small flush); etcd rafthttp/stream.go (streamWriter.run flushes when nothing more is waiting).
  */
 export class BatchWriter<Frame> {
-  /** The frame that found the writer idle, and is written alone. */
+  /** The frame that found the writer idle. Usually no other comes, and the queues are not needed. */
   private alone: Frame | undefined = undefined;
   private aloneBytes = 0;
   private readonly waiting = new Fifo<Frame>();
@@ -93,6 +96,8 @@ export class BatchWriter<Frame> {
   private readonly written = (): void => {
     const { write, alone } = this;
     let outBytes = 0;
+    // The time to encode them is paid in the next round, so long frames wait for that.
+    if (this.place === 'line' && this.nextCostUs <= 2 * this.wakeUs) this.batch = this.waiting.length;
     if (alone !== undefined) {
       this.alone = undefined;
       outBytes = this.aloneBytes;
