@@ -26,7 +26,8 @@ const TURN_BYTES = 1024 * 1024;
  * Model: half of the CPU time for each byte of a large response is spent before the response leaves, and half afterwards.
  * In reality the work in the kernel and the switch overlaps with the transfer. The split is calibrated against reads of
  * 700 kB over a delayed network (`loaded-episodes`).
- * Source: grpc-go, controlbuf.go (loopyWriter.run yields once before a small flush); etcd rafthttp/stream.go (streamWriter.run flushes when nothing more is waiting).
+ * Source: grpc-go, controlbuf.go (loopyWriter.run yields once before a small flush);
+ * etcd rafthttp/stream.go (streamWriter.run flushes when nothing more is waiting).
  */
 export class BatchWriter<Frame> {
   /** The frame that found the writer idle. Usually no other comes, and the queues are not needed. */

@@ -135,6 +135,11 @@ const COSTS = {
   'snapshot-byte': cpuTime('sending each byte of the database when a snapshot is saved', { default: '7ns' }),
   apply: cpuTime('applying one entry', { default: '14us' }),
   commit: cpuTime('one backend commit', { default: '3500us' }),
+  // From CPU profiles of a saturated member: measurements/profiles/.
+  'proposal-byte': cpuTime('receiving and encoding each byte of a write', { default: '4.5ns' }),
+  'entry-byte': cpuTime('each byte of an entry, once for the WAL and once to apply it', { default: '2ns' }),
+  'commit-byte': cpuTime('each applied byte in a backend commit, which holds up all writes', { default: '3ns' }),
+  index: cpuTime('applying one entry, for each doubling of the keys beyond 1024', { default: '0.7us' }),
   // Measured with RSA keys of 2048 bits: a dial takes 2.6 ms more on each side (tls/client.csv).
   handshake: cpuTime("a member's part of a TLS handshake; a tenth with ECDSA keys", { default: '2.6ms' }),
   // A leader needs 0.13 to 0.22 ms more for each request of 1 kB (tls/client.csv). With 50 requests at a time, etcd 3.4.23 needs

@@ -123,6 +123,7 @@ export const DISK = keyOf({
         kernelUs: kernelCpuUs,
         writeBytesPerSec: writeRateBytesPerSec ?? volume?.writeBytesPerSec ?? 0,
         operations: volume?.operations,
+        throughput: writeRateBytesPerSec === undefined ? volume?.throughput : undefined,
         slowPhases,
         neighbours,
       };

@@ -36,7 +36,11 @@ const NETEM = {
   duplicate: ratio('fraction of packets that arrive twice', { default: 0 }),
   reorder: ratio('fraction of packets that skip the delay', { default: 0 }),
   rate: bitRate('bit rate, such as 100Mbit', { default: 'unlimited' }),
-  limit: wholeNumber('number of packets that the queue holds', { min: 1, max: 1e9, optional: '1000 with a rate or line-rate, else unlimited' }),
+  limit: wholeNumber('number of packets that the queue holds', {
+    min: 1,
+    max: 1e9,
+    optional: '1000 with a rate or line-rate, else unlimited',
+  }),
 } as const;
 
 /** Converts the settings to those of the simulated network. Complains about combinations that netem would refuse or ignore. */

@@ -19,7 +19,7 @@ interface VolumeType {
   readonly usualGib?: number;
   /** What can be provisioned; left out: the IOPS follow from the size. */
   readonly iops?: readonly [least: number, most: number];
-  limits(volume: Provisioned): { readonly operations: OperationLimit; readonly writeBytesPerSec: number };
+  limits(volume: Provisioned): Pick<DiskConfig, 'operations' | 'throughput' | 'writeBytesPerSec'>;
 }
 
 // "Single-digit milliseconds" is all that AWS promises. In the published benchmarks of etcd, an fsync on a network disk takes about
@@ -30,6 +30,12 @@ const SUB_MILLISECOND = { medianUs: 500, sigma: 0.3 };
 
 function steady(perSec: number): OperationLimit {
   return { baselinePerSec: perSec, burstPerSec: perSec, credits: 1, mostCredits: 1 };
+}
+
+function halfHourBurst(perSec: { readonly baseline: number; readonly burst: number }, share: number): OperationLimit {
+  const burstPerSec = Math.max(perSec.baseline, perSec.burst);
+  const mostCredits = Math.max(1, (burstPerSec - perSec.baseline) * 1800);
+  return { baselinePerSec: perSec.baseline, burstPerSec, credits: share * mostCredits, mostCredits };
 }
 
 /** Azure bills the next larger tier. Source: Azure's documentation, Premium SSD sizes: P4 to P80. */
@@ -86,14 +92,14 @@ const TYPES = {
     // A mean of 3 ms and a p99 of 8 ms. Source: fio in many regions, Red Hat solution 5956421, Azure Disk performance by region.
     fsync: { medianUs: 2700, sigma: 0.47 },
     usualGib: 1024,
-    /** Up to P20, it has bursts of 3500 IOPS for half an hour. */
+    /** Up to P20, it has bursts of 3500 IOPS and of 170 MB/s, each for half an hour. */
     limits({ gib, credits }) {
-      const [, baselinePerSec, megabytesPerSec] = PREMIUM_TIERS.find(([most]) => gib <= most)!;
-      const burstPerSec = Math.max(baselinePerSec, 3500);
-      const mostCredits = Math.max(1, (burstPerSec - baselinePerSec) * 1800);
+      const [, iops, megabytesPerSec] = PREMIUM_TIERS.find(([most]) => gib <= most)!;
+      const throughput = halfHourBurst({ baseline: megabytesPerSec * 1e6, burst: 170e6 }, credits);
       return {
-        operations: { baselinePerSec, burstPerSec, credits: credits * mostCredits, mostCredits },
-        writeBytesPerSec: megabytesPerSec * 1e6,
+        operations: halfHourBurst({ baseline: iops, burst: 3500 }, credits),
+        writeBytesPerSec: throughput.burstPerSec,
+        ...(throughput.burstPerSec > throughput.baselinePerSec && { throughput }),
       };
     },
   },
@@ -118,8 +124,7 @@ interface VolumeSettings {
 export function volumeDisk(name: TypeName, { sizeBytes, iops = 3000, credits = 1 }: VolumeSettings = {}): DiskConfig {
   const { fsync, usualGib = 100, limits }: VolumeType = TYPES[name];
   const gib = sizeBytes === undefined ? usualGib : sizeBytes / GIB;
-  const { operations, writeBytesPerSec } = limits({ gib, iops, credits });
-  return { fsync: { kind: 'lognormal', ...fsync }, syncUs: 20, kernelUs: 0, writeBytesPerSec, operations };
+  return { fsync: { kind: 'lognormal', ...fsync }, syncUs: 20, kernelUs: 0, ...limits({ gib, iops, credits }) };
 }
 
 /** @returns what is expected instead; undefined if a volume of this type can have so many IOPS */

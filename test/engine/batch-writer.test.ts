@@ -17,7 +17,7 @@ function writer(options?: { outUsPerByte?: number; next?: boolean }) {
 
 describe('a batch writer', () => {
   test('encodes all that waits and writes it in one go', () => {
-    const { simulator, writer: own, written } = writer();
+    const { simulator, writer: own, written } = writer({ next: true });
     own.push('a', 100, 5);
     own.push('b', 100, 5);
     own.push('c', 100, 5);
@@ -30,7 +30,7 @@ describe('a batch writer', () => {
   });
 
   test("is busy with the bytes' way out, while they are under way already", () => {
-    const { simulator, program, writer: own, written } = writer({ outUsPerByte: 0.5 });
+    const { simulator, program, writer: own, written } = writer({ outUsPerByte: 0.5, next: true });
     own.push('a', 100, 0);
     own.push('b', 40, 0);
     simulator.run();
@@ -39,6 +39,18 @@ describe('a batch writer', () => {
       ['b', 70],
     ]);
     expect(program.busyUs).toBe(10 + 50 + 10 + 20);
+  });
+
+  test('that waits in line also writes what comes meanwhile, unless that takes long to encode', () => {
+    const timesWith = (costUs: number): readonly number[] => {
+      const { simulator, program, writer: own, written } = writer();
+      program.run(100, () => own.push('b', 1, costUs), undefined);
+      own.push('a', 1, 0);
+      simulator.run();
+      return written.map(([, atUs]) => atUs);
+    };
+    expect(timesWith(0)).toEqual([110, 110]);
+    expect(timesWith(500)).toEqual([110, 620]);
   });
 
   test('waits in line, unless it is woken next', () => {

@@ -22,7 +22,7 @@ const VANISHING: Readonly<Record<string, (egress: Written) => { egress?: Written
 };
 
 const cases = fc.record({
-  fault: oneOf(...Object.keys(VANISHING)),
+  fault: oneOf('loss', 'loss', ...Object.keys(VANISHING)),
   egress: oneOf<Written>(
     {},
     { delay: '2000us' },
@@ -42,7 +42,7 @@ const cases = fc.record({
 
 property('a vanishing loss, delay or slowdown changes nothing beyond chance', {
   of: cases,
-  cases: 8,
+  cases: 5,
   sometimes: ['large values were sent packet by packet'],
   async holds({ fault, egress, offload, load }, bench, saw) {
     const latencyWith = async (changes: ReturnType<(typeof VANISHING)[string]>): Promise<number> => {

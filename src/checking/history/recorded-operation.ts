@@ -38,6 +38,8 @@ const SOURCES: Readonly<Record<keyof typeof ETCD_ERRORS, Source>> = {
   tooManyLearners: 'state-machine',
   // The quota is checked again when a write is applied. One that fails only there is executed all the same.
   noSpace: 'after-proposal',
+  // A transaction has been executed by the time its response turns out to be too large.
+  responseTooLarge: 'after-proposal',
   timeout: 'after-proposal',
   timeoutDueToLeaderFail: 'after-proposal',
   timeoutDueToConnectionLost: 'after-proposal',

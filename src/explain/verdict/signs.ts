@@ -10,6 +10,21 @@ import { secondsText } from './observed.js';
 /** A member in a retry storm receives this many times the requests that clients have issued to all members, and at least this many. */
 const STORM = { times: 5, least: 10_000 };
 
+/** Requests per second from which the serial parts of a member limit it, however many cores it has. */
+const HEAVY_LOAD = 10_000;
+
+/** Where a run has left the range in which the model is accurate. */
+export function caveatText({ summary: { metrics, members } }: SummarizedRun): string {
+  const slow = metrics['slow_watch_streams'];
+  const isSaturated = members.some(({ saturatedUs }) => saturatedUs > 0) || (metrics['throughput'] ?? 0) >= HEAVY_LOAD;
+  return sentences(
+    slow === undefined
+      ? ''
+      : `Not modelled: ${counted(slow, 'watch stream')} fell behind, which in real etcd can delay writes by a second.`,
+    isSaturated ? 'Caveat: under such a load, real throughput can differ by a factor of two.' : '',
+  );
+}
+
 /** What a run shows whatever its faults are: a full quota, a retry storm. */
 export function limitsText({ settings, summary }: SummarizedRun): string {
   const { errors, moments, members, routes } = summary;

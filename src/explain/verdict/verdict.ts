@@ -8,7 +8,7 @@ import type { SummarizedRun, Verdict } from './answer.js';
 import { calmVerdict, goalVerdict } from './calm.js';
 import { causeText } from './cause.js';
 import { observationsOf } from './observed.js';
-import { limitsText, strainText } from './signs.js';
+import { caveatText, limitsText, strainText } from './signs.js';
 
 export type { Verdict, VerdictMetric } from './answer.js';
 
@@ -38,15 +38,16 @@ export function verdictOf(run: SummarizedRun, findings?: Findings): Verdict {
       ...outlookWarnings(
         Object.fromEntries(Object.entries(summary.metrics).map(([name, value]) => [name, { value }])),
       ).map((warning) => `Projected: ${warning}`),
+      caveatText(run),
     ),
     cause: hasFaults && findings !== undefined ? causeText(run, findings) : undefined,
     figure: first.figure,
   };
 }
 
-/** Whether there were faults or damage. */
-export function isEventful({ settings, summary }: SummarizedRun): boolean {
-  return settings.faults.length > 0 || damagesOf(summary).length > 0;
+/** Whether there were faults or damage, or the result needs a caveat. */
+export function isEventful(run: SummarizedRun): boolean {
+  return run.settings.faults.length > 0 || damagesOf(run.summary).length > 0 || caveatText(run) !== '';
 }
 
 /** A verdict as text: one paragraph for what was observed, and one for the cause. */

@@ -21,6 +21,8 @@ export const ETCD_ERRORS = {
   tooManyRequests: error('ResourceExhausted', 'etcdserver: too many requests'),
   noSpace: error('ResourceExhausted', 'etcdserver: mvcc: database space exceeded'),
   requestTooLarge: error('InvalidArgument', 'etcdserver: request is too large'),
+  /** gRPC's own text goes on with the two sizes. */
+  responseTooLarge: error('ResourceExhausted', 'grpc: trying to send message larger than max'),
   badLeaderTransferee: error('FailedPrecondition', 'etcdserver: bad leader transferee'),
   timeoutLeaderTransfer: error('Unavailable', 'etcdserver: request timed out, leader transfer took too long'),
   timeoutWaitAppliedIndex: error(

@@ -8,8 +8,8 @@ export interface ResponseHeader {
   /**
    * A hint: the leader that the member knows when it answers.
    *
-   * Model: every response names the leader, as etcd's issue 22268 proposes, whatever version is simulated. Only balancers
-   * that use this information benefit. It adds no bytes to the response.
+   * Model: every response names the leader, whatever version is simulated. etcd has merged that (pull request 22327), but 3.7 and
+   * earlier releases do not have it. Only balancers that use this information benefit. It adds no bytes to the response.
    */
   readonly leader?: string | undefined;
 }

@@ -73,6 +73,8 @@ export interface CommittedBatch {
 
 /** etcd logs and counts an apply (or a read) that took longer. */
 export const SLOW_APPLY_US = 100_000;
+/** An index of so many keys adds nothing to `CpuCosts.applyUs`. */
+const CACHED_KEYS = 1024;
 
 /**
  * Applies committed entries to the store, in order, batch by batch.
@@ -94,6 +96,9 @@ export class Applier {
   private entryUs = 0;
   /** Keys that the current batch changes beyond one for each entry. */
   private furtherKeys = 0;
+  /** The size of its entries, and the CPU time of each. */
+  private bytes = 0;
+  private eachUs = 0;
   private readonly onWorked = (batch: CommittedBatch): void => this.apply(batch);
 
   constructor(parts: ApplierParts) {
@@ -149,11 +154,15 @@ export class Applier {
   }
 
   private work(batch: CommittedBatch): void {
-    const { program, config } = this.parts;
+    const { program, config, store } = this.parts;
     const state = batch.snapshot?.data as StateSnapshot | undefined;
     const openingUs = state === undefined ? 0 : openingTimeUs(state.file, config.cpu);
     this.furtherKeys = this.countFurtherKeys(batch.entries);
-    const ownUs = config.cpu.applyUs * batch.entries.length + config.cpu.changeUs * this.furtherKeys;
+    this.bytes = payloadBytesOf(batch.entries);
+    const { applyUs, indexUs, entryByteUs, changeUs } = config.cpu;
+    const doublings = Math.max(Math.clz32(CACHED_KEYS) - Math.clz32(store.keys), 0);
+    this.eachUs = applyUs + indexUs * doublings + (entryByteUs * this.bytes) / Math.max(batch.entries.length, 1);
+    const ownUs = this.eachUs * batch.entries.length + changeUs * this.furtherKeys;
     program.run(ownUs + openingUs, this.onWorked, batch);
   }
 
@@ -170,22 +179,22 @@ export class Applier {
   }
 
   private apply(batch: CommittedBatch): void {
-    const { simulator, metrics, config, decisions, backend } = this.parts;
+    const { simulator, metrics, decisions, backend } = this.parts;
     if (batch.snapshot !== undefined) {
       if (decisions.installsData()) this.install(batch.snapshot);
       this.appliedIndex = batch.snapshot.index;
       this.owner.installed(batch.snapshot);
     }
-    const ownUs = config.cpu.applyUs * batch.entries.length;
+    const ownUs = this.eachUs * batch.entries.length;
     const stalledUs = Math.max(simulator.nowUs - this.startedUs - ownUs, 0);
     // etcd times each entry. A stall in a batch belongs to one of them.
-    this.entryUs = config.cpu.applyUs + stalledUs;
+    this.entryUs = this.eachUs + stalledUs;
     const { entries } = batch;
     for (let i = 0; i < entries.length; i++) {
       this.applyEntry(entries[i]!);
-      this.entryUs = config.cpu.applyUs;
+      this.entryUs = this.eachUs;
     }
-    backend.add(entries.length + this.furtherKeys, payloadBytesOf(entries));
+    backend.add(entries.length + this.furtherKeys, this.bytes);
     metrics.proposalsApplied.value = this.appliedIndex;
     if (stalledUs > SLOW_APPLY_US) metrics.slowApply.add();
     batch.applied = true;

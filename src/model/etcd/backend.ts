@@ -1,5 +1,5 @@
 import type { ProcessContext } from './context.js';
-import type { Wal } from './wal.js';
+import { NEGLIGIBLE_US, type Wal } from './wal.js';
 
 /** bbolt: a commit writes the path to the last leaf of two buckets, the list of free pages and the meta page. */
 const PAGE_BYTES = 4096;
@@ -20,7 +20,7 @@ export interface BackendParts
  * locks during bolt's Commit, which syncs its data, then its meta page).
  *
  * Model: after a crash, everything that was applied is restored from the log, whether the backend had committed it or
- * not. Every commit costs the same CPU time.
+ * not.
  */
 export class Backend {
   private pending = 0;
@@ -55,6 +55,12 @@ export class Backend {
     this.release();
   };
   private readonly onRelease = (): void => this.release();
+  private readonly onWritten = (): void => {
+    const { program, config } = this.parts;
+    // Beside the flushes, not before them: with 20 writes per second, a real commit takes 1.7 ms in all (pairs/).
+    program.runNext(config.cpu.commitUs, nothing, undefined);
+    this.flush(this.bytes, this.onData);
+  };
   private readonly onData = (): void => this.parts.program.wake(this.onDataSynced, undefined);
   private readonly onDataSynced = (): void => this.flush(PAGE_BYTES, this.onMeta);
   private readonly onMeta = (begunUs: number): void => {
@@ -86,8 +92,7 @@ export class Backend {
 
   /** Commits while the locks are held, then calls `then`. @param rewrittenPages besides what has been applied */
   commitHeld(rewrittenPages: number, then: () => void): void {
-    this.pendingBytes += rewrittenPages * PAGE_BYTES;
-    this.commit(then);
+    this.commit(then, rewrittenPages);
   }
 
   /** Ends `hold`. */
@@ -121,18 +126,17 @@ export class Backend {
     }
   }
 
-  private commit(then = this.onRelease): void {
+  private commit(then = this.onRelease, rewrittenPages = 0): void {
     this.next = then;
     this.parts.file.commit(PAGES_PER_COMMIT);
-    this.bytes = this.pendingBytes + PAGES_PER_COMMIT * PAGE_BYTES;
+    this.bytes = this.pendingBytes + (PAGES_PER_COMMIT + rewrittenPages) * PAGE_BYTES;
+    const writingUs = this.parts.config.cpu.commitByteUs * this.pendingBytes;
     this.pending = 0;
     this.pendingBytes = 0;
     this.locked = true;
     this.startedUs = this.parts.simulator.nowUs;
-    const { program, config } = this.parts;
-    // Beside the flushes, not before them: with 20 writes per second, a real commit takes 1.7 ms in all (pairs/).
-    program.runNext(config.cpu.commitUs, nothing, undefined);
-    this.flush(this.bytes, this.onData);
+    if (writingUs < NEGLIGIBLE_US) this.onWritten();
+    else this.parts.program.runNext(writingUs, this.onWritten, undefined);
   }
 
   private flush(bytes: number, done: (begunUs: number) => void): void {

@@ -34,6 +34,8 @@ type SendPart = (bytes: number) => void;
 
 /** Counting fewer keys takes no noticeable time. */
 const FREE_COUNT = 1000;
+/** A larger response is read and encoded, and then refused. Source: etcd, v3rpc/grpc.go (maxSendBytes). */
+const MAX_RESPONSE_BYTES = 2 ** 31 - 1;
 
 export interface CallHandlerParts
   extends Pick<
@@ -153,7 +155,7 @@ export class CallHandler {
         // etcd's clock for a slow read includes the wait for ReadIndex.
         if (simulator.nowUs - startUs > SLOW_APPLY_US) metrics.slowApply.add();
         encoded?.();
-        done(outcome);
+        done(bytes > MAX_RESPONSE_BYTES && !isStreamed ? ETCD_ERRORS.responseTooLarge : outcome);
       };
       const bytes = outcomeBytes(outcome);
       // Model: the chunks of a streamed range are as large as the largest request. etcd begins with ten keys, so the

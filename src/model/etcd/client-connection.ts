@@ -98,7 +98,7 @@ export class ClientConnection {
       this.frames.push(frame);
       const tlsUs = handshakeUs + (frame.kind === 'call' ? tls.callUs : 0);
       handshakeUs = 0;
-      program.run(wakeUs + frameCostUs(frame, costs) + costs.byteUs * bytes + tlsUs, this.onFrame, undefined);
+      program.run(wakeUs + frameCostUs(frame, bytes, costs) + costs.byteUs * bytes + tlsUs, this.onFrame, undefined);
     };
     end.onMessage = (frame) => {
       if (server.isHolding) server.hold(() => arrive(frame));
@@ -119,9 +119,16 @@ export class ClientConnection {
     return this.open ? this.waitingBytes + this.end.unsentBytes : 0;
   }
 
-  /** Sends at once: its CPU time has been spent already. */
-  send(frame: ServerFrame): void {
-    this.write(frame, serverFrameBytes(frame));
+  /** Whether earlier frames wait for the network. */
+  get isBusy(): boolean {
+    return this.end.isBusy;
+  }
+
+  /** Sends at once: its CPU time has been spent already. @returns its size */
+  send(frame: ServerFrame): number {
+    const bytes = serverFrameBytes(frame);
+    this.write(frame, bytes);
+    return bytes;
   }
 
   /** Ends a watch stream with an error. */
@@ -230,7 +237,8 @@ export class ClientConnection {
 }
 
 /** CPU time of receiving a frame; for a call also of answering or proposing it, but not of the read itself. */
-function frameCostUs(frame: ClientFrame, costs: CpuCosts): number {
-  if (frame.kind === 'call') return costs.callUs + (isMutation(frame.request) ? costs.proposalUs : 0);
+function frameCostUs(frame: ClientFrame, bytes: number, costs: CpuCosts): number {
+  if (frame.kind === 'call')
+    return costs.callUs + (isMutation(frame.request) ? costs.proposalUs + costs.proposalByteUs * bytes : 0);
   return frame.kind === 'ping' ? 0 : costs.watchEventUs;
 }

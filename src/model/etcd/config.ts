@@ -105,6 +105,8 @@ export interface DiskConfig {
   readonly neighbours?: { readonly writesPerSec: number; readonly lasting: DurationDistribution } | undefined;
   /** Limit of a cloud volume on operations per second; undefined: there is none. */
   readonly operations?: OperationLimit | undefined;
+  /** The same in bytes, for a volume whose `writeBytesPerSec` is only a burst. */
+  readonly throughput?: OperationLimit | undefined;
 }
 
 export interface SlowPhases {
@@ -119,7 +121,7 @@ export interface OperationLimit {
   readonly baselinePerSec: number;
   /** The limit as long as there are credits. */
   readonly burstPerSec: number;
-  /** At the start. Each operation takes one, and they come back at the baseline rate. */
+  /** At the start. Each operation or byte takes one, and they come back at the baseline rate. */
   readonly credits: number;
   readonly mostCredits: number;
 }
@@ -138,6 +140,7 @@ export interface CpuCosts {
   readonly sendByteUs: number;
   /** Turning a mutation into a proposal. */
   readonly proposalUs: number;
+  readonly proposalByteUs: number;
   /**
    * Waking one of the process's loops (a connection's reader or writer, a peer stream's writer, the node loop): a
    * goroutine switch and a system call. Work that arrives meanwhile is handled in the same turn.
@@ -151,6 +154,10 @@ export interface CpuCosts {
   readonly entryUs: number;
   /** Applying one entry to the store. */
   readonly applyUs: number;
+  /** In addition, for each doubling of the number of keys: the index gets deeper, and no longer fits into the CPU's caches. */
+  readonly indexUs: number;
+  /** Each byte of an entry, when it is written to the WAL and again when it is applied. */
+  readonly entryByteUs: number;
   /** Each further key that an entry deletes. */
   readonly changeUs: number;
   /** Each key that a Range counts but does not return. */
@@ -167,6 +174,7 @@ export interface CpuCosts {
   readonly snapshotByteUs: number;
   /** Committing what was applied to the database. */
   readonly commitUs: number;
+  readonly commitByteUs: number;
   /** One side's work on a TLS handshake: a signature with its private key, and a check of the other's certificate. */
   readonly handshakeUs: number;
   /** What a call costs more over TLS; plus two more wake-ups, and `tlsByteUs` per byte of the answer. See `tls.ts`. */

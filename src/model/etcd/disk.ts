@@ -47,6 +47,7 @@ export class Disk {
   private readonly flushUs: Sampler;
   private readonly neighbours: DiskNeighbours | undefined;
   private readonly credits: DiskCredits | undefined;
+  private readonly byteCredits: DiskCredits | undefined;
   /** The kernel's share of the work, which a member's CPU quota does not cover. */
   private readonly kernel: Program | undefined;
   private readonly onFlushed = (flush: Flush): void => this.flushed(flush);
@@ -58,6 +59,7 @@ export class Disk {
     this.flushUs = flushSampler(config, simulator, owner);
     this.neighbours = config.neighbours && new DiskNeighbours(config.neighbours, simulator, owner);
     this.credits = config.operations && new DiskCredits(config.operations, simulator);
+    this.byteCredits = config.throughput && new DiskCredits(config.throughput, simulator);
     this.kernel = config.kernelUs > 0 && !cpu.hasQuotaLimit ? new Program(cpu) : undefined;
   }
 
@@ -87,7 +89,9 @@ export class Disk {
     }
     const writeUs = config.writeBytesPerSec > 0 ? Math.round((bytes * 1e6) / config.writeBytesPerSec) : 0;
     this.kernel?.run(config.kernelUs, nothing, undefined);
-    const waitUs = (this.neighbours?.waitUs() ?? 0) + (this.credits?.spend(bytes) ?? 0);
+    const operations = Math.max(Math.ceil(bytes / OPERATION_BYTES), 1);
+    const heldUs = Math.max(this.credits?.spend(operations) ?? 0, this.byteCredits?.spend(bytes) ?? 0);
+    const waitUs = (this.neighbours?.waitUs() ?? 0) + heldUs;
     simulator.schedule(waitUs + writeUs + flushUs, this.onFlushed, { requests, begunUs: simulator.nowUs });
   }
 
@@ -166,7 +170,7 @@ class DiskNeighbours {
 const OPERATION_BYTES = 256 * 1024;
 
 /**
- * The limit of a cloud volume on operations per second, and the credits with which it may exceed it for a while.
+ * The limit of a cloud volume on operations (or bytes) per second, and the credits with which it may exceed it for a while.
  *
  * Each operation takes one credit, and credits come back at the volume's baseline rate. With credits left, the volume does up to
  * its burst rate; without, each operation waits for its credit. Source: Amazon EBS User Guide, "I/O credits and burst
@@ -198,10 +202,9 @@ class DiskCredits {
   }
 
   /** Takes the credits for a write. @returns how long the volume holds it back, µs */
-  spend(bytes: number): number {
+  spend(operations: number): number {
     const { nowUs } = this.simulator;
     const { baselinePerSec, burstPerSec } = this.config;
-    const operations = Math.max(Math.ceil(bytes / OPERATION_BYTES), 1);
     this.credits = this.balance - operations;
     this.countedUs = nowUs;
     const paidUs = nowUs + (Math.max(-this.credits, 0) * 1e6) / baselinePerSec;

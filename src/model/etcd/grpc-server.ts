@@ -9,7 +9,19 @@ interface WatchStream {
   readonly frameId: number;
   readonly openedUs: number;
   readonly requiresLeader: boolean;
+  /** How many responses in a row have had to wait for the network. */
+  waiting: number;
+  /** Sent since `countedUs`, which is less than a second ago. */
+  bytes: number;
+  countedUs: number;
+  isSlow: boolean;
 }
+
+/**
+ * A stream counts as slow if more responses wait than etcd buffers for it (mvcc, chanBufLen), or if it gets more bytes in a second
+ * than the one of etcd's pull request 18121 could keep up with.
+ */
+const SLOW_STREAM = { waiting: 128, bytesPerSec: 200e6 };
 
 /** After so many election timeouts without a leader, streams end that require one. etcd: maxNoLeaderCnt. */
 const MOST_LEADERLESS = 3;
@@ -33,7 +45,8 @@ export class GrpcServer {
     const { metrics } = this.parts;
     metrics.calls.watchResponses.add();
     if (message.kind === 'watch-events') metrics.watchEvents.add(message.events.length);
-    stream.connection.send({ kind: 'watch-message', id: stream.frameId, message });
+    stream.waiting = stream.connection.isBusy ? stream.waiting + 1 : 0;
+    this.count(stream, stream.connection.send({ kind: 'watch-message', id: stream.frameId, message }));
   };
 
   /** Successive looks that found no leader. */
@@ -124,6 +137,18 @@ export class GrpcServer {
     this.parts.program.run(this.parts.config.cpu.watchEventUs, this.onPush, undefined);
   }
 
+  private count(stream: WatchStream, bytes: number): void {
+    const { simulator, metrics } = this.parts;
+    if (simulator.nowUs - stream.countedUs >= 1e6) {
+      stream.countedUs = simulator.nowUs;
+      stream.bytes = 0;
+    }
+    stream.bytes += bytes;
+    if (stream.isSlow || (stream.waiting <= SLOW_STREAM.waiting && stream.bytes <= SLOW_STREAM.bytesPerSec)) return;
+    stream.isSlow = true;
+    metrics.slowWatchStreams++;
+  }
+
   closed(connection: ClientConnection): void {
     for (const [streamId, stream] of this.streams) {
       if (stream.connection === connection) this.closeStream(streamId);
@@ -133,7 +158,17 @@ export class GrpcServer {
 
   openStream(connection: ClientConnection, frameId: number, requiresLeader: boolean): number {
     const streamId = this.nextStreamId++;
-    this.streams.set(streamId, { connection, frameId, openedUs: this.parts.simulator.nowUs, requiresLeader });
+    const openedUs = this.parts.simulator.nowUs;
+    this.streams.set(streamId, {
+      connection,
+      frameId,
+      openedUs,
+      requiresLeader,
+      waiting: 0,
+      bytes: 0,
+      countedUs: openedUs,
+      isSlow: false,
+    });
     this.parts.metrics.received.of('watch').add();
     return streamId;
   }

@@ -80,8 +80,9 @@ export class MemberMetrics {
   readonly quotaBytes = this.gauge('etcd_server_quota_backend_bytes');
   readonly snapshotSaved = this.histogram('etcd_snap_db_save_total_duration_seconds', SNAPSHOT_SEC);
   readonly memoryBytes = this.gauge('process_resident_memory_bytes');
-  /** etcd has no metric for it. */
+  // etcd has no metrics for these.
   peakMemoryBytes = 0;
+  slowWatchStreams = 0;
   readonly cpuSeconds = this.counter('process_cpu_seconds_total');
   /** In virtual time. */
   readonly startSeconds = this.gauge('process_start_time_seconds');

@@ -199,8 +199,7 @@ export class RaftDriver {
         this.backlog = undefined;
       }
     }
-    // Model: forwarded proposals come last in a turn; in etcd they race with the other messages. So those that waited for a paused
-    // leader reach its successor, as most do in reality.
+    // Model: forwarded proposals come last in a turn, where in etcd they race. So those sent to a paused leader reach its successor.
     while (this.forwarded.length > 0 && this.raw.lead !== NONE) this.step(this.forwarded.shift()!);
     if (this.inbox.length > 0) this.wakeNode();
     else this.stepping = false;

@@ -4,6 +4,8 @@ import { ETCD_RELEASES } from './release.js';
 
 /** Record framing of one entry in the WAL: length, CRC, type, raft entry header. */
 export const WAL_RECORD_OVERHEAD_BYTES = 40;
+/** Less CPU time for the bytes of a write is part of its fixed cost, and needs no event of its own. */
+export const NEGLIGIBLE_US = 50;
 
 type WalParts = Pick<ProcessContext, 'simulator' | 'program' | 'metrics' | 'config' | 'disk' | 'publish'>;
 
@@ -24,6 +26,11 @@ export class Wal {
   private bytes = 0;
   private startedUs = 0;
   private saved: () => void = () => {};
+  private readonly onEncoded = (): void => {
+    const { simulator, program, config } = this.parts;
+    this.startedUs = simulator.nowUs;
+    program.run(config.disk.syncUs, this.onWritten, undefined);
+  };
   private readonly onWritten = (): void => this.parts.disk.flush(this.bytes, this.slowdown, this.onDisk);
   private readonly onDisk = (begunUs: number): void => {
     const { program, publish } = this.parts;
@@ -44,7 +51,7 @@ export class Wal {
 
   /** Writes a batch, then calls `saved`; with `sync` the batch is durable by then. Until then, call it with no other. */
   save(bytes: number, sync: boolean, saved: () => void): void {
-    const { metrics, simulator, program, config } = this.parts;
+    const { metrics, program, config } = this.parts;
     metrics.walWriteBytes.value += this.countsTwice ? 2 * bytes : bytes;
     if (!sync) {
       saved();
@@ -52,7 +59,8 @@ export class Wal {
     }
     this.saved = saved;
     this.bytes = bytes;
-    this.startedUs = simulator.nowUs;
-    program.run(config.disk.syncUs, this.onWritten, undefined);
+    const encodingUs = config.cpu.entryByteUs * bytes;
+    if (encodingUs < NEGLIGIBLE_US) this.onEncoded();
+    else program.runNext(encodingUs, this.onEncoded, undefined);
   }
 }

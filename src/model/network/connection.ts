@@ -120,8 +120,7 @@ export class End implements ConnectionEnd<unknown, unknown>, Socket, Receiver {
     if (arrivalUs !== LOST) simulator.scheduleAt(arrivalUs, answer, undefined);
   }
 
-  /** Whether earlier messages still wait to be sent. */
-  private get isBusy(): boolean {
+  get isBusy(): boolean {
     return this.clean.isBusy || (this.packetSender?.hasUnsent ?? false);
   }
 

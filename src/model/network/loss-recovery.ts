@@ -175,8 +175,10 @@ export class LossRecovery {
     const { window, flyingBytes } = this;
     const { ssthreshBytes, segmentBytes } = window;
     this.deliveredBytes += deliveredBytes;
-    const shareBytes = Math.ceil((this.deliveredBytes * ssthreshBytes) / this.priorCwndBytes / segmentBytes) * segmentBytes;
-    const conservedBytes = Math.max(this.deliveredBytes - this.sentBytes, deliveredBytes) + (isGoingWell ? segmentBytes : 0);
+    const shareBytes =
+      Math.ceil((this.deliveredBytes * ssthreshBytes) / this.priorCwndBytes / segmentBytes) * segmentBytes;
+    const conservedBytes =
+      Math.max(this.deliveredBytes - this.sentBytes, deliveredBytes) + (isGoingWell ? segmentBytes : 0);
     window.cwndBytes =
       flyingBytes > ssthreshBytes
         ? flyingBytes + Math.max(shareBytes - this.sentBytes, 0)

@@ -98,7 +98,9 @@ export class PacketSender implements Sender {
 
   private get packetBytes(): number {
     const { path, window, rtt } = this.direction;
-    return path.autosizes ? autosizedBytes(window.cwndBytes, window.ssthreshBytes, rtt.smoothedUs) : window.segmentBytes;
+    return path.autosizes
+      ? autosizedBytes(window.cwndBytes, window.ssthreshBytes, rtt.smoothedUs)
+      : window.segmentBytes;
   }
 
   get busy(): boolean {
@@ -116,7 +118,8 @@ export class PacketSender implements Sender {
   send(message: unknown, sizeBytes: number, goesAhead: boolean): true {
     const { window, rtt } = this.direction;
     // Asking lets the window grow by what has been acknowledged.
-    if (!this.busy && this.parts.clean.unacknowledgedBytes === 0) window.restartAfterIdle(this.simulator.nowUs, rtt.timeoutUs);
+    if (!this.busy && this.parts.clean.unacknowledgedBytes === 0)
+      window.restartAfterIdle(this.simulator.nowUs, rtt.timeoutUs);
     this.unacknowledgedBytes += sizeBytes;
     if (this.joinsLastPacket(message, sizeBytes)) return true;
     this.unsent.push(message, sizeBytes, goesAhead);
@@ -172,7 +175,8 @@ export class PacketSender implements Sender {
     const { flyingBytes } = this.recovery;
     const earlierBytes = clean.unacknowledgedBytes;
     const roomBytes = clean.isBusy ? 0 : window.cwndBytes - earlierBytes - flyingBytes;
-    if (roomBytes >= window.chargeOf(bytes) || (flyingBytes === 0 && (roomBytes > 0 || earlierBytes === 0))) return true;
+    if (roomBytes >= window.chargeOf(bytes) || (flyingBytes === 0 && (roomBytes > 0 || earlierBytes === 0)))
+      return true;
     if (earlierBytes > 0) this.waitUntil(clean.nextAckUs);
     return false;
   }
@@ -271,7 +275,8 @@ export class PacketSender implements Sender {
     const ackUs = this.isStopped ? LOST : this.direction.back.packet(simulator.nowUs, 0);
     if (ackUs !== LOST) simulator.scheduleAt(ackUs, this.acknowledgementArrives, this.lastAck);
     const opposite = receiver.packetSender;
-    if (opposite && ack && ack.arrivals > opposite.knownArrivals) opposite.acknowledgementArrives({ ...ack, duplicate: undefined });
+    if (opposite && ack && ack.arrivals > opposite.knownArrivals)
+      opposite.acknowledgementArrives({ ...ack, duplicate: undefined });
     for (const message of complete) receiver.receive(message);
   };
 
@@ -313,7 +318,10 @@ export class PacketSender implements Sender {
     else if (hasAdvanced) rtt.sample(nowUs - echoUs);
     if (hasAdvanced) timer.reset();
     const oldestOriginal = original?.number ?? Number.POSITIVE_INFINITY;
-    recovery.acknowledged({ deliveredBytes, hasAdvanced, oldestOriginal, echoUs, packetBytes: this.packetBytes }, nowUs);
+    recovery.acknowledged(
+      { deliveredBytes, hasAdvanced, oldestOriginal, echoUs, packetBytes: this.packetBytes },
+      nowUs,
+    );
     if (board.oldest === undefined) this.hasDropped = false;
     else if (hasAdvanced) {
       timer.start();

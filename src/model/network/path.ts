@@ -97,7 +97,8 @@ export class Path {
     const { from, to, link, loopback } = this;
     const { egress, line } = from;
     this.passable = !this.isBlocked && from.powered && to.powered;
-    this.clean = this.passable && (loopback || [egress, link].every((queue) => !queue || (queue.lossless && !queue.isShort)));
+    this.clean =
+      this.passable && (loopback || [egress, link].every((queue) => !queue || (queue.lossless && !queue.isShort)));
     this.idle = loopback || (egress.idle && line === undefined && (link?.idle ?? true));
     this.hasNetemRate = !loopback && (egress.hasRate || (link?.hasRate ?? false));
     this.hasRate = this.hasNetemRate || (!loopback && line !== undefined);
@@ -169,7 +170,8 @@ export class Path {
   private beyondEgress(timeUs: number, payloadBytes: number, flow?: Flow): number {
     const leavesUs = this.link === undefined ? timeUs : this.link.enter(timeUs, payloadBytes);
     if (leavesUs === LOST) return LOST;
-    if (flow === undefined || this.drawBase === undefined || leavesUs < flow.pathEnteredUs) return this.arrive(leavesUs);
+    if (flow === undefined || this.drawBase === undefined || leavesUs < flow.pathEnteredUs)
+      return this.arrive(leavesUs);
     // The base latency reorders nothing, and packets that leave together arrive together, as in a group.
     if (leavesUs > flow.pathEnteredUs) flow.pathLeftUs = Math.max(this.arrive(leavesUs), flow.pathLeftUs);
     flow.pathEnteredUs = leavesUs;

@@ -21,7 +21,7 @@ export interface Segment {
 
 /** The reordering window shrinks again after this many recoveries that were needed. Linux: TCP_RACK_RECOVERY_THRESH. */
 const RECOVERIES_TO_SHRINK = 16;
-const MOST_REORDERING_STEPS = 255;
+const MAX_REORDERING_STEPS = 255;
 
 /**
  * What a TCP sender knows about its segments: which are in flight, acknowledged or lost.
@@ -182,7 +182,7 @@ export class Scoreboard {
     // What was sent before the last step says nothing about the window as it is now.
     if (duplicate.sentUs <= this.widenedUs) return;
     this.widenedUs = nowUs;
-    this.reorderingSteps = Math.min(this.reorderingSteps + 1, MOST_REORDERING_STEPS);
+    this.reorderingSteps = Math.min(this.reorderingSteps + 1, MAX_REORDERING_STEPS);
     this.recoveriesToShrink = RECOVERIES_TO_SHRINK;
   }
 

@@ -95,6 +95,8 @@ export interface ConnectionEnd<Outgoing, Incoming> {
   readonly unsentBytes: number;
   /** With so much unacknowledged, a write would block. `send` does not enforce it. */
   readonly sendBufferBytes: number;
+  /** Whether messages wait for the window or the interface. */
+  readonly isBusy: boolean;
   /** Whether a retransmission timeout has passed, and nothing has been acknowledged since. */
   readonly isStalled: boolean;
   /**

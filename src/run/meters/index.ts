@@ -11,6 +11,7 @@ import { operationTimes } from './operation-times.js';
 import { outlook } from './outlook.js';
 import { recovery } from './recovery.js';
 import { requestRates } from './request-rates.js';
+import { slowWatchers } from './slow-watchers.js';
 import { timeWithoutWrites } from './time-without-writes.js';
 import { times } from './times.js';
 import { traffic } from './traffic.js';
@@ -33,5 +34,6 @@ export const meters: readonly ((run: MeasuredRun) => Meter)[] = [
   traffic,
   hedges,
   requestRates,
+  slowWatchers,
   outlook,
 ];

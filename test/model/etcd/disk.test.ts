@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { Cpu, Simulator } from '../../../src/engine/index.js';
 import type { DiskConfig } from '../../../src/model/etcd/index.js';
 import { Disk } from '../../../src/model/etcd/index.js';
+import { volumeDisk } from '../../../src/scenario/volumes.js';
 
 const AS_IT_IS = { factor: 1, extraUs: 0 };
 
@@ -38,6 +39,19 @@ describe('a disk', () => {
       ['c', 2],
       ['d', 6],
     ]);
+  });
+
+  test.each([
+    [1, 170],
+    [0, 25],
+  ])('that is a Premium SSD of 32 GiB with %d of its credits writes %d MB/s', (credits, megabytesPerSec) => {
+    const { fsync: _, ...volume } = volumeDisk('premium-ssd', { sizeBytes: 32 * 2 ** 30, credits });
+    const { simulator, flush } = disk(volume);
+    for (let i = 0; i < 20; i++) {
+      flush('large', 10e6);
+      simulator.run();
+    }
+    expect(200e6 / simulator.nowUs / megabytesPerSec).toBeCloseTo(1, 1);
   });
 
   test('has a queue for each core of its machine', () => {
