@@ -1,20 +1,8 @@
-# Three stacked API servers of Kubernetes 1.34 on etcd 3.6. Users call all of them in turn, or only the first.
+# Three stacked API servers of Kubernetes 1.34 on etcd 3.6. Users call all of them in turn.
 
-- &all
-  name: stacked-leader-paused
+- name: stacked-leader-paused
   cluster: { members: 3, leader: m1, topology: stacked, apiservers: 3 }
   network: { members: { egress: { delay: 2.5ms } } }
-  workload: &users { kind: kubernetes, version: "1.34", nodes: 0, probe: { updates: 10/s, lists: 10/s, objects: 200 } }
+  workload: { kind: kubernetes, version: "1.34", nodes: 0, probe: { updates: 10/s, lists: 10/s, objects: 200 } }
   faults: [{ at: 2s, action: pause, target: m1, for: 16s }]
   stop: { after: 24s }
-
-- <<: *all
-  name: stacked-majority-lost
-  faults: [{ at: 2s, action: crash, target: m1, for: 14s }, { at: 2s, action: crash, target: m2, for: 14s }]
-  stop: { after: 32s }
-
-- <<: *all
-  name: stacked-leader-loses-followers
-  workload: { <<: *users, users: { apiserver: 1 } }
-  faults: [{ at: 2s, action: crash, target: m2, for: 14s }, { at: 2s, action: crash, target: m3, for: 14s }]
-  stop: { after: 28s }
