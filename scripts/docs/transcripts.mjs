@@ -38,6 +38,7 @@ export const TRANSCRIPTS = {
     paragraphs: [0, 2],
   },
   drill: { command: 'drill mine.yaml --failures leader-dies,leader-paused,slow-disk --replications 3' },
+  ranked: last('check --variant ./mine.mjs --seed 1'),
   'lease-gain': besideEtcd(
     `${VARIANTS}/wan.yaml`,
     'lease-reads',
@@ -66,6 +67,7 @@ export const TRANSCRIPTS = {
 /** Gives a folder the files that the commands name. */
 export function prepare(folder) {
   cpSync(join(ROOT, 'examples/tutorial.yaml'), join(folder, 'mine.yaml'));
+  cpSync(join(ROOT, VARIANTS, 'ranked-timeouts.js'), join(folder, 'mine.mjs'));
   cpSync(join(ROOT, VARIANTS), join(folder, VARIANTS), { recursive: true });
 }
 
