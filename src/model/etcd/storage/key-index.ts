@@ -1,3 +1,4 @@
+import type { KeyRange } from './key-range.js';
 import { KeyRecord } from './key-record.js';
 import { partitionPoint } from './partition-point.js';
 import type { Untouched } from './population.js';
@@ -61,25 +62,35 @@ export class KeyIndex {
     if (block.length === 0) this.blocks.splice(at, 1);
   }
 
-  /** Visits the records with `start` <= key < `end` in order, to read them. Without `end`, there is no upper limit. */
-  scan(start: string, end: string | undefined, visit: (record: KeyRecord) => void): void {
+  /**
+   * Visits the records with `start` <= key < `end` in order, to read them. Without `end`, there is no upper limit.
+   *
+   * @param countsAt returns a revision once the visitor only counts the keys that exist at it. Untouched keys are left out from then on.
+   * @returns how many of those that were left out exist at that revision
+   */
+  scan({ start, end }: KeyRange, visit: (record: KeyRecord) => void, countsAt?: () => number | undefined): number {
     const { untouched } = this;
-    if (untouched === undefined) {
-      this.scanOwn(start, end, visit);
-      return;
-    }
-    let next = untouched.countBefore(start);
+    let next = untouched?.countBefore(start) ?? 0;
+    const last = (end === undefined ? untouched?.keys : untouched?.countBefore(end)) ?? 0;
+    let leftOut = 0;
     const visitTo = (number: number): void => {
       for (; next < number; next++) {
-        const kv = untouched.at(next);
+        const revision = countsAt?.();
+        if (revision !== undefined) {
+          leftOut = untouched!.count({ from: next, to: last, revision });
+          next = last;
+          return;
+        }
+        const kv = untouched!.at(next);
         if (kv !== undefined) visit(new KeyRecord(kv.key, kv));
       }
     };
     this.scanOwn(start, end, (record) => {
-      visitTo(untouched.countBefore(record.key));
+      if (next < last) visitTo(untouched!.countBefore(record.key));
       visit(record);
     });
-    visitTo(end === undefined ? untouched.keys : untouched.countBefore(end));
+    visitTo(last);
+    return leftOut;
   }
 
   /** Visits only keys that have a record of their own. */

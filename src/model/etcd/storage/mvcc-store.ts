@@ -306,8 +306,9 @@ export class MvccStore implements Reader {
       const record = index.get(request.key);
       if (record !== undefined) visit(record);
     } else {
-      const { start, end } = keyRange(request.key, request.rangeEnd);
-      index.scan(start, end, visit);
+      const countsAt = (): number | undefined => (count >= limit ? revision : undefined);
+      const leftOut = index.scan(keyRange(request.key, request.rangeEnd), visit, countsAt);
+      count += leftOut;
     }
     return { kind: 'range', kvs, count, more: !request.countOnly && count > limit };
   }

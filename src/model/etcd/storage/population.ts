@@ -23,7 +23,12 @@ interface Placed {
   readonly from: number;
   readonly digits: number;
   readonly value: Value;
+  /** The versions that have been read, by their place in the group; undefined if it is too large for that. */
+  readonly known: KeyValue[] | undefined;
 }
+
+/** Every API server lists the same keys. Up to this many in a group, they get the same objects, whose keys are hashed only once. */
+const MAX_KNOWN = 2 ** 18;
 
 /**
  * The keys of a population that nobody has changed yet.
@@ -42,7 +47,8 @@ export class Untouched {
     let from = 0;
     this.placed = of.groups.map((group) => {
       const value = { text: PREFILLED, sizeBytes: group.valueBytes };
-      const placed = { group, from, digits: digitsOf(group.keys), value };
+      const known = group.keys <= MAX_KNOWN ? [] : undefined;
+      const placed = { group, from, digits: digitsOf(group.keys), value, known };
       from += group.keys;
       return placed;
     });
@@ -70,15 +76,32 @@ export class Untouched {
   }
 
   at(number: number): KeyValue | undefined {
-    if ((this.taken[number >>> 3]! & (1 << (number & 7))) !== 0) return undefined;
+    if (this.isTaken(number)) return undefined;
+    const { value, from, known } = this.placeOf(number);
+    let kv = known?.[number - from];
+    if (kv !== undefined) return kv;
     const revision = this.of.firstRevision + number;
-    const { value } = this.placeOf(number);
-    return { key: this.key(number), value, createRevision: revision, modRevision: revision, version: 1, leaseId: 0 };
+    kv = { key: this.key(number), value, createRevision: revision, modRevision: revision, version: 1, leaseId: 0 };
+    // Only lists fill it, which go in order. Gaps would make the array a dictionary.
+    if (known?.length === number - from) known.push(kv);
+    return kv;
+  }
+
+  /** How many of the keys with `from` <= number < `to` are not taken, and exist at a revision. */
+  count({ from, to, revision }: { readonly from: number; readonly to: number; readonly revision: number }): number {
+    const end = Math.min(to, revision - this.of.firstRevision + 1);
+    let count = 0;
+    for (let number = from; number < end; number++) if (!this.isTaken(number)) count++;
+    return count;
   }
 
   /** How many of the population's keys, taken or not, come before `key`. */
   countBefore(key: string): number {
     return this.numberOf(key) ?? partitionPointOf(this.keys, (number) => this.key(number) < key);
+  }
+
+  private isTaken(number: number): boolean {
+    return (this.taken[number >>> 3]! & (1 << (number & 7))) !== 0;
   }
 
   private key(number: number): string {

@@ -26,7 +26,7 @@ const step = fc.oneof(
 
 function scan(index: KeyIndex, start: string, end: string | undefined): string[] {
   const found: string[] = [];
-  index.scan(start, end, (record) => found.push(record.key));
+  index.scan({ start, end }, (record) => found.push(record.key));
   return found;
 }
 
