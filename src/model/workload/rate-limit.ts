@@ -13,6 +13,8 @@ export const CONTROLLER_LIMIT: RateLimit = { intervalUs: 50_000, burst: 30 };
  * Source: golang.org/x/time/rate, which client-go uses.
  */
 export class RateLimitClock {
+  /** When a request last found the whole burst available. */
+  lastFullUs = 0;
   private readonly limit: RateLimit;
   private nextUs = Number.NEGATIVE_INFINITY;
 
@@ -29,7 +31,10 @@ export class RateLimitClock {
 
   /** @returns when a request made at `askedUs` may pass, >= askedUs */
   take(askedUs: number): number {
-    this.nextUs = Math.max(this.nextUs, this.fullUs(askedUs));
+    if (this.nextUs <= this.fullUs(askedUs)) {
+      this.nextUs = this.fullUs(askedUs);
+      this.lastFullUs = askedUs;
+    }
     const atUs = Math.max(this.nextUs, askedUs);
     this.nextUs += this.limit.intervalUs;
     return atUs;

@@ -92,10 +92,12 @@ export function acknowledgedWrites(run: MeasuredRun): Meter {
   run.observations.subscribe('clients', (event) => {
     if (event.kind === 'operation-ended') writes.finished(event.operation);
   });
+  const restart = (): void => {
+    writes.count = 0;
+  };
   return {
-    restart() {
-      writes.count = 0;
-    },
+    start: restart,
+    restart,
     report({ figure, note }) {
       const lost = writes.lost();
       figure('acknowledged_writes', 'count', writes.count);

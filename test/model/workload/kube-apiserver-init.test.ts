@@ -231,7 +231,7 @@ describe('kube-apiserver-init of a newer release', () => {
 
   it('starts the controller manager anew if it cannot renew its lease, once that has expired', () => {
     const isRenewal = ({ request }: Call): boolean =>
-      request.kind === 'txn' && request.compares[0]!.key.endsWith('/kube-controller-manager');
+      request.kind === 'txn' && request.compares[0]?.key.endsWith('/kube-controller-manager') === true;
     const calm = run(SLOW, TODAY);
     const fromUs = 1e6 * (figure(calm, 'kcm_lease') + 1);
     const fails = (call: Call): boolean => isRenewal(call) && call.startUs > fromUs && call.startUs < fromUs + 12e6;
@@ -255,7 +255,9 @@ describe('kube-apiserver-init of a newer release', () => {
     const result = run(SLOW, { ...TODAY, restart: true });
     expect(result.done).toBe(true);
     expect(figure(result, 'requests_create')).toBe(0);
-    const written = result.calls.flatMap(({ request }) => (request.kind === 'txn' ? [request.compares[0]!.key] : []));
+    const written = result.calls.flatMap(({ request }) =>
+      request.kind === 'txn' ? (request.compares[0]?.key ?? []) : [],
+    );
     expect(written.filter((key) => !/leases\//.test(key) && !key.includes('/flowschemas/'))).toEqual([]);
     // Recorded at D = 30 ms: 145.
     expect(Math.abs(figure(result, 'requests_get') - 145)).toBeLessThanOrEqual(4);

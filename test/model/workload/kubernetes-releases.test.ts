@@ -92,7 +92,7 @@ describe('a newer Kubernetes', () => {
         'stop.after': '55s',
       });
       const keyOf = ({ request }: (typeof history)[number]): string =>
-        request.kind === 'txn' ? request.compares[0]!.key : 'key' in request ? request.key : '';
+        request.kind === 'txn' ? (request.compares[0]?.key ?? '') : 'key' in request ? request.key : '';
       const account = history.find(
         (each) => each.request.kind === 'range' && keyOf(each).startsWith('/registry/serviceaccounts/kube-system/'),
       )!;
@@ -142,7 +142,7 @@ describe('a newer Kubernetes', () => {
       ({ request, outcome, invokedUs }) =>
         invokedUs >= startUs &&
         request.kind === 'txn' &&
-        request.compares[0]!.key.includes('/kube-node-lease/') &&
+        request.compares[0]?.key.includes('/kube-node-lease/') &&
         request.compares[0]!.operand !== 0 &&
         outcome.kind === 'txn' &&
         outcome.succeeded,

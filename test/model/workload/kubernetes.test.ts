@@ -19,7 +19,7 @@ function run(set: Record<string, string> = {}) {
 }
 
 const keyOf = (request: Request): string => {
-  if (request.kind === 'txn') return request.compares[0]!.key;
+  if (request.kind === 'txn') return request.compares[0]?.key ?? '';
   return request.kind === 'range' ? request.key : '';
 };
 const of = (history: readonly Operation[], prefix: string): Operation[] =>
@@ -42,7 +42,8 @@ describe('a Kubernetes cluster', () => {
 
   it('runs as many pods as a Deployment wants, and deletes them with it', () => {
     const { history, figure } = run({ 'workload.pods': '2.5/s', 'workload.replicas': '5' });
-    const pods = of(history, 'pods/churn/web-0001-').filter(isWrite);
+    // The first seven were there from the start.
+    const pods = of(history, 'pods/churn/web-0008-').filter(isWrite);
     const created = pods.filter(({ request }) => request.kind === 'txn' && request.compares[0]!.operand === 0);
     const deleted = pods.filter(({ request }) => request.kind === 'txn' && request.success[0]!.kind === 'delete-range');
     expect(created).toHaveLength(5);
@@ -53,7 +54,7 @@ describe('a Kubernetes cluster', () => {
 
   it('tells of at most 25 pods of a ReplicaSet, and combines those events from the tenth on', () => {
     const { history } = run({ 'workload.pods': '1/s', 'workload.replicas': '30', 'workload.pod-lifetime': '40s' });
-    const events = of(history, 'events/churn/web-0001-0000000001.').filter(isWrite);
+    const events = of(history, 'events/churn/web-0002-0000000001.').filter(isWrite);
     const isNew = ({ request }: Operation) => request.kind === 'txn' && request.compares[0]!.operand === 0;
     expect(events.filter(isNew)).toHaveLength(10);
     expect(events).toHaveLength(25);

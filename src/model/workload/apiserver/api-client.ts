@@ -14,6 +14,8 @@ import { API_TIMEOUT_US } from './timing.js';
 export interface CallObserver {
   /** @returns the call's number for `ended` */
   sent(call: ApiCall, caller: ApiCaller): number;
+  /** A client's rate limit has had less than its whole burst available for so long. */
+  limited?(forUs: number): void;
   /** API Priority and Fairness has rejected an attempt. */
   throttled?(): void;
   ended(call: ApiCall, end: CallEnd): void;
@@ -126,6 +128,7 @@ export class ApiClient {
     if (work !== undefined) yield* work();
     if (limit !== undefined) {
       const delayUs = Math.ceil(limit.take(simulator.nowUs)) - simulator.nowUs;
+      record.limited?.(simulator.nowUs - limit.lastFullUs);
       if (delayUs > 0) yield* sleep(simulator, delayUs);
     }
     if (isOn?.() === false) {

@@ -1,10 +1,6 @@
-import { all, type Process, wait } from '../../../engine/index.js';
-import type { Outcome } from '../../api/index.js';
-import type { ClientProgram } from '../../client/index.js';
 import { commandsOf, type Follower, type Recording, stepsFor } from './recording.js';
+import type { StoredObject } from './store-objects.js';
 
-/** Writers at once. */
-const WRITERS = 50;
 /** Objects that end with the process that wrote them, or soon after. */
 const FLEETING = /^(?:events|masterleases|peerserverleases)\//;
 
@@ -29,18 +25,9 @@ export function objectsOf({ programs }: Recording): ReadonlyMap<string, number> 
   return objects;
 }
 
-/** Writes what an earlier start has left behind, as quickly as etcd takes it. @param except what somebody else writes */
-export function* leaveObjects(program: ClientProgram, recording: Recording, except?: RegExp): Process {
-  const client = program.newClient('earlier-start');
-  yield* wait<void>((done) => client.dial(done));
-  const left = [...objectsOf(recording)].filter(([key]) => except?.test(key) !== true);
-  const writer = function* (): Process {
-    for (let next = left.pop(); next !== undefined; next = left.pop()) {
-      const key = `/registry/${next[0]}`;
-      const value = { text: key, sizeBytes: next[1] };
-      yield* wait<Outcome>((done) => client.request({ kind: 'put', key, value }, done));
-    }
-  };
-  yield* all(Array.from({ length: WRITERS }, writer));
-  client.close();
+/** What an earlier start has left behind. @param except what somebody else writes */
+export function leftObjects(recording: Recording, except?: RegExp): readonly StoredObject[] {
+  return [...objectsOf(recording)]
+    .filter(([name]) => except?.test(name) !== true)
+    .map(([name, sizeBytes]) => ({ key: `/registry/${name}`, value: { text: `/registry/${name}`, sizeBytes } }));
 }

@@ -1,6 +1,7 @@
 import { spawn } from '../../../engine/index.js';
-import { leaveObjects } from '../apiserver/objects-of-a-start.js';
+import { leftObjects } from '../apiserver/objects-of-a-start.js';
 import { KUBERNETES_RELEASES, KUBERNETES_VERSIONS } from '../apiserver/release.js';
+import { storeObjects } from '../apiserver/store-objects.js';
 import { workload } from '../workload.js';
 import { ControlPlane } from './control-plane.js';
 
@@ -49,9 +50,10 @@ export const kubeApiserverInit = workload({
   options: OPTIONS,
   prepare(env, options, ready) {
     const begin = (): void => this.start(env, options);
-    if (options.restart)
-      spawn(leaveObjects(env.programs[0], KUBERNETES_RELEASES[options.version].recording), () => ready(begin));
-    else ready(begin);
+    if (options.restart) {
+      const left = leftObjects(KUBERNETES_RELEASES[options.version].recording);
+      spawn(storeObjects(env.simulator, env.programs[0], left), () => ready(begin));
+    } else ready(begin);
   },
   start(env, options) {
     const controlPlane = new ControlPlane(env, options, { release: KUBERNETES_RELEASES[options.version] });

@@ -3,6 +3,7 @@ import { type CallEnd, type CallObserver, isUser } from '../apiserver/api-client
 import type { ApiCaller, ApiFailure, ApiVerb } from '../events.js';
 import type { RequestKind } from '../open-requests.js';
 import type { WorkloadEnv } from '../workload.js';
+import type { Waits } from './lead-in.js';
 import { SLOW_CALL_US } from './timing.js';
 
 /** HTTP's status codes. */
@@ -33,7 +34,9 @@ const LABELS: Readonly<Record<ApiVerb, string>> = {
 const POD_START: RequestKind = { name: 'pod start', counter: undefined, latencies: ['pod_start'], errors: [] };
 
 /** How the API did for its callers. Counts from `begin` on. */
-export class ApiRecord implements CallObserver {
+export class ApiRecord implements CallObserver, Waits {
+  slowestCallUs = 0;
+  longestLimitedUs = 0;
   private readonly env: WorkloadEnv;
   private isCounting = false;
   private sentCount = 0;
@@ -66,6 +69,10 @@ export class ApiRecord implements CallObserver {
     return id;
   }
 
+  limited(forUs: number): void {
+    this.longestLimitedUs = Math.max(this.longestLimitedUs, forUs);
+  }
+
   throttled(): void {
     this.count('api_calls_throttled');
   }
@@ -79,6 +86,7 @@ export class ApiRecord implements CallObserver {
       const status = verb === 'create' && code === 200 ? 201 : code;
       env.apiCallEnded?.({ verb: LABELS[verb], resource, apiserver: apiserver.index, code: status, tookUs });
     }
+    this.slowestCallUs = Math.max(this.slowestCallUs, tookUs);
     if (!this.isCounting) return;
     const isSlow = tookUs > SLOW_CALL_US;
     this.calls++;

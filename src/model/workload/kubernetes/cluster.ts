@@ -1,16 +1,26 @@
 import { type OptionValues, type Process, sleep } from '../../../engine/index.js';
 import { ApiClient } from '../apiserver/api-client.js';
 import type { Apiserver } from '../apiserver/apiserver.js';
+import { KUBERNETES_RELEASES } from '../apiserver/release.js';
 import type { PowerLoss, WorkloadEnv } from '../workload.js';
 import { ControlPlaneMachines } from './control-plane.js';
-import { openCustomResources, operate } from './custom-resources.js';
+import { type CustomResourceOptions, customResourceObjects, openCustomResources, operate } from './custom-resources.js';
 import { Nodes } from './kubelet.js';
+import { leadIn } from './lead-in.js';
 import { type PodState, stateOf } from './object-state.js';
-import { deploymentObjects, namespaceObjects, nodeObjects, writeObjects } from './objects-at-start.js';
+import {
+  asStored,
+  namespaceObjects,
+  nodeObjects,
+  RunningObjects,
+  standingName,
+  type Written,
+  writeObjects,
+} from './objects-at-start.js';
 import type { OPTIONS } from './options.js';
-import { Probe, writeProbeObjects } from './probe.js';
+import { Probe, probeObjects } from './probe.js';
 import { Records } from './records.js';
-import { APISERVER_RENEWAL_US, CONTROLLERS_START_US, SETTLE_US } from './timing.js';
+import { APISERVER_RENEWAL_US, CONTROLLERS_START_US } from './timing.js';
 import { rollOut, Users } from './user.js';
 
 /** A Kubernetes cluster: its control plane, its nodes, and the people who use it. */
@@ -19,6 +29,8 @@ export class KubernetesCluster {
   private readonly options: OptionValues<typeof OPTIONS>;
   private readonly records: Records;
   private readonly machines: ControlPlaneMachines;
+  private readonly users: Users;
+  private readonly widgets: CustomResourceOptions;
   private readonly outages = new Outages();
   /** The users' client, once the cluster is there. */
   private client: ApiClient | undefined;
@@ -28,17 +40,42 @@ export class KubernetesCluster {
     this.options = options;
     this.records = new Records(env);
     this.machines = new ControlPlaneMachines(env, options, this.records);
+    this.users = new Users(env.simulator, options);
+    this.widgets = {
+      objects: options.customResources,
+      sizeBytes: options.customResourceSizeBytes,
+      updatesPerSec: options.customResourceUpdatesPerSec,
+    };
     env.atEnd(() => this.countWaitingPods());
   }
 
-  /** Brings up a cluster that has been running for long. */
+  /**
+   * Brings up a cluster that has been running for long. Its objects and the phases of its timers are constructed. What is in
+   * flight comes from a short lead-in.
+   *
+   * Model: a resumed cluster has no old versions from before its lead-in, and a real one has those of five to ten minutes. Its
+   * database starts smaller, unless it is prefilled.
+   */
   *resume(): Process {
-    yield* this.machines.resume();
-    yield* this.populate();
-    const { podsPerSec, jobsPerSec, podLifetimeUs, jobDurationUs } = this.options;
-    const longestUs = podLifetimeUs + (jobsPerSec === undefined ? 0 : jobDurationUs);
-    // As many pods go as come once the first ones have gone.
-    if (podsPerSec !== undefined || jobsPerSec !== undefined) yield* sleep(this.env.simulator, longestUs + SETTLE_US);
+    const { env, options, machines, records, users, widgets } = this;
+    const running = new RunningObjects(options);
+    const objects = [...this.clusterObjects(), ...this.standingObjects(running), ...users.createdEarlier(running)];
+    yield* machines.resume(asStored([...objects, ...this.probeObjects()]));
+    if (widgets.objects > 0) {
+      yield* openCustomResources(machines.pool);
+      yield* machines.store(asStored(customResourceObjects(widgets)));
+    }
+    yield* records.allLed.wait();
+    // The run begins anywhere between two renewals of the API servers' own leases. These share a round robin with the
+    // controllers' leases, and so decide which of those meets a silent member.
+    yield* sleep(env.simulator, env.simulator.streams.stream('workload/kubernetes/phase').below(APISERVER_RENEWAL_US));
+    const nodes = this.connectNodes();
+    machines.nodeMonitor?.assumeHeard(() => Number.POSITIVE_INFINITY);
+    this.startUsers();
+    yield* leadIn.ofPods(env.simulator, options, records.api);
+    const renewalsUs = nodes.startHeartbeats();
+    machines.nodeMonitor?.assumeHeard((node) => renewalsUs[node]!);
+    yield* leadIn.ofCalls(env.simulator, records.api);
   }
 
   /** Begins the run of a cluster that was resumed. */
@@ -54,6 +91,9 @@ export class KubernetesCluster {
     const endTransient = this.env.beginTransient?.();
     yield* this.machines.start();
     yield* this.populate();
+    yield* this.records.allLed.wait();
+    yield* sleep(this.env.simulator, CONTROLLERS_START_US);
+    this.startUsers();
     endTransient?.();
     this.env.note('the nodes have joined');
     this.startProbe();
@@ -105,37 +145,47 @@ export class KubernetesCluster {
     return apiserver === undefined ? balancer.rotation() : () => pool.apiservers[apiserver - 1]!;
   };
 
-  /** Nodes, what has long been running on them, and the users. */
+  /** The nodes join a control plane that has just started, and everything else is created. */
   private *populate(): Process {
+    const { pool } = this.machines;
+    const first = pool.apiservers[0]!;
+    yield* writeObjects(first, this.clusterObjects());
+    this.connectNodes().startHeartbeats();
+    yield* writeObjects(first, this.standingObjects(new RunningObjects(this.options)));
+    if (this.widgets.objects > 0) yield* openCustomResources(pool);
+    yield* writeObjects(first, [...customResourceObjects(this.widgets), ...this.probeObjects()]);
+  }
+
+  private *clusterObjects(): Iterable<Written> {
+    if (KUBERNETES_RELEASES[this.options.version].awaitsNamespaces) yield* namespaceObjects();
+    yield* nodeObjects(this.options.nodes);
+  }
+
+  private *standingObjects(running: RunningObjects): Iterable<Written> {
+    const { deployments, starts } = this.options;
+    for (let i = 0; i < deployments; i++) yield* running.deployment(standingName(i), !starts);
+  }
+
+  private probeObjects(): readonly Written[] {
+    return this.options.probe === undefined ? [] : probeObjects(this.options.probe);
+  }
+
+  private connectNodes(): Nodes {
     const { env, options, records } = this;
     const { pool, balancer } = this.machines;
-    const { nodes: count, deployments, replicas, services } = options;
-    const first = pool.apiservers[0]!;
-    if (first.release.awaitsNamespaces) yield* writeObjects(first, namespaceObjects());
-    yield* writeObjects(first, nodeObjects(count));
-    const nodes = new Nodes({ env, pool, balancer, records, count, runtimeUs: options.containerRuntimeUs });
-    nodes.start();
+    const { nodes: count, containerRuntimeUs: runtimeUs } = options;
+    const nodes = new Nodes({ env, pool, balancer, records, count, runtimeUs });
     env.onRestart?.((index) => this.machines.restartApiserver(index));
     env.onPowerLoss?.((loss) => this.switchOff(loss, nodes));
-    yield* writeObjects(first, deploymentObjects({ deployments, replicas, services, nodes: count }));
-    const widgets = {
-      objects: options.customResources,
-      sizeBytes: options.customResourceSizeBytes,
-      updatesPerSec: options.customResourceUpdatesPerSec,
-    };
-    if (widgets.objects > 0) yield* openCustomResources(pool, widgets);
-    if (options.probe !== undefined) yield* writeProbeObjects(first, options.probe);
-    yield* records.allLed.wait();
-    const { simulator } = env;
-    // The run begins anywhere between two renewals of the API servers' own leases. These share a round robin with the
-    // controllers' leases, and so decide which of those meets a silent member.
-    const phaseUs = simulator.streams.stream('workload/kubernetes/phase').below(APISERVER_RENEWAL_US);
-    yield* sleep(simulator, CONTROLLERS_START_US + (options.starts ? 0 : phaseUs));
-    const parts = { simulator, record: records.api, timeoutUs: options.users.timeoutUs };
-    operate(new ApiClient({ ...parts, caller: 'operator', apiserver: this.rotation() }), widgets);
-    const client = new ApiClient({ ...parts, caller: 'user', apiserver: this.rotation() });
-    new Users(env, client, options).start();
-    this.client = client;
+    return nodes;
+  }
+
+  private startUsers(): void {
+    const { env, options, records } = this;
+    const parts = { simulator: env.simulator, record: records.api, timeoutUs: options.users.timeoutUs };
+    operate(new ApiClient({ ...parts, caller: 'operator', apiserver: this.rotation() }), this.widgets);
+    this.client = new ApiClient({ ...parts, caller: 'user', apiserver: this.rotation() });
+    this.users.start(this.client);
   }
 
   private switchOff(loss: PowerLoss, nodes: Nodes): () => void {

@@ -1,8 +1,9 @@
 import { all, groupBy, type OptionValues, type Process, sleep } from '../../../engine/index.js';
 import { Apiserver } from '../apiserver/apiserver.js';
 import { recordedApiserver, resume } from '../apiserver/construction.js';
-import { leaveObjects } from '../apiserver/objects-of-a-start.js';
+import { leftObjects } from '../apiserver/objects-of-a-start.js';
 import { KUBERNETES_RELEASES } from '../apiserver/release.js';
+import { type StoredObject, storeObjects } from '../apiserver/store-objects.js';
 import { newTally } from '../apiserver/tally.js';
 import { ControlPlane, MEMBERS } from '../kube-apiserver-init/control-plane.js';
 import type { WorkloadEnv } from '../workload.js';
@@ -25,6 +26,8 @@ const LEASES = /^leases\//;
 export class ControlPlaneMachines {
   readonly pool = new ApiserverPool();
   readonly balancer: LoadBalancer;
+  /** That of the last controller manager that has led. */
+  nodeMonitor: NodeMonitor | undefined = undefined;
   private readonly env: WorkloadEnv;
   private readonly options: OptionValues<typeof OPTIONS>;
   private readonly records: Records;
@@ -48,12 +51,12 @@ export class ControlPlaneMachines {
    *
    * Model: a long-running 1.20 cluster lacks the objects created at its first start, such as roles. A restarted
    * apiserver creates them then.
+   *
+   * @param objects what the cluster has besides those of its control plane
    */
-  *resume(): Process {
+  *resume(objects: Iterable<StoredObject>): Process {
     const { recording, awaitsNamespaces } = KUBERNETES_RELEASES[this.options.version];
-    const [first] = this.env.programs;
-    const writer = this.options.events === 'only' ? this.env.atOtherEtcd!(first) : first;
-    if (awaitsNamespaces) yield* leaveObjects(writer, recording, LEASES);
+    yield* this.store([...(awaitsNamespaces ? leftObjects(recording, LEASES) : []), ...objects]);
     const resumeOne = function* (this: ControlPlaneMachines, _: unknown, index: number): Process {
       const apiserver = new Apiserver({ env: this.env, index, ...this.settings() });
       this.pool.put(apiserver);
@@ -66,6 +69,13 @@ export class ControlPlaneMachines {
     this.components = this.newComponents();
     const byName = groupBy(this.components, ({ name }) => name);
     yield* all([...byName].map(([name, own]) => this.elect(name, own)));
+  }
+
+  /** Puts objects other than events into etcd. */
+  store(objects: Iterable<StoredObject>): Process {
+    const { env, options } = this;
+    const [first] = env.programs;
+    return storeObjects(env.simulator, options.events === 'only' ? env.atOtherEtcd!(first) : first, objects);
   }
 
   /** Starts from nothing. The first controller manager and scheduler keep the leases that they take during the start. */
@@ -148,16 +158,22 @@ export class ControlPlaneMachines {
     const { env, options, records, pool, isStaticPod } = this;
     const { cpuScale, nodes } = options;
     const perSec = options.kubeApiQpsPerSec;
+    const monitored = (monitor: NodeMonitor): void => {
+      this.nodeMonitor = monitor;
+    };
     const controllerManager: ComponentKind = {
       name: 'kube-controller-manager',
       leaseBytes: LEASE_BYTES.controllerManager,
       startWork: 'controllerManagerStart',
       // --kube-api-burst is one and a half times --kube-api-qps by default.
       limit: { perSec, burst: Math.round(1.5 * perSec) },
-      prepare: buildControllers,
+      *prepare(process, isSuccessor) {
+        // The first leader of a resumed cluster has had its controllers for long.
+        if (isSuccessor || options.starts) yield* buildControllers(process, isSuccessor);
+      },
       *lead(process) {
         yield* startControllers(process);
-        new NodeMonitor({ process, pool, nodes, record: records.nodes });
+        monitored(new NodeMonitor({ process, pool, nodes, record: records.nodes }));
       },
     };
     const scheduler: ComponentKind = {

@@ -3,12 +3,12 @@ import type { ApiClient } from '../apiserver/api-client.js';
 import type { Apiserver } from '../apiserver/apiserver.js';
 import { Signal } from '../signal.js';
 import type { ApiserverPool } from './apiserver-pool.js';
-import { NAMESPACES, writeObjects } from './objects-at-start.js';
+import { NAMESPACES, type Written } from './objects-at-start.js';
 
 /** An operator's resource. Like every resource, it has an etcd client of its own. */
 const RESOURCE = 'example.com/widgets';
 
-interface CustomResourceOptions {
+export interface CustomResourceOptions {
   readonly objects: number;
   readonly sizeBytes: number;
   readonly updatesPerSec: number | undefined;
@@ -16,9 +16,12 @@ interface CustomResourceOptions {
 
 const nameOf = (number: number): string => `${NAMESPACES.operator}/widget-${String(number + 1).padStart(4, '0')}`;
 
-/** Creates the objects, and begins to watch them as every apiserver does. */
-export function* openCustomResources(pool: ApiserverPool, { objects, sizeBytes }: CustomResourceOptions): Process {
-  const { apiservers } = pool;
+export function customResourceObjects({ objects, sizeBytes }: CustomResourceOptions): readonly Written[] {
+  return Array.from({ length: objects }, (_, i) => ({ resource: RESOURCE, name: nameOf(i), state: {}, sizeBytes }));
+}
+
+/** Every apiserver begins to watch the resource. */
+export function* openCustomResources(pool: ApiserverPool): Process {
   const opened: Signal[] = [];
   pool.forEvery((apiserver) => {
     const done = new Signal();
@@ -26,13 +29,6 @@ export function* openCustomResources(pool: ApiserverPool, { objects, sizeBytes }
     spawn(open(apiserver), done.fire);
   });
   for (const done of [...opened]) yield* done.wait();
-  const all = Array.from({ length: objects }, (_, i) => ({
-    resource: RESOURCE,
-    name: nameOf(i),
-    state: {},
-    sizeBytes,
-  }));
-  yield* writeObjects(apiservers[0]!, all);
 }
 
 function* open(apiserver: Apiserver): Process {

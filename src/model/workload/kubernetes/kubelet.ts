@@ -41,6 +41,7 @@ export const leaseName = (node: number): string => `kube-node-lease/${nodeName(n
 
 const unchanged = (state: NodeState): NodeState => state;
 const leaseBytes = (): number => SIZE_BYTES.nodeLease;
+const startRenewing = (kubelet: Kubelet): void => spawn(kubelet.renewLease());
 
 /**
  * The kubelet of one node: it renews its lease, reports the node's status, and runs pods.
@@ -87,12 +88,20 @@ class Kubelet {
       isOn: this.isOn,
       opened: (apiserver) => this.catchUp(apiserver),
     });
+    this.watch.open();
   }
 
-  start(): void {
-    this.watch.open();
-    spawn(this.renewLease());
-    spawn(this.reportStatus());
+  /** @returns when it would have renewed its lease last if it had always run, µs */
+  startHeartbeats(): number {
+    const { simulator, phases } = this.parts;
+    const untilRenewalUs = phases.below(KUBELET.leaseIntervalUs);
+    simulator.schedule(untilRenewalUs, startRenewing, this);
+    const untilCheckUs = phases.below(KUBELET.statusIntervalUs);
+    simulator.schedule(untilCheckUs, this.checkStatus, undefined);
+    // The status is written at one of the checks, and may be due at the first.
+    const lastCheckUs = simulator.nowUs + untilCheckUs - KUBELET.statusIntervalUs;
+    this.reportedUs = lastCheckUs - phases.below(KUBELET.statusReportUs);
+    return simulator.nowUs + untilRenewalUs - KUBELET.leaseIntervalUs;
   }
 
   /** Model: a node that gets its power back finds its pods as they were. In reality, all containers start again. */
@@ -129,9 +138,8 @@ class Kubelet {
   }
 
   /** The next renewal starts 10 s after the last one ended. Source: component-helpers/apimachinery/lease/controller.go. */
-  private *renewLease(): Process {
+  *renewLease(): Process {
     const { simulator, phases, release } = this.parts;
-    yield* sleep(simulator, phases.below(KUBELET.leaseIntervalUs));
     for (;;) {
       if (this.isUp && !(yield* this.tryToRenew())) {
         yield* this.readLease();
@@ -173,13 +181,6 @@ class Kubelet {
       }
       yield* sleep(this.parts.simulator, pauseUs);
     }
-  }
-
-  private *reportStatus(): Process {
-    const { simulator, phases } = this.parts;
-    yield* sleep(simulator, phases.below(KUBELET.statusIntervalUs));
-    this.reportedUs = simulator.nowUs - phases.below(KUBELET.statusReportUs);
-    this.checkStatus();
   }
 
   /** Looks at the node every 10 s, and writes its status after five minutes, or when the controller manager gave it up. */
@@ -267,7 +268,7 @@ interface NodesParts {
   readonly runtimeUs: number;
 }
 
-/** All nodes of the cluster, spread evenly over the zones. */
+/** All nodes of the cluster, spread evenly over the zones. They watch for pods from the beginning. */
 export class Nodes {
   private readonly kubelets: readonly Kubelet[];
 
@@ -281,8 +282,9 @@ export class Nodes {
     pool.forEvery((apiserver) => this.watch(apiserver));
   }
 
-  start(): void {
-    for (const kubelet of this.kubelets) kubelet.start();
+  /** @returns for each node, when it would have renewed its lease last if it had always run, µs */
+  startHeartbeats(): readonly number[] {
+    return this.kubelets.map((kubelet) => kubelet.startHeartbeats());
   }
 
   /** Tells the nodes whose watches are at this apiserver about their pods. */

@@ -54,6 +54,11 @@ export class NodeMonitor {
     spawn(this.run());
   }
 
+  /** For a monitor that is taken to have been running for long. */
+  assumeHeard(atUs: (node: number) => number): void {
+    for (const heard of this.heard.values()) heard.atUs = atUs(heard.node);
+  }
+
   private *run(): Process {
     const { process, record } = this.parts;
     const { machine, apiserver } = process;

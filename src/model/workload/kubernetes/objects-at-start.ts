@@ -1,17 +1,28 @@
 import { all, type Process, sleep } from '../../../engine/index.js';
-import { ApiCall, type NewObject } from '../apiserver/api-call.js';
+import { ApiCall, type ApiObject, type NewObject } from '../apiserver/api-call.js';
 import type { Apiserver } from '../apiserver/apiserver.js';
+import { keyOf } from '../apiserver/resource-keys.js';
+import type { StoredObject } from '../apiserver/store-objects.js';
 import { API_TIMEOUT_US } from '../apiserver/timing.js';
 import { leaseName, type NodeStatus, nodeName } from './kubelet.js';
-import { type DeploymentState, type PodState, type ReplicaSetState, SIZE_BYTES } from './object-state.js';
+import {
+  type DeploymentState,
+  type EndpointsState,
+  type JobState,
+  type PodState,
+  type ReplicaSetState,
+  SIZE_BYTES,
+} from './object-state.js';
+import { PODS } from './pods.js';
+import { ENDPOINTS_PER_SLICE } from './timing.js';
 
-type Written = NewObject<unknown> & { readonly resource: string };
+export type Written = NewObject<unknown> & { readonly resource: string };
 
 /** Writers at once, and a writer's pause after an error, µs. */
 const WRITERS = 100;
 const ERROR_PAUSE_US = 1_000_000;
 
-/** Writes objects that have existed for long, as quickly as etcd takes them. */
+/** Creates objects through an API server, as quickly as etcd takes them. */
 export function* writeObjects(apiserver: Apiserver, objects: Iterable<Written>): Process {
   const left = objects[Symbol.iterator]();
   const writer = function* (): Process {
@@ -25,6 +36,15 @@ export function* writeObjects(apiserver: Apiserver, objects: Iterable<Written>):
     }
   };
   yield* all(Array.from({ length: WRITERS }, writer));
+}
+
+/** The objects as an API server would store them. */
+export function* asStored(objects: Iterable<Written>): Iterable<StoredObject> {
+  for (const { resource, name, state, sizeBytes } of objects) {
+    const key = keyOf(resource, name);
+    const value: ApiObject<unknown> = { text: key, sizeBytes, state };
+    yield { key, value };
+  }
 }
 
 /** Where the objects of this workload live. */
@@ -44,21 +64,27 @@ export function* nodeObjects(nodes: number): Iterable<Written> {
   }
 }
 
-interface Standing {
-  readonly deployments: number;
+export const standingName = (number: number): string =>
+  `${NAMESPACES.standing}/app-${String(number + 1).padStart(4, '0')}`;
+
+interface Shape {
   readonly replicas: number;
   readonly services: boolean;
   readonly nodes: number;
 }
 
-export const standingName = (number: number): string =>
-  `${NAMESPACES.standing}/app-${String(number + 1).padStart(4, '0')}`;
+/** Makes the objects of what has been running for a while. Its pods go to the nodes round robin. */
+export class RunningObjects {
+  private readonly shape: Shape;
+  private pods = 0;
 
-/** Deployments whose pods have all been running for long. */
-export function* deploymentObjects({ deployments, replicas, services, nodes }: Standing): Iterable<Written> {
-  let pods = 0;
-  for (let i = 0; i < deployments; i++) {
-    const name = standingName(i);
+  constructor(shape: Shape) {
+    this.shape = shape;
+  }
+
+  /** @param hasEndpoints false: the endpoints controller is going to write them */
+  *deployment(name: string, hasEndpoints = true): Iterable<Written> {
+    const { replicas, services } = this.shape;
     if (services) yield { resource: 'services/specs', name, state: {}, sizeBytes: SIZE_BYTES.service };
     const set: ReplicaSetState = {
       owner: `/registry/deployments/${name}`,
@@ -68,16 +94,8 @@ export function* deploymentObjects({ deployments, replicas, services, nodes }: S
       status: { observed: 1, replicas, ready: replicas },
     };
     const setName = `${name}-${'1'.padStart(10, '0')}`;
-    for (let pod = 0; pod < replicas; pod++) {
-      const state: PodState = {
-        owner: `/registry/replicasets/${setName}`,
-        node: pods++ % Math.max(nodes, 1),
-        phase: 'running',
-        createdUs: 0,
-      };
-      const podName = `${setName}-${String(pod + 1).padStart(5, 'a')}`;
-      yield { resource: 'pods', name: podName, state, sizeBytes: SIZE_BYTES.pod(state) };
-    }
+    const pods = Array.from({ length: replicas }, (_, pod) => `${setName}-${String(pod + 1).padStart(5, 'a')}`);
+    for (const pod of pods) yield this.pod(pod, `/registry/replicasets/${setName}`);
     yield { resource: 'replicasets', name: setName, state: set, sizeBytes: SIZE_BYTES.replicaSet(set) };
     const state: DeploymentState = {
       template: 1,
@@ -86,5 +104,27 @@ export function* deploymentObjects({ deployments, replicas, services, nodes }: S
       status: { observed: 1, replicas, updated: replicas, ready: replicas },
     };
     yield { resource: 'deployments', name, state, sizeBytes: SIZE_BYTES.deployment(state) };
+    if (services && hasEndpoints) yield* endpointsOf(name, pods.map((pod) => PODS + pod).sort());
+  }
+
+  *completedJob(name: string, runsForUs: number): Iterable<Written> {
+    yield this.pod(`${name}-00001`, `/registry/jobs/${name}`, 'succeeded');
+    const state: JobState = { active: 0, isComplete: true, runsForUs };
+    yield { resource: 'jobs', name, state, sizeBytes: SIZE_BYTES.job(state) };
+  }
+
+  pod(name: string, owner?: string, phase: PodState['phase'] = 'running'): Written {
+    const state: PodState = { owner, node: this.pods++ % Math.max(this.shape.nodes, 1), phase, createdUs: 0 };
+    return { resource: 'pods', name, state, sizeBytes: SIZE_BYTES.pod(state) };
+  }
+}
+
+function* endpointsOf(name: string, pods: readonly string[]): Iterable<Written> {
+  const state: EndpointsState = { owner: `/registry/services/specs/${name}`, pods };
+  yield { resource: 'services/endpoints', name, state, sizeBytes: SIZE_BYTES.endpoints(state) };
+  for (let i = 0; i === 0 || i * ENDPOINTS_PER_SLICE < pods.length; i++) {
+    const slice = { ...state, pods: pods.slice(i * ENDPOINTS_PER_SLICE, (i + 1) * ENDPOINTS_PER_SLICE) };
+    const sizeBytes = SIZE_BYTES.endpointSlice(slice);
+    yield { resource: 'endpointslices', name: `${name}-${i + 1}`, state: slice, sizeBytes };
   }
 }

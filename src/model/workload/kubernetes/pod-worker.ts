@@ -62,7 +62,8 @@ export class PodWorker {
   }
 
   private *run(first: PodState): Process {
-    if (first.phase !== 'running' && !first.isDeleting) yield* this.begin(first);
+    const hasRun = first.phase === 'running' || first.phase === 'succeeded';
+    if (!hasRun && !first.isDeleting) yield* this.begin(first);
     yield* this.deleting.wait();
     yield* this.end();
   }

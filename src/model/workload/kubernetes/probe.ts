@@ -6,7 +6,7 @@ import type { Apiserver } from '../apiserver/apiserver.js';
 import { LongestGap } from '../longest-gap.js';
 import type { WorkloadEnv } from '../workload.js';
 import type { ApiserverPool } from './apiserver-pool.js';
-import { writeObjects } from './objects-at-start.js';
+import type { Written } from './objects-at-start.js';
 import type { OPTIONS } from './options.js';
 import type { Records } from './records.js';
 import { atRate } from './user.js';
@@ -36,15 +36,14 @@ export function readOffsetUs(updatesPerSec: number | undefined): number {
   return updatesPerSec === undefined ? 0 : Math.round(0.5e6 / updatesPerSec);
 }
 
-/** Creates the ConfigMaps that a probe updates. */
-export function writeProbeObjects(apiserver: Apiserver, { objects, sizeBytes }: ProbeOptions): Process {
-  const all = Array.from({ length: objects }, (_, i) => ({
+/** The ConfigMaps that a probe updates. */
+export function probeObjects({ objects, sizeBytes }: ProbeOptions): readonly Written[] {
+  return Array.from({ length: objects }, (_, i) => ({
     resource: 'configmaps',
     name: nameOf(i),
     state: {},
     sizeBytes,
   }));
-  return writeObjects(apiserver, all);
 }
 
 /** Measures what users see: calls at fixed rates that are never repeated, and watches. It begins with the run. */

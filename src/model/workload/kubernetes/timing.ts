@@ -58,6 +58,3 @@ export const ENDPOINTS_PER_SLICE = 100;
 
 /** Sizes of the components' leases as stored, bytes. */
 export const LEASE_BYTES = { controllerManager: 430, scheduler: 411 } as const;
-
-/** From a pod's deletion until its object is certainly gone: the kubelet deletes ended pods every 10 s. */
-export const SETTLE_US = 15_000_000;

@@ -5,8 +5,8 @@ import { CLIENT_LIST_LIMIT } from '../apiserver/timing.js';
 import type { WorkloadEnv } from '../workload.js';
 import type { ApiserverPool } from './apiserver-pool.js';
 import { type DeploymentState, type JobState, SIZE_BYTES, stateOf } from './object-state.js';
-import { NAMESPACES, standingName } from './objects-at-start.js';
-import { createPod, deletePod } from './pods.js';
+import { NAMESPACES, type RunningObjects, standingName, type Written } from './objects-at-start.js';
+import { createPod, deletePod, PODS } from './pods.js';
 
 interface ChurnOptions {
   readonly podsPerSec: number | undefined;
@@ -20,65 +20,128 @@ interface ChurnOptions {
   readonly jobDurationUs: number;
 }
 
+/** One kind of thing that users create at a steady rate, and delete after a while. */
+interface Churn {
+  /** What the names begin with. */
+  readonly kind: string;
+  readonly perSec: number;
+  readonly lifetimeUs: number;
+  /** @returns whether there is anything to delete */
+  create(client: ApiClient, name: string): Process<boolean>;
+  delete(client: ApiClient, name: string): Process<unknown>;
+  /** The objects of one whose controllers have finished their work. */
+  settled(objects: RunningObjects, name: string): Iterable<Written>;
+}
+
 /** Users who create things at a steady rate, and delete each after a while. */
 export class Users {
-  private readonly env: WorkloadEnv;
-  private readonly client: ApiClient;
+  private readonly simulator: Simulator;
   private readonly options: ChurnOptions;
+  private readonly churns: readonly Churn[];
+  /** What was created before `start`, and how long each has left from then on. */
+  private readonly earlier: { readonly churn: Churn; readonly name: string; readonly leftUs: number }[] = [];
   private created = 0;
 
-  constructor(env: WorkloadEnv, client: ApiClient, options: ChurnOptions) {
-    this.env = env;
-    this.client = client;
+  constructor(simulator: Simulator, options: ChurnOptions) {
+    this.simulator = simulator;
     this.options = options;
+    this.churns = churnsOf(options);
   }
 
-  start(): void {
-    const { podsPerSec, replicas, jobsPerSec, podListsPerSec } = this.options;
-    if (podsPerSec !== undefined) {
-      if (replicas === 0) this.every(podsPerSec, () => this.pod());
-      else this.every(podsPerSec / replicas, () => this.deployment());
+  /** What would exist at the time of `start` if these users had always been there. They are going to delete it. */
+  *createdEarlier(objects: RunningObjects): Iterable<Written> {
+    for (const churn of this.churns) {
+      const { kind, perSec, lifetimeUs } = churn;
+      for (let before = Math.floor((lifetimeUs * perSec) / 1e6); before > 0; before--) {
+        const name = this.newName(kind);
+        this.earlier.push({ churn, name, leftUs: Math.max(lifetimeUs - Math.round((before * 1e6) / perSec), 0) });
+        yield* churn.settled(objects, name);
+      }
     }
-    if (jobsPerSec !== undefined) this.every(jobsPerSec, () => this.job());
-    if (podListsPerSec !== undefined) this.every(podListsPerSec, () => this.listPods());
   }
 
-  private every(perSec: number, life: () => Process): void {
-    atRate(this.env.simulator, perSec, () => spawn(life()));
+  start(client: ApiClient): void {
+    const { simulator } = this;
+    for (const churn of this.churns) atRate(simulator, churn.perSec, () => spawn(this.life(client, churn)));
+    for (const { churn, name, leftUs } of this.earlier.splice(0)) {
+      simulator.schedule(leftUs, () => spawn(churn.delete(client, name)), undefined);
+    }
+    const { podListsPerSec } = this.options;
+    if (podListsPerSec === undefined) return;
+    // `kubectl get pods --all-namespaces`, or an agent that does the same.
+    atRate(simulator, podListsPerSec, () => spawn(client.call((call) => call.list('pods', CLIENT_LIST_LIMIT))));
   }
 
-  private *deployment(): Process {
-    const name = this.newName('web');
-    const { replicas, services, podLifetimeUs } = this.options;
-    yield* createDeployment(this.client, name, { replicas, hasService: services });
-    yield* sleep(this.env.simulator, podLifetimeUs);
-    yield* this.client.insist((call) => call.delete('deployments', name));
-    if (services) yield* this.client.insist((call) => call.delete('services/specs', name));
-  }
-
-  private *pod(): Process {
-    const answer = yield* createPod(this.client, this.newName('pod'), { owner: undefined });
-    yield* sleep(this.env.simulator, this.options.podLifetimeUs);
-    if (answer.kind === 'ok') yield* deletePod(this.client, answer.object.key);
-  }
-
-  /** `kubectl get pods --all-namespaces`, or an agent that does the same. */
-  private *listPods(): Process {
-    yield* this.client.call((call) => call.list('pods', CLIENT_LIST_LIMIT));
-  }
-
-  /** A job goes when it has ended and its Deployment would, whichever is later. */
-  private *job(): Process {
-    const name = this.newName('job');
-    const state: JobState = { active: 0, isComplete: false, runsForUs: this.options.jobDurationUs };
-    yield* this.client.insist((call) => call.create('jobs', { name, state, sizeBytes: SIZE_BYTES.job(state) }));
-    yield* sleep(this.env.simulator, this.options.jobDurationUs + this.options.podLifetimeUs);
-    yield* this.client.insist((call) => call.delete('jobs', name));
+  private *life(client: ApiClient, churn: Churn): Process {
+    const name = this.newName(churn.kind);
+    if (!(yield* churn.create(client, name))) return;
+    yield* sleep(this.simulator, churn.lifetimeUs);
+    yield* churn.delete(client, name);
   }
 
   private newName(kind: string): string {
     return `${NAMESPACES.churn}/${kind}-${String(++this.created).padStart(4, '0')}`;
   }
+}
+
+function churnsOf(options: ChurnOptions): readonly Churn[] {
+  const { podsPerSec, replicas, jobsPerSec } = options;
+  return [
+    ...(podsPerSec === undefined ? [] : [(replicas === 0 ? pods : deployments)(podsPerSec, options)]),
+    ...(jobsPerSec === undefined ? [] : [jobs(jobsPerSec, options)]),
+  ];
+}
+
+function pods(perSec: number, { podLifetimeUs }: ChurnOptions): Churn {
+  return {
+    kind: 'pod',
+    perSec,
+    lifetimeUs: podLifetimeUs,
+    *create(client, name) {
+      return (yield* createPod(client, name, { owner: undefined })).kind === 'ok';
+    },
+    delete: (client, name) => deletePod(client, PODS + name),
+    settled: (objects, name) => [objects.pod(name)],
+  };
+}
+
+/** A Service is created before its Deployment, and deleted after it. */
+function deployments(podsPerSec: number, { replicas, services, podLifetimeUs }: ChurnOptions): Churn {
+  const status = { observed: 0, replicas: 0, updated: 0, ready: 0 };
+  const state: DeploymentState = { template: 1, replicas, revision: 0, status };
+  const sizeBytes = SIZE_BYTES.deployment(state);
+  return {
+    kind: 'web',
+    perSec: podsPerSec / replicas,
+    lifetimeUs: podLifetimeUs,
+    *create(client, name) {
+      const service = { name, state: {}, sizeBytes: SIZE_BYTES.service };
+      if (services) yield* client.insist((call) => call.create('services/specs', service));
+      yield* client.insist((call) => call.create('deployments', { name, state, sizeBytes }));
+      return true;
+    },
+    *delete(client, name) {
+      yield* client.insist((call) => call.delete('deployments', name));
+      if (services) yield* client.insist((call) => call.delete('services/specs', name));
+    },
+    settled: (objects, name) => objects.deployment(name),
+  };
+}
+
+/** A job goes when it has ended, and has then lived as long as a pod. */
+function jobs(perSec: number, { jobDurationUs, podLifetimeUs }: ChurnOptions): Churn {
+  const state: JobState = { active: 0, isComplete: false, runsForUs: jobDurationUs };
+  return {
+    kind: 'job',
+    perSec,
+    lifetimeUs: jobDurationUs + podLifetimeUs,
+    *create(client, name) {
+      yield* client.insist((call) => call.create('jobs', { name, state, sizeBytes: SIZE_BYTES.job(state) }));
+      return true;
+    },
+    delete: (client, name) => client.insist((call) => call.delete('jobs', name)),
+    settled: (objects, name) => objects.completedJob(name, jobDurationUs),
+  };
 }
 
 /** Calls `run` now, and from then on at a fixed rate. It gets the number of earlier calls. */
@@ -90,20 +153,6 @@ export function atRate(simulator: Simulator, perSec: number, run: (count: number
     simulator.scheduleAt(startUs + Math.round(((count + 1) * 1e6) / perSec), next, count + 1);
   };
   next(0);
-}
-
-/** Creates a Deployment, and a Service before it. */
-function* createDeployment(
-  client: ApiClient,
-  name: string,
-  { replicas, hasService }: { readonly replicas: number; readonly hasService: boolean },
-): Process {
-  if (hasService) {
-    yield* client.insist((call) => call.create('services/specs', { name, state: {}, sizeBytes: SIZE_BYTES.service }));
-  }
-  const status = { observed: 0, replicas: 0, updated: 0, ready: 0 };
-  const state: DeploymentState = { template: 1, replicas, revision: 0, status };
-  yield* client.insist((call) => call.create('deployments', { name, state, sizeBytes: SIZE_BYTES.deployment(state) }));
 }
 
 /** Gives all standing Deployments a new template at once, and reports how long it takes until only new pods run. */

@@ -62,14 +62,14 @@ function podLives(scenario: ResolvedScenario, replication: number): Sample[] {
 }
 
 function keyOf(request: Request): string {
-  if (request.kind === 'txn') return request.compares[0]!.key;
+  if (request.kind === 'txn') return request.compares[0]?.key ?? '';
   return request.kind === 'range' ? request.key : '';
 }
 
 function kindOf(request: Request): string {
   if (request.kind !== 'txn') return 'get';
   if (request.success[0]!.kind === 'delete-range') return 'delete';
-  return request.compares[0]!.operand === 0 ? 'create' : 'update';
+  return request.compares[0]?.operand === 0 ? 'create' : 'update';
 }
 
 /** Source: kubernetes/pod-lifecycle.csv. */

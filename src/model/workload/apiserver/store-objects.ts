@@ -1,0 +1,50 @@
+import { all, type Process, type Simulator, sleep, wait } from '../../../engine/index.js';
+import { ETCD_ERRORS, type Outcome, type PutRequest } from '../../api/index.js';
+import type { ClientProgram } from '../../client/index.js';
+import { API_TIMEOUT_US, TIMERS_US } from './timing.js';
+
+export type StoredObject = Pick<PutRequest, 'key' | 'value'>;
+
+/** Transactions in flight, and the size of one. etcd's default of --max-txn-ops is 128. */
+const WRITERS = 4;
+const BATCH = { objects: 128, bytes: 256 * 1024 } as const;
+
+/**
+ * Puts objects that have existed for long into etcd, many per transaction and without an API server. They go through Raft like
+ * all other data, so they survive restarts and reach new members.
+ */
+export function* storeObjects(simulator: Simulator, program: ClientProgram, objects: Iterable<StoredObject>): Process {
+  const batches = batchesOf(objects).reverse();
+  if (batches.length === 0) return;
+  const client = program.newClient('earlier-start');
+  yield* wait<void>((done) => client.dial(done));
+  const writer = function* (): Process {
+    for (let success = batches.pop(); success !== undefined; success = batches.pop()) {
+      const request = { kind: 'txn', compares: [], success, failure: [] } as const;
+      const outcome = yield* wait<Outcome>((done) => client.request(request, done, API_TIMEOUT_US));
+      if (outcome.kind !== 'error') continue;
+      const half = outcome.text === ETCD_ERRORS.requestTooLarge.text ? Math.floor(success.length / 2) : 0;
+      if (half > 0) batches.push(success.slice(half), success.slice(0, half));
+      else {
+        yield* sleep(simulator, TIMERS_US.errorPause);
+        batches.push(success);
+      }
+    }
+  };
+  yield* all(Array.from({ length: WRITERS }, writer));
+  client.close();
+}
+
+function batchesOf(objects: Iterable<StoredObject>): PutRequest[][] {
+  const batches: PutRequest[][] = [];
+  let bytes = Number.POSITIVE_INFINITY;
+  for (const { key, value } of objects) {
+    bytes += value.sizeBytes;
+    if (bytes > BATCH.bytes || batches.at(-1)!.length === BATCH.objects) {
+      batches.push([]);
+      bytes = value.sizeBytes;
+    }
+    batches.at(-1)!.push({ kind: 'put', key, value });
+  }
+  return batches;
+}

@@ -1,0 +1,53 @@
+import { type OptionValues, type Process, type Simulator, sleep } from '../../../engine/index.js';
+import { KUBERNETES_RELEASES } from '../apiserver/release.js';
+import type { OPTIONS } from './options.js';
+import { KUBELET } from './timing.js';
+
+/** The longest waits so far. They show how long a cluster takes to forget how it began. */
+export interface Waits {
+  readonly slowestCallUs: number;
+  /** The longest time for which a client's rate limit had less than its whole burst available. */
+  readonly longestLimitedUs: number;
+}
+
+/** About so many API calls wait for each other between the creation of a Deployment and its last status. */
+const CALLS_IN_A_CHAIN = 15;
+/** A cluster that falls behind has no steady state. Its run begins with the backlog of this time, µs. */
+const LONGEST_US = 30_000_000;
+const STEP_US = 1_000_000;
+
+/**
+ * The time before a run in which its cluster gets as much in flight as one that has always run. Each part lasts as long as its
+ * slowest chain of steps. A queue that grows makes it longer faster than it passes.
+ */
+export const leadIn = {
+  /** For pods that start or stop, and for the controllers' queues. These do not depend on the nodes' heartbeats. */
+  *ofPods(simulator: Simulator, options: OptionValues<typeof OPTIONS>, waits: Waits): Process {
+    if (options.podsPerSec === undefined && options.jobsPerSec === undefined) return;
+    const timersUs = longestTimersUs(options);
+    yield* lastFor(simulator, () => Math.max(timersUs, Math.min(timersUs + 2 * waits.longestLimitedUs, LONGEST_US)));
+  },
+  /** For the calls that wait in API servers and in etcd under the whole load. */
+  ofCalls(simulator: Simulator, waits: Waits): Process {
+    return lastFor(simulator, () => Math.min(CALLS_IN_A_CHAIN * waits.slowestCallUs, LONGEST_US));
+  },
+};
+
+/** Sleeps for whole steps, at least one. */
+function* lastFor(simulator: Simulator, neededUs: () => number): Process {
+  const startUs = simulator.nowUs;
+  do yield* sleep(simulator, STEP_US);
+  while (simulator.nowUs - startUs < neededUs());
+}
+
+/** How long a pod waits for its kubelet's timers at most, while it starts, runs as a job, or is deleted. */
+function longestTimersUs({
+  version,
+  containerRuntimeUs,
+  jobsPerSec,
+  jobDurationUs,
+}: OptionValues<typeof OPTIONS>): number {
+  const startUs = KUBELET.volumePollUs + containerRuntimeUs + KUBELET.relistUs;
+  const jobUs = jobsPerSec === undefined ? 0 : jobDurationUs + KUBELET.relistUs;
+  return startUs + Math.max(jobUs, KUBERNETES_RELEASES[version].deletesPodsAtOnce ? 0 : KUBELET.statusSweepUs);
+}

@@ -1,0 +1,75 @@
+// @module-tag long
+import { describe, expect, it } from 'vitest';
+import { Observations } from '../../../src/model/observations.js';
+import { RequestLog, type SeenRequest } from '../../../src/run/drills/request-log.js';
+import { waitingOf } from '../../../src/run/drills/usual.js';
+import { runScenario } from '../../../src/run/index.js';
+import { OPTIONS, resolved } from '../../run/scenarios.js';
+
+const CLUSTER = `
+name: cluster
+cluster: { members: 3, leader: m1, disk: ssd }
+workload: { kind: kubernetes, nodes: 40 }
+stop: { after: 34s }
+`;
+
+function run(set: Record<string, string>) {
+  const observations = new Observations();
+  const log = new RequestLog(observations, 'kubernetes');
+  const { result, startUs, endUs } = runScenario(resolved(CLUSTER, set), { ...OPTIONS, observations });
+  const calls = log.requests(endUs);
+  const sentIn = (fromSec: number, toSec: number): readonly SeenRequest[] =>
+    calls.filter(({ sentUs }) => sentUs >= startUs + 1e6 * fromSec && sentUs < startUs + 1e6 * toSec);
+  return { sentIn, metrics: result.metrics, timeline: result.timeline, leadInSec: (startUs - calls[0]!.sentUs) / 1e6 };
+}
+
+describe('the constructed steady state of a Kubernetes cluster', () => {
+  // After 30 s, everything that was constructed has been deleted or written again, so the cluster has got there the long way.
+  it.each<[string, Record<string, string>]>([
+    ['Deployments', { 'workload.pods': '2/s' }],
+    ['Services', { 'workload.pods': '2/s', 'workload.services': 'true', 'workload.deployments': '100' }],
+    ['pods without a Deployment', { 'workload.pods': '4/s', 'workload.replicas': '0' }],
+    ['jobs', { 'workload.jobs': '2/s', 'workload.job-duration': '5s' }],
+    ['a release that deletes pods late', { 'workload.pods': '2/s', 'workload.version': '"1.20"' }],
+    ['a distant etcd', { 'workload.pods': '2/s', 'network.members.egress.delay': '20ms' }],
+  ])('begins with the calls and the latency that it has 30 s later: %s', (_, set) => {
+    const { sentIn } = run(set);
+    const [first, later] = [sentIn(0, 3), sentIn(30, 33)];
+    for (const kind of new Set([...first, ...later].map((call) => call.kind))) {
+      const [early, late] = [first, later].map((calls) => calls.filter((call) => call.kind === kind).length);
+      // The timers of a kubelet move a call by up to 10 s, so counts vary no more than those of random arrivals.
+      expect(Math.abs(early! - late!), kind).toBeLessThanOrEqual(Math.max(2 * Math.sqrt(late!), 2));
+    }
+    expect(waitingOf(first)!.medianMs / waitingOf(later)!.medianMs).toBeCloseTo(1, 0.5);
+  });
+
+  it('writes the status of nodes from the first second on', () => {
+    const { sentIn } = run({ 'workload.nodes': '3000', 'stop.after': '2s' });
+    const written = sentIn(0, 2).filter(({ kind }) => kind === 'update minions').length;
+    // Each node writes it every 300 s.
+    expect(written).toBeGreaterThan(10);
+    expect(written).toBeLessThan(30);
+  });
+
+  it('has heard of each node at another time', () => {
+    const faults = '[{ at: 0s, action: power-off, zone: true, target: m2 }]';
+    const zones = { 'network.zones': '{ rtt: 1ms, spread: [a, b, c] }', 'cluster.apiservers': '3' };
+    const { metrics } = run({ ...zones, faults, 'workload.lease-holders': '1', 'stop.after': '47s' });
+    // The 13 nodes of the zone renewed their leases up to 10 s before. They have 50 s, and the monitor looks every 5 s.
+    expect(metrics['nodes_not_ready']!.value).toBeGreaterThan(0);
+    expect(metrics['nodes_not_ready']!.value).toBeLessThan(13);
+  });
+
+  it('takes a longer lead-in only where a queue grows', () => {
+    const leadInSec = (pods: string): number => run({ 'workload.pods': pods, 'stop.after': '1s' }).leadInSec;
+    const keepingUp = leadInSec('2/s');
+    expect(keepingUp).toBeLessThan(16);
+    expect(leadInSec('6/s') - keepingUp).toBeCloseTo(28, 0);
+  });
+
+  it('stores its objects also if requests have to be small', () => {
+    const { metrics } = run({ 'cluster.raft.max-request-bytes': '16KiB', 'stop.after': '10s' });
+    expect(metrics['etcd_requests: update leases/kube-node-lease']!.value).toBeGreaterThan(4);
+    expect(metrics['api_calls_failed']!.value).toBe(0);
+  });
+});
