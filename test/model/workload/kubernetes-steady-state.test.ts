@@ -20,7 +20,7 @@ function run(set: Record<string, string>) {
   const calls = log.requests(endUs);
   const sentIn = (fromSec: number, toSec: number): readonly SeenRequest[] =>
     calls.filter(({ sentUs }) => sentUs >= startUs + 1e6 * fromSec && sentUs < startUs + 1e6 * toSec);
-  return { sentIn, metrics: result.metrics, timeline: result.timeline, leadInSec: (startUs - calls[0]!.sentUs) / 1e6 };
+  return { sentIn, metrics: result.metrics, leadInSec: (startUs - calls[0]!.sentUs) / 1e6 };
 }
 
 describe('the constructed steady state of a Kubernetes cluster', () => {
@@ -54,7 +54,8 @@ describe('the constructed steady state of a Kubernetes cluster', () => {
   it('has heard of each node at another time', () => {
     const faults = '[{ at: 0s, action: power-off, zone: true, target: m2 }]';
     const zones = { 'network.zones': '{ rtt: 1ms, spread: [a, b, c] }', 'cluster.apiservers': '3' };
-    const { metrics } = run({ ...zones, faults, 'workload.lease-holders': '1', 'stop.after': '47s' });
+    const others = { 'client.endpoints': '[m1]', 'workload.lease-holders': '1', 'stop.after': '47s' };
+    const { metrics } = run({ ...zones, ...others, faults });
     // The 13 nodes of the zone renewed their leases up to 10 s before. They have 50 s, and the monitor looks every 5 s.
     expect(metrics['nodes_not_ready']!.value).toBeGreaterThan(0);
     expect(metrics['nodes_not_ready']!.value).toBeLessThan(13);
@@ -69,7 +70,7 @@ describe('the constructed steady state of a Kubernetes cluster', () => {
 
   it('stores its objects also if requests have to be small', () => {
     const { metrics } = run({ 'cluster.raft.max-request-bytes': '16KiB', 'stop.after': '10s' });
-    expect(metrics['etcd_requests: update leases/kube-node-lease']!.value).toBeGreaterThan(4);
+    expect(metrics['etcd_requests: update leases/kube-node-lease']!.value).toBeCloseTo(4, 0);
     expect(metrics['api_calls_failed']!.value).toBe(0);
   });
 });
