@@ -43,7 +43,7 @@ export interface TrafficObserver {
   answered(kind: string, request: Request, outcome: Outcome): void;
   watched(client: string, events: readonly WatchEvent[]): void;
   /** etcd has ended the watch of a cache. @param apiserver its number, from 0 */
-  watchEnded(apiserver: number, next: 'retried' | 'reinitialized'): void;
+  watchEnded(apiserver: number, next: 'retried' | 'reinitialized', times: number): void;
 }
 
 export interface ApiserverParts {
@@ -326,7 +326,8 @@ export class Apiserver {
     this.progress.set(client, new ProgressRequester(simulator, etcd, cache));
     const traffic = this.others.has(etcd) ? undefined : this.parts.traffic;
     const watched = (events: readonly WatchEvent[]): void => traffic?.watched(client, events);
-    const ended = (next: 'retried' | 'reinitialized'): void => this.parts.traffic?.watchEnded(this.index, next);
+    const ended = (next: 'retried' | 'reinitialized', times: number): void =>
+      this.parts.traffic?.watchEnded(this.index, next, times);
     new Reflector({ apiserver: this, name: client, etcd, watched, ended }).follow(revision);
   }
 

@@ -5,6 +5,7 @@ import type { Machine } from './machine.js';
 import type { Release } from './release.js';
 import type { ResourceCache } from './resource-cache.js';
 import { prefixOf } from './resource-keys.js';
+import { RetryStorm } from './retry-storm.js';
 import type { Tally } from './tally.js';
 import { CACHE_EVENT_US, TIMERS_US } from './timing.js';
 
@@ -26,7 +27,7 @@ interface ReflectorParts {
   /** Learns of events as they arrive. */
   readonly watched: (events: readonly WatchEvent[]) => void;
   /** Learns what becomes of a watch that etcd has ended. */
-  readonly ended: (next: 'retried' | 'reinitialized') => void;
+  readonly ended: (next: 'retried' | 'reinitialized', times: number) => void;
 }
 
 /**
@@ -41,6 +42,7 @@ const RETRY_CPU_US = 157;
 /** Keeps an apiserver's cache of one resource up to date with a watch, which ends whenever its member has no leader. */
 export class Reflector {
   private readonly parts: ReflectorParts;
+  private readonly storm = new RetryStorm();
   private firstErrorUs = 0;
   private lastErrorUs = Number.NEGATIVE_INFINITY;
 
@@ -67,6 +69,7 @@ export class Reflector {
         requiresLeader: true,
       },
       {
+        created: () => this.storm.end(),
         events: (events) => {
           seen = events.at(-1)!.kv.modRevision;
           watched(events);
@@ -78,12 +81,25 @@ export class Reflector {
         progress: (now) => machine.workThen(CACHE_EVENT_US, () => cache.moveTo(now)),
         leaderLost: () => {
           if (!release.resumesWatches || !this.mayRetry()) return spawn(this.startOver());
-          this.parts.ended('retried');
-          machine.workThen(RETRY_CPU_US, () => this.follow(seen));
+          this.retry(seen);
         },
         canceled: () => spawn(this.startOver()),
       },
     );
+  }
+
+  private retry(revision: number): void {
+    const { machine } = this.parts.apiserver;
+    const { simulator } = machine;
+    const { retries, notBeforeUs } = this.storm.refused(simulator.nowUs);
+    const follow = (): void => {
+      if (machine.isUp) this.follow(revision);
+    };
+    this.parts.ended('retried', retries);
+    machine.workThen(retries * RETRY_CPU_US, () => {
+      if (notBeforeUs > simulator.nowUs) simulator.scheduleAt(notBeforeUs, follow, undefined);
+      else follow();
+    });
   }
 
   /** Notes an error that has just happened. */
@@ -106,7 +122,7 @@ export class Reflector {
     this.lastErrorUs = Number.NEGATIVE_INFINITY;
     cache.isReady = false;
     cache.unreadySinceUs = simulator.nowUs;
-    ended('reinitialized');
+    ended('reinitialized', 1);
     for (;;) {
       yield* sleep(simulator, TIMERS_US.errorPause);
       if (!apiserver.machine.isUp) return;

@@ -37,10 +37,10 @@ export class ApiserverRecord {
   };
 
   /** etcd has ended the watch of a cache. */
-  cacheWatchEnded(index: number, next: keyof typeof NOTES): void {
+  cacheWatchEnded(index: number, next: keyof typeof NOTES, times: number): void {
     if (!this.isCounting) return;
     const { nowUs } = this.env.simulator;
-    this.counts[next === 'retried' ? 'watch_retries' : 'watch_cache_restarts']++;
+    this.counts[next === 'retried' ? 'watch_retries' : 'watch_cache_restarts'] += times;
     const key = `${next} ${index}`;
     let episode = this.episodes.get(key);
     if (episode === undefined || nowUs - episode.lastUs > EPISODE_PAUSE_US) {
@@ -48,7 +48,9 @@ export class ApiserverRecord {
       this.episodes.set(key, episode);
     }
     episode.lastUs = nowUs;
-    if (++episode.count === (next === 'retried' ? STORM_RETRIES : 1)) this.note(index, NOTES[next]);
+    const missing = (next === 'retried' ? STORM_RETRIES : 1) - episode.count;
+    episode.count += times;
+    if (missing > 0 && missing <= times) this.note(index, NOTES[next]);
   }
 
   /** A process ends although its machine has power. @param how as a clause, after the apiserver's name */

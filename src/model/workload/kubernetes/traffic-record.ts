@@ -63,8 +63,8 @@ export class TrafficRecord implements TrafficObserver {
     this.receivedBytes += bytes;
   }
 
-  watchEnded(apiserver: number, next: 'retried' | 'reinitialized'): void {
-    this.apiservers.cacheWatchEnded(apiserver, next);
+  watchEnded(apiserver: number, next: 'retried' | 'reinitialized', times: number): void {
+    this.apiservers.cacheWatchEnded(apiserver, next, times);
   }
 
   /** Reports everything per second. */
