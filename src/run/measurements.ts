@@ -5,12 +5,12 @@ import { Sample } from './sample.js';
 import type { UnansweredRequest } from './unanswered.js';
 
 /** What a run gives of a sample, besides its count. */
-const STATISTICS: Readonly<Record<string, (sample: Sample) => number>> = {
-  mean: (sample) => sample.mean,
-  median: (sample) => sample.quantile(0.5),
-  p95: (sample) => sample.quantile(0.95),
-  p99: (sample) => sample.quantile(0.99),
-  min: (sample) => sample.quantile(0),
+const STATISTICS: Readonly<Record<string, (sample: Sample, zeros?: number) => number>> = {
+  mean: (sample, zeros = 0) => sample.sum / (sample.count + zeros),
+  median: (sample, zeros) => sample.quantile(0.5, zeros),
+  p95: (sample, zeros) => sample.quantile(0.95, zeros),
+  p99: (sample, zeros) => sample.quantile(0.99, zeros),
+  min: (sample, zeros) => sample.quantile(0, zeros),
   max: (sample) => sample.quantile(1),
 };
 
@@ -50,6 +50,27 @@ export class Measurements {
 
   has(metric: string): boolean {
     return this.reported.has(metric);
+  }
+
+  /** How many samples a metric such as `put_latency_p99` has so far. */
+  samplesOf(metric: string): number {
+    return this.statisticOf(metric)?.sample.count ?? 0;
+  }
+
+  /** The least that a metric can be at the end of the run, if that is known. @param laterSamples how many may still come */
+  lowerBound(metric: string, laterSamples: number): MetricValue | undefined {
+    const reported = this.reported.get(metric);
+    if (reported?.isLowerBound) return { value: reported.value, unit: reported.unit, isLowerBound: true };
+    const { sample, unit = '', of } = this.statisticOf(metric) ?? {};
+    // Samples of other quantities may be negative.
+    if (sample === undefined || of === undefined || !(unit in DURATION_UNITS)) return undefined;
+    return { value: of(sample, laterSamples), unit, isLowerBound: true };
+  }
+
+  private statisticOf(metric: string) {
+    const at = metric.lastIndexOf('_');
+    const observed = this.samples.get(metric.slice(0, at));
+    return observed && { ...observed, of: STATISTICS[metric.slice(at + 1)] };
   }
 
   /** What has been observed so far of each metric that is a duration. */

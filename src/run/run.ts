@@ -46,9 +46,13 @@ export interface RunOptions {
   readonly observations?: Observations;
   readonly plugIns?: PlugInUse;
   /** Is asked after every simulated second whether the run may end there. */
-  readonly isOver?: ((times: Pick<RunOutput, 'startUs' | 'endUs'>) => boolean) | undefined;
+  readonly isOver?: ((run: RunSoFar) => boolean) | undefined;
   /** Finds classifiers that are not files on this machine; undefined for the others. */
   readonly modelNamed?: ((name: string) => Classifier | undefined) | undefined;
+}
+
+export interface RunSoFar extends Pick<RunOutput, 'startUs' | 'endUs'> {
+  readonly measurements: Pick<Measurements, 'samplesOf' | 'lowerBound'>;
 }
 
 export interface RunOutput {
@@ -191,7 +195,7 @@ function run(scenario: ResolvedScenario, options: RunOptions): RunOutput {
   for (let endUs = simulator.nowUs; ; ) {
     endUs = isOver === undefined ? lastUs : Math.min(endUs + 1_000_000, lastUs);
     simulator.run(endUs);
-    if (simulator.nowUs < endUs || endUs === lastUs || isOver?.({ startUs, endUs })) break;
+    if (simulator.nowUs < endUs || endUs === lastUs || isOver?.({ startUs, endUs, measurements })) break;
   }
   const scraped = scraping?.finish();
   const open = workload.end();

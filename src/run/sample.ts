@@ -42,10 +42,15 @@ export class Sample {
     return this.sum / this.count;
   }
 
-  /** With linear interpolation between order statistics (R's type 7). @param q 0..1 */
-  quantile(q: number): number {
+  /**
+   * With linear interpolation between order statistics (R's type 7).
+   *
+   * @param q 0..1
+   * @param zeros further observations of 0, for a sample without negative values
+   */
+  quantile(q: number, zeros = 0): number {
     this.merge();
-    const at = (this.count - 1) * q;
+    const at = (this.count + zeros - 1) * q - zeros;
     const below = Math.floor(at);
     const value = this.ordered(below);
     const above = this.ordered(Math.min(below + 1, this.count - 1));
@@ -54,6 +59,7 @@ export class Sample {
 
   /** The value at this place of all observations in ascending order, from 0. */
   private ordered(place: number): number {
+    if (place < 0) return 0;
     let low = 0;
     let high = this.upTo.length - 1;
     while (low < high) {

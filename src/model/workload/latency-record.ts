@@ -3,7 +3,7 @@ import type { EtcdClient } from '../client/index.js';
 import { LongestGap } from './longest-gap.js';
 import type { RequestKind } from './open-requests.js';
 import { OPERATION_NAMES } from './operation-source.js';
-import type { WorkloadEnv } from './workload.js';
+import { SO_FAR, type WorkloadEnv } from './workload.js';
 
 const REQUEST_NAMES = [...OPERATION_NAMES, 'list', 'lease_grant', 'lease_keep_alive', 'compact'] as const;
 /** What the latencies of requests are called: `put` has `put_latency`. */
@@ -86,7 +86,7 @@ export class LatencyRecord {
     const { nowUs } = this.env.simulator;
     this.env.observe('wait', 'ms', (nowUs - invokedUs) / 1000);
     if (outcome.kind === 'error') {
-      this.errors++;
+      this.env.report('errors', 'count', ++this.errors, SO_FAR);
       this.errorsByText.set(outcome.text, (this.errorsByText.get(outcome.text) ?? 0) + 1);
       return;
     }

@@ -14,6 +14,9 @@ export interface PowerLoss {
   readonly scope: 'machine' | 'zone';
 }
 
+/** For `WorkloadEnv.report`: a count that is reported again at the end. */
+export const SO_FAR = { isLowerBound: true } as const;
+
 /** What a workload may use, and where it reports its results. */
 export interface WorkloadEnv {
   readonly simulator: Simulator;
@@ -38,7 +41,8 @@ export interface WorkloadEnv {
   /**
    * Reports a metric of the whole run: `report('total', 's', 12.5)`. A later value replaces an earlier one of the same name.
    *
-   * @param about `isLowerBound` marks a duration that had not ended when the run did
+   * @param about `isLowerBound` marks a duration that had not ended when the run did, or a count so far. A run may be stopped when
+   *   such a count has failed an assertion.
    */
   report(metric: string, unit: string, value: number, about?: { readonly isLowerBound?: boolean }): void;
   /** Adds a line to the run's timeline. */

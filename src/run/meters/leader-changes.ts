@@ -1,13 +1,15 @@
 import type { MeasuredRun, Meter } from './meter.js';
 
 /** How often a member became the leader. */
-export function leaderChanges({ observations }: MeasuredRun): Meter {
+export function leaderChanges({ observations, measurements }: MeasuredRun): Meter {
   let count = 0;
-  observations.subscribe('roles', ({ kind }) => {
-    if (kind === 'became-leader') count++;
-  });
-  const begin = (): void => {
-    count = 0;
+  const set = (sofar: number): void => {
+    count = sofar;
+    measurements.report('leader_changes', 'count', count, { isLowerBound: true });
   };
+  observations.subscribe('roles', ({ kind }) => {
+    if (kind === 'became-leader') set(count + 1);
+  });
+  const begin = (): void => set(0);
   return { start: begin, restart: begin, report: ({ figure }) => figure('leader_changes', 'count', count) };
 }

@@ -13,7 +13,7 @@ export interface MeasuredRun {
   readonly scenario: ResolvedScenario;
   readonly warmUp: WarmUp;
   readonly observations: Observations;
-  readonly measurements: Pick<Measurements, 'durations'>;
+  readonly measurements: Pick<Measurements, 'durations' | 'report'>;
   readonly load: LoadPattern;
   /** It does not exist yet when the meters are made, so that they can subscribe to what it publishes. */
   readonly cluster: Cluster;

@@ -24,6 +24,8 @@ export type ProbeName = keyof typeof probes;
 export interface Measured {
   readonly metrics: Readonly<Record<string, MetricValue>>;
   readonly samples?: Samples;
+  /** Set if the run was stopped because it had failed: the metrics of the part that ran. `metrics` has only those that failed. */
+  readonly untilStopped?: Measured['metrics'];
 }
 
 export function metricsQuestion(probe: ProbeName | undefined): Question<Measured> {

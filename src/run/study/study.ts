@@ -2,7 +2,7 @@ import type { Choices } from '../../scenario/index.js';
 import type { Drill, Drilled, DrillPlan, Seen, Usual } from '../drills/index.js';
 import { drillMetrics } from '../drills/metrics.js';
 import { drilled, planDrill, watchedFor } from '../drills/plan.js';
-import type { MetricValue } from '../result.js';
+import type { Measured } from '../probes/index.js';
 import { openPool } from '../tasks/pool.js';
 import type { SimulationTask } from '../tasks/simulate.js';
 import type { PoolOptions, WorkerPool } from '../tasks/task.js';
@@ -31,9 +31,8 @@ export interface VariantRuns {
   readonly drills: DrillOutput | undefined;
 }
 
-export interface Replication {
+export interface Replication extends Omit<Measured, 'samples'> {
   readonly replication: number;
-  readonly metrics: Readonly<Record<string, MetricValue>>;
 }
 
 export interface DrillOutput {
@@ -106,6 +105,7 @@ export class Study {
       runs: replications.map((replication, r) => {
         const ofDrills = outputs[i]?.rows.map(({ plan, seen }) => drillMetrics(plan.drill, seen[r]!.impact)) ?? [];
         return {
+          ...normal[i]?.[r],
           replication,
           metrics: Object.assign({}, normal[i]?.[r]?.metrics ?? outputs[i]?.usual[r]?.outlook, ...ofDrills),
         };

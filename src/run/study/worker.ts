@@ -1,6 +1,8 @@
 import type { ResolvedScenario } from '../../scenario/config.js';
+import type { Assertion } from '../assertions.js';
 import { failureQuestion, type InjectedFailure, type Seen, usualQuestion } from '../drills/question.js';
 import type { Usual } from '../drills/usual.js';
+import { untilFailedQuestion } from '../early-stop.js';
 import type { RunSummary } from '../experiments/summary.js';
 import { type Measured, metricsQuestion, type ProbeName } from '../probes/index.js';
 import { type Question, type SimulationTask, simulate } from '../tasks/simulate.js';
@@ -26,6 +28,8 @@ export interface StudyTask extends SimulationTask {
   readonly title?: string | undefined;
   readonly probe?: ProbeName | undefined;
   readonly failure?: InjectedFailure;
+  /** For `metrics` without a probe: the run is stopped when it has failed one of these. */
+  readonly untilFailed?: readonly Assertion[] | undefined;
 }
 
 export interface Order extends StudyTask {
@@ -37,7 +41,7 @@ export interface Order extends StudyTask {
 class TooManyEvents extends Error {}
 
 const QUESTIONS: { readonly [Name in keyof Answers]: (task: StudyTask) => Question<Answers[Name]> } = {
-  metrics: ({ probe }) => metricsQuestion(probe),
+  metrics: ({ probe, untilFailed }) => (untilFailed ? untilFailedQuestion(untilFailed) : metricsQuestion(probe)),
   usual: () => usualQuestion,
   failure: ({ failure }) => failureQuestion(failure!),
   summary: ({ summary }) => ({

@@ -10,7 +10,7 @@ export interface ProbeRun {
   readonly replication: number;
 }
 
-export type ProbeResult = Required<Measured>;
+export type ProbeResult = Required<Pick<Measured, 'metrics' | 'samples'>>;
 
 /** A study, and the file that all its documents are variants of. */
 export class Laboratory {

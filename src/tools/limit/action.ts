@@ -34,8 +34,8 @@ import { COVERED, caveatsOf, isCovered } from './caveats.js';
 import { type limitCommand, REPLICATIONS } from './command.js';
 import { checkedOf, endsOf, type Limit, limitCsv, limitData, type TriedValue } from './limit.js';
 import { type Point, type SearchRange, searchRange } from './range.js';
-import { search } from './search.js';
-import { type Reading, Trials } from './trials.js';
+import { bracketsOf, search } from './search.js';
+import { isStopped, type Reading, Trials, type VariantResult } from './trials.js';
 
 type Options = OptionsOf<typeof limitCommand>;
 
@@ -70,25 +70,37 @@ export default async function findLimit(session: Session, name: string, options:
   let bottleneck: Bottleneck | undefined;
   const runs = await withStudy({ jobs, plugIns, signal }, async (study) => {
     const trials = new Trials({ study, variant, assertions, replications });
-    const judge = async (point: Point, set = setAt(point)): Promise<TriedValue> => {
-      const trial = await trials.judge(set);
-      return { ...point, ...trial, isCovered: !isLoad || isCovered(read(set).scenario, trial.worst) };
+    const triedAt = (point: Point, result: VariantResult): TriedValue => {
+      const covered = !isLoad || isCovered(read(result.set).scenario, result.worst);
+      return { ...point, ...result, isCovered: covered };
     };
-    const attempt = async (point: Point): Promise<TriedValue> => {
-      const outcome = tried.find(({ value }) => value === point.value) ?? (await judge(point));
-      tried = [...new Set([...tried, outcome])].sort((a, b) => a.value - b.value);
+    const record = (outcome: TriedValue): TriedValue => {
+      tried = [...tried.filter(({ value }) => value !== outcome.value), outcome].sort((a, b) => a.value - b.value);
       say(progressText({ range, tried }, outcome));
       return outcome;
     };
+    // The answer quotes the scenario's own value.
+    const attempt = async (point: Point): Promise<TriedValue> =>
+      tried.find(({ value }) => value === point.value) ??
+      record(triedAt(point, await trials.judge(setAt(point), point.value === range.own?.value ? 'whole' : undefined)));
     try {
       say(`searching ${range.path} from ${range.low.text} to ${range.high.text}`);
-      await search({ range, precision, isLoad, attempt });
+      for (;;) {
+        await search({ range, precision, isLoad, attempt });
+        const end = stoppedEnd({ tried, range });
+        if (end === undefined) break;
+        // If it passes after all, the search goes on from there.
+        record(triedAt(end, await trials.inFull(end)));
+      }
       checkMeasured(tried);
       // The headroom ends with what the model covers.
       const isInside = range.low.value < COVERED.nodes && COVERED.nodes < (endsOf({ tried, range }).passes?.value ?? 0);
       if (range.path === 'workload.nodes' && isInside)
         await attempt({ text: String(COVERED.nodes), value: COVERED.nodes });
-      own = range.own && (tried.find(({ value }) => value === range.own!.value) ?? (await judge(range.own, valid.set)));
+      own =
+        range.own &&
+        (tried.find(({ value }) => value === range.own!.value) ??
+          triedAt(range.own, await trials.judge(valid.set, 'whole')));
       const { fails } = endsOf({ tried, range });
       if (fails !== undefined) {
         say('relieving resources, to find the bottleneck');
@@ -164,10 +176,17 @@ async function assertionsFor(
   throw new UsageError('expected an assertion that says what must hold, found none', `add --expect '${example}'`);
 }
 
+/** A failing value that the answer would rest on, and whose runs were stopped. */
+function stoppedEnd(sofar: Pick<Limit, 'tried' | 'range'>): TriedValue | undefined {
+  const ends = [endsOf(sofar).fails, ...bracketsOf(checkedOf(sofar.tried)).map(({ fails }) => fails)];
+  return ends.find((end) => end?.runs.some(isStopped));
+}
+
 /** An assertion on a metric that the scenario never has says nothing about the setting. */
 function checkMeasured(tried: readonly TriedValue[]): void {
   const isMissing = ({ finding }: Reading): boolean => finding?.kind === 'not-measured' && finding.why === NOT_MEASURED;
-  const missing = tried[0]!.readings.find((_, i) => tried.every(({ readings }) => isMissing(readings[i]!)));
+  const whole = tried.filter(({ runs }) => !runs.some(isStopped));
+  const missing = whole[0]?.readings.find((_, i) => whole.every(({ readings }) => isMissing(readings[i]!)));
   if (missing === undefined) return;
   const { text, metric } = missing.assertion;
   throw new UsageError(`'${text}': no run has measured ${metric}`, "etcdsim run --metrics '*' shows what is measured");

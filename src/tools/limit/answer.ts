@@ -9,7 +9,7 @@ import { COVERED } from './caveats.js';
 import { checkedOf, endsOf, headroomOf, type Limit, type TriedValue } from './limit.js';
 import type { Point } from './range.js';
 import { ascending, type Bracket, bracketsOf, isMaximum, mainBracket } from './search.js';
-import type { Reading, VariantResult } from './trials.js';
+import { type Reading, STOPPED, type VariantResult } from './trials.js';
 
 /** `7,400`, `15 ms`, `200/s`, `10 min`. */
 export function pointText({ text }: Point): string {
@@ -20,6 +20,7 @@ export function pointText({ text }: Point): string {
 }
 
 export function readingText(reading: Reading): string {
+  if (reading.finding === STOPPED) return 'not checked';
   return reading.worst === undefined ? 'not measured' : boundText(reading) + amountText(reading.worst, reading.unit);
 }
 
@@ -29,7 +30,7 @@ export function outcomeText({ passes, unchecked }: VariantResult): string {
 
 /** `api_latency_p99 is 6.13 s`, of the assertions that fail in `failing`. */
 function valuesText({ readings }: VariantResult, failing: VariantResult): string {
-  const own = readings.filter((_, i) => failing.passes || failing.readings[i]!.finding !== undefined);
+  const own = readings.filter((_, i) => failing.passes || (failing.readings[i]!.finding ?? STOPPED) !== STOPPED);
   return listed(own.map((reading) => `${reading.assertion.metric} is ${readingText(reading)}`));
 }
 

@@ -6,7 +6,7 @@ import type { FigureSeries, FigureSpec } from '../../run/result.js';
 import { listed, sentences } from '../../words/list.js';
 import { limitAnswer, outcomeText, pointText, readingText } from './answer.js';
 import { checkedOf, endsOf, type Limit } from './limit.js';
-import type { VariantResult } from './trials.js';
+import { isStopped, type VariantResult } from './trials.js';
 
 /** Far beyond a limit, a metric is so large that the threshold would lie on the axis. The chart ends at this multiple of it. */
 const HIGHEST = 4;
@@ -71,6 +71,9 @@ export function limitReport(limit: Limit, text: string): ReportOfCommand {
         replications === 1
           ? 'Each value has one run.'
           : `Each row has the worst of its runs; a value passes if all ${replications} do.`,
+        tried.some(({ runs }) => runs.some(isStopped))
+          ? 'Runs that had failed were stopped, except next to the limit.'
+          : '',
         limit.isInterrupted ? 'The search was interrupted.' : '',
         last.value < range.high.value ? `Values above ${pointText(last)} were not tried.` : '',
       ),

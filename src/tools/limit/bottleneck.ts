@@ -68,7 +68,7 @@ export async function findBottleneck(
       if (!relieved.passes) return undefined;
       if (reliefs.every(({ isUsedUp }) => isUsedUp)) return { reliefs, relieved, tried };
       if (unrelieved.length < relieved.runs.length)
-        unrelieved.push(...strains((await trials.run([failing.set], replications))[0]!));
+        unrelieved.push(...strains((await trials.run([failing.set], replications, 'whole'))[0]!));
       const after = strains(relieved);
       const before = unrelieved.slice(0, after.length);
       const isSignificant = confidenceInterval(before.map((each, i) => each - after[i]!)).ciLow > 0;

@@ -21,7 +21,8 @@ function kubernetesOf({ workload }: ResolvedScenario) {
 }
 
 /** Whether the model covers the load of a run. */
-export function isCovered(scenario: ResolvedScenario, { metrics }: Replication): boolean {
+export function isCovered(scenario: ResolvedScenario, run: Replication): boolean {
+  const metrics = run.untilStopped ?? run.metrics;
   const callsPerSec = (metrics['api_calls']?.value ?? 0) / (metrics['virtual_time']?.value || 1);
   return (kubernetesOf(scenario)?.nodes ?? 0) <= COVERED.nodes && callsPerSec <= COVERED.callsPerSec;
 }

@@ -2,7 +2,7 @@ import { csv } from '../../report/csv.js';
 import type { Bottleneck } from './bottleneck.js';
 import type { Point, SearchRange } from './range.js';
 import { bracketsOf, isMaximum, mainBracket } from './search.js';
-import { strainOf, type VariantResult } from './trials.js';
+import { isStopped, strainOf, type VariantResult } from './trials.js';
 
 export interface TriedValue extends Point, VariantResult {
   /** False for a load beyond what the model covers. */
@@ -124,6 +124,7 @@ export function limitData(limit: Limit, warnings: readonly string[]): object {
       checked: each.unchecked === undefined,
       covered: each.isCovered,
       replications: each.runs.length,
+      stopped: each.runs.some(isStopped),
       assertions: readings(each),
     })),
   };

@@ -31,15 +31,26 @@ export interface VariantResult {
   readonly worst: Replication;
 }
 
+type RunLength = 'until-failed' | 'whole';
+
+export function isStopped({ untilStopped }: Replication): boolean {
+  return untilStopped !== undefined;
+}
+
+/** Why an assertion has no value: its run ended when it had failed another. */
+export const STOPPED: Finding = { kind: 'not-checked', why: 'the run was stopped' };
+
+/** The runs that can tell whether an assertion holds. */
+function telling({ metric }: Assertion, runs: readonly Replication[]): readonly Replication[] {
+  return runs.filter((run) => !isStopped(run) || metric in run.metrics);
+}
+
 interface Parts {
   readonly study: Study;
   readonly variant: Variant;
   readonly assertions: readonly Assertion[];
   readonly replications: number;
 }
-
-/** So many replications run before the others. A value that fails in one of them needs no more. */
-const FIRST = 2;
 
 /** Runs variants of a scenario, with the drills that its assertions name, and judges them. */
 export class Trials {
@@ -49,17 +60,33 @@ export class Trials {
     this.parts = parts;
   }
 
-  /** Runs all replications, unless an early one fails. */
-  async judge(set: readonly Setting[]): Promise<VariantResult> {
-    const all = firstReplications(this.parts.replications);
-    const [first] = await this.run([set], all.slice(0, FIRST));
-    if (!first!.passes || all.length <= FIRST) return first!;
-    const [rest] = await this.run([set], all.slice(FIRST));
-    return this.trialOf(set, [...first!.runs, ...rest!.runs]);
+  /** Runs the first replication, and the others only if it passes. */
+  async judge(set: readonly Setting[], length: RunLength = 'until-failed'): Promise<VariantResult> {
+    const [first] = await this.run([set], [0], length);
+    return await this.withOthers(first!, length);
   }
 
-  /** @returns one trial per variant */
-  async run(sets: readonly (readonly Setting[])[], replications: readonly number[]): Promise<readonly VariantResult[]> {
+  /** Runs to their ends the replications that were stopped. If they pass after all, the others run too. */
+  async inFull({ set, runs }: VariantResult): Promise<VariantResult> {
+    const stopped = runs.filter(isStopped).map(({ replication }) => replication);
+    const [again] = await this.run([set], stopped, 'whole');
+    const all = runs.map((run) => again!.runs.find(({ replication }) => replication === run.replication) ?? run);
+    return await this.withOthers(this.trialOf(set, all), 'whole');
+  }
+
+  private async withOthers(sofar: VariantResult, length: RunLength): Promise<VariantResult> {
+    const { set, runs, passes } = sofar;
+    if (!passes) return sofar;
+    const [others] = await this.run([set], firstReplications(this.parts.replications).slice(runs.length), length);
+    return this.trialOf(set, [...runs, ...others!.runs]);
+  }
+
+  /** @returns one result per variant */
+  async run(
+    sets: readonly (readonly Setting[])[],
+    replications: readonly number[],
+    length: RunLength = 'until-failed',
+  ): Promise<readonly VariantResult[]> {
     const { study, variant, assertions } = this.parts;
     const failures = assertions.map(failureOf);
     const plan = {
@@ -67,8 +94,9 @@ export class Trials {
       drills: drills.filter(({ name }) => failures.includes(name)),
       onlyDrills: !failures.includes(undefined),
     };
+    const untilFailed = length === 'whole' ? undefined : assertions.filter((_, i) => failures[i] === undefined);
     const all = await study.run(
-      sets.map((set) => ({ ...variant, set })),
+      sets.map((set) => ({ ...variant, set, untilFailed })),
       plan,
     );
     return all.map(({ runs }, i) => this.trialOf(sets[i]!, runs));
@@ -76,7 +104,7 @@ export class Trials {
 
   trialOf(set: readonly Setting[], runs: readonly Replication[]): VariantResult {
     const { assertions } = this.parts;
-    const failed = assertions.flatMap((assertion) => failedRuns(assertion, runs).slice(0, 1));
+    const failed = assertions.flatMap((assertion) => failedRuns(assertion, telling(assertion, runs)).slice(0, 1));
     const worst = failed.find(({ finding }) => finding.kind !== 'not-checked') ?? failed[0];
     return {
       set,
@@ -89,23 +117,29 @@ export class Trials {
   }
 }
 
-function readingOf(assertion: Assertion, runs: readonly Replication[]): Reading {
+function readingOf(assertion: Assertion, all: readonly Replication[]): Reading {
+  const runs = telling(assertion, all);
   const { metric, comparison, limit } = assertion;
   const [failed] = failedRuns(assertion, runs);
   const isLower = comparison.startsWith('>');
   const judged = ({ value, withUnanswered }: MetricValue): number => (isLower ? value : (withUnanswered ?? value));
-  const telling = failed ? [failed.run] : runs;
-  const found = telling.flatMap(({ metrics }) => metrics[metric] ?? []);
-  const unit = runs.map(({ metrics }) => metrics[metric]?.unit).find((each) => each !== undefined) ?? '';
+  const worst = failed ? [failed.run] : runs;
+  const found = worst.flatMap(({ metrics }) => metrics[metric] ?? []);
+  const unit =
+    all
+      .map(({ metrics, untilStopped }) => (metrics[metric] ?? untilStopped?.[metric])?.unit)
+      .find((each) => each !== undefined) ?? '';
   const threshold = typeof limit === 'number' ? limit : readAmount(limit, unit);
-  const isMeasured = found.length > 0 && failed?.finding.kind !== 'not-measured';
+  const isMeasured = failed
+    ? found.length > 0 && failed.finding.kind !== 'not-measured'
+    : found.length > 0 && runs.length === all.length;
   return {
     assertion,
     worst: isMeasured ? (isLower ? Math.min : Math.max)(...found.map(judged)) : undefined,
-    isLowerBound: hasLowerBound(telling, metric),
+    isLowerBound: hasLowerBound(worst, metric),
     unit,
     threshold: typeof threshold === 'number' ? threshold : undefined,
-    finding: failed?.finding,
+    finding: failed?.finding ?? (runs.length < all.length ? STOPPED : undefined),
   };
 }
 

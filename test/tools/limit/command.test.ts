@@ -63,6 +63,41 @@ describe('limit', () => {
     expect(found.passes).toBeLessThan(found.fails);
   });
 
+  test('stops runs that have failed, but not at the limit, and says nothing of their other assertions', async () => {
+    const flags = ['--expect', 'errors = 0', '--set', 'stop.after=4s', '--set', 'workload.rate=5/s'];
+    const found = await limit(file(OPEN), 'cluster.disk.fsync=1ms..1s', 'put_latency_max < 100ms', ...flags);
+    const at = (value: number) => found.tried.find((each: { value: number }) => each.value === value);
+    expect(at(found.fails)).toMatchObject({ stopped: false, assertions: [{ passes: false }, { passes: true }] });
+    expect(at(found.fails).assertions[0].isLowerBound).toBeUndefined();
+    expect(at(1000)).toMatchObject({
+      stopped: true,
+      checked: true,
+      replications: 1,
+      assertions: [
+        { isLowerBound: true, passes: false },
+        { worst: null, passes: false },
+      ],
+    });
+  });
+
+  test('goes on if a run that was stopped passes in full', async () => {
+    // The few requests of the first seconds take as long as the delay. The many that follow are fast.
+    const late = `
+name: late
+cluster: { leader: m1 }
+client: { balancer: { name: fixed, to: m1 } }
+workload:
+  kind: mixed
+  streams:
+    writes: { operations: put, rate: 10/s, for: 3s }
+    reads: { operations: sget, rate: 1000/s, at: 3s }
+stop: { after: 4s }`;
+    const flags = ['--vary', 'cluster.disk.fsync=10ms..200ms', '--expect', 'wait_p95 < 50ms', '--replications', '1'];
+    const { stdout, stderr } = await invoke('limit', file(late), ...flags, '--format', 'json');
+    expect(stderr).toMatch(/^200 ms fails: wait_p95 is over .*^200 ms passes/ms);
+    expect(JSON.parse(stdout)).toMatchObject({ passes: 200, fails: null });
+  });
+
   test('judges drills', async () => {
     const few = ['--precision', '50%', '--replications', '2', '--set', 'workload.rate=10/s'];
     const found = await limit(

@@ -2,7 +2,7 @@ import type { Answer, ApiCall } from '../apiserver/api-call.js';
 import { type CallEnd, type CallObserver, isUser } from '../apiserver/api-client.js';
 import type { ApiCaller, ApiFailure, ApiVerb } from '../events.js';
 import type { RequestKind } from '../open-requests.js';
-import type { WorkloadEnv } from '../workload.js';
+import { SO_FAR, type WorkloadEnv } from '../workload.js';
 import type { Waits } from './lead-in.js';
 import { SLOW_CALL_US } from './timing.js';
 
@@ -124,7 +124,9 @@ export class ApiRecord implements CallObserver, Waits {
   /** @param part is also counted under a name of its own */
   private count(metric: string, part?: string): void {
     if (!this.isCounting) return;
-    this.counts.set(metric, (this.counts.get(metric) ?? 0) + 1);
+    const count = (this.counts.get(metric) ?? 0) + 1;
+    this.counts.set(metric, count);
+    this.env.report(metric, 'count', count, SO_FAR);
     if (part !== undefined) this.count(`${metric}: ${part}`);
   }
 }

@@ -1,7 +1,7 @@
 import type { ComponentEvent } from '../events.js';
 import { ALL_NODES_READY, leaseLostNote } from '../notes.js';
 import { Signal } from '../signal.js';
-import type { WorkloadEnv } from '../workload.js';
+import { SO_FAR, type WorkloadEnv } from '../workload.js';
 import { ApiRecord } from './api-record.js';
 import { ApiserverRecord } from './apiserver-record.js';
 import { TrafficRecord } from './traffic-record.js';
@@ -96,7 +96,7 @@ export class LeaderRecord {
   }
 
   lost(component: string, identity: string): void {
-    if (this.isCounting) this.lostLeases++;
+    if (this.isCounting) this.env.report('leases_lost', 'count', ++this.lostLeases, SO_FAR);
     this.note(leaseLostNote(TITLES[component]!));
     this.tell('component-lost-lease', component, identity);
     this.stops(component, identity);
@@ -166,7 +166,7 @@ export class NodeRecord {
 
   gaveUp(node: string): void {
     if (!this.isCounting) return;
-    this.givenUp.add(node);
+    this.env.report('nodes_not_ready', 'count', this.givenUp.add(node).size, SO_FAR);
     if (this.sinceUs !== undefined) return;
     this.sinceUs = this.env.simulator.nowUs;
     this.env.note('the first node is marked NotReady');
