@@ -61,9 +61,11 @@ export function firstReplications(count: number, from = 0): readonly number[] {
 
 /** Runs variants of scenarios, with the command's cache and on one pool of threads. Its methods throw an `AbortError` when its signal ends them. */
 export class Study {
-  /** How many runs it has made. */
+  /** How many runs it has been asked for and has finished. */
   runs = 0;
   private asked = 0;
+  /** By their orders. The steps of a command often ask for the same run, and there may be no cache. */
+  private readonly answers = new Map<string, unknown>();
   private readonly pool: WorkerPool<Order, { readonly index: number; readonly answer: unknown }>;
   private readonly onRun: StudyOptions['onRun'];
 
@@ -86,15 +88,18 @@ export class Study {
     question: Name,
     tasks: readonly (Variant & Pick<SimulationTask, 'replication'>)[],
   ): Promise<readonly Answers[Name][]> {
-    const answers: Answers[Name][] = [];
-    this.asked += tasks.length;
+    const { answers } = this;
     const orders = tasks.map(({ choices: _, ...task }, index) => ({ ...task, index, question }));
-    await this.pool.runAll(orders, ({ index, answer }) => {
-      answers[index] = answer as Answers[Name];
+    const keys = orders.map((order) => JSON.stringify({ ...order, index: undefined }));
+    const unknown = new Map(orders.flatMap((order, i) => (answers.has(keys[i]!) ? [] : [[keys[i]!, order] as const])));
+    this.asked += tasks.length;
+    this.runs += tasks.length - unknown.size;
+    await this.pool.runAll([...unknown.values()], ({ index, answer }) => {
+      answers.set(keys[index]!, answer);
       this.runs++;
       this.onRun?.(this.runs, this.asked);
     });
-    return answers;
+    return keys.map((key) => answers.get(key) as Answers[Name]);
   }
 
   /** Runs variants as they are, and under each failure in a separate run. @throws InvalidScenario */
