@@ -10,7 +10,7 @@ export const OPTIONS = {
     default: '1.36',
     help: 'release of Kubernetes; 1.20 and 1.34 were measured, the others follow from the source',
   },
-  nodes: { type: 'whole-number', min: 0, max: 20_000, default: 100, help: 'number of nodes' },
+  nodes: { type: 'whole-number', min: 0, max: 50_000, default: 100, help: 'number of nodes' },
   pods: { type: 'rate', optional: 'none', help: 'pods created per second; as many are deleted' },
   replicas: {
     type: 'whole-number',
