@@ -22,7 +22,7 @@ const EXPECTED: readonly (readonly [smaller: string, conclusion: RegExp])[] = [
   [`${SMALL} --replications 2`, /API call latency: .* with gp3, .* with io2 and .* with nvme/],
   [
     `${SHORT} --set stop.after=12s --set workload.pods=2/s --set cluster.raft.quota-backend-bytes=40MB --replications 1 --precision 100% --expect 'api_calls_failed = 0'`,
-    /passes up to 1\d\d and fails at \d{3}\. The bottleneck is the storage quota/,
+    /passes up to 1\d\d nodes and fails at \d{3}\. The bottleneck is the storage quota/,
   ],
   [
     `${SMALL} --replications 1`,

@@ -1,37 +1,18 @@
 import type { Answer } from '../../explain/report/difference-answer.js';
-import { amountText } from '../../explain/report/metric-words.js';
-import { boundText } from '../../report/numbers.js';
 import { worstOutlookWarnings } from '../../run/outlook.js';
 import { listed, sentences } from '../../words/list.js';
 import { counted, countText } from '../../words/number.js';
 import type { Bottleneck } from './bottleneck.js';
 import { COVERED } from './caveats.js';
 import { checkedOf, endsOf, headroomOf, type Limit, type TriedValue } from './limit.js';
-import type { Point } from './range.js';
 import { ascending, type Bracket, bracketsOf, isMaximum, mainBracket } from './search.js';
-import { type Reading, STOPPED, type VariantResult } from './trials.js';
+import { STOPPED, type VariantResult } from './trials.js';
+import { outcomeText, pointText, quantityText, readingClause, settingText } from './words.js';
 
-/** `7,400`, `15 ms`, `200/s`, `10 min`. */
-export function pointText({ text }: Point): string {
-  return text
-    .replace(/^\d{4,}(?![\d.])/, (digits) => countText(Number(digits)))
-    .replace(/(?<=\d)m$/, 'min')
-    .replace(/(?<=\d)(?=[a-zA-Zµ%])/, ' ');
-}
-
-export function readingText(reading: Reading): string {
-  if (reading.finding === STOPPED) return 'not checked';
-  return reading.worst === undefined ? 'not measured' : boundText(reading) + amountText(reading.worst, reading.unit);
-}
-
-export function outcomeText({ passes, unchecked }: VariantResult): string {
-  return passes ? 'passes' : unchecked === undefined ? 'fails' : 'not checked';
-}
-
-/** `api_latency_p99 is 6.13 s`, of the assertions that fail in `failing`. */
+/** The values of the assertions that fail in `failing`. */
 function valuesText({ readings }: VariantResult, failing: VariantResult): string {
   const own = readings.filter((_, i) => failing.passes || (failing.readings[i]!.finding ?? STOPPED) !== STOPPED);
-  return listed(own.map((reading) => `${reading.assertion.metric} is ${readingText(reading)}`));
+  return listed(own.map(readingClause));
 }
 
 /** One line for a value that has just been tried, with the bracket so far. */
@@ -47,25 +28,25 @@ export function limitAnswer(limit: Limit): Answer {
   const { passes, fails } = endsOf(limit);
   const checked = checkedOf(tried);
   if (checked.length === 0) {
-    return { answer: `No value of ${range.path} could be checked: ${tried[0]!.unchecked}.`, reason: LONGER_RUN };
+    return { answer: `No value of the ${quantityText(range)} could be checked: ${tried[0]!.unchecked}.`, reason: LONGER_RUN };
   }
   const again = passes && fails && passingBeyond(checked, { passes, fails });
   if (again) {
     return {
-      answer: `${range.path} has no clear limit: it fails at ${pointText(fails)}, but passes again at ${pointText(again)}.`,
+      answer: `The ${quantityText(range)} has no clear limit: the scenario fails at ${pointText(fails)}, but passes again at ${pointText(again)}.`,
       reason: sentences(
         `The outcome is not monotonic. At ${pointText(fails)}, ${valuesText(fails, fails)}, which may be chance: try longer runs.`,
         ...warningsOf(limit),
       ),
     };
   }
-  const every = `every value ${checked.length < tried.length ? 'that could be checked' : 'tried'}`;
+  const every = `every ${quantityText(range)} ${checked.length < tried.length ? 'that could be checked' : 'tried'}`;
   const outcome =
     passes && fails
-      ? `passes ${isMaximum({ passes, fails }) ? 'up' : 'down'} to ${pointText(passes)} and fails at ${pointText(fails)}`
+      ? `passes ${isMaximum({ passes, fails }) ? 'up' : 'down'} to ${settingText(range, passes)} and fails at ${pointText(fails)}`
       : `${passes ? 'passes' : 'fails'} at ${every}, ${spanText(checked)}`;
   return {
-    answer: sentences(`${range.path} ${outcome}.`, bottleneck && causeText(bottleneck)),
+    answer: sentences(`The scenario ${outcome}.`, bottleneck && causeText(bottleneck)),
     reason: sentences(
       uncheckedText(tried),
       passes && fails && otherBracketsText(checked, { passes, fails }),

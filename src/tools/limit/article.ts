@@ -1,12 +1,13 @@
 import type { Article, ArticleRow } from '../../explain/report/article.js';
 import type { ReportOfCommand } from '../../explain/report/document.js';
-import { amountText, metricWords } from '../../explain/report/metric-words.js';
+import { amountText } from '../../explain/report/metric-words.js';
 import { RunList } from '../../explain/report/run-list.js';
 import type { FigureSeries, FigureSpec } from '../../run/result.js';
-import { listed, sentences } from '../../words/list.js';
-import { limitAnswer, outcomeText, pointText, readingText } from './answer.js';
+import { capital, listed, sentences } from '../../words/list.js';
+import { limitAnswer } from './answer.js';
 import { checkedOf, endsOf, type Limit } from './limit.js';
 import { isStopped, type VariantResult } from './trials.js';
+import { metricText, outcomeText, pointText, quantityText, readingText, settingName, thresholdText } from './words.js';
 
 /** Far beyond a limit, a metric is so large that the threshold would lie on the axis. The chart ends at this multiple of it. */
 const HIGHEST = 4;
@@ -18,20 +19,20 @@ export function limitFigure(limit: Limit): FigureSpec | undefined {
   const deciding = Math.max(0, endsOf(limit).fails?.readings.findIndex(({ finding }) => finding) ?? 0);
   const measured = tried.filter(({ readings }) => readings[deciding]!.worst !== undefined);
   if (measured.length < 2) return undefined;
-  const { assertion, threshold = 0, unit } = measured[0]!.readings[deciding]!;
+  const reading = measured[0]!.readings[deciding]!;
+  const { threshold = 0, unit } = reading;
   const top = threshold > 0 ? HIGHEST * threshold : Number.POSITIVE_INFINITY;
   const worstOf = ({ readings }: VariantResult): number => readings[deciding]!.worst!;
   const pointsOf = (some: typeof tried): FigureSeries['points'] =>
     some.map((each) => [each.value / along.size, Math.min(top, worstOf(each))]);
   const cut = measured.some((each) => worstOf(each) > top) ? `, cut off at ${amountText(top, unit)}` : '';
-  const { title } = metricWords(assertion.metric, unit);
   return {
-    title,
-    xLabel: range.path,
+    title: capital(metricText(reading)),
+    xLabel: quantityText(range),
     xUnit: along.name,
-    yLabel: `${assertion.metric} in the worst run${cut}${['', 'count', 'ratio'].includes(unit) ? '' : ` (${unit})`}`,
+    yLabel: `worst run${cut}${['', 'count', 'ratio'].includes(unit) ? '' : ` (${unit})`}`,
     isLogarithmic: range.isLogarithmic,
-    threshold: { value: threshold, label: assertion.text },
+    threshold: { value: threshold, label: `assertion: ${thresholdText(reading)}` },
     series: [
       { name: '', points: pointsOf(measured) },
       { name: 'fails', points: pointsOf(measured.filter(({ passes }) => !passes)), hasDots: true },
@@ -53,19 +54,19 @@ export function limitReport(limit: Limit, text: string): ReportOfCommand {
   });
   const rows = tried.map((each) => rowOf(pointText(each), each));
   if (bottleneck?.relieved) rows.push(rowOf(`${pointText(endsOf(limit).fails!)}, relieved`, bottleneck.relieved));
-  const assertions = tried[0]!.readings.map(({ assertion }) => assertion.text);
+  const assertions = tried[0]!.readings.map((reading) => `${metricText(reading)} ${thresholdText(reading)}`);
   const last = tried.at(-1)!;
   const article: Article = {
     question: [
-      'How far can ',
-      { setting: range.path },
+      'How far can the ',
+      { setting: quantityText(range) },
       ` go in ${limit.scenario}, with `,
       { setting: listed(assertions) },
       '?',
     ],
     ...limitAnswer(limit),
     figure: limitFigure(limit),
-    table: { head: [range.path, ...assertions, 'outcome'], rows },
+    table: { head: [settingName(range), ...assertions, 'outcome'], rows },
     notes: [
       sentences(
         replications === 1

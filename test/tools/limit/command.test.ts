@@ -65,11 +65,11 @@ describe('limit', () => {
 
   test('stops runs that have failed, but not at the limit, and says nothing of their other assertions', async () => {
     const flags = ['--expect', 'errors = 0', '--set', 'stop.after=4s', '--set', 'workload.rate=5/s'];
-    const found = await limit(file(OPEN), 'cluster.disk.fsync=1ms..1s', 'put_latency_max < 100ms', ...flags);
+    const found = await limit(file(OPEN), 'cluster.disk.fsync=1ms..400ms', 'put_latency_max < 100ms', ...flags);
     const at = (value: number) => found.tried.find((each: { value: number }) => each.value === value);
     expect(at(found.fails)).toMatchObject({ stopped: false, assertions: [{ passes: false }, { passes: true }] });
     expect(at(found.fails).assertions[0].isLowerBound).toBeUndefined();
-    expect(at(1000)).toMatchObject({
+    expect(at(400)).toMatchObject({
       stopped: true,
       checked: true,
       replications: 1,
@@ -89,12 +89,12 @@ client: { balancer: { name: fixed, to: m1 } }
 workload:
   kind: mixed
   streams:
-    writes: { operations: put, rate: 10/s, for: 3s }
-    reads: { operations: sget, rate: 1000/s, at: 3s }
+    writes: { operation: put, rate: 10/s, for: 3s }
+    reads: { operation: get, consistency: serializable, keys: 1, rate: 1000/s, at: 3s }
 stop: { after: 4s }`;
     const flags = ['--vary', 'cluster.disk.fsync=10ms..200ms', '--expect', 'wait_p95 < 50ms', '--replications', '1'];
     const { stdout, stderr } = await invoke('limit', file(late), ...flags, '--format', 'json');
-    expect(stderr).toMatch(/^200 ms fails: wait_p95 is over .*^200 ms passes/ms);
+    expect(stderr).toMatch(/^200 ms fails: request latency \(p95\) is over .*^200 ms passes/ms);
     expect(JSON.parse(stdout)).toMatchObject({ passes: 200, fails: null });
   });
 
@@ -132,13 +132,13 @@ stop: { after: 4s }`;
     const { stdout, stderr } = await invoke('limit', file(), ...flags, '--out', out, '--report', join(out, 'r.html'));
     expect(stderr).toMatch(/^200 ms fails: .*; limit: 100 ms to 200 ms$/m);
     const paragraphs = stdout.split('\n\n').map((text) => text.replace(/\s+/g, ' '));
-    expect(paragraphs.at(-1)).toMatch(/passes up to 1\d\d ms and fails at 1\d\d ms\. The bottleneck is the network\./);
+    expect(paragraphs.at(-1)).toMatch(/passes up to a one-way delay of 1\d\d ms and fails at 1\d\d ms\. The bottleneck is the network\./);
     expect(paragraphs.at(-2)).toMatch(/Beyond what was measured on real clusters: 3\d\d ms RTT/);
     expect(Object.keys(contentOf(out))).toEqual(
       expect.arrayContaining(['limit.csv', 'limit.json', 'limit.svg', 'manifest.json']),
     );
     expect(readFileSync(join(out, 'r.html'), 'utf8')).toMatch(
-      /stroke-dasharray="6 4"\/><text[^>]*>put_latency_mean &lt; 500ms/,
+      /stroke-dasharray="6 4"\/><text[^>]*>assertion: &lt; 500 ms/,
     );
   });
 

@@ -1,0 +1,80 @@
+import { amountText, metricWords } from '../../explain/report/metric-words.js';
+import { boundText } from '../../report/numbers.js';
+import { failureOf } from '../../run/assertions.js';
+import { drills } from '../../run/drills/index.js';
+import { countText } from '../../words/number.js';
+import type { Point, SearchRange } from './range.js';
+import { type Reading, STOPPED, type VariantResult } from './trials.js';
+
+/** Settings whose last key says too little. The others are called by it, as in sweeps. */
+const QUANTITIES: Readonly<Record<string, string>> = {
+  'cluster.cpu.speed': 'CPU speed',
+  'cluster.disk.fsync': 'fsync latency',
+  'cluster.raft.quota-backend-bytes': 'storage quota',
+  'network.clients.egress.delay': 'client one-way delay',
+  'network.members.egress.delay': 'one-way delay',
+  'network.zones.rtt': 'zone RTT',
+  'workload.jobs': 'job creation rate',
+  'workload.pods': 'pod creation rate',
+  'workload.rate': 'request rate',
+};
+
+/** `nodes`, `one-way delay`, `election timeout`. */
+export function settingName({ path }: SearchRange): string {
+  return QUANTITIES[path] ?? path.split('.').at(-1)!.replaceAll('-', ' ');
+}
+
+function isCount(range: SearchRange): boolean {
+  return settingName(range).endsWith('s') && /^\d+$/.test(range.high.text) && !range.path.endsWith('loss');
+}
+
+/** `number of nodes`, `one-way delay`. */
+export function quantityText(range: SearchRange): string {
+  return `${isCount(range) ? 'number of ' : ''}${settingName(range)}`;
+}
+
+/** `7,400 nodes`, `a one-way delay of 15 ms`. */
+export function settingText(range: SearchRange, point: Point): string {
+  const name = settingName(range);
+  if (isCount(range)) return `${pointText(point)} ${point.value === 1 ? name.slice(0, -1) : name}`;
+  return `${/^(?!one)(?:[aeio]|fsync|rtt)/.test(name) ? 'an' : 'a'} ${name} of ${pointText(point)}`;
+}
+
+/** `7,400`, `15 ms`, `200/s`, `10 min`. */
+export function pointText({ text }: Point): string {
+  return text
+    .replace(/^\d{4,}(?![\d.])/, (digits) => countText(Number(digits)))
+    .replace(/(?<=\d)m$/, 'min')
+    .replace(/(?<=\d)(?=[a-zA-Zµ%])/, ' ');
+}
+
+/** `API call latency (p99)`, `time without writes (leader crash)`. */
+export function metricText({ assertion, unit }: Reading): string {
+  const drill = drills.find(({ name }) => name === failureOf(assertion));
+  const { title } = metricWords(drill ? assertion.metric.split('.').at(-1)! : assertion.metric, unit);
+  const [name = '', ...details] = [...title.split(', '), ...(drill ? [drill.title] : [])];
+  const lower = name.replace(/^[A-Z](?=[a-z])/, (letter) => letter.toLowerCase());
+  return details.length === 0 ? lower : `${lower} (${details.join(', ')})`;
+}
+
+/** `< 1 s` */
+export function thresholdText({ assertion: { comparison, limit }, threshold, unit }: Reading): string {
+  return `${comparison} ${threshold === undefined ? limit : amountText(threshold, unit)}`;
+}
+
+export function readingText(reading: Reading): string {
+  if (reading.finding === STOPPED) return 'not checked';
+  return reading.worst === undefined ? 'not measured' : boundText(reading) + amountText(reading.worst, reading.unit);
+}
+
+/** `API call latency (p99) is 6.13 s`, `the number of failed requests is 3`. */
+export function readingClause(reading: Reading): string {
+  const name = metricText(reading);
+  // A metric without a title is called by its key.
+  const isCounted = reading.unit === 'count' && !name.includes('_');
+  return `${isCounted ? 'the number of ' : ''}${name} is ${readingText(reading)}`;
+}
+
+export function outcomeText({ passes, unchecked }: VariantResult): string {
+  return passes ? 'passes' : unchecked === undefined ? 'fails' : 'not checked';
+}
