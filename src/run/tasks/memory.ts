@@ -11,7 +11,7 @@ import { durationText } from '../../words/duration.js';
 
 /** V8's flags count in these. */
 const MB = 2 ** 20;
-/** A heap is full if less than this is free after a garbage collection. V8 loses nearly as much to fragmentation. */
+/** A heap is full if less than this is free after a garbage collection. */
 const RESERVE = { ratio: 0.05, bytes: 5 * MB };
 /** A full collection has to make room for this share of the heap. With less, the next one would follow at once. */
 const LEAST_GAIN = 0.002;
@@ -61,21 +61,19 @@ export function watchMemory(): void {
 export function checkHeap(nowUs?: number): number {
   const limit = heapLimitBytes();
   const fullBytes = limit - Math.max(limit * RESERVE.ratio, RESERVE.bytes);
-  let used = usedBytes();
-  if (used > fullBytes / 2) keepTrying();
-  if (used > fullBytes) used = usedAfterCollecting('minor');
-  if (used > fullBytes) {
-    // V8's limit applies to its pages, including the gaps in them.
-    const isFull = (): boolean =>
-      usedAfterCollecting('major') > fullBytes - limit * LEAST_GAIN || oldPageBytes() > limit - MB;
+  let taken = takenBytes();
+  if (taken > fullBytes / 2) keepTrying();
+  if (taken > fullBytes) taken = afterCollecting('minor', takenBytes);
+  if (taken > fullBytes) {
+    const isFull = (): boolean => afterCollecting('major', takenBytes) > fullBytes - limit * LEAST_GAIN;
     if (mayHoldFailedRun ? staysFull(isFull) : isFull()) {
       mayHoldFailedRun = true;
       throw new OutOfMemory(nowUs);
     }
-    used = usedBytes();
+    taken = takenBytes();
   }
-  if (used < fullBytes / 2) mayHoldFailedRun = false;
-  return Math.min(MOST_EVENTS, FEWEST_EVENTS + Math.floor((fullBytes - used) / BYTES_PER_EVENT));
+  if (taken < fullBytes / 2) mayHoldFailedRun = false;
+  return Math.min(MOST_EVENTS, FEWEST_EVENTS + Math.floor((fullBytes - taken) / BYTES_PER_EVENT));
 }
 
 /** Whether a run has filled the heap, and its memory has not been seen to be free since. */
@@ -97,19 +95,24 @@ function staysFull(isFull: () => boolean): boolean {
 
 /** The share of the heap that is not garbage. This takes a full garbage collection. */
 export function liveHeapRatio(): number {
-  return usedAfterCollecting('major') / heapLimitBytes();
+  return afterCollecting('major', () => getHeapStatistics().used_heap_size) / heapLimitBytes();
 }
 
-const usedBytes = (): number => getHeapStatistics().used_heap_size;
-
-function oldPageBytes(): number {
-  const old = getHeapSpaceStatistics().filter(({ space_name }) => !/^(?:new|read_only)_/.test(space_name));
-  return old.reduce((sum, { space_size }) => sum + space_size, 0);
+/**
+ * What counts against V8's limit after the next full collection, at most: the pages of the old generation, with the gaps in them, and
+ * new pages for all young objects. The bytes in use can be an eighth less, so a collection that waits for those may itself abort.
+ */
+function takenBytes(): number {
+  let bytes = 0;
+  for (const { space_name, space_size, space_used_size } of getHeapSpaceStatistics()) {
+    if (space_name !== 'read_only_space') bytes += space_name.startsWith('new_') ? space_used_size : space_size;
+  }
+  return bytes;
 }
 
 let collect: ((options?: { readonly type: 'minor' }) => void) | undefined;
 
-function usedAfterCollecting(type: 'minor' | 'major'): number {
+function afterCollecting(type: 'minor' | 'major', measure: () => number): number {
   if (collect === undefined) {
     // Only contexts that are created with this flag get the function.
     setFlagsFromString('--expose-gc');
@@ -118,7 +121,7 @@ function usedAfterCollecting(type: 'minor' | 'major'): number {
   // Node 20 takes any options for a minor collection.
   if (type === 'minor') collect({ type });
   else collect();
-  return usedBytes();
+  return measure();
 }
 
 let keepsTrying = false;
