@@ -15,11 +15,18 @@ interface Options {
   readonly jobs?: number | undefined;
 }
 
+/**
+ * With fewer events per seed, the experiments stay in this thread, where the run has begun to optimise the simulator. They are done
+ * before new threads would be up to speed.
+ */
+const FEW_EVENTS = 300_000;
+
 /** The verdict on a run, with the experiments behind it. @param known what is known of the run already; otherwise it is repeated */
 export function explained(task: SimulationTask, known: KnownRun | undefined, options: Options): Promise<ExplainedRun> {
   const { text, fileName, set, folder, plugIns, replication } = task;
   const plain = { text, fileName, set, folder, plugIns, replication };
-  return withStudy({ jobs: options.jobs, plugIns, counting: 'experiments' }, async (study) => {
+  const isShort = known !== undefined && known.summary.events * 2 ** known.settings.faults.length < FEW_EVENTS;
+  return withStudy({ jobs: isShort ? 1 : options.jobs, plugIns, counting: 'experiments' }, async (study) => {
     const run = known ?? (await study.ask('summary', [{ ...plain, summary: {} }]))[0]!;
     const findings = await experiment(study, plain, run, options.explain ? Number.POSITIVE_INFINITY : BUDGET_EVENTS);
     return { verdict: verdictOf(run, findings), findings };
