@@ -1,12 +1,10 @@
-// node bench/instructions.mjs [FOLDER]: machine instructions per put, in this checkout or in another one that is built.
-//
-// Valgrind counts them. They hardly depend on what else the machine does, but take a few minutes, so `npm run bench` leaves them out.
+// Machine instructions per put. Valgrind counts them. They hardly depend on what else the machine does, but take a few minutes.
 
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { join } from 'node:path';
+import { amount } from './figures.mjs';
 import { WRITES } from './writes.mjs';
 
 /** After so many puts, V8 has optimised what it is going to. */
@@ -21,12 +19,14 @@ const CALLGRIND_FLAGS = ['--instr-atstart=no', '--zero-before=uv_uptime', '--dum
  */
 const NODE_FLAGS = ['--single-threaded', '--min-semi-space-size=16', '--initial-old-space-size=1024'];
 
-const folder = resolve(process.argv[2] ?? join(import.meta.dirname, '..'));
-if (!existsSync(join(folder, 'dist/main.js'))) fail(`${folder} has no dist/main.js; run npm run build there first`);
-if (spawnSync('valgrind', ['--version']).error !== undefined) fail('valgrind is not installed');
-for (const name of Object.keys(WRITES)) {
-  const count = instructionsPerPut(pathToFileURL(join(folder, 'dist/')).href, name);
-  console.log(`${name}: ${count.toLocaleString('en')} instructions per put`);
+export const rounds = 1;
+
+export function prepare({ dist }) {
+  if (spawnSync('valgrind', ['--version']).error !== undefined) throw new Error('valgrind is not installed');
+  return () =>
+    Object.keys(WRITES).map((name) =>
+      amount(`${name}: instructions per put`, 'instructions', instructionsPerPut(dist, name)),
+    );
 }
 
 function instructionsPerPut(dist, name) {
@@ -42,9 +42,4 @@ function instructionsPerPut(dist, name) {
   } finally {
     rmSync(cwd, { recursive: true });
   }
-}
-
-function fail(message) {
-  console.error(`error: ${message}`);
-  process.exit(2);
 }

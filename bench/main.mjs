@@ -1,9 +1,11 @@
 // npm run bench: how fast and how large etcdsim is, beside a reference kernel that is measured in the same run.
 
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { availableParallelism, cpus } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { recordPerLine } from '../scripts/record-per-line.mjs';
 import { measure } from './measure.mjs';
 import { print } from './print.mjs';
 
@@ -15,6 +17,10 @@ const NAMES = [
   'e2e',
   'clients',
   'counts',
+  'instructions',
+  'commands',
+  'node-limit',
+  'nodes',
   'kubernetes',
   'kubernetes-large',
   'kubernetes-large-7',
@@ -24,21 +30,25 @@ const NAMES = [
   'frame',
 ];
 
+/** It needs valgrind. */
+const ON_REQUEST = 'instructions';
+
 const program = new Command('npm run bench --')
   .description(
     'Measures speed and memory. CPU time is also given in steps of a reference kernel, which hardly depend on the machine.',
   )
-  .argument('[benchmark...]', `which ones; default: all (${NAMES.join(', ')})`)
+  .argument('[benchmark...]', `which of ${NAMES.join(', ')}; default: all but ${ON_REQUEST}`)
   .option('--against <folder>', 'another checkout, built, whose rounds alternate with those of this one')
   .option('--rounds <n>', "how often each is measured; default: the benchmark's own", wholeNumber)
   .option('--minutes <n>', 'virtual minutes for which the Kubernetes clusters run; default: 12', wholeNumber)
+  .option('--store', 'replaces the rows of these benchmarks in bench/measured.json, which the docs quote')
   .addOption(new Option('--format <format>', 'output format').choices(['table', 'json']).default('table'))
   .showHelpAfterError()
   .configureOutput({ outputError: (text, write) => write(text) })
   .exitOverride((error) => process.exit(error.exitCode === 0 ? 0 : 2));
 program.parse();
-const { against, rounds, minutes, format } = program.opts();
-const names = program.args.length > 0 ? program.args : NAMES;
+const { against, rounds, minutes, format, store } = program.opts();
+const names = program.args.length > 0 ? program.args : NAMES.filter((name) => name !== ON_REQUEST);
 
 const unknown = names.filter((name) => !NAMES.includes(name));
 if (unknown.length > 0) fail(`no benchmark ${unknown.join(', ')}; there are ${NAMES.join(', ')}`);
@@ -56,6 +66,20 @@ for (const name of names) {
 }
 if (format === 'json') console.log(JSON.stringify(results, undefined, 2));
 else print(results, { isComparison: against !== undefined });
+if (store) storeIn(resolve(import.meta.dirname, 'measured.json'));
+
+function storeIn(file) {
+  const method = {
+    machine: `${availableParallelism()} cores (${cpus()[0].model})`,
+    node: process.versions.node,
+  };
+  const earlier = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : [];
+  const kept = earlier.filter(({ benchmark }) => !names.includes(benchmark));
+  writeFileSync(
+    file,
+    recordPerLine([...kept, ...results.map(({ against: _against, ratio: _ratio, ...row }) => ({ ...row, method }))]),
+  );
+}
 
 function distOf(folder) {
   const dist = join(folder, 'dist');

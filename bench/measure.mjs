@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 
 /**
  * @param builds the URL of each build's `dist/`, by a name of its own; the first is the one that counts
- * @returns one row per figure: { benchmark, figure, unit, value, kernelSteps, against, ratio }, all of them medians.
+ * @returns one row per figure: { benchmark, figure, unit, value, kernelSteps, against, ratio, rounds }, as medians.
  *   `kernelSteps` says how many steps of the kernel take as much CPU time; undefined if the figure is not a time.
  *   `against` is the other build's value, `ratio` is value / against; both undefined without another build.
  */
@@ -39,7 +39,16 @@ export async function measure(name, { builds, rounds, settings }) {
     const value = median(values);
     const against = other && median(other.figures.get(figure)?.values ?? []);
     const kernelSteps = steps.length > 0 ? median(steps) : undefined;
-    return { benchmark: name, figure, unit, value, kernelSteps, against, ratio: against && value / against };
+    return {
+      benchmark: name,
+      figure,
+      unit,
+      value,
+      kernelSteps,
+      against,
+      ratio: against && value / against,
+      rounds: values.length,
+    };
   });
 }
 

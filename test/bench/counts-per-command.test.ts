@@ -1,0 +1,46 @@
+// @module-tag long
+import { afterEach, expect, test, vi } from 'vitest';
+import { Simulator } from '../../src/engine/index.js';
+import { invoke } from '../cli/invoke.js';
+
+afterEach(() => vi.restoreAllMocks());
+
+/** The events of all runs of a command. */
+async function eventsOf(command: string): Promise<number> {
+  // A pool whose tasks take no CPU time stays in this thread.
+  vi.spyOn(process, 'cpuUsage').mockReturnValue({ user: 0, system: 0 });
+  const { run } = Simulator.prototype;
+  let events = 0;
+  Simulator.prototype.run = function (this: Simulator, untilUs) {
+    const before = this.eventCount;
+    run.call(this, untilUs);
+    events += this.eventCount - before;
+  };
+  try {
+    const { exitCode, stderr } = await invoke(...command.split(' '));
+    expect(exitCode, stderr).toBe(0);
+  } finally {
+    Simulator.prototype.run = run;
+  }
+  return events;
+}
+
+/**
+ * Small relatives of the commands in bench/commands.mjs. Their events do not depend on the machine, so a test can tell when a
+ * command begins to do more work. The limits leave room for other random numbers. Lower them when a command becomes faster.
+ */
+test.each([
+  ['run decisions/capacity --set workload.nodes=2000 --set workload.pods=2/s --set stop.after=2s', 90_000],
+  ['run leader-crash', 540_000],
+  ['drill decisions/zones --set workload.nodes=20 --failures two-members-down --replications 1', 870_000],
+  [
+    'limit hello --set workload.count=0 --set stop.after=10s --vary cluster.disk.fsync=1ms..1s --expect put_latency_max<100ms',
+    430_000,
+  ],
+  ['advise hello --goal latency', 850_000],
+])('a command takes few events: %s', async (command, limit) => {
+  const events = await eventsOf(command);
+  expect(events).toBeLessThan(limit);
+  // Far below the limit, the limit no longer notices anything.
+  expect(events).toBeGreaterThan(limit * 0.7);
+});
