@@ -57,13 +57,14 @@ export class Measurements {
     return this.statisticOf(metric)?.sample.count ?? 0;
   }
 
-  /** The least that a metric can be at the end of the run, if that is known. @param laterSamples how many may still come */
-  lowerBound(metric: string, laterSamples: number): MetricValue | undefined {
+  /** The least that a metric can be at the end of the run, if that is known. @param laterSamples how many may still come; undefined: any number */
+  lowerBound(metric: string, laterSamples: number | undefined): MetricValue | undefined {
     const reported = this.reported.get(metric);
     if (reported?.isLowerBound) return { value: reported.value, unit: reported.unit, isLowerBound: true };
     const { sample, unit = '', of } = this.statisticOf(metric) ?? {};
     // Samples of other quantities may be negative.
     if (sample === undefined || of === undefined || !(unit in DURATION_UNITS)) return undefined;
+    if (laterSamples === undefined && of !== STATISTICS['max']) return undefined;
     return { value: of(sample, laterSamples), unit, isLowerBound: true };
   }
 

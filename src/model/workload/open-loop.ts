@@ -17,6 +17,7 @@ export const openLoop = workload({
     arrivals: { type: 'one-of', words: ['poisson', 'even'], default: 'poisson', help: 'how the requests are spaced' },
   },
   isEndless: ({ count }) => count === 0,
+  hasFixedRate: () => true,
   start(env, config) {
     const { simulator } = env;
     compactFromAll(env, config.compactionIntervalUs);

@@ -74,6 +74,8 @@ export interface Workload<Declared extends OptionDeclarations = OptionDeclaratio
   readonly options?: Declared;
   /** Whether the workload continues until the run is stopped. If left out, the workload calls `done` at some time. */
   isEndless?(options: OptionValues<Declared>): boolean;
+  /** Whether requests come at one rate from the first second on, however fast the responses are. */
+  hasFixedRate?(options: OptionValues<Declared>): boolean;
   start(env: WorkloadEnv, options: OptionValues<Declared>): void;
   /**
    * For a workload that begins in the middle: brings about what has existed for long, and then calls `ready`. The run's time

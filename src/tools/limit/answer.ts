@@ -28,7 +28,10 @@ export function limitAnswer(limit: Limit): Answer {
   const { passes, fails } = endsOf(limit);
   const checked = checkedOf(tried);
   if (checked.length === 0) {
-    return { answer: `No value of the ${quantityText(range)} could be checked: ${tried[0]!.unchecked}.`, reason: LONGER_RUN };
+    return {
+      answer: `No value of the ${quantityText(range)} could be checked: ${tried[0]!.unchecked}.`,
+      reason: LONGER_RUN,
+    };
   }
   const again = passes && fails && passingBeyond(checked, { passes, fails });
   if (again) {

@@ -21,6 +21,7 @@ export const kubernetes = workload({
   ],
   options: OPTIONS,
   isEndless: () => true,
+  hasFixedRate: ({ starts, rollOutAtUs }) => !starts && rollOutAtUs === undefined,
   prepare(env, options, ready) {
     const cluster = new KubernetesCluster(env, options);
     if (options.starts) ready(() => spawn(cluster.start()));
