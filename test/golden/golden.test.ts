@@ -41,7 +41,7 @@ const EXPECTED_VERDICTS = new Map<string, readonly [answer: string | RegExp, rea
   ['forecast-recorded', ['There are no requests.', 'm3 leads']],
   ['out-of-memory', [/ran out of memory\.$/, 'killed at the limit of']],
   ['full-database', [/^No write succeeded for/, 'quota of 268 MB']],
-  ['kubernetes-defragment', [/^No (controller manager|scheduler).* for \d+ s\.$/, 'could not renew']],
+  ['kubernetes-defragment', [/^No (controller manager|scheduler).* for [\d.]+ s\.$/, 'could not renew']],
 ]);
 
 /** Runs that take several seconds are not repeated, except for one of a Kubernetes cluster. */
