@@ -3,7 +3,9 @@ import { balancers } from '../../model/client/index.js';
 import type { Document } from '../../scenario/change.js';
 import type { ResolvedScenario } from '../../scenario/index.js';
 import { formatPath, type Path, valueAt } from '../../scenario/path.js';
+import { countText } from '../../words/number.js';
 import { REAL_FAULTS } from './real/faults.js';
+import { MOST_PREFILL } from './real/prefill.js';
 
 /** A setting that cannot be had on real servers. */
 export interface Infeasible {
@@ -18,9 +20,24 @@ export interface Infeasible {
 
 const RAFT = `heartbeat-interval election-timeout pre-vote snapshot-count max-request-bytes backend-batch-interval
   backend-batch-limit quota-backend-bytes auto-compaction-mode auto-compaction-retention`;
-const OPERATIONS = 'operations key-size value-size key-space count timeout';
+const OPERATIONS = 'operations key-size value-size key-space count timeout compaction-interval';
 
 const below = (prefix: string, keys: string): readonly string[] => keys.split(/\s+/).map((key) => `${prefix}.${key}`);
+
+/** What describes the machines of a cluster. A trial has this machine instead, so both sides run without these. */
+const OF_THE_MACHINE: readonly string[] = [
+  ...below('cluster', 'disk shared-cores client-cpu cpu.cores cpu.speed cpu.neighbours cpu.costs'),
+  ...below('cluster.members.*', 'etcd-name disk cpu.cores cpu.speed cpu.neighbours cpu.costs'),
+  'client.call-cpu',
+];
+
+/** Where a scenario describes its machines. */
+export function machineSettings(document: Document, { cluster }: ResolvedScenario): readonly Path[] {
+  const paths = OF_THE_MACHINE.flatMap((text) =>
+    (text.includes('*') ? cluster.members : [0]).map((_, i) => text.split('.').map((key) => (key === '*' ? i : key))),
+  );
+  return paths.filter((path) => valueAt(document, path) !== undefined);
+}
 
 /**
  * The settings that a trial carries out, or that `verify` replaces on both sides; `*` stands for any place in a list. Everything else
@@ -29,7 +46,8 @@ const below = (prefix: string, keys: string): readonly string[] => keys.split(/\
 const FOR_ALL: readonly string[] = [
   ...'name description seed stop allow-quorum-loss expect measure sweep faults workload.kind'.split(' '),
   ...below('network', 'base-latency members clients hosts zones links'),
-  ...below('cluster', 'version patch topology apiservers leader disk members.*.name members.*.zone members.*.disk'),
+  ...below('cluster', 'version patch distribution topology apiservers leader prefill members.*.name members.*.zone'),
+  ...OF_THE_MACHINE,
   ...below('cluster.raft', RAFT),
   ...below('cluster.members.*.raft', RAFT),
   'client.balancer',
@@ -37,9 +55,11 @@ const FOR_ALL: readonly string[] = [
 const OWN_CLIENT = below('client', 'request-timeout dial-timeout keepalive-time keepalive-timeout retry');
 
 const BY_WORKLOAD: Readonly<Record<string, readonly string[]>> = {
-  sequential: [...OWN_CLIENT, ...below('workload', `${OPERATIONS} think-time`)],
+  sequential: [...OWN_CLIENT, ...below('workload', `${OPERATIONS} think-time watchers`)],
   'open-loop': [...OWN_CLIENT, ...below('workload', `${OPERATIONS} rate arrivals`)],
   'closed-loop': [...OWN_CLIENT, ...below('workload', `${OPERATIONS} clients connections think-time`)],
+  mixed: [...OWN_CLIENT, ...below('workload', 'streams load compaction-interval')],
+  idle: OWN_CLIENT,
   'kube-apiserver-init': below('workload', 'version compaction-interval'),
   kubernetes: below(
     'workload',
@@ -66,6 +86,10 @@ export function infeasibleIn(document: Document, scenario: ResolvedScenario): re
   return [
     ...unknownIn(document, [], known).map((path) => ({ path })),
     ...slowDisks(document, scenario).map((path) => ({ path, what: 'a slow disk', isFault: true })),
+    ...machineSettings(document, scenario)
+      .filter((path) => path.at(-1) === 'cores' && Number(valueAt(document, path)) < 1)
+      .map((path) => ({ path, what: 'a CPU quota', isFault: true })),
+    ...unwritablePrefill(scenario).map((what) => ({ path: ['cluster', 'prefill'], what })),
     ...(hasRealBalancer(scenario) ? [] : [{ path: ['client', 'balancer'], what: balancer.name }]),
     ...(scenario.workload.kind === 'kubernetes' ? aroundControlPlane(scenario) : []),
     ...scenario.faults.flatMap(({ action, options }, i): readonly Infeasible[] => {
@@ -92,6 +116,16 @@ function slowDisks(document: Document, { cluster }: ResolvedScenario): readonly 
     return [valueAt(document, own) === undefined ? ['cluster', 'disk'] : own];
   });
   return [...new Map(paths.map((path) => [formatPath(path), path])).values()];
+}
+
+/** Says why, if the database cannot be written before a trial. */
+function unwritablePrefill(scenario: ResolvedScenario): readonly string[] {
+  const { prefill } = scenario.cluster;
+  if (prefill === undefined) return [];
+  if (isKubernetes(scenario)) return ['a prefilled database, whose values kube-apiserver cannot read'];
+  const { sizeBytes, versions } = MOST_PREFILL;
+  if (prefill.sizeBytes <= sizeBytes && prefill.keys + prefill.history <= versions) return [];
+  return [`a database of over ${sizeBytes / 2 ** 20} MiB or ${countText(versions)} versions of keys`];
 }
 
 function hasRealBalancer(scenario: ResolvedScenario): boolean {

@@ -4,13 +4,18 @@ import type { ScenarioSource, ValidScenario } from '../../cli/scenario-file.js';
 import { changed, type Document } from '../../scenario/change.js';
 import { readDocument } from '../../scenario/document.js';
 import { InvalidScenario, parseScenario, type ResolvedScenario, type ScenarioError } from '../../scenario/index.js';
-
 import { departureFromEtcd } from '../../scenario/not-etcd.js';
-import { formatPath, parsePath, startsWith, valueAt, withoutValueAt } from '../../scenario/path.js';
-
+import { formatPath, parsePath, startsWith, withoutValueAt } from '../../scenario/path.js';
 import { durationText } from '../../words/duration.js';
 import { eitherOf, listed } from '../../words/list.js';
-import { type Infeasible, infeasibleIn, isKubernetes, REAL_WORKLOADS, soleEndpoint } from './feasible.js';
+import {
+  type Infeasible,
+  infeasibleIn,
+  isKubernetes,
+  machineSettings,
+  REAL_WORKLOADS,
+  soleEndpoint,
+} from './feasible.js';
 import type { Machine } from './machine.js';
 import { APPROXIMATED } from './real/relays.js';
 
@@ -89,10 +94,10 @@ export function fittedTo(machine: Machine, plan: Feasible): Feasible {
   const { kind, options } = scenario.workload;
   const sole = isKubernetes(scenario) ? soleEndpoint(scenario) : undefined;
   const needsProbe = kind === 'kubernetes' && !USERS.some((key) => key in options);
-  const ownDisks = scenario.cluster.members.map((_, i) => ['cluster', 'members', i, 'disk']);
-  const replaced = ownDisks.filter((path) => valueAt(document, path) !== undefined);
+  const own = machineSettings(document, scenario);
+  const hasCpus = own.some((path) => !['disk', 'etcd-name'].includes(String(path.at(-1))));
+  const bare = own.reduce((data, path) => withoutValueAt(data, path) as Document, document);
   const changes = {
-    ...Object.fromEntries(replaced.map((path) => [formatPath(path), undefined])),
     'cluster.version': etcd.simulated,
     'cluster.patch': etcd.patch,
     'cluster.disk': { fsync: { lognormal: { median: `${fsync.medianUs}us`, sigma: fsync.sigma } } },
@@ -110,8 +115,9 @@ export function fittedTo(machine: Machine, plan: Feasible): Feasible {
   };
   const release = kubernetes && `Kubernetes ${kubernetes.version}`;
   const nearest = kubernetes?.patch === undefined ? `${release} (simulated as ${kubernetes?.simulated})` : release;
-  const fitted = read(changed(document, changes), [
+  const fitted = read(changed(bare, changes), [
     `Both sides have ${kubernetes ? `${nearest}, ` : ''}etcd ${etcd.version} and this machine's disk (fsync: median ${fsync.medianUs < 1000 ? `${fsync.medianUs} µs` : durationText(fsync.medianUs)}), instead of the scenario's.`,
+    ...(hasCpus ? ["The scenario's CPUs are replaced by the simulator's defaults."] : []),
     ...(kubernetes === undefined ? ['Neither client retries.'] : []),
     ...(sole === undefined ? [] : [`--etcd-servers names only ${sole}.`]),
     ...(kind === 'kubernetes' ? ['Neither has a kubelet or a load balancer.'] : []),

@@ -49,9 +49,9 @@ describe('what cannot be done for real', () => {
     const { exitCode, stderr } = await invoke('verify', saved(IMPOSSIBLE));
     expect(exitCode).toBe(2);
     expect([...stderr.matchAll(/yaml:(\d+):\d+: (\S+):/g)].map(([, line, path]) => `${line} ${path}`)).toEqual([
-      '4 cluster.cpu',
       '5 cluster.raft.check-quorum',
       '3 cluster.members[1].disk',
+      '4 cluster.cpu.cores',
       '8 faults[0]',
       '10 faults[2].version',
     ]);
@@ -60,6 +60,7 @@ describe('what cannot be done for real', () => {
 
   it.for([
     ['cluster.disk=slow', 'a slow disk'],
+    ['cluster.prefill={size: 1GB}', 'a database of over 256 MiB'],
     ['client.balancer=leader-aware', 'leader-aware'],
     ['workload={kind: kubernetes}', 'nodes'],
     ['workload={kind: check-perf}', 'check-perf'],

@@ -24,7 +24,7 @@ export interface Prefill {
 const EMPTY_SHARE = 0.2;
 
 /** The keys of a prefilled database. The values are as large as the file has room for. */
-function groupOf(prefill: Prefill): KeyGroup {
+export function groupOf(prefill: Prefill): KeyGroup {
   const { prefix, keys } = prefill;
   return { prefix, keys, valueBytes: Math.max(Math.floor(valueBytes(prefill)), 0) };
 }

@@ -1,3 +1,4 @@
+import type { Client } from '@grpc/grpc-js';
 import { optionValues, type Streams } from '../../../engine/index.js';
 import { CLIENT_ERRORS, type Outcome, type Request } from '../../../model/api/index.js';
 import { Channel } from '../../../model/client/channel.js';
@@ -11,6 +12,7 @@ import type {
 import type { Subconnection } from '../../../model/client/subconnection.js';
 import { policyNamed } from '../../../run/cluster.js';
 import { nowUs } from './clock.js';
+import { openConnection } from './etcd-grpc.js';
 import { RealSubconnection } from './subconnection.js';
 
 interface ProgramParts {
@@ -36,12 +38,25 @@ export class RealProgram {
   private readonly channels: Channel[] = [];
   /** For the balancer's status polls, by endpoint. */
   private readonly probes = new Map<string, Channel>();
+  /** For watches, by endpoint. */
+  private readonly connections = new Map<string, Client>();
   private shared: { readonly value: unknown } | undefined = undefined;
   private isClosed = false;
 
   constructor(parts: ProgramParts) {
     this.parts = parts;
     this.policy = policyNamed(parts.config.balancer.name);
+  }
+
+  get name(): string {
+    return this.parts.name;
+  }
+
+  /** A connection beside those of the channels. */
+  connectionTo(endpoint: string): Client {
+    const { connections, parts } = this;
+    if (!connections.has(endpoint)) connections.set(endpoint, openConnection(parts.endpoints.get(endpoint)!));
+    return connections.get(endpoint)!;
   }
 
   /** Opens a channel, and waits until one of its connections is ready. */

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { type Handler, Simulator, type Timer } from '../../../engine/index.js';
 
 /** The machine's monotonic clock, which is the same in all of its processes. */
 export function nowUs(): number {
@@ -34,6 +35,47 @@ export async function until(
     }
     if (nowUs() > endUs) throw new TrialFailed(`waited ${patienceMs / 1000} s for ${what}`);
     await sleep(everyMs);
+  }
+}
+
+/** A simulator whose time is the machine's, so that the code of a workload can drive real clients. */
+export class WallClockSimulator extends Simulator {
+  private readonly originUs = nowUs();
+  /** How much earlier timers are set, so that on average they fire on time. */
+  private leadUs = 0;
+  private isOver = false;
+
+  override scheduleAt<T>(timeUs: number, handler: Handler<T>, payload: T): void {
+    super.scheduleAt(timeUs, handler, payload);
+    this.wakeAt(timeUs);
+  }
+
+  override startTimer<T>(delayUs: number, handler: Handler<T>, payload: T): Timer {
+    this.wakeAt(this.nowUs + delayUs);
+    return super.startTimer(delayUs, handler, payload);
+  }
+
+  /** Runs what is due, then `action`, and what follows from it at once. Everything from outside has to come in here. */
+  resume(action: () => void): void {
+    if (this.isOver) return;
+    this.run(Math.max(this.nowUs, nowUs() - this.originUs));
+    action();
+    this.run(this.nowUs);
+  }
+
+  close(): void {
+    this.isOver = true;
+  }
+
+  private wakeAt(timeUs: number): void {
+    if (timeUs <= this.nowUs) return;
+    const dueUs = this.originUs + timeUs;
+    const wake = (): void => {
+      this.leadUs = Math.min(Math.max(this.leadUs + (nowUs() - dueUs) / 20, 0), COARSE_US);
+      this.resume(() => this.run(Math.max(this.nowUs, timeUs)));
+    };
+    // No trial lasts as long as Node's longest timer.
+    setTimeout(wake, Math.min(Math.max(dueUs - this.leadUs - nowUs(), 0) / 1000, 2 ** 31 - 1));
   }
 }
 

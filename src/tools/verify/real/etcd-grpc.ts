@@ -1,6 +1,15 @@
 import { type ChannelOptions, Client, credentials, status } from '@grpc/grpc-js';
 import protobuf from 'protobufjs';
-import type { ErrorResponse, KeyValue, Outcome, Request, StatusCode, Value } from '../../../model/api/index.js';
+import type {
+  ErrorResponse,
+  KeyValue,
+  Outcome,
+  Request,
+  StatusCode,
+  TxnOperationResponse,
+  Value,
+  WatchEvent,
+} from '../../../model/api/index.js';
 
 /**
  * The fields of etcd's API that are used here, and a `padding` that etcd ignores. Source of their numbers: etcd,
@@ -9,17 +18,35 @@ import type { ErrorResponse, KeyValue, Outcome, Request, StatusCode, Value } fro
 const { root } = protobuf.parse(`
   syntax = "proto3";
   message Header { uint64 cluster_id = 1; uint64 member_id = 2; int64 revision = 3; uint64 raft_term = 4; }
-  message KeyValue { string key = 1; int64 create_revision = 2; int64 mod_revision = 3; int64 version = 4; string value = 5; }
-  message RangeRequest { string key = 1; string range_end = 2; int64 limit = 3; bool serializable = 7; }
-  message RangeResponse { Header header = 1; repeated KeyValue kvs = 2; int64 count = 4; }
-  message PutRequest { string key = 1; string value = 2; }
+  message KeyValue {
+    string key = 1; int64 create_revision = 2; int64 mod_revision = 3; int64 version = 4; string value = 5; int64 lease = 6;
+  }
+  message RangeRequest {
+    string key = 1; string range_end = 2; int64 limit = 3; int64 revision = 4; bool serializable = 7; bool keys_only = 8;
+    bool count_only = 9;
+  }
+  message RangeResponse { Header header = 1; repeated KeyValue kvs = 2; bool more = 3; int64 count = 4; }
+  message PutRequest { string key = 1; string value = 2; int64 lease = 3; }
   message PutResponse { Header header = 1; }
-  message DeleteRangeRequest { string key = 1; }
+  message DeleteRangeRequest { string key = 1; string range_end = 2; }
   message DeleteRangeResponse { Header header = 1; int64 deleted = 2; }
-  message Compare { int32 target = 2; string key = 3; oneof operand { int64 mod_revision = 6; } }
-  message RequestOp { PutRequest request_put = 2; }
-  message TxnRequest { repeated Compare compare = 1; repeated RequestOp success = 2; }
-  message TxnResponse { Header header = 1; bool succeeded = 2; }
+  message Compare { int32 target = 2; string key = 3; oneof operand { int64 version = 4; int64 mod = 6; } }
+  message RequestOp { RangeRequest Range = 1; PutRequest Put = 2; DeleteRangeRequest DeleteRange = 3; }
+  message ResponseOp { RangeResponse Range = 1; PutResponse Put = 2; DeleteRangeResponse DeleteRange = 3; }
+  message TxnRequest { repeated Compare compare = 1; repeated RequestOp success = 2; repeated RequestOp failure = 3; }
+  message TxnResponse { Header header = 1; bool succeeded = 2; repeated ResponseOp responses = 3; }
+  message LeaseGrantRequest { int64 ttl_sec = 1; int64 lease_id = 2; }
+  message LeaseGrantResponse { Header header = 1; int64 lease_id = 2; int64 ttl_sec = 3; }
+  message LeaseKeepAliveRequest { int64 lease_id = 1; }
+  message LeaseKeepAliveResponse { Header header = 1; int64 lease_id = 2; int64 ttl_sec = 3; }
+  message WatchCreate {
+    string key = 1; string range_end = 2; int64 start_revision = 3; bool progress_notify = 4; bool previous_kv = 6;
+  }
+  message WatchRequest { WatchCreate create = 1; }
+  message Event { bool is_delete = 1; KeyValue kv = 2; }
+  message WatchResponse {
+    Header header = 1; bool created = 3; bool canceled = 4; int64 compact_revision = 5; repeated Event events = 11;
+  }
   message CompactRequest { int64 revision = 1; bool physical = 2; }
   message CompactResponse { Header header = 1; }
   message StatusRequest { string padding = 100; }
@@ -39,16 +66,30 @@ const SERVICES = {
   DeleteRange: 'KV',
   Txn: 'KV',
   Compact: 'KV',
+  LeaseGrant: 'Lease',
+  /** A stream, which works as a unary call if it has one message. */
+  LeaseKeepAlive: 'Lease',
+  Watch: 'Watch',
   Status: 'Maintenance',
   MoveLeader: 'Maintenance',
   Defragment: 'Maintenance',
 } as const;
 type Method = keyof typeof SERVICES;
 
+type StoredKey = Readonly<Record<'key' | 'createRevision' | 'modRevision' | 'version' | 'value' | 'lease', string>>;
+
 /** A response, with the fields of its method. Numbers of 64 bits are decimal texts. */
 export interface Reply {
   readonly header: Readonly<Record<'clusterId' | 'memberId' | 'revision' | 'raftTerm', string>>;
-  readonly kvs: readonly Readonly<Record<'key' | 'createRevision' | 'modRevision' | 'version' | 'value', string>>[];
+  readonly kvs: readonly StoredKey[];
+  readonly more: boolean;
+  readonly responses: readonly Readonly<Record<string, Reply>>[];
+  readonly leaseId: string;
+  readonly ttlSec: string;
+  readonly created: boolean;
+  readonly canceled: boolean;
+  readonly compactRevision: string;
+  readonly events: readonly { readonly isDelete: boolean; readonly kv: StoredKey }[];
   readonly count: string;
   readonly deleted: string;
   readonly succeeded: boolean;
@@ -87,14 +128,27 @@ export function encoded(method: Method, message: object): Buffer {
   return Buffer.from(type.encode(type.fromObject(message)).finish());
 }
 
+function codecOf(method: Method) {
+  const response = root.lookupType(`${method}Response`);
+  return [
+    `/etcdserverpb.${SERVICES[method]}/${method}`,
+    (value: object) => encoded(method, value),
+    (bytes: Buffer) => response.toObject(response.decode(bytes), { longs: String, defaults: true }) as Reply,
+  ] as const;
+}
+
+/** Opens a stream with one watch. */
+export function watchStream(connection: Client, create: object, heard: (reply: Reply) => void) {
+  const stream = connection.makeBidiStreamRequest(...codecOf('Watch'));
+  stream.on('data', heard).write({ create });
+  return stream;
+}
+
 /** Sends one unary call. @returns cancels it */
 export function send(connection: Client, call: Call, done: (reply: Reply | ErrorResponse) => void): () => void {
   const { method, message, timeoutUs } = call;
-  const response = root.lookupType(`${method}Response`);
   const sent = connection.makeUnaryRequest(
-    `/etcdserverpb.${SERVICES[method]}/${method}`,
-    (value: object) => encoded(method, value),
-    (bytes) => response.toObject(response.decode(bytes), { longs: String, defaults: true }) as Reply,
+    ...codecOf(method),
     message,
     { deadline: Date.now() + Math.ceil(timeoutUs / 1000) },
     (error, reply) => done(error ? { kind: 'error', code: codeName(error.code), text: error.details } : reply!),
@@ -123,8 +177,8 @@ export function asStored({ text, sizeBytes }: Value): Value {
 }
 
 const padded = ({ text, sizeBytes }: Value): string => text.padEnd(sizeBytes);
-/** etcd's number for a comparison of the revision of the last change. */
-const MOD = 2;
+/** etcd's numbers for what the workloads compare, always for equality. */
+const TARGETS: Readonly<Record<string, number>> = { version: 0, mod: 2 };
 
 /** @param request one that a synthetic workload or a balancer sends */
 export function callOf(request: Request): Omit<Call, 'timeoutUs'> {
@@ -132,14 +186,26 @@ export function callOf(request: Request): Omit<Call, 'timeoutUs'> {
     case 'range':
       return { method: 'Range', message: request };
     case 'put':
-      return { method: 'Put', message: { key: request.key, value: padded(request.value) } };
+      return { method: 'Put', message: { key: request.key, value: padded(request.value), lease: request.leaseId } };
     case 'delete-range':
       return { method: 'DeleteRange', message: request };
     case 'txn': {
-      const compare = request.compares.map(({ key, operand }) => ({ key, target: MOD, modRevision: operand }));
-      const success = request.success.map((put) => ({ requestPut: callOf(put).message }));
-      return { method: 'Txn', message: { compare, success } };
+      const compare = request.compares.map(({ key, target, operand }) => ({
+        key,
+        target: TARGETS[target],
+        [target]: operand,
+      }));
+      const [success, failure] = [request.success, request.failure].map((branch) =>
+        branch.map(callOf).map(({ method, message }) => ({ [method]: message })),
+      );
+      return { method: 'Txn', message: { compare, success, failure } };
     }
+    case 'compact':
+      return { method: 'Compact', message: request };
+    case 'lease-grant':
+      return { method: 'LeaseGrant', message: request };
+    case 'lease-keep-alive':
+      return { method: 'LeaseKeepAlive', message: request };
     default:
       return { method: 'Status', message: {} };
   }
@@ -151,15 +217,23 @@ export function outcomeOf(request: Request, reply: Reply, names: ReadonlyMap<str
   const header = { member: names.get(memberId) ?? memberId, revision: Number(revision), raftTerm: Number(raftTerm) };
   switch (request.kind) {
     case 'range':
-      return { kind: 'range', header, kvs: reply.kvs.map(keyValueOf), count: Number(reply.count), more: false };
+      return { kind: 'range', header, kvs: reply.kvs.map(keyValueOf), count: Number(reply.count), more: reply.more };
     case 'put':
       return { kind: 'put', header };
     case 'delete-range':
       return { kind: 'delete-range', header, deleted: Number(reply.deleted), previous: [] };
     case 'txn': {
-      const responses = reply.succeeded ? request.success.map(() => ({ kind: 'put', header }) as const) : [];
+      const responses = (reply.succeeded ? request.success : request.failure).map((operation, i) => {
+        const own = { ...reply.responses[i]![callOf(operation).method]!, header: reply.header };
+        return outcomeOf(operation, own, names) as TxnOperationResponse;
+      });
       return { kind: 'txn', header, succeeded: reply.succeeded, responses };
     }
+    case 'compact':
+      return { kind: 'compact', header };
+    case 'lease-grant':
+    case 'lease-keep-alive':
+      return { kind: 'lease', header, leaseId: Number(reply.leaseId), ttlSec: Number(reply.ttlSec) };
     default: {
       const indexes = { raftIndex: Number(reply.raftIndex), raftAppliedIndex: Number(reply.raftAppliedIndex) };
       return { kind: 'status', header, leader: names.get(reply.leader), ...indexes };
@@ -167,13 +241,17 @@ export function outcomeOf(request: Request, reply: Reply, names: ReadonlyMap<str
   }
 }
 
-function keyValueOf({ key, value, createRevision, modRevision, version }: Reply['kvs'][number]): KeyValue {
+export function eventOf({ isDelete, kv }: Reply['events'][number]): WatchEvent {
+  return { type: isDelete ? 'delete' : 'put', kv: keyValueOf(kv) };
+}
+
+function keyValueOf({ key, value, createRevision, modRevision, version, lease }: StoredKey): KeyValue {
   return {
     key,
     value: { text: value.trimEnd(), sizeBytes: value.length },
     createRevision: Number(createRevision),
     modRevision: Number(modRevision),
     version: Number(version),
-    leaseId: 0,
+    leaseId: Number(lease),
   };
 }

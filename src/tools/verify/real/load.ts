@@ -1,125 +1,140 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { RecordedOperation } from '../../../checking/history/index.js';
-import { optionValues, Streams } from '../../../engine/index.js';
+import { optionValues } from '../../../engine/index.js';
 import type { Outcome, Request } from '../../../model/api/index.js';
-import type { Channel } from '../../../model/client/channel.js';
-import { closedLoop } from '../../../model/workload/closed-loop.js';
-import { ERROR_PAUSE_US } from '../../../model/workload/load.js';
-import { openLoop } from '../../../model/workload/open-loop.js';
-import { OPERATION_OPTIONS, OperationSource } from '../../../model/workload/operation-source.js';
-import { sequential } from '../../../model/workload/sequential.js';
+import type { ClientConfig } from '../../../model/client/config.js';
+import type { ClientProgram, EtcdClient } from '../../../model/client/index.js';
+import { workloads } from '../../../model/workload/index.js';
+import type { WorkloadEnv } from '../../../model/workload/workload.js';
 import { isWrite } from '../../../run/drills/request-log.js';
 import { kindOf } from '../../../run/unanswered.js';
 import type { ResolvedScenario } from '../../../scenario/index.js';
 import { call, RealProgram } from './client.js';
-import { nowUs, sleepUntil } from './clock.js';
+import { nowUs, WallClockSimulator } from './clock.js';
 import type { RealCluster } from './etcd-cluster.js';
 import { asStored } from './etcd-grpc.js';
+import { prefill } from './prefill.js';
+import { openWatch } from './watch.js';
 import type { RealRequest, RealWorkload, WorkloadRecord } from './workload.js';
 
-interface Client {
-  readonly name: string;
-  readonly channel: Channel;
-}
-
 type Operation = { -readonly [Key in keyof RecordedOperation]: RecordedOperation[Key] };
+type Balancer = ClientConfig['balancer'];
 
-/** The workloads `sequential`, `open-loop` and `closed-loop` on real members. They draw the same operations as in the simulator. */
+/** Runs the simulator's own code for a workload on the real clock, with clients of real members. It draws the same operations. */
 export class RealLoad implements RealWorkload {
   private readonly scenario: ResolvedScenario;
-  private readonly streams: Streams;
-  private readonly programs: readonly RealProgram[];
-  private readonly source: OperationSource;
-  private readonly timeoutUs: number;
+  private readonly cluster: RealCluster;
+  private readonly simulator: WallClockSimulator;
+  /** By name and balancer. */
+  private readonly programs = new Map<string, RealProgram>();
+  /** With the preparation, by the machine's clock. */
   private readonly history: Operation[] = [];
-  private left: number;
+  private begin: () => void = () => {};
+  private done: () => void = () => {};
   private startUs = 0;
+  private leases = 0;
 
   /** @param seed that of the replication whose operations and arrivals it takes */
   constructor(scenario: ResolvedScenario, cluster: RealCluster, seed: string) {
-    const { workload, client: config } = scenario;
-    const options = optionValues(OPERATION_OPTIONS, only(workload.options, Object.keys(OPERATION_OPTIONS)));
     this.scenario = scenario;
-    this.streams = new Streams(seed);
-    this.source = new OperationSource(this.streams, workload.kind, options);
-    this.timeoutUs = options.timeoutUs > 0 ? options.timeoutUs : config.requestTimeoutUs;
-    this.left = options.count > 0 ? options.count : Number.POSITIVE_INFINITY;
-    this.programs = Array.from({ length: scenario.cluster.apiservers }, (_, i) => {
-      const known = scenario.cluster.topology === 'stacked' ? [cluster.members[i]!] : cluster.members;
-      const endpoints = new Map(known.map(({ name }) => [name, cluster.parts.network.clientAddress(name, i)]));
-      const { names } = cluster;
-      return new RealProgram({ name: `apiserver${i + 1}`, endpoints, names, config, streams: this.streams });
+    this.cluster = cluster;
+    this.simulator = new WallClockSimulator(seed);
+  }
+
+  async prepare(): Promise<void> {
+    const { scenario, cluster, simulator } = this;
+    if (scenario.cluster.prefill !== undefined) {
+      const { name, url } = cluster.leader ?? cluster.members[0]!;
+      const program = this.program('prefill', new Map([[name, new URL(url).host]]), {
+        name: 'pick-first',
+        options: {},
+      });
+      const channel = await program.dial('prefill');
+      await prefill(scenario.cluster.prefill, (request) =>
+        this.send('prefill', request, (stored) => call(channel, stored, 60e6)),
+      );
+    }
+    const workload = workloads.find(({ kind }) => kind === scenario.workload.kind)!;
+    const options = optionValues(workload.options ?? {}, scenario.workload.options);
+    const env = this.env();
+    this.begin = await new Promise((ready) =>
+      simulator.resume(() =>
+        workload.prepare ? workload.prepare(env, options, ready) : ready(() => workload.start(env, options)),
+      ),
+    );
+  }
+
+  run(startUs: number): Promise<void> {
+    this.startUs = startUs;
+    return new Promise((done) => {
+      this.done = done;
+      this.simulator.resume(this.begin);
     });
   }
 
-  async prepare(): Promise<void> {}
-
-  async run(startUs: number): Promise<void> {
-    this.startUs = startUs;
-    const { kind, options } = this.scenario.workload;
-    if (kind === sequential.kind) {
-      const { thinkTimeUs } = optionValues(sequential.options!, options);
-      await this.sendInTurn(await this.dial(0, kind), thinkTimeUs);
-    } else if (kind === closedLoop.kind) {
-      const { clients: callers, connections = callers, thinkTimeUs } = optionValues(closedLoop.options!, options);
-      const clients = await Promise.all(
-        Array.from({ length: connections }, (_, i) => this.dial(i, `${kind}/${i + 1}`)),
-      );
-      await Promise.all(
-        Array.from({ length: callers }, (_, i) => this.sendInTurn(clients[i % connections]!, thinkTimeUs)),
-      );
-    } else {
-      await this.sendAtRate(await Promise.all(this.programs.map((_, i) => this.dial(i, kind))));
-    }
-  }
-
   end(): WorkloadRecord {
-    this.left = 0;
-    const history = this.history.map((operation) => ({ ...operation }));
-    for (const program of this.programs) program.close();
-    return { requests: history.map(requestOf), history };
+    const { startUs } = this;
+    this.simulator.close();
+    const history = this.history.map(({ invokedUs, returnedUs, ...operation }) => ({
+      ...operation,
+      invokedUs: invokedUs - startUs,
+      returnedUs: returnedUs && returnedUs - startUs,
+    }));
+    for (const program of this.programs.values()) program.close();
+    return { requests: history.filter(({ invokedUs }) => invokedUs >= 0).map(requestOf), history };
   }
 
-  private async dial(place: number, name: string): Promise<Client> {
-    const program = place % this.programs.length;
-    return { name: `apiserver${program + 1}/${name}`, channel: await this.programs[program]!.dial(name) };
+  /** Both sides get their metrics from the requests, so what the workload reports is dropped. */
+  private env(): WorkloadEnv {
+    const { cluster, scenario, simulator } = this;
+    const programs = Array.from({ length: scenario.cluster.apiservers }, (_, i) => {
+      const known = scenario.cluster.topology === 'stacked' ? [cluster.members[i]!] : cluster.members;
+      const addresses = new Map(known.map(({ name }) => [name, cluster.parts.network.clientAddress(name, i)]));
+      const program: Pick<ClientProgram, 'endpoints' | 'newClient'> = {
+        endpoints: [...addresses.keys()],
+        newClient: (name, balancer = scenario.client.balancer) =>
+          this.client(this.program(`apiserver${i + 1}`, addresses, balancer), name),
+      };
+      return program;
+    });
+    const ignore = (): void => {};
+    const reports = { observe: ignore, report: ignore, note: ignore, atEnd: ignore };
+    const openRequests = { sent: () => 0, ended: ignore };
+    // The workloads that `verify` accepts use no more than this.
+    return { simulator, programs, openRequests, ...reports, done: () => this.done() } as unknown as WorkloadEnv;
   }
 
-  private async sendInTurn(client: Client, thinkUs: number): Promise<void> {
-    while (this.left > 0) {
-      const { kind } = await this.send(client);
-      const pauseUs = kind === 'error' ? Math.max(thinkUs, ERROR_PAUSE_US) : thinkUs;
-      if (pauseUs > 0) await sleep(pauseUs / 1000);
-    }
+  private program(name: string, endpoints: ReadonlyMap<string, string>, balancer: Balancer): RealProgram {
+    const key = JSON.stringify([name, balancer]);
+    const config = { ...this.scenario.client, balancer };
+    const parts = { name, endpoints, names: this.cluster.names, config, streams: this.simulator.streams };
+    if (!this.programs.has(key)) this.programs.set(key, new RealProgram(parts));
+    return this.programs.get(key)!;
   }
 
-  private async sendAtRate(clients: readonly Client[]): Promise<void> {
-    const { ratePerSec, arrivals } = optionValues(openLoop.options!, this.scenario.workload.options);
-    const gaps = this.streams.stream('workload/open-loop/arrivals');
-    const sent: Promise<Outcome>[] = [];
-    for (let atUs = nowUs(); this.left > 0; ) {
-      atUs += (1e6 / ratePerSec) * (arrivals === 'poisson' ? gaps.exponential() : 1);
-      await sleepUntil(atUs);
-      // A client that is behind must still read its responses.
-      if (sent.length % 50 === 49) await new Promise((resume) => setImmediate(resume));
-      if (this.left > 0) sent.push(this.send(clients[sent.length % clients.length]!));
-    }
-    await Promise.all(sent);
+  private client(program: RealProgram, name: string): EtcdClient {
+    const { simulator } = this;
+    const dialled = program.dial(name);
+    const client: Pick<EtcdClient, 'timeoutUs' | 'dial' | 'request' | 'watch'> = {
+      timeoutUs: this.scenario.client.requestTimeoutUs,
+      dial: (up) => void dialled.then(() => simulator.resume(up)),
+      request: (request, done, timeoutUs = client.timeoutUs) =>
+        void this.send(`${program.name}/${name}`, request, async (stored) =>
+          call(await dialled, stored, timeoutUs),
+        ).then((outcome) => simulator.resume(() => done(outcome))),
+      watch: (options, handlers) => openWatch({ program, dialled, simulator }, options, handlers),
+    };
+    return client as EtcdClient;
   }
 
-  private async send({ name, channel }: Client): Promise<Outcome> {
-    this.left--;
-    const request = storable(this.source.next().request);
-    const operation: Operation = { client: name, request, invokedUs: nowUs() - this.startUs };
+  private async send(client: string, asked: Request, carry: (request: Request) => Promise<Outcome>): Promise<Outcome> {
+    // The ids that etcd chooses are too large for JavaScript's numbers.
+    const request = asked.kind === 'lease-grant' ? { leaseId: ++this.leases, ...asked } : storable(asked);
+    const operation: Operation = { client, request, invokedUs: nowUs() };
     this.history.push(operation);
-    operation.outcome = await call(channel, request, this.timeoutUs);
-    operation.returnedUs = nowUs() - this.startUs;
+    operation.outcome = await carry(request);
+    operation.returnedUs = nowUs();
     return operation.outcome;
   }
-}
-
-function only<Value>(options: Readonly<Record<string, Value>>, keys: readonly string[]): Record<string, Value> {
-  return Object.fromEntries(Object.entries(options).filter(([key]) => keys.includes(key)));
 }
 
 function storable<Kind extends Request>(request: Kind): Kind {
@@ -130,7 +145,9 @@ function storable<Kind extends Request>(request: Kind): Kind {
 function bytesOf(request: Request, outcome: Outcome | undefined): number {
   if (request.kind === 'put') return request.value.sizeBytes;
   if (request.kind === 'txn') return request.success.reduce((sum, each) => sum + bytesOf(each, undefined), 0);
-  return outcome?.kind === 'range' ? outcome.kvs.reduce((sum, { value }) => sum + value.sizeBytes, 0) : 0;
+  return outcome?.kind === 'range'
+    ? outcome.kvs.reduce((sum, { key, value }) => sum + key.length + value.sizeBytes, 0)
+    : 0;
 }
 
 function requestOf({ client, request, invokedUs, returnedUs, outcome }: RecordedOperation): RealRequest {

@@ -90,7 +90,10 @@ export class OverheadMeter {
     // Behind an API server the member is not known, and most are followers.
     const leader = roles.findLast(({ role, atUs }) => role === 'leader' && atUs <= startUs + sentUs);
     const forwards = leader?.member === member ? 0 : 1;
-    return { hops: 4 + 2 * forwards, copies: isWrite ? members.length + forwards : 1 };
+    return {
+      hops: (kind === 'lease-keep-alive' ? 2 : 4) + 2 * forwards,
+      copies: isWrite ? members.length + forwards : 1,
+    };
   }
 
   /** Even turns bypass the switch. @returns how long the call took, ms, unless it failed */
