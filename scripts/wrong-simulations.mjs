@@ -52,7 +52,7 @@ const WRONG = [
   { name: 'election timeout doubled', applies: hasElections, change: scaledTimeout(2) },
   {
     name: 'PreVote flipped',
-    applies: ({ values }) => values?.leader_changes !== 0,
+    applies: has(/"action"/),
     change: (document) => withRaft(document, { 'pre-vote': !raftOf(document).preVote }),
   },
   {
