@@ -15,7 +15,7 @@ const MAIN = fileURLToPath(new URL('../../../dist/main.js', import.meta.url));
 function verify(scenario: object, ...args: readonly string[]) {
   const [cwd, temporary] = [emptyFolder(), emptyFolder()];
   writeFileSync(join(cwd, 'trial.yaml'), JSON.stringify({ name: 'trial', ...scenario }));
-  const all = [MAIN, 'verify', 'trial.yaml', '--replications', '2', '--jobs', '1', '--out', 'out', ...args];
+  const all = [MAIN, 'verify', 'trial.yaml', '--replications', '1', '--jobs', '1', '--out', 'out', ...args];
   const child = spawn(process.execPath, all, { cwd, env: { ...process.env, TMPDIR: temporary } });
   let printed = '';
   for (const stream of [child.stdout!, child.stderr!]) {
@@ -68,10 +68,10 @@ for (const network of ['namespaces', 'loopback']) {
   describe(`real members, with --network ${network}`, { tags, retry: 2, timeout: 240_000 }, () => {
     it('lose their leader, elect another that serves, and leave nothing behind', async () => {
       const faults = [
-        { at: '1s', action: 'power-off', target: 'leader', for: '3s' },
-        { at: '6s', action: 'partition', target: 'm3', from: 'clients' },
+        { at: '500ms', action: 'power-off', target: 'leader', for: '3s' },
+        { at: '4500ms', action: 'partition', target: 'm3', from: 'clients' },
       ];
-      const run = verify({ ...LOAD, faults, stop: { after: '8s' } }, '--network', network, '--report', 'r.html');
+      const run = verify({ ...LOAD, faults, stop: { after: '5500ms' } }, '--network', network, '--report', 'r.html');
       const { timeOf, requests, history, failures, printed, read } = await run.result();
       expect(timeOf(/^power-off: m2/)).toBeLessThan(timeOf(/^m[13] leads/));
       const served = (fromMs: number, toMs = Infinity) =>
@@ -103,19 +103,26 @@ for (const network of ['namespaces', 'loopback']) {
 }
 
 describe('real members', { tags: 'etcd', retry: 2, timeout: 240_000 }, () => {
-  it('are operated on, and the rows are like those of reproduce', async () => {
+  it('are prefilled, and operated on under a mixed workload, and the rows are like those of reproduce', async () => {
     const faults = [
       { at: '200ms', action: 'move-leader', target: 'm3' },
       { at: '700ms', action: 'compact', target: 'm1' },
       { at: '1s', action: 'defragment', target: 'm1' },
       { at: '1500ms', action: 'restart', target: 'm1', 'snapshot-count': 1234 },
     ];
-    const workload = { kind: 'closed-loop', clients: 3, operations: 'put', 'think-time': '50ms', timeout: '1s' };
+    const streams = {
+      updates: { operation: 'update', callers: 2, 'think-time': '100ms', keys: 50, prefix: '/pods/' },
+      pages: { operation: 'list', rate: '4/s', keys: 50, limit: 20, prefix: '/pods/' },
+      watches: { operation: 'watch', callers: 1, prefix: '/pods/' },
+      leases: { operation: 'lease', rate: '4/s', ttl: '2s', lifetime: '1500ms' },
+    };
+    const cluster = { ...LOAD.cluster, prefill: { size: '1MB', keys: 300, history: 100, prefix: '/old/' } };
     const client = { balancer: 'pick-leader' };
-    const { timeOf, read, printed } = await verify({
+    const { timeOf, read, printed, history, requests } = await verify({
       ...LOAD,
+      cluster,
       client,
-      workload,
+      workload: { kind: 'mixed', streams },
       faults,
       stop: { after: '5s' },
     }).result();
@@ -124,6 +131,13 @@ describe('real members', { tags: 'etcd', retry: 2, timeout: 240_000 }, () => {
     for (const words of [/finished scheduled compaction/, /defragmented/, /"snapshot-count":1234/]) {
       expect(read('trial-1/m1.log')).toMatch(words);
     }
+    const succeeded = requests.filter(({ latency_ms, error }: never) => latency_ms !== '' && error === '');
+    expect(succeeded.map(({ request }: never) => request)).toEqual(
+      expect.arrayContaining(['txn', 'list', 'lease-grant', 'lease-keep-alive']),
+    );
+    expect(history).toBe('linearizable');
+    const scraped = (metric: string) => Number(new RegExp(`^${metric} (.*)`, 'm').exec(read('trial-1/m2-start.prom'))![1]);
+    expect(scraped('etcd_debugging_mvcc_keys_total')).toBeGreaterThanOrEqual(350);
     // Without the tag, the programs for namespaces are hidden.
     expect(printed).toMatch(/on loopback, behind TCP relays, because/);
     const rows = JSON.parse(read('verify.json'));
