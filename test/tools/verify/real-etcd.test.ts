@@ -136,7 +136,8 @@ describe('real members', { tags: 'etcd', retry: 2, timeout: 240_000 }, () => {
       expect.arrayContaining(['txn', 'list', 'lease-grant', 'lease-keep-alive']),
     );
     expect(history).toBe('linearizable');
-    const scraped = (metric: string) => Number(new RegExp(`^${metric} (.*)`, 'm').exec(read('trial-1/m2-start.prom'))![1]);
+    const scraped = (metric: string) =>
+      Number(new RegExp(`^${metric} (.*)`, 'm').exec(read('trial-1/m2-start.prom'))![1]);
     expect(scraped('etcd_debugging_mvcc_keys_total')).toBeGreaterThanOrEqual(350);
     // Without the tag, the programs for namespaces are hidden.
     expect(printed).toMatch(/on loopback, behind TCP relays, because/);

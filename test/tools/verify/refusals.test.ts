@@ -60,7 +60,7 @@ describe('what cannot be done for real', () => {
 
   it.for([
     ['cluster.disk=slow', 'a slow disk'],
-    ['cluster.prefill={size: 1GB}', 'a database of over 256 MiB'],
+    ['cluster.prefill={size: 1GB, keys: 1000}', 'a database of over 256 MiB'],
     ['client.balancer=leader-aware', 'leader-aware'],
     ['workload={kind: kubernetes}', 'nodes'],
     ['workload={kind: check-perf}', 'check-perf'],
