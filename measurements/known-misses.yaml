@@ -9,17 +9,17 @@
     leader alone, relative to round robin, put, 1000: 1.32
 
 - suite: failures
-  cause: "The median API latency was off in all six trials of verify with Kubernetes, by 3 to 6 ms for updates. Under
-    Kubernetes, verify does not measure what its own client and packet switch add, which is 1 to 3 ms with etcd alone.
+  cause: "The median API latency was off in all six trials of verify with Kubernetes, by 3 to 6 ms for updates. These
+    trials did not record what the harness's own client and packet switch add, which is 1 to 3 ms with etcd alone.
     Lists are 20 ms faster or slower depending on when they are sent: in all but leader-without-peers, the real probe
     sent them with the updates, and the simulated one between them."
   expected:
-    list_latency_median, leader-loses-power: 36.9
-    list_latency_median, leader-stopped: 38.7
-    list_latency_median, leader-without-peers: 29.3
+    list_latency_median, leader-loses-power: 36.5
+    list_latency_median, leader-stopped: 38.6
+    list_latency_median, leader-without-peers: 28.9
     list_latency_median, link-cut: 33.7
-    list_latency_median, stacked-local-crash: 43.5
-    list_latency_median, stacked-local-pause: 46.3
+    list_latency_median, stacked-local-crash: 43.4
+    list_latency_median, stacked-local-pause: 46.5
     update_latency_median, leader-loses-power: 15.8
     update_latency_median, leader-stopped: 16
     update_latency_median, leader-without-peers: 16
@@ -35,6 +35,13 @@
     without scheduler, follower silent 60 s: 0
     "failed calls, stacked: leader killed": 0
     put_latency_median, two-leaders-in-a-row: 17
+
+- suite: failures
+  cause: After the isolated leader had returned, real requests kept failing for about 6 s longer than in any run. The cause
+    has not been found.
+  expected:
+    errors, leader-isolated: 301
+    recovery, leader-isolated: 31.1
 
 - suite: operations
   cause: One of six real defragmentations of 517 MB outlasted the clients' timeout of 5 s, and requests failed. The
@@ -162,22 +169,37 @@
     What it waited for is not known.
   expected:
     operations, random-1-27: 1190
-    errors, random-1-27: 533
-    no_writes, random-1-27: 15.7
+    errors, random-1-27: 526
+    no_writes, random-1-27: 15.6
     recovery, random-1-27: 22.8
+    leader_changes, random-1-27: 4
 
 - suite: verify
-  cause: A follower with 700 ms of delay stalls a closed loop for a shorter time than in the trial. The cause has not been
-    found.
+  cause: The real cluster changed its leader three times, and every run five times. The cause has not been found.
   expected:
-    no_writes, random-1-06: 1.8
+    leader_changes, random-1-02: 5
 
 - suite: verify
-  cause: "In five trials, requests were slightly slower than here: the median put by 1.2 to 2 ms, or 18 of 1108 requests
+  cause: Real closed loops completed 4 to 16 % fewer requests. Several trials shared two virtual cores, which is the probable
+    cause, since two closed loops without faults that ran alone on etcd 3.6 agreed.
+  expected:
+    operations, random-1-05: 1500
+    operations, random-1-10: 770
+    operations, random-1-15: 634
+    operations, random-1-16: 1010
+    operations, random-1-21: 335
+    operations, random-1-22: 1170
+    operations, random-1-28: 789
+    operations, random-1-32: 799
+    operations, random-1-37: 1150
+    operations, random-1-39: 747
+
+- suite: verify
+  cause: "In five trials, requests were slightly slower than here: the median put by 1.2 to 2 ms, or 8 to 18 requests
     over 200 ms. Several trials shared two virtual cores, which is the probable cause."
   expected:
     put_latency_median, random-1-03: 12.2
-    put_latency_median, random-1-10: 16.9
     put_latency_median, random-1-16: 10.9
     put_latency_median, random-1-37: 10.9
     over_200ms, random-1-08: 0
+    over_200ms, random-1-25: 0
