@@ -1,19 +1,20 @@
 import type { Accuracy } from '../../src/page/accuracy/accuracy.js';
-import { AGREEMENT_HEAD, agreementCells, agreementText, ROLES } from '../../src/report/accuracy.js';
+import { AGREEMENT_HEAD, agreementCells, ROLES } from '../../src/report/accuracy.js';
 import { accuracyFigure } from '../../src/report/accuracy-figure.js';
 import { NARROW } from '../../src/report/plot-frame.js';
 import { accuracyIn } from '../../src/tools/reproduce/accuracy.js';
+import { QUESTION_LEGEND } from '../../src/tools/reproduce/predictions.js';
 import { conclusion, startUpCells } from '../../src/tools/reproduce/start-up.js';
 
 /** The content of the playground's accuracy view. @param folder with the stored results of all suites */
 export function accuracyView(folder: string): Accuracy {
-  const { rows, byRole, bySuite, startUp, knownMisses } = accuracyIn(folder);
+  const { rows, byQuestion, bySuite, startUp, knownMisses } = accuracyIn(folder);
   return {
     chart: { wide: accuracyFigure(rows), narrow: accuracyFigure(rows, NARROW) },
-    headline: agreementText(byRole[0]!),
+    byQuestion,
+    legend: QUESTION_LEGEND,
     roles: Object.entries(ROLES).map(([role, meaning]) => ({ role, meaning })),
     head: AGREEMENT_HEAD,
-    byRole: byRole.map(agreementCells),
     bySuite: bySuite.map(({ suite, agreement }) => [suite.summary, ...agreementCells(agreement)]),
     conclusion: conclusion(startUp),
     startUp: startUp.map(({ release, source, times }) => ({

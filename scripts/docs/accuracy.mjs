@@ -1,5 +1,6 @@
 // How far the simulation is from what was measured, from results/reproduce/.
 
+import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { markdownTable, readJson } from './results.mjs';
 
@@ -37,9 +38,37 @@ export async function startUpTable() {
   );
 }
 
-export async function roleTable() {
-  const [{ byRole }, { AGREEMENT_HEAD, agreementCells }] = await Promise.all([accuracy(), texts()]);
-  return markdownTable(AGREEMENT_HEAD, byRole.map(agreementCells));
+/** The trials that were predicted first. */
+export async function questionTable() {
+  const predictions = await import('../../dist/tools/reproduce/predictions.js');
+  const { head, rows } = predictions.questionTable();
+  return `${markdownTable(head, rows)}\n\n${predictions.QUESTION_LEGEND}`;
+}
+
+/** Each of those trials that missed, with the metrics on which it did. */
+export async function missedPredictions() {
+  const { scoredPredictions } = await import('../../dist/tools/reproduce/predictions.js');
+  const digits = (value) => (value === null ? 'none' : Number(value.toPrecision(3)));
+  const rows = scoredPredictions().flatMap(({ name, etcd, score }) => {
+    const misses = score.filter(({ outcome }) => outcome === 'disagrees');
+    const texts = misses.map((miss) => `\`${miss.metric}\` ${digits(miss.measured)} / ${digits(miss.simulated)}`);
+    return misses.length === 0 ? [] : [[name, etcd, texts.join(', ')]];
+  });
+  return markdownTable(['trial', 'etcd', 'measured / predicted'], rows);
+}
+
+/** How often the rule of `verify` rejects simulations that are wrong on purpose, and the right one. */
+export function wrongSimulationTable() {
+  const file = new URL('../../measurements/verify/wrong-simulations.json', import.meta.url);
+  const kinds = { standIns: 'simulated stand-ins', elections: 'real, repeated elections', others: 'other real trials' };
+  const cell = (counts) => (counts === undefined ? '-' : `${counts.verify} of ${counts.trials} (${counts.fixed})`);
+  return markdownTable(
+    ['simulation', ...Object.values(kinds)],
+    JSON.parse(readFileSync(file, 'utf8')).map((row) => [
+      row.simulation,
+      ...Object.keys(kinds).map((kind) => cell(row[kind])),
+    ]),
+  );
 }
 
 export async function roleList() {

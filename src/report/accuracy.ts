@@ -10,11 +10,13 @@ export const ROLES: Readonly<Record<Role, string>> = {
   analytic: 'The reference is a formula or another simulator, not a measurement.',
 };
 
-/** How far some rows are from their measurements. Errors and tolerances are shares of the measured value. */
+/** How far some rows are from their measurements. Errors are shares of the measured value. */
 export interface Agreement {
   readonly role: Role;
   readonly rows: number;
+  /** Within their tolerance, apart from those that are 0 on both sides. */
   readonly ok: number;
+  readonly zero: number;
   /** Undefined if all measured values are 0, which leaves no relative error. */
   readonly errors: Errors | undefined;
 }
@@ -23,8 +25,6 @@ export interface Errors {
   readonly median: number;
   readonly p90: number;
   readonly worst: number;
-  readonly leastTolerance: number;
-  readonly mostTolerance: number;
 }
 
 /** The agreement of each role that has rows, validation first. */
@@ -40,19 +40,18 @@ export function agreementByRole(rows: readonly ReproduceRow[]): readonly Agreeme
 }
 
 function agreementOf(role: Role, rows: readonly ReproduceRow[]): Agreement {
-  const counts = { role, rows: rows.length, ok: rows.filter(({ status }) => status === 'ok').length };
+  const ok = rows.filter(({ status }) => status === 'ok');
+  const zero = ok.filter(({ measured, simulated }) => measured === 0 && simulated === 0).length;
+  const counts = { role, rows: rows.length, ok: ok.length - zero, zero };
   const relative = rows.filter(({ measured }) => measured !== 0);
   if (relative.length === 0) return { ...counts, errors: undefined };
   const errors = Float64Array.from(relative, ({ measured, simulated }) => Math.abs(simulated / measured - 1)).sort();
-  const tolerances = relative.map((row) => row.tolerance / (isDifference(row) ? Math.abs(row.measured) : 1));
   return {
     ...counts,
     errors: {
       median: quantile(errors, 0.5),
       p90: quantile(errors, 0.9),
       worst: errors.at(-1)!,
-      leastTolerance: Math.min(...tolerances),
-      mostTolerance: Math.max(...tolerances),
     },
   };
 }
@@ -75,16 +74,12 @@ export function agreementText({ role, rows, errors }: Agreement): string {
   return `${which}: median error ${median}, p90 ${p90}, worst ${worst}.`;
 }
 
-export const AGREEMENT_HEAD = ['role', 'rows', 'median error', 'p90', 'worst', 'ok', 'tolerance'] as const;
+export const AGREEMENT_HEAD = ['role', 'rows', 'median error', 'p90', 'worst', 'ok', 'both 0', 'off'] as const;
 
-/** The cells under `AGREEMENT_HEAD`. A count of rows that are ok says nothing without their tolerances, so these stay together. */
-export function agreementCells({ role, rows, ok, errors }: Agreement): readonly string[] {
-  if (errors === undefined) return [role, String(rows), '-', '-', '-', String(ok), 'absolute'];
-  const [least, most] = [errors.leastTolerance, errors.mostTolerance].map((share) =>
-    Number((share * 100).toPrecision(2)),
-  );
-  const tolerance = least === most ? `${most} %` : `${least} to ${most} %`;
-  return [role, String(rows), ...[errors.median, errors.p90, errors.worst].map(percentText), String(ok), tolerance];
+/** The cells under `AGREEMENT_HEAD`. */
+export function agreementCells({ role, rows, ok, zero, errors }: Agreement): readonly string[] {
+  const shares = errors === undefined ? ['-', '-', '-'] : [errors.median, errors.p90, errors.worst].map(percentText);
+  return [role, String(rows), ...shares, ...[ok, zero, rows - ok - zero].map(String)];
 }
 
 /** What tells a row from the others of its suite: `latency, put, leader, clients 256`. */

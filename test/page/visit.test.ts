@@ -123,7 +123,7 @@ describe('a visit', { tags: 'chromium' }, () => {
     for (const [hash, shown] of [
       ['#/lessons', 'An election'],
       ['#/lessons/election/2', 'still there'],
-      ['#/accuracy', 'validation rows'],
+      ['#/accuracy', 'time without writes'],
     ] as const) {
       await page.goto(`${page.url().split('#')[0]}${hash}`);
       await page.locator('main').getByText(shown).first().waitFor();

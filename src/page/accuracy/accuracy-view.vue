@@ -2,38 +2,41 @@
 import { capital } from '../../words/list.js';
 import { unbroken } from '../../words/number.js';
 
-const { chart, headline, roles, head, byRole, bySuite, conclusion, startUp, knownMisses } = __ACCURACY__;
+const { chart, byQuestion, legend, roles, head, bySuite, conclusion, startUp, knownMisses } = __ACCURACY__;
 const asStart = (text: string): string => (text.startsWith('etcd') ? text : capital(text));
 const docs = __DOCS__;
 </script>
 
 <template>
   <article>
-    <h1>{{ unbroken(headline) }}</h1>
+    <h1>How well it has predicted real clusters</h1>
+    <div class="scroll" tabindex="0" role="region" aria-label="trials by question">
+      <table class="questions">
+        <thead>
+          <tr>
+            <th v-for="name in byQuestion.head" :key="name" scope="col">{{ name }}</th>
+          </tr>
+        </thead>
+        <tbody>
+          <tr v-for="cells in byQuestion.rows" :key="cells[0]">
+            <td v-for="(cell, i) in cells" :key="i">{{ cell }}</td>
+          </tr>
+        </tbody>
+      </table>
+    </div>
+    <p>{{ legend }}</p>
+
+    <h2>Today's model against all measurements</h2>
     <!-- The build draws the chart from the project's own results. -->
     <div class="chart wide" v-html="chart.wide" />
     <div class="chart narrow" v-html="chart.narrow" />
-    <p>Each row compares one simulated value with a measurement. Its role says how much that proves. So far, all validation rows are start-up times of a control plane.</p>
+    <p>Each dot compares one simulated value with a measurement. Its role says how much that proves.</p>
     <dl>
       <template v-for="{ role, meaning } in roles" :key="role">
         <dt>{{ capital(role) }}</dt>
         <dd>{{ meaning }}</dd>
       </template>
     </dl>
-    <div class="scroll" tabindex="0" role="region" aria-label="errors by role">
-      <table>
-        <thead>
-          <tr>
-            <th v-for="name in head" :key="name" scope="col">{{ name }}</th>
-          </tr>
-        </thead>
-        <tbody>
-          <tr v-for="cells in byRole" :key="cells[0]">
-            <td v-for="(cell, i) in cells" :key="i">{{ cell }}</td>
-          </tr>
-        </tbody>
-      </table>
-    </div>
 
     <h2>How long a Kubernetes control plane takes to start</h2>
     <p>
@@ -112,7 +115,7 @@ const docs = __DOCS__;
       </table>
     </div>
     <p>
-      <a :href="`${docs}reference/accuracy.md`">Accuracy</a> has the method, and what a blind test of failures got wrong.
+      <a :href="`${docs}reference/accuracy.md`">Accuracy</a> has the method.
       <a :href="`${docs}internals/model.md`">The model</a> says what is simulated and what is left out.
       <code>etcdsim reproduce</code> repeats the comparisons on your own machine.
     </p>
@@ -229,5 +232,9 @@ a {
   .narrow {
     display: block;
   }
+}
+.questions :is(th, td):last-child {
+  text-align: left;
+  padding-left: 24px;
 }
 </style>

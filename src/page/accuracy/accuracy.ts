@@ -2,12 +2,12 @@
 export interface Accuracy {
   /** Measured against simulated, as SVG, for wide and for narrow screens. */
   readonly chart: { readonly wide: string; readonly narrow: string };
-  /** The agreement of the validation rows, in a sentence. */
-  readonly headline: string;
+  /** The trials that were predicted first. */
+  readonly byQuestion: { readonly head: readonly string[]; readonly rows: readonly (readonly string[])[] };
+  readonly legend: string;
   readonly roles: readonly { readonly role: string; readonly meaning: string }[];
-  /** The heading of `byRole`, and of `bySuite` after its first column. */
+  /** The heading of `bySuite` after its first column. */
   readonly head: readonly string[];
-  readonly byRole: readonly (readonly string[])[];
   /** Each begins with what the suite compares. */
   readonly bySuite: readonly (readonly string[])[];
   /** Whether round robin or pick leader starts a control plane sooner, in a sentence. */

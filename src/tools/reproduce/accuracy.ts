@@ -4,6 +4,7 @@ import { agreementByRole, rowText, valueText } from '../../report/accuracy.js';
 import type { SuiteResult } from '../../run/result.js';
 import { suites } from './index.js';
 import { knownMisses, missesWith } from './known-misses.js';
+import { questionTable } from './predictions.js';
 import { newestFirst, startUpTable } from './start-up.js';
 
 /**
@@ -22,6 +23,7 @@ export function accuracyIn(folder: string) {
   return {
     rows,
     byRole,
+    byQuestion: questionTable(),
     /** Validation first. */
     bySuite: byRole.flatMap(({ role }) => bySuite.filter(({ agreement }) => agreement.role === role)),
     startUp: stored

@@ -4,6 +4,7 @@ import { signedPercent, significant } from '../../report/numbers.js';
 import { type Colors, renderTable, terminalLines } from '../../report/table.js';
 import type { ReproduceRow } from '../../run/result.js';
 import { missesWith } from './known-misses.js';
+import { questionTable } from './predictions.js';
 import type { SuiteOutcome } from './runner.js';
 import { conclusionText, newestFirst, startUpTable, startUpText } from './start-up.js';
 
@@ -25,8 +26,20 @@ export function reproduceText(suites: readonly SuiteOutcome[], color: Colors, { 
   const parts =
     tables.length === 0
       ? [...details, summaryText(suites, color, all), verdictText(suites, color)]
-      : [startUpText(tables, color), ...details, summaryText(suites, color, all), conclusionText(tables, color)];
+      : [
+          startUpText(tables, color),
+          ...details,
+          all ? summaryText(suites, color, all) : '',
+          questionsText(color),
+          conclusionText(tables, color),
+        ];
   return `${parts.filter((part) => part !== '').join('\n\n')}\n`;
+}
+
+/** How well the simulator has predicted, for other questions too. */
+function questionsText(color: Colors): string {
+  const { head, rows } = questionTable();
+  return renderTable({ head: ['predicted first', ...head.slice(1)], rows, right: [1, 2, 3, 4] }, color);
 }
 
 function rowsThatAreOff({ suite, skipped, rows }: SuiteOutcome, color: Colors): string {
@@ -76,7 +89,7 @@ function summaryText(suites: readonly SuiteOutcome[], color: Colors, isAllShown:
   const perSuite = roles.flatMap(({ role }) => own.filter(({ agreement }) => agreement.role === role));
   const totals = ran.length > 2 ? roles.map((agreement) => ({ suite: 'all suites', agreement })) : [];
   const rows = [...perSuite, ...totals].map(({ suite, agreement }) => [suite, ...agreementCells(agreement)]);
-  const table = renderTable({ head: ['suite', ...AGREEMENT_HEAD], rows, right: [2, 3, 4, 5, 6, 7] }, color);
+  const table = renderTable({ head: ['suite', ...AGREEMENT_HEAD], rows, right: [2, 3, 4, 5, 6, 7, 8] }, color);
   const legend = 'Only validation rows were held out while the model was built.';
   return `${table}\n${color.dim(isAllShown ? legend : `${legend} --all prints every row.`)}`;
 }

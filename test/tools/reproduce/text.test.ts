@@ -75,7 +75,7 @@ describe('the results that ship', () => {
     const statuses = (text: string): readonly string[] => text.match(/(?<= {2})(ok|known|miss)$/gm) ?? [];
     expect(statuses(all!)).toHaveLength(rows.length);
     expect(statuses(brief!)).toHaveLength(rows.filter(({ status }) => status !== 'ok').length);
-    expect(brief).toMatch(/^suite +role .* ok +tolerance\nkubernetes-1-34 +validation /m);
+    expect(brief).toMatch(/^suite +role .* ok +both 0 +off\nkubernetes-1-34 +validation /m);
   });
 
   it('answer the main question on one screen', () => {
@@ -84,7 +84,7 @@ describe('the results that ship', () => {
       colors(false),
     );
     // npm's own lines, the report's path and the next steps come on top.
-    expect(text.trimEnd().split('\n').length).toBeLessThanOrEqual(26);
+    expect(text.trimEnd().split('\n').length).toBeLessThanOrEqual(29);
     expect(widest(text)).toBeLessThanOrEqual(100);
     expect(text).toMatch(/pick leader cuts the start-up time by 2\d %/);
     expect(text).toMatch(/^ +45 ms +94\.5 s +9\d\.\d s +67\.9 s +6\d\.\d s +28 % +\d+ % +validation$/m);

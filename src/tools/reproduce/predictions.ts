@@ -1,0 +1,96 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { percentText } from '../../report/accuracy.js';
+import { median } from '../../run/sweep/statistics.js';
+import type { MetricVerdict } from '../../run/verify/agreement.js';
+import { MILESTONES } from '../../run/verify/observed.js';
+import { RAW_MEASUREMENTS } from './measurements.js';
+
+/* The scores of trials that were predicted first. They are read, never computed again, so no correction of the model improves them. */
+
+/** What a side does not have is null. */
+type Scored = Pick<MetricVerdict, 'metric' | 'outcome'> & Record<'measured' | 'simulated', number | null>;
+
+/** One record of measurements/predictions/. */
+export interface Prediction {
+  readonly name: string;
+  /** The one question that all its metrics count for; default: `loss` if the scenario has any, else each metric's own. */
+  readonly question?: Question;
+  readonly scenario?: { readonly network?: unknown; readonly faults?: unknown };
+  /** The releases of the trial, with commas between several. */
+  readonly etcd?: string;
+  readonly kubernetes?: string;
+  /** Undefined until it is measured. */
+  readonly score?: readonly Scored[];
+}
+
+const QUESTIONS = {
+  'start-up': 'start-up time',
+  latency: 'median latency',
+  outage: 'time without writes',
+  errors: 'failed requests',
+  loss: 'packet loss',
+  throughput: 'saturated throughput',
+  memory: 'memory',
+} as const;
+type Question = keyof typeof QUESTIONS;
+
+function questionOf({ question, scenario }: Prediction, metric: string): Question | undefined {
+  if (question !== undefined) return question;
+  // At a given rate, the number of operations says nothing that the errors do not.
+  if (metric === 'operations') return undefined;
+  if (/loss"/.test(JSON.stringify([scenario?.network, scenario?.faults]))) return 'loss';
+  if (MILESTONES.includes(metric)) return 'start-up';
+  if (metric.includes('_latency_')) return 'latency';
+  if (metric === 'no_writes' || metric.startsWith('time_to_leader')) return 'outage';
+  return metric === 'errors' || metric === 'unanswered' ? 'errors' : undefined;
+}
+
+/** The files with predictions, below the folder of the measurements. */
+export function predictionFiles(): readonly string[] {
+  const names = readdirSync(`${RAW_MEASUREMENTS}predictions`).filter((name) => name.endsWith('.json'));
+  return names.sort().map((name) => `predictions/${name}`);
+}
+
+/** Those that have been measured. */
+export function scoredPredictions(): readonly Prediction[] {
+  return predictionFiles()
+    .flatMap((file) => JSON.parse(readFileSync(`${RAW_MEASUREMENTS}${file}`, 'utf8')) as readonly Prediction[])
+    .filter(({ score }) => score !== undefined);
+}
+
+/** A share of the measured value; 1 if that is 0, or if a side has none. */
+function errorOf({ measured, simulated }: Scored): number {
+  return !measured || simulated === null ? 1 : Math.abs(simulated / measured - 1);
+}
+
+function releasesOf(trials: readonly Prediction[]): string {
+  const minors = (of: 'etcd' | 'kubernetes', label: string): readonly string[] => {
+    const all = trials.flatMap((trial) => trial[of]?.match(/(?<![\d.])\d+\.\d+/g) ?? []);
+    return all.length === 0 ? [] : [`${label} ${[...new Set(all)].sort().join(', ')}`];
+  };
+  return [...minors('etcd', 'etcd'), ...minors('kubernetes', 'Kubernetes')].join('; ');
+}
+
+export const QUESTION_LEGEND =
+  'Each trial keeps its first score, even if it led to a correction. Trials with 0 on both sides are left out; those with limits too wide to tell count as neither.';
+
+/**
+ * One row per question. A trial agrees if one of the question's metrics does and none disagrees. Its error is the median of theirs.
+ */
+export function questionTable(predictions = scoredPredictions()) {
+  const rows = Object.entries(QUESTIONS).map(([question, title]) => {
+    const trials = predictions.flatMap((trial) => {
+      const own = trial.score!.filter(({ metric }) => questionOf(trial, metric) === question);
+      const score = own.filter(({ measured, simulated }) => measured !== 0 || simulated !== 0);
+      return score.length === 0 ? [] : [{ ...trial, score }];
+    });
+    const has = ({ score }: (typeof trials)[number], wanted: Scored['outcome']): boolean =>
+      score.some(({ outcome }) => outcome === wanted);
+    const disagreed = trials.filter((trial) => has(trial, 'disagrees')).length;
+    const agreed = trials.filter((trial) => has(trial, 'agrees') && !has(trial, 'disagrees')).length;
+    const errors = trials.map(({ score }) => median(score.map(errorOf)));
+    if (trials.length === 0) return [title, '0', '-', '-', '-', 'not predicted yet'];
+    return [title, ...[trials.length, agreed, disagreed].map(String), percentText(median(errors)), releasesOf(trials)];
+  });
+  return { head: ['question', 'trials', 'agreed', 'missed', 'median error', 'releases'], rows };
+}
