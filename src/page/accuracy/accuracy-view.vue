@@ -24,7 +24,7 @@ const docs = __DOCS__;
         </tbody>
       </table>
     </div>
-    <p>{{ legend }}</p>
+    <p class="legend">{{ legend }}</p>
 
     <h2>Today's model against all measurements</h2>
     <!-- The build draws the chart from the project's own results. -->
@@ -232,6 +232,9 @@ a {
   .narrow {
     display: block;
   }
+}
+.legend {
+  margin-top: 12px;
 }
 .questions :is(th, td):last-child {
   text-align: left;
