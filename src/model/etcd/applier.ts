@@ -96,7 +96,7 @@ export class Applier {
   private entryUs = 0;
   /** Keys that the current batch changes beyond one for each entry. */
   private furtherKeys = 0;
-  /** The size of its entries, and the CPU time of each. */
+  /** The size of the entries that it stores, and the mean CPU time of an entry. */
   private bytes = 0;
   private eachUs = 0;
   private readonly onWorked = (batch: CommittedBatch): void => this.apply(batch);
@@ -154,15 +154,20 @@ export class Applier {
   }
 
   private work(batch: CommittedBatch): void {
-    const { program, config, store } = this.parts;
+    const { program, config, store, file } = this.parts;
+    const { entries } = batch;
     const state = batch.snapshot?.data as StateSnapshot | undefined;
     const openingUs = state === undefined ? 0 : openingTimeUs(state.file, config.cpu);
-    this.furtherKeys = this.countFurtherKeys(batch.entries);
-    this.bytes = payloadBytesOf(batch.entries);
+    this.furtherKeys = this.countFurtherKeys(entries);
+    // A member that replays its log only decodes the entries that its database has already. etcd: consistent index.
+    const isReplay = entries.length > 0 && entries[0]!.index <= file.appliedIndex;
+    const stored = isReplay ? entries.filter(({ index }) => index > file.appliedIndex) : entries;
+    this.bytes = payloadBytesOf(stored);
     const { applyUs, indexUs, entryByteUs, changeUs } = config.cpu;
     const doublings = Math.max(Math.clz32(CACHED_KEYS) - Math.clz32(store.keys), 0);
-    this.eachUs = applyUs + indexUs * doublings + (entryByteUs * this.bytes) / Math.max(batch.entries.length, 1);
-    const ownUs = this.eachUs * batch.entries.length + changeUs * this.furtherKeys;
+    const count = Math.max(entries.length, 1);
+    this.eachUs = applyUs + indexUs * doublings * (stored.length / count) + (entryByteUs * this.bytes) / count;
+    const ownUs = this.eachUs * entries.length + changeUs * this.furtherKeys;
     program.run(ownUs + openingUs, this.onWorked, batch);
   }
 

@@ -94,6 +94,24 @@ test.each([
   expect(seconds('400MB', 50_000)).toBeGreaterThan(1.5 * usual);
 });
 
+test('a restart does not store the entries again that are in the database', () => {
+  const replayUs = (entryByteUs: number): number => {
+    const cluster = TestCluster.settled({ costs: { entryByteUs } });
+    const client = cluster.client('m1');
+    for (let i = 0; i < 10; i++) cluster.call(client, put(`key${i}`));
+    cluster.runFor(0.5 * SECOND_US);
+    const member = cluster.member('m2');
+    const { appliedIndex } = member;
+    const startUs = cluster.nowUs;
+    member.crash();
+    member.start();
+    cluster.runUntil(() => member.up && member.appliedIndex >= appliedIndex);
+    return cluster.nowUs - startUs;
+  };
+  // Storing them would take over 100 ms.
+  expect(replayUs(1000) - replayUs(0)).toBeLessThan(10_000);
+});
+
 describe('a full database', () => {
   test('refuses what would make it larger, on all members, until it is smaller and the alarm has ended', () => {
     const cluster = prefilled({ size: '50MB', keys: 1000, history: 30_000 }, { 'quota-backend-bytes': '50MB' });
