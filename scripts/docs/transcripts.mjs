@@ -38,6 +38,8 @@ export const TRANSCRIPTS = {
     paragraphs: [0, 2],
   },
   drill: { command: 'drill mine.yaml --failures leader-dies,leader-paused,slow-disk --replications 3' },
+  disks: last('compare decisions/zones --vary cluster.disk=gp3,io2,nvme --replications 3'),
+  events: last('compare decisions/zones --vary workload.events=shared,elsewhere,only --replications 3'),
   ranked: last('check --variant ./mine.mjs --seed 1'),
   'lease-gain': besideEtcd(
     `${VARIANTS}/wan.yaml`,

@@ -4,7 +4,9 @@ import { expect, test } from 'vitest';
 import { emptyFolder, typed } from '../cli/invoke.js';
 
 const PAGE = readFileSync(new URL('../../docs/guides/design.md', import.meta.url), 'utf8');
-const COMMANDS = [...PAGE.split('## Failure drills')[0]!.matchAll(/^ {4}(etcdsim .*)$/gm)].map(([, line]) => line!);
+const COMMANDS = [...PAGE.split('## Failure drills')[0]!.matchAll(/^(?: {4}|\$ )(etcdsim .*)$/gm)].map(
+  ([, line]) => line!,
+);
 
 const SHORT = '--jobs 1 --set stop.after=3s --set workload.pod-lifetime=1s';
 const SMALL = `${SHORT} --set workload.nodes=20`;
