@@ -3,14 +3,16 @@
 import { runCommand } from './command.mjs';
 import { amount, seconds } from './figures.mjs';
 
-/** The longer runs have about as many lease renewals as each other. */
-const LONGER_SEC = { 500: 601, 5000: 61, 50000: 11 };
+/** The length of the longer run, by the number of nodes. */
+const LONGER_SEC = { 500: 121, 5000: 31, 50000: 4 };
 
-/** A cluster that keeps up at every size: 11 pods per node in its database, and 2 new ones per second. */
+/** A cluster that keeps up at each size: 11 pods per node in its database, and 2 new ones per second. */
 const CLUSTER = [
-  'cluster.cpu.cores=32',
+  'cluster.cpu={cores: 32, speed: 4}',
+  'cluster.client-cpu={cores: 64, speed: 4}',
   'cluster.disk=nvme',
   'cluster.raft.quota-backend-bytes=32GiB',
+  'workload.apiserver-seats=10000',
   'workload.pods=2/s',
 ];
 

@@ -46,6 +46,7 @@ import {
   topOptionsTable,
   workloadOptionsTable,
 } from './docs/options.mjs';
+import { performanceBlocks } from './docs/performance.mjs';
 import { distancesTable, ruleOutcomesTable, ruleVerdictsTable } from './docs/rules.mjs';
 import { sensitivityTable } from './docs/sensitivity.mjs';
 import { simplificationsList } from './docs/simplifications.mjs';
@@ -96,6 +97,7 @@ export const BLOCKS = {
   'example-variant': exampleFile('variants/ranked-timeouts.js'),
   'example-tutorial': exampleFile('tutorial.yaml'),
   'command-reference': commandReference,
+  ...performanceBlocks,
   ...transcriptBlocks,
 };
 
