@@ -14,6 +14,7 @@ import { loadedEpisodes } from './suites/loaded-episodes.js';
 import { memory } from './suites/memory.js';
 import { operations } from './suites/operations.js';
 import { overload } from './suites/overload.js';
+import { packetLoss } from './suites/packet-loss.js';
 import { pairs } from './suites/pairs.js';
 import { paused } from './suites/paused.js';
 import { published } from './suites/published.js';
@@ -54,5 +55,6 @@ export const suites: readonly AnySuite[] = [
   published,
   raftPaper,
   availsim,
+  packetLoss,
   links,
 ];

@@ -31,6 +31,10 @@ const TRIALS = measurements<MeasuredFailure>('failures/kubernetes', RAW_MEASUREM
 const RETURNS = measurements<Return>('failures/rejoin', RAW_MEASUREMENTS);
 const RETRIES = measurements<{ readonly watch_streams_started: number }>('failures/watch-retries', RAW_MEASUREMENTS);
 const SILENCES = measurements<{ readonly leases_lost: number }>('failures/lost-leases', RAW_MEASUREMENTS);
+const MAJORITIES = measurements<Pick<MeasuredFailure, 'failed' | 'over_1s'> & { readonly crashed: string }>(
+  'failures/stacked-majority',
+  RAW_MEASUREMENTS,
+);
 const HELD_OUT = verifiedRows('failures/held-out.json', ['link-cut']);
 
 /** What is accepted: this share of the measured value, or this difference if that is more. */
@@ -243,6 +247,29 @@ const RETURN_CASES = [...new Set(RETURNS.map(({ etcd, link_down_s }) => `${etcd}
     return { runs, row };
   });
 
+/** Two members of a stacked cluster of etcd 3.6 are down for 14 s, while users call all API servers. m1 leads. */
+const MAJORITY_CASES = MAJORITIES.map(({ crashed, ...trial }) => {
+  const faults = crashed.split(' ').map((member) => `{at: 2s, action: crash, target: ${member}, for: 14s}`);
+  const runs: Runs = {
+    scenario: 'reproduce/failures',
+    set: {
+      cluster: '{version: "3.6", disk: memory, leader: m1, topology: stacked, apiservers: 3}',
+      'workload.probe': '{updates: 10/s, lists: 10/s, objects: 200}',
+      'workload.users': '{}',
+      faults: `[${faults.join(', ')}]`,
+      'stop.after': '28s',
+    },
+    replications: 5,
+  };
+  const cell = { fault: `stacked: ${crashed.replace(' ', ' and ')} killed` };
+  const rows = ROWS.flatMap(({ name, unit, column, metric, accepted }): Measurement[] =>
+    column === 'failed' || column === 'over_1s'
+      ? [{ name, cell, unit, ...compared([trial[column]], accepted), simulated: medianOfFew(runs, metric) }]
+      : [],
+  );
+  return { runs, rows };
+});
+
 /** The API server's only member loses its leader for good. All processes shared two cores. */
 const STORM: Runs = {
   scenario: 'reproduce/failures',
@@ -283,8 +310,15 @@ const SILENCE_ROW: Measurement = {
 export const failures: Suite = {
   name: 'failures',
   summary: "faults under a real Kubernetes: time without writes, failed and slow calls, lost leases, a member's return",
-  runs: [...[...CASES, ...RETURN_CASES].map(({ runs }) => runs), STORM, SILENCE, ...HELD_OUT.runs],
-  figures: [...KUBERNETES_ROWS, SILENCE_ROW, ...RETURN_CASES.map(({ row }) => row), STORM_ROW, ...HELD_OUT.figures],
+  runs: [...[...CASES, ...MAJORITY_CASES, ...RETURN_CASES].map(({ runs }) => runs), STORM, SILENCE, ...HELD_OUT.runs],
+  figures: [
+    ...KUBERNETES_ROWS,
+    ...MAJORITY_CASES.flatMap(({ rows }) => rows),
+    SILENCE_ROW,
+    ...RETURN_CASES.map(({ row }) => row),
+    STORM_ROW,
+    ...HELD_OUT.figures,
+  ],
   notes: [
     "Medians of 3 to 5 trials; a member's return: of 1 or 2. Calls are the probe's 10 updates and 10 lists per second.",
     "Accepted: time without writes 20 % or 1 s; calls 35 % or 10; a member's return 30 % or 2 s; controllers 30 % or 5 s.",
