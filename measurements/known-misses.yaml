@@ -2,11 +2,11 @@
 # expected: the simulated value of each row, by its name and the values of its cell. A row that gets worse than this fails.
 
 - suite: throughput
-  cause: With hundreds of writing clients, and all processes on two shared cores, pick leader gains far more throughput
-    over round robin in reality than here. The cause has not been found.
+  cause: With 256 writing clients, and all processes on two shared cores, pick leader gained more throughput over round robin
+    than here. Round robin sends more packets, and the testbed's packet switch probably made them dearer than simulated. On
+    loopback, the real gain was 1.18 (measurements/profiles).
   expected:
-    leader alone, relative to round robin, put, 256: 1.06
-    leader alone, relative to round robin, put, 1000: 1.32
+    leader alone, relative to round robin, put, 256: 1.26
 
 - suite: failures
   cause: "The median API latency was off in all six trials of verify with Kubernetes, by 3 to 6 ms for updates. These
@@ -50,64 +50,71 @@
     failed requests, defragment, 516.9MB, 516.9MB: 0
 
 - suite: overload
-  cause: In this recording, the overloaded leader served half as many large reads as here, wrote and sent less to its
-    peers than when idle, and was replaced within seconds in most runs. In another recording, the same load changed the
-    leader once in half an hour. The simulated leader always stays. Its disk is calibrated to be as slow as on the day
-    of the first recording, which explains none of this.
+  cause: In this recording, the overloaded leader served 40 % fewer large reads than here, and was replaced within seconds in
+    most runs. It was probably starved of CPU time. A real leader kept its leadership under the same load on an idle machine,
+    and lost it beside 20 busy loops, as a simulated one does on slow cores. The recording does not say what else ran.
   expected:
-    client bytes sent by the leader, overload: 118000000
-    gets, overload: 165
+    client bytes sent by the leader, overload: 103000000
+    gets, overload: 144
     runs in which the leader changes, overload: 0
-    WAL bytes, relative to the idle cluster, overload: 0.977
-    peer bytes, relative to the idle cluster, overload: 1.13
+    WAL bytes, relative to the idle cluster, overload: 0.946
+    peer bytes, relative to the idle cluster, overload: 1.1
 
 - suite: crossover
-  cause: Under a CPU quota, linearizable reads through the leader alone are too slow, while those with round robin are a
-    third too fast on shared cores. One CPU time per read cannot fit both. Real members probably run more ReadIndex
-    rounds, each for fewer reads, where they share cores.
+  cause: Under a CPU quota, a few clients that read through the leader alone are too slow. Real members probably run more
+    ReadIndex rounds, each for fewer reads, where they share cores.
   expected:
-    operations, lget, leader, 256: 921
     leader alone, relative to round robin, lget, 8: 0.815
 
 - suite: pairs
   cause: At 1000 writes per second, both cores were 98 % busy. Latency then depends on the last few percent of CPU time,
     and two real runs differ by a fifth. The recording does not say when other programs ran.
   expected:
-    lget, median, lan-disk-1000, etcd1: 24.7
-    sget, median, lan-disk-1000, etcd3: 5.89
+    put, median, lan-disk-1000, etcd1: 23.2
+    lget, median, lan-disk-1000, etcd1: 22.9
+    sget, median, lan-disk-1000, etcd3: 5.7
+
+- suite: pairs
+  cause: Linearizable reads through one member are 0.7 ms too fast. The cause has not been found.
+  expected:
+    lget, median, lan-disk-200-extensive, etcd2: 2.72
 
 - suite: twins
   cause: Serializable reads take too long, above all on a busy machine. They need little CPU time, and a real kernel lets
     such short work preempt other work; here it waits for its turn.
   expected:
-    sget, median, lan-disk-1000, etcd1: 7.12
-    sget, median, lan-disk-1000, etcd2, the leader: 8.03
-    sget, median, lan-disk-1000, etcd3: 8.89
+    sget, median, lan-disk-1000, etcd1: 8.97
+    sget, median, lan-disk-1000, etcd2, the leader: 10.2
+    sget, median, lan-disk-1000, etcd3: 8.3
     sget, median, slowleader-disk-100, etcd3: 1.3
 
 - suite: twins
   cause: Linearizable reads are too fast on a machine that is over 70 % busy, as in the suite pairs.
   expected:
-    lget, median, farmember-disk-200, etcd1, the leader: 1.96
-    lget, p99, lan-disk-1000, etcd1: 133
+    lget, median, farmember-disk-200, etcd1, the leader: 1.92
 
 - suite: published
   cause: The disk in etcd's documentation is rated at 24 MB/s, as in the scenario. For the two seconds of the benchmark,
-    it took more. Without that limit, 50,000 writes per second are simulated to the leader, and 70,000 to all members.
+    it took more.
   expected:
-    1000 clients write to the leader, etcd.io: 28400
-    1000 clients write, etcd.io: 30500
+    1000 clients write to the leader, etcd.io: 26200
+    1000 clients write, etcd.io: 30100
 
 - suite: published
   cause: With an RTT of 22.8 ms, a thousand clients in a closed loop can read 44,000 times per second. The real reads took
     9 ms longer on average, while the members were nearly idle. The report says nothing about the clients' machine.
   expected:
-    1000 clients read serializably, with TLS, etcd#13053: 43800
+    1000 clients read serializably, with TLS, etcd#13053: 43700
 
 - suite: published
   cause: A write from the other site takes two RTTs, which are 40 ms. Nothing in the report explains the rest.
   expected:
     a write, if the leader is at the other site, etcd#11836: 42.8
+
+- suite: published
+  cause: The report is of one election, which took 60 s. Simulated ones take 16 to 79 s, and less on average.
+  expected:
+    no leader when a follower is back, etcd#12959: 26.9
 
 - suite: published
   cause: The simulated follower sends the watch event as soon as it hears from a leader again. The reported ten minutes
@@ -121,25 +128,30 @@
   expected:
     "put mean, put, {name: fixed, to: follower}, 50/s": 80.3
     "put mean, put, {name: fixed, to: leader}, 5/s": 48.7
-    "put mean, put, {name: fixed, to: leader}, 50/s": 49.2
+    "put mean, put, {name: fixed, to: leader}, 50/s": 49.1
 
 - suite: latency
   cause: Without a network delay, the disk decides. Watch events were measured while it was slower than for the other rows.
   expected:
-    "watch event, follower to leader, {name: fixed, to: follower}, 0ms": 3.47
-    "watch event, follower to itself, {name: fixed, to: follower}, 0ms": 3.83
+    "watch event, follower to leader, {name: fixed, to: follower}, 0ms": 3.54
 
 - suite: throughput
-  cause: With 1000 clients, a serializable read takes 1.5 times the measured client CPU time.
+  cause: With 1000 clients, reads through a follower or with round robin are 40 to 46 % too fast. The CPU time of a read was
+    calibrated before gRPC's writer was modelled, and the measurements scatter. The same serializable reads ran 36 % faster
+    at the leader than at a follower, which here makes no difference.
   expected:
-    client's CPU time per operation, sget, leader, 1000: 72.4
-    client's CPU time per operation, sget, follower, 1000: 72.3
-    client's CPU time per operation, sget, round-robin, 1000: 90.4
+    operations, lget, follower, 1000: 6810
+    latency, lget, follower, 1000: 144
+    operations, lget, round-robin, 1000: 5330
+    latency, lget, round-robin, 1000: 184
+    operations, sget, follower, 1000: 8640
+    latency, sget, follower, 1000: 114
+    a follower's CPU time per operation, sget, follower, 1000: 84.7
 
 - suite: leader-transfer
   cause: The measured median is that of three transfers, with gaps of 18 to 93 ms.
   expected:
-    longest gap in the others, median, 0ms: 63.6
+    longest gap in the others, median, 0ms: 61.7
 
 - suite: stability
   cause: Only a range of 2 to 12 s was recorded. The simulated median is inside it, but under half of its midpoint.

@@ -1,0 +1,29 @@
+import { readFileSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import type { ReproduceRow } from '../../src/run/result.js';
+
+const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
+const rowsOf = (suites: readonly string[], name: RegExp): readonly ReproduceRow[] =>
+  suites
+    .flatMap((suite): ReproduceRow[] => JSON.parse(read(`results/reproduce/${suite}.json`)).rows)
+    .filter((row) => name.test(row.name));
+
+describe("the README's limits", () => {
+  const limits = read('README.md').replace(/\s+/g, ' ');
+
+  test.each([
+    ['Throughput at CPU saturation', rowsOf(['throughput', 'crossover', 'overload'], /^(operations|gets)$/)],
+    ['Median latency on a saturated machine', rowsOf(['pairs', 'twins'], /^(put|lget|sget), median/)],
+  ])('%s is off by as much as they say', (subject, rows) => {
+    const worst = Math.max(...rows.map(({ measured, simulated }) => Math.max(measured / simulated, simulated / measured)));
+    expect(limits).toContain(`**${subject}** is off by up to a factor of two`);
+    expect(Math.ceil(worst)).toBe(2);
+  });
+
+  test("quote pick leader's gain", () => {
+    const { measured, simulated } = rowsOf(['throughput'], /^leader alone/)[0]!;
+    expect(limits).toContain(
+      `had ${measured.toFixed(2)} times the throughput of round robin in reality, and has ${simulated.toFixed(2)} times here`,
+    );
+  });
+});
