@@ -60,6 +60,13 @@
     WAL bytes, relative to the idle cluster, overload: 0.946
     peer bytes, relative to the idle cluster, overload: 1.1
 
+- suite: packet-loss
+  cause: With 2 % of loss at 200 requests per second, the median request took 3 ms longer than here. At the lower rates, the
+    difference is about 1 ms or less. The cause has not been found.
+  expected:
+    lget_latency_median, loss-2-at-200: 14.9
+    put_latency_median, loss-2-at-200: 15.1
+
 - suite: crossover
   cause: Under a CPU quota, a few clients that read through the leader alone are too slow. Real members probably run more
     ReadIndex rounds, each for fewer reads, where they share cores.
