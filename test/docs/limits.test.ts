@@ -15,7 +15,9 @@ describe("the README's limits", () => {
     ['Throughput at CPU saturation', rowsOf(['throughput', 'crossover', 'overload'], /^(operations|gets)$/)],
     ['Median latency on a saturated machine', rowsOf(['pairs', 'twins'], /^(put|lget|sget), median/)],
   ])('%s is off by as much as they say', (subject, rows) => {
-    const worst = Math.max(...rows.map(({ measured, simulated }) => Math.max(measured / simulated, simulated / measured)));
+    const worst = Math.max(
+      ...rows.map(({ measured, simulated }) => Math.max(measured / simulated, simulated / measured)),
+    );
     expect(limits).toContain(`**${subject}** is off by up to a factor of two`);
     expect(Math.ceil(worst)).toBe(2);
   });

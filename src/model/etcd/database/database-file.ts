@@ -180,7 +180,7 @@ export const PROGRAM_START_US = 100_000;
 
 /**
  * How long a member takes to open its database and to build the index of its keys. The entries of the log that it applies
- * again after a restart take the usual time.
+ * again after a restart are timed by `Applier`.
  */
 export function openingTimeUs({ versions, inUseBytes }: DatabaseFile, { openUs, openByteUs }: CpuCosts): number {
   return versions * openUs + inUseBytes * openByteUs;

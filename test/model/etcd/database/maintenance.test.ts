@@ -101,11 +101,12 @@ test('a restart does not store the entries again that are in the database', () =
     for (let i = 0; i < 10; i++) cluster.call(client, put(`key${i}`));
     cluster.runFor(0.5 * SECOND_US);
     const member = cluster.member('m2');
-    const { appliedIndex } = member;
+    // That the last entry is committed may not be on disk, so the member would wait for a heartbeat.
+    const replayed = member.appliedIndex - 1;
     const startUs = cluster.nowUs;
     member.crash();
     member.start();
-    cluster.runUntil(() => member.up && member.appliedIndex >= appliedIndex);
+    cluster.runUntil(() => member.up && member.appliedIndex >= replayed);
     return cluster.nowUs - startUs;
   };
   // Storing them would take over 100 ms.
