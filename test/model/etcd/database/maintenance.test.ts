@@ -95,10 +95,10 @@ test.each([
 });
 
 test('a restart does not store the entries again that are in the database', () => {
-  const replayUs = (entryByteUs: number): number => {
-    const cluster = TestCluster.settled({ costs: { entryByteUs } });
+  const replayUs = (valueBytes: number): number => {
+    const cluster = TestCluster.settled({ costs: { entryByteUs: 10 } });
     const client = cluster.client('m1');
-    for (let i = 0; i < 10; i++) cluster.call(client, put(`key${i}`));
+    for (let i = 0; i < 10; i++) cluster.call(client, put(`key${i}`, 'value', valueBytes));
     cluster.runFor(0.5 * SECOND_US);
     const member = cluster.member('m2');
     // That the last entry is committed may not be on disk, so the member would wait for a heartbeat.
@@ -109,8 +109,8 @@ test('a restart does not store the entries again that are in the database', () =
     cluster.runUntil(() => member.up && member.appliedIndex >= replayed);
     return cluster.nowUs - startUs;
   };
-  // Storing them would take over 100 ms.
-  expect(replayUs(1000) - replayUs(0)).toBeLessThan(10_000);
+  // Storing the larger values would take 90 ms.
+  expect(replayUs(1000) - replayUs(10)).toBeLessThan(10_000);
 });
 
 describe('a full database', () => {
