@@ -101,16 +101,15 @@ test('a restart does not store the entries again that are in the database', () =
     for (let i = 0; i < 10; i++) cluster.call(client, put(`key${i}`, 'value', valueBytes));
     cluster.runFor(0.5 * SECOND_US);
     const member = cluster.member('m2');
-    // That the last entry is committed may not be on disk, so the member would wait for a heartbeat.
-    const replayed = member.appliedIndex - 1;
+    const { appliedIndex } = member;
     const startUs = cluster.nowUs;
     member.crash();
     member.start();
-    cluster.runUntil(() => member.up && member.appliedIndex >= replayed);
+    cluster.runUntil(() => member.up && member.appliedIndex >= appliedIndex);
     return cluster.nowUs - startUs;
   };
-  // Storing the larger values would take 90 ms.
-  expect(replayUs(1000) - replayUs(10)).toBeLessThan(10_000);
+  // Storing the larger values would take 500 ms. The wait for the leader varies by a heartbeat interval.
+  expect(replayUs(5000) - replayUs(10)).toBeLessThan(100_000);
 });
 
 describe('a full database', () => {
