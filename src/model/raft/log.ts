@@ -156,7 +156,10 @@ export class RaftLog {
   commitTo(index: number): void {
     if (index <= this.committed) return;
     if (index > this.lastIndex()) {
-      violated('a commit index is behind the log: was it truncated or lost?', { index, last: this.lastIndex() });
+      violated('a commit index is past the end of the log: were entries truncated or lost?', {
+        index,
+        last: this.lastIndex(),
+      });
     }
     this.committed = index;
   }

@@ -17,16 +17,18 @@ export function coverageText({ runs, states, highestTerm, reached, faults }: Cov
       right: [1, 2],
     },
   ];
-  const facts = `${runs} runs, which reached ${states} distinct states of the cluster and term ${highestTerm}`;
+  const facts = `${runsText(runs)}, which reached ${states} distinct states of the cluster and term ${highestTerm}`;
   return `${[facts, ...tables.map((table) => renderTable(table, color))].join('\n\n')}\n`;
 }
+
+const runsText = (runs: number): string => `${runs} ${runs === 1 ? 'run' : 'runs'}`;
 
 /** The conclusion of a check that has found nothing. @param properties by what they are about */
 export function noViolationText(runs: number, properties: Properties, color: Colors): string {
   if (runs === 0) return 'no run, so nothing was checked\n';
   const rows = Object.entries(properties).map(([about, names]) => [about, names.join(', ')]);
   const table = renderTable({ head: ['checked', 'properties'], rows, right: [] }, color);
-  return `${table}\n\n${color.bold(`no violation in ${runs} ${runs === 1 ? 'run' : 'runs'}`)}\n`;
+  return `${table}\n\n${color.bold(`no violation in ${runsText(runs)}`)}\n`;
 }
 
 const WORDS: Readonly<Record<string, string>> = {

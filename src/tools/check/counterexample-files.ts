@@ -34,7 +34,7 @@ export function counterexampleText({ violation, mutant, steps, schedule }: Count
     `${headline}${changes.length === 0 ? '' : ` (${changes.join(', ')})`}`,
     text,
     ...(departuresOf(schedule).length > 0 ? [flags] : []),
-    `${voters} members${spares > 0 ? `, ${spares} spare` : ''}, seed ${schedule.seed}, ${steps.length} steps:`,
+    `${voters} members${spares > 0 ? `, ${spares} spare` : ''}, seed ${schedule.seed}, ${steps.length} ${steps.length === 1 ? 'step' : 'steps'}:`,
     ...steps.map((step) => `  ${step}`),
     `replay: etcdsim replay ${shellWord(path)}`,
   ];

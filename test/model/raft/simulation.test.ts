@@ -56,7 +56,7 @@ describe('a faulty member is found out', () => {
     ['second-vote-in-a-term', /violated: Election Safety/],
     ['vote-not-remembered', /violated: Election Safety/],
     ['commit-quorum-off-by-one', /violated: /],
-    ['heartbeat-with-the-whole-commit', /behind the log/],
+    ['heartbeat-with-the-whole-commit', /past the end of the log/],
     ['second-change-while-one-is-pending', /cannot be applied/],
   ])('%s', (name, how) => {
     const rules = mutants.find((mutant) => mutant.name === name)!.conduct!().rules!;
