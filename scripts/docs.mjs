@@ -35,6 +35,7 @@ import {
 import { distanceFigure } from './docs/distance-figure.mjs';
 import { exampleFile } from './docs/examples.mjs';
 import { importFormatsTable } from './docs/import-formats.mjs';
+import { invariantsTable } from './docs/invariants.mjs';
 import { metricsTable } from './docs/metrics.mjs';
 import { observationsTable } from './docs/observations.mjs';
 import {
@@ -64,6 +65,7 @@ export const BLOCKS = {
   'missed-predictions': missedPredictions,
   'wrong-simulations': wrongSimulationTable,
   'role-list': roleList,
+  'invariants-table': invariantsTable,
   'suite-table': suiteTable,
   'suite-references': suiteReferences,
   'known-misses-list': knownMissesList,
