@@ -15,7 +15,7 @@ function splitNames(text: string): readonly string[] {
 }
 
 /**
- * Complains about unknown names before anything runs.
+ * Rejects unknown names before anything runs.
  *
  * @param hasPlugIns allows every name, since plug-ins may report metrics of their own
  * @param flag that names them

@@ -23,7 +23,7 @@ export async function writeAll(folder: string, files: Readonly<Record<string, Fi
   }
 }
 
-/** Complains if a folder cannot be created because it, or one above it, is a file. */
+/** Throws if a folder cannot be created because it, or one above it, is a file. */
 export async function checkOutFolder(folder: string | undefined): Promise<void> {
   if (folder === undefined) return;
   const hint = 'name a folder; it is created if it does not exist';
@@ -43,7 +43,7 @@ export async function checkFolder(flag: string, folder: string | undefined): Pro
 }
 
 /**
- * Complains if a file cannot be written, before any work is done.
+ * Throws if a file cannot be written, before any work is done.
  *
  * @param out the folder that the same command creates
  */

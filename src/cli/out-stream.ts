@@ -42,7 +42,7 @@ export async function writeToDescriptor(descriptor: number, path: string, conten
 }
 
 /**
- * Opens a named pipe as soon as somebody reads it. The usual way would wait inside the system, where not even `process.exit` ends it.
+ * Opens a named pipe as soon as somebody reads it. A blocking open would wait in the kernel, where not even `process.exit` ends it.
  */
 async function openPipe(path: string): Promise<Socket> {
   for (let waitedMs = 0; ; waitedMs += LOOK_MS) {

@@ -40,7 +40,7 @@ async function write(path: string, content: FileContent): Promise<void> {
   else await writeInto(target, before!.isFIFO(), content);
 }
 
-/** As many links in a row as Linux follows. */
+/** Linux's limit on nested symlinks. */
 const MOST_LINKS = 40;
 
 /**
@@ -73,7 +73,7 @@ export function ownDescriptor(target: string): number | undefined {
 
 /** @param before the file as it is, if there is one */
 async function replace(path: string, before: Stats | undefined, content: FileContent): Promise<void> {
-  // A read-only file could be replaced, but whoever protects one does not expect that.
+  // A rename could replace a read-only file, which would bypass its protection.
   if (before !== undefined) await access(path, constants.W_OK);
   const temporary = join(dirname(path), `.etcdsim-${randomBytes(6).toString('hex')}.tmp`);
   const done = removeAtExit(temporary);
@@ -111,7 +111,7 @@ async function create(path: string, like: Stats | undefined, content: FileConten
   }
 }
 
-/** Writes into a file that has to stay the same one. If the disk is full, this leaves half of it. */
+/** Overwrites a file in place. If the disk is full, this leaves half of it. */
 async function overwrite(path: string, content: FileContent | Readable): Promise<void> {
   const file = await open(path, 'r+');
   try {

@@ -14,7 +14,7 @@ interface BatchWriterSettings<Frame> {
   readonly next?: boolean;
 }
 
-/** What is written of a long frame before others have their turn. gRPC takes 16 KiB, which would need 64 times as many events. */
+/** Bytes of a long frame that are written before other streams get a turn. gRPC takes 16 KiB, which would need 64 times as many events. */
 const TURN_BYTES = 1024 * 1024;
 
 /**

@@ -1,7 +1,7 @@
 const NOWHERE = -1;
 
 /**
- * What is under way, by number: calls without an answer, proposals that are not applied yet.
+ * What is in flight, by number: calls without an answer, proposals that are not applied yet.
  *
  * A Map would do the same, but it replaces its table after every few deletions, and V8 links the old table to the new one. Once
  * an old table has reached the part of the heap that is rarely cleaned, every later table survives with everything that was in

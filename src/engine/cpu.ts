@@ -178,7 +178,7 @@ export class Cpu {
     queue.finish(task, this.nowUs);
   };
 
-  /** A slice has ended. Its core goes to whatever has the best claim. */
+  /** A slice has ended. Its core goes to the next runnable task. */
   private passOn(task: Task): void {
     const { queue, stintUs } = task;
     const done = queue.putBack(task);

@@ -10,7 +10,7 @@ const SEQUENCE_LIMIT = 2 ** 53 / EVENT_ID_LIMIT;
  * An event here is just a time and an id chosen by the caller. Events with equal times leave in the order in which they
  * came. The queue is several times faster than a heap of objects (`npm run bench -- engine`), because:
  * - keys are contiguous in memory, with siblings next to each other (the root has index 1);
- * - the earlier child is found by arithmetic instead of a branch that the processor could not predict;
+ * - the earlier child is found by arithmetic instead of a branch that the CPU could not predict;
  * - `pop` leaves the root open, and a `push` right after it starts there: one walk through the heap instead of two.
  */
 export class EventQueue {

@@ -64,12 +64,12 @@ export class HistogramCurve {
 }
 
 function piecesThrough(bounds: readonly HistogramBucket[], total: number): readonly Piece[] {
-  // Of the bounds below which nothing or everything was counted, only the nearest says something.
+  // Of the empty buckets at either end, only the innermost carries information.
   const inner = bounds.filter(
     (_, i) => (bounds[i + 1]?.cumulativeCount ?? total) > 0 && (bounds[i - 1]?.cumulativeCount ?? 0) < total,
   );
   const points = inner.map(({ upToUs, cumulativeCount }) => ({
-    // The shortest of n values stands for the share 1 / 2n.
+    // The smallest of n values is the quantile 1 / 2n.
     z: normalQuantile(Math.min(Math.max(cumulativeCount, 0.5), total - 0.5) / total),
     logUs: log(upToUs),
   }));

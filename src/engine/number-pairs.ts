@@ -4,7 +4,7 @@ export class NumberPairs {
   private ring = new Float64Array(8);
   /** The end of the ring, to wrap places with `&`. */
   private mask = 7;
-  /** Where the first pair is. */
+  /** Index of the first pair. */
   private head = 0;
   private count = 0;
 

@@ -1,7 +1,7 @@
 import { Fifo } from './fifo.js';
 import type { Handler, SimEvent } from './simulator.js';
 
-/** What it costs a program to resume work after being idle. */
+/** The cost of waking an idle program. */
 export interface WakeUp {
   /** The program falls asleep after this long without work, µs. */
   readonly afterUs: number;

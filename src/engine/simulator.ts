@@ -29,7 +29,7 @@ export function setWatchdog(next: Watchdog): void {
   watchdog = next;
 }
 
-/** An event in the list. The objects are used again: by the simulator, or by whoever has made one for `scheduleOwn`. */
+/** An event in the list. The objects are reused, by the simulator or by the caller of `scheduleOwn`. */
 export class SimEvent {
   // Not a whole number at first, so that V8 keeps it as a double from the start.
   timeUs = Number.POSITIVE_INFINITY;
@@ -59,9 +59,9 @@ export class Simulator {
   private ranFromQueue = 0;
   private stopping = false;
   private untilWatched = FIRST_WATCH_EVENTS;
-  /** Stands before the first event of the list. */
+  /** Sentinel before the first event of the list. */
   private readonly start = new SimEvent();
-  /** Stands after the last one. */
+  /** Sentinel after the last one. */
   private readonly end = new SimEvent();
   /** The first object that can be used again. */
   private spare: SimEvent | undefined = undefined;
@@ -154,7 +154,7 @@ export class Simulator {
   /**
    * Runs events until none is left, `stop` is called, or the next one lies after `untilUs`.
    *
-   * Unless it was stopped, the clock then stands at `untilUs`, if that is finite.
+   * Unless it was stopped, the clock is then at `untilUs`, if that is finite.
    */
   run(untilUs = Number.POSITIVE_INFINITY): void {
     const { start } = this;

@@ -25,7 +25,7 @@ export interface Topics {
   readonly timers: TimerEvent;
   /** Faults that begin and end. */
   readonly faults: FaultEvent;
-  /** The members' processor time. */
+  /** The members' CPU time. */
   readonly usage: UsageEvent;
   /** The progress of the workload. */
   readonly workload: WorkloadEvent;

@@ -22,7 +22,7 @@ interface BandShare {
 
 interface Band {
   readonly name: string;
-  /** The most important figure, at the right. */
+  /** The most important value, at the right. */
   readonly aside: string;
   readonly fromSec: number;
   readonly stepSec: number;

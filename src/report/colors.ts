@@ -33,7 +33,7 @@ export function colorOfMember(number: number): Color {
 }
 
 /**
- * How the line of a member looks in a space-time diagram: the more it has to say, the thicker. A member that is down has a
+ * How the line of a member looks in a space-time diagram: the higher its role, the thicker. A member that is down has a
  * dotted line.
  */
 export const MEMBER_LINES = {

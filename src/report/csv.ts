@@ -15,7 +15,7 @@ const STYLE = {
   escape_formulas: true,
 };
 
-/** Of the spellings of infinity, most readers know this one. A number that nobody knows leaves its field empty. */
+/** Of the spellings of infinity, most readers know this one. NaN becomes an empty field. */
 function numberText(value: number): string {
   if (Number.isNaN(value)) return '';
   return value === Number.POSITIVE_INFINITY ? 'inf' : String(value);

@@ -12,7 +12,7 @@ export interface RankFigureSpec {
   readonly title: string;
   readonly aside?: string | undefined;
   readonly rows: readonly string[];
-  /** The same rows under different conditions, or with different figures. */
+  /** The same rows under different conditions, or with different metrics. */
   readonly panels: readonly RankPanel[];
   readonly note?: string | undefined;
 }

@@ -5,7 +5,7 @@ interface Named {
   readonly measured?: boolean;
 }
 
-/** So many lines can be told apart. */
+/** Maximum number of distinguishable lines. */
 export const SERIES_COLORS: readonly string[] = [
   ...Object.entries(COLORS).flatMap(([name, { light }]) => (name.startsWith('member-') ? [light] : [])),
   COLORS.ink.light,

@@ -11,7 +11,7 @@ import type { Cell } from './cells.js';
 export interface Swept {
   readonly axes: readonly Axis[];
   readonly cells: readonly CellResult[];
-  /** The figure that it is about; default: the most important one that differs. */
+  /** The headline metric; default: the most important one that differs. */
   readonly metric?: string | undefined;
   /** The axis whose values are compared; default: the balancers, or the first that is not a number. */
   readonly axis?: string | undefined;
@@ -22,21 +22,21 @@ export interface Focus {
   readonly metric: string;
   /** A worse harm than the metric's that differs too: significantly if the user has chosen the metric, or else much but uncertainly. */
   readonly worse: { readonly metric: string; readonly isCertain: boolean } | undefined;
-  /** The other important figures that differ, in the order in which people read them. */
+  /** The other important metrics that differ, in the order in which people read them. */
   readonly alsoDifferent: readonly string[];
   /** The axis whose values are compared with each other; undefined for a single axis of numbers, and for samples. */
   readonly compared: string | undefined;
-  /** The same, or else the single axis of numbers; with its value that does best in the figure. */
+  /** The same, or else the single axis of numbers; with its value that does best in the metric. */
   readonly ranked: { readonly axis: string; readonly best: string } | undefined;
 }
 
 /** Smaller differences do not matter to anybody, however certain they are. */
 export const LEAST_SHARE = 0.01;
-/** A figure that differs by less yields to a less important one that differs by more. */
+/** Relative difference from which a metric takes precedence over more important ones that differ less. */
 const CLEAR_SHARE = 0.1;
-/** Whoever runs such a workload asks for this figure first. */
+/** The primary metrics of workloads that have one. */
 const ASKED_FOR = ['total', 'rollout', 'benchmark_requests_per_second'];
-/** Neither more nor less of these is better, or they repeat another figure. */
+/** Metrics that have no better direction, or duplicate another. */
 const NEUTRAL = /^(operations|etcd_requests|warm_up|steady|benchmark_(stddev|fastest))$|_(median|p95|min|max|count)$/;
 const MORE_IS_BETTER = /^(throughput|operations|check_passed|forecast_right|benchmark_requests_per_second)/;
 
@@ -102,7 +102,7 @@ interface Spread {
   readonly name: string;
   /** The largest difference between two means, as a share of the greater one. */
   readonly share: number;
-  /** Whether it is more than chance. Single runs show what they show, unless it is a handful of events. */
+  /** Whether the difference is significant. For single runs it always is, except for small counts. */
   readonly isSure: boolean;
 }
 
@@ -127,7 +127,7 @@ function mostTelling(spreads: readonly Spread[]): string | undefined {
   const tests: readonly ((spread: Spread) => boolean)[] = [
     (spread) => spread.isSure && isClear(spread),
     (spread) => spread.isSure,
-    // A count that is mostly 0 differs by all of itself for no reason.
+    // A count that is mostly 0 has large relative differences by chance.
     (spread) => isClear(spread) && spread.share < 1,
   ];
   return tests.map((test) => spreads.find(test)).find((found) => found !== undefined)?.name;

@@ -78,7 +78,7 @@ function blocksOf(columns: readonly Column[]): readonly (readonly Column[])[] {
   return blocks;
 }
 
-/** Takes from the widest columns until the table fits. */
+/** Narrows the widest columns until the table fits. */
 function narrowed(block: readonly Column[]): readonly Column[] {
   const columns = block.map((column) => ({ ...column }));
   for (let left = excess(block, 'width'); left > 0; left--) {

@@ -83,7 +83,7 @@ function unitOf(metric: string, failures: readonly string[]): string | Assertion
   };
 }
 
-/** How amounts are written, and the size of the metric's unit in what is read. */
+/** For each unit of a metric: how an amount is parsed, and the conversion factor. */
 const UNITS: Readonly<Record<string, readonly [type: OptionType, size: number]>> = {
   s: [{ type: 'duration' }, 1e6],
   ms: [{ type: 'duration' }, 1e3],
@@ -96,7 +96,7 @@ const UNITS: Readonly<Record<string, readonly [type: OptionType, size: number]>>
 export function readAmount(text: string, unit: string): number | AssertionProblem {
   const [type, size] = UNITS[unit] ?? [{ type: 'number' }, 1];
   const plain = Number(text);
-  // Nothing is nothing in every unit.
+  // Zero needs no unit.
   if (plain === 0) return 0;
   const { value, problems } = readValue(type, type.type === 'number' || type.type === 'ratio' ? numberIn(text) : text);
   const [problem] = problems;

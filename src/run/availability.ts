@@ -40,7 +40,7 @@ export class Quorum {
   }
 }
 
-/** A time without writes in which the cluster would have taken them for the most part, had its clients not been waiting. */
+/** A write outage that was mostly caused by a waiting client, while the cluster was available. */
 export interface StuckClient {
   /** The part in which the cluster itself could not take writes. */
   readonly clusterUs: number;
@@ -75,7 +75,7 @@ const LONGER = { us: 1_000_000, times: 1.5 };
 
 /** Tells an outage of the cluster from clients that wait, by sampling the members' state from the first fault on. */
 export class Availability {
-  /** Its own events. */
+  /** The number of events that the sampling itself has scheduled. */
   samples = 0;
   private readonly cluster: () => Cluster;
   private readonly quorum: Quorum;

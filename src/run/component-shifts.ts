@@ -1,13 +1,13 @@
 import type { ComponentEvent } from '../model/workload/events.js';
 
-/** The events of a run in the order of time, with all `ComponentEvent`s; others do not matter. */
+/** The events of a run in chronological order, with all `ComponentEvent`s; others do not matter. */
 interface Course {
   readonly moments: readonly { readonly kind: string }[];
   readonly startUs: number;
   readonly endUs: number;
 }
 
-/** A time in which one process of a component held its lease and worked. */
+/** An interval in which one process of a component held the lease. */
 export interface Shift {
   /** `controller manager`, `scheduler` */
   readonly component: string;
@@ -27,7 +27,7 @@ export interface Absence extends Pick<Shift, 'component' | 'fromUs' | 'toUs'> {
   readonly isOver: boolean;
 }
 
-/** Who did the work of a control plane's components, and when, in the order of time. Times before the run are left out. */
+/** The lease holders of the control plane's components, chronologically, from the start of the run. */
 export function shiftsOf({ moments, startUs, endUs }: Course): readonly Shift[] {
   const shifts: Shift[] = [];
   for (const moment of moments as readonly ComponentEvent[]) {
@@ -46,7 +46,7 @@ export function shiftsOf({ moments, startUs, endUs }: Course): readonly Shift[] 
   return shifts.filter(({ fromUs, toUs }) => toUs > fromUs);
 }
 
-/** The times in which a component's work was left undone. */
+/** The intervals in which a component had no active instance. */
 export function absencesOf(course: Course): readonly Absence[] {
   const shifts = shiftsOf(course);
   return shifts.flatMap(({ component, toUs, end }, i): readonly Absence[] => {

@@ -24,7 +24,7 @@ export type Harm = keyof typeof HARMS;
 /** The worst first. */
 export const HARM_ORDER = Object.keys(HARMS) as readonly Harm[];
 
-/** Any metric that is no worse harm counts as latency, the last. */
+/** A metric that belongs to no other harm counts as latency. */
 export function harmOf(metric: string): Harm {
   const name = metric.replace(/^drill\.[^.]+\./, '');
   return HARM_ORDER.find((harm) => HARMS[harm].metrics.some((each) => each === name)) ?? 'latency';
@@ -40,7 +40,7 @@ export function isMaterial(metric: string, one: number, other: number): boolean 
 /** A count in a single run may differ by this much by chance. */
 export const HANDFUL = 5;
 
-/** Whether a difference is significant. One pair of runs has no interval: it shows what it shows, unless that is a handful of events. */
+/** Whether a difference is significant. A single pair of runs has no interval, so any difference counts, except one of a few events. */
 export function isCertain(row: DifferenceRow): boolean {
   if (row.n > 1) return isShown(row);
   return row.unit !== 'count' || harmOf(row.metric) === 'lost writes' || Math.abs(row.difference) > HANDFUL;

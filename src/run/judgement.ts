@@ -62,7 +62,7 @@ function failure(assertion: Assertion, { metrics }: MeasuredValues): Failure | u
   const notChecked = (why: string): Failure => ({ finding: { kind: 'not-checked', why }, off: -1 });
   const failed = violation(assertion, metrics);
   const missed = failureOf(assertion) === undefined ? Object.keys(metrics).filter(isMissedFault) : [];
-  // No fault undoes harm that has been done without it.
+  // An exceeded upper bound fails even if a fault was never injected.
   const isHarmed = failed !== undefined && 'found' in failed.finding && exceeds(failed.finding.found, assertion);
   if (missed.length > 0 && !isHarmed) {
     const faults = listed(missed.map((name) => name.slice(NOT_INJECTED.length)));
@@ -93,7 +93,7 @@ function violation(assertion: Assertion, metrics: MeasuredValues['metrics']): Fa
   if (found === undefined) return notMeasured(NOT_MEASURED);
   const { value, withUnanswered, unit } = found;
   const limit = typeof written === 'number' ? written : readAmount(written, unit);
-  // An amount in another unit than the metric's compares with nothing.
+  // An amount with an incompatible unit fails every comparison.
   if (typeof limit !== 'number') return { finding: { kind: 'value', found }, off: Infinity };
   if (withUnanswered !== undefined && isUpperBound(assertion) && !holds(withUnanswered, assertion, limit)) {
     const finding = { kind: 'unanswered', found: { value, unit, withUnanswered } } as const;
@@ -104,7 +104,7 @@ function violation(assertion: Assertion, metrics: MeasuredValues['metrics']): Fa
     : { finding: { kind: 'value', found }, off: Math.abs(value - limit) };
 }
 
-/** The metrics that together count all requests, or API calls, of which it is known how they went. */
+/** The metrics that together count all requests, or API calls, with a known outcome. */
 const COUNTED_BY: Readonly<Record<string, readonly string[]>> = {
   request: ['ended_requests', 'unanswered'],
   'API call': ['api_calls', 'api_calls_unanswered'],

@@ -1,4 +1,4 @@
-/** A time in which one member led. */
+/** An interval in which one member was the leader. */
 export interface Leadership {
   readonly member: string;
   readonly fromUs: number;
@@ -12,11 +12,11 @@ interface SomeEvent {
 }
 
 /**
- * Who led, and when, in the order of time.
+ * Who led, and when, in chronological order.
  *
  * A leader that was cut off may not know that another one has replaced it. Then the new one counts.
  *
- * @param events in the order of time, with all `RoleEvent`s; others do not matter
+ * @param events in chronological order, with all `RoleEvent`s; others do not matter
  */
 export function leadershipsOf(events: readonly SomeEvent[], endUs: number): readonly Leadership[] {
   const all: Leadership[] = [];

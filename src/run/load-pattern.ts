@@ -16,7 +16,7 @@ export function isOpenEnded({ workload: { kind, options } }: ResolvedScenario): 
   return workload?.isEndless?.(optionValues(workload.options ?? {}, options)) ?? false;
 }
 
-/** Which parts of a run show what would go on after it: those without a passing fault, an operation or a burst of the workload. */
+/** Finds the steady parts of a run: those without a temporary fault, maintenance or a burst of the workload. */
 export class LoadPattern {
   /** The regular compaction by clients; of several, the one that begins first, since it wins every time. */
   compactions: CompactionSchedule | undefined = undefined;

@@ -7,13 +7,13 @@ export interface MetricDeclaration {
   readonly name: string;
   readonly unit: string;
   readonly help: string;
-  /** Measured many times in a run: the run gives its mean, quantiles, least, most and count. */
+  /** Measured many times in a run: the run reports its mean, quantiles, minimum, maximum and count. */
   readonly sampled?: boolean;
   /** Whether it is printed by default. */
   readonly headline?: boolean;
   /** The same, wherever it is not 0. */
   readonly headlineUnlessZero?: boolean;
-  /** `request` or `API call`, for a metric that has a value in a run without any, but then says nothing. */
+  /** `request` or `API call`, for a metric that is meaningless in a run without any. */
   readonly about?: string;
   /** For a sampled duration: what it leaves out because the run ended first. Default: unanswered requests. */
   readonly unfinished?: string;
@@ -30,7 +30,7 @@ export const NOT_INJECTED = 'not_injected: ';
 
 const found = new Map<string, MetricDeclaration | undefined>();
 
-/** @returns undefined for a metric that a plug-in made up */
+/** @returns undefined for a metric of a plug-in */
 export function declarationOf(metric: string): MetricDeclaration | undefined {
   if (!found.has(metric)) {
     const isMetric = (name: string): boolean => name === metric || (name.includes('*') && matches(name, metric));

@@ -2,7 +2,7 @@ import { durationText } from '../words/duration.js';
 import { trimmed } from '../words/number.js';
 import type { RunResult } from './result.js';
 
-/** The metrics of a run that are projections. Each is there only if it is a reason to warn; see meters/outlook.ts. */
+/** The metrics of a run that are projections. Each is reported only if it warrants a warning; see meters/outlook.ts. */
 export const OUTLOOK_METRICS = ['time_to_quota', 'time_to_no_credits', 'backlog_growth', 'pod_backlog_growth'] as const;
 
 type Metrics = RunResult['metrics'];

@@ -50,7 +50,7 @@ function isKubernetes({ cluster, workload }: ResolvedScenario): boolean {
   return cluster.distribution !== undefined || workload.kind === 'kubernetes';
 }
 
-/** What a quota goes beyond, as sentences. */
+/** Warnings about the supported limits that a quota exceeds. */
 export function quotaCaveats(gib: number, { cluster }: ResolvedScenario): readonly string[] {
   if (gib <= QUOTA_GIB) return [];
   return [
@@ -70,7 +70,7 @@ function limitsWalRecords({ version, patch = Number.POSITIVE_INFINITY }: MemberS
 }
 
 /**
- * Where a cluster is past a limit already, or its requests are, as sentences.
+ * Warnings about limits that a cluster or its requests already exceed.
  *
  * @param errors the texts of those that its clients still get
  */

@@ -44,15 +44,15 @@ export interface Signs {
 
 /** Something that a cluster can run short of. `advise` looks for its mildest step that helps, and `limit` tries its relief. */
 export interface Resource {
-  /** As JSON names it. */
+  /** Its name in JSON. */
   readonly name: string;
-  /** As a sentence does. */
+  /** Its name in a sentence. */
   readonly noun: string;
   /** For a resource whose shortage leaves signs. Without them, `advise` does not try it; with them, `limit` tries it first. */
   isUsedUp?(signs: Signs): boolean;
   /** What an operator can do, the mildest first. */
   steps?(of: Adjustable): readonly Adjustment[];
-  /** Far more of it. This is an experiment, so no real cluster has to be able to have it. */
+  /** Removes the shortage entirely. This is an experiment, so it need not be realistic. */
   relief?(of: Adjustable): Adjustment | undefined;
   /** Whether it can only help a cluster that keeps its leader. */
   readonly needsLeader?: true;
@@ -115,7 +115,7 @@ export const longerTimeouts: Resource = {
   relief: (of) => withTimeouts(of.document, Math.min(LONGEST_ELECTION_MS, TIMES * most(of, electionMsOf))),
 };
 
-/** Against the wait for an election after a fault. */
+/** Shortens the wait for an election after a fault. */
 export const shorterTimeouts: Resource = {
   name: 'elections',
   noun: 'leader election',

@@ -90,7 +90,7 @@ export function runScenario(scenario: ResolvedScenario, options: RunOptions): Ru
   } catch (error) {
     const blamed = options.plugIns?.blame(error) ?? error;
     const { variant } = scenario.cluster;
-    // With a variant, an impossible state is a result, and no bug of the simulator.
+    // With a variant, an impossible state is a finding, not a bug in the simulator.
     const panic = variant && options.plugIns && panicOf(blamed, options.plugIns.nowUs);
     throw panic ? new ViolationError({ ...panic, text: `with the variant ${variant.name}: ${panic.text}` }) : blamed;
   }
@@ -105,7 +105,7 @@ function run(scenario: ResolvedScenario, options: RunOptions): RunOutput {
   const { plugIns, replication } = options;
   const warmUp = findWarmUp(scenario, options);
 
-  // Whoever wants to know what happens subscribes before there is a cluster.
+  // Observers must subscribe before the cluster is built.
   const observations = options.observations ?? new Observations();
   const timeline = new Timeline(observations, () => cluster.simulator.nowUs);
   const { note } = timeline;
@@ -251,7 +251,7 @@ function faultNamed(name: string): Fault {
 
 const INTERVAL_US = 100_000;
 
-/** Tells observers at regular intervals how much processor time each member has used. Costs nothing if nobody wants to know. */
+/** Publishes each member's CPU time at regular intervals, if there is a subscriber. */
 function publishUsage({ simulator, members }: Cluster, observations: Observations): { readonly samples: number } {
   const usage = { samples: 0 };
   const publish = observations.publisher('usage');

@@ -21,11 +21,11 @@ export class UnreadableFile extends Error {
 export interface TextFileOptions {
   /** What should be there, for errors: `a recording`. */
   readonly expected: string;
-  /** The most bytes that are read, and that a gzip file may hold. */
+  /** Maximum size in bytes, also after decompression. */
   readonly largest?: number;
 }
 
-/** Bytes. The longest text that Node holds is not much longer. docs/reference/files.md names the limits. */
+/** Bytes; close to Node's maximum string length. docs/reference/files.md names the limits. */
 const LARGEST = 400e6;
 
 /** Instead of a path. */
@@ -106,7 +106,7 @@ function rethrow(error: unknown): never {
 
 const PIECE_BYTES = 1 << 20;
 
-/** @param size as the system says; 0 for a pipe, or for what the system makes up as it is read */
+/** @param size as the system says; 0 for a pipe, or a virtual file */
 function readUpTo(file: number, most: number, size: number): Buffer {
   const pieces: Buffer[] = [];
   let length = 0;
@@ -129,7 +129,7 @@ function readPiece(file: number, piece: Buffer): number {
       const { code } = error as NodeJS.ErrnoException;
       if (code === 'EOF') return 0;
       if (code !== 'EAGAIN') throw error;
-      // Another program has set this pipe to not wait.
+      // Another program has made this pipe non-blocking.
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
     }
   }

@@ -15,7 +15,7 @@ const known = new WeakMap<ResolvedScenario, WarmUp>();
 /**
  * How long the warm-up of a scenario takes. With `auto`, a run is made to find out.
  *
- * That run must have random numbers of its own. Whoever cuts off what differs from the rest of a run also cuts off chance, and the
+ * That run must have random numbers of its own. Truncating the unusual start of the same run also removes real variance, and the
  * mean of what is left is too close to the usual: for a queue with half load, intervals would miss in 20 % of cases.
  *
  * @param pilot runs the scenario without a warm-up, and publishes what happens
@@ -43,9 +43,9 @@ export function warmUpOf(
   return found;
 }
 
-/** Observations of a batch at first. */
+/** Initial batch size. */
 const BATCH = 5;
-/** Then two become one. Larger batches hide less of a start that differs, as they even out the noise of single requests. */
+/** Beyond this, neighbouring batches are merged. Larger batches hide less of a start that differs, as they even out the noise of single requests. */
 const MOST_BATCHES = 100;
 
 /**

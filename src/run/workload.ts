@@ -47,7 +47,7 @@ export class RunningWorkload {
   private beginning: (() => void) | undefined = undefined;
   private hasBegun = false;
 
-  /** Runs the cluster until there is what the workload expects to have existed for long. */
+  /** Runs the cluster until the workload's initial state exists. */
   constructor(surroundings: Surroundings) {
     this.surroundings = surroundings;
     this.requests = new RequestTracker(surroundings.cluster.simulator, surroundings.onEnded);
@@ -139,7 +139,7 @@ export class RunningWorkload {
       if (this.hasBegun) begin();
       else simulator.stop();
     });
-    // What has existed for long was written while there was room for it.
+    // The initial state is exempt from the quota.
     const countAgain = members.map((member) => member.disturb({ ignoresQuota: true }));
     if (this.beginning === undefined) simulator.run(simulator.nowUs + PREPARE_US);
     for (const count of countAgain) count();

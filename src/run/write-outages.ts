@@ -34,7 +34,7 @@ export class WriteOutages {
     this.successUs = fromUs;
   }
 
-  /** To be called in the order of time. */
+  /** To be called in chronological order. */
   writeSucceeded(atUs: number): void {
     if (atUs - this.successUs >= LEAST_OUTAGE_US) this.gaps.push({ fromUs: this.successUs, endUs: atUs });
     this.successUs = atUs;
@@ -56,7 +56,7 @@ export class WriteOutages {
    *
    * @param late in the order in which they ended
    * @param electedUs when members became the leader
-   * @returns in the order of time
+   * @returns in chronological order
    */
   until(endUs: number, late: readonly LateRequest[], electedUs: readonly number[]): readonly Span[] {
     const last = endUs - this.successUs >= LEAST_OUTAGE_US ? [{ fromUs: this.successUs, endUs }] : [];
@@ -93,7 +93,7 @@ function feltUntilUs(gap: Span, waiting: readonly LateRequest[]): number {
   return gap.endUs - lastUs > SURE.us && waiting.every(({ isWrite }) => isWrite === false) ? lastUs : gap.endUs;
 }
 
-/** Where writes are few, all of a moment may happen to go to a member that is gone, while the others would have answered. */
+/** At a low rate, a few consecutive writes may hit a dead member by chance, although the cluster is available. */
 function isChance({ fromUs, endUs }: Span, late: readonly LateRequest[]): boolean {
   return endUs - fromUs < SURE.us && late.length < SURE.requests && late.every(({ outcome }) => outcome === 'failed');
 }

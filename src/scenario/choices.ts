@@ -7,7 +7,7 @@ import { type Workload, workloads } from '../model/workload/index.js';
 /** A balancer, variant, fault or workload that scenarios can name: one that ships or a plug-in. */
 export interface Choice extends NamedOptions {
   readonly summary: string;
-  /** Says more about the phrase, in words for everybody. */
+  /** Explains the phrase in plain words. */
   readonly explanation?: string;
 }
 

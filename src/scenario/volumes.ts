@@ -127,7 +127,7 @@ export function volumeDisk(name: TypeName, { sizeBytes, iops = 3000, credits = 1
   return { fsync: { kind: 'lognormal', ...fsync }, syncUs: 20, kernelUs: 0, ...limits({ gib, iops, credits }) };
 }
 
-/** @returns what is expected instead; undefined if a volume of this type can have so many IOPS */
+/** @returns what is expected instead; undefined if a volume of this type can have this many IOPS */
 export function iopsProblem(name: TypeName, iops: number): string | undefined {
   const { iops: range }: VolumeType = TYPES[name];
   if (range === undefined) return `no iops with ${name}, but a size`;

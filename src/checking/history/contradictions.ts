@@ -98,7 +98,7 @@ class Writers {
     return { reason, operations };
   }
 
-  /** A newer value that the answer should have shown. */
+  /** A newer value that the response should have shown. */
   private againstNewer(operation: TimedEtcdOperation, kv: KeyValue): Contradiction | undefined {
     const { request } = operation.op;
     // Other requests may read an older state, or what they wrote themselves.

@@ -21,8 +21,8 @@ import type { SequentialModel } from './sequential-model.js';
 /**
  * etcd's key-value store as one object: Range, Put, DeleteRange, Txn, and the end of a lease.
  *
- * If the answers carry revisions, these almost determine the order of the known operations. An operation without an answer
- * can only have made a revision that is missing, and what the answers show of that revision says which one it was.
+ * If the responses carry revisions, these almost determine the order of the known operations. An operation without a response
+ * can only have made a revision that is missing, and what the responses show of that revision says which one it was.
  *
  * @param records the whole history, since answers to operations outside of `operations` also show revisions
  * @param operations the part of the history that is searched
@@ -50,7 +50,7 @@ export function etcdModel(
     step(state, op) {
       if (op.response !== undefined) return stepKnown(state, op, mode);
       if (known?.admitsUnknown(state) === false) return undefined;
-      // Nobody ever read the key of such a write: all that matters is its revision.
+      // The key of such a write was never read: all that matters is its revision.
       if (known && inputKey(op) === UNSEEN) {
         const next = { revision: state.revision + 1, keys: state.keys, before: state };
         return known.agrees(next) ? next : undefined;
@@ -97,7 +97,7 @@ class SeenKeys {
   }
 }
 
-/** The state after an operation with an answer; undefined if the answer does not fit. */
+/** The state after an operation with a response; undefined if the response does not fit. */
 function stepKnown(state: EtcdState, op: EtcdOperation, mode: RevisionMode): EtcdState | undefined {
   const { request, response } = op;
   invariant(response !== undefined, 'an operation without an answer has nothing to fit');
@@ -163,11 +163,11 @@ const FIRST_WRITE = 2;
 
 /** What all answers together say about the revisions of a history. */
 class KnownRevisions {
-  /** Made by an operation with an answer. */
+  /** Made by an operation with a response. */
   private readonly owned = new Set<number>();
-  /** Keys that were seen with a revision of an operation without an answer. */
+  /** Keys that were seen with a revision of an operation without a response. */
   private readonly shown = new Map<number, Map<string, KeyValue>>();
-  /** Operations without an answer that must have made a certain revision. */
+  /** Operations without a response that must have made a certain revision. */
   private readonly placed = new Map<EtcdOperation, number>();
   private newest = 0;
 
@@ -188,12 +188,12 @@ class KnownRevisions {
     this.place(operations);
   }
 
-  /** Whether an operation without an answer may make the next revision after a state. */
+  /** Whether an operation without a response may make the next revision after a state. */
   admitsUnknown({ revision }: EtcdState): boolean {
     return revision < this.newest && !this.owned.has(revision + 1);
   }
 
-  /** Whether this operation without an answer may have made the revision, unless it is known to have made another. */
+  /** Whether this operation without a response may have made the revision, unless it is known to have made another. */
   mayMake(op: EtcdOperation, revision: number): boolean {
     return (this.placed.get(op) ?? revision) === revision;
   }

@@ -21,11 +21,11 @@ export type KeyResponse = Extract<Outcome, { kind: 'range' | 'put' | 'delete-ran
 /** An operation as the etcd model takes it. */
 export interface EtcdOperation {
   readonly request: KeyRequest;
-  /** Undefined if the answer is unknown. */
+  /** Undefined if the response is unknown. */
   readonly response: KeyResponse | undefined;
   /** Undefined for the expiry of a lease, which no client requests. */
   readonly record: RecordedOperation | undefined;
-  /** Whether it changes nothing, by its kind or by its answer. */
+  /** Whether it changes nothing, by its kind or by its response. */
   readonly isReadOnly: boolean;
 }
 
@@ -34,7 +34,7 @@ export type TimedEtcdOperation = TimedOperation<EtcdOperation>;
 /**
  * The operations that have to fit into one order.
  *
- * Left out are operations that certainly did not happen, reads without an answer, reads that may be stale (`serializable`)
+ * Left out are operations that certainly did not happen, reads without a response, reads that may be stale (`serializable`)
  * and requests that touch no key. Each lease adds its expiry, which may happen at any time or never.
  *
  * Model: if it is unknown which branch of a transaction ran, the check allows for both. So it also accepts a history
@@ -88,7 +88,7 @@ export interface Part {
   readonly answer?: TxnOperationResponse | undefined;
 }
 
-/** The operations of a request that took place, or may have, each with its answer if there is one. */
+/** The operations of a request that took place, or may have, each with its response if there is one. */
 export function partsOf(request: KeyRequest, response: KeyResponse | undefined): readonly Part[] {
   if (request.kind === 'lease-revoke') return [];
   if (request.kind !== 'txn') return [{ operation: request, answer: response as TxnOperationResponse | undefined }];
@@ -97,7 +97,7 @@ export function partsOf(request: KeyRequest, response: KeyResponse | undefined):
   return branch.map((operation, i) => ({ operation, answer: response.responses[i] }));
 }
 
-/** The keys that an answer shows, as they stood at its revision or before. */
+/** The keys that a response shows, as they stood at its revision or before. */
 export function shownKeys(outcome: Outcome): readonly KeyValue[] {
   switch (outcome.kind) {
     case 'range':
@@ -113,7 +113,7 @@ export function shownKeys(outcome: Outcome): readonly KeyValue[] {
   }
 }
 
-/** The revision in an answer's header; 0 if it has none. */
+/** The revision in a response's header; 0 if it has none. */
 export function revisionOf(outcome: Outcome | undefined): number {
   return outcome === undefined || outcome.kind === 'error' ? 0 : outcome.header.revision;
 }

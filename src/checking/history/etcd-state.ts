@@ -36,7 +36,7 @@ export interface RevisionMode {
 /**
  * One request in progress: its operations see what earlier ones wrote, and all share one revision.
  *
- * It deliberately shares no code with the simulated store: a judge that did would share its mistakes.
+ * It deliberately shares no code with the simulated store: a checker that did would share its bugs.
  */
 export class Draft {
   private keys: PersistentMap<StoredKey>;

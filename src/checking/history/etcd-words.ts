@@ -32,7 +32,7 @@ export function describeRequest(request: Request): string {
   }
 }
 
-/** An answer in one line, such as `revision 7: a = "x" @5`. */
+/** A response in one line, such as `revision 7: a = "x" @5`. */
 export function describeOutcome(outcome: Outcome | undefined): string {
   if (outcome === undefined) return 'no answer';
   if (outcome.kind === 'error') return `${outcome.code}: ${outcome.text}`;

@@ -4,7 +4,7 @@ export interface HistoryProblem {
   readonly text: string;
 }
 
-/** Nobody reads more at once; in a file of another kind, every line is wrong. */
+/** Maximum number of errors to report, since every line of the wrong kind of file has one. */
 const MOST_PROBLEMS = 20;
 
 /** A history that cannot be read, with what is wrong with it, one `file:line: text` per line. */

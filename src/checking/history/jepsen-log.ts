@@ -29,7 +29,7 @@ interface Invocation extends Value {
  *
  * An operation that ends with `:fail` did not happen. One that ends with `:info`, or not at all, may have happened at any
  * later time or never; a read of this kind says nothing and is left out. A value `[key value]` (cas: `[key [old new]]`)
- * names one of several registers. The answer `nil` to a read means that the register was never written.
+ * names one of several registers. The response `nil` to a read means that the register was never written.
  *
  * @throws HistoryError with every line that is not an event, ends an operation that is not open, or has a wrong value
  */
@@ -91,7 +91,7 @@ function parseValue(kind: string, text: string): Value | undefined {
   return values.length === 0 ? undefined : { key: '', values };
 }
 
-/** Undefined for a read without an answer, which says nothing. */
+/** Undefined for a read without a response, which says nothing. */
 function operationOf({ kind, values }: Invocation, answer?: readonly string[]): RegisterOperation | undefined {
   const [first, second] = values;
   switch (kind) {

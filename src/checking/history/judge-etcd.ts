@@ -28,7 +28,7 @@ const LONGEST_TO_SHRINK = 2000;
  * Judges whether a history of etcd operations is linearizable (Range, Put, DeleteRange, Txn, lease revocation), and
  * whether each serializable read shows a state that the store really had.
  *
- * Revisions in the answers make the whole store one object with a known order, so that the search hardly ever branches.
+ * Revisions in the responses make the whole store one object with a known order, so that the search hardly ever branches.
  * Without revisions (all headers 0), keys are judged separately unless a range or a transaction connects them.
  *
  * @param limit the number of configurations to try before giving up
@@ -136,7 +136,7 @@ function findInventedRead(
       if (after !== state) maker = order[next];
       state = after;
     }
-    // The order ends with the last answer, so it lacks later writes without an answer.
+    // The order ends with the last response, so it lacks later writes without a response.
     if (state.revision < revision) return undefined;
     const op: EtcdOperation = { request, response: outcome as KeyResponse, record, isReadOnly: true };
     const isEarly = maker !== undefined && returnedUs !== undefined && maker.invoked > returnedUs;

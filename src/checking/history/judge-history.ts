@@ -39,7 +39,7 @@ export function judgeHistory(history: History): HistoryJudgement {
   return { ...judgeEtcdHistory(operations), time: 'us', violations };
 }
 
-/** The acknowledged puts as events, which certainly happened. The answer to a delete does not name the deleted keys. */
+/** The acknowledged puts as events, which certainly happened. The response to a delete does not name the deleted keys. */
 export function acknowledgedEvents(records: readonly RecordedOperation[]): WatchEvent[] {
   return records.flatMap((record) => {
     const { request, outcome } = record;
@@ -49,7 +49,7 @@ export function acknowledgedEvents(records: readonly RecordedOperation[]): Watch
     return partsOf(request, outcome).flatMap(({ operation }): WatchEvent[] => {
       if (operation.kind !== 'put' || modRevision === 0) return [];
       const { key, value, leaseId = 0 } = operation;
-      // The answer does not show creation and version: 0 means unknown.
+      // The response does not show creation and version: 0 means unknown.
       return [{ type: 'put', kv: { key, value, modRevision, createRevision: 0, version: 0, leaseId } }];
     });
   });

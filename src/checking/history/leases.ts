@@ -15,7 +15,7 @@ interface Lease {
   readonly ttlUs: number;
   /** The start of the last answered grant or renewal: the member's clock started no earlier. */
   renewedUs: number;
-  /** The end of the last renewal that may have happened: the clock started no later. Infinity if an answer is missing. */
+  /** The end of the last renewal that may have happened: the clock started no later. Infinity if a response is missing. */
   renewedBeforeUs: number;
   /** Whether a client revoked it or may have done so. Such a lease is not judged. */
   isRevoked: boolean;
@@ -68,7 +68,7 @@ function collectLeases(records: readonly RecordedOperation[]): Map<number, Lease
   for (const { request, outcome, invokedUs } of records) {
     if (request.kind !== 'lease-grant' || outcome?.kind !== 'lease') continue;
     const { leaseId, ttlSec } = outcome;
-    // If an id was granted twice, the answers do not show which of the two leases they are about.
+    // If an id was granted twice, the responses do not show which of the two leases they are about.
     const isRevoked = leases.has(leaseId);
     leases.set(leaseId, { ttlUs: ttlSec * 1_000_000, renewedUs: invokedUs, renewedBeforeUs: 0, isRevoked });
   }

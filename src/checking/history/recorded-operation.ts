@@ -1,6 +1,6 @@
 import { CLIENT_ERRORS, ETCD_ERRORS, type Outcome, type Request } from '../../model/api/index.js';
 
-/** One operation as its client saw it. Without an answer, `returnedUs` and `outcome` are left out. */
+/** One operation as its client saw it. Without a response, `returnedUs` and `outcome` are left out. */
 export interface RecordedOperation {
   readonly client: string;
   readonly request: Request;

@@ -1,6 +1,6 @@
 import type { SequentialModel } from './sequential-model.js';
 
-/** An operation on a register. Values are written as in the history; a read carries its answer in `value`. */
+/** An operation on a register. Values are written as in the history; a read carries its response in `value`. */
 export type RegisterOperation =
   | { readonly kind: 'read'; readonly value: string }
   | { readonly kind: 'write'; readonly value: string }

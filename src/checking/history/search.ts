@@ -42,13 +42,13 @@ export const DEFAULT_SEARCH_LIMIT = 2_000_000;
 const TRIAL_COST = 0.1;
 
 /**
- * Looks for an order of the operations that agrees with real time and in which the model gives every answer.
+ * Looks for an order of the operations that agrees with real time and in which the model gives every response.
  *
  * This is just-in-time linearization: operations take effect only when one that returns needs them to. No configuration is
  * tried twice. Three rules keep the search short if many answers were lost:
  *
  * - A read that fits takes effect at once, since it changes nothing for the others.
- * - Operations without an answer are counted by their input, not told apart.
+ * - Operations without a response are counted by their input, not told apart.
  * - Of two configurations that differ only in these counts, the one that used fewer operations covers the other.
  *
  * Source: Wing & Gong 1993; Lowe, "Testing for linearizability", 2017.

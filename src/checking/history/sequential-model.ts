@@ -1,11 +1,11 @@
 /**
  * What an object does when operations happen one at a time: a history is linearizable if it agrees with this.
  *
- * Each operation carries its answer, or says that the answer is unknown.
+ * Each operation carries its response, or says that the response is unknown.
  */
 export interface SequentialModel<Op, State> {
   readonly initial: State;
-  /** The next state; undefined if `op` cannot give its answer in `state`, or if its answer is unknown and it changes nothing. */
+  /** The next state; undefined if `op` cannot give its response in `state`, or if its response is unknown and it changes nothing. */
   step(state: State, op: Op): State | undefined;
   /** Equal for equal states, and different for different ones. */
   stateKey(state: State): string;
@@ -20,7 +20,7 @@ export interface SequentialModel<Op, State> {
 /**
  * An operation with its place in time, in any unit.
  *
- * `returned` is Infinity if the answer is unknown: the operation may have happened at any time since `invoked`, or never.
+ * `returned` is Infinity if the response is unknown: the operation may have happened at any time since `invoked`, or never.
  * Two operations are ordered only if one returned strictly before the other was invoked.
  */
 export interface TimedOperation<Op> {

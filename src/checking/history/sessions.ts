@@ -40,7 +40,7 @@ function judgeSession(client: string, session: Answered[], restarts: readonly Me
   const found: Violation[] = [];
   const byStart = session.sort((a, b) => a.invokedUs - b.invokedUs);
   const byEnd = [...byStart].sort((a, b) => a.returnedUs - b.returnedUs);
-  /** The newest answer so far, of any member and of each. */
+  /** The newest response so far, of any member and of each. */
   let newest: Answered | undefined;
   const newestOf = new Map<string, Answered>();
   let ended = 0;

@@ -5,7 +5,7 @@ import type { SequentialModel, TimedOperation } from './sequential-model.js';
 export interface Judge<Op> {
   /** Called for each part of the history, since a model may look ahead in it. */
   model(operations: readonly TimedOperation<Op>[]): SequentialModel<Op, unknown>;
-  /** The operation without its answer; undefined if it then says nothing. */
+  /** The operation without its response; undefined if it then says nothing. */
   withoutAnswer(op: Op): Op | undefined;
 }
 
@@ -15,7 +15,7 @@ const SHRINK_LIMIT = 400_000;
 /**
  * Operations that contradict each other, of which none can be left out.
  *
- * An operation is left out by forgetting its answer, so that it may have happened at any time after its start, or never.
+ * An operation is left out by forgetting its response, so that it may have happened at any time after its start, or never.
  * The remaining operations therefore contradict each other whatever the others did. A smaller contradiction may exist
  * elsewhere. Source: delta debugging, Zeller & Hildebrandt 2002.
  *

@@ -6,7 +6,7 @@ import { type Mutant, withDecisions, withRules, withVariant } from './mutant.js'
 
 /**
  * A member whose messages do not arrive campaigns without a pre-vote. When the leader crashes for good, this member has a higher
- * term than the third one but lacks some entries. The third member learns of that term only from its answer.
+ * term than the third one but lacks some entries. The third member learns of that term only from its response.
  */
 const UNHEARD_CAMPAIGN = [
   { kind: 'fault', atMs: 490, action: 'partition', target: 'follower', forMs: 2000, options: { direction: 'out' } },

@@ -7,7 +7,7 @@ import { etcdRules, type RaftRules } from '../../model/raft/rules.js';
 export interface ClientMutation {
   /** @param before the last endpoint; @param offered the endpoint that the client's policy chooses now */
   pick(before: string | undefined, offered: string): string;
-  /** Called when an answer names the leader. @returns the endpoint to use from now on; undefined to change nothing */
+  /** Called when a response names the leader. @returns the endpoint to use from now on; undefined to change nothing */
   heard?(before: string | undefined, leader: string | undefined): string | undefined;
 }
 

@@ -46,7 +46,7 @@ export function limitsText({ settings, summary }: SummarizedRun): string {
   );
 }
 
-/** Calls that are no requests, such as the keep-alives of a benchmark, are no storm if nothing has failed. */
+/** Whether clients are retrying. Without failures, extra calls such as keep-alives are not a retry storm. */
 function isRetrying({ errors, minorities, moments }: SummarizedRun['summary']): boolean {
   return Object.keys(errors).length > 0 || minorities.length > 0 || moments.some(({ kind }) => kind === 'stepped-down');
 }

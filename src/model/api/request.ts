@@ -13,7 +13,7 @@ export interface RangeRequest {
   readonly countOnly?: boolean;
   readonly keysOnly?: boolean;
   readonly serializable?: boolean;
-  /** RangeStream: the member sends the answer in parts while it still reads. From etcd 3.7 on. */
+  /** RangeStream: the member sends the response in parts while it still reads. From etcd 3.7 on. */
   readonly streamed?: boolean;
 }
 
@@ -94,7 +94,7 @@ export type ServerStage =
   | { readonly kind: 'request-received' }
   | { readonly kind: 'request-begun' }
   | { readonly kind: 'request-proposed'; readonly sequence: number }
-  /** The answer is ready: the write was applied, or the read was served. */
+  /** The response is ready: the write was applied, or the read was served. */
   | { readonly kind: 'request-executed' };
 
 /**

@@ -18,7 +18,7 @@ export interface Attempt {
   placed: Placed | undefined;
 }
 
-/** A call under way on a subconnection. */
+/** A call in flight on a subconnection. */
 interface Placed {
   /** Its HTTP/2 stream. */
   readonly id: number;
@@ -80,7 +80,7 @@ export class Channel {
   }
 
   /**
-   * Goes on with other endpoints, over new connections. Calls that wait for a connection get one of these.
+   * Switches to other endpoints, over new connections. Calls that wait for a connection get one of these.
    *
    * @returns a function that closes the old connections; until then, they serve the calls and streams that they have
    */

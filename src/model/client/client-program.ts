@@ -14,7 +14,7 @@ export interface Endpoint {
   readonly host: string;
 }
 
-/** What one client of a program may have different from the others. */
+/** Per-client overrides of a program's settings. */
 export type ClientChanges = Partial<
   Pick<ClientConfig, 'retry' | 'keepaliveTimeUs' | 'keepaliveTimeoutUs' | 'isObserver'>
 >;

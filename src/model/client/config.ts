@@ -18,14 +18,14 @@ export interface ClientConfig {
   readonly callCpuUs: number;
   /** CPU time to wake a connection's reader or writer, however many frames wait, µs. */
   readonly loopCpuUs: number;
-  /** CPU time per byte of an answer, µs; 0 if left out. */
+  /** CPU time per byte of a response, µs; 0 if left out. */
   readonly byteCpuUs?: number;
   /** CPU time for a new connection before it can carry calls. */
   readonly connectCpu: DurationDistribution;
   readonly dialTimeoutUs: number;
   /** Time without traffic after which HTTP/2 keepalive sends a ping; 0 = off (clientv3's default). */
   readonly keepaliveTimeUs: number;
-  /** How long the ping's answer may take. */
+  /** How long the ping's response may take. */
   readonly keepaliveTimeoutUs: number;
   /** A client that only measures. It disconnects from a member that shuts down, so that its watches do not delay that. */
   readonly isObserver?: boolean;

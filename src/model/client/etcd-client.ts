@@ -68,7 +68,7 @@ export class EtcdClient {
   }
 
   /**
-   * Sends one unary call. `done` is called once, with an answer or an error.
+   * Sends one unary call. `done` is called once, with a response or an error.
    *
    * Reads that end with Unavailable are tried again, writes only if they certainly had no effect: see `mayRetry`.
    *
@@ -124,7 +124,7 @@ export class EtcdClient {
     const { simulator, channel, config, publish } = this.parts;
     const done = (outcome: Outcome): void => {
       call.outcome = outcome;
-      // The client's own work on the answer comes before its caller sees it.
+      // The client's own work on the response comes before its caller sees it.
       this.parts.program.run(this.parts.config.callCpuUs, this.onAnswer, call);
     };
     const policy = config.hedging;

@@ -10,7 +10,7 @@ export const POLL_INTERVAL = {
 } as const;
 
 export interface LeaderView {
-  /** Endpoint of the leader according to the latest answers; undefined before the first one. */
+  /** Endpoint of the leader according to the latest responses; undefined before the first one. */
   leader: string | undefined;
 }
 

@@ -2,7 +2,7 @@ import type { StatusCode } from '../api/index.js';
 import type { CallEnd, PolicyEnv } from './policy.js';
 
 const STATUS_TIMEOUT_US = 2_000_000;
-/** Members are not asked more often than this, however many answers raise doubts. */
+/** Members are not asked more often than this, however many responses invalidate the hint. */
 export const LEAST_INTERVAL_US = 1_000_000;
 
 /** Errors of the leader which suggest that it no longer leads. */
@@ -14,12 +14,12 @@ export interface LeaderHint {
   readonly leader: string | undefined;
   /** A channel has lost its connection to that endpoint. */
   disconnected(endpoint: string): void;
-  /** Learns from the end of a call. */
+  /** Updates the hint from a finished call. */
   heard(end: CallEnd): void;
 }
 
 export interface TrackerSettings {
-  /** Time between two rounds of questions while no leader is known, µs. */
+  /** Time between two rounds of status polls while no leader is known, µs. */
   readonly rediscoveryUs: number;
   /** The same while a leader is known, µs. */
   readonly refreshUs: number;
@@ -40,7 +40,7 @@ export class LeaderTracker implements LeaderHint {
   private generationBeganUs = 0;
   private askedUs = 0;
   private willAsk = false;
-  /** False after a doubt, until a newer term or a successful mutation settles it. Meanwhile, all endpoints are asked. */
+  /** False once the hint is suspect, until a newer term or a successful mutation settles it. Meanwhile, all endpoints are asked. */
   private sure = false;
   private doubtedTerm = 0;
 

@@ -8,7 +8,7 @@ export type ConnectivityState = 'IDLE' | 'CONNECTING' | 'READY' | 'TRANSIENT_FAI
 export interface PickableSubconnection {
   readonly endpoint: string;
   readonly state: ConnectivityState;
-  /** Calls under way on it, streams included. */
+  /** Calls in flight on it, streams included. */
   readonly inFlight: number;
 }
 
@@ -34,7 +34,7 @@ export interface CallEnd {
   readonly call: PickInfo;
   readonly endpoint: string;
   readonly placedUs: number;
-  /** The member's answer, or an error: the connection broke, or the client gave up (its deadline, `Canceled`). */
+  /** The member's response, or an error: the connection broke, or the client gave up (its deadline, `Canceled`). */
   readonly outcome: Outcome;
 }
 
@@ -51,7 +51,7 @@ export interface ChannelControl {
   readonly subconnections: readonly PickableSubconnection[];
   /** Dials an endpoint that is IDLE. */
   connect(endpoint: string): void;
-  /** Makes the endpoint IDLE, so that it accepts no more calls. Its connection is closed when those under way have ended. */
+  /** Makes the endpoint IDLE, so that it accepts no more calls. Its connection is closed when those in flight have ended. */
   disconnect(endpoint: string): void;
   /** Makes a new picker although no state has changed, and picks again for the calls that wait. */
   renewPicker(): void;
@@ -101,7 +101,7 @@ export interface PickerPolicy<
   readonly summary: string;
   /** Where requests go: `to each in turn`. */
   readonly phrase?: Phrase;
-  /** Says more about the phrase, in words for everybody. Without it, the page shows the summary. */
+  /** Explains the phrase in plain words. Without it, the page shows the summary. */
   readonly explanation?: string;
   readonly options?: Declared;
   /** Contract rules that the policy breaks on purpose, by id, and why. `etcdsim check` shows them. */

@@ -27,7 +27,7 @@ export class StatusTracker implements LeaderHint {
   private readonly draws: Stream;
   /** When the current hint was published. Calls sent earlier do not affect it. */
   private hintSinceUs = 0;
-  /** The answers to the current round so far. */
+  /** The responses to the current round so far. */
   private round: readonly Answer[] | undefined = undefined;
   private askedUs = Number.NEGATIVE_INFINITY;
   /** Number of the newest timer, which replaces all earlier ones. */

@@ -62,7 +62,7 @@ export class Subconnection implements PickableSubconnection {
     this.setState('READY');
   }
 
-  /** Accepts no more calls. The connection is closed when the calls under way have ended. */
+  /** Accepts no more calls. The connection is closed when the calls in flight have ended. */
   disconnect(): void {
     const { state, transport } = this;
     if (state === 'IDLE' || state === 'SHUTDOWN') return;

@@ -47,7 +47,7 @@ interface WatchStreamParts {
  * The stream that all watches of a client share. It stays on the subconnection that the picker chose when it was opened.
  *
  * When the stream breaks, the picker chooses again for a new one, and every watch continues after the last revision that it saw.
- * The client creates one watch at a time, and waits for the member's answer before the next, also then. With many watches and a
+ * The client creates one watch at a time, and waits for the member's response before the next, also then. With many watches and a
  * distant member, that takes a while.
  * Source: etcd clientv3/watch.go (watchGrpcStream.run, nextResume).
  */
@@ -59,7 +59,7 @@ export class WatchStream {
   private subconnection: Subconnection | undefined = undefined;
   private streamId = 0;
   private opening = false;
-  /** Watches that the member does not know yet. They are created one after another, and the first is under way. */
+  /** Watches that the member does not know yet. They are created one after another, and the first is in progress. */
   private uncreated: Watch[] = [];
   private backoffUs = 0;
   private nextWatchId = 1;

@@ -73,7 +73,7 @@ export interface CommittedBatch {
 
 /** etcd logs and counts an apply (or a read) that took longer. */
 export const SLOW_APPLY_US = 100_000;
-/** An index of so many keys adds nothing to `CpuCosts.applyUs`. */
+/** An index of this many keys adds nothing to `CpuCosts.applyUs`. */
 const CACHED_KEYS = 1024;
 
 /**

@@ -41,7 +41,7 @@ export function autoCompactionSchedule(config: AutoCompaction, revisionsPerUs: n
 export function startAutoCompaction(config: AutoCompaction | undefined, parts: AutoCompactionParts): void {
   if (config === undefined) return;
   const { simulator, program, store, proposals, leadership } = parts;
-  /** Goes on when the process next gets a core; never, if it is dead. */
+  /** Resumes when the process next gets a core; never, if it is dead. */
   const pause = function* (delayUs: number): Process {
     yield* sleep(simulator, delayUs);
     yield* wait<void>((done) => program.run(0, done, undefined));

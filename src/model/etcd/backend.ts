@@ -31,7 +31,7 @@ export class Backend {
   private waiting: (() => void)[] = [];
   /** Maintenance that wants the locks for itself. It comes before everything else that waits. */
   private readonly holders: (() => void)[] = [];
-  /** What follows the current commit. */
+  /** The work that is queued behind the current commit. */
   private next: () => void = () => {};
   /** Of the current commit. */
   private bytes = 0;
@@ -75,7 +75,7 @@ export class Backend {
     this.setUs = parts.simulator.nowUs;
   }
 
-  /** Calls `then` as soon as no commit is under way. */
+  /** Calls `then` as soon as no commit is in flight. */
   whenFree(then: () => void): void {
     if (this.locked) this.waiting.push(then);
     else then();

@@ -16,7 +16,7 @@ export interface MemberConfig {
   readonly memoryLimitBytes?: number | undefined;
   /** Undefined: everything goes over plain connections. */
   readonly tls?: TlsRoundTrips | undefined;
-  /** What it would have with each release. Needed for upgrades. */
+  /** Its settings under each release. Needed for upgrades. */
   readonly releases?: Readonly<Record<EtcdVersion, ReleaseConfig>> | undefined;
 }
 
@@ -133,10 +133,10 @@ export interface CpuCosts {
   /** Serving a Range, in addition to the call; plus `keyUs` per key and `byteUs` per byte returned. */
   readonly rangeUs: number;
   readonly keyUs: number;
-  /** What a linearizable Range costs more than a serializable one: the read loop and its notifications. */
+  /** Extra cost of a linearizable Range over a serializable one: the read loop and its notifications. */
   readonly linearizableUs: number;
   readonly byteUs: number;
-  /** Per byte sent to a client, for copies in the kernel and in a switch. The connection's next answer waits for it. */
+  /** Per byte sent to a client, for copies in the kernel and in a switch. The connection's next response waits for it. */
   readonly sendByteUs: number;
   /** Turning a mutation into a proposal. */
   readonly proposalUs: number;
@@ -177,7 +177,7 @@ export interface CpuCosts {
   readonly commitByteUs: number;
   /** One side's work on a TLS handshake: a signature with its private key, and a check of the other's certificate. */
   readonly handshakeUs: number;
-  /** What a call costs more over TLS; plus two more wake-ups, and `tlsByteUs` per byte of the answer. See `tls.ts`. */
+  /** Extra cost of a call over TLS; plus two more wake-ups, and `tlsByteUs` per byte of the response. See `tls.ts`. */
   readonly tlsCallUs: number;
   readonly tlsByteUs: number;
   /** Sending one watch response. */

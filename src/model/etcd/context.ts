@@ -34,7 +34,7 @@ export interface ProcessContext {
   /** What faults do to the member at present. */
   readonly disturbances: { readonly current: MemberCondition };
   readonly publish: OwnPublishers;
-  /** Only there if somebody follows raft messages. */
+  /** Defined only if Raft messages have a subscriber. */
   readonly messageLog: MessageLog | undefined;
 }
 

@@ -107,7 +107,7 @@ interface Ticked {
   readonly clockRate: number;
 }
 
-/** A tick waits for a core, now a little longer and now a little shorter. Less than this share of a tick is no news. */
+/** A tick waits for a core, now a little longer and now a little shorter. Jitter below this share of a tick is not published. */
 const TICK_JITTER = 0.02;
 
 /** Publishes when a member's election timer will end, whenever that changes. */

@@ -67,7 +67,7 @@ export type MemberStep =
   | { readonly kind: 'snapshot-applied'; readonly index: number }
   /** The configuration at `index` is in force (0: the initial one). */
   | { readonly kind: 'configured'; readonly index: number; readonly config: VoterSet }
-  /** The client that asked for this entry is about to get its answer. */
+  /** The client that asked for this entry is about to get its response. */
   | { readonly kind: 'acknowledged'; readonly index: number; readonly term: number }
   /** The hash of the store after a write. */
   | { readonly kind: 'hashed'; readonly revision: number; readonly hash: number }
@@ -89,7 +89,7 @@ export type DropReason =
   | 'not-connected'
   /** Too many messages were waiting to be sent. */
   | 'buffer-full'
-  /** The connection broke while the message was under way. */
+  /** The connection broke while the message was in flight. */
   | 'connection-lost'
   /** Its sender is no longer a member. */
   | 'sender-removed';

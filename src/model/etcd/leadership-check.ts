@@ -10,13 +10,13 @@ export interface LeadershipCheckParts extends Pick<ProcessContext, 'simulator' |
   readonly reads: Pick<ReadIndexLoop, 'read'>;
 }
 
-/** After this many intervals without a tick, a leader doubts its role. */
+/** After this many intervals without a tick, a leader confirms its leadership. */
 const ACTIVE_INTERVALS = 3;
 
 /**
  * Finds out whether a member that believes to lead still does.
  *
- * A leader that was paused, or whose disk stood still, may have been replaced without knowing it. Its leases have then expired
+ * A leader that was paused, or whose disk stalled, may have been replaced without knowing it. Its leases have then expired
  * on this member only.
  *
  * Source: etcd etcdserver/server.go (ensureLeadership, isActive).

@@ -23,7 +23,7 @@ const COMMAND_BYTES = 14;
 
 type TakePart = (bytes: number, next: (isWanted: boolean) => void) => void;
 
-/** What an operator has one member do. Each function calls `done` when the member has answered. */
+/** A member's maintenance API. Each function calls `done` when the member has answered. */
 export class Maintenance {
   private readonly parts: MaintenanceParts;
 

@@ -209,7 +209,7 @@ export class MemberProcess implements RaftDriverOwner, ApplierOwner, PeersOwner 
   applyConfChange({ index, term, confChange }: Entry): void {
     const { driver, roster, reporter } = this.parts;
     roster.change(index, driver.raw.applyConfChange(confChange as ConfChangeV2));
-    // The initial members stand in the log one by one, but only all of them together are a configuration.
+    // The log has one entry per initial member, but the configuration is complete only after the last.
     if (term > BOOTSTRAP_TERM) reporter?.configured(index, roster.confState);
   }
 

@@ -67,7 +67,7 @@ export class Member {
   private opening: Program | undefined = undefined;
   private readonly onOpened = (program: Program): void => this.begin(program);
   private readonly disturbances = new Disturbances(UNDISTURBED, WORSE_FOR_MEMBERS, () => this.adapt());
-  /** Its operator wants it to run. It does, unless a disturbance prevents it. */
+  /** Whether the operator has started it. It does, unless a disturbance prevents it. */
   private isWanted = false;
   /** The last process has ended, but no other can start yet. */
   private waitsToStart = false;
@@ -168,7 +168,7 @@ export class Member {
     this.ask((raw) => raw.transferLeader(to));
   }
 
-  /** What an operator can have it do; undefined while it is down. */
+  /** Its maintenance API; undefined while it is down. */
   get maintenance(): Maintenance | undefined {
     return this.running?.parts.maintenance;
   }
@@ -291,7 +291,7 @@ export class Member {
     this.running?.parts.driver.ask(question);
   }
 
-  /** Does what follows from the condition and from what the operator wants. */
+  /** Starts or stops the process to match the condition and the operator's intent. */
   private adapt(): void {
     const { isDown, isShutDown, isPaused, diskFails } = this.condition;
     if (isDown || (isShutDown && !this.up)) this.kill();

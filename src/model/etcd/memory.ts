@@ -5,7 +5,7 @@ import type { ProcessContext } from './context.js';
 const PROGRAM_BYTES = 50e6;
 /** One key in the index of keys: its name, its revisions and its place in the tree. */
 const KEY_BYTES = 200;
-/** What a key takes in a response that is being put together, besides its bytes. Calibrated: measurements/memory/. */
+/** Memory overhead per key while a response is built. Calibrated: measurements/memory/. */
 const READ_KEY_BYTES = 140;
 /** Go lets the heap grow to twice what is in use before it collects garbage. Source: GOGC=100. */
 const GARBAGE_FACTOR = 2;

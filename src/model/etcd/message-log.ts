@@ -14,7 +14,7 @@ interface Journey {
   readonly id: number;
   readonly by: MemberId;
   arrivedUs: number | undefined;
-  /** The messages that are under way on the same connection. */
+  /** The messages that are in flight on the same connection. */
   carrier: Set<Message> | undefined;
 }
 

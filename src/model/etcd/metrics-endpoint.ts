@@ -50,7 +50,7 @@ interface MeasuredParts extends Pick<ProcessContext, 'program' | 'metrics' | 'se
   readonly peers: { isConnected(id: number): boolean };
 }
 
-/** Brings those metrics of a process up to date that say what is, and not what has happened. */
+/** Updates the gauges of a process. */
 export function measure(parts: MeasuredParts): void {
   const { program, metrics, self, addresses, config, file, store, watches, server, roster, peers } = parts;
   metrics.databaseBytes.value = file.sizeBytes;

@@ -126,7 +126,7 @@ export class MemberMetrics {
     return this.calls.received;
   }
 
-  /** Says in a label who or what this is: the value is always 1. */
+  /** Sets an info metric, whose value is always 1. */
   tell(name: 'etcd_server_id' | 'etcd_server_version', labels: Labels): void {
     this.registry.gauge(name, HELP[name], labels).value = 1;
   }
@@ -170,7 +170,7 @@ export class MemberMetrics {
   }
 }
 
-/** What gRPC calls a request: its service, its method, and whether it is a stream. */
+/** gRPC's labels for a request: its service, its method, and whether it is a stream. */
 const METHODS: Readonly<Record<RequestKind | 'watch', readonly [service: string, method: string, type: string]>> = {
   range: ['etcdserverpb.KV', 'Range', 'unary'],
   put: ['etcdserverpb.KV', 'Put', 'unary'],
@@ -235,7 +235,7 @@ class CallMetrics {
     if (outcome.kind !== 'error') sent.add();
   }
 
-  /** A watch stream has ended, after it was open for so long. */
+  /** A watch stream has ended, after it was open for this long. */
   watchEnded(tookUs: number, code: StatusCode): void {
     const { byCode, seconds } = this.handled.of('watch');
     byCode.of(code).add();

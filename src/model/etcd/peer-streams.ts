@@ -3,7 +3,7 @@ import type { ConnectionEnd } from '../network/types.js';
 import { dialPeer, IO_TIMEOUT_US, MESSAGE_BYTES, type PeerFrame, type PeerLink, type StreamKind } from './peer-link.js';
 import { ETCD_RELEASES } from './release.js';
 
-/** Shows the reader that a stream works, also if raft has nothing to say. */
+/** The link heartbeat, which keeps an idle stream alive. */
 const LINK_HEARTBEAT = { kind: 'link-heartbeat' } as const;
 export const LINK_HEARTBEAT_US = Math.round(IO_TIMEOUT_US / 3);
 

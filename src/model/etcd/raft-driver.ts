@@ -68,7 +68,7 @@ export class RaftDriver {
   private stepping = false;
   /** How many messages of the inbox the node loop is processing in this turn. */
   private taking = 0;
-  /** Called when the node loop has processed so many more messages. */
+  /** Called when the node loop has processed this many more messages. */
   private backlog: { left: number; readonly done: () => void } | undefined = undefined;
 
   private ready: Ready | undefined = undefined;

@@ -17,7 +17,7 @@ export interface ReadIndexParts
   readonly driver: { kick(): void };
 }
 
-/** When a round without an answer asks again: in 3.5, and in 3.4 since 3.4.20. */
+/** When a round without a response asks again: in 3.5, and in 3.4 since 3.4.20. */
 const RETRY_US = 500_000;
 
 interface Round {
@@ -83,7 +83,7 @@ export class ReadIndexLoop {
   }
 
   /**
-   * Asks raft for the index that the reads of this round have to wait for; the answer goes to `confirmed`. Call it again
+   * Asks raft for the index that the reads of this round have to wait for; the response goes to `confirmed`. Call it again
    * when a leader that could not answer yet may be able to.
    */
   askAgain(): void {
@@ -92,7 +92,7 @@ export class ReadIndexLoop {
     const { simulator, raft, driver } = this.parts;
     simulator.cancel(this.retryTimer);
     this.retryTimer = simulator.startTimer(RETRY_US, this.onRetryTimer, undefined);
-    // A single voter gets an answer from raft at once, even before it has committed an entry in its term. After a restart it
+    // A single voter gets a response from raft at once, even before it has committed an entry in its term. After a restart it
     // may not know its own last commits by then, so the read asks again when the first entry of the term is applied.
     if (raft.state === 'StateLeader' && raft.raft.tracker.isSingleton && !etcdRules.mayAnswerReads(raft.raft)) return;
     raft.readIndex(round.context);

@@ -16,7 +16,7 @@ export interface EtcdRelease {
   readonly renewsKnownLeasesAtOnce: boolean;
   /**
    * Since when a leader asks a quorum whether it still leads before it revokes or renews leases, and since when it does so only
-   * after its own clock has stood still. Source: pull requests 17425, 17465 and 18439, 18440; etcdserver/server.go (ensureLeadership).
+   * after its own clock has stalled. Source: pull requests 17425, 17465 and 18439, 18440; etcdserver/server.go (ensureLeadership).
    */
   readonly confirmsSince: number;
   readonly confirmsIfStalledSince: number;

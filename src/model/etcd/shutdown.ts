@@ -28,7 +28,7 @@ interface ShutdownParts extends Pick<ProcessContext, 'simulator' | 'program' | '
 export function* shutDown(parts: ShutdownParts): Process<number> {
   const { simulator, program, config, server, leadership, driver, peers, roster } = parts;
   const timeoutUs = requestTimeoutUs(config.raft);
-  // A process that is paused gets to nothing, and one that is killed never goes on.
+  // A paused process runs no callbacks, and a killed one never resumes.
   const getTurn = (): Process => wait<void>((done) => program.run(0, done, undefined));
   yield* getTurn();
   yield* wait<void>((done) => server.drain(timeoutUs, done));

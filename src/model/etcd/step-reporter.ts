@@ -10,7 +10,7 @@ export interface StepReporterParts {
   readonly publish: (step: MemberStep) => void;
 }
 
-/** Publishes the steps of a member's process. It exists only if somebody listens. */
+/** Publishes the steps of a member's process. It exists only if there is a subscriber. */
 export class StepReporter {
   readonly publish: (step: MemberStep) => void;
   private readonly parts: StepReporterParts;
@@ -24,7 +24,7 @@ export class StepReporter {
     this.commitIndex = parts.raw.appliedIndex;
   }
 
-  /** The log of a new cluster begins with entries that nobody has written. */
+  /** The log of a new cluster begins with bootstrap entries. */
   began(storage: MemoryStorage): void {
     const entries = storage.entries(storage.firstIndex(), storage.lastIndex() + 1, Number.POSITIVE_INFINITY);
     if (typeof entries !== 'string' && entries.length > 0) this.publish({ kind: 'entries-stored', entries });

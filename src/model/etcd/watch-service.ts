@@ -84,7 +84,7 @@ export class WatchService {
     this.syncSoon();
   }
 
-  /** Goes on at once while fewer and fewer watchers are behind. Other work gets its turn in between. */
+  /** Repeats at once while the number of unsynced watchers falls. Other work gets its turn in between. */
   private sync(): void {
     const before = this.hub.unsyncedCount;
     const left = this.hub.sync();

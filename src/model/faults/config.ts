@@ -1,18 +1,18 @@
 import type { WrittenOptions } from '../../engine/index.js';
 
-/** A member's name, or a role, which is resolved each time the fault strikes. `follower` is the first follower by id. */
+/** A member's name, or a role, which is resolved each time the fault is injected. `follower` is the first follower by id. */
 export type FaultTarget = 'leader' | 'follower' | (string & {});
 
 /** A fault of a scenario. */
 export interface FaultConfig {
-  /** Time of the first strike, µs from the start of the workload. */
+  /** Time of the first injection, µs from the start of the workload. */
   readonly atUs: number;
-  /** Interval between strikes; 0 = strikes once. */
+  /** Interval between injections; 0 = only once. */
   readonly everyUs: number;
   /** Name in `faults/index.ts`. */
   readonly action: string;
   readonly target: FaultTarget;
-  /** How long each strike lasts; 0 = until the end of the run. */
+  /** How long each injection lasts; 0 = until the end of the run. */
   readonly forUs: number;
   /** The fault's own options as written in the scenario. */
   readonly options: WrittenOptions;

@@ -8,7 +8,7 @@ const EFFECTS = {
   frozen: { disablesMember: true },
   /** It has no contact with its peers, but with the clients. */
   'no-peers': { disablesMember: true },
-  /** It has no contact with anybody. */
+  /** The member is unreachable. */
   'no-network': { disablesMember: true },
   /** It has no contact with the clients, but with its peers. */
   'no-clients': { disablesMember: false },

@@ -4,7 +4,7 @@ import type { FaultEffect } from './effect.js';
 export interface Injection {
   /** The fault's name. */
   readonly fault: string;
-  /** Its place in the scenario's list of faults, from 0. */
+  /** Its index in the scenario's list of faults, from 0. */
   readonly index: number;
   readonly member: string;
   readonly effect: FaultEffect;

@@ -76,9 +76,9 @@ export interface Fault<Declared extends OptionDeclarations = OptionDeclarations>
   readonly phrase?: Phrase;
   /** An operator does this on purpose; nothing has failed. */
   readonly isOperation?: true;
-  /** Says more about the phrase, in words for everybody. Without it, the page shows the summary. */
+  /** Explains the phrase in plain words. Without it, the page shows the summary. */
   readonly explanation?: string;
-  /** Options with which the fault can be seen, where it does nothing by default. */
+  /** Options with a visible effect, for a fault that does nothing by default. */
   readonly example?: WrittenOptions;
   readonly options?: Declared;
   /** It ends by itself, at once or when its work is done, so a scenario cannot set its duration. */
@@ -89,12 +89,12 @@ export interface Fault<Declared extends OptionDeclarations = OptionDeclarations>
   readonly effect?: FaultEffect | EffectByOptions<Declared>['effect'];
   /** It acts on all members, at once or in turn, whichever it names. */
   readonly isClusterWide?: true;
-  /** Whether it strikes every member in the target's zone, each by itself. */
+  /** Whether it is injected into every member in the target's zone. */
   isZoneWide?(options: OptionValues<Declared>): boolean;
   /** The other member that it concerns, if there is one. */
   peerOf?(members: readonly Member[], target: Member, options: OptionValues<Declared>): Member;
   /**
-   * Strikes `target`. Faults may overlap, so use `target.disturb`, `network.disturbEgress` and `network.block` for lasting
+   * Injects the fault into `target`. Faults may overlap, so use `target.disturb`, `network.disturbEgress` and `network.block` for lasting
    * effects. Each of them returns a function that ends only its own disturbance.
    *
    * @returns a function that ends the fault; undefined if there is nothing to end

@@ -6,9 +6,9 @@ import type { FaultEnv } from './fault.js';
 
 type Operated = Pick<FaultEnv, 'simulator' | 'members' | 'refused' | 'upgraded'>;
 
-/** How often an operator's script looks at the cluster. */
+/** Polling interval of an operator's script. */
 const LOOK_US = 20_000;
-/** A change that has had no effect is asked for again after this time. */
+/** A change that had no effect is retried after this time. */
 const PATIENCE_US = 2_000_000;
 /** How long an operator waits for a leader to hand over. */
 const HAND_OVER_US = 7_000_000;
@@ -97,7 +97,7 @@ export function* replace(env: Operated, member: Member): Process {
   yield* until(simulator, () => member.appliedIndex >= committed);
 }
 
-/** All members but the spare ones that nobody has added. */
+/** All members except spares that have not been added. */
 export function present(members: readonly Member[]): readonly Member[] {
   return members.filter(({ up, config }) => up || !config.spare);
 }
@@ -111,7 +111,7 @@ function* handOver({ simulator, members }: Operated, member: Member): Process {
   yield* until(simulator, () => successor.role === 'leader' || simulator.nowUs >= untilUs);
 }
 
-/** Repeats a request until it has had its effect: raft drops changes of the members while it has no leader. */
+/** Retries a request until it takes effect, since Raft drops membership changes without a leader. */
 export function* insist(simulator: Simulator, holds: () => boolean, ask: () => void): Process {
   while (!holds()) {
     ask();

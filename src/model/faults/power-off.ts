@@ -1,6 +1,6 @@
 import { fault } from './fault.js';
 
-/** Without power, nobody closes connections. Others notice only that nothing is answered. */
+/** Without power, connections are not closed, so peers see only silence. */
 export const powerOff = fault({
   name: 'power-off',
   summary:

@@ -64,7 +64,7 @@ export class End implements ConnectionEnd<unknown, unknown>, Socket, Receiver {
   /**
    * Creates both ends of a new connection. The dialling end delivers no messages before `begin`.
    *
-   * @param way.acceptedUs when the last answer to the dial arrives, µs; messages of the accepting end arrive later
+   * @param way.acceptedUs when the last response to the dial arrives, µs; messages of the accepting end arrive later
    */
   static pair(
     simulator: Simulator,

@@ -83,7 +83,7 @@ export class Network {
   }
 
   /**
-   * Changes a host's egress discipline until the returned function is called. Packets already under way keep their times.
+   * Changes a host's egress discipline until the returned function is called. Packets already in flight keep their times.
    * If several disturbances change the same setting, the worst value applies.
    *
    * @returns a function that ends this disturbance, and no other

@@ -44,7 +44,7 @@ export class RetransmissionTimer {
     if (this.timer === NO_TIMER) this.restart();
   }
 
-  /** The timeout begins anew. */
+  /** The timeout begins again. */
   restart(): void {
     const { nowUs } = this.simulator;
     const { rtt, breakAfterUs = Number.POSITIVE_INFINITY } = this.parts;

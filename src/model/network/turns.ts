@@ -8,7 +8,7 @@ const TURN_BYTES = 16 * 1024;
  * Model: long messages are sent one after another. In gRPC they are interleaved too, so the first one ends later.
  */
 export class Turns {
-  /** Streams with a long message that may still be under way. */
+  /** Streams with a long message that may still be in flight. */
   private readonly long: number[] = [];
 
   /** @param isBusy whether earlier messages still wait to be sent */

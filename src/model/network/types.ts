@@ -135,7 +135,7 @@ export interface DialOptions<Outgoing, Incoming> {
   /** After this long, the dial fails with 'timed-out'. */
   readonly timeoutUs: number;
   /**
-   * The connection breaks when something that this end has sent is not acknowledged for so long (TCP_USER_TIMEOUT); default:
+   * The connection breaks when something that this end has sent is not acknowledged for this long (TCP_USER_TIMEOUT); default:
    * when TCP's last retransmission has timed out.
    */
   readonly unacknowledgedUs?: number | undefined;

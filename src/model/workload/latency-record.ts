@@ -29,7 +29,7 @@ export function requestKind(name: RequestName, stream?: string): RequestKind {
 }
 
 /**
- * The figures of a synthetic workload: latency by operation, waiting time of the callers, errors in total and by text, and the
+ * The metrics of a synthetic workload: latency by operation, waiting time of the callers, errors in total and by text, and the
  * longest time without a success.
  *
  * Latencies include successful operations only, so a policy that loses its slowest requests seems fast. `wait` includes failed
@@ -62,7 +62,7 @@ export class LatencyRecord {
   }
 
   /**
-   * Sends a request, and records what becomes of it before `done` learns of it.
+   * Sends a request, and records its outcome before calling `done`.
    *
    * @param timeoutUs as in `EtcdClient.request`
    */

@@ -48,7 +48,7 @@ export class Load {
     return true;
   }
 
-  /** Keeps one operation in flight: the next one starts `thinkUs` after each answer. Calls `stopped` when all have been sent. */
+  /** Keeps one operation in flight: the next one starts `thinkUs` after each response. Calls `stopped` when all have been sent. */
   sendInTurn(client: EtcdClient, thinkUs: number, stopped: () => void): void {
     // Plain callbacks, not a process: this is the innermost loop of long runs.
     const next = (): void => {

@@ -53,7 +53,7 @@ export interface WorkloadEnv {
   apiCallEnded?(call: ApiCallEnd): void;
   /** Publishes the topic `api`. Missing where nobody has subscribed to it. */
   readonly publishCall?: ((event: ApiCallEvent) => void) | undefined;
-  /** Calls `restart` when the warm-up is over, and figures begin to count. Missing where there is no warm-up. */
+  /** Calls `restart` when the warm-up is over, and metrics begin to count. Missing where there is no warm-up. */
   whenWarm?(restart: () => void): void;
   /** A load begins that will not last, such as a rollout. The outlook of a run leaves it out. @returns to be called when it is over */
   beginTransient?(): () => void;

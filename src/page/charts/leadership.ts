@@ -11,7 +11,7 @@ export interface LedStretch extends Stretch {
 const LEADER = ROLES.indexOf('leader');
 
 /**
- * Who led, and when, in the order of time.
+ * Who led, and when, in chronological order.
  *
  * A leader that was cut off may not know that another one has replaced it. Then the one with the higher term counts.
  */

@@ -30,7 +30,7 @@ const OPERATIONS: ReadonlySet<string> = new Set(
   faults.filter(({ isOperation }) => isOperation).map(({ name }) => name),
 );
 
-/** Faults, new leaders and crashed programs, in the order of time. */
+/** Faults, new leaders and crashed programs, in chronological order. */
 export function marksOf({ moments, members, startUs }: Recording): readonly TimeMark[] {
   return moments.flatMap((moment): TimeMark[] => {
     const text = momentMark(moment);

@@ -21,14 +21,14 @@ export interface DrilledScenario extends ResolvedScenario {
   readonly twiceTheLoad: Changes | undefined;
 }
 
-/** How a failure strikes one scenario. */
+/** How a failure is injected into one scenario. */
 export interface Strike {
   /** What happens, where that depends on the scenario; default: the failure's own title. */
   readonly title?: string;
   readonly noun?: string;
-  /** Whom it strikes: `m1`, or the name of a zone. */
+  /** Its target: `m1`, or the name of a zone. */
   readonly whom?: string;
-  /** All strike at the same time. */
+  /** All are injected at the same time. */
   readonly faults?: readonly WrittenFault[];
   /** What differs from the start of the run on, where a failure cannot begin in the middle. */
   readonly changes?: Changes;
@@ -51,7 +51,7 @@ export interface WrittenFault {
   readonly [option: string]: unknown;
 }
 
-/** The failure makes no sense in a scenario. */
+/** The failure does not apply to a scenario. */
 export interface NoSense {
   /** The reason, as a clause: `it has only one member`. */
   readonly whyNot: string;

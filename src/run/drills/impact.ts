@@ -39,7 +39,7 @@ interface Watched {
   readonly requests: readonly SeenRequest[];
   /** When members became the leader. */
   readonly electedUs: readonly number[];
-  /** When the processes of a control plane began and stopped to work, in the order of time. */
+  /** When the processes of a control plane began and stopped to work, in chronological order. */
   readonly components?: readonly ComponentEvent[];
   readonly availability?: Availability | undefined;
   readonly strikeUs: number;
@@ -109,15 +109,15 @@ function silences(
 
 /** What one bad request counts at most: an error, or a wait of five times what is usual. */
 const WORST = 5;
-/** So much at once is trouble: one error suffices, or a few slow requests close together. */
+/** The score from which requests count as degraded: one error suffices, or a few slow requests close together. */
 const TROUBLE = 4.5;
-/** Share of bad requests that nobody would call trouble. */
+/** Share of bad requests that is tolerated. */
 const HARMLESS_RATIO = 0.05;
 /** The end of a run tells whether everything is as before, µs. */
 const LAST_US = 4_000_000;
 
 /**
- * Finds the end of the last trouble: requests that are sent later succeed, and take as long as usual.
+ * Finds the end of the last degradation: requests that are sent later succeed, and take as long as usual.
  *
  * A cumulative sum (CUSUM) rises with each bad request and falls slowly with each good one. That tells a cluster of slow requests
  * from the one in a hundred that is always slow.
@@ -138,13 +138,13 @@ function troubleEndUs(requests: readonly SeenRequest[], { endUs }: Span, usual: 
     cusum = Math.min(Math.max(0, cusum + bad - harmless), TROUBLE);
     if (bad > 0 && cusum > TROUBLE - harmless) lastBad = i;
   }
-  // Callers that wait for each answer send the next request only when they have it.
+  // Callers that wait for each response send the next request only when they have it.
   return lastBad === undefined ? undefined : (inOrder[lastBad + 1]?.sentUs ?? Number.POSITIVE_INFINITY);
 }
 
 function badness(request: SeenRequest, usual: Usual): number {
   if (!isBad(request, usual)) return 0;
-  // Where errors are usual, one more says little.
+  // Errors weigh less if the baseline has them too.
   if (request.outcome !== 'succeeded') return usual.failedRatio > 0.01 ? 1 : WORST;
   return Math.min(slowness(request, usual), WORST);
 }

@@ -12,11 +12,11 @@ import {
 import type { Drill, DrilledScenario, NoSense, Strike } from './drill.js';
 import { CALM_US, LONGEST_WATCH_US } from './watch-time.js';
 
-/** When failures strike, µs from the start of the workload. */
+/** When failures are injected, µs from the start of the workload. */
 export const STRIKE_US = 4_000_000;
 /** The run without a failure, which shows what is usual. */
 const QUIET_RUN = { 'stop.after': '20s' };
-/** How long users watch changed conditions. */
+/** How long a permanent change is observed. */
 const LOOK_US = 8_000_000;
 /** etcd gives up a proposal after this time and two election timeouts. Source: etcd, ServerConfig.ReqTimeout. */
 const PROPOSAL_US = 5_000_000;
@@ -106,7 +106,7 @@ export interface DrillPlan {
   readonly earliestEnd: EarliestEnd | undefined;
 }
 
-/** A run goes on at least until so many faults have ended, and for some time after that. */
+/** A run goes on at least until this many faults have ended, and for some time after that. */
 export interface EarliestEnd {
   readonly faults: number;
   readonly afterUs: number;

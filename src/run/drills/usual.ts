@@ -43,7 +43,7 @@ export function usualOf(requests: readonly SeenRequest[]): Usual {
   };
 }
 
-/** Half as long again as the slowest hundredth takes, and a millisecond, below which nobody notices a difference. */
+/** 1.5 times p99, plus 1 ms. */
 function limitUs(requests: readonly SeenRequest[]): number {
   return 1.5 * sampleOf(requests).quantile(0.99) + 1000;
 }

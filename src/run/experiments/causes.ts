@@ -24,7 +24,7 @@ const BACKGROUND = 0.8;
 /** Fewer requests than this, in few seeds, may depend on any fault that shifts the random numbers. */
 const FEW = 5;
 
-/** @param suspects the faults that were due before the damage was over, in the order of time */
+/** @param suspects the faults that were due before the damage was over, in chronological order */
 export function* originOf(lab: Laboratory, damage: Damage, suspects: Subset): Investigation<Origin> {
   const trial = new SubsetTest(lab, damage);
   let seeds: readonly number[] = FIRST_SEEDS;

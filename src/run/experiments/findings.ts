@@ -35,7 +35,7 @@ export interface Shown {
   readonly kind: 'shown';
   readonly runs: number;
   readonly explanations: readonly Explanation[];
-  /** In the order of time. */
+  /** In chronological order. */
   readonly faults: readonly FaultFinding[];
   /** The run without faults, less its requests. */
   readonly background: RunSummary;
@@ -60,7 +60,7 @@ export interface Amount {
 export type CausalEffect = 'cause' | 'joint' | 'none';
 
 export interface Cause {
-  /** Its place in the scenario's list of faults, from 0. */
+  /** Its index in the scenario's list of faults, from 0. */
   readonly fault: number;
   /** The strongest over all damages of the verdict. */
   readonly effect: CausalEffect;

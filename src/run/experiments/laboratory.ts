@@ -25,7 +25,7 @@ export class OverBudget extends Error {
 }
 
 interface Subject {
-  /** All faults, in the order of time. */
+  /** All faults, in chronological order. */
   readonly faults: Subset;
   readonly run: RunSummary;
   readonly replication: number;

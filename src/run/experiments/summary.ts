@@ -10,7 +10,7 @@ export interface RunSummary {
   readonly endUs: number;
   /** The values of the run's metrics. */
   readonly metrics: Readonly<Record<string, number>>;
-  /** What callers got: from the Kubernetes API if `isApi`, otherwise from etcd. In the order of time; none is empty. */
+  /** What callers got: from the Kubernetes API if `isApi`, otherwise from etcd. In chronological order; none is empty. */
   readonly slices: readonly Slice[];
   readonly sliceUs: number;
   readonly isApi: boolean;

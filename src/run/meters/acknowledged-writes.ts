@@ -8,7 +8,7 @@ interface Acknowledged {
   readonly revision: number;
 }
 
-/** With fewer keys than this, it is not worth looking for some to forget. */
+/** Minimum number of keys before compacted ones are pruned. */
 const FEW_KEYS = 16_384;
 
 /**

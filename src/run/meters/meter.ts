@@ -25,7 +25,7 @@ export interface MeasuredRun {
 export interface Meter {
   /** The workload begins. */
   start?(): void;
-  /** The warm-up is over: from now on, everything counts anew. Left out: the figures are about the whole run. */
+  /** The warm-up is over: from now on, everything counts again. Left out: the metrics are about the whole run. */
   restart?(): void;
   /** The run is over. */
   report?(to: Findings): void;

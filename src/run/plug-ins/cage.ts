@@ -21,7 +21,7 @@ interface CageOptions {
   readonly isBalancer: boolean;
   /** The plug-in's file, as named in errors. */
   readonly file: string;
-  /** Place of the file in the list of whoever watches the pulse. */
+  /** Index of the file in the watchdog's list. */
   readonly place?: number;
   /** Virtual time, µs. */
   readonly nowUs: () => number;
@@ -90,7 +90,7 @@ export class Cage {
     return Object.freeze(seen) as T;
   }
 
-  /** @param rule the broken rule, or a mistake whose rule depends on the kind of plug-in */
+  /** @param rule the broken rule, or an error whose rule depends on the kind of plug-in */
   broken(rule: RuleId | Mistake, text: string): never {
     const { file, isBalancer, nowUs } = this.options;
     throw new PlugInError(file, ruleAgainst(rule, isBalancer), `${text} (at ${nowUs() / 1000} ms)`);
@@ -132,7 +132,7 @@ export class Cage {
 
   private blamed(error: unknown, doing: Doing): unknown {
     this.checkBuiltIns(doing);
-    // A violated invariant is no mistake of the plug-in, and the mistakes of other plug-ins have been reported already.
+    // A violated invariant is not an error of the plug-in, and the errors of other plug-ins have been reported already.
     if (error instanceof PlugInError || (error instanceof Error && error.name === 'ViolationError')) return error;
     if (error instanceof OutOfBounds) this.broken('machine', `${doing} used ${error.message}`);
     const { name, message } = error instanceof Error ? error : { name: 'thrown', message: describe(error) };

@@ -2,7 +2,7 @@ import type { Invariant, InvariantCheck } from '../../checking/invariants/invari
 import { describe } from './arguments.js';
 import type { Cage } from './cage.js';
 
-/** Wraps an invariant so that its code runs in a `Cage`, which reports its mistakes. */
+/** Wraps an invariant so that its code runs in a `Cage`, which reports its errors. */
 export function cagedInvariant(invariant: Invariant, cage: Cage): Invariant {
   return {
     ...invariant,

@@ -38,7 +38,7 @@ export interface Inspection {
   readonly identity: PlugInIdentity;
 }
 
-/** The files of plug-ins, and all that they import. They are read once, and evaluated anew for each run. */
+/** The files of plug-ins, and all that they import. They are read once, and evaluated again for each run. */
 export class PlugInCode {
   private readonly files: readonly string[];
   private readonly entries: ModuleFile[] = [];

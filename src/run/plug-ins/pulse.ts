@@ -28,7 +28,7 @@ export function isBalancers(doing: Doing): boolean {
   return (BALANCERS_DO as readonly Doing[]).includes(doing);
 }
 
-/** Index of the number of signs of life so far. */
+/** Index of the heartbeat counter. */
 const BEATS = 0;
 /** Index of a number that encodes the running plug-in's file and what it does, or 0 if no plug-in runs. */
 const BUSY = 1;

@@ -24,7 +24,7 @@ export const RULES = {
 
 export type RuleId = keyof typeof RULES;
 
-/** Mistakes that any plug-in can make, and the rules that they break. */
+/** Errors that any plug-in can make, and the rules that they break. */
 const BROKEN_BY = {
   shape: { balancer: 'B1', other: 'P1' },
   value: { balancer: 'B2', other: 'P2' },
@@ -36,7 +36,7 @@ const BROKEN_BY = {
 
 export type Mistake = keyof typeof BROKEN_BY;
 
-/** The rule that a mistake breaks. Rules are returned unchanged. */
+/** The rule that an error breaks. Rules are returned unchanged. */
 export function ruleAgainst(mistake: Mistake | RuleId, isBalancer: boolean): RuleId {
   return mistake in RULES ? (mistake as RuleId) : BROKEN_BY[mistake as Mistake][isBalancer ? 'balancer' : 'other'];
 }

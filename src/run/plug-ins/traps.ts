@@ -4,7 +4,7 @@ export class OutOfBounds extends Error {
 }
 
 /**
- * The machine's time, random numbers, timers and input. Traps around these catch mistakes. They are no protection against a
+ * The machine's time, random numbers, timers and input. Traps around these catch errors. They are no protection against a
  * hostile plug-in, which can import any module.
  */
 const MACHINE = [

@@ -18,7 +18,7 @@ import type { Pulse } from './pulse.js';
 import { PlugInError } from './rules.js';
 import { restoreBuiltIns } from './traps.js';
 
-/** Virtual time between two signs of life, µs. */
+/** Virtual time between two heartbeats, µs. */
 const BEAT_US = 100_000;
 
 /** The plug-ins of one run, each in a cage. */

@@ -1,10 +1,10 @@
 import { isBalancers, type Pulse } from './pulse.js';
 import { type Mistake, PlugInError, ruleAgainst } from './rules.js';
 
-/** After this time without a sign of life, a plug-in counts as one that never returns, ms. */
+/** Watchdog timeout: after this time without a heartbeat, a plug-in counts as hung, ms. */
 export const PATIENCE_MS = 10_000;
 const LOOK_MS = 100;
-/** A plug-in that does not use the processor gets this many times as long. */
+/** A plug-in that does not use the CPU gets this many times as long. */
 const WAITING = 12;
 
 /** Plug-ins that run on another thread. */
@@ -17,8 +17,8 @@ export interface Watched {
 /**
  * Waits for another thread's work, and blames a plug-in if the thread hangs, exits, or runs out of memory in a plug-in's code.
  *
- * This measures real time, since a plug-in that never returns stops virtual time. It also measures processor time, since on a busy
- * machine a thread may merely be waiting for the processor.
+ * This measures real time, since a plug-in that never returns stops virtual time. It also measures CPU time, since on a busy
+ * machine a thread may merely be waiting for the CPU.
  *
  * @throws PlugInError
  */
@@ -64,7 +64,7 @@ function culprit({ busy, nowUs }: Pulse, files: readonly string[], mistake: Mist
   return new PlugInError(files[file]!, ruleAgainst(mistake, isBalancers(doing)), `${doing} ${did} ${at}`);
 }
 
-/** Processor time of this process with all its threads. */
+/** CPU time of this process with all its threads. */
 function cpuMs(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1000;

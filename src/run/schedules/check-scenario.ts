@@ -63,7 +63,7 @@ export function checkScenario(settings: CheckSettings): ResolvedScenario {
 
 /**
  * A release whose leader always asks a quorum before it revokes leases. Older ones never ask. Later ones ask only if the
- * leader's clock stands still, which it no longer does when a paused leader goes on: that one may revoke leases that live.
+ * leader's clock stalls, which it no longer does when a paused leader goes on: that one may revoke leases that live.
  */
 const PLAIN = resolve(
   readSections({ name: 'check', cluster: { version: '3.5', patch: 15 }, workload: { kind: 'idle' } }).file!,

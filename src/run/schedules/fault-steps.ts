@@ -4,7 +4,7 @@ import { faults, type Injection, injectionOf } from '../../model/faults/index.js
 import type { Cluster } from '../cluster.js';
 import type { FaultStep, Target } from './schedule.js';
 
-/** Hears of every fault that strikes or ends. */
+/** Is called when a fault is injected or ends. */
 type FaultListener = (kind: 'fault-struck' | 'fault-ended', injection: Injection) => void;
 
 /** Starts the faults of a schedule, and ends them all when the cluster is to be healed. */

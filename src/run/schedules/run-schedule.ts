@@ -202,7 +202,7 @@ class CheckRun {
     return [...waiting];
   }
 
-  /** Writes without an answer may have happened in an order other than the one that such a read is compared with. */
+  /** Writes without a response may have happened in an order other than the one that such a read is compared with. */
   private isDoubtful(property: string): boolean {
     return property === 'Serializable Reads' && this.clients.operations.some((each) => certaintyOf(each) === 'unknown');
   }

@@ -94,12 +94,12 @@ export const MOMENTS = [
   'started',
 ] as const;
 
-/** A member by its part in the protocol when the fault strikes. `subject` is the member of the event that it waited for. */
+/** A member by its part in the protocol when the fault is injected. `subject` is the member of the event that it waited for. */
 export const ROLES = ['leader', 'old-leader', 'follower', 'laggard', 'candidate', 'subject'] as const;
 const TARGET = new RegExp(`^(${ROLES.join('|')}|m\\d+)$`);
 
 const faultStep = object({
-  /** When the fault strikes, or with `after`, the delay after that event. */
+  /** When the fault is injected, or with `after`, the delay after that event. */
   atMs: ms,
   /** Waits until that many events of this kind have happened. */
   'after?': object({ step: words(MOMENTS), count: whole(1, 1e6) }),
@@ -117,7 +117,7 @@ export type Target = FaultStep['target'];
 export type Step = ClientStep | FaultStep;
 
 /**
- * One run of a check: the cluster, what its clients do, and which faults strike.
+ * One run of a check: the cluster, what its clients do, and which faults are injected.
  *
  * The same schedule with the same mutant gives the same run, byte for byte. Times count from the moment at which the first
  * leader is known.

@@ -147,7 +147,7 @@ export class Study {
       usual: usual[i]!,
       rows: plans[i]!.map((plan) => {
         const seen = answers.splice(0, replications.length);
-        // Whoever repeats a run needs no more of it than was watched.
+        // A repeated run can stop where the observation did.
         return { plan: watchedFor(plan, 1e6 * Math.max(...seen.map(({ impact }) => impact.watchedSec))), seen };
       }),
       leftOut: planned[i]!.flatMap(({ drill, plan }) => ('whyNot' in plan ? { title: drill.title, ...plan } : [])),

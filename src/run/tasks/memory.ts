@@ -138,7 +138,7 @@ const LARGEST_YOUNG_MB = Number.parseInt(process.versions.v8, 10) < 13 ? 48 : 19
 
 let limitBytes: number | undefined;
 
-/** The limit of the old generation, where all ends up that a run keeps. V8 reports only its sum with that of the young one. */
+/** The limit of the old generation, which holds retained objects. V8 reports only its sum with that of the young one. */
 export function heapLimitBytes(): number {
   if (limitBytes === undefined) {
     const wholeMb = getHeapStatistics().heap_size_limit / MB;

@@ -9,7 +9,7 @@ export interface WorkerModule<Task, Result> {
   readonly load: () => Promise<{ readonly default: Work<Task, Result> }>;
 }
 
-/** What a thread costs, as CPU time in ms: it has to load the simulator, and V8 has to find out anew what is worth optimising. */
+/** What a thread costs, as CPU time in ms: it has to load the simulator, and V8 has to find out again what is worth optimising. */
 const LITTLE_WORK_MS = 5000;
 /** How long V8 takes to optimise the calling thread's code, as CPU time in ms. Until then, tasks take several times as long as later. */
 const WARM_UP_MS = 3000;
@@ -40,11 +40,11 @@ export async function openPool<Task, Result extends object>(
   const runHere = async (tasks: readonly Task[], onResult: (result: Result) => void): Promise<number> => {
     const { default: run } = await worker.load();
     for (const [done, task] of tasks.entries()) {
-      // Lets Node handle signals, and write what is under way.
+      // Lets Node handle signals, and flush pending output.
       await new Promise((resume) => setImmediate(resume));
       signal?.throwIfAborted();
       const slower = spentMs < WARM_UP_MS ? SLOWER_AT_FIRST : 1;
-      // A task that takes longer than its share shows that the rest is much work. Nobody has to wait for its end to know.
+      // A task that exceeds its share of the budget already justifies starting the workers.
       const patience = new Patience(Math.min(LONGEST_TASK_MS, (slower * leftMs) / (tasks.length - done)));
       const hitsBefore = hits();
       try {

@@ -30,11 +30,11 @@ export interface SimulationTask
   readonly folder?: string | undefined;
   /** Absolute paths of the files with the plug-ins that the scenario may name. */
   readonly plugIns: readonly string[];
-  /** For the manifest of the result, if anybody wants that. */
+  /** For the result's manifest, if it is needed. */
   readonly version?: string;
   /** Where the answer may be cached. */
   readonly cache?: Cache | undefined;
-  /** Identifies the pool that runs it. A thread reads files anew for each pool. */
+  /** Identifies the pool that runs it. A thread reads files again for each pool. */
   readonly pool?: string | undefined;
   /** What its files have to contain, if a journal has recorded that. */
   readonly inputs?: readonly Input[] | undefined;
@@ -52,7 +52,7 @@ export type Observer<Answer> = (
   scenario: ResolvedScenario,
 ) => ((output: RunOutput) => Answer) & Pick<RunOptions, 'isOver'>;
 
-/** What somebody wants to know of a run. */
+/** What to observe in a run. */
 export interface Question<Answer> {
   /** Plain data that differs whenever `observe` would answer differently: a name, and what it depends on besides the run. */
   readonly about: readonly [name: string, ...details: unknown[]];
@@ -167,7 +167,7 @@ function scenarioOf(task: SimulationTask, memo: Memo, { choices }: PreparedPlugI
   const { text, fileName, set, folder, faults } = task;
   const key = JSON.stringify([text, fileName, set, folder, faults]);
   if (memo.scenario?.key !== key) {
-    // Whoever made the task has read the sweep, and of a large one checked only the values, not how they go together.
+    // A large sweep was validated value by value, so this combination may still be invalid.
     const parsed = parseScenario(text, fileName, { set, choices, sweep: 'ignored' });
     if (!parsed.ok) throw new InvalidScenario(parsed.errors);
     const { scenario, inputs } = withTraceInput(faults ? withFaults(parsed.scenario, faults) : parsed.scenario, folder);

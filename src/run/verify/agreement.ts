@@ -66,9 +66,9 @@ interface Limits {
   readonly to: number;
 }
 
-/** The greatest of 40 normal draws lies about so many standard deviations above their mean. */
+/** The greatest of 40 normal draws lies about this many standard deviations above their mean. */
 const NORMAL_REACH = 2.2;
-/** Nobody runs more. */
+/** A limit far above real deployments. */
 const MOST_TRIALS = 100;
 
 /** What the simulated values of one metric accept. */

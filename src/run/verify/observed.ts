@@ -99,7 +99,7 @@ export function valuesOf(observed: Observed, usual: Usual | undefined): Values {
   };
 }
 
-/** With so many faults, a run has a distribution of times to a new leader. */
+/** With this many faults, a run has a distribution of times to a new leader. */
 const REPEATED_FAULTS = 4;
 
 /** From each fault to the next election, if there is one before the next fault: the median, and after many faults the quartiles too. */

@@ -33,7 +33,7 @@ export interface Change {
   readonly afterElection?: readonly UnderLeader[];
   /** Of timeouts: the stalls that the leader survives. */
   readonly stalls?: readonly Stall[];
-  /** The way there, for a change that is worth it and needs no patch. If that is not safe, the change is rejected. */
+  /** The rollout of a recommended change that needs no patch. If that is not safe, the change is rejected. */
   readonly rollout?: Rollout;
 }
 
@@ -56,12 +56,12 @@ export interface SlowLeader {
 
 /** How some timeouts do in this cluster. */
 export interface TimeoutsRow extends Timeouts {
-  /** Who uses them, or says so. */
+  /** The vendor or document that recommends them. */
   readonly whose: string;
   /** Null if there never was a leader to kill. */
   readonly outage: Interval | null;
   readonly needlessPerMonth: number;
-  /** Whether a leader keeps its role when its machine stands still for a moment. */
+  /** Whether a leader keeps its role when its machine stalls for a moment. */
   readonly survivesPause: boolean;
 }
 
@@ -70,9 +70,9 @@ export interface Advice {
   readonly goal: Goal;
   readonly members: number;
   readonly situation: Situation;
-  /** How the cluster does without any fault. If it is cured, everything below is about the cured cluster. */
+  /** How the cluster does without any fault. If a fix was found, everything below is about the fixed cluster. */
   readonly health: Diagnosis;
-  /** How the members get the flags of the cure, if it has any. */
+  /** How the members get the flags of the fix, if it has any. */
   readonly fixRollout: Rollout | undefined;
   /** What can be applied today first, then by gain; empty if there is nothing to gain. */
   readonly changes: readonly Change[];

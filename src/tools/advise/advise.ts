@@ -27,10 +27,10 @@ interface Asked {
 /** Two members cannot elect anybody while one of them is dead. */
 const FEWEST_FOR_ELECTIONS = 3;
 
-/** If more of its requests fail or stay unanswered, and nothing cures that, there is no point in tuning a cluster. */
+/** If more of its requests fail or stay unanswered, and nothing fixes that, there is no point in tuning a cluster. */
 const MOST_BAD_RATIO = 0.01;
 
-/** Looks at a cluster as it is, cures it if it is unhealthy, then tries what else could be changed, and says what is worth it. */
+/** Looks at a cluster as it is, fixes it if it is unhealthy, and then evaluates further changes. */
 export async function advise({ laboratory, document, choices, goal }: Asked): Promise<Advice> {
   const check = (changed: Document): Checked | undefined => {
     const parsed = parseScenario(JSON.stringify(changed), 'advice', { choices, sweep: 'ignored' });
@@ -94,7 +94,7 @@ function verdictOn({ timeouts, stalls = [], rollout }: Change, { today }: Situat
 
 interface Running {
   readonly laboratory: Laboratory;
-  /** With its cure. */
+  /** With its fix. */
   readonly today: Checked;
   readonly situation: Situation;
   readonly tails: Tails;
@@ -113,7 +113,7 @@ async function withRisks(change: Change, { laboratory, today, situation, tails }
   };
 }
 
-/** Of all flags, only the timeouts matter while members differ. So the rest of the cure is there from the start. */
+/** Of all flags, only the timeouts matter while members differ. So the rest of the fix is there from the start. */
 async function rolloutOfFix(cluster: AdvisedCluster, { cure, before }: Diagnosis): Promise<Rollout | undefined> {
   if (!cure.some(({ flags }) => flags)) return undefined;
   const others = cure.filter(({ timeouts }) => !timeouts);
@@ -148,7 +148,7 @@ interface Tuning {
   readonly goal: Goal;
 }
 
-/** Timeouts that cure a cluster for some minutes may still cause needless elections. Longer ones then take their place in the cure. */
+/** Timeouts that stabilise a cluster for some minutes may still cause needless elections. Longer ones then take their place in the fix. */
 async function tuneTimeouts(tuning: Tuning): Promise<{ timeouts: ChosenTimeouts; health: Diagnosis }> {
   const { cluster, diagnosis, cured, situation, tails, goal } = tuning;
   const { laboratory, today } = cluster;
@@ -158,7 +158,7 @@ async function tuneTimeouts(tuning: Tuning): Promise<{ timeouts: ChosenTimeouts;
     const adjustments = [timeoutsChange(today.document, timeouts), ...diagnosis.cure.filter((dose) => !dose.timeouts)];
     const after = await healthWith(cluster, adjustments);
     if (cure && isHealthy(after)) health = { ...diagnosis, cure: adjustments, after };
-    // Symptoms that nothing cures are not the fault of these timeouts.
+    // Symptoms that nothing fixes are not the fault of these timeouts.
     const remaining = diagnosis.status === 'not-cured' ? diagnosis.before.symptoms : [];
     return after?.symptoms.every((symptom) => remaining.includes(symptom)) ?? false;
   };
@@ -176,7 +176,7 @@ async function tuneTimeouts(tuning: Tuning): Promise<{ timeouts: ChosenTimeouts;
   return { timeouts, health };
 }
 
-/** The timeouts of a cure as a change, for programs that read the changes alone. */
+/** The timeouts of a fix as a change, for programs that read the changes alone. */
 function timeoutsOfFix({ cure, before, after }: Diagnosis, rollout: Rollout | undefined): readonly Change[] {
   const timeouts = cure.find((dose) => dose.timeouts)?.timeouts;
   if (timeouts === undefined || after === undefined || !rollout?.isSafe) return [];
@@ -199,7 +199,7 @@ function timeoutsOfFix({ cure, before, after }: Diagnosis, rollout: Rollout | un
   ];
 }
 
-/** The scenario without its faults and with its cure, if it needs one; see `calmDocument`. */
+/** The scenario without its faults and with its fix, if it needs one; see `calmDocument`. */
 export function fixedDocument(document: Document, { cure }: Diagnosis): Document {
   return calmDocument(adjusted(document, cure));
 }

@@ -19,7 +19,7 @@ const BALANCERS = ['leader-aware', 'pick-leader', 'nearest'];
 const INDIFFERENCE = { ratio: 0.1, leastMs: 0.5 };
 
 const MOST_REPLICATIONS = 20;
-/** Replications for the figures that are shown. Their random numbers are not those of the choice, which would flatter it. */
+/** Replications for the metrics that are shown. Their random numbers are not those of the choice, which would flatter it. */
 const FRESH = { from: 1000, count: 8 };
 
 interface Asked {

@@ -12,12 +12,12 @@ import { ENOUGH_FSYNCS, longestStallMs, type Tails } from './stalls.js';
 import { type Timeouts, withLeaderKills, withSteadyDisks, withTimeouts } from './variant.js';
 
 /**
- * A leader may stand still this long without losing its role, ms. A virtual machine does at the end of a live migration, which no
+ * A leader may stall this long without losing its role, ms. A virtual machine does at the end of a live migration, which no
  * metric of a quiet day shows. Source: QEMU, migration parameter downtime-limit, 300 ms by default.
  */
 const PAUSE_MS = 300;
 
-/** Longer election timeouts are only tried to cure a cluster, ms. */
+/** Longer election timeouts are only tried to fix an unhealthy cluster, ms. */
 const LONGEST_OFFERED_MS = 5000;
 
 /** More needless elections than one in a year are too many. */
@@ -26,7 +26,7 @@ const TOLERATED_PER_MONTH = 1 / 12;
 /** Shorter outages than these make no difference, s. */
 const INDIFFERENCE_SEC = 0.1;
 
-/** Replications for the figures that are shown. Their random numbers are not those of the choice, which would flatter it. */
+/** Replications for the metrics that are shown. Their random numbers are not those of the choice, which would flatter it. */
 const FRESH = { from: 1000, count: 6 };
 /** The same for timeouts that are only shown for comparison. */
 const FRESH_OF_RULES = 2;
@@ -61,7 +61,7 @@ export async function chooseTimeouts(asked: Asked): Promise<ChosenTimeouts> {
   const { laboratory, document, scenario, situation, tails, stability, goal, cure, isHealthyWith } = asked;
   const { today } = situation;
   const first = cure ?? today;
-  // Nobody who asks for stability wants shorter timeouts.
+  // The goal `stability` never shortens timeouts.
   const shortestMs = goal === 'stability' || cure ? first.electionMs : 0;
   const possible = supportedBy(scenario)
     .timeouts.filter(({ electionMs }) => electionMs >= shortestMs && electionMs <= LONGEST_OFFERED_MS)

@@ -146,10 +146,10 @@ function growthOf({ samples: { quarters = [] } }: ProbeResult): Health['growth']
   return isSteady && toMs >= Math.max(GROWTH.leastMs, GROWTH.overSecond * secondMs) ? { fromMs, toMs } : undefined;
 }
 
-/** Fewer requests that wait may be chance. */
+/** Minimum number of waiting requests that counts as a backlog. */
 const PILE = { endedRatio: 0.8, leastWaiting: 10 };
 
-/** Whether far fewer requests end than are sent. Long timeouts would otherwise pass for a cure of overload, since nothing fails in time. */
+/** Whether far fewer requests end than are sent. Long timeouts would otherwise pass for a fix of overload, since nothing fails in time. */
 function pilesUp({ samples: { sentLate, endedLate, waiting } }: ProbeResult): boolean {
   return waiting![0]! >= PILE.leastWaiting && endedLate![0]! < PILE.endedRatio * sentLate![0]!;
 }

@@ -43,7 +43,7 @@ export function adviceReport(advice: Advice, given: Checked): ReportOfCommand {
   return { title: `${advice.scenario}: ${first!.answer}`, articles, content };
 }
 
-/** The changes that are no part of a cure. */
+/** The changes that are not part of a fix. */
 function besidesFix({ changes }: Advice): readonly Change[] {
   return changes.filter(({ measure }) => measure !== 'leaderless');
 }
@@ -164,7 +164,7 @@ function afterElectionText({ kind, afterElection = [] }: Change): string {
   if (kind === 'leader') return 'lost, until the leader is moved again';
   if (afterElection.length === 0) return 'the same';
   const cases = groupBy(afterElection, ({ before, after }) => {
-    // Three runs cannot tell less.
+    // Three runs cannot resolve a smaller difference.
     if (Math.abs(after - before) < 0.05 * before) return 'no gain';
     return `${after > before ? '+' : ''}${Number((after - before).toPrecision(2))} ms`;
   });

@@ -84,7 +84,7 @@ export async function restartRollout(
   for (const plan of detours(today, timeouts)) {
     if (best.isSafe && failedIn(best) < 1) break;
     const other = { ...(await simulate('leader-last', plan)), inOneStep: plain.steps[0]! };
-    // Twice the restarts have to be worth it.
+    // Two rounds of restarts are used only if they are clearly better.
     if (other.isSafe && (!best.isSafe || failedIn(other) < failedIn(best) / 2)) best = other;
   }
   return best.isSafe || keepsLeader ? best : simulate('together', [{ timeouts }]);

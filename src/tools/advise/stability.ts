@@ -8,7 +8,7 @@ import { type Timeouts, withRunTime, withSteadyDisks, withTimeouts } from './var
 
 const MONTH_SEC = 30 * 24 * 3600;
 
-/** While silences are measured, nobody may lose patience: they would end with the election. */
+/** Long timeouts for measuring silences, which an election would otherwise cut short. */
 const PATIENT: Timeouts = { heartbeatMs: 100, electionMs: 10_000 };
 
 /** Runs with the cluster's own load, and minutes with a few writes only, in which rare losses of packets show. */

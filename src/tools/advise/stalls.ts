@@ -79,7 +79,7 @@ export function hasEvidence({ fsyncs }: Tails, stalls: readonly Stall[]): boolea
   return fsyncs >= ENOUGH_FSYNCS && stalls.every(({ afterMs, measuredMs }) => (measuredMs ?? 0) < afterMs);
 }
 
-/** Stalls grow in so many steps. */
+/** Stalls grow in this many steps. */
 const STEPS = 10;
 const SEEDS = 5;
 

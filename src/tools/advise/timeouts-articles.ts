@@ -72,7 +72,7 @@ function needlessText({ outage, needlessPerMonth, survivesPause }: TimeoutsRow):
 
 const MINUTES_PER_MONTH = 30 * 24 * 60;
 
-/** A rate that the model does not show is no promise, so it gets no number. */
+/** A rate too low for the model to show is not given as a number. */
 export function frequency(perMonth: number): string {
   if (perMonth * 12 < 1) return 'none in the model';
   if (perMonth >= MINUTES_PER_MONTH) return `${Math.round(perMonth / MINUTES_PER_MONTH)} a minute`;

@@ -114,7 +114,7 @@ export async function checkMutants(session: Session, which: string, options: Cor
       const order = { name, seed, runs, universe };
       const verdict = await inWorker({ kind: 'mutant', order, steering: steering.memory });
       const { killed, schedule, violation } = verdict;
-      // After an interrupt, nobody knows whether the mutant would have been found.
+      // After an interrupt, a mutant that was not found is inconclusive.
       if (steering.stopped && !killed) break;
       finished.push({ ...verdict, seconds: (Date.now() - startedMs) / 1000 });
       steering.reached(finished.length, chosen.length);

@@ -6,7 +6,7 @@ import { formatOption, jobsOption, outOption, seedOption, setOption, variantOpti
 import { reportOption } from '../../cli/report-file.js';
 import { drills } from '../../run/drills/drills.js';
 
-/** Enough to see how much an outage varies, and quick. */
+/** Default number of runs per failure. */
 const REPLICATIONS = 5;
 
 /** `etcdsim drill SCENARIO`: what the users of a cluster see of its failures. */

@@ -30,7 +30,7 @@ interface RangeParts {
 /** The first scan has steps of at most this factor, if that takes no more than `STEPS.most` of them. */
 const FACTOR = 3;
 const STEPS = { least: 4, most: 10 };
-/** Near 0, no share of a value is a useful precision. This share of the range is. */
+/** Absolute precision as a fraction of the range, since a relative one is useless near 0. */
 const FINEST = 1e-3;
 
 /** The values that a search may try. */

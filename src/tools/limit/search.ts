@@ -51,7 +51,7 @@ export async function search<Of extends Tried>(options: Search<Of>): Promise<rea
   return tried;
 }
 
-/** Where chance decides, the outcome changes again and again. Bisecting all of these would say nothing. */
+/** Maximum number of brackets to bisect, since a noisy outcome flips repeatedly. */
 const MOST_BRACKETS = 3;
 /** A load that fails at this multiple of its first failing value is taken to fail from there on. */
 const ENOUGH = 1.4;

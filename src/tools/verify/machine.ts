@@ -87,7 +87,7 @@ export function inspectMachine({ etcd, network, hasKubernetes }: Needs): Machine
   };
 }
 
-/** A trial needs about so many idle cores. */
+/** A trial needs about this many idle cores. */
 const IDLE_CORES = 1.5;
 
 /** What to say before the trials if other programs use the cores; undefined if they leave enough. */

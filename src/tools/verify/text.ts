@@ -105,7 +105,7 @@ export function remarksOf(comparison: Comparison): readonly string[] {
   ];
 }
 
-/** So many disagreements are spelled out. */
+/** This many disagreements are spelled out. */
 const MOST_NAMED = 3;
 
 interface Conclusion {

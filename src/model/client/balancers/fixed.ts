@@ -5,7 +5,7 @@ import { picksByName, QUEUE } from './pick-results.js';
 /**
  * Sends everything to one member, to measure one path by itself.
  *
- * A status poll every 5 s finds `leader` and `follower`; calls wait for its first answer. `follower` is the first endpoint by
+ * A status poll every 5 s finds `leader` and `follower`; calls wait for its first response. `follower` is the first endpoint by
  * name that does not lead, `follower-2` the second.
  */
 export const fixed = balancer({

@@ -8,7 +8,7 @@ import { rotation } from './round-robin.js';
  * The balancer proposed to etcd's maintainers: mutations go to the leader, reads and watches still go to all members in turn.
  *
  * Status answers and the headers of all answers tell who leads. This hint is dropped as soon as the leader's connection or one
- * of its answers suggests that it may be wrong. Then all members are asked at once, and again every 3 s until the leader is
+ * of its responses suggests that it may be wrong. Then all members are asked at once, and again every 3 s until the leader is
  * certain; after that, every 30 s. Answers to calls that were sent before the hint last changed do not affect it.
  *
  * Source: etcd issue 22268, pull requests 22327 and 22328.

@@ -1,7 +1,7 @@
 import type { PickerPolicy } from '../policy.js';
 
 /**
- * Draws two ready subconnections and picks the one with fewer calls under way. If both have equally many, it picks the first.
+ * Draws two ready subconnections and picks the one with fewer calls in flight. If both have equally many, it picks the first.
  *
  * Source: Mitzenmacher, The Power of Two Choices in Randomized Load Balancing (2001); gRPC A48 (least_request).
  */

@@ -1,11 +1,11 @@
 import { exp } from '../../../engine/index.js';
 import { balancer } from '../policy.js';
 
-/** The cost of a member that has never answered and has a call under way: more than any real latency, µs. */
+/** The cost of a member that has never answered and has a call in flight: more than any real latency, µs. */
 const UNKNOWN_COST_US = 1e12;
 
 /**
- * Finagle's peak EWMA: draws two members, and picks the one with the lower product of latency and calls under way.
+ * Finagle's peak EWMA: draws two members, and picks the one with the lower product of latency and calls in flight.
  *
  * The latency is a moving average that rises to each peak at once and decays with a time constant, even while nothing is sent.
  *

@@ -12,7 +12,7 @@ const COMMAND_TIMEOUT_US = 5_000_000;
  * A poll asks every endpoint every 5 s who leads, once for all channels of a program. Between polls the view can be out of date.
  *
  * `literal` is the thesis's own code: every picker starts a poll that never stops, even when the picker is replaced, and the
- * whole program ends when one endpoint gives no answer.
+ * whole program ends when one endpoint gives no response.
  */
 export const pickLeader = balancer({
   name: 'pick-leader',
@@ -58,7 +58,7 @@ function pollLiterally(env: PolicyEnv, intervalUs: number): LeaderView {
         if (outcome.kind !== 'status') {
           env.panic(`endpoint status of ${endpoint}: ${outcome.kind === 'error' ? outcome.text : outcome.kind}`);
         }
-        // Any member that claims to lead is believed; if there are two, the last answer counts.
+        // Any member that claims to lead is believed; if there are two, the last response counts.
         else if (outcome.leader === endpoint) view.leader = endpoint;
       });
       env.after(COMMAND_TIMEOUT_US, () => {

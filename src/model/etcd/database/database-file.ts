@@ -7,7 +7,7 @@ export const ENTRY_OVERHEAD_BYTES = 16 + 17;
 /** An entry in a branch: its header and the first key of the page that it points to. */
 const BRANCH_ENTRY_BYTES = 16 + 17;
 const BRANCH_BYTES = 0.9 * PAGE_BYTES;
-/** What the branches take of a file whose leaves have one page each. */
+/** The share of branch pages in a file whose leaves have one page each. */
 export const BRANCH_SHARE = BRANCH_ENTRY_BYTES / BRANCH_BYTES;
 /** Two meta pages and the small buckets: a new database has 20 KiB. */
 const FIXED_PAGES = 5;
@@ -31,7 +31,7 @@ export interface DatabaseWrites {
   readonly bytes: number;
   /** The part of `bytes` that is first versions of keys without a lease. No compaction removes those. */
   readonly createdBytes: number;
-  /** What all of them took of the file, with the room that is left in their pages. */
+  /** Their size in the file, including unused space in their pages. */
   readonly fileBytes: number;
 }
 
@@ -92,7 +92,7 @@ export class DatabaseFile {
     if (kv.version === 1 && kv.leaseId === 0) writes.createdBytes += bytes;
   }
 
-  /** Somebody begins to read the file as it is now. Until the end of all reads, no page that commits replace can be used again. */
+  /** Opens a read transaction. Pages that commits replace cannot be reused until all reads have ended. */
   beginRead(): () => void {
     this.readers++;
     return () => {
@@ -106,7 +106,7 @@ export class DatabaseFile {
     this.heldPages = 0;
   }
 
-  /** @param replacedPages that this commit writes anew, elsewhere in the file */
+  /** @param replacedPages that this commit writes again, elsewhere in the file */
   commit(replacedPages = 0): void {
     if (this.readers > 0) this.heldPages += replacedPages;
     const leavesBefore = this.leaves.leaves;
@@ -133,7 +133,7 @@ export class DatabaseFile {
     this.sweeps = [...this.sweeps, { outdated: { revisions, bytes: sizes }, upTo, revision: 0, next: 0 }];
   }
 
-  /** Goes on with the oldest unfinished compaction: looks at about `limit` versions, and deletes the outdated ones. */
+  /** Continues the oldest unfinished compaction: scans about `limit` versions, and deletes the outdated ones. */
   sweep(limit: number): SweepStep {
     const step = this.leaves.sweep(this.sweeps[0]!, limit);
     this.sweeps = step.isOver ? this.sweeps.slice(1) : [step.sweep, ...this.sweeps.slice(1)];

@@ -137,7 +137,7 @@ export class LeafPages {
     this.openTotalBytes = 0;
   }
 
-  /** Looks at the versions from `sweep.revision` on, about `limit` of them, and deletes those that are outdated. */
+  /** Scans the versions from `sweep.revision` on, about `limit` of them, and deletes those that are outdated. */
   sweep(sweep: Sweep, limit: number): SweepStep {
     const { outdated, upTo } = sweep;
     if (this.isLent || this.isBorrowed) this.moveTo(this.counts.length);
@@ -164,7 +164,7 @@ export class LeafPages {
     return { scanned, rewrittenPages, isOver, sweep: { ...sweep, revision, next } };
   }
 
-  /** All versions written anew, in order, as a defragmentation does. */
+  /** All versions written again, in order, as a defragmentation does. */
   defragmented(batch: number): LeafPages {
     const copy = new LeafPages();
     this.closeAll();
@@ -197,7 +197,7 @@ export class LeafPages {
     return copy;
   }
 
-  /** @returns how many pages are written anew */
+  /** @returns how many pages are written again */
   private shrink(leaf: number, gone: { readonly count: number; readonly bytes: number; readonly neighbour: number }) {
     const count = Math.max(this.counts[leaf]! - gone.count, 0);
     const bytes = count === 0 ? 0 : Math.max(this.usedBytes[leaf]! - gone.bytes, 0);
@@ -242,7 +242,7 @@ export class LeafPages {
     this.length = kept;
   }
 
-  /** Gives this its own arrays, with room for so many leaves. */
+  /** Gives this its own arrays, with room for this many leaves. */
   private moveTo(capacity: number): void {
     const { length } = this;
     this.firstRevisions = filled(new Float64Array(capacity), this.firstRevisions.subarray(0, length));

@@ -14,9 +14,9 @@ export interface Prefill {
   readonly history: number;
   /** Share of the file that compactions have freed. */
   readonly freeRatio: number;
-  /** What the names of all keys begin with. */
+  /** The prefix of all keys. */
   readonly prefix: string;
-  /** Keys of several kinds, in the order of their prefixes. The figures above are those of all together. */
+  /** Keys of several kinds, in the order of their prefixes. The metrics above are those of all together. */
   readonly parts?: readonly Prefill[];
 }
 
@@ -41,7 +41,7 @@ export function prefillOf(prefix: string, groups: readonly KeyGroup[], freeRatio
   return { sizeBytes: sum('sizeBytes'), keys: sum('keys'), history: 0, freeRatio, prefix, parts };
 }
 
-/** What every member of a cluster with such a database has when it starts. */
+/** The initial state of each member with such a database. */
 export function prefilledState(prefill: Prefill): StateSnapshot {
   const groups = (prefill.parts ?? [prefill]).map(groupOf);
   const store = MvccStore.populated({ groups, firstRevision: 2 + prefill.history });
@@ -50,12 +50,12 @@ export function prefilledState(prefill: Prefill): StateSnapshot {
   return state;
 }
 
-/** Negative if the file has no room for so many keys. */
+/** Negative if the file has no room for this many keys. */
 export function valueBytes(prefill: Prefill): number {
   return leafShape(prefill).entryBytes - entryBytesOf(prefill, 0);
 }
 
-/** What one version of a key takes in a leaf. */
+/** The size of one version of a key in a leaf. */
 function entryBytesOf(keys: Pick<KeyGroup, 'prefix' | 'keys'>, valueBytes: number): number {
   const key = 'k'.repeat(keyLength(keys));
   const empty = { key, value: NO_VALUE, createRevision: 1, modRevision: 1, version: 1, leaseId: 0 };

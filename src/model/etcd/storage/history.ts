@@ -5,7 +5,7 @@ import { isTombstone, KeyRecord } from './key-record.js';
 import type { Untouched } from './population.js';
 import { RevisionLog } from './revision-log.js';
 
-/** A store that stands somewhere in a history. */
+/** A store's position in a history. */
 export interface Reader {
   /** It needs nothing that a compaction at this revision drops. */
   readonly compactRevision: number;
@@ -185,7 +185,7 @@ function isSameWrite(one: KeyValue, other: KeyValue): boolean {
   );
 }
 
-/** What tells a store that has just compacted from all that differ from it. */
+/** Identifies the content of a store right after a compaction. */
 interface Fingerprint {
   readonly compactRevision: number;
   readonly revision: number;

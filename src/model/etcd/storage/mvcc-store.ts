@@ -66,7 +66,7 @@ export class MvccStore implements Reader {
   /** How many writes it has made: where its next one is in the history's log. */
   private position = 0;
   private running = new RevisionHash();
-  /** How many writes are in the hash. The others are added when somebody asks for it, so that puts stay cheap. */
+  /** How many writes are in the hash. The others are added lazily, so that puts stay cheap. */
   private hashed = 0;
 
   /** An empty store. @param shared the same for all members of a cluster */

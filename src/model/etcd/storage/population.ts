@@ -31,7 +31,7 @@ interface Placed {
 const MAX_KNOWN = 2 ** 18;
 
 /**
- * The keys of a population that nobody has changed yet.
+ * The unmodified keys of a population.
  *
  * They take one bit of memory each. A key that is written or deleted is *taken*: it becomes a record like any other.
  */

@@ -44,7 +44,7 @@ export interface Change<State> {
 
 /** A pod is marked, and its kubelet deletes it when its containers have stopped. */
 interface Mark<State> extends Change<State> {
-  /** Whether the object goes at once, because nobody has to finish anything. */
+  /** Whether the object is removed at once, without finalizers or a grace period. */
   readonly isLast: (state: State) => boolean;
 }
 
@@ -54,7 +54,7 @@ const DONE: Answer = { kind: 'done' };
 const NOT_FOUND: Answer = { kind: 'not-found' };
 const CONFLICT: Answer = { kind: 'conflict' };
 
-/** A list takes a seat for so many bytes, and one from the cache is streamed. Source: flowcontrol/request/list_work_estimator.go. */
+/** A list takes a seat for this many bytes, and one from the cache is streamed. Source: flowcontrol/request/list_work_estimator.go. */
 const LIST_BYTES = { perSeat: 100_000, mostAtOnce: 1_000_000 } as const;
 
 /**

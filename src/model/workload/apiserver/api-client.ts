@@ -14,7 +14,7 @@ import { API_TIMEOUT_US } from './timing.js';
 export interface CallObserver {
   /** @returns the call's number for `ended` */
   sent(call: ApiCall, caller: ApiCaller): number;
-  /** A client's rate limit has had less than its whole burst available for so long. */
+  /** A client's rate limit has had less than its whole burst available for this long. */
   limited?(forUs: number): void;
   /** API Priority and Fairness has rejected an attempt. */
   throttled?(): void;
@@ -154,7 +154,7 @@ export class ApiClient {
     return answer;
   }
 
-  /** Makes a call again and again, as a patient person does, until it succeeds or is refused for a good reason. */
+  /** Retries a call until it succeeds or fails permanently. */
   *insist(request: (call: ApiCall) => Process<Answer>): Process<Answer> {
     for (;;) {
       const answer = yield* this.call(request);

@@ -88,7 +88,7 @@ export class Apiserver {
   readonly flowControl: FlowControl;
   readonly health: Health;
   readonly lists: Lists;
-  /** The apiserver's own work on an API call, and again on its answer. */
+  /** The apiserver's own work on an API call, and again on its response. */
   readonly serve: () => Process;
   /** It has got SIGTERM, and only finishes what it has begun. */
   isDraining = false;

@@ -1,7 +1,7 @@
 import { commandsOf, type Follower, type Recording, stepsFor } from './recording.js';
 import type { StoredObject } from './store-objects.js';
 
-/** Objects that end with the process that wrote them, or soon after. */
+/** Ephemeral objects, which expire with the process that wrote them. */
 const FLEETING = /^(?:events|masterleases|peerserverleases)\//;
 
 /** The objects that a start leaves behind: their keys, and their sizes after the last write, bytes. */

@@ -31,7 +31,7 @@ interface ReflectorParts {
 }
 
 /**
- * A watch is retried without a pause for 30 s after its first error. After a minute without errors, the 30 s begin anew.
+ * A watch is retried without a pause for 30 s after its first error. After a minute without errors, the 30 s begin again.
  * Source: client-go/tools/cache/retry_with_deadline.go; apiserver/pkg/storage/cacher/cacher.go.
  */
 const RETRY_US = 30_000_000;

@@ -24,7 +24,7 @@ export interface Release {
   readonly healthClients: readonly string[];
   /** When they are opened, counted from the first of the others. */
   readonly healthDialUs: number;
-  /** How seldom a check may ask etcd; sooner, it repeats its last answer. Source: as above, half of the timeout of 2 s. */
+  /** How seldom a check may ask etcd; sooner, it repeats its last response. Source: as above, half of the timeout of 2 s. */
   readonly healthCheckUs: number;
   /** Whether the apiserver lists a namespace's quotas before each create. Newer ones know them. Source: resourcequota/resource_access.go. */
   readonly listsQuotas: boolean;
@@ -51,7 +51,7 @@ export interface Release {
   readonly countsInCache: boolean;
   /**
    * Whether a watch that ends because its member has no leader is tried again for a while. Before 1.25, the apiserver lists
-   * everything anew at once. Source: apiserver/pkg/storage/cacher/cacher.go (MaxInternalErrorRetryDuration).
+   * everything again at once. Source: apiserver/pkg/storage/cacher/cacher.go (MaxInternalErrorRetryDuration).
    */
   readonly resumesWatches: boolean;
   /** Whether it reads everything again every five minutes, to check its cache (DetectCacheInconsistency). Source: cacher/delegator.go. */
@@ -82,7 +82,7 @@ export interface Release {
   readonly deletesPodsAtOnce: boolean;
   /** Limits of a kubelet's calls, per second and at once. Source: pkg/kubelet/apis/config/v1beta1/defaults.go. */
   readonly kubeletLimit: { readonly perSec: number; readonly burst: number };
-  /** A node counts as lost when its lease has not changed for so long. Source: pkg/controller/nodelifecycle/config/v1alpha1. */
+  /** A node counts as lost when its lease has not changed for this long. Source: pkg/controller/nodelifecycle/config/v1alpha1. */
   readonly nodeGraceUs: number;
   /** Whether the cron job controller lists its objects every 10 s, instead of watching them. Source: pkg/controller/cronjob. */
   readonly pollsCronJobs: boolean;

@@ -33,7 +33,7 @@ export class ResourceCache {
     return this.objects.values();
   }
 
-  /** Takes over the answer of a list. */
+  /** Takes over the response of a list. */
   fill(kvs: readonly KeyValue[]): void {
     for (const kv of kvs) this.objects.set(kv.key, kv);
   }

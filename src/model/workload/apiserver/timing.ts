@@ -26,12 +26,12 @@ export const CPU = {
   apiserverStart: spread(550_000, 0.2),
   /** Between two dials. */
   dial: spread(420, 0.4),
-  /** From a client's dial to its cache's list, and from the list's answer to the watch. */
+  /** From a client's dial to its cache's list, and from the list's response to the watch. */
   cacheList: spread(700, 0.3),
   cacheWatch: spread(500, 0.3),
   /** From the last dial to the first hook: API documents, TLS, handlers. */
   apiserverServe: spread(3_150_000, 0.11),
-  /** Between an answer and the hook's next request. */
+  /** Between a response and the hook's next request. */
   hook: think(1_700, 0.4),
   /** The same for the RBAC hook, which sends a quarter of all requests. A create costs more than a get. */
   rbac: think(1_700, 0.35),
@@ -44,7 +44,7 @@ export const CPU = {
   /** The controllers' requests: in their own process, then in the apiserver's. */
   controllerClient: think(1_200, 0.4),
   controllerServer: spread(1_300, 0.4),
-  /** The same for a running cluster, half before the request to etcd and half after its answer. */
+  /** The same for a running cluster, half before the request to etcd and half after its response. */
   apiCaller: think(600, 0.4),
   apiServer: spread(650, 0.4),
   /** Building the next controller and its client. */

@@ -9,7 +9,7 @@ import { ToolReport } from './tool-report.js';
 /**
  * Each client watches the same key. A write begins when all of them have seen the last one.
  *
- * The tool measures from the answer to the write, so an event that arrives before it takes no time.
+ * The tool measures from the response to the write, so an event that arrives before it takes no time.
  */
 export const benchmarkWatchLatency = workload({
   kind: 'benchmark-watch-latency',

@@ -1,7 +1,7 @@
 import type { WatchObserver } from '../apiserver/api-watch.js';
 import type { WorkloadEnv } from '../workload.js';
 
-/** So many retries of watches at one apiserver within an episode are a storm. */
+/** Number of watch retries at one API server, within an episode, that counts as a storm. */
 const STORM_RETRIES = 1000;
 /** What happens to an apiserver's watches after so long a pause is a new episode, µs. */
 const EPISODE_PAUSE_US = 10_000_000;

@@ -46,7 +46,7 @@ export class DeploymentController {
     const newest = sets.find(isNewest) ?? (yield* this.create(key, deployment, old));
     if (newest === undefined) return false;
     if (deployment.revision !== deployment.template) {
-      // The answer's new version is not used, so the status below is refused and comes back. Source: sync.go, getNewReplicaSet.
+      // The response's new version is not used, so the status below is refused and comes back. Source: sync.go, getNewReplicaSet.
       const answer = yield* this.write(seen, (state) => ({ ...state, revision: state.template }));
       if (answer.kind !== 'ok') return false;
     }

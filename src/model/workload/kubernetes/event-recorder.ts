@@ -8,7 +8,7 @@ interface RecordedEvent {
   readonly reason: EventReason;
 }
 
-/** Further events are lost while so many wait. Source: client-go/tools/record/event.go (maxQueuedEvents). */
+/** Further events are lost while this many wait. Source: client-go/tools/record/event.go (maxQueuedEvents). */
 const MAX_WAITING = 1000;
 
 /** A component's recorder of events. It writes them one after another, and the component does not wait for them. */

@@ -10,7 +10,7 @@ export interface Waits {
   readonly longestLimitedUs: number;
 }
 
-/** About so many API calls wait for each other between the creation of a Deployment and its last status. */
+/** About this many API calls wait for each other between the creation of a Deployment and its last status. */
 const CALLS_IN_A_CHAIN = 15;
 /** A cluster that falls behind has no steady state. Its run begins with the backlog of this time, µs. */
 const LONGEST_US = 30_000_000;

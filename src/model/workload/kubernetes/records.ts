@@ -6,7 +6,7 @@ import { ApiRecord } from './api-record.js';
 import { ApiserverRecord } from './apiserver-record.js';
 import { TrafficRecord } from './traffic-record.js';
 
-/** The figures of a cluster. */
+/** The metrics of a cluster. */
 export class Records {
   readonly traffic: TrafficRecord;
   readonly api: ApiRecord;
@@ -46,7 +46,7 @@ interface Leadership {
   withoutUs: number;
 }
 
-/** What the components are called in a timeline and in figures. */
+/** What the components are called in a timeline and in metrics. */
 const TITLES: Readonly<Record<string, string>> = {
   'kube-controller-manager': 'controller manager',
   'kube-scheduler': 'scheduler',

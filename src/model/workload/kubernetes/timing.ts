@@ -39,7 +39,7 @@ export const BINDING_BACKOFF = { firstUs: 1_000_000, maxUs: 10_000_000 } as cons
 
 /**
  * CPU time for an event on its way from the apiserver's cache to a component. Together with CACHE_EVENT_US, it is as much as for
- * an answer (CPU.apiServer and CPU.apiCaller), so the two race.
+ * a response (CPU.apiServer and CPU.apiCaller), so the two race.
  */
 export const INFORMER_EVENT_US = 1_100;
 

@@ -15,7 +15,7 @@ const EVENT_BYTES = 660;
 /** Share of the file that is free. Source: 37 and 45 % before defragmentations (gardener/etcd-backup-restore#1052, #1061). */
 export const USUALLY_FREE = 0.4;
 
-/** The pods and events of a cluster with so many nodes, by the prefixes of their keys. */
+/** The pods and events of a cluster with this many nodes, by the prefixes of their keys. */
 export function usualObjects(nodes: number, events: EventStorage = 'shared') {
   const pods = PODS_PER_NODE * nodes;
   return [

@@ -19,7 +19,7 @@ interface HeldLease {
 /**
  * Leases with keys attached. When the keep-alives stop, etcd deletes the keys.
  *
- * A lease is due a third of its TTL after the last answer, and is kept alive when the client next looks. With a TTL of 5 s, that is
+ * A lease is due a third of its TTL after the last response, and is kept alive when the client next looks. With a TTL of 5 s, that is
  * every 2 s. The client gives a lease up if etcd has not confirmed it for a whole TTL, whether it has expired or not.
  *
  * Model: each keep-alive of a lease goes to the member that the balancer chooses. etcd's client sends all of them over
@@ -70,7 +70,7 @@ export const lease = operation({
       let nextUs = lookAfter(simulator.nowUs);
       let giveUpUs = lookAfter(simulator.nowUs + FIRST_DEADLINE_US, DEADLINE_LOOK_US);
       for (;;) {
-        // Its time may be over before the keys are written, or while a keep-alive is under way.
+        // Its time may be over before the keys are written, or while a keep-alive is in flight.
         yield* sleep(simulator, Math.max(0, Math.min(nextUs, giveUpUs, untilUs) - simulator.nowUs));
         if (Math.min(nextUs, giveUpUs) >= untilUs) return true;
         if (simulator.nowUs >= giveUpUs) return false;

@@ -58,7 +58,7 @@ const create = operation({
 
 /**
  * An update that must not overwrite anybody else's: a transaction writes the key if nobody has changed it since it was read.
- * Otherwise its answer has the new value, and the next attempt starts from that.
+ * Otherwise its response has the new value, and the next attempt starts from that.
  *
  * Source: Kubernetes, apiserver/pkg/storage/etcd3/store.go (GuaranteedUpdate).
  */

@@ -37,7 +37,7 @@ interface Arrival {
   readonly sinceUs: number;
 }
 
-/** Begins operations at a rate, however many are under way, or keeps a number of callers busy. */
+/** Begins operations at a rate, however many are in flight, or keeps a number of callers busy. */
 export class Pace {
   private readonly simulator: Simulator;
   private readonly options: PaceOptions;

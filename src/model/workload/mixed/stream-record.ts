@@ -1,7 +1,7 @@
 import type { WorkloadEnv } from '../workload.js';
 
 /**
- * The figures of one stream, each with the stream's name: latencies of its operations, with all the requests that they need,
+ * The metrics of one stream, each with the stream's name: latencies of its operations, with all the requests that they need,
  * how many succeed per second, and how many fail.
  */
 export class StreamRecord {
@@ -37,7 +37,7 @@ export class StreamRecord {
     this.count('errors');
   }
 
-  /** Adds to a figure that only some operations have: `conflicts`. */
+  /** Adds to a metric that only some operations have: `conflicts`. */
   count(figure: string, by = 1): void {
     this.counts.set(figure, (this.counts.get(figure) ?? 0) + by);
   }

@@ -3,7 +3,7 @@ import { prefixRangeEnd } from '../../api/index.js';
 import { dateOf } from './keys.js';
 import { operation } from './operation.js';
 
-/** A watch lasts until its time is over. When etcd cancels it, because its revisions were compacted, it begins anew. */
+/** A watch lasts until its time is over. When etcd cancels it, because its revisions were compacted, it begins again. */
 export const watch = operation({
   name: 'watch',
   summary: 'watches all keys with the prefix, and measures the latency from write to event',

@@ -129,7 +129,7 @@ class Replay {
     return this.milestones[place]!;
   }
 
-  /** Repeats a poll at regular ticks from its first answer on. Ticks during a request are skipped. */
+  /** Repeats a poll at regular ticks from its first response on. Ticks during a request are skipped. */
   private *keepPolling({ first, periodUs, until }: ReplayedPoll): Process {
     const { simulator } = this.env;
     let tickUs = simulator.nowUs;

@@ -41,7 +41,7 @@ export function recordedRequests(records: readonly TraceRecord[]): RecordedReque
   }));
 }
 
-/** Whether a replay leaves out this line, though it is no answer: its method is unknown, or its key is missing. */
+/** Whether a replay leaves out this line, although it is not a response: its method is unknown, or its key is missing. */
 export function isUnknownRequest(record: TraceRecord): boolean {
   const isAnswer = record.m.startsWith('Watch') && record.m !== 'WatchCreate';
   return !isAnswer && kindOf(record) === undefined;

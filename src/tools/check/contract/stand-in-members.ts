@@ -13,7 +13,7 @@ type ServerEnd = ConnectionEnd<ServerFrame, ClientFrame>;
 /** The state of a stand-in member. `refusing`: it is up, but answers every call with Unavailable. */
 export type Health = 'up' | 'down' | 'paused' | 'refusing';
 
-/** Between a call and its answer. */
+/** Between a call and its response. */
 const SERVICE_US = 500;
 /** Between the loss of a leader and the next one. */
 const ELECTION_US = 1_000_000;

@@ -90,7 +90,7 @@ export function checkPolicy(candidate: unknown, settings: ContractOptions = {}):
   return step.value;
 }
 
-/** The same for the balancer of a file. @param withPolicy loads it anew, as for every run */
+/** The same for the balancer of a file. @param withPolicy loads it again, as for every run */
 export async function checkFreshPolicies(
   withPolicy: <Result>(use: (policy: PickerPolicy) => Result) => Promise<Result>,
   settings: ContractOptions,

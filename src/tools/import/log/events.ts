@@ -2,7 +2,7 @@ import { bisector } from 'd3-array';
 import { groupBy } from '../../../engine/index.js';
 import type { LogEvent } from '../reading.js';
 
-/** A line in the order of time. Its `other` and `former` are names. */
+/** A line in chronological order. Its `other` and `former` are names. */
 export interface Logged extends LogEvent {
   readonly atSec: number;
   /** False if it has no timestamp. It is then sorted last. */

@@ -8,7 +8,7 @@ import { NO_YEAR } from './lines.js';
 
 /** What the logs show. Without logs, its lists are empty. */
 export interface Incident extends Pick<Scene, 'events' | 'searches' | 'changes'> {
-  /** In the order of time. */
+  /** In chronological order. */
   readonly episodes: readonly Episode[];
   /** Of the first and the last line; undefined if none has a time. */
   readonly span: { readonly fromSec: number; readonly toSec: number } | undefined;

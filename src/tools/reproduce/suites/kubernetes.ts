@@ -144,7 +144,7 @@ const WINDOWS = new Map<string, Runs>(
   ]),
 );
 
-/** etcd's leader stands still: how many of four processes lost their lease (kubernetes/leader-election.csv). */
+/** etcd's leader stalls: how many of four processes lost their lease (kubernetes/leader-election.csv). */
 const PAUSES = [
   { seconds: 3, lost: 0 },
   { seconds: 8, lost: 0 },

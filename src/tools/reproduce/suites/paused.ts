@@ -50,7 +50,7 @@ function successes(scenario: ResolvedScenario, replication: number): Sample {
   return { ...counts, total };
 }
 
-/** A member stands still while a round-robin client sends a put every 50 ms. Source: measurements of etcd 3.4.23. */
+/** A member stalls while a round-robin client sends a put every 50 ms. Source: measurements of etcd 3.4.23. */
 export const paused: Suite = {
   name: 'paused',
   summary: 'a member hangs for 5 s: successful puts per second of a round-robin client with deadlines of 750 ms',

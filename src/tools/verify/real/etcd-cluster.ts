@@ -165,7 +165,7 @@ const CALM_MS = 500;
 export class RealCluster {
   readonly parts: ClusterParts;
   readonly members: readonly RealMember[];
-  /** In the order of time. */
+  /** In chronological order. */
   readonly roles: RoleChange[] = [];
   /** With it, the members refuse those of any other cluster. */
   readonly token = randomUUID().slice(0, 8);
