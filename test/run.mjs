@@ -178,7 +178,7 @@ const LINTED = 'node_modules/.cache/linted.json';
 /** If one of these has changed, so may the rules. */
 const LINT_RULES = ['biome.json', 'package-lock.json'];
 /** More names may not fit into a command line. */
-const MOST_NAMED = 100;
+const MAX_NAMED = 100;
 
 /** The quick run looks only at files that have changed since lint passed. */
 async function lint() {
@@ -192,7 +192,7 @@ async function lint() {
   const hashes = Object.fromEntries(files.map((file) => [file, hashOf([file])]));
   const before = isQuick && existsSync(LINTED) ? JSON.parse(readFileSync(LINTED, 'utf8')) : {};
   const changed = files.filter((file) => hashes[file] !== before[file]);
-  const isAll = files.length === 0 || changed.length > MOST_NAMED || changed.some((file) => LINT_RULES.includes(file));
+  const isAll = files.length === 0 || changed.length > MAX_NAMED || changed.some((file) => LINT_RULES.includes(file));
   // Without any name, Biome would check all files.
   const chosen = isAll ? ['.'] : ['package.json', ...changed];
   if (!(await check('lint', [script('@biomejs/biome', 'biome'), 'check', '--error-on-warnings', ...chosen]))) return;

@@ -29,7 +29,7 @@ export interface JudgedScenario {
 }
 
 /** Maximum number of failed runs to list. */
-const MOST_NAMED = 3;
+const MAX_NAMED = 3;
 
 /** `failed: errors = 0, in 2 of 5 runs`, then the worst runs and the verdict. */
 export function linesOf(outcome: Outcome, { hasVerdict = true } = {}): readonly string[] {
@@ -39,7 +39,7 @@ export function linesOf(outcome: Outcome, { hasVerdict = true } = {}): readonly 
   if (failed.length === 0) {
     return [`passed: ${assertion.text}${runs === 1 ? '' : `, in ${runs === 2 ? 'both' : `all ${runs}`} runs`}`];
   }
-  const named = failed.slice(0, MOST_NAMED).map((each) => findingText(assertion, each));
+  const named = failed.slice(0, MAX_NAMED).map((each) => findingText(assertion, each));
   const left = failed.length - named.length;
   return [
     `failed: ${assertion.text}${runs === 1 ? '' : `, in ${failed.length} of ${runs} runs`}`,

@@ -14,7 +14,7 @@ import { say } from './output.js';
 /** The drill that measures the failover after each kind of failure. */
 const DRILLS = { member: 'leader-dies', zone: 'zone-gone' } as const;
 /** Maximum number of members and zones, since every combination of failures is enumerated. */
-const MOST_COMPONENTS = 18;
+const MAX_COMPONENTS = 18;
 
 /** @throws UsageError if the rates do not fit a scenario or the chosen drills; before any work is done */
 export function checkRates(
@@ -35,9 +35,9 @@ export function checkRates(
         'set network.zones.spread',
       );
   }
-  if (components.length > MOST_COMPONENTS)
+  if (components.length > MAX_COMPONENTS)
     throw new UsageError(
-      `--failure-rate: expected at most ${MOST_COMPONENTS} members and zones, found ${components.length}`,
+      `--failure-rate: expected at most ${MAX_COMPONENTS} members and zones, found ${components.length}`,
     );
 }
 

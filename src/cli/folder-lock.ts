@@ -8,7 +8,7 @@ import { say } from './output.js';
 const FILE = '.etcdsim.lock';
 
 /** Heartbeat interval: the owner updates the lock's modification time. */
-const BEAT_MS = 1000;
+const HEARTBEAT_MS = 1000;
 /** A lock that is not renewed for this long is stale. Heartbeats may be late on a busy machine or a slow network drive. */
 const PATIENCE_MS = 30_000;
 
@@ -47,7 +47,7 @@ function hold(path: string): () => Promise<void> {
   const beat = setInterval(() => {
     const now = new Date();
     utimes(path, now, now).catch(() => {});
-  }, BEAT_MS).unref();
+  }, HEARTBEAT_MS).unref();
   return async () => {
     clearInterval(beat);
     if (held.delete(path)) await rm(path, { force: true });
@@ -57,12 +57,12 @@ function hold(path: string): () => Promise<void> {
 /** Watches a lock until its time changes. Clocks of different machines are not compared. */
 async function isRenewed(path: string, content: string, patienceMs: number): Promise<boolean> {
   const first = await timeOf(path);
-  for (let waitedMs = 0; waitedMs < patienceMs; waitedMs += BEAT_MS / 4) {
-    if (waitedMs === 3 * BEAT_MS) {
+  for (let waitedMs = 0; waitedMs < patienceMs; waitedMs += HEARTBEAT_MS / 4) {
+    if (waitedMs === 3 * HEARTBEAT_MS) {
       const { pid, host } = read(content);
       say(`waiting for ${patienceMs / 1000} s, in case process ${pid} on ${host} still writes to ${dirname(path)}`);
     }
-    await new Promise((resume) => setTimeout(resume, BEAT_MS / 4));
+    await new Promise((resume) => setTimeout(resume, HEARTBEAT_MS / 4));
     const now = await timeOf(path);
     if (now === undefined) return false;
     if (now !== first) return true;

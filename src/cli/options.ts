@@ -6,7 +6,7 @@ import { collectAxis, collectSetting, FORMATS, positiveCount } from './arguments
 import type { OwnFiles } from './scenario-file.js';
 
 /** The warning in the help of every option that loads a plug-in. */
-export const RIGHTS = 'its code runs with your privileges';
+export const PRIVILEGES_WARNING = 'its code runs with your privileges';
 
 export const setOption = () =>
   new Option(
@@ -20,13 +20,13 @@ export const seedOption = (standard = "the scenario's, else 1") =>
 export const balancerOption = () =>
   new Option(
     '--balancer <name|file>',
-    `short for --set client.balancer=NAME, or a balancer plug-in file (${RIGHTS}); default: the scenario's, else round-robin (example: --balancer pick-leader)`,
+    `short for --set client.balancer=NAME, or a balancer plug-in file (${PRIVILEGES_WARNING}); default: the scenario's, else round-robin (example: --balancer pick-leader)`,
   );
 
 export const variantOption = () =>
   new Option(
     '--variant <name|file>',
-    `short for --set cluster.variant=FILE: a plug-in that changes Raft or the members (${RIGHTS}); default: the scenario's, else etcd (example: --variant ./mine.js)`,
+    `short for --set cluster.variant=FILE: a plug-in that changes Raft or the members (${PRIVILEGES_WARNING}); default: the scenario's, else etcd (example: --variant ./mine.js)`,
   );
 
 const repeatable = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
@@ -40,13 +40,13 @@ export const workloadOption = () =>
 export const faultOption = () =>
   new Option(
     '--fault <file>',
-    `a fault plug-in; ${RIGHTS}; injected into the leader after 1 s unless the scenario's faults name it; repeatable (example: --fault ./flapping.js)`,
+    `a fault plug-in; ${PRIVILEGES_WARNING}; injected into the leader after 1 s unless the scenario's faults name it; repeatable (example: --fault ./flapping.js)`,
   ).argParser(repeatable);
 
 export const invariantOption = () =>
   new Option(
     '--invariant <file>',
-    `an invariant plug-in, checked at every step; ${RIGHTS}; exit code 1 if it is violated; repeatable (example: --invariant ./order.js)`,
+    `an invariant plug-in, checked at every step; ${PRIVILEGES_WARNING}; exit code 1 if it is violated; repeatable (example: --invariant ./order.js)`,
   ).argParser(repeatable);
 
 export function ownFilesOf(options: {

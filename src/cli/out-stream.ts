@@ -8,7 +8,7 @@ import { say } from './output.js';
 export type FileContent = string | Uint8Array | Iterable<string>;
 
 /** Interval for polling a named pipe for a reader. */
-const LOOK_MS = 20;
+const POLL_INTERVAL_MS = 20;
 /** Delay before warning that the pipe has no reader. */
 const PATIENCE_MS = 2000;
 
@@ -45,7 +45,7 @@ export async function writeToDescriptor(descriptor: number, path: string, conten
  * Opens a named pipe as soon as somebody reads it. A blocking open would wait in the kernel, where not even `process.exit` ends it.
  */
 async function openPipe(path: string): Promise<Socket> {
-  for (let waitedMs = 0; ; waitedMs += LOOK_MS) {
+  for (let waitedMs = 0; ; waitedMs += POLL_INTERVAL_MS) {
     try {
       const fd = openSync(path, constants.O_WRONLY | constants.O_NONBLOCK);
       return silent(new Socket({ fd, readable: false, writable: true }));
@@ -53,7 +53,7 @@ async function openPipe(path: string): Promise<Socket> {
       if ((error as NodeJS.ErrnoException).code !== 'ENXIO') throw error;
     }
     if (waitedMs === PATIENCE_MS) say(`${path}: waiting for a reader on this pipe`);
-    await new Promise((resume) => setTimeout(resume, LOOK_MS));
+    await new Promise((resume) => setTimeout(resume, POLL_INTERVAL_MS));
   }
 }
 

@@ -33,7 +33,7 @@ export class Steering {
 
 /** How long the work may go on after an interrupt, ms. */
 const GRACE_MS = 10_000;
-const LOOK_MS = 100;
+const POLL_INTERVAL_MS = 100;
 
 /**
  * Shows the progress of work on another thread, and stops it when the user interrupts; the exit code is then 130.
@@ -51,7 +51,7 @@ export async function steered<T>(session: Session, what: string, work: (steering
   const timer = setInterval(() => {
     const { done, total } = steering.progress;
     if (total > 0) progress.update(done, total);
-  }, LOOK_MS);
+  }, POLL_INTERVAL_MS);
   try {
     return await work(steering);
   } finally {

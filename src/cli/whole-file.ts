@@ -41,7 +41,7 @@ async function write(path: string, content: FileContent): Promise<void> {
 }
 
 /** Linux's limit on nested symlinks. */
-const MOST_LINKS = 40;
+const MAX_LINKS = 40;
 
 /**
  * Follows links by hand, since the file that the last one names need not exist. Open files of this process, to which /dev/stdout and
@@ -49,7 +49,7 @@ const MOST_LINKS = 40;
  */
 export async function realTarget(path: string): Promise<string> {
   let at = path;
-  for (let links = 0; links <= MOST_LINKS; links++) {
+  for (let links = 0; links <= MAX_LINKS; links++) {
     const folder = await realpath(dirname(at));
     const target = join(folder, basename(at));
     if (ownDescriptor(target) !== undefined || !(await isLink(target))) return target;

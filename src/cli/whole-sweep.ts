@@ -31,7 +31,7 @@ export function checkSize({ scenario }: ValidScenario, plan: Plan): void {
 }
 
 /** In a larger sweep, only this many cells at each end are read. Values are usually listed in order. */
-const MOST_READ = 100;
+const MAX_READ = 100;
 
 /** Warns of cells whose database is full before they begin. The scenario without its axes has had its own warning. */
 async function warnOfFullCells(source: ScenarioSource, { scenario, set, choices }: ValidScenario): Promise<void> {
@@ -43,7 +43,7 @@ async function warnOfFullCells(source: ScenarioSource, { scenario, set, choices 
   ]);
   if (axes.length === 0 || startsOverQuota(scenario)) return;
   const cells = cellsOf(scenario.sweep);
-  const [first, ...others] = [...new Set([...cells.slice(0, MOST_READ), ...cells.slice(-MOST_READ)])].filter((cell) => {
+  const [first, ...others] = [...new Set([...cells.slice(0, MAX_READ), ...cells.slice(-MAX_READ)])].filter((cell) => {
     const own = Object.entries(cell).map(([path, value]) => ({ path, value }));
     const parsed = parseScenario(source.bytes, source.shownAs, { set: [...set, ...own], choices, sweep: 'ignored' });
     return parsed.ok && startsOverQuota(parsed.scenario);
@@ -53,7 +53,7 @@ async function warnOfFullCells(source: ScenarioSource, { scenario, set, choices 
   const more =
     others.length === 0
       ? ''
-      : ` and in ${cells.length > 2 * MOST_READ ? 'at least ' : ''}${counted(others.length, 'more cell')}`;
+      : ` and in ${cells.length > 2 * MAX_READ ? 'at least ' : ''}${counted(others.length, 'more cell')}`;
   say(`warning: with ${values.join(', ')}${more}, the database is full from the start: it exceeds its quota`);
   say('hint: for a larger one, set cluster.raft.quota-backend-bytes');
 }

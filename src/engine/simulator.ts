@@ -14,7 +14,7 @@ const NO_SLOT = 0;
 const SERIAL_LIMIT = 2 ** 53 / EVENT_ID_LIMIT;
 const PURGE_FLOOR = 1024;
 /** The list of the next events is searched one by one, and is shortened when a new event has passed more than this many. */
-const MOST_PASSED = 16;
+const MAX_PASSED = 16;
 /** How many events are in it, at most, after it was shortened or refilled. */
 const KEPT_LISTED = 8;
 
@@ -246,7 +246,7 @@ export class Simulator {
     }
     event.after = after;
     before.after = event;
-    if (passed > MOST_PASSED) this.shorten();
+    if (passed > MAX_PASSED) this.shorten();
   }
 
   private shorten(): void {

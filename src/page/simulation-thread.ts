@@ -7,7 +7,7 @@ import SimulationWorker from './worker.js?worker&inline';
 /** A superseded run may finish if it needs at most this long, which is the cost of restarting the worker. */
 const GRACE_MS = 1000;
 /** Even a long run gets this time, so that a number that is being dragged does not start a thread with every step. */
-const LEAST_MS = 300;
+const MIN_MS = 300;
 
 /** What all threads have computed. */
 export const knownRuns = new KnownRuns();
@@ -68,7 +68,7 @@ export class SimulationThread {
   private graceMs(sinceMs: number): number {
     const goneMs = performance.now() - sinceMs;
     const leftMs = this.lastMs - goneMs;
-    return leftMs > GRACE_MS ? Math.max(0, LEAST_MS - goneMs) : Math.max(0, leftMs) + GRACE_MS;
+    return leftMs > GRACE_MS ? Math.max(0, MIN_MS - goneMs) : Math.max(0, leftMs) + GRACE_MS;
   }
 
   private abandon(): void {

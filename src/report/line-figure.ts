@@ -20,7 +20,7 @@ type Point = FigureSeries['points'][number];
 type Scale = (value: number) => number;
 
 /** Names beside the lines may take this share of the figure. Longer ones stand above it. */
-const MOST_BESIDE = 0.32;
+const MAX_BESIDE = 0.32;
 const NAME = { bold: true, size: 14 } as const;
 const NAME_LINE = 18;
 const VALUE_LINE = 17;
@@ -41,7 +41,7 @@ export function lineFigureSvg(figure: FigureSpec, width = WIDTH): string {
   const widest = named.reduce((most, { name }) => Math.max(most, textWidth(name, NAME)), 0);
   // Dots have no end at which a name could stand.
   const areBeside =
-    widest <= width * MOST_BESIDE && named.length <= 12 && named.every(({ hasDots }) => hasDots !== true);
+    widest <= width * MAX_BESIDE && named.length <= 12 && named.every(({ hasDots }) => hasDots !== true);
   const isBrief = aside !== undefined;
   const unit = unitOf(yLabel);
   const heading: Heading = {

@@ -176,7 +176,7 @@ interface Pen {
 }
 
 /** More points than these get a band instead of whiskers, and no marks. */
-const MOST_MARKED = 15;
+const MAX_MARKED = 15;
 
 function panelParts({ series, others = [] }: LinePanel, { x, y, looks, isPaper }: Pen): readonly string[] {
   const pathOf = line<Point>(
@@ -195,7 +195,7 @@ function panelParts({ series, others = [] }: LinePanel, { x, y, looks, isPaper }
   const own = series.map(({ name, points: all, hasDots = false }) => {
     const points = all.filter(isFinitePoint);
     const look = looks.get(name)!;
-    const isMarked = hasDots || points.length === 1 || (isPaper && points.length <= MOST_MARKED);
+    const isMarked = hasDots || points.length === 1 || (isPaper && points.length <= MAX_MARKED);
     const uncertain = points.filter((point) => bandOf(point)[1] > bandOf(point)[0]);
     const whiskers = uncertain.map((point) => {
       const [low, high] = bandOf(point);

@@ -17,7 +17,7 @@ export interface RunFigureSpec {
 
 const WIDTHS_S = [1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1800, 3600, 7200, 21_600, 86_400];
 /** Narrower bars would run together. */
-const LEAST_BAR = 7;
+const MIN_BAR = 7;
 const BAND = { gap: 40, height: 20 } as const;
 
 /** The requests that each member received per second, as stacked bars, and below them who led. */
@@ -33,7 +33,7 @@ export function runFigureSvg({ startUs, endUs, series, leaderships }: RunFigureS
     keys: members.map((name, i) => ({ name, color: colors[i]!, isMeasured: false })),
   };
   const endS = Math.max(1, (endUs - startUs) / 1e6);
-  const widthS = WIDTHS_S.find((each) => (endS / each) * LEAST_BAR <= width - 80) ?? WIDTHS_S.at(-1)!;
+  const widthS = WIDTHS_S.find((each) => (endS / each) * MIN_BAR <= width - 80) ?? WIDTHS_S.at(-1)!;
   const bars = series.map(({ points }) => perSecond(points, widthS, endS));
   const totals = bars[0]?.map((_, i) => sum(bars, (each) => each[i]!)) ?? [];
   const scaled = scaleLinear()
@@ -82,13 +82,13 @@ export function runFigureSvg({ startUs, endUs, series, leaderships }: RunFigureS
 }
 
 /** More points than these blur a line of a column's width. */
-const MOST_POINTS = 120;
+const MAX_POINTS = 120;
 
 /** For a paper: the requests that each member received, as lines. */
 export function runPaperFigure({ series }: RunFigureSpec): FigureSpec {
   // Nothing was counted for the part of a second at the end.
   const endS = Math.max(1, (series[0]?.points.at(-1)?.[0] ?? 0) / 1000);
-  const widthS = WIDTHS_S.find((each) => endS / each <= MOST_POINTS) ?? WIDTHS_S.at(-1)!;
+  const widthS = WIDTHS_S.find((each) => endS / each <= MAX_POINTS) ?? WIDTHS_S.at(-1)!;
   return {
     title: 'Requests per second',
     xLabel: 'Time',

@@ -86,10 +86,10 @@ export function wrapLabel(label: string, width: number): readonly string[] {
 export const OWN_SCALES = 'Each panel has its own scale.';
 
 /** Panels whose highest values are further apart than this get scales of their own: on one, the small ones would lie flat. */
-const MOST_APART = 6;
+const MAX_APART = 6;
 
 /** Whether panels can share a scale. @param highest the highest value of each */
 export function sharesScale(highest: readonly number[]): boolean {
   const some = highest.filter((value) => value > 0);
-  return Math.max(0, ...some) <= MOST_APART * Math.min(...some);
+  return Math.max(0, ...some) <= MAX_APART * Math.min(...some);
 }

@@ -1,5 +1,5 @@
 import { groupBy } from '../engine/index.js';
-import { HANDFUL, HARM_ORDER, harmMetricsOf, harmOf, isDecisive, isLarge } from '../run/harm.js';
+import { CHANCE_COUNT, HARM_ORDER, harmMetricsOf, harmOf, isDecisive, isLarge } from '../run/harm.js';
 import { hasLowerBound, headlinesOf, inReadingOrder } from '../run/metrics.js';
 import type { CellResult } from '../run/sweep/cell.js';
 import { isShown, readTogether } from '../run/sweep/many-comparisons.js';
@@ -31,7 +31,7 @@ export interface Focus {
 }
 
 /** Smaller differences do not matter to anybody, however certain they are. */
-export const LEAST_SHARE = 0.01;
+export const MIN_SHARE = 0.01;
 /** Relative difference from which a metric takes precedence over more important ones that differ less. */
 const CLEAR_SHARE = 0.1;
 /** The primary metrics of workloads that have one. */
@@ -113,17 +113,17 @@ function spreadOf(cells: readonly CellResult[], name: string, axis: string | und
     return [values.reduce((a, b) => Math.min(a, b)), values.reduce((a, b) => Math.max(a, b))] as const;
   });
   const share = ends.reduce((most, [low, high]) => Math.max(most, high === 0 ? 0 : (high - low) / Math.abs(high)), 0);
-  if (share < LEAST_SHARE) return { name, share, isSure: false };
+  if (share < MIN_SHARE) return { name, share, isSure: false };
   if (axis === undefined || cells.every(({ replication }) => replication === cells[0]!.replication)) {
     const isCount = cells[0]!.metrics[name]!.unit === 'count' && !/lost|not_ready/.test(name);
-    return { name, share, isSure: !isCount || ends.some(([low, high]) => high - low > HANDFUL) };
+    return { name, share, isSure: !isCount || ends.some(([low, high]) => high - low > CHANCE_COUNT) };
   }
   const rows = pairedDifferences('', cells, { axis, baseline: bestValue(cells, name, axis), metrics: [name] });
   return { name, share, isSure: readTogether(rows).some(isShown) };
 }
 
 function mostTelling(spreads: readonly Spread[]): string | undefined {
-  const isClear = ({ name, share }: Spread): boolean => share >= (ASKED_FOR.includes(name) ? LEAST_SHARE : CLEAR_SHARE);
+  const isClear = ({ name, share }: Spread): boolean => share >= (ASKED_FOR.includes(name) ? MIN_SHARE : CLEAR_SHARE);
   const tests: readonly ((spread: Spread) => boolean)[] = [
     (spread) => spread.isSure && isClear(spread),
     (spread) => spread.isSure,

@@ -5,7 +5,7 @@ import { disablesMember, type FaultEffect } from '../model/faults/index.js';
 import type { Observations } from '../model/observations.js';
 import type { Cluster } from './cluster.js';
 import { isWrite } from './drills/request-log.js';
-import { LEAST_OUTAGE_US, type Span } from './write-outages.js';
+import { MIN_OUTAGE_US, type Span } from './write-outages.js';
 
 /** Knows which members take part in the quorum. Subscribe before the run begins. */
 export class Quorum {
@@ -106,12 +106,12 @@ export class Availability {
       Math.max(0, Math.min(endUs, span.endUs) - Math.max(fromUs, span.fromUs));
     const lengthUs = overlapUs(span);
     // A sample may merely have caught a write in flight.
-    const outages = this.outages.filter(({ fromUs, endUs }) => endUs - fromUs >= LEAST_OUTAGE_US);
+    const outages = this.outages.filter(({ fromUs, endUs }) => endUs - fromUs >= MIN_OUTAGE_US);
     // Nothing is known of the time before the first fault.
     const clusterUs = sum([{ fromUs: 0, endUs: this.hits[0]?.atUs ?? span.endUs }, ...outages], overlapUs);
     if (lengthUs < Math.max(clusterUs + LONGER.us, LONGER.times * clusterUs)) return undefined;
     const wait = greatest([...this.long, ...this.open.values()], overlapUs);
-    if (wait === undefined || overlapUs(wait) < LEAST_OUTAGE_US) return { clusterUs };
+    if (wait === undefined || overlapUs(wait) < MIN_OUTAGE_US) return { clusterUs };
     const { stays, fromUs, error } = wait;
     const endUs = Math.min(wait.endUs, span.endUs);
     const lengths = stays.map(({ atUs }, i) => Math.min(stays[i + 1]?.atUs ?? endUs, endUs) - atUs);
@@ -159,6 +159,6 @@ export class Availability {
     this.open.delete(id);
     wait.endUs = atUs;
     if (event.outcome.kind === 'error') wait.error = event.outcome.text;
-    if (atUs - wait.fromUs >= LEAST_OUTAGE_US) this.long.push(wait);
+    if (atUs - wait.fromUs >= MIN_OUTAGE_US) this.long.push(wait);
   };
 }

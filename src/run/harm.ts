@@ -38,12 +38,12 @@ export function isMaterial(metric: string, one: number, other: number): boolean 
 }
 
 /** A count in a single run may differ by this much by chance. */
-export const HANDFUL = 5;
+export const CHANCE_COUNT = 5;
 
 /** Whether a difference is significant. A single pair of runs has no interval, so any difference counts, except one of a few events. */
 export function isCertain(row: DifferenceRow): boolean {
   if (row.n > 1) return isShown(row);
-  return row.unit !== 'count' || harmOf(row.metric) === 'lost writes' || Math.abs(row.difference) > HANDFUL;
+  return row.unit !== 'count' || harmOf(row.metric) === 'lost writes' || Math.abs(row.difference) > CHANCE_COUNT;
 }
 
 /** Whether the lower value is only a lower bound, so that their order is unknown. */

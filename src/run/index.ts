@@ -12,7 +12,7 @@ export { errorForAll, isShown, readTogether, withError } from './sweep/many-comp
 export { type Comparison, leastValues, pairedDifferences } from './sweep/paired-differences.js';
 export { type PlannedRun, plannedRuns } from './sweep/planned-runs.js';
 export { BadPrecision, type Precision, readPrecision } from './sweep/precision.js';
-export { MOST_REPLICATIONS, type Shortfall, shortfalls } from './sweep/replicate-until.js';
+export { MAX_REPLICATIONS, type Shortfall, shortfalls } from './sweep/replicate-until.js';
 export { type Selection, type SelectionOptions, selectLowest, type Wanted } from './sweep/selection.js';
 export { confidenceInterval, type Interval, mean, published } from './sweep/statistics.js';
 export {

@@ -67,9 +67,9 @@ const TIMES = 4;
 const MIB = 2 ** 20;
 const GIB = 2 ** 30;
 /** etcd refuses a longer one. */
-export const LONGEST_ELECTION_MS = 50_000;
+export const MAX_ELECTION_MS = 50_000;
 const CORES = [2, 4, 8, 16, 32];
-const MOST_CORES = 1024;
+const MAX_CORES = 1024;
 
 type Member = ResolvedScenario['cluster']['members'][number];
 
@@ -112,7 +112,7 @@ export const longerTimeouts: Resource = {
     supportedBy(of.scenario)
       .timeouts.filter(({ electionMs }) => electionMs > least(of, electionMsOf))
       .map((timeouts) => timeoutsChange(of.document, timeouts)),
-  relief: (of) => withTimeouts(of.document, Math.min(LONGEST_ELECTION_MS, TIMES * most(of, electionMsOf))),
+  relief: (of) => withTimeouts(of.document, Math.min(MAX_ELECTION_MS, TIMES * most(of, electionMsOf))),
 };
 
 /** Shortens the wait for an election after a fault. */
@@ -280,7 +280,7 @@ const cpu: Resource = {
   },
   // More cores alone do not help the loops that run on one.
   relief(of) {
-    const cores = Math.min(MOST_CORES, TIMES * (of.scenario.cluster.sharedCores ?? most(of, (member) => member.cores)));
+    const cores = Math.min(MAX_CORES, TIMES * (of.scenario.cluster.sharedCores ?? most(of, (member) => member.cores)));
     return {
       name: `${cores} cores that are twice as fast`,
       set: {
@@ -303,7 +303,7 @@ const clientCpu: Resource = {
   relief({ scenario: { cluster } }) {
     // Otherwise they run on the members' cores.
     if (cluster.topology === 'stacked' || cluster.sharedCores !== undefined) return undefined;
-    const cores = Math.min(MOST_CORES, TIMES * cluster.clientCores);
+    const cores = Math.min(MAX_CORES, TIMES * cluster.clientCores);
     return {
       name: `${cores} cores for each client host that are twice as fast`,
       set: { 'cluster.client-cpu.cores': cores, 'cluster.client-cpu.speed': 2 * cluster.clientSpeed },

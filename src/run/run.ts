@@ -200,7 +200,7 @@ function run(scenario: ResolvedScenario, options: RunOptions): RunOutput {
   const scraped = scraping?.finish();
   const open = workload.end();
 
-  const findings: Findings = { figure: measurements.report, note, ...open, members: [], series: [], outages: [] };
+  const findings: Findings = { record: measurements.report, note, ...open, members: [], series: [], outages: [] };
   for (const meter of [...running, forecasts]) meter?.report?.(findings);
   const result = {
     metrics: measurements.metrics(open.unanswered),

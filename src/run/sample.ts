@@ -1,5 +1,5 @@
 /** New values are counted in a map. When it has this many, they move into the sorted arrays, which take less memory. */
-const MOST_FRESH = 16_384;
+const MAX_FRESH = 16_384;
 
 /**
  * A sample with its exact quantiles, in memory that grows with the number of different values, not of observations.
@@ -20,7 +20,7 @@ export class Sample {
     const { fresh } = this;
     const seen = fresh.get(value);
     if (seen !== undefined) seen.count++;
-    else if (fresh.set(value, { count: 1 }).size === MOST_FRESH) this.merge();
+    else if (fresh.set(value, { count: 1 }).size === MAX_FRESH) this.merge();
     this.count++;
     this.sum += value;
   }

@@ -2,11 +2,11 @@ import type { Member } from '../model/etcd/index.js';
 import type { Cluster } from './cluster.js';
 
 /** How often the cluster is checked while it starts, µs. */
-const LOOK_US = 10_000;
+const POLL_INTERVAL_US = 10_000;
 /** Time after which the leadership is transferred again: two of etcd's default election timeouts. */
-const TRANSFER_PATIENCE_US = 2_000_000;
+const TRANSFER_RETRY_US = 2_000_000;
 /** Time limit for a leader: with very long delays, nobody can win an election. */
-const GIVE_UP_US = 120_000_000;
+const TIME_LIMIT_US = 120_000_000;
 
 /**
  * Starts the members and runs until all of them follow one leader and have applied its log.
@@ -22,8 +22,8 @@ export function settle(cluster: Cluster, wanted: string | undefined): boolean {
   for (const member of members) member.start();
   const successor = members.find(({ name }) => name === wanted);
   let mayTransferUs = 0;
-  while (simulator.nowUs < GIVE_UP_US) {
-    simulator.run(simulator.nowUs + LOOK_US);
+  while (simulator.nowUs < TIME_LIMIT_US) {
+    simulator.run(simulator.nowUs + POLL_INTERVAL_US);
     const { leader } = cluster;
     if (leader === undefined || !isFollowed(cluster)) continue;
     if (successor === undefined || successor === leader) {
@@ -33,7 +33,7 @@ export function settle(cluster: Cluster, wanted: string | undefined): boolean {
       return true;
     }
     if (simulator.nowUs < mayTransferUs) continue;
-    mayTransferUs = simulator.nowUs + TRANSFER_PATIENCE_US;
+    mayTransferUs = simulator.nowUs + TRANSFER_RETRY_US;
     leader.transferLeadership(successor.id);
   }
   return false;

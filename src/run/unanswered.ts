@@ -2,7 +2,7 @@ import type { Request } from '../model/api/index.js';
 import type { OpenRequests, RequestKind } from '../model/workload/index.js';
 import { Sample } from './sample.js';
 
-const LEAST_WAIT_US = 1_000_000;
+const MIN_WAIT_US = 1_000_000;
 const TIMES_THE_MEDIAN = 3;
 
 /**
@@ -10,7 +10,7 @@ const TIMES_THE_MEDIAN = 3;
  *
  * @param medianUs of the successful requests of its kind; undefined if there are none
  */
-export function isUnanswered(waitedUs: number, medianUs: number | undefined, leastUs = LEAST_WAIT_US): boolean {
+export function isUnanswered(waitedUs: number, medianUs: number | undefined, leastUs = MIN_WAIT_US): boolean {
   return waitedUs >= Math.max(leastUs, TIMES_THE_MEDIAN * (medianUs ?? 0));
 }
 
@@ -75,7 +75,7 @@ export class RequestTracker implements OpenRequests {
     this.durations.clear();
   }
 
-  unanswered(leastUs = LEAST_WAIT_US): readonly UnansweredRequest[] {
+  unanswered(leastUs = MIN_WAIT_US): readonly UnansweredRequest[] {
     const medians = new Map([...this.durations].map(([name, sample]) => [name, sample.quantile(0.5)]));
     return this.kinds.flatMap((kind, ticket) => {
       if (kind === undefined || kind.caller?.isUp === false) return [];

@@ -46,7 +46,7 @@ export function warmUpOf(
 /** Initial batch size. */
 const BATCH = 5;
 /** Beyond this, neighbouring batches are merged. Larger batches hide less of a start that differs, as they even out the noise of single requests. */
-const MOST_BATCHES = 100;
+const MAX_BATCHES = 100;
 
 /**
  * Finds out when a run has become steady, from all values of one quantity in order.
@@ -70,7 +70,7 @@ export class SteadyState {
     this.endsUs.push(atUs);
     this.sum = 0;
     this.count = 0;
-    if (this.means.length === MOST_BATCHES) this.halve();
+    if (this.means.length === MAX_BATCHES) this.halve();
   }
 
   private halve(): void {

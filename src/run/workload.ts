@@ -11,7 +11,7 @@ import type { Findings } from './meters/meter.js';
 import { startOtherEtcd } from './other-etcd.js';
 import type { Scraping } from './scrapes/scraping.js';
 import { type EndListener, RequestTracker } from './unanswered.js';
-import { LEAST_OUTAGE_US } from './write-outages.js';
+import { MIN_OUTAGE_US } from './write-outages.js';
 
 /** Time limit for what a workload needs before the run's time begins, µs. A cluster that is cut off may never get there. */
 const PREPARE_US = 600_000_000;
@@ -89,7 +89,7 @@ export class RunningWorkload {
     for (const [metric, count] of Object.entries(counts)) {
       if (!measurements.has(metric)) measurements.report(metric, 'count', count);
     }
-    return { unanswered, late: this.requests.unanswered(LEAST_OUTAGE_US) };
+    return { unanswered, late: this.requests.unanswered(MIN_OUTAGE_US) };
   }
 
   /** What runs on a member's machine, or in its zone, loses its power too. @returns switches it on again */

@@ -13,15 +13,15 @@ export interface LateRequest {
 }
 
 /** Minimum duration of an outage, µs. */
-export const LEAST_OUTAGE_US = 200_000;
+export const MIN_OUTAGE_US = 200_000;
 /** Requests that waited for the end of an outage are answered within this time after it, µs. */
-const ECHO_US = 100_000;
+const RESPONSE_WINDOW_US = 100_000;
 /** A longer gap, or one with more failed requests, is certainly an outage. */
 const SURE = { us: 1_000_000, requests: 10 } as const;
 
 /** How long a successful request must take to be late, µs. Where all have become slower, it must wait for much longer than the others. */
 export function lateUsFor(medianUs: number): number {
-  return Math.max(LEAST_OUTAGE_US, 3 * medianUs);
+  return Math.max(MIN_OUTAGE_US, 3 * medianUs);
 }
 
 /** Finds the times without writes. It keeps only the long gaps between successful writes, so a long run needs little memory. */
@@ -36,13 +36,13 @@ export class WriteOutages {
 
   /** To be called in chronological order. */
   writeSucceeded(atUs: number): void {
-    if (atUs - this.successUs >= LEAST_OUTAGE_US) this.gaps.push({ fromUs: this.successUs, endUs: atUs });
+    if (atUs - this.successUs >= MIN_OUTAGE_US) this.gaps.push({ fromUs: this.successUs, endUs: atUs });
     this.successUs = atUs;
   }
 
   /** An outage that follows counts from this fault, not from the last write just before it. */
   faultInjected(atUs: number): void {
-    if (atUs - this.successUs < LEAST_OUTAGE_US) this.successUs = atUs;
+    if (atUs - this.successUs < MIN_OUTAGE_US) this.successUs = atUs;
   }
 
   /**
@@ -59,14 +59,14 @@ export class WriteOutages {
    * @returns in chronological order
    */
   until(endUs: number, late: readonly LateRequest[], electedUs: readonly number[]): readonly Span[] {
-    const last = endUs - this.successUs >= LEAST_OUTAGE_US ? [{ fromUs: this.successUs, endUs }] : [];
+    const last = endUs - this.successUs >= MIN_OUTAGE_US ? [{ fromUs: this.successUs, endUs }] : [];
     let next = 0;
     return [...this.gaps, ...last].flatMap((gap) => {
       while (next < late.length && late[next]!.endedUs < gap.fromUs) next++;
       const witnesses = (endedByUs: number): readonly LateRequest[] => {
         const found: LateRequest[] = [];
         for (let i = next; i < late.length && late[i]!.endedUs <= endedByUs; i++) {
-          if (late[i]!.sentUs >= gap.fromUs - LEAST_OUTAGE_US) found.push(late[i]!);
+          if (late[i]!.sentUs >= gap.fromUs - MIN_OUTAGE_US) found.push(late[i]!);
         }
         return found;
       };
@@ -75,14 +75,14 @@ export class WriteOutages {
           gap.fromUs,
           requests.reduce((first, { sentUs }) => Math.min(first, sentUs), Number.POSITIVE_INFINITY),
         );
-      const waiting = witnesses(gap.endUs + ECHO_US);
+      const waiting = witnesses(gap.endUs + RESPONSE_WINDOW_US);
       const felt: Span = { fromUs: sinceUs(waiting), endUs: feltUntilUs(gap, waiting) };
       const electionUs = electedUs.findLast((atUs) => atUs > gap.fromUs && atUs <= gap.endUs);
       if (electionUs === undefined && isChance(felt, waiting)) return [];
       const leaderless = electionUs === undefined ? [] : [{ fromUs: sinceUs(witnesses(endUs)), endUs: electionUs }];
       const spans = [felt, ...leaderless].filter((span) => span.fromUs < span.endUs);
       const whole = { fromUs: Math.min(...spans.map((span) => span.fromUs)), endUs: spans[0]?.endUs ?? 0 };
-      return whole.endUs - whole.fromUs >= LEAST_OUTAGE_US ? [whole] : [];
+      return whole.endUs - whole.fromUs >= MIN_OUTAGE_US ? [whole] : [];
     });
   }
 }

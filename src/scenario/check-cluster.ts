@@ -1,7 +1,7 @@
 import { optionProblems, optionValues } from '../engine/index.js';
 import type { RaftSettings } from '../model/etcd/config.js';
 import { valueBytes } from '../model/etcd/database/prefill.js';
-import { LONGEST_ELECTION_TIMEOUT_US, leastHeartbeats } from '../model/etcd/election-timer.js';
+import { leastHeartbeats, MAX_ELECTION_TIMEOUT_US } from '../model/etcd/election-timer.js';
 import { OPTIONS as KUBERNETES } from '../model/workload/kubernetes/options.js';
 import { type CheckContext, checkName } from './check-context.js';
 import { checkChoice } from './check-options.js';
@@ -10,7 +10,7 @@ import { type Path, valueAt } from './path.js';
 import { resolvePrefill, resolveRaft } from './resolve.js';
 
 /** etcd's compaction looks at the clock ten times as often. */
-const SHORTEST_RETENTION_US = 1_000_000;
+const MIN_RETENTION_US = 1_000_000;
 /** Words that stand for a role where a scenario names a member. */
 const TAKEN_NAMES = ['leader', 'follower'];
 
@@ -157,7 +157,7 @@ function checkCompaction({ settings, placeOf, complain }: RaftCheck, mode: 'peri
   if (mode === 'revision') {
     const hint = 'to retain history for a duration, set auto-compaction-mode: periodic';
     complain(path, 'a number of revisions', found, hint);
-  } else if (kept.periodUs < SHORTEST_RETENTION_US) {
+  } else if (kept.periodUs < MIN_RETENTION_US) {
     complain(path, 'a retention of at least 1s', found, '5m to 1h are typical; 0 turns compaction off');
   }
 }
@@ -167,7 +167,7 @@ export function checkTimeouts({ settings, placeOf, complain }: RaftCheck): void 
   const isContinuous = settings.electionTimer !== 'ticks';
   const least = leastHeartbeats(settings);
   const found = `${electionTimeoutUs / 1000}ms`;
-  if (electionTimeoutUs > LONGEST_ELECTION_TIMEOUT_US) {
+  if (electionTimeoutUs > MAX_ELECTION_TIMEOUT_US) {
     complain(placeOf('election-timeout'), 'an election timeout of at most 50s', found, 'etcd rejects longer ones');
   }
   const longest = placeOf('election-timeout-max');

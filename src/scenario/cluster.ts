@@ -225,7 +225,7 @@ const TLS = derived(
   (tls) => (typeof tls === 'string' ? { clients: tls, members: tls } : tls),
 );
 
-const MOST_MEMBERS = 15;
+const MAX_MEMBERS = 15;
 
 const asForAll = { optional: "the cluster's" } as const;
 const memberMap = map('a member', {
@@ -249,12 +249,12 @@ const MEMBERS = derived(
   {
     type: 'any-of',
     of: [
-      { type: 'whole-number', min: 1, max: MOST_MEMBERS },
+      { type: 'whole-number', min: 1, max: MAX_MEMBERS },
       {
         type: 'list',
         of: { type: 'any-of', of: [{ type: 'name' }, memberMap] },
         minLength: 1,
-        maxLength: MOST_MEMBERS,
+        maxLength: MAX_MEMBERS,
       },
     ],
   },

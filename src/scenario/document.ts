@@ -32,7 +32,7 @@ type DocumentReading =
   | { readonly ok: false; readonly errors: readonly ScenarioError[] };
 
 /** Each use of an anchor counts with everything that it expands to. */
-const MOST_ALIASES = 100;
+const MAX_ALIASES = 100;
 
 let last: { readonly input: string | Uint8Array; readonly file: string; readonly reading: DocumentReading } | undefined;
 
@@ -97,7 +97,7 @@ function read(input: string | Uint8Array, file: string): DocumentReading {
   if (structural.length > 0) return { ok: false, errors: structural };
   let data: unknown;
   try {
-    data = document.toJS({ maxAliasCount: MOST_ALIASES });
+    data = document.toJS({ maxAliasCount: MAX_ALIASES });
   } catch (error) {
     if (!(error instanceof ReferenceError)) throw error;
     const offset = firstAliasOffset(document);

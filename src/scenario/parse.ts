@@ -39,7 +39,7 @@ export function parseScenario(input: string | Uint8Array, fileName: string, opti
   const { document } = reading;
   const { data, settings, errors, warnings: ofSettings } = applySettings(document.data, options.set ?? []);
   const { file, problems: all } = checkData(data, options);
-  const problems = all.slice(0, MOST_PROBLEMS);
+  const problems = all.slice(0, MAX_PROBLEMS);
   const placed = (problem: Problem) => toError(problem, placeOf(problem, document, settings));
   errors.push(...problems.filter(({ isWarning }) => !isWarning).map(placed));
   const seed = file?.seed ?? '1';
@@ -92,7 +92,7 @@ export function isPlugInFile(text: string): boolean {
 }
 
 /** Maximum number of errors to report at once. */
-const MOST_PROBLEMS = 100;
+const MAX_PROBLEMS = 100;
 
 function inOrder(errors: readonly ScenarioError[]): readonly ScenarioError[] {
   const rank = ({ place }: ScenarioError) => (place.kind === 'file' ? place.line * 1e6 + place.column : Infinity);

@@ -2,12 +2,12 @@ import { type Document, isMap, isScalar, isSeq, type Node, visit, type YAMLError
 import type { ErrorPlace, ScenarioError } from './error.js';
 import { formatPath, type Path, type PathSegment } from './path.js';
 
-const MOST_PROBLEMS = 20;
+const MAX_PROBLEMS = 20;
 
 /** Each problem once; if the file is nested too deeply, only that. */
 export function yamlProblems(all: readonly YAMLError[], document: Document.Parsed, at: (offset: number) => ErrorPlace) {
   // Garbage can have one problem per character.
-  const problems = all.slice(0, 5 * MOST_PROBLEMS);
+  const problems = all.slice(0, 5 * MAX_PROBLEMS);
   const deep = problems.find((problem) => pathAt(document, problem.pos[0]).length > DEEPEST);
   if (deep) return [tooDeep(document, deep.pos[0], at)];
   const seen = new Set<string>();
@@ -17,7 +17,7 @@ export function yamlProblems(all: readonly YAMLError[], document: Document.Parse
       const key = JSON.stringify([error.place, error.message]);
       return !seen.has(key) && seen.add(key);
     })
-    .slice(0, MOST_PROBLEMS);
+    .slice(0, MAX_PROBLEMS);
 }
 
 function tooDeep(document: Document.Parsed, offset: number, at: (offset: number) => ErrorPlace): ScenarioError {
@@ -79,7 +79,7 @@ export function structuralProblems(document: Document.Parsed, at: (offset: numbe
   const anchors = new Map<string, unknown>();
   const add = (node: unknown, message: string, hint: string) => {
     const offset = rangeOf(node)?.[0] ?? 0;
-    if (errors.length < MOST_PROBLEMS) {
+    if (errors.length < MAX_PROBLEMS) {
       errors.push({ place: at(offset), path: formatPath(pathAt(document, offset)), message, hint });
     }
   };

@@ -28,7 +28,7 @@ export function percentText(share: number): string {
 }
 
 /** From this ratio on, a factor is easier to read than a percentage. */
-export const LEAST_FACTOR = 2.05;
+export const MIN_FACTOR = 2.05;
 
 /** `2.4`, `11`, `1,200`. */
 export function factorText(factor: number): string {

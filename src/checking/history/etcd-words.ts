@@ -66,13 +66,13 @@ function describeOperation(operation: TxnOperation): string {
   return `${kind} ${JSON.stringify(key).slice(1, -1)}${until}`;
 }
 
-const MOST_KEYS = 3;
+const MAX_KEYS = 3;
 
 function describeKeys(kvs: readonly KeyValue[]): string {
-  const shown = kvs.slice(0, MOST_KEYS).map(({ key, value, modRevision, version }) => {
+  const shown = kvs.slice(0, MAX_KEYS).map(({ key, value, modRevision, version }) => {
     return `${key} = ${quote(value.text)} ${modRevision > 0 ? `@${modRevision}` : `version ${version}`}`;
   });
-  if (kvs.length > MOST_KEYS) shown.push(`and ${kvs.length - MOST_KEYS} more`);
+  if (kvs.length > MAX_KEYS) shown.push(`and ${kvs.length - MAX_KEYS} more`);
   return shown.join(', ');
 }
 

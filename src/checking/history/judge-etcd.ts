@@ -22,7 +22,7 @@ import { type Judge, shrink } from './shrink.js';
 import type { Explanation, HistoryVerdict } from './verdict.js';
 
 /** Longer histories are not shrunk: only the operation at which the search got stuck is shown. */
-const LONGEST_TO_SHRINK = 2000;
+const MAX_TO_SHRINK = 2000;
 
 /**
  * Judges whether a history of etcd operations is linearizable (Range, Put, DeleteRange, Txn, lease revocation), and
@@ -73,7 +73,7 @@ function explainStuck(
   mode: RevisionMode,
 ): Explanation {
   const seen = part.filter(({ invoked }) => invoked <= time).length;
-  if (seen > LONGEST_TO_SHRINK) {
+  if (seen > MAX_TO_SHRINK) {
     return explain(`no order of the ${seen} operations that had begun by then explains this answer`, [part[stuckAt]!]);
   }
   const judge: Judge<EtcdOperation> = {

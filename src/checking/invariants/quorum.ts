@@ -12,12 +12,12 @@ function isMajority(voters: readonly string[], has: (member: string) => boolean)
 }
 
 /** With more voters, there are too many subsets to list. No cluster has that many. */
-const MOST_VOTERS = 16;
+const MAX_VOTERS = 16;
 
 /** A quorum of `a` that shares no member with some quorum of `b`; undefined if every two share one. */
 export function disjointQuorum(a: VoterSet, b: VoterSet): readonly string[] | undefined {
   const members = [...new Set([...a.voters, ...a.votersOutgoing])].sort();
-  if (members.length > MOST_VOTERS) return undefined;
+  if (members.length > MAX_VOTERS) return undefined;
   for (let subset = 1; subset < 1 << members.length; subset++) {
     const chosen = members.filter((_, i) => (subset >> i) & 1);
     if (isQuorum(a, (member) => chosen.includes(member)) && isQuorum(b, (member) => !chosen.includes(member))) {

@@ -22,7 +22,7 @@ const TIME_UNITS: Readonly<Record<string, number>> = {
 };
 const TIME_TEXT = new RegExp(`^(?:${NUMBER}(us|µs|μs|ms|s|m|h))+$`);
 const TIME_PART = new RegExp(`${NUMBER}(us|µs|μs|ms|s|m|h)`, 'g');
-const LONGEST_US = 365 * 24 * 3600e6;
+const MAX_US = 365 * 24 * 3600e6;
 
 /** A duration in whole µs: `15ms`, `2s`, `100us`, `1m30s`; at most 365 days. */
 export function readDuration(value: unknown): Reading {
@@ -32,7 +32,7 @@ export function readDuration(value: unknown): Reading {
   if (!TIME_TEXT.test(text)) return { ok: false, expected, hint: unitHint(text, TIME_UNITS, 'ms') };
   let us = 0;
   for (const [, number, unit] of text.matchAll(TIME_PART)) us += Number(number) * TIME_UNITS[unit!]!;
-  if (us > LONGEST_US) return { ok: false, expected: 'a duration of at most 365 days (8760h)' };
+  if (us > MAX_US) return { ok: false, expected: 'a duration of at most 365 days (8760h)' };
   const whole = Math.round(us);
   if (Math.abs(whole - us) > 1e-6 * Math.max(1, us)) {
     return { ok: false, expected: 'a duration in whole microseconds', hint: `did you mean ${Math.max(1, whole)}us?` };

@@ -8,12 +8,12 @@ interface ColumnMark {
 }
 
 /** A report of a long run stays under 5 MB, of which the page takes half. */
-const MOST_CHARACTERS = 2_500_000;
+const MAX_CHARACTERS = 2_500_000;
 
 /** A recording as text that fits into a report. A very long one loses what matters least. */
 export async function packForReport(recording: Recording): Promise<string> {
   let packed = await packRecording(recording);
-  for (let factor = 1; packed.length > MOST_CHARACTERS; factor *= 2) {
+  for (let factor = 1; packed.length > MAX_CHARACTERS; factor *= 2) {
     packed = await packRecording(thinnedRecording(recording, factor));
   }
   return packed;

@@ -2,7 +2,7 @@
 export type Columns<Name extends string> = Readonly<Record<Name, Float64Array>>;
 
 /** Enough for runs of many million events. A longer one would take the browser's memory before it can be seen. */
-const MOST_ROWS = 2 ** 22;
+const MAX_ROWS = 2 ** 22;
 
 /** Columns that grow as rows are added. */
 export class GrowingColumns<const Name extends string> {
@@ -29,7 +29,7 @@ export class GrowingColumns<const Name extends string> {
   }
 
   private grow(): void {
-    if (this.capacity === MOST_ROWS) throw new Error('This run is too long to be shown. Let it end earlier.');
+    if (this.capacity === MAX_ROWS) throw new Error('This run is too long to be shown. Let it end earlier.');
     this.capacity *= 2;
     this.columns = this.byName((name) => {
       const larger = new Float64Array(this.capacity).fill(Number.NaN, this.length);

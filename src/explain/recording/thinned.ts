@@ -4,7 +4,7 @@ import type { Columns } from './table.js';
 /** Messages are kept for this long before and after whatever happens to the cluster, µs. */
 const AROUND_US = 3_000_000;
 /** Log indexes and CPU change this often at most. */
-const MOST_STEPS = 10_000;
+const MAX_STEPS = 10_000;
 const STEADY = ['stored', 'committed', 'applied', 'cpu'] as const;
 
 /**
@@ -23,7 +23,7 @@ export function thinnedRecording(recording: Recording, factor: number): Recordin
   spans.push([startUs, startUs + aroundUs]);
   if (slowest >= 0) spans.push([issuedUs[slowest]!, Math.min(endedUs[slowest]!, issuedUs[slowest]! + AROUND_US)]);
   const isEventful = inSpans(spans);
-  const stepUs = ((endUs - startUs) * factor) / MOST_STEPS;
+  const stepUs = ((endUs - startUs) * factor) / MAX_STEPS;
   return {
     ...recording,
     isThinned: true,

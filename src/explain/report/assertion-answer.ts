@@ -36,7 +36,7 @@ export function assertedMetric({
 }
 
 /** Maximum number of cells, or lines of cells, to list. */
-const MOST_NAMED = 4;
+const MAX_NAMED = 4;
 
 /** Where in a sweep its assertions pass. Undefined if it has none, or only one cell. */
 export function assertionAnswer(grid: Grid, all: readonly Assertion[]): Answer | undefined {
@@ -59,7 +59,7 @@ export function assertionAnswer(grid: Grid, all: readonly Assertion[]): Answer |
   const along = alongOf(axes, undefined);
   const others = axes.filter((axis) => axis !== along);
   const lines = [...groupBy(judged, ({ cell }) => settingsText(others, cell))];
-  if (along !== undefined && lines.length <= MOST_NAMED && lines.length < judged.length) {
+  if (along !== undefined && lines.length <= MAX_NAMED && lines.length < judged.length) {
     const texts = lines.map(([name, line]) => `${lineText(along, line)}${name === '' ? '' : ` with ${name}`}`);
     return { answer: `${subject} pass${s} ${texts.join('; ')}.`, reason };
   }
@@ -69,8 +69,8 @@ export function assertionAnswer(grid: Grid, all: readonly Assertion[]): Answer |
       : some.map(({ cell }) => settingsText(axes, cell)).join('; ');
   const failed = judged.filter(({ passes }) => !passes);
   const count = `in ${countText(passing.length)} of ${countText(judged.length)} cells`;
-  const where = passing.length <= MOST_NAMED ? `only with ${cellsText(passing)}` : count;
-  const not = failed.length <= MOST_NAMED ? `The cells that fail: ${cellsText(failed)}.` : '';
+  const where = passing.length <= MAX_NAMED ? `only with ${cellsText(passing)}` : count;
+  const not = failed.length <= MAX_NAMED ? `The cells that fail: ${cellsText(failed)}.` : '';
   return { answer: `${subject} pass${s} ${where}.`, reason: sentences(not, reason) };
 }
 
@@ -104,12 +104,12 @@ function uncheckedText({ cells }: Grid, axes: readonly WordedAxis[], assertions:
 }
 
 /** Maximum number of cells to parse, since each takes milliseconds. */
-const MOST_READ = 50;
+const MAX_READ = 50;
 
 /** A database that is full from the start hides whatever else the sweep was to show. */
 function quotaText({ scenario }: Grid, axes: readonly WordedAxis[], judged: readonly JudgedCell[]): string {
   const failed = judged.filter(({ passes }) => !passes);
-  if (failed.length > MOST_READ) return '';
+  if (failed.length > MAX_READ) return '';
   const full = failed.filter(({ cell }) => {
     const set = [...scenario.set, ...Object.entries(cell).map(([path, value]) => ({ path, value }))];
     const parsed = parseScenario(scenario.text, 'scenario.yaml', { set, choices: scenario.choices, sweep: 'ignored' });

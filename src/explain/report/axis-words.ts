@@ -24,7 +24,7 @@ export interface VariedScenario {
 }
 
 /** Each value's sentence takes a few milliseconds, and a longer axis consists of numbers that need no words. */
-const MOST_WORDED = 50;
+const MAX_WORDED = 50;
 
 type Control = Exclude<Sentence[number], string>;
 
@@ -158,7 +158,7 @@ export function wordsOf(scenario: VariedScenario): {
   const unsaid: WordedAxis[] = [];
   const worded = axes.map(({ path, values, isLogarithmic = false }, axis): WordedAxis => {
     const names = { ...(NAMES[path] ?? { name: short[axis]!, quantity: short[axis]! }), isLogarithmic };
-    const controls = (values.length > MOST_WORDED ? [] : values).map((value) => {
+    const controls = (values.length > MAX_WORDED ? [] : values).map((value) => {
       const sentence = sentenceWith(scenario, { [path]: value });
       return sentence && differing(first, sentence);
     });
@@ -246,11 +246,11 @@ function rangeOf(controls: readonly Control[]): string {
   return namedOrCounted(controls.map(({ text }) => text));
 }
 
-const MOST_LISTED = 4;
+const MAX_LISTED = 4;
 
 /** `a, b or c`; many are only counted. */
 function namedOrCounted(labels: readonly string[]): string {
-  if (labels.length > MOST_LISTED) return `in ${labels.length} ways`;
+  if (labels.length > MAX_LISTED) return `in ${labels.length} ways`;
   return eitherOf(labels);
 }
 

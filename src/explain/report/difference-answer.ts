@@ -6,7 +6,7 @@ import type { DifferenceRow } from '../../run/result.js';
 import { isShown } from '../../run/sweep/many-comparisons.js';
 import { mean } from '../../run/sweep/statistics.js';
 import { capital, listed, sentences } from '../../words/list.js';
-import { counted, countText, countWord, factorText, LEAST_FACTOR } from '../../words/number.js';
+import { counted, countText, countWord, factorText, MIN_FACTOR } from '../../words/number.js';
 import type { MetricWords, Yardstick } from './metric-words.js';
 
 export interface Answer {
@@ -133,8 +133,8 @@ function elsewhereText(told: readonly DifferenceRow[], none: readonly Difference
 }
 
 /** Maximum number of values to list, and maximum length of an answer. */
-const MOST_NAMED = 2;
-const MOST_LETTERS = 60;
+const MAX_NAMED = 2;
+const MAX_LETTERS = 60;
 
 /**
  * Says which of three or more values is the best, and how far the others are behind.
@@ -158,7 +158,7 @@ export function rankingAnswer(rows: readonly DifferenceRow[], words: ComparisonW
   const overall = beaten.length > 0 ? ' overall' : '';
   const names = listed(equals.map(subject));
   const named = `${names} ${equals.length === 1 ? verb : verbs}${overall}`;
-  const isNamed = equals.length === 1 || named.length <= MOST_LETTERS;
+  const isNamed = equals.length === 1 || named.length <= MAX_LETTERS;
   const counts = `${countWord(equals.length)} of the ${countWord(values.length + 1)}`;
   const best = rangeText(
     rows.map((row) => row.baselineMean),
@@ -194,7 +194,7 @@ function behindText(behind: readonly (readonly DifferenceRow[])[], words: Compar
     return `${worse.length < rows.length ? `up to ${sharesText([largest(worse)])}` : sharesText(worse)} slower`;
   };
   const verb = isInShares ? 'is' : 'has';
-  if (behind.length > MOST_NAMED) {
+  if (behind.length > MAX_NAMED) {
     const others = `${capital(countWord(behind.length))} others ${isInShares ? 'are' : 'have'} ${amount(behind.flat())}`;
     return `${others}; the ${isInShares ? 'slowest' : 'worst'} is ${words.subject(worst[0]!.value)}.`;
   }
@@ -234,7 +234,7 @@ function hasShares(rows: readonly DifferenceRow[], { isSpeed }: MetricWords): bo
 /** `14 to 19 %`; above a factor of 2, `11 times`. */
 function sharesText(rows: readonly DifferenceRow[]): string {
   const factors = endsOf(rows.map(({ mean, baselineMean }) => Math.max(mean / baselineMean, baselineMean / mean)));
-  if (factors[1] >= LEAST_FACTOR) return `${[...new Set(factors.map(factorText))].join(' to ')} times`;
+  if (factors[1] >= MIN_FACTOR) return `${[...new Set(factors.map(factorText))].join(' to ')} times`;
   const shares = rows.map((row) => Math.max(1, Math.round(shareOf(row) * 100)));
   const [least, most] = endsOf(shares).map(countText);
   return least === most ? `${most} %` : `${least} to ${most} %`;
@@ -264,5 +264,5 @@ export function rangeText(values: readonly number[], unit: string): string {
 }
 
 function placesText(rows: readonly DifferenceRow[], { place }: ComparisonWords): string {
-  return rows.length > MOST_NAMED ? `in ${countWord(rows.length)} other cases` : listed(rows.map(place));
+  return rows.length > MAX_NAMED ? `in ${countWord(rows.length)} other cases` : listed(rows.map(place));
 }

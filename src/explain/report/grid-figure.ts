@@ -17,10 +17,10 @@ export interface Shown {
 }
 
 /** Maximum number of distinguishable lines. More go into panels. */
-const MOST_LINES = SERIES_COLORS.length;
+const MAX_LINES = SERIES_COLORS.length;
 /** Maximum number of panels. A note says how many are omitted. */
-const MOST_PANELS = 36;
-const MOST_ROWS = 60;
+const MAX_PANELS = 36;
+const MAX_ROWS = 60;
 
 /** Every cell of a sweep: lines along an axis of numbers, or else bars. Undefined for a single cell. */
 export function gridFigure(grid: Grid, { title, label }: Shown): PaperFigure | undefined {
@@ -46,11 +46,11 @@ export function gridFigure(grid: Grid, { title, label }: Shown): PaperFigure | u
       all,
     )!;
     const series = dotsOf(telling, all, (cell) => nameBy(compared === undefined ? [] : [compared])({ cell }));
-    if (series.length <= MOST_LINES) return { ...frameOf(telling), series };
+    if (series.length <= MAX_LINES) return { ...frameOf(telling), series };
     const panels = series.map((each) => ({ title: each.name, series: [{ ...each, name: '' }] }));
     return { ...frameOf(telling), ...limited(panels) };
   }
-  if (lines.length > MOST_LINES) return { ...frameOf(along), ...limited(panelsOf(all, { along, others, compared })) };
+  if (lines.length > MAX_LINES) return { ...frameOf(along), ...limited(panelsOf(all, { along, others, compared })) };
   return {
     ...frameOf(along),
     series: lines.flatMap(([name, own]) => [lineOf(along, name, own), ...measuredOf(grid, along, [name, own])]),
@@ -69,14 +69,14 @@ interface Roles {
 
 /** The compared values are the lines of each panel. If they are too many, each gets a panel, with its rivals behind it. */
 function panelsOf(all: readonly GridCell[], { along, others, compared }: Roles): readonly LinePanel[] {
-  const colored = [compared, ...others].find((axis) => axis !== undefined && axis.values.length <= MOST_LINES);
+  const colored = [compared, ...others].find((axis) => axis !== undefined && axis.values.length <= MAX_LINES);
   const panels = [...groupBy(all, nameBy(others.filter((axis) => axis !== colored)))].map(([title, own]) => ({
     title,
     series: [...groupBy(own, nameBy(colored === undefined ? [] : [colored]))].map(([name, line]) =>
       lineOf(along, name, line),
     ),
   }));
-  if (colored !== undefined || panels.length > MOST_PANELS) return panels;
+  if (colored !== undefined || panels.length > MAX_PANELS) return panels;
   return panels.map((panel) => ({
     ...panel,
     others: panels.flatMap((other) => (other === panel ? [] : other.series)),
@@ -84,8 +84,8 @@ function panelsOf(all: readonly GridCell[], { along, others, compared }: Roles):
 }
 
 function limited<Panel>(panels: readonly Panel[]): { readonly panels: readonly Panel[]; readonly note?: string } {
-  if (panels.length <= MOST_PANELS) return { panels };
-  return { panels: panels.slice(0, MOST_PANELS), note: leftOutText(MOST_PANELS, panels.length, 'panels') };
+  if (panels.length <= MAX_PANELS) return { panels };
+  return { panels: panels.slice(0, MAX_PANELS), note: leftOutText(MAX_PANELS, panels.length, 'panels') };
 }
 
 function leftOutText(shown: number, all: number, what: string): string {
@@ -121,7 +121,7 @@ function bars(grid: Grid, all: readonly GridCell[], label: string): Omit<RankFig
   const rowOf =
     compared === undefined ? nameBy(varied) : ({ cell }: GridCell) => labelOf(compared, cell[compared.path]);
   const every = [...new Set(all.map(rowOf))];
-  const rows = every.slice(0, MOST_ROWS);
+  const rows = every.slice(0, MAX_ROWS);
   const leaders = leadersOf(grid, all);
   const groups = groupBy(all, nameBy(compared === undefined ? [] : varied.filter((axis) => axis !== compared)));
   const { panels, note } = limited(

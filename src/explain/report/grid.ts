@@ -1,10 +1,10 @@
 import { groupBy } from '../../engine/index.js';
 import { boundText, significant } from '../../report/numbers.js';
-import { isMoreBetter, LEAST_SHARE } from '../../report/sweep-focus.js';
+import { isMoreBetter, MIN_SHARE } from '../../report/sweep-focus.js';
 import { hasLowerBound } from '../../run/metrics.js';
 import type { CellResult } from '../../run/sweep/cell.js';
 import { confidenceInterval, type Interval } from '../../run/sweep/statistics.js';
-import { countText, factorText, LEAST_FACTOR } from '../../words/number.js';
+import { countText, factorText, MIN_FACTOR } from '../../words/number.js';
 import type { ArticleCell, ArticleRow, ArticleTable } from './article.js';
 import { labelOf, settingOf, type VariedScenario, type WordedAxis } from './axis-words.js';
 import { metricWords } from './metric-words.js';
@@ -38,7 +38,7 @@ export interface GridCell {
 }
 
 /** An axis with more values gets rows instead of columns. */
-const MOST_COLUMNS = 4;
+const MAX_COLUMNS = 4;
 
 /** The metric's mean in each cell, in the order of the sweep. */
 export function gridCells({ cells, metric, measured }: Grid): readonly GridCell[] {
@@ -71,7 +71,7 @@ export function gridTable(grid: Grid, runs: RunList): GridTable {
   const all = gridCells(grid);
   const varied = axes.filter(({ values }) => values.length > 1);
   const hasMeasured = all.some(({ measured }) => measured !== undefined);
-  const fitting = varied.length > 1 && compared ? varied.filter(({ values }) => values.length <= MOST_COLUMNS) : [];
+  const fitting = varied.length > 1 && compared ? varied.filter(({ values }) => values.length <= MAX_COLUMNS) : [];
   const across = fitting.find((axis) => axis === compared) ?? fitting[0];
   const down = axes.filter((axis) => axis !== across);
   const unit = unitText(grid, grid.metric);
@@ -145,13 +145,13 @@ function gainOf(
 ): { readonly text: string; readonly isInsignificant: boolean } {
   const { mean } = first.interval;
   const difference = second.interval.mean - mean;
-  if (Math.abs(difference) <= LEAST_SHARE * Math.abs(mean)) return { text: 'the same', isInsignificant: false };
+  if (Math.abs(difference) <= MIN_SHARE * Math.abs(mean)) return { text: 'the same', isInsignificant: false };
   const size = Math.abs(difference);
   const amount =
     mean === 0 ? `${significant(size, 3)}${unitText(grid, grid.metric)}` : `${countText((100 * size) / mean)} %`;
   const times = second.interval.mean / mean;
   const text =
-    mean > 0 && times >= LEAST_FACTOR ? `${factorText(times)} times` : `${difference < 0 ? '−' : '+'}${amount}`;
+    mean > 0 && times >= MIN_FACTOR ? `${factorText(times)} times` : `${difference < 0 ? '−' : '+'}${amount}`;
   const pairs = [...second.values].flatMap(([run, value]) =>
     first.values.has(run) ? value - first.values.get(run)! : [],
   );

@@ -21,14 +21,14 @@ export function runArticle(
     table: { head: ['', 'mean', 'p99'], rows: metricRows(result) },
     notes: [
       result.timeline
-        .slice(0, MOST_EVENTS)
+        .slice(0, MAX_EVENTS)
         .map(({ timeMs, text }) => `${(timeMs / 1000).toFixed(2)} s ${text}`)
         .join(' · '),
     ],
   };
 }
 
-const MOST_EVENTS = 12;
+const MAX_EVENTS = 12;
 
 /** The most important metrics in words. Quantities that were measured many times have a mean and a 99th percentile. */
 function metricRows({ metrics }: RunResult): ArticleRow[] {

@@ -1,6 +1,6 @@
 import type { PaperFigure } from '../../report/figure.js';
 import { significant } from '../../report/numbers.js';
-import { type Focus, focusOf, LEAST_SHARE, type Swept } from '../../report/sweep-focus.js';
+import { type Focus, focusOf, MIN_SHARE, type Swept } from '../../report/sweep-focus.js';
 import type { Assertion } from '../../run/assertions.js';
 import { hasLowerBound } from '../../run/metrics.js';
 import type { DifferenceRow } from '../../run/result.js';
@@ -165,10 +165,10 @@ function intervalsText(grid: Grid, figure: PaperFigure | undefined): string {
   return `The ${'rows' in figure ? 'whiskers' : 'bands'} show their 95 % confidence intervals.`;
 }
 
-const MOST_OTHERS = 5;
+const MAX_OTHERS = 5;
 
 function alsoDifferentText(grid: Grid, { alsoDifferent }: Focus): string {
-  const others = alsoDifferent.slice(0, MOST_OTHERS).map((metric) => {
+  const others = alsoDifferent.slice(0, MAX_OTHERS).map((metric) => {
     const own = { ...grid, metric, cells: inReadableUnit(grid.cells, metric) };
     const means = gridCells(own).map(({ interval }) => interval.mean);
     return `${metric} (${rangeText(means, unitText(own, metric))})`;
@@ -259,7 +259,7 @@ function placeOf(axes: readonly WordedAxis[], cell: GridCell['cell']): string {
 
 function isFlat(all: readonly GridCell[]): boolean {
   const first = all[0]?.interval.mean ?? 0;
-  return all.every(({ interval }) => Math.abs(interval.mean - first) <= LEAST_SHARE * Math.abs(first));
+  return all.every(({ interval }) => Math.abs(interval.mean - first) <= MIN_SHARE * Math.abs(first));
 }
 
 /** How the metric changes along the only axis or between samples, or what it is if there is neither. */

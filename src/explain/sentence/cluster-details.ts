@@ -111,7 +111,7 @@ const SIZE = 'cluster.prefill.size';
 const QUOTA = 'cluster.raft.quota-backend-bytes';
 
 /** What a version of a key takes in the file besides its value, at most. */
-const MOST_BYTES_PER_VERSION = 200;
+const MAX_BYTES_PER_VERSION = 200;
 
 /** How large the databases are when the run begins, and how large they may get: `each member starts with a database of 2 GB`. */
 function databaseDetails(described: Described): Details {
@@ -127,7 +127,7 @@ function databaseDetails(described: Described): Details {
   const gone = removal('cluster.prefill', [{ path: 'cluster.prefill' }]);
   if (contents !== undefined) return [[`${who} starts with ${contents}`, gone]];
   const { sizeBytes, keys, history, freeRatio } = prefill;
-  const leastBytes = (keys + history) * MOST_BYTES_PER_VERSION;
+  const leastBytes = (keys + history) * MAX_BYTES_PER_VERSION;
   const size = sizeControl({ id: SIZE, label: 'size of the database file at the start', bytes: sizeBytes, leastBytes });
   const content = history > keys ? ', most of it old revisions' : freeRatio > 0.5 ? ', most of it free pages' : '';
   const limit = hasQuota ? [`${content === '' ? '' : ','} and has a backend quota of `, quota] : [];

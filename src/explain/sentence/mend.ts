@@ -5,7 +5,7 @@ import { readScenario } from '../read-scenario.js';
 import { withoutValue, withWritten } from './splice.js';
 
 /** Maximum number of repairs: a list of axes can hold many invalid values. */
-const MOST_REPAIRS = 60;
+const MAX_REPAIRS = 60;
 
 /**
  * Repairs settings that another change has invalidated, such as a fault whose member no longer exists.
@@ -14,7 +14,7 @@ const MOST_REPAIRS = 60;
  */
 export function mended(text: string): string {
   let valid = text;
-  for (let repairs = 0; repairs < MOST_REPAIRS; repairs++) {
+  for (let repairs = 0; repairs < MAX_REPAIRS; repairs++) {
     const parsed = readScenario(valid);
     if (parsed.ok) return valid;
     const repaired = repair(valid, parsed.errors[0]!);
@@ -27,7 +27,7 @@ export function mended(text: string): string {
 /** Takes out the values of a sweep that no longer fit the scenario. Looking for them takes longer than a frame. */
 export function withValidSweep(text: string): string {
   let valid = text;
-  for (let repairs = 0; repairs < MOST_REPAIRS; repairs++) {
+  for (let repairs = 0; repairs < MAX_REPAIRS; repairs++) {
     const parsed = readScenario(valid, { sweep: 'by-value' });
     if (parsed.ok) return valid;
     // From the end, so that the places of the others stay.

@@ -14,7 +14,7 @@ export interface OptionPlace {
   readonly isOne?: boolean;
 }
 
-const LONGEST_DRAGGED_US = 60e6;
+const MAX_DRAGGED_US = 60e6;
 
 /** A word for the value of an option, which can be changed if its type has a control. */
 export function optionControl(option: OptionDeclaration, written: unknown, place: OptionPlace): SentencePart {
@@ -24,7 +24,7 @@ export function optionControl(option: OptionDeclaration, written: unknown, place
   const number = typeof read === 'number' ? read : 0;
   switch (option.type) {
     case 'duration':
-      return durationControl({ id, label, us: number, maxUs: LONGEST_DRAGGED_US, edit });
+      return durationControl({ id, label, us: number, maxUs: MAX_DRAGGED_US, edit });
     case 'ratio':
       return countControl({
         id,

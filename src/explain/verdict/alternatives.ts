@@ -38,7 +38,7 @@ export function alternativesOf(settings: ResolvedScenario, figure: VerdictMetric
 }
 
 /** Differences below this share are not worth a change. */
-const LEAST_SHARE = 0.03;
+const MIN_SHARE = 0.03;
 
 /** How an alternative compares in several replications, each with the same random numbers. */
 export interface Comparison {
@@ -63,7 +63,7 @@ export function compare(alternative: Alternative, values: readonly number[], oth
   const base = Math.max(Math.abs(values[0]!), 1e-9);
   const change = (value - values[0]!) / base;
   const isClear = (ciLow > 0 || ciHigh < 0) && Math.sign(mean) === Math.sign(change);
-  return { alternative, value, change, isChance: !isClear || Math.abs(change) < LEAST_SHARE };
+  return { alternative, value, change, isChance: !isClear || Math.abs(change) < MIN_SHARE };
 }
 
 /** The most informative comparison: the largest significant difference, or else the first. */

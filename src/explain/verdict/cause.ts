@@ -21,7 +21,7 @@ export function causeText(run: SummarizedRun, findings: Findings): string {
 }
 
 /** Longer lists are shortened. */
-const MOST_LISTED = 3;
+const MAX_LISTED = 3;
 
 /** In how many ways `size` of `count` things can be chosen. */
 function choices(count: number, size: number): number {
@@ -146,7 +146,7 @@ class Argument {
       const total = amountOf(this.run.summary, { ...own[0]!, window: WHOLE_RUN });
       const isMost = kind !== 'slow' || sum(own, ({ amount }) => amount) > total / 2;
       if (own.length === all && isMost) return nouns;
-      if (own.length > MOST_LISTED)
+      if (own.length > MAX_LISTED)
         return `${nouns} of ${counted(own.length, 'episode')} from ${secondsText(own[0]!.fromUs)} on`;
       return `${nouns} ${listed(own.map((each) => (isCount ? spanText(each) : `at ${secondsText(each.fromUs)}`)))}`;
     });
@@ -189,7 +189,7 @@ class Argument {
   private statement(findings: readonly FaultFinding[], [one, many]: readonly [string, string]): string {
     if (findings.length === 0) return '';
     const who =
-      findings.length > 2 * MOST_LISTED
+      findings.length > 2 * MAX_LISTED
         ? counted(findings.length, 'fault')
         : this.list(findings.map(({ fault }) => fault));
     return `${capital(who)} ${findings.length === 1 ? one : many}.`;
@@ -200,7 +200,7 @@ class Argument {
     const { without, member = 'no member', insteadOf = 'none' } = retargeted;
     const { target, atUs, everyUs } = this.run.settings.faults[fault]!;
     const line = `the fault aimed at ${target === 'leader' ? 'the' : 'a'} ${target} ${everyUs > 0 ? 'from' : 'at'} ${secondsText(atUs)}`;
-    const others = without.length > MOST_LISTED ? counted(without.length, 'other fault') : this.list(without);
+    const others = without.length > MAX_LISTED ? counted(without.length, 'other fault') : this.list(without);
     return `Without ${others}, ${line} hits ${member} instead of ${insteadOf}.`;
   }
 

@@ -8,7 +8,7 @@ import { spreadText } from './range.js';
 import { type JudgedRun, verdictOf } from './verdict.js';
 
 /** Smaller differences are not worth a sentence. */
-const LEAST_SHARE = 0.03;
+const MIN_SHARE = 0.03;
 /** Safety violations are not compared. */
 const INCOMPARABLE = ['acknowledged_writes_lost'];
 
@@ -33,7 +33,7 @@ export function differenceVerdict(
   if (figure === undefined || INCOMPARABLE.includes(figure.metric)) return undefined;
   const [now, before] = [run, other].map(({ result }) => result.metrics[figure.metric]?.value);
   if (now === undefined || before === undefined) return undefined;
-  const isSame = Math.abs(now - before) <= LEAST_SHARE * Math.max(Math.abs(before), 1e-9);
+  const isSame = Math.abs(now - before) <= MIN_SHARE * Math.max(Math.abs(before), 1e-9);
   const was = metricText(other.result, figure.metric)!;
   const instead = `${own.answer.slice(0, -1)}, ${isSame ? 'and' : 'instead of'} ${was}${isSame ? ' without the change' : ''}.`;
   return {

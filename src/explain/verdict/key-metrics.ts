@@ -129,7 +129,7 @@ const KINDS: readonly MetricKind[] = [
   },
 ];
 
-const MOST = 4;
+const MAX_METRICS = 4;
 
 /** The few metrics that matter beside the answer. */
 export function keyMetricsOf({ metrics }: RunResult, answered: string | undefined): readonly KeyMetric[] {
@@ -137,7 +137,7 @@ export function keyMetricsOf({ metrics }: RunResult, answered: string | undefine
     const value = metrics[metric]?.value;
     return value !== undefined && metric !== answered && (matters?.(value, metrics) ?? true);
   })
-    .slice(0, MOST)
+    .slice(0, MAX_METRICS)
     .map(({ metric, label, help }) => ({ metric, label, help, text: metricText({ metrics }, metric)! }));
 }
 

@@ -4,8 +4,8 @@ import {
   absencesIn,
   type Damage,
   type DamageKind,
+  MIN_OUTAGE_US,
   requestsHit,
-  SHORTEST_OUTAGE_US,
   slicesIn,
 } from '../../run/experiments/damage.js';
 import { requestsIn, slowIn } from '../../run/experiments/slices.js';
@@ -200,7 +200,7 @@ function outage(run: RunSummary, all: readonly Damage[]): Observation {
         : '';
   const stuck = run.stalls.find(({ fromUs }) => fromUs === worst.fromUs)?.stuck;
   const cluster =
-    stuck === undefined || stuck.clusterUs < SHORTEST_OUTAGE_US
+    stuck === undefined || stuck.clusterUs < MIN_OUTAGE_US
       ? 'The cluster could take writes all along'
       : `The cluster could take writes again after ${durationText(stuck.clusterUs)}`;
   const apart = stuck && `${cluster}${all.length > 1 ? ' in the longest' : ''}, but ${stuckText(stuck)}.`;

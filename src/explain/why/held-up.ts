@@ -181,7 +181,7 @@ function latenessText(recording: Recording, wait: Wait): string | undefined {
 }
 
 /** A shorter part of a wait does not explain it. */
-const LEAST_SHARE = 0.2;
+const MIN_SHARE = 0.2;
 
 function leaderlessText({ states, members }: Recording, { fromUs, toUs, involved }: Wait): string | undefined {
   const { atUs, values } = states[involved[0]!]!.leader;
@@ -189,5 +189,5 @@ function leaderlessText({ states, members }: Recording, { fromUs, toUs, involved
   for (const [i, sinceUs] of atUs.entries()) {
     if (values[i] === -1) withoutUs += Math.max(0, Math.min(atUs[i + 1] ?? toUs, toUs) - Math.max(sinceUs, fromUs));
   }
-  return withoutUs > LEAST_SHARE * (toUs - fromUs) ? say.hadNoLeader(members[involved[0]!]!, withoutUs) : undefined;
+  return withoutUs > MIN_SHARE * (toUs - fromUs) ? say.hadNoLeader(members[involved[0]!]!, withoutUs) : undefined;
 }

@@ -19,7 +19,7 @@ interface Wanted {
 }
 
 /** Maximum number of messages to search. */
-const MOST = 100_000;
+const MAX_MESSAGES = 100_000;
 
 /** Finds single messages around a time. */
 export class MessageSearch {
@@ -38,7 +38,7 @@ export class MessageSearch {
     const { sentUs, index, entries, reject } = this.messages.columns;
     const { covers, reaches } = wanted;
     const begin = lastUntil(sentUs, wanted.sinceUs - 1) + 1;
-    for (let row = begin; row < Math.min(sentUs.length, begin + MOST); row++) {
+    for (let row = begin; row < Math.min(sentUs.length, begin + MAX_MESSAGES); row++) {
       if (!this.fits(row, wanted) || reject[row] === 1) continue;
       if (covers !== undefined && !(index[row]! < covers && covers <= index[row]! + entries[row]!)) continue;
       if (reaches !== undefined && index[row]! < reaches) continue;
@@ -52,7 +52,7 @@ export class MessageSearch {
     const { sentUs, processedUs } = this.messages.columns;
     let last: number | undefined;
     const end = lastUntil(sentUs, wanted.untilUs);
-    for (let row = end; row >= Math.max(0, end - MOST) && sentUs[row]! >= wanted.sinceUs; row--) {
+    for (let row = end; row >= Math.max(0, end - MAX_MESSAGES) && sentUs[row]! >= wanted.sinceUs; row--) {
       if (!this.fits(row, wanted) || !(processedUs[row]! <= wanted.untilUs)) continue;
       if (last === undefined || processedUs[row]! > processedUs[last]!) last = row;
     }

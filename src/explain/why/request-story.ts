@@ -31,7 +31,7 @@ interface RequestStory {
 }
 
 /** Stages shorter than this share of the wait are not shown. */
-const LEAST_SHARE = 0.01;
+const MIN_SHARE = 0.01;
 /** A request counts as slow at this multiple of the usual latency. */
 const SLOW = 1.25;
 
@@ -65,7 +65,7 @@ export function requestStory(recording: Recording, routes: readonly Route[], row
         ? answeredText()
         : sentences(failureText(recording, row), outcome === 'waiting' ? say.stillWaiting() : ''),
     rows: stages
-      .filter((stage) => durationOf([stage]) >= LEAST_SHARE * tookUs)
+      .filter((stage) => durationOf([stage]) >= MIN_SHARE * tookUs)
       .map((stage) => ({
         ...stage,
         text: stageText(stage, members),

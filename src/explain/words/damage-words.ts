@@ -1,4 +1,4 @@
-import { type DamageKind, type Measure, SHORTEST_OUTAGE_US } from '../../run/experiments/damage.js';
+import { type DamageKind, type Measure, MIN_OUTAGE_US } from '../../run/experiments/damage.js';
 import { durationText } from '../../words/duration.js';
 import { counted, countWord, timesText } from '../../words/number.js';
 
@@ -55,7 +55,7 @@ export const DAMAGE_WORDS: Readonly<Record<DamageKind, DamageWords>> = {
   outage: {
     noun: 'the outages',
     one: 'the outage',
-    clause: (us) => (us < SHORTEST_OUTAGE_US / 2 ? 'writes do not stall' : `writes stall for ${durationText(us)}`),
+    clause: (us) => (us < MIN_OUTAGE_US / 2 ? 'writes do not stall' : `writes stall for ${durationText(us)}`),
   },
   failed: {
     noun: 'the failures',

@@ -3,7 +3,7 @@ import type { CallEnd, PolicyEnv } from './policy.js';
 
 const STATUS_TIMEOUT_US = 2_000_000;
 /** Members are not asked more often than this, however many responses invalidate the hint. */
-export const LEAST_INTERVAL_US = 1_000_000;
+export const MIN_INTERVAL_US = 1_000_000;
 
 /** Errors of the leader which suggest that it no longer leads. */
 export const DOUBTFUL: ReadonlySet<StatusCode> = new Set(['Unavailable', 'DeadlineExceeded', 'FailedPrecondition']);
@@ -87,10 +87,10 @@ export class LeaderTracker implements LeaderHint {
     this.generationBeganUs = this.env.nowUs;
   }
 
-  /** Asks now, or as soon as `LEAST_INTERVAL_US` allows. */
+  /** Asks now, or as soon as `MIN_INTERVAL_US` allows. */
   private askSoon(): void {
     if (this.willAsk) return;
-    const waitUs = this.askedUs + LEAST_INTERVAL_US - this.env.nowUs;
+    const waitUs = this.askedUs + MIN_INTERVAL_US - this.env.nowUs;
     if (waitUs <= 0) {
       this.ask();
       return;

@@ -1,5 +1,5 @@
 import type { Stream } from '../../engine/index.js';
-import { DOUBTFUL, LEAST_INTERVAL_US, type LeaderHint, type TrackerSettings } from './leader-tracker.js';
+import { DOUBTFUL, type LeaderHint, MIN_INTERVAL_US, type TrackerSettings } from './leader-tracker.js';
 import type { CallEnd, PolicyEnv } from './policy.js';
 
 const STATUS_TIMEOUT_US = 5_000_000;
@@ -60,7 +60,7 @@ export class StatusTracker implements LeaderHint {
   private schedulePromptly(): void {
     const waitUs = Math.max(
       this.draws.uniform() * this.settings.rediscoveryUs,
-      this.askedUs + LEAST_INTERVAL_US - this.env.nowUs,
+      this.askedUs + MIN_INTERVAL_US - this.env.nowUs,
     );
     // If a round is due sooner, no other one is needed.
     if (this.dueUs <= this.env.nowUs || this.env.nowUs + waitUs < this.dueUs) this.schedule(waitUs);

@@ -56,7 +56,7 @@ interface ConnectionOwner {
 
 /** As large as gRPC's window becomes on a fast connection, and how often the sender looks whether there is room. */
 const STREAM_WINDOW_BYTES = 4 * 1024 * 1024;
-const LOOK_US = 1_000;
+const POLL_INTERVAL_US = 1_000;
 
 /** One client connection as the server sees it. */
 export class ClientConnection {
@@ -162,7 +162,8 @@ export class ClientConnection {
   private whenRoom(next: (isOpen: boolean) => void): void {
     const { simulator, program } = this.server.parts;
     const look = (): void => {
-      if (this.open && this.end.unsentBytes > STREAM_WINDOW_BYTES) simulator.schedule(LOOK_US, look, undefined);
+      if (this.open && this.end.unsentBytes > STREAM_WINDOW_BYTES)
+        simulator.schedule(POLL_INTERVAL_US, look, undefined);
       else program.run(0, next, this.open);
     };
     look();

@@ -16,7 +16,7 @@ export interface ElectionTimerParts {
 }
 
 /** etcd refuses more: its flag says "election-timeout too long, should be set less than 50000ms". */
-export const LONGEST_ELECTION_TIMEOUT_US = 50_000_000;
+export const MAX_ELECTION_TIMEOUT_US = 50_000_000;
 
 /**
  * How many heartbeat intervals an election timeout has to last.
@@ -32,8 +32,7 @@ export function leastHeartbeats({ electionTimer }: Pick<RaftSettings, 'electionT
 export function refusedTimeouts(settings: RaftSettings): string | undefined {
   const { electionTimeoutUs, heartbeatIntervalUs } = settings;
   const [flag, least] = [`--election-timeout[${electionTimeoutUs / 1000}ms]`, leastHeartbeats(settings)];
-  if (electionTimeoutUs > LONGEST_ELECTION_TIMEOUT_US)
-    return `${flag} is too long, and should be set less than 50000ms`;
+  if (electionTimeoutUs > MAX_ELECTION_TIMEOUT_US) return `${flag} is too long, and should be set less than 50000ms`;
   if (electionTimeoutUs >= least * heartbeatIntervalUs) return undefined;
   return `${flag} should be at least as ${least} times as --heartbeat-interval[${heartbeatIntervalUs / 1000}ms]`;
 }
@@ -139,8 +138,8 @@ export interface FirstTicksParts extends Pick<ProcessContext, 'simulator' | 'pro
 }
 
 /** How often a member looks whether it has peers by now, and for how long. etcd: rafthttp.ConnReadTimeout. */
-const LOOK_US = 50_000;
-const PATIENCE_US = 5_000_000;
+const POLL_INTERVAL_US = 50_000;
+const TIMEOUT_US = 5_000_000;
 
 /**
  * A member that has started does not wait for a whole election timeout. One that is alone has only one tick left. The others
@@ -162,11 +161,11 @@ export function skipFirstTicks(parts: FirstTicksParts, members: number, isRestar
     skip(1);
     return;
   }
-  const untilUs = simulator.nowUs + PATIENCE_US;
+  const untilUs = simulator.nowUs + TIMEOUT_US;
   const look = (): void => {
     if (!program.alive) return;
     if (peers.connectedCount > 1) skip(2);
-    else if (simulator.nowUs < untilUs) simulator.schedule(LOOK_US, look, undefined);
+    else if (simulator.nowUs < untilUs) simulator.schedule(POLL_INTERVAL_US, look, undefined);
   };
-  simulator.schedule(LOOK_US, look, undefined);
+  simulator.schedule(POLL_INTERVAL_US, look, undefined);
 }

@@ -6,12 +6,12 @@ import type { Member } from './member.js';
 /** A learner may be promoted if it has this share of the leader's log. Source: etcd, server.go (readyPercentThreshold). */
 const READY_SHARE = 0.9;
 /** Source: etcd, server.go (--max-learners). */
-const MOST_LEARNERS = 1;
+const MAX_LEARNERS = 1;
 
 /** Etcd's error if it refuses to add a learner. Source: etcd, membership/cluster.go (ValidateConfigurationChange). */
 export function refusedLearner(leader: Member, id: MemberId): string | undefined {
   if ([...leader.voters, ...leader.learners].includes(id)) return ETCD_ERRORS.peerExists.text;
-  return leader.learners.length >= MOST_LEARNERS ? ETCD_ERRORS.tooManyLearners.text : undefined;
+  return leader.learners.length >= MAX_LEARNERS ? ETCD_ERRORS.tooManyLearners.text : undefined;
 }
 
 /** Etcd's error if it refuses to promote a learner. Source: etcd, server.go (mayPromoteMember, isLearnerReady). */

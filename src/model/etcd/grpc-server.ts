@@ -24,7 +24,7 @@ interface WatchStream {
 const SLOW_STREAM = { waiting: 128, bytesPerSec: 200e6 };
 
 /** After so many election timeouts without a leader, streams end that require one. etcd: maxNoLeaderCnt. */
-const MOST_LEADERLESS = 3;
+const MAX_LEADERLESS = 3;
 
 /** A member's gRPC server on the client port: calls and watch streams, over any number of connections. */
 export class GrpcServer {
@@ -119,7 +119,7 @@ export class GrpcServer {
   private checkLeader(): void {
     const { simulator, config } = this.parts;
     this.leaderless = this.hasLeader ? 0 : this.leaderless + 1;
-    if (this.leaderless >= MOST_LEADERLESS) {
+    if (this.leaderless >= MAX_LEADERLESS) {
       for (const { connection, frameId, requiresLeader } of [...this.streams.values()]) {
         if (requiresLeader) connection.endStream(frameId, ETCD_ERRORS.noLeader);
       }

@@ -20,7 +20,7 @@ const STREAM_BUFFER_BYTES = 4096 * 1024;
  */
 const FRAMING_BYTES: Readonly<Record<StreamKind, number>> = { appends: 0, messages: 36 };
 /** How often a writer that is blocked looks whether its socket has room again. */
-const LOOK_US = 20_000;
+const POLL_INTERVAL_US = 20_000;
 /** A reader dials at most this often. rafthttp: DialRetryFrequency. */
 const REDIAL_US = 100_000;
 /**
@@ -138,7 +138,8 @@ export class StreamWriter {
       const { blocked } = this;
       this.blocked = [];
       for (const { frame, bytes } of blocked) this.write(frame, bytes);
-    } else if (simulator.nowUs < untilUs) this.timer = simulator.startTimer(LOOK_US, this.waitForRoom, untilUs);
+    } else if (simulator.nowUs < untilUs)
+      this.timer = simulator.startTimer(POLL_INTERVAL_US, this.waitForRoom, untilUs);
     else {
       this.fail();
       this.link.failed();

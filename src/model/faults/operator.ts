@@ -7,9 +7,9 @@ import type { FaultEnv } from './fault.js';
 type Operated = Pick<FaultEnv, 'simulator' | 'members' | 'refused' | 'upgraded'>;
 
 /** Polling interval of an operator's script. */
-const LOOK_US = 20_000;
+const POLL_INTERVAL_US = 20_000;
 /** A change that had no effect is retried after this time. */
-const PATIENCE_US = 2_000_000;
+const TIMEOUT_US = 2_000_000;
 /** How long an operator waits for a leader to hand over. */
 const HAND_OVER_US = 7_000_000;
 
@@ -115,13 +115,13 @@ function* handOver({ simulator, members }: Operated, member: Member): Process {
 export function* insist(simulator: Simulator, holds: () => boolean, ask: () => void): Process {
   while (!holds()) {
     ask();
-    const untilUs = simulator.nowUs + PATIENCE_US;
+    const untilUs = simulator.nowUs + TIMEOUT_US;
     yield* until(simulator, () => holds() || simulator.nowUs >= untilUs);
   }
 }
 
 export function* until(simulator: Simulator, holds: () => boolean): Process {
-  while (!holds()) yield* sleep(simulator, LOOK_US);
+  while (!holds()) yield* sleep(simulator, POLL_INTERVAL_US);
 }
 
 export function leaderOf(members: readonly Member[]): Member | undefined {

@@ -26,7 +26,7 @@ export const MAX_WINDOW_BYTES = 3 * 1024 * 1024;
 /** A new socket's send buffer, and what each packet takes of it besides its payload. Measured on Linux with `ss -m`. */
 const SEND_BUFFER = { bytes: 69_120, packetOverheadBytes: 832 } as const;
 /** Linux fills a packet up to half of the peer's initial window of 64 KiB (tcp_bound_to_half_wnd). */
-const MOST_QUEUED_SEGMENTS = 22;
+const MAX_QUEUED_SEGMENTS = 22;
 export const MIN_RTO_US = 200_000;
 export const MAX_RTO_US = 120_000_000;
 /** How long tcp_retries2 = 15 lasts with an RTO of 200 ms: (2^10 - 1) * 0.2 s + 6 * 120 s. */
@@ -50,7 +50,7 @@ export function packetsOf(sizeBytes: number, packetBytes = SEGMENT_BYTES): numbe
  * Measured with an MTU of 1500: 44 kB without segmentation offload, and 96 kB with it.
  */
 export function sendBufferBytes(packetBytes: number): number {
-  const payloadBytes = Math.min(packetBytes, MOST_QUEUED_SEGMENTS * SEGMENT_BYTES);
+  const payloadBytes = Math.min(packetBytes, MAX_QUEUED_SEGMENTS * SEGMENT_BYTES);
   return payloadBytes * Math.ceil(SEND_BUFFER.bytes / (payloadBytes + SEND_BUFFER.packetOverheadBytes));
 }
 

@@ -12,7 +12,7 @@ const MANY = 3000;
 /** With more dots than this per pixel of the chart's width, they run into each other. */
 const DENSE = 12;
 /** More crosses than this leave no room for numbers beside them. */
-const MOST_COUNTED = 20;
+const MAX_COUNTED = 20;
 /** How far from a dot the pointer may be, in pixels. */
 const REACH = 14;
 
@@ -143,7 +143,7 @@ function failureCounts(recording: Recording, scene: Scene): Markish {
   const { error } = recording.requests.columns;
   const dots = visibleRequests(recording, { ...scene, limitMs: scene.limit });
   const failed = dots.filter(({ row }) => error[row]! >= 0);
-  if (failed.length > MOST_COUNTED) return null;
+  if (failed.length > MAX_COUNTED) return null;
   const several = failed.filter(({ count }) => count > 1);
   const places = several.map(({ row }) => placeOf(recording, scene, row));
   return text(several, {

@@ -3,7 +3,7 @@ import type { Recording } from '../../explain/recording/recording.js';
 import { lengthS, secondsAt } from './time.js';
 
 const WIDTHS_S = [0.001, 0.01, 0.1, 0.2, 0.5, 1, 2, 5, 10, 30, 60, 300, 600, 3600];
-const MOST_BARS = 75;
+const MAX_BARS = 75;
 
 /** How often something happened in equal stretches of time. */
 export interface Rates {
@@ -15,7 +15,7 @@ export interface Rates {
 
 /** Seconds per bar, so that a time axis of this length has enough bars and not too many. */
 export function barWidthS(endS: number): number {
-  return WIDTHS_S.find((width) => endS / width <= MOST_BARS) ?? WIDTHS_S.at(-1)!;
+  return WIDTHS_S.find((width) => endS / width <= MAX_BARS) ?? WIDTHS_S.at(-1)!;
 }
 
 /** From this length on, a run is counted in whole seconds, s. */

@@ -11,7 +11,7 @@ const SCALE = 1.5;
 const EDGE = 24;
 const CAPTION = 30;
 /** Few enough for a small file, and enough for smooth edges. */
-const MOST_COLORS = 64;
+const MAX_COLORS = 64;
 const SVG = 'http://www.w3.org/2000/svg';
 
 /**
@@ -41,7 +41,7 @@ export async function animationOf(lengthS: number, progress: (share: number) => 
     await image.decode();
     context.drawImage(image, 0, 0, canvas.width, canvas.height);
     const { data } = context.getImageData(0, 0, canvas.width, canvas.height);
-    const palette = quantize(data, MOST_COLORS);
+    const palette = quantize(data, MAX_COLORS);
     gif.writeFrame(applyPalette(data, palette), canvas.width, canvas.height, { palette, delay: 1000 / RATE });
     progress((frame + 1) / frames);
     atUs += (player.speed.value * 1e6) / RATE;

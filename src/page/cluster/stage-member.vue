@@ -22,7 +22,7 @@ const props = defineProps<{
 const emit = defineEmits<{ pick: [beside: DOMRect] }>();
 
 const SQUARE = 10;
-const MOST_LETTERS = 18;
+const MAX_LETTERS = 18;
 
 const spot = computed(() => props.layout.members[props.number]!);
 const side = computed(() => props.layout.sides[props.number]!);
@@ -81,7 +81,7 @@ const lines = computed(() => {
     // Neighbours stand too close for more letters than these.
     const both = [role, detail].filter(Boolean).join(isStopped ? ' ' : ', ');
     return [
-      { text: both.length > MOST_LETTERS ? role : both, look, down: 0 },
+      { text: both.length > MAX_LETTERS ? role : both, look, down: 0 },
       { ...note, down: side.value === 'above' ? -14 : 15 + logHeight },
     ];
   }

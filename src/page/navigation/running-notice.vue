@@ -6,7 +6,7 @@ import { place } from './place.js';
 /** A run that takes longer than this gets a notice, ms. */
 const LONG = 800;
 /** Time limit of a run, since links are untrusted. */
-const LONGEST = 60_000;
+const TIME_LIMIT_MS = 60_000;
 /** Time limit of a report's long run, as a multiple of its recorded duration. */
 const TIMEOUT_FACTOR = 5;
 
@@ -31,7 +31,7 @@ watch(
     clear();
     if (!isRunning) return;
     wasStopped.value = false;
-    const longest = Math.max(LONGEST, TIMEOUT_FACTOR * (session.run.value?.known?.tookMs ?? 0));
+    const longest = Math.max(TIME_LIMIT_MS, TIMEOUT_FACTOR * (session.run.value?.known?.tookMs ?? 0));
     timers = [setTimeout(() => (isLong.value = true), LONG), setTimeout(stop, longest)];
   },
   { immediate: true },

@@ -19,11 +19,11 @@ const groups = computed(() => {
 });
 
 /** Longer lists are laid out in columns, so that they need no scrolling. */
-const MOST_IN_A_COLUMN = 10;
+const MAX_IN_A_COLUMN = 10;
 /** In still longer ones, only the entry that is pointed at is explained, below them. */
-const MOST_EXPLAINED = 20;
-const isWide = computed(() => choices.length > MOST_IN_A_COLUMN && groups.value.length > 1);
-const isDense = computed(() => choices.length > MOST_EXPLAINED);
+const MAX_EXPLAINED = 20;
+const isWide = computed(() => choices.length > MAX_IN_A_COLUMN && groups.value.length > 1);
+const isDense = computed(() => choices.length > MAX_EXPLAINED);
 const pointed = shallowRef<MenuChoice>();
 const focused = shallowRef<MenuChoice>();
 
@@ -114,7 +114,7 @@ function move(event: KeyboardEvent): void {
     @toggle="isOpen = ($event as ToggleEvent).newState === 'open'"
   >
     <span role="listbox" :aria-label="label" @keydown="move">
-      <span v-for="[heading, group] in groups" :key="heading" role="group" :class="{ long: group.length > MOST_IN_A_COLUMN }" :aria-label="heading || label">
+      <span v-for="[heading, group] in groups" :key="heading" role="group" :class="{ long: group.length > MAX_IN_A_COLUMN }" :aria-label="heading || label">
         <span v-if="heading" class="heading" aria-hidden="true">{{ heading }}</span>
         <span
           v-for="choice in group"

@@ -15,7 +15,7 @@ export interface DecisiveSeconds {
   readonly stillUs: number;
 }
 
-const MOST_EVENTS = 5;
+const MAX_EVENTS = 5;
 /** Before the first event and after the last, in times that a message takes between members. */
 const AROUND = 5;
 /** Of a calm run, enough for a few requests. */
@@ -48,7 +48,7 @@ export function decisiveSeconds(run: JudgedRun, { story, travelUs, nowUs }: View
   }
   const lastUs = within(election?.toUs ?? fault!.toUs);
   const all = story.filter(({ atUs }) => atUs >= firstUs && atUs <= lastUs);
-  const events = all.length > MOST_EVENTS ? [...all.slice(0, MOST_EVENTS - 2), ...all.slice(-2)] : all;
+  const events = all.length > MAX_EVENTS ? [...all.slice(0, MAX_EVENTS - 2), ...all.slice(-2)] : all;
   const stopsUs = [
     firstUs - AROUND * travelUs,
     firstUs,

@@ -20,7 +20,7 @@ export interface SharedRun {
 }
 
 /** Characters of a question. */
-export const LONGEST_QUESTION = 200;
+export const MAX_QUESTION = 200;
 
 /** A link that cannot be opened. The message is meant for whoever clicked it. */
 export class BadLink extends Error {
@@ -28,7 +28,7 @@ export class BadLink extends Error {
 }
 
 /** Characters of a link's packed part. Browsers and chats cut longer ones anyway. */
-const LONGEST_LINK = 32_000;
+const MAX_LINK = 32_000;
 /** Of the unpacked text, bytes. The longest scenario that ships has a tenth of it. */
 const LARGEST_CONTENT = 64_000;
 /** Every packed part begins with it, so that later formats can be told apart. */
@@ -48,7 +48,7 @@ export async function packRun({ text, atS, pinned, version, question, hidesAnswe
 
 /** @throws BadLink if it is damaged, too large, from a later version, or names files */
 export async function unpackRun(packed: string): Promise<SharedRun> {
-  if (packed.length > LONGEST_LINK) throw new BadLink('This link is too long to be opened.');
+  if (packed.length > MAX_LINK) throw new BadLink('This link is too long to be opened.');
   if (/^[3-9]/.test(packed))
     throw new BadLink('This link was made by a later version of etcdsim. Open it with that version.');
   const isOld = packed.startsWith(FIRST_FORMAT);
@@ -91,7 +91,7 @@ function readContent(content: string): SharedRun {
     Number.isFinite(atS) &&
     typeof text === 'string' &&
     (pinned === undefined || typeof pinned === 'string') &&
-    (question === undefined || (typeof question === 'string' && question.length <= LONGEST_QUESTION));
+    (question === undefined || (typeof question === 'string' && question.length <= MAX_QUESTION));
   if (!isValid) throw new BadLink(DAMAGED);
   const asked = question === undefined ? {} : { question, hidesAnswer: hidesAnswer === 1 };
   return { version, atS: Number(atS), text, pinned: pinned || undefined, ...asked };

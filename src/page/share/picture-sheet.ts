@@ -27,8 +27,8 @@ const WIDTH = 1200;
 const EDGE = 48;
 const RIGHT = EDGE + STAGE.width + 44;
 /** Longer links would need a code that no phone reads from a screen. */
-const LONGEST_CODED = 1000;
-const LONGEST_PRINTED = 90;
+const MAX_CODED = 1000;
+const MAX_PRINTED = 90;
 
 interface Type {
   readonly size: number;
@@ -62,7 +62,7 @@ export class PictureSheet {
     this.words = words;
     this.scale = scale;
     const { link } = words;
-    this.code = link === undefined || link.length > LONGEST_CODED ? [] : encode(link, { ecc: 'L', border: 0 }).data;
+    this.code = link === undefined || link.length > MAX_CODED ? [] : encode(link, { ecc: 'L', border: 0 }).data;
     this.canvas.width = WIDTH * scale;
     // The words decide how high it is.
     this.canvas.height = Math.ceil(this.draw(0)) * scale;
@@ -112,7 +112,7 @@ export class PictureSheet {
     const { link, version } = this.words;
     const made = `Simulated with etcdsim ${version}`;
     if (link === undefined) return `${made}.`;
-    if (link.length <= LONGEST_PRINTED) return `${made}. Try it: ${link}`;
+    if (link.length <= MAX_PRINTED) return `${made}. Try it: ${link}`;
     const page = link.replace(/#.*/, '');
     return this.code.length === 0 ? `${made}: ${page}` : `${made}. The code opens this run at ${page}`;
   }

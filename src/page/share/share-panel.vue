@@ -10,7 +10,7 @@ import { content } from '../report/content.js';
 import { session } from '../session.js';
 import CopyButton from './copy-button.vue';
 import EmbedForm from './embed-form.vue';
-import { LONGEST_QUESTION } from './link.js';
+import { MAX_QUESTION } from './link.js';
 import { linkReach, ownReach, pageAddress, webCopy } from './page-address.js';
 import { type PictureFormat, pictureOf } from './picture.js';
 import { askedQuestion, isAnswerHidden, isExercise, ownQuestion } from './question.js';
@@ -99,7 +99,7 @@ watch(place, (now) => {
     <h2><span id="share-title">Share this run</span> <button type="button" class="plain" @click="close">Close</button></h2>
     <div class="field">
       <label for="share-question">Your own question (optional)</label>
-      <input id="share-question" v-model="ownQuestion" type="text" :maxlength="LONGEST_QUESTION" :placeholder="askedQuestion" autocomplete="off">
+      <input id="share-question" v-model="ownQuestion" type="text" :maxlength="MAX_QUESTION" :placeholder="askedQuestion" autocomplete="off">
       <label v-if="ownQuestion.trim() !== ''" class="check">
         <input v-model="isExercise" type="checkbox"> Hide the answer until the reader asks for it
       </label>

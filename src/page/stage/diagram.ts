@@ -50,7 +50,7 @@ export interface DiagramFrame {
 }
 
 /** Maximum number of arrows to draw. */
-const MOST_ARROWS = 300;
+const MAX_ARROWS = 300;
 /** Among more lines than this, only words of this rank are written: votes and snapshots. */
 const FEW_ARROWS = 70;
 const RANK_IN_CROWD = 6;
@@ -73,7 +73,7 @@ export function readableSpanUs(ways: Ways, atUs: number): number {
 export function diagramOf(recording: Recording, ways: Ways, frame: DiagramFrame): Diagram {
   const { fromUs, toUs, scale, yOf, isStressed } = frame;
   const x = (atUs: number): number => (atUs - fromUs) * scale;
-  const shown = [...ways.between(fromUs, toUs, MOST_ARROWS), ...ways.ofClients(fromUs, toUs, MOST_ARROWS / 2).ways];
+  const shown = [...ways.between(fromUs, toUs, MAX_ARROWS), ...ways.ofClients(fromUs, toUs, MAX_ARROWS / 2).ways];
   const room = new Room();
   const notes = notesOf(recording, frame, room);
   const labels = new Map<Way, Arrow['label']>();

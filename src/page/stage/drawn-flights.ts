@@ -14,7 +14,7 @@ export interface DrawnFlight {
 const TAIL = 0.13;
 const LABEL_HEIGHT = 16;
 const CHARACTER = 6.7;
-const MOST_LABELS = 5;
+const MAX_LABELS = 5;
 const ROUTINE: readonly Flight['way']['kind'][] = ['heartbeat', 'other'];
 
 /**
@@ -47,7 +47,7 @@ export function drawFlights(flights: readonly Flight[], layout: Layout, shortest
         (a.flight.way.key < b.flight.way.key ? -1 : 1),
     );
   for (const each of readable) {
-    if (labels.size === MOST_LABELS) break;
+    if (labels.size === MAX_LABELS) break;
     const { head } = each;
     const { way } = each.flight;
     const name = `${way.from.kind} ${way.from.number} ${way.label}`;

@@ -26,11 +26,11 @@ export function happeningAt({ recording, ways, story }: ToldRun, atUs: number): 
 }
 
 /** Upper bound on simultaneous events. */
-const MOST_AT_ONCE = 100;
+const MAX_AT_ONCE = 100;
 
 /** What can be seen to leave, arrive or get lost. */
 function onTheWay(ways: Ways, atUs: number): string | undefined {
-  const near = [...ways.between(atUs - 1, atUs, MOST_AT_ONCE), ...ways.ofClients(atUs - 1, atUs, MOST_AT_ONCE).ways];
+  const near = [...ways.between(atUs - 1, atUs, MAX_AT_ONCE), ...ways.ofClients(atUs - 1, atUs, MAX_AT_ONCE).ways];
   const happening = near.flatMap((way) => {
     const word = wordOf(way, atUs);
     return word === undefined || way.kind === 'heartbeat' ? [] : [{ word, way }];

@@ -12,7 +12,7 @@ export interface Link {
 }
 
 /** With more members than this, only the leader's links are drawn, and those that are cut. */
-const MOST_LINKED = 5;
+const MAX_LINKED = 5;
 
 /** @param clients how many apiservers stand on hosts of their own */
 export function linksOf(members: readonly MemberScene[], clients: number): readonly Link[] {
@@ -29,7 +29,7 @@ export function linksOf(members: readonly MemberScene[], clients: number): reado
     for (let j = i + 1; j < members.length; j++) {
       const state = isStopped[i] || isStopped[j] ? 'idle' : parts(i, j) || parts(j, i) ? 'cut' : 'up';
       const leads = members[i]!.role === 'leader' || members[j]!.role === 'leader';
-      if (members.length <= MOST_LINKED || leads || state === 'cut')
+      if (members.length <= MAX_LINKED || leads || state === 'cut')
         links.push({ from: member(i), to: member(j), state, isMinor: isCrowd && !leads });
     }
     const state = isStopped[i] ? 'idle' : cuts.some((cut) => cut.target === i && cut.clients) ? 'cut' : 'up';

@@ -38,7 +38,7 @@ type LogEntry = 'committed' | 'waiting' | 'missing';
 
 const LOG_LENGTH = 6;
 /** Maximum number of messages to draw. */
-const MOST_SHOWN = 150;
+const MAX_SHOWN = 150;
 
 /** Finds what can be seen at any moment of a run, without walking over all of it. */
 export class Scenes {
@@ -59,8 +59,8 @@ export class Scenes {
     const { states } = this.recording;
     const newest = Math.max(...states.map(({ stored }) => valueAt(stored, atUs)));
     const writes = this.writesAt(atUs);
-    const messages = this.ways.between(glance.sinceUs, atUs, MOST_SHOWN);
-    const { ways: requests, waiting } = this.ways.ofClients(glance.sinceUs, atUs, MOST_SHOWN);
+    const messages = this.ways.between(glance.sinceUs, atUs, MAX_SHOWN);
+    const { ways: requests, waiting } = this.ways.ofClients(glance.sinceUs, atUs, MAX_SHOWN);
     return {
       members: states.map((_, i) => this.memberAt(i, atUs, { newest, writeUs: writes[i]! })),
       waiting,

@@ -29,7 +29,7 @@ export interface Way {
   readonly rank: number;
 }
 
-const MOST_KNOWN = 3000;
+const MAX_KNOWN = 3000;
 
 /** Finds the ways that something is on, without walking over the whole run. */
 export class Ways {
@@ -96,7 +96,7 @@ export class Ways {
   }
 
   private keep(way: Way): Way {
-    if (this.known.size === MOST_KNOWN) this.known.clear();
+    if (this.known.size === MAX_KNOWN) this.known.clear();
     this.known.set(way.key, way);
     return way;
   }

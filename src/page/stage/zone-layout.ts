@@ -13,7 +13,7 @@ interface Site {
 }
 
 /** With more sites than this, the distances between all of them would cover the picture. */
-const MOST_LABELLED = 4;
+const MAX_LABELLED = 4;
 /** Room for the name of a zone, px. */
 const TITLE = 18;
 /** The height of a zone without hosts, px. */
@@ -59,7 +59,7 @@ export function zoneLayout(cast: Cast): Layout {
       ? circles.slice(0, clients.length).map(({ x, y }) => ({ x, y: y - radius - clientSize.height / 2 - 6 }))
       : clients.map((host) => spots.get(host)!),
     zones: sites.flatMap(({ zone }, i) => (zone === undefined ? [] : [{ ...areas[i]!, name: zone }])),
-    distances: sites.length > MOST_LABELLED ? [] : distancesBetween(areas, wanted),
+    distances: sites.length > MAX_LABELLED ? [] : distancesBetween(areas, wanted),
   };
 }
 
@@ -213,12 +213,12 @@ function fitted(spots: readonly Spot[], sizes: readonly Size[], { width, height 
     }));
   const toScale = placed(scale);
   // Where things would stand close together, seeing the ways between them matters more than the exact proportions.
-  return areClose(toScale, sizes) ? placed(Math.max(scale, Math.min(mostX, MOST_STRETCH * scale))) : toScale;
+  return areClose(toScale, sizes) ? placed(Math.max(scale, Math.min(mostX, MAX_STRETCH * scale))) : toScale;
 }
 
 /** Ways between things should be at least this long, px. */
 const VISIBLE_WAY = 70;
-const MOST_STRETCH = 4;
+const MAX_STRETCH = 4;
 
 function areClose(spots: readonly Spot[], sizes: readonly Size[]): boolean {
   return spots.some((one, i) =>

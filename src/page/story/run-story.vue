@@ -10,7 +10,7 @@ import { slidesOf } from './slides.js';
 import StoryFrame from './story-frame.vue';
 
 /** Of a long way to the next slide, only the end is played, µs. It has room for a whole election timeout of etcd. */
-const LONGEST_LEAD_US = 2_000_000;
+const MAX_LEAD_US = 2_000_000;
 
 const run = computed(() => session.run.value!);
 const ending = computed(() => {
@@ -34,7 +34,7 @@ const isLast = computed(() => place.value === slides.value.length - 1);
 
 function next(): void {
   const following = slides.value[place.value + 1];
-  if (following !== undefined) playTo(following.atUs, Math.min(LONGEST_LEAD_US, following.atUs - headingForUs.value));
+  if (following !== undefined) playTo(following.atUs, Math.min(MAX_LEAD_US, following.atUs - headingForUs.value));
 }
 
 function back(): void {

@@ -11,11 +11,11 @@ export interface Slide {
 /** How long before the first fault the cluster is shown as it was, µs. */
 const BEFORE_US = 300_000;
 /** Maximum number of failed campaigns to narrate per member. */
-const MOST_CAMPAIGNS = 2;
+const MAX_CAMPAIGNS = 2;
 /** Events within this time share a slide, µs. */
 const AT_ONCE_US = 1500;
 /** More sentences than this do not fit on the screen. */
-const MOST_SENTENCES = 2;
+const MAX_SENTENCES = 2;
 
 /**
  * Any run as a story: what happened in it, a moment at a time, and its result. Each slide is later than the one before.
@@ -40,7 +40,7 @@ export function slidesOf(
     const last = moments.at(-1);
     const joins =
       last !== undefined &&
-      (atUs === last.atUs || (atUs - last.atUs < AT_ONCE_US && last.texts.length < MOST_SENTENCES));
+      (atUs === last.atUs || (atUs - last.atUs < AT_ONCE_US && last.texts.length < MAX_SENTENCES));
     if (joins)
       moments[moments.length - 1] = { atUs, texts: [...new Set([...last.texts, text])], sends: sends && last.sends };
     else moments.push({ atUs, texts: [text], sends });
@@ -67,7 +67,7 @@ function withoutVainCampaigns(story: readonly Told[]): readonly Told[] {
     if (moment?.kind === 'campaigned') {
       if (moment.cause.kind === 'pre-vote-won') return !isRepeated;
       campaigns.set(moment.member, (campaigns.get(moment.member) ?? 0) + 1);
-      isRepeated = campaigns.get(moment.member)! > MOST_CAMPAIGNS && !winning.has(told);
+      isRepeated = campaigns.get(moment.member)! > MAX_CAMPAIGNS && !winning.has(told);
       return !isRepeated;
     }
     // The answers to a campaign that is left out go with it.

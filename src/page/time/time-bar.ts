@@ -51,7 +51,7 @@ export interface PlacedMark {
 
 const CHARACTER = 6.9;
 const GAP = 10;
-const MOST_JOINED = 3;
+const MAX_JOINED = 3;
 
 /** Places marks and their labels so that no label covers another. */
 export function placeMarks(
@@ -92,7 +92,7 @@ function joined(marks: readonly TimeMark[]): TimeMark {
   const rank = marks.reduce((highest, mark) => Math.max(highest, mark.rank), 0);
   const chief = marks.filter((mark) => mark.rank === rank);
   const texts = [...new Set(chief.map(({ text }) => text))];
-  const named = texts.length > MOST_JOINED ? [texts[0], `${texts.length - 1} more`] : texts;
+  const named = texts.length > MAX_JOINED ? [texts[0], `${texts.length - 1} more`] : texts;
   return { ...chief[0]!, text: named.join(', ') };
 }
 
@@ -161,12 +161,12 @@ export interface TimeView {
 }
 
 /** The shortest stretch that can be looked at, µs. */
-const SHORTEST_US = 2000;
+const MIN_US = 2000;
 
 /** The view made longer or shorter by a factor, around a moment that keeps its place. */
 export function zoomed(view: TimeView, whole: TimeView, { factor, atUs }: { factor: number; atUs: number }): TimeView {
   const length = view.toUs - view.fromUs;
-  const wanted = Math.min(whole.toUs - whole.fromUs, Math.max(SHORTEST_US, length * factor));
+  const wanted = Math.min(whole.toUs - whole.fromUs, Math.max(MIN_US, length * factor));
   const share = (atUs - view.fromUs) / length;
   return moved({ fromUs: atUs - share * wanted, toUs: atUs + (1 - share) * wanted }, whole, 0);
 }

@@ -14,12 +14,12 @@ import { knownRuns, SimulationThread } from '../simulation-thread.js';
 /** Number of runs behind the range, including the one on the page. */
 const RUNS = 20;
 /** Minimum number of runs for a range. */
-const LEAST_RUNS = 5;
+const MIN_RUNS = 5;
 /** Runs of an alternative, each beside a run of the scenario with the same random numbers. */
 const PAIRS = 5;
 /** Longer scenarios get fewer runs, and very long ones none, on every machine alike. */
-const MOST_EVENTS = 500_000;
-const MOST_EVENTS_OF_ALL = 5_000_000;
+const MAX_EVENTS = 500_000;
+const MAX_EVENTS_OF_ALL = 5_000_000;
 /** While somebody drags a number, nothing is computed. */
 const PAUSE_MS = 400;
 
@@ -55,7 +55,7 @@ export function followWithMoreRuns({ isForDifferences = false } = {}): void {
       range.value = '';
       comparison.value = undefined;
       isChance.value = false;
-      if (run === undefined || run.text !== session.text.value || run.events > MOST_EVENTS) return;
+      if (run === undefined || run.text !== session.text.value || run.events > MAX_EVENTS) return;
       if (isForDifferences && pinned === undefined) return;
       present = new MoreRuns(run);
       void present.go();
@@ -93,8 +93,8 @@ class MoreRuns {
       return;
     }
     await this.tryAlternatives();
-    const runs = Math.min(RUNS, Math.floor(MOST_EVENTS_OF_ALL / this.mostEvents));
-    if (runs >= LEAST_RUNS && (await this.fill(runs))) range.value = rangeText(this.values(figure), figure);
+    const runs = Math.min(RUNS, Math.floor(MAX_EVENTS_OF_ALL / this.mostEvents));
+    if (runs >= MIN_RUNS && (await this.fill(runs))) range.value = rangeText(this.values(figure), figure);
   }
 
   private get isWanted(): boolean {
@@ -135,7 +135,7 @@ class MoreRuns {
     const others: number[] = [];
     for (let replication = 0; replication < PAIRS; replication++) {
       const value = (await this.resultOf(other, replication))?.metrics[figure.metric]?.value;
-      if (value === undefined || this.mostEvents > 2 * MOST_EVENTS) return undefined;
+      if (value === undefined || this.mostEvents > 2 * MAX_EVENTS) return undefined;
       others.push(value);
     }
     if (!(await this.fill(PAIRS))) return undefined;

@@ -3,7 +3,7 @@ import type { SeenRequest } from './request-log.js';
 import { waitingOf } from './usual.js';
 
 /** No failure is watched for longer, µs. */
-export const LONGEST_WATCH_US = 300_000_000;
+export const MAX_WATCH_US = 300_000_000;
 /** How long everything must be as before, µs. */
 export const CALM_US = 5_000_000;
 /** A cluster without errors whose median latency is the same in two such periods has reached a new steady state, µs. */

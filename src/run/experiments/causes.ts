@@ -16,7 +16,7 @@ export interface Origin {
 }
 
 /** Up to this many faults, all subsets are tried. */
-const MOST_EXHAUSTIVE = 6;
+const MAX_EXHAUSTIVE = 6;
 /** A subset's share of the damage within this range is too close to the threshold, and needs more seeds. */
 const CLOSE = [0.3, 0.7] as const;
 /** The faults add a damage if the run without them has less than this share of it. */
@@ -40,7 +40,7 @@ export function* originOf(lab: Laboratory, damage: Damage, suspects: Subset): In
     const isBackground = trial.isBackground(0) || isRelative(damage.kind);
     return { source: isBackground ? 'background' : 'chance', subsets: [], ...counts };
   }
-  const search = (faults: Subset) => (faults.length <= MOST_EXHAUSTIVE ? bySize : byShrinking)(trial, faults);
+  const search = (faults: Subset) => (faults.length <= MAX_EXHAUSTIVE ? bySize : byShrinking)(trial, faults);
   let subsets = yield* search(suspects);
   // With other seeds, the damage may last until a later fault.
   if (subsets.length === 0) subsets = yield* search(lab.all);

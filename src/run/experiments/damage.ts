@@ -31,7 +31,7 @@ interface Kind {
 
 export const WHOLE_RUN: Span = { fromUs: 0, toUs: Number.MAX_SAFE_INTEGER };
 /** Minimum gap between successes that counts as an outage, µs. */
-export const SHORTEST_OUTAGE_US = 300_000;
+export const MIN_OUTAGE_US = 300_000;
 const SECOND_US = 1_000_000;
 
 const metric = (run: RunSummary, name: string): number => run.metrics[name] ?? 0;
@@ -54,7 +54,7 @@ const KINDS = {
   'lost-leases': {
     amount: (run) => sum(Object.entries(run.metrics), ([name, value]) => (name.startsWith('leases_lost') ? value : 0)),
   },
-  outage: { amount: (run, { window }) => longestIn(run.stalls, window), least: SHORTEST_OUTAGE_US },
+  outage: { amount: (run, { window }) => longestIn(run.stalls, window), least: MIN_OUTAGE_US },
   failed: { amount: (run, { window }) => sum(slicesIn(run, window), ({ failed }) => failed) },
   unanswered: { amount: (run, { window }) => sum(slicesIn(run, window), ({ unanswered }) => unanswered) },
   slow: {
@@ -62,7 +62,7 @@ const KINDS = {
     least: 3,
   },
   'late-pods': { amount: (run) => metric(run, 'pod_start_max') * SECOND_US, least: 2 * SECOND_US, isRelative: true },
-  leaderless: { amount: (run) => run.endUs - Math.max(0, lastLedUs(run)), least: SHORTEST_OUTAGE_US },
+  leaderless: { amount: (run) => run.endUs - Math.max(0, lastLedUs(run)), least: MIN_OUTAGE_US },
   election: counted('elected'),
   'start-up': {
     amount: (run) => (run.metrics['total'] ?? run.endUs / SECOND_US) * SECOND_US,
@@ -126,11 +126,11 @@ function lastLedUs({ moments, endUs }: RunSummary): number {
 }
 
 /** Minimum latency of a slow request, µs. */
-const LEAST_SLOW_US = 100_000;
+const MIN_SLOW_US = 100_000;
 
 /** The latency above which a request is slow: the second limit above the usual p95. */
 export function slowLimitUs({ slices }: RunSummary): number {
-  return Math.max(LEAST_SLOW_US, LATENCY_LIMITS_US[usualBin(slices, 0.95) + 1] ?? LATENCY_LIMITS_US.at(-1)!);
+  return Math.max(MIN_SLOW_US, LATENCY_LIMITS_US[usualBin(slices, 0.95) + 1] ?? LATENCY_LIMITS_US.at(-1)!);
 }
 
 /** Pods are late from this time on, and from this multiple of the median. */
@@ -190,7 +190,7 @@ export function wholeRunDamage(run: RunSummary, kind: DamageKind): Damage {
 
 /** Stalls that are long beside the usual latency. Short ones that follow each other closely are batches of slow requests. */
 function outagesOf({ stalls, slices }: RunSummary): RunSummary['stalls'] {
-  const leastUs = Math.max(SHORTEST_OUTAGE_US, 2 * LATENCY_LIMITS_US[usualBin(slices, 0.5)]!);
+  const leastUs = Math.max(MIN_OUTAGE_US, 2 * LATENCY_LIMITS_US[usualBin(slices, 0.5)]!);
   const isNear = (stall: Span, other: Span | undefined): boolean =>
     other !== undefined && overlapOf(stall, other) > -lengthOf(stall) / 2 && lengthOf(other) > lengthOf(stall) / 4;
   return stalls.filter((stall, i) => {

@@ -5,7 +5,7 @@ type GrowingSlice = { -readonly [Key in keyof Slice]: Slice[Key] } & { succeeded
 
 const FIRST_SLICE_US = 100_000;
 /** A longer run gets wider slices, so that its summary stays small. */
-const MOST_SLICES = 4096;
+const MAX_SLICES = 4096;
 
 /** Counts requests by the time at which they were sent. */
 export class Slices {
@@ -24,7 +24,7 @@ export class Slices {
       slice.succeeded[bin]!++;
       if (waitUs > slice.slowestUs) slice.slowestUs = waitUs;
     }
-    while (this.slices.size > MOST_SLICES) this.widen();
+    while (this.slices.size > MAX_SLICES) this.widen();
   }
 
   finished(): readonly Slice[] {

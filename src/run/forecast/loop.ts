@@ -66,13 +66,13 @@ export function startForecastLoop(
   );
   forecaster.start();
   return {
-    report({ figure }) {
+    report({ record }) {
       const { scrapes, failedScrapes, moves, failedMoves } = forecaster.counts;
-      figure('forecast_scrapes', 'count', scrapes);
-      figure('forecast_scrapes_failed', 'count', failedScrapes);
-      figure('forecast_moves', 'count', moves);
-      figure('forecast_moves_failed', 'count', failedMoves);
-      if (judgements.all > 0) figure('forecast_right', 'ratio', judgements.right / judgements.all);
+      record('forecast_scrapes', 'count', scrapes);
+      record('forecast_scrapes_failed', 'count', failedScrapes);
+      record('forecast_moves', 'count', moves);
+      record('forecast_moves_failed', 'count', failedMoves);
+      if (judgements.all > 0) record('forecast_right', 'ratio', judgements.right / judgements.all);
     },
   };
 }

@@ -98,10 +98,10 @@ export function acknowledgedWrites(run: MeasuredRun): Meter {
   return {
     start: restart,
     restart,
-    report({ figure, note }) {
+    report({ record, note }) {
       const lost = writes.lost();
-      figure('acknowledged_writes', 'count', writes.count);
-      figure('acknowledged_writes_lost', 'count', lost.length);
+      record('acknowledged_writes', 'count', writes.count);
+      record('acknowledged_writes_lost', 'count', lost.length);
       for (const { key, revision } of lost) note(`lost: the acknowledged write of ${key} at revision ${revision}`);
     },
   };

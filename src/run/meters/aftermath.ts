@@ -65,17 +65,17 @@ class Aftermath implements Meter {
   }
 
   /** Reports nothing if no fault was injected, and leaves out what did not happen. */
-  report({ figure, unanswered }: Findings): void {
+  report({ record, unanswered }: Findings): void {
     const { struck } = this;
     if (struck === undefined) return;
-    for (const [name, { unit, value }] of this.figures) figure(`after_fault_${name}`, unit, value);
-    figure('after_fault_step_downs', 'count', this.stepDowns);
-    figure('after_fault_successes', 'count', this.operations.succeeded);
+    for (const [name, { unit, value }] of this.figures) record(`after_fault_${name}`, unit, value);
+    record('after_fault_step_downs', 'count', this.stepDowns);
+    record('after_fault_successes', 'count', this.operations.succeeded);
     const { failed } = this.operations;
     const open = unanswered.filter(({ kind, sinceUs }) => kind.counter === 'unanswered' && sinceUs >= struck.timeUs);
-    figure('after_fault_errors', 'count', failed, { withUnanswered: failed + open.length });
+    record('after_fault_errors', 'count', failed, { withUnanswered: failed + open.length });
     if (this.operations.succeeded > 0) {
-      figure('after_fault_first_success', 'ms', (this.firstSuccessUs - struck.timeUs) / 1000);
+      record('after_fault_first_success', 'ms', (this.firstSuccessUs - struck.timeUs) / 1000);
     }
   }
 

@@ -3,8 +3,8 @@ import type { Cluster } from '../cluster.js';
 import { sinceStart } from './meter.js';
 
 /** The CPU time of members and clients. */
-export const cpuUse = sinceStart(busyUs, ({ figure }, before, now) => {
-  for (const [name, us] of now) figure(`cpu_${name}`, 's', (us - before.get(name)!) / 1e6);
+export const cpuUse = sinceStart(busyUs, ({ record }, before, now) => {
+  for (const [name, us] of now) record(`cpu_${name}`, 's', (us - before.get(name)!) / 1e6);
 });
 
 function busyUs({ members, programs }: Cluster): ReadonlyMap<string, number> {

@@ -19,7 +19,7 @@ export interface DatabaseTrend {
 }
 
 /** The steps of the search are at least this share of the time so far, so that a size just below the quota does not hold it up. */
-const LEAST_STEP_RATIO = 0.001;
+const MIN_STEP_RATIO = 0.001;
 
 /**
  * When a database reaches a size.
@@ -35,7 +35,7 @@ export function timeOfSize(
   for (let us = trend.atUs; us < untilUs; ) {
     // It cannot grow faster than it is written.
     const soonestUs = (bytes - inUseAt(trend, us)) / trend.bytesPerUs;
-    const stepUs = LEAST_STEP_RATIO * us;
+    const stepUs = MIN_STEP_RATIO * us;
     if (soonestUs <= 0) return us;
     us += Math.max(soonestUs, stepUs);
   }

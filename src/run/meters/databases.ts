@@ -23,20 +23,20 @@ export const databases = sinceStart(
       })),
     };
   },
-  ({ figure }, before, now) => {
+  ({ record }, before, now) => {
     const kills = now.members.flatMap(({ kills }) => kills ?? []);
-    if (kills.length > 0) figure('out_of_memory_kills', 'count', sum(kills));
+    if (kills.length > 0) record('out_of_memory_kills', 'count', sum(kills));
     if (kills.length > 0 || now.members.some(({ peakBytes }) => peakBytes > SMALL_MEMORY_BYTES)) {
-      for (const { name, peakBytes } of now.members) figure(`peak_memory_${name}`, 'bytes', peakBytes);
+      for (const { name, peakBytes } of now.members) record(`peak_memory_${name}`, 'bytes', peakBytes);
     }
     if (now.members.every(({ sizeBytes }) => sizeBytes < SMALL_BYTES)) return;
     for (const { name, sizeBytes, inUseBytes, memoryBytes } of now.members) {
-      figure(`database_${name}`, 'bytes', sizeBytes);
-      figure(`database_in_use_${name}`, 'bytes', inUseBytes);
-      figure(`memory_${name}`, 'bytes', memoryBytes);
+      record(`database_${name}`, 'bytes', sizeBytes);
+      record(`database_in_use_${name}`, 'bytes', inUseBytes);
+      record(`memory_${name}`, 'bytes', memoryBytes);
     }
     const hours = (now.nowUs - before.nowUs) / HOUR_US;
     const grown = Math.max(...now.members.map(({ inUseBytes }, i) => inUseBytes - before.members[i]!.inUseBytes));
-    if (hours > 0) figure('database_growth', 'bytes/h', grown / hours);
+    if (hours > 0) record('database_growth', 'bytes/h', grown / hours);
   },
 );

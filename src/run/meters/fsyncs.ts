@@ -10,24 +10,24 @@ type Histogram = (typeof HISTOGRAMS)[keyof typeof HISTOGRAMS];
 /** How long each member's writes to its disk took, and how many entries of the log it wrote with one fsync. */
 export const fsyncs = sinceStart(
   ({ members }) => members.map(readingOf),
-  ({ figure }, before, now) => {
+  ({ record }, before, now) => {
     for (const [i, { name, histograms, entries, fsyncs }] of now.entries()) {
       const earlier = before[i]!;
-      for (const [j, { figure: prefix, counts, upperBounds }] of histograms.entries()) {
+      for (const [j, { prefix, counts, upperBounds }] of histograms.entries()) {
         const own = counts.map((count, bucket) => count - (earlier.histograms[j]!.counts[bucket] ?? 0));
         const longMs = quantileMs(0.99, own, upperBounds);
-        if (longMs !== undefined) figure(`${prefix}_${name}`, 'ms', longMs);
+        if (longMs !== undefined) record(`${prefix}_${name}`, 'ms', longMs);
       }
       const ownFsyncs = fsyncs - earlier.fsyncs;
-      if (ownFsyncs > 0) figure(`entries_per_fsync_${name}`, 'ratio', (entries - earlier.entries) / ownFsyncs);
+      if (ownFsyncs > 0) record(`entries_per_fsync_${name}`, 'ratio', (entries - earlier.entries) / ownFsyncs);
     }
   },
 );
 
 /** Since the member's first start. */
 function readingOf({ name, metrics, incarnations }: Member) {
-  const histograms = Object.entries(HISTOGRAMS).map(([figure, histogram]) => ({
-    figure,
+  const histograms = Object.entries(HISTOGRAMS).map(([prefix, histogram]) => ({
+    prefix,
     counts: countsOf(incarnations, histogram),
     upperBounds: metrics[histogram].upperBounds,
   }));

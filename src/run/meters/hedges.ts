@@ -14,9 +14,9 @@ export function hedges({ scenario, observations }: MeasuredRun): Meter {
   return {
     start: begin,
     restart: begin,
-    report({ figure }) {
-      figure('hedges_sent', 'count', sent);
-      figure('hedges_won', 'count', won);
+    report({ record }) {
+      record('hedges_sent', 'count', sent);
+      record('hedges_won', 'count', won);
     },
   };
 }

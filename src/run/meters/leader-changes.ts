@@ -11,5 +11,5 @@ export function leaderChanges({ observations, measurements }: MeasuredRun): Mete
     if (kind === 'became-leader') set(count + 1);
   });
   const begin = (): void => set(0);
-  return { start: begin, restart: begin, report: ({ figure }) => figure('leader_changes', 'count', count) };
+  return { start: begin, restart: begin, report: ({ record }) => record('leader_changes', 'count', count) };
 }

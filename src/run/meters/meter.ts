@@ -33,8 +33,8 @@ export interface Meter {
 
 /** What a run has found out: a part of its result. */
 export interface Findings {
-  /** Reports a metric, which `metrics.json` declares: `figure('leader_changes', 'count', 2)`. */
-  figure(metric: string, unit: string, value: number, about?: Qualifiers): void;
+  /** Reports a metric, which `metrics.json` declares: `record('leader_changes', 'count', 2)`. */
+  record(metric: string, unit: string, value: number, about?: Qualifiers): void;
   readonly unanswered: readonly UnansweredRequest[];
   /** These and the other open requests that have waited for unusually long. */
   readonly late: readonly UnansweredRequest[];

@@ -9,9 +9,9 @@ export function missedFaults({ scenario, observations }: MeasuredRun): Meter {
     if (event.kind === 'fault-struck') injected.add(event.index);
   });
   return {
-    report({ figure }) {
+    report({ record }) {
       for (const [i, { action, atUs }] of scenario.faults.entries()) {
-        if (!injected.has(i)) figure(`${NOT_INJECTED}faults[${i}] (${action} at ${clockText(atUs)})`, 'count', 1);
+        if (!injected.has(i)) record(`${NOT_INJECTED}faults[${i}] (${action} at ${clockText(atUs)})`, 'count', 1);
       }
     },
   };

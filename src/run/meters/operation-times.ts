@@ -14,8 +14,8 @@ export function operationTimes({ observations }: MeasuredRun): Meter {
     else seconds.set(name, (atUs - begunUs.get(name)!) / 1e6);
   });
   return {
-    report({ figure }) {
-      for (const [name, value] of seconds) figure(`operation_time_${name}`, 's', value);
+    report({ record }) {
+      for (const [name, value] of seconds) record(`operation_time_${name}`, 's', value);
     },
   };
 }

@@ -13,7 +13,7 @@ const DAY_US = 86_400e6;
 /** When there are too many readings, every other one is dropped, and the interval doubles. */
 const READINGS = { firstIntervalUs: 200_000, most: 128 };
 /** A shorter part of a run shows no trend. */
-const SHORTEST_US = 1_500_000;
+const MIN_US = 1_500_000;
 
 interface MemberReading {
   readonly written: DatabaseWrites;
@@ -95,7 +95,7 @@ function steadyReadings({ load }: MeasuredRun, all: readonly Reading[]): readonl
   const parts = load
     .steadyParts({ fromUs: all[0]!.atUs, toUs: all.at(-1)!.atUs })
     .map(({ fromUs, toUs }) => all.filter(({ atUs }) => atUs >= fromUs && atUs <= toUs));
-  const leastUs = Math.max((max(parts, lengthOf) ?? 0) / 2, SHORTEST_US);
+  const leastUs = Math.max((max(parts, lengthOf) ?? 0) / 2, MIN_US);
   return parts.findLast((part) => lengthOf(part) >= leastUs) ?? [];
 }
 
@@ -104,9 +104,9 @@ function lengthOf(readings: readonly Reading[]): number {
 }
 
 /** Fewer versions give no rate. */
-const FEWEST_VERSIONS = 5;
+const MIN_VERSIONS = 5;
 
-function reportQuota(run: MeasuredRun, course: Course, { figure }: Findings): void {
+function reportQuota(run: MeasuredRun, course: Course, { record }: Findings): void {
   const { members } = run.cluster;
   const [first, last] = [course.steady[0]!, course.steady.at(-1)!];
   // The member that was furthest ahead writes what the clients send, and has nothing to catch up with.
@@ -118,10 +118,10 @@ function reportQuota(run: MeasuredRun, course: Course, { figure }: Findings): vo
   const bytes = min(running, (i) => members[i]!.config.raft.quotaBackendBytes)!;
   const fullUs = timeOfSize(trend, { bytes, untilUs: startUs + DAY_US });
   if (fullUs === undefined) return;
-  figure('time_to_quota', 's', Math.round((fullUs - startUs) / 1e6));
+  record('time_to_quota', 's', Math.round((fullUs - startUs) / 1e6));
   const compactedUs = min(trend.compactions, ({ firstUs }) => firstUs);
   if (compactedUs !== undefined)
-    figure('time_to_compaction', 's', Math.round(Math.max(compactedUs - startUs, 0) / 1e6));
+    record('time_to_compaction', 's', Math.round(Math.max(compactedUs - startUs, 0) / 1e6));
 }
 
 /** What a key takes in the database besides its value, roughly. */
@@ -132,7 +132,7 @@ function trendOf(run: MeasuredRun, { start, all, steady }: Course, index: number
   const own = ({ members }: Reading): MemberReading => members[index]!;
   const [first, last] = [own(steady[0]!), own(steady.at(-1)!)];
   const added = (what: keyof DatabaseWrites): number => last.written[what] - first.written[what];
-  if (added('versions') < FEWEST_VERSIONS || added('fileBytes') <= 0) return undefined;
+  if (added('versions') < MIN_VERSIONS || added('fileBytes') <= 0) return undefined;
   const steadyUs = lengthOf(steady);
   const revisions = last.revision - first.revision;
   const overhead = added('fileBytes') / added('bytes');
@@ -178,7 +178,7 @@ function operatorCompactions({ faults }: ResolvedScenario, startUs: number): rea
 /** The balance goes up and down by a few credits with every commit. */
 const CREDIT_NOISE = 20;
 
-function reportCredits({ start, all, steady }: Course, { figure }: Findings): void {
+function reportCredits({ start, all, steady }: Course, { record }: Findings): void {
   const end = all.at(-1)!;
   const timesUs = start.members.map(({ credits: initial = 0 }, i) => {
     const creditsAt = ({ members }: Reading): number => members[i]!.credits!;
@@ -188,7 +188,7 @@ function reportCredits({ start, all, steady }: Course, { figure }: Findings): vo
     return spent > CREDIT_NOISE ? end.atUs + (creditsAt(end) * lengthOf(steady)) / spent : undefined;
   });
   const afterUs = (min(timesUs, (us) => us) ?? Number.POSITIVE_INFINITY) - start.atUs;
-  if (afterUs < DAY_US) figure('time_to_no_credits', 's', Math.round(afterUs / 1e6));
+  if (afterUs < DAY_US) record('time_to_no_credits', 's', Math.round(afterUs / 1e6));
 }
 
 /**
@@ -199,14 +199,14 @@ function reportCredits({ start, all, steady }: Course, { figure }: Findings): vo
  */
 const BACKLOG = { windows: 5, fewest: 5, leastStepRatio: 0.25, leastUs: 100_000, leastFactor: 1.5, leastGrowth: 0.01 };
 
-function reportBacklogs({ steady }: Course, { figure }: Findings): void {
+function reportBacklogs({ steady }: Course, { record }: Findings): void {
   if (steady.length <= BACKLOG.windows) return;
   const edges = range(BACKLOG.windows + 1).map((i) => steady[Math.round((i * (steady.length - 1)) / BACKLOG.windows)]!);
   const metrics = [...edges.at(-1)!.durations.keys()];
   const ofRequests = max(metrics, (metric) => (metric === 'pod_start' ? undefined : growthOf(metric, edges)));
   const ofPods = growthOf('pod_start', edges);
-  if (ofRequests !== undefined) figure('backlog_growth', 'ratio', ofRequests);
-  if (ofPods !== undefined) figure('pod_backlog_growth', 'ratio', ofPods);
+  if (ofRequests !== undefined) record('backlog_growth', 'ratio', ofRequests);
+  if (ofPods !== undefined) record('pod_backlog_growth', 'ratio', ofPods);
 }
 
 /** @returns seconds of latency per second; undefined unless it grows steadily */

@@ -15,14 +15,14 @@ export function recovery(run: MeasuredRun): Meter {
     start() {
       startUs = run.cluster.simulator.nowUs;
     },
-    report({ figure, note }) {
+    report({ record, note }) {
       const endUs = run.cluster.simulator.nowUs;
       const requests = log.requests(endUs).filter(({ sentUs }) => sentUs >= startUs);
       const { strikeUs } = events;
       if (strikeUs === undefined || requests.length === 0) return;
       const { recoverySec } = impactOf({ ...events, requests, strikeUs, endUs }, usualIn(run));
       if (recoverySec === undefined) note('no recovery until the end of the run');
-      else figure('recovery', 's', recoverySec);
+      else record('recovery', 's', recoverySec);
     },
   };
 }

@@ -4,10 +4,10 @@ import type { MeasuredRun, Meter } from './meter.js';
 /** Watch streams that fell behind. The simulated members do not suffer from them, but real ones do. */
 export function slowWatchers(run: MeasuredRun): Meter {
   return {
-    report({ figure }) {
+    report({ record }) {
       const processes = run.cluster.members.flatMap(({ incarnations }) => incarnations);
       const count = sum(processes, ({ slowWatchStreams }) => slowWatchStreams);
-      if (count > 0) figure('slow_watch_streams', 'count', count);
+      if (count > 0) record('slow_watch_streams', 'count', count);
     },
   };
 }

@@ -2,11 +2,11 @@ import { Quorum } from '../availability.js';
 import { isWrite } from '../drills/request-log.js';
 import { Sample } from '../sample.js';
 import { kindOf } from '../unanswered.js';
-import { type LateRequest, LEAST_OUTAGE_US, lateUsFor, secondsOf, WriteOutages } from '../write-outages.js';
+import { type LateRequest, lateUsFor, MIN_OUTAGE_US, secondsOf, WriteOutages } from '../write-outages.js';
 import type { Findings, MeasuredRun, Meter } from './meter.js';
 
 /** A median up to this does not change which requests are late, so shorter durations are only counted, µs. */
-const QUICK_US = LEAST_OUTAGE_US / 3;
+const QUICK_US = MIN_OUTAGE_US / 3;
 /** The kinds of the requests with which a synthetic workload writes. */
 const WRITING = /(?:^|\/)(?:put|txn|delete)$/;
 
@@ -36,7 +36,7 @@ class TimeWithoutWrites implements Meter {
       if (event.kind !== 'operation-ended') return;
       const { request, invokedUs, returnedUs, outcome } = event.operation;
       const [kind, tookUs, hasFailed] = [kindOf(request), returnedUs - invokedUs, outcome.kind === 'error'];
-      if (hasFailed || tookUs >= LEAST_OUTAGE_US) {
+      if (hasFailed || tookUs >= MIN_OUTAGE_US) {
         const times = { sentUs: invokedUs, endedUs: returnedUs };
         this.slow.push({ kind, isWrite: isWrite(request), ...times, outcome: hasFailed ? 'failed' : 'succeeded' });
       }
@@ -60,7 +60,7 @@ class TimeWithoutWrites implements Meter {
   }
 
   /** Reports nothing if there are no writes. */
-  report({ figure, unanswered, late: waiting, outages }: Findings): void {
+  report({ record, unanswered, late: waiting, outages }: Findings): void {
     const endUs = this.run.cluster.simulator.nowUs;
     const open = unanswered.filter(({ kind }) => kind.counter === 'unanswered');
     if (!this.hasWrites && !open.some(({ kind }) => WRITING.test(kind.name))) return;
@@ -77,7 +77,7 @@ class TimeWithoutWrites implements Meter {
       this.quorum.working(this.run.cluster.members).length === 0 ||
       waiting.some(({ kind, sinceUs }) => WRITING.test(kind.name) && sinceUs >= this.outages.successUs);
     const isLowerBound = outages.at(-1)?.endUs === endUs || (this.hasFaults && hasBegun());
-    figure('no_writes', 's', secondsOf(outages), { isLowerBound });
+    record('no_writes', 's', secondsOf(outages), { isLowerBound });
   }
 
   private durationsOf(kind: string): Sample {

@@ -7,11 +7,11 @@ export function times(run: MeasuredRun): Meter {
     start() {
       startUs = run.cluster.simulator.nowUs;
     },
-    report({ figure }) {
+    report({ record }) {
       const { us, isSteady } = run.warmUp;
-      figure('virtual_time', 's', (run.cluster.simulator.nowUs - startUs) / 1e6);
-      if (run.scenario.warmUp !== undefined) figure('warm_up', 's', us / 1e6);
-      if (isSteady !== undefined) figure('steady', 'ratio', isSteady ? 1 : 0);
+      record('virtual_time', 's', (run.cluster.simulator.nowUs - startUs) / 1e6);
+      if (run.scenario.warmUp !== undefined) record('warm_up', 's', us / 1e6);
+      if (isSteady !== undefined) record('steady', 'ratio', isSteady ? 1 : 0);
     },
   };
 }

@@ -8,14 +8,14 @@ type Totals = Omit<MemberSummary, 'name' | 'role'>;
 /** What each member received and sent. */
 export const traffic = sinceStart(
   ({ members }) => members.map((member) => ({ name: member.name, role: member.role, totals: totals(member) })),
-  ({ figure, members }, before, now) => {
+  ({ record, members }, before, now) => {
     members.push(...now.map(({ name, role, totals }, i) => ({ name, role, ...difference(totals, before[i]!.totals) })));
     const requests = members.map((member) => requestCount(member.requests));
     const all = sum(requests);
     for (const [i, { name }] of members.entries()) {
-      if (all > 0) figure(`request_share_${name}`, 'ratio', requests[i]! / all);
+      if (all > 0) record(`request_share_${name}`, 'ratio', requests[i]! / all);
     }
-    figure(
+    record(
       'peer_sent',
       'bytes',
       sum(members, ({ peerSentBytes }) => peerSentBytes),

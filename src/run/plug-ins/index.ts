@@ -1,6 +1,6 @@
-export { Cage } from './cage.js';
-export { cagedBalancer } from './caged-balancer.js';
 export { describePlugIns, inspectPlugIns } from './describe.js';
+export { Guard } from './guard.js';
+export { guardedBalancer } from './guarded-balancer.js';
 export { loadPlugIns, PlugInCode } from './load.js';
 export {
   choicesWith,

@@ -6,8 +6,8 @@ import type { Fault } from '../../model/faults/index.js';
 import type { Workload } from '../../model/workload/index.js';
 import { type Choices, SHIPPED_CHOICES } from '../../scenario/index.js';
 import { describe } from './arguments.js';
-import { decisionsOf, decisionsProblem } from './caged-variant.js';
 import { areTexts, inCurrentForm } from './earlier/plug-in.js';
+import { decisionsOf, decisionsProblem } from './guarded-variant.js';
 import { PlugInError, ruleAgainst } from './rules.js';
 
 /** The object that a plug-in file exports, with its kind. */

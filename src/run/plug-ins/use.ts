@@ -7,12 +7,12 @@ import { conductOf } from '../../model/etcd/variant-conduct.js';
 import type { Fault } from '../../model/faults/index.js';
 import type { Workload } from '../../model/workload/index.js';
 import type { VariantChoice } from '../../scenario/config.js';
-import { Cage } from './cage.js';
-import { cagedBalancer } from './caged-balancer.js';
-import { cagedFault } from './caged-fault.js';
-import { cagedInvariant } from './caged-invariant.js';
-import { cagedVariant, decisionsOf } from './caged-variant.js';
-import { cagedWorkload } from './caged-workload.js';
+import { Guard } from './guard.js';
+import { guardedBalancer } from './guarded-balancer.js';
+import { guardedFault } from './guarded-fault.js';
+import { guardedInvariant } from './guarded-invariant.js';
+import { decisionsOf, guardedVariant } from './guarded-variant.js';
+import { guardedWorkload } from './guarded-workload.js';
 import { description, type PlugIn, type PlugInKind } from './plug-in.js';
 import type { Pulse } from './pulse.js';
 import { PlugInError } from './rules.js';
@@ -21,9 +21,9 @@ import { restoreBuiltIns } from './traps.js';
 /** Virtual time between two heartbeats, µs. */
 const BEAT_US = 100_000;
 
-/** The plug-ins of one run, each in a cage. */
+/** The plug-ins of one run, each in a guard. */
 export class PlugInUse {
-  private readonly plugIns: readonly (PlugIn & { readonly name: string; readonly cage: Cage })[];
+  private readonly plugIns: readonly (PlugIn & { readonly name: string; readonly guard: Guard })[];
   private readonly pulse: Pulse | undefined;
   /** All clients share one object per policy. */
   private readonly policies = new Map<string, PickerPolicy>();
@@ -34,10 +34,10 @@ export class PlugInUse {
     this.plugIns = plugIns.map((plugIn, place) => {
       const { kind, file } = plugIn;
       const isBalancer = kind === 'balancer';
-      const cage = new Cage({ isBalancer, file, place, pulse, nowUs: () => this.clock.nowUs });
-      return { ...plugIn, name: description(plugIn).name, cage };
+      const guard = new Guard({ isBalancer, file, place, pulse, nowUs: () => this.clock.nowUs });
+      return { ...plugIn, name: description(plugIn).name, guard };
     });
-    for (const { name, object, cage } of this.of('balancer')) this.policies.set(name, cagedBalancer(object, cage));
+    for (const { name, object, guard } of this.of('balancer')) this.policies.set(name, guardedBalancer(object, guard));
   }
 
   /** The same plug-ins for another run. */
@@ -51,21 +51,21 @@ export class PlugInUse {
 
   workload(name: string): Workload | undefined {
     const found = this.of('workload').find((each) => each.name === name);
-    return found && cagedWorkload(found.object, found.cage);
+    return found && guardedWorkload(found.object, found.guard);
   }
 
   fault(name: string): Fault | undefined {
     const found = this.of('fault').find((each) => each.name === name);
-    return found && cagedFault(found.object, found.cage);
+    return found && guardedFault(found.object, found.guard);
   }
 
   /** How the members behave that run this variant, and which decisions it replaces. */
   variant({ name, options }: VariantChoice): { conduct: MemberConduct; decisions: readonly DecisionName[] } {
     const found = this.of('variant').find((each) => each.name === name);
     invariant(found !== undefined, 'a scenario must name a variant that is loaded', { name });
-    const { object, cage } = found;
+    const { object, guard } = found;
     const values = Object.freeze(optionValues(object.options ?? {}, options));
-    return { conduct: conductOf(cagedVariant(object, cage), values), decisions: decisionsOf(object) };
+    return { conduct: conductOf(guardedVariant(object, guard), values), decisions: decisionsOf(object) };
   }
 
   /** The run's virtual time. */
@@ -74,7 +74,7 @@ export class PlugInUse {
   }
 
   get invariants(): readonly Invariant[] {
-    return this.of('invariant').map(({ object, cage }) => cagedInvariant(object, cage));
+    return this.of('invariant').map(({ object, guard }) => guardedInvariant(object, guard));
   }
 
   /** Uses the run's clock, and gives signs of life as virtual time advances, so that other threads notice if it stops. */

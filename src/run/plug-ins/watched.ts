@@ -3,7 +3,7 @@ import { type Mistake, PlugInError, ruleAgainst } from './rules.js';
 
 /** Watchdog timeout: after this time without a heartbeat, a plug-in counts as hung, ms. */
 export const PATIENCE_MS = 10_000;
-const LOOK_MS = 100;
+const POLL_INTERVAL_MS = 100;
 /** A plug-in that does not use the CPU gets this many times as long. */
 const WAITING = 12;
 
@@ -34,13 +34,13 @@ export async function watched<T>(
     let cpuBefore = cpuMs();
     timer = setInterval(() => {
       const now = pulse.beats;
-      stillMs = now === beats ? stillMs + LOOK_MS : 0;
+      stillMs = now === beats ? stillMs + POLL_INTERVAL_MS : 0;
       beats = now;
       if (stillMs === 0) cpuBefore = cpuMs();
       const busyMs = cpuMs() - cpuBefore;
       if (stillMs < patienceMs || (busyMs < patienceMs && stillMs < WAITING * patienceMs)) return;
       reject(culprit(pulse, files, 'endless', `did not return for ${patienceMs / 1000} s`));
-    }, LOOK_MS);
+    }, POLL_INTERVAL_MS);
   });
   try {
     return await Promise.race([work, stuck]);

@@ -7,7 +7,7 @@ export const ERROR_PREFIX = 'error: ';
 const LONG_WAIT_US = 1_000_000;
 
 /** A median of fewer requests may be chance. */
-const FEWEST_PER_QUARTER = 20;
+const MIN_PER_QUARTER = 20;
 
 /**
  * Whether a cluster keeps its leader and serves its clients while the workload runs. Leadership transfers do not count.
@@ -70,7 +70,7 @@ export const health: Probe = (observations) => {
       lost: [lost.length],
       noQuorum: [lost.filter(({ hadQuorum }) => !hadQuorum).length],
       succeeded: [quarters.reduce((count, { length }) => count + length, 0)],
-      quarters: quarters.every(({ length }) => length >= FEWEST_PER_QUARTER) ? quarters.map((ms) => median(ms)) : [],
+      quarters: quarters.every(({ length }) => length >= MIN_PER_QUARTER) ? quarters.map((ms) => median(ms)) : [],
       ...errors,
     };
   };

@@ -8,7 +8,7 @@ const SIGNS_OF_LIFE: ReadonlySet<MessageType> = new Set(['MsgHeartbeat', 'MsgApp
 const RESPONSES: ReadonlySet<MessageType> = new Set(['MsgHeartbeatResp', 'MsgAppResp']);
 
 /** Only the longest matter. */
-const MOST = 200;
+const MAX_SILENCES = 200;
 
 /**
  * How long followers hear nothing from their leader. All in descending order, in ms.
@@ -50,7 +50,7 @@ export const silences: Probe = (observations) => {
         .filter(({ fromUs }) => fromUs >= startUs)
         .map(({ ms }) => ms)
         .sort((a, b) => b - a)
-        .slice(0, MOST);
+        .slice(0, MAX_SILENCES);
     return {
       single: longest(single),
       majority: longest(majority),

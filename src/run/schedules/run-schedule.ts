@@ -34,13 +34,13 @@ const QUIET_US = 30_000_000;
 const WATCH_QUIET_US = 60_000_000;
 /** How long the members have to elect the first leader. */
 const START_US = 20_000_000;
-const LOOK_US = 100_000;
+const POLL_INTERVAL_US = 100_000;
 /** The lessor looks every half second, and again three seconds later. The rest is for an election. */
 const LEASE_GRACE_US = 6_000_000;
 /** Configurations to try for each history. A history that needs more passes. */
 const SEARCH_LIMIT = 3_000;
 /** More events than any run without a livelock needs. */
-const MOST_EVENTS = 400_000;
+const MAX_EVENTS = 400_000;
 
 export interface CheckedRun {
   /** The first violation. */
@@ -143,7 +143,7 @@ class CheckRun {
     const { simulator, members } = cluster;
     for (const member of members) member.start();
     while (simulator.nowUs < START_US && !isSettled(cluster, schedule.settings.voters)) {
-      simulator.run(simulator.nowUs + LOOK_US);
+      simulator.run(simulator.nowUs + POLL_INTERVAL_US);
     }
     this.started = true;
     this.startUs = simulator.nowUs;
@@ -251,16 +251,16 @@ class CheckRun {
       for (const member of members) {
         if (!member.up && needed.has(member.id) && !this.faults.holds(member)) member.start();
       }
-      this.runUntil(simulator.nowUs + LOOK_US);
+      this.runUntil(simulator.nowUs + POLL_INTERVAL_US);
     }
   }
 
   private runUntil(untilUs: number): void {
     const { simulator } = this.cluster;
     while (simulator.nowUs < untilUs) {
-      simulator.run(Math.min(untilUs, simulator.nowUs + LOOK_US));
-      if (simulator.eventCount <= MOST_EVENTS) continue;
-      const text = `more than ${MOST_EVENTS} events in one run`;
+      simulator.run(Math.min(untilUs, simulator.nowUs + POLL_INTERVAL_US));
+      if (simulator.eventCount <= MAX_EVENTS) continue;
+      const text = `more than ${MAX_EVENTS} events in one run`;
       throw new ViolationError({ property: 'No Livelock', atUs: simulator.nowUs, member: '', text });
     }
   }

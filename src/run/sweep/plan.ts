@@ -14,7 +14,7 @@ export interface Plan {
 }
 
 /** The most runs of a sweep, or of one of its shards. Their results alone need over 30 GB of memory. */
-export const MOST_RUNS = 10_000_000;
+export const MAX_RUNS = 10_000_000;
 
 /** Heap that the result of one run takes, measured with Node 20 and a run of two puts. */
 const RESULT_BYTES = 3300;
@@ -36,15 +36,15 @@ function sizeOf({ axes, cells }: Cells, { replications, until, shard }: Plan): {
 /** @throws InvalidScenario if a sweep, or its shard, has too many runs */
 export function checkSweepSize(sweep: Cells, plan: Plan): void {
   const { runs, text } = sizeOf(sweep, plan);
-  if (runs <= MOST_RUNS) return;
-  const message = `expected at most ${countText(MOST_RUNS)} runs, found ${countText(runs)}\n  (${text})`;
+  if (runs <= MAX_RUNS) return;
+  const message = `expected at most ${countText(MAX_RUNS)} runs, found ${countText(runs)}\n  (${text})`;
   throw new InvalidScenario([{ place: { kind: 'flag', flag: 'sweep' }, path: '', message, hint: HINT }]);
 }
 
 /** @returns a warning if the results of a sweep, or of its shard, will probably not fit into the heap */
 export function sweepSizeWarning(sweep: Cells, plan: Plan, heapBytes: number): string | undefined {
   const { runs, text } = sizeOf(sweep, plan);
-  if (runs > MOST_RUNS) return `the sweep has more than ${countText(MOST_RUNS)} runs (${text})\nhint: ${HINT}`;
+  if (runs > MAX_RUNS) return `the sweep has more than ${countText(MAX_RUNS)} runs (${text})\nhint: ${HINT}`;
   if (runs * RESULT_BYTES <= heapBytes) return undefined;
   return [
     `the sweep will probably run out of memory (${text}):`,

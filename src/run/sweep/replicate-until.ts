@@ -16,7 +16,7 @@ import { confidenceInterval, type Interval } from './statistics.js';
 export const FIRST_REPLICATIONS = 15;
 
 /** Default maximum of replications per cell. */
-export const MOST_REPLICATIONS = 200;
+export const MAX_REPLICATIONS = 200;
 
 /** A cell whose interval is still too wide. */
 export interface Shortfall {

@@ -9,7 +9,7 @@ import type { CellResult } from './cell.js';
 import { openCellPool } from './cell-pool.js';
 import { type PlannedRun, plannedRuns } from './planned-runs.js';
 import type { Precision } from './precision.js';
-import { MOST_REPLICATIONS, valuesOf } from './replicate-until.js';
+import { MAX_REPLICATIONS, valuesOf } from './replicate-until.js';
 import { confidenceInterval, published, quartiles } from './statistics.js';
 
 export interface SweepOptions {
@@ -63,7 +63,7 @@ export async function runSweep(options: SweepOptions): Promise<SweepOutput> {
   if (!parsed.ok) throw new InvalidScenario(parsed.errors);
   const { scenario } = parsed;
   const { until, folder, cache } = options;
-  const replications = options.replications ?? (until ? MOST_REPLICATIONS : scenario.sweep.replications);
+  const replications = options.replications ?? (until ? MAX_REPLICATIONS : scenario.sweep.replications);
   const results = new Map((options.completed ?? []).map((result) => [result.index, result]));
   const common = { text, fileName, folder, plugIns, inputs: options.inputs };
   const planned = () => plannedRuns(scenario.sweep, { replications, until, shard }, results);

@@ -14,11 +14,11 @@ const MB = 2 ** 20;
 /** A heap is full if less than this is free after a garbage collection. */
 const RESERVE = { ratio: 0.05, bytes: 5 * MB };
 /** A full collection has to make room for this share of the heap. With less, the next one would follow at once. */
-const LEAST_GAIN = 0.002;
+const MIN_GAIN = 0.002;
 /** A generous estimate of what an event allocates, which decides how soon the heap is checked again. */
 const BYTES_PER_EVENT = 4096;
-const FEWEST_EVENTS = 256;
-const MOST_EVENTS = 65_536;
+const MIN_EVENTS = 256;
+const MAX_EVENTS = 65_536;
 
 /** A run does not fit into the heap. The message says what helps. */
 export class OutOfMemory extends Error {
@@ -65,7 +65,7 @@ export function checkHeap(nowUs?: number): number {
   if (taken > fullBytes / 2) keepTrying();
   if (taken > fullBytes) taken = afterCollecting('minor', takenBytes);
   if (taken > fullBytes) {
-    const isFull = (): boolean => afterCollecting('major', takenBytes) > fullBytes - limit * LEAST_GAIN;
+    const isFull = (): boolean => afterCollecting('major', takenBytes) > fullBytes - limit * MIN_GAIN;
     if (mayHoldFailedRun ? staysFull(isFull) : isFull()) {
       mayHoldFailedRun = true;
       throw new OutOfMemory(nowUs);
@@ -73,7 +73,7 @@ export function checkHeap(nowUs?: number): number {
     taken = takenBytes();
   }
   if (taken < fullBytes / 2) mayHoldFailedRun = false;
-  return Math.min(MOST_EVENTS, FEWEST_EVENTS + Math.floor((fullBytes - taken) / BYTES_PER_EVENT));
+  return Math.min(MAX_EVENTS, MIN_EVENTS + Math.floor((fullBytes - taken) / BYTES_PER_EVENT));
 }
 
 /** Whether a run has filled the heap, and its memory has not been seen to be free since. */

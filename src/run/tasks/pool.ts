@@ -15,7 +15,7 @@ const LITTLE_WORK_MS = 5000;
 const WARM_UP_MS = 3000;
 const SLOWER_AT_FIRST = 4;
 /** The calling thread does not react to signals for this long at most, as CPU time in ms. */
-const LONGEST_TASK_MS = 600;
+const MAX_TASK_MS = 600;
 
 /**
  * Does little work in the calling thread, and starts others when there is more.
@@ -45,7 +45,7 @@ export async function openPool<Task, Result extends object>(
       signal?.throwIfAborted();
       const slower = spentMs < WARM_UP_MS ? SLOWER_AT_FIRST : 1;
       // A task that exceeds its share of the budget already justifies starting the workers.
-      const patience = new Patience(Math.min(LONGEST_TASK_MS, (slower * leftMs) / (tasks.length - done)));
+      const patience = new Patience(Math.min(MAX_TASK_MS, (slower * leftMs) / (tasks.length - done)));
       const hitsBefore = hits();
       try {
         onResult(succeeded(await run(task, isAlone ? undefined : patience)));

@@ -69,7 +69,7 @@ interface Limits {
 /** The greatest of 40 normal draws lies about this many standard deviations above their mean. */
 const NORMAL_REACH = 2.2;
 /** A limit far above real deployments. */
-const MOST_TRIALS = 100;
+const MAX_TRIALS = 100;
 
 /** What the simulated values of one metric accept. */
 class Band {
@@ -118,7 +118,7 @@ class Band {
     const isWide = (end: number, difference: number, trials: number): boolean =>
       (kind === 'events' ? 1 : factor) * this.spread(end, trials) > Math.max(difference, NEGLIGIBLE[kind]);
     let trials = 1;
-    while (trials < MOST_TRIALS && (isWide(most, centre, trials) || isWide(least, centre / 2, trials))) trials++;
+    while (trials < MAX_TRIALS && (isWide(most, centre, trials) || isWide(least, centre / 2, trials))) trials++;
     return trials;
   }
 

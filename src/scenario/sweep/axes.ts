@@ -5,7 +5,7 @@ import type { ErrorPlace } from '../error.js';
 import { problemOf } from '../issues.js';
 import { formatPath, type Path, startsWith, valueAt } from '../path.js';
 import { type AppliedSetting, placeOf } from '../settings.js';
-import { MOST_AXES, MOST_AXIS_VALUES, SPREAD } from './declaration.js';
+import { MAX_AXES, MAX_AXIS_VALUES, SPREAD } from './declaration.js';
 import { type RangeProblem, type WrittenRange, writtenRange } from './range.js';
 
 export interface AxisValue {
@@ -41,7 +41,7 @@ export function writtenAxes(
 ): readonly WrittenAxis[] {
   const written = valueAt(data, ['sweep', 'axes']);
   const entries = Object.entries(typeof written === 'object' && written !== null ? written : {});
-  const own = entries.slice(0, MOST_AXES).flatMap(([path, content]): WrittenAxis[] => {
+  const own = entries.slice(0, MAX_AXES).flatMap(([path, content]): WrittenAxis[] => {
     if (vary.some((axis) => axis.path === path)) return [];
     if (settings.some((setting) => !setting.isDerived && formatPath(setting.path) === path)) return [];
     const at: Path = ['sweep', 'axes', path];
@@ -51,7 +51,7 @@ export function writtenAxes(
       return source === undefined ? [] : [{ path, place: place(at, true), source, sourcePlace: place(at, false) }];
     }
     const fromFile = !settings.some((setting) => startsWith(at, setting.path));
-    const values = content.slice(0, MOST_AXIS_VALUES).map((value, i) => ({
+    const values = content.slice(0, MAX_AXIS_VALUES).map((value, i) => ({
       text: asText(fromFile ? document.textOf([...at, i]) : undefined, value),
       place: place([...at, i], false),
     }));

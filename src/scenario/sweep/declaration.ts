@@ -1,11 +1,11 @@
 import { derived, keyOf, map, number, wholeNumber } from '../declare.js';
 
-export const MOST_AXES = 12;
-export const MOST_AXIS_VALUES = 1000;
-const MOST_SAMPLES = 10_000;
+export const MAX_AXES = 12;
+export const MAX_AXIS_VALUES = 1000;
+const MAX_SAMPLES = 10_000;
 
 const quantity = keyOf({ type: 'any-of', of: [{ type: 'number' }, { type: 'text' }] });
-const values = keyOf({ type: 'list', of: { type: 'anything' }, minLength: 1, maxLength: MOST_AXIS_VALUES });
+const values = keyOf({ type: 'list', of: { type: 'anything' }, minLength: 1, maxLength: MAX_AXIS_VALUES });
 
 /** Values that are not listed: those of a range, or those that a sample is drawn from. */
 export const SPREAD = derived(
@@ -16,7 +16,7 @@ export const SPREAD = derived(
     factor: number('ratio between consecutive values', { above: 1, optional: 'none' }),
     points: wholeNumber('number of values, both ends included', {
       min: 2,
-      max: MOST_AXIS_VALUES,
+      max: MAX_AXIS_VALUES,
       optional: 'none',
     }),
     scale: keyOf({ type: 'one-of', words: ['linear', 'log'] })('how points are spaced', { optional: 'linear' }),
@@ -43,7 +43,7 @@ const TEXT = derived(
 );
 
 const AXES = derived({ type: 'names', of: { type: 'any-of', of: [values(''), SPREAD, TEXT] } }, (axes, complain) => {
-  if (Object.keys(axes).length > MOST_AXES) complain([], `at most ${MOST_AXES} axes`);
+  if (Object.keys(axes).length > MAX_AXES) complain([], `at most ${MAX_AXES} axes`);
   return axes;
 });
 
@@ -54,7 +54,7 @@ export const SWEEP = {
   ),
   samples: wholeNumber('number of samples that are drawn from all ranges without a step', {
     min: 1,
-    max: MOST_SAMPLES,
+    max: MAX_SAMPLES,
     optional: 'none',
   }),
   where: keyOf({ type: 'any-of', of: [{ type: 'text' }, { type: 'list', of: { type: 'text' }, maxLength: 100 }] })(

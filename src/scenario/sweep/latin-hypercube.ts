@@ -2,7 +2,7 @@ import type { Stream } from '../../engine/index.js';
 
 /** Exchanges that are tried to spread the points, by point; fewer where there are many, as each looks at all points. */
 const EXCHANGES = 50;
-const MOST_COMPARISONS = 2e7;
+const MAX_COMPARISONS = 2e7;
 
 /**
  * Points that fill a space evenly: with n points, each n-th part of each dimension has exactly one of them, and points keep
@@ -28,7 +28,7 @@ export function latinHypercube(
 /** Exchanges the places of two points in one dimension wherever all points then keep more distance. */
 function spread(parts: readonly number[][], draws: Stream): void {
   const points = parts[0]!.length;
-  const exchanges = Math.min(EXCHANGES * points, Math.floor(MOST_COMPARISONS / points));
+  const exchanges = Math.min(EXCHANGES * points, Math.floor(MAX_COMPARISONS / points));
   /** Grows steeply as other points come closer to these two. */
   const crowding = (a: number, b: number): number => {
     let sum = 0;

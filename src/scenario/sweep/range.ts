@@ -1,5 +1,5 @@
 import { exp, log } from '../../engine/index.js';
-import { MOST_AXIS_VALUES } from './declaration.js';
+import { MAX_AXIS_VALUES } from './declaration.js';
 import { QuantityWriter, readQuantities } from './quantity.js';
 
 /** A range as written, either as `0ms..60ms,step=15ms` or as the map `{ from: 0ms, to: 60ms, step: 15ms }`. */
@@ -64,7 +64,7 @@ export function readRange(range: WrittenRange, { isWhole }: { readonly isWhole: 
     // A sum of steps that is above the end by a rounding error is the end.
     const isWithin = (value: number): boolean => value <= high * (1 + 1e-12);
     const next = (i: number): number => (by === undefined ? values[i]! * Number(factor) : low + (i + 1) * by.value);
-    while (isWithin(next(values.length - 1)) && values.length <= MOST_AXIS_VALUES) values.push(next(values.length - 1));
+    while (isWithin(next(values.length - 1)) && values.length <= MAX_AXIS_VALUES) values.push(next(values.length - 1));
     return limited(values.map((value) => writer.write(isWhole ? Math.round(value) : value)));
   }
   if (points !== undefined) {
@@ -133,6 +133,6 @@ function sizeProblem(
 }
 
 function limited(values: readonly string[]): Range | RangeProblem {
-  if (values.length <= MOST_AXIS_VALUES) return { values: [...new Set(values)] };
-  return { problem: `expected at most ${MOST_AXIS_VALUES} values, found more`, hint: 'use larger steps' };
+  if (values.length <= MAX_AXIS_VALUES) return { values: [...new Set(values)] };
+  return { problem: `expected at most ${MAX_AXIS_VALUES} values, found more`, hint: 'use larger steps' };
 }

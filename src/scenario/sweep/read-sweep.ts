@@ -35,9 +35,9 @@ export interface SweepReading extends Omit<SweepConfig, 'replications'> {
   readonly errors: readonly ScenarioError[];
 }
 
-const MOST_CELLS = 1_000_000;
+const MAX_CELLS = 1_000_000;
 /** In a sweep with more cells, each value is checked by itself instead of each cell. */
-const MOST_CELLS_CHECKED = 2000;
+const MAX_CELLS_CHECKED = 2000;
 
 /** Reads the axes of a sweep, draws its samples, leaves out what its conditions exclude, and checks the cells. */
 export function readSweep(scenario: ReadScenario, options: SweepOptions): SweepReading {
@@ -47,7 +47,7 @@ export function readSweep(scenario: ReadScenario, options: SweepOptions): SweepR
   const written = writtenAxes(document, data, settings, vary);
   const samples = valueAt(data, ['sweep', 'samples']);
   const { axes, errors } = withValues(written, data, choices, {
-    samples: typeof samples === 'number' && samples >= 1 ? Math.min(samples, MOST_CELLS) : undefined,
+    samples: typeof samples === 'number' && samples >= 1 ? Math.min(samples, MAX_CELLS) : undefined,
     samplesPlace: place('sweep', 'samples'),
     seed,
   });
@@ -55,8 +55,8 @@ export function readSweep(scenario: ReadScenario, options: SweepOptions): SweepR
   const groups = freeGroups(valid);
   const count = groups.reduce((product, group) => product * group.length, 1);
   const plain = { axes: configOf(groups), errors: [...errors, ...own] };
-  if (count > MOST_CELLS) {
-    const message = `expected at most ${MOST_CELLS} cells, found ${count}`;
+  if (count > MAX_CELLS) {
+    const message = `expected at most ${MAX_CELLS} cells, found ${count}`;
     const hint = 'use larger steps, or draw samples: ranges without a step, and sweep.samples';
     return {
       ...plain,
@@ -66,7 +66,7 @@ export function readSweep(scenario: ReadScenario, options: SweepOptions): SweepR
   const conditions = conditionsOf(scenario, options);
   const isPlain = conditions.length === 0 && valid.every(({ isSampled }) => !isSampled);
   if (isPlain) {
-    const isChecked = options.sweep !== 'by-value' && count <= MOST_CELLS_CHECKED;
+    const isChecked = options.sweep !== 'by-value' && count <= MAX_CELLS_CHECKED;
     const checked = isChecked ? combinations(groups) : groups.flat();
     const cells = valid.length === 0 ? [] : cellErrors(checked, data, problems, options);
     return { ...plain, errors: [...plain.errors, ...cells] };
@@ -74,7 +74,7 @@ export function readSweep(scenario: ReadScenario, options: SweepOptions): SweepR
   // A condition may need an axis that has problems.
   if (plain.errors.length > 0) return plain;
   const { cells, errors: unmet } = cellsThatMeet(conditions, { cells: combinations(groups), data, choices });
-  const checked = options.sweep !== 'by-value' && cells.length <= MOST_CELLS_CHECKED ? cells : oneForEachValue(cells);
+  const checked = options.sweep !== 'by-value' && cells.length <= MAX_CELLS_CHECKED ? cells : oneForEachValue(cells);
   return {
     ...plain,
     cells: cells.map((cell) => Object.fromEntries(cell.map(({ axis, value }) => [axis.path, value.text]))),

@@ -25,10 +25,10 @@ interface Asked {
 }
 
 /** Two members cannot elect anybody while one of them is dead. */
-const FEWEST_FOR_ELECTIONS = 3;
+const MIN_FOR_ELECTIONS = 3;
 
 /** If more of its requests fail or stay unanswered, and nothing fixes that, there is no point in tuning a cluster. */
-const MOST_BAD_RATIO = 0.01;
+const MAX_BAD_RATIO = 0.01;
 
 /** Looks at a cluster as it is, fixes it if it is unhealthy, and then evaluates further changes. */
 export async function advise({ laboratory, document, choices, goal }: Asked): Promise<Advice> {
@@ -46,7 +46,7 @@ export async function advise({ laboratory, document, choices, goal }: Asked): Pr
   const seconds = isHopeless ? undefined : await lengthOfRuns(laboratory, cured);
   const today = check(withRunTime(cured, seconds ?? 10))!;
   const { timeouts, health } =
-    isHopeless || goal === 'latency' || votersOf(scenario).length < FEWEST_FOR_ELECTIONS
+    isHopeless || goal === 'latency' || votersOf(scenario).length < MIN_FOR_ELECTIONS
       ? { timeouts: undefined, health: diagnosis }
       : await tuneTimeouts({ cluster, diagnosis, cured: today, situation, tails, goal });
   const placement =
@@ -135,7 +135,7 @@ function isMild(health: Health): boolean {
   const { failed, unanswered, requests, symptoms } = health;
   return (
     symptoms.every((each) => each === 'failed' || each === 'unanswered') &&
-    failed + unanswered < MOST_BAD_RATIO * requests
+    failed + unanswered < MAX_BAD_RATIO * requests
   );
 }
 

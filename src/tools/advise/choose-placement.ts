@@ -18,7 +18,7 @@ const BALANCERS = ['leader-aware', 'pick-leader', 'nearest'];
  */
 const INDIFFERENCE = { ratio: 0.1, leastMs: 0.5 };
 
-const MOST_REPLICATIONS = 20;
+const MAX_REPLICATIONS = 20;
 /** Replications for the metrics that are shown. Their random numbers are not those of the choice, which would flatter it. */
 const FRESH = { from: 1000, count: 8 };
 
@@ -62,7 +62,7 @@ export async function choosePlacement({ laboratory, today, situation, check }: A
     const { best } = await selectLowest({
       alternatives: alternatives.length,
       indifference,
-      most: MOST_REPLICATIONS,
+      most: MAX_REPLICATIONS,
       async observe(wanted) {
         const trials = wanted.map(({ alternative, replication }) => ({ ...alternatives[alternative]!, replication }));
         // A run in which no request ends counts as slow. If none was sent, that holds for all alternatives alike.

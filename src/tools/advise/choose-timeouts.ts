@@ -1,6 +1,6 @@
 import { confidenceInterval, mean, selectLowest } from '../../run/index.js';
 import { supportedBy } from '../../run/release-limits.js';
-import { LONGEST_ELECTION_MS } from '../../run/resources.js';
+import { MAX_ELECTION_MS } from '../../run/resources.js';
 import type { Document } from '../../scenario/change.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import type { Change, Goal, TimeoutsRow } from './advice.js';
@@ -18,7 +18,7 @@ import { type Timeouts, withLeaderKills, withSteadyDisks, withTimeouts } from '.
 const PAUSE_MS = 300;
 
 /** Longer election timeouts are only tried to fix an unhealthy cluster, ms. */
-const LONGEST_OFFERED_MS = 5000;
+const MAX_OFFERED_MS = 5000;
 
 /** More needless elections than one in a year are too many. */
 const TOLERATED_PER_MONTH = 1 / 12;
@@ -32,7 +32,7 @@ const FRESH = { from: 1000, count: 6 };
 const FRESH_OF_RULES = 2;
 
 /** A difference of half a second per death shows in few replications, since each kills the leader several times. */
-const MOST_REPLICATIONS = 15;
+const MAX_REPLICATIONS = 15;
 
 interface Asked {
   readonly laboratory: Laboratory;
@@ -64,7 +64,7 @@ export async function chooseTimeouts(asked: Asked): Promise<ChosenTimeouts> {
   // The goal `stability` never shortens timeouts.
   const shortestMs = goal === 'stability' || cure ? first.electionMs : 0;
   const possible = supportedBy(scenario)
-    .timeouts.filter(({ electionMs }) => electionMs >= shortestMs && electionMs <= LONGEST_OFFERED_MS)
+    .timeouts.filter(({ electionMs }) => electionMs >= shortestMs && electionMs <= MAX_OFFERED_MS)
     .filter((each) => each.electionMs !== first.electionMs && survivesPause(each));
   const offered = aboveTails(possible, today, tails);
   const all = [today, first, ...offered, ...usualTimeouts(situation)];
@@ -79,7 +79,7 @@ export async function chooseTimeouts(asked: Asked): Promise<ChosenTimeouts> {
   const { best } = await selectLowest({
     alternatives: alternatives.length,
     indifference: INDIFFERENCE_SEC,
-    most: MOST_REPLICATIONS,
+    most: MAX_REPLICATIONS,
     async observe(wanted) {
       const trials = wanted.map(({ alternative, replication }) => ({
         timeouts: alternatives[alternative]!,
@@ -172,7 +172,7 @@ function usualTimeouts({ roundTripMs }: Situation): readonly (Timeouts & { reado
     { whose: '1 and 10 round trips', heartbeatMs, electionMs: 10 * heartbeatMs },
     { whose: 'OpenShift "Slower"', heartbeatMs: 500, electionMs: 2500 },
     { whose: 'Cozystack, stretched clusters', heartbeatMs: 1000, electionMs: 10_000 },
-  ].filter(({ electionMs }) => electionMs <= LONGEST_ELECTION_MS);
+  ].filter(({ electionMs }) => electionMs <= MAX_ELECTION_MS);
 }
 
 type Named = Timeouts & { readonly whose: string };

@@ -38,7 +38,7 @@ export interface Health {
 /** The first look at a cluster, which shows how many requests it gets: its length, s, and its requests, roughly. */
 const GLANCE = { shortestSec: 1.5, longestSec: 5, requests: 100_000 };
 /** Longer runs are cut short. */
-const LONGEST = { sec: 3600, requests: 300_000 };
+const MAX_RUN = { sec: 3600, requests: 300_000 };
 /** A run with few requests is repeated: a cluster with short timeouts may keep its leader after one start, and not after the next. */
 const REPEATED = { times: 3, sec: 600, requests: 30_000 };
 
@@ -64,10 +64,10 @@ export async function examine(laboratory: Laboratory, { document, scenario }: Ch
   const isOver = glance.runSec < glanceSec;
   const requests = isOver ? glance.requests : Math.max(perSec, offeredPerSec) * wholeSec;
   if (requests <= REPEATED.requests)
-    return look(Math.min(wholeSec, LONGEST.sec), wholeSec <= REPEATED.sec ? REPEATED.times : 1);
+    return look(Math.min(wholeSec, MAX_RUN.sec), wholeSec <= REPEATED.sec ? REPEATED.times : 1);
   // An overloaded cluster would only pile up more requests.
   if (isOver || (requests > GLANCE.requests && glance.symptoms.length > 0)) return glance;
-  return look(Math.min(wholeSec, LONGEST.sec, Math.max(glanceSec, Math.ceil(LONGEST.requests / perSec))), 1);
+  return look(Math.min(wholeSec, MAX_RUN.sec, Math.max(glanceSec, Math.ceil(MAX_RUN.requests / perSec))), 1);
 }
 
 function healthOf(results: readonly ProbeResult[], { workload }: ResolvedScenario): Health {

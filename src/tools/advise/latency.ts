@@ -8,17 +8,17 @@ import { withRunTime, withSteadyDisks } from './variant.js';
 
 /** Requests per run, and limits for its length, s. Together with the workload's rate they decide how long a run is. */
 const REQUESTS = 600;
-const SHORTEST_SEC = 2;
-const LONGEST_SEC = 30;
+const MIN_SEC = 2;
+const MAX_SEC = 30;
 
 /** @returns the length of runs in which enough happens; undefined if the workload sends no reads or writes */
 export async function lengthOfRuns(laboratory: Laboratory, document: Document): Promise<number | undefined> {
   const [samples] = await laboratory.run([
-    { document: withRunTime(document, LONGEST_SEC / 6), probe: 'latencies', replication: 0 },
+    { document: withRunTime(document, MAX_SEC / 6), probe: 'latencies', replication: 0 },
   ]);
-  const perSec = waitsOf(samples!).length / (LONGEST_SEC / 6);
+  const perSec = waitsOf(samples!).length / (MAX_SEC / 6);
   if (perSec === 0) return undefined;
-  return Math.min(LONGEST_SEC, Math.max(SHORTEST_SEC, Math.ceil(REQUESTS / perSec)));
+  return Math.min(MAX_SEC, Math.max(MIN_SEC, Math.ceil(REQUESTS / perSec)));
 }
 
 export interface LatencyTrial {

@@ -130,7 +130,7 @@ export function slowPhasesOf({ cluster }: ResolvedScenario): Phases | undefined 
 }
 
 /** The longest silences from which longer ones are inferred, at most. */
-const MOST = 30;
+const MAX_TAIL_SAMPLES = 30;
 
 interface Silences {
   /** In descending order. */
@@ -155,10 +155,10 @@ interface Silences {
  * @returns silences per second that last at least `ms`
  */
 export function silencesPerSec({ ms, watchedSec, heartbeatMs }: Silences, atLeastMs: number): number {
-  const late = ms.filter((each) => each > heartbeatMs).slice(0, MOST + 1);
+  const late = ms.filter((each) => each > heartbeatMs).slice(0, MAX_TAIL_SAMPLES + 1);
   if (late.length === 0 || watchedSec <= 0) return 0;
-  const thresholdMs = late.length > MOST ? late[MOST]! : heartbeatMs;
-  const beyond = late.slice(0, MOST);
+  const thresholdMs = late.length > MAX_TAIL_SAMPLES ? late[MAX_TAIL_SAMPLES]! : heartbeatMs;
+  const beyond = late.slice(0, MAX_TAIL_SAMPLES);
   if (atLeastMs <= thresholdMs) return ms.filter((each) => each >= atLeastMs).length / watchedSec;
   const index = mean(beyond.map((each) => log(each / thresholdMs)));
   if (index <= 0) return 0;

@@ -66,7 +66,7 @@ const RUN_US = 300_000_000;
 const QUIET_US = 30_000_000;
 const HEALTHY_US = 3_000_000;
 const WRITE_EVERY_US = 500_000;
-const PATIENCE_US = 1_000_000;
+const TIMEOUT_US = 1_000_000;
 
 /** Every connected directed graph of these sizes with every setting, and the partial partition of five members. */
 export function livenessAtlas(options: AtlasOptions): AtlasRow[] {
@@ -135,7 +135,7 @@ function runOnce(graph: Digraph, settings: BareSettings, leader: number, seed: s
     newest = term;
     if (atUs - QUIET_US >= newestUs && watch.usefulSinceUs(atUs - QUIET_US) !== undefined) break;
   }
-  simulator.run(simulator.nowUs + PATIENCE_US);
+  simulator.run(simulator.nowUs + TIMEOUT_US);
   return {
     settledUs: watch.usefulSinceUs(Math.min(atUs, RUN_US / 2)),
     ...served(cluster, graph.members, atUs),
@@ -145,7 +145,7 @@ function runOnce(graph: Digraph, settings: BareSettings, leader: number, seed: s
 
 /** Shares of the writes that succeeded. A run that ended early, because nothing changed any more, is taken to go on as it ended. */
 function served({ writes }: BareCluster, members: number, endUs: number) {
-  const done = writes.map(({ atUs, appliedUs }) => appliedUs !== undefined && appliedUs - atUs <= PATIENCE_US);
+  const done = writes.map(({ atUs, appliedUs }) => appliedUs !== undefined && appliedUs - atUs <= TIMEOUT_US);
   const rounds = Array.from({ length: endUs / WRITE_EVERY_US }, (_, i) => done.slice(i * members, (i + 1) * members));
   const missing = (RUN_US - endUs) / WRITE_EVERY_US;
   const wholeRun = (of: (round: readonly boolean[]) => number): number => {

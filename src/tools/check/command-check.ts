@@ -1,5 +1,12 @@
 import { newCommand } from '../../cli/command.js';
-import { checkFormatOption, invariantOption, RIGHTS, seedOption, setOption, variantOption } from '../../cli/options.js';
+import {
+  checkFormatOption,
+  invariantOption,
+  PRIVILEGES_WARNING,
+  seedOption,
+  setOption,
+  variantOption,
+} from '../../cli/options.js';
 import { reportOption } from '../../cli/report-file.js';
 
 /** `etcdsim check`: looks for bugs. */
@@ -12,7 +19,7 @@ export const checkCommand = () =>
     .argument('[scenario]', 'sets up the cluster and selects the kinds of faults (default: all kinds)')
     .option(
       '--balancer <name|file>',
-      `checks a balancer against the rules in docs/studies/balancers.md instead: a built-in one, or a file (${RIGHTS}; example: --balancer ./mine.js)`,
+      `checks a balancer against the rules in docs/studies/balancers.md instead: a built-in one, or a file (${PRIVILEGES_WARNING}; example: --balancer ./mine.js)`,
     )
     .addOption(variantOption())
     .addOption(setOption())

@@ -1,5 +1,5 @@
 import { newCommand } from '../../cli/command.js';
-import { RIGHTS } from '../../cli/options.js';
+import { PRIVILEGES_WARNING } from '../../cli/options.js';
 import { reportOption } from '../../cli/report-file.js';
 
 /** `etcdsim replay FILE`: runs a counterexample again. */
@@ -9,7 +9,7 @@ export const replayCommand = () =>
     .argument('<file>', 'a counterexample (example: counterexamples/commits-older-terms.json)')
     .option(
       '--variant <file>',
-      `runs the schedule on this variant instead of the recorded one, to try a fix (${RIGHTS}; example: --variant ./mine.js)`,
+      `runs the schedule on this variant instead of the recorded one, to try a fix (${PRIVILEGES_WARNING}; example: --variant ./mine.js)`,
     )
     .option('--out <folder>', 'also writes the counterexample, its diagrams and its ShiViz log to this folder')
     .addOption(reportOption('the violation, explained and replayable'))

@@ -13,7 +13,7 @@ interface ShrinkOptions extends Pick<CheckRunOptions, 'mutant'> {
   readonly stop?: (() => boolean) | undefined;
 }
 
-const MOST_ATTEMPTS = 300;
+const MAX_ATTEMPTS = 300;
 
 /** The settings of the simplest cluster. */
 const PLAIN: Partial<CheckSettings> = {
@@ -39,7 +39,7 @@ const PLAIN: Partial<CheckSettings> = {
 export async function shrinkSchedule(schedule: Schedule, options: ShrinkOptions): Promise<Schedule> {
   const { mutant, chosen = {}, withPlugIns = withoutPlugIns } = options;
   const kept = (['voters', 'preVote', 'checkQuorum'] as const).filter((name) => name in chosen);
-  let left = MOST_ATTEMPTS;
+  let left = MAX_ATTEMPTS;
   const fails = async (candidate: Schedule): Promise<boolean> => {
     if (left <= 0 || options.stop?.()) return false;
     if (kept.some((name) => candidate.settings[name] !== chosen[name])) return false;

@@ -4,7 +4,7 @@ import type { DiagramRow, Look } from '../../run/schedules/diagram-rows.js';
 import type { ReplayedRun } from './index.js';
 
 /** Only the end of a long run is drawn. */
-const MOST_EVENTS = 400;
+const MAX_EVENTS = 400;
 const ROW = 18;
 const TOP = 74;
 const LEFT = 90;
@@ -32,7 +32,7 @@ const LEGEND = [
  * The rows are events, not milliseconds, since events that are close in time would overlap.
  */
 export function spaceTimeSvg({ trace, members, violation }: ReplayedRun): string {
-  const shown = trace.slice(-MOST_EVENTS);
+  const shown = trace.slice(-MAX_EVENTS);
   const firstNumber = trace.length - shown.length;
   const received = receivedOf(shown);
   const longest = Math.max(...shown.map(({ text }) => textWidth(text, { size: FONT_SIZE })));
@@ -156,7 +156,7 @@ function receivedOf(rows: readonly DiagramRow[]): ReadonlySet<number | undefined
 
 /** The same run as a Mermaid sequence diagram. */
 export function mermaidText({ trace, members, violation }: ReplayedRun): string {
-  const shown = trace.slice(-MOST_EVENTS);
+  const shown = trace.slice(-MAX_EVENTS);
   const received = receivedOf(shown);
   const everybody = `${members[0]},${members.at(-1)}`;
   const plain = (text: string): string => text.replace(/[;#:]/g, ' ');

@@ -23,7 +23,7 @@ export interface Design extends Loaded {
 }
 
 /** More do not fit side by side. */
-const MOST_DESIGNS = 12;
+const MAX_DESIGNS = 12;
 
 /** Whether scenarios are compared with each other, rather than the values of an axis within each. */
 export function areDesigns(
@@ -35,7 +35,7 @@ export function areDesigns(
     valid.scenario.sweep.axes.some(({ path, values }) => path === axis && values.length > 1);
   if (axis !== BALANCER_AXIS || loaded.every(hasAxis)) return false;
   const { length } = loaded.flatMap(({ valid }) => cellsOf(valid.scenario.sweep));
-  return length > 1 && (length <= MOST_DESIGNS || loaded.length > 1);
+  return length > 1 && (length <= MAX_DESIGNS || loaded.length > 1);
 }
 
 /** @throws UsageError if there is only one, or too many */
@@ -44,9 +44,9 @@ export function designsOf(loaded: readonly Loaded[]): readonly Design[] {
   if (count < 2) {
     throw new UsageError('expected at least two designs, found one', 'name a second scenario, or add --vary PATH=A,B');
   }
-  if (count > MOST_DESIGNS) {
+  if (count > MAX_DESIGNS) {
     const hint = "each cell of a scenario's sweep is a design; --set sweep={} leaves the sweeps out";
-    throw new UsageError(`expected at most ${MOST_DESIGNS} designs, found ${count}`, hint);
+    throw new UsageError(`expected at most ${MAX_DESIGNS} designs, found ${count}`, hint);
   }
   const names = namesOf(loaded);
   return loaded.flatMap(({ source, valid }, i) => {

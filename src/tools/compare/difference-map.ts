@@ -10,7 +10,7 @@ const HEAD = { size: 10, turn: -35 } as const;
 /** Height and width of a rotated text, relative to its length: sine and cosine of the angle. */
 const [UP, ACROSS] = [0.574, 0.819];
 /** Number of cells side by side; further cells go into the next line. */
-const MOST_COLUMNS = 30;
+const MAX_COLUMNS = 30;
 const TOP = 78;
 const EDGE = 20;
 const LESS = COLORS['member-1'].light;
@@ -37,8 +37,8 @@ export function differenceMap(rows: readonly DifferenceRow[], title: string): st
   for (const metric of new Set(rows.map((row) => row.metric))) {
     const own = rows.filter((row) => row.metric === metric);
     const cells = [...new Set(own.map(cellLabel))];
-    for (let from = 0; from < cells.length; from += MOST_COLUMNS) {
-      const columns = cells.slice(from, from + MOST_COLUMNS);
+    for (let from = 0; from < cells.length; from += MAX_COLUMNS) {
+      const columns = cells.slice(from, from + MAX_COLUMNS);
       const { svg, right, bottom } = block(own, columns, { heading: `${metric} (${own[0]!.unit})`, family, top: y });
       blocks.push(svg);
       y = bottom + BOX.gap;

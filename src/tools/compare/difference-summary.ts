@@ -6,7 +6,7 @@ import type { DifferenceRow, LeastRow } from '../../run/result.js';
 import { isShown } from '../../run/sweep/many-comparisons.js';
 
 /** Further names are only counted. */
-const MOST_NAMES = 4;
+const MAX_NAMES = 4;
 
 /**
  * A Markdown page that helps to choose: how often each value is better or worse than the baseline, and the best value in
@@ -80,7 +80,7 @@ function bestTable(scenario: string, rows: readonly LeastRow[], baseline: string
 function best({ mean, baselineMean, alike }: LeastRow, baseline: string): string {
   if (alike.includes(baseline)) return `= (${significant(baselineMean, 3)})`;
   const names = alike.map(readableLabel);
-  const shown = markdownText(names.slice(0, MOST_NAMES).join(', '));
-  const more = names.length > MOST_NAMES ? ` and ${names.length - MOST_NAMES} more` : '';
+  const shown = markdownText(names.slice(0, MAX_NAMES).join(', '));
+  const more = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : '';
   return `**${significant(mean, 3)}** (${significant(baselineMean, 3)}) ${shown}${more}`;
 }

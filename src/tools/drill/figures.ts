@@ -36,9 +36,9 @@ const SHARES = [
   { name: 'failed', light: '#b3261e', dark: '#ff8a80' },
 ] as const;
 /** The minimum sample size of an interval. */
-const LEAST_REQUESTS = 10;
+const MIN_REQUESTS = 10;
 /** Narrower columns could not be seen. */
-const MOST_COLUMNS = 300;
+const MAX_COLUMNS = 300;
 
 /** What becomes of the requests that are sent at each moment, one band per failure. @param answer the title of a picture that stands alone */
 export function drillFigure({ rows, drilled }: DrillOutput, answer?: string): BandFigureSpec {
@@ -74,8 +74,8 @@ function merged({ plan, seen }: DrillRow, endSec: number) {
   });
   const all = sum(sums.flat());
   const perInterval = all / Math.max(1, sums.length);
-  const forShares = Math.min(8, Math.ceil(LEAST_REQUESTS / Math.max(perInterval, 1e-9)));
-  const width = Math.max(forShares, Math.ceil(endSec / stepSec / MOST_COLUMNS));
+  const forShares = Math.min(8, Math.ceil(MIN_REQUESTS / Math.max(perInterval, 1e-9)));
+  const width = Math.max(forShares, Math.ceil(endSec / stepSec / MAX_COLUMNS));
   const wide = Array.from({ length: Math.ceil(sums.length / width) }, (_, i) => {
     const part = sums.slice(i * width, (i + 1) * width);
     return NAMES.map((_, share) => sum(part, (counts) => counts[share]!));

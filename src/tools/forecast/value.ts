@@ -20,9 +20,9 @@ export const BESIDE: Readonly<Record<string, string>> = {
 };
 
 /** A difference below this share of the baseline does not matter, however certain it is. */
-const LEAST_SHARE = 0.02;
+const MIN_SHARE = 0.02;
 /** The same for counts, whose baseline may be 0. */
-const LEAST_COUNT = 0.5;
+const MIN_COUNT = 0.5;
 
 /** Verdicts on a policy, in the order in which they are shown. */
 export const VERDICTS = ['pays', 'harms', 'pays and harms', 'does nothing'] as const;
@@ -50,7 +50,7 @@ type RightVerdicts = Pick<DifferenceRow, 'cell' | 'value' | 'mean'>;
 /** Whether a difference in cost is unlikely to be chance and large enough to matter. */
 export function counts(row: DifferenceRow): boolean {
   if (!(row.metric in COSTS) || !isShown(row)) return false;
-  const least = row.unit === 'count' ? LEAST_COUNT : Math.abs(row.baselineMean) * LEAST_SHARE;
+  const least = row.unit === 'count' ? MIN_COUNT : Math.abs(row.baselineMean) * MIN_SHARE;
   return Math.abs(row.difference) >= least;
 }
 

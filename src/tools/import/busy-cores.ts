@@ -49,7 +49,7 @@ export async function importOnBusyCores(
 const CLEARLY = 1.05;
 
 /** Maximum share of the cores that other programs may use. */
-const MOST = 0.6;
+const MAX_BUSY_SHARE = 0.6;
 const FIRST_GUESS = 0.2;
 const STEPS = 4;
 const CLOSE = 0.01;
@@ -69,7 +69,7 @@ async function neighboursOf(cluster: ImportedCluster, own: Effort, calm: Effort)
   // CPU time falls about evenly as the neighbours' share grows.
   let before = { busy: 0, cpu: calm.cpu };
   let busy = FIRST_GUESS;
-  let most = MOST;
+  let most = MAX_BUSY_SHARE;
   for (let step = 1; step <= STEPS; step++) {
     const { cpu, fsyncSec } = await twinsEffort(cluster, [neighbours(busy)]);
     if (fsyncSec > own.fsyncSec * LONGER) {

@@ -70,15 +70,15 @@ function medianOf(members: readonly Untimed[], secondsOf: (member: Untimed) => n
 }
 
 /** Files that were copied or unpacked have the time of that, all within a moment. */
-const LEAST_SAVED_SEC = 5;
+const MIN_SAVED_SEC = 5;
 
 function savedApart({ pages }: Untimed): number | undefined {
   const seconds = (pages.at(-1)?.savedSec ?? 0) - (pages[0]?.savedSec ?? 0);
-  return seconds >= LEAST_SAVED_SEC ? seconds : undefined;
+  return seconds >= MIN_SAVED_SEC ? seconds : undefined;
 }
 
 /** The Go runtime collects garbage at least this often. Source: Go, runtime/proc.go: forcegcperiod. */
-const LONGEST_WITHOUT_COLLECTION_SEC = 120;
+const MAX_WITHOUT_COLLECTION_SEC = 120;
 
 interface Limits {
   readonly leastSec: number;
@@ -98,7 +98,7 @@ function limitsOf(members: readonly Untimed[]): Limits {
       .map(({ value }) => [(value / 2) * OBSERVE_SEC, OBSERVE_SEC] as const);
     const collectedSec = gained.value(COLLECTED);
     const isKnown = collectedSec !== undefined && collectedSec !== now.value(COLLECTED);
-    return isKnown ? [...observed, [collectedSec, LONGEST_WITHOUT_COLLECTION_SEC] as const] : observed;
+    return isKnown ? [...observed, [collectedSec, MAX_WITHOUT_COLLECTION_SEC] as const] : observed;
   });
   const leastSec = Math.max(...limits.map(([seconds, within]) => seconds - within), 1);
   const mostSec = Math.min(...limits.map(([seconds, within]) => seconds * SLACK + within), Number.POSITIVE_INFINITY);

@@ -150,7 +150,7 @@ export function knowledgeOf(scenario: ResolvedScenario, content: Content): reado
       return { of, value, basis, source, advice: basis === 'assumed' ? (known.advice ?? advice) : undefined };
     });
     const distinct = groupBy(all, ({ value, basis, source }) => `${value} ${basis} ${source}`);
-    const groups = [...(distinct.size > MOST_ROWS ? groupBy(all, ({ basis }) => basis) : distinct).values()];
+    const groups = [...(distinct.size > MAX_ROWS ? groupBy(all, ({ basis }) => basis) : distinct).values()];
     return groups.map((alike): Known => {
       const { of: _, ...first } = alike[0]!;
       const setting = groups.length === 1 ? name : `${name}, ${few(alike.map(({ of }) => of))}`;
@@ -161,7 +161,7 @@ export function knowledgeOf(scenario: ResolvedScenario, content: Content): reado
 }
 
 /** A setting with more values gets one row for each way in which they are known. */
-const MOST_ROWS = 10;
+const MAX_ROWS = 10;
 
 const few = (names: readonly string[]): string =>
   names.length > 2 || (names.join().length > 16 && names.length > 1)

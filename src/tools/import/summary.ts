@@ -25,7 +25,7 @@ export function summary(cluster: ImportedCluster): string {
 
 /** One paragraph per source, with its name at the left. */
 export function accountLines(accounts: readonly Account[]): readonly string[] {
-  const margin = Math.min(Math.max(...accounts.map(({ source }) => source.length)), LONGEST_NAME) + 4;
+  const margin = Math.min(Math.max(...accounts.map(({ source }) => source.length)), MAX_NAME) + 4;
   return accounts.flatMap(({ source, told, unused }) => {
     const notes = unused.map((why) => `not used: ${why}`);
     const paragraphs = [...(told.length > 0 ? [told.join(', ')] : []), ...notes].flatMap((text) =>
@@ -41,4 +41,4 @@ export function accountLines(accounts: readonly Account[]): readonly string[] {
   });
 }
 
-const LONGEST_NAME = 40;
+const MAX_NAME = 40;

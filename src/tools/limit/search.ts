@@ -36,7 +36,7 @@ export async function search<Of extends Tried>(options: Search<Of>): Promise<rea
   };
   const middle = (): Point | undefined =>
     bracketsOf(tried)
-      .slice(0, MOST_BRACKETS)
+      .slice(0, MAX_BRACKETS)
       .map((bracket) => range.between(...ascending(bracket), precision))
       .find((point) => point !== undefined);
   const grid = range.grid();
@@ -52,7 +52,7 @@ export async function search<Of extends Tried>(options: Search<Of>): Promise<rea
 }
 
 /** Maximum number of brackets to bisect, since a noisy outcome flips repeatedly. */
-const MOST_BRACKETS = 3;
+const MAX_BRACKETS = 3;
 /** A load that fails at this multiple of its first failing value is taken to fail from there on. */
 const ENOUGH = 1.4;
 

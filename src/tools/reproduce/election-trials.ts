@@ -43,7 +43,7 @@ interface Candidate {
 const LEADER = 1 as MemberId;
 const VOTE_BYTES = 100;
 /** Ends an election that nobody can win, because the conditions contradict each other. */
-const PATIENCE_US = 3_600_000_000;
+const TIMEOUT_US = 3_600_000_000;
 
 /**
  * Runs one election after another, with new members each time. Of each member there is only the raft driver with its disk.
@@ -90,7 +90,7 @@ export class ElectionTrials {
       i < conditions.down ? undefined : this.candidate(i, term, length),
     );
     const startUs = simulator.nowUs + (withLeader ? this.lastHeartbeat() : 0);
-    simulator.run(simulator.nowUs + PATIENCE_US);
+    simulator.run(simulator.nowUs + TIMEOUT_US);
     return {
       electedMs: (this.electedUs - startUs) / 1000,
       heardMs: (simulator.nowUs - startUs) / 1000,

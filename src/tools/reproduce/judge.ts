@@ -5,7 +5,7 @@ import { exactly } from './results.js';
 import type { Measurement } from './suite.js';
 
 /** A ratio that is closer to "no effect" than this shows none, since no measurement here repeats that well. */
-const LEAST_EFFECT = 0.05;
+const MIN_EFFECT = 0.05;
 /** How far a known miss may move beyond its expected value, as a share of the measured effect. Other replications move it too. */
 const DRIFT = 0.05;
 
@@ -36,7 +36,7 @@ function declaredTolerance({ tolerance, measured, absolute }: Measurement, simul
 /** No suite may accept more than this error, so no row is ok that gets the direction of an effect wrong. */
 function halfTheEffect({ measured, noEffect = 0, absolute, isOneTrial }: Measurement): number {
   const effect = Math.abs(measured - noEffect);
-  if (isOneTrial || effect <= LEAST_EFFECT * noEffect) return Number.POSITIVE_INFINITY;
+  if (isOneTrial || effect <= MIN_EFFECT * noEffect) return Number.POSITIVE_INFINITY;
   return effect / 2 / (absolute ? 1 : Math.abs(measured));
 }
 

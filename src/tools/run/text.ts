@@ -6,7 +6,7 @@ import { declarationOf, headlinesOf, STATISTICS } from '../../run/metrics.js';
 import type { MemberSummary, RunResult } from '../../run/result.js';
 import { readableUnit } from '../../words/number.js';
 
-const MOST_TIMELINE_LINES = 20;
+const MAX_TIMELINE_LINES = 20;
 
 /** Metrics whose names do not say what they are. */
 const OPAQUE_NAMES = ['total', 'wait', 'lget_latency', 'sget_latency', 'longest_gap'];
@@ -84,9 +84,9 @@ function membersText(members: readonly MemberSummary[], color: Colors): string {
 /** Events by virtual time. A long timeline is cut in the middle. */
 function timelineText(timeline: RunResult['timeline'], color: Colors): string {
   const lines = timeline.map(({ timeMs, text }) => `${(timeMs / 1000).toFixed(3).padStart(9)} s  ${text}`);
-  if (lines.length <= MOST_TIMELINE_LINES) return lines.join('\n');
-  const half = MOST_TIMELINE_LINES / 2;
-  const left = lines.length - MOST_TIMELINE_LINES;
+  if (lines.length <= MAX_TIMELINE_LINES) return lines.join('\n');
+  const half = MAX_TIMELINE_LINES / 2;
+  const left = lines.length - MAX_TIMELINE_LINES;
   const gap = color.dim(`${''.padStart(9)}    ... ${left} more (--format json has them all)`);
   return [...lines.slice(0, half), gap, ...lines.slice(-half)].join('\n');
 }

@@ -11,7 +11,7 @@ import type { Session } from '../../cli/session.js';
 import { checkSize, repeatableRuns, sweepManifest, wholeSweep } from '../../cli/whole-sweep.js';
 import { commandCache } from '../../run/cache/cache.js';
 import { plannedRuns } from '../../run/sweep/planned-runs.js';
-import { MOST_REPLICATIONS } from '../../run/sweep/replicate-until.js';
+import { MAX_REPLICATIONS } from '../../run/sweep/replicate-until.js';
 import type { sweepCommand } from './command.js';
 import { buildText, type SweepIdentity, uncheckedText } from './identity.js';
 import { completing, publish, RESULTS } from './publish.js';
@@ -36,7 +36,7 @@ export default async function sweep(
   const { until } = options;
   const precise = until?.map(({ metric }) => metric);
   checkMetricNames(precise, valid.plugIns.length > 0, '--until');
-  const standard = until === undefined ? valid.scenario.sweep.replications : MOST_REPLICATIONS;
+  const standard = until === undefined ? valid.scenario.sweep.replications : MAX_REPLICATIONS;
   const replications = options.replications ?? standard;
   checkSize(valid, { replications, until, shard: options.shard });
   const copy = await copyOf(source, valid);

@@ -11,7 +11,7 @@ import { pairedDifferences } from '../../run/sweep/paired-differences.js';
 import { readableUnit } from '../../words/number.js';
 
 /** More differences than these are summed up. */
-const MOST_LINES = 20;
+const MAX_LINES = 20;
 
 /**
  * Says in words how the cells of a sweep differ from those with the best value of one axis. All cells have the same random numbers,
@@ -29,7 +29,7 @@ export function differencesText({ name, cells }: SweptScenario, { metric, ranked
   const title = `${metric} compared with ${labelOf(axis, baseline)}, the best`;
   const [own, ...names] = shortNames([axis, ...others]);
   const table =
-    rows.length > MOST_LINES
+    rows.length > MAX_LINES
       ? {
           head: [own!, title],
           rows: [...groupBy(rows, ({ value }) => value)].map(([value, all]) => [labelOf(axis, value), sumText(all)]),

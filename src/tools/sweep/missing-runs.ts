@@ -45,13 +45,13 @@ function shardOf({ identity }: Part): { readonly index: number; readonly of: num
 }
 
 /** Longer lists of commands are cut; the numbers of the parts suffice for a job array. */
-const MOST_COMMANDS = 10;
+const MAX_COMMANDS = 10;
 
 /** What is missing, and the commands that make it. */
 export function missingText({ missing, total, of, incomplete }: MissingRuns, parts: readonly Part[]) {
   const numbers = ranges(incomplete.map(({ index }) => index));
   const where = of === 1 ? '' : `, in ${incomplete.length === 1 ? 'shard' : 'shards'} ${numbers} of ${of}`;
-  const commands = incomplete.slice(0, MOST_COMMANDS).map((part) => {
+  const commands = incomplete.slice(0, MAX_COMMANDS).map((part) => {
     const what = of === 1 ? '' : `  shard ${part.index}, ${part.missing} of ${part.runs} runs:\n`;
     return `${what}    ${commandFor({ index: part.index, of }, parts)}\n`;
   });

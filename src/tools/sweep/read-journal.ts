@@ -95,7 +95,7 @@ function isValid({ index, cell, replication, metrics }: Line): boolean {
 }
 
 /** Of a journal, the first line is the longest: it holds the scenario and the files that this names. */
-const LONGEST_LINE = 400e6;
+const MAX_LINE = 400e6;
 
 /** One by one, since a large sweep's journal is longer than the longest text. The last line may be half a one. */
 async function* linesIn(path: string): AsyncGenerator<string> {
@@ -107,7 +107,7 @@ async function* linesIn(path: string): AsyncGenerator<string> {
       yield begun;
       begun = line;
     }
-    if (begun.length > LONGEST_LINE) return;
+    if (begun.length > MAX_LINE) return;
   }
   // An editor may have removed the last newline. Half an object is never JSON.
   if (begun !== '') yield begun;

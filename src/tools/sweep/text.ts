@@ -8,7 +8,7 @@ import type { SweepRow } from '../../run/result.js';
 import { readableUnit } from '../../words/number.js';
 
 /** The number of values of an axis that fit side by side. */
-const MOST_COLUMNS = 6;
+const MAX_COLUMNS = 6;
 
 interface Shown {
   /** Shows every metric; otherwise only the most important ones, and of distributions only the mean. */
@@ -39,7 +39,7 @@ export function sweepText(
   const rows = inReadableUnits(candidates.filter(({ metric }) => names.get(metric)));
   if (names.size === 0) return 'nothing to show\n';
   const axes = axesOf(rows);
-  const across = axes.findLast((axis) => valuesOf(rows, axis).length <= MOST_COLUMNS);
+  const across = axes.findLast((axis) => valuesOf(rows, axis).length <= MAX_COLUMNS);
   const down = axes.filter((axis) => axis !== across);
   const columns = across === undefined ? [''] : valuesOf(rows, across);
   const placeIn = (cell: SweepRow['cell'], column: string | undefined) =>
@@ -48,7 +48,7 @@ export function sweepText(
   const labels = new Map(down.map((axis) => [axis, labelsOf(rows, axis)]));
   const metrics = inReadingOrder([...names.keys()]);
   const shown = [...new Set([...first, ...metrics])].filter((metric) => names.get(metric));
-  const isLong = cells.size > MOST_CELLS_LISTED;
+  const isLong = cells.size > MAX_CELLS_LISTED;
   const same: string[] = [];
   const body = (isLong ? [] : shown).flatMap((metric) => {
     const own = rows.filter((row) => row.metric === metric);
@@ -112,7 +112,7 @@ function labelsOf(rows: readonly SweepRow[], axis: string): ReadonlyMap<string, 
 }
 
 /** Maximum number of cells to list per metric; larger sweeps get a summary. */
-const MOST_CELLS_LISTED = 200;
+const MAX_CELLS_LISTED = 200;
 
 /** For a sweep with very many cells: where each metric is least and greatest. @param shown the metrics, in order */
 function rangeText(rows: readonly SweepRow[], shown: readonly string[], color: Colors): string {
@@ -141,12 +141,12 @@ function placeOf({ cell }: SweepRow): string {
 }
 
 /** How many cells are named; the others are counted. */
-const MOST_NAMED = 10;
+const MAX_NAMED = 10;
 
 /** Says which cells did not become as exact as `--until` asks, and what would help; empty if all did. */
 export function shortfallText(missed: readonly Shortfall[]): string {
   if (missed.length === 0) return '';
-  const lines = missed.slice(0, MOST_NAMED).map(({ cell, metric, unit, interval, within }) => {
+  const lines = missed.slice(0, MAX_NAMED).map(({ cell, metric, unit, interval, within }) => {
     const paths = Object.keys(cell);
     const values = shortNames(paths).map((name, i) => `${name} ${readableLabel(cell[paths[i]!]!)}`);
     const half = (interval.ciHigh - interval.ciLow) / 2;

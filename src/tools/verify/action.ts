@@ -34,7 +34,7 @@ const WORKER: WorkerModule<SimulationOrder, Simulated> = {
 };
 
 /** By default. More would hardly move the ranges. */
-const MOST_REPLICATIONS = 200;
+const MAX_REPLICATIONS = 200;
 
 export default async function verify(
   session: Session,
@@ -51,7 +51,7 @@ export default async function verify(
   const plan = fittedTo(machine, possible);
   const {
     trials: count,
-    replications = Math.min(count * REPLICATIONS, MOST_REPLICATIONS),
+    replications = Math.min(count * REPLICATIONS, MAX_REPLICATIONS),
     jobs = availableParallelism(),
   } = options;
 

@@ -5,7 +5,7 @@ import type { ResolvedScenario } from '../../scenario/index.js';
 import { formatPath, type Path, valueAt } from '../../scenario/path.js';
 import { countText } from '../../words/number.js';
 import { REAL_FAULTS } from './real/faults.js';
-import { MOST_PREFILL } from './real/prefill.js';
+import { MAX_PREFILL } from './real/prefill.js';
 
 /** A setting that cannot be had on real servers. */
 export interface Infeasible {
@@ -123,7 +123,7 @@ function unwritablePrefill(scenario: ResolvedScenario): readonly string[] {
   const { prefill } = scenario.cluster;
   if (prefill === undefined) return [];
   if (isKubernetes(scenario)) return ['a prefilled database, whose values kube-apiserver cannot read'];
-  const { sizeBytes, versions } = MOST_PREFILL;
+  const { sizeBytes, versions } = MAX_PREFILL;
   if (prefill.sizeBytes <= sizeBytes && prefill.keys + prefill.history <= versions) return [];
   return [`a database of over ${sizeBytes / 2 ** 20} MiB or ${countText(versions)} versions of keys`];
 }

@@ -10,13 +10,13 @@ import type { Feasible } from './plan.js';
 import { comparisonTable, conclusionOf, remarksOf } from './text.js';
 
 const STEPS_SEC = [0.25, 0.5, 1, 2, 5, 10, 30, 60, 300] as const;
-const MOST_STEPS = 50;
+const MAX_STEPS = 50;
 /** A table of more events is not read. */
-const MOST_EVENTS = 40;
+const MAX_EVENTS = 40;
 
 /** The length of the intervals in a chart of a run that lasts so long. */
 export function stepFor(endUs: number): number {
-  return 1e6 * (STEPS_SEC.find((step) => endUs / 1e6 / step <= MOST_STEPS) ?? 3600);
+  return 1e6 * (STEPS_SEC.find((step) => endUs / 1e6 / step <= MAX_STEPS) ?? 3600);
 }
 
 /** The comparison, and the measured timeline over the simulated one. */
@@ -114,8 +114,8 @@ function eventTable({ counted, simulated }: Comparison): Article['table'] {
   ].sort((a, b) => a.timeMs - b.timeMs);
   const asText = (text: string) => ({ text, look: 'text' }) as const;
   const rows = events
-    .slice(0, MOST_EVENTS)
+    .slice(0, MAX_EVENTS)
     .map(({ timeMs, texts }) => ({ cells: [`${(timeMs / 1000).toFixed(2)} s`, ...texts.map(asText)] }));
-  const more = events.length > MOST_EVENTS ? [{ cells: [`${events.length - MOST_EVENTS} more`, '', ''] }] : [];
+  const more = events.length > MAX_EVENTS ? [{ cells: [`${events.length - MAX_EVENTS} more`, '', ''] }] : [];
   return { head: ['time', asText('measured'), asText('simulated')], rows: [...rows, ...more] };
 }

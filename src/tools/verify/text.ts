@@ -106,7 +106,7 @@ export function remarksOf(comparison: Comparison): readonly string[] {
 }
 
 /** This many disagreements are spelled out. */
-const MOST_NAMED = 3;
+const MAX_NAMED = 3;
 
 interface Conclusion {
   readonly answer: string;
@@ -143,7 +143,7 @@ function disagreement(rows: readonly VerifyRow[]): Conclusion {
   // In units of what is accepted. What only one side has comes first.
   const distance = ({ error, tolerance }: VerifyRow): number => Math.min(Math.abs(error / tolerance) || 1e9, 1e9);
   const misses = rows.filter(({ status }) => status === 'miss').sort((a, b) => distance(b) - distance(a));
-  const worst = misses.slice(0, MOST_NAMED).map((row) => {
+  const worst = misses.slice(0, MAX_NAMED).map((row) => {
     const { name, trials, ciLow, ciHigh } = row;
     const measured = trials.length === 0 ? 'none' : intervalText(Math.min(...trials), Math.max(...trials), row);
     return `${name}: measured ${measured}, simulated ${intervalText(ciLow, ciHigh, row)}.`;

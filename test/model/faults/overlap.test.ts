@@ -7,7 +7,7 @@ import { randomSchedule, SCHEDULE_US, stateOf, stateUnder, strikeAll } from './s
 
 /** Per seed. 10,000 take some minutes: ETCDSIM_TEST_SCHEDULES=10000 npx vitest run test/model/faults/overlap.test.ts */
 const SCHEDULES = Number(process.env['ETCDSIM_TEST_SCHEDULES'] ?? 60);
-const LOOK_US = 250_000;
+const POLL_INTERVAL_US = 250_000;
 
 test.each(SEEDS)('the worse of two overlapping faults applies, and no effect remains afterwards (seed %i)', (seed) => {
   const sometimes = new Sometimes(
@@ -24,7 +24,7 @@ test.each(SEEDS)('the worse of two overlapping faults applies, and no effect rem
     const strikes = strikeAll(cluster, schedule);
     const untilUs = cluster.nowUs + SCHEDULE_US;
     while (cluster.nowUs < untilUs) {
-      cluster.runFor(LOOK_US);
+      cluster.runFor(POLL_INTERVAL_US);
       expect(stateOf(cluster), said).toEqual(stateUnder(strikes, cluster, quiet));
       const kinds = [...strikes].map(({ action, target }) => `${action} ${target.name}`);
       sometimes.saw('two of a kind overlapped', new Set(kinds).size < kinds.length);
@@ -38,7 +38,7 @@ test.each(SEEDS)('the worse of two overlapping faults applies, and no effect rem
       );
     }
     expect(strikes.size, said).toBe(0);
-    cluster.runFor(LOOK_US);
+    cluster.runFor(POLL_INTERVAL_US);
     expect(stateOf(cluster), said).toEqual(quiet);
     expect(
       cluster.runUntil(() => cluster.converged, 60_000_000, 100_000),

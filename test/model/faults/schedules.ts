@@ -5,8 +5,8 @@ import type { TestCluster } from '../etcd/cluster-fixture.js';
 
 /** A schedule's last strike, and its longest fault. */
 const LAST_STRIKE_US = 3_000_000;
-const LONGEST_US = 2_000_000;
-export const SCHEDULE_US = LAST_STRIKE_US + LONGEST_US + 1;
+const MAX_US = 2_000_000;
+export const SCHEDULE_US = LAST_STRIKE_US + MAX_US + 1;
 
 /** These do not end, or need a load that nobody runs here. */
 const OTHERS = ['stop', 'change-members', 'overload'];
@@ -37,7 +37,7 @@ export function randomSchedule(draws: Stream): FaultConfig[] {
       action,
       atUs: draws.below(LAST_STRIKE_US),
       everyUs: draws.below(4) === 0 ? 200_000 + draws.below(1_000_000) : 0,
-      forUs: 1 + draws.below(LONGEST_US),
+      forUs: 1 + draws.below(MAX_US),
       target: draws.pickFrom(['m1', 'm2', 'm2', 'leader', 'follower']),
       options: Object.fromEntries(options) as Record<string, unknown>,
     };

@@ -21,7 +21,7 @@ const SCENARIOS = readdirSync('scenarios/alerts').sort();
 const STEP_SEC = 30;
 const DAY_SEC = 86_400;
 /** Of the runs, with what Prometheus remembers after their end. */
-const LONGEST_SEC = 5 * 3600;
+const MAX_SEC = 5 * 3600;
 const FIRST_DAY_SEC = Date.parse('2026-01-01T00:00:00Z') / 1000;
 
 /** What a scenario's file says about itself: `# Fires: etcdNoLeader, ...`. */
@@ -55,7 +55,7 @@ describe("etcd's published alerts, in a real Prometheus", { tags: 'prometheus' }
   /** Whether the expression held for some series for as long as the rule demands. */
   async function fires({ expr, for: duration }: Rule, day: number): Promise<boolean> {
     const startSec = FIRST_DAY_SEC + 2 * day * DAY_SEC;
-    const found = await prometheus.query(expr, { startSec, endSec: startSec + LONGEST_SEC, stepSec: STEP_SEC });
+    const found = await prometheus.query(expr, { startSec, endSec: startSec + MAX_SEC, stepSec: STEP_SEC });
     const needed = (60 * Number.parseInt(duration, 10)) / STEP_SEC;
     return found.some(({ values }) => {
       let since = 0;

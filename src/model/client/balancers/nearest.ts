@@ -2,7 +2,7 @@ import { balancer, type PolicyEnv } from '../policy.js';
 import { rotation } from './round-robin.js';
 
 /** A member that does not answer within this time does not count as near, µs. */
-const PATIENCE_US = 2_000_000;
+const TIMEOUT_US = 2_000_000;
 /** TCP's weight of a new sample (RFC 6298). */
 const SAMPLE_WEIGHT = 1 / 8;
 
@@ -43,7 +43,7 @@ function measureRoundTrips(env: PolicyEnv, intervalUs: number): ReadonlyMap<stri
   const probe = (endpoint: string, isConnected: boolean): void => {
     const askedUs = env.nowUs;
     let over = false;
-    env.askStatus(endpoint, PATIENCE_US, ({ kind }) => {
+    env.askStatus(endpoint, TIMEOUT_US, ({ kind }) => {
       if (over) return;
       over = true;
       const answered = kind === 'status';
@@ -56,7 +56,7 @@ function measureRoundTrips(env: PolicyEnv, intervalUs: number): ReadonlyMap<stri
       if (answered && !isConnected) probe(endpoint, true);
       else env.after(intervalUs, () => probe(endpoint, answered));
     });
-    env.after(PATIENCE_US, () => {
+    env.after(TIMEOUT_US, () => {
       if (over) return;
       over = true;
       smoothedUs.delete(endpoint);

@@ -15,7 +15,7 @@ const FIXED_PAGES = 5;
 export const DEFRAGMENTATION_BATCH = 10_000;
 
 /** More changes than one revision has. A power of 2, so that their order survives rounding. */
-const MOST_CHANGES = 2 ** 24;
+const MAX_CHANGES = 2 ** 24;
 
 /** Outdated versions without a trace in the store: all revisions of a range, of the same size. */
 interface OutdatedRange {
@@ -86,7 +86,7 @@ export class DatabaseFile {
   write(kv: KeyValue, place = 0): void {
     const { writes } = this;
     const bytes = ENTRY_OVERHEAD_BYTES + keyValueBytes(kv);
-    this.leaves.append(kv.modRevision + place / MOST_CHANGES, bytes);
+    this.leaves.append(kv.modRevision + place / MAX_CHANGES, bytes);
     writes.versions++;
     writes.bytes += bytes;
     if (kv.version === 1 && kv.leaseId === 0) writes.createdBytes += bytes;

@@ -1,8 +1,8 @@
 export const PAGE_BYTES = 4096;
 const PAGE_HEADER_BYTES = 16;
 /** bbolt splits a node only if it has more entries than this. Source: node.go, splitTwo. */
-const MOST_UNSPLIT = 4;
-const FEWEST_PER_LEAF = 2;
+const MAX_UNSPLIT = 4;
+const MIN_PER_LEAF = 2;
 /** etcd fills leaves to nine tenths, because it writes keys in ascending order. Source: backend/batch_tx.go, unsafePut. */
 const FILLED_BYTES = 0.9 * PAGE_BYTES;
 /** A leaf with less than this is merged with its neighbour. Source: node.go, rebalance, at the default fill percentage. */
@@ -95,12 +95,12 @@ export class LeafPages {
     const sizes = this.openBytes;
     let from = 0;
     let left = this.openTotalBytes;
-    while (sizes.length - from > MOST_UNSPLIT && PAGE_HEADER_BYTES + left >= PAGE_BYTES) {
+    while (sizes.length - from > MAX_UNSPLIT && PAGE_HEADER_BYTES + left >= PAGE_BYTES) {
       let bytes = 0;
       let to = from;
-      for (; to < sizes.length - FEWEST_PER_LEAF; to++) {
+      for (; to < sizes.length - MIN_PER_LEAF; to++) {
         const next = bytes + sizes[to]!;
-        if (to - from >= FEWEST_PER_LEAF && PAGE_HEADER_BYTES + next > FILLED_BYTES) break;
+        if (to - from >= MIN_PER_LEAF && PAGE_HEADER_BYTES + next > FILLED_BYTES) break;
         bytes = next;
       }
       this.close({ revision: this.openRevisions[from]!, count: to - from, bytes, pages: pagesFor(bytes) });

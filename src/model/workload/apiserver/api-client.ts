@@ -3,7 +3,7 @@ import type { ApiCaller, ApiVerb } from '../events.js';
 import type { RequestKind } from '../open-requests.js';
 import { RateLimitClock } from '../rate-limit.js';
 import { type Answer, ApiCall } from './api-call.js';
-import { MOST_RETRIES } from './api-watch.js';
+import { MAX_RETRIES } from './api-watch.js';
 import type { Apiserver } from './apiserver.js';
 import type { PriorityLevel } from './flow-control.js';
 import type { Machine } from './machine.js';
@@ -142,7 +142,7 @@ export class ApiClient {
     const id = record.sent(call, caller);
     const ticket = apiserver.openRequests.sent(this.kindOf(call.verb));
     let answer = yield* this.attempt(call, first);
-    for (let left = caller === 'probe' ? 0 : MOST_RETRIES; left > 0 && answer.kind === 'failed'; left--) {
+    for (let left = caller === 'probe' ? 0 : MAX_RETRIES; left > 0 && answer.kind === 'failed'; left--) {
       if (answer.retryAfterUs === undefined || answer.retryAfterUs >= call.patienceUs) break;
       yield* sleep(simulator, answer.retryAfterUs);
       answer = yield* this.attempt(call, request(call));

@@ -22,7 +22,7 @@ interface ApiWatchParts {
 /** Source: client-go/tools/cache/reflector.go. Each pause is up to twice as long, at random. */
 const BACKOFF = { firstUs: 800_000, maxUs: 30_000_000, resetUs: 120_000_000 } as const;
 /** How often client-go repeats a request whose response has Retry-After. Source: client-go/rest/request.go. */
-export const MOST_RETRIES = 10;
+export const MAX_RETRIES = 10;
 
 /** Retry-After grows with the time that a cache has been unready. Source: apiserver/pkg/storage/cacher/util.go. */
 export function retryAfterUs(unreadyUs: number): number {
@@ -99,7 +99,7 @@ export class ApiWatch {
   private waitUs(apiserver: Apiserver): number {
     // Older releases hold the request until the cache is ready.
     if (!apiserver.release.rejectsWhileUnready) return retryAfterUs(0);
-    if (this.retries++ < MOST_RETRIES) return retryAfterUs(apiserver.nowUs - this.cacheAt(apiserver).unreadySinceUs);
+    if (this.retries++ < MAX_RETRIES) return retryAfterUs(apiserver.nowUs - this.cacheAt(apiserver).unreadySinceUs);
     this.retries = 0;
     return this.backOff();
   }

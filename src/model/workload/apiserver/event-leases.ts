@@ -2,7 +2,7 @@ import type { Process, Simulator } from '../../../engine/index.js';
 import { Signal } from '../signal.js';
 import { EVENT_TTL_SEC, TIMERS_US } from './timing.js';
 
-const MOST_EVENTS = 1000;
+const MAX_EVENTS = 1000;
 
 interface EventLease {
   readonly granted: Signal;
@@ -33,7 +33,7 @@ export class EventLeases {
   *next(client: string): Process<number> {
     const { nowUs } = this.simulator;
     const last = this.leases.get(client);
-    if (last !== undefined && nowUs - last.startUs <= TIMERS_US.eventLease && last.events < MOST_EVENTS) {
+    if (last !== undefined && nowUs - last.startUs <= TIMERS_US.eventLease && last.events < MAX_EVENTS) {
       last.events++;
       yield* last.granted.wait();
       return last.id;

@@ -13,7 +13,7 @@ export interface Waits {
 /** About this many API calls wait for each other between the creation of a Deployment and its last status. */
 const CALLS_IN_A_CHAIN = 15;
 /** A cluster that falls behind has no steady state. Its run begins with the backlog of this time, µs. */
-const LONGEST_US = 30_000_000;
+const MAX_US = 30_000_000;
 const STEP_US = 1_000_000;
 
 /**
@@ -25,11 +25,11 @@ export const leadIn = {
   *ofPods(simulator: Simulator, options: OptionValues<typeof OPTIONS>, waits: Waits): Process {
     if (options.podsPerSec === undefined && options.jobsPerSec === undefined) return;
     const timersUs = longestTimersUs(options);
-    yield* lastFor(simulator, () => Math.max(timersUs, Math.min(timersUs + 2 * waits.longestLimitedUs, LONGEST_US)));
+    yield* lastFor(simulator, () => Math.max(timersUs, Math.min(timersUs + 2 * waits.longestLimitedUs, MAX_US)));
   },
   /** For the calls that wait in API servers and in etcd under the whole load. */
   ofCalls(simulator: Simulator, waits: Waits): Process {
-    return lastFor(simulator, () => Math.min(CALLS_IN_A_CHAIN * waits.slowestCallUs, LONGEST_US));
+    return lastFor(simulator, () => Math.min(CALLS_IN_A_CHAIN * waits.slowestCallUs, MAX_US));
   },
 };
 

@@ -69,8 +69,8 @@ export function dateOf({ text }: Value): number | undefined {
 }
 
 /** etcd refuses transactions with more operations (--max-txn-ops), and requests of more than 1.5 MiB. */
-const MOST_PUTS = 128;
-const MOST_BYTES = 1_000_000;
+const MAX_PUTS = 128;
+const MAX_BYTES = 1_000_000;
 
 const RETRY_US = 100_000;
 
@@ -82,7 +82,7 @@ export function* writeKeys(simulator: Simulator, client: EtcdClient, prefix: str
   if (found.kind === 'range' && found.count >= space.keys) return;
   const keys = new Keys(prefix, space);
   const value = { text: 'existing', sizeBytes: space.valueSizeBytes };
-  const perTxn = Math.min(Math.max(Math.floor(MOST_BYTES / (space.valueSizeBytes + 100)), 1), MOST_PUTS);
+  const perTxn = Math.min(Math.max(Math.floor(MAX_BYTES / (space.valueSizeBytes + 100)), 1), MAX_PUTS);
   for (let written = 0; written < space.keys; ) {
     const success: PutRequest[] = [];
     for (let i = written; i < Math.min(written + perTxn, space.keys); i++) {

@@ -5,7 +5,7 @@ import { datedValue } from './keys.js';
 import { operation, type StreamEnv } from './operation.js';
 
 /** How often clientv3 looks which leases are due, and how long it waits after a failed keep-alive, µs. */
-const LOOK_US = 500_000;
+const POLL_INTERVAL_US = 500_000;
 /** How often it looks for leases to give up, and how long it waits for the first response, which tells it the TTL. */
 const DEADLINE_LOOK_US = 1_000_000;
 const FIRST_DEADLINE_US = 5_000_000;
@@ -65,7 +65,7 @@ export const lease = operation({
     ): Process<boolean> {
       const firstUs = firstLooks.get(client) ?? simulator.nowUs;
       firstLooks.set(client, firstUs);
-      const lookAfter = (dueUs: number, everyUs = LOOK_US): number =>
+      const lookAfter = (dueUs: number, everyUs = POLL_INTERVAL_US): number =>
         firstUs + Math.ceil((dueUs - firstUs) / everyUs) * everyUs;
       let nextUs = lookAfter(simulator.nowUs);
       let giveUpUs = lookAfter(simulator.nowUs + FIRST_DEADLINE_US, DEADLINE_LOOK_US);
@@ -82,7 +82,7 @@ export const lease = operation({
           nextUs = lookAfter(simulator.nowUs + Math.round(of.ttlUs / 3));
           giveUpUs = lookAfter(simulator.nowUs + of.ttlUs, DEADLINE_LOOK_US);
         } else if (answer.kind !== 'error' || answer.code === 'NotFound') return false;
-        else nextUs = simulator.nowUs + LOOK_US;
+        else nextUs = simulator.nowUs + POLL_INTERVAL_US;
       }
     };
 

@@ -33,11 +33,11 @@ export interface ReplayPlan {
 }
 
 /** A longer pause than this comes from a timer, a program's start, or other work, not from the caller's think time. */
-const LONGEST_THINK_US = 250_000;
+const MAX_THINK_US = 250_000;
 /** The apiserver's own timers, and how far a request may be from them. */
 const TIMERS_US: readonly number[] = [1_000_000, 10_000_000, 60_000_000];
 const TIMER_TOLERANCE_US = 25_000;
-const LONGEST_TIMER_US = Math.max(...TIMERS_US) + TIMER_TOLERANCE_US;
+const MAX_TIMER_US = Math.max(...TIMERS_US) + TIMER_TOLERANCE_US;
 
 /**
  * Infers what each request waited for.
@@ -121,7 +121,7 @@ class Past {
       dial,
     ]);
     const thinkUs = request.startUs - latestEndUs(ends);
-    const near = ends.length > 0 && thinkUs >= 0 && thinkUs <= LONGEST_THINK_US;
+    const near = ends.length > 0 && thinkUs >= 0 && thinkUs <= MAX_THINK_US;
     if (near && !(isNewGroup && request.sender === APISERVER_USER)) return { ends, timerFrom: undefined, thinkUs };
     const timer = this.timerOf(request);
     this.roots.push(request);
@@ -188,7 +188,7 @@ class Past {
     for (let i = this.roots.length - 1; i >= 0; i--) {
       const root = this.roots[i]!;
       const delayUs = request.startUs - root.startUs;
-      if (delayUs > LONGEST_TIMER_US) return undefined;
+      if (delayUs > MAX_TIMER_US) return undefined;
       if (root.sender !== request.sender) continue;
       if (TIMERS_US.some((timerUs) => Math.abs(delayUs - timerUs) <= TIMER_TOLERANCE_US)) {
         return { timerFrom: root, thinkUs: delayUs };

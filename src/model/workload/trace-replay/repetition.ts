@@ -7,7 +7,7 @@ export interface Poll {
   readonly members: readonly RecordedRequest[];
 }
 
-const FEWEST_TICKS = 8;
+const MIN_TICKS = 8;
 /** How far two ticks may be from a whole number of periods, in periods. */
 const TICK_TOLERANCE = 0.15;
 
@@ -15,11 +15,11 @@ const TICK_TOLERANCE = 0.15;
 export function findPolls(requests: readonly RecordedRequest[]): Poll[] {
   const polls: Poll[] = [];
   for (const same of byIdentity(requests.filter(({ kind, record }) => kind === 'get' && record.user === undefined))) {
-    if (same.length < FEWEST_TICKS) continue;
+    if (same.length < MIN_TICKS) continue;
     const spacings = same.slice(1).map((request, i) => request.startUs - same[i]!.startUs);
     const periodUs = likeliestPeriodUs(spacings);
     const runs = regularRuns(spacings.map((spacingUs) => ticksIn(spacingUs, periodUs) > 0));
-    if (!runs.some(({ from, to }) => to - from + 1 >= FEWEST_TICKS)) continue;
+    if (!runs.some(({ from, to }) => to - from + 1 >= MIN_TICKS)) continue;
     // A late tick ends a run, but not the poll.
     const members = same.slice(runs[0]!.from, runs[runs.length - 1]!.to + 1);
     polls.push({ first: members[0]!, periodUs, members });

@@ -1,7 +1,7 @@
 import { Cpu, Program, Simulator } from '../../../engine/index.js';
 import { type ClientConfig, ClientProgram, type EtcdClient, type PickerPolicy } from '../../../model/client/index.js';
 import { NETEM_OFF, Network } from '../../../model/network/index.js';
-import { Cage, cagedBalancer, PlugInError, type Pulse, type RuleId } from '../../../run/index.js';
+import { Guard, guardedBalancer, PlugInError, type Pulse, type RuleId } from '../../../run/index.js';
 import { type Health, StandInMembers } from './stand-in-members.js';
 
 /** What happens to whom, and when. */
@@ -41,13 +41,13 @@ export interface ContractRun {
 
 const CLIENTS = 2;
 const CALL_EVERY_US = 25_000;
-const PATIENCE_US = 20_000_000;
+const TIMEOUT_US = 20_000_000;
 const RECOVERY_US = 30_000_000;
 const CALM_US = 5_000_000;
 
 /** etcd's defaults, except that calls end after 20 s and that keepalive notices dead connections. */
 const CLIENT: Omit<ClientConfig, 'balancer'> = {
-  requestTimeoutUs: PATIENCE_US,
+  requestTimeoutUs: TIMEOUT_US,
   tlsRoundTrips: 0,
   retry: { attempts: 100, backoffUs: 25_000, jitterRatio: 0.1 },
   loopCpuUs: 0,
@@ -70,8 +70,8 @@ export function runTrial({ policy, options, plan, seed, pulse }: TrialOptions): 
   const members = new StandInMembers(simulator, network, plan.members);
   const picks: string[] = [];
   const asked = new Map<string, number>();
-  const cage = new Cage({ isBalancer: true, file: policy.name, nowUs: () => simulator.nowUs, pulse });
-  const caged = cagedBalancer(policy, cage, {
+  const guard = new Guard({ isBalancer: true, file: policy.name, nowUs: () => simulator.nowUs, pulse });
+  const guarded = guardedBalancer(policy, guard, {
     asked: (endpoint) => asked.set(endpoint, (asked.get(endpoint) ?? 0) + 1),
     picked: (_call, result) => picks.push(result.kind === 'complete' ? result.subconnection.endpoint : result.kind),
   });
@@ -83,12 +83,12 @@ export function runTrial({ policy, options, plan, seed, pulse }: TrialOptions): 
     program: new Program(new Cpu(simulator, 4)),
     endpoints: plan.members.map((name) => ({ name, host: name })),
     config: { ...CLIENT, balancer: { name: policy.name, options } },
-    policyNamed: () => caged,
+    policyNamed: () => guarded,
   });
   const last = Math.max(0, ...plan.happenings.map(({ atSec }) => atSec));
   const calmFromUs = last * 1_000_000 + RECOVERY_US;
   const endUs = calmFromUs + CALM_US;
-  const traffic = new Traffic(simulator, members, cage, { calmFromUs, lastCallUs: endUs - 1_000_000 });
+  const traffic = new Traffic(simulator, members, guard, { calmFromUs, lastCallUs: endUs - 1_000_000 });
   try {
     for (const { atSec, member, becomes } of plan.happenings) {
       const happen = () => (becomes === 'leader' ? members.moveLeader(member) : members.change(member, becomes));
@@ -99,7 +99,7 @@ export function runTrial({ policy, options, plan, seed, pulse }: TrialOptions): 
     traffic.judge();
     for (const [endpoint, count] of asked) {
       if (count > endUs / 1e6 + 5) {
-        cage.broken('B12', `${endpoint} was polled ${count} times in ${endUs / 1e6} s`);
+        guard.broken('B12', `${endpoint} was polled ${count} times in ${endUs / 1e6} s`);
       }
     }
     return { violation: undefined, picks: picks.join(' ') };
@@ -114,7 +114,7 @@ export function runTrial({ policy, options, plan, seed, pulse }: TrialOptions): 
 class Traffic {
   private readonly simulator: Simulator;
   private readonly members: StandInMembers;
-  private readonly cage: Cage;
+  private readonly guard: Guard;
   private readonly calmFromUs: number;
   private readonly lastCallUs: number;
   private readonly calmOpen = new Set<string>();
@@ -124,12 +124,12 @@ class Traffic {
   constructor(
     simulator: Simulator,
     members: StandInMembers,
-    cage: Cage,
+    guard: Guard,
     { calmFromUs, lastCallUs }: { readonly calmFromUs: number; readonly lastCallUs: number },
   ) {
     this.simulator = simulator;
     this.members = members;
-    this.cage = cage;
+    this.guard = guard;
     this.calmFromUs = calmFromUs;
     this.lastCallUs = lastCallUs;
   }
@@ -151,10 +151,10 @@ class Traffic {
   judge(): void {
     const [open] = this.calmOpen;
     if (open !== undefined) {
-      this.cage.broken('B7', 'a call sent 30 s after the last fault has no response after a second');
+      this.guard.broken('B7', 'a call sent 30 s after the last fault has no response after a second');
     }
     const gone = this.watched.find((key) => !this.members.isWatched(key));
-    if (gone !== undefined) this.cage.broken('B14', `no member has a watch of the key "${gone}"`);
+    if (gone !== undefined) this.guard.broken('B14', `no member has a watch of the key "${gone}"`);
   }
 
   private call(client: EtcdClient): void {
@@ -172,11 +172,11 @@ class Traffic {
         return;
       }
       if (calm) {
-        this.cage.broken('B7', `${outcome.text} for a call sent 30 s after the last fault`);
+        this.guard.broken('B7', `${outcome.text} for a call sent 30 s after the last fault`);
       }
       const never = outcome.code === 'DeadlineExceeded' && !this.members.arrived.has(key);
       if (never && this.members.someWellSince(startUs)) {
-        this.cage.broken('B6', `a call sent at ${startUs / 1000} ms reached no member`);
+        this.guard.broken('B6', `a call sent at ${startUs / 1000} ms reached no member`);
       }
     });
   }

@@ -20,8 +20,8 @@ export interface Row {
 }
 
 /** A longer timeline shows what lasts, and its longest episodes. */
-const MOST_ENTRIES = 15;
-const MOST_GROUPS = 8;
+const MAX_ENTRIES = 15;
+const MAX_GROUPS = 8;
 
 const dateText = (atSec: number): string => new Date(atSec * 1000).toISOString().slice(atSec < DATED_SEC ? 5 : 0, 10);
 
@@ -59,7 +59,7 @@ export function timelineOf({ episodes, changes, events, span }: Incident): reado
       ? [{ atSec: slowest.atSec, text: () => 'the slowest request', evidence: [slowest], weight: Number.MAX_VALUE }]
       : []),
   ];
-  const shown = all.toSorted((a, b) => b.weight - a.weight).slice(0, MOST_ENTRIES);
+  const shown = all.toSorted((a, b) => b.weight - a.weight).slice(0, MAX_ENTRIES);
   const isOneDay = span === undefined || dateText(span.fromSec) === dateText(span.toSec);
   const rows = shown
     .sort((a, b) => a.atSec - b.atSec)
@@ -87,11 +87,11 @@ export function grouped(lines: readonly Logged[]): readonly Row[] {
   const groups = [...groupBy(lines, keyOf).values()].sort(
     (a, b) => Number(b[0]!.isFatal) - Number(a[0]!.isFatal) || b.length - a.length,
   );
-  const rows = groups.slice(0, MOST_GROUPS).map(({ 0: first, length }) => ({
+  const rows = groups.slice(0, MAX_GROUPS).map(({ 0: first, length }) => ({
     label: `${countText(length)} ×`,
     text: `${first!.damage ? `${DAMAGES[first!.damage]}, such as ` : ''}${placeOf(first!)}: ${quoted(first!)}`,
   }));
-  const left = groups.slice(MOST_GROUPS);
+  const left = groups.slice(MAX_GROUPS);
   return left.length === 0
     ? rows
     : [

@@ -25,7 +25,7 @@ interface Section {
 }
 
 /** Further findings are only in the timeline. */
-const MOST_FINDINGS = 8;
+const MAX_FINDINGS = 8;
 
 /** @throws UsageError if the sources say nothing about a member or a disk */
 function sectionsOf(sources: Findings): {
@@ -128,10 +128,10 @@ function causesOf(
   if (verdict === 'all-clear')
     return [sentences("All clear: every member's log was read, and none shows a problem.", brief)];
   const told = findings
-    .slice(0, MOST_FINDINGS)
+    .slice(0, MAX_FINDINGS)
     .map(({ isCause, text }, i) => `${isCause ? (i === 0 ? 'Likely cause' : 'Also') : 'Seen'}: ${text}`);
   const more =
-    findings.length > MOST_FINDINGS ? [`And ${counted(findings.length - MOST_FINDINGS, 'further finding')}.`] : [];
+    findings.length > MAX_FINDINGS ? [`And ${counted(findings.length - MAX_FINDINGS, 'further finding')}.`] : [];
   const left =
     unread.length > 0
       ? `${capital(counted(unread.length, 'line is', 'lines are'))} unknown or damaged, and may hold ${verdict === 'cause' ? 'more' : 'the cause'}.`

@@ -4,7 +4,7 @@ import { uptimeSec } from '../elapsed.js';
 import { assumed, derived, type Noted } from '../noted.js';
 import type { ApiserverPage } from '../reading.js';
 import type { Samples } from '../samples.js';
-import { inPerSec, LEAST_PER_SEC } from './rates.js';
+import { inPerSec, MIN_PER_SEC } from './rates.js';
 import type { Stream } from './requests.js';
 
 const REQUESTS = 'etcd_request_duration_seconds_count';
@@ -206,7 +206,7 @@ function withoutRare(requests: readonly Requests[], objects: ReadonlyMap<string,
     resource: 'others',
     perSec: sum(same.map(({ perSec }) => perSec)),
   }));
-  return [...[...frequent, ...merged].filter(({ perSec }) => perSec >= LEAST_PER_SEC), ...stored];
+  return [...[...frequent, ...merged].filter(({ perSec }) => perSec >= MIN_PER_SEC), ...stored];
 }
 
 /** What is created is deleted by the same stream, since another one would not know its keys. */

@@ -13,13 +13,13 @@ const IN_USE = 'etcd_mvcc_db_total_size_in_use_in_bytes';
 const KEYS = 'etcd_debugging_mvcc_keys_total';
 
 /** A smaller database makes no difference. */
-const LEAST_BYTES = 1e6;
+const MIN_BYTES = 1e6;
 
 /** What a version of a key takes besides its value, about. */
 const VERSION_BYTES = 200;
 
 /** If the requests' own keys fill the database, this share is left for others. */
-const LEAST_SHARE = 0.05;
+const MIN_SHARE = 0.05;
 
 /**
  * The database before the first request, with which it becomes as large as the largest among the members. They are about equally
@@ -34,10 +34,10 @@ export function databaseOf(members: readonly MeasuredMember[], streams: readonly
   const isAtQuota = members.some(isFull) && (largest.bytes === 0 || Math.abs(largest.bytes / quotaBytes - 1) < 0.1);
   const bytes = isAtQuota ? 1.005 * quotaBytes : largest.bytes;
   const used = largest.usedBytes || bytes;
-  if (bytes < LEAST_BYTES) return bytes === 0 ? undefined : read(undefined, source);
+  if (bytes < MIN_BYTES) return bytes === 0 ? undefined : read(undefined, source);
   const size = `${Number((bytes / 1e6).toPrecision(3))}MB`;
   const own = contentWrittenBy(streams);
-  const othersBytes = Math.max(used - own.bytes, LEAST_SHARE * used);
+  const othersBytes = Math.max(used - own.bytes, MIN_SHARE * used);
   const othersKeys = Math.max(Math.round((keys ?? bytes / 10_000) - own.keys), 1);
   const room = Math.floor(othersBytes / VERSION_BYTES / 2) - othersKeys;
   const history = Math.min(all, Math.max(room, 0));

@@ -50,7 +50,7 @@ const LONGER_SEC = 0.005;
 const ENOUGH_IN_A_STEP = 20;
 
 /** Minimum number of slow steps that count as slow phases. */
-const LEAST_SLOW = 2;
+const MIN_SLOW = 2;
 
 /**
  * The disk of a member that was slow for a time, again and again.
@@ -65,7 +65,7 @@ export function diskWithPhases(member: MeasuredMember, histories: readonly DiskH
   const isSlow = (step: DiskStep) => meanSec(step) > Math.max(SLOWER * usualSec, usualSec + LONGER_SEC);
   const slow = steps.filter(isSlow);
   const phases = steps.filter((step, i) => isSlow(step) && (i === 0 || !isSlow(steps[i - 1]!))).length;
-  if (slow.length < LEAST_SLOW || slow.length > steps.length / 2) return undefined;
+  if (slow.length < MIN_SLOW || slow.length > steps.length / 2) return undefined;
   const well = steps.filter((step) => !isSlow(step));
   const slowSec = sum(slow.map(({ seconds }) => seconds));
   const wellSec = sum(well.map(({ seconds }) => seconds));

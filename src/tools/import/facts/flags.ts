@@ -81,7 +81,7 @@ function likelyTimeouts(claims: Claims, setups: readonly Setup[]): Raft {
   const heartbeatUs = inUs(claims.get('heartbeat-interval')?.value);
   return Object.fromEntries(
     likely.map(([flag, timeout]) => {
-      if (heartbeatUs * LEAST_TICKS <= inUs(timeout.value)) return [flag, timeout];
+      if (heartbeatUs * MIN_TICKS <= inUs(timeout.value)) return [flag, timeout];
       const longer = `${(10 * heartbeatUs) / 1000}ms`;
       return [flag, assumed(longer, 'ten heartbeat intervals, since etcd refuses less than five', advice)];
     }),
@@ -89,7 +89,7 @@ function likelyTimeouts(claims: Claims, setups: readonly Setup[]): Raft {
 }
 
 /** An election timeout has at least as many heartbeat intervals. Source: etcd, server/embed/config.go: Validate. */
-const LEAST_TICKS = 5;
+const MIN_TICKS = 5;
 
 /** @returns 0 for what is no duration */
 function inUs(value: unknown): number {

@@ -8,7 +8,7 @@ export interface Rate {
 }
 
 /** Minimum request rate to import. Lower rates have no effect, and may come from the scraper. */
-export const LEAST_PER_SEC = 0.05;
+export const MIN_PER_SEC = 0.05;
 
 /** Shares that differ by less count as equal. */
 const EVEN = 0.1;
@@ -30,12 +30,12 @@ export function ratesOf(
     return count === undefined || seconds === undefined ? [] : [{ to: name, perSec: count / seconds, count }];
   });
   const perSec = sum(measured.map((each) => each.perSec));
-  if (perSec < LEAST_PER_SEC) return [];
+  if (perSec < MIN_PER_SEC) return [];
   const mean = perSec / measured.length;
   const noise = 3 / Math.sqrt(sum(measured.map(({ count }) => count)) / measured.length);
   const isEven = measured.every((each) => Math.abs(each.perSec / mean - 1) < Math.max(EVEN, noise));
   if (isEven) return [{ to: undefined, perSec: mean * members.length }];
-  return measured.filter((each) => each.perSec >= LEAST_PER_SEC);
+  return measured.filter((each) => each.perSec >= MIN_PER_SEC);
 }
 
 export function inPerSec(rate: number): string {

@@ -182,7 +182,7 @@ function fitTrip(
   };
   let best = fitted(longestUs);
   if (tls === 'off' || peer.values.length === 0) return best;
-  for (let us = longestUs / STEP; us > Math.max(longestUs / LEAST, LEAST_US); us /= STEP) {
+  for (let us = longestUs / STEP; us > Math.max(longestUs / MAX_HANDSHAKE_FACTOR, MIN_US); us /= STEP) {
     const next = fitted(us);
     if (next.cost < best.cost) best = next;
   }
@@ -190,8 +190,8 @@ function fitTrip(
 }
 
 /** Between close members, handshakes can take this many times as long as a round trip. */
-const LEAST = 200;
-const LEAST_US = 50;
+const MAX_HANDSHAKE_FACTOR = 200;
+const MIN_US = 50;
 const STEP = 1.06;
 
 /** How much the values vary, as standard deviations of their logarithms: on an idle machine, and on ever busier ones. */

@@ -181,11 +181,11 @@ function timeColumn(found: readonly Row[], heading: readonly string[]): number {
 const isSame = (name: string) => (other: string) => name.toLowerCase() === other.toLowerCase();
 
 /** Titles and remarks above a matrix are not longer. */
-const MOST_ABOVE = 50;
+const MAX_ABOVE = 50;
 
 /** The header names the columns. Each row below it that begins with a name has the times from there. */
 function matrix(rows: readonly Row[]): readonly Pair[] | undefined {
-  const top = rows.slice(0, MOST_ABOVE).findIndex(({ cells }, i) => {
+  const top = rows.slice(0, MAX_ABOVE).findIndex(({ cells }, i) => {
     const names = cells.slice(1).filter(isName);
     return names.length > 0 && rows.slice(i + 1).some(({ cells: [name = ''] }) => names.some(isSame(name)));
   });

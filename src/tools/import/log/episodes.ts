@@ -177,7 +177,7 @@ export function downtimesIn(events: Events, endOf: (member: string | undefined) 
 
 /** A response of this size keeps a member busy for a noticeable time. */
 const LARGE_BYTES = 10e6;
-const LONGEST_PAUSE_SEC = 30;
+const MAX_PAUSE_SEC = 30;
 
 /** What lines state outright, and what cannot be replayed. */
 export function noticesIn(events: Events): readonly Episode[] {
@@ -195,7 +195,7 @@ export function noticesIn(events: Events): readonly Episode[] {
     .map((lines) => ({ ...episodeOf('clock', lines[0]!.other, lines, false), peer: lines[0]!.member }))
     .filter(
       ({ fromSec, toSec, evidence }) =>
-        toSec - fromSec > 2 * COMPLAINT_SEC || (evidence[0]!.tookSec ?? 0) > LONGEST_PAUSE_SEC,
+        toSec - fromSec > 2 * COMPLAINT_SEC || (evidence[0]!.tookSec ?? 0) > MAX_PAUSE_SEC,
     );
   const largest = greatest(events.of('slow'), ({ bytes }) => bytes);
   return [

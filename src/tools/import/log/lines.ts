@@ -28,7 +28,7 @@ interface Entry extends Omit<LogLine, 'number'> {
 const CRI_PART = /^\S+ std(?:out|err) P /;
 const CRI_PREFIX = /^\S+ std(?:out|err) [PF] /;
 /** A terminal spreads an entry over this many lines at most. */
-const MOST_PIECES = 64;
+const MAX_PIECES = 64;
 
 /** Every line of a text but the empty ones. */
 export function* logLines(text: string): Generator<LogLine> {
@@ -43,7 +43,7 @@ export function* logLines(text: string): Generator<LogLine> {
   const joined = (first: string): Entry | undefined => {
     const before = [place, number] as const;
     let line = first;
-    for (let i = 0; i < MOST_PIECES && place < text.length; i++) {
+    for (let i = 0; i < MAX_PIECES && place < text.length; i++) {
       const piece = take();
       if (/\{\\?"level/.test(piece)) break;
       line += piece;

@@ -24,8 +24,8 @@ const START_SEC = 10;
 /** A cluster has settled after this many election timeouts, and at least after so long. Longer quiet times are shortened to that. */
 const QUIET = { timeouts: 6, leastSec: 30 } as const;
 /** Maximum replayed outage, in seconds. */
-const LONGEST_SEC = 300;
-const MOST_FAULTS = 40;
+const MAX_SEC = 300;
+const MAX_FAULTS = 40;
 
 interface Step {
   readonly fromSec: number;
@@ -39,7 +39,7 @@ export function replayOf(incident: Incident, cast: Cast, electionSec: number): R
   const inScenario = (name: string | undefined) => cast.find((each) => each.name === name)?.member?.name;
   const episodes = incident.episodes.filter(({ kind, member }) => KINDS[kind].action && inScenario(member));
   if (episodes.length === 0) return undefined;
-  const longest = episodes.toSorted((a, b) => b.toSec - b.fromSec - (a.toSec - a.fromSec)).slice(0, MOST_FAULTS);
+  const longest = episodes.toSorted((a, b) => b.toSec - b.fromSec - (a.toSec - a.fromSec)).slice(0, MAX_FAULTS);
   const during = overlapsOf(episodes, ({ member }) => member);
   const transfers = changes.filter(
     ({ isTransfer, from, to, atSec }) => isTransfer && inScenario(to) && !during(from, atSec),
@@ -48,7 +48,7 @@ export function replayOf(incident: Incident, cast: Cast, electionSec: number): R
     ...longest.map((episode) => {
       const { member, fromSec, toSec, isMeasured } = episode;
       // The others need time to notice one whose length the logs do not have.
-      const lengthSec = Math.min(Math.max(toSec - fromSec, isMeasured ? 0 : 3 * electionSec), LONGEST_SEC);
+      const lengthSec = Math.min(Math.max(toSec - fromSec, isMeasured ? 0 : 3 * electionSec), MAX_SEC);
       const fault = (at: string): Noted => {
         const value = {
           at,
@@ -63,7 +63,7 @@ export function replayOf(incident: Incident, cast: Cast, electionSec: number): R
       };
       return { fromSec, toSec: fromSec + lengthSec, fault };
     }),
-    ...transfers.slice(0, MOST_FAULTS).map(({ atSec, to }) => ({
+    ...transfers.slice(0, MAX_FAULTS).map(({ atSec, to }) => ({
       fromSec: atSec,
       toSec: atSec,
       fault: (at: string) =>
@@ -89,8 +89,8 @@ export function replayOf(incident: Incident, cast: Cast, electionSec: number): R
     notes: [
       ...renamed.map(({ name, member }) => `${member!.name} stands for ${name}.`),
       ...(isShortened ? [`Quiet times are shortened to ${quietSec} s.`] : []),
-      ...(episodes.length > MOST_FAULTS
-        ? [`Only the ${MOST_FAULTS} longest of ${episodes.length} episodes are replayed.`]
+      ...(episodes.length > MAX_FAULTS
+        ? [`Only the ${MAX_FAULTS} longest of ${episodes.length} episodes are replayed.`]
         : []),
     ],
   };

@@ -11,11 +11,11 @@ export function timeText(atSec: number): string {
 export const secondsText = (seconds = 0): string => durationText(1e6 * seconds);
 
 /** Longer messages are cut. */
-const LONGEST = 200;
+const MAX_QUOTE_LENGTH = 200;
 
 /** A line's own words. */
 export function quoted({ message }: Logged): string {
-  return `"${message.length > LONGEST ? `${message.slice(0, LONGEST)}…` : message}"`;
+  return `"${message.length > MAX_QUOTE_LENGTH ? `${message.slice(0, MAX_QUOTE_LENGTH)}…` : message}"`;
 }
 
 /** The parts of an episode that its sentence needs. */
@@ -179,13 +179,13 @@ export const KINDS: Readonly<Record<Episode['kind'], Kind>> = {
 
 export const UNKNOWN = 'an unknown member';
 /** Lines that are closer together say nothing about a length, s. */
-const LEAST_SEC = 0.5;
+const MIN_SEC = 0.5;
 
 /** `the disk of m1 stalled for 6 s`. @param often such as ` twice`, if it stands for several */
 export function episodeText(episode: Episode, often = ''): string {
   const { kind, member = UNKNOWN, peer = UNKNOWN, fromSec, toSec, isMeasured, evidence } = episode;
   const [line] = evidence as [Logged];
-  const hasLength = isMeasured ? toSec > fromSec : line.hasTime && toSec - fromSec >= LEAST_SEC;
+  const hasLength = isMeasured ? toSec > fromSec : line.hasTime && toSec - fromSec >= MIN_SEC;
   const how = isMeasured ? often && 'up to ' : 'at least ';
   const long = hasLength ? `${often && ','} for ${how}${secondsText(toSec - fromSec)}` : '';
   return KINDS[kind].what({ who: member, peer, long: often + long, line });

@@ -108,7 +108,7 @@ function textAt(path: string): SourceText {
 }
 
 /** Maximum number of files in a folder; more suggests the wrong folder. */
-const MOST_FILES = 1000;
+const MAX_FILES = 1000;
 
 function textsInside(folder: string, skipped: (path: string, found?: string) => void): readonly SourceText[] {
   const files = readdirSync(folder, { recursive: true, withFileTypes: true })
@@ -122,7 +122,7 @@ function textsInside(folder: string, skipped: (path: string, found?: string) => 
     .sort();
   if (files.length === 0)
     throw new UsageError(`${folder}: has no files`, "it should have the members' scrapes or logs");
-  if (files.length > MOST_FILES) {
+  if (files.length > MAX_FILES) {
     throw new UsageError(`${folder}: has ${files.length} files`, 'name the folder or the files that are about etcd');
   }
   return files.flatMap((source) => {

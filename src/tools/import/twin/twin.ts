@@ -16,8 +16,8 @@ export interface TwinAnswer {
 
 /** Number of requests to simulate: enough for stable means, and quick. */
 const ENOUGH_REQUESTS = 20_000;
-const LONGEST_SEC = 60;
-const SHORTEST_SEC = 5;
+const MAX_SEC = 60;
+const MIN_SEC = 5;
 
 const NO_FAULTS = { path: 'faults', value: '[]' };
 
@@ -31,9 +31,9 @@ export function runTwin(
   changes: readonly Setting[] = [],
 ): Promise<TwinAnswer> {
   const perSec = sum(
-    members.map(({ gained, seconds }) => (gained.value('grpc_server_started_total') ?? 0) / (seconds ?? LONGEST_SEC)),
+    members.map(({ gained, seconds }) => (gained.value('grpc_server_started_total') ?? 0) / (seconds ?? MAX_SEC)),
   );
-  const seconds = Math.round(Math.min(Math.max(ENOUGH_REQUESTS / perSec, SHORTEST_SEC), LONGEST_SEC));
+  const seconds = Math.round(Math.min(Math.max(ENOUGH_REQUESTS / perSec, MIN_SEC), MAX_SEC));
   const set = [{ path: 'stop.after', value: `${seconds}s` }, ...(replay ? [NO_FAULTS] : []), ...changes];
   const task: SimulationTask = {
     text,

@@ -18,7 +18,7 @@ const PUBLISHED = [
   ['different', 2, [376.3, 416.1, 488.6, 598.6, 871.4, 1148.5, 1459.2, 2016.9, 2295.2, 2881.3, 3274.2]],
 ] as const;
 
-const SHORTEST_TIMEOUT_MS = 300;
+const MIN_TIMEOUT_MS = 300;
 const MEMBERS = [3, 5, 7, 9];
 /** One way, in units of the shortest election timeout. */
 const LATENCIES = [0.01, 0.02, 0.05, 0.1, 0.2, 0.3];
@@ -45,7 +45,7 @@ const withDifferentLogs = curves.filter(({ logs }) => logs === 'different');
 function votes(members: number, latency: number) {
   const cell = {
     'cluster.members': String(members),
-    'network.base-latency': `${Math.round(latency * SHORTEST_TIMEOUT_MS)}ms`,
+    'network.base-latency': `${Math.round(latency * MIN_TIMEOUT_MS)}ms`,
   };
   return { members, latency, cell, runs: elections({ down: 1, logs: 'equal' }, VOTES, cell) };
 }
@@ -146,7 +146,7 @@ export const availsim: Suite = {
         name: 'smallest timeout',
         cell,
         unit: 'ms',
-        measured: SHORTEST_TIMEOUT_MS * (1 + 1 / members),
+        measured: MIN_TIMEOUT_MS * (1 + 1 / members),
         simulated: average(runs, 'electedMs'),
         tolerance: 0.01,
         role: 'analytic',

@@ -63,11 +63,11 @@ function baseLatencyMs(conditions: Conditions): number {
   const { member_to_member_tcp_connect_ms_min_of_5: connectMs, member_to_member_rtt_ms_set: set } = conditions;
   // In words, it says which members are far away; the others have no added delay.
   const oneWayMs = (Math.min(...Object.values(connectMs)) - (typeof set === 'number' ? set : 0)) / 2;
-  return Math.min(Math.max(oneWayMs, 0), LONGEST_BASE_MS);
+  return Math.min(Math.max(oneWayMs, 0), MAX_BASE_MS);
 }
 
 /** Even the packet switch takes no longer than this, so anything above is an added delay. */
-const LONGEST_BASE_MS = 0.25;
+const MAX_BASE_MS = 0.25;
 
 /** The delays between members, in both directions. */
 function delays(conditions: Conditions) {

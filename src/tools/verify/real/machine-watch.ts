@@ -19,7 +19,7 @@ export interface Conditions {
 }
 
 const TICK_MS = 10;
-const LOOK_MS = 500;
+const POLL_INTERVAL_MS = 500;
 /** With cores as busy as this, processes wait for them. */
 const BUSY_RATIO = 0.9;
 
@@ -39,10 +39,10 @@ export function watchMachine(folder: string): () => Omit<Conditions, 'packetLate
     if (busyRatio() > BUSY_RATIO) found.saturated++;
     busyRatio = watchCores();
   };
-  const timers = [setInterval(tick, TICK_MS), setInterval(look, LOOK_MS)];
+  const timers = [setInterval(tick, TICK_MS), setInterval(look, POLL_INTERVAL_MS)];
   const watchDisk = async (): Promise<void> => {
     const file = await open(join(folder, 'stall-probe'), 'w');
-    for (; !isOver; await sleep(LOOK_MS / 2)) {
+    for (; !isOver; await sleep(POLL_INTERVAL_MS / 2)) {
       const fromUs = nowUs();
       await file.write('.', 0);
       await file.datasync();

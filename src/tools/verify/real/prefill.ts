@@ -4,7 +4,7 @@ import { type KeyGroup, PREFILLED } from '../../../model/etcd/storage/population
 import { TrialFailed } from './clock.js';
 
 /** The most that is written before each trial. Every member stores it in the temporary folder. */
-export const MOST_PREFILL = { sizeBytes: 256 * 2 ** 20, versions: 200_000 } as const;
+export const MAX_PREFILL = { sizeBytes: 256 * 2 ** 20, versions: 200_000 } as const;
 
 /** etcd refuses transactions with more operations, and requests of more than 1.5 MiB. */
 const PER_TXN = { puts: 128, bytes: 1_000_000 } as const;

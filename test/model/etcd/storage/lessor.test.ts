@@ -188,7 +188,7 @@ describe('the keys of a lease', () => {
 
   it.each(SEEDS)('never expire early, and late by one look at most (seed %i)', (seed) => {
     const sometimes = new Sometimes('expired', 'renewed', 'led anew');
-    const LOOK_US = SEC / 2;
+    const POLL_INTERVAL_US = SEC / 2;
     const step = fc.record({
       kind: fc.constantFrom('wait', 'wait', 'renew', 'grant', 'lead', 'follow'),
       id: fc.integer({ min: 1, max: 4 }),
@@ -217,7 +217,7 @@ describe('the keys of a lease', () => {
           for (const lease of deadlines.keys()) deadlines.set(lease, Number.POSITIVE_INFINITY);
         } else {
           for (let look = 0; look < looks; look++) {
-            nowUs += LOOK_US;
+            nowUs += POLL_INTERVAL_US;
             const due = [...deadlines].filter(([, deadlineUs]) => deadlineUs <= nowUs).map(([lease]) => lease);
             const expired = lessor.expiredLeases(nowUs);
             expect([...expired].sort()).toEqual(due.sort());

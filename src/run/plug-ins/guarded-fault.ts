@@ -12,27 +12,27 @@ import {
   runs,
   text,
 } from './arguments.js';
-import type { Cage } from './cage.js';
-import { simulatorView } from './caged-workload.js';
+import type { Guard } from './guard.js';
+import { simulatorView } from './guarded-workload.js';
 
-/** Runs a fault in a cage, together with the handlers that it schedules and the function that ends it. */
-export function cagedFault(fault: Fault, cage: Cage): Fault {
+/** Runs a fault in a guard, together with the handlers that it schedules and the function that ends it. */
+export function guardedFault(fault: Fault, guard: Guard): Fault {
   return {
     ...fault,
     strike(env, target, options) {
-      const seen = { ...env, simulator: simulatorView(env.simulator, cage), network: networkView(env.network, cage) };
-      const undo: unknown = cage.run('strike', () => fault.strike(seen, target, options));
+      const seen = { ...env, simulator: simulatorView(env.simulator, guard), network: networkView(env.network, guard) };
+      const undo: unknown = guard.run('strike', () => fault.strike(seen, target, options));
       if (undo === undefined) return undefined;
-      if (typeof undo === 'function') return () => cage.run('undo', () => undo());
-      return cage.broken('value', `strike returned ${describe(undo)}, expected a function that undoes it, or nothing`);
+      if (typeof undo === 'function') return () => guard.run('undo', () => undo());
+      return guard.broken('value', `strike returned ${describe(undo)}, expected a function that undoes it, or nothing`);
     },
   };
 }
 
-function networkView(network: NetworkApi, cage: Cage): NetworkApi {
+function networkView(network: NetworkApi, guard: Guard): NetworkApi {
   const host: Argument = (value) =>
     isHost(network, value) ? value : expected("a host's name, as in target.address.host", value);
-  return cage.view(network, {
+  return guard.view(network, {
     addHost: { takes: [anything] },
     listen: { takes: [host, text, anything] },
     dial: { takes: [anything] },

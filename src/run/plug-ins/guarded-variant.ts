@@ -7,7 +7,7 @@ import {
   type VariantMember,
 } from '../../model/etcd/variant.js';
 import { describe } from './arguments.js';
-import type { Cage } from './cage.js';
+import type { Guard } from './guard.js';
 
 type Decision = (member: VariantMember, question: object) => unknown;
 
@@ -22,24 +22,24 @@ const EXPECTED: Readonly<
   nothing: (answer) => (answer instanceof Promise ? 'nothing: virtual time does not wait for it' : undefined),
 };
 
-/** Wraps a variant so that its code runs in a `Cage`, and checks every answer. */
-export function cagedVariant(variant: Variant, cage: Cage): Variant {
+/** Wraps a variant so that its code runs in a `Guard`, and checks every answer. */
+export function guardedVariant(variant: Variant, guard: Guard): Variant {
   const decisions = variant.decisions as Readonly<Record<string, Decision>>;
-  const caged =
+  const guarded =
     (name: DecisionName): Decision =>
     (member, question) => {
-      const answer = cage.run(name, () => decisions[name]!(member, question));
+      const answer = guard.run(name, () => decisions[name]!(member, question));
       const expected = EXPECTED[DECISIONS[name]](answer, member);
       if (expected === undefined) return answer;
       // The plug-in's mistake is reported here, so a rejection must not end the process as well.
       if (answer instanceof Promise) answer.catch(() => {});
       const found = answer instanceof Promise ? 'a Promise' : describe(answer);
-      return cage.broken('value', `${name} returned ${found} on ${member.name}, expected ${expected}`);
+      return guard.broken('value', `${name} returned ${found} on ${member.name}, expected ${expected}`);
     };
   return {
     ...variant,
-    remember: () => cage.run("a member's remember", () => variant.remember?.()),
-    decisions: Object.fromEntries(decisionsOf(variant).map((name) => [name, caged(name)])),
+    remember: () => guard.run("a member's remember", () => variant.remember?.()),
+    decisions: Object.fromEntries(decisionsOf(variant).map((name) => [name, guarded(name)])),
   };
 }
 

@@ -16,35 +16,36 @@ import {
   text,
   wholeUs,
 } from './arguments.js';
-import type { Cage } from './cage.js';
+import type { Guard } from './guard.js';
 
-/** Runs a workload in a cage. */
-export function cagedWorkload(workload: Workload, cage: Cage): Workload {
+/** Runs a workload in a guard. */
+export function guardedWorkload(workload: Workload, guard: Guard): Workload {
   return {
     ...workload,
     start(env, options) {
-      const seen = cage.view(env, {
+      const seen = guard.view(env, {
         recording: 'read',
-        simulator: (simulator: Simulator) => simulatorView(simulator, cage),
+        simulator: (simulator: Simulator) => simulatorView(simulator, guard),
         programs: (programs: readonly ClientProgram[]) =>
-          programs.map((program) => clientProgramView(program, env.openRequests, cage)),
-        newProgram: { takes: [wholeUs], gives: (program: Program) => programView(program, cage) },
+          programs.map((program) => clientProgramView(program, env.openRequests, guard)),
+        newProgram: { takes: [wholeUs], gives: (program: Program) => programView(program, guard) },
         observe: { takes: [name, text, number] },
         report: { takes: [name, text, number] },
         note: { takes: [text] },
         atEnd: { takes: [runs('the end')] },
         done: { takes: [] },
       });
-      const given: unknown = cage.run('start', () => workload.start(seen, options));
-      if (given instanceof Promise) cage.broken('value', 'start returned a Promise; virtual time does not wait for it');
+      const given: unknown = guard.run('start', () => workload.start(seen, options));
+      if (given instanceof Promise)
+        guard.broken('value', 'start returned a Promise; virtual time does not wait for it');
     },
   };
 }
 
 /** What workloads and faults may do with virtual time. */
-export function simulatorView(simulator: Simulator, cage: Cage): Simulator {
+export function simulatorView(simulator: Simulator, guard: Guard): Simulator {
   const handler = runs('a handler');
-  return cage.view(simulator, {
+  return guard.view(simulator, {
     streams: 'read',
     nowUs: 'read',
     eventCount: 'read',
@@ -57,8 +58,8 @@ export function simulatorView(simulator: Simulator, cage: Cage): Simulator {
   });
 }
 
-function programView(program: Program, cage: Cage): Program {
-  return cage.view(program, {
+function programView(program: Program, guard: Guard): Program {
+  return guard.view(program, {
     alive: 'read',
     paused: 'read',
     busyUs: 'read',
@@ -66,11 +67,11 @@ function programView(program: Program, cage: Cage): Program {
   });
 }
 
-function clientProgramView(program: ClientProgram, open: OpenRequests, cage: Cage): ClientProgram {
-  return cage.view(program, {
+function clientProgramView(program: ClientProgram, open: OpenRequests, guard: Guard): ClientProgram {
+  return guard.view(program, {
     name: 'read',
-    program: (inner: Program) => programView(inner, cage),
-    newClient: { takes: [name, anything], gives: (client: EtcdClient) => clientView(tracked(client, open), cage) },
+    program: (inner: Program) => programView(inner, guard),
+    newClient: { takes: [name, anything], gives: (client: EtcdClient) => clientView(tracked(client, open), guard) },
     notify: { takes: [name] },
   });
 }
@@ -95,8 +96,8 @@ const UNKNOWN_USE: Omit<RequestKind, 'name'> = {
   errors: ['*error*', '*fail*'],
 };
 
-function clientView(client: EtcdClient, cage: Cage): EtcdClient {
-  return cage.view(client, {
+function clientView(client: EtcdClient, guard: Guard): EtcdClient {
+  return guard.view(client, {
     name: 'read',
     dial: { takes: [runs('a dial')] },
     request: { takes: [request, runs('a response'), optional(wholeUs)] },

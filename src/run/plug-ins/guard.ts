@@ -4,9 +4,9 @@ import { type Mistake, PlugInError, type RuleId, ruleAgainst } from './rules.js'
 import { enterPlugIn, leavePlugIn, OutOfBounds, restoreBuiltIns, setTraps } from './traps.js';
 
 /** Limit for the calls of one plug-in at one instant of virtual time. With more, the plug-in probably stops time. */
-const MOST_CALLS_AT_ONCE = 1_000_000;
+const MAX_CALLS_AT_ONCE = 1_000_000;
 /** How often a balancer may use the objects that it is given before it returns. */
-const MOST_STEPS = 10_000;
+const MAX_STEPS = 10_000;
 
 /** How a plug-in may use a member of an object: read it, read what a function returns for it, or call it. */
 export type Access = 'read' | ((member: never) => unknown) | Call;
@@ -17,7 +17,7 @@ interface Call {
   readonly gives?: (result: never) => unknown;
 }
 
-interface CageOptions {
+interface GuardOptions {
   readonly isBalancer: boolean;
   /** The plug-in's file, as named in errors. */
   readonly file: string;
@@ -31,11 +31,11 @@ interface CageOptions {
 /**
  * Runs the code of one plug-in with access only to what it may use.
  *
- * Every mistake becomes a PlugInError with the file, the rule and the virtual time. While the plug-in runs, traps guard the machine's
+ * Every error becomes a PlugInError with the file, the rule and the virtual time. While the plug-in runs, traps guard the machine's
  * clock, random numbers and timers, and the pulse informs other threads.
  */
-export class Cage {
-  private readonly options: CageOptions;
+export class Guard {
+  private readonly options: GuardOptions;
   /** What the plug-in has done at least once. */
   private readonly done = new Set<Doing>();
   private doing: Doing = 'loading';
@@ -44,7 +44,7 @@ export class Cage {
   private lastUs = -1;
   private callsAtOnce = 0;
 
-  constructor(options: CageOptions) {
+  constructor(options: GuardOptions) {
     this.options = options;
     setTraps();
   }
@@ -110,8 +110,8 @@ export class Cage {
   }
 
   private step(): void {
-    if (!this.options.isBalancer || this.depth === 0 || ++this.steps <= MOST_STEPS) return;
-    this.broken('endless', `${this.doing} did not return within ${MOST_STEPS} steps`);
+    if (!this.options.isBalancer || this.depth === 0 || ++this.steps <= MAX_STEPS) return;
+    this.broken('endless', `${this.doing} did not return within ${MAX_STEPS} steps`);
   }
 
   private count(doing: Doing): void {
@@ -120,8 +120,8 @@ export class Cage {
       this.lastUs = nowUs;
       this.callsAtOnce = 0;
     }
-    if (++this.callsAtOnce <= MOST_CALLS_AT_ONCE) return;
-    this.broken('endless', `${doing} was called ${MOST_CALLS_AT_ONCE} times at one instant`);
+    if (++this.callsAtOnce <= MAX_CALLS_AT_ONCE) return;
+    this.broken('endless', `${doing} was called ${MAX_CALLS_AT_ONCE} times at one instant`);
   }
 
   private checkBuiltIns(doing: Doing): void {
