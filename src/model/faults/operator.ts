@@ -9,7 +9,7 @@ type Operated = Pick<FaultEnv, 'simulator' | 'members' | 'refused' | 'upgraded'>
 /** Polling interval of an operator's script. */
 const POLL_INTERVAL_US = 20_000;
 /** A change that had no effect is retried after this time. */
-const TIMEOUT_US = 2_000_000;
+const RETRY_AFTER_US = 2_000_000;
 /** How long an operator waits for a leader to hand over. */
 const HAND_OVER_US = 7_000_000;
 
@@ -115,7 +115,7 @@ function* handOver({ simulator, members }: Operated, member: Member): Process {
 export function* insist(simulator: Simulator, holds: () => boolean, ask: () => void): Process {
   while (!holds()) {
     ask();
-    const untilUs = simulator.nowUs + TIMEOUT_US;
+    const untilUs = simulator.nowUs + RETRY_AFTER_US;
     yield* until(simulator, () => holds() || simulator.nowUs >= untilUs);
   }
 }

@@ -54,11 +54,11 @@ export function startCompaction(simulator: Simulator, client: EtcdClient, interv
 }
 
 /** How long an apiserver waits before it looks for compactions by others. Source: as above (runWatchLoop). */
-const POLL_INTERVAL_US = 1_000_000;
+const WATCH_DELAY_US = 1_000_000;
 
 /** Reads the revision of the last compaction, and watches it from then on. */
 export function* watchCompactions(simulator: Simulator, client: EtcdClient): Process {
-  yield* sleep(simulator, POLL_INTERVAL_US);
+  yield* sleep(simulator, WATCH_DELAY_US);
   const answer = yield* wait<Outcome>((done) => client.request({ kind: 'range', key: KEY }, done));
   const startRevision = answer.kind === 'range' ? answer.header.revision : 0;
   client.watch({ key: KEY, startRevision }, { events: () => {} });

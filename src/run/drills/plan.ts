@@ -17,7 +17,7 @@ export const STRIKE_US = 4_000_000;
 /** The run without a failure, which shows what is usual. */
 const QUIET_RUN = { 'stop.after': '20s' };
 /** How long a permanent change is observed. */
-const POLL_INTERVAL_US = 8_000_000;
+const PERMANENT_WATCH_US = 8_000_000;
 /** etcd gives up a proposal after this time and two election timeouts. Source: etcd, ServerConfig.ReqTimeout. */
 const PROPOSAL_US = 5_000_000;
 /** By then another controller manager or scheduler has taken over: a lease lasts for 15 s, and the others look every few seconds. */
@@ -129,7 +129,7 @@ export function planDrill(drill: Drill, { scenario, set }: Drilled): DrillPlan |
       ...asSettings({
         ...changes,
         ...(faults.length > 0 && { faults: faults.map((fault) => ({ at, ...fault })) }),
-        ...stopAfter(stays ? POLL_INTERVAL_US : MAX_WATCH_US),
+        ...stopAfter(stays ? PERMANENT_WATCH_US : MAX_WATCH_US),
       }),
     ],
     stays,
