@@ -99,7 +99,7 @@ describe('bad use of a node is told with member, term and index', () => {
   });
 
   test('a commit index beyond the log, a conflict with what is committed, entries out of order', () => {
-    expectInvariant(() => follower().step('MsgHeartbeat', 2, { commit: 9 }), /was it truncated or lost\?/, {
+    expectInvariant(() => follower().step('MsgHeartbeat', 2, { commit: 9 }), /were entries truncated or lost\?/, {
       member: 1,
       term: 3,
       index: 9,
