@@ -43,6 +43,13 @@
     errors, leader-isolated: 301
     recovery, leader-isolated: 31.1
 
+- suite: failures
+  cause: These lie just outside their limits, and were inside with other random numbers. The simulated runs vary by more than
+    the excess.
+  expected:
+    errors, leader-without-peers: 30
+    "without scheduler, stacked: silent 60 s": 6.61
+
 - suite: operations
   cause: One of six real defragmentations of 517 MB outlasted the clients' timeout of 5 s, and requests failed. The
     simulated ones vary less and stay below it, so none fail.
