@@ -12,7 +12,6 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import {
   accuracyChart,
-  knownMissesList,
   missedPredictions,
   publishedTable,
   questionTable,
@@ -68,7 +67,6 @@ export const BLOCKS = {
   'invariants-table': invariantsTable,
   'suite-table': suiteTable,
   'suite-references': suiteReferences,
-  'known-misses-list': knownMissesList,
   'published-table': publishedTable,
   'sensitivity-table': sensitivityTable,
   'simplifications-list': simplificationsList,

@@ -113,13 +113,3 @@ export async function publishedTable() {
     ),
   );
 }
-
-/** The rows outside their tolerance, with their causes. */
-export async function knownMissesList() {
-  const { knownMisses } = await accuracy();
-  const item = ({ suite, cause, rows }) => [
-    `- \`${suite}\`: ${cause}`,
-    ...rows.map(([row, measured, simulated]) => `  - ${row}: ${measured} measured, ${simulated} simulated`),
-  ];
-  return knownMisses.flatMap(item).join('\n');
-}
