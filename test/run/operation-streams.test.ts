@@ -91,10 +91,11 @@ test('large lists delay the updates of others; pages help, and lists without val
   const ofKeys = { [`${operator}.returns`]: 'keys' };
   const all = (name: string) => goldenResult('list-storm').metrics[name]!.value;
   const [pages, keys, newKeys] = [
-    { [`${operator}.limit`]: '500' },
+    { ...shorter, [`${operator}.limit`]: '500' },
+    // Few updates meet such a list, so a short run's p99 is either the usual latency or the maximum.
     ofKeys,
-    { ...ofKeys, 'cluster.version': '3.7' },
-  ].map((set) => figuresOf(shippedScenario('list-storm', { ...shorter, ...set })));
+    { ...shorter, ...ofKeys, 'cluster.version': '3.7' },
+  ].map((set) => figuresOf(shippedScenario('list-storm', set)));
   const slowest = 'latency_status_p99';
   expect(all(slowest)).toBeGreaterThan(50);
   expect(pages!.figure(slowest)).toBeLessThan(all(slowest) / 2);
