@@ -51,7 +51,7 @@ describe('a visit', { tags: 'chromium' }, () => {
     await page.getByRole('link', { name: QUESTIONS[1]!.text }).click();
     await answer.filter({ hasText: startTime(QUESTIONS[1]!.scenario) }).waitFor();
     await page.getByRole('link', { name: 'How accurate?' }).click();
-    await page.getByRole('heading', { name: /validation rows/ }).waitFor();
+    await page.getByRole('heading', { name: /predicted real clusters/ }).waitFor();
     await page.goBack();
     await answer.filter({ hasText: startTime(QUESTIONS[1]!.scenario) }).waitFor();
     await page.goBack();
