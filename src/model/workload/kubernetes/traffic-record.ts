@@ -37,7 +37,8 @@ export class TrafficRecord implements TrafficObserver {
   }
 
   begin(): void {
-    this.requests = new Map();
+    // Objects are counted only every minute or two. Released versions had this metric in short runs too.
+    this.requests = new Map([['count', 0]]);
     this.events = new Map();
     this.sentBytes = 0;
     this.receivedBytes = 0;
