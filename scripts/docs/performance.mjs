@@ -55,7 +55,7 @@ function summary() {
   const valueOfFigure = (benchmark, figure) => rowsOf(benchmark).find((row) => row.figure.includes(figure)).value;
   const writes = rounded(valueOfFigure('e2e', 'speed'));
   const perSec = rounded(valueOfFigure('nodes', '5000 nodes: CPU time per further second'));
-  return `One 2 GHz core simulates ${writes} sequential writes per second, or one second of a cluster with 5000 nodes in ${perSec} s.`;
+  return `One 2 GHz core simulates ${writes} sequential writes per second, or one second of a Kubernetes cluster with 5000 nodes in ${perSec} s.`;
 }
 
 export const performanceBlocks = {

@@ -72,7 +72,7 @@ function releasesOf(trials: readonly Prediction[]): string {
 }
 
 export const QUESTION_LEGEND =
-  'Each trial keeps its first score, even if it led to a correction. Trials with 0 on both sides are left out; those with limits too wide to tell count as neither.';
+  'Trials are not scored again after the model is corrected. In an inconclusive one, half or twice the prediction would have agreed too. Those in which prediction and measurement were both 0 are left out.';
 
 /**
  * One row per question. A trial agrees if one of the question's metrics does and none disagrees. Its error is the median of theirs.
@@ -89,8 +89,9 @@ export function questionTable(predictions = scoredPredictions()) {
     const disagreed = trials.filter((trial) => has(trial, 'disagrees')).length;
     const agreed = trials.filter((trial) => has(trial, 'agrees') && !has(trial, 'disagrees')).length;
     const errors = trials.map(({ score }) => median(score.map(errorOf)));
-    if (trials.length === 0) return [title, '0', '-', '-', '-', 'not predicted yet'];
-    return [title, ...[trials.length, agreed, disagreed].map(String), percentText(median(errors)), releasesOf(trials)];
+    if (trials.length === 0) return [title, '0', '-', '-', '-', '-', 'not predicted yet'];
+    const counts = [trials.length, agreed, disagreed, trials.length - agreed - disagreed];
+    return [title, ...counts.map(String), percentText(median(errors)), releasesOf(trials)];
   });
-  return { head: ['question', 'trials', 'agreed', 'missed', 'median error', 'releases'], rows };
+  return { head: ['question', 'trials', 'agreed', 'missed', 'inconclusive', 'median error', 'releases'], rows };
 }

@@ -116,7 +116,9 @@ export function heldOutText(tables: readonly StartUpTable[]): string {
   const rows = tables.flatMap(({ times }) => times.flatMap(({ roundRobin, pickLeader }) => [roundRobin, pickLeader]));
   const errors = rows.filter(({ role }) => role === 'validation').map(({ error }) => Math.abs(error));
   if (errors.length === 0) return '';
-  return `${capital(countWord(errors.length))} of the measured times were held out while the model was built, and it predicts them within ${percentText(Math.max(...errors))}.`;
+  const releases = tables.filter(({ times }) => times.some(({ roundRobin }) => roundRobin.role === 'validation'));
+  const of = releases.length < tables.length ? ` of ${releases.map(({ release }) => release).join(' and ')}` : '';
+  return `${capital(countWord(errors.length))} of the measured times${of} were held out while the model was built, and it predicts them within ${percentText(Math.max(...errors))}.`;
 }
 
 /** The conclusion, and how far it can be trusted. */

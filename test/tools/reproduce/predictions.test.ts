@@ -24,7 +24,7 @@ it('counts trials, not metrics, and none in which both sides are 0', () => {
     { score: [scored('no_writes', [10, 12], 'cannot-tell')] },
     { score: [scored('no_writes', [0, 0], 'zero'), scored('errors', [0, 0], 'zero')] },
   );
-  expect(rows['time without writes']).toEqual(['3', '1', '1', '20 %', 'etcd 3.5, 3.6']);
+  expect(rows['time without writes']).toEqual(['3', '1', '1', '1', '20 %', 'etcd 3.5, 3.6']);
   expect(rows['failed requests'][0]).toBe('0');
 });
 
