@@ -72,7 +72,7 @@ function releasesOf(trials: readonly Prediction[]): string {
 }
 
 export const QUESTION_LEGEND =
-  'Trials are not scored again after the model is corrected. In an inconclusive one, half or twice the prediction would have agreed too. Those in which prediction and measurement were both 0 are left out.';
+  'Trials are not scored again after the model is corrected. In an unclear one, half or twice the prediction would have agreed too. Those in which prediction and measurement were both 0 are left out.';
 
 /**
  * One row per question. A trial agrees if one of the question's metrics does and none disagrees. Its error is the median of theirs.
@@ -93,5 +93,5 @@ export function questionTable(predictions = scoredPredictions()) {
     const counts = [trials.length, agreed, disagreed, trials.length - agreed - disagreed];
     return [title, ...counts.map(String), percentText(median(errors)), releasesOf(trials)];
   });
-  return { head: ['question', 'trials', 'agreed', 'missed', 'inconclusive', 'median error', 'releases'], rows };
+  return { head: ['question', 'trials', 'agreed', 'missed', 'unclear', 'median error', 'releases'], rows };
 }
