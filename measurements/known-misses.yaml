@@ -14,17 +14,17 @@
     Lists are 20 ms faster or slower depending on when they are sent: in all but leader-without-peers, the real probe
     sent them with the updates, and the simulated one between them."
   expected:
-    list_latency_median, leader-loses-power: 36.5
+    list_latency_median, leader-loses-power: 36.9
     list_latency_median, leader-stopped: 38.6
-    list_latency_median, leader-without-peers: 28.9
-    list_latency_median, link-cut: 33.7
+    list_latency_median, leader-without-peers: 29.3
+    list_latency_median, link-cut: 33.6
     list_latency_median, stacked-local-crash: 43.4
     list_latency_median, stacked-local-pause: 46.5
     update_latency_median, leader-loses-power: 15.8
-    update_latency_median, leader-stopped: 16
-    update_latency_median, leader-without-peers: 16
+    update_latency_median, leader-stopped: 15.9
+    update_latency_median, leader-without-peers: 16.1
     update_latency_median, link-cut: 16
-    update_latency_median, stacked-local-crash: 13.8
+    update_latency_median, stacked-local-crash: 13.9
     update_latency_median, stacked-local-pause: 14
 
 - suite: failures
@@ -40,8 +40,8 @@
   cause: After the isolated leader had returned, real requests kept failing for about 6 s longer than in any run. The cause
     has not been found.
   expected:
-    errors, leader-isolated: 301
-    recovery, leader-isolated: 31.1
+    errors, leader-isolated: 299
+    recovery, leader-isolated: 30.9
 
 - suite: failures
   cause: These lie just outside their limits, and were inside with other random numbers. The simulated runs vary by more than
@@ -184,7 +184,7 @@
     "etcd_requests: get ranges/servicenodeports, 0 nodes, 0 pods/s": 0.00667
     "etcd_requests: get ranges/serviceips, 0 nodes, 0 pods/s": 0.00667
     "etcd_requests: list services/specs, 0 nodes, 0 pods/s": 0.00667
-    "etcd_requests: status, 100 nodes, 0 pods/s": 0.08
+    "etcd_requests: status, 100 nodes, 0 pods/s": 0.0811
     "etcd_requests: get ranges/serviceips, 100 nodes, 2 pods/s": 0.00667
     "etcd_requests: get ranges/servicenodeports, 100 nodes, 2 pods/s": 0.00667
     "etcd_requests: list services/specs, 100 nodes, 2 pods/s": 0.00667
@@ -195,7 +195,7 @@
     What it waited for is not known.
   expected:
     operations, random-1-27: 1190
-    errors, random-1-27: 526
+    errors, random-1-27: 521
     no_writes, random-1-27: 15.6
     recovery, random-1-27: 22.8
     leader_changes, random-1-27: 4
@@ -211,7 +211,7 @@
   expected:
     operations, random-1-05: 1500
     operations, random-1-10: 770
-    operations, random-1-15: 634
+    operations, random-1-15: 620
     operations, random-1-16: 1010
     operations, random-1-21: 335
     operations, random-1-22: 1170
