@@ -73,4 +73,11 @@ describe('the constructed steady state of a Kubernetes cluster', () => {
     expect(metrics['etcd_requests: update leases/kube-node-lease']!.value).toBeCloseTo(4, 0);
     expect(metrics['api_calls_failed']!.value).toBe(0);
   });
+
+  it("reports the requests of the API servers' timers also if none fired", () => {
+    const { metrics } = run({ 'stop.after': '1ms' });
+    for (const name of ['count', 'lease_grant', 'update masterleases']) {
+      expect(metrics[`etcd_requests: ${name}`]?.value).toBe(0);
+    }
+  });
 });

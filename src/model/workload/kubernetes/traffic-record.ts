@@ -18,6 +18,20 @@ interface Sum {
 /** Namespaces whose objects are counted apart: the leases of nodes and those of the control plane's components. */
 const APART: ReadonlySet<string> = new Set(['leases', 'services', 'ranges']);
 
+/** Requests of the API servers' timers. They are always reported, so that a short run's metrics do not depend on the timers' phases. */
+const PERIODIC: readonly string[] = [
+  'count',
+  'status',
+  'lease_grant',
+  'get endpointslices',
+  'get services/endpoints',
+  'get masterleases',
+  'list masterleases',
+  'update masterleases',
+  'get peerserverleases',
+  'update peerserverleases',
+];
+
 const START = '/registry/'.length;
 const HEADER = { member: '', revision: 0, raftTerm: 0 };
 
@@ -37,8 +51,7 @@ export class TrafficRecord implements TrafficObserver {
   }
 
   begin(): void {
-    // Objects are counted only every minute or two. Released versions had this metric in short runs too.
-    this.requests = new Map([['count', 0]]);
+    this.requests = new Map(PERIODIC.map((name) => [name, 0]));
     this.events = new Map();
     this.sentBytes = 0;
     this.receivedBytes = 0;
