@@ -10,7 +10,7 @@ interface AxisLayout {
   readonly isLogarithmic: boolean;
   /** About how many ticks at round numbers it has. */
   readonly count: number;
-  /** Up to this many values get a tick each instead. */
+  /** With at most this many distinct values, the ticks are at the values instead. */
   readonly mostOwn: number;
   /** Follows the last tick; empty: nothing. */
   readonly unit: string;

@@ -69,7 +69,7 @@ const NAMES: Readonly<Record<string, Pick<WordedAxis, 'name' | 'quantity'>>> = {
 /** A comparison of only these balancers uses their names in prose: `pick leader`. */
 const BALANCERS: ReadonlySet<string> = new Set(['pick-leader', 'round-robin']);
 
-/** What stands below an axis, without its unit: `One-way delay`, `Election timeout max`. */
+/** The title of an axis, without its unit: `One-way delay`, `Election timeout max`. */
 export function axisTitle({ path, quantity }: WordedAxis): string {
   return capital(Object.hasOwn(NAMES, path) ? quantity : quantity.replace(/[-.]/g, ' '));
 }

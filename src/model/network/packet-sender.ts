@@ -117,7 +117,7 @@ export class PacketSender implements Sender {
 
   send(message: unknown, sizeBytes: number, goesAhead: boolean): true {
     const { window, rtt } = this.direction;
-    // Asking lets the window grow by what has been acknowledged.
+    // Reading `unacknowledgedBytes` also applies pending acknowledgements to the window.
     if (!this.busy && this.parts.clean.unacknowledgedBytes === 0)
       window.restartAfterIdle(this.simulator.nowUs, rtt.timeoutUs);
     this.unacknowledgedBytes += sizeBytes;

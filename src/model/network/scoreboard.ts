@@ -186,7 +186,7 @@ export class Scoreboard {
     this.recoveriesToShrink = RECOVERIES_TO_SHRINK;
   }
 
-  /** A recovery has ended that was needed. */
+  /** Call after a recovery that was not spurious. */
   recovered(): void {
     if (this.recoveriesToShrink > 0 && --this.recoveriesToShrink === 0) this.reorderingSteps = 1;
   }

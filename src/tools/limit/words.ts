@@ -6,7 +6,7 @@ import { countText } from '../../words/number.js';
 import type { Point, SearchRange } from './range.js';
 import { type Reading, STOPPED, type VariantResult } from './trials.js';
 
-/** Settings whose last key says too little. The others are called by it, as in sweeps. */
+/** Names for settings whose last key is too vague. The others are named after that key, as in sweeps. */
 const QUANTITIES: Readonly<Record<string, string>> = {
   'cluster.cpu.speed': 'CPU speed',
   'cluster.disk.fsync': 'fsync latency',

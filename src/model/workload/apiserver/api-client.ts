@@ -14,7 +14,7 @@ import { API_TIMEOUT_US } from './timing.js';
 export interface CallObserver {
   /** @returns the call's number for `ended` */
   sent(call: ApiCall, caller: ApiCaller): number;
-  /** A client's rate limit has had less than its whole burst available for this long. */
+  /** Reports how long a client's token bucket has not been full. */
   limited?(forUs: number): void;
   /** API Priority and Fairness has rejected an attempt. */
   throttled?(): void;

@@ -10,7 +10,7 @@ const WRITERS = 4;
 const BATCH = { objects: 128, bytes: 256 * 1024 } as const;
 
 /**
- * Puts objects that have existed for long into etcd, many per transaction and without an API server. They go through Raft like
+ * Writes a cluster's pre-existing objects to etcd, many per transaction and without an API server. They go through Raft like
  * all other data, so they survive restarts and reach new members.
  */
 export function* storeObjects(simulator: Simulator, program: ClientProgram, objects: Iterable<StoredObject>): Process {

@@ -168,7 +168,7 @@ export class ControlPlaneMachines {
       // --kube-api-burst is one and a half times --kube-api-qps by default.
       limit: { perSec, burst: Math.round(1.5 * perSec) },
       *prepare(process, isSuccessor) {
-        // The first leader of a resumed cluster has had its controllers for long.
+        // In a resumed cluster, the first leader's controllers are already running.
         if (isSuccessor || options.starts) yield* buildControllers(process, isSuccessor);
       },
       *lead(process) {

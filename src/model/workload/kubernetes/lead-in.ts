@@ -3,7 +3,7 @@ import { KUBERNETES_RELEASES } from '../apiserver/release.js';
 import type { OPTIONS } from './options.js';
 import { KUBELET } from './timing.js';
 
-/** The longest waits so far. They show how long a cluster takes to forget how it began. */
+/** The longest waits so far, from which the length of the lead-in is estimated. */
 export interface Waits {
   readonly slowestCallUs: number;
   /** The longest time for which a client's rate limit had less than its whole burst available. */
@@ -12,13 +12,13 @@ export interface Waits {
 
 /** About this many API calls wait for each other between the creation of a Deployment and its last status. */
 const CALLS_IN_A_CHAIN = 15;
-/** A cluster that falls behind has no steady state. Its run begins with the backlog of this time, µs. */
+/** Maximum length of each part, µs. An overloaded cluster has no steady state, so it starts with this much backlog. */
 const MAX_US = 30_000_000;
 const STEP_US = 1_000_000;
 
 /**
- * The time before a run in which its cluster gets as much in flight as one that has always run. Each part lasts as long as its
- * slowest chain of steps. A queue that grows makes it longer faster than it passes.
+ * Unmeasured time before a run, which fills the cluster's queues as in the steady state. Each part lasts as long as its
+ * slowest chain of steps. If a queue keeps growing, so does that estimate, up to `MAX_US`.
  */
 export const leadIn = {
   /** For pods that start or stop, and for the controllers' queues. These do not depend on the nodes' heartbeats. */

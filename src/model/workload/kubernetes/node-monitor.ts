@@ -54,7 +54,7 @@ export class NodeMonitor {
     spawn(this.run());
   }
 
-  /** For a monitor that is taken to have been running for long. */
+  /** Sets each node's last heartbeat, for a constructed steady state. */
   assumeHeard(atUs: (node: number) => number): void {
     for (const heard of this.heard.values()) heard.atUs = atUs(heard.node);
   }
