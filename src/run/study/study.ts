@@ -54,6 +54,14 @@ export interface StudyOptions extends PoolOptions {
   readonly onRun?: (done: number, asked: number) => void;
 }
 
+/** What a study shares with those that prefetch for it. */
+interface Shared {
+  readonly pool: WorkerPool<Order, { readonly index: number; readonly answer: unknown }>;
+  /** By question and task. The steps of a command often ask for the same run, and there may be no cache. */
+  readonly answers: Map<string, Promise<unknown>>;
+  readonly mayPrefetch: Promise<void>;
+}
+
 /** `0, 1, 2` */
 export function firstReplications(count: number, from = 0): readonly number[] {
   return Array.from({ length: count }, (_, i) => from + i);
@@ -64,23 +72,42 @@ export class Study {
   /** How many runs it has been asked for and has finished. */
   runs = 0;
   private asked = 0;
-  /** By their orders. The steps of a command often ask for the same run, and there may be no cache. */
-  private readonly answers = new Map<string, unknown>();
-  private readonly pool: WorkerPool<Order, { readonly index: number; readonly answer: unknown }>;
+  private readonly shared: Shared;
   private readonly onRun: StudyOptions['onRun'];
+  /** Only for a study that prefetches: ends it. */
+  private readonly cancelled: AbortSignal | undefined;
 
-  private constructor(pool: Study['pool'], { onRun }: StudyOptions) {
-    this.pool = pool;
+  private constructor(shared: Shared, onRun: StudyOptions['onRun'], cancelled?: AbortSignal) {
+    this.shared = shared;
     this.onRun = onRun;
+    this.cancelled = cancelled;
   }
 
   static async open(options: StudyOptions): Promise<Study> {
     const worker = { url: new URL('./worker.js', import.meta.url), load: () => import('./worker.js') };
-    return new Study(await openPool(worker, options), options);
+    let onThreads = (): void => {};
+    const mayPrefetch = new Promise<void>((resolve) => {
+      // A plug-in might hang in a run that is never needed.
+      if (options.threads > 1 && !options.plugIns?.length) onThreads = resolve;
+    });
+    const pool = await openPool(worker, { ...options, onThreads });
+    return new Study({ pool, answers: new Map(), mayPrefetch }, options.onRun);
   }
 
   close(): Promise<void> {
-    return this.pool.close();
+    return this.shared.pool.close();
+  }
+
+  /**
+   * Makes runs in the background that this study will probably ask for. They are not counted, and their errors surface only if it
+   * does. Nothing runs unless the study needs several threads anyway.
+   *
+   * @returns a function that prevents further such runs
+   */
+  prefetch(work: (study: Study) => Promise<unknown>): () => void {
+    const controller = new AbortController();
+    this.shared.mayPrefetch.then(() => work(new Study(this.shared, undefined, controller.signal))).catch(() => {});
+    return () => controller.abort();
   }
 
   /** Asks one question of single runs. @returns in the order of the tasks */
@@ -88,18 +115,27 @@ export class Study {
     question: Name,
     tasks: readonly (Variant & Pick<SimulationTask, 'replication'>)[],
   ): Promise<readonly Answers[Name][]> {
-    const { answers } = this;
-    const orders = tasks.map(({ choices: _, ...task }, index) => ({ ...task, index, question }));
-    const keys = orders.map((order) => JSON.stringify({ ...order, index: undefined }));
-    const unknown = new Map(orders.flatMap((order, i) => (answers.has(keys[i]!) ? [] : [[keys[i]!, order] as const])));
+    this.cancelled?.throwIfAborted();
+    const { pool, answers } = this.shared;
+    const orders: Order[] = [];
+    const pending: { resolve(answer: unknown): void; reject(error: unknown): void }[] = [];
     this.asked += tasks.length;
-    this.runs += tasks.length - unknown.size;
-    await this.pool.runAll([...unknown.values()], ({ index, answer }) => {
-      answers.set(keys[index]!, answer);
+    const all = tasks.map(async ({ choices: _, ...task }) => {
+      const key = JSON.stringify([question, task]);
+      if (!answers.has(key)) {
+        orders.push({ ...task, index: orders.length, question });
+        answers.set(key, new Promise((resolve, reject) => pending.push({ resolve, reject })));
+      }
+      const answer = await answers.get(key);
       this.runs++;
       this.onRun?.(this.runs, this.asked);
+      return answer as Answers[Name];
     });
-    return keys.map((key) => answers.get(key) as Answers[Name]);
+    const running = pool.runAll(orders, ({ index, answer }) => pending[index]!.resolve(answer));
+    running.catch((error: unknown) => {
+      for (const { reject } of pending) reject(error);
+    });
+    return (await Promise.all([Promise.all(all), running]))[0];
   }
 
   /** Runs variants as they are, and under each failure in a separate run. @throws InvalidScenario */

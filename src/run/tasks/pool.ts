@@ -73,7 +73,10 @@ export async function openPool<Task, Result extends object>(
       const tasks = given.map((task) => ({ ...task, cache, pool: id }));
       const rest = leftMs > 0 ? tasks.slice(await runHere(tasks, onResult)) : tasks;
       if (rest.length === 0) return;
-      pool ??= (await import('./thread-pool.js')).openThreads<Task, Result>(worker.url, options);
+      if (pool === undefined) {
+        pool = (await import('./thread-pool.js')).openThreads<Task, Result>(worker.url, options);
+        options.onThreads?.();
+      }
       await pool.runAll(rest, onResult);
     },
     close: async () => pool?.close(),

@@ -69,4 +69,6 @@ export interface PoolOptions {
   readonly cache?: Cache | undefined;
   /** For how much work threads are not worth their start, as CPU time in ms. */
   readonly littleWorkMs?: number;
+  /** Called when the threads have been started. From then on, calls of `runAll` may overlap. */
+  readonly onThreads?: () => void;
 }

@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { Piscina } from 'piscina';
 import { Pulse } from '../plug-ins/pulse.js';
 import { watched } from '../plug-ins/watched.js';
-import { checkHeap, isThreadOutOfMemory, limitsForPlugIns, OutOfMemory } from './memory.js';
+import { checkHeap, isThreadOutOfMemory, limitsForPlugIns, limitsForSpeed, OutOfMemory } from './memory.js';
 import { type Pooled, type PoolOptions, succeeded, type TaskFailure, type WorkerPool } from './task.js';
 import { compiled } from './thread.js';
 
@@ -17,16 +17,20 @@ export function openThreads<Task, Result extends object>(
     filename,
     minThreads: lanes,
     maxThreads: lanes,
-    ...(plugIns.length > 0 && { resourceLimits: limitsForPlugIns() }),
+    resourceLimits: plugIns.length > 0 ? limitsForPlugIns() : limitsForSpeed(),
   });
   // Threads may still fail after the pool has given up their tasks. A task's own error reaches its promise.
   pool.on('error', () => {});
+  const withThread = semaphore(lanes);
+  let isClosed = false;
   return {
     async runAll(tasks, onResult) {
       let next = 0;
       let failed = false;
       const lane = async (pulse?: Pulse): Promise<void> => {
         while (next < tasks.length && !failed) {
+          // Piscina would start new threads.
+          if (isClosed) throw new Error('the pool is closed');
           const task = tasks[next++]!;
           const order = pulse === undefined ? task : { ...task, pulse: pulse.memory };
           onResult(succeeded(await pool.run(order, signal && { signal })));
@@ -43,11 +47,34 @@ export function openThreads<Task, Result extends object>(
         });
       };
       try {
-        await Promise.all(Array.from({ length: lanes }, () => (plugIns.length > 0 ? watchedLane() : lane())));
+        await Promise.all(tasks.slice(0, lanes).map(() => withThread(plugIns.length > 0 ? watchedLane : lane)));
       } catch (error) {
         throw isThreadOutOfMemory(error) ? new OutOfMemory().suspecting(plugIns) : error;
       }
     },
-    close: () => pool.destroy(),
+    close() {
+      isClosed = true;
+      return pool.destroy();
+    },
+  };
+}
+
+/**
+ * Lets `count` callers work at a time. The newest waiter goes first, one turn of the event loop after a release. So a chain of
+ * dependent tasks keeps its thread, instead of queueing behind a batch at every step.
+ */
+function semaphore(count: number): (work: () => Promise<void>) => Promise<void> {
+  const waiting: (() => void)[] = [];
+  let free = count;
+  const release = (): void => {
+    if (free++ < 0) waiting.pop()!();
+  };
+  return async (work) => {
+    if (--free < 0) await new Promise<void>((resume) => waiting.push(resume));
+    try {
+      await work();
+    } finally {
+      setImmediate(release);
+    }
   };
 }

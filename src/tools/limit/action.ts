@@ -27,15 +27,14 @@ import {
   type Setting,
 } from '../../scenario/index.js';
 import { quantitiesIn } from '../../scenario/option-at.js';
-import { progressText, warningsOf } from './answer.js';
+import { warningsOf } from './answer.js';
 import { limitFigure, limitReport } from './article.js';
-import { type Bottleneck, findBottleneck } from './bottleneck.js';
-import { COVERED, caveatsOf, isCovered } from './caveats.js';
+import { caveatsOf } from './caveats.js';
 import { type limitCommand, REPLICATIONS } from './command.js';
+import { Exploration } from './exploration.js';
 import { checkedOf, endsOf, type Limit, limitCsv, limitData, type TriedValue } from './limit.js';
 import { type Point, type SearchRange, searchRange } from './range.js';
-import { bracketsOf, search } from './search.js';
-import { isStopped, type Reading, Trials, type VariantResult } from './trials.js';
+import { isStopped, type Reading } from './trials.js';
 
 type Options = OptionsOf<typeof limitCommand>;
 
@@ -65,52 +64,16 @@ export default async function findLimit(session: Session, name: string, options:
 
   const signal = interruption(session);
   const isLoad = isOfLoad(range, valid);
-  let tried: readonly TriedValue[] = [];
-  let own: TriedValue | undefined;
-  let bottleneck: Bottleneck | undefined;
-  const runs = await withStudy({ jobs, plugIns, signal }, async (study) => {
-    const trials = new Trials({ study, variant, assertions, replications });
-    const triedAt = (point: Point, result: VariantResult): TriedValue => {
-      const covered = !isLoad || isCovered(read(result.set).scenario, result.worst);
-      return { ...point, ...result, isCovered: covered };
-    };
-    const record = (outcome: TriedValue): TriedValue => {
-      tried = [...tried.filter(({ value }) => value !== outcome.value), outcome].sort((a, b) => a.value - b.value);
-      say(progressText({ range, tried }, outcome));
-      return outcome;
-    };
-    // The answer quotes the scenario's own value.
-    const attempt = async (point: Point): Promise<TriedValue> =>
-      tried.find(({ value }) => value === point.value) ??
-      record(triedAt(point, await trials.judge(setAt(point), point.value === range.own?.value ? 'whole' : undefined)));
+  const plan = { variant, assertions, replications, range, precision, isLoad, setAt, read, say };
+  const [{ tried, own, bottleneck }, runs] = await withStudy({ jobs, plugIns, signal }, async (study) => {
+    const exploration = new Exploration(study, { ...plan, validate: checkMeasured });
     try {
-      say(`searching ${range.path} from ${range.low.text} to ${range.high.text}`);
-      for (;;) {
-        await search({ range, precision, isLoad, attempt });
-        const end = stoppedEnd({ tried, range });
-        if (end === undefined) break;
-        // If it passes after all, the search goes on from there.
-        record(triedAt(end, await trials.inFull(end)));
-      }
-      checkMeasured(tried);
-      // The headroom ends with what the model covers.
-      const isInside = range.low.value < COVERED.nodes && COVERED.nodes < (endsOf({ tried, range }).passes?.value ?? 0);
-      if (range.path === 'workload.nodes' && isInside)
-        await attempt({ text: String(COVERED.nodes), value: COVERED.nodes });
-      own =
-        range.own &&
-        (tried.find(({ value }) => value === range.own!.value) ??
-          triedAt(range.own, await trials.judge(valid.set, 'whole')));
-      const { fails } = endsOf({ tried, range });
-      if (fails !== undefined) {
-        say('relieving resources, to find the bottleneck');
-        bottleneck = await findBottleneck(trials, fails, read(fails.set));
-      }
+      await exploration.run();
     } catch (error) {
-      if (!signal.aborted || tried.length === 0) throw error;
+      if (!signal.aborted || exploration.tried.length === 0) throw error;
       say('interrupted: the results cover only the values that were finished');
     }
-    return study.runs;
+    return [exploration, study.runs] as const;
   });
   if (signal.aborted) session.setExitCode(EXIT.interrupted);
   else if (checkedOf(tried).length === 0) session.setExitCode(EXIT.checkFailed);
@@ -174,12 +137,6 @@ async function assertionsFor(
   if (checked.length > 0) return [...new Map(checked.map((assertion) => [assertion.text, assertion])).values()];
   const example = valid.scenario.workload.kind === 'kubernetes' ? 'api_latency_p99 < 1s' : 'errors = 0';
   throw new UsageError('expected an assertion that says what must hold, found none', `add --expect '${example}'`);
-}
-
-/** A failing value that the answer would rest on, and whose runs were stopped. */
-function stoppedEnd(sofar: Pick<Limit, 'tried' | 'range'>): TriedValue | undefined {
-  const ends = [endsOf(sofar).fails, ...bracketsOf(checkedOf(sofar.tried)).map(({ fails }) => fails)];
-  return ends.find((end) => end?.runs.some(isStopped));
 }
 
 /** An assertion on a metric that the scenario never has says nothing about the setting. */

@@ -45,8 +45,7 @@ function telling({ metric }: Assertion, runs: readonly Replication[]): readonly 
   return runs.filter((run) => !isStopped(run) || metric in run.metrics);
 }
 
-interface Parts {
-  readonly study: Study;
+export interface TrialPlan {
   readonly variant: Variant;
   readonly assertions: readonly Assertion[];
   readonly replications: number;
@@ -54,10 +53,12 @@ interface Parts {
 
 /** Runs variants of a scenario, with the drills that its assertions name, and judges them. */
 export class Trials {
-  private readonly parts: Parts;
+  private readonly study: Study;
+  private readonly plan: TrialPlan;
 
-  constructor(parts: Parts) {
-    this.parts = parts;
+  constructor(study: Study, plan: TrialPlan) {
+    this.study = study;
+    this.plan = plan;
   }
 
   /** Runs the first replication, and the others only if it passes. */
@@ -77,7 +78,7 @@ export class Trials {
   private async withOthers(sofar: VariantResult, length: RunLength): Promise<VariantResult> {
     const { set, runs, passes } = sofar;
     if (!passes) return sofar;
-    const [others] = await this.run([set], firstReplications(this.parts.replications).slice(runs.length), length);
+    const [others] = await this.run([set], firstReplications(this.plan.replications).slice(runs.length), length);
     return this.trialOf(set, [...runs, ...others!.runs]);
   }
 
@@ -87,7 +88,7 @@ export class Trials {
     replications: readonly number[],
     length: RunLength = 'until-failed',
   ): Promise<readonly VariantResult[]> {
-    const { study, variant, assertions } = this.parts;
+    const { variant, assertions } = this.plan;
     const failures = assertions.map(failureOf);
     const plan = {
       replications,
@@ -95,7 +96,7 @@ export class Trials {
       onlyDrills: !failures.includes(undefined),
     };
     const untilFailed = length === 'whole' ? undefined : assertions.filter((_, i) => failures[i] === undefined);
-    const all = await study.run(
+    const all = await this.study.run(
       sets.map((set) => ({ ...variant, set, untilFailed })),
       plan,
     );
@@ -103,7 +104,7 @@ export class Trials {
   }
 
   trialOf(set: readonly Setting[], runs: readonly Replication[]): VariantResult {
-    const { assertions } = this.parts;
+    const { assertions } = this.plan;
     const failed = assertions.flatMap((assertion) => failedRuns(assertion, telling(assertion, runs)).slice(0, 1));
     const worst = failed.find(({ finding }) => finding.kind !== 'not-checked') ?? failed[0];
     return {

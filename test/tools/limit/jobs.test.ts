@@ -1,0 +1,17 @@
+// @module-tag long
+import { afterEach, expect, test, vi } from 'vitest';
+import { Study } from '../../../src/run/study/study.js';
+import { invoke } from '../../cli/invoke.js';
+
+afterEach(() => vi.restoreAllMocks());
+
+test('limit prints the same with any number of threads, also where the first replication misleads the prefetch', async () => {
+  const { open } = Study;
+  vi.spyOn(Study, 'open').mockImplementation((options) => open({ ...options, littleWorkMs: 0 }));
+  const search = ['--vary', 'network.members.egress.jitter=0ms..15ms', '--expect', 'put_latency_max < 65ms'];
+  const flags = ['--set', 'workload.count=6', '--precision', '5%', '--replications', '5', '--format', 'json'];
+  const limit = (jobs: string) => invoke('limit', 'hello', ...search, ...flags, '--jobs', jobs);
+  const alone = await limit('1');
+  expect(JSON.parse(alone.stdout).tried).toContainEqual(expect.objectContaining({ passes: false, replications: 5 }));
+  expect(await limit('3')).toEqual(alone);
+});
