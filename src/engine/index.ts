@@ -24,6 +24,7 @@ export {
   readValue,
   valueName,
 } from './options/values.js';
+export { partitionPoint, partitionPointOf } from './partition-point.js';
 export { all, type Process, type Start, sleep, spawn, wait } from './process.js';
 export { Program } from './program.js';
 export type { WakeUp } from './run-queue.js';

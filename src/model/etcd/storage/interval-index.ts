@@ -1,5 +1,5 @@
+import { partitionPoint } from '../../../engine/index.js';
 import type { KeyRange } from './key-range.js';
-import { partitionPoint } from './partition-point.js';
 
 export interface Interval {
   readonly range: KeyRange;

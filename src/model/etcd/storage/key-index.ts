@@ -1,6 +1,6 @@
+import { partitionPoint } from '../../../engine/index.js';
 import type { KeyRange } from './key-range.js';
 import { KeyRecord } from './key-record.js';
-import { partitionPoint } from './partition-point.js';
 import type { Untouched } from './population.js';
 
 /** A block that has more records than this splits in two. Small blocks are cheap to shift, but there are more of them. */

@@ -1,5 +1,5 @@
+import { partitionPointOf } from '../../../engine/index.js';
 import type { KeyValue, Value } from '../../api/index.js';
-import { partitionPointOf } from './partition-point.js';
 
 /** Keys that a database has from the start: `PREFIX000`, `PREFIX001`, ..., all alike and written in this order. */
 export interface KeyGroup {
@@ -28,7 +28,7 @@ interface Placed {
 }
 
 /** Every API server lists the same keys. Up to this many in a group, they get the same objects, whose keys are hashed only once. */
-const MAX_KNOWN = 2 ** 18;
+const MAX_KNOWN = 2 ** 20;
 
 /**
  * The unmodified keys of a population.
@@ -90,14 +90,23 @@ export class Untouched {
   /** How many of the keys with `from` <= number < `to` are not taken, and exist at a revision. */
   count({ from, to, revision }: { readonly from: number; readonly to: number; readonly revision: number }): number {
     const end = Math.min(to, revision - this.of.firstRevision + 1);
-    let count = 0;
-    for (let number = from; number < end; number++) if (!this.isTaken(number)) count++;
+    let count = Math.max(end - from, 0);
+    for (let number = from; number < end; number++) {
+      // Few keys are taken, so most bytes can be skipped.
+      if (this.taken[number >>> 3] === 0) number |= 7;
+      else if (this.isTaken(number)) count--;
+    }
     return count;
   }
 
   /** How many of the population's keys, taken or not, come before `key`. */
   countBefore(key: string): number {
-    return this.numberOf(key) ?? partitionPointOf(this.keys, (number) => this.key(number) < key);
+    for (const { group, from } of this.placed) {
+      if (key <= group.prefix) return from;
+      if (key.startsWith(group.prefix))
+        return this.numberOf(key) ?? from + partitionPointOf(group.keys, (i) => this.key(from + i) < key);
+    }
+    return this.keys;
   }
 
   private isTaken(number: number): boolean {

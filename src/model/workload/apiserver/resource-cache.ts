@@ -1,6 +1,7 @@
 import { type Process, type Simulator, sleep, spawn, wait } from '../../../engine/index.js';
 import type { KeyValue, WatchEvent } from '../../api/index.js';
 import type { EtcdClient } from '../../client/index.js';
+import { CachedObjects } from './cached-objects.js';
 
 /** An apiserver's watch cache of one resource: the newest version of each object that a list or a watch has brought. */
 export class ResourceCache {
@@ -13,7 +14,7 @@ export class ResourceCache {
   unreadySinceUs: number;
   /** For each watch of a client, the function that closes it. */
   readonly watchers = new Set<() => void>();
-  private readonly objects = new Map<string, KeyValue>();
+  private objects = new CachedObjects();
   private readonly listeners: ((event: WatchEvent) => void)[] = [];
   private waiting: { readonly revision: number; readonly done: (isFresh: boolean) => void }[] = [];
 
@@ -35,17 +36,17 @@ export class ResourceCache {
 
   /** Takes over the response of a list. */
   fill(kvs: readonly KeyValue[]): void {
-    for (const kv of kvs) this.objects.set(kv.key, kv);
+    this.objects.setAll(kvs);
   }
 
   /** Takes over a list of everything, and tells the listeners of all differences. */
   replace(kvs: readonly KeyValue[]): void {
-    const before = new Map(this.objects);
-    this.objects.clear();
+    const before = new Map(Array.from(this.all(), (kv) => [kv.key, kv]));
+    this.objects = new CachedObjects();
     this.fill(kvs);
-    for (const [key, kv] of this.objects) {
-      if (before.get(key)?.modRevision !== kv.modRevision) this.tell({ type: 'put', kv });
-      before.delete(key);
+    for (const kv of kvs) {
+      if (before.get(kv.key)?.modRevision !== kv.modRevision) this.tell({ type: 'put', kv });
+      before.delete(kv.key);
     }
     for (const kv of before.values()) this.tell({ type: 'delete', kv, previous: kv });
   }
@@ -65,7 +66,7 @@ export class ResourceCache {
   apply(event: WatchEvent): void {
     const { type, kv } = event;
     if (type === 'delete') this.objects.delete(kv.key);
-    else this.objects.set(kv.key, kv);
+    else this.objects.set(kv);
     this.tell(event);
   }
 

@@ -3,7 +3,7 @@ import { ApiWatch, type WatchObserver } from '../apiserver/api-watch.js';
 import type { Apiserver } from '../apiserver/apiserver.js';
 import type { Machine } from '../apiserver/machine.js';
 import { Signal } from '../signal.js';
-import { stateOf } from './object-state.js';
+import { isUntouchedPod, stateOf } from './object-state.js';
 import { INFORMER_EVENT_US } from './timing.js';
 
 interface Owned {
@@ -69,12 +69,13 @@ export class Informer {
     if (this.source !== apiserver) cache.listen((event) => this.watch.at === apiserver && this.receive(event));
     this.source = apiserver;
     if (!this.synced.fired) {
-      for (const kv of cache.all()) this.put(kv);
+      for (const kv of cache.all()) if (!isUntouchedPod(kv)) this.put(kv);
       this.synced.fire();
       return;
     }
     for (const kv of this.objects.values()) if (cache.get(kv.key) === undefined) this.receive({ type: 'delete', kv });
     for (const kv of cache.all()) {
+      if (isUntouchedPod(kv)) continue;
       if (this.objects.get(kv.key)?.modRevision !== kv.modRevision) this.receive({ type: 'put', kv });
     }
   }

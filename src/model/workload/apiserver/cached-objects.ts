@@ -1,0 +1,66 @@
+import { partitionPoint } from '../../../engine/index.js';
+import type { KeyValue } from '../../api/index.js';
+
+/**
+ * The objects of a watch cache, by key and in insertion order, like a Map.
+ *
+ * Most objects of a large cluster are listed once and never touched again. They stay in the sorted list, which saves hashing them.
+ */
+export class CachedObjects {
+  /** In ascending order of their keys. */
+  private readonly listed: KeyValue[] = [];
+  /** The indexes in `listed` that have been looked up. */
+  private readonly indexes = new Map<string, number>();
+  private readonly deletedIndexes = new Set<number>();
+  private readonly added = new Map<string, KeyValue>();
+
+  get size(): number {
+    return this.listed.length - this.deletedIndexes.size + this.added.size;
+  }
+
+  get(key: string): KeyValue | undefined {
+    const index = this.indexOf(key);
+    return index === undefined ? this.added.get(key) : this.listed[index];
+  }
+
+  set(kv: KeyValue): void {
+    const index = this.indexOf(kv.key);
+    if (index === undefined) this.added.set(kv.key, kv);
+    else this.listed[index] = kv;
+  }
+
+  /** @param page in ascending order of its keys */
+  setAll(page: readonly KeyValue[]): void {
+    const isNextPage = this.added.size === 0 && (this.listed.at(-1)?.key ?? '') < (page[0]?.key ?? '');
+    for (const kv of page) {
+      if (isNextPage) this.listed.push(kv);
+      else this.set(kv);
+    }
+  }
+
+  delete(key: string): void {
+    const index = this.indexOf(key);
+    if (index === undefined) this.added.delete(key);
+    else {
+      this.indexes.delete(key);
+      this.deletedIndexes.add(index);
+    }
+  }
+
+  *values(): Iterable<KeyValue> {
+    const { listed, deletedIndexes } = this;
+    for (let i = 0; i < listed.length; i++) if (!deletedIndexes.has(i)) yield listed[i]!;
+    yield* this.added.values();
+  }
+
+  private indexOf(key: string): number | undefined {
+    return this.indexes.get(key) ?? (this.added.has(key) ? undefined : this.search(key));
+  }
+
+  private search(key: string): number | undefined {
+    const index = partitionPoint(this.listed, (kv) => kv.key < key);
+    if (this.listed[index]?.key !== key || this.deletedIndexes.has(index)) return undefined;
+    this.indexes.set(key, index);
+    return index;
+  }
+}
