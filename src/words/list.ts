@@ -1,14 +1,16 @@
-const AND = new Intl.ListFormat('en-GB');
-const OR = new Intl.ListFormat('en-GB', { type: 'disjunction' });
-
 /** `m1`, `m1 and m2`, `m1, m2 and m3`. */
 export function listed(words: readonly string[]): string {
-  return AND.format(words);
+  return joined(words, 'and');
 }
 
 /** `a`, `a or b`, `a, b or c`. */
 export function eitherOf(words: readonly string[]): string {
-  return OR.format(words);
+  return joined(words, 'or');
+}
+
+/** Intl.ListFormat would load its locale data at the start of every command and thread. */
+function joined(words: readonly string[], conjunction: string): string {
+  return words.length < 2 ? words.join('') : `${words.slice(0, -1).join(', ')} ${conjunction} ${words.at(-1)}`;
 }
 
 /** For the start of a sentence. Names such as m2 stay as they are. */
