@@ -1,5 +1,5 @@
-/** New values are counted in a map. When it has this many, they move into the sorted arrays, which take less memory. */
-const MAX_FRESH = 16_384;
+/** New observations are buffered. From this many on, they are merged into the sorted arrays, which hold each value once. */
+const MIN_BATCH = 1024;
 
 /**
  * A sample with its exact quantiles, in memory that grows with the number of different values, not of observations.
@@ -9,18 +9,16 @@ const MAX_FRESH = 16_384;
 export class Sample {
   count = 0;
   sum = 0;
-  /** How often each value was observed since the last `merge`. */
-  private readonly fresh = new Map<number, { count: number }>();
+  /** The observations since the last `merge`. */
+  private fresh: number[] = [];
   /** Ascending, each once. */
   private values = new Float64Array(0);
   /** How many observations are up to `values[i]`. */
   private upTo = new Float64Array(0);
 
   add(value: number): void {
-    const { fresh } = this;
-    const seen = fresh.get(value);
-    if (seen !== undefined) seen.count++;
-    else if (fresh.set(value, { count: 1 }).size === MAX_FRESH) this.merge();
+    // Adding 0 turns -0 into 0.
+    if (this.fresh.push(value + 0) >= Math.max(MIN_BATCH, this.values.length)) this.merge();
     this.count++;
     this.sum += value;
   }
@@ -72,23 +70,22 @@ export class Sample {
 
   private merge(): void {
     const { fresh, values, upTo } = this;
-    if (fresh.size === 0) return;
-    const sorted = Float64Array.from(fresh.keys()).sort();
+    if (fresh.length === 0) return;
+    const sorted = new Float64Array(fresh).sort();
     const merged = new Float64Array(values.length + sorted.length);
     const mergedUpTo = new Float64Array(merged.length);
     let length = 0;
     let old = 0;
     let next = 0;
-    let freshUpTo = 0;
     while (old < values.length || next < sorted.length) {
       const value = next === sorted.length || values[old]! <= sorted[next]! ? values[old]! : sorted[next]!;
       if (values[old] === value) old++;
-      if (sorted[next] === value) freshUpTo += fresh.get(sorted[next++]!)!.count;
+      while (sorted[next] === value) next++;
       merged[length] = value;
-      mergedUpTo[length++] = (old === 0 ? 0 : upTo[old - 1]!) + freshUpTo;
+      mergedUpTo[length++] = (old === 0 ? 0 : upTo[old - 1]!) + next;
     }
     this.values = merged.slice(0, length);
     this.upTo = mergedUpTo.slice(0, length);
-    fresh.clear();
+    this.fresh = [];
   }
 }

@@ -29,7 +29,7 @@ describe('a sample', () => {
     fc.assert(run, { numRuns: 300 });
   });
 
-  it('keeps its quantiles exact when its map of new values overflows', () => {
+  it('keeps its quantiles exact when its buffer of new values overflows', () => {
     const many = Array.from({ length: 100_000 }, (_, i) => ((i * 7919) % 40_000) / 1000);
     const [sample, sorted] = [sampleOf(many), Float64Array.from(many).sort()];
     for (const q of [0, 0.01, 0.5, 0.99, 1]) expect(sample.quantile(q)).toBe(quantile(sorted, q));

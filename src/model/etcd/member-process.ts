@@ -111,7 +111,7 @@ export class MemberProcess implements RaftDriverOwner, ApplierOwner, PeersOwner 
 
   /** Brings the metrics up to date that are not kept all the time. */
   measure(): void {
-    measure({ ...this.options, ...this.parts });
+    measure(this.options, this.parts);
   }
 
   /** Applies what faults do to the member. */

@@ -41,7 +41,7 @@ function totals(registry: MetricRegistry): ReadonlyMap<string, number> {
   return values;
 }
 
-interface MeasuredParts extends Pick<ProcessContext, 'program' | 'metrics' | 'self' | 'addresses' | 'config' | 'file'> {
+interface MeasuredParts {
   readonly memory: Pick<Memory, 'residentBytes'>;
   readonly store: Pick<MvccStore, 'keys' | 'revision' | 'compactRevision'>;
   readonly watches: Pick<WatchService, 'hub'>;
@@ -51,8 +51,12 @@ interface MeasuredParts extends Pick<ProcessContext, 'program' | 'metrics' | 'se
 }
 
 /** Updates the gauges of a process. */
-export function measure(parts: MeasuredParts): void {
-  const { program, metrics, self, addresses, config, file, store, watches, server, roster, peers } = parts;
+export function measure(
+  context: Pick<ProcessContext, 'program' | 'metrics' | 'self' | 'addresses' | 'config' | 'file'>,
+  parts: MeasuredParts,
+): void {
+  const { program, metrics, self, addresses, config, file } = context;
+  const { store, watches, server, roster, peers } = parts;
   metrics.databaseBytes.value = file.sizeBytes;
   metrics.databaseInUseBytes.value = file.inUseBytes;
   metrics.quotaBytes.value = config.raft.quotaBackendBytes;

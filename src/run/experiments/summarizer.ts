@@ -1,3 +1,4 @@
+import { ByNumber } from '../../engine/index.js';
 import type { Request, RequestEvent } from '../../model/api/index.js';
 import type { Member, RoleEvent } from '../../model/etcd/index.js';
 import type { FaultEvent } from '../../model/faults/index.js';
@@ -39,7 +40,7 @@ export class Summarizer {
   private readonly mostEvents: number;
   private startUs = Number.POSITIVE_INFINITY;
   private readonly slices = { unanswered: new Slices(), api_calls_unanswered: new Slices() };
-  private readonly open = new Map<number, Open>();
+  private readonly open = new ByNumber<Open>();
   /** Latencies by kind: through a follower, and through the leader. */
   private readonly routes = new Map<string, readonly [Sample, Sample]>();
   private readonly errors = new Map<string, number>();
@@ -140,16 +141,15 @@ export class Summarizer {
       if (event.atUs - this.sampledUs >= SATURATED.us) this.sampleCpus(event.atUs);
       const kind = requestKindOf(event.request);
       if (UPKEEP.has(kind) || event.client.endsWith('/compactor')) return;
-      this.open.set(event.id, { kind, sentUs: atUs, to: undefined, isThroughLeader: false });
+      this.open.add(event.id, { kind, sentUs: atUs, to: undefined, isThroughLeader: false });
     } else if (event.kind === 'request-sent') {
       const open = this.open.get(event.id);
       if (open === undefined) return;
       open.to = this.strains.get(event.to);
       open.isThroughLeader = open.to?.member.role === 'leader';
     } else if (event.kind === 'request-ended') {
-      const open = this.open.get(event.id);
+      const open = this.open.take(event.id);
       if (open === undefined) return;
-      this.open.delete(event.id);
       const { outcome } = event;
       if (outcome.kind !== 'error') this.route(open).add(atUs - open.sentUs);
       else {

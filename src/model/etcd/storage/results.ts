@@ -38,6 +38,6 @@ export function withHeader(result: ApplyResult | RangeResult | ErrorResponse, he
     return { kind: 'range', kvs, count, more, header };
   }
   if (result.kind !== 'txn') return { ...result, header };
-  const responses = result.responses.map((response) => ({ ...response, header }));
+  const responses = result.responses.map((response) => withHeader(response, header)) as TxnResponse['responses'];
   return { kind: 'txn', header, succeeded: result.succeeded, responses };
 }

@@ -306,10 +306,10 @@ export class Apiserver {
   }
 
   /** Records an event. @param client each version of the events' API has leases of its own @param isRepeated it exists already */
-  *recordEvent(event: WrittenObject, client = 'events', isRepeated = false): Process {
+  *recordEvent(event: Omit<WrittenObject, 'leaseId'>, client = 'events', isRepeated = false): Process {
     // The apiserver has no cache of events, so it reads an event before it changes it.
     const seen = isRepeated ? yield* this.get(client, event.name) : undefined;
-    const leased = { ...event, leaseId: yield* this.eventLeases.next(client) };
+    const leased = { leaseId: yield* this.eventLeases.next(client), ...event };
     yield* isRepeated ? this.update(client, leased, seen) : this.create(client, leased);
   }
 
@@ -338,9 +338,8 @@ export class Apiserver {
 
   /** What the apiserver knows of a resource without asking etcd. */
   cache(client: string): ResourceCache {
-    const cache = this.caches.get(client) ?? new ResourceCache(this.nowUs);
-    this.caches.set(client, cache);
-    return cache;
+    if (!this.caches.has(client)) this.caches.set(client, new ResourceCache(this.nowUs));
+    return this.caches.get(client)!;
   }
 
   /** Writes an object on condition that its revision is still `modRevision`. A failed update returns the present object. */

@@ -85,6 +85,11 @@ interface Timer {
   readonly announce?: (delayUs: number) => void;
 }
 
+interface CountedCache {
+  readonly client: string;
+  refreshedUs: number;
+}
+
 const meanUs = ({ minUs, maxUs }: { minUs: number; maxUs: number }): number => (minUs + maxUs) / 2;
 
 /** Returns a function that says what an apiserver does with a client once it is connected. */
@@ -112,22 +117,22 @@ function dutiesOf(apiserver: Apiserver, { members, compactionIntervalUs }: Const
       yield* sleep(simulator, countPeriod());
     }
   };
+  const refresh = function* (cache: CountedCache): Process {
+    yield* apiserver.refresh(cache.client);
+    cache.refreshedUs = simulator.nowUs;
+  };
+  const cleanUp = function* (cache: CountedCache): Process {
+    for (;;) {
+      yield* sleep(simulator, cleanupPeriod());
+      if (simulator.nowUs - cache.refreshedUs >= TIMER_RANGES.keyCleanup.minUs) yield* refresh(cache);
+    }
+  };
   /** Counts in the cache, and forgets the sizes of deleted objects each minute. Both need a cache that is up to date. */
   const countInCache = (client: string): Timer[] => {
-    let lastUs = Number.NEGATIVE_INFINITY;
-    const refresh = function* (): Process {
-      yield* apiserver.refresh(client);
-      lastUs = simulator.nowUs;
-    };
-    const cleanUp = function* (): Process {
-      for (;;) {
-        yield* sleep(simulator, cleanupPeriod());
-        if (simulator.nowUs - lastUs >= TIMER_RANGES.keyCleanup.minUs) yield* refresh();
-      }
-    };
+    const cache = { client, refreshedUs: Number.NEGATIVE_INFINITY };
     return [
-      { periodUs: meanUs(TIMER_RANGES.count), start: () => spawn(keepCounting(refresh)) },
-      { periodUs: meanUs(TIMER_RANGES.keyCleanup), start: () => spawn(cleanUp()) },
+      { periodUs: meanUs(TIMER_RANGES.count), start: () => spawn(keepCounting(() => refresh(cache))) },
+      { periodUs: meanUs(TIMER_RANGES.keyCleanup), start: () => spawn(cleanUp(cache)) },
     ];
   };
   const keepChecking = function* (client: string): Process {

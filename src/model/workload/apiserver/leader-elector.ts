@@ -111,14 +111,14 @@ export class LeaderElector {
     // Each call has a limit, even while the process only waits for the lease.
     const patienceUs = (): number => Math.min(deadlineUs - simulator.nowUs, client.apiserver.release.leaseCallUs);
     const state: LeaseState = { holder: identity };
-    const write = function* (this: LeaderElector, seen: number): Process<boolean> {
+    const write = (seen: number): Process<Answer> => {
       const change = { seen, change: () => state, sizeOf: () => sizeBytes };
-      return this.took(yield* client.call((call) => call.update<LeaseState>('leases', name, change), patienceUs()));
-    }.bind(this);
+      return client.call((call) => call.update<LeaseState>('leases', name, change), patienceUs());
+    };
     const known = this.observed;
     const isValid = known.holder === identity && simulator.nowUs - known.atUs < ELECTION.leaseUs;
     if (client.apiserver.release.renewsWithoutGet && isValid && known.revision > 0) {
-      if (yield* write(known.revision)) return true;
+      if (this.took(yield* write(known.revision))) return true;
     }
     const present = yield* client.call((call) => call.get('leases', name), patienceUs());
     if (present.kind === 'not-found') {
@@ -132,7 +132,7 @@ export class LeaderElector {
     }
     const { holder, atUs } = this.observed;
     if (holder !== identity && holder !== '' && simulator.nowUs - atUs < ELECTION.leaseUs) return false;
-    return yield* write(modRevision);
+    return this.took(yield* write(modRevision));
   }
 
   /** Whether a write of the lease has succeeded. */
