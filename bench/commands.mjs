@@ -4,6 +4,7 @@ import { runCommand } from './command.mjs';
 import { amount, seconds } from './figures.mjs';
 
 const COMMANDS = [
+  ['limit', 'decisions/capacity', '--vary', 'workload.nodes=100..20000', '--expect', 'api_latency_p99 < 1s'],
   ['compare', 'decisions/zones', '--vary', 'cluster.members=3,5', '--replications', '3', '--drills'],
   ['advise', 'decisions/witness'],
   ['run', 'decisions/capacity', '--set', 'workload.nodes=5000', '--set', 'stop.after=20s'],
@@ -12,13 +13,10 @@ const COMMANDS = [
 
 export const rounds = 1;
 
-export const prepare = ({ dist }) => costsOf(dist, COMMANDS);
-
-/** @returns a round that runs each command once */
-export function costsOf(dist, commands) {
+export function prepare({ dist }) {
   return async () => {
     const figures = [];
-    for (const args of commands) {
+    for (const args of COMMANDS) {
       const name = args.map((arg) => (arg.includes(' ') ? `'${arg}'` : arg)).join(' ');
       const { wallUs, cpuUs, peakBytes } = await runCommand(dist, args);
       figures.push(

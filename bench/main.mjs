@@ -19,7 +19,6 @@ const NAMES = [
   'counts',
   'instructions',
   'commands',
-  'node-limit',
   'nodes',
   'kubernetes',
   'kubernetes-large',

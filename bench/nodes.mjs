@@ -4,7 +4,7 @@ import { runCommand } from './command.mjs';
 import { amount, seconds } from './figures.mjs';
 
 /** The length of the longer run, by the number of nodes. */
-const LONGER_SEC = { 500: 121, 5000: 31, 50000: 4 };
+const LONGER_SEC = { 500: 121, 5000: 31, 50000: 11 };
 
 /** A cluster that keeps up at each size: 11 pods per node in its database, and 2 new ones per second. */
 const CLUSTER = [
