@@ -4,6 +4,22 @@ import { markdownTable } from './results.mjs';
 
 const load = (path) => import(new URL(`../../dist/${path}`, import.meta.url).href);
 
+/** Short names for the types that docs/reference/options.md explains once. */
+const SHORT_TYPES = [
+  ['ratio 0..1 or percentage', 'ratio'],
+  ['true or false', 'boolean'],
+  ['whole number', 'integer'],
+  ['rate (50/s)', 'rate'],
+  ['name of a member', 'member'],
+  ['leader, follower, follower-2, ... or the member', 'leader, follower, follower-2, ... or a member'],
+  ['duration, or a [distribution]', '[distribution]'],
+  [' above ', ' >'],
+  [' at least ', ' ≥'],
+  [' at most ', ' ≤'],
+];
+
+const shortType = (type) => SHORT_TYPES.reduce((text, [long, short]) => text.replaceAll(long, short), type);
+
 /** An option that several owners declare alike is described only under the first of them. */
 async function optionsTable(owners) {
   const { describeOptions } = await load('engine/index.js');
@@ -12,7 +28,12 @@ async function optionsTable(owners) {
     const own = [];
     const repeated = new Map();
     for (const option of describeOptions(options)) {
-      const row = [`\`${option.name}\``, option.help, option.type, option.default.replace(/^default:? /, '')];
+      const row = [
+        `\`${option.name}\``,
+        option.help,
+        shortType(option.type),
+        option.default.replace(/^default:? /, ''),
+      ];
       const first = firstOwners.get(row.join()) ?? name;
       firstOwners.set(row.join(), first);
       if (first === name) own.push(row);
@@ -55,10 +76,37 @@ export async function topOptionsTable() {
 export async function distributionsTable() {
   const { NETWORK } = await load('scenario/network.js');
   const [distribution] = mapsIn(NETWORK['base-latency']).filter(isDistribution);
-  return keysTable(await keysBelow({ of: { ...distribution.of } }, ''));
+  const rows = [];
+  for (const [name, option] of Object.entries(distribution.of)) {
+    const [inner] = mapsIn(option);
+    const [[kind, help, type]] = await keysBelow({ of: { [name]: option } }, '');
+    const keys = inner === undefined ? [] : await keysBelow(inner, inner.at && `${inner.at}.`);
+    rows.push([kind, help, keys.map(([key, meaning, value]) => `${key} (${value}): ${meaning}`).join('; ') || type]);
+  }
+  return markdownTable(['distribution', 'meaning', 'takes'], rows);
 }
 
-const keysTable = (rows) => markdownTable(['option', 'meaning', 'value', 'default'], rows);
+/** Keys that an earlier map declares alike share one row, which refers to that map. */
+function keysTable(rows) {
+  const firstParents = new Map();
+  const references = new Map();
+  const table = [];
+  for (const row of rows) {
+    const [path, ...description] = row;
+    const [, parent = '', key] = /^`(?:(.*)\.)?(.*)`$/.exec(path);
+    const declaration = [key, ...description].join();
+    const first = firstParents.get(declaration) ?? parent;
+    firstParents.set(declaration, first);
+    const pair = `${parent} ${first}`;
+    if (first === parent) table.push(row);
+    else if (references.has(pair)) references.get(pair)[0] += `, \`.${key}\``;
+    else {
+      references.set(pair, [path, `as in \`${first}\``, '', '']);
+      table.push(references.get(pair));
+    }
+  }
+  return markdownTable(['option', 'meaning', 'value', 'default'], table);
+}
 
 /** Rows for the keys of a map. Keys that several maps share stand only below the first of them. */
 async function keysBelow(map, prefix, known = new Map()) {
@@ -73,11 +121,11 @@ async function keysBelow(map, prefix, known = new Map()) {
     const inner = maps.filter((each) => !isDistribution(each));
     const isKnown = inner.length > 0 && inner.every(({ of }) => known.has(of));
     const value = type.replace(/\bmaps: .*/, inner.length < maps.length ? 'a [distribution](#distributions)' : 'a map');
-    const fallback = otherwise.replace(/^default:? /, '').replace(/^\{.*\}$/, 'see below');
+    const fallback = otherwise.replace(/^default:? /, '').replace(/^\{.*\}$/, inner.length > 0 ? 'see below' : '`$&`');
     rows.push([
       `\`${path}\``,
       help,
-      isKnown ? `the same keys as \`${known.get(inner[0].of)}\`` : value,
+      isKnown ? `the same keys as \`${known.get(inner[0].of)}\`` : shortType(value),
       fallback || 'none',
     ]);
     if (isKnown) continue;
@@ -117,7 +165,7 @@ export async function sweepOptionsTable() {
       `\`${prefix}${name}\``,
       help,
       // All that an axis can be has rows of its own.
-      name === 'axes' ? 'map of paths, each with a list or a range' : type,
+      name === 'axes' ? 'map of paths, each with a list or a range' : shortType(type),
       otherwise.replace(/^default:? /, ''),
     ]);
   const table = [...rows(SWEEP, 'sweep.'), ...rows(SPREAD.of.of, 'sweep.axes.PATH.')];
