@@ -21,29 +21,33 @@ function optionRows(command) {
   const help = command.createHelp();
   return command.options
     .filter(({ hidden }) => !hidden)
-    .map((option) => [
-      `\`${option.flags.replaceAll('|', '\\|')}\``,
-      cell(withoutExample(help.optionDescription(option))),
-    ]);
+    .map((option) => [`\`${option.flags.replaceAll('|', '\\|')}\``, cell(shortened(help.optionDescription(option)))]);
 }
 
-/** `--help` has the examples. */
-const withoutExample = (text) => text.replace(/ \(examples?: (?:[^()]|\([^()]*\))*\)/g, '');
+/** The introduction of the page says what a scenario is. */
+const SCENARIO_ARGUMENT = /^(a file|files|paths),.* or (the name of a built-in scenario|names of built-in scenarios)$/;
+
+/** Leaves out the examples, which `--help` has, and what the introduction says about every `--report`. */
+const shortened = (text) =>
+  text
+    .replace(/ \(examples?: (?:[^()]|\([^()]*\))*\)|; example: [^()]*(?=\))/g, '')
+    .replace(/^writes a self-contained HTML file with (.*); - for stdout$/, 'shows $1');
 
 export async function commandReference() {
   const commands = await allCommands();
   const counts = new Map();
   for (const row of commands.flatMap(optionRows)) counts.set(row.join('\n'), (counts.get(row.join('\n')) ?? 0) + 1);
-  // Of several wordings of one option, only the most common one is shared.
-  const byCount = [...counts].filter(([, count]) => count >= SHARED_BY).sort(([, a], [, b]) => a - b);
+  // Of several wordings of one option, only the most common one is shared. Reports differ by command.
+  const byCount = [...counts]
+    .filter(([row, count]) => count >= SHARED_BY && !row.startsWith('`--report'))
+    .sort(([, a], [, b]) => a - b);
   const shared = new Map(byCount.map(([row]) => row.split('\n')));
   const isShared = ([flags, text]) => shared.get(flags) === text;
   const sections = commands.map((command) => {
     const rows = optionRows(command);
-    const args = command.registeredArguments.map((each) => [
-      `\`${each.name()}\``,
-      cell(withoutExample(command.createHelp().argumentDescription(each))),
-    ]);
+    const args = command.registeredArguments
+      .map((each) => [`\`${each.name()}\``, cell(shortened(command.createHelp().argumentDescription(each)))])
+      .filter(([, text]) => !SCENARIO_ARGUMENT.test(text));
     const own = [...args, ...rows.filter((row) => !isShared(row))];
     const common = rows.filter(isShared).map(([flags]) => `\`${/--[\w-]+/.exec(flags)[0]}\``);
     return [
