@@ -121,18 +121,21 @@ function aroundLimit(rule, outcomes) {
 
 /** For each rule, what happens below, at and above its limit. Trouble is in bold. */
 export function ruleOutcomesTable() {
-  const rows = RULES.map(judged).flatMap((rule) =>
-    rule.cases.map(({ name, outcomes, shows }, i) => {
-      const [figure, print] = SHOWN[shows];
-      const cells = aroundLimit(rule, outcomes).map((outcome) => {
-        if (outcome === undefined) return '';
-        const text = print(outcome.figures[shows]);
-        return `${withUnit(outcome.quantity, rule.quantity.unit)}: ${outcome.isFine ? text : `**${text}**`}`;
-      });
-      const trouble = troubleIn(rule, outcomes);
-      return [i === 0 ? rule.says : '', [name, figure].filter((text) => text !== '').join(': '), ...cells, trouble];
-    }),
-  );
+  // `distancesTable` has the outcomes of the rules about the RTT.
+  const rows = RULES.filter(({ scenario }) => scenario !== 'round-trip-time')
+    .map(judged)
+    .flatMap((rule) =>
+      rule.cases.map(({ name, outcomes, shows }, i) => {
+        const [figure, print] = SHOWN[shows];
+        const cells = aroundLimit(rule, outcomes).map((outcome) => {
+          if (outcome === undefined) return '';
+          const text = print(outcome.figures[shows]);
+          return `${withUnit(outcome.quantity, rule.quantity.unit)}: ${outcome.isFine ? text : `**${text}**`}`;
+        });
+        const trouble = troubleIn(rule, outcomes);
+        return [i === 0 ? rule.says : '', [name, figure].filter((text) => text !== '').join(': '), ...cells, trouble];
+      }),
+    );
   return markdownTable(['rule', 'metric', 'below the limit', 'at the limit', 'above the limit', 'users notice'], rows);
 }
 
