@@ -71,3 +71,27 @@ test('a missing page and a missing heading are found', () => {
   expect(page.filter(isBroken)).toEqual(['README.md#none', 'docs/none.md']);
   expect(linksIn('src/a.ts', "hint: 'see docs/none.md'").filter(isBroken)).toEqual(['docs/none.md']);
 });
+
+/** The source files that a page names in backticks, and that lie neither below `folder` nor at that path from the root or src/. */
+function missingFiles(text: string, folder: string): string[] {
+  const below = FILES.filter((path) => path.startsWith(`${folder}/`));
+  return [...text.matchAll(/`([\w./-]+\.(?:ts|vue|mjs))`/g)]
+    .map(([, name = '']) => name)
+    .filter((name) => !name.includes('NAME'))
+    .filter((name) => !['.', 'src', folder].some((base) => existsSync(join(base, name))))
+    .filter((name) => !below.some((path) => path.endsWith(`/${name}`)));
+}
+
+test('the pages for contributors name only source files that exist', () => {
+  const pages = FILES.filter((path) => /^(src\/.*|docs\/internals\/.*|CONTRIBUTING)\.md$/.test(path));
+  const missing = pages.flatMap((path) =>
+    missingFiles(readFileSync(path, 'utf8'), path.startsWith('src/') ? dirname(path) : 'src').map(
+      (name) => `${path}: ${name}`,
+    ),
+  );
+  expect(missing).toEqual([]);
+});
+
+test('a file of the same name in another folder does not count', () => {
+  expect(missingFiles('`cpu.ts`, `run/run.ts`, `worker.ts`', 'src/engine')).toEqual(['worker.ts']);
+});
