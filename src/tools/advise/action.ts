@@ -17,8 +17,8 @@ import { colors } from '../../report/table.js';
 import type { Document } from '../../scenario/change.js';
 import { advise, advisedDocument, fixedDocument } from './advise.js';
 import type { adviseCommand } from './command.js';
-import { Laboratory } from './laboratory.js';
 import { adviceReport } from './report.js';
+import { Runner } from './runner.js';
 
 export default async function giveAdvice(
   session: Session,
@@ -37,7 +37,7 @@ export default async function giveAdvice(
   const origin = { plugIns, fileName: source.shownAs, folder: dirname(source.path) };
   const advice = await withStudy(
     { jobs, plugIns, signal: interruption(session), counting: `runs of ${scenario.name}` },
-    (study) => advise({ laboratory: new Laboratory(study, origin), document, choices, goal }),
+    (study) => advise({ runner: new Runner(study, origin), document, choices, goal }),
   );
   const report = adviceReport(advice, { document, scenario });
   await destination.deliver({

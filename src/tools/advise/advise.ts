@@ -8,16 +8,16 @@ import { choosePlacement } from './choose-placement.js';
 import { type ChosenTimeouts, chooseTimeouts, isShorter } from './choose-timeouts.js';
 import { type AdvisedCluster, adjusted, type Diagnosis, diagnose, healthWith, isHealthy } from './diagnose.js';
 import { type Health, keepsLeader } from './health.js';
-import type { Laboratory } from './laboratory.js';
 import { lengthOfRuns } from './latency.js';
 import { endpointsRollout, type Rollout, restartRollout, transferRollout, withRaftChange } from './rollout.js';
+import type { Runner } from './runner.js';
 import { type Situation, situationOf } from './situation.js';
 import { measureStability } from './stability.js';
 import { hasEvidence, measureStalls, type Tails, tailsOf } from './stalls.js';
 import { type Checked, calmDocument, type Timeouts, votersOf, withRunTime } from './variant.js';
 
-interface Asked {
-  readonly laboratory: Laboratory;
+interface AdviceOptions {
+  readonly runner: Runner;
   /** After `--set`. */
   readonly document: Document;
   readonly choices: Choices;
@@ -31,32 +31,32 @@ const MIN_FOR_ELECTIONS = 3;
 const MAX_BAD_RATIO = 0.01;
 
 /** Looks at a cluster as it is, fixes it if it is unhealthy, and then evaluates further changes. */
-export async function advise({ laboratory, document, choices, goal }: Asked): Promise<Advice> {
+export async function advise({ runner, document, choices, goal }: AdviceOptions): Promise<Advice> {
   const check = (changed: Document): Checked | undefined => {
     const parsed = parseScenario(JSON.stringify(changed), 'advice', { choices, sweep: 'ignored' });
     return parsed.ok ? { document: changed, scenario: parsed.scenario } : undefined;
   };
-  const cluster = { laboratory, check, today: check(changed(document, { faults: undefined, sweep: undefined }))! };
+  const cluster = { runner, check, today: check(changed(document, { faults: undefined, sweep: undefined }))! };
   const { scenario } = cluster.today;
   const situation = situationOf(scenario);
   const tails = tailsOf(check(document)?.scenario ?? scenario);
   const diagnosis = await diagnose(cluster);
-  const isHopeless = diagnosis.status === 'not-cured' && !isMild(diagnosis.before);
-  const cured = fixedDocument(document, diagnosis);
-  const seconds = isHopeless ? undefined : await lengthOfRuns(laboratory, cured);
-  const today = check(withRunTime(cured, seconds ?? 10))!;
+  const isUnfixable = diagnosis.status === 'not-cured' && !isMild(diagnosis.before);
+  const fixed = fixedDocument(document, diagnosis);
+  const seconds = isUnfixable ? undefined : await lengthOfRuns(runner, fixed);
+  const today = check(withRunTime(fixed, seconds ?? 10))!;
   const { timeouts, health } =
-    isHopeless || goal === 'latency' || votersOf(scenario).length < MIN_FOR_ELECTIONS
+    isUnfixable || goal === 'latency' || votersOf(scenario).length < MIN_FOR_ELECTIONS
       ? { timeouts: undefined, health: diagnosis }
-      : await tuneTimeouts({ cluster, diagnosis, cured: today, situation, tails, goal });
+      : await tuneTimeouts({ cluster, diagnosis, fixed: today, situation, tails, goal });
   const placement =
     goal === 'outage' || goal === 'stability' || seconds === undefined
       ? undefined
-      : await choosePlacement({ laboratory, today, situation: situationOf(today.scenario), check });
+      : await choosePlacement({ runner, today, situation: situationOf(today.scenario), check });
 
   const verdicts: Record<Verdict, Change[]> = { advised: [], 'trade-off': [], rejected: [] };
   for (const { change, isWorthIt } of [...(timeouts?.change ? [timeouts.change] : []), ...(placement?.tried ?? [])]) {
-    const full = isWorthIt ? await withRisks(change, { laboratory, today, situation, tails }) : change;
+    const full = isWorthIt ? await withRisks(change, { runner, today, situation, tails }) : change;
     verdicts[isWorthIt ? verdictOn(full, situation, tails) : 'rejected'].push(full);
   }
   const ranked = (changes: readonly Change[]): readonly Change[] =>
@@ -80,7 +80,7 @@ export async function advise({ laboratory, document, choices, goal }: Asked): Pr
     timeouts: timeouts?.rows ?? [],
     measuredFsyncs: tails.fsyncs,
     warnings: [...outlook, ...limitWarnings(scenario, errors), ...defaultsWarning(cluster.today)],
-    runs: laboratory.runs,
+    runs: runner.runs,
   };
 }
 
@@ -93,7 +93,7 @@ function verdictOn({ timeouts, stalls = [], rollout }: Change, { today }: Situat
 }
 
 interface Running {
-  readonly laboratory: Laboratory;
+  readonly runner: Runner;
   /** With its fix. */
   readonly today: Checked;
   readonly situation: Situation;
@@ -101,15 +101,15 @@ interface Running {
 }
 
 /** Adds the rollout of a change, and for timeouts the stalls that the leader survives. */
-async function withRisks(change: Change, { laboratory, today, situation, tails }: Running): Promise<Change> {
+async function withRisks(change: Change, { runner, today, situation, tails }: Running): Promise<Change> {
   const { kind, to, timeouts } = change;
-  if (kind === 'leader') return { ...change, rollout: await transferRollout(laboratory, today, to) };
-  if (kind === 'endpoints') return { ...change, rollout: await endpointsRollout(laboratory, today, to.split(',')) };
+  if (kind === 'leader') return { ...change, rollout: await transferRollout(runner, today, to) };
+  if (kind === 'endpoints') return { ...change, rollout: await endpointsRollout(runner, today, to.split(',')) };
   if (timeouts === undefined) return change;
   return {
     ...change,
-    stalls: await measureStalls(laboratory, today.document, { before: situation.today, after: timeouts, tails }),
-    rollout: await restartRollout(laboratory, today, { timeouts, keepsLeader: true }),
+    stalls: await measureStalls(runner, today.document, { before: situation.today, after: timeouts, tails }),
+    rollout: await restartRollout(runner, today, { timeouts, keepsLeader: true }),
   };
 }
 
@@ -117,7 +117,7 @@ async function withRisks(change: Change, { laboratory, today, situation, tails }
 async function rolloutOfFix(cluster: AdvisedCluster, { cure, before }: Diagnosis): Promise<Rollout | undefined> {
   if (!cure.some(({ flags }) => flags)) return undefined;
   const others = cure.filter(({ timeouts }) => !timeouts);
-  return restartRollout(cluster.laboratory, cluster.check(calmDocument(adjusted(cluster.today.document, others)))!, {
+  return restartRollout(cluster.runner, cluster.check(calmDocument(adjusted(cluster.today.document, others)))!, {
     timeouts: cure.find(({ timeouts }) => timeouts)?.timeouts,
     keepsLeader: keepsLeader(before),
   });
@@ -142,7 +142,7 @@ function isMild(health: Health): boolean {
 interface Tuning {
   readonly cluster: AdvisedCluster;
   readonly diagnosis: Diagnosis;
-  readonly cured: Checked;
+  readonly fixed: Checked;
   readonly situation: Situation;
   readonly tails: Tails;
   readonly goal: Goal;
@@ -150,27 +150,30 @@ interface Tuning {
 
 /** Timeouts that stabilise a cluster for some minutes may still cause needless elections. Longer ones then take their place in the fix. */
 async function tuneTimeouts(tuning: Tuning): Promise<{ timeouts: ChosenTimeouts; health: Diagnosis }> {
-  const { cluster, diagnosis, cured, situation, tails, goal } = tuning;
-  const { laboratory, today } = cluster;
-  const cure = diagnosis.cure.find((dose) => dose.timeouts)?.timeouts;
+  const { cluster, diagnosis, fixed, situation, tails, goal } = tuning;
+  const { runner, today } = cluster;
+  const fixTimeouts = diagnosis.cure.find((change) => change.timeouts)?.timeouts;
   let health = diagnosis;
   const isHealthyWith = async (timeouts: Timeouts): Promise<boolean> => {
-    const adjustments = [timeoutsChange(today.document, timeouts), ...diagnosis.cure.filter((dose) => !dose.timeouts)];
+    const adjustments = [
+      timeoutsChange(today.document, timeouts),
+      ...diagnosis.cure.filter((change) => !change.timeouts),
+    ];
     const after = await healthWith(cluster, adjustments);
-    if (cure && isHealthy(after)) health = { ...diagnosis, cure: adjustments, after };
+    if (fixTimeouts && isHealthy(after)) health = { ...diagnosis, cure: adjustments, after };
     // Symptoms that nothing fixes are not the fault of these timeouts.
     const remaining = diagnosis.status === 'not-cured' ? diagnosis.before.symptoms : [];
     return after?.symptoms.every((symptom) => remaining.includes(symptom)) ?? false;
   };
-  const stability = await measureStability(laboratory, cured.document, cured.scenario);
+  const stability = await measureStability(runner, fixed.document, fixed.scenario);
   const timeouts = await chooseTimeouts({
-    laboratory,
-    ...cured,
+    runner,
+    ...fixed,
     situation,
     tails,
     stability,
     goal,
-    cure,
+    fixTimeouts,
     isHealthyWith,
   });
   return { timeouts, health };
@@ -178,7 +181,7 @@ async function tuneTimeouts(tuning: Tuning): Promise<{ timeouts: ChosenTimeouts;
 
 /** The timeouts of a fix as a change, for programs that read the changes alone. */
 function timeoutsOfFix({ cure, before, after }: Diagnosis, rollout: Rollout | undefined): readonly Change[] {
-  const timeouts = cure.find((dose) => dose.timeouts)?.timeouts;
+  const timeouts = cure.find((change) => change.timeouts)?.timeouts;
   if (timeouts === undefined || after === undefined || !rollout?.isSafe) return [];
   // A healthy cluster is never without a leader.
   const percents = before.leaderlessRatios.map((ratio) => 100 * ratio);

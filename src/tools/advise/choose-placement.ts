@@ -2,10 +2,10 @@ import { mean, selectLowest } from '../../run/index.js';
 import { changed, type Document } from '../../scenario/change.js';
 import type { Change, SlowLeader } from './advice.js';
 import { endpointChoices } from './endpoints.js';
-import type { Laboratory } from './laboratory.js';
 import { measureLatencies } from './latency.js';
 import { afterElection } from './next-election.js';
 import { type Measured, paired } from './paired.js';
+import type { Runner } from './runner.js';
 import type { Situation } from './situation.js';
 import { type Checked, withoutMembers, withTwoMore } from './variant.js';
 
@@ -22,8 +22,8 @@ const MAX_REPLICATIONS = 20;
 /** Replications for the metrics that are shown. Their random numbers are not those of the choice, which would flatter it. */
 const FRESH = { from: 1000, count: 8 };
 
-interface Asked {
-  readonly laboratory: Laboratory;
+interface PlacementOptions {
+  readonly runner: Runner;
   readonly today: Checked;
   readonly situation: Situation;
   /** @returns undefined if the change does not fit the scenario */
@@ -46,13 +46,18 @@ interface Placement {
  * Chooses the member that leads, then the endpoints, then the balancer. So a balancer gets credit only for what no flag can do. Measures
  * the other number of members too.
  */
-export async function choosePlacement({ laboratory, today, situation, check }: Asked): Promise<Placement | undefined> {
+export async function choosePlacement({
+  runner,
+  today,
+  situation,
+  check,
+}: PlacementOptions): Promise<Placement | undefined> {
   const candidate = (kind: Candidate['kind'], to: string, document: Document): readonly Candidate[] => {
     const checked = check(document);
     return checked === undefined ? [] : [{ kind, to, ...checked }];
   };
   const { cluster, client } = today.scenario;
-  const before = await measure(laboratory, today, FRESH.count);
+  const before = await measure(runner, today, FRESH.count);
   const measured = before.filter((ms) => ms !== undefined);
   if (measured.length === 0) return undefined;
   const indifference = Math.max(INDIFFERENCE.leastMs, INDIFFERENCE.ratio * mean(measured));
@@ -66,7 +71,7 @@ export async function choosePlacement({ laboratory, today, situation, check }: A
       async observe(wanted) {
         const trials = wanted.map(({ alternative, replication }) => ({ ...alternatives[alternative]!, replication }));
         // A run in which no request ends counts as slow. If none was sent, that holds for all alternatives alike.
-        return (await measureLatencies(laboratory, trials)).map((ms) => ms ?? today.scenario.stop.afterUs / 1000);
+        return (await measureLatencies(runner, trials)).map((ms) => ms ?? today.scenario.stop.afterUs / 1000);
       },
     });
     return others[best - 1];
@@ -75,7 +80,7 @@ export async function choosePlacement({ laboratory, today, situation, check }: A
   const compare = async (candidate: Candidate | undefined, from: Measured): Promise<Tried | undefined> => {
     if (candidate === undefined) return undefined;
     const { kind, to } = candidate;
-    const after = await measure(laboratory, candidate, FRESH.count);
+    const after = await measure(runner, candidate, FRESH.count);
     const pairs = paired(from, after);
     if (pairs === undefined) return undefined;
     const { difference } = pairs;
@@ -118,7 +123,7 @@ export async function choosePlacement({ laboratory, today, situation, check }: A
   );
 
   const advised = tried.filter(({ isWorthIt }) => isWorthIt).map(({ change }, i) => ({ change, with: steps[i]! }));
-  const { changes, slowLeaders } = await afterElection({ laboratory, today, advised, situation, indifference, check });
+  const { changes, slowLeaders } = await afterElection({ runner, today, advised, situation, indifference, check });
   const size = otherSize(today).flatMap(([count, document]) => candidate('members', `${count}`, document))[0];
   return {
     tried: tried.map((each) => ({
@@ -138,9 +143,9 @@ interface Tried {
   readonly isWorthIt: boolean;
 }
 
-async function measure(laboratory: Laboratory, checked: Checked, count: number): Promise<Measured> {
+async function measure(runner: Runner, checked: Checked, count: number): Promise<Measured> {
   return measureLatencies(
-    laboratory,
+    runner,
     Array.from({ length: count }, (_, i) => ({ ...checked, replication: FRESH.from + i })),
   );
 }

@@ -4,8 +4,8 @@ import { MAX_ELECTION_MS } from '../../run/resources.js';
 import type { Document } from '../../scenario/change.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import type { Change, Goal, TimeoutsRow } from './advice.js';
-import type { Laboratory } from './laboratory.js';
 import { type Measured, type Paired, paired } from './paired.js';
+import type { Runner } from './runner.js';
 import type { Situation } from './situation.js';
 import { countLosses, type Stability } from './stability.js';
 import { ENOUGH_FSYNCS, longestStallMs, type Tails } from './stalls.js';
@@ -34,8 +34,8 @@ const FRESH_OF_RULES = 2;
 /** A difference of half a second per death shows in few replications, since each kills the leader several times. */
 const MAX_REPLICATIONS = 15;
 
-interface Asked {
-  readonly laboratory: Laboratory;
+interface TimeoutsOptions {
+  readonly runner: Runner;
   /** Without faults. */
   readonly document: Document;
   readonly scenario: ResolvedScenario;
@@ -44,7 +44,7 @@ interface Asked {
   readonly stability: Stability;
   readonly goal: Goal;
   /** The shortest timeouts with which the cluster is healthy, if it is not with today's. */
-  readonly cure: Timeouts | undefined;
+  readonly fixTimeouts: Timeouts | undefined;
   /** Whether the cluster stays healthy with other timeouts. */
   readonly isHealthyWith: (timeouts: Timeouts) => Promise<boolean>;
 }
@@ -57,24 +57,24 @@ export interface ChosenTimeouts {
 }
 
 /** Chooses etcd's timeouts: the shortest time without a leader in a month in which it dies once. */
-export async function chooseTimeouts(asked: Asked): Promise<ChosenTimeouts> {
-  const { laboratory, document, scenario, situation, tails, stability, goal, cure, isHealthyWith } = asked;
+export async function chooseTimeouts(options: TimeoutsOptions): Promise<ChosenTimeouts> {
+  const { runner, document, scenario, situation, tails, stability, goal, fixTimeouts, isHealthyWith } = options;
   const { today } = situation;
-  const first = cure ?? today;
+  const first = fixTimeouts ?? today;
   // The goal `stability` never shortens timeouts.
-  const shortestMs = goal === 'stability' || cure ? first.electionMs : 0;
+  const shortestMs = goal === 'stability' || fixTimeouts ? first.electionMs : 0;
   const possible = supportedBy(scenario)
     .timeouts.filter(({ electionMs }) => electionMs >= shortestMs && electionMs <= MAX_OFFERED_MS)
     .filter((each) => each.electionMs !== first.electionMs && survivesPause(each));
   const offered = aboveTails(possible, today, tails);
   const all = [today, first, ...offered, ...usualTimeouts(situation)];
   const distinct = all.filter((each, i) => all.findIndex((other) => isSame(each, other)) === i);
-  const counted = await countLosses(laboratory, document, distinct);
-  const needless = (of: Timeouts): number =>
+  const counted = await countLosses(runner, document, distinct);
+  const spuriousPerMonth = (of: Timeouts): number =>
     Math.max(stability.needlessPerMonth(of), counted[distinct.findIndex((each) => isSame(each, of))]!);
   const alternatives = [
     first,
-    ...offered.filter((each) => needless(each) <= Math.max(TOLERATED_PER_MONTH, needless(first))),
+    ...offered.filter((each) => spuriousPerMonth(each) <= Math.max(TOLERATED_PER_MONTH, spuriousPerMonth(first))),
   ];
   const { best } = await selectLowest({
     alternatives: alternatives.length,
@@ -85,10 +85,10 @@ export async function chooseTimeouts(asked: Asked): Promise<ChosenTimeouts> {
         timeouts: alternatives[alternative]!,
         replication,
       }));
-      const outages = await measureOutages(laboratory, document, trials);
+      const outages = await measureOutages(runner, document, trials);
       // A cluster that never had a leader to kill was without one for the whole run.
       return trials.map(
-        ({ timeouts }, i) => (outages[i] ?? (KILLS * killEveryMs(timeouts)) / 1000) * (1 + needless(timeouts)),
+        ({ timeouts }, i) => (outages[i] ?? (KILLS * killEveryMs(timeouts)) / 1000) * (1 + spuriousPerMonth(timeouts)),
       );
     },
   });
@@ -106,18 +106,22 @@ export async function chooseTimeouts(asked: Asked): Promise<ChosenTimeouts> {
       replication: FRESH.from + i,
     })),
   );
-  const measured = await measureOutages(laboratory, document, trials);
+  const measured = await measureOutages(runner, document, trials);
   const outagesOf = (row: number): Measured => measured.filter((_, i) => trials[i]!.row === row);
   const rows = named.map((each, i): TimeoutsRow => {
     const outages = outagesOf(i).filter((outage) => outage !== undefined);
     return {
       ...each,
       outage: outages.length === 0 ? null : confidenceInterval(outages),
-      needlessPerMonth: needless(each),
+      needlessPerMonth: spuriousPerMonth(each),
       survivesPause: survivesPause(each),
     };
   });
-  return { chosen, rows, change: isNew && !cure ? changeTo(rows, paired(outagesOf(0), outagesOf(1))) : undefined };
+  return {
+    chosen,
+    rows,
+    change: isNew && !fixTimeouts ? changeTo(rows, paired(outagesOf(0), outagesOf(1))) : undefined,
+  };
 }
 
 /** Whether a leader survives less with the one than with the other. */
@@ -201,11 +205,11 @@ function killEveryMs({ electionMs }: Timeouts): number {
 
 /** @returns for each of the timeouts and replications, how long the cluster has no leader after it died, s */
 async function measureOutages(
-  laboratory: Laboratory,
+  runner: Runner,
   document: Document,
   wanted: readonly { readonly timeouts: Timeouts; readonly replication: number }[],
 ): Promise<Measured> {
-  const samples = await laboratory.run(
+  const samples = await runner.run(
     wanted.map(({ timeouts, replication }) => ({
       document: withLeaderKills(withTimeouts(withSteadyDisks(document), timeouts), {
         times: KILLS,

@@ -7,8 +7,8 @@ import {
   stepsOf,
 } from '../../run/resources.js';
 import { changed, type Document } from '../../scenario/change.js';
-import { examine, type Health, keepsLeader } from './health.js';
-import type { Laboratory } from './laboratory.js';
+import { type Health, keepsLeader, measureHealth } from './health.js';
+import type { Runner } from './runner.js';
 import type { Checked } from './variant.js';
 
 /** How a cluster does without any fault, and what fixes it. The names of the fields are those of the JSON output. */
@@ -29,7 +29,7 @@ export interface Diagnosis {
 
 /** The cluster that advice is asked for. */
 export interface AdvisedCluster {
-  readonly laboratory: Laboratory;
+  readonly runner: Runner;
   /** The scenario as it is, without faults. */
   readonly today: Checked;
   /** @returns undefined if a change does not fit the scenario */
@@ -50,7 +50,7 @@ export async function healthWith(
   from = 0,
 ): Promise<Health | undefined> {
   const checked = cluster.check(adjusted(cluster.today.document, changes));
-  return checked && examine(cluster.laboratory, checked, from);
+  return checked && measureHealth(cluster.runner, checked, from);
 }
 
 export function isHealthy(health: Health | undefined): boolean {
@@ -59,7 +59,7 @@ export function isHealthy(health: Health | undefined): boolean {
 
 /** Runs a cluster without faults. If it is unhealthy, tries changes in further runs. */
 export async function diagnose(cluster: AdvisedCluster): Promise<Diagnosis> {
-  const before = await examine(cluster.laboratory, cluster.today);
+  const before = await measureHealth(cluster.runner, cluster.today);
   if (isHealthy(before)) return { status: 'healthy', before, cure: [], after: undefined, tried: [], together: [] };
   const relief = keepsLeader(before) ? undefined : await timeoutsThatKeepLeader(cluster);
   if (relief !== undefined && isHealthy(relief.health))
@@ -70,11 +70,11 @@ export async function diagnose(cluster: AdvisedCluster): Promise<Diagnosis> {
 
 /** Timeouts are what a cluster without a steady leader most often needs, and what is easiest to change. */
 async function timeoutsThatKeepLeader(cluster: AdvisedCluster): Promise<Diagnosis['relief']> {
-  for (const dose of stepsOf(longerTimeouts, cluster.today)) {
-    const health = await healthWith(cluster, [dose]);
+  for (const change of stepsOf(longerTimeouts, cluster.today)) {
+    const health = await healthWith(cluster, [change]);
     if (health === undefined || !keepsLeader(health)) continue;
-    const again = (await healthWith(cluster, [dose], FRESH))!;
-    if (keepsLeader(again)) return { dose, health: isHealthy(health) && !isHealthy(again) ? again : health };
+    const again = (await healthWith(cluster, [change], FRESH))!;
+    if (keepsLeader(again)) return { dose: change, health: isHealthy(health) && !isHealthy(again) ? again : health };
   }
   return undefined;
 }

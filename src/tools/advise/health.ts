@@ -4,7 +4,7 @@ import { ERROR_PREFIX } from '../../run/probes/health.js';
 import { changed } from '../../scenario/change.js';
 import { demandOf } from '../../scenario/demand.js';
 import { type ResolvedScenario, SHIPPED_CHOICES } from '../../scenario/index.js';
-import type { Laboratory, ProbeResult } from './laboratory.js';
+import type { ProbeResult, Runner } from './runner.js';
 import { type Checked, withRunTime } from './variant.js';
 
 export type Symptom = 'no-leader' | 'loses-leader' | 'no-requests' | 'failed' | 'unanswered' | 'falls-behind';
@@ -48,11 +48,11 @@ const REPEATED = { times: 3, sec: 600, requests: 30_000 };
  * @param checked without faults
  * @param from the first replication
  */
-export async function examine(laboratory: Laboratory, { document, scenario }: Checked, from = 0): Promise<Health> {
+export async function measureHealth(runner: Runner, { document, scenario }: Checked, from = 0): Promise<Health> {
   const look = async (seconds: number, times: number): Promise<Health> => {
     const timed = withRunTime(changed(document, { expect: undefined }), seconds);
     const trials = Array.from({ length: times }, (_, i) => ({ document: timed, replication: from + i }));
-    return healthOf(await laboratory.results(trials.map((trial) => ({ ...trial, probe: 'health' }))), scenario);
+    return healthOf(await runner.results(trials.map((trial) => ({ ...trial, probe: 'health' }))), scenario);
   };
   const wholeSec = scenario.stop.afterUs / 1e6;
   const offeredPerSec = sum(demandOf(scenario).streams, ({ waitingBytes, ratePerSec }) =>

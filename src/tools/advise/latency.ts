@@ -1,8 +1,8 @@
 import { mean, type Samples } from '../../run/index.js';
 import type { Document } from '../../scenario/change.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
-import type { Laboratory } from './laboratory.js';
 import type { Measured } from './paired.js';
+import type { Runner } from './runner.js';
 import { slowPhasesOf } from './stability.js';
 import { withRunTime, withSteadyDisks } from './variant.js';
 
@@ -12,8 +12,8 @@ const MIN_SEC = 2;
 const MAX_SEC = 30;
 
 /** @returns the length of runs in which enough happens; undefined if the workload sends no reads or writes */
-export async function lengthOfRuns(laboratory: Laboratory, document: Document): Promise<number | undefined> {
-  const [samples] = await laboratory.run([
+export async function lengthOfRuns(runner: Runner, document: Document): Promise<number | undefined> {
+  const [samples] = await runner.run([
     { document: withRunTime(document, MAX_SEC / 6), probe: 'latencies', replication: 0 },
   ]);
   const perSec = waitsOf(samples!).length / (MAX_SEC / 6);
@@ -33,14 +33,14 @@ export interface LatencyTrial {
  * Slow phases of disks are rarer than a run is long. So the leader's disk (or that of another member, if it has none) is slow in
  * a second run, which counts with the share of time that the slow phases take.
  */
-export async function measureLatencies(laboratory: Laboratory, trials: readonly LatencyTrial[]): Promise<Measured> {
+export async function measureLatencies(runner: Runner, trials: readonly LatencyTrial[]): Promise<Measured> {
   const parts = trials.flatMap(({ document, scenario, replication }, trial) => {
     const phases = slowPhasesOf(scenario);
     const usual = { trial, weight: 1 - (phases?.share ?? 0), document: withSteadyDisks(document), replication };
     if (phases === undefined) return [usual];
     return [usual, { trial, weight: phases.share, document: withSteadyDisks(document, phases.member), replication }];
   });
-  const samples = await laboratory.run(parts.map((part) => ({ ...part, probe: 'latencies' })));
+  const samples = await runner.run(parts.map((part) => ({ ...part, probe: 'latencies' })));
   return trials.map(({ scenario }, trial) => {
     const own = parts.flatMap((part, i) => (part.trial === trial ? [{ ...part, waits: waitsOf(samples[i]!) }] : []));
     if (own[0]!.waits.length === 0) return undefined;

@@ -2,7 +2,7 @@ import { max } from 'd3-array';
 import { mean } from '../../run/index.js';
 import { timeoutsChange } from '../../run/resources.js';
 import { changed, type Document, forAll } from '../../scenario/change.js';
-import type { Laboratory, ProbeResult } from './laboratory.js';
+import type { ProbeResult, Runner } from './runner.js';
 import { type Checked, type Timeouts, votersOf, withRunTime, withSteadyDisks } from './variant.js';
 
 /** The way from a running cluster to one with a change. */
@@ -63,7 +63,7 @@ const APISERVER_RESTART_SEC = [60, 300];
  * @param keepsLeader whether the cluster does today
  */
 export async function restartRollout(
-  laboratory: Laboratory,
+  runner: Runner,
   today: Checked,
   { timeouts, keepsLeader }: { readonly timeouts: Timeouts | undefined; readonly keepsLeader: boolean },
 ): Promise<Rollout> {
@@ -72,7 +72,7 @@ export async function restartRollout(
     const steps: RolloutStep[] = [];
     let { document } = today;
     for (const change of plan) {
-      steps.push(await restarts(laboratory, { ...today, document }, { ...change, order }));
+      steps.push(await restarts(runner, { ...today, document }, { ...change, order }));
       document = withRaftChange(document, change);
     }
     return rolloutOf(order, steps);
@@ -120,7 +120,7 @@ export function withRaftChange(document: Document, { timeouts, preVote }: RaftCh
 }
 
 async function restarts(
-  laboratory: Laboratory,
+  runner: Runner,
   { document, scenario }: Checked,
   { order, ...change }: RaftChange & Pick<Rollout, 'order'>,
 ): Promise<RolloutStep> {
@@ -137,7 +137,7 @@ async function restarts(
     ...(preVote && { 'pre-vote': true }),
   };
   const isTogether = order === 'together';
-  const outcome = await simulated(laboratory, {
+  const outcome = await simulated(runner, {
     electionMs,
     isTogether,
     lengthsSec: RESTART_SEC.map((sec) => (isTogether ? 1 : voters.length) * (sec + pauseSec)),
@@ -159,9 +159,9 @@ async function restarts(
 }
 
 /** A leadership transfer to a member, from each of the others. */
-export async function transferRollout(laboratory: Laboratory, today: Checked, target: string): Promise<Rollout> {
+export async function transferRollout(runner: Runner, today: Checked, target: string): Promise<Rollout> {
   const others = votersOf(today.scenario).filter(({ name }) => name !== target);
-  const step = await simulated(laboratory, {
+  const step = await simulated(runner, {
     electionMs: longestElectionMs(today),
     lengthsSec: [Math.max(PAUSE.leastSec, (PAUSE.timeouts * longestElectionMs(today)) / 1000)],
     isMomentary: true,
@@ -178,11 +178,7 @@ export async function transferRollout(laboratory: Laboratory, today: Checked, ta
 const OF_CONTROL_PLANE = ['version', 'load-balancer', 'health-check-interval', 'static-pods', 'loopback', 'users'];
 
 /** A new `--etcd-servers` for one API server after the other. */
-export async function endpointsRollout(
-  laboratory: Laboratory,
-  today: Checked,
-  endpoints: readonly string[],
-): Promise<Rollout> {
+export async function endpointsRollout(runner: Runner, today: Checked, endpoints: readonly string[]): Promise<Rollout> {
   const { cluster, workload } = today.scenario;
   const isKubernetes = workload.kind === 'kubernetes';
   const kept = Object.entries(workload.options).filter(([key]) => OF_CONTROL_PLANE.includes(key));
@@ -192,7 +188,7 @@ export async function endpointsRollout(
       ...(isKubernetes && { workload: controlPlane, 'cluster.prefill': undefined }),
       faults: [{ at: `${START_SEC}s`, action: 'change-endpoints', target: 'leader', endpoints }],
     });
-  const step = await simulated(laboratory, {
+  const step = await simulated(runner, {
     electionMs: longestElectionMs(today),
     lengthsSec: (isKubernetes ? APISERVER_RESTART_SEC : RESTART_SEC).map((sec) => cluster.apiservers * sec),
     documentOf,
@@ -224,7 +220,7 @@ interface Procedure {
   readonly isTogether?: boolean;
 }
 
-async function simulated(laboratory: Laboratory, procedure: Procedure): Promise<RolloutStep> {
+async function simulated(runner: Runner, procedure: Procedure): Promise<RolloutStep> {
   const { documentOf, lengthsSec, electionMs, isMomentary, isTogether } = procedure;
   // A member campaigns after one to two election timeouts.
   const limitMs = 2 * electionMs;
@@ -235,7 +231,7 @@ async function simulated(laboratory: Laboratory, procedure: Procedure): Promise<
     isOver(run) && !exceedsLimit(run) && run.samples['steady']![0]! >= limitMs;
   let runs: readonly ProbeResult[] = [];
   for (const lengthSec of lengthsSec) {
-    runs = await laboratory.results(
+    runs = await runner.results(
       Array.from({ length: SEEDS }, (_, seed) => ({
         document: withRunTime(documentOf(seed), START_SEC + lengthSec),
         probe: 'disruptions',

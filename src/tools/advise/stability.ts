@@ -3,13 +3,13 @@ import { exp, log, meanUs, pow } from '../../engine/index.js';
 import { mean, type Samples } from '../../run/index.js';
 import { changed, type Document } from '../../scenario/change.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
-import type { Laboratory } from './laboratory.js';
+import type { Runner } from './runner.js';
 import { type Timeouts, withRunTime, withSteadyDisks, withTimeouts } from './variant.js';
 
 const MONTH_SEC = 30 * 24 * 3600;
 
 /** Long timeouts for measuring silences, which an election would otherwise cut short. */
-const PATIENT: Timeouts = { heartbeatMs: 100, electionMs: 10_000 };
+const LONG_TIMEOUTS: Timeouts = { heartbeatMs: 100, electionMs: 10_000 };
 
 /** Runs with the cluster's own load, and minutes with a few writes only, in which rare losses of packets show. */
 const REPLICATIONS = 4;
@@ -35,11 +35,11 @@ const COUNTED_SEC = 30;
  * @returns per month
  */
 export async function countLosses(
-  laboratory: Laboratory,
+  runner: Runner,
   document: Document,
   all: readonly Timeouts[],
 ): Promise<readonly number[]> {
-  const samples = await laboratory.run(
+  const samples = await runner.run(
     all.map((timeouts) => ({
       document: quietly(withTimeouts(withSteadyDisks(document), timeouts), COUNTED_SEC),
       probe: 'health',
@@ -51,23 +51,23 @@ export async function countLosses(
 
 /** @param document without faults */
 export async function measureStability(
-  laboratory: Laboratory,
+  runner: Runner,
   document: Document,
   scenario: ResolvedScenario,
 ): Promise<Stability> {
   const { preVote, checkQuorum, electionTimeoutUs } = scenario.cluster.members[0]!.raft;
   const withLongTimeouts = withTimeouts(document, {
-    ...PATIENT,
-    electionMs: Math.max(PATIENT.electionMs, electionTimeoutUs / 1000),
+    ...LONG_TIMEOUTS,
+    electionMs: Math.max(LONG_TIMEOUTS.electionMs, electionTimeoutUs / 1000),
   });
   const steady = withSteadyDisks(withLongTimeouts);
   const quiet = quietly(steady, QUIET_SEC);
   const phases = slowPhasesOf(scenario);
   const slow = phases && withSteadyDisks(changed(withLongTimeouts, { 'cluster.leader': phases.member }), phases.member);
-  const loaded = await laboratory.run(
+  const loaded = await runner.run(
     Array.from({ length: REPLICATIONS }, (_, replication) => ({ document: steady, probe: 'silences', replication })),
   );
-  const others = await laboratory.run(
+  const others = await runner.run(
     [quiet, ...(slow ? [slow] : [])].map((each) => ({ document: each, probe: 'silences', replication: 0 })),
   );
   const perSec = (samples: readonly Samples[], { heartbeatMs, electionMs }: Timeouts): number => {
@@ -75,10 +75,10 @@ export async function measureStability(
       const silences: Silences = {
         ms: samples.flatMap((each) => each[kind] ?? []).sort((a, b) => b - a),
         watchedSec: sum(samples, ({ watched }) => watched?.[0] ?? 0),
-        heartbeatMs: PATIENT.heartbeatMs,
+        heartbeatMs: LONG_TIMEOUTS.heartbeatMs,
       };
       // A silence begins with the last heartbeat, so it is shorter if the next one is due sooner.
-      return silencesPerSec(silences, ms + PATIENT.heartbeatMs - heartbeatMs);
+      return silencesPerSec(silences, ms + LONG_TIMEOUTS.heartbeatMs - heartbeatMs);
     };
     return Math.max(
       // Without pre-vote, a single follower that hears nothing is enough.

@@ -4,7 +4,7 @@ import { effectOf } from '../../model/faults/index.js';
 import { slowDisk } from '../../model/faults/slow-disk.js';
 import { changed, type Document } from '../../scenario/change.js';
 import { type ResolvedScenario, SHIPPED_CHOICES } from '../../scenario/index.js';
-import type { Laboratory } from './laboratory.js';
+import type { Runner } from './runner.js';
 import { type Timeouts, votersOf, withRunTime, withSteadyDisks, withTimeouts } from './variant.js';
 
 const KINDS = ['disk', 'process', 'network'] as const;
@@ -92,7 +92,7 @@ const FAULTS: Readonly<Record<StallKind, (length: string) => object>> = {
 
 /** Stalls the leader for longer and longer, with both timeouts. @param document see `calmDocument` */
 export async function measureStalls(
-  laboratory: Laboratory,
+  runner: Runner,
   document: Document,
   { before, after, tails }: { readonly before: Timeouts; readonly after: Timeouts; readonly tails: Tails },
 ): Promise<readonly Stall[]> {
@@ -110,7 +110,7 @@ export async function measureStalls(
       workload: { kind: 'open-loop', operations: 'put', rate: '20/s', arrivals: 'even' },
       faults,
     });
-    const runs = await laboratory.run(
+    const runs = await runner.run(
       Array.from({ length: SEEDS }, (_, replication) => ({ document: stalled, probe: 'disruptions', replication })),
     );
     // A fault that finds no leader leaves no sample.

@@ -49,7 +49,7 @@ export function timeoutsArticle(
         cells: [
           { text: timeoutsText(row).replaceAll(' ', '\u00a0'), run: open(withLeaderCrash(today, row)) },
           outageText(row),
-          { text: unbroken(needlessText(row)), look: 'text' },
+          { text: unbroken(spuriousText(row)), look: 'text' },
           { text: row.whose, look: 'text' },
         ],
       })),
@@ -64,7 +64,7 @@ function outageText({ outage }: TimeoutsRow): string {
   return outage === null ? 'no leader to kill' : `${outage.mean.toFixed(2)} s`;
 }
 
-function needlessText({ outage, needlessPerMonth, survivesPause }: TimeoutsRow): string {
+function spuriousText({ outage, needlessPerMonth, survivesPause }: TimeoutsRow): string {
   if (needlessPerMonth * 12 >= 1) return frequency(needlessPerMonth);
   if (outage === null) return 'not measured';
   return survivesPause ? frequency(needlessPerMonth) : 'after each pause of 0.3 s';

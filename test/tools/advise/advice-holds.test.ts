@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Study } from '../../../src/run/study/study.js';
 import { SHIPPED_CHOICES } from '../../../src/scenario/index.js';
 import { advise, advisedDocument } from '../../../src/tools/advise/advise.js';
-import { Laboratory } from '../../../src/tools/advise/laboratory.js';
+import { Runner } from '../../../src/tools/advise/runner.js';
 import { calmDocument } from '../../../src/tools/advise/variant.js';
 import { generatedCluster } from './generated-cluster.js';
 import { judge } from './judge.js';
@@ -42,8 +42,8 @@ describe('advice for generated clusters', () => {
 
 async function trial(seed: number, study: Study) {
   const document = generatedCluster(seed);
-  const laboratory = new Laboratory(study, { fileName: 'cluster', folder: undefined, plugIns: [] });
-  const { changes, runs } = await advise({ laboratory, document, choices: SHIPPED_CHOICES, goal: 'mix' });
+  const runner = new Runner(study, { fileName: 'cluster', folder: undefined, plugIns: [] });
+  const { changes, runs } = await advise({ runner, document, choices: SHIPPED_CHOICES, goal: 'mix' });
   const today = calmDocument(document);
   const { outage, wait, needless, worse } = await judge(today, advisedDocument(today, changes));
   const improves = {

@@ -5,18 +5,18 @@ import { articlesText } from '../../../src/explain/report/article-text.js';
 import { colors } from '../../../src/report/table.js';
 import { Study } from '../../../src/run/study/study.js';
 import type { Document } from '../../../src/scenario/change.js';
-import { Laboratory } from '../../../src/tools/advise/laboratory.js';
+import { Runner } from '../../../src/tools/advise/runner.js';
 import { type Checked, calmDocument } from '../../../src/tools/advise/variant.js';
 import { resolved } from '../../run/scenarios.js';
 
 /** Opens one thread for the tests of a file. */
-export function sharedLaboratory(): () => Laboratory {
+export function sharedRunner(): () => Runner {
   let study: Study;
   beforeAll(async () => {
     study = await Study.open({ threads: 1 });
   });
   afterAll(() => study.close());
-  return () => new Laboratory(study, { fileName: 'a', folder: undefined, plugIns: [] });
+  return () => new Runner(study, { fileName: 'a', folder: undefined, plugIns: [] });
 }
 
 export function check(document: Document): Checked {

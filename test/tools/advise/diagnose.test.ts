@@ -11,7 +11,7 @@ import { diagnose } from '../../../src/tools/advise/diagnose.js';
 import { countLosses, measureStability } from '../../../src/tools/advise/stability.js';
 import { calmDocument } from '../../../src/tools/advise/variant.js';
 import { contentOf, emptyFolder, invoke } from '../../cli/invoke.js';
-import { check, sharedLaboratory } from './advised.js';
+import { check, sharedRunner } from './advised.js';
 
 /** Imported from a real cluster that could not keep a leader: 135 ms RTT, 100 ms election timeout. With 500 ms, it kept one. */
 const SHORT_TIMEOUTS = fileURLToPath(new URL('short-timeouts.yaml', import.meta.url));
@@ -22,9 +22,9 @@ const HASTY = { 'cluster.raft': { 'heartbeat-interval': '10ms', 'election-timeou
 const QUOTA = 'cluster.raft.quota-backend-bytes';
 const ELECTION = 'cluster.raft.election-timeout';
 
-const newLaboratory = sharedLaboratory();
+const newRunner = sharedRunner();
 const diagnosisOf = (changes: Changes) =>
-  diagnose({ laboratory: newLaboratory(), check, today: check(changed(HEALTHY, changes)) });
+  diagnose({ runner: newRunner(), check, today: check(changed(HEALTHY, changes)) });
 
 describe('a cluster without any fault', () => {
   it.each<[string, Changes]>([
@@ -103,7 +103,7 @@ describe('needless elections', () => {
   it('include leaders whose first heartbeats return too late', async () => {
     const document = calmDocument(parse(readFileSync(SHORT_TIMEOUTS, 'utf8')));
     const timeouts = [100, 500].map((electionMs) => ({ heartbeatMs: 20, electionMs }));
-    const [short, long] = await countLosses(newLaboratory(), document, timeouts);
+    const [short, long] = await countLosses(newRunner(), document, timeouts);
     expect(short).toBeGreaterThan(1000);
     expect(long).toBe(0);
   });
@@ -114,7 +114,7 @@ describe('needless elections', () => {
     const perMonth = async (checkQuorum: boolean): Promise<number> => {
       const cluster = { members, leader: 'm1', raft: { 'check-quorum': checkQuorum } };
       const { document, scenario } = check(calmDocument({ ...HEALTHY, cluster }));
-      const stability = await measureStability(newLaboratory(), document, scenario);
+      const stability = await measureStability(newRunner(), document, scenario);
       return stability.needlessPerMonth({ heartbeatMs: 50, electionMs: 500 });
     };
     expect(await perMonth(true)).toBeGreaterThan(100 + (await perMonth(false)));

@@ -12,11 +12,11 @@ import { Processes } from '../../../src/tools/verify/real/processes.js';
 import { temporaryFolder } from '../../../src/tools/verify/real/start-trial.js';
 import { execFile, spawn } from '../../processes.js';
 import { imported } from '../import/imported.js';
-import { clusterOf, printed, sharedLaboratory } from './advised.js';
+import { clusterOf, printed, sharedRunner } from './advised.js';
 
 /* What `advise` prints, pasted into a shell beside real members. */
 
-const laboratory = sharedLaboratory();
+const runner = sharedRunner();
 
 let processes: Processes;
 let cluster: RealCluster;
@@ -140,7 +140,7 @@ describe('on real etcd', { tags: ['etcd', 'etcdctl', 'bash'], timeout: 600_000 }
   test('timeouts become ten times shorter, after PreVote', async () => {
     const raft = { 'heartbeat-interval': '500ms', 'election-timeout': '5s' };
     const today = clusterOf({ version: '3.4', raft });
-    const rollout = await restartRollout(laboratory(), today, { timeouts: SHORT, keepsLeader: true });
+    const rollout = await restartRollout(runner(), today, { timeouts: SHORT, keepsLeader: true });
     const members = await start(3, raft);
     await follow(textFor({ kind: 'timeouts', timeouts: SHORT }, today.scenario, rollout));
     expect(new Set(addedFlags.values())).toEqual(
@@ -151,13 +151,13 @@ describe('on real etcd', { tags: ['etcd', 'etcdctl', 'bash'], timeout: 600_000 }
 
   test('a member starts again after the largest request that the largest advised limit allows', async () => {
     const today = clusterOf({ version: '3.4' });
-    const cure = stepsOf(RESOURCES.find(({ name }) => name === 'request-size')!, today).at(-1)!;
-    const fixRollout = await restartRollout(laboratory(), today, { timeouts: undefined, keepsLeader: true });
+    const fix = stepsOf(RESOURCES.find(({ name }) => name === 'request-size')!, today).at(-1)!;
+    const fixRollout = await restartRollout(runner(), today, { timeouts: undefined, keepsLeader: true });
     const [first, second] = (await start(3)) as [RealMember, RealMember];
-    const bytes = Number(cure.flags!.split('=')[1]) - 100;
+    const bytes = Number(fix.flags!.split('=')[1]) - 100;
     await expect(put(first, bytes)).rejects.toThrow();
     await follow(
-      printed(fixRolloutArticle({ health: { cure: [cure] }, fixRollout } as unknown as Advice, today.scenario)),
+      printed(fixRolloutArticle({ health: { cure: [fix] }, fixRollout } as unknown as Advice, today.scenario)),
     );
     await until('the large write', () => put(first, bytes).then(() => true));
     await until('it is stored', async () => (await second.ask('Range', { key: 'a' }, 60e6)) !== undefined);

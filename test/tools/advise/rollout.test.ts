@@ -1,14 +1,14 @@
 // @module-tag long
 import { describe, expect, test } from 'vitest';
 import { endpointsRollout, restartRollout, transferRollout } from '../../../src/tools/advise/rollout.js';
-import { check, clusterOf, sharedLaboratory } from './advised.js';
+import { check, clusterOf, sharedRunner } from './advised.js';
 
-const laboratory = sharedLaboratory();
+const runner = sharedRunner();
 
 const SLOW = { 'heartbeat-interval': '500ms', 'election-timeout': '5s' };
 const SHORT = { heartbeatMs: 50, electionMs: 500 };
 const rolloutOf = (cluster: object, timeouts: typeof SHORT | undefined) =>
-  restartRollout(laboratory(), clusterOf(cluster), { timeouts, keepsLeader: true });
+  restartRollout(runner(), clusterOf(cluster), { timeouts, keepsLeader: true });
 
 describe('new timeouts', () => {
   test('that are far shorter need PreVote first, since one restart leaves the cluster without a leader', async () => {
@@ -38,14 +38,14 @@ test('a single member has no quorum to keep, and its clients wait', async () => 
 });
 
 test('a leadership transfer is safe', async () => {
-  const rollout = await transferRollout(laboratory(), clusterOf({}), 'm2');
+  const rollout = await transferRollout(runner(), clusterOf({}), 'm2');
   expect(rollout).toMatchObject({ order: 'transfer', isSafe: true, steps: [{ leaderlessMs: expect.any(Number) }] });
   expect(rollout.steps[0]!.leaderlessMs).toBeGreaterThan(0);
 });
 
 test('new endpoints cost the calls that find the only API server down', async () => {
   const today = check({ ...clusterOf({}).document, workload: { kind: 'kubernetes', version: '1.20' } });
-  const { isSafe, steps } = await endpointsRollout(laboratory(), today, ['m1', 'm2']);
+  const { isSafe, steps } = await endpointsRollout(runner(), today, ['m1', 'm2']);
   expect(isSafe).toBe(true);
   // Two calls per second, for the grace period of 30 s.
   expect(steps[0]!.failed).toBeGreaterThan(50);

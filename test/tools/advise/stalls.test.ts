@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { hasEvidence, measureStalls, tailsOf } from '../../../src/tools/advise/stalls.js';
-import { check, clusterOf, sharedLaboratory } from './advised.js';
+import { check, clusterOf, sharedRunner } from './advised.js';
 
-const laboratory = sharedLaboratory();
+const runner = sharedRunner();
 
 /** A disk with one fsync in its highest bucket. */
 const diskUpTo = (le: string, count = 5000) => ({
@@ -56,7 +56,7 @@ test('the leader survives less of a network outage than of a pause, since TCP ba
   tags: 'long',
 }, async () => {
   const { document, scenario } = clusterOf({});
-  const [disk, process, network] = await measureStalls(laboratory(), document, {
+  const [disk, process, network] = await measureStalls(runner(), document, {
     before: { heartbeatMs: 100, electionMs: 1000 },
     after: { heartbeatMs: 50, electionMs: 500 },
     tails: tailsOf(scenario),

@@ -13,11 +13,11 @@ export interface ProbeRun {
 export type ProbeResult = Required<Pick<Measured, 'metrics' | 'samples'>>;
 
 /** A study, and the file that all its documents are variants of. */
-export class Laboratory {
+export class Runner {
   private readonly study: Study;
   private readonly origin: Pick<Variant, 'fileName' | 'folder' | 'plugIns'>;
 
-  constructor(study: Study, origin: Laboratory['origin']) {
+  constructor(study: Study, origin: Runner['origin']) {
     this.study = study;
     this.origin = origin;
   }
