@@ -15,11 +15,11 @@ export interface Change {
   readonly to: string;
   /** Those of a change of the timeouts. */
   readonly timeouts?: Timeouts;
-  /** Set if today's timeouts cause too many needless elections: how many in a month, today and then. */
+  /** Set if today's timeouts cause too many spurious elections: how many in a month, today and then. */
   readonly needless?: { readonly before: number; readonly after: number };
   /**
    * `outage`: time without a leader after it died, s. `latency`: mean time of a request, ms. `leaderless`: time without a leader
-   * while nothing fails, %; that of timeouts which cure an unhealthy cluster.
+   * while nothing fails, %; that of timeouts which fix an unhealthy cluster.
    */
   readonly measure: 'outage' | 'latency' | 'leaderless';
   readonly before: number;

@@ -148,7 +148,7 @@ interface Tuning {
   readonly goal: Goal;
 }
 
-/** Timeouts that stabilise a cluster for some minutes may still cause needless elections. Longer ones then take their place in the fix. */
+/** Timeouts that stabilise a cluster for some minutes may still cause spurious elections. Longer ones then take their place in the fix. */
 async function tuneTimeouts(tuning: Tuning): Promise<{ timeouts: ChosenTimeouts; health: Diagnosis }> {
   const { cluster, diagnosis, fixed, situation, tails, goal } = tuning;
   const { runner, today } = cluster;

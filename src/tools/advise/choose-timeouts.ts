@@ -20,13 +20,13 @@ const PAUSE_MS = 300;
 /** Longer election timeouts are only tried to fix an unhealthy cluster, ms. */
 const MAX_OFFERED_MS = 5000;
 
-/** More needless elections than one in a year are too many. */
+/** More spurious elections than one in a year are too many. */
 const TOLERATED_PER_MONTH = 1 / 12;
 
-/** Shorter outages than these make no difference, s. */
+/** Smallest difference in outage that matters, in seconds. */
 const INDIFFERENCE_SEC = 0.1;
 
-/** Replications for the metrics that are shown. Their random numbers are not those of the choice, which would flatter it. */
+/** Replications for the metrics that are shown. They use fresh seeds, to avoid selection bias. */
 const FRESH = { from: 1000, count: 6 };
 /** The same for timeouts that are only shown for comparison. */
 const FRESH_OF_RULES = 2;
@@ -124,7 +124,7 @@ export async function chooseTimeouts(options: TimeoutsOptions): Promise<ChosenTi
   };
 }
 
-/** Whether a leader survives less with the one than with the other. */
+/** Whether the first timeouts tolerate shorter stalls of the leader than the second. */
 export function isShorter(one: Timeouts, other: Timeouts): boolean {
   return one.electionMs < other.electionMs || longestStallMs(one) < longestStallMs(other);
 }
@@ -167,7 +167,7 @@ function changeTo([today, advice]: readonly TimeoutsRow[], pairs: Paired | undef
   };
 }
 
-/** What is often recommended. docs/guides/advise.md has the sources. */
+/** Timeouts that etcd and vendors recommend. docs/studies/rules.md discusses them. */
 function usualTimeouts({ roundTripMs }: Situation): readonly (Timeouts & { readonly whose: string })[] {
   // etcd refuses fractions of a millisecond, and 10 ms are the least that anybody recommends.
   const heartbeatMs = Math.max(10, Math.ceil(roundTripMs));

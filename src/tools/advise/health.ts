@@ -37,7 +37,7 @@ export interface Health {
 
 /** The first look at a cluster, which shows how many requests it gets: its length, s, and its requests, roughly. */
 const GLANCE = { shortestSec: 1.5, longestSec: 5, requests: 100_000 };
-/** Longer runs are cut short. */
+/** Upper limits of a run. */
 const MAX_RUN = { sec: 3600, requests: 300_000 };
 /** A run with few requests is repeated: a cluster with short timeouts may keep its leader after one start, and not after the next. */
 const REPEATED = { times: 3, sec: 600, requests: 30_000 };

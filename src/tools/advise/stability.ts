@@ -17,7 +17,7 @@ const QUIET_SEC = 300;
 
 /** How often leaders change though nothing has failed. */
 export interface Stability {
-  /** Needless elections to expect in a month. */
+  /** Spurious elections to expect in a month. */
   needlessPerMonth(timeouts: Timeouts): number;
 }
 
@@ -91,7 +91,7 @@ export async function measureStability(
     needlessPerMonth(timeouts) {
       const usually = Math.max(perSec(loaded, timeouts), perSec(others.slice(0, 1), timeouts)) * MONTH_SEC;
       if (phases === undefined) return usually;
-      // The next leader's disk is well, so that a slow phase costs one election at most.
+      // The next leader's disk is healthy, so that a slow phase costs one election at most.
       const costsElection = 1 - exp(-perSec(others.slice(1), timeouts) * phases.lastingSec);
       return usually + phases.whileLeadingPerMonth * costsElection;
     },
@@ -124,12 +124,12 @@ export function slowPhasesOf({ cluster }: ResolvedScenario): Phases | undefined 
   const cycleSec = lastingSec + meanUs(between) / 1e6;
   const perMonth = MONTH_SEC / cycleSec;
   const mayLead = leader === undefined || leader === name;
-  // Once a member leads whose disk is always well, it goes on leading.
+  // Once a member leads whose disk is always healthy, it goes on leading.
   const whileLeadingPerMonth = !mayLead ? 0 : affected.length === members.length ? perMonth : Math.min(1, perMonth);
   return { member: name, lastingSec, whileLeadingPerMonth, share: lastingSec / cycleSec };
 }
 
-/** The longest silences from which longer ones are inferred, at most. */
+/** Maximum number of silences that the tail is estimated from. */
 const MAX_TAIL_SAMPLES = 30;
 
 interface Silences {
@@ -137,14 +137,14 @@ interface Silences {
   readonly ms: readonly number[];
   /** The time in which they occurred. */
   readonly watchedSec: number;
-  /** Time between two heartbeats. A leader that is well is never silent for much longer. */
+  /** Time between two heartbeats. A leader that is healthy is never silent for much longer. */
   readonly heartbeatMs: number;
 }
 
 /**
  * How many silences of a leader to expect that are longer than some duration, also where a short simulation has seen none.
  *
- * A needless election a month cannot be counted in a minute. But heartbeats that come a little late tell how likely it is that one
+ * A spurious election a month cannot be counted in a minute. But heartbeats that come a little late tell how likely it is that one
  * comes very late.
  * Model: spurious elections are too rare to be counted, so their frequency is inferred from silences that are shorter
  * than the election timeout. It can be wrong by a factor of 10 or more, and causes that no short run contains, such as

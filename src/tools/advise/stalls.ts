@@ -28,7 +28,7 @@ export interface Tails {
   readonly fsyncs: number;
 }
 
-/** Fewer fsyncs show no tail: not even a p99.9. */
+/** Minimum number of fsyncs for a p99.9. */
 export const ENOUGH_FSYNCS = 1000;
 
 /**

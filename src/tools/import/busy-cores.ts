@@ -86,7 +86,7 @@ async function neighboursOf(cluster: ImportedCluster, own: Effort, calm: Effort)
   return before.busy === 0 ? undefined : Number(before.busy.toFixed(2));
 }
 
-/** Smaller differences do not matter. */
+/** Smallest difference that matters. */
 const ALIKE = 0.22;
 
 const NO_SPIN = { path: 'cluster.cpu.costs.spin', value: '0us' };

@@ -63,7 +63,7 @@ function statementsIn(members: readonly MeasuredMember[], readings: readonly Rea
         return text === undefined ? [] : { about: `${flag} of ${member.name}`, text, source };
       }),
       ...statedQuotas(member, own).map(({ bytes, source }) => sized('the quota', bytes, source, ROUNDING)),
-      // A database grows between two looks, but a large one rarely doubles.
+      // A database grows between two observations, but a large one rarely doubles.
       ...(status === undefined || size === undefined || Math.max(size, status.sizeBytes) < 1e8
         ? []
         : [

@@ -18,7 +18,7 @@ function* metricsIn(lines: readonly string[]): Generator<readonly [string, Label
     if (line.startsWith('#')) continue;
     const { name, labels = '', value = '' } = LINE.exec(line.trim())?.groups ?? {};
     const number = Number(value);
-    // Infinity and NaN count nothing.
+    // Infinity and NaN are no valid counts.
     if (name === undefined || !Number.isFinite(number)) continue;
     yield [name, labelsIn(labels), number];
   }

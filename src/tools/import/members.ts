@@ -37,7 +37,7 @@ export interface MemberOptions {
   readonly betweenSec?: number | undefined;
 }
 
-/** What a text from there is called, which is no name for a member. */
+/** The label of that source, which must not become the name of a member. */
 export const STDIN = 'stdin';
 
 const NOTHING = Samples.of([]);
@@ -126,7 +126,7 @@ export function isRestarted(before: Samples, now: Samples): boolean {
   return Math.abs(startOf(now) - startOf(before)) > 2;
 }
 
-/** What only grows while a process runs. */
+/** Counters that are monotonic within one process. */
 const GROWING = [
   'process_cpu_seconds_total',
   'go_memstats_alloc_bytes_total',

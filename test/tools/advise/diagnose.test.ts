@@ -85,7 +85,7 @@ describe('a cluster without any fault', () => {
       ['network.clients.line-rate'],
       { 'network.clients.line-rate': '1Mbit', 'workload.value-size': '10kB' },
     ],
-  ])('is cured of %s', async (_, symptom, paths, changes) => {
+  ])('gets a fix for %s', async (_, symptom, paths, changes) => {
     const { status, before, cure, after } = await diagnosisOf(changes);
     expect(before.symptoms).toContain(symptom);
     expect({ status, symptoms: after?.symptoms }).toEqual({ status: 'cured', symptoms: [] });
@@ -93,7 +93,7 @@ describe('a cluster without any fault', () => {
   });
 });
 
-it('timeouts that keep the leader are named even if the cure is another', async () => {
+it('timeouts that keep the leader are named even if the fix is another', async () => {
   const { cure, relief } = await diagnosisOf({ 'cluster.disk.fsync.lognormal': { median: '60ms', sigma: 1.2 } });
   expect(cure.map(({ set }) => set)).toEqual([{ 'cluster.disk': 'ssd' }]);
   expect(relief).toMatchObject({ dose: { timeouts: {} }, health: { leadersLost: 0 } });
@@ -174,7 +174,7 @@ describe('advise', { timeout: 900_000 }, () => {
     expect(stdout).toMatch(/Make the requests smaller.*exits\s+at\s+every\s+start/s);
   });
 
-  it('says what it tried if nothing cures a cluster', async () => {
+  it('says what it tried if nothing fixes a cluster', async () => {
     const { exitCode, stdout } = await invoke('advise', 'hello', '--set', `${DELAY}=2m`, '--jobs', '1');
     expect(exitCode).toBe(0);
     expect(stdout).toMatch(/unhealthy.*no leader.*Nothing that was tried fixes it: .*election\s+timeout/s);

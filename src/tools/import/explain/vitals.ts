@@ -7,7 +7,7 @@ import { probedRoundTrips } from '../facts/round-trips.js';
 import type { MeasuredMember } from '../members.js';
 import type { Labels, Samples } from '../samples.js';
 
-/** The metrics of a member that show whether it is well. Counts are what the counters gained. */
+/** The metrics of a member that show whether it is healthy. Counts are what the counters gained. */
 export interface MemberVitals {
   readonly name: string;
   readonly isLeader: boolean;
@@ -162,7 +162,7 @@ export function sumOf(members: readonly MemberVitals[], of: (member: MemberVital
 interface Stall {
   readonly count: number;
   readonly meanMs: number;
-  /** Half of them were faster. */
+  /** The median. */
   readonly medianMs: number;
   readonly p99Ms: number;
   /** The number that were longer than two heartbeat intervals, after which etcd counts a heartbeat as late. */
@@ -196,7 +196,7 @@ export function stallOf(buckets: readonly HistogramBucket[], sumSec: number, sec
       count: cumulativeCount - (buckets[i - 1]?.cumulativeCount ?? 0),
     };
   });
-  // The middle of a class is a guess; the sum is exact.
+  // The midpoint of a bucket is an estimate; the sum is exact.
   const guessedMs = sum(classes, (each) => each.ms * each.count);
   const scale = guessedMs > 0 ? (meanMs * count) / guessedMs : 1;
   const squares = sum(classes, (each) => each.count * (each.ms * scale) ** 2);

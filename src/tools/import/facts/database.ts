@@ -12,10 +12,10 @@ export const SIZE = 'etcd_mvcc_db_total_size_in_bytes';
 const IN_USE = 'etcd_mvcc_db_total_size_in_use_in_bytes';
 const KEYS = 'etcd_debugging_mvcc_keys_total';
 
-/** A smaller database makes no difference. */
+/** Minimum database size to prefill. */
 const MIN_BYTES = 1e6;
 
-/** What a version of a key takes besides its value, about. */
+/** Approximate overhead of one version of a key. */
 const VERSION_BYTES = 200;
 
 /** If the requests' own keys fill the database, this share is left for others. */

@@ -8,7 +8,7 @@ import { oneMachine } from './machine.js';
 import { PROBE } from './probes.js';
 import { PROBE_OVERHEAD_US, type ProbedTrips, probedRoundTrips, probedUs } from './round-trips.js';
 
-/** Shorter round trips are those of one site, which the scenario has anyway. */
+/** RTTs below this are within one site, and the base latency covers them. */
 const LOCAL_US = 400;
 /** On one machine, this much of a probe may be a wait for a core. */
 const ONE_MACHINE_US = 3000;
@@ -26,7 +26,7 @@ export interface Links {
 /** What one source says about the round trip between two members. */
 interface StatedTrip extends Pair {
   readonly source: string;
-  /** Between these it lies. */
+  /** Its lower and upper bound. */
   readonly lowUs: number;
   readonly highUs: number;
 }
@@ -113,7 +113,7 @@ interface Pair {
 
 /** Below this RTT, TLS cannot be told from CPU contention, and makes no difference. */
 const FAR_US = 5000;
-/** Smaller differences do not matter. */
+/** Smallest difference that matters. */
 const NOTABLE_US = 1000;
 
 /** Whether the members talk over TLS. If the metrics are ambiguous, the inferred RTT depends on it. */

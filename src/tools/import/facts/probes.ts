@@ -85,7 +85,7 @@ function missedIn([lowest, ...others]: readonly HistogramBucket[]): number {
   return lowest.cumulativeCount > SEVERAL || hasJump ? lowest.cumulativeCount : 0;
 }
 
-/** @param missed values at the beginning that are none */
+/** @param missed number of values from before the peer first responded */
 function valuesIn(buckets: readonly HistogramBucket[], missed: number): ProbedPeer['values'] {
   const count = (buckets.at(-1)?.cumulativeCount ?? 0) - missed;
   const shown = Math.min(count, ENOUGH);

@@ -46,7 +46,7 @@ export function quotaBesideFlags(members: readonly MeasuredMember[], flag: Claim
   const { quotaBytes: inStatus, source = '' } = members.find(({ status }) => status?.quotaBytes)?.status ?? {};
   const written = writtenValue(QUOTA_FLAG, flag?.value ?? '0');
   const ofFlag = flag && 'value' in written ? quotaBytes(written.value) : 0;
-  // A flag has all digits.
+  // A flag is exact, not rounded.
   if (inStatus && Math.abs(ofFlag / inStatus - 1) > ROUNDING) return read(inBytes(inStatus), source);
   if (flag !== undefined) return undefined;
   const sizeBytes = max(members, (member) => contentOf(member).bytes) ?? 0;

@@ -19,7 +19,7 @@ export interface ProbedTrips {
   readonly us: ReadonlyMap<string, number>;
   /** What each may be at most, by the same keys. */
   readonly mostUs: ReadonlyMap<string, number>;
-  /** Pairs whose new connections take no longer than a request on an old one. There, a process keeps probes waiting, not the way. */
+  /** Pairs whose new connections take no longer than a request on an old one. Their delay is in a process, not in the network. */
   readonly waiting: ReadonlySet<string>;
   readonly connections: PeerConnections;
   /** The same if members do not have the connections that they seem to have; undefined if the metrics leave no doubt. */
@@ -112,7 +112,7 @@ function isWaiting({ values }: ProbedPeer): boolean {
  */
 function tripOf({ always, lately }: Probed, connections: PeerConnections, handshake: Handshake) {
   const { us } = fitTrip(lately, connections, handshake);
-  // What takes longer is no wait for a core. The network may have changed since.
+  // A longer delay cannot be CPU contention. The network may have changed since.
   if (us <= always.firstUs || us > NEAR_US) return { us, mostUs: us };
   // It usually needs a new connection. Each bound of the histogram is twice the one before.
   return { us: always.firstUs / connections.roundTrips / Math.SQRT2, mostUs: always.firstUs };

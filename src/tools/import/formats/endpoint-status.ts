@@ -3,7 +3,7 @@ import type { ListedMember, MemberStatus } from '../reading.js';
 import type { Format } from './format.js';
 import { checkShape, hexId, idShape, parseWithIds } from './json-text.js';
 
-/** The answer to a Status request, in the names of etcd's API. */
+/** The response to a Status request, in the names of etcd's API. */
 export const statusShape = object({
   'header?': object({ 'member_id?': idShape }),
   'version?': text,

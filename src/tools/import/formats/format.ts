@@ -8,7 +8,7 @@ export interface Format {
   readonly get: string;
   /** The information that this format provides. */
   readonly tells: string;
-  /** Number of characters. What is longer is something else, such as a log, in which it would take minutes to find nothing. */
+  /** Number of characters. Longer texts, such as logs, are skipped, since parsing them could take minutes. */
   readonly longest?: number;
   /**
    * @returns undefined if the text is of another kind

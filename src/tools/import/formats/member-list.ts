@@ -3,7 +3,7 @@ import type { ListedMember } from '../reading.js';
 import type { Format } from './format.js';
 import { checkShape, hexId, idShape, parseWithIds } from './json-text.js';
 
-/** The answer to a MemberList request, in the names of etcd's API. */
+/** The response to a MemberList request, in the names of etcd's API. */
 export const memberListShape = object({
   'members?': list(
     object({

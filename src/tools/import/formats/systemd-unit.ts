@@ -47,7 +47,7 @@ function settingsIn(text: string): readonly Setting[] {
   });
 }
 
-/** An empty value takes back those before it. */
+/** An empty value resets the list. */
 function lastOf(values: readonly string[]): readonly string[] {
   return values.slice(values.lastIndexOf('') + 1);
 }

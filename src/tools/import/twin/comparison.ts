@@ -20,7 +20,7 @@ interface TwinMetric {
   readonly name: string;
   readonly role: Role;
   readonly unit: string;
-  /** Smaller differences do not matter. */
+  /** Smallest difference that matters. */
   readonly least: number;
   readonly dependsOnDisk?: boolean;
   /** @returns undefined if it was not measured */

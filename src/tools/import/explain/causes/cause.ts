@@ -8,7 +8,7 @@ export interface Finding {
   readonly isSerious?: boolean;
   /** One or two sentences. */
   readonly what: string;
-  /** Figures of this cluster that point at it, the most telling one first. */
+  /** The metrics that are evidence for it, the strongest first. */
   readonly evidence: readonly string[];
   /** What helps, in one or two sentences. */
   readonly helps: string;

@@ -7,7 +7,7 @@ import { standstillOf } from './standstill.js';
 /** Go lets one task run for this long while others wait. Source: Go, runtime/proc.go: forcePreemptNS. */
 const SLICE_MS = 10;
 
-/** CPU time for one byte of an answer, as measured (measurements/etcd-3.4/overload.csv; docs/internals/parameters.md: `byte`, `send-byte`). */
+/** CPU time for one byte of a response, as measured (measurements/etcd-3.4/overload.csv; docs/internals/parameters.md: `byte`, `send-byte`). */
 const SEC_PER_BYTE = 5e-9;
 
 /** Changing the database in memory usually takes less than a tenth of this. */
@@ -42,7 +42,7 @@ function isBatching({ fsync, writes, seconds }: MemberVitals): boolean {
   return writes > BATCH * fsync.count && busy < 1 - FREE;
 }
 
-/** The share of the members' CPU time that goes into long answers. */
+/** The share of the members' CPU time that goes into large responses. */
 function answersShare({ members }: ClusterVitals): number {
   const cpuSec = sumOf(members, (member) => member.cpuSec);
   return cpuSec === 0 ? 0 : Math.min((sumOf(members, ({ sentBytes }) => sentBytes) * SEC_PER_BYTE) / cpuSec, 1);

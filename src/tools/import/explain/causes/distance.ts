@@ -9,7 +9,7 @@ export function majorityTripMs({ leader, members, size }: ClusterVitals): number
   return trips[Math.max(Math.floor(size / 2) - 1, 0)] ?? 0;
 }
 
-/** One member is far if its way to the nearest other one is this many times as long as is usual for the others. */
+/** One member is far if its RTT to the nearest other one is this many times as long as is usual for the others. */
 const FARTHER = 3;
 
 interface FarMember {
