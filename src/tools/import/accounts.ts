@@ -11,7 +11,7 @@ import {
   type ListedMember,
   type LogLines,
   type MemberLog,
-  type MemberPage,
+  type MemberScrape,
   type Ping,
   type Reading,
   type RecordedMetrics,
@@ -60,13 +60,13 @@ function accountOf(alike: readonly Reading[], { members, readings, cast }: Clust
   const told = (text: string): Told => ({ told: [text], unused: [] });
   const [first] = alike;
   switch (first?.kind) {
-    case 'member-page':
-      return joined(alike.map((page) => pageAccount(page as MemberPage, members)));
+    case 'member-scrape':
+      return joined(alike.map((scrape) => scrapeAccount(scrape as MemberScrape, members)));
     case 'recorded-metrics':
       return recordedAccount(alike as readonly RecordedMetrics[], members);
-    case 'apiserver-page': {
+    case 'apiserver-scrape': {
       const isTimed =
-        alike.length > 1 || readings.some((each) => each.kind === 'apiserver-page' && uptimeSec(each) !== undefined);
+        alike.length > 1 || readings.some((each) => each.kind === 'apiserver-scrape' && uptimeSec(each) !== undefined);
       const why = 'requests of an apiserver, since nothing says how long it counted them; add a whole scrape, or two';
       return isTimed ? told('requests of an apiserver') : { told: [], unused: [why] };
     }
@@ -112,7 +112,7 @@ function joined(parts: readonly Told[]): Told {
 function recordedAccount(alike: readonly RecordedMetrics[], members: readonly MeasuredMember[]): Told {
   const count = new Set(alike.flatMap(({ samples }) => samples.names)).size;
   const endpoints = [...new Set(alike.map(({ endpoint }) => endpoint))];
-  const known = members.filter(({ pages }) => pages.some(({ endpoint = '' }) => endpoints.includes(endpoint)));
+  const known = members.filter(({ scrapes }) => scrapes.some(({ endpoint = '' }) => endpoints.includes(endpoint)));
   const metrics = (processes: string): string => `${counted(count, 'metric')} of ${processes}`;
   const isApiserver = alike.some(({ samples }) => samples.names.some((name) => name.startsWith('etcd_request_')));
   if (known.length === 0 && isApiserver) return { told: [metrics('an apiserver')], unused: [] };
@@ -149,16 +149,16 @@ function diskTestAccount(test: DiskTest, members: readonly MeasuredMember[]): To
   };
 }
 
-function pageAccount(page: MemberPage, members: readonly MeasuredMember[]): Told {
-  const isSame = (other: MemberPage): boolean => other === page || other.samples.equals(page.samples);
-  const member = members.find(({ pages }) => pages.some(isSame));
+function scrapeAccount(scrape: MemberScrape, members: readonly MeasuredMember[]): Told {
+  const isSame = (other: MemberScrape): boolean => other === scrape || other.samples.equals(scrape.samples);
+  const member = members.find(({ scrapes }) => scrapes.some(isSame));
   if (member === undefined) return TOLD_NOTHING;
-  const { name, pages, isSinceStart, seconds } = member;
-  const used = pages.find(isSame)!;
+  const { name, scrapes, isSinceStart, seconds } = member;
+  const used = scrapes.find(isSame)!;
   const unused = (why: string): Told => ({ told: [], unused: [`metrics of ${name}, ${why}`] });
-  if (used !== page) return unused(`the same as in ${used.source}`);
-  const place = pages.indexOf(page);
-  if (place === pages.length - 1) {
+  if (used !== scrape) return unused(`the same as in ${used.source}`);
+  const place = scrapes.indexOf(scrape);
+  if (place === scrapes.length - 1) {
     const span = seconds === undefined ? '' : `, ${spanText(seconds)} ${isSinceStart ? 'after its start' : 'later'}`;
     return { told: [`metrics of ${name}${span}`], unused: [] };
   }

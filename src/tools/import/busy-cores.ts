@@ -118,9 +118,9 @@ const neighbours = (busy: number): Setting => ({ path: 'cluster.cpu.neighbours',
 const LASTS = { path: 'stop.after', value: '8s' };
 
 async function twinsEffort(cluster: ImportedCluster, changes: readonly Setting[] = []): Promise<Effort> {
-  const { pages, seconds, entriesPerFsync } = await runTwin(cluster, [LASTS, ...changes]);
-  const members = Object.values(pages).map(readExposition);
-  const all = (name: string) => sum(members, (page) => page.value(name) ?? 0);
+  const { scrapes, seconds, entriesPerFsync } = await runTwin(cluster, [LASTS, ...changes]);
+  const members = Object.values(scrapes).map(readExposition);
+  const all = (name: string) => sum(members, (scrape) => scrape.value(name) ?? 0);
   return {
     cpu: all(CPU_TIME) / seconds,
     batch: entriesPerFsync,

@@ -116,13 +116,13 @@ const MANY_PER_SEC = 5;
 
 /** @returns a message if the members get many requests that the scenario does not have, since it has those of apiservers */
 export function missingRequests({ members, readings, betweenSec }: ClusterFacts): string | undefined {
-  const sent = apiserverRate(readingsOf(readings, 'apiserver-page'), betweenPages(members, betweenSec));
+  const sent = apiserverRate(readingsOf(readings, 'apiserver-scrape'), betweenScrapes(members, betweenSec));
   const got = requestRate(members);
   if (sent === 0 || got < MANY_TIMES * sent || got < sent + MANY_PER_SEC) return undefined;
   return `the members get ${inPerSec(got)} requests, and the apiservers send ${inPerSec(sent)}, which are those of the scenario; add a scrape of every kube-apiserver, or none to have all requests`;
 }
 
-const betweenPages = (members: readonly MeasuredMember[], betweenSec: number | undefined): number | undefined =>
+const betweenScrapes = (members: readonly MeasuredMember[], betweenSec: number | undefined): number | undefined =>
   betweenSec ?? members.find(({ isSinceStart }) => !isSinceStart)?.seconds;
 
 interface Workload {
@@ -132,8 +132,8 @@ interface Workload {
 
 function workloadOf({ members, readings, betweenSec }: ClusterFacts): Workload {
   const valueSize = writtenSize(members);
-  const apiservers = readingsOf(readings, 'apiserver-page');
-  const own = apiserverStreams(apiservers, { betweenSec: betweenPages(members, betweenSec), valueSize });
+  const apiservers = readingsOf(readings, 'apiserver-scrape');
+  const own = apiserverStreams(apiservers, { betweenSec: betweenScrapes(members, betweenSec), valueSize });
   const isFromApiserver = Object.keys(own).length > 0;
   const counting = members.filter(hasCounted);
   if (!isFromApiserver && counting.every(({ seconds }) => seconds === undefined)) {

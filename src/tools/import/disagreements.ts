@@ -50,7 +50,7 @@ function statementsIn(members: readonly MeasuredMember[], readings: readonly Rea
       source,
       range: [bytes * (1 - slack), bytes * (1 + slack)],
     });
-    const { status, now, pages } = member;
+    const { status, now, scrapes } = member;
     const size = now.value('etcd_mvcc_db_total_size_in_bytes');
     return [
       ...statedReleases(member, members, setups).map(({ full, source }) => ({
@@ -67,7 +67,7 @@ function statementsIn(members: readonly MeasuredMember[], readings: readonly Rea
       ...(status === undefined || size === undefined || Math.max(size, status.sizeBytes) < 1e8
         ? []
         : [
-            sized('the database', size, pages.at(-1)!.source, 1 / 3),
+            sized('the database', size, scrapes.at(-1)!.source, 1 / 3),
             sized('the database', status.sizeBytes, status.source, 1 / 3),
           ]),
     ];

@@ -1,7 +1,7 @@
 import { median } from '../../run/sweep/statistics.js';
 import { spanText } from '../../words/duration.js';
 import { OBSERVE_SEC, PROBE } from './facts/probes.js';
-import type { MemberPage } from './reading.js';
+import type { MemberScrape } from './reading.js';
 import type { Samples } from './samples.js';
 
 const COMMITS = 'etcd_disk_backend_commit_duration_seconds';
@@ -20,7 +20,7 @@ export interface Gained {
 
 /** A member whose scrapes have no timestamps. */
 export interface Untimed extends Gained {
-  readonly pages: readonly Pick<MemberPage, 'savedSec'>[];
+  readonly scrapes: readonly Pick<MemberScrape, 'savedSec'>[];
 }
 
 /** The time between two scrapes, and any conflicting evidence. */
@@ -72,8 +72,8 @@ function medianOf(members: readonly Untimed[], secondsOf: (member: Untimed) => n
 /** Files that were copied or unpacked have the time of that, all within a moment. */
 const MIN_SAVED_SEC = 5;
 
-function savedApart({ pages }: Untimed): number | undefined {
-  const seconds = (pages.at(-1)?.savedSec ?? 0) - (pages[0]?.savedSec ?? 0);
+function savedApart({ scrapes }: Untimed): number | undefined {
+  const seconds = (scrapes.at(-1)?.savedSec ?? 0) - (scrapes[0]?.savedSec ?? 0);
   return seconds >= MIN_SAVED_SEC ? seconds : undefined;
 }
 
@@ -154,7 +154,7 @@ function byCommits(gained: Samples): number | undefined {
 }
 
 /** How long a process had been running when it wrote its scrape. */
-export function uptimeSec({ samples, atSec }: Pick<MemberPage, 'samples' | 'atSec'>): number | undefined {
+export function uptimeSec({ samples, atSec }: Pick<MemberScrape, 'samples' | 'atSec'>): number | undefined {
   const startSec = samples.value(START);
   if (startSec === undefined) return undefined;
   if (atSec !== undefined) return Math.max(atSec - startSec, 1);

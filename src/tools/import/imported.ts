@@ -20,7 +20,7 @@ import { type MeasuredMember, type MemberOptions, measuredMembers } from './memb
 import { scenarioText } from './noted.js';
 import { pingedTrips } from './pings.js';
 import { type Reading, readingsOf } from './reading.js';
-import { withRecordedPages } from './recorded.js';
+import { withRecordedScrapes } from './recorded.js';
 import { initialMembers } from './settings/initial-cluster.js';
 import { withMemberNames } from './table-names.js';
 
@@ -62,7 +62,7 @@ export interface ImportedCluster extends Findings {
 export function findingsIn(sources: readonly Reading[], options: MemberOptions = {}): Findings {
   refuseSeveralClusters(sources);
   const { betweenSec } = options;
-  const given = withRecordedPages(sources);
+  const given = withRecordedScrapes(sources);
   const all = measuredMembers([...given, ...initialMembers(given)], options);
   // Model: learners are left out of an imported cluster. The leader of the real one also spends CPU time and bandwidth on them.
   const learners = all.filter(({ isLearner }) => isLearner);
@@ -70,7 +70,7 @@ export function findingsIn(sources: readonly Reading[], options: MemberOptions =
   const named = members.length === 0 ? { readings: given, warnings: [] } : withMemberNames(given, all);
   const readings = [...pingedTrips({ members: all, readings: named.readings }), ...named.readings];
   const untimed = all.filter(
-    ({ isSinceStart, pages }) => !isSinceStart && pages.some(({ atSec }) => atSec === undefined),
+    ({ isSinceStart, scrapes }) => !isSinceStart && scrapes.some(({ atSec }) => atSec === undefined),
   );
   const timeouts = timeoutsIn(flagsOf(members, readings));
   const cast = castOf(members, readings, options.isAnonymous);
@@ -164,10 +164,10 @@ function withoutSources({ members, readings }: Findings): Pick<Findings, 'member
   const hidden = <Some extends Reading>(reading: Some): Some => ({ ...reading, source: ANONYMOUS[reading.kind] });
   return {
     readings: readings.map(hidden),
-    members: members.map(({ status, pages, logs, ...member }) => ({
+    members: members.map(({ status, scrapes, logs, ...member }) => ({
       ...member,
       status: status && hidden(status),
-      pages: pages.map(hidden),
+      scrapes: scrapes.map(hidden),
       logs: logs.map(hidden),
     })),
   };
@@ -175,8 +175,8 @@ function withoutSources({ members, readings }: Findings): Pick<Findings, 'member
 
 /** The label of a source in comments. */
 const ANONYMOUS: Readonly<Record<Reading['kind'], string>> = {
-  'member-page': 'a scrape',
-  'apiserver-page': 'a scrape',
+  'member-scrape': 'a scrape',
+  'apiserver-scrape': 'a scrape',
   'member-log': 'a log',
   'log-lines': 'a log',
   'endpoint-health': 'etcdctl endpoint health',

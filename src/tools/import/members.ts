@@ -1,6 +1,6 @@
 import { basename, dirname } from 'node:path';
 import { elapsedBetween, uptimeSec } from './elapsed.js';
-import type { ListedMember, MemberLog, MemberPage, MemberStatus, Reading } from './reading.js';
+import type { ListedMember, MemberLog, MemberScrape, MemberStatus, Reading } from './reading.js';
 import { hostOf, rosterOf, stem } from './roster.js';
 import { Samples } from './samples.js';
 
@@ -25,7 +25,7 @@ export interface MeasuredMember {
   readonly status: MemberStatus | undefined;
   readonly logs: readonly MemberLog[];
   /** All its different scrapes, the earliest first. Rates come from the first and the last. */
-  readonly pages: readonly MemberPage[];
+  readonly scrapes: readonly MemberScrape[];
   /** Whether it gets all data, and has no vote. */
   readonly isLearner: boolean;
 }
@@ -47,22 +47,22 @@ export function measuredMembers(
   readings: readonly Reading[],
   { isAnonymous = false, betweenSec }: MemberOptions = {},
 ): readonly MeasuredMember[] {
-  const found = [...rosterOf(readings)].map(([key, { pages: ownPages, logs, entries, status }]) => {
+  const found = [...rosterOf(readings)].map(([key, { scrapes: ownScrapes, logs, entries, status }]) => {
     const urls = [...entries, ...logs].flatMap(({ endpoints }) => endpoints);
-    const endpoints = [ownPages[0]?.endpoint, status?.endpoint, ...urls].map(hostOf);
+    const endpoints = [ownScrapes[0]?.endpoint, status?.endpoint, ...urls].map(hostOf);
     const addresses = [...new Set(endpoints)].filter((endpoint) => endpoint !== '');
-    const files = ownPages.filter(({ endpoint, source }) => endpoint === undefined && source !== STDIN);
+    const files = ownScrapes.filter(({ endpoint, source }) => endpoint === undefined && source !== STDIN);
     const names = [
       [...entries, ...logs].find(({ name }) => name !== undefined)?.name,
-      ownPages[0]?.name,
+      ownScrapes[0]?.name,
       stemOfAll(files),
       folderOf(files),
       hostName(addresses[0]),
       logs.find(({ origin }) => origin !== STDIN)?.origin,
     ];
-    const pages = progress(ownPages);
+    const scrapes = progress(ownScrapes);
     return {
-      ...pages,
+      ...scrapes,
       id: /^[0-9a-f]+$/.test(key) ? key : undefined,
       names,
       etcdName: isAnonymous ? undefined : names[0],
@@ -70,7 +70,7 @@ export function measuredMembers(
       addresses,
       status,
       logs,
-      isLearner: isLearner({ now: pages.now, status, entry: entries[0] }),
+      isLearner: isLearner({ now: scrapes.now, status, entry: entries[0] }),
     };
   });
   const names = chooseNames(found.map((member) => member.names));
@@ -100,24 +100,24 @@ interface MemberSources {
   readonly entry: ListedMember | undefined;
 }
 
-type Progress = Pick<MeasuredMember, 'now' | 'gained' | 'isSinceStart' | 'seconds' | 'pages'>;
+type Progress = Pick<MeasuredMember, 'now' | 'gained' | 'isSinceStart' | 'seconds' | 'scrapes'>;
 
 /** The first and the last of a member's scrapes, in whatever order they were given. */
-function progress(given: readonly MemberPage[]): Progress {
+function progress(given: readonly MemberScrape[]): Progress {
   const sorted = [...given].sort(byTime);
   // The same scrape may have been saved under two names.
-  const pages = sorted.filter(({ samples }, i) => i === 0 || !samples.equals(sorted[i - 1]!.samples));
-  const [first, last] = [pages[0], pages.at(-1)];
+  const scrapes = sorted.filter(({ samples }, i) => i === 0 || !samples.equals(sorted[i - 1]!.samples));
+  const [first, last] = [scrapes[0], scrapes.at(-1)];
   if (first === undefined || last === undefined) {
-    return { now: NOTHING, gained: NOTHING, isSinceStart: true, seconds: undefined, pages };
+    return { now: NOTHING, gained: NOTHING, isSinceStart: true, seconds: undefined, scrapes };
   }
   const now = last.samples;
   // After a restart, all counters begin again.
   if (first === last || isRestarted(first.samples, now)) {
-    return { now, gained: now, isSinceStart: true, seconds: uptimeSec(last), pages };
+    return { now, gained: now, isSinceStart: true, seconds: uptimeSec(last), scrapes };
   }
   const seconds = first.atSec !== undefined && last.atSec !== undefined ? last.atSec - first.atSec : undefined;
-  return { now, gained: now.since(first.samples), isSinceStart: false, seconds, pages };
+  return { now, gained: now.since(first.samples), isSinceStart: false, seconds, scrapes };
 }
 
 export function isRestarted(before: Samples, now: Samples): boolean {
@@ -133,8 +133,8 @@ const GROWING = [
   'etcd_disk_wal_fsync_duration_seconds_count',
 ];
 
-/** Pages without a time are sorted by restarts, and by what the process has done since the last one. */
-function byTime(a: MemberPage, b: MemberPage): number {
+/** Scrapes without a time are sorted by restarts, and by what the process has done since the last one. */
+function byTime(a: MemberScrape, b: MemberScrape): number {
   if (a.atSec !== undefined && b.atSec !== undefined) return a.atSec - b.atSec;
   const difference = (name: string): number => (a.samples.value(name) ?? 0) - (b.samples.value(name) ?? 0);
   const names = ['process_start_time_seconds', ...GROWING];
@@ -155,17 +155,17 @@ function chooseNames(candidates: readonly (readonly (string | undefined)[])[]): 
 }
 
 /** What the names of a member's files have in common, such as `m1` of `m1-start.prom.gz` and `m1-end.prom.gz`. */
-function stemOfAll(pages: readonly MemberPage[]): string | undefined {
-  if (pages.length === 0) return undefined;
-  const stems = pages.map(({ source }) => stem(source));
+function stemOfAll(scrapes: readonly MemberScrape[]): string | undefined {
+  if (scrapes.length === 0) return undefined;
+  const stems = scrapes.map(({ source }) => stem(source));
   const [first = '', ...others] = stems;
   let length = first.length;
   while (!others.every((other) => other.startsWith(first.slice(0, length)))) length--;
   return first.slice(0, length).replace(/[-_.]+$/, '');
 }
 
-function folderOf(pages: readonly MemberPage[]): string | undefined {
-  const folders = new Set(pages.map(({ source }) => basename(dirname(source))));
+function folderOf(scrapes: readonly MemberScrape[]): string | undefined {
+  const folders = new Set(scrapes.map(({ source }) => basename(dirname(source))));
   return folders.size === 1 ? [...folders][0] : undefined;
 }
 

@@ -6,8 +6,8 @@ import type { Variables } from './settings/shell.js';
 import type { Flags } from './settings/start.js';
 
 /** The metrics of a member of etcd, at one moment. */
-export interface MemberPage {
-  readonly kind: 'member-page';
+export interface MemberScrape {
+  readonly kind: 'member-scrape';
   /** What the user gave: a file's name, or an address. */
   readonly source: string;
   readonly samples: Samples;
@@ -24,8 +24,8 @@ export interface MemberPage {
 }
 
 /** The metrics of a kube-apiserver, at one moment. */
-export interface ApiserverPage {
-  readonly kind: 'apiserver-page';
+export interface ApiserverScrape {
+  readonly kind: 'apiserver-scrape';
   readonly source: string;
   readonly samples: Samples;
   readonly atSec?: number | undefined;
@@ -241,8 +241,8 @@ export interface Told {
 
 /** One thing that a source says. */
 export type Reading =
-  | MemberPage
-  | ApiserverPage
+  | MemberScrape
+  | ApiserverScrape
   | RecordedMetrics
   | MemberStatus
   | EndpointHealth

@@ -1,5 +1,5 @@
 import { groupBy } from '../../engine/index.js';
-import { pagesOf } from './formats/metrics-page.js';
+import { scrapesOf } from './formats/scrape.js';
 import type { DiskHistory, DiskStep, Reading, RecordedMetrics } from './reading.js';
 import { type Labels, Samples } from './samples.js';
 
@@ -42,10 +42,10 @@ export function recordedIn(all: readonly RecordedSeries[], given?: string): read
 }
 
 /** People ask a Prometheus for one metric after the other. Together, the answers make scrapes. */
-export function withRecordedPages(readings: readonly Reading[]): readonly Reading[] {
+export function withRecordedScrapes(readings: readonly Reading[]): readonly Reading[] {
   const parts = readings.filter((each): each is RecordedMetrics => each.kind === 'recorded-metrics');
   if (parts.length === 0) return readings;
-  const pages = [...groupBy(parts, ({ endpoint }) => endpoint).values()].flatMap((own) => {
+  const scrapes = [...groupBy(parts, ({ endpoint }) => endpoint).values()].flatMap((own) => {
     const moments: RecordedMetrics[] = [];
     for (const part of [...own].sort((a, b) => a.atSec - b.atSec)) {
       // A metric that is there already belongs to a later moment.
@@ -54,10 +54,10 @@ export function withRecordedPages(readings: readonly Reading[]): readonly Readin
       else moments[i] = { ...moments[i]!, samples: Samples.sum([moments[i]!.samples, part.samples]) };
     }
     return moments.flatMap(({ samples, source, endpoint, name, atSec }) =>
-      pagesOf(samples, source).map((page) => ({ ...page, endpoint, name, atSec })),
+      scrapesOf(samples, source).map((scrape) => ({ ...scrape, endpoint, name, atSec })),
     );
   });
-  return [...readings.filter(({ kind }) => kind !== 'recorded-metrics'), ...pages];
+  return [...readings.filter(({ kind }) => kind !== 'recorded-metrics'), ...scrapes];
 }
 
 /** What the histogram of fsyncs gained from each scrape to the next. Where one is missing or the process restarted, nothing is known. */

@@ -6,7 +6,7 @@ import { assumed, derived, type Noted, read } from './noted.js';
 import {
   type ListedMember,
   type MemberLog,
-  type MemberPage,
+  type MemberScrape,
   type MemberStatus,
   type Reading,
   readingsOf,
@@ -14,7 +14,7 @@ import {
 
 /** What the sources have about one member. */
 interface Sources {
-  readonly pages: MemberPage[];
+  readonly scrapes: MemberScrape[];
   readonly logs: MemberLog[];
   readonly entries: ListedMember[];
   status: MemberStatus | undefined;
@@ -24,7 +24,7 @@ interface Sources {
 export function rosterOf(readings: readonly Reading[]): ReadonlyMap<string, Readonly<Sources>> {
   const roster = new Map<string, Sources>();
   const at = (key: string): Sources => {
-    if (!roster.has(key)) roster.set(key, { pages: [], logs: [], entries: [], status: undefined });
+    if (!roster.has(key)) roster.set(key, { scrapes: [], logs: [], entries: [], status: undefined });
     return roster.get(key)!;
   };
   const listed = readingsOf(readings, 'listed-member');
@@ -33,9 +33,9 @@ export function rosterOf(readings: readonly Reading[]): ReadonlyMap<string, Read
     ...[...listed, ...logs].flatMap(({ memberId, endpoints }) => (memberId ? [{ memberId, endpoints }] : [])),
     ...statuses.map(({ memberId, endpoint }) => ({ memberId, endpoints: [endpoint] })),
   ]);
-  for (const page of readingsOf(readings, 'member-page')) {
-    const { samples, endpoint, source } = page;
-    at(samples.label('etcd_server_id', 'server_id') ?? idAt(endpoint) ?? endpoint ?? stem(source)).pages.push(page);
+  for (const scrape of readingsOf(readings, 'member-scrape')) {
+    const { samples, endpoint, source } = scrape;
+    at(samples.label('etcd_server_id', 'server_id') ?? idAt(endpoint) ?? endpoint ?? stem(source)).scrapes.push(scrape);
   }
   for (const status of statuses) at(status.memberId).status = status;
   for (const entry of listed) if (entry.memberId !== '') at(entry.memberId).entries.push(entry);
@@ -43,8 +43,8 @@ export function rosterOf(readings: readonly Reading[]): ReadonlyMap<string, Read
   const isListed = listed.some(({ name, endpoints }) => name !== undefined && endpoints.length > 0);
   // A log may be older than a list of the members, and mention some that were replaced.
   for (const id of readings.flatMap((each) => (isListed && 'events' in each ? [] : mentionedIn(each)))) at(id);
-  const isUnknown = ({ pages, logs, entries, status }: Sources) =>
-    pages.length + logs.length + entries.length === 0 && !status;
+  const isUnknown = ({ scrapes, logs, entries, status }: Sources) =>
+    scrapes.length + logs.length + entries.length === 0 && !status;
   const dialed = [...dialedHosts(readings)];
   const checked = readingsOf(readings, 'endpoint-health').map(({ source, endpoint }): ListedMember => {
     return {
@@ -84,11 +84,11 @@ function writerAmong(roster: ReadonlyMap<string, Sources>, log: MemberLog): stri
     own.events.flatMap(({ kind, atSec, tookSec }) => (tookSec && kind !== 'slow' ? `${atSec} ${tookSec}` : []));
   const lines = new Set(log.isPrefixed ? [] : timed(log));
   const named = [...roster].find(
-    ([, { entries, logs, pages }]) =>
+    ([, { entries, logs, scrapes }]) =>
       [...entries, ...logs].some(({ name }) => name === called || `etcd-${name}` === called) ||
       // Excerpts that overlap have a line in common.
       logs.some((own) => own.origin === called || (lines.size > 0 && timed(own).some((line) => lines.has(line)))) ||
-      pages.some(({ source }) => stem(source) === called),
+      scrapes.some(({ source }) => stem(source) === called),
   );
   if (named !== undefined) return named[0];
   const peers = new Set(log.events.map(peerIn));
@@ -126,7 +126,7 @@ export function mentionedIn(reading: Reading): readonly string[] {
 
 function idsIn(reading: Reading): readonly (string | undefined)[] {
   switch (reading.kind) {
-    case 'member-page':
+    case 'member-scrape':
       return [
         ...reading.samples.series('etcd_network_active_peers').map(({ labels }) => labels['Remote']),
         ...reading.samples.series('etcd_network_peer_round_trip_time_seconds_bucket').map(({ labels }) => labels['To']),
@@ -150,10 +150,11 @@ export function countBasis(readings: readonly Reading[]): Noted {
   const statuses = readingsOf(readings, 'member-status');
   const list = readingsOf(readings, 'listed-member').find(({ failure }) => failure === undefined);
   if (list !== undefined) return read(undefined, list.source);
-  const page = readingsOf(readings, 'member-page').find(
+  const scrape = readingsOf(readings, 'member-scrape').find(
     (each) => mentionedIn(each).length > 0 || each.samples.has('etcd_network_client_grpc_sent_bytes_total'),
   );
-  if (page !== undefined) return derived(undefined, `${page.source} has ${counted(mentionedIn(page).length, 'peer')}`);
+  if (scrape !== undefined)
+    return derived(undefined, `${scrape.source} has ${counted(mentionedIn(scrape).length, 'peer')}`);
   return statuses.length > 1
     ? derived(undefined, `the endpoints in ${statuses[0]!.source}`)
     : assumed(undefined, 'no source lists all members');

@@ -91,7 +91,7 @@ test('a manifest alone names the members, and metrics with ids get their names',
   const own = page({ member: 'a' }).replace('server_id="a1"', 'server_id="8e9e05c52164694d"');
   const readings = [...readText(own, 'x.txt')!, ...readText(manifest, 'etcd.yaml')!];
   expect(importCluster(readings).members).toMatchObject([
-    { name: 'infra1', isSinceStart: true, pages: [{}] },
+    { name: 'infra1', isSinceStart: true, scrapes: [{}] },
     { name: 'infra2' },
   ]);
 });

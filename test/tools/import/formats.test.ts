@@ -44,9 +44,9 @@ test('the report of etcd-diagnosis, whose histograms have buckets alone', () => 
     ],
   };
   const found = read(JSON.stringify(report));
-  expect(found.map(({ kind }) => kind)).toEqual(['listed-member', 'member-page', 'settings']);
+  expect(found.map(({ kind }) => kind)).toEqual(['listed-member', 'member-scrape', 'settings']);
   const [, metrics] = found;
-  if (metrics?.kind !== 'member-page') throw new Error('the second is a page');
+  if (metrics?.kind !== 'member-scrape') throw new Error('the second is a page');
   expect(metrics.samples.value('etcd_disk_wal_fsync_duration_seconds_count')).toBe(50);
   expect(metrics.samples.value('etcd_disk_wal_fsync_duration_seconds_sum')).toBeCloseTo(0.075);
 });
@@ -196,7 +196,7 @@ test.each([
   const file = join(emptyFolder(), 'page.txt');
   writeFileSync(file, encode(page({ member: 'a', fsyncs: 120 })));
   const [found] = readFiles([file], () => {});
-  if (found?.kind !== 'member-page') throw new Error('it is a page');
+  if (found?.kind !== 'member-scrape') throw new Error('it is a page');
   expect(found.samples.value('etcd_disk_wal_fsync_duration_seconds_count')).toBe(120);
   expect(found.samples.label('etcd_server_id', 'server_id')).toBe('a1');
 });

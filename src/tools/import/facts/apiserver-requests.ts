@@ -2,7 +2,7 @@ import { sum } from 'd3-array';
 import { groupBy } from '../../../engine/index.js';
 import { uptimeSec } from '../elapsed.js';
 import { assumed, derived, type Noted } from '../noted.js';
-import type { ApiserverPage } from '../reading.js';
+import type { ApiserverScrape } from '../reading.js';
 import type { Samples } from '../samples.js';
 import { inPerSec, MIN_PER_SEC } from './rates.js';
 import type { Stream } from './requests.js';
@@ -51,15 +51,15 @@ interface Requests {
 /**
  * The requests of kube-apiservers, by what they do and to which resource.
  *
- * @param pages once or twice for each apiserver
+ * @param scrapes once or twice for each apiserver
  * @param betweenSec time between two scrapes of one member, if they have no timestamps
  * @returns none if there is no apiserver, or the interval of its counters is unknown
  */
 export function apiserverStreams(
-  pages: readonly ApiserverPage[],
+  scrapes: readonly ApiserverScrape[],
   { betweenSec, valueSize }: { readonly betweenSec: number | undefined; readonly valueSize: Noted },
 ): Readonly<Record<string, Stream>> {
-  const servers = [...groupBy(pages, startOf).values()].map((own) => progress(own, betweenSec));
+  const servers = [...groupBy(scrapes, startOf).values()].map((own) => progress(own, betweenSec));
   const all = servers.flatMap(requestsTo);
   const byKind = [...groupBy(all, ({ operation, resource }) => `${operation} ${resource}`).values()].map((same) => ({
     ...same[0]!,
@@ -95,8 +95,8 @@ export function apiserverStreams(
 }
 
 /** How many requests apiservers send to etcd per second; 0 if the counters' interval is unknown. */
-export function apiserverRate(pages: readonly ApiserverPage[], betweenSec: number | undefined): number {
-  const servers = [...groupBy(pages, startOf).values()].map((own) => progress(own, betweenSec));
+export function apiserverRate(scrapes: readonly ApiserverScrape[], betweenSec: number | undefined): number {
+  const servers = [...groupBy(scrapes, startOf).values()].map((own) => progress(own, betweenSec));
   return sum(servers.flatMap(requestsTo), ({ perSec }) => perSec);
 }
 
@@ -106,12 +106,12 @@ interface Progress {
   readonly seconds: number | undefined;
 }
 
-/** Pages of the same process have the same start. */
-const startOf = ({ samples, source }: ApiserverPage) => samples.value('process_start_time_seconds') ?? source;
+/** Scrapes of the same process have the same start. */
+const startOf = ({ samples, source }: ApiserverScrape) => samples.value('process_start_time_seconds') ?? source;
 
-function progress(pages: readonly ApiserverPage[], betweenSec: number | undefined): Progress {
-  const requests = ({ samples }: ApiserverPage) => samples.value(REQUESTS) ?? 0;
-  const sorted = [...pages].sort((a, b) => requests(a) - requests(b));
+function progress(scrapes: readonly ApiserverScrape[], betweenSec: number | undefined): Progress {
+  const requests = ({ samples }: ApiserverScrape) => samples.value(REQUESTS) ?? 0;
+  const sorted = [...scrapes].sort((a, b) => requests(a) - requests(b));
   const [first, last] = [sorted[0]!, sorted.at(-1)!];
   const now = last.samples;
   if (first === last) return { now, gained: now, seconds: uptimeSec(last) };

@@ -19,12 +19,12 @@ export const ROUNDING = 0.05;
 
 /** What the sources say about the quota of a member. */
 export function statedQuotas(
-  { now, pages, status }: MeasuredMember,
+  { now, scrapes, status }: MeasuredMember,
   setups: readonly Setup[],
 ): readonly { readonly bytes: number; readonly source: string }[] {
   const claims = setups.flatMap((setup) => claimsOf(setup).get(QUOTA_FLAG) ?? []);
   return [
-    { bytes: now.value(QUOTA) ?? 0, source: pages.at(-1)?.source ?? '' },
+    { bytes: now.value(QUOTA) ?? 0, source: scrapes.at(-1)?.source ?? '' },
     { bytes: status?.quotaBytes ?? 0, source: status?.source ?? '' },
     ...claims.map(({ value = '0', source }) => {
       const written = writtenValue(QUOTA_FLAG, value);

@@ -24,10 +24,10 @@ export function statedReleases(
   members: readonly MeasuredMember[] = [],
   setups: readonly Setup[] = [],
 ): readonly Stated[] {
-  const { now, pages, status, logs } = member;
+  const { now, scrapes, status, logs } = member;
   const own = setups.filter((setup) => (memberOf(setup, members) ?? member) === member);
   return [
-    { version: now.label('etcd_server_version', 'server_version'), source: pages.at(-1)?.source ?? '' },
+    { version: now.label('etcd_server_version', 'server_version'), source: scrapes.at(-1)?.source ?? '' },
     ...(status === undefined ? [] : [status]),
     ...logs,
     ...own.map(({ settings }) => settings),

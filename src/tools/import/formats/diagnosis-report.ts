@@ -37,7 +37,7 @@ export const diagnosisReport: Format = {
         ...epStatusList.map(({ endpoint = '', epStatus = {} }) => statusReading(source, endpoint, epStatus)),
         ...epMetricsList.map(({ endpoint = '', epMetrics = {} }): Reading => {
           const lines = Object.values(epMetrics).flat();
-          return { kind: 'member-page', source, endpoint, samples: readExposition(lines.join('\n')).withTotals() };
+          return { kind: 'member-scrape', source, endpoint, samples: readExposition(lines.join('\n')).withTotals() };
         }),
       ],
     );

@@ -6,18 +6,18 @@ import type { Format } from './format.js';
 import { etcdLog } from './log.js';
 import { manifest } from './manifest.js';
 import { memberList } from './member-list.js';
-import { metricsPage } from './metrics-page.js';
 import { mtrReport } from './mtr.js';
 import { pingOutput } from './ping.js';
 import { prometheusAnswer } from './prometheus-answer.js';
 import { roundTripTable } from './round-trips.js';
+import { scrapeFormat } from './scrape.js';
 import { systemdUnit } from './systemd-unit.js';
 import { commandLine, variables } from './variables.js';
 
 /** All formats, in the order in which they are tried. A log may have others between its lines, so it comes first. A table can look like anything, so it comes last. */
 export const FORMATS: readonly Format[] = [
   etcdLog,
-  metricsPage,
+  scrapeFormat,
   prometheusAnswer,
   endpointStatus,
   memberList,

@@ -10,10 +10,10 @@ import { endpointStatus } from './endpoint-status.js';
 import { etcdctlText } from './etcdctl-text.js';
 import type { Format } from './format.js';
 import { memberList } from './member-list.js';
-import { metricsPage } from './metrics-page.js';
+import { scrapeFormat } from './scrape.js';
 
 /** What people paste between the lines of a log. */
-const BESIDE = [metricsPage, endpointStatus, memberList, etcdctlText];
+const BESIDE = [scrapeFormat, endpointStatus, memberList, etcdctlText];
 /** Matches every text that contains a log, or the output of several commands. */
 const SIGNS =
   /"(?:msg|level)\\?":|\.go:\d| [CEWNI] \| |raft|etcd\S*\]: |panic: |etcdserver: |wal: |[$#%] .*etcdctl |^\[\{"/im;

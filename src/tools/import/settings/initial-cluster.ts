@@ -51,7 +51,7 @@ function idOf(peerUrls: readonly string[], token: string): string {
 }
 
 function idsIn(reading: Reading): readonly string[] {
-  const own = reading.kind === 'member-page' ? reading.samples.label('etcd_server_id', 'server_id') : undefined;
+  const own = reading.kind === 'member-scrape' ? reading.samples.label('etcd_server_id', 'server_id') : undefined;
   const id = 'memberId' in reading && reading.kind !== 'settings' ? reading.memberId : own;
   return [id ?? '', ...mentionedIn(reading)];
 }

@@ -20,7 +20,7 @@ interface Pause {
  */
 export async function readAddresses(addresses: readonly string[], pause: Pause): Promise<readonly Reading[]> {
   if (addresses.length === 0) return [];
-  const urls = addresses.map(pageAt);
+  const urls = addresses.map(scrapeAt);
   const first = await readAll(urls);
   if (pause.seconds === 0) return first;
   pause.begins();
@@ -29,7 +29,7 @@ export async function readAddresses(addresses: readonly string[], pause: Pause):
 }
 
 /** `http://10.0.0.1:2381` means its /metrics page. */
-function pageAt(text: string): Address {
+function scrapeAt(text: string): Address {
   const address = Address.read(text);
   if (address === undefined) {
     throw new UsageError(`${hiddenAddress(text)}: is no address`, 'an example of one: http://10.0.0.1:2381/metrics');
@@ -43,7 +43,7 @@ async function readAll(urls: readonly Address[]): Promise<readonly Reading[]> {
       const text = await url.fetchText();
       const atSec = Date.now() / 1000;
       const readings = readText(text, url.host);
-      if (!readings?.some(({ kind }) => kind === 'member-page' || kind === 'apiserver-page')) {
+      if (!readings?.some(({ kind }) => kind === 'member-scrape' || kind === 'apiserver-scrape')) {
         const isPrometheus = readings?.some(({ kind }) => kind === 'recorded-metrics');
         const hint = isPrometheus ? `for a Prometheus, say --prometheus ${url.origin}` : undefined;
         throw new UsageError(`${url}: is no /metrics endpoint of etcd or of a kube-apiserver`, hint);

@@ -36,7 +36,7 @@ export function readFiles(
     const readings = readText(text, source);
     if (readings?.length === 0) return [{ kind: 'unused', source, why: 'nothing in it is about a member' }];
     if (readings !== undefined) {
-      return readings.map((each) => (each.kind === 'member-page' ? { ...each, savedSec } : each));
+      return readings.map((each) => (each.kind === 'member-scrape' ? { ...each, savedSec } : each));
     }
     if (isNamed && text.trim() === '') throw new UsageError(`${source}: is empty`, 'was it saved completely?');
     if (isNamed) throw unknownFormat(text, source);

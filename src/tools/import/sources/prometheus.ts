@@ -3,7 +3,7 @@ import { groupBy } from '../../../engine/index.js';
 import { hiddenAddress } from '../../../words/address.js';
 import { seriesIn, warningsIn } from '../formats/prometheus-answer.js';
 import type { DiskHistory, Gap, Reading } from '../reading.js';
-import { instanceOf, type RecordedSeries, recordedIn, stepsIn, withRecordedPages } from '../recorded.js';
+import { instanceOf, type RecordedSeries, recordedIn, stepsIn, withRecordedScrapes } from '../recorded.js';
 import { Address } from './http.js';
 
 export interface PrometheusQuery {
@@ -35,25 +35,25 @@ const EXAMPLE = 'an example of one: http://10.0.0.9:9090';
  */
 export async function readPrometheus(given: PrometheusQuery): Promise<readonly Reading[]> {
   const query: Asking = { ...given, warnings: [] };
-  const last = await pagesAt(query, query.endSec);
-  if (!last.some(({ kind }) => kind === 'member-page')) {
+  const last = await scrapesAt(query, query.endSec);
+  if (!last.some(({ kind }) => kind === 'member-scrape')) {
     const matching = query.match === '' ? '' : ` that match ${query.match}`;
     const hint = `its page /targets shows which jobs it has`;
     throw new UsageError(`${serverOf(query)}: has no metrics of etcd${matching}`, hint);
   }
-  const [first, disks] = await Promise.all([earliestPages(query), diskHistories(query)]);
+  const [first, disks] = await Promise.all([earliestScrapes(query), diskHistories(query)]);
   return [...first, ...last, ...disks, ...query.warnings];
 }
 
 /** A Prometheus may be younger than the range. */
-async function earliestPages(query: Asking): Promise<readonly Reading[]> {
+async function earliestScrapes(query: Asking): Promise<readonly Reading[]> {
   const stepSec = stepOf(query);
   const seen = await range(query, selector(query, '__name__="etcd_server_has_leader"'), stepSec);
   const firstSec = Math.max(...seen.map(({ values }) => values[0]?.[0] ?? 0));
-  return firstSec >= query.endSec ? [] : pagesAt(query, firstSec);
+  return firstSec >= query.endSec ? [] : scrapesAt(query, firstSec);
 }
 
-async function pagesAt(query: Asking, atSec: number): Promise<readonly Reading[]> {
+async function scrapesAt(query: Asking, atSec: number): Promise<readonly Reading[]> {
   const [found, times] = await Promise.all([
     ask(query, 'query', { query: selector(query, NAMES), time: String(atSec) }),
     // When the values were read, which is up to a scrape's interval earlier.
@@ -66,7 +66,7 @@ async function pagesAt(query: Asking, atSec: number): Promise<readonly Reading[]
   const recorded = recordedIn(found).flatMap((each) =>
     each.kind === 'recorded-metrics' ? [{ ...each, atSec: readSec.get(each.endpoint) ?? atSec }] : [],
   );
-  return withRecordedPages(recorded);
+  return withRecordedScrapes(recorded);
 }
 
 async function diskHistories(query: Asking): Promise<readonly DiskHistory[]> {

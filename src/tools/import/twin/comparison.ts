@@ -105,11 +105,11 @@ const ALIKE = 0.25;
 /** Metrics that both the cluster and its twin have. */
 export function compareWithTwin(
   { members, slowAtTimes }: Pick<ImportedCluster, 'members' | 'slowAtTimes'>,
-  { pages, seconds }: TwinAnswer,
+  { scrapes, seconds }: TwinAnswer,
 ): readonly ComparedMetric[] {
   const twins = new Map(
-    Object.entries(pages).map(([name, page]) => {
-      const now = readExposition(page);
+    Object.entries(scrapes).map(([name, scrape]) => {
+      const now = readExposition(scrape);
       return [name, { now, gained: now, seconds }];
     }),
   );

@@ -9,7 +9,7 @@ import type { ImportedCluster } from '../imported.js';
 export interface TwinAnswer {
   readonly seconds: number;
   /** By member: its /metrics page at the end. */
-  readonly pages: Readonly<Record<string, string>>;
+  readonly scrapes: Readonly<Record<string, string>>;
   /** Entries of the log that its members wrote with one fsync, on average, without those before the workload. */
   readonly entriesPerFsync: number;
 }
@@ -108,11 +108,11 @@ function observe(observations: Observations): (output: RunOutput) => TwinAnswer 
       // Every member writes every entry.
       entriesPerFsync: batches.length / sum(batches, (batch) => 1 / batch),
       seconds: result.metrics['virtual_time']!.value,
-      pages: Object.fromEntries(
+      scrapes: Object.fromEntries(
         registries.map(({ member, registry }) => {
-          const page = metricsPage(registry).filter((line) => !MEASURED_HERE.test(line));
+          const scrape = metricsPage(registry).filter((line) => !MEASURED_HERE.test(line));
           const cpu = `process_cpu_seconds_total ${result.metrics[`cpu_${member}`]?.value ?? 0}`;
-          return [member, [...page, cpu, ...times.linesOf(member)].join('\n')];
+          return [member, [...scrape, cpu, ...times.linesOf(member)].join('\n')];
         }),
       ),
     };

@@ -10,7 +10,7 @@ import type { Reading } from '../../../../src/tools/import/reading.js';
 import { readFiles, readText } from '../../../../src/tools/import/sources/files.js';
 import { measured } from '../../../measurements.js';
 import { page } from '../pages.js';
-import { pagesOf } from '../simulated-pages.js';
+import { scrapesOf } from '../simulated-scrapes.js';
 
 const named = (explanation: Explanation): string =>
   explanation.kind === 'found' ? explanation.findings[0].name : explanation.kind;
@@ -31,7 +31,7 @@ const INCIDENTS: readonly (readonly [name: string, settings: Readonly<Record<str
 
 describe('simulated incidents', () => {
   it.each(INCIDENTS)('%s is recognized', (name, settings) => {
-    expect(causeIn(pagesOf(name, { seed: '31', 'stop.after': '15s', ...settings }))).toBe(name);
+    expect(causeIn(scrapesOf(name, { seed: '31', 'stop.after': '15s', ...settings }))).toBe(name);
   });
 
   it('every cause has a scenario that reproduces it', () => {
@@ -44,7 +44,7 @@ describe('simulated incidents', () => {
 
 it('a member that hangs is no slow disk, also if it leads', () => {
   const explanation = explain(
-    measuredMembers(pagesOf('hanging-member', { 'cluster.leader': 'm3', 'stop.after': '20s' })),
+    measuredMembers(scrapesOf('hanging-member', { 'cluster.leader': 'm3', 'stop.after': '20s' })),
   );
   const names = explanation.kind === 'found' ? explanation.findings.map(({ name }) => name) : [];
   expect(names).toEqual(['hanging-member']);
@@ -81,7 +81,7 @@ describe('nothing is wrong only if', () => {
 });
 
 it('says in a dozen lines at most which member is to blame', () => {
-  const members = measuredMembers(pagesOf('slow-follower-disk', { 'stop.after': '15s' }));
+  const members = measuredMembers(scrapesOf('slow-follower-disk', { 'stop.after': '15s' }));
   const text = explanationText(explain(members), members);
   expect(text).toContain('m1');
   expect(text.trim().split('\n').length).toBeLessThanOrEqual(12);

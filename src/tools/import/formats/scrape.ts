@@ -1,10 +1,10 @@
 import { UsageError } from '../../../cli/failure.js';
 import { readExposition } from '../exposition.js';
-import type { ApiserverPage, MemberPage } from '../reading.js';
+import type { ApiserverScrape, MemberScrape } from '../reading.js';
 import type { Samples } from '../samples.js';
 import type { Format } from './format.js';
 
-export const metricsPage: Format = {
+export const scrapeFormat: Format = {
   summary: 'a scrape of the /metrics of a member or of a kube-apiserver',
   get: '`curl http://10.0.0.1:2381/metrics`, once or twice; `kubectl get --raw /metrics`',
   tells: 'disks, RTTs, requests, sizes, watchers, release, leader; of an apiserver, the requests by resource',
@@ -12,10 +12,10 @@ export const metricsPage: Format = {
     // A Prometheus names the process in each line.
     if (/^(?:etcd|process)_\w+\{.*\binstance="/m.test(text)) return undefined;
     const found = byFile(text, source).flatMap((file) =>
-      pagesIn(file.text).flatMap((page) => {
-        const { whole, warning } = withoutCut(page, file.source);
-        const atSec = timeOf(page);
-        return pagesOf(readExposition(whole), file.source).map((each, i) => ({
+      scrapesIn(file.text).flatMap((scrape) => {
+        const { whole, warning } = withoutCut(scrape, file.source);
+        const atSec = timeOf(scrape);
+        return scrapesOf(readExposition(whole), file.source).map((each, i) => ({
           ...each,
           atSec,
           ...(i === 0 && { warning }),
@@ -23,16 +23,16 @@ export const metricsPage: Format = {
       }),
     );
     if (found.length > 0) return found;
-    const isPage = /^# TYPE \w+ (?:counter|gauge|histogram|summary|untyped)$/m.test(text);
-    return isPage
+    const isScrape = /^# TYPE \w+ (?:counter|gauge|histogram|summary|untyped)$/m.test(text);
+    return isScrape
       ? [{ kind: 'unused', source, why: 'metrics of another program than etcd and kube-apiserver' }]
       : undefined;
   },
 };
 
 /** Behind a value, there may be the time of the scrape: in ms, or in seconds as in OpenMetrics. */
-function timeOf(page: string): number | undefined {
-  const time = Number(/^(?:etcd|go|process)_\w+(?:\{.*\})? \S+ (\d{10,13}(?:\.\d+)?)$/m.exec(page)?.[1]);
+function timeOf(scrape: string): number | undefined {
+  const time = Number(/^(?:etcd|go|process)_\w+(?:\{.*\})? \S+ (\d{10,13}(?:\.\d+)?)$/m.exec(scrape)?.[1]);
   return Number.isNaN(time) ? undefined : time / (time > 1e11 ? 1000 : 1);
 }
 
@@ -60,20 +60,20 @@ function byFile(text: string, source: string): readonly { readonly source: strin
  * Somebody may have put the scrapes of all members into one file. The next one begins where a heading comes again, even in the middle of a
  * line; in a text without headings, where a series does.
  */
-function pagesIn(text: string): readonly string[] {
+function scrapesIn(text: string): readonly string[] {
   const hasHeadings = /^# (?:HELP|TYPE) /m.test(text);
-  const pages: string[][] = [[]];
+  const scrapes: string[][] = [[]];
   let seen = new Set<string>();
   for (const part of text.split(hasHeadings ? /(?=# (?:HELP|TYPE) [\w:]+ )/ : /^/m)) {
     const key = (hasHeadings ? /^# \w+ [\w:]+ / : /^(?:etcd|go|process)_\w+(?:\{.*\})? /).exec(part)?.[0];
     if (key !== undefined && seen.has(key)) {
-      pages.push([]);
+      scrapes.push([]);
       seen = new Set();
     }
     if (key !== undefined) seen.add(key);
-    pages.at(-1)!.push(part);
+    scrapes.at(-1)!.push(part);
   }
-  return pages.map((parts) => parts.join(''));
+  return scrapes.map((parts) => parts.join(''));
 }
 
 /**
@@ -81,12 +81,12 @@ function pagesIn(text: string): readonly string[] {
  *
  * @returns nothing if these are the metrics of another program
  */
-export function pagesOf(samples: Samples, source: string): readonly (MemberPage | ApiserverPage)[] {
+export function scrapesOf(samples: Samples, source: string): readonly (MemberScrape | ApiserverScrape)[] {
   const isMember = samples.has('etcd_server_has_leader') || samples.has('etcd_disk_wal_fsync_duration_seconds_bucket');
   const isApiserver = samples.has('etcd_request_duration_seconds_count');
   return [
-    ...(isMember ? [{ kind: 'member-page', source, samples } as const] : []),
-    ...(isApiserver ? [{ kind: 'apiserver-page', source, samples } as const] : []),
+    ...(isMember ? [{ kind: 'member-scrape', source, samples } as const] : []),
+    ...(isApiserver ? [{ kind: 'apiserver-scrape', source, samples } as const] : []),
   ];
 }
 
@@ -112,16 +112,16 @@ const ENDING = /^(?:process_start_time_seconds|promhttp_\w+)[{ ]/m;
  * @returns what can be trusted, and a warning if something may be missing
  * @throws UsageError if a scrape with headings is certainly cut off
  */
-function withoutCut(page: string, source: string): { readonly whole: string; readonly warning?: string } {
-  const lines = page.trimEnd().split('\n');
+function withoutCut(scrape: string, source: string): { readonly whole: string; readonly warning?: string } {
+  const lines = scrape.trimEnd().split('\n');
   const last = lines.at(-1)!;
   const place = `${source}:${lines.length}`;
-  const hasEnd = /\s$/.test(page);
-  const endsEarly = BEGINNING.test(page) && !ENDING.test(page);
+  const hasEnd = /\s$/.test(scrape);
+  const endsEarly = BEGINNING.test(scrape) && !ENDING.test(scrape);
   const isHalf = HALF.test(last) || BUCKET.test(last) || (!hasEnd && HALF_NUMBER.test(last));
   if (
-    /^# (?:HELP|TYPE) /m.test(page) &&
-    (isHalf || (endsEarly && pagesOf(readExposition(page), source).length === 0))
+    /^# (?:HELP|TYPE) /m.test(scrape) &&
+    (isHalf || (endsEarly && scrapesOf(readExposition(scrape), source).length === 0))
   ) {
     throw new UsageError(
       `${place}: the scrape is cut off here: "${last.slice(0, 100)}"`,
@@ -132,10 +132,10 @@ function withoutCut(page: string, source: string): { readonly whole: string; rea
     const warning = `${place}: the scrape ${isHalf ? 'is' : 'may be'} cut off, since its last line has no end; not used: ${last.slice(0, 100)}`;
     return { whole: lines.slice(0, -1).join('\n'), warning };
   }
-  if (BUCKET.test(last)) return { whole: page, warning: `${place}: the scrape is cut off inside a histogram` };
-  if (!endsEarly) return { whole: page };
+  if (BUCKET.test(last)) return { whole: scrape, warning: `${place}: the scrape is cut off inside a histogram` };
+  if (!endsEarly) return { whole: scrape };
   return {
-    whole: page,
+    whole: scrape,
     warning: `${place}: the scrape is cut off here, or was filtered: it ends before process_start_time_seconds`,
   };
 }

@@ -2,13 +2,13 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { runScenario } from '../../../src/run/index.js';
 import { parseScenario } from '../../../src/scenario/index.js';
-import type { MemberPage } from '../../../src/tools/import/reading.js';
+import type { MemberScrape } from '../../../src/tools/import/reading.js';
 import { type Labels, Samples } from '../../../src/tools/import/samples.js';
 
 const INCIDENTS = fileURLToPath(new URL('../../../scenarios/incidents/', import.meta.url));
 
 /** Every member's metrics at the start and at the end of an incident, as a Prometheus would have read them. */
-export function pagesOf(incident: string, settings: Readonly<Record<string, string>> = {}): readonly MemberPage[] {
+export function scrapesOf(incident: string, settings: Readonly<Record<string, string>> = {}): readonly MemberScrape[] {
   const set = Object.entries(settings).map(([path, value]) => ({ path, value }));
   const parsed = parseScenario(readFileSync(`${INCIDENTS}${incident}.yaml`), `${incident}.yaml`, { set });
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.errors));
@@ -24,7 +24,7 @@ export function pagesOf(incident: string, settings: Readonly<Record<string, stri
     ...new Set(lines.filter(({ labels }) => labels['job'] === 'etcd').map(({ labels }) => labels['instance']!)),
   ];
   return names.flatMap((endpoint) =>
-    [0, timesMs.length - 1].map((at): MemberPage => {
+    [0, timesMs.length - 1].map((at): MemberScrape => {
       const own = lines.filter(({ labels, values }) => labels['instance'] === endpoint && !Number.isNaN(values[at]));
       const series = own.map(({ name, labels, values }): readonly [string, Labels, number] => [
         name,
@@ -32,7 +32,7 @@ export function pagesOf(incident: string, settings: Readonly<Record<string, stri
         values[at]!,
       ]);
       return {
-        kind: 'member-page',
+        kind: 'member-scrape',
         source: endpoint,
         endpoint,
         atSec: timesMs[at]! / 1000,
