@@ -4,7 +4,7 @@ import { percentText } from '../../../words/number.js';
 import type { MeasuredMember } from '../members.js';
 import { FAILED_MS, type Finding, NOTICED_MS } from './causes/cause.js';
 import { LEFT, SHOWN } from './causes/index.js';
-import { type ClusterVitals, type MemberVitals, sumOf, vitalsOf } from './vitals.js';
+import { type ClusterIndicators, indicatorsOf, type MemberIndicators, sumOf } from './indicators.js';
 
 interface NamedFinding extends Finding {
   /** The cause's name. */
@@ -14,15 +14,15 @@ interface NamedFinding extends Finding {
 /** Diagnoses a cluster from its metrics. */
 export type Explanation =
   | { readonly kind: 'no-metrics' }
-  | { readonly kind: 'healthy'; readonly vitals: ClusterVitals }
+  | { readonly kind: 'healthy'; readonly indicators: ClusterIndicators }
   /** Requests are slow or fail, and no cause explains it. */
-  | { readonly kind: 'unknown'; readonly vitals: ClusterVitals; readonly waitMs: number }
+  | { readonly kind: 'unknown'; readonly indicators: ClusterIndicators; readonly waitMs: number }
   /** The average request is fast, but something was not as it should be. */
-  | { readonly kind: 'unsettled'; readonly vitals: ClusterVitals; readonly signs: readonly Sign[] }
+  | { readonly kind: 'unsettled'; readonly indicators: ClusterIndicators; readonly signs: readonly Sign[] }
   /** The causes that users would notice, the worst first. */
   | {
       readonly kind: 'found';
-      readonly vitals: ClusterVitals;
+      readonly indicators: ClusterIndicators;
       readonly findings: readonly [NamedFinding, ...NamedFinding[]];
     };
 
@@ -35,23 +35,23 @@ const ROUGHLY = 2.5;
  * Each cause says how much longer requests take because of it, from the metrics that it changes. The largest wins.
  */
 export function explain(members: readonly MeasuredMember[]): Explanation {
-  const vitals = vitalsOf(members);
-  if (vitals === undefined) return { kind: 'no-metrics' };
+  const indicators = indicatorsOf(members);
+  if (indicators === undefined) return { kind: 'no-metrics' };
   const named = (causes: typeof SHOWN, unexplainedMs: number): readonly NamedFinding[] =>
     causes.flatMap(({ name, find }) => {
-      const finding = find(vitals, unexplainedMs);
+      const finding = find(indicators, unexplainedMs);
       const matters = finding !== undefined && (finding.waitMs >= NOTICED_MS || finding.isSerious);
       return matters ? [{ name, ...finding }] : [];
     });
   const shown = named(SHOWN, 0);
   const explainedMs = sum(shown, ({ waitMs }) => waitMs);
-  const observedMs = observedWaitMs(vitals, explainedMs);
+  const observedMs = observedWaitMs(indicators, explainedMs);
   const unexplainedMs = observedMs > ROUGHLY * explainedMs ? observedMs - explainedMs : 0;
   const [first, ...others] = [...shown, ...named(LEFT, unexplainedMs)].sort((a, b) => b.waitMs - a.waitMs);
-  if (first !== undefined) return { kind: 'found', vitals, findings: [first, ...others] };
-  if (unexplainedMs >= NOTICED_MS) return { kind: 'unknown', vitals, waitMs: unexplainedMs };
-  const signs = signsIn(vitals);
-  return signs.length === 0 ? { kind: 'healthy', vitals } : { kind: 'unsettled', vitals, signs };
+  if (first !== undefined) return { kind: 'found', indicators, findings: [first, ...others] };
+  if (unexplainedMs >= NOTICED_MS) return { kind: 'unknown', indicators, waitMs: unexplainedMs };
+  const signs = signsIn(indicators);
+  return signs.length === 0 ? { kind: 'healthy', indicators } : { kind: 'unsettled', indicators, signs };
 }
 
 /** Minimum number of pending writes for an estimate. */
@@ -64,7 +64,7 @@ const SLOW_MS = 500;
 const EXPECTED_MS = 50;
 
 /** How long the average request takes, whatever the reason. */
-function observedWaitMs({ members, seconds }: ClusterVitals, explainedMs: number): number {
+function observedWaitMs({ members, seconds }: ClusterIndicators, explainedMs: number): number {
   const pending = sumOf(members, (member) => member.pending);
   const writesPerMs = Math.max(...members.map(({ writes }) => writes)) / seconds / 1000;
   // Little's law: requests in flight = arrival rate x latency.
@@ -91,7 +91,7 @@ const ENOUGH = 10;
 const HOUR_SEC = 3600;
 const SLOW_SHARE = 0.01;
 
-function signsIn(cluster: ClusterVitals): readonly Sign[] {
+function signsIn(cluster: ClusterIndicators): readonly Sign[] {
   const { members, seconds } = cluster;
   const signs: Sign[] = [];
   const uneven = slowestToAnswer(cluster);
@@ -121,11 +121,11 @@ function signsIn(cluster: ClusterVitals): readonly Sign[] {
 }
 
 /** The member whose clients wait longest, if they wait clearly longer than others. */
-function slowestToAnswer({ members }: ClusterVitals) {
+function slowestToAnswer({ members }: ClusterIndicators) {
   const methods = new Set(members.flatMap(({ handlingMs }) => [...handlingMs.keys()]));
   const found = [...methods].flatMap((method) => {
     const times = members
-      .map(({ name, handlingMs }: MemberVitals) => ({ name, method, ms: handlingMs.get(method) ?? Number.NaN }))
+      .map(({ name, handlingMs }: MemberIndicators) => ({ name, method, ms: handlingMs.get(method) ?? Number.NaN }))
       .filter(({ ms }) => !Number.isNaN(ms))
       .sort((a, b) => b.ms - a.ms);
     const [slowest, next] = times;

@@ -2,7 +2,7 @@ import { millisecondsText } from '../../../words/duration.js';
 import { whatWasRead } from '../imported.js';
 import type { MeasuredMember } from '../members.js';
 import type { Explanation } from './explain.js';
-import type { ClusterVitals } from './vitals.js';
+import type { ClusterIndicators } from './indicators.js';
 
 /** Further causes that are named. */
 const MORE = 3;
@@ -14,7 +14,7 @@ export function explanationText(explanation: Explanation, members: readonly Meas
     case 'no-metrics':
       return "These sources show nothing about the cluster's health. Add the members' logs, or two scrapes of every member, a minute apart.\n";
     case 'healthy':
-      return `${read}, nothing is wrong: ${figures(explanation.vitals)}.\n`;
+      return `${read}, nothing is wrong: ${figures(explanation.indicators)}.\n`;
     case 'unsettled':
       return [
         `${read}, the average request was fast, but there are warning signs:`,
@@ -28,7 +28,7 @@ export function explanationText(explanation: Explanation, members: readonly Meas
     case 'unknown':
       return [
         `${read}, requests take about ${millisecondsText(explanation.waitMs)} longer than they should, and no cause that import knows explains it.`,
-        `It is not the disks, the RTTs or the quota: ${figures(explanation.vitals)}.`,
+        `It is not the disks, the RTTs or the quota: ${figures(explanation.indicators)}.`,
         "Compare two scrapes of every member while it happens, and look at the members' logs.",
         '',
       ].join('\n');
@@ -50,7 +50,7 @@ export function explanationText(explanation: Explanation, members: readonly Meas
 }
 
 /** What was looked at, in half a sentence. */
-function figures({ members }: ClusterVitals): string {
+function figures({ members }: ClusterIndicators): string {
   const slowest = Math.max(...members.map(({ fsync }) => fsync.p99Ms));
   const changes = Math.max(...members.map(({ leaderChanges }) => leaderChanges));
   const leader =

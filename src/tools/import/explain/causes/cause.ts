@@ -1,4 +1,4 @@
-import type { ClusterVitals } from '../vitals.js';
+import type { ClusterIndicators } from '../indicators.js';
 
 /** What a cause would do to this cluster, judging by the metrics that it changes. */
 export interface Finding {
@@ -21,7 +21,7 @@ export interface Cause {
    * @param unexplainedMs how much longer requests take than all causes with metrics of their own explain
    * @returns undefined if the metrics do not show it
    */
-  find(cluster: ClusterVitals, unexplainedMs: number): Finding | undefined;
+  find(cluster: ClusterIndicators, unexplainedMs: number): Finding | undefined;
 }
 
 /** The latency that a failed request is counted as. etcd's own limit is 7 s. */

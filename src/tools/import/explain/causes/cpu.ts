@@ -1,6 +1,6 @@
 import { millisecondsText } from '../../../../words/duration.js';
 import { percentText } from '../../../../words/number.js';
-import { type ClusterVitals, type MemberVitals, sumOf } from '../vitals.js';
+import { type ClusterIndicators, type MemberIndicators, sumOf } from '../indicators.js';
 import type { Cause } from './cause.js';
 import { standstillOf } from './standstill.js';
 
@@ -21,13 +21,13 @@ const BATCH = 2.5;
 const FREE = 0.3;
 
 /** How long requests wait for the CPUs of the busiest member, as in a queue with one server. */
-function cpuWaitMs({ members }: ClusterVitals): number {
+function cpuWaitMs({ members }: ClusterIndicators): number {
   const share = Math.min(Math.max(...members.map(({ cpuShare }) => cpuShare)), 0.99);
   return (SLICE_MS * share) / (1 - share);
 }
 
 /** Whether members are slow at what needs nothing but a CPU. */
-export function isSlowInMemory({ members, leader }: ClusterVitals): boolean {
+export function isSlowInMemory({ members, leader }: ClusterIndicators): boolean {
   // Without a leader, writes wait for one.
   if (members.some(({ leaderChanges }) => leaderChanges > 1)) return false;
   return (
@@ -37,13 +37,13 @@ export function isSlowInMemory({ members, leader }: ClusterVitals): boolean {
   );
 }
 
-function isBatching({ fsync, writes, seconds }: MemberVitals): boolean {
+function isBatching({ fsync, writes, seconds }: MemberIndicators): boolean {
   const busy = (fsync.count * fsync.meanMs) / 1000 / seconds;
   return writes > BATCH * fsync.count && busy < 1 - FREE;
 }
 
 /** The share of the members' CPU time that goes into large responses. */
-function answersShare({ members }: ClusterVitals): number {
+function answersShare({ members }: ClusterIndicators): number {
   const cpuSec = sumOf(members, (member) => member.cpuSec);
   return cpuSec === 0 ? 0 : Math.min((sumOf(members, ({ sentBytes }) => sentBytes) * SEC_PER_BYTE) / cpuSec, 1);
 }

@@ -1,6 +1,6 @@
 import { millisecondsText } from '../../../../words/duration.js';
 import { percentText } from '../../../../words/number.js';
-import { type ClusterVitals, sumOf } from '../vitals.js';
+import { type ClusterIndicators, sumOf } from '../indicators.js';
 import { type Cause, FAILED_MS } from './cause.js';
 
 /** Writes are refused until someone makes room, even if the file is a little below the quota. */
@@ -36,7 +36,7 @@ export const fullQuota: Cause = {
 
 export const defragmentation: Cause = {
   name: 'defragmentation',
-  find({ members, size }: ClusterVitals) {
+  find({ members, size }: ClusterIndicators) {
     const longest = [...members].sort((a, b) => b.defragmentation.waitMs - a.defragmentation.waitMs)[0]!;
     const { count, meanMs, waitMs } = longest.defragmentation;
     if (count === 0) return undefined;

@@ -1,5 +1,5 @@
 import { millisecondsText } from '../../../../words/duration.js';
-import type { ClusterVitals, MemberVitals } from '../vitals.js';
+import type { ClusterIndicators, MemberIndicators } from '../indicators.js';
 import type { Cause, Finding } from './cause.js';
 import { standstillOf } from './standstill.js';
 
@@ -10,7 +10,7 @@ const CHANGING = 20;
 const GOOD_MS = 10;
 
 interface SlowDisk {
-  readonly member: MemberVitals;
+  readonly member: MemberIndicators;
   readonly isLeader: boolean;
   readonly isAll: boolean;
   /** Whether it is only slow at times. */
@@ -24,7 +24,7 @@ interface SlowDisk {
  *
  * If all members have the same fsync tail but a fast median, the cause is CPU contention.
  */
-function slowestDisk(cluster: ClusterVitals): SlowDisk | undefined {
+function slowestDisk(cluster: ClusterIndicators): SlowDisk | undefined {
   const { members, leader } = cluster;
   const still = standstillOf(cluster)?.member;
   const sorted = members.filter((each) => each !== still).sort((a, b) => b.fsync.waitMs - a.fsync.waitMs);
@@ -39,7 +39,7 @@ function slowestDisk(cluster: ClusterVitals): SlowDisk | undefined {
   return { member, isLeader, isAll, isChanging, waitMs: member.fsync.waitMs - usualMs };
 }
 
-function evidenceOf({ members }: ClusterVitals, { member, isChanging }: SlowDisk): Finding['evidence'] {
+function evidenceOf({ members }: ClusterIndicators, { member, isChanging }: SlowDisk): Finding['evidence'] {
   const { meanMs, medianMs, longestMs } = member.fsync;
   const others = members
     .filter((other) => other !== member)

@@ -1,10 +1,10 @@
 import { median } from '../../../../run/sweep/statistics.js';
 import { millisecondsText } from '../../../../words/duration.js';
-import type { ClusterVitals, MemberVitals } from '../vitals.js';
+import type { ClusterIndicators, MemberIndicators } from '../indicators.js';
 import type { Cause } from './cause.js';
 
 /** The round trip that every write takes: from the leader to the nearest members that are a majority with it. */
-export function majorityTripMs({ leader, members, size }: ClusterVitals): number {
+export function majorityTripMs({ leader, members, size }: ClusterIndicators): number {
   const trips = leader?.roundTripsMs ?? members.find(({ roundTripsMs }) => roundTripsMs.length > 0)?.roundTripsMs ?? [];
   return trips[Math.max(Math.floor(size / 2) - 1, 0)] ?? 0;
 }
@@ -13,7 +13,7 @@ export function majorityTripMs({ leader, members, size }: ClusterVitals): number
 const FARTHER = 3;
 
 interface FarMember {
-  readonly member: MemberVitals;
+  readonly member: MemberIndicators;
   /** To the nearest other member. */
   readonly tripMs: number;
   /** The same for the others. */
@@ -21,7 +21,7 @@ interface FarMember {
 }
 
 /** The member that is away from all others while those are close to each other. */
-export function farMemberOf({ members }: ClusterVitals): FarMember | undefined {
+export function farMemberOf({ members }: ClusterIndicators): FarMember | undefined {
   const nearest = members
     .filter(({ answersMs }) => answersMs.length > 1)
     .map((member) => ({ member, tripMs: member.answersMs[0]! }))

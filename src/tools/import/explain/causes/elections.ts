@@ -1,5 +1,5 @@
 import { millisecondsText } from '../../../../words/duration.js';
-import { type ClusterVitals, sumOf } from '../vitals.js';
+import { type ClusterIndicators, sumOf } from '../indicators.js';
 import { type Cause, FAILED_MS } from './cause.js';
 import { majorityTripMs } from './distance.js';
 
@@ -29,14 +29,14 @@ export const shortElectionTimeout: Cause = {
   },
 };
 
-export function changesOf({ members }: ClusterVitals): number {
+export function changesOf({ members }: ClusterIndicators): number {
   return Math.max(...members.map(({ leaderChanges }) => leaderChanges));
 }
 
 /** With etcd's defaults, a cluster needs 1.3 s on average to notice that its leader is gone (pairs/). */
 const ELECTION_SEC = 1.3;
 
-export function leaderlessShare(cluster: ClusterVitals): number {
+export function leaderlessShare(cluster: ClusterIndicators): number {
   return Math.min((changesOf(cluster) * ELECTION_SEC) / cluster.seconds, 1);
 }
 

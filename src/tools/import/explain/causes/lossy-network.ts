@@ -1,5 +1,5 @@
 import { percentText } from '../../../../words/number.js';
-import { sumOf } from '../vitals.js';
+import { sumOf } from '../indicators.js';
 import { type Cause, FAILED_MS } from './cause.js';
 import { isSlowInMemory } from './cpu.js';
 import { majorityTripMs } from './distance.js';

@@ -1,18 +1,18 @@
 import { millisecondsText } from '../../../../words/duration.js';
 import { percentText } from '../../../../words/number.js';
-import { type ClusterVitals, type MemberVitals, sumOf } from '../vitals.js';
+import { type ClusterIndicators, type MemberIndicators, sumOf } from '../indicators.js';
 import type { Cause, Finding } from './cause.js';
 import { farMemberOf } from './distance.js';
 
 /** A member whose process did nothing at times. Its disk seems slow then, and its network too. */
 interface Standstill {
-  readonly member: MemberVitals;
+  readonly member: MemberIndicators;
   /** Of the time. */
   readonly share: number;
   readonly evidence: string;
 }
 
-export function standstillOf(cluster: ClusterVitals): Standstill | undefined {
+export function standstillOf(cluster: ClusterIndicators): Standstill | undefined {
   return idleMember(cluster) ?? lateLeader(cluster) ?? silentMember(cluster);
 }
 
@@ -24,7 +24,7 @@ const TOGETHER_SEC = 3;
 /** Minimum write load for this comparison: idle databases differ by chance. */
 const BUSY = 0.3;
 
-function idleMember({ members }: ClusterVitals): Standstill | undefined {
+function idleMember({ members }: ClusterIndicators): Standstill | undefined {
   const working = members
     // A member that is defragmented stalls, too.
     .filter(({ defragmentation }) => defragmentation.count === 0)
@@ -43,7 +43,7 @@ function idleMember({ members }: ClusterVitals): Standstill | undefined {
   };
 }
 
-const fsyncShare = ({ fsync, seconds }: MemberVitals): number => (fsync.count * fsync.meanMs) / 1000 / seconds;
+const fsyncShare = ({ fsync, seconds }: MemberIndicators): number => (fsync.count * fsync.meanMs) / 1000 / seconds;
 
 /** A leader sends up to three heartbeats too late while an fsync takes half a second. */
 const PER_FSYNC = 3;
@@ -52,7 +52,7 @@ const ENOUGH_LATE = 5;
 /** What a late heartbeat says about the time before it: at least two intervals. */
 const LATE_SEC = 0.2;
 
-function lateLeader({ members }: ClusterVitals): Standstill | undefined {
+function lateLeader({ members }: ClusterIndicators): Standstill | undefined {
   const member = [...members].sort((a, b) => b.heartbeatFailures - a.heartbeatFailures)[0]!;
   const { heartbeatFailures: late, fsync, seconds } = member;
   if (late < ENOUGH_LATE || late <= PER_FSYNC * fsync.longCount) return undefined;
@@ -71,7 +71,7 @@ const SEVERAL = 3;
 const FAST_MS = 20;
 
 /** The member that responds late to probes, although its own probes are fast, and that has the longest fsyncs too. */
-function silentMember(cluster: ClusterVitals): Standstill | undefined {
+function silentMember(cluster: ClusterIndicators): Standstill | undefined {
   const far = farMemberOf(cluster);
   if (far === undefined || far.tripMs < SILENT_MS) return undefined;
   const { member, tripMs } = far;
@@ -105,7 +105,7 @@ export const hangingMember: Cause = {
 };
 
 /** With almost no writes, the other members' probes are the only evidence. */
-function slowToAnswer(cluster: ClusterVitals): Finding | undefined {
+function slowToAnswer(cluster: ClusterIndicators): Finding | undefined {
   const far = farMemberOf(cluster);
   if (far === undefined || !far.member.keepsWaiting) return undefined;
   const { member, tripMs, usualMs } = far;
@@ -113,7 +113,7 @@ function slowToAnswer(cluster: ClusterVitals): Finding | undefined {
   return { waitMs: tripMs, evidence: [evidence], ...about(member) };
 }
 
-function about({ name, isLeader }: MemberVitals): Pick<Finding, 'what' | 'helps'> {
+function about({ name, isLeader }: MemberIndicators): Pick<Finding, 'what' | 'helps'> {
   return {
     what: `${name} stalls repeatedly. ${isLeader ? 'It leads, so every request waits.' : 'Only the clients that are connected to it wait.'}`,
     helps:

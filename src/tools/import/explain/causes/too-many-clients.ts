@@ -1,4 +1,4 @@
-import { sumOf } from '../vitals.js';
+import { sumOf } from '../indicators.js';
 import { type Cause, FAILED_MS } from './cause.js';
 import { fullQuota } from './database.js';
 

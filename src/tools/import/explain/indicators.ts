@@ -8,7 +8,7 @@ import type { MeasuredMember } from '../members.js';
 import type { Labels, Samples } from '../samples.js';
 
 /** The metrics of a member that show whether it is healthy. Counts are what the counters gained. */
-export interface MemberVitals {
+export interface MemberIndicators {
   readonly name: string;
   readonly isLeader: boolean;
   readonly seconds: number;
@@ -51,10 +51,10 @@ export interface MemberVitals {
   readonly handlingMs: ReadonlyMap<string, number>;
 }
 
-export interface ClusterVitals {
-  readonly members: readonly MemberVitals[];
+export interface ClusterIndicators {
+  readonly members: readonly MemberIndicators[];
   /** The member that leads now; undefined if there is none, or its metrics are missing. */
-  readonly leader: MemberVitals | undefined;
+  readonly leader: MemberIndicators | undefined;
   readonly size: number;
   readonly seconds: number;
 }
@@ -63,7 +63,7 @@ export interface ClusterVitals {
 const ASSUMED_SEC = 60;
 
 /** What the members' metrics say about their health. @returns undefined if there are none, or their interval is unknown */
-export function vitalsOf(all: readonly MeasuredMember[]): ClusterVitals | undefined {
+export function indicatorsOf(all: readonly MeasuredMember[]): ClusterIndicators | undefined {
   const leading = leaderOf(all)?.value;
   const { us, otherwise, waiting } = probedRoundTrips(all);
   // If the metrics fit two distances, the longer one explains more.
@@ -114,7 +114,7 @@ export function vitalsOf(all: readonly MeasuredMember[]): ClusterVitals | undefi
         keepsWaiting: toIt.length > 0 && toIt.every(([pair]) => waiting.has(pair)),
         activity: commitSec / seconds,
         handlingMs: handlingMs(gained),
-      } satisfies MemberVitals,
+      } satisfies MemberIndicators,
     ];
   });
   if (members.length === 0) return undefined;
@@ -154,7 +154,7 @@ function inMilliseconds({ gained }: MeasuredMember, metric: string, seconds: num
   return stallOf(buckets, (gained.value(`${metric}_sum`) ?? 0) / 1000, seconds);
 }
 
-export function sumOf(members: readonly MemberVitals[], of: (member: MemberVitals) => number): number {
+export function sumOf(members: readonly MemberIndicators[], of: (member: MemberIndicators) => number): number {
   return sum(members, (member) => of(member));
 }
 
