@@ -5,7 +5,7 @@ import type { MetricVerdict } from '../../run/verify/agreement.js';
 import { MILESTONES } from '../../run/verify/observed.js';
 import { RAW_MEASUREMENTS } from './measurements.js';
 
-/* The scores of trials that were predicted first. They are read, never computed again, so no correction of the model improves them. */
+/* The scores of trials that were predicted first, or held out. They are read, never computed again, so no correction of the model improves them. */
 
 /** What a side does not have is null. */
 type Scored = Pick<MetricVerdict, 'metric' | 'outcome'> & Record<'measured' | 'simulated', number | null>;

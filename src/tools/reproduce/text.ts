@@ -39,7 +39,7 @@ export function reproduceText(suites: readonly SuiteOutcome[], color: Colors, { 
 /** How well the simulator has predicted, for other questions too. */
 function questionsText(color: Colors): string {
   const { head, rows } = questionTable();
-  return renderTable({ head: ['predicted first', ...head.slice(1)], rows, right: [1, 2, 3, 4, 5] }, color);
+  return renderTable({ head: ['out-of-sample check', ...head.slice(1)], rows, right: [1, 2, 3, 4, 5] }, color);
 }
 
 function rowsThatAreOff({ suite, skipped, rows }: SuiteOutcome, color: Colors): string {
