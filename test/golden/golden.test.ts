@@ -34,7 +34,7 @@ function asText({ manifest: _manifest, ...result }: RunResult): string {
 
 /** What it should answer, and a part of the reason, for some of the scenarios that ship. */
 const EXPECTED_VERDICTS = new Map<string, readonly [answer: string | RegExp, reason: string]>([
-  ['leader-crash', [/^It is up after \d+ s\.$/, 'was elected at']],
+  ['leader-crash', [/^The control plane is up after \d+ s\.$/, 'was elected at']],
   ['hello', ['A request takes 45 ms.', '32 ms through the leader, 53 ms through a follower.']],
   ['balancer-recovery', [/^No write succeeded for/, 'requests failed']],
   ['balancer-lost-third', [/^\d+ of 900 requests failed\.$/, 'all to m2']],

@@ -3,7 +3,7 @@ import type { ResolvedScenario } from '../../scenario/config.js';
 
 /** What a run says, in words. */
 export interface Verdict {
-  /** The answer, short enough for the largest type on the page: `It is up after 67 s.` */
+  /** The answer, short enough for the largest type on the page: `A write takes 31 ms.` */
   readonly answer: string;
   /** What else was observed; empty if there is nothing to add. */
   readonly reason: string;

@@ -27,10 +27,11 @@ export function goalVerdict(
       figure: undefined,
     };
   }
+  const subject = workload.kind === 'trace-replay' ? 'The recording' : 'The workload';
   const [done, open] =
-    workload.kind === 'trace-replay'
-      ? ['The recording takes', 'The recording is not over after']
-      : ['It is up after', 'It is not up after'];
+    workload.kind === 'kube-apiserver-init' || summary.isApi
+      ? ['The control plane is up after', 'The control plane is not up after']
+      : [`${subject} takes`, `${subject} is not over after`];
   const count = sum(summary.routes, (route) => route.count);
   const [leaderUs, followerUs] = mediansOf(summary, 'txn');
   const only = leaderUs ?? followerUs;
