@@ -53,10 +53,10 @@ function labelsOf(cells: SweptScenario['cells']): (axis: string, value: string) 
 }
 
 function noteFor({ length }: readonly DifferenceRow[]): string {
-  const pairs = 'paired runs with common random numbers';
+  const pairs = 'differences are between runs with the same random numbers; ± is the 95 % confidence interval';
   return length === 1
-    ? `${pairs}, 95 % confidence interval`
-    : `${pairs}; intervals adjusted to a false discovery rate of 5 %`;
+    ? pairs
+    : `${pairs},\nadjusted for making ${length} comparisons at once (false discovery rate: 5 %)`;
 }
 
 /** `15 ms slower (± 1)` */

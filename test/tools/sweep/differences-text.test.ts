@@ -53,3 +53,9 @@ test('single runs and single cells say nothing', () => {
   const { cells, ...rest } = swept({});
   expect(textOf({ ...rest, cells, axes: [] })).toBe('');
 });
+
+test('the footnote says what ± is, and for how many comparisons it is adjusted', () => {
+  expect(textOf(swept({ 'pick-leader': -15, random: 0 }))).toMatch(
+    /± is the 95 % confidence interval,\n.* 4 comparisons/,
+  );
+});
