@@ -9,7 +9,7 @@ import { readableUnit } from '../../words/number.js';
 const MAX_TIMELINE_LINES = 20;
 
 /** Metrics whose names do not say what they are. */
-const OPAQUE_NAMES = ['total', 'wait', 'lget_latency', 'sget_latency', 'longest_gap'];
+const OPAQUE_NAMES = ['total', 'wait', 'lget_latency', 'sget_latency', 'longest_gap', 'no_writes'];
 
 /** The timeline of a run, its headline metrics, and a table of its members. */
 export function runText(result: RunResult, setup: string, color: Colors): string {

@@ -63,3 +63,8 @@ test('the fault of a plug-in is investigated like any other', async () => {
   const { stdout } = await invoke('run', file, '--fault', 'examples/flapping-fault.js', '--jobs', '1');
   expect(plain(stdout)).toMatch(/"flapping" on m1 \(1 to 4 s\) caused/);
 });
+
+test('a run with an outage says how its two measures of it differ', async () => {
+  const { stdout } = await invoke('run', written(), '--jobs', '1');
+  expect(stdout).toMatch(/^longest_gap: The longest single gap .*\nno_writes: The sum of all gaps /m);
+});
