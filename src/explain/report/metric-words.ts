@@ -85,6 +85,13 @@ export function metricWords(metric: string, unit: string): MetricWords {
   };
 }
 
+/** A metric inside a sentence: `write latency (p99)`. @param more further details for the brackets */
+export function metricPhrase(metric: string, more: readonly string[] = []): string {
+  const [name = '', ...details] = [...titleOf(metric).split(', '), ...more];
+  const lower = name.replace(/^[A-Z](?=[a-z])/, (letter) => letter.toLowerCase());
+  return details.length === 0 ? lower : `${lower} (${details.join(', ')})`;
+}
+
 /** A value of a metric with its unit: `6.13 s`, `12.4 ms`, `3,120/s`, `17`. */
 export function amountText(value: number, unit: string): string {
   if (unit === 'ms' && Math.abs(value) >= 1000) return amountText(value / 1000, 's');

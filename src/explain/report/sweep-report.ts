@@ -36,7 +36,7 @@ import {
 import type { ReportOfCommand } from './document.js';
 import { alongOf, type Grid, type GridCell, gridCells, gridTable, unitText } from './grid.js';
 import { gridFigure } from './grid-figure.js';
-import { metricWords, type Yardstick, yardstickOf } from './metric-words.js';
+import { metricPhrase, metricWords, type Yardstick, yardstickOf } from './metric-words.js';
 import { RunList } from './run-list.js';
 import { mostTellingAxis, numberOf } from './scatter.js';
 
@@ -171,11 +171,12 @@ function alsoDifferentText(grid: Grid, { alsoDifferent }: Focus): string {
   const others = alsoDifferent.slice(0, MAX_OTHERS).map((metric) => {
     const own = { ...grid, metric, cells: inReadableUnit(grid.cells, metric) };
     const means = gridCells(own).map(({ interval }) => interval.mean);
-    return `${metric} (${rangeText(means, unitText(own, metric))})`;
+    return metricPhrase(metric, [rangeText(means, unitText(own, metric))]);
   });
   const left = alsoDifferent.length - others.length;
   const all = listed(left === 0 ? others : [...others, `${left} more`]);
-  return `Other metrics that differ: ${all}. Use --metrics NAME to report on one of them.`;
+  const first = alsoDifferent[0]!;
+  return `Other metrics that differ: ${all}. For a report on ${metricPhrase(first)}, add --metrics ${first}.`;
 }
 
 function differencesTo(baseline: string | undefined, { compared, cells, metric }: Grid): readonly DifferenceRow[] {

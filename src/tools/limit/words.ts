@@ -1,4 +1,4 @@
-import { amountText, metricWords } from '../../explain/report/metric-words.js';
+import { amountText, metricPhrase } from '../../explain/report/metric-words.js';
 import { boundText } from '../../report/numbers.js';
 import { failureOf } from '../../run/assertions.js';
 import { drills } from '../../run/drills/index.js';
@@ -49,12 +49,9 @@ export function pointText({ text }: Point): string {
 }
 
 /** `API call latency (p99)`, `time without writes (leader crash)`. */
-export function metricText({ assertion, unit }: Reading): string {
+export function metricText({ assertion }: Reading): string {
   const drill = drills.find(({ name }) => name === failureOf(assertion));
-  const { title } = metricWords(drill ? assertion.metric.split('.').at(-1)! : assertion.metric, unit);
-  const [name = '', ...details] = [...title.split(', '), ...(drill ? [drill.title] : [])];
-  const lower = name.replace(/^[A-Z](?=[a-z])/, (letter) => letter.toLowerCase());
-  return details.length === 0 ? lower : `${lower} (${details.join(', ')})`;
+  return drill ? metricPhrase(assertion.metric.split('.').at(-1)!, [drill.title]) : metricPhrase(assertion.metric);
 }
 
 /** `< 1 s` */
