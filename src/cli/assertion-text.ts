@@ -2,6 +2,7 @@ import type { JunitSuite } from '../report/junit.js';
 import type { Assertion } from '../run/assertions.js';
 import type { FailedRun, MeasuredValues } from '../run/judgement.js';
 import { declarationOf } from '../run/metrics.js';
+import { readableUnit } from '../words/number.js';
 
 export interface NamedRun extends MeasuredValues {
   /** `client.balancer=pick-leader, replication 2` */
@@ -64,7 +65,8 @@ function findingText({ metric }: Assertion, { run, finding }: FailedRun<NamedRun
 
 function amountText(value: number, unit: string): string {
   if (unit === 'count' && Number.isInteger(value)) return String(value);
-  return `${Number(value.toPrecision(4))}${unit === 'count' || unit === 'ratio' ? '' : ` ${unit}`}`;
+  const { unit: name, size } = readableUnit(unit, Math.abs(value));
+  return `${Number((value / size).toPrecision(4))}${unit === 'count' || unit === 'ratio' ? '' : ` ${name}`}`;
 }
 
 export function suiteOf({ scenario, outcomes, warnings }: JudgedScenario): JunitSuite {

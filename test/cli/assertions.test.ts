@@ -186,3 +186,8 @@ test('the builds in docs/guides/ci.md pass', async () => {
   expect(outcomes.flatMap(({ stderr }) => stderr.match(/^passed: .*/gm) ?? [])).toHaveLength(4);
   expect(outcomes.map(({ exitCode }) => exitCode)).toEqual([0, 0]);
 });
+
+test('a size that fails an assertion has a readable unit', async () => {
+  const { stderr } = await invoke('run', 'hello', '--expect', 'peer_sent < 1kB');
+  expect(stderr).toMatch(/^ {2}[\d.]+ kB in the run$/m);
+});
