@@ -4,6 +4,7 @@ import { amountText } from '../../explain/report/metric-words.js';
 import { RunList } from '../../explain/report/run-list.js';
 import type { FigureSeries, FigureSpec } from '../../run/result.js';
 import { capital, listed, sentences } from '../../words/list.js';
+import { readableUnit } from '../../words/number.js';
 import { limitAnswer } from './answer.js';
 import { checkedOf, endsOf, type Limit } from './limit.js';
 import { isStopped, type VariantResult } from './trials.js';
@@ -23,16 +24,18 @@ export function limitFigure(limit: Limit): FigureSpec | undefined {
   const { threshold = 0, unit } = reading;
   const top = threshold > 0 ? HIGHEST * threshold : Number.POSITIVE_INFINITY;
   const worstOf = ({ readings }: VariantResult): number => readings[deciding]!.worst!;
+  const yUnit = readableUnit(unit, Math.min(top, Math.max(threshold, ...measured.map(worstOf))));
+  const xUnit = readableUnit(along.name, measured.at(-1)!.value / along.size);
   const pointsOf = (some: typeof tried): FigureSeries['points'] =>
-    some.map((each) => [each.value / along.size, Math.min(top, worstOf(each))]);
+    some.map((each) => [each.value / along.size / xUnit.size, Math.min(top, worstOf(each)) / yUnit.size]);
   const cut = measured.some((each) => worstOf(each) > top) ? `, cut off at ${amountText(top, unit)}` : '';
   return {
     title: capital(metricText(reading)),
     xLabel: quantityText(range),
-    xUnit: along.name,
-    yLabel: `worst run${cut}${['', 'count', 'ratio'].includes(unit) ? '' : ` (${unit})`}`,
+    xUnit: xUnit.unit,
+    yLabel: `worst run${['', 'count', 'ratio'].includes(unit) ? '' : ` (${yUnit.unit})`}${cut}`,
     isLogarithmic: range.isLogarithmic,
-    threshold: { value: threshold, label: `assertion: ${thresholdText(reading)}` },
+    threshold: { value: threshold / yUnit.size, label: `assertion: ${thresholdText(reading)}` },
     series: [
       { name: '', points: pointsOf(measured) },
       { name: 'fails', points: pointsOf(measured.filter(({ passes }) => !passes)), hasDots: true },
@@ -53,7 +56,8 @@ export function limitReport(limit: Limit, text: string): ReportOfCommand {
     ],
   });
   const rows = tried.map((each) => rowOf(pointText(each), each));
-  if (bottleneck?.relieved) rows.push(rowOf(`${pointText(endsOf(limit).fails!)}, relieved`, bottleneck.relieved));
+  if (bottleneck?.relieved)
+    rows.push(rowOf(`${pointText(endsOf(limit).fails!)}, bottleneck removed`, bottleneck.relieved));
   const assertions = tried[0]!.readings.map((reading) => `${metricText(reading)} ${thresholdText(reading)}`);
   const last = tried.at(-1)!;
   const article: Article = {
@@ -66,7 +70,7 @@ export function limitReport(limit: Limit, text: string): ReportOfCommand {
     ],
     ...limitAnswer(limit),
     figure: limitFigure(limit),
-    table: { head: [settingName(range), ...assertions, 'outcome'], rows },
+    table: { head: [settingName(range), ...assertions, { text: 'outcome', look: 'text' }], rows },
     notes: [
       sentences(
         replications === 1
