@@ -57,16 +57,21 @@ export function bandFigureSvg({ title, subtitle, shares, bands, endSec }: BandFi
   const x = scaleLinear().domain([fromSec, endSec]).range([left, right]);
   const ticks = x.ticks(isNarrow ? 4 : 8);
   const texts = tickTexts(ticks.map(String), 's');
+  const topOfBand = (i: number): number => top + (i + 1) * row - BAND - 4;
+  // On a phone, a continuous line would cross the names.
+  const lineAt = (sec: number, color: string): string =>
+    isNarrow
+      ? bands.map((_, i) => line(x(sec), topOfBand(i) - 2, topOfBand(i) + BAND + 4, color)).join('')
+      : line(x(sec), top, bottom, color);
   return svgDocument({ width, height: bottom + 30 + edge, title, colors: shares }, [
     ...titles.map((line, i) => textAt(edge, edge + 14 + i * 25, line, TITLE)),
     ...subtitles.map((line, i) => textAt(edge, edge + 12 + titles.length * 25 + i * 17, line, { color: SOFT })),
     ...keys.parts,
     ...ticks.map(
-      (at, i) =>
-        `${line(x(at), top, bottom, GRID)}${textAt(x(at), bottom + 18, texts[i]!, { anchor: 'middle', color: SOFT })}`,
+      (at, i) => `${lineAt(at, GRID)}${textAt(x(at), bottom + 18, texts[i]!, { anchor: 'middle', color: SOFT })}`,
     ),
     ...bands.flatMap((band, i) => {
-      const bandTop = top + i * row + (row - BAND) - 4;
+      const bandTop = topOfBand(i);
       const nameY = isNarrow ? bandTop - 6 : bandTop + 16;
       return [
         textAt(edge, nameY, band.name),
@@ -74,7 +79,7 @@ export function bandFigureSvg({ title, subtitle, shares, bands, endSec }: BandFi
         ...bandParts(band, shares, { top: bandTop, x, endSec }),
       ];
     }),
-    line(x(0), top, bottom, SOFT),
+    lineAt(0, SOFT),
   ]);
 }
 
