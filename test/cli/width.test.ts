@@ -70,6 +70,10 @@ test('the help of every command, which groups the commands by what people want',
   }
 });
 
+test('the help of compare has no word on a line of its own', async () => {
+  expect(await helpOf('compare')).not.toMatch(/^ {2}\w+$/m);
+});
+
 describe('the output of', () => {
   const cwd = mkdtempSync(join(tmpdir(), 'etcdsim-'));
   afterAll(() => rmSync(cwd, { recursive: true, force: true }));

@@ -87,9 +87,9 @@ export const compareCommand = () =>
     .addHelpText(
       'after',
       `
-Runs are paired with the baseline's (common random numbers), so small differences are detectable. If a
-scenario has no balancers to compare, the scenarios and their cells are compared with each other, as
-designs: what differs between them, normal operation and, with --drills, failures.
+Runs are paired with the baseline's (common random numbers), so small differences are detectable.
+If a scenario has no balancers to compare, the scenarios and their cells are compared with each
+other, as designs: what differs between them, normal operation and, with --drills, failures.
 
 Examples:
   etcdsim compare today.yaml planned.yaml --drills
