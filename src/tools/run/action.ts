@@ -127,10 +127,11 @@ export default async function run(
     });
   }
   const hasVerdict = options.explain === true || (isText && isEventful(run));
-  // On a terminal, the verdict is printed once, and last. A log of stderr alone has it under the failed assertions too.
+  // The verdict is printed once, and last. It includes the warnings, which a log of stderr alone must have too.
   await conclude(session, outcomes, {
     ...options,
-    isVerdictLater: hasVerdict && (!isText || (process.stdout.isTTY && process.stderr.isTTY) === true),
+    isVerdictLater: hasVerdict,
+    areWarningsLater: hasVerdict && (!isText || (process.stdout.isTTY && process.stderr.isTTY) === true),
   });
   if (!hasVerdict) return;
   // No line ends between a number and its unit.

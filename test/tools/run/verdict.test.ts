@@ -27,14 +27,14 @@ const plain = (text: string): string =>
     .replace(/\s+/g, ' ')
     .trim();
 
-test('the terminal, a failed assertion, JUnit, the report, a sweep and the library have the same verdict', async () => {
+test('the terminal, JUnit, the report, a sweep and the library have the same verdict', async () => {
   const { answer, reason, cause } = explainRun(parseScenario(TEXT), { cache: false }).verdict;
   const whole = `Observed: ${answer} ${reason} ${cause}`;
   const file = written();
   const [junit, report] = [`${file}.xml`, `${file}.html`];
   const { stdout, stderr } = await invoke('run', file, '--expect', 'errors = 0', '--junit', junit, '--report', report);
   expect(plain(stdout).slice(-whole.length)).toBe(whole);
-  expect(plain(stderr)).toContain(whole);
+  expect(stderr).toContain('failed: errors = 0');
   expect(plain(readFileSync(junit, 'utf8'))).toContain(whole);
   const html = plain(readFileSync(report, 'utf8'));
   for (const part of [answer, reason, cause]) expect(html.includes(`>${part}<`), part).toBe(true);
@@ -67,4 +67,19 @@ test('the fault of a plug-in is investigated like any other', async () => {
 test('a run with an outage says how its two measures of it differ', async () => {
   const { stdout } = await invoke('run', written(), '--jobs', '1');
   expect(stdout).toMatch(/^longest_gap: The longest single gap .*\nno_writes: The sum of all gaps /m);
+});
+
+test.each(['table', 'json'])('a failed assertion has the verdict once, with --format %s', async (format) => {
+  const { stdout, stderr } = await invoke(
+    'run',
+    written(),
+    '--expect',
+    'errors = 0',
+    '--format',
+    format,
+    '--jobs',
+    '1',
+  );
+  expect(stderr).toContain('failed: errors = 0');
+  expect((stdout + stderr).match(/Observed:/g)).toHaveLength(1);
 });
