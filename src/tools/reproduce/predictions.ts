@@ -72,7 +72,7 @@ function releasesOf(trials: readonly Prediction[]): string {
 }
 
 export const QUESTION_LEGEND =
-  'Trials are not scored again after the model is corrected. In an unclear one, half or twice the prediction would have agreed too. Those in which prediction and measurement were both 0 are left out.';
+  'Trials are not scored again after the model is corrected. A trial is unclear if its accepted range is so wide that half or twice the prediction would also have passed. Trials in which prediction and measurement were both 0 are left out.';
 
 /**
  * One row per question. A trial agrees if one of the question's metrics does and none disagrees. Its error is the median of theirs.
