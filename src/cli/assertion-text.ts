@@ -10,7 +10,7 @@ export interface NamedRun extends MeasuredValues {
 }
 
 /** The outcome of one assertion. */
-export type Outcome = { readonly assertion: Assertion } & (
+export type AssertionOutcome = { readonly assertion: Assertion } & (
   | { readonly skipped: string }
   | {
       readonly runs: number;
@@ -24,7 +24,7 @@ export type Outcome = { readonly assertion: Assertion } & (
 /** The assertions of one scenario, and their outcomes. */
 export interface JudgedScenario {
   readonly scenario: string;
-  readonly outcomes: readonly Outcome[];
+  readonly outcomes: readonly AssertionOutcome[];
   /** Why its cluster cannot go on for long. They change no exit code. */
   readonly warnings: readonly string[];
 }
@@ -33,7 +33,7 @@ export interface JudgedScenario {
 const MAX_NAMED = 3;
 
 /** `failed: errors = 0, in 2 of 5 runs`, then the worst runs and the verdict. */
-export function linesOf(outcome: Outcome, { hasVerdict = true } = {}): readonly string[] {
+export function linesOf(outcome: AssertionOutcome, { hasVerdict = true } = {}): readonly string[] {
   const { assertion } = outcome;
   if ('skipped' in outcome) return [`skipped: ${assertion.text} (${outcome.skipped})`];
   const { runs, failed, cause } = outcome;

@@ -7,7 +7,7 @@ import { failedRuns, missesUnanswered } from '../run/judgement.js';
 import { outlookWarnings, worstOutlookWarnings } from '../run/outlook.js';
 import type { SimulationTask } from '../run/tasks/simulate.js';
 import { capital, sentences } from '../words/list.js';
-import { type JudgedScenario, linesOf, type NamedRun, type Outcome, suiteOf } from './assertion-text.js';
+import { type AssertionOutcome, type JudgedScenario, linesOf, type NamedRun, suiteOf } from './assertion-text.js';
 import { EXIT, UsageError } from './failure.js';
 import { checkOutFile } from './out-files.js';
 import { say } from './output.js';
@@ -107,7 +107,7 @@ export async function judged(
   options: { readonly jobs?: number | undefined },
 ): Promise<JudgedScenario> {
   const causes = new Map<string, string>();
-  const outcomeOf = async ({ assertion, isGiven, outOfScope }: AskedAssertion): Promise<Outcome> => {
+  const outcomeOf = async ({ assertion, isGiven, outOfScope }: AskedAssertion): Promise<AssertionOutcome> => {
     if (outOfScope !== undefined) return { assertion, skipped: outOfScope.reason };
     const own = runs.filter(({ failure }) => failure === failureOf(assertion));
     if (own.length === 0) return { assertion, skipped: 'this shard has no runs' };
@@ -120,7 +120,7 @@ export async function judged(
     if (worst !== undefined && !causes.has(worst.name)) causes.set(worst.name, await causeIn(worst, options));
     return { assertion, runs: own.length, failed, cause: worst === undefined ? '' : causes.get(worst.name)! };
   };
-  const outcomes: Outcome[] = [];
+  const outcomes: AssertionOutcome[] = [];
   for (const each of asked) outcomes.push(await outcomeOf(each));
   return { scenario, outcomes, warnings: warningsOf(runs) };
 }

@@ -56,7 +56,7 @@ export class OutFolder {
 }
 
 /** What a command has to show at its end. */
-interface Outcome extends Results {
+interface CommandResults extends Results {
   /** The files for `--out`; only made if there is a folder for them. Left out by an interrupted command. */
   readonly files?: () => Files | Promise<Files>;
   /** The page for `--report`; only made if it is wanted. */
@@ -89,7 +89,7 @@ export class Destination {
   }
 
   /** Writes the files and the report, and prints the results unless the report is printed. */
-  async deliver({ files, report, ...results }: Outcome): Promise<void> {
+  async deliver({ files, report, ...results }: CommandResults): Promise<void> {
     if (this.out.folder !== undefined && files !== undefined) await this.out.write(await files());
     if (this.report !== undefined && report !== undefined) await this.report.write(await report());
     if (!this.report?.isPrinted) await printResults(this.format, results);

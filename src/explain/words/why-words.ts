@@ -6,13 +6,13 @@ import { type NamedFault, wordsOfFault } from './fault-words.js';
 
 /* The sentences about a single request. Each function is a whole pattern; test/explain/words prints them all. */
 
-export type Outcome = 'answered' | 'failed' | 'waiting';
+export type RequestState = 'answered' | 'failed' | 'waiting';
 
 /** An error within this time counts as an immediate rejection, µs. */
 const AT_ONCE_US = 1_000_000;
 
 /** @param member undefined if it never had one */
-export function title(noun: string, member: string | undefined, outcome: Outcome, tookUs: number): string {
+export function title(noun: string, member: string | undefined, outcome: RequestState, tookUs: number): string {
   const waited = outcome === 'failed' && tookUs < AT_ONCE_US ? 'failed after' : 'got no response for';
   const way = member === undefined ? '' : ` through ${member}`;
   return `A ${noun}${way} ${outcome === 'answered' ? 'took' : waited} ${durationText(tookUs)}.`;

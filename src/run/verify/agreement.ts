@@ -200,7 +200,7 @@ export function ruleOf(runs: readonly Values[], trials = 1): Rule {
 }
 
 /** `zero`: 0 on both sides, which is no evidence. `cannot-tell`: half or twice the simulated value would be accepted too. */
-export type Outcome = 'agrees' | 'disagrees' | 'zero' | 'cannot-tell';
+export type MetricOutcome = 'agrees' | 'disagrees' | 'zero' | 'cannot-tell';
 
 /** One metric of a comparison. What a side does not have is NaN. */
 export interface MetricVerdict extends Limits {
@@ -212,7 +212,7 @@ export interface MetricVerdict extends Limits {
   readonly simulated: number;
   readonly least: number;
   readonly most: number;
-  readonly outcome: Outcome;
+  readonly outcome: MetricOutcome;
   /** Set if it cannot tell. */
   readonly trialsNeeded?: number;
 }

@@ -13,7 +13,7 @@ import type { Design } from './designs.js';
 export const DESIGN = 'design';
 
 /** The runs of one design. */
-export interface Outcome extends VariantRuns {
+export interface DesignRuns extends VariantRuns {
   readonly design: Design;
 }
 
@@ -35,7 +35,7 @@ export interface Value extends Interval {
 
 export interface SideBySide {
   /** The baseline first. */
-  readonly outcomes: readonly Outcome[];
+  readonly outcomes: readonly DesignRuns[];
   /** Normal operation first, beginning with its main latency. */
   readonly lines: readonly Line[];
   /** Between any two designs. */
@@ -61,7 +61,7 @@ interface Chosen {
   readonly assertions: readonly Assertion[];
 }
 
-export function sideBySide(outcomes: readonly Outcome[], { metrics: chosen = [], assertions }: Chosen): SideBySide {
+export function sideBySide(outcomes: readonly DesignRuns[], { metrics: chosen = [], assertions }: Chosen): SideBySide {
   const names = outcomes.map(({ design }) => design.name);
   const { scenario } = outcomes[0]!.design;
   const runs = withFailedRequests(

@@ -2,7 +2,7 @@ import type { ArticleCell } from '../../explain/report/article.js';
 import type { ReportOfCommand } from '../../explain/report/document.js';
 import { RunList } from '../../explain/report/run-list.js';
 import type { Setting } from '../../scenario/index.js';
-import type { Cell, Outcome } from './value.js';
+import type { Cell, ValueOutcome } from './value.js';
 import { isForecaster, lengthFigure, type ValueReport } from './value-text.js';
 
 interface Swept {
@@ -10,7 +10,7 @@ interface Swept {
   readonly set: readonly Setting[];
 }
 
-const WORDS: Readonly<Record<Outcome['verdict'], string>> = {
+const WORDS: Readonly<Record<ValueOutcome['verdict'], string>> = {
   pays: 'pays',
   harms: 'harms',
   'pays and harms': 'both',
@@ -23,7 +23,7 @@ export function valueReport(value: ValueReport, { text, set }: Swept): ReportOfC
   const content = new RunList();
   const policies = [...new Set(cells.flatMap(({ outcomes }) => outcomes.map(({ policy }) => policy)))];
   const forecasters = policies.filter(isForecaster);
-  const count = (policy: string, verdict: Outcome['verdict']): number =>
+  const count = (policy: string, verdict: ValueOutcome['verdict']): number =>
     cells.filter(({ outcomes }) => outcomes.some((each) => each.policy === policy && each.verdict === verdict)).length;
   const [best] = [...forecasters].sort(
     (a, b) => count(b, 'pays') - count(b, 'harms') - (count(a, 'pays') - count(a, 'harms')),

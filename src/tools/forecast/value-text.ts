@@ -4,7 +4,7 @@ import { colors, renderTable } from '../../report/table.js';
 import type { DifferenceRow, FigureSpec } from '../../run/result.js';
 import { mean } from '../../run/sweep/statistics.js';
 import { SCRAPE_S, scrapeIntervalOf } from './labels.js';
-import { BESIDE, type Cell, COSTS, counts, type Outcome, VERDICTS } from './value.js';
+import { BESIDE, type Cell, COSTS, counts, type ValueOutcome, VERDICTS } from './value.js';
 
 /** Everything that the answer is made from. */
 export interface ValueReport {
@@ -61,7 +61,7 @@ function policiesOf(cells: readonly Cell[]): string[] {
   return [...new Set(cells.flatMap(({ outcomes }) => outcomes.map(({ policy }) => policy)))];
 }
 
-function outcomeOf(cell: Cell, policy: string): Outcome | undefined {
+function outcomeOf(cell: Cell, policy: string): ValueOutcome | undefined {
   return cell.outcomes.find((outcome) => outcome.policy === policy);
 }
 
@@ -99,7 +99,7 @@ function verdictsOn(policy: string, cells: readonly Cell[]): string {
 }
 
 /** The differences that count, improvements first. */
-function changes({ rows }: Outcome): string {
+function changes({ rows }: ValueOutcome): string {
   const counting = [...rows.values()].filter(counts).sort((a, b) => Math.sign(a.difference) - Math.sign(b.difference));
   return counting.map((row) => `${COSTS[row.metric]} ${change(row)}`).join(', ');
 }

@@ -29,7 +29,7 @@ export const VERDICTS = ['pays', 'harms', 'pays and harms', 'does nothing'] as c
 type Verdict = (typeof VERDICTS)[number];
 
 /** How one policy did in one cell, compared with the baseline. */
-export interface Outcome {
+export interface ValueOutcome {
   /** The policy as the scenario writes it. */
   readonly value: string;
   readonly policy: string;
@@ -42,7 +42,7 @@ export interface Outcome {
 
 /** One combination of workload and trouble. */
 export interface Cell extends Regime {
-  readonly outcomes: readonly Outcome[];
+  readonly outcomes: readonly ValueOutcome[];
 }
 
 type RightVerdicts = Pick<DifferenceRow, 'cell' | 'value' | 'mean'>;
@@ -60,7 +60,7 @@ export function cellsOf(rows: readonly DifferenceRow[], right: readonly RightVer
     const { cell } = inCell[0]!;
     const traffic = trafficOf(cell['workload']);
     const regime = regimeOf(cell['faults'] ?? '[]');
-    const outcomes = [...groupBy(inCell, (row) => row.value)].map(([value, own]): Outcome => {
+    const outcomes = [...groupBy(inCell, (row) => row.value)].map(([value, own]): ValueOutcome => {
       const isSame = (each: RightVerdicts): boolean =>
         each.value === value && JSON.stringify(each.cell) === JSON.stringify(cell);
       return {

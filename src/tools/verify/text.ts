@@ -1,6 +1,6 @@
 import { significant } from '../../report/numbers.js';
 import { answerLines, type Colors, renderTable, terminalLines } from '../../report/table.js';
-import type { Outcome } from '../../run/verify/agreement.js';
+import type { MetricOutcome } from '../../run/verify/agreement.js';
 import { millisecondsText } from '../../words/duration.js';
 import { listed, sentences } from '../../words/list.js';
 import { counted, countText, percentText } from '../../words/number.js';
@@ -30,7 +30,7 @@ function paragraph(texts: readonly string[]): string {
   return terminalLines(sentences(...texts).replace(/(?<=\d) (?=%|m?s\b)/g, '_')).replace(/(?<=\d)_(?=%|m?s\b)/g, ' ');
 }
 
-const OUTCOMES: Readonly<Record<Outcome, string>> = {
+const OUTCOMES: Readonly<Record<MetricOutcome, string>> = {
   agrees: 'agrees',
   disagrees: 'DISAGREES',
   zero: 'both 0',
@@ -152,7 +152,7 @@ function disagreement(rows: readonly VerifyRow[]): Conclusion {
 }
 
 function agreement(rows: readonly VerifyRow[]): Conclusion {
-  const having = (wanted: Outcome): readonly VerifyRow[] => rows.filter(({ outcome }) => outcome === wanted);
+  const having = (wanted: MetricOutcome): readonly VerifyRow[] => rows.filter(({ outcome }) => outcome === wanted);
   const [agreed, zero, open] = [having('agrees').length, having('zero').length, having('cannot-tell')];
   const needs = open.map(({ name, trialsNeeded }) => `${name} needs --trials ${trialsNeeded}`);
   return {
