@@ -69,8 +69,7 @@ function make(name, folder) {
   else for (const [sub, args] of Object.entries(part)) call([...args, '--out', join(folder, sub)]);
   for (const path of filesBelow(folder)) {
     if (SINGLE_RUNS.has(basename(path))) rmSync(path);
-    else if (/(?<!manifest)\.json$/.test(path))
-      writeFileSync(path, recordPerLine(JSON.parse(readFileSync(path, 'utf8'))));
+    else if (path.endsWith('.json')) writeFileSync(path, recordPerLine(JSON.parse(readFileSync(path, 'utf8'))));
   }
 }
 
