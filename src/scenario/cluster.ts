@@ -306,7 +306,7 @@ const VARIANT = derived(
 
 export const CLUSTER = {
   members: keyOf(MEMBERS)('number of members (m1, m2, ...), or a list of their names or maps', { default: 3 }),
-  version: version('the etcd release of all members; 3.6 and 3.7 follow the sources, and were not measured', {
+  version: version('the etcd release of all members; 3.7 follows the source code, and was not measured', {
     default: DEFAULT_VERSION,
   }),
   patch,
