@@ -161,21 +161,13 @@ function warningLines({ scenario, warnings }: JudgedScenario, all: readonly Judg
   return warnings.map((warning) => `warning${all.length > 1 ? `, with ${scenario}` : ''}: ${warning}`);
 }
 
-interface ConcludeOptions {
-  readonly junit?: string | undefined;
-  /** Whether the command prints the verdict itself. */
-  readonly isVerdictLater?: boolean;
-  /** Whether the command prints the warnings itself. */
-  readonly areWarningsLater?: boolean;
-}
-
 /** Prints the warnings and the outcome of each assertion, writes `--junit`, and ends the command with exit code 1 if one has failed. */
 export async function conclude(
   session: Session,
   scenarios: readonly JudgedScenario[],
-  { junit, isVerdictLater = false, areWarningsLater = false }: ConcludeOptions,
+  { junit, isVerdictLater = false }: { readonly junit?: string | undefined; readonly isVerdictLater?: boolean },
 ): Promise<void> {
-  if (!areWarningsLater) for (const line of scenarios.flatMap((each) => warningLines(each, scenarios))) say(line);
+  if (!isVerdictLater) for (const line of scenarios.flatMap((each) => warningLines(each, scenarios))) say(line);
   for (const { scenario, outcomes } of scenarios) {
     const prefix = scenarios.length > 1 ? `${scenario}: ` : '';
     for (const [i, outcome] of outcomes.entries()) {

@@ -1,3 +1,4 @@
+import { fstatSync } from 'node:fs';
 import { cleanText } from '../report/clean-text.js';
 import { withoutSecrets } from '../words/address.js';
 import { COLUMNS, fitted } from '../words/lines.js';
@@ -39,6 +40,14 @@ export function wrapped(text: string): string {
 export function say(text: string): void {
   const clean = wrapped(cleanText(withoutSecrets(text), { keepColors: wantsColor(process.stderr) }));
   process.stderr.write(clean.endsWith('\n') ? clean : `${clean}\n`);
+}
+
+/** Whether stdout and stderr go to the same terminal, pipe or file, as after `2>&1`. */
+export function areStreamsMerged(): boolean {
+  if (process.stdout.isTTY && process.stderr.isTTY) return true;
+  const [out, err] = [fstatSync(1), fstatSync(2)];
+  // Pipes on Windows have no inode.
+  return out.ino !== 0 && out.ino === err.ino && out.dev === err.dev;
 }
 
 /** Colours are for terminals, unless NO_COLOR (https://no-color.org) or FORCE_COLOR is set. */

@@ -3,7 +3,7 @@ import { type OptionsOf, requireBeside } from '../../cli/command.js';
 import { checkMetricNames, chosenMetrics } from '../../cli/metric-choice.js';
 import { ownFilesOf, settingsOf } from '../../cli/options.js';
 import { checkOutFile, isStdout } from '../../cli/out-files.js';
-import { print, printText, say, wrapped } from '../../cli/output.js';
+import { areStreamsMerged, print, printText, say, wrapped } from '../../cli/output.js';
 import { version } from '../../cli/package-info.js';
 import { filesFor, ReportFile } from '../../cli/report-file.js';
 import { OutFolder, printResults } from '../../cli/results.js';
@@ -127,11 +127,10 @@ export default async function run(
     });
   }
   const hasVerdict = options.explain === true || (isText && isEventful(run));
-  // The verdict is printed once, and last. It includes the warnings, which a log of stderr alone must have too.
+  // The verdict is printed once, and last. A log of stderr alone has it under the failed assertions too.
   await conclude(session, outcomes, {
     ...options,
-    isVerdictLater: hasVerdict,
-    areWarningsLater: hasVerdict && (!isText || (process.stdout.isTTY && process.stderr.isTTY) === true),
+    isVerdictLater: hasVerdict && (!isText || areStreamsMerged()),
   });
   if (!hasVerdict) return;
   // No line ends between a number and its unit.

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { explainRun, parseScenario } from '../../../src/index.js';
-import { emptyFolder, invoke } from '../../cli/invoke.js';
+import { emptyFolder, inShell, invoke } from '../../cli/invoke.js';
 
 const TEXT = `
 name: two-faults
@@ -27,14 +27,14 @@ const plain = (text: string): string =>
     .replace(/\s+/g, ' ')
     .trim();
 
-test('the terminal, JUnit, the report, a sweep and the library have the same verdict', async () => {
+test('the terminal, a failed assertion, JUnit, the report, a sweep and the library have the same verdict', async () => {
   const { answer, reason, cause } = explainRun(parseScenario(TEXT), { cache: false }).verdict;
   const whole = `Observed: ${answer} ${reason} ${cause}`;
   const file = written();
   const [junit, report] = [`${file}.xml`, `${file}.html`];
   const { stdout, stderr } = await invoke('run', file, '--expect', 'errors = 0', '--junit', junit, '--report', report);
   expect(plain(stdout).slice(-whole.length)).toBe(whole);
-  expect(stderr).toContain('failed: errors = 0');
+  expect(plain(stderr)).toContain(whole);
   expect(plain(readFileSync(junit, 'utf8'))).toContain(whole);
   const html = plain(readFileSync(report, 'utf8'));
   for (const part of [answer, reason, cause]) expect(html.includes(`>${part}<`), part).toBe(true);
@@ -69,17 +69,8 @@ test('a run with an outage says how its two measures of it differ', async () => 
   expect(stdout).toMatch(/^longest_gap: The longest single gap .*\nno_writes: The sum of all gaps /m);
 });
 
-test.each(['table', 'json'])('a failed assertion has the verdict once, with --format %s', async (format) => {
-  const { stdout, stderr } = await invoke(
-    'run',
-    written(),
-    '--expect',
-    'errors = 0',
-    '--format',
-    format,
-    '--jobs',
-    '1',
-  );
-  expect(stderr).toContain('failed: errors = 0');
-  expect((stdout + stderr).match(/Observed:/g)).toHaveLength(1);
+test('a log of both streams has the verdict on a failed assertion once', { tags: 'bash' }, async () => {
+  const { stdout } = await inShell(`$ETCDSIM run ${written()} --expect 'errors = 0' --jobs 1 2>&1`);
+  expect(stdout).toContain('failed: errors = 0');
+  expect(stdout.match(/Observed:/g)).toHaveLength(1);
 });
