@@ -22,7 +22,7 @@ export interface Grid {
   readonly best: string | undefined;
   /** How often the interval of a difference may miss; default: 5 %. */
   readonly error?: number | undefined;
-  /** What was measured on real machines, where it was. */
+  /** What was measured on real clusters, where it was. */
   readonly measured?: ((cell: CellResult['cell']) => number | undefined) | undefined;
   /** Whether that measurement was held out while the model was built. */
   readonly isHeldOut?: ((cell: CellResult['cell']) => boolean) | undefined;

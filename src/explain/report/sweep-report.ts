@@ -142,7 +142,7 @@ function sweepArticle(swept: SweptScenario, runs: RunList): Article {
       ? sentences(`Simulated values are means of ${replications} runs.`, intervalsText(grid, figure), chance)
       : 'Each value comes from one run.',
     ...(focus.alsoDifferent.length === 0 ? [] : [alsoDifferentText(grid, focus)]),
-    ...(source === undefined ? [] : [`Measured on real machines: ${source}.`]),
+    ...(source === undefined ? [] : [`Measured on a real cluster: ${source}.`]),
     ...(swept.notes ?? []),
   ];
   return { question, ...answerOf(grid, swept, focus), figure, table, notes };

@@ -92,7 +92,7 @@ function limitOf(chart: Chart): number {
     <BandLegend class="legend" :runs="panels" />
     <UsualSteps v-if="!isCompared" />
     <p v-for="{ text, source } in measured" :key="text" class="measured">
-      On real machines it took <b>{{ text }}</b> ({{ source }}).
+      On a real cluster it took <b>{{ text }}</b> ({{ source }}).
     </p>
     <footer>
       <button v-if="rest > 0" class="plain" type="button" :aria-expanded="showsAll" @click="showsAll = !showsAll">

@@ -3,7 +3,7 @@ import type { ReproduceRow } from '../../run/result.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import { millisecondsText } from '../../words/duration.js';
 
-/** An experiment on real machines that a scenario repeats. */
+/** An experiment on real clusters that a scenario repeats. */
 export interface Experiment {
   /** The scenario as it ships. */
   readonly text: string;
@@ -50,7 +50,7 @@ function figuresByConditions({ text, rows, describe, source }: Experiment): Read
   return figures;
 }
 
-/** Everything that an experiment on real machines would have to have the same. */
+/** Everything that an experiment on real clusters would have to have the same. */
 function conditionsOf({ cluster, network, client, workload, faults }: ResolvedScenario): string {
   return JSON.stringify([cluster, network, client, workload, faults]);
 }

@@ -29,7 +29,7 @@ export function reproduceReport(results: readonly SuiteOutcome[]): ReportOfComma
     title: `How accurate? ${answer}`,
     articles: [
       {
-        question: ['How close does the simulator come to what was measured on ', { setting: 'real machines' }, '?'],
+        question: ['How close does the simulator come to what was measured on ', { setting: 'real clusters' }, '?'],
         answer,
         reason: rows.length === 0 ? '' : [...others, verdictOf(rows)].join(' '),
         figure,
