@@ -6,6 +6,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { recordPerLine } from '../record-per-line.mjs';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 
@@ -87,7 +88,7 @@ export function recordTranscripts(out, names = Object.keys(TRANSCRIPTS)) {
   rmSync(cwd, { recursive: true });
   const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
   const commands = Object.fromEntries(Object.entries(TRANSCRIPTS).map(([name, { command }]) => [name, command]));
-  writeFileSync(join(out, 'manifest.json'), `${JSON.stringify({ version, commands }, null, 2)}\n`);
+  writeFileSync(join(out, 'manifest.json'), recordPerLine({ version, commands }));
 }
 
 function outputOf(command, cwd) {
