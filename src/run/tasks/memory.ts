@@ -171,11 +171,6 @@ export function limitsForPlugIns(): ResourceLimits {
   return { maxYoungGenerationSizeMb: 24 };
 }
 
-/** A larger young generation lets most objects of a short run die there, uncopied. A small heap keeps V8's default. */
-export function limitsForSpeed(): ResourceLimits {
-  return heapLimitBytes() < 2000 * MB ? {} : { maxYoungGenerationSizeMb: 192 };
-}
-
 /** Whether Node has ended a thread because its heap was full. */
 export function isThreadOutOfMemory(error: unknown): boolean {
   return Object(error).code === 'ERR_WORKER_OUT_OF_MEMORY';

@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { Piscina } from 'piscina';
 import { Pulse } from '../plug-ins/pulse.js';
 import { watched } from '../plug-ins/watched.js';
-import { checkHeap, isThreadOutOfMemory, limitsForPlugIns, limitsForSpeed, OutOfMemory } from './memory.js';
+import { checkHeap, isThreadOutOfMemory, limitsForPlugIns, OutOfMemory } from './memory.js';
 import { type Pooled, type PoolOptions, succeeded, type TaskFailure, type WorkerPool } from './task.js';
 import { compiled } from './thread.js';
 
@@ -17,7 +17,7 @@ export function openThreads<Task, Result extends object>(
     filename,
     minThreads: lanes,
     maxThreads: lanes,
-    resourceLimits: plugIns.length > 0 ? limitsForPlugIns() : limitsForSpeed(),
+    ...(plugIns.length > 0 && { resourceLimits: limitsForPlugIns() }),
   });
   // Threads may still fail after the pool has given up their tasks. A task's own error reaches its promise.
   pool.on('error', () => {});
