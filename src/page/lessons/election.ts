@@ -63,8 +63,7 @@ export const election: ScenarioLesson = {
       atUs: heartbeatAfter(1_100_000),
       leadUs: 450_000,
       hides: UNTOLD,
-      text: () =>
-        'The ring around a follower is its patience. It runs down all the time, and each heartbeat tops it up.',
+      text: () => 'The ring around a follower is its election timer. It runs down, and each heartbeat resets it.',
     },
     {
       atUs: afterStrike(400_000),
@@ -75,7 +74,7 @@ export const election: ScenarioLesson = {
     {
       guess: {
         question:
-          'Each follower has drawn the length of its patience at random. The rings are covered now: who will run out first?',
+          'Each follower has drawn the length of its timer at random. The rings are covered now: who will run out first?',
         options: FOLLOWERS,
         firstKey: 2,
         hides: ['ring'],

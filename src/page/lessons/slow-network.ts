@@ -38,7 +38,7 @@ export const slowNetwork: ScenarioLesson = {
       atUs: ({ recording }) => halfWayUs(recording, { type: 'MsgHeartbeat', afterUs: recording.startUs + 800_000 }),
       leadUs: 400_000,
       text: () =>
-        "A follower's patience is called its *election timeout*. In etcd it lies between 1 and 2 s. A heartbeat is on its way for only 30 ms here.",
+        "The length of a follower's timer is its *election timeout*. In etcd it lies between 1 and 2 s. A heartbeat is on its way for only 30 ms here.",
     },
     {
       guess: yesOrNo(
