@@ -245,7 +245,7 @@ class ConstantEtcd {
     const found = [...this.store.values()].filter((kv) => kv.key >= key && kv.key < end);
     const { limit = 0, countOnly } = operation;
     const more = limit > 0 && found.length > limit;
-    const kvs = more ? found.sort((a, b) => (a.key < b.key ? -1 : 1)).slice(0, limit) : found;
+    const kvs = found.sort((a, b) => (a.key < b.key ? -1 : 1)).slice(0, more ? limit : undefined);
     return { kind: 'range', header: this.header(), kvs: countOnly ? [] : kvs, count: found.length, more };
   }
 
