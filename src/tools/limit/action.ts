@@ -17,7 +17,6 @@ import { toJson } from '../../report/json.js';
 import { colors } from '../../report/table.js';
 import { type Assertion, failureOf } from '../../run/assertions.js';
 import { drilled, drills } from '../../run/drills/index.js';
-import { NOT_MEASURED } from '../../run/judgement.js';
 import type { Document } from '../../scenario/change.js';
 import {
   conflictsWithAxes,
@@ -32,9 +31,8 @@ import { limitFigure, limitReport } from './article.js';
 import { caveatsOf } from './caveats.js';
 import { type limitCommand, REPLICATIONS } from './command.js';
 import { Exploration } from './exploration.js';
-import { checkedOf, endsOf, type Limit, limitCsv, limitData, type TriedValue } from './limit.js';
+import { checkedOf, endsOf, type Limit, limitCsv, limitData } from './limit.js';
 import { type Point, type SearchRange, searchRange } from './range.js';
-import { isStopped, type Reading } from './trials.js';
 
 type Options = OptionsOf<typeof limitCommand>;
 
@@ -66,7 +64,7 @@ export default async function findLimit(session: Session, name: string, options:
   const isLoad = isOfLoad(range, valid);
   const plan = { variant, assertions, replications, range, precision, isLoad, setAt, read, say };
   const [{ tried, own, bottleneck }, runs] = await withStudy({ jobs, plugIns, signal }, async (study) => {
-    const exploration = new Exploration(study, { ...plan, validate: checkMeasured });
+    const exploration = new Exploration(study, plan);
     try {
       await exploration.run();
     } catch (error) {
@@ -137,16 +135,6 @@ async function assertionsFor(
   if (checked.length > 0) return [...new Map(checked.map((assertion) => [assertion.text, assertion])).values()];
   const example = valid.scenario.workload.kind === 'kubernetes' ? 'api_latency_p99 < 1s' : 'errors = 0';
   throw new UsageError('expected an assertion that says what must hold, found none', `add --expect '${example}'`);
-}
-
-/** An assertion on a metric that the scenario never has says nothing about the setting. */
-function checkMeasured(tried: readonly TriedValue[]): void {
-  const isMissing = ({ finding }: Reading): boolean => finding?.kind === 'not-measured' && finding.why === NOT_MEASURED;
-  const whole = tried.filter(({ runs }) => !runs.some(isStopped));
-  const missing = whole[0]?.readings.find((_, i) => whole.every(({ readings }) => isMissing(readings[i]!)));
-  if (missing === undefined) return;
-  const { text, metric } = missing.assertion;
-  throw new UsageError(`'${text}': no run has measured ${metric}`, "etcdsim run --metrics '*' shows what is measured");
 }
 
 function isOfLoad({ path, high }: SearchRange, { document, choices }: ValidScenario): boolean {

@@ -1,3 +1,5 @@
+import { UsageError } from '../../cli/failure.js';
+import { NOT_MEASURED } from '../../run/judgement.js';
 import type { Adjustable } from '../../run/resources.js';
 import type { Study } from '../../run/study/study.js';
 import type { Setting } from '../../scenario/index.js';
@@ -7,7 +9,7 @@ import { COVERED, isCovered } from './caveats.js';
 import { checkedOf, endsOf, type TriedValue } from './limit.js';
 import type { Point, SearchRange } from './range.js';
 import { bracketsOf, search } from './search.js';
-import { isStopped, type TrialPlan, Trials, type VariantResult } from './trials.js';
+import { isStopped, type Reading, type TrialPlan, Trials, type VariantResult } from './trials.js';
 
 interface Plan extends TrialPlan {
   readonly range: SearchRange;
@@ -15,8 +17,6 @@ interface Plan extends TrialPlan {
   readonly isLoad: boolean;
   readonly setAt: (point: Point) => readonly Setting[];
   readonly read: (set: readonly Setting[]) => Adjustable;
-  /** Throws if the search's results do not justify further runs. */
-  readonly validate: (tried: readonly TriedValue[]) => void;
   readonly say: (progress: string) => void;
 }
 
@@ -38,11 +38,11 @@ export class Exploration {
   }
 
   async run(): Promise<void> {
-    const { range, variant, read, validate, say } = this.plan;
+    const { range, variant, read, say } = this.plan;
     say(`searching ${range.path} from ${range.low.text} to ${range.high.text}`);
     this.prefetch();
     await this.bracket();
-    validate(this.tried);
+    checkMeasured(this.tried);
     // The headroom ends with what the model covers.
     const isInside = range.low.value < COVERED.nodes && COVERED.nodes < (this.ends.passes?.value ?? 0);
     if (range.path === 'workload.nodes' && isInside)
@@ -110,4 +110,14 @@ export class Exploration {
   private get ends(): ReturnType<typeof endsOf> {
     return endsOf({ tried: this.tried, range: this.plan.range });
   }
+}
+
+/** An assertion on a metric that the scenario never has says nothing about the setting. */
+function checkMeasured(tried: readonly TriedValue[]): void {
+  const isMissing = ({ finding }: Reading): boolean => finding?.kind === 'not-measured' && finding.why === NOT_MEASURED;
+  const whole = tried.filter(({ runs }) => !runs.some(isStopped));
+  const missing = whole[0]?.readings.find((_, i) => whole.every(({ readings }) => isMissing(readings[i]!)));
+  if (missing === undefined) return;
+  const { text, metric } = missing.assertion;
+  throw new UsageError(`'${text}': no run has measured ${metric}`, "etcdsim run --metrics '*' shows what is measured");
 }
