@@ -1,5 +1,5 @@
 // @module-tag long
-import { afterEach, describe, expect, test } from 'vitest';
+import { afterEach, describe, expect, test, vi } from 'vitest';
 import { Study } from '../../../src/run/study/study.js';
 
 const puts = (count: number | string) => ({
@@ -12,6 +12,7 @@ const puts = (count: number | string) => ({
 
 let study: Study;
 afterEach(() => study.close());
+afterEach(() => vi.restoreAllMocks());
 
 async function startThreads(): Promise<void> {
   study = await Study.open({ threads: 2, littleWorkMs: 0 });
@@ -48,7 +49,9 @@ describe('a prefetched run', () => {
   });
 
   test('is not made while the calling thread does the work', async () => {
-    study = await Study.open({ threads: 1 });
+    // A pool whose tasks take no CPU time stays in this thread.
+    vi.spyOn(process, 'cpuUsage').mockReturnValue({ user: 0, system: 0 });
+    study = await Study.open({ threads: 2 });
     let hasBegun = false;
     study.prefetch(async () => (hasBegun = true));
     await study.ask('metrics', [puts(1)]);
