@@ -50,7 +50,7 @@ function figuresByConditions({ text, rows, describe, source }: Experiment): Read
   return figures;
 }
 
-/** Everything that an experiment on real clusters would have to have the same. */
+/** The settings that must match those of the real experiment. */
 function conditionsOf({ cluster, network, client, workload, faults }: ResolvedScenario): string {
   return JSON.stringify([cluster, network, client, workload, faults]);
 }

@@ -74,7 +74,7 @@ export class Study {
   private asked = 0;
   private readonly shared: Shared;
   private readonly onRun: StudyOptions['onRun'];
-  /** Only for a study that prefetches: ends it. */
+  /** Set only for a prefetching study, which it cancels. */
   private readonly cancelled: AbortSignal | undefined;
 
   private constructor(shared: Shared, onRun: StudyOptions['onRun'], cancelled?: AbortSignal) {
@@ -99,10 +99,10 @@ export class Study {
   }
 
   /**
-   * Makes runs in the background that this study will probably ask for. They are not counted, and their errors surface only if it
-   * does. Nothing runs unless the study needs several threads anyway.
+   * Starts runs in the background that will probably be needed. A run is counted, and its error thrown, only when this study asks
+   * for it. Prefetching begins once the pool has started several threads.
    *
-   * @returns a function that prevents further such runs
+   * @returns a function that stops prefetching
    */
   prefetch(work: (study: Study) => Promise<unknown>): () => void {
     const controller = new AbortController();

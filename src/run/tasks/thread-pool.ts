@@ -29,7 +29,7 @@ export function openThreads<Task, Result extends object>(
       let failed = false;
       const lane = async (pulse?: Pulse): Promise<void> => {
         while (next < tasks.length && !failed) {
-          // Piscina would start new threads.
+          // A prefetch can outlive its command.
           if (isClosed) throw new Error('the pool is closed');
           const task = tasks[next++]!;
           const order = pulse === undefined ? task : { ...task, pulse: pulse.memory };

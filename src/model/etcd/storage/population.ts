@@ -27,7 +27,7 @@ interface Placed {
   readonly known: KeyValue[] | undefined;
 }
 
-/** Every API server lists the same keys. Up to this many in a group, they get the same objects, whose keys are hashed only once. */
+/** Every API server lists the same keys. Up to this many in a group, they share the same objects, which saves memory. */
 const MAX_KNOWN = 2 ** 20;
 
 /**

@@ -35,7 +35,7 @@ export const PREFILLED = -1;
 /** A pod that exists from the start. Model: a prefilled pod belongs to no Deployment, and is only written if its node is lost. */
 const LONG_RUNNING: PodState = { owner: undefined, node: PREFILLED, phase: 'running', createdUs: 0 };
 
-/** Whether this is a prefilled pod that has never been written. No controller or kubelet acts on it, so their indexes leave it out. */
+/** Whether this is a prefilled pod that has never been written. Only the node monitor needs these, and it reads the watch cache. */
 export function isUntouchedPod(kv: KeyValue): boolean {
   return stateOf(kv) === LONG_RUNNING;
 }
