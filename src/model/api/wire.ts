@@ -1,12 +1,12 @@
 import type { Request } from './request.js';
-import type { ErrorResponse, Outcome } from './response.js';
+import type { ErrorResponse, LeaseResponse, Outcome } from './response.js';
 import { outcomeBytes, requestBytes, watchRequestBytes, watchResponseBytes } from './sizes.js';
 import type { WatchRequest, WatchResponse } from './watch.js';
 
 /**
  * The HTTP/2 frames of gRPC that a client sends, as far as they matter here.
  *
- * `id` is the HTTP/2 stream. Each call has its own, and so has each watch stream.
+ * `id` is the HTTP/2 stream. Each call has its own, and so has each stream of watches or keep-alives.
  */
 export type ClientFrame =
   | {
@@ -22,6 +22,9 @@ export type ClientFrame =
   | { readonly kind: 'watch-open'; readonly id: number; readonly requiresLeader: boolean }
   | { readonly kind: 'watch-send'; readonly id: number; readonly message: WatchRequest }
   | { readonly kind: 'watch-close'; readonly id: number }
+  /** A stream of keep-alives, which always requires a leader. */
+  | { readonly kind: 'lease-open'; readonly id: number }
+  | { readonly kind: 'lease-send'; readonly id: number; readonly request: Request; readonly trace?: number | undefined }
   /** Maintenance.Snapshot: the member answers with its whole database file, in parts. */
   | { readonly kind: 'save-snapshot'; readonly id: number }
   | { readonly kind: 'ping'; readonly id: number };
@@ -31,7 +34,8 @@ export type ServerFrame =
   | { readonly kind: 'answer'; readonly id: number; readonly outcome: Outcome; readonly sentBytes?: number }
   | { readonly kind: 'answer-part'; readonly id: number; readonly bytes: number; readonly isLast?: boolean }
   | { readonly kind: 'watch-message'; readonly id: number; readonly message: WatchResponse }
-  /** The member has ended a watch stream. */
+  | { readonly kind: 'lease-message'; readonly id: number; readonly message: LeaseResponse }
+  /** The member has ended a stream of watches or keep-alives. */
   | { readonly kind: 'watch-ended'; readonly id: number; readonly error: ErrorResponse }
   /** HTTP/2's GOAWAY: the member shuts down. Calls and streams that are open go on, and the client opens no more. */
   | { readonly kind: 'go-away'; readonly id: 0 }
@@ -48,7 +52,10 @@ export function clientFrameBytes(frame: ClientFrame): number {
   switch (frame.kind) {
     case 'call':
       return CALL_OVERHEAD + requestBytes(frame.request);
+    case 'lease-send':
+      return DATA_OVERHEAD + requestBytes(frame.request);
     case 'watch-open':
+    case 'lease-open':
     case 'save-snapshot':
       return CALL_OVERHEAD;
     case 'watch-send':
@@ -69,6 +76,8 @@ export function serverFrameBytes(frame: ServerFrame): number {
       return DATA_OVERHEAD + frame.bytes;
     case 'watch-message':
       return DATA_OVERHEAD + watchResponseBytes(frame.message);
+    case 'lease-message':
+      return DATA_OVERHEAD + outcomeBytes(frame.message);
     case 'watch-ended':
       return outcomeBytes(frame.error);
     case 'go-away':

@@ -152,18 +152,18 @@ export class Channel {
     tell(placed, outcome);
   }
 
-  /** Opens a watch stream over the subconnection that the picker chooses, as soon as there is one. */
+  /** Opens a stream over the subconnection that the picker chooses, as soon as there is one. */
   openStream(
-    requiresLeader: boolean,
+    opening: { readonly kind: 'watch-open'; readonly requiresLeader: boolean } | { readonly kind: 'lease-open' },
     handlers: StreamHandlers,
     opened: (subconnection: Subconnection, id: number) => void,
   ): void {
     this.place({
       attempt: undefined,
-      info: { kind: 'watch', mutation: false },
+      info: { kind: opening.kind === 'watch-open' ? 'watch' : 'lease-keep-alive', mutation: false },
       start: (subconnection) => {
         const id = this.nextId++;
-        subconnection.openStream(id, requiresLeader, handlers);
+        subconnection.openStream({ ...opening, id }, handlers);
         opened(subconnection, id);
       },
       refuse: handlers.ended,

@@ -1,9 +1,10 @@
 import { NO_TIMER, type Program, type Simulator, type Stream, type Timer } from '../../engine/index.js';
-import { CLIENT_ERRORS, type ErrorResponse, type Outcome, type Request } from '../api/index.js';
+import { CLIENT_ERRORS, type ErrorResponse, type LeaseResponse, type Outcome, type Request } from '../api/index.js';
 import type { Attempt, Channel } from './channel.js';
 import type { ClientConfig } from './config.js';
 import type { ClientPublishers } from './events.js';
 import { HedgedCall, mayHedge } from './hedged-call.js';
+import { type KeepAliveHandlers, LeaseStream, type Renewal } from './lease-stream.js';
 import { type WatchHandlers, type WatchOptions, WatchStream } from './watch-stream.js';
 
 /** A call with all its attempts. */
@@ -21,6 +22,8 @@ interface Call {
   readonly trace: number | undefined;
   /** Result of the last attempt. */
   outcome: Outcome | undefined;
+  /** The member that it was last sent to. */
+  sentTo: string | undefined;
 }
 
 interface EtcdClientParts {
@@ -33,7 +36,7 @@ interface EtcdClientParts {
 }
 
 /**
- * An etcd client (clientv3): one channel, the retry rules, deadlines, watches.
+ * An etcd client (clientv3): one channel, the retry rules, deadlines, watches, leases.
  *
  * Source: etcd clientv3/retry.go, retry_interceptor.go, v3.4.
  */
@@ -44,6 +47,7 @@ export class EtcdClient {
   private readonly watches: WatchStream;
   /** Those that require a leader share a stream of their own. */
   private readonly strictWatches: WatchStream;
+  private leases: LeaseStream<Call & Renewal> | undefined = undefined;
 
   constructor(parts: EtcdClientParts) {
     const { name, simulator, program, channel, config } = parts;
@@ -75,21 +79,9 @@ export class EtcdClient {
    * @param timeoutUs deadline from now; 0 = none; if left out, the client's own
    */
   request(request: Request, done: (outcome: Outcome) => void, timeoutUs = this.parts.config.requestTimeoutUs): void {
-    const { simulator, channel, publish } = this.parts;
+    const { simulator, channel } = this.parts;
     channel.connect();
-    const { nowUs } = simulator;
-    const call: Call = {
-      request,
-      invokedUs: nowUs,
-      deadlineUs: timeoutUs > 0 ? nowUs + timeoutUs : Number.POSITIVE_INFINITY,
-      done,
-      timer: NO_TIMER,
-      attempts: 0,
-      over: false,
-      attempt: undefined,
-      outcome: undefined,
-      trace: publish.requests?.issued(this.name, request),
-    };
+    const call = this.newCall(request, done, timeoutUs);
     if (timeoutUs > 0) call.timer = simulator.startTimer(timeoutUs, this.onDeadline, call);
     this.attempt(call);
   }
@@ -114,8 +106,59 @@ export class EtcdClient {
     this.strictWatches.requestProgress();
   }
 
+  /** Renews a lease until that is cancelled or the lease is lost. */
+  keepAlive(leaseId: number, handlers: KeepAliveHandlers): { cancel(): void } {
+    this.parts.channel.connect();
+    this.leases ??= this.newLeaseStream();
+    return this.leases.add(leaseId, handlers);
+  }
+
   close(): void {
     this.parts.channel.close();
+  }
+
+  private newCall(request: Request, done: (outcome: Outcome) => void, timeoutUs: number): Call {
+    const { nowUs } = this.parts.simulator;
+    return {
+      request,
+      invokedUs: nowUs,
+      deadlineUs: timeoutUs > 0 ? nowUs + timeoutUs : Number.POSITIVE_INFINITY,
+      done,
+      timer: NO_TIMER,
+      attempts: 0,
+      over: false,
+      attempt: undefined,
+      outcome: undefined,
+      sentTo: undefined,
+      trace: this.parts.publish.requests?.issued(this.name, request),
+    };
+  }
+
+  private newLeaseStream(): LeaseStream<Call & Renewal> {
+    const { simulator, program, channel, config, publish } = this.parts;
+    return new LeaseStream({
+      simulator,
+      newCall: (request, done) => {
+        const call = { ...this.newCall(request, done, 0), ended: (outcome: Outcome): void => this.end(call, outcome) };
+        return call;
+      },
+      open({ message, ended }, opened) {
+        const receive = (response: LeaseResponse): void => program.run(config.callCpuUs, message, response);
+        channel.openStream({ kind: 'lease-open' }, { message: receive, ended }, (subconnection, id) => {
+          // Repetitions wait behind the first copy on a stream, so only that one has stages.
+          const traced = new WeakSet<Call>();
+          opened((call) => {
+            const trace = traced.has(call) ? undefined : call.trace;
+            call.sentTo = subconnection.endpoint;
+            if (trace !== undefined) {
+              traced.add(call);
+              publish.requests!.sent(trace, call.sentTo);
+            }
+            subconnection.send({ kind: 'lease-send', id, request: call.request, trace });
+          });
+        });
+      },
+    });
   }
 
   private readonly attempt = (call: Call): void => {

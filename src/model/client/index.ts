@@ -4,6 +4,7 @@ export { type ClientChanges, ClientProgram, type Endpoint } from './client-progr
 export type { BalancerConfig, ClientConfig, RetryConfig } from './config.js';
 export { EtcdClient } from './etcd-client.js';
 export { type ClientEvent, type ClientPublishers, type Operation, RequestTrace } from './events.js';
+export type { KeepAliveHandlers } from './lease-stream.js';
 export type {
   CallEnd,
   ChannelControl,

@@ -4,6 +4,7 @@ import {
   type ClientFrame,
   clientFrameBytes,
   type ErrorResponse,
+  type LeaseResponse,
   type Outcome,
   type ServerFrame,
   serverFrameBytes,
@@ -12,8 +13,11 @@ import {
 import type { ConnectionEnd } from '../network/index.js';
 import type { ClientConfig } from './config.js';
 
-export interface StreamHandlers {
-  readonly message: (message: WatchResponse) => void;
+/** The first frame of a stream. */
+export type OpeningFrame = ClientFrame & { kind: 'watch-open' | 'lease-open' };
+
+export interface StreamHandlers<Message = WatchResponse | LeaseResponse> {
+  message(message: Message): void;
   /** The stream has ended, because the connection broke or the member closed it. */
   readonly ended: (error: ErrorResponse) => void;
 }
@@ -87,9 +91,9 @@ export class Transport {
     this.closeIfDrained();
   }
 
-  openStream(id: number, requiresLeader: boolean, handlers: StreamHandlers): void {
-    this.streams.set(id, handlers);
-    this.send({ kind: 'watch-open', id, requiresLeader });
+  openStream(frame: OpeningFrame, handlers: StreamHandlers): void {
+    this.streams.set(frame.id, handlers);
+    this.send(frame);
     this.awaken();
   }
 
@@ -155,6 +159,7 @@ export class Transport {
         return;
       }
       case 'watch-message':
+      case 'lease-message':
         this.streams.get(frame.id)?.message(frame.message);
         return;
       case 'watch-ended': {

@@ -1,7 +1,7 @@
 import type { RaftState } from '../raft/types.js';
 import type { ProcessContext } from './context.js';
 import type { ReadIndexLoop } from './read-index.js';
-import { ETCD_RELEASES } from './release.js';
+import { ETCD_RELEASES, patchOf } from './release.js';
 
 export interface LeadershipCheckParts extends Pick<ProcessContext, 'simulator' | 'config' | 'decisions'> {
   readonly raft: { readonly state: RaftState; readonly term: number };
@@ -28,9 +28,15 @@ export class LeadershipCheck {
     this.parts = parts;
   }
 
+  /** Whether this release takes a recent tick for proof that the member still leads. */
+  get trustsTicks(): boolean {
+    const { config, decisions } = this.parts;
+    return patchOf(config) >= ETCD_RELEASES[config.version].confirmsIfStalledSince && decisions.confirmsLeadership();
+  }
+
   /** Calls `done` with whether the member leads, at once unless there is a reason to ask the others. */
-  confirm(done: (leads: boolean) => void): void {
-    if (!this.isDoubtful()) {
+  confirm(done: (leads: boolean) => void, hasTicked = this.hasTicked()): void {
+    if (!this.isDoubtful(hasTicked)) {
       done(true);
       return;
     }
@@ -42,12 +48,14 @@ export class LeadershipCheck {
     reads.read((error) => done(error === undefined && raft.state === 'StateLeader' && raft.term === term));
   }
 
-  private isDoubtful(): boolean {
-    const { simulator, config, decisions, driver } = this.parts;
-    const { patch: newest, confirmsSince, confirmsIfStalledSince } = ETCD_RELEASES[config.version];
-    const { patch = newest, raft } = config;
-    if (patch < confirmsSince || !decisions.confirmsLeadership()) return false;
-    const isActive = simulator.nowUs - driver.tickedUs < ACTIVE_INTERVALS * raft.heartbeatIntervalUs;
-    return patch < confirmsIfStalledSince || !isActive;
+  private hasTicked(): boolean {
+    const { simulator, config, driver } = this.parts;
+    return simulator.nowUs - driver.tickedUs < ACTIVE_INTERVALS * config.raft.heartbeatIntervalUs;
+  }
+
+  private isDoubtful(hasTicked: boolean): boolean {
+    const { config, decisions } = this.parts;
+    if (patchOf(config) < ETCD_RELEASES[config.version].confirmsSince || !decisions.confirmsLeadership()) return false;
+    return !(hasTicked && this.trustsTicks);
   }
 }

@@ -6,10 +6,29 @@ import type { Lessor } from './storage/index.js';
 /** How often etcd's lessor looks for expired leases, and its server for leases to revoke. */
 const CHECK_US = 500_000;
 const COMMAND_BYTES = 10;
+/** Of the leases that one look has found. etcd: maxPendingRevokes. */
+const MAX_PENDING_REVOKES = 16;
 
-export interface LeaseKeeperParts extends Pick<ProcessContext, 'simulator' | 'program' | 'metrics'> {
+/**
+ * When a paused leader wakes, its lessor races with the first tick, and its revocations with the messages of its successor.
+ * Source: measurements/clientv3/.
+ *
+ * Model: the races in a leader that wakes from a pause are drawn with fixed odds, calibrated on two cores. On other machines, healthy
+ * leases may be revoked more or less often.
+ */
+const WAKING = {
+  /** How often the tick comes first, so that the member does not check whether it still leads. */
+  tickFirstRatio: 0.6,
+  /** How often raft reads its messages before all of the first revocations are proposed. */
+  overtakenRatio: 0.4,
+  /** How much later the overtaken ones are proposed. */
+  overtakenUs: 20_000,
+} as const;
+
+export interface LeaseKeeperParts
+  extends Pick<ProcessContext, 'simulator' | 'program' | 'metrics' | 'config' | 'publish'> {
   readonly lessor: Lessor;
-  readonly leadershipCheck: Pick<LeadershipCheck, 'confirm'>;
+  readonly leadershipCheck: Pick<LeadershipCheck, 'confirm' | 'trustsTicks'>;
   readonly proposals: Pick<Proposals, 'propose'>;
 }
 
@@ -20,12 +39,8 @@ export interface LeaseKeeperParts extends Pick<ProcessContext, 'simulator' | 'pr
  */
 export class LeaseKeeper {
   private readonly parts: LeaseKeeperParts;
-  private readonly onTimer = (): void => this.parts.program.run(0, this.onCheck, undefined);
-  private readonly onCheck = (): void => this.check();
-  private readonly onRevoke = (leaseId: number): void => {
-    this.parts.metrics.leasesExpired.add();
-    this.propose({ kind: 'lease-revoke', leaseId }, () => {});
-  };
+  private readonly onTimer = (): void => this.parts.program.run(0, this.onCheck, this.parts.program.paused);
+  private readonly onCheck = (wasPaused: boolean): void => this.check(wasPaused);
 
   constructor(parts: LeaseKeeperParts) {
     this.parts = parts;
@@ -40,20 +55,52 @@ export class LeaseKeeper {
     this.propose({ kind: 'lease-checkpoint', leaseId, remainingTtlSec: 0 }, done);
   }
 
-  private check(): void {
-    const { lessor, simulator, program, leadershipCheck } = this.parts;
+  private check(wasPaused: boolean): void {
+    const { lessor, simulator } = this.parts;
     const expired = lessor.expiredLeases(simulator.nowUs);
-    if (expired.length > 0) {
-      leadershipCheck.confirm((leads) => {
-        if (!leads) return;
-        // Each in its own goroutine: when one gets its turn, the member may no longer lead.
-        for (const leaseId of expired) program.run(0, this.onRevoke, leaseId);
-      });
-    }
+    if (expired.length > 0) this.revokeIfLeading(expired, wasPaused);
     for (const due of lessor.dueCheckpoints(simulator.nowUs)) {
       this.propose({ kind: 'lease-checkpoint', ...due }, () => {});
     }
     simulator.schedule(CHECK_US, this.onTimer, undefined);
+  }
+
+  private revokeIfLeading(expired: readonly number[], wasPaused: boolean): void {
+    const { simulator, config, leadershipCheck, publish } = this.parts;
+    const race = wasPaused ? simulator.streams.stream(`etcd/${config.name}/waking`) : undefined;
+    const hasTicked = race && race.uniform() < WAKING.tickFirstRatio;
+    const isMisled = hasTicked === true && leadershipCheck.trustsTicks;
+    const isOvertaken = race !== undefined && race.uniform() < WAKING.overtakenRatio;
+    const first = Math.min(expired.length, MAX_PENDING_REVOKES);
+    const prompt = isOvertaken ? race.below(first) : first;
+    const askedUs = simulator.nowUs;
+    leadershipCheck.confirm((leads) => {
+      if (!leads) return;
+      if (isMisled) publish.steps?.({ kind: 'leases-expired-in-pause', leaseIds: expired });
+      // A member that has waited for a quorum has read its messages.
+      this.revoke(expired, simulator.nowUs > askedUs ? first : prompt);
+    }, hasTicked);
+  }
+
+  /**
+   * When a revocation gets its turn, the member may no longer lead. It then goes to the new leader, which does not check it.
+   *
+   * @param prompt how many are proposed at once
+   */
+  private revoke(expired: readonly number[], prompt: number): void {
+    const { simulator, program, metrics } = this.parts;
+    const propose = (leaseId: number): void => {
+      metrics.leasesExpired.add();
+      this.propose({ kind: 'lease-revoke', leaseId }, next);
+    };
+    let begun = 0;
+    const next = (): void => {
+      if (begun < expired.length) program.run(0, propose, expired[begun++]!);
+    };
+    for (let i = 0; i < Math.min(expired.length, MAX_PENDING_REVOKES); i++) {
+      if (i < prompt) next();
+      else simulator.schedule(WAKING.overtakenUs, next, undefined);
+    }
   }
 
   private propose(command: Command, done: () => void): void {

@@ -13,17 +13,16 @@ export interface RaftFrame {
 /** What members send each other. */
 export type PeerFrame =
   | RaftFrame
-  /** A follower forwards a lease's keep-alive to the leader. In the answer a negative `ttlSec` means: I do not lead. */
-  | { readonly kind: 'renew'; readonly from: MemberId; readonly id: number; readonly leaseId: number }
-  | { readonly kind: 'renewed'; readonly from: MemberId; readonly id: number; readonly ttlSec: number }
+  /** A follower has forwarded a lease's keep-alive. In the answer, a negative `ttlSec` means: I do not lead. */
+  | { readonly kind: 'renew'; readonly leaseId: number; readonly answer: (ttlSec: number) => void }
   /** Tells a removed member that still campaigns to stop. etcd: 410 Gone, errMemberRemoved. */
   | { readonly kind: 'removed'; readonly from: MemberId };
 
 /** rafthttp has one stream for MsgApp, and one for all other messages. */
 export type StreamKind = 'appends' | 'messages';
 
-/** What a connection is opened for: to read one of the peer's streams, or to post messages to the peer. */
-export type Purpose = StreamKind | 'posts';
+/** What a connection is opened for: to read one of the peer's streams, to post messages to the peer, or to forward renewals. */
+export type Purpose = StreamKind | 'posts' | 'renewals';
 
 /** Message header as rafthttp encodes it; entries have term, index and type in addition to their data. */
 export const MESSAGE_BYTES = 30;

@@ -71,15 +71,19 @@ export class LatencyRecord {
     { name, request, kind = KINDS.get(name)! }: NamedRequest,
     { done, timeoutUs }: { readonly done: (outcome: Outcome) => void; readonly timeoutUs: number | undefined },
   ): void {
+    client.request(request, this.begin(name, kind, done), timeoutUs);
+  }
+
+  /** A request is being sent. @returns records its outcome, and then calls `done` */
+  begin(name: RequestName, kind: RequestKind, done: (outcome: Outcome) => void): (outcome: Outcome) => void {
     const { simulator, openRequests } = this.env;
     const invokedUs = simulator.nowUs;
     const ticket = openRequests.sent(kind);
-    const ended = (outcome: Outcome): void => {
+    return (outcome) => {
       openRequests.ended(ticket, outcome.kind !== 'error');
       this.ended(name, invokedUs, outcome);
       done(outcome);
     };
-    client.request(request, ended, timeoutUs);
   }
 
   private ended(name: RequestName, invokedUs: number, outcome: Outcome): void {

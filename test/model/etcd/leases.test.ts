@@ -53,6 +53,8 @@ describe('a lease', () => {
       ['m2', 30_000],
     ] as const) {
       const { leaseId, client } = leased(cluster, 5, to);
+      // The first one that is forwarded opens a connection.
+      cluster.call(client, { kind: 'lease-keep-alive', leaseId });
       cluster.runFor(100_000);
       expect(cluster.call(client, { kind: 'lease-keep-alive', leaseId }).tookUs).toBe(tookUs);
     }

@@ -58,6 +58,10 @@ export class Reflector {
     const key = prefixOf(name);
     const cache = apiserver.cache(name);
     let seen = revision;
+    const failed = (): void => {
+      if (release.resumesWatches && this.mayRetry()) this.retry(seen);
+      else spawn(this.startOver());
+    };
     // Source: Kubernetes, apiserver/pkg/storage/etcd3/watcher.go: WithPrevKV, WithRequireLeader.
     etcd.watch(
       {
@@ -79,10 +83,8 @@ export class Reflector {
           });
         },
         progress: (now) => machine.workThen(CACHE_EVENT_US, () => cache.moveTo(now)),
-        leaderLost: () => {
-          if (!release.resumesWatches || !this.mayRetry()) return spawn(this.startOver());
-          this.retry(seen);
-        },
+        leaderLost: failed,
+        refused: failed,
         canceled: () => spawn(this.startOver()),
       },
     );

@@ -38,7 +38,7 @@ export class RealProgram {
   private readonly channels: Channel[] = [];
   /** For the balancer's status polls, by endpoint. */
   private readonly probes = new Map<string, Channel>();
-  /** For watches, by endpoint. */
+  /** For watches and keep-alives, by endpoint. */
   private readonly connections = new Map<string, Client>();
   private shared: { readonly value: unknown } | undefined = undefined;
   private isClosed = false;
@@ -50,6 +50,10 @@ export class RealProgram {
 
   get name(): string {
     return this.parts.name;
+  }
+
+  get names(): ProgramParts['names'] {
+    return this.parts.names;
   }
 
   /** A connection beside those of the channels. */

@@ -1,4 +1,4 @@
-import { type ChannelOptions, Client, credentials, status } from '@grpc/grpc-js';
+import { type ChannelOptions, Client, credentials, Metadata, status } from '@grpc/grpc-js';
 import protobuf from 'protobufjs';
 import type {
   ErrorResponse,
@@ -67,7 +67,6 @@ const SERVICES = {
   Txn: 'KV',
   Compact: 'KV',
   LeaseGrant: 'Lease',
-  /** A stream, which works as a unary call if it has one message. */
   LeaseKeepAlive: 'Lease',
   Watch: 'Watch',
   Status: 'Maintenance',
@@ -137,11 +136,11 @@ function codecOf(method: Method) {
   ] as const;
 }
 
-/** Opens a stream with one watch. */
-export function watchStream(connection: Client, create: object, heard: (reply: Reply) => void) {
-  const stream = connection.makeBidiStreamRequest(...codecOf('Watch'));
-  stream.on('data', heard).write({ create });
-  return stream;
+/** @param requiresLeader whether a member without a leader ends it */
+export function openStream(connection: Client, method: 'Watch' | 'LeaseKeepAlive', requiresLeader: boolean) {
+  const metadata = new Metadata();
+  if (requiresLeader) metadata.set('hasleader', 'true');
+  return connection.makeBidiStreamRequest(...codecOf(method), metadata);
 }
 
 /** Sends one unary call. @returns cancels it */
@@ -204,8 +203,6 @@ export function callOf(request: Request): Omit<Call, 'timeoutUs'> {
       return { method: 'Compact', message: request };
     case 'lease-grant':
       return { method: 'LeaseGrant', message: request };
-    case 'lease-keep-alive':
-      return { method: 'LeaseKeepAlive', message: request };
     default:
       return { method: 'Status', message: {} };
   }

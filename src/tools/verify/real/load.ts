@@ -13,7 +13,7 @@ import { nowUs, WallClockSimulator } from './clock.js';
 import type { RealCluster } from './etcd-cluster.js';
 import { asStored } from './etcd-grpc.js';
 import { prefill } from './prefill.js';
-import { openWatch } from './watch.js';
+import { leaseStream, openWatch } from './streams.js';
 import type { RealRequest, RealWorkload, WorkloadRecord } from './workload.js';
 
 type Operation = { -readonly [Key in keyof RecordedOperation]: RecordedOperation[Key] };
@@ -114,7 +114,12 @@ export class RealLoad implements RealWorkload {
   private client(program: RealProgram, name: string): EtcdClient {
     const { simulator } = this;
     const dialled = program.dial(name);
-    const client: Pick<EtcdClient, 'timeoutUs' | 'dial' | 'request' | 'watch'> = {
+    const leases = leaseStream({ program, dialled, simulator }, (request, done) => ({
+      request,
+      ended: this.record(`${program.name}/${name}`, request, done),
+    }));
+    const client: Pick<EtcdClient, 'timeoutUs' | 'dial' | 'request' | 'watch' | 'keepAlive'> = {
+      keepAlive: (leaseId, handlers) => leases.add(leaseId, handlers),
       timeoutUs: this.scenario.client.requestTimeoutUs,
       dial: (up) => void dialled.then(() => simulator.resume(up)),
       request: (request, done, timeoutUs = client.timeoutUs) =>
@@ -126,14 +131,23 @@ export class RealLoad implements RealWorkload {
     return client as EtcdClient;
   }
 
-  private async send(client: string, asked: Request, carry: (request: Request) => Promise<Outcome>): Promise<Outcome> {
+  private send(client: string, asked: Request, carry: (request: Request) => Promise<Outcome>): Promise<Outcome> {
     // The ids that etcd chooses are too large for JavaScript's numbers.
     const request = asked.kind === 'lease-grant' ? { leaseId: ++this.leases, ...asked } : storable(asked);
+    return new Promise((done) => {
+      const ended = this.record(client, request, done);
+      void carry(request).then(ended);
+    });
+  }
+
+  /** Adds a request to the history. @returns adds its outcome, and then calls `done` */
+  private record(client: string, request: Request, done: (outcome: Outcome) => void): (outcome: Outcome) => void {
     const operation: Operation = { client, request, invokedUs: nowUs() };
     this.history.push(operation);
-    operation.outcome = await carry(request);
-    operation.returnedUs = nowUs();
-    return operation.outcome;
+    return (outcome) => {
+      Object.assign(operation, { outcome, returnedUs: nowUs() });
+      done(outcome);
+    };
   }
 }
 

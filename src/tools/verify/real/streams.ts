@@ -1,0 +1,91 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { CLIENT_ERRORS, type LeaseResponse } from '../../../model/api/index.js';
+import type { Channel } from '../../../model/client/channel.js';
+import type { EtcdClient } from '../../../model/client/index.js';
+import { LeaseStream, type Renewal } from '../../../model/client/lease-stream.js';
+import { call, type RealProgram } from './client.js';
+import type { WallClockSimulator } from './clock.js';
+import { eventOf, openStream, outcomeOf, type Reply } from './etcd-grpc.js';
+
+interface Owner {
+  readonly program: RealProgram;
+  readonly dialled: Promise<Channel>;
+  readonly simulator: WallClockSimulator;
+}
+
+type Watch = EtcdClient['watch'];
+
+const RETRY_MS = 100;
+
+/** The member that the balancer picks, if it responds. */
+async function pick(channel: Channel): Promise<string> {
+  for (; ; await sleep(RETRY_MS)) {
+    const picked = await call(channel, { kind: 'status' }, 1e6);
+    if (picked.kind !== 'error') return picked.header.member;
+  }
+}
+
+/** The simulator's own code for keep-alives, on a real stream. */
+export function leaseStream(
+  { program, dialled, simulator }: Owner,
+  newCall: (request: Renewal['request'], done: Renewal['ended']) => Renewal,
+): LeaseStream<Renewal> {
+  return new LeaseStream({
+    simulator,
+    newCall,
+    async open({ message, ended }, opened) {
+      const stream = openStream(program.connectionTo(await pick(await dialled)), 'LeaseKeepAlive', true);
+      stream.on('data', (reply: Reply) => {
+        const response = outcomeOf({ kind: 'lease-keep-alive', leaseId: 0 }, reply, program.names);
+        simulator.resume(() => message(response as LeaseResponse));
+      });
+      simulator.resume(() => opened(({ request }) => stream.write(request)));
+      await new Promise((over) => stream.on('error', over).on('end', over));
+      simulator.resume(() => ended(CLIENT_ERRORS.transportClosing));
+    },
+  });
+}
+
+/** Watches on a stream of its own, at the member that the balancer picks. If the stream breaks, it resumes after the last event. */
+export function openWatch(
+  { program, dialled, simulator }: Owner,
+  options: Parameters<Watch>[0],
+  handlers: Parameters<Watch>[1],
+): ReturnType<Watch> {
+  let { startRevision = 0 } = options;
+  let stream: ReturnType<typeof openStream> | undefined;
+  let isOver = false;
+  const cancel = (): void => {
+    isOver = true;
+    stream?.cancel();
+  };
+  const follow = (member: string): Promise<unknown> => {
+    const opened = openStream(program.connectionTo(member), 'Watch', options.requiresLeader ?? false);
+    opened.write({ create: { ...options, startRevision } });
+    opened.on('data', (reply: Reply) => {
+      const revision = Number(reply.header.revision);
+      const events = reply.events.map(eventOf);
+      if (isOver) return;
+      if (reply.canceled) {
+        cancel();
+        simulator.resume(() => handlers.canceled?.(Number(reply.compactRevision)));
+      } else if (reply.created) {
+        startRevision ||= revision + 1;
+        simulator.resume(() => handlers.created?.(revision));
+      } else if (events.length > 0) {
+        startRevision = events.at(-1)!.kv.modRevision + 1;
+        simulator.resume(() => handlers.events(events, revision));
+      }
+    });
+    stream = opened;
+    return new Promise((ended) => opened.on('error', ended).on('end', ended));
+  };
+  const keepOpen = async (): Promise<void> => {
+    for (; !isOver; await sleep(RETRY_MS)) {
+      const member = await pick(await dialled);
+      if (!isOver) await follow(member);
+    }
+  };
+  void keepOpen();
+  return { cancel };
+}
