@@ -1,7 +1,7 @@
 import { durationText } from '../words/duration.js';
 import { listed } from '../words/list.js';
 import { type Assertion, failureOf, readAmount } from './assertions.js';
-import { declarationOf, NOT_INJECTED } from './metrics.js';
+import { declarationOf, GOALS, NOT_INJECTED } from './metrics.js';
 import type { MetricValue } from './result.js';
 
 /** One run, with what was measured. */
@@ -19,6 +19,8 @@ export type Finding =
   | { readonly kind: 'not-checked'; readonly why: string };
 
 export const NOT_MEASURED = 'not measured';
+export const notReached = (metric: string): string => `${metric} was not reached`;
+export const TOO_THIN = 'too few writes were sent around a fault to see an outage';
 
 export interface FailedRun<Run> {
   readonly run: Run;
@@ -69,7 +71,14 @@ function failure(assertion: Assertion, { metrics }: MeasuredValues): Failure | u
     return notChecked(`${faults} ${missed.length === 1 ? 'was' : 'were'} never injected`);
   }
   const found = metrics[assertion.metric];
+  if (found === undefined) {
+    if (declarationOf(assertion.metric)?.interval) return notChecked(notReached(assertion.metric));
+    const goal = GOALS.find((name) => metrics[name]?.isLowerBound);
+    if (goal !== undefined)
+      return notChecked(`${assertion.metric} was not measured, and ${goal} had not ended when the run did`);
+  }
   if (!found?.isLowerBound || isHarmed || (failed === undefined && !isUpperBound(assertion))) return failed;
+  if (found.isThin) return notChecked(TOO_THIN);
   return notChecked(`${assertion.metric} had reached ${durationText(usOf(found))} and had not ended when the run did`);
 }
 

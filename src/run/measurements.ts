@@ -27,6 +27,7 @@ export interface DurationTotal {
 export interface Qualifiers {
   readonly withUnanswered?: number;
   readonly isLowerBound?: boolean;
+  readonly isThin?: boolean;
 }
 
 /** The metrics of one run, while it lasts. */
@@ -44,8 +45,14 @@ export class Measurements {
   };
 
   readonly report = (metric: string, unit: string, value: number, about: Qualifiers = {}): void => {
-    const { withUnanswered = value, isLowerBound } = about;
-    this.reported.set(metric, { value, unit, withUnanswered, ...(isLowerBound && { isLowerBound }) });
+    const { withUnanswered = value, isLowerBound, isThin } = about;
+    this.reported.set(metric, {
+      value,
+      unit,
+      withUnanswered,
+      ...(isLowerBound && { isLowerBound }),
+      ...(isThin && { isThin }),
+    });
   };
 
   has(metric: string): boolean {

@@ -9,6 +9,8 @@ export interface MetricDeclaration {
   readonly help: string;
   /** Measured many times in a run: the run reports its mean, quantiles, minimum, maximum and count. */
   readonly sampled?: boolean;
+  /** The time from one event to another: a lower bound if the run ends between them, and missing if it ends before the first. */
+  readonly interval?: boolean;
   /** Whether it is printed by default. */
   readonly headline?: boolean;
   /** The same, wherever it is not 0. */
@@ -27,6 +29,9 @@ export const RUN_METRICS: readonly MetricDeclaration[] = METRICS;
 
 /** What the metrics of faults that were never injected begin with. The fault follows: `faults[0] (crash at 2 s)`. */
 export const NOT_INJECTED = 'not_injected: ';
+
+/** The durations of workloads that end by themselves. */
+export const GOALS: readonly string[] = ['total', 'rollout', 'benchmark_total'];
 
 const found = new Map<string, MetricDeclaration | undefined>();
 

@@ -10,8 +10,8 @@ const TIMES_THE_MEDIAN = 3;
  *
  * @param medianUs of the successful requests of its kind; undefined if there are none
  */
-export function isUnanswered(waitedUs: number, medianUs: number | undefined, leastUs = MIN_WAIT_US): boolean {
-  return waitedUs >= Math.max(leastUs, TIMES_THE_MEDIAN * (medianUs ?? 0));
+export function isUnanswered(waitedUs: number, medianUs: number | undefined): boolean {
+  return waitedUs >= Math.max(MIN_WAIT_US, TIMES_THE_MEDIAN * (medianUs ?? 0));
 }
 
 /** The kind of a request about which nothing else is known. */
@@ -75,13 +75,16 @@ export class RequestTracker implements OpenRequests {
     this.durations.clear();
   }
 
-  unanswered(leastUs = MIN_WAIT_US): readonly UnansweredRequest[] {
+  unanswered(): readonly UnansweredRequest[] {
     const medians = new Map([...this.durations].map(([name, sample]) => [name, sample.quantile(0.5)]));
+    return this.inFlight().filter(({ kind, waitedUs }) => isUnanswered(waitedUs, medians.get(kind.name)));
+  }
+
+  inFlight(): readonly UnansweredRequest[] {
     return this.kinds.flatMap((kind, ticket) => {
       if (kind === undefined || kind.caller?.isUp === false) return [];
       const sinceUs = this.startsUs[ticket]!;
-      const waitedUs = this.clock.nowUs - sinceUs;
-      return isUnanswered(waitedUs, medians.get(kind.name), leastUs) ? [{ kind, sinceUs, waitedUs }] : [];
+      return { kind, sinceUs, waitedUs: this.clock.nowUs - sinceUs };
     });
   }
 }

@@ -1,101 +1,224 @@
+import { min, pairs } from 'd3-array';
+
+/*
+ * The definition of `no_writes`, for runs, drills and real clusters: see docs/reference/conclusions.md.
+ *
+ * Time without writes is the part of a gap between two successful writes in which requests were waiting or failing. It counts from 0.2 s on
+ * if a leader was elected, a member came back or ten requests failed in the gap, and otherwise from 1 s more than the slowest write before
+ * the first fault.
+ */
+
 export interface Span {
   readonly fromUs: number;
   readonly endUs: number;
 }
 
-/** A request that failed, was never answered, or took much longer than usual. */
-export interface LateRequest {
+/** A request as its caller saw it. */
+export interface Attempt {
+  readonly isWrite: boolean;
   readonly sentUs: number;
+  /** When it was answered or had failed; the end of the run if neither had happened by then. */
   readonly endedUs: number;
   readonly outcome: 'succeeded' | 'failed' | 'unanswered';
-  /** Default: it may be one. */
-  readonly isWrite?: boolean;
+}
+
+/** What has disturbed a cluster. It may grow during a run. */
+export interface Disturbances {
+  /** When the first fault was injected; undefined until then. */
+  readonly strikeUs: number | undefined;
+  /** When members became the leader. */
+  readonly electedUs: readonly number[];
+  /** When faults began that may stop writes, and not merely slow them; and when they ended. */
+  readonly stoppedUs: readonly number[];
+  readonly resumedUs: readonly number[];
+}
+
+interface Ending {
+  readonly endUs: number;
+  /** Whether the run is known to end without a working leader. */
+  readonly isLeaderless?: boolean | undefined;
+  /** How long a request takes at most in a run without the faults. It is asked only if this run does not show that. */
+  readonly usualUs: () => number;
+}
+
+type Circumstances = Disturbances & Ending;
+
+export interface Outages {
+  /** In chronological order. */
+  readonly spans: readonly Span[];
+  /** Whether one had begun and not ended when the run did. It may be too young to be among the spans. */
+  readonly isOpen: boolean;
+  /** Whether nobody tried to write around a fault, so that an outage may have gone unseen. */
+  readonly isThin: boolean;
 }
 
 /** Minimum duration of an outage, µs. */
 export const MIN_OUTAGE_US = 200_000;
-/** Requests that waited for the end of an outage are answered within this time after it, µs. */
-const RESPONSE_WINDOW_US = 100_000;
-/** A longer gap, or one with more failed requests, is certainly an outage. */
-const SURE = { us: 1_000_000, requests: 10 } as const;
+/** A cluster is slow, and not out, up to this much more than usual. No wait is usual that reaches etcd's own timeout. */
+const PATIENCE = { moreUs: 1_000_000, mostUs: 5_000_000 };
+/** Nothing is known of a pause between requests that is longer than this, or that lasts for half of it after a fault. */
+const BLIND_US = 5_000_000;
+/** So many requests in a row are no accident of the balancer. */
+const MANY = 10;
 
-/** How long a successful request must take to be late, µs. Where all have become slower, it must wait for much longer than the others. */
-export function lateUsFor(medianUs: number): number {
-  return Math.max(MIN_OUTAGE_US, 3 * medianUs);
+interface Gap extends Span {
+  /** The latest sending of a request that has succeeded before it. Earlier ones have been overtaken. */
+  readonly overtakenUs: number;
 }
 
-/** Finds the times without writes. It keeps only the long gaps between successful writes, so a long run needs little memory. */
-export class WriteOutages {
-  private readonly gaps: Span[] = [];
-  /** When the last write succeeded. */
-  successUs: number;
+/** The gaps between the successes of some requests. It keeps only long gaps and requests that were held up, so it needs little memory. */
+class Gaps {
+  /** Of the requests that succeeded before the first fault. */
+  readonly before = { count: 0, slowestUs: 0 };
+  private readonly closed: Gap[] = [];
+  private readonly held: Attempt[] = [];
+  private successUs: number;
+  private overtakenUs = Number.NEGATIVE_INFINITY;
 
   constructor(fromUs: number) {
     this.successUs = fromUs;
   }
 
-  /** To be called in chronological order. */
-  writeSucceeded(atUs: number): void {
-    if (atUs - this.successUs >= MIN_OUTAGE_US) this.gaps.push({ fromUs: this.successUs, endUs: atUs });
-    this.successUs = atUs;
+  add(request: Attempt, isBeforeFaults: boolean): void {
+    const { sentUs, endedUs, outcome } = request;
+    if (outcome === 'failed' || endedUs - sentUs >= MIN_OUTAGE_US) this.held.push(request);
+    if (isBeforeFaults && outcome !== 'failed') {
+      this.before.count++;
+      this.before.slowestUs = Math.max(this.before.slowestUs, endedUs - sentUs);
+    }
+    if (outcome !== 'succeeded') return;
+    if (endedUs - this.successUs >= MIN_OUTAGE_US) this.closed.push(this.gapUntil(endedUs));
+    this.successUs = endedUs;
+    this.overtakenUs = Math.max(this.overtakenUs, sentUs);
   }
 
-  /** An outage that follows counts from this fault, not from the last write just before it. */
-  faultInjected(atUs: number): void {
-    if (atUs - this.successUs < MIN_OUTAGE_US) this.successUs = atUs;
-  }
-
-  /**
-   * The intervals in which no write succeeded while requests waited or failed. Idle time does not count.
-   *
-   * An outage begins with the oldest of the late requests that were sent since the last success and ended with the gap.
-   * Those that have waited for longer, for a member without power for example, do not count, since others succeeded meanwhile.
-   *
-   * While there is no leader, every late request counts, whenever it ends: a write that was passed on to a dead leader is never
-   * answered. If nobody else waits, such an outage ends with the election, since the next write may come at any time after it.
-   *
-   * @param late in the order in which they ended
-   * @param electedUs when members became the leader
-   * @returns in chronological order
-   */
-  until(endUs: number, late: readonly LateRequest[], electedUs: readonly number[]): readonly Span[] {
-    const last = endUs - this.successUs >= MIN_OUTAGE_US ? [{ fromUs: this.successUs, endUs }] : [];
-    let next = 0;
-    return [...this.gaps, ...last].flatMap((gap) => {
-      while (next < late.length && late[next]!.endedUs < gap.fromUs) next++;
-      const witnesses = (endedByUs: number): readonly LateRequest[] => {
-        const found: LateRequest[] = [];
-        for (let i = next; i < late.length && late[i]!.endedUs <= endedByUs; i++) {
-          if (late[i]!.sentUs >= gap.fromUs - MIN_OUTAGE_US) found.push(late[i]!);
-        }
-        return found;
-      };
-      const sinceUs = (requests: readonly LateRequest[]): number =>
-        Math.max(
-          gap.fromUs,
-          requests.reduce((first, { sentUs }) => Math.min(first, sentUs), Number.POSITIVE_INFINITY),
-        );
-      const waiting = witnesses(gap.endUs + RESPONSE_WINDOW_US);
-      const felt: Span = { fromUs: sinceUs(waiting), endUs: feltUntilUs(gap, waiting) };
-      const electionUs = electedUs.findLast((atUs) => atUs > gap.fromUs && atUs <= gap.endUs);
-      if (electionUs === undefined && isChance(felt, waiting)) return [];
-      const leaderless = electionUs === undefined ? [] : [{ fromUs: sinceUs(witnesses(endUs)), endUs: electionUs }];
-      const spans = [felt, ...leaderless].filter((span) => span.fromUs < span.endUs);
-      const whole = { fromUs: Math.min(...spans.map((span) => span.fromUs)), endUs: spans[0]?.endUs ?? 0 };
-      return whole.endUs - whole.fromUs >= MIN_OUTAGE_US ? [whole] : [];
+  /** Each gap with the requests that were held up in it, in the order of their sending. The last gap lasts until the end. */
+  until(endUs: number): readonly HeldGap[] {
+    const all = this.held.toSorted((a, b) => a.sentUs - b.sentUs);
+    let first = 0;
+    return [...this.closed, this.gapUntil(endUs)].map((gap) => {
+      // What was already overdue at the last success is no sign of this gap.
+      const sinceUs = Math.max(gap.overtakenUs, gap.fromUs - this.before.slowestUs - MIN_OUTAGE_US);
+      while (first < all.length && all[first]!.sentUs < sinceUs) first++;
+      const held: Attempt[] = [];
+      for (let i = first; i < all.length && all[i]!.sentUs < gap.endUs; i++) {
+        if (all[i]!.endedUs > gap.fromUs) held.push(all[i]!);
+      }
+      return { ...gap, held };
     });
   }
+
+  private gapUntil(endUs: number): Gap {
+    return { fromUs: this.successUs, endUs, overtakenUs: this.overtakenUs };
+  }
 }
 
-/** If only reads waited and the next write comes much later, the outage ends with the reads. */
-function feltUntilUs(gap: Span, waiting: readonly LateRequest[]): number {
-  const lastUs = waiting.at(-1)?.endedUs ?? gap.endUs;
-  return gap.endUs - lastUs > SURE.us && waiting.every(({ isWrite }) => isWrite === false) ? lastUs : gap.endUs;
+interface HeldGap extends Span {
+  readonly held: readonly Attempt[];
 }
 
-/** At a low rate, a few consecutive writes may hit a dead member by chance, although the cluster is available. */
-function isChance({ fromUs, endUs }: Span, late: readonly LateRequest[]): boolean {
-  return endUs - fromUs < SURE.us && late.length < SURE.requests && late.every(({ outcome }) => outcome === 'failed');
+/** Finds the times without writes. */
+export class WriteOutages {
+  hasWrites = false;
+  private readonly disturbances: Disturbances;
+  private readonly writes: Gaps;
+  /** A caller that waits for a read sends no write. So a time in which no request of any kind succeeds counts too. */
+  private readonly requests: Gaps;
+
+  constructor(fromUs: number, disturbances: Disturbances) {
+    this.disturbances = disturbances;
+    this.writes = new Gaps(fromUs);
+    this.requests = new Gaps(fromUs);
+  }
+
+  /** To be called in the order in which requests end. */
+  add(request: Attempt): void {
+    const isBeforeFaults = request.endedUs <= (this.disturbances.strikeUs ?? request.endedUs);
+    this.hasWrites ||= request.isWrite;
+    if (request.isWrite) this.writes.add(request, isBeforeFaults);
+    this.requests.add(request, isBeforeFaults);
+  }
+
+  found(ending: Ending): Outages {
+    const run = { ...this.disturbances, ...ending };
+    const { endUs, strikeUs = Number.POSITIVE_INFINITY, isLeaderless = false } = run;
+    const hasFaults = strikeUs <= endUs;
+    const [writes, requests] = [this.writes, this.requests].map((own) => {
+      const { count, slowestUs } = own.before;
+      const isTooLong = (us: number): boolean =>
+        us >= PATIENCE.mostUs ||
+        (us >= slowestUs + PATIENCE.moreUs && (count >= MANY || !hasFaults || us >= run.usualUs() + PATIENCE.moreUs));
+      const gaps = own.until(endUs);
+      const outages = gaps.map((gap) => outagesIn(gap, run, isTooLong));
+      const isStalled = ({ outcome, sentUs }: Attempt): boolean =>
+        outcome === 'failed' || endUs - sentUs >= slowestUs + MIN_OUTAGE_US;
+      return {
+        gaps,
+        spans: outages.flat(),
+        isOpen: outages.at(-1)!.length > 0 || (hasFaults && gaps.at(-1)!.held.some(isStalled)),
+      };
+    });
+    // What was in flight when the fault came had not been held up until then.
+    const spans = joined([...writes!.spans, ...requests!.spans], 0).map((span) =>
+      strikeUs > span.fromUs && strikeUs < span.fromUs + MIN_OUTAGE_US ? { ...span, fromUs: strikeUs } : span,
+    );
+    return {
+      spans,
+      isOpen: writes!.isOpen || requests!.isOpen || (hasFaults && isLeaderless),
+      isThin: writes!.gaps.some((gap) => isBlind(gap, spans, run)),
+    };
+  }
+}
+
+function outagesIn(gap: HeldGap, run: Circumstances, isTooLong: (us: number) => boolean): readonly Span[] {
+  const { held, endUs } = gap;
+  // Requests that have waited for the same thing are not all answered at once.
+  const latestUs = endUs + MIN_OUTAGE_US;
+  const sinceUs = Math.max(gap.fromUs, held[0]?.sentUs ?? endUs);
+  const elections = run.electedUs.filter((atUs) => atUs > sinceUs && atUs <= endUs);
+  const remedies = [...elections, ...run.resumedUs.filter((atUs) => atUs > sinceUs && atUs <= latestUs)];
+  // A request that a later one overtakes shows only that its own member hangs, unless there was no leader or many had that fate.
+  const waits = held.flatMap(({ sentUs, endedUs }) => {
+    if (endedUs <= latestUs) return { fromUs: sentUs, endUs: endedUs };
+    const untilUs = Math.max(sentUs, ...elections);
+    return untilUs > sentUs || held.length >= MANY ? { fromUs: sentUs, endUs: untilUs } : [];
+  });
+  const failures = held.filter(({ outcome, endedUs }) => outcome === 'failed' && endedUs <= latestUs).length;
+  if (endUs === run.endUs && run.isLeaderless) remedies.push(endUs);
+  return joined(waits, BLIND_US).flatMap((wait) => {
+    const own = remedies.filter((atUs) => atUs > wait.fromUs && atUs <= wait.endUs + BLIND_US);
+    const lastUs = Math.max(wait.endUs, ...own);
+    const span = { fromUs: Math.max(wait.fromUs, gap.fromUs), endUs: lastUs > endUs - MIN_OUTAGE_US ? endUs : lastUs };
+    const us = span.endUs - span.fromUs;
+    return us >= MIN_OUTAGE_US && (own.length > 0 || failures >= MANY || isTooLong(us)) ? span : [];
+  });
+}
+
+/** Whether a gap has a long pause between writes, after a fault or between failures. */
+function isBlind(gap: HeldGap, outages: readonly Span[], { stoppedUs }: Circumstances): boolean {
+  const firstUs = min(stoppedUs, (atUs) => (atUs >= gap.fromUs && atUs < gap.endUs ? atUs : undefined));
+  if (firstUs === undefined) return false;
+  const waits = gap.held.map(({ sentUs, endedUs }) => ({ fromUs: sentUs, endUs: endedUs }));
+  const busy = joined(
+    [{ fromUs: 0, endUs: gap.fromUs }, ...waits, ...outages, { fromUs: gap.endUs, endUs: Number.POSITIVE_INFINITY }],
+    0,
+  );
+  return pairs(busy).some(
+    ([{ endUs: fromUs }, { fromUs: untilUs }]) =>
+      untilUs - firstUs > MIN_OUTAGE_US &&
+      (untilUs - fromUs > BLIND_US || (fromUs <= firstUs && untilUs - firstUs > BLIND_US / 2)),
+  );
+}
+
+/** Joins the spans that are less than `apartUs` apart. @returns in chronological order */
+function joined(spans: readonly Span[], apartUs: number): readonly Span[] {
+  const all: { fromUs: number; endUs: number }[] = [];
+  for (const { fromUs, endUs } of spans.toSorted((a, b) => a.fromUs - b.fromUs)) {
+    const last = all.at(-1);
+    if (last !== undefined && fromUs < last.endUs + apartUs) last.endUs = Math.max(last.endUs, endUs);
+    else all.push({ fromUs, endUs });
+  }
+  return all;
 }
 
 export function secondsOf(spans: readonly Span[]): number {

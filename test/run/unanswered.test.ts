@@ -66,7 +66,7 @@ describe('requests that hang', () => {
     const { metrics } = runScenario({ ...scenario, workload: { ...scenario.workload, recording } }, OPTIONS).result;
     expect(metrics['unanswered']!.value).toBeGreaterThan(0);
     expect(metrics['get_latency_max']!.withUnanswered).toBeGreaterThan(1000);
-    expect(metrics['total']).toBeUndefined();
+    expect(metrics['total']).toEqual({ value: 3, unit: 's', isLowerBound: true });
   });
 
   test('count in the workload of a plug-in', () => {

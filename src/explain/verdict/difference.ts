@@ -1,3 +1,4 @@
+import { exactValue } from '../../run/bounds.js';
 import { confidenceInterval } from '../../run/sweep/statistics.js';
 import { durationText } from '../../words/duration.js';
 import { capital } from '../../words/list.js';
@@ -31,7 +32,7 @@ export function differenceVerdict(
   const own = verdictOf(run);
   const { figure } = own;
   if (figure === undefined || INCOMPARABLE.includes(figure.metric)) return undefined;
-  const [now, before] = [run, other].map(({ result }) => result.metrics[figure.metric]?.value);
+  const [now, before] = [run, other].map(({ result }) => exactValue(result.metrics[figure.metric]));
   if (now === undefined || before === undefined) return undefined;
   const isSame = Math.abs(now - before) <= MIN_SHARE * Math.max(Math.abs(before), 1e-9);
   const was = metricText(other.result, figure.metric)!;

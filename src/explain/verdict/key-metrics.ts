@@ -1,3 +1,4 @@
+import { boundText } from '../../report/numbers.js';
 import type { RunResult } from '../../run/result.js';
 import { durationText } from '../../words/duration.js';
 import { countText } from '../../words/number.js';
@@ -148,9 +149,9 @@ export function metricText({ metrics }: Pick<RunResult, 'metrics'>, metric: stri
   const { value, unit } = measured;
   switch (unit) {
     case 's':
-      return durationText(value * 1e6);
+      return boundText(measured) + durationText(value * 1e6);
     case 'ms':
-      return durationText(value * 1000);
+      return boundText(measured) + durationText(value * 1000);
     case 'ratio':
       return `${Math.round(value * 100)} %`;
     default:

@@ -1,4 +1,5 @@
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
+import { exactValue } from '../../run/bounds.js';
 import { durationText } from '../../words/duration.js';
 import { estimate, type ScenarioLesson } from './lesson.js';
 import { firstRequest, halfWayUs } from './moments.js';
@@ -33,7 +34,7 @@ function detourUs(run: JudgedRun): number | undefined {
   return request && halfWayUs(recording, { type: 'MsgProp', afterUs: request.proposedUs });
 }
 
-const startUs = ({ result }: JudgedRun): number => (result.metrics['total']?.value ?? Number.NaN) * 1e6;
+const startUs = ({ result }: JudgedRun): number => (exactValue(result.metrics['total']) ?? Number.NaN) * 1e6;
 
 export const inTurn: ScenarioLesson = {
   name: 'in-turn',

@@ -4,6 +4,7 @@ import { alternativesOf, type Comparison, compare, mostTelling } from '../../exp
 import { chanceText } from '../../explain/verdict/difference.js';
 import { rangeText } from '../../explain/verdict/range.js';
 import type { VerdictMetric } from '../../explain/verdict/verdict.js';
+import { exactValue } from '../../run/bounds.js';
 import type { RunResult } from '../../run/result.js';
 import { confidenceInterval } from '../../run/sweep/statistics.js';
 import type { ValidScenario } from '../known-runs.js';
@@ -102,7 +103,7 @@ class MoreRuns {
   }
 
   private values({ metric }: VerdictMetric): readonly (number | undefined)[] {
-    return this.results.map(({ metrics }) => metrics[metric]?.value);
+    return this.results.map(({ metrics }) => exactValue(metrics[metric]));
   }
 
   /** Finds out whether the difference from the pinned run is significant. */
@@ -134,7 +135,7 @@ class MoreRuns {
     const other = validScenario(text);
     const others: number[] = [];
     for (let replication = 0; replication < PAIRS; replication++) {
-      const value = (await this.resultOf(other, replication))?.metrics[figure.metric]?.value;
+      const value = exactValue((await this.resultOf(other, replication))?.metrics[figure.metric]);
       if (value === undefined || this.mostEvents > 2 * MAX_EVENTS) return undefined;
       others.push(value);
     }

@@ -4,13 +4,13 @@ import type { Impact } from './impact.js';
 
 type Name = (typeof DRILL_METRICS)[number]['name'];
 
-/** What one run measured of a failure, under the names that assertions use. A recovery that never came counts with the time that was watched. */
+/** What one run measured of a failure, under the names that assertions use. */
 export function drillMetrics(failure: string, impact: Impact): Readonly<Record<string, MetricValue>> {
   const ofRequests = impact.during && {
     no_writes: impact.withoutWritesSec,
     failed_requests: impact.failedRequests,
     p99: impact.during.p99Ms,
-    recovery: impact.recoverySec ?? impact.watchedSec,
+    recovery: impact.recoverySec ?? impact.troubleSec,
   };
   const values: Readonly<Partial<Record<Name, number | undefined>>> = {
     ...ofRequests,
@@ -18,7 +18,7 @@ export function drillMetrics(failure: string, impact: Impact): Readonly<Record<s
     no_controllers: impact.withoutControllersSec,
   };
   const isOpen: Readonly<Partial<Record<Name, boolean | undefined>>> = {
-    no_writes: impact.isStillWithoutWrites,
+    no_writes: impact.isStillWithoutWrites || impact.isThin,
     no_controllers: impact.isStillAbsent,
     recovery: impact.recoverySec === undefined,
   };
@@ -26,7 +26,17 @@ export function drillMetrics(failure: string, impact: Impact): Readonly<Record<s
     const value = values[name];
     return value === undefined
       ? []
-      : [[`drill.${failure}.${name}`, { value, unit, ...(isOpen[name] && { isLowerBound: true }) }]];
+      : [
+          [
+            `drill.${failure}.${name}`,
+            {
+              value,
+              unit,
+              ...(isOpen[name] && { isLowerBound: true }),
+              ...(name === 'no_writes' && impact.isThin && { isThin: true }),
+            },
+          ],
+        ];
   });
   return Object.fromEntries(measured);
 }

@@ -10,12 +10,13 @@ import {
   type Setting,
 } from '../../scenario/index.js';
 import type { Drill, DrilledScenario, NoSense, Strike } from './drill.js';
+import { QUIET_RUN_US } from './usual.js';
 import { CALM_US, MAX_WATCH_US } from './watch-time.js';
 
 /** When failures are injected, µs from the start of the workload. */
 export const STRIKE_US = 4_000_000;
 /** The run without a failure, which shows what is usual. */
-const QUIET_RUN = { 'stop.after': '20s' };
+const QUIET_RUN = { 'stop.after': `${QUIET_RUN_US / 1e6}s` };
 /** How long a permanent change is observed. */
 const PERMANENT_WATCH_US = 8_000_000;
 /** etcd gives up a proposal after this time and two election timeouts. Source: etcd, ServerConfig.ReqTimeout. */

@@ -41,14 +41,14 @@ export function failureQuestion(failure: InjectedFailure): Question<Seen> {
   const { earliestEnd, usual } = failure;
   const observe: Observer<Seen> = (observations, { workload }) => {
     const log = new RequestLog(observations, workload.kind);
-    const { electedUs, components } = recordEvents(observations);
+    const events = recordEvents(observations);
     const faultsEndedUs: number[] = [];
     observations.subscribe('faults', ({ kind, atUs }) => {
       if (kind === 'fault-ended' || kind === 'fault-missed') faultsEndedUs.push(atUs);
     });
     const watched = ({ startUs, endUs }: Pick<RunOutput, 'startUs' | 'endUs'>) => {
       const requests = log.requests(endUs).filter(({ sentUs }) => sentUs >= startUs);
-      return { requests, electedUs, components, strikeUs: startUs + STRIKE_US, endUs };
+      return { ...events, requests, inFlight: log.inFlight(endUs), strikeUs: startUs + STRIKE_US, endUs };
     };
     let nextLookUs = 0;
     const isOver = (times: Pick<RunOutput, 'startUs' | 'endUs'>): boolean => {

@@ -3,19 +3,17 @@ import type { Request } from '../../model/api/index.js';
 import type { Observations } from '../../model/observations.js';
 import { median } from '../sweep/statistics.js';
 import { isUnanswered, kindOf } from '../unanswered.js';
+import type { Attempt } from '../write-outages.js';
 
 /** A request as its caller saw it. */
-export interface SeenRequest {
+export interface SeenRequest extends Attempt {
   /** Requests of one kind take about as long as each other. */
   readonly kind: string;
-  readonly isWrite: boolean;
-  readonly sentUs: number;
-  /** When it was answered or had failed; the end of the run if neither had happened by then. */
-  readonly endedUs: number;
-  readonly outcome: 'succeeded' | 'failed' | 'unanswered';
 }
 
 type OpenRequest = Omit<SeenRequest, 'endedUs' | 'outcome'>;
+type OpenRequests = Map<number, OpenRequest>;
+type OnEnded = (request: SeenRequest) => void;
 
 /**
  * Records the requests of a run as its users know them: calls of the API in a Kubernetes cluster, otherwise requests to etcd.
@@ -23,12 +21,11 @@ type OpenRequest = Omit<SeenRequest, 'endedUs' | 'outcome'>;
  */
 export class RequestLog {
   private readonly ended: SeenRequest[] = [];
-  private readonly open = new Map<number, OpenRequest>();
+  private readonly open: OpenRequests;
 
   /** @param workload its kind */
   constructor(observations: Observations, workload: string) {
-    if (workload === 'kubernetes') this.listenToApi(observations);
-    else this.listenToEtcd(observations);
+    this.open = (workload === 'kubernetes' ? onApiCalls : onRequests)(observations, (each) => this.ended.push(each));
   }
 
   /** All requests, in the order in which they ended, apart from those that were merely in flight when the run did. */
@@ -37,35 +34,46 @@ export class RequestLog {
     const medians = new Map(
       [...groupBy(succeeded, ({ kind }) => kind)].map(([kind, own]) => [kind, median(own.map(tookUs))]),
     );
-    const open = [...this.open.values()].map((request) => seen(request, endUs, 'unanswered'));
+    const open = this.inFlight(endUs);
     return [...this.ended, ...open.filter((request) => isUnanswered(tookUs(request), medians.get(request.kind)))];
   }
 
-  private listenToEtcd(observations: Observations): void {
-    observations.subscribe('requests', (event) => {
-      if (event.kind === 'request-issued') {
-        this.open.set(event.id, { kind: kindOf(event.request), isWrite: isWrite(event.request), sentUs: event.atUs });
-      } else if (event.kind === 'request-ended') this.end(event, event.outcome.kind === 'error');
-    });
+  /** All requests that have not ended, however young they are. */
+  inFlight(endUs: number): readonly SeenRequest[] {
+    return [...this.open.values()].map((request) => seen(request, endUs, 'unanswered'));
   }
+}
 
-  /** A standby polls the lease for as long as it runs, and nobody waits for it. */
-  private listenToApi(observations: Observations): void {
-    observations.subscribe('api', (event) => {
-      if (event.kind === 'api-call-ended') this.end(event, event.failure !== undefined);
-      else if (event.caller !== 'standby') {
-        const { id, verb, resource, atUs } = event;
-        this.open.set(id, { kind: `${verb} ${resource}`, isWrite: verb !== 'get' && verb !== 'list', sentUs: atUs });
-      }
-    });
-  }
+function onRequests(observations: Observations, onEnded: OnEnded): OpenRequests {
+  const { open, end } = pending(onEnded);
+  observations.subscribe('requests', (event) => {
+    if (event.kind === 'request-issued') {
+      open.set(event.id, { kind: kindOf(event.request), isWrite: isWrite(event.request), sentUs: event.atUs });
+    } else if (event.kind === 'request-ended') end(event, event.outcome.kind === 'error');
+  });
+  return open;
+}
 
-  private end({ id, atUs }: { readonly id: number; readonly atUs: number }, hasFailed: boolean): void {
-    const request = this.open.get(id);
-    if (request === undefined) return;
-    this.open.delete(id);
-    this.ended.push(seen(request, atUs, hasFailed ? 'failed' : 'succeeded'));
-  }
+/** Leaves out a standby's polls of its lease, for which nobody waits. @returns the calls in flight, at any time */
+export function onApiCalls(observations: Observations, onEnded: OnEnded): OpenRequests {
+  const { open, end } = pending(onEnded);
+  observations.subscribe('api', (event) => {
+    if (event.kind === 'api-call-ended') end(event, event.failure !== undefined);
+    else if (event.caller !== 'standby') {
+      const { id, verb, resource, atUs } = event;
+      open.set(id, { kind: `${verb} ${resource}`, isWrite: verb !== 'get' && verb !== 'list', sentUs: atUs });
+    }
+  });
+  return open;
+}
+
+function pending(onEnded: OnEnded) {
+  const open: OpenRequests = new Map();
+  const end = ({ id, atUs }: { readonly id: number; readonly atUs: number }, hasFailed: boolean): void => {
+    const request = open.get(id);
+    if (open.delete(id)) onEnded(seen(request!, atUs, hasFailed ? 'failed' : 'succeeded'));
+  };
+  return { open, end };
 }
 
 function seen({ kind, isWrite, sentUs }: OpenRequest, endedUs: number, outcome: SeenRequest['outcome']): SeenRequest {
@@ -75,6 +83,13 @@ function seen({ kind, isWrite, sentUs }: OpenRequest, endedUs: number, outcome: 
 export function isWrite({ kind }: Request): boolean {
   return kind === 'put' || kind === 'txn' || kind === 'delete-range';
 }
+
+/** Whether clients make requests of this kind for themselves, such as a balancer's polls. No caller's next write waits for one. */
+export function isUpkeep(kind: string): boolean {
+  return UPKEEP.test(kind);
+}
+
+const UPKEEP = /(?:^|\/)(?:status|move-leader|lease[-_]keep[-_]alive|compact)$/;
 
 function tookUs({ sentUs, endedUs }: SeenRequest): number {
   return endedUs - sentUs;

@@ -1,18 +1,21 @@
+import type { FaultEffect } from '../../model/faults/index.js';
 import type { Observations } from '../../model/observations.js';
 import type { ComponentEvent } from '../../model/workload/events.js';
+import type { Disturbances } from '../write-outages.js';
 
 /** What the impact of a fault is judged by, besides the requests. It grows during the run. */
-export interface RunEvents {
-  /** When members became the leader. */
-  readonly electedUs: readonly number[];
+export interface RunEvents extends Disturbances {
   readonly components: readonly ComponentEvent[];
-  /** When the first fault was injected; undefined until then. */
-  readonly strikeUs: number | undefined;
 }
+
+/** Under these, a member goes on working. */
+const SLOWING: readonly FaultEffect[] = ['delayed', 'degraded', 'indirect'];
 
 export function recordEvents(observations: Observations): RunEvents {
   const events = {
     electedUs: [] as number[],
+    stoppedUs: [] as number[],
+    resumedUs: [] as number[],
     components: [] as ComponentEvent[],
     strikeUs: undefined as number | undefined,
   };
@@ -22,8 +25,11 @@ export function recordEvents(observations: Observations): RunEvents {
   observations.subscribe('workload', (event) => {
     if ('component' in event) events.components.push(event);
   });
-  observations.subscribe('faults', ({ kind, atUs }) => {
-    if (kind === 'fault-struck') events.strikeUs ??= atUs;
+  observations.subscribe('faults', (event) => {
+    if (event.kind !== 'fault-struck' && event.kind !== 'fault-ended') return;
+    events.strikeUs ??= event.atUs;
+    if (!SLOWING.includes(event.effect))
+      events[event.kind === 'fault-struck' ? 'stoppedUs' : 'resumedUs'].push(event.atUs);
   });
   return events;
 }

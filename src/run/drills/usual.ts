@@ -3,6 +3,9 @@ import type { RunResult } from '../result.js';
 import { Sample } from '../sample.js';
 import type { SeenRequest } from './request-log.js';
 
+/** The least length of a run that shows what is usual. */
+export const QUIET_RUN_US = 20_000_000;
+
 /** What is usual in a cluster where nothing fails, in one replication. Plain data. */
 export interface Usual {
   /** Undefined if there were no requests. */

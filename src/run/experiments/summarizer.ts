@@ -4,6 +4,8 @@ import type { Member, RoleEvent } from '../../model/etcd/index.js';
 import type { FaultEvent } from '../../model/faults/index.js';
 import type { RequestKind } from '../../model/workload/index.js';
 import { type Availability, Quorum } from '../availability.js';
+import { exactValues, lowerBounds } from '../bounds.js';
+import { isUpkeep } from '../drills/request-log.js';
 import type { Findings, MeasuredRun } from '../meters/index.js';
 import { requestCount } from '../meters/traffic.js';
 import type { RunResult } from '../result.js';
@@ -28,8 +30,6 @@ interface Strain {
   longestFsyncUs: number;
 }
 
-/** Calls that clients make for themselves, such as a balancer's polls. They need no quorum, or nobody waits for them. */
-const UPKEEP: ReadonlySet<string> = new Set(['status', 'move-leader', 'lease-keep-alive', 'compact']);
 /** A CPU is saturated from this share of its cores on, over this time. */
 const SATURATED = { share: 0.85, us: 1_000_000 };
 
@@ -110,11 +110,12 @@ export class Summarizer {
           : { kind, isThroughLeader: way === 1, count: sample.count, medianUs: sample.quantile(0.5) },
       ),
     );
-    const metrics = Object.entries(result.metrics).filter(([, { value }]) => Number.isFinite(value));
     return {
       events,
       endUs,
-      metrics: Object.fromEntries(metrics.map(([name, { value }]) => [name, value])),
+      metrics: exactValues(result.metrics),
+      bounds: lowerBounds(result.metrics),
+      ...(result.metrics['no_writes']?.isThin && { isThin: true }),
       slices: slices.finished(),
       sliceUs: slices.sliceUs,
       isApi,
@@ -140,7 +141,7 @@ export class Summarizer {
       this.limit();
       if (event.atUs - this.sampledUs >= SATURATED.us) this.sampleCpus(event.atUs);
       const kind = requestKindOf(event.request);
-      if (UPKEEP.has(kind) || event.client.endsWith('/compactor')) return;
+      if (isUpkeep(kind) || event.client.endsWith('/compactor')) return;
       this.open.add(event.id, { kind, sentUs: atUs, to: undefined, isThroughLeader: false });
     } else if (event.kind === 'request-sent') {
       const open = this.open.get(event.id);

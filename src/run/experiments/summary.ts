@@ -2,14 +2,18 @@ import type { RoleEvent } from '../../model/etcd/index.js';
 import type { FaultEvent } from '../../model/faults/index.js';
 import type { WorkloadEvent } from '../../model/workload/index.js';
 import type { StuckClient } from '../availability.js';
+import { matches } from '../metrics.js';
 
 /** What a verdict needs to know of a run. It survives JSON. Times are µs since the workload began. */
 export interface RunSummary {
   /** Without those that only serve observers. */
   readonly events: number;
   readonly endUs: number;
-  /** The values of the run's metrics. */
+  /** The values of the run's metrics, and apart from them those that are only lower bounds. */
   readonly metrics: Readonly<Record<string, number>>;
+  readonly bounds?: Readonly<Record<string, number>>;
+  /** See `MetricValue.isThin`. */
+  readonly isThin?: true;
   /** What callers got: from the Kubernetes API if `isApi`, otherwise from etcd. In chronological order; none is empty. */
   readonly slices: readonly Slice[];
   readonly sliceUs: number;
@@ -94,6 +98,11 @@ export const NO_SUMMARY: RunSummary = {
   errors: {},
   members: [],
 };
+
+/** The values or lower bounds of the metrics that fit a pattern. */
+export function atLeast({ metrics, bounds }: RunSummary, pattern: string): readonly number[] {
+  return Object.entries({ ...metrics, ...bounds }).flatMap(([name, value]) => (matches(pattern, name) ? value : []));
+}
 
 export function lengthOf({ fromUs, toUs }: Span): number {
   return toUs - fromUs;

@@ -1,5 +1,7 @@
 import type { Operation } from '../../model/client/index.js';
 import type { RoleEvent } from '../../model/etcd/index.js';
+import type { Stopwatch } from '../../model/workload/stopwatch.js';
+import { Quorum } from '../availability.js';
 import type { Findings, MeasuredRun, Meter } from './meter.js';
 
 interface Struck {
@@ -15,14 +17,23 @@ interface Struck {
 class Aftermath implements Meter {
   private readonly run: MeasuredRun;
   private struck: Struck | undefined = undefined;
-  private readonly figures = new Map<string, { readonly unit: string; readonly value: number }>();
+  private readonly quorum: Quorum;
+  private readonly times: Readonly<Record<'candidate' | 'leader' | 'known' | 'success', Stopwatch>>;
+  private terms: number | undefined = undefined;
   private readonly operations = { succeeded: 0, failed: 0 };
   private stepDowns = 0;
-  private firstSuccessUs = Number.POSITIVE_INFINITY;
 
   constructor(run: MeasuredRun) {
     this.run = run;
     const { observations } = run;
+    this.quorum = new Quorum(observations);
+    const time = (name: string): Stopwatch => run.stopwatch(`after_fault_${name}`, 'ms');
+    this.times = {
+      candidate: time('first_candidate'),
+      leader: time('new_leader'),
+      known: time('leader_known'),
+      success: time('first_success'),
+    };
     observations.subscribe('faults', ({ kind, atUs }) => {
       if (kind === 'fault-struck') this.strike(atUs);
     });
@@ -34,53 +45,50 @@ class Aftermath implements Meter {
 
   private strike(nowUs: number): void {
     this.struck = { timeUs: nowUs, term: Math.max(...this.run.cluster.members.map(({ term }) => term)) };
-    this.figures.clear();
+    for (const time of Object.values(this.times)) time.reset().start();
+    this.terms = undefined;
     this.operations.succeeded = 0;
     this.operations.failed = 0;
-    this.firstSuccessUs = Number.POSITIVE_INFINITY;
     this.stepDowns = 0;
   }
 
   private heard(event: RoleEvent): void {
     const { struck } = this;
     if (struck === undefined) return;
-    const sinceMs = (event.atUs - struck.timeUs) / 1000;
     if (event.kind === 'stepped-down') this.stepDowns++;
-    if (event.kind === 'campaigned') this.first('first_candidate', 'ms', sinceMs);
+    if (event.kind === 'campaigned') this.times.candidate.stop();
     if (event.kind === 'became-leader' && event.term > struck.term) {
-      this.first('new_leader', 'ms', sinceMs);
-      this.first('terms_to_leader', 'count', event.term - struck.term);
+      this.times.leader.stop();
+      this.terms ??= event.term - struck.term;
     }
-    if (this.isKnown()) this.first('leader_known', 'ms', sinceMs);
+    if (this.isKnown()) this.times.known.stop();
   }
 
-  private finished({ invokedUs, returnedUs, outcome }: Operation): void {
+  private finished({ invokedUs, outcome }: Operation): void {
     if (this.struck === undefined || invokedUs < this.struck.timeUs) return;
     if (outcome.kind === 'error') {
       this.operations.failed++;
       return;
     }
     this.operations.succeeded++;
-    if (returnedUs < this.firstSuccessUs) this.firstSuccessUs = returnedUs;
+    this.times.success.stop();
   }
 
-  /** Reports nothing if no fault was injected, and leaves out what did not happen. */
-  report({ record, unanswered }: Findings): void {
+  /** Reports nothing if no fault was injected, and leaves out an election that is not needed. */
+  report({ record, unanswered, inFlight }: Findings): void {
     const { struck } = this;
     if (struck === undefined) return;
-    for (const [name, { unit, value }] of this.figures) record(`after_fault_${name}`, unit, value);
+    const { success, ...election } = this.times;
+    if (this.terms !== undefined) record('after_fault_terms_to_leader', 'count', this.terms);
+    else if (this.quorum.working(this.run.cluster.members).length > 0) {
+      for (const time of Object.values(election)) if (time.isRunning) time.reset();
+    }
     record('after_fault_step_downs', 'count', this.stepDowns);
     record('after_fault_successes', 'count', this.operations.succeeded);
     const { failed } = this.operations;
     const open = unanswered.filter(({ kind, sinceUs }) => kind.counter === 'unanswered' && sinceUs >= struck.timeUs);
     record('after_fault_errors', 'count', failed, { withUnanswered: failed + open.length });
-    if (this.operations.succeeded > 0) {
-      record('after_fault_first_success', 'ms', (this.firstSuccessUs - struck.timeUs) / 1000);
-    }
-  }
-
-  private first(name: string, unit: string, value: number): void {
-    if (!this.figures.has(name)) this.figures.set(name, { unit, value });
+    if (success.isRunning && failed + inFlight.length === 0) success.reset();
   }
 
   private isKnown(): boolean {

@@ -1,4 +1,5 @@
 import type { Observations } from '../../model/observations.js';
+import type { Stopwatch } from '../../model/workload/stopwatch.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import type { Cluster } from '../cluster.js';
 import type { LoadPattern } from '../load-pattern.js';
@@ -14,6 +15,8 @@ export interface MeasuredRun {
   readonly warmUp: WarmUp;
   readonly observations: Observations;
   readonly measurements: Pick<Measurements, 'durations' | 'report'>;
+  /** The way to measure a duration. It is read after the meters' reports. */
+  readonly stopwatch: (metric: string, unit?: 's' | 'ms') => Stopwatch;
   readonly load: LoadPattern;
   /** It does not exist yet when the meters are made, so that they can subscribe to what it publishes. */
   readonly cluster: Cluster;
@@ -36,8 +39,8 @@ export interface Findings {
   /** Reports a metric, which `metrics.json` declares: `record('leader_changes', 'count', 2)`. */
   record(metric: string, unit: string, value: number, about?: Qualifiers): void;
   readonly unanswered: readonly UnansweredRequest[];
-  /** These and the other open requests that have waited for unusually long. */
-  readonly late: readonly UnansweredRequest[];
+  /** These and all other requests that are still in flight. */
+  readonly inFlight: readonly UnansweredRequest[];
   /** Adds a line to the timeline. */
   note(text: string): void;
   readonly members: MemberSummary[];

@@ -1,4 +1,5 @@
-import { impactOf } from '../drills/impact.js';
+import { Quorum } from '../availability.js';
+import { impactOf, LAST_US } from '../drills/impact.js';
 import { RequestLog } from '../drills/request-log.js';
 import { recordEvents } from '../drills/run-events.js';
 import { usualOf } from '../drills/usual.js';
@@ -10,6 +11,9 @@ export function recovery(run: MeasuredRun): Meter {
   if (!scenario.measure?.includes('recovery') || scenario.faults.length === 0) return {};
   const log = new RequestLog(observations, scenario.workload.kind);
   const events = recordEvents(observations);
+  const quorum = new Quorum(observations);
+  // A recovery shows only some time after the last fault has come and, if it is temporary, gone.
+  const settledUs = LAST_US + Math.max(...scenario.faults.map(({ atUs, forUs }) => atUs + forUs));
   let startUs = 0;
   return {
     start() {
@@ -20,9 +24,15 @@ export function recovery(run: MeasuredRun): Meter {
       const requests = log.requests(endUs).filter(({ sentUs }) => sentUs >= startUs);
       const { strikeUs } = events;
       if (strikeUs === undefined || requests.length === 0) return;
-      const { recoverySec } = impactOf({ ...events, requests, strikeUs, endUs }, usualIn(run));
-      if (recoverySec === undefined) note('no recovery until the end of the run');
-      else record('recovery', 's', recoverySec);
+      const isLeaderless = quorum.working(run.cluster.members).length === 0;
+      const watched = { ...events, requests, inFlight: log.inFlight(endUs), isLeaderless, strikeUs, endUs };
+      const { recoverySec, troubleSec = recoverySec!, isThin } = impactOf(watched, usualIn(run));
+      const isOpen = recoverySec === undefined || isLeaderless || endUs - startUs < settledUs;
+      if (isOpen) note('no recovery was seen until the end of the run');
+      record('recovery', 's', troubleSec, {
+        isLowerBound: isOpen || isThin === true,
+        isThin: !isOpen && isThin === true,
+      });
     },
   };
 }

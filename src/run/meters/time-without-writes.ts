@@ -1,94 +1,69 @@
 import { Quorum } from '../availability.js';
-import { isWrite } from '../drills/request-log.js';
-import { Sample } from '../sample.js';
-import { kindOf } from '../unanswered.js';
-import { type LateRequest, lateUsFor, MIN_OUTAGE_US, secondsOf, WriteOutages } from '../write-outages.js';
-import type { Findings, MeasuredRun, Meter } from './meter.js';
+import { isUpkeep, isWrite, onApiCalls } from '../drills/request-log.js';
+import { recordEvents } from '../drills/run-events.js';
+import { secondsOf, WriteOutages } from '../write-outages.js';
+import type { MeasuredRun, Meter } from './meter.js';
 
-/** A median up to this does not change which requests are late, so shorter durations are only counted, µs. */
-const QUICK_US = MIN_OUTAGE_US / 3;
-/** The kinds of the requests with which a synthetic workload writes. */
-const WRITING = /(?:^|\/)(?:put|txn|delete)$/;
+/** The names that workloads give to the kinds of their writes. */
+const WRITING = /(?:^|\/)(?:put|txn|create|update|delete|delete-range)$/;
 
-/** Measures `no_writes`. What is usual for a kind of request comes from the same run. */
-class TimeWithoutWrites implements Meter {
-  private readonly run: MeasuredRun;
-  private readonly quorum: Quorum;
-  private outages = new WriteOutages(0);
-  private slow: (LateRequest & { readonly kind: string })[] = [];
-  private electedUs: number[] = [];
-  private durations = new Map<string, Sample>();
-  private hasWrites = false;
-  private hasFaults = false;
-
-  constructor(run: MeasuredRun) {
-    this.run = run;
-    this.quorum = new Quorum(run.observations);
-    run.observations.subscribe('roles', ({ kind, atUs }) => {
-      if (kind === 'became-leader') this.electedUs.push(atUs);
+/** Measures `no_writes`, unless nobody writes. */
+export function timeWithoutWrites(run: MeasuredRun): Meter {
+  const { observations, scenario } = run;
+  const quorum = new Quorum(observations);
+  const events = recordEvents(observations);
+  let outages = new WriteOutages(0, events);
+  observations.subscribe('clients', (event) => {
+    if (event.kind !== 'operation-ended' || isUpkeep(event.operation.request.kind)) return;
+    const { request, invokedUs: sentUs, returnedUs: endedUs, outcome } = event.operation;
+    outages.add({
+      isWrite: isWrite(request),
+      sentUs,
+      endedUs,
+      outcome: outcome.kind === 'error' ? 'failed' : 'succeeded',
     });
-    run.observations.subscribe('faults', ({ kind, atUs }) => {
-      if (kind !== 'fault-struck' || this.hasFaults) return;
-      this.hasFaults = true;
-      this.outages.faultInjected(atUs);
-    });
-    run.observations.subscribe('clients', (event) => {
-      if (event.kind !== 'operation-ended') return;
-      const { request, invokedUs, returnedUs, outcome } = event.operation;
-      const [kind, tookUs, hasFailed] = [kindOf(request), returnedUs - invokedUs, outcome.kind === 'error'];
-      if (hasFailed || tookUs >= MIN_OUTAGE_US) {
-        const times = { sentUs: invokedUs, endedUs: returnedUs };
-        this.slow.push({ kind, isWrite: isWrite(request), ...times, outcome: hasFailed ? 'failed' : 'succeeded' });
+  });
+  // If a fault takes the API servers, their callers wait although no request to etcd does.
+  const openCalls =
+    scenario.faults.length === 0
+      ? undefined
+      : onApiCalls(observations, (call) => {
+          if (call.outcome === 'failed') outages.add(call);
+        });
+  const begin = (): void => {
+    outages = new WriteOutages(run.cluster.simulator.nowUs, events);
+  };
+  return {
+    start: begin,
+    restart: begin,
+    report(to) {
+      const endUs = run.cluster.simulator.nowUs;
+      const openRequests = to.inFlight
+        .filter(({ kind }) => kind.counter === 'unanswered' && !isUpkeep(kind.name))
+        .map(({ kind, sinceUs }) => ({ isWrite: WRITING.test(kind.name), sentUs: sinceUs }));
+      for (const each of [...openRequests, ...(openCalls?.values() ?? [])]) {
+        outages.add({ ...each, endedUs: endUs, outcome: 'unanswered' });
       }
-      if (!hasFailed) this.durationsOf(kind).add(tookUs < QUICK_US ? 0 : Math.round(tookUs / 1000) * 1000);
-      if (!isWrite(request)) return;
-      this.hasWrites = true;
-      if (!hasFailed) this.outages.writeSucceeded(returnedUs);
-    });
-  }
-
-  start(): void {
-    this.outages = new WriteOutages(this.run.cluster.simulator.nowUs);
-    this.slow = [];
-    this.electedUs = [];
-    this.durations = new Map();
-    this.hasWrites = false;
-  }
-
-  restart(): void {
-    this.start();
-  }
-
-  /** Reports nothing if there are no writes. */
-  report({ record, unanswered, late: waiting, outages }: Findings): void {
-    const endUs = this.run.cluster.simulator.nowUs;
-    const open = unanswered.filter(({ kind }) => kind.counter === 'unanswered');
-    if (!this.hasWrites && !open.some(({ kind }) => WRITING.test(kind.name))) return;
-    const lateUs = new Map([...this.durations].map(([kind, sample]) => [kind, lateUsFor(sample.quantile(0.5))]));
-    const late: readonly LateRequest[] = [
-      ...this.slow.filter(({ kind, outcome, sentUs, endedUs }) => {
-        return outcome === 'failed' || endedUs - sentUs >= lateUs.get(kind)!;
-      }),
-      ...open.map(({ sinceUs }): LateRequest => ({ sentUs: sinceUs, endedUs: endUs, outcome: 'unanswered' })),
-    ];
-    for (const outage of this.outages.until(endUs, late, this.electedUs)) outages.push(outage);
-    // An outage may be too young to count.
-    const hasBegun = (): boolean =>
-      this.quorum.working(this.run.cluster.members).length === 0 ||
-      waiting.some(({ kind, sinceUs }) => WRITING.test(kind.name) && sinceUs >= this.outages.successUs);
-    const isLowerBound = outages.at(-1)?.endUs === endUs || (this.hasFaults && hasBegun());
-    record('no_writes', 's', secondsOf(outages), { isLowerBound });
-  }
-
-  private durationsOf(kind: string): Sample {
-    let sample = this.durations.get(kind);
-    if (sample === undefined) {
-      sample = new Sample();
-      this.durations.set(kind, sample);
-    }
-    return sample;
-  }
+      if (!outages.hasWrites) return;
+      let slowestUs: number | undefined;
+      const usualUs = (): number => (slowestUs ??= slowestWriteUs(run));
+      const isLeaderless = quorum.working(run.cluster.members).length === 0;
+      const { spans, isOpen, isThin } = outages.found({ endUs, isLeaderless, usualUs });
+      for (const span of spans) to.outages.push(span);
+      to.record('no_writes', 's', secondsOf(spans), { isLowerBound: isOpen || isThin, isThin: isThin && !isOpen });
+    },
+  };
 }
 
-/** How long no write succeeded although clients were waiting. */
-export const timeWithoutWrites = (run: MeasuredRun): Meter => new TimeWithoutWrites(run);
+/** In the run without faults. */
+function slowestWriteUs({ withoutFaults }: MeasuredRun): number {
+  let slowestUs = 0;
+  withoutFaults((observations) =>
+    observations.subscribe('clients', (event) => {
+      if (event.kind !== 'operation-ended') return;
+      const { request, invokedUs, returnedUs, outcome } = event.operation;
+      if (isWrite(request) && outcome.kind !== 'error') slowestUs = Math.max(slowestUs, returnedUs - invokedUs);
+    }),
+  );
+  return slowestUs;
+}

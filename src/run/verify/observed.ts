@@ -1,6 +1,6 @@
 import { groupBy } from '../../engine/index.js';
 import type { ComponentEvent } from '../../model/workload/events.js';
-import { impactOf } from '../drills/impact.js';
+import { type Impact, impactOf, LAST_US } from '../drills/impact.js';
 import type { SeenRequest } from '../drills/request-log.js';
 import { type Usual, usualOf } from '../drills/usual.js';
 import { median, quantile } from '../sweep/statistics.js';
@@ -76,11 +76,7 @@ export function valuesOf(observed: Observed, usual: Usual | undefined): Values {
     .map(([name, own]) => [`${name}_latency_median`, median(own.map(tookUs)) / 1000]);
   // The tail is counted: in one short trial, a p95 shows the machine's jitter more than etcd.
   const slowerThan = (us: number): number => succeeded.filter((request) => tookUs(request) > us).length;
-  const watched = { requests, electedUs, components: components ?? [], strikeUs: strikeUs ?? 0, endUs };
-  const { withoutWritesSec, withoutControllersSec, recoverySec, watchedSec } = impactOf(
-    watched,
-    usual ?? usualOf(requests),
-  );
+  const { withoutWritesSec, withoutControllersSec, recoverySec, watchedSec } = impactIn(observed, requests, usual);
   return {
     ...Object.fromEntries(latencies),
     operations: succeeded.length,
@@ -97,6 +93,32 @@ export function valuesOf(observed: Observed, usual: Usual | undefined): Values {
     ...(withoutWritesSec !== undefined && { no_writes: withoutWritesSec }),
     ...(usual !== undefined && { recovery: strikeUs === undefined ? 0 : (recoverySec ?? watchedSec) }),
   };
+}
+
+/** The durations among `valuesOf` that had not ended when the run did, each with the least that it can be. */
+export function boundsOf(observed: Observed, usual: Usual | undefined): Values {
+  const { milestones, strikesUs, endUs } = observed;
+  if (milestones !== undefined)
+    return Object.fromEntries(MILESTONES.filter((step) => !(step in milestones)).map((step) => [step, endUs / 1e6]));
+  const impact = impactIn(observed, seenOf(observed), usual);
+  const { recoverySec, troubleSec = recoverySec!, isThin } = impact;
+  const isOpen = recoverySec === undefined || isThin || strikesUs.some((atUs) => endUs - atUs < LAST_US);
+  return {
+    ...((impact.isStillWithoutWrites || isThin) && { no_writes: impact.withoutWritesSec! }),
+    ...(impact.isStillAbsent && { no_controllers: impact.withoutControllersSec! }),
+    ...(usual !== undefined && strikesUs.length > 0 && isOpen && { recovery: troubleSec }),
+  };
+}
+
+function impactIn(observed: Observed, requests: readonly SeenRequest[], usual: Usual | undefined): Impact {
+  const { electedUs, components = [], strikesUs: stoppedUs, endUs } = observed;
+  const inFlight = observed.requests
+    .filter(({ endedUs }) => endedUs === undefined)
+    .map((request): SeenRequest => ({ ...request, endedUs: endUs, outcome: 'unanswered' }));
+  return impactOf(
+    { requests, inFlight, electedUs, components, stoppedUs, strikeUs: stoppedUs[0] ?? 0, endUs },
+    usual ?? usualOf(requests),
+  );
 }
 
 /** With this many faults, a run has a distribution of times to a new leader. */

@@ -60,7 +60,11 @@ export function observe(observations: Observations, { workload }: ResolvedScenar
     electedUs: events.electedUs.filter((atUs) => atUs >= startUs).map((atUs) => atUs - startUs),
     components: isRunning ? events.components.map((event) => ({ ...event, atUs: event.atUs - startUs })) : undefined,
     milestones: isStarting
-      ? Object.fromEntries(MILESTONES.flatMap((step) => (metrics[step] ? [[step, metrics[step].value]] : [])))
+      ? Object.fromEntries(
+          MILESTONES.flatMap((step) =>
+            metrics[step] && !metrics[step].isLowerBound ? [[step, metrics[step].value]] : [],
+          ),
+        )
       : undefined,
     strikesUs: strikesUs.map((atUs) => atUs - startUs),
     endUs: endUs - startUs,

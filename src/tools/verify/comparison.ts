@@ -4,7 +4,7 @@ import type { ReproduceRow } from '../../run/result.js';
 import { median } from '../../run/sweep/statistics.js';
 import { judgeValues, type MetricVerdict, rowOf, ruleOf, valuesIn } from '../../run/verify/agreement.js';
 import { type Allowance, allowanceOf, withStalls } from '../../run/verify/allowance.js';
-import { seenOf, type Values, valuesOf } from '../../run/verify/observed.js';
+import { boundsOf, seenOf, type Values, valuesOf } from '../../run/verify/observed.js';
 import { millisecondsText } from '../../words/duration.js';
 import { percentText } from '../../words/number.js';
 import { checkAssertions, type RealAssertion } from './assertions.js';
@@ -21,11 +21,15 @@ export interface VerifyRow
   /** The limits for `measured`. */
   readonly acceptedLow: number;
   readonly acceptedHigh: number;
+  /** Set if the duration had not ended in a trial. It then counts until the end on both sides, which shows no agreement. */
+  readonly isLowerBound?: true;
 }
 
 export interface JudgedTrial {
   readonly trial: Trial;
   readonly values: Values;
+  /** See `boundsOf`. */
+  readonly bounds: Values;
   /** Why it says nothing about the model; undefined if it does. */
   readonly trouble: string | undefined;
   /** Undefined if the clients were API servers, whose requests to etcd are not seen. */
@@ -76,9 +80,11 @@ export function troubleOf({
 export function judgeTrial(trial: Trial, quiet: Trial | undefined): JudgedTrial {
   const verdict = trial.history && judgeRealHistory(trial.history);
   const before = quiet && troubleOf(quiet);
+  const usual = quiet && withStalls(usualOf(seenOf(quiet)), allowanceOf(trial.conditions));
   return {
     trial,
-    values: valuesOf(trial, quiet && withStalls(usualOf(seenOf(quiet)), allowanceOf(trial.conditions))),
+    values: valuesOf(trial, usual),
+    bounds: boundsOf(trial, usual),
     trouble: troubleOf(trial) ?? (before && `${before} in the run without faults`),
     history: verdict?.verdict,
     violation: verdict?.explanation && explanationText(verdict.explanation, 'us'),
@@ -114,16 +120,17 @@ export function compare(
   const rows = judgeValues(real, rule).map((verdict): VerifyRow => {
     const { outcome, trials: values, trialsNeeded, from, to } = verdict;
     const row = rowOf(verdict);
+    const isLowerBound = counted.some(({ bounds }) => row.name in bounds);
     return {
       suite: 'verify',
       ...row,
       cell: { scenario: scenario.name },
       status: counted[0]!.trouble === undefined ? row.status : 'inconclusive',
-      outcome,
+      outcome: isLowerBound && outcome !== 'disagrees' ? 'cannot-tell' : outcome,
       acceptedLow: from,
       acceptedHigh: to,
       trials: values,
-      ...(trialsNeeded !== undefined && { trialsNeeded }),
+      ...(isLowerBound ? { isLowerBound } : trialsNeeded !== undefined && { trialsNeeded }),
     };
   });
   const assertions = checkAssertions(expect, counted);
@@ -135,7 +142,7 @@ export function hasPassed({ rows, trials, assertions }: Comparison): boolean {
   return (
     rows.every(({ status }) => status === 'ok') &&
     rows.some(({ outcome }) => outcome === 'agrees') &&
-    assertions.every(({ status }) => status !== 'failed') &&
+    assertions.every(({ status }) => status === 'passed' || status === 'skipped') &&
     trials.every(({ history = 'linearizable', trial }) => history === 'linearizable' && trial.failures.length === 0)
   );
 }

@@ -16,6 +16,7 @@ export function verifyCsv(rows: readonly VerifyRow[]): string {
     outcome: ({ outcome }) => outcome,
     accepted_low: ({ acceptedLow }) => acceptedLow,
     accepted_high: ({ acceptedHigh }) => acceptedHigh,
+    lower_bound: ({ isLowerBound = false }) => isLowerBound,
   });
 }
 

@@ -1,10 +1,9 @@
-import { significant } from '../../report/numbers.js';
+import { boundText, significant } from '../../report/numbers.js';
 import { answerLines, type Colors, renderTable, terminalLines } from '../../report/table.js';
 import type { MetricOutcome } from '../../run/verify/agreement.js';
 import { millisecondsText } from '../../words/duration.js';
 import { listed, sentences } from '../../words/list.js';
 import { counted, countText, percentText } from '../../words/number.js';
-import { isUnrecovered } from './assertions.js';
 import { allowanceFor, type Comparison, type VerifyRow } from './comparison.js';
 import type { Feasible } from './plan.js';
 
@@ -43,7 +42,7 @@ export function comparisonTable({ rows, counted: trials }: Comparison) {
     head: ['metric', measured, 'simulated', 'accepted', ''],
     rows: rows.map((row) => [
       row.name,
-      amount(row.measured, row),
+      boundText(row) + amount(row.measured, row),
       amount(row.simulated, row),
       acceptedText(row),
       row.status === 'inconclusive' ? row.status : OUTCOMES[row.outcome],
@@ -81,6 +80,7 @@ export function remarksOf(comparison: Comparison): readonly string[] {
   const named = (i: number): string => (trials.length === 1 ? 'The trial' : `Trial ${i + 1}`);
   const requests = trials.reduce((sum, { trial }) => sum + (trial.history?.length ?? 0), 0);
   const histories = trials.map(({ history }) => history);
+  const unfinished = rows.filter(({ isLowerBound }) => isLowerBound);
   const alarms =
     falseAlarmRatio > 0.25
       ? 'often reject a right simulation: raise --replications'
@@ -93,9 +93,9 @@ export function remarksOf(comparison: Comparison): readonly string[] {
           `On both sides, recovery ignores ${millisecondsText(stallMs)} of extra latency, since the machine stalled for that long.`,
         ]
       : []),
-    ...(used.some(isUnrecovered)
-      ? ['The real cluster had not recovered by the end, so recovery counts until then.']
-      : []),
+    ...(unfinished.length === 0
+      ? []
+      : [`On the real cluster, ${namesOf(unfinished)} had not ended: raise stop.after.`]),
     ...trials.flatMap((each, i) => (used.includes(each) ? [] : `${named(i)} does not count: ${each.trouble}.`)),
     ...(histories.includes(undefined) ? ["The API servers' history is not checked for linearizability."] : []),
     ...(histories.every((history) => history === 'linearizable')
@@ -125,8 +125,10 @@ export function conclusionOf({ rows, trials, assertions }: Comparison): Conclusi
     return { answer: `Inconclusive: ${trials[0]!.trouble}.`, reason };
   }
   const failed = assertions.filter(({ status }) => status === 'failed').map(({ text }) => text);
+  const unchecked = assertions.filter(({ status }) => status === 'not checked').map(({ text }) => text);
   const problems = [
     ...(failed.length === 0 ? [] : [`Real etcd fails ${listed(failed)}.`]),
+    ...(unchecked.length === 0 ? [] : [`The trial could not check ${listed(unchecked)}.`]),
     ...(trials.some(({ history }) => history === 'undecided')
       ? ['Whether the real history is linearizable is undecided; a shorter trial may decide it.']
       : []),
@@ -153,7 +155,11 @@ function disagreement(rows: readonly VerifyRow[]): Conclusion {
 
 function agreement(rows: readonly VerifyRow[]): Conclusion {
   const having = (wanted: MetricOutcome): readonly VerifyRow[] => rows.filter(({ outcome }) => outcome === wanted);
-  const [agreed, zero, open] = [having('agrees').length, having('zero').length, having('cannot-tell')];
+  const [agreed, zero, open] = [
+    having('agrees').length,
+    having('zero').length,
+    having('cannot-tell').filter(({ isLowerBound }) => !isLowerBound),
+  ];
   const needs = open.map(({ name, trialsNeeded }) => `${name} needs --trials ${trialsNeeded}`);
   return {
     answer:

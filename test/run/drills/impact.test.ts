@@ -37,11 +37,12 @@ describe('the impact of a failure', () => {
     expect(seen.withoutWritesSec).toBeCloseTo(1.25, 3);
   });
 
-  it('is no outage if a rare write goes to a dead machine, but it is one if many fail or one has to wait', () => {
+  it('is no outage if a rare write goes to a dead machine, but it is one if many fail or one has to wait for long', () => {
     const between = (...late: SeenRequest[]) => impact([sentAt(4900), ...late, sentAt(5600)]).withoutWritesSec;
     expect(between(sentAt(5000, { tookMs: 500, outcome: 'failed' }))).toBe(0);
     expect(between(...steadily(5000, 5500, { outcome: 'failed' }))).toBeCloseTo(0.6, 1);
-    expect(between(sentAt(5000, { tookMs: 500 }), ...steadily(6000, 7000))).toBeCloseTo(0.5, 1);
+    expect(between(sentAt(5000, { tookMs: 500 }))).toBe(0);
+    expect(impact([sentAt(4900), sentAt(5000, { tookMs: 1500 })]).withoutWritesSec).toBe(1.5);
   });
 
   it('is not over until the controllers work again', () => {

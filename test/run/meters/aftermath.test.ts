@@ -61,7 +61,8 @@ describe('what follows a fault', () => {
     );
     expect(metrics['after_fault_successes']).toBe(0);
     expect(metrics['after_fault_errors']).toBeGreaterThan(0);
-    expect(metrics['after_fault_first_success']).toBeUndefined();
+    // The rest of the run, as a lower bound.
+    expect(metrics['after_fault_first_success']).toBe(6000);
     expect(metrics['after_fault_step_downs']).toBe(1);
   });
 });

@@ -1,3 +1,4 @@
+import { Stopwatch } from '../stopwatch.js';
 import type { WorkloadEnv } from '../workload.js';
 
 /** Percentiles that etcd's tools print. */
@@ -21,6 +22,7 @@ export class ToolReport {
   private readonly prefix: string;
   private readonly startUs: number;
   private readonly latenciesMs: number[] = [];
+  private readonly total: Stopwatch;
   private errors = 0;
 
   /** @param part what the report is about, if the tool prints several: `reads` */
@@ -28,6 +30,7 @@ export class ToolReport {
     this.env = env;
     this.prefix = part === undefined ? 'benchmark_' : `benchmark_${part}: `;
     this.startUs = env.simulator.nowUs;
+    this.total = new Stopwatch(env, `${this.prefix}total`).start();
   }
 
   /** Adds a request that ends now. */
@@ -42,7 +45,7 @@ export class ToolReport {
     const latencies = Float64Array.from(this.latenciesMs).sort();
     const count = latencies.length;
     const totalSec = (env.simulator.nowUs - this.startUs) / 1e6;
-    figure('total', 's', totalSec);
+    this.total.stop();
     if (count === 0) return { requestsPerSec: 0, slowestMs: 0, stddevMs: 0, errors };
     const average = latencies.reduce((sum, each) => sum + each, 0) / count;
     const stddevMs = Math.sqrt(latencies.reduce((sum, each) => sum + (each - average) * (each - average), 0) / count);

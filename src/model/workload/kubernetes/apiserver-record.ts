@@ -1,4 +1,5 @@
 import type { WatchObserver } from '../apiserver/api-watch.js';
+import { Stopwatch } from '../stopwatch.js';
 import type { WorkloadEnv } from '../workload.js';
 
 /** Number of watch retries at one API server, within an episode, that counts as a storm. */
@@ -20,8 +21,7 @@ export class ApiserverRecord {
   private readonly counts = { apiserver_restarts: 0, watch_retries: 0, watch_cache_restarts: 0, watches_closed: 0 };
   private readonly episodes = new Map<string, { count: number; lastUs: number }>();
   private readonly unready = new Set<number>();
-  private unreadySinceUs = 0;
-  private unreadyUs = 0;
+  private unreadyTime: Stopwatch | undefined = undefined;
 
   constructor(env: WorkloadEnv) {
     this.env = env;
@@ -29,7 +29,7 @@ export class ApiserverRecord {
 
   begin(): void {
     this.isCounting = true;
-    this.unreadySinceUs = this.env.simulator.nowUs;
+    this.unreadyTime = new Stopwatch(this.env, 'apiserver_not_ready_time').runWhile(this.unready.size > 0);
   }
 
   readonly clientWatch: WatchObserver = (what) => {
@@ -61,22 +61,14 @@ export class ApiserverRecord {
 
   /** The load balancer has changed its mind about an apiserver. */
   balanced(index: number, isReady: boolean): void {
-    this.addUnreadyTime();
     if (isReady) this.unready.delete(index);
     else this.unready.add(index);
+    this.unreadyTime?.runWhile(this.unready.size > 0);
     this.note(index, isReady ? 'is ready again' : 'is not ready: the load balancer takes it out');
   }
 
   report(): void {
-    this.addUnreadyTime();
     for (const [metric, count] of Object.entries(this.counts)) this.env.report(metric, 'count', count);
-    this.env.report('apiserver_not_ready_time', 's', this.unreadyUs / 1e6, { isLowerBound: this.unready.size > 0 });
-  }
-
-  private addUnreadyTime(): void {
-    const { nowUs } = this.env.simulator;
-    if (this.isCounting && this.unready.size > 0) this.unreadyUs += nowUs - this.unreadySinceUs;
-    this.unreadySinceUs = nowUs;
   }
 
   private note(index: number, text: string): void {

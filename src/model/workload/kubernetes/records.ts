@@ -1,6 +1,7 @@
 import type { ComponentEvent } from '../events.js';
 import { ALL_NODES_READY, leaseLostNote } from '../notes.js';
 import { Signal } from '../signal.js';
+import { Stopwatch } from '../stopwatch.js';
 import { SO_FAR, type WorkloadEnv } from '../workload.js';
 import { ApiRecord } from './api-record.js';
 import { ApiserverRecord } from './apiserver-record.js';
@@ -41,9 +42,9 @@ export class Records {
 interface Leadership {
   /** Identity of the process that leads; undefined: nobody does. */
   leader: string | undefined;
-  /** When the last one ended; undefined before the first. */
-  endedUs: number | undefined;
-  withoutUs: number;
+  /** Whether one has ended, and no other has begun. */
+  isMissing: boolean;
+  without: Stopwatch | undefined;
 }
 
 /** What the components are called in a timeline and in metrics. */
@@ -57,7 +58,7 @@ export class LeaderRecord {
   private readonly env: WorkloadEnv;
   private readonly components = new Map<string, Leadership>();
   private readonly changed: () => void;
-  private startUs = Number.POSITIVE_INFINITY;
+  private isCounting = false;
   private lostLeases = 0;
 
   /** @param changed is called when a component has a new leader */
@@ -65,7 +66,7 @@ export class LeaderRecord {
     this.env = env;
     this.changed = changed;
     for (const name of Object.keys(TITLES)) {
-      this.components.set(name, { leader: undefined, endedUs: undefined, withoutUs: 0 });
+      this.components.set(name, { leader: undefined, isMissing: false, without: undefined });
     }
   }
 
@@ -74,22 +75,26 @@ export class LeaderRecord {
   }
 
   begin(): void {
-    this.startUs = this.env.simulator.nowUs;
+    this.isCounting = true;
+    for (const [component, leadership] of this.components) {
+      const metric = `without_${TITLES[component]!.replace(' ', '_')}`;
+      leadership.without = new Stopwatch(this.env, metric).runWhile(leadership.isMissing);
+    }
   }
 
   /** Whether some process of the component has held the lease. */
   wasLed(component: string): boolean {
-    const { leader, endedUs } = this.components.get(component)!;
-    return leader !== undefined || endedUs !== undefined;
+    const { leader, isMissing } = this.components.get(component)!;
+    return leader !== undefined || isMissing;
   }
 
   took(component: string, identity: string): void {
     const leadership = this.components.get(component)!;
     leadership.leader = identity;
     this.tell('component-began', component, identity);
-    if (leadership.endedUs !== undefined) {
-      leadership.withoutUs += this.sinceUs(leadership.endedUs);
-      leadership.endedUs = undefined;
+    if (leadership.isMissing) {
+      leadership.isMissing = false;
+      leadership.without?.stop();
       this.note(`the cluster has a ${TITLES[component]} again`);
     }
     this.changed();
@@ -112,25 +117,12 @@ export class LeaderRecord {
     const leadership = this.components.get(component)!;
     if (leadership.leader !== identity) return;
     leadership.leader = undefined;
-    leadership.endedUs = this.env.simulator.nowUs;
+    leadership.isMissing = true;
+    leadership.without?.start();
   }
 
   report(): void {
     this.env.report('leases_lost', 'count', this.lostLeases);
-    for (const [component, { endedUs, withoutUs }] of this.components) {
-      const allUs = withoutUs + (endedUs === undefined ? 0 : this.sinceUs(endedUs));
-      this.env.report(`without_${TITLES[component]!.replace(' ', '_')}`, 's', allUs / 1e6, {
-        isLowerBound: endedUs !== undefined,
-      });
-    }
-  }
-
-  private get isCounting(): boolean {
-    return this.env.simulator.nowUs >= this.startUs;
-  }
-
-  private sinceUs(atUs: number): number {
-    return this.env.simulator.nowUs - Math.max(atUs, this.startUs === Number.POSITIVE_INFINITY ? 0 : this.startUs);
   }
 
   /** @param identity such as `kube-scheduler/2/1`, the first process of the second machine; the very first has no numbers */
@@ -151,24 +143,25 @@ export class NodeRecord {
   private readonly env: WorkloadEnv;
   private isCounting = false;
   private readonly givenUp = new Set<string>();
-  /** Since when at least one node has been marked. */
-  private sinceUs: number | undefined;
-  private notReadyUs = 0;
+  /** Runs while at least one node is marked. */
+  private readonly notReady: Stopwatch;
   private markedPods = 0;
 
   constructor(env: WorkloadEnv) {
     this.env = env;
+    this.notReady = new Stopwatch(env, 'nodes_not_ready_time');
   }
 
   begin(): void {
     this.isCounting = true;
+    this.notReady.runWhile(false);
   }
 
   gaveUp(node: string): void {
     if (!this.isCounting) return;
     this.env.report('nodes_not_ready', 'count', this.givenUp.add(node).size, SO_FAR);
-    if (this.sinceUs !== undefined) return;
-    this.sinceUs = this.env.simulator.nowUs;
+    if (this.notReady.isRunning) return;
+    this.notReady.start();
     this.env.note('the first node is marked NotReady');
   }
 
@@ -178,16 +171,13 @@ export class NodeRecord {
 
   /** No node is marked any more. */
   allBack(): void {
-    if (this.sinceUs === undefined) return;
-    this.notReadyUs += this.env.simulator.nowUs - this.sinceUs;
-    this.sinceUs = undefined;
+    if (!this.notReady.isRunning) return;
+    this.notReady.stop();
     this.env.note(ALL_NODES_READY);
   }
 
   report(): void {
     this.env.report('nodes_not_ready', 'count', this.givenUp.size);
     this.env.report('pods_not_ready', 'count', this.markedPods);
-    const openUs = this.sinceUs === undefined ? 0 : this.env.simulator.nowUs - this.sinceUs;
-    this.env.report('nodes_not_ready_time', 's', (this.notReadyUs + openUs) / 1e6, { isLowerBound: openUs > 0 });
   }
 }

@@ -2,6 +2,7 @@ import { type Process, type Simulator, sleep, spawn } from '../../../engine/inde
 import type { WatchEvent } from '../../api/index.js';
 import type { ApiClient } from '../apiserver/api-client.js';
 import { CLIENT_LIST_LIMIT } from '../apiserver/timing.js';
+import { Stopwatch } from '../stopwatch.js';
 import type { WorkloadEnv } from '../workload.js';
 import type { ApiserverPool } from './apiserver-pool.js';
 import { type DeploymentState, type JobState, SIZE_BYTES, stateOf } from './object-state.js';
@@ -161,7 +162,7 @@ export function rollOut(
   client: ApiClient,
   { deployments, pool }: { readonly deployments: number; readonly pool: ApiserverPool },
 ): void {
-  const startUs = env.simulator.nowUs;
+  const rollout = new Stopwatch(env, 'rollout').runWhile(deployments > 0);
   const left = new Set(Array.from({ length: deployments }, (_, i) => `/registry/deployments/${standingName(i)}`));
   const endTransient = env.beginTransient?.();
   env.atEnd(() => env.report('rollout_left', 'count', left.size));
@@ -178,7 +179,7 @@ export function rollOut(
     left.delete(kv.key);
     if (left.size > 0) return;
     endTransient?.();
-    env.report('rollout', 's', (env.simulator.nowUs - startUs) / 1e6);
+    rollout.stop();
     env.note('every Deployment runs its new version');
   };
   pool.forEvery((apiserver) => apiserver.listen('deployments', changed));

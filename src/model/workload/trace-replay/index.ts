@@ -4,6 +4,7 @@ import type { EtcdClient } from '../../client/index.js';
 import type { RequestKind } from '../open-requests.js';
 import { CONTROLLER_LIMIT, RateLimitClock } from '../rate-limit.js';
 import { Signal } from '../signal.js';
+import { Stopwatch } from '../stopwatch.js';
 import { type WorkloadEnv, workload } from '../workload.js';
 import { type Dependency, latestEndUs, planReplay, type ReplayedPoll, type ReplayPlan } from './dependencies.js';
 import { type RecordedRequest, recordedRequests, requestOf } from './recorded-request.js';
@@ -31,7 +32,7 @@ export const traceReplay = workload({
   },
   start(env) {
     const { simulator, recording = [] } = env;
-    const startUs = simulator.nowUs;
+    const total = new Stopwatch(env, 'total').start();
     const recorded = recordedRequests(recording);
     const writes = essentialWrites(recorded);
     const work = writes.length > 0 ? writes : recorded;
@@ -46,13 +47,12 @@ export const traceReplay = workload({
       env.report('errors', 'count', errors);
       env.report('writes_left', 'count', writes.filter((write) => workLeft.has(write)).length);
     });
-    const reportTotal = (): void => env.report('total', 's', (simulator.nowUs - startUs) / 1e6);
     const finish = (): void => {
       env.note('replayed');
       env.done();
     };
     if (left.size === 0) {
-      reportTotal();
+      total.stop();
       finish();
       return;
     }
@@ -60,7 +60,7 @@ export const traceReplay = workload({
       requests++;
       if (outcome?.kind === 'error') errors++;
       else if (request.kind !== 'watch') env.observe(latencyOf(request), 'ms', (simulator.nowUs - sentUs) / 1000);
-      if (workLeft.delete(request) && workLeft.size === 0) reportTotal();
+      if (workLeft.delete(request) && workLeft.size === 0) total.stop();
       if (left.delete(request) && left.size === 0) finish();
     });
     replay.start();
