@@ -1,7 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue';
 import { player } from '../player.js';
-import { SPEEDS, speedText } from '../stage/pace.js';
 
 const AUTOMATIC = 'automatic';
 const { speed, slowsDown } = player;

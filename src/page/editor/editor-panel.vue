@@ -1,6 +1,5 @@
 <script setup lang="ts">
 import { panel } from '../navigation/panel.js';
-import YamlEditor from './yaml-editor.vue';
 
 function close(): void {
   panel.value = undefined;

@@ -1,5 +1,4 @@
 <script setup lang="ts">
-import { content } from './content.js';
 </script>
 
 <template>

@@ -1,9 +1,6 @@
 <script setup lang="ts">
 import { toRef } from 'vue';
-import GuessLine from '../lessons/guess-line.vue';
-import { goAtOnce, useWalk } from '../lessons/walk.js';
-import StoryChart from './story-chart.vue';
-import StoryFrame from './story-frame.vue';
+import { useWalk } from '../lessons/walk.js';
 
 const props = defineProps<{ name: string; step: number }>();
 

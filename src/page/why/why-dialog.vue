@@ -1,6 +1,5 @@
 <script setup lang="ts">
 import { onMounted, useId, useTemplateRef } from 'vue';
-import { unbroken } from '../../words/number.js';
 import { showCluster } from '../cluster/view.js';
 import { player } from '../player.js';
 
