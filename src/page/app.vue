@@ -1,11 +1,23 @@
 <script setup lang="ts">
 import { computed } from 'vue';
+import AccuracyView from './accuracy/accuracy-view.vue';
+import LessonList from './lessons/lesson-list.vue';
+import LessonView from './lessons/lesson-view.vue';
 import { followAddress } from './navigation/open-place.js';
 import { isPlayground, place } from './navigation/place.js';
+import RunningNotice from './navigation/running-notice.vue';
+import SiteHeader from './navigation/site-header.vue';
+import PieceView from './piece/piece-view.vue';
+import PlaygroundView from './playground-view.vue';
+import PuzzleView from './puzzles/puzzle-view.vue';
 import { content } from './report/content.js';
 import { showsArticle, startReport } from './report/opened.js';
+import ReportArticle from './report/report-article.vue';
 import { session } from './session.js';
 import { restoreSaved } from './share/save.js';
+import SharePanel from './share/share-panel.vue';
+import { showsStory } from './story/full-screen.js';
+import StoryView from './story/story-view.vue';
 
 if (content === undefined) followAddress();
 else {

@@ -1,10 +1,25 @@
 <script setup lang="ts">
 import { computed, nextTick, useTemplateRef } from 'vue';
+import ChartsCard from './charts/charts-card.vue';
+import ClusterCard from './cluster/cluster-card.vue';
+import EditorPanel from './editor/editor-panel.vue';
 import { QUESTIONS } from './lessons/questions.js';
+import { notice } from './navigation/open-place.js';
+import { panel } from './navigation/panel.js';
 import { place } from './navigation/place.js';
+import QuestionList from './navigation/question-list.vue';
+import BackToReport from './report/back-to-report.vue';
 import { content } from './report/content.js';
+import { openedCounterexample } from './report/opened.js';
+import RecordedLine from './report/recorded-line.vue';
+import ViolationLine from './report/violation-line.vue';
+import SentenceLine from './sentence/sentence-line.vue';
 import { session } from './session.js';
 import { askedQuestion, isAnswerHidden } from './share/question.js';
+import TimeCard from './time/time-card.vue';
+import VerdictLine from './verdict/verdict-line.vue';
+import LeaderChangeDialog from './why/leader-change-dialog.vue';
+import RequestDialog from './why/request-dialog.vue';
 
 const { run, valid, failure } = session;
 /** The questions on top stand out by themselves. */

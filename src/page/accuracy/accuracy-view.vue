@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { capital } from '../../words/list.js';
+import { unbroken } from '../../words/number.js';
 
 const { chart, byQuestion, legend, roles, head, bySuite, conclusion, startUp, knownMisses } = __ACCURACY__;
 const asStart = (text: string): string => (text.startsWith('etcd') ? text : capital(text));

@@ -4,6 +4,7 @@ import { player } from '../player.js';
 import { session } from '../session.js';
 import { openRequest } from '../shown-run.js';
 import type { Chart, ChartPoint, Found, Scene } from './chart.js';
+import { MARGIN } from './draw.js';
 
 /** The cursor, and what pointer and keyboard do. It lies over a chart, which stays as it was drawn. */
 const props = defineProps<{ chart: Chart; scene: Scene }>();

@@ -2,6 +2,7 @@
 import { computed, onMounted, onUnmounted, ref, useTemplateRef, watchEffect } from 'vue';
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import type { Chart } from './chart.js';
+import ChartLayer from './chart-layer.vue';
 import { drawChart, MARGIN } from './draw.js';
 
 const props = defineProps<{

@@ -2,12 +2,17 @@
 import { computed, ref, shallowRef, watchEffect } from 'vue';
 import { differingWords } from '../../explain/sentence/comparison.js';
 import { type JudgedRun, verdictOf } from '../../explain/verdict/verdict.js';
+import { memberTextColor } from '../member-color.js';
 import { session } from '../session.js';
+import BandLegend from './band-legend.vue';
 import { type Chart, calmLimit } from './chart.js';
+import ChartPlot from './chart-plot.vue';
 import { charts } from './charts.js';
 import { EXPERIMENTS } from './experiments.js';
 import { measuredWith } from './measured.js';
+import SaveMenu from './save-menu.vue';
 import { lengthS } from './time.js';
+import UsualSteps from './usual-steps.vue';
 
 const { previous, pinned } = session;
 const run = computed(() => session.run.value!);

@@ -1,9 +1,17 @@
 <script setup lang="ts">
 import { onBeforeUnmount, onMounted, ref } from 'vue';
 import { player } from '../player.js';
+import { session } from '../session.js';
 import type { StageLook } from '../stage/layout.js';
+import { beginStory, canBeStory } from '../story/full-screen.js';
+import MomentsList from '../why/moments-list.vue';
 import { onKey } from './keys.js';
 import MemberMenu from './member-menu.vue';
+import MessagesDiagram from './messages-diagram.vue';
+import PlayControls from './play-controls.vue';
+import SpeedChoice from './speed-choice.vue';
+import StagePicture from './stage-picture.vue';
+import { clusterView as view } from './view.js';
 
 defineProps<{
   look?: StageLook | undefined;

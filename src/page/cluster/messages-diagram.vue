@@ -2,13 +2,13 @@
 import { computed, onBeforeUnmount, onMounted, ref, watch } from 'vue';
 import type { Role } from '../../explain/recording/recording.js';
 import { MEMBER_LINES } from '../../report/colors.js';
-import { memberColor } from '../member-color.js';
+import { memberColor, memberTextColor } from '../member-color.js';
 import { player } from '../player.js';
 import { session } from '../session.js';
 import { ways } from '../shown-run.js';
 import { diagramOf, readableSpanUs } from '../stage/diagram.js';
 import type { Way, WayPoint } from '../stage/ways.js';
-import { followed } from './view.js';
+import { followed, stopFollowing } from './view.js';
 
 const emit = defineEmits<{ point: [sentence: string | undefined] }>();
 

@@ -1,5 +1,8 @@
 <script setup lang="ts">
 import { player } from '../player.js';
+import { LOG_WORDS } from '../stage/member-words.js';
+import EventLine from './event-line.vue';
+import { KEYS } from './keys.js';
 
 defineProps<{
   /** What the pointer is at, in words. */

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue';
 import { player } from '../player.js';
+import { SPEEDS, speedText } from '../stage/pace.js';
 
 const AUTOMATIC = 'automatic';
 const { speed, slowsDown } = player;

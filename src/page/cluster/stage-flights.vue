@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue';
+import { memberColor } from '../member-color.js';
 import { type DrawnFlight, flightShapes } from '../stage/drawn-flights.js';
 
 const props = defineProps<{ flights: readonly DrawnFlight[] }>();

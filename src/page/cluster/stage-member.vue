@@ -2,7 +2,7 @@
 import { computed, ref, useId } from 'vue';
 import { memberColor, memberTextColor } from '../member-color.js';
 import type { Hidden, Layout } from '../stage/layout.js';
-import { type MemberWords } from '../stage/member-words.js';
+import { LOG_WORDS, type MemberWords } from '../stage/member-words.js';
 import type { MemberScene } from '../stage/scene.js';
 
 const props = defineProps<{

@@ -11,6 +11,8 @@ import { type Link, linksOf } from '../stage/links.js';
 import { memberWords } from '../stage/member-words.js';
 import { fullRingUs, Scenes } from '../stage/scene.js';
 import { useBox } from './box.js';
+import StageFlights from './stage-flights.vue';
+import StageMember from './stage-member.vue';
 
 const props = defineProps<{
   /** Whether it scales to fill its container. */

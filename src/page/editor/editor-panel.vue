@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { panel } from '../navigation/panel.js';
+import YamlEditor from './yaml-editor.vue';
 
 function close(): void {
   panel.value = undefined;

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { type Guess } from './lesson.js';
+import { type Guess, keysOf } from './lesson.js';
 import type { Solution } from './walk.js';
 
 /** The options of a question, and a step later how the guess came out. Its size follows the text around it. */

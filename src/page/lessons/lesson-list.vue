@@ -1,7 +1,9 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue';
-import { type Place } from '../navigation/place.js';
+import { type Place, storyHashOf } from '../navigation/place.js';
 import { PUZZLES } from '../puzzles/index.js';
+import { solved } from '../puzzles/solved.js';
+import { beginStory } from '../story/full-screen.js';
 import { CHAPTERS, isFound, LESSONS } from './index.js';
 
 const search = ref('');

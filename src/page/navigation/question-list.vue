@@ -1,6 +1,10 @@
 <script setup lang="ts">
 import { onBeforeUnmount, onMounted, useTemplateRef, watch } from 'vue';
+import { unbroken } from '../../words/number.js';
+import { QUESTIONS } from '../lessons/questions.js';
+import { askedQuestion } from '../share/question.js';
 import { place } from './place.js';
+import { SHIPPED_TOPICS } from './shipped.js';
 
 const more = useTemplateRef<HTMLDetailsElement>('more');
 

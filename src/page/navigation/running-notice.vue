@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { onBeforeUnmount, ref, watch } from 'vue';
 import { session } from '../session.js';
+import { place } from './place.js';
 
 /** A run that takes longer than this gets a notice, ms. */
 const LONG = 800;

@@ -1,5 +1,9 @@
 <script setup lang="ts">
 import { computed } from 'vue';
+import { content } from '../report/content.js';
+import { openedCounterexample, showsArticle } from '../report/opened.js';
+import StoryEntry from '../story/story-entry.vue';
+import { panel, togglePanel } from './panel.js';
 import { isPlayground, lastPlayground, place } from './place.js';
 
 const pages = computed(() => [

@@ -1,10 +1,13 @@
 <script setup lang="ts">
 import { computed } from 'vue';
 import { differingWords } from '../../explain/sentence/comparison.js';
+import BandLegend from '../charts/band-legend.vue';
 import { type Chart, calmLimit } from '../charts/chart.js';
+import ChartPlot from '../charts/chart-plot.vue';
 import { MARGIN } from '../charts/draw.js';
 import { lengthS } from '../charts/time.js';
 import { useBox } from '../cluster/box.js';
+import { memberTextColor } from '../member-color.js';
 import { session } from '../session.js';
 
 /** One chart, as high as there is room for. */

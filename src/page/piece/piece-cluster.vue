@@ -1,6 +1,10 @@
 <script setup lang="ts">
 import { computed, onBeforeUnmount, onMounted, useTemplateRef } from 'vue';
+import { unbroken } from '../../words/number.js';
+import { lengthS } from '../charts/time.js';
 import { onKey } from '../cluster/keys.js';
+import MemberMenu from '../cluster/member-menu.vue';
+import StagePicture from '../cluster/stage-picture.vue';
 import { player } from '../player.js';
 import { session } from '../session.js';
 import { runStory } from '../shown-run.js';

@@ -2,12 +2,18 @@
 import { computed, onBeforeUnmount, ref, watchEffect } from 'vue';
 import { sentenceOf } from '../../explain/sentence/sentence.js';
 import { eitherOf } from '../../words/list.js';
+import { unbroken } from '../../words/number.js';
 import { charts } from '../charts/charts.js';
 import { notice, packShown, placeOfSource } from '../navigation/open-place.js';
 import { hashOf } from '../navigation/place.js';
+import SentenceLine from '../sentence/sentence-line.vue';
 import { session } from '../session.js';
-import { followWithMoreRuns } from '../verdict/more-runs.js';
+import { askedQuestion, isAnswerHidden } from '../share/question.js';
+import { presentVerdict } from '../shown-run.js';
+import { followWithMoreRuns, presentAnswer } from '../verdict/more-runs.js';
 import { CLUSTER, pieceAt } from './piece.js';
+import PieceChart from './piece-chart.vue';
+import PieceCluster from './piece-cluster.vue';
 
 const props = defineProps<{ address: string }>();
 

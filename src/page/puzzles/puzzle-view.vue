@@ -2,10 +2,15 @@
 import { computed, onBeforeUnmount, onMounted, ref, shallowRef, watch } from 'vue';
 import { counted } from '../../words/number.js';
 import { onKey } from '../cluster/keys.js';
+import PlayControls from '../cluster/play-controls.vue';
+import StagePicture from '../cluster/stage-picture.vue';
+import LessonText from '../lessons/lesson-text.vue';
 import { player, playTo } from '../player.js';
 import { type PlayedRun, session } from '../session.js';
+import TimeCard from '../time/time-card.vue';
 import { PUZZLES } from './index.js';
 import { type Attempt, type Choice, type Finding, firstChoice, gradeOf, type Knob } from './puzzle.js';
+import PuzzleKnob from './puzzle-knob.vue';
 import { markSolved } from './solved.js';
 
 const props = defineProps<{ name: string }>();

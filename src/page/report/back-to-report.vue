@@ -1,4 +1,5 @@
 <script setup lang="ts">
+import { content } from './content.js';
 </script>
 
 <template>

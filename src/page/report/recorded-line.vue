@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue';
+import { durationText } from '../../words/duration.js';
 import { session } from '../session.js';
 
 const { run, isRunning } = session;

@@ -9,6 +9,8 @@ import { inOrderOfTime } from '../../explain/sentence/fault-clause.js';
 import { plainText, sentenceOf, UNKNOWN_LENGTH_US } from '../../explain/sentence/sentence.js';
 import { SHIPPED_CHOICES } from '../../scenario/index.js';
 import { session } from '../session.js';
+import ChoiceMenu from './choice-menu.vue';
+import NumberWord from './number-word.vue';
 
 const { only } = defineProps<{
   /** In an embed: the id of the one word that can be changed; empty for none. */

@@ -7,6 +7,7 @@ import { hashOf } from '../navigation/place.js';
 import { addressOf, CLUSTER, embedCode, type Piece } from '../piece/piece.js';
 import { player } from '../player.js';
 import { session } from '../session.js';
+import CopyButton from './copy-button.vue';
 import { packRun } from './link.js';
 import { pageAddress } from './page-address.js';
 import { askedQuestion, shownRun } from './question.js';

@@ -1,15 +1,21 @@
 <script setup lang="ts">
 import { computed, nextTick, ref, useTemplateRef, watch } from 'vue';
+import { saveCharts } from '../charts/save-charts.js';
 import { animationOf } from '../cluster/animation.js';
+import { clusterView } from '../cluster/view.js';
 import { packShown } from '../navigation/open-place.js';
 import { panel } from '../navigation/panel.js';
 import { hashOf, isPlayground, place } from '../navigation/place.js';
 import { content } from '../report/content.js';
 import { session } from '../session.js';
-import { linkReach, pageAddress, webCopy } from './page-address.js';
+import CopyButton from './copy-button.vue';
+import EmbedForm from './embed-form.vue';
+import { MAX_QUESTION } from './link.js';
+import { linkReach, ownReach, pageAddress, webCopy } from './page-address.js';
 import { type PictureFormat, pictureOf } from './picture.js';
+import { askedQuestion, isAnswerHidden, isExercise, ownQuestion } from './question.js';
 import { isPrivate, webAddress } from './reach.js';
-import { fileNameOf, saveFile } from './save.js';
+import { fileNameOf, saveFile, saveReport } from './save.js';
 
 const { run } = session;
 const box = useTemplateRef('box');

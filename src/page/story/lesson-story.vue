@@ -1,6 +1,9 @@
 <script setup lang="ts">
 import { toRef } from 'vue';
-import { useWalk } from '../lessons/walk.js';
+import GuessLine from '../lessons/guess-line.vue';
+import { goAtOnce, useWalk } from '../lessons/walk.js';
+import StoryChart from './story-chart.vue';
+import StoryFrame from './story-frame.vue';
 
 const props = defineProps<{ name: string; step: number }>();
 

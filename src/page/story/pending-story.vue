@@ -3,6 +3,8 @@ import { computed } from 'vue';
 import { plainText, sentenceOf } from '../../explain/sentence/sentence.js';
 import type { ValidScenario } from '../known-runs.js';
 import { session } from '../session.js';
+import { askedQuestion } from '../share/question.js';
+import StoryFrame from './story-frame.vue';
 
 /** The question and the scenario of a story whose run is still being simulated. */
 const { scenario } = defineProps<{ scenario: ValidScenario }>();

@@ -4,8 +4,10 @@ import { violationArticle } from '../../explain/report/violation-article.js';
 import { headingForUs, playTo } from '../player.js';
 import { openedCounterexample } from '../report/opened.js';
 import { session } from '../session.js';
+import { askedQuestion } from '../share/question.js';
 import { presentVerdict, runStory, ways } from '../shown-run.js';
 import { slidesOf } from './slides.js';
+import StoryFrame from './story-frame.vue';
 
 /** Of a long way to the next slide, only the end is played, µs. It has room for a whole election timeout of etcd. */
 const MAX_LEAD_US = 2_000_000;

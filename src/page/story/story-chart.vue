@@ -1,8 +1,10 @@
 <script setup lang="ts">
 import { computed } from 'vue';
+import ChartPlot from '../charts/chart-plot.vue';
 import { requestChart } from '../charts/request-chart.js';
 import { lengthS } from '../charts/time.js';
 import { useBox } from '../cluster/box.js';
+import { memberTextColor } from '../member-color.js';
 import { session } from '../session.js';
 
 /** The chart is drawn at about this size, px, and then magnified. */

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { LESSONS } from '../lessons/index.js';
-import { type Place } from '../navigation/place.js';
+import { isPlayground, type Place, place, storyHashOf } from '../navigation/place.js';
+import { beginStory } from './full-screen.js';
 
 const FIRST: Place = { kind: 'lesson', name: LESSONS[0]!.name, stop: 1 };
 </script>

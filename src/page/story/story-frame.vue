@@ -1,8 +1,13 @@
 <script setup lang="ts">
 import { onBeforeUnmount, onMounted, ref, useTemplateRef } from 'vue';
+import MemberMenu from '../cluster/member-menu.vue';
+import StagePicture from '../cluster/stage-picture.vue';
+import LessonText from '../lessons/lesson-text.vue';
 import { player } from '../player.js';
+import { session } from '../session.js';
 import type { StageLook } from '../stage/layout.js';
-import { endStory, fillScreen } from './full-screen.js';
+import { speedText } from '../stage/pace.js';
+import { endStory, fillScreen, fillsScreen } from './full-screen.js';
 
 /** A story fills the window: the cluster, one sentence, and below it whatever goes with the sentence. */
 defineProps<{

@@ -1,6 +1,10 @@
 <script setup lang="ts">
 import { computed } from 'vue';
+import { place } from '../navigation/place.js';
 import { session } from '../session.js';
+import LessonStory from './lesson-story.vue';
+import PendingStory from './pending-story.vue';
+import RunStory from './run-story.vue';
 
 const { run, valid } = session;
 /** The run of a scenario that is being changed stays on screen. The run of another scenario does not. */

@@ -1,9 +1,11 @@
 <script setup lang="ts">
 import { computed, onBeforeUnmount, onMounted, ref, watch } from 'vue';
 import { lastUntil } from '../../explain/recording/lookup.js';
+import { memberColor, memberTextColor } from '../member-color.js';
 import { headingForUs, player } from '../player.js';
 import { session } from '../session.js';
 import { failuresOf, marksOf, moved, NEWS, phasesOf, placeMarks, showing, type TimeView, zoomed } from './time-bar.js';
+import TimeCursor from './time-cursor.vue';
 
 const props = defineProps<{
   /** Whether it names only what has happened by now, for a reader who is to guess the rest. */

@@ -4,7 +4,7 @@ import { keyMetricsOf, metricText } from '../../explain/verdict/key-metrics.js';
 import { slowestRequest } from '../../explain/why/routes.js';
 import { durationText } from '../../words/duration.js';
 import { session } from '../session.js';
-import { presentVerdict } from '../shown-run.js';
+import { openRequest, presentVerdict } from '../shown-run.js';
 
 const metrics = computed(() => {
   const before = session.compared.value?.result;

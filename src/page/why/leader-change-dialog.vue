@@ -3,6 +3,7 @@ import { computed } from 'vue';
 import { leaderChange } from '../../explain/why/leader-change.js';
 import { session } from '../session.js';
 import { openedElection, runStory } from '../shown-run.js';
+import WhyDialog from './why-dialog.vue';
 
 const startUs = computed(() => session.run.value!.recording.startUs);
 const change = computed(() => {

@@ -1,9 +1,10 @@
 <script setup lang="ts">
 import { computed } from 'vue';
 import { lastUntil } from '../../explain/recording/lookup.js';
+import { unbroken } from '../../words/number.js';
 import { player } from '../player.js';
 import { session } from '../session.js';
-import { runStory } from '../shown-run.js';
+import { openElection, runStory } from '../shown-run.js';
 
 /** Two events before the present one, and the next. */
 const BEFORE = 2;

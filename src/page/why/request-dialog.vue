@@ -1,9 +1,12 @@
 <script setup lang="ts">
 import { computed } from 'vue';
 import { requestStory } from '../../explain/why/request-story.js';
+import { durationText } from '../../words/duration.js';
 import { followMessages } from '../cluster/view.js';
+import { memberColor } from '../member-color.js';
 import { session } from '../session.js';
 import { openedRequest, runRoutes } from '../shown-run.js';
+import WhyDialog from './why-dialog.vue';
 
 const story = computed(() => {
   const row = openedRequest.value;

@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { onMounted, useId, useTemplateRef } from 'vue';
+import { unbroken } from '../../words/number.js';
 import { showCluster } from '../cluster/view.js';
 import { player } from '../player.js';
 
