@@ -17,12 +17,17 @@ stop: { after: 10m }
 
 describe.each(SEEDS)('the leader dies while a control plane comes up (seed %d)', (seed) => {
   const draws = new Streams(String(seed)).stream('test/crash');
-  const run = (balancer: string, faults: string) =>
-    runScenario(resolved(INIT, { seed: String(seed), 'client.balancer': balancer, faults }), OPTIONS).result;
+  const run = (balancer: string, faults: string) => {
+    const scenario = resolved(INIT, { seed: String(seed), 'client.balancer': balancer, faults });
+    const { result, history = [] } = runScenario(scenario, { ...OPTIONS, history: true });
+    const written = history.flatMap(({ request }) => (request.kind === 'txn' ? request.success : []));
+    return { ...result, objects: new Set(written.filter(({ kind }) => kind === 'put').map(({ key }) => key)).size };
+  };
 
   it.each(['round-robin', 'pick-leader'])('%s: all comes up, later, and no acknowledged write is lost', (balancer) => {
     const seconds = ({ metrics }: ReturnType<typeof run>, name: string) => metrics[name]!.value;
     const calm = run(balancer, '[]');
+    expect(calm.objects).toBeGreaterThan(0);
     const busyFrom = seconds(calm, 'serving') + 1.2;
     const busyTo = seconds(calm, 'readyz') - 0.2;
     // Whenever it is: all is there in the end. A leader without its disk's last writes, or one that stays away.
@@ -36,7 +41,9 @@ describe.each(SEEDS)('the leader dies while a control plane comes up (seed %d)',
     for (const result of [hit, stalled]) {
       expect(result.timeline.at(-1)!.text).toBe('total');
       expect(seconds(result, 'acknowledged_writes_lost')).toBe(0);
-      expect(seconds(result, 'acknowledged_writes')).toBeGreaterThan(300);
+      // How often objects are updated depends on timing. But each is created, and that write is acknowledged or its response is lost.
+      const answered = seconds(result, 'acknowledged_writes') + seconds(result, 'errors');
+      expect(answered).toBeGreaterThanOrEqual(calm.objects);
     }
     expect(seconds(stalled, 'leader_changes')).toBeGreaterThanOrEqual(1);
     expect(seconds(stalled, 'readyz')).toBeGreaterThan(seconds(calm, 'readyz') + 0.4);
