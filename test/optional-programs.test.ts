@@ -1,3 +1,4 @@
+// @module-tag long
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -16,7 +17,10 @@ const ROOT = fileURLToPath(new URL('..', import.meta.url));
 
 const RUN = `
   import { startVitest } from 'vitest/node';
-  await startVitest('test', [], { include: ['test/set-up/uses-programs.ts'], watch: false, reporters: ['json'], outputFile: process.env.REPORT });
+  import { loadConfigFromFile } from 'vite';
+  const { config } = await loadConfigFromFile({ command: 'serve', mode: 'test' }, 'vitest.config.ts');
+  const { tagsFilter, ...project } = config.test.projects[0].test;
+  await startVitest('test', [], { ...project, config: false, include: ['test/set-up/uses-programs.ts'], watch: false, reporters: ['json'], outputFile: process.env.REPORT });
 `;
 
 interface Reported {

@@ -15,13 +15,10 @@ import { joined } from '../src/tools/sweep/parts.js';
 import { readJournal } from '../src/tools/sweep/read-journal.js';
 import { fromCopy } from '../src/tools/sweep/scenario-copy.js';
 import { emptyFolder } from './cli/invoke.js';
-import { FRESH_SEED } from './seeds.js';
+import { SEEDS } from './seeds.js';
 import { page } from './tools/import/pages.js';
 
 /* Whatever a file holds, its parser returns a result or names the file and the problem. It never crashes, and never hangs. */
-
-/** One seed for ever, and one that no run had before: set ETCDSIM_TEST_SEED to the printed one to have it again. */
-const SEEDS = [1, FRESH_SEED];
 
 /** Errors that are meant for the user. */
 const FOR_USERS = new Set(['UsageError', 'HistoryError', 'BadTrace', 'BadModel', 'BadDataSet', 'InvalidScenario']);

@@ -23,6 +23,7 @@ jobs:
       - name: Compare the tag with the version in package.json
         run: test "$GITHUB_REF_NAME" = "v$(node -p "require('./package.json').version")"
       - run: npm cit
+      - run: npm run lint && npm run types && npm run test:long
       # npm checks that the package names the repository that it was built from.
       - run: npm pkg set repository.type=git "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
       - run: npm publish --provenance --access public

@@ -49,8 +49,13 @@ function isRepeated(name: string, events: number): boolean {
   return name.startsWith('kubernetes-') ? name === 'kubernetes-restart' : events < 1_000_000;
 }
 
+/** These show in `npm test` that results are deterministic. The others are long tests. */
+const SHORT = /^(hello|leader-crash|balancer-)/;
+
 describe.each(names)('%s', (name) => {
-  it('gives what it gave, watched or not, and its verdict says nothing false', async () => {
+  it('gives what it gave, watched or not, and its verdict says nothing false', {
+    tags: SHORT.test(name) ? [] : ['long'],
+  }, async () => {
     const run = recorded(readFileSync(`${ROOT}scenarios/${name}.yaml`, 'utf8'));
     await expect(asText(run.result)).toMatchFileSnapshot(`./${name}.json`);
     if (isRepeated(name, run.events)) expect(asText(unwatched(name))).toBe(asText(run.result));

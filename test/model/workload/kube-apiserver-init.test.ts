@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { WrittenOptions } from '../../../src/engine/index.js';
 import { kubeApiserverInit } from '../../../src/model/workload/kube-apiserver-init/index.js';
-import { SEEDS, THREE_SEEDS } from '../../seeds.js';
+import { SEEDS } from '../../seeds.js';
 import { type Call, type ConstantEtcdOptions, runOnConstantEtcd, type WorkloadRun } from './constant-etcd.js';
 
 const run = (options: ConstantEtcdOptions, written: WrittenOptions = {}): WorkloadRun =>
@@ -77,7 +77,7 @@ describe('kube-apiserver-init', () => {
   });
 
   it('takes about as long as recorded if etcd answers at once', () => {
-    const totals = THREE_SEEDS.map((seed) => figure(run({ ...FAST, seed }), 'total')).sort((a, b) => a - b);
+    const totals = SEEDS.map((seed) => figure(run({ ...FAST, seed }), 'total')).sort((a, b) => a - b);
     // Recorded at D = 0: 11.7 to 13.8 s.
     expect(totals[1]).toBeGreaterThan(11);
     expect(totals[1]).toBeLessThan(14);
@@ -111,7 +111,7 @@ describe('kube-apiserver-init', () => {
     expect(secrets.length).toBeGreaterThanOrEqual(28);
     expect(mostAtOnce(secrets)).toBeLessThanOrEqual(5);
     // Where etcd answers at once, several accounts wait when the workers begin.
-    const fast = THREE_SEEDS.map((seed) => mostAtOnce(created(run({ ...FAST, seed }), '/registry/secrets/')));
+    const fast = SEEDS.map((seed) => mostAtOnce(created(run({ ...FAST, seed }), '/registry/secrets/')));
     expect(Math.max(...fast)).toBeGreaterThan(1);
     expect(Math.max(...fast)).toBeLessThanOrEqual(5);
 
