@@ -28,6 +28,7 @@ export const OPTIONAL_PROGRAMS = {
     debian: ['chromium-headless-shell'],
     find: (commands) => process.env.ETCDSIM_CHROMIUM || commands.flatMap(onPath)[0],
   },
+  curl: { commands: ['curl'], debian: ['curl'] },
   etcd: { commands: ['etcd'], debian: ['etcd-server'] },
   etcdctl: { commands: ['etcdctl'], debian: ['etcd-client'] },
   git: { commands: ['git'], debian: ['git'], isUsedByNpm: true },

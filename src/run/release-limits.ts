@@ -35,7 +35,7 @@ export interface Supported {
 export function supportedBy(scenario: ResolvedScenario): Supported {
   if (scenario.cluster.distribution === 'openshift') {
     const timeouts = OPENSHIFT_PROFILES.map(({ heartbeatMs, electionMs }) => ({ heartbeatMs, electionMs }));
-    return { timeouts, retentions: [], quotasGib: [8, 16, 32], requestSizesMib: [] };
+    return { timeouts, retentions: [], quotasGib: [8, 16], requestSizesMib: [] };
   }
   return {
     timeouts: ELECTION_MS.map((electionMs) => ({ heartbeatMs: electionMs / 10, electionMs })),
@@ -55,7 +55,9 @@ export function quotaCaveats(gib: number, { cluster }: ResolvedScenario): readon
   if (gib <= QUOTA_GIB) return [];
   return [
     `It is above the ${QUOTA_GIB} GiB that etcd suggests as a maximum, and etcd logs a warning.`,
-    ...(cluster.distribution === 'openshift' ? ['In OpenShift, a larger quota may need a Technology Preview.'] : []),
+    ...(cluster.distribution === 'openshift'
+      ? ['In OpenShift, a larger quota may need a Technology Preview, and cannot be lowered again.']
+      : []),
   ];
 }
 

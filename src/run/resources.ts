@@ -132,6 +132,8 @@ const compaction: Resource = {
       name: `auto-compaction with a retention of ${retention}`,
       set: forAll(document, 'raft', { 'auto-compaction-mode': 'periodic', 'auto-compaction-retention': retention }),
       flags: `--auto-compaction-mode=periodic --auto-compaction-retention=${retention}`,
+      caveat:
+        'That only prevents a full database. One that is full already refuses writes until it is defragmented and its alarm is disarmed.',
     })),
 };
 
@@ -142,7 +144,7 @@ function withQuota({ document, scenario }: Adjustable, gib: number): Adjustment 
     flags: `--quota-backend-bytes=${gib * GIB}`,
     caveat: sentences(
       ...quotaCaveats(gib, scenario),
-      'A database that keeps growing fills this quota too. Clear the alarm with etcdctl alarm disarm.',
+      'A database that keeps growing fills this quota too. The new quota does not end an active alarm.',
     ),
   };
 }

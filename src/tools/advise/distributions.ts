@@ -1,7 +1,6 @@
 import { stringify } from 'yaml';
 import { OPENSHIFT_PROFILES } from '../../run/release-limits.js';
 import type { Distribution } from '../../scenario/config.js';
-import { shellWord } from '../../words/shell.js';
 
 /** Values of etcd's flags, by their names without dashes. */
 export type Flags = Readonly<Record<string, string>>;
@@ -11,7 +10,7 @@ export function flagsIn(commandLine: string): Flags {
   return Object.fromEntries([...commandLine.matchAll(/--([\w-]+)=(\S+)/g)].map(([, name, value]) => [name, value]));
 }
 
-/** How settings are written: comments that say where, and the lines to put there. */
+/** How settings are written: comments that say where, and the lines to put there. How to apply them is left to the vendor. */
 type Form = (flags: Flags) => readonly string[];
 
 const pairs = (flags: Flags): readonly string[] => Object.entries(flags).map(([name, value]) => `${name}=${value}`);
@@ -26,30 +25,29 @@ const plain: Form = (flags) => [
   ...Object.entries(flags).map(([name, value]) => `ETCD_${name.toUpperCase().replaceAll('-', '_')}=${value}`),
 ];
 
-/** Source: the documentation of K3s and of RKE2, "Configuration Options" and the reference of the server's flags. */
 const rancher =
-  (name: string, service: string): Form =>
+  (name: string, procedure: string): Form =>
   (flags) => [
-    `# Merge into /etc/rancher/${name}/config.yaml on each server. To restart: systemctl restart ${service}`,
+    `# Merge into /etc/rancher/${name}/config.yaml on each server. The procedure:`,
+    `# ${procedure}`,
     yaml({ 'etcd-arg': pairs(flags) }),
   ];
 
 const FORMS: Readonly<Record<Distribution, Form>> = {
-  // Source: Kubernetes, "Reconfiguring a kubeadm cluster".
   kubeadm: (flags) => [
     '# Merge into the ClusterConfiguration, in your file and in the ConfigMap kubeadm-config.',
     '# This is v1beta4. In v1beta3, extraArgs is a map from names to values.',
-    '# To restart a member, on its node: kubeadm init phase etcd local --config FILE',
+    '# kubeadm writes the manifest anew, so edits by hand are lost. The procedure:',
+    '# https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-reconfigure/',
     yaml({ etcd: { local: { extraArgs: Object.entries(flags).map(([name, value]) => ({ name, value })) } } }),
   ],
-  k3s: rancher('k3s', 'k3s'),
-  rke2: rancher('rke2', 'rke2-server'),
-  // Source: Talos, "etcd Maintenance".
+  k3s: rancher('k3s', 'https://docs.k3s.io/installation/configuration'),
+  rke2: rancher('rke2', 'https://docs.rke2.io/install/configuration'),
   talos: (flags) => [
-    '# Merge into the machine configuration of each control plane node. To restart, reboot the node.',
+    '# Merge into the machine configuration of each control plane node. The procedure:',
+    '# https://www.talos.dev/v1.11/advanced/etcd-maintenance/',
     yaml({ cluster: { etcd: { extraArgs: flags } } }),
   ],
-  // Source: Red Hat OpenShift, "Setting tuning parameters for etcd", and the procedure for a larger database.
   openshift(flags) {
     const { 'election-timeout': electionMs, 'quota-backend-bytes': quotaBytes } = flags;
     const spec = {
@@ -57,8 +55,9 @@ const FORMS: Readonly<Record<Distribution, Form>> = {
       backendQuotaGiB: quotaBytes && Number(quotaBytes) / 2 ** 30,
     };
     return [
-      '# The etcd operator then restarts the members. To watch it: oc get pods -n openshift-etcd -w',
-      `oc patch etcd/cluster --type=merge -p ${shellWord(JSON.stringify({ spec }))}`,
+      '# Merge into the resource etcd/cluster. Its operator restarts the members. The procedure:',
+      '# https://docs.redhat.com/en/documentation/openshift_container_platform/4.19/html/etcd/',
+      yaml({ spec }),
     ];
   },
 };

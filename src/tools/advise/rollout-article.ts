@@ -1,3 +1,9 @@
+import {
+  endpointsScript,
+  moveLeaderScript,
+  noSpaceScript,
+  ROLLING_RESTART_SCRIPT,
+} from '../../explain/etcdctl-scripts.js';
 import type { Article } from '../../explain/report/article.js';
 import { significant } from '../../report/numbers.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
@@ -5,7 +11,6 @@ import { millisecondsText } from '../../words/duration.js';
 import { sentences } from '../../words/list.js';
 import { countText } from '../../words/number.js';
 import type { Advice, Change } from './advice.js';
-import { endpointsScript, moveLeaderScript, ROLLING_RESTART_SCRIPT } from './commands.js';
 import { type Flags, flagsIn, settingsSnippet } from './distributions.js';
 import type { Rollout, RolloutStep } from './rollout.js';
 import { timeoutsText } from './timeouts-articles.js';
@@ -32,7 +37,7 @@ export function rolloutArticle(
   const names = to.split(',').map((name) => members.find((each) => each.name === name)?.etcdName ?? name);
   const snippet =
     kind === 'leader'
-      ? `# Moves the leader:\n${moveLeaderScript(names[0]!)}`
+      ? `# Moves the leader:\n${moveLeaderScript({ name: names[0]! })}`
       : `# Prints the flag for every kube-apiserver:\n${endpointsScript(names)}`;
   return [articleOf(`${kind} ${to}`, rollout, [snippet])];
 }
@@ -40,7 +45,16 @@ export function rolloutArticle(
 export function fixRolloutArticle({ health, fixRollout }: Advice, scenario: ResolvedScenario): readonly Article[] {
   if (fixRollout === undefined) return [];
   const flags = flagsIn(health.cure.map(({ flags, timeouts }) => (timeouts ? '' : flags)).join(' '));
-  return [articleOf('the fix', fixRollout, restartSnippets(fixRollout, flags, scenario))];
+  const snippets = [...restartSnippets(fixRollout, flags, scenario), ...alarmSnippet(flags, scenario)];
+  return [articleOf('the fix', fixRollout, snippets)];
+}
+
+/** No setting ends the alarm of a database that is full already. OpenShift has a procedure of its own. */
+function alarmSnippet(flags: Flags, { cluster }: ResolvedScenario): readonly string[] {
+  const makesRoom = !('quota-backend-bytes' in flags);
+  if (cluster.distribution === 'openshift' || (makesRoom && !('auto-compaction-mode' in flags))) return [];
+  const what = makesRoom ? 'saves a snapshot, discards the history, defragments and disarms' : 'disarms it';
+  return [`# Then, if NOSPACE is active, this ${what}:\n${noSpaceScript({}, { makesRoom })}`];
 }
 
 function articleOf(what: string, { order, isSafe, steps, inOneStep }: Rollout, snippets: readonly string[]): Article {
@@ -88,6 +102,8 @@ function harmText({ unsafeSeeds, seeds, leaderlessMs, limitMs }: RolloutStep, or
 
 /** The settings of each step, and the script that paces the restarts. @param others flags that come with the first step */
 function restartSnippets({ order, steps }: Rollout, others: Flags, { cluster }: ResolvedScenario): readonly string[] {
+  // kubeadm does not manage an external etcd, and rejects settings for it.
+  const form = cluster.distribution === 'kubeadm' && cluster.topology !== 'stacked' ? undefined : cluster.distribution;
   let flags = others;
   const settings = steps.map(({ timeouts, preVote }, i) => {
     // Later steps repeat the earlier flags, since a list of them may replace the one before.
@@ -99,9 +115,10 @@ function restartSnippets({ order, steps }: Rollout, others: Flags, { cluster }: 
         'election-timeout': String(timeouts.electionMs),
       }),
     };
-    return `${steps.length > 1 ? `# Step ${i + 1}\n` : ''}${settingsSnippet(flags, cluster.distribution)}`;
+    return `${steps.length > 1 ? `# Step ${i + 1}\n` : ''}${settingsSnippet(flags, form)}`;
   });
+  settings.unshift('# Save a snapshot of etcd and a copy of its present settings first.');
   if (order !== 'leader-last') return settings;
-  const heading = `# Run this${steps.length > 1 ? ' for each step' : ''}. It says which member to restart, and stops if the quorum is at risk:`;
+  const heading = `# Run this${steps.length > 1 ? ' for each step' : ''}. It names each member to restart, and checks the quorum and the restart:`;
   return [...settings, `${heading}\n${ROLLING_RESTART_SCRIPT}`];
 }

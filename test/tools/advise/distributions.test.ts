@@ -1,6 +1,10 @@
 import { expect, test } from 'vitest';
+import { RESOURCES, stepsOf } from '../../../src/run/resources.js';
+import type { Advice } from '../../../src/tools/advise/advice.js';
 import { flagsIn, settingsSnippet } from '../../../src/tools/advise/distributions.js';
+import { fixRolloutArticle } from '../../../src/tools/advise/rollout-article.js';
 import { imported } from '../import/imported.js';
+import { clusterOf, printed } from './advised.js';
 
 const FLAGS = flagsIn(
   '--pre-vote=true --heartbeat-interval=500 --election-timeout=2500 --quota-backend-bytes=17179869184',
@@ -28,8 +32,38 @@ test.each([
 
 test('OpenShift gets a profile, and a quota in GiB', () => {
   expect(settingsSnippet(FLAGS, 'openshift')).toContain(
-    `-p '{"spec":{"controlPlaneHardwareSpeed":"Slower","backendQuotaGiB":16}}'`,
+    'spec:\n  controlPlaneHardwareSpeed: Slower\n  backendQuotaGiB: 16',
   );
+});
+
+/** The largest step of a resource, and its rollout. */
+function fixFor(resource: string, cluster: object) {
+  const today = clusterOf(cluster);
+  const fix = stepsOf(RESOURCES.find(({ name }) => name === resource)!, today).at(-1)!;
+  const steps = [{ seeds: 1, unsafeSeeds: 0, leaderlessMs: 0, writes: 1, failed: 0, longestWaitMs: 1 }];
+  const advice = { health: { cure: [fix] }, fixRollout: { order: 'leader-last', isSafe: true, steps } };
+  const articles = fixRolloutArticle(advice as unknown as Advice, today.scenario);
+  return { ...fix, text: printed(articles), commands: articles[0]!.commands! };
+}
+
+test.for(['kubeadm', 'k3s', 'rke2', 'talos', 'openshift'])("%s gets the vendor's procedure", (distribution) => {
+  const { text, commands } = fixFor('quota', { distribution, topology: 'stacked' });
+  expect(text).toMatch(/procedure:\n# https:/);
+  expect(text).not.toMatch(/kubeadm init|oc patch|systemctl/);
+  // A line that the terminal has wrapped would run as two commands.
+  for (const command of commands) expect(text).toContain(command);
+});
+
+test('auto-compaction is called a prevention, and comes with the cure; an external etcd gets plain flags', () => {
+  const { caveat, text, commands } = fixFor('compaction', { distribution: 'kubeadm', topology: 'external' });
+  expect(caveat).toContain('only prevents');
+  expect(text).toMatch(/^--auto-compaction-mode.* defrag .* alarm disarm/ms);
+  for (const command of commands) expect(text).toContain(command);
+});
+
+test('OpenShift gets at most 16 GiB, and is told that this is final', () => {
+  const { name, caveat } = fixFor('quota', { distribution: 'openshift' });
+  expect(`${name} ${caveat}`).toMatch(/16 GiB.* cannot be lowered/);
 });
 
 test('without a distribution, flags and variables are alternatives, with one variable per line', () => {

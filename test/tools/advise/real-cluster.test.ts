@@ -1,4 +1,5 @@
 import { createInterface } from 'node:readline';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { RESOURCES, stepsOf } from '../../../src/run/resources.js';
 import type { ResolvedScenario } from '../../../src/scenario/config.js';
@@ -50,6 +51,7 @@ const variables = () => ({
   PATH: process.env['PATH'],
   ETCDCTL_ENDPOINTS: cluster.members.map(({ url }) => url).join(),
   ETCDCTL_WRITE_OUT: 'table',
+  ETCDCTL_DIAL_TIMEOUT: '3s',
 });
 
 async function importedScenario(): Promise<ResolvedScenario> {
@@ -89,6 +91,8 @@ async function follow(text: string): Promise<void> {
       await member.end('SIGTERM');
       const other = cluster.members.find(({ isUp }) => isUp)!;
       await until('a write', () => put(other).then(() => true));
+      // Start times that are only a second apart count as the same.
+      await sleep(1500);
       addedFlags.set(member.name, flags);
       member.start();
     });
@@ -108,7 +112,7 @@ function textFor(change: Partial<Change>, scenario: ResolvedScenario, rollout?: 
 
 const SHORT = { heartbeatMs: 50, electionMs: 500 };
 
-describe('on real etcd', { tags: ['etcd', 'etcdctl', 'bash'], timeout: 600_000 }, () => {
+describe('on real etcd', { tags: ['etcd', 'etcdctl', 'bash', 'curl'], timeout: 600_000 }, () => {
   test('commands find members by their real names, stop if a name matches nothing, and work with a member down', async () => {
     const members = await start(3);
     const scenario = await importedScenario();
@@ -135,6 +139,23 @@ describe('on real etcd', { tags: ['etcd', 'etcdctl', 'bash'], timeout: 600_000 }
 
     const rollout = await paste(textFor({ kind: 'timeouts', timeouts: SHORT }, scenario));
     expect(rollout).toMatchObject({ exitCode: 1, restarted: [], stderr: expect.stringContaining('no quorum') });
+  });
+
+  test('a rolling restart stops at a member that did not restart, with curl and without', async () => {
+    const [{ url }] = (await start(3)) as [RealMember];
+    const text = textFor({ kind: 'timeouts', timeouts: SHORT }, await importedScenario());
+    const endpoint = `export ETCDCTL_ENDPOINTS=${url}`;
+    const noCurl = 'curl() { return 7; }';
+    for (const more of ['', noCurl]) {
+      const { exitCode, restarted, stderr } = await paste(
+        text,
+        undefined,
+        `${endpoint}; sleep() { tries=60; }; ${more}`,
+      );
+      expect([exitCode, restarted.length, stderr]).toEqual([1, 1, expect.stringContaining('not seen to restart')]);
+    }
+    const gone = await paste(text, (member) => member.end('SIGTERM'), `${endpoint}; sleep() { tries=60; }; ${noCurl}`);
+    expect(gone).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('has not come back') });
   });
 
   test('timeouts become ten times shorter, after PreVote', async () => {
