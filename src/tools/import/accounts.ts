@@ -83,6 +83,8 @@ function accountOf(alike: readonly Reading[], { members, readings, cast }: Clust
       return linesAccount(first);
     case 'endpoint-health':
       return told(`health of ${counted(alike.length, 'endpoint')}`);
+    case 'alarm':
+      return told(counted(alike.length, 'alarm'));
     case 'topology':
       return told(`${first.topology} topology`);
     case 'round-trip':

@@ -4,7 +4,7 @@ import { listed } from '../../words/list.js';
 import { roughSize } from '../../words/number.js';
 import { statedTrips } from './facts/links.js';
 import { QUOTA_FLAG, ROUNDING, statedQuotas } from './facts/quota.js';
-import { statedReleases } from './facts/release.js';
+import { simulatedRelease, statedReleases } from './facts/release.js';
 import type { MeasuredMember } from './members.js';
 import { type Reading, readingsOf } from './reading.js';
 import { claimsOf, memberOf } from './settings/claims.js';
@@ -19,6 +19,21 @@ interface Statement {
   readonly source: string;
   /** For a quantity: what it may be. Statements agree if these overlap; others, if their texts are the same. */
   readonly range?: readonly [low: number, high: number];
+}
+
+/** Source: etcd 3.7, server/embed/config.go, which has no such flag. */
+export function removedFlagsIn(members: readonly MeasuredMember[], readings: readonly Reading[]): readonly string[] {
+  const setups = setupsOf(readingsOf(readings, 'settings'));
+  return setups.flatMap((setup) => {
+    const own = members.filter((member) => (memberOf(setup, members) ?? member) === member);
+    const releases = own.flatMap((member) => statedReleases(member, members, setups));
+    if (setup.form === 'log' || releases.every(({ full }) => simulatedRelease(full) < '3.7')) return [];
+    const removed = [...setup.flags.values()].filter(({ given }) => given.startsWith('experimental-'));
+    return removed.map(
+      ({ given, source }) =>
+        `${source}: etcd 3.7 has no ${given}: it does not start with the flag, and ignores it in a variable or a file. The scenario assumes that you rename it`,
+    );
+  });
 }
 
 /** One warning for each setting about which two sources say different things. */

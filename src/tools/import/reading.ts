@@ -5,11 +5,14 @@ import type { Samples } from './samples.js';
 import type { Variables } from './settings/shell.js';
 import type { Flags } from './settings/start.js';
 
-/** The metrics of a member of etcd, at one moment. */
-export interface MemberScrape {
-  readonly kind: 'member-scrape';
+interface From<Kind extends string> {
+  readonly kind: Kind;
   /** What the user gave: a file's name, or an address. */
   readonly source: string;
+}
+
+/** The metrics of a member of etcd, at one moment. */
+export interface MemberScrape extends From<'member-scrape'> {
   readonly samples: Samples;
   /** Host and port, if the source names it. */
   readonly endpoint?: string | undefined;
@@ -24,18 +27,14 @@ export interface MemberScrape {
 }
 
 /** The metrics of a kube-apiserver, at one moment. */
-export interface ApiserverScrape {
-  readonly kind: 'apiserver-scrape';
-  readonly source: string;
+export interface ApiserverScrape extends From<'apiserver-scrape'> {
   readonly samples: Samples;
   readonly atSec?: number | undefined;
   readonly warning?: string | undefined;
 }
 
 /** Some metrics of a process at one moment, as a Prometheus recorded them. */
-export interface RecordedMetrics {
-  readonly kind: 'recorded-metrics';
-  readonly source: string;
+export interface RecordedMetrics extends From<'recorded-metrics'> {
   /** Host and port. */
   readonly endpoint: string;
   /** What a monitoring system calls the process. */
@@ -46,9 +45,7 @@ export interface RecordedMetrics {
 }
 
 /** What a member says about itself (`etcdctl endpoint status`). */
-export interface MemberStatus {
-  readonly kind: 'member-status';
-  readonly source: string;
+export interface MemberStatus extends From<'member-status'> {
   readonly endpoint: string;
   /** In hexadecimal, as metrics have it. */
   readonly memberId: string;
@@ -61,14 +58,21 @@ export interface MemberStatus {
   readonly quotaBytes: number | undefined;
   /** Alarms, and that it has no leader. */
   readonly errors: readonly string[];
-  /** Entries that it has, and has not applied yet. */
-  readonly unapplied: number;
+  readonly clusterId: string | undefined;
+  /** NaN if this form of the output lacks it, as the next three. */
+  readonly term: number;
+  readonly index: number;
+  readonly applied: number;
+  readonly revision: number;
+}
+
+/** A line of `etcdctl alarm list`. */
+export interface Alarm extends From<'alarm'> {
+  readonly name: string;
 }
 
 /** Whether an endpoint has served a linearizable read (`etcdctl endpoint health`). */
-export interface EndpointHealth {
-  readonly kind: 'endpoint-health';
-  readonly source: string;
+export interface EndpointHealth extends From<'endpoint-health'> {
   readonly endpoint: string;
   readonly tookSec: number;
   /** Undefined if it is healthy. */
@@ -76,9 +80,7 @@ export interface EndpointHealth {
 }
 
 /** What one member has logged in one source. */
-export interface MemberLog {
-  readonly kind: 'member-log';
-  readonly source: string;
+export interface MemberLog extends From<'member-log'> {
   readonly memberId: string | undefined;
   /** From its start, as the next three. */
   readonly name: string | undefined;
@@ -107,9 +109,9 @@ export interface LogEvent extends Meaning, Pick<LogLine, 'atSec' | 'damage'> {
 }
 
 /** Line counts of a log. Each line is understood, routine or unread. */
-export interface LogLines extends Readonly<Record<'understood' | 'routine' | 'unread' | 'cut' | 'wrapped', number>> {
-  readonly kind: 'log-lines';
-  readonly source: string;
+export interface LogLines
+  extends From<'log-lines'>,
+    Readonly<Record<'understood' | 'routine' | 'unread' | 'cut' | 'wrapped', number>> {
   /** The number of etcd's lines that any of several members may have written. */
   readonly unsigned: number;
   /** Of those lines, and of other programs. */
@@ -118,18 +120,14 @@ export interface LogLines extends Readonly<Record<'understood' | 'routine' | 'un
 }
 
 /** Whether each API server knows only the member beside it. */
-export interface Topology {
-  readonly kind: 'topology';
-  readonly source: string;
+export interface Topology extends From<'topology'> {
   readonly topology: 'stacked' | 'external';
   /** The evidence that it was derived from; undefined if it was read from `--etcd-servers`. */
   readonly why: string | undefined;
 }
 
 /** A member's entry in the list of members (`etcdctl member list`). */
-export interface ListedMember {
-  readonly kind: 'listed-member';
-  readonly source: string;
+export interface ListedMember extends From<'listed-member'> {
   /** '' for an endpoint that did not respond. */
   readonly memberId: string;
   readonly name: string | undefined;
@@ -141,19 +139,21 @@ export interface ListedMember {
   readonly isLearner: boolean;
 }
 
+/** A member of which only an endpoint is known. */
+export function unnamedMember(source: string, endpoint: string): ListedMember {
+  const unknown = { memberId: '', name: undefined, peerUrls: [], isLearner: false };
+  return { kind: 'listed-member', source, endpoints: [endpoint], ...unknown };
+}
+
 /** A measured RTT between two members. */
-export interface RoundTrip {
-  readonly kind: 'round-trip';
-  readonly source: string;
+export interface RoundTrip extends From<'round-trip'> {
   readonly from: string;
   readonly to: string;
   readonly us: number;
 }
 
 /** Round trips from a member to another, as `ping` or `mtr` saw them. */
-export interface Ping {
-  readonly kind: 'ping';
-  readonly source: string;
+export interface Ping extends From<'ping'> {
   /** The member that sent them, if known. */
   readonly from: string | undefined;
   /** Name and address of the other one. */
@@ -164,16 +164,12 @@ export interface Ping {
 }
 
 /** What a source lacks. */
-export interface Gap {
-  readonly kind: 'gap';
-  readonly source: string;
+export interface Gap extends From<'gap'> {
   readonly warning: string;
 }
 
 /** What `fio` measured on a disk. */
-export interface DiskTest {
-  readonly kind: 'disk-test';
-  readonly source: string;
+export interface DiskTest extends From<'disk-test'> {
   /** Of the host and the job, which may be those of a member. */
   readonly names: readonly string[];
   readonly fsyncs: readonly HistogramBucket[];
@@ -181,9 +177,7 @@ export interface DiskTest {
 }
 
 /** How etcd is started, as far as one source says. */
-export interface Settings {
-  readonly kind: 'settings';
-  readonly source: string;
+export interface Settings extends From<'settings'> {
   readonly form: SettingsForm;
   /** Values of etcd's flags. */
   readonly flags: Flags;
@@ -208,17 +202,13 @@ export interface Settings {
 export type SettingsForm = 'log' | 'command' | 'file' | 'variables';
 
 /** An input without any information for a scenario. */
-export interface Unused {
-  readonly kind: 'unused';
-  readonly source: string;
+export interface Unused extends From<'unused'> {
   /** What it is, and why: `kube-scheduler.yaml starts kube-scheduler`. */
   readonly why: string;
 }
 
 /** The fsyncs of a member over time, as a Prometheus recorded them. */
-export interface DiskHistory {
-  readonly kind: 'disk-history';
-  readonly source: string;
+export interface DiskHistory extends From<'disk-history'> {
   /** Host and port of the member. */
   readonly endpoint: string;
   readonly steps: readonly DiskStep[];
@@ -246,6 +236,7 @@ export type Reading =
   | RecordedMetrics
   | MemberStatus
   | EndpointHealth
+  | Alarm
   | MemberLog
   | LogLines
   | Topology

@@ -6,7 +6,7 @@ import { counted, countText } from '../../../words/number.js';
 import type { Findings } from '../imported.js';
 import type { LeaderChange, Logged } from '../log/events.js';
 import { DATED_SEC, type Incident } from '../log/incident.js';
-import { episodeText, KINDS, quoted, secondsText, timeText } from '../log/words.js';
+import { episodeText, KINDS, quoted, secondsText, shapeOf, timeText } from '../log/words.js';
 import { readingsOf } from '../reading.js';
 import type { Diagnosis } from './diagnosis.js';
 
@@ -82,8 +82,7 @@ function changeText({ from, to, term, isTransfer }: LeaderChange): string {
 
 /** Lines that differ only in numbers and ids, with their count and the first of them. The fatal and the frequent ones come first. */
 export function grouped(lines: readonly Logged[]): readonly Row[] {
-  const keyOf = ({ message, damage }: Logged): string =>
-    damage ?? message.slice(0, 120).replace(/\b[\da-f]*\d[\w.]*|"[^"]*"/g, '');
+  const keyOf = ({ message, damage }: Logged): string => damage ?? shapeOf(message.slice(0, 120));
   const groups = [...groupBy(lines, keyOf).values()].sort(
     (a, b) => Number(b[0]!.isFatal) - Number(a[0]!.isFatal) || b.length - a.length,
   );
@@ -92,12 +91,8 @@ export function grouped(lines: readonly Logged[]): readonly Row[] {
     text: `${first!.damage ? `${DAMAGES[first!.damage]}, such as ` : ''}${placeOf(first!)}: ${quoted(first!)}`,
   }));
   const left = groups.slice(MAX_GROUPS);
-  return left.length === 0
-    ? rows
-    : [
-        ...rows,
-        { label: '', text: `and ${counted(left.flat().length, 'line')} of ${counted(left.length, 'other kind')}` },
-      ];
+  const text = `and ${counted(left.flat().length, 'line')} of ${counted(left.length, 'other kind')}`;
+  return left.length === 0 ? rows : [...rows, { label: '', text }];
 }
 
 const DAMAGES = { cut: 'cut off and read in part', wrapped: 'wrapped and joined again' } as const;

@@ -1,8 +1,8 @@
 import type { Findings } from '../imported.js';
 import type { Actor } from '../log/cast.js';
 import type { Episode } from '../log/episodes.js';
-import { firstIn, type Search } from '../log/events.js';
-import { type EndpointHealth, readingsOf } from '../reading.js';
+import { firstIn, type Logged, type Search } from '../log/events.js';
+import { type MemberStatus, readingsOf } from '../reading.js';
 import { countBasis, hostOf, withoutPort } from '../roster.js';
 
 /** Why a member does not count towards the quorum. */
@@ -12,6 +12,12 @@ export type Absence = 'down' | 'cut off' | 'not responding' | 'unhealthy';
 export interface State {
   readonly quorum: 'held' | 'lost' | 'unknown';
   readonly leader: string | undefined;
+  /** All that some status or scrape takes for the leader. */
+  readonly leaders: readonly string[];
+  /** Members that have sent a status, or passed a health check. */
+  readonly responding: readonly string[];
+  /** Members whose state is unknown: etcdctl reached none in the same way, or failed for a reason of its own. */
+  readonly unreached: readonly string[];
   /** Members that run, and know no leader. */
   readonly leaderless: readonly string[];
   /** The longest time for which the logs show one of them so. */
@@ -19,7 +25,7 @@ export interface State {
   readonly absent: ReadonlyMap<string, Absence>;
   /** The number of voting members. */
   readonly size: number;
-  /** Otherwise it is that of the members that are named, and at least three. */
+  /** Otherwise it is only that of the members that are named, and nothing follows from it or from `spare`. */
   readonly isSizeKnown: boolean;
   /** How many more members may fail; negative if too many are absent. */
   readonly spare: number;
@@ -37,6 +43,12 @@ const ABSENCES: Partial<Record<Episode['kind'], Absence>> = {
   silent: 'not responding',
 };
 
+/** Errors of DNS, TLS and authentication, and of a wrong scheme or port. */
+const OF_OBSERVER =
+  /\blookup |x509: |tls: |authentication|permission denied|user name is empty|preface|connection closed/;
+
+const schemeOf = (endpoint: string) => /^\w+:\/\//.exec(endpoint)?.[0];
+
 export function stateOf(findings: Findings): State {
   const { cast, readings, incident } = findings;
   const { episodes, events, searches } = incident;
@@ -44,31 +56,39 @@ export function stateOf(findings: Findings): State {
   const removed = new Set(lasting.flatMap(({ kind, member }) => (kind === 'removed' ? (member ?? []) : [])));
   const voters = cast.filter(({ name, member }) => member !== undefined && !removed.has(name));
   const checks = readingsOf(readings, 'endpoint-health');
-  // A health check fails while there is an alarm.
-  const failures = [
-    ...readingsOf(readings, 'listed-member').flatMap(({ endpoints, failure }) =>
-      failure ? [[endpoints[0]!, 'not responding'] as const] : [],
-    ),
-    ...checks.flatMap(({ endpoint, failure }) =>
-      failure && !/alarm/i.test(failure) ? [[endpoint, 'unhealthy'] as const] : [],
-    ),
-  ];
-  const healthy = checks
-    .filter(({ failure }) => failure === undefined)
-    .map(({ endpoint }) => nameAt(findings, endpoint));
-  const answered = cast.filter(({ member }) => member?.status !== undefined);
-  const responds = (name: string): boolean => healthy.includes(name) || answered.some((each) => each.name === name);
-  const logged = lasting.flatMap(({ kind, member }) =>
-    member && ABSENCES[kind] ? [[member, ABSENCES[kind]] as const] : [],
-  );
-  const absent = new Map(
-    [...failures.toReversed().map(([endpoint, why]) => [nameAt(findings, endpoint), why] as const), ...logged].filter(
-      ([name, why]) => !removed.has(name) && (why === 'cut off' ? !healthy.includes(name) : !responds(name)),
-    ),
-  );
+  const healthy = checks.flatMap(({ endpoint, failure }) => (failure ? [] : nameAt(findings, endpoint)));
+  const statuses = statusesOf(findings);
+  const responding = [...healthy, ...statuses.map(({ name }) => name)];
+  // If health checks pass and no member that responds leads, the leader runs where etcdctl cannot reach it.
+  const missesLeader = healthy.length > 0 && statuses.length > 0 && statuses.every((s) => s.leaderId !== s.memberId);
+  const schemes = [...statuses, ...checks.filter(({ failure }) => !failure)].map(({ endpoint }) => schemeOf(endpoint));
+  // A health check fails while there is an alarm, and at a learner.
+  const failures = [...checks, ...readingsOf(readings, 'listed-member')].flatMap((each) => {
+    const { failure, source } = each;
+    if (!failure || /NOSPACE|CORRUPT|for learner/.test(failure)) return [];
+    const endpoint = 'endpoint' in each ? each.endpoint : each.endpoints[0]!;
+    const warnings = events.by(undefined, 'client', 'lookup', 'certificate').filter((line) => line.source === source);
+    const words = failure + warnings.map(({ message }) => message);
+    const isOwn = missesLeader || !schemes.includes(schemeOf(endpoint)) || OF_OBSERVER.test(words);
+    return {
+      name: nameAt(findings, endpoint),
+      isOwn,
+      why: 'endpoint' in each ? 'unhealthy' : 'not responding',
+    } as const;
+  });
+  const absent = new Map<string, Absence>(failures.flatMap(({ name, why, isOwn }) => (isOwn ? [] : [[name, why]])));
+  for (const { kind, member } of lasting) {
+    const why = ABSENCES[kind];
+    if (member && why && !(why === 'cut off' ? healthy : responding).includes(member)) absent.set(member, why);
+  }
+  for (const name of removed) absent.delete(name);
 
-  const following = answered.filter((each) => !lacksLeader(each));
-  const isAsked = following.length > 0 || healthy.length > 0;
+  const leading = [
+    ...statuses.flatMap(({ leaderId }) => (leaderId === '0' ? [] : leaderId || [])),
+    ...cast.flatMap(({ name, member }) => (member?.now.value('etcd_server_is_leader') ? (member.id ?? name) : [])),
+  ];
+  const leaders = [...new Set(leading)].map((id) => cast.find(({ member }) => member?.id === id)?.name ?? id);
+  const isAsked = (statuses.length > 0 && leaders.length > 0) || healthy.length > 0;
   const open = searches.filter(
     ({ member, hasEnded }) => !hasEnded && !absent.has(member) && !removed.has(member) && !isAsked,
   );
@@ -77,39 +97,47 @@ export function stateOf(findings: Findings): State {
   ].filter((name) => !absent.has(name));
   const isAlone = events.of('alone').length > 0;
   const isSizeKnown = isAlone || isListed(findings);
-  const size = isAlone ? 1 : Math.max(voters.length, isSizeKnown ? 1 : 3 - removed.size);
+  const size = isAlone ? 1 : Math.max(voters.length, 1);
   // A name that is tied to no id may stand for a member that has no log.
   const tied = voters.filter(({ name }) => absent.has(name));
   const away = absent.size - Math.min(absent.size - tied.length, tied.filter(({ logs }) => logs.length === 0).length);
   const spare = size - away - (Math.floor(size / 2) + 1);
-  const stated = following.map(({ member }) => cast.find((each) => each.member?.id === member!.status!.leaderId)?.name);
-  const leader = isAsked
-    ? stated.find(Boolean)
-    : spare < 0 || leaderless.length > 0
-      ? undefined
-      : loggedLeader(findings, absent, removed);
+  const isShort = isSizeKnown && spare < 0;
+  const logged =
+    isShort || leaderless.length + failures.length > 0 ? undefined : loggedLeader(findings, absent, removed);
+  const leader = leaders.length > 1 ? undefined : isAsked ? leaders[0] : logged;
   const search = open.toSorted((a, b) => b.toSec - b.fromSec - (a.toSec - a.fromSec))[0];
-  // Not conclusive: etcdctl may be misconfigured, and an assumed size may be wrong.
-  const isSure = isSizeKnown
-    ? logged.length > 0 || leaderless.length > 0
-    : leaderless.length > 0 &&
-      (search === undefined || search.first.kind === 'stepped-down' || search.toSec - search.fromSec > 2);
-  const isLost = (spare < 0 && isSure) || (isSizeKnown && search === undefined && leaderless.length > size / 2);
-  const isDoubtful = lasting.some(
-    ({ kind, member }) => kind === 'closed' || (member === undefined && kind in ABSENCES),
-  );
+  const isSure = leaderless.length > 0 || lasting.some(({ kind, member }) => member && kind in ABSENCES);
+  const isLost = !isAsked && ((isShort && isSure) || (isSizeKnown && !search && leaderless.length > size / 2));
+  // A member names its leader for a while after the quorum is gone. Only a health check proves one.
+  const isDoubtful = isAsked
+    ? healthy.length === 0 && spare - leaderless.length < 0
+    : !leader ||
+      (!isSizeKnown && away > 0) ||
+      lasting.some(({ kind, member }) => kind === 'closed' || (!member && kind in ABSENCES));
   return {
-    quorum: isAsked || (leader !== undefined && !isDoubtful) ? 'held' : isLost ? 'lost' : 'unknown',
+    quorum: isLost ? 'lost' : isDoubtful || leaders.length > 1 ? 'unknown' : 'held',
     leader,
+    leaders,
+    responding,
+    unreached: [...new Set(failures.map(({ name }) => name))].filter((name) => !absent.has(name) && !removed.has(name)),
     leaderless,
     search,
     absent,
     size,
     isSizeKnown,
     spare: isAsked ? spare - leaderless.length : spare,
-    isComplete: isSizeKnown && voters.every(({ name, logs }) => logs.length > 0 || responds(name) || absent.has(name)),
-    alarms: alarmsOf(findings, checks),
+    isComplete:
+      isSizeKnown && voters.every(({ name, logs }) => logs.length > 0 || responding.includes(name) || absent.has(name)),
+    alarms: alarmsOf(findings),
   };
+}
+
+/** The last status from each endpoint, learners included. */
+export function statusesOf({ cast, readings }: Findings): readonly (MemberStatus & { readonly name: string })[] {
+  const latest = new Map(readingsOf(readings, 'member-status').map((each) => [each.endpoint + each.memberId, each]));
+  const nameOf = (id: string): string => cast.find(({ member }) => member?.id === id)?.name ?? `the learner ${id}`;
+  return [...latest.values()].map((each) => ({ ...each, name: nameOf(each.memberId) }));
 }
 
 /** The member at an endpoint, or else the endpoint's host. */
@@ -128,26 +156,18 @@ function lacksLeader({ member }: Actor): boolean {
 }
 
 /** Whether some source has all members. A log has them only if it has a start up to the first leader. */
-function isListed({ readings, incident: { events } }: Findings): boolean {
+function isListed({ members, readings, incident: { events } }: Findings): boolean {
   const logs = new Set(readingsOf(readings, 'member-log').map(({ source }) => source));
-  const others = readings.filter(
-    (each) => each.kind !== 'listed-member' || each.name !== undefined || each.failure || !logs.has(each.source),
+  const others = readings.filter((each) =>
+    each.kind === 'listed-member' ? each.name !== undefined || !logs.has(each.source) : each.kind !== 'member-status',
   );
-  const asked = readings.filter(
-    (each) => each.kind === 'member-status' || (each.kind === 'listed-member' && each.failure),
-  );
-  return (
-    countBasis(others).basis !== 'assumed' ||
-    Math.max(asked.length, logs.size === 0 ? readingsOf(readings, 'endpoint-health').length : 0) > 1 ||
-    events
-      .of('started')
-      .some(
-        ({ member, atSec }) =>
-          member &&
-          firstIn(events.by(member, 'member-added'), atSec) &&
-          firstIn(events.by(member, 'leader', 'leaderless'), atSec),
-      )
-  );
+  // One or two endpoints are more often a part of a cluster than all of it.
+  const asked = members.filter(({ status, addresses, logs }) => status || (addresses.length > 0 && logs.length === 0));
+  const hasStart = ({ member, atSec }: Logged) =>
+    member &&
+    firstIn(events.by(member, 'member-added'), atSec) &&
+    firstIn(events.by(member, 'leader', 'leaderless'), atSec);
+  return countBasis(others).basis !== 'assumed' || asked.length > 2 || events.of('started').some(hasStart);
 }
 
 /** The leader of the highest term, unless something has happened to it since. */
@@ -161,33 +181,25 @@ function loggedLeader(
   const last = events.about(leader, 'leader').at(-1);
   if (leader === undefined || last === undefined || absent.has(leader) || removed.has(leader)) return undefined;
   // It learns of its successor only after a stall.
-  if (
-    episodes.some(
-      ({ kind, member, toSec }) =>
-        member === leader &&
-        (kind === 'stall' || kind === 'disk-stall') &&
-        toSec > Math.max(last.atSec, (span?.toSec ?? 0) - 1),
-    )
-  )
-    return undefined;
+  const stalls = episodes.filter(
+    ({ kind, member }) => member === leader && (kind === 'stall' || kind === 'disk-stall'),
+  );
+  if (stalls.some(({ toSec }) => toSec > Math.max(last.atSec, (span?.toSec ?? 0) - 1))) return undefined;
   const doubts = [...events.by(leader, 'started', 'stopping', 'stepped-down'), ...events.about(leader, 'lost-leader')];
   return doubts.some(({ atSec, member = '' }) => atSec > last.atSec && !absent.has(member) && !removed.has(member))
     ? undefined
     : leader;
 }
 
-function alarmsOf(
-  { cast, incident: { episodes, events } }: Findings,
-  checks: readonly EndpointHealth[],
-): State['alarms'] {
-  const statuses = cast.flatMap(({ member }) => member?.status ?? []);
-  const errors = [...statuses.flatMap((status) => status.errors), ...checks.map(({ failure }) => failure)].join();
-  const alarms = (
-    [
-      ['NOSPACE', 'no-space'],
-      ['CORRUPT', 'corrupt'],
-    ] as const
-  ).flatMap(([alarm, kind]) => {
+function alarmsOf(findings: Findings): State['alarms'] {
+  const { episodes, events } = findings.incident;
+  const statuses = statusesOf(findings);
+  const others = findings.readings.map((each) =>
+    each.kind === 'alarm' ? each.name : 'failure' in each && each.failure,
+  );
+  const errors = [...statuses.flatMap((status) => status.errors), ...others].join();
+  const alarms = (['CORRUPT', 'NOSPACE'] as const).flatMap((alarm) => {
+    const kind = alarm === 'CORRUPT' ? 'corrupt' : 'no-space';
     if (errors.includes(alarm)) return [[alarm, 'active'] as const];
     const logged = statuses.length > 0 ? undefined : episodes.find((each) => each.kind === kind && !each.hasEnded);
     const isDoubtful = logged && kind === 'no-space' && firstIn(events.of('defragmented'), logged.toSec - 1);

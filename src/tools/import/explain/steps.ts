@@ -1,5 +1,5 @@
+import { hashScript, moveLeaderScript, noSpaceScript, statusScript } from '../../../explain/etcdctl-scripts.js';
 import { eitherOf, listed } from '../../../words/list.js';
-import { shellWord } from '../../../words/shell.js';
 import type { Findings } from '../imported.js';
 import type { Actor } from '../log/cast.js';
 import { DOCS } from '../log/words.js';
@@ -11,63 +11,65 @@ export interface Step {
   readonly commands?: readonly string[];
 }
 
-/** What to do now: protect the quorum, end what lasts, look into the causes, and get what is missing. */
+/** What to do now: protect the data and the quorum, end what lasts, look into the causes, and get what is missing. */
 export function stepsFor(diagnosis: Diagnosis, { cast }: Findings): readonly Step[] {
   const { verdict, state, findings } = diagnosis;
-  const { quorum, absent, spare, leader, alarms, size, isSizeKnown } = state;
+  const { quorum, absent, spare, leader, alarms, size, isSizeKnown, unreached } = state;
   if (verdict === 'all-clear') return [];
   const away = [...absent.keys()];
-  const voters = cast.filter(({ member }) => member !== undefined);
-  const running = voters.filter(({ name }) => !absent.has(name));
+  const running = cast.filter(({ name, member }) => member !== undefined && !absent.has(name));
   const isTroubled = (name: string | undefined): boolean => findings.some(({ member }) => member === name);
-  const hasStalled = findings.some(
-    ({ kind, member }) => member === leader && (kind === 'disk-stall' || kind === 'stall'),
-  );
-  const leading = running.find(({ name }) => name === leader);
+  const stalls = findings.filter(({ kind }) => kind === 'disk-stall' || kind === 'stall');
+  const hasStalled = quorum === 'held' && away.length === 0 && stalls.some(({ member }) => member && member === leader);
   const heir = running.find(({ name, member }) => !isTroubled(name) && member!.id !== undefined);
   const urls = running.flatMap((each) => urlOf(each) ?? []);
-  const hasStatus = cast.some(({ member }) => member?.status !== undefined);
+  const speaking = running.find(({ member, logs }) => member!.status || logs.length > 0);
+  const cluster = { url: urls[0], memberId: speaking?.member?.id };
+  const hasAll = isSizeKnown && urls.length === size;
+  const isEndangered = findings.some(({ endangersData }) => endangersData);
+  const needsHashes = findings.some(({ kind }) => kind === 'corrupt' || kind === 'revisions');
+  const mayChange = !isEndangered && !needsHashes;
+  const advised = findings.filter(({ endangersData, kind }) => mayChange || endangersData || kind === 'exit');
   const unlogged = cast
     .filter(({ name, logs }) => logs.length === 0 && (verdict !== 'cause' || absent.has(name)))
     .map(({ name }) => name);
   const steps: readonly (Step | false)[] = [
-    size > 1 &&
-      away.length > 0 &&
-      spare <= 0 && {
+    isEndangered && {
+      text: "Copy every member's data directory before you change anything, and keep your snapshots. Leave the alarms, the history and the database files as they are.",
+    },
+    unreached.length > 0 && {
+      text: `Check etcdctl's endpoints, certificates and user, and whether etcd runs at ${listed(unreached)}. Restart nothing on this evidence.`,
+    },
+    away.length > 0 &&
+      (!isSizeKnown || (size > 1 && spare <= 0)) && {
         text:
           quorum === 'lost'
-            ? `Bring back ${spare === -1 ? eitherOf(away) : listed(away)}, with the data that is there: the quorum returns by itself once a majority runs and is connected. Do not restart the others, and keep every data directory. If they cannot return: ${DOCS}op-guide/recovery/`
-            : `Restart nothing that runs, until ${listed(away)} ${away.length === 1 ? 'is' : 'are'} back: ${isSizeKnown ? '' : `with ${size} members, `}${spare < 0 ? 'the quorum may be lost already' : 'one more loss ends the quorum'}.`,
+            ? `Bring back ${spare === -1 ? eitherOf(away) : listed(away)}: the quorum returns by itself once a majority runs and is connected. Do not restart the others, and keep every data directory. If they cannot return: ${DOCS}op-guide/recovery/`
+            : `Restart nothing else until ${listed(away)} ${away.length === 1 ? 'is' : 'are'} back${isSizeKnown && spare === 0 ? ': one more loss ends the quorum' : ''}.`,
       },
-    alarms.get('NOSPACE') === 'active' && {
-      text: `Stop the client that fills the database. Then save a snapshot, compact the history, defragment one member after the other (each is blocked meanwhile), and disarm the alarm. If it is still near its quota, raise --quota-backend-bytes. ${DOCS}op-guide/maintenance/`,
-      commands: [
-        `${etcdctl(urls[0])} snapshot save before-compaction.db`,
-        `${etcdctl(urls[0])} compact $(${etcdctl(urls[0])} endpoint status -w fields | grep -m1 Revision | tr -dc 0-9)`,
-        ...(urls.length === size
-          ? urls.map((url) => `${etcdctl(url)} defrag --command-timeout=5m`)
-          : [`${etcdctl(urls[0])} defrag --cluster --command-timeout=5m`]),
-        `${etcdctl(urls[0])} alarm disarm`,
-      ],
+    needsHashes && {
+      text: 'Compare the data with endpoint hashkv, which changes nothing:',
+      commands: [hashScript(cluster)],
     },
-    quorum === 'held' &&
-      absent.size === 0 &&
-      hasStalled &&
-      leading !== undefined &&
-      heir !== undefined && {
-        text: `While ${leader} stalls, let another member lead${urlOf(leading) ? '' : `. On ${leader}`}:`,
-        commands: [`${etcdctl(urlOf(leading))} move-leader ${heir.member!.id}`],
+    mayChange &&
+      alarms.get('NOSPACE') === 'active' && {
+        text: `Stop the client that fills the database. This checks the members, saves a snapshot here, discards the history, defragments and disarms. Each member is blocked in turn, and needs disk space for a copy of its database. ${DOCS}op-guide/maintenance/`,
+        commands: [noSpaceScript(cluster)],
       },
-    ...[...new Set(findings.flatMap(({ helps }) => helps ?? []))].map((text) => ({ text })),
+    mayChange &&
+      hasStalled &&
+      heir !== undefined && {
+        text: `While ${leader} stalls, let ${heir.name} lead:`,
+        commands: [moveLeaderScript({ id: heir.member!.id! }, cluster)],
+      },
+    ...[...new Set(advised.flatMap(({ helps }) => helps ?? []))].map((text) => ({ text })),
     (unlogged.length > 0 || (verdict !== 'cause' && !diagnosis.isWhole)) && {
       text: `Get the whole log of ${verdict === 'cause' ? listed(unlogged) : 'every member'} with one of these, and import it too. For a pod that has restarted, add --previous.`,
       commands: ['journalctl -u etcd --since -2h', 'kubectl -n kube-system logs etcd-NODE'],
     },
-    !hasStatus && {
-      text: `For the state now, run these ${urls.length === size ? '' : 'on each member '}and import their output too:`,
-      commands: ['status -w table', 'health'].map(
-        (what) => `${etcdctl(urls.length === size ? urls.join() : undefined)} endpoint ${what}`,
-      ),
+    !(isSizeKnown && cast.some(({ member }) => member?.status)) && {
+      text: `For the state now, run this ${hasAll ? '' : 'on each member '}and import its output too:`,
+      commands: [statusScript(hasAll ? urls : [])],
     },
   ];
   return steps.filter((step) => step !== false);
@@ -75,6 +77,3 @@ export function stepsFor(diagnosis: Diagnosis, { cast }: Findings): readonly Ste
 
 const urlOf = ({ member, logs }: Actor): string | undefined =>
   member?.status?.endpoint || logs.find(({ endpoints }) => endpoints.length > 0)?.endpoints[0];
-
-const etcdctl = (url: string | undefined): string =>
-  url === undefined ? 'etcdctl' : `etcdctl --endpoints=${shellWord(url)}`;

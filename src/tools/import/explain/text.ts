@@ -1,20 +1,25 @@
 import { millisecondsText } from '../../../words/duration.js';
 import { whatWasRead } from '../imported.js';
 import type { MeasuredMember } from '../members.js';
+import type { Diagnosis } from './diagnosis.js';
 import type { Explanation } from './explain.js';
 import type { ClusterIndicators } from './indicators.js';
 
 /** Further causes that are named. */
 const MORE = 3;
 
-/** An explanation in at most a dozen lines. */
-export function explanationText(explanation: Explanation, members: readonly MeasuredMember[]): string {
+/** An explanation in at most a dozen lines. What the other sources show limits what it says. */
+export function explanationText(
+  explanation: Explanation,
+  members: readonly MeasuredMember[],
+  others?: Diagnosis,
+): string {
   const read = `In ${whatWasRead(members)}`;
   switch (explanation.kind) {
     case 'no-metrics':
       return "These sources show nothing about the cluster's health. Add the members' logs, or two scrapes of every member, a minute apart.\n";
     case 'healthy':
-      return `${read}, nothing is wrong: ${figures(explanation.indicators)}.\n`;
+      return `${read}, ${others?.isQuiet === false ? 'requests were not slow' : 'nothing is wrong'}: ${figures(explanation.indicators)}.\n`;
     case 'unsettled':
       return [
         `${read}, the average request was fast, but there are warning signs:`,
@@ -33,15 +38,15 @@ export function explanationText(explanation: Explanation, members: readonly Meas
         '',
       ].join('\n');
     case 'found': {
-      const [first, ...others] = explanation.findings;
+      const [first, ...more] = explanation.findings;
       return [
         `${read}, this is the most likely cause of trouble:`,
         '',
         first.what,
         ...first.evidence.map((each) => `  - ${each}`),
         '',
-        `What helps: ${first.helps}`,
-        ...others.slice(0, MORE).map(({ what }) => `Also: ${what}`),
+        ...(others?.findings.some(({ endangersData }) => endangersData) ? [] : [`What helps: ${first.helps}`]),
+        ...more.slice(0, MORE).map(({ what }) => `Also: ${what}`),
         `To see it happen: etcdsim run incidents/${first.name}`,
         '',
       ].join('\n');

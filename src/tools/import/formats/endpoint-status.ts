@@ -1,11 +1,11 @@
 import { flag, list, number, object, type Shaped, text } from '../../../checking/history/shape.js';
-import type { ListedMember, MemberStatus } from '../reading.js';
+import { type ListedMember, type MemberStatus, unnamedMember } from '../reading.js';
 import type { Format } from './format.js';
 import { checkShape, hexId, idShape, parseWithIds } from './json-text.js';
 
 /** The response to a Status request, in the names of etcd's API. */
 export const statusShape = object({
-  'header?': object({ 'member_id?': idShape }),
+  'header?': object({ 'member_id?': idShape, 'cluster_id?': idShape, 'revision?': idShape }),
   'version?': text,
   'dbSize?': number,
   'dbSizeInUse?': number,
@@ -13,6 +13,7 @@ export const statusShape = object({
   'errors?': list(text),
   'leader?': idShape,
   'isLearner?': flag,
+  'raftTerm?': idShape,
   'raftIndex?': idShape,
   'raftAppliedIndex?': idShape,
 });
@@ -47,16 +48,7 @@ function withoutFailures(text: string): string {
 
 export function failedEndpoints(text: string, source: string): readonly ListedMember[] {
   return [...new Map([...text.matchAll(FAILED)].map(([, endpoint, failure]) => [endpoint!, failure!]))].map(
-    ([endpoint, failure]) => ({
-      kind: 'listed-member',
-      source,
-      failure,
-      memberId: '',
-      name: undefined,
-      endpoints: [endpoint],
-      peerUrls: [],
-      isLearner: false,
-    }),
+    ([endpoint, failure]) => ({ ...unnamedMember(source, endpoint), failure }),
   );
 }
 
@@ -74,6 +66,10 @@ export function statusReading(source: string, endpoint: string, answer: StatusAn
     inUseBytes: dbSizeInUse,
     quotaBytes: answer.dbSizeQuota || undefined,
     errors: answer.errors ?? [],
-    unapplied: Number(answer.raftIndex) - Number(answer.raftAppliedIndex) || 0,
+    clusterId: header?.cluster_id === undefined ? undefined : hexId(header.cluster_id),
+    term: Number(answer.raftTerm),
+    index: Number(answer.raftIndex),
+    applied: Number(answer.raftAppliedIndex),
+    revision: Number(header?.revision),
   };
 }

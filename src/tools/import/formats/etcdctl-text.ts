@@ -1,11 +1,12 @@
 import { durationSec } from '../log/lines.js';
-import type { EndpointHealth, MemberStatus, Reading } from '../reading.js';
+import { isPrompt } from '../log/prefixes.js';
+import type { Reading } from '../reading.js';
 import { failedEndpoints } from './endpoint-status.js';
 import type { Format } from './format.js';
 import { hexId } from './json-text.js';
 
 /** A row of a table, or a member's paragraph, by the names of columns or fields: `isleader`, `dbsize`. */
-type Row = ReadonlyMap<string, string>;
+type Row = Readonly<Partial<Record<string, string>>>;
 
 /** Source: etcd, etcdctl/ctlv3/command/printer.go and its neighbours. */
 export const etcdctlText: Format = {
@@ -13,33 +14,64 @@ export const etcdctlText: Format = {
   get: 'the same commands with `-w table`, `-w simple` or `-w fields`, and `etcdctl endpoint health`',
   tells: 'the same, with rounded sizes',
   read(text, source) {
-    const rows = [...tableRows(text), ...simpleRows(text), ...fieldRows(text)];
+    const rows = [...tableRows(text), ...simpleRows(text), ...fieldRows(text), ...healthRows(text)];
+    const leaders = rows.filter(({ isleader }) => isleader === 'true');
     // The command may have been run repeatedly. The last output counts.
-    const latest = (isIt: (row: Row) => boolean) => [
-      ...new Map(rows.filter(isIt).map((row) => [row.get('id'), row])).values(),
-    ];
-    const statuses = latest((row) => row.has('endpoint') && row.has('version'));
-    const members = latest((row) => row.has('name') && row.has('status') && !row.has('endpoint'));
-    const readings = [
-      ...members.map((row) => memberIn(row, source)),
-      ...statuses.map((row) => statusIn(row, statuses, source)),
-      ...failedEndpoints(text, source),
-      ...[...rows.filter((row) => row.has('health')), ...healthRows(text)].map((row) => healthIn(row, source)),
-    ];
-    return readings.length === 0 ? undefined : readings;
+    const latest = new Map(
+      rows.map((row) => [`${Object.keys(row)} ${row['endpoint'] ?? row['id'] ?? row['alarm']}`, row]),
+    );
+    const found = [...latest.values()].map((row) => readingIn(row, source, leaders.at(-1)?.['id']));
+    const readings = [...found.flatMap((each) => each ?? []), ...failedEndpoints(text, source)];
+    if (readings.length === 0) return undefined;
+    const isRead = (line: string): boolean =>
+      LAYOUT.test(line) || isPrompt(line) || simpleRows(line).length + healthRows(line).length > 0;
+    const others = text.split('\n').flatMap((line) => (isRead(line) ? [] : `"${line.trim()}"`));
+    const why = [...others.slice(0, 5), ...(found.includes(undefined) ? ['rows of a table'] : [])].join(', ');
+    return why === '' ? readings : [...readings, { kind: 'unused', source, why }];
   },
 };
 
-function healthIn(row: Row, source: string): EndpointHealth {
-  const failure = row.get('health') === 'true' ? undefined : row.get('error') || 'unhealthy';
+/** Rules, rows and fields, and what repeats a failure that is read elsewhere. */
+const LAYOUT =
+  /^\W*$|^\s*(?:[|│]|"\w+" ?: |```|Error: unhealthy cluster|Failed to get the status of endpoint \S+ \(.*\)$)/;
+
+/** @param leading the id in the row that says "is leader" @returns undefined for a row of another command */
+function readingIn(row: Row, source: string, leading = ''): Reading | undefined {
+  const { endpoint = '', id: memberId = '', name, version, health, alarm, dbsize, inuse = dbsize, errors = '' } = row;
+  const isLearner = row['islearner'] === 'true';
+  if (alarm !== undefined) return { kind: 'alarm', source, name: alarm };
+  if (health !== undefined) {
+    const failure = health === 'true' ? undefined : `${row['error'] || 'unhealthy'}${errors}`;
+    return { kind: 'endpoint-health', source, endpoint, tookSec: durationSec(row['took']), failure };
+  }
+  if (endpoint === '' && name !== undefined && 'status' in row) {
+    if (name === '') return { kind: 'unused', source, why: `member ${memberId}, which has not started yet` };
+    const [endpoints, peerUrls] = [itemsIn(row['clientaddrs']), itemsIn(row['peeraddrs'])];
+    return { kind: 'listed-member', source, memberId, name, endpoints, peerUrls, isLearner };
+  }
+  if (endpoint === '' || version === undefined) return undefined;
   return {
-    kind: 'endpoint-health',
+    kind: 'member-status',
     source,
-    endpoint: row.get('endpoint') ?? '',
-    tookSec: durationSec(row.get('took')),
-    failure,
+    endpoint,
+    memberId,
+    leaderId: row['leader'] ?? (row['isleader'] === 'true' ? memberId : leading === memberId ? '' : leading),
+    isLearner,
+    version,
+    sizeBytes: bytesIn(dbsize),
+    inUseBytes: bytesIn(row['dbsizeinuse'] ?? inuse),
+    quotaBytes: bytesIn(row['quota'] ?? row['dbsizequota']) || undefined,
+    errors: itemsIn(errors.replace(/^\[|\]$/g, '')),
+    clusterId: row['clusterid'] && hexId(row['clusterid']),
+    term: Number(row['raftterm']),
+    index: Number(row['raftindex']),
+    // Before 3.4, members do not send it, and a newer etcdctl prints 0.
+    applied: /^3\.[0-3]\./.test(version) ? Number.NaN : Number(row['raftappliedindex']),
+    revision: Number(row['revision']),
   };
 }
+
+const itemsIn = (list = ''): readonly string[] => list.split(',').flatMap((item) => item.trim() || []);
 
 /** What `endpoint health` prints as lines, and as JSON. */
 function healthRows(text: string): readonly Row[] {
@@ -49,48 +81,7 @@ function healthRows(text: string): readonly Row[] {
   ];
   return forms
     .flatMap((form) => [...text.matchAll(form)])
-    .map(({ groups }) => new Map(Object.entries({ ...groups, health: String(groups!['health'] !== undefined) })));
-}
-
-function statusIn(row: Row, all: readonly Row[], source: string): MemberStatus {
-  const leading = all.find((each) => each.get('isleader') === 'true');
-  const sizeBytes = bytesIn(row.get('dbsize'));
-  return {
-    kind: 'member-status',
-    source,
-    endpoint: row.get('endpoint')!,
-    memberId: row.get('id') ?? '',
-    leaderId: row.get('leader') ?? leading?.get('id') ?? '',
-    isLearner: row.get('islearner') === 'true',
-    version: row.get('version')!,
-    sizeBytes,
-    inUseBytes: row.has('inuse') ? bytesIn(row.get('inuse')) : sizeBytes,
-    quotaBytes: bytesIn(row.get('quota') ?? row.get('dbsizequota')) || undefined,
-    errors: (row.get('errors') ?? '')
-      .replace(/^\[|\]$/g, '')
-      .split(/, /)
-      .map((error) => error.trim())
-      .filter(Boolean),
-    unapplied: Number(row.get('raftindex')) - Number(row.get('raftappliedindex')) || 0,
-  };
-}
-
-/** A member that has not started yet has no name. */
-function memberIn(row: Row, source: string): Reading {
-  const name = row.get('name')!;
-  const memberId = row.get('id') ?? '';
-  if (name === '') return { kind: 'unused', source, why: `member ${memberId}, which has not started yet` };
-  const urls = (column: string): readonly string[] => (row.get(column) ?? '').split(',').filter((url) => url !== '');
-  const isLearner = row.get('islearner') === 'true';
-  return {
-    kind: 'listed-member',
-    source,
-    memberId,
-    name,
-    endpoints: urls('clientaddrs'),
-    peerUrls: urls('peeraddrs'),
-    isLearner,
-  };
+    .map(({ groups }) => ({ ...groups, health: String(groups!['health'] !== undefined) }));
 }
 
 const nameOf = (heading: string): string => heading.toLowerCase().replace(/[^a-z]/g, '');
@@ -99,23 +90,23 @@ const nameOf = (heading: string): string => heading.toLowerCase().replace(/[^a-z
 function tableRows(text: string): readonly Row[] {
   const lines = text.split('\n').filter((line) => /^\s*[|│]/.test(line) && /[^\s|│+─═┼-]/.test(line));
   let names: readonly string[] = [];
-  let above: Map<string, string> | undefined;
+  let above: Record<string, string> = {};
   return lines.flatMap((line) => {
     const cells = line
       .trim()
       .replace(/^[|│]|[|│]$/g, '')
       .split(/[|│]/)
       .map((cell) => cell.trim());
-    const isHeading = cells.some((cell) => /^(?:id|health)$/i.test(cell));
+    const isHeading = cells.some((cell) => /^(?:id|endpoint)$/i.test(cell));
     if (isHeading) names = cells.map(nameOf);
-    if (isHeading || names.length === 0) return [];
-    const row = new Map(cells.map((cell, i) => [names[i] ?? '', cell]));
-    if ((row.get('id') ?? row.get('endpoint')) !== '') {
+    if (isHeading) return [];
+    const row = Object.fromEntries(cells.map((cell, i) => [names[i] ?? '', cell]));
+    if ((row['id'] ?? row['endpoint']) !== '') {
       above = row;
       return [row];
     }
     // A long error goes on in the next line.
-    above?.set('errors', `${above.get('errors')} ${row.get('errors') ?? ''}`);
+    above['errors'] = `${above['errors'] ?? ''} ${row['errors'] ?? row['error'] ?? ''}`;
     return [];
   });
 }
@@ -124,79 +115,34 @@ const ID = /^[0-9a-f]{1,16}$/;
 
 /** `8e9e05c52164694d, started, infra1, http://..., http://..., false`, and what `endpoint status` prints. Columns vary by release. */
 function simpleRows(text: string): readonly Row[] {
-  return text.split('\n').flatMap((line) => {
-    const cells = line.trim().split(/, ?(?! )/);
-    const [first = '', second = '', third = ''] = cells;
-    if (ID.test(first) && /^(?:un)?started$/.test(second)) {
+  return text.split('\n').flatMap((line): readonly Row[] => {
+    const alarm = /^\s*(?:memberID:\d+ +)?alarm:(NOSPACE|CORRUPT)\s*$/.exec(line)?.[1];
+    if (alarm !== undefined) return [{ alarm }];
+    const [endpoint = '', id = '', version = '', ...cells] = line.trim().split(/, ?(?! )/);
+    if (ID.test(endpoint) && /^(?:un)?started$/.test(id)) {
       // Addresses of one kind have no blank between them.
-      const [id = '', status = '', name = '', peers = '', clients = '', isLearner = ''] = line.trim().split(/, /);
-      return [
-        new Map([
-          ['id', id],
-          ['status', status],
-          ['name', name],
-          ['peeraddrs', peers],
-          ['clientaddrs', clients],
-          ['islearner', isLearner],
-        ]),
-      ];
+      const [id, status, name = '', peeraddrs, clientaddrs, islearner] = line.trim().split(/, /);
+      return [{ id, status, name, peeraddrs, clientaddrs, islearner }];
     }
-    if (!ID.test(second) || !/^\d+\.\d+\.\d+/.test(third)) return [];
-    const [dbsize = '', inuse = dbsize, quota = ''] = cells.filter((cell) => /^[\d.]+ [kMG]?B$/.test(cell));
-    const [isleader = '', islearner = ''] = cells.filter((cell) => /^(?:true|false)$/.test(cell));
-    const [, raftindex = '', raftappliedindex = raftindex] = cells.slice(3).filter((cell) => /^\d+$/.test(cell));
-    const errors = cells.filter((cell) => /alarm:|etcdserver: /.test(cell)).join(', ');
-    return [
-      new Map(
-        Object.entries({
-          endpoint: first,
-          id: second,
-          version: third,
-          dbsize,
-          inuse,
-          quota,
-          isleader,
-          islearner,
-          errors,
-          raftindex,
-          raftappliedindex,
-        }),
-      ),
-    ];
+    if (!ID.test(id) || !/^\d+\.\d+\.\d+/.test(version)) return [];
+    const [dbsize, inuse, quota] = cells.filter((cell) => /^[\d.]+ [kMG]?B$/.test(cell));
+    const [isleader, islearner] = cells.filter((cell) => /^(?:true|false)$/.test(cell));
+    const [raftterm, raftindex, raftappliedindex] = cells.filter((cell) => /^\d+$/.test(cell));
+    const errors = cells.filter((cell) => !/^(?:\d|true$|false$)/.test(cell)).join();
+    const raft = { isleader, islearner, raftterm, raftindex, raftappliedindex };
+    return [{ endpoint, id, version, dbsize, inuse, quota, errors, ...raft }];
   });
 }
 
 /** Paragraphs of lines such as `"DBSize" : 20480`. */
 function fieldRows(text: string): readonly Row[] {
-  return text.split(/\n\s*\n/).flatMap((paragraph) => {
-    const fields = [...paragraph.matchAll(/^"(\w+)" : "?(.*?)"?$/gm)].map(
-      ([, name = '', value = '']) => [nameOf(name), value] as const,
-    );
-    const all = (name: string): string =>
-      fields
-        .filter(([own]) => own === name)
-        .map(([, value]) => value)
-        .join(',');
-    const known = new Map<string, string>(fields);
-    if (known.has('endpoint')) {
-      const sizes = [
-        ['dbsize', known.get('dbsize') ?? ''],
-        ['inuse', known.get('dbsizeinuse') ?? known.get('dbsize') ?? ''],
-      ] as const;
-      return [
-        new Map([...known, ...sizes, ['id', hexId(known.get('memberid'))], ['leader', hexId(known.get('leader'))]]),
-      ];
-    }
-    if (!known.has('name') || !known.has('id')) return [];
-    return [
-      new Map([
-        ...known,
-        ['id', hexId(known.get('id'))],
-        ['status', ''],
-        ['peeraddrs', all('peerurl')],
-        ['clientaddrs', all('clienturl')],
-      ]),
-    ];
+  return text.split(/\n\s*\n|(?=^"ClusterID")/m).flatMap((paragraph): readonly Row[] => {
+    const fields = [...paragraph.matchAll(/^"(\w+)" : "?(.*?)"?$/gm)].map(([, name, value]) => [nameOf(name!), value!]);
+    const all = (name: string): string => fields.flatMap(([own, value]) => (own === name ? value : [])).join();
+    const row: Row = Object.fromEntries(fields);
+    if ('endpoint' in row) return [{ ...row, id: hexId(row['memberid']), leader: hexId(row['leader']) }];
+    if (!('name' in row && 'id' in row)) return [];
+    return [{ ...row, id: hexId(row['id']), status: '', peeraddrs: all('peerurl'), clientaddrs: all('clienturl') }];
   });
 }
 

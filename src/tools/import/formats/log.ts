@@ -16,7 +16,7 @@ import { scrapeFormat } from './scrape.js';
 const BESIDE = [scrapeFormat, endpointStatus, memberList, etcdctlText];
 /** Matches every text that contains a log, or the output of several commands. */
 const SIGNS =
-  /"(?:msg|level)\\?":|\.go:\d| [CEWNI] \| |raft|etcd\S*\]: |panic: |etcdserver: |wal: |[$#%] .*etcdctl |^\[\{"/im;
+  /"(?:msg|level)\\?":|\.go:\d| [CEWNI] \| |raft|etcd\S*\]: |panic: |fatal error: |flag provided but|etcdserver: |wal: |[$#%] .*etcdctl |^\[\{"/im;
 /** A setting in the old text format: `heartbeat = 100ms`. */
 const OLD_FLAG = /^(?<name>[a-z][\w -]*?) ?= ?(?<value>\S.*)$/;
 /** A frame of Go's stack traces, which follow a panic. */
@@ -81,6 +81,8 @@ class Paste {
   private output: LogLine[] = [];
   private readonly lateOrigins = new Set<string>();
   private heading = '';
+  /** Whether the latest lines are etcdctl's, of which none is routine. */
+  private isOfEtcdctl = false;
   private lastSec: number | undefined = undefined;
   private lines = 0;
 
@@ -103,6 +105,7 @@ class Paste {
       return;
     }
     this.endOutput();
+    this.isOfEtcdctl = heading !== undefined && /\betcdctl .*(?:endpoint|alarm|member|check) /.test(message);
     this.heading = heading ?? this.heading;
     this.lastSec = line.atSec ?? this.lastSec;
     if (heading !== undefined || message.startsWith('```')) return;
@@ -144,7 +147,7 @@ class Paste {
       undefined,
     );
     if (readings !== undefined) this.outputs.push(readings);
-    else for (const line of lines) this.addStray(line);
+    else for (const line of lines) this.addStray(this.isOfEtcdctl ? { ...line, level: 'warn' } : line);
   }
 
   private addStray(line: LogLine): void {

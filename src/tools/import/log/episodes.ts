@@ -6,7 +6,7 @@ import { type Events, firstIn, type Logged, overlapsOf } from './events.js';
 export interface Episode {
   readonly kind:
     | ('disk-stall' | 'stall' | 'defragmentation' | 'stop' | 'exit' | 'removed' | 'down' | 'cut-off' | 'silent')
-    | ('no-space' | 'corrupt' | 'certificate' | 'mismatch' | 'clock' | 'large-lists')
+    | ('no-space' | 'corrupt' | 'certificate' | 'lookup' | 'mismatch' | 'clock' | 'large-lists')
     | ('late' | 'closed' | 'isolated' | 'link' | 'replaced' | 'client');
   /** Undefined if unknown, or if it concerns all. */
   readonly member: string | undefined;
@@ -107,8 +107,9 @@ export function isContradicted(events: Events, { other, atSec, failure }: Logged
   );
 }
 
-/** A member's own log outranks its peers' observations. */
-const RANKS: readonly Episode['kind'][] = ['closed', 'down', 'exit', 'stop', 'removed'];
+/** A member's own log outranks its peers' observations. One that cannot start logs a shutdown before its fatal line. */
+const rankOf = (kind: Episode['kind'], { isFatal }: Logged): number =>
+  ['closed', 'down', 'exit', 'stop', 'fatal', 'removed'].indexOf(isFatal ? 'fatal' : kind);
 const OWN_WORDS: Partial<Record<Logged['kind'], Episode['kind']>> = {
   exited: 'exit',
   stopping: 'stop',
@@ -123,7 +124,7 @@ export function downtimesIn(events: Events, endOf: (member: string | undefined) 
   const missed = new Map<string | undefined, Logged | undefined>();
   const note = (member: string | undefined, kind: Episode['kind'], event: Logged): void => {
     const known = open.get(member) ?? episodeOf(kind, member, [event], false);
-    const isBetter = RANKS.indexOf(kind) > RANKS.indexOf(known.kind);
+    const isBetter = rankOf(kind, event) > rankOf(known.kind, known.evidence[0]!);
     // The first line of the highest rank says why, and the last one how long.
     const evidence = [...new Set([isBetter ? event : known.evidence[0]!, event])];
     open.set(member, { ...known, kind: isBetter ? kind : known.kind, toSec: event.atSec, evidence });
@@ -200,7 +201,7 @@ export function noticesIn(events: Events): readonly Episode[] {
   const largest = greatest(events.of('slow'), ({ bytes }) => bytes);
   return [
     ...alarms,
-    ...(['certificate', 'mismatch'] as const).flatMap((kind) => each(kind, events.of(kind), () => undefined)),
+    ...(['certificate', 'lookup', 'mismatch'] as const).flatMap((kind) => each(kind, events.of(kind), () => undefined)),
     ...clocks,
     ...each('client', events.of('client'), ({ address }) => address),
     ...(largest !== undefined && largest.bytes >= LARGE_BYTES

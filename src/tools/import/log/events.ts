@@ -132,6 +132,7 @@ export function withoutRoutine(events: Events): readonly Logged[] {
     const isBefore = (later: readonly Logged[]): boolean =>
       atSec <= (firstIn(later, startSec, startSec + START_UP_SEC)?.atSec ?? -Infinity);
     switch (kind) {
+      case 'lookup':
       case 'peer-lost':
       case 'probe-failed': {
         const own = backs.get(`${member} ${other}`) ?? [];
@@ -186,15 +187,8 @@ export function leadersIn(events: Events): {
 export function searchesIn(events: Events): readonly Search[] {
   const searches: Search[] = [];
   const open = new Map<string, Search>();
-  for (const event of events.of(
-    'lost-leader',
-    'leaderless',
-    'stepped-down',
-    'leader',
-    'started',
-    'stopping',
-    'exited',
-  )) {
+  const ends = ['leader', 'started', 'stopping', 'exited'] as const;
+  for (const event of events.of('lost-leader', 'leaderless', 'stepped-down', ...ends)) {
     const { kind, member, atSec } = event;
     if (member === undefined) continue;
     const search = open.get(member);

@@ -99,8 +99,9 @@ const FORMS: readonly (readonly [RegExp, program?: 'etcd' | 'other'])[] = [
   [/(?<!\S)(?<level>[IWEF])\d{4} [\d:.]{8,} +\d+ \S+\] (?<msg>.*)/, 'other'],
   // logrus, of K3s, RKE2 and k0s
   [/time="(?<ts>[^"]+)" level=(?<level>\w+) msg=(?<msg>.*)/, 'other'],
-  // Go's runtime
-  [/(?<![^\s:])(?=(?<level>panic|fatal)(?: error)?: )(?<msg>.*)/, 'etcd'],
+  // Go's flags and runtime
+  [/(?=(?<level>f)lag provided but not defined: )(?<msg>.*)/, 'etcd'],
+  [/(?<![^\s:])(?=(?<level>panic|fatal(?= error))(?: error)?: )(?<msg>.*)/, 'etcd'],
 ];
 
 /** The packages of etcd's server, as zap names the caller. */
@@ -110,7 +111,7 @@ const CALLER =
 const OF_CLIENT = /retrying of unary invoker|grpc: addrConn|Server\.Dial|etcdserver: |etcd-endpoints:|:2379\b/;
 /** Words of a warning, for lines that have no level. */
 const ALARMING =
-  /\b(?:warn(?:ing)?|error|fatal|panic|fail(?:ed|ure)|cannot|unable|refused|killed|timed out|too long|timeout \w+)\b/i;
+  /\b(?:warn(?:ing)?|error|fatal|panic|fail(?:ed|ure)|cannot|unable|refused|killed|mismatch|corrupted|timed out|too long|timeout \w+)\b/i;
 
 function entryIn(line: string): Entry {
   const ofK0s = line.includes('component=etcd') ? /time="[^"]+" level=\w+ msg=("(?:[^"\\]|\\.)*")/.exec(line) : null;
@@ -149,9 +150,10 @@ function entryOf(prefix: string, fields: LogLine['fields'], form?: LogLine['prog
   const [message, caller] = [String(fields['msg']), String(fields['caller'] ?? 'etcdserver/')];
   const { origin, time } = prefixOf(prefix);
   const level = LEVELS[String(fields['level'] ?? fields['lvl']).toLowerCase()] ?? 'info';
-  const program = form ?? (CALLER.test(caller) ? 'etcd' : 'other');
+  const program = form ?? (CALLER.test(caller) || level === 'fatal' ? 'etcd' : 'other');
   const isClient =
     /retry_interceptor/.test(caller) ||
+    (String(fields['environment-variable'] ?? message).includes('ETCDCTL_') && form !== 'none') ||
     fields['logger'] === 'etcd-client' ||
     (program === 'other' && level !== 'info' && OF_CLIENT.test(message));
   return {

@@ -11,13 +11,13 @@ const explained = (files: string) => inFolder(CASES, () => invoke('import', ...f
 
 describe('what people paste', () => {
   it.for<readonly [files: string, words: RegExp]>([
-    ['no-quorum.log', /There is no quorum.* at node-a, for at least 18 s down 192.0.2.12 and 192.0.2.13/],
-    ['peers-dead.log', /There is no quorum.* Likely cause: 192.0.2.12 was down.* Also: 192.0.2.13 was down/],
+    ['no-quorum.log', /quorum is unknown.* at node-a, for at least 18 s down 192.0.2.12 and 192.0.2.13/],
+    ['peers-dead.log', /Two members are unavailable.* Likely cause: 192.0.2.12 was down.* Also: 192.0.2.13 was down/],
     ['fatal.log', /Likely cause: this member exited with ".*no space left on device"/],
     ['removed.log', /Likely cause: a1\w+ was removed from the cluster/],
     ['certificate.log', /Likely cause: TLS connections failed: ".*bad certificate"/],
     ['clock.log', /Likely cause: the clocks of b2\w+ and this member differ by 4.2 min/],
-    ['terminated.log', /Likely cause: node-a was told to stop.* No line shows that it is back.* look for the sender/],
+    ['terminated.log', /Likely cause: node-a shut down.* No line shows that it is back.* look for the sender/],
     ['disk-then-step-down.log', /Likely cause: the disk of a1\w+ stalled for 1.6 s.* own network.* shared disk/],
     ['fsync-tail.txt', /stalls at times: .* 80 of 200,000 fsyncs took over 512 ms/],
     ['talos-two-nodes.log', /from cp-1 to cp-2.* the disk of cp-1 stalled for 4 s, from \S+ while it was the leader/],
@@ -35,14 +35,33 @@ describe('what people paste', () => {
     ['main.log', /Inconclusive: .* etcdctl endpoint status/],
     ['bad-disk', /the disk of x stalled four times.* once while it was the leader/],
     ['sre/cert.log', /One member has no leader.* Likely cause: .*certificate has expired/],
-    ['sre/nospace.txt', /NOSPACE is active.* --endpoints=https:..10.20.0.13:2379 defrag .* alarm disarm/],
+    ['sre/nospace.txt', /NOSPACE is active.* alarm list.* hashkv .* snapshot save .* defrag .* alarm disarm/],
     ['sre/text-format.log', /stalled for 2.9 s/],
     ['sre/paste.txt', /down 10.20.0.13.* disk of 10.20.0.11 stalled twice.* 12,643 entries.* 93 %.* Restart nothing/],
     ['sre/etcd.log sre/status.txt', /down 10.20.0.13.* disk of 10.20.0.11 stalled twice.* Restart nothing/],
+    ['bind.log', /Likely cause: db-1 exited with "discovery failed: .* cannot assign requested address"(?!.*sender)/],
+    ['resolver-down.log', /whether there is a quorum is unknown(?!.* down \w+ and).* Likely cause: DNS lookups failed/],
+    ['wal-crc.log', /members unknown.* 1\. Copy every(?!.*ends the quorum).* replace it.* restore a snapshot/],
+    ['etcdctl-wrong-name.txt', /State: Whether .* valid for 127.0.0.1, not 192.0.2.11.* 1\. Check etcdctl's/],
+    ['one-unhealthy.txt', /no further member may fail.* unhealthy 192.0.2.23 .* this shows a problem/],
+    ['two-leaders.txt', /leader disputed.* 192.0.2.11 and 192.0.2.13 each .* term 3 and index 214 .* 7,906 entries/],
+    ['diverged-revisions.txt', /data differ: .* revision 6811250 [\w ]+ at 192.0.2.13\..* 1\. Copy every.* hashkv/],
+    ['both-alarms.txt', /Likely cause: .*\(CORRUPT\), so reads may be wrong.* 1\. Copy(?!.*(?:disarm|compact|defrag))/],
+    ['corruption.log', /^(?!.*does not know).* Likely cause: the members' data differ.* 1\. Copy every/],
+    ['scrapes-3.7 --for 60s', /m3 takes 900 ms for a Put/],
   ])('%s', async ([files, words]) => {
     const printed = (await explained(files)).stdout.replace(/\s+/g, ' ');
     expect(printed).toMatch(words);
-    expect(printed).not.toMatch(/All clear|fast enough|force-new-cluster/);
+    expect(printed).not.toMatch(/All clear|no problem|fast enough|force-new-cluster/);
+  });
+
+  it.for([
+    ['3.6.4', 0],
+    ['3.7.1', 1],
+  ] as const)('with an experimental flag and etcd %s gets %i warnings', ([version, count]) => {
+    const status = textOf('one-unhealthy.txt').replaceAll('3.5.16', version);
+    const { warnings } = imported({ status, command: 'etcd --name=a --experimental-snapshot-catchup-entries=9000\n' });
+    expect(warnings.filter((each) => each.includes('has no experimental-snapshot'))).toHaveLength(count);
   });
 
   it('of two clusters is refused', async () => {

@@ -6,9 +6,6 @@ import { type Cause, FAILED_MS } from './cause.js';
 /** Writes are refused until someone makes room, even if the file is a little below the quota. */
 const FULL = 0.98;
 
-export const FULL_QUOTA_HELP =
-  'Stop what fills it, compact, defragment every member, and disarm the alarm, in this order.';
-
 export const fullQuota: Cause = {
   name: 'full-quota',
   find({ members }) {
@@ -29,7 +26,7 @@ export const fullQuota: Cause = {
         `It has ${percentText(fullest.databaseBytes / fullest.quotaBytes)} of its quota (etcd_mvcc_db_total_size_in_bytes).`,
         ...(refused > 0 ? [`Members refused ${refused} requests (ResourceExhausted).`] : []),
       ],
-      helps: FULL_QUOTA_HELP,
+      helps: 'Stop what fills it. Import `etcdctl endpoint status` too, for the alarms and a script that makes room.',
     };
   },
 };

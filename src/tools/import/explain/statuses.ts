@@ -1,0 +1,81 @@
+import { greatest, max, median } from 'd3-array';
+import { groupBy } from '../../../engine/index.js';
+import { listed } from '../../../words/list.js';
+import { countText, percentText, roughSize } from '../../../words/number.js';
+import type { Findings } from '../imported.js';
+import { helpFor, SCRAPES, secondsText } from '../log/words.js';
+import { type MemberStatus, readingsOf } from '../reading.js';
+import type { Finding } from './finding.js';
+import { nameAt, type State, statusesOf } from './state.js';
+
+/** Share of the quota from which the database size gets a warning. */
+const NEARLY_FULL = 0.8;
+/** From 5,000 on, etcd refuses requests. */
+const MANY_UNAPPLIED = 1000;
+/** Members are asked in turn, so their indexes differ. One that is this far behind may need a snapshot. */
+const FAR_BEHIND = 5000;
+/** A member may apply this many entries while it fills in its status. */
+const BLUR = 100;
+/** A health check includes the connection, so it is slow only from here on, s. */
+const SLOW_CHECK_SEC = 0.25;
+
+const sign = (text: string, more?: Partial<Finding>): Finding => ({ kind: 'sign', isCause: false, text, ...more });
+
+/** What statuses and health checks show besides the state. */
+export function signsIn(sources: Findings, { alarms, leaders }: State): readonly Finding[] {
+  const statuses = statusesOf(sources);
+  const share = ({ sizeBytes, quotaBytes = 2 ** 31 }: MemberStatus): number => sizeBytes / quotaBytes;
+  // One that is larger than the default quota has another.
+  const crowded = statuses.filter((each) => share(each) > NEARLY_FULL && (each.quotaBytes || share(each) < 1.05));
+  const fullest = alarms.has('NOSPACE') ? undefined : greatest(crowded, share);
+  const checks = readingsOf(sources.readings, 'endpoint-health').filter(({ failure }) => failure === undefined);
+  const slow = checks.filter(({ tookSec }) => tookSec >= SLOW_CHECK_SEC);
+  const usualSec = median(checks, ({ tookSec }) => (tookSec < SLOW_CHECK_SEC ? tookSec : undefined));
+  const names = listed([...new Set(slow.map(({ endpoint }) => nameAt(sources, endpoint)))]);
+  const newest = max(statuses, ({ index }) => index) ?? 0;
+  return [
+    disagreementIn(statuses, leaders),
+    slow.length > 0 &&
+      sign(
+        `the health check of ${names} took ${slow.length > 1 ? 'up to ' : ''}${secondsText(max(slow, ({ tookSec }) => tookSec))}${usualSec ? `, and the others' ${secondsText(usualSec)}` : ''}.`,
+        { member: names, helps: `Add the log of ${names}. ${SCRAPES}` },
+      ),
+    ...statuses.flatMap(({ name, errors, index, applied }) =>
+      [
+        ...errors.map((error) => !/NOSPACE|CORRUPT|no leader/.test(error) && `reports "${error}"`),
+        Math.abs(index - applied) >= MANY_UNAPPLIED &&
+          `has ${countText(Math.abs(index - applied))} entries between its index and its applied index`,
+        newest - index > Math.min(FAR_BEHIND, BLUR + newest / 2) && `is ${countText(newest - index)} entries behind`,
+      ].map((text) => text && sign(`${name} ${text}.`, { member: name })),
+    ),
+    fullest &&
+      sign(
+        `the database has ${roughSize(fullest.sizeBytes)}, ${percentText(share(fullest))} of ${fullest.quotaBytes ? 'its' : "etcd's default"} quota.`,
+        { helps: 'Once all members are healthy, compact and defragment before the database is full.' },
+      ),
+  ].flatMap((each) => each || []);
+}
+
+/** The first thing on which the members differ, since the others follow from it. */
+function disagreementIn(all: ReturnType<typeof statusesOf>, leaders: State['leaders']): Finding | undefined {
+  const sides = (textOf: (status: MemberStatus) => string): string =>
+    [...groupBy(all, textOf)].map(([text, own]) => `${text} at ${listed(own.map(({ name }) => name))}`).join('; ');
+  const helps = "Take all statuses again at once. If they still disagree, compare each member's own member list.";
+  const split = { helps, endangersData: true };
+  if (new Set(all.flatMap(({ clusterId }) => clusterId ?? [])).size > 1)
+    return sign(`these are several clusters: ${sides(({ clusterId = 'unknown' }) => clusterId)}.`, split);
+  const terms = sides(({ term, index }) => `term ${term} and index ${countText(index)}`);
+  if (leaders.length > 1) return sign(`${listed(leaders)} each count as the leader${terms && `: ${terms}`}.`, split);
+  // An entry raises the revision by one at most, so members can be compared at different indexes too.
+  const gaps = all.flatMap((a) =>
+    all.map((b) => ({ entries: a.applied - b.applied, revisions: a.revision - b.revision })),
+  );
+  const revisions = sides(({ revision, applied }) => `revision ${revision} with applied index ${applied}`);
+  if (gaps.some(({ entries, revisions }) => revisions > BLUR + 2 * Math.max(entries, 0))) {
+    const text = `the members' data differ: ${revisions}.`;
+    return { kind: 'corrupt', isCause: true, text, helps: helpFor('corrupt'), endangersData: true };
+  }
+  if (new Set(all.map(({ term }) => term)).size > 1) return sign(`the members' terms differ: ${terms}.`, { helps });
+  if (!gaps.some(({ entries, revisions }) => entries === 0 && revisions > 0)) return undefined;
+  return sign(`the revisions differ slightly, as they may during a write: ${revisions}.`, { kind: 'revisions' });
+}
