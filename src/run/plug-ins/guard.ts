@@ -1,6 +1,7 @@
 import { type Argument, describe, Misfit } from './arguments.js';
 import type { Doing, Pulse } from './pulse.js';
 import { type Mistake, PlugInError, type RuleId, ruleAgainst } from './rules.js';
+import { sourceLineOf } from './source-line.js';
 import { enterPlugIn, leavePlugIn, OutOfBounds, restoreBuiltIns, setTraps } from './traps.js';
 
 /** Limit for the calls of one plug-in at one instant of virtual time. With more, the plug-in probably stops time. */
@@ -90,10 +91,14 @@ export class Guard {
     return Object.freeze(seen) as T;
   }
 
-  /** @param rule the broken rule, or an error whose rule depends on the kind of plug-in */
-  broken(rule: RuleId | Mistake, text: string): never {
+  /**
+   * @param rule the broken rule, or an error whose rule depends on the kind of plug-in
+   * @param cause has the plug-in's line in its stack; default: the present stack
+   */
+  broken(rule: RuleId | Mistake, text: string, cause: unknown = new Error()): never {
     const { file, isBalancer, nowUs } = this.options;
-    throw new PlugInError(file, ruleAgainst(rule, isBalancer), `${text} (at ${nowUs() / 1000} ms)`);
+    const place = [sourceLineOf(cause) ?? [], `at ${nowUs() / 1000} ms`].flat().join(', ');
+    throw new PlugInError(file, ruleAgainst(rule, isBalancer), `${text} (${place})`);
   }
 
   private callable<T extends object>(inner: T, name: keyof T & string, { takes, gives }: Call) {
@@ -134,9 +139,9 @@ export class Guard {
     this.checkBuiltIns(doing);
     // A violated invariant is not an error of the plug-in, and the errors of other plug-ins have been reported already.
     if (error instanceof PlugInError || (error instanceof Error && error.name === 'ViolationError')) return error;
-    if (error instanceof OutOfBounds) this.broken('machine', `${doing} used ${error.message}`);
+    if (error instanceof OutOfBounds) this.broken('machine', `${doing} used ${error.message}`, error);
     const { name, message } = error instanceof Error ? error : { name: 'thrown', message: describe(error) };
-    return this.broken(WRITES.test(message) ? 'tampers' : 'throws', `${doing} threw ${name}: ${message}`);
+    return this.broken(WRITES.test(message) ? 'tampers' : 'throws', `${doing} threw ${name}: ${message}`, error);
   }
 }
 

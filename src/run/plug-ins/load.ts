@@ -10,6 +10,7 @@ import type { ModuleGraph } from './modules/module-graph.js';
 import { description, onlyExport, type PlugIn, type PlugInDescription, type PlugInKind, recognise } from './plug-in.js';
 import type { Pulse } from './pulse.js';
 import { PlugInError, ruleAgainst } from './rules.js';
+import { sourceLineOf } from './source-line.js';
 import { restoreBuiltIns } from './traps.js';
 
 /** Names that plug-ins cannot have. */
@@ -148,7 +149,8 @@ function loadingProblem(error: unknown, file: string): string {
   if ((error as NodeJS.ErrnoException | undefined)?.code !== 'ERR_UNKNOWN_FILE_EXTENSION') {
     const isModule = /\.[jt]s$/.test(file) && name === 'SyntaxError' && ES_MODULE.test(message);
     const hint = `\nhint: its package.json says that it is CommonJS; name it ${file.replace(/[jt]s$/, 'm$&')}`;
-    return `does not load: ${name}: ${message}${isModule ? hint : ''}`;
+    const line = sourceLineOf(error);
+    return `does not load: ${name}: ${message}${line ? ` (${line})` : ''}${isModule ? hint : ''}`;
   }
   return (
     `Node ${process.version} does not load TypeScript\n` +

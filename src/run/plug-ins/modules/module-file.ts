@@ -3,6 +3,7 @@ import module from 'node:module';
 import { basename, dirname, extname, join } from 'node:path';
 import { compileFunction } from 'node:vm';
 import { fingerprint } from '../../cache/fingerprints.js';
+import { plugInPaths } from '../source-line.js';
 import { commonJsBody, esModuleBody, HOST, type Host, type StaticImport } from './as-function.js';
 import { outsideOf } from './outside.js';
 import { literalText, requiredName, type Syntax, syntaxOf } from './syntax.js';
@@ -64,6 +65,7 @@ export function readModule(path: string): ModuleFile {
 const COMMON_JS_PARAMETERS = ['exports', 'require', 'module', '__filename', '__dirname', HOST];
 
 function compiled(path: string, code: string): ModuleCode & Pick<ModuleFile, 'names' | 'outside' | 'prints'> {
+  plugInPaths.add(path);
   const syntax = parsed(path, code);
   const about = {
     names: [
