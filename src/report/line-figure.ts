@@ -24,9 +24,11 @@ const MAX_BESIDE = 0.32;
 const NAME = { bold: true, size: 14 } as const;
 const NAME_LINE = 18;
 const VALUE_LINE = 17;
+/** The marks of more points would merge into a thick line. */
+const MAX_MARKED = 61;
 
 /**
- * Draws simulated series as lines with their 95 % bands or as dots, and measured ones as rings. The vertical axis starts at 0 if possible.
+ * Draws simulated series as lines with their points and 95 % bands or as dots, and measured ones as rings. The vertical axis starts at 0 if possible.
  *
  * Each line has its name at its end.
  */
@@ -207,7 +209,11 @@ function drawSeries(series: FigureSeries, color: string, { x, y, frame }: Scales
   const leaves = points.some((point) =>
     bandOf(point).some((end) => y(end) < frame.top - 0.05 || y(end) > frame.bottom + 0.05),
   );
-  return `${leaves ? cut(shade, frame) : shade}<path d="${path(points) ?? ''}" fill="none" stroke="${color}" stroke-width="2.6" stroke-linejoin="round"/>`;
+  // Smaller than the rings and dots of measurements.
+  const marks = (points.length <= MAX_MARKED ? points : []).map(
+    ([at, value]) => `<circle cx="${px(x(at))}" cy="${px(y(value))}" r="3.2" fill="${color}"/>`,
+  );
+  return `${leaves ? cut(shade, frame) : shade}<path d="${path(points) ?? ''}" fill="none" stroke="${color}" stroke-width="2.6" stroke-linejoin="round"/>${marks.join('')}`;
 }
 
 /** Shows only what lies in an area: a nested drawing ends at its edges. */

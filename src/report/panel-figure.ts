@@ -195,7 +195,7 @@ function panelParts({ series, others = [] }: LinePanel, { x, y, looks, isPaper }
   const own = series.map(({ name, points: all, hasDots = false }) => {
     const points = all.filter(isFinitePoint);
     const look = looks.get(name)!;
-    const isMarked = hasDots || points.length === 1 || (isPaper && points.length <= MAX_MARKED);
+    const isMarked = hasDots || points.length <= MAX_MARKED;
     const uncertain = points.filter((point) => bandOf(point)[1] > bandOf(point)[0]);
     const whiskers = uncertain.map((point) => {
       const [low, high] = bandOf(point);

@@ -53,7 +53,9 @@ describe('a figure of lines', () => {
     expect(count(svg, /fill="none" stroke="#\w+" stroke-width="2.6"/g)).toBe(2);
     expect(count(svg, /<path [^>]*fill-opacity="0\.18"/g)).toBe(1);
     // Two points, and the key that says what a ring is.
-    expect(count(svg, /<circle /g)).toBe(3);
+    expect(count(svg, /<circle [^>]*stroke=/g)).toBe(3);
+    // The simulated points.
+    expect(count(svg, /<circle [^>]*r="3\.2"/g)).toBe(5);
   });
 
   test('ends bands before they press the lines flat, and has none for a single run', () => {
