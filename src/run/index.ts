@@ -15,11 +15,11 @@ export { BadPrecision, type Precision, readPrecision } from './sweep/precision.j
 export { MAX_REPLICATIONS, type Shortfall, shortfalls } from './sweep/replicate-until.js';
 export { type Selection, type SelectionOptions, selectLowest, type Wanted } from './sweep/selection.js';
 export { confidenceInterval, type Interval, mean, published } from './sweep/statistics.js';
+export { summaries } from './sweep/summaries.js';
 export {
   runSweep,
   type SweepOptions,
   type SweepOutput,
-  summaries,
 } from './sweep/sweep.js';
 export { type Observer, type Question, type SimulationTask, simulate } from './tasks/simulate.js';
 export { answerOrder, runThread } from './tasks/thread.js';

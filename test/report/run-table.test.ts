@@ -4,7 +4,7 @@ import { csvPieces } from '../../src/report/csv.js';
 import { runTable } from '../../src/report/run-table.js';
 import type { CellResult } from '../../src/run/index.js';
 import { mean } from '../../src/run/sweep/statistics.js';
-import { summaries } from '../../src/run/sweep/sweep.js';
+import { summaries } from '../../src/run/sweep/summaries.js';
 
 const axis = (name: string): AxisColumn => ({ name, type: 'text', valueIn: (cell) => cell[name] });
 
