@@ -60,7 +60,7 @@ export function ownFilesOf(options: {
 export const varyOption = () =>
   new Option(
     '--vary <path=v1,v2,...>',
-    'adds a sweep axis: a list of values for one setting, or a range: 0ms..60ms,step=15ms or 1..1000,points=4,scale=log; repeatable; each combination of values is a cell (example: --vary client.balancer=round-robin,pick-leader)',
+    'adds a sweep axis: a list of values for one setting (its path, or the end of it, such as delay), or a range: 0ms..60ms,step=15ms or 1..1000,points=4,scale=log; repeatable; each combination of values is a cell (example: --vary balancer=round-robin,pick-leader)',
   ).argParser(collectAxis);
 
 export const whereOption = () =>

@@ -1,6 +1,7 @@
 import { nearest, type OptionProblem } from '../engine/index.js';
 import { withoutSecrets } from '../words/address.js';
 import { printable, type ScenarioError } from './error.js';
+import { likelyPaths } from './find-path.js';
 import { formatPath, type Path, valueAt } from './path.js';
 
 /** A problem with its path, before its line and column are looked up. */
@@ -17,13 +18,15 @@ export interface Problem {
 /** Puts a problem with options into words. @param data the whole scenario @param above path of the map with the options */
 export function problemOf({ path, known, expected, hint }: OptionProblem, data: unknown, above: Path = []): Problem {
   const at = [...above, ...path];
-  return known ? unknownKey(at, String(at.at(-1)), known) : mismatch(at, data, expected, hint);
+  return known ? unknownKey(at, data, known) : mismatch(at, data, expected, hint);
 }
 
-function unknownKey(path: Path, key: string, known: readonly string[]): Problem {
+function unknownKey(path: Path, data: unknown, known: readonly string[]): Problem {
+  const key = String(path.at(-1));
   const close =
     nearest(key, known) ?? known.find((name) => name.replaceAll('-', '') === key.replace(/[-_]/g, '').toLowerCase());
-  const hint = close === undefined ? 'remove it, or see what etcdsim schema prints' : `did you mean ${close}?`;
+  const meant = close ?? likelyPaths(path, data).slice(0, 3).join(' or ');
+  const hint = meant === '' ? 'remove it, or see what etcdsim schema prints' : `did you mean ${printable(meant)}?`;
   const expected = known.length === 0 ? 'no key here' : `one of ${known.join(', ')}`;
   const found = printable(key);
   return { path, atKey: true, message: `unknown key "${found}"; expected ${expected}`, hint };

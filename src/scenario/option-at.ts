@@ -41,6 +41,28 @@ export function optionAt(data: unknown, path: Path, choices: Choices): FoundOpti
   return here;
 }
 
+/** An option and its place. */
+export interface PlacedOption extends FoundOption {
+  readonly path: Path;
+}
+
+/** Every option that a scenario has or could have. Of lists and of maps with free names, only the entries that it has count. */
+export function allOptions(data: unknown, choices: Choices): readonly PlacedOption[] {
+  const below = ({ type, written, path }: PlacedOption): readonly PlacedOption[] => {
+    const parent: Written = { of: containerOf(type, written) ?? type, written, choices };
+    const entries = Array.isArray(written)
+      ? [...written.keys()]
+      : Object.keys(typeof written === 'object' ? (written ?? {}) : {});
+    return (parent.of.type === 'map' ? Object.keys(optionsOf(parent)) : entries).flatMap((key) => {
+      const option: (OptionType & { default?: unknown }) | undefined = typeBelow(parent, key);
+      if (option === undefined) return [];
+      const found = { type: option, written: valueAt(written, [key]) ?? option.default, path: [...path, key] };
+      return [found, ...below(found)];
+    });
+  };
+  return below({ type: SCENARIO, written: data, path: [] });
+}
+
 interface Written {
   readonly of: OptionType;
   readonly written: unknown;

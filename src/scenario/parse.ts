@@ -4,6 +4,7 @@ import type { ResolvedScenario } from './config.js';
 import { readDocument } from './document.js';
 import { inCurrentForm } from './earlier-form.js';
 import type { ScenarioError } from './error.js';
+import { withFullPaths } from './find-path.js';
 import { type Problem, toError } from './issues.js';
 import { valueAt } from './path.js';
 import { resolve } from './resolve.js';
@@ -37,14 +38,22 @@ export function parseScenario(input: string | Uint8Array, fileName: string, opti
   const reading = readDocument(input, fileName);
   if (!reading.ok) return reading;
   const { document } = reading;
-  const { data, settings, errors, warnings: ofSettings } = applySettings(document.data, options.set ?? []);
+  const {
+    data,
+    settings,
+    errors,
+    warnings: ofSettings,
+  } = applySettings(document.data, withFullPaths(options.set, input));
   const { file, problems: all } = checkData(data, options);
   const problems = all.slice(0, MAX_PROBLEMS);
   const placed = (problem: Problem) => toError(problem, placeOf(problem, document, settings));
   errors.push(...problems.filter(({ isWarning }) => !isWarning).map(placed));
+  const vary = withFullPaths(options.vary, input);
   const seed = file?.seed ?? '1';
   const { errors: ofSweep, ...sweep } =
-    options.sweep === 'ignored' ? NO_SWEEP : readSweep({ document, data, settings, problems, seed }, options);
+    options.sweep === 'ignored'
+      ? NO_SWEEP
+      : readSweep({ document, data, settings, problems, seed }, { ...options, vary });
   errors.push(...ofSweep);
   if (errors.length > 0 || file === undefined) return { ok: false, errors: inOrder(errors) };
   const scenario = resolve(file, sweep);

@@ -1,0 +1,91 @@
+import { groupBy } from '../engine/index.js';
+import { SHIPPED_CHOICES } from './choices.js';
+import { readDocument } from './document.js';
+import { allOptions } from './option-at.js';
+import { formatPath, type Path, parsePath, startsWith, valueAt } from './path.js';
+import { SCENARIO } from './schema.js';
+
+/** What a key means that several places have. */
+const USUAL: ReadonlySet<string> = new Set([
+  ...['delay', 'jitter', 'loss'].map((key) => `network.members.egress.${key}`),
+  'cluster.members',
+]);
+
+/** What other tools call our keys. */
+const SYNONYMS: ReadonlyMap<string, readonly string[]> = new Map([
+  ['nodes', ['members']],
+  ['replicas', ['members']],
+  ['latency', ['delay']],
+  ['packetloss', ['loss']],
+  ['heartbeat', ['heartbeat-interval']],
+  ['duration', ['for', 'after']],
+  ['type', ['kind', 'action']],
+]);
+
+/** Those with the highest score. */
+function best(paths: readonly Path[], score: (path: Path) => number): readonly Path[] {
+  const highest = paths.reduce((most, path) => Math.max(most, score(path)), Number.NEGATIVE_INFINITY);
+  return paths.filter((path) => score(path) === highest);
+}
+
+const usualOf = (paths: readonly Path[]): readonly string[] =>
+  best(paths, (path) => (USUAL.has(formatPath(path)) ? 0 : -path.length)).map(formatPath);
+
+const plain = (key: unknown): string =>
+  String(key)
+    .replace(/^.*\.|[-_]/g, '')
+    .toLowerCase();
+
+/** A file may have thousands of unknown keys, so its options are listed once. */
+const byKey = new WeakMap<object, ReadonlyMap<string, readonly Path[]>>();
+const MAX_ALIKE = 200;
+
+/** The options with this key, or with the last key of this path. */
+function pathsOf(key: string, written: unknown): readonly Path[] {
+  const data: object = Object(written);
+  if (!byKey.has(data)) {
+    const paths = allOptions(data, SHIPPED_CHOICES).map(({ path }) => path);
+    byKey.set(
+      data,
+      groupBy(paths, (path) => plain(path.at(-1))),
+    );
+  }
+  return byKey.get(data)!.get(plain(key))?.slice(0, MAX_ALIKE) ?? [];
+}
+
+/** Where a key belongs that is unknown in its place, whatever its case: the nearest options of that name. */
+export function likelyPaths(unknown: Path, data: unknown): readonly string[] {
+  const key = plain(unknown.at(-1));
+  const alike = [key, ...(SYNONYMS.get(key) ?? [])].flatMap((name) => pathsOf(name, data));
+  // Deep inside another section, the same word means something else.
+  const near = alike.filter(
+    (path) =>
+      startsWith(path, unknown.slice(0, -1)) || path.length + unknown.length <= 5 || USUAL.has(formatPath(path)),
+  );
+  return usualOf(best(near, (path) => unknown.findIndex((_, i) => !startsWith(path, unknown.slice(0, i + 1)))));
+}
+
+/**
+ * The path for which a flag has only the end, as tables print it: `delay`, `balancer`, `raft.pre-vote`. An axis of the scenario comes
+ * first. A path that is whole, unknown or ambiguous stays as it is.
+ *
+ * @param input the scenario's text
+ */
+export function fullPath(short: string, input: string | Uint8Array): string {
+  const [section] = parsePath(short) ?? [];
+  if (section === undefined || Object.hasOwn(SCENARIO.of, section)) return short;
+  const reading = readDocument(input, '');
+  const data = reading.ok ? reading.document.data : undefined;
+  const fits = (path: string): boolean => path.endsWith(`.${short}`);
+  const axes = Object.keys(valueAt(data, ['sweep', 'axes']) ?? {}).filter(fits);
+  const found = axes.length > 0 ? axes : usualOf(pathsOf(short, data).filter((path) => fits(formatPath(path))));
+  return found.length === 1 ? found[0]! : short;
+}
+
+/** Settings or axes with their full paths. */
+export function withFullPaths<Flag extends { readonly path: string }>(
+  flags: readonly Flag[] | undefined,
+  input: string | Uint8Array,
+): readonly Flag[] {
+  return (flags ?? []).map((flag) => ({ ...flag, path: fullPath(flag.path, input) }));
+}

@@ -1,0 +1,51 @@
+import { expect, test } from 'vitest';
+import { fullPath } from '../../src/scenario/find-path.js';
+import { parseScenario } from '../../src/scenario/index.js';
+import { invoke } from '../cli/invoke.js';
+
+const PLAIN = 'name: a\nworkload: { kind: open-loop, operations: put, rate: 1/s }\n';
+
+test.for([
+  ['cluster: { nodes: 5 }', 'cluster.members'],
+  ['cluster: { electionTimeout: 1000 }', 'cluster.raft.election-timeout'],
+  ['pre_vote: true', 'cluster.raft.pre-vote'],
+  ['network: { delay: 20ms }', 'network.members.egress.delay'],
+  ['network: { jitter: 2ms }', 'network.members.egress.jitter'],
+  ['network: { hosts: { m2: { delay: 2ms } } }', 'network.hosts.m2.egress.delay'],
+  ['balancer: pick_leader', 'client.balancer'],
+  ['client.balancer: pick-leader', 'client.balancer'],
+  ['duration: 60s', 'stop.after'],
+  ['faults: [{ at: 1s, action: pause, target: m1, duration: 1s }]', 'faults[0].for'],
+  ['client: { valueSize: 1kB }', 'workload.value-size'],
+])('%s gets the hint %s', ([line, path]) => {
+  const parsed = parseScenario(PLAIN + line, 'a.yaml');
+  expect(parsed.ok || parsed.errors.map(({ hint }) => hint)).toContain(`did you mean ${path}?`);
+});
+
+test('a part of a name gets the whole as its hint', () => {
+  const parsed = parseScenario('name: a\nworkload: { kind: apiserver-init }', 'a.yaml');
+  expect(parsed).toMatchObject({ errors: [{ hint: 'did you mean kube-apiserver-init?' }] });
+});
+
+test.for([
+  ['delay', PLAIN, 'network.members.egress.delay'],
+  ['delay', `${PLAIN}sweep: { axes: { network.clients.egress.delay: [1ms] } }`, 'network.clients.egress.delay'],
+  ['raft.pre-vote', PLAIN, 'cluster.raft.pre-vote'],
+  ['rate', PLAIN, 'workload.rate'],
+  ['seed', PLAIN, 'seed'],
+  ['version', 'workload: { kind: kube-apiserver-init }', 'version'],
+] as const)('the full path of %s', ([short, text, path]) => {
+  expect(fullPath(short, text)).toBe(path);
+});
+
+test('a sweep gives the same with short names as with paths', { tags: 'long' }, async () => {
+  const sweep = (delay: string, balancer: string, count: string) =>
+    invoke(
+      ...`sweep hello --vary ${delay}=0ms,5ms --vary ${balancer}=round-robin,pick-leader --set ${count}=3 --jobs 1 --format json`.split(
+        ' ',
+      ),
+    );
+  const { stdout } = await sweep('delay', 'balancer', 'count');
+  expect(stdout).toContain('"client.balancer"');
+  expect(stdout).toBe((await sweep('network.members.egress.delay', 'client.balancer', 'workload.count')).stdout);
+});
