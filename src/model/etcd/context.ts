@@ -19,7 +19,7 @@ export interface ProcessContext {
   readonly config: MemberConfig;
   readonly decisions: MemberDecisions;
   readonly disk: Disk;
-  /** The part of the raft log and state that is on the disk. */
+  /** The part of the raft log and state that is written to the WAL. */
   readonly storage: MemoryStorage;
   /** The database on the disk. */
   readonly file: DatabaseFile;

@@ -1,8 +1,9 @@
 import type { MemoryStorage } from '../raft/memory-storage.js';
 import type { RawNode } from '../raft/raw-node.js';
-import { type ConfState, type Entry, type MemberId, NONE, type Ready } from '../raft/types.js';
+import { type ConfState, type Entry, type MemberId, NONE } from '../raft/types.js';
 import type { MemberStep } from './events.js';
 import type { Lessor } from './storage/index.js';
+import type { WalWrite } from './unsynced-writes.js';
 
 export interface StepReporterParts {
   readonly raw: RawNode;
@@ -43,7 +44,7 @@ export class StepReporter {
     publish({ kind: 'committed', index: raw.commitIndex, entryTerm });
   }
 
-  saved({ snapshot, hardState, entries }: Ready): void {
+  saved({ snapshot, hardState, entries }: WalWrite): void {
     const { publish, nameOf } = this.parts;
     if (snapshot !== undefined) publish({ kind: 'snapshot-stored', index: snapshot.index, term: snapshot.term });
     if (hardState !== undefined) {

@@ -1,21 +1,25 @@
 import type { ProcessContext } from './context.js';
 import type { DiskSlowdown } from './disk.js';
 import { ETCD_RELEASES } from './release.js';
+import { UnsyncedWrites } from './unsynced-writes.js';
 
 /** Record framing of one entry in the WAL: length, CRC, type, raft entry header. */
 export const WAL_RECORD_OVERHEAD_BYTES = 40;
 /** Less CPU time for the bytes of a write is part of its fixed cost, and needs no event of its own. */
 export const NEGLIGIBLE_US = 50;
 
-type WalParts = Pick<ProcessContext, 'simulator' | 'program' | 'metrics' | 'config' | 'disk' | 'publish'>;
+type WalParts = Pick<
+  ProcessContext,
+  'simulator' | 'program' | 'metrics' | 'config' | 'disk' | 'publish' | 'storage' | 'decisions'
+>;
 
 /**
  * The write-ahead log. It saves one batch at a time: a write and, if raft demands it, an fdatasync.
  *
- * Model: a crash loses every write to the log that was not yet synced to disk. In reality the operating system often
- * saves such writes when only the process is killed. Writing without a sync takes no time.
+ * Model: writing without a sync takes no time.
  */
 export class Wal {
+  readonly unsynced: UnsyncedWrites;
   /** Of a slow-disk fault. */
   slowdown: DiskSlowdown = { factor: 1, extraUs: 0 };
   /** Set by a failing-disk fault, and called when a write would have ended. */
@@ -29,14 +33,17 @@ export class Wal {
   private readonly onEncoded = (): void => {
     const { simulator, program, config } = this.parts;
     this.startedUs = simulator.nowUs;
+    if (this.failed === undefined) this.unsynced.flushed();
     program.run(config.disk.syncUs, this.onWritten, undefined);
   };
   private readonly onWritten = (): void => this.parts.disk.flush(this.bytes, this.slowdown, this.onDisk);
   private readonly onDisk = (begunUs: number): void => {
     const { program, publish } = this.parts;
     publish.disks?.({ kind: 'disk-written', purpose: 'wal', bytes: this.bytes, askedUs: this.startedUs, begunUs });
-    if (this.failed === undefined) program.wake(this.onSaved, undefined);
-    else if (program.alive) this.failed();
+    if (this.failed === undefined) {
+      this.unsynced.synced();
+      program.wake(this.onSaved, undefined);
+    } else if (program.alive) this.failed();
   };
   private readonly onSaved = (): void => {
     const { metrics, simulator } = this.parts;
@@ -46,6 +53,7 @@ export class Wal {
 
   constructor(parts: WalParts) {
     this.parts = parts;
+    this.unsynced = new UnsyncedWrites(parts.storage, parts.decisions);
     this.countsTwice = ETCD_RELEASES[parts.config.version].countsWalBytesTwice;
   }
 

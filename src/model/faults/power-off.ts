@@ -26,9 +26,9 @@ export const powerOff = fault({
     mark: 'loses power',
     endMark: 'is back',
   },
-  strike({ network, switchOff }, target, { zone }) {
+  strike({ network, switchOff, keptRecords = () => 0 }, target, { zone }) {
     const switchNetworkOn = network.cutPower(target.address.host);
-    const switchMemberOn = target.disturb({ isDown: true });
+    const switchMemberOn = target.tearWrite(keptRecords);
     const switchOthersOn = switchOff?.(target, zone ? 'zone' : 'machine');
     return () => {
       switchNetworkOn();

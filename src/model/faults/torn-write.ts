@@ -20,6 +20,6 @@ export const tornWrite = fault({
   strike(env, target) {
     const draws = env.simulator.streams.stream(`faults/torn-write/${target.name}`);
     // etcd removes an incomplete record when it opens its WAL, and keeps those before it.
-    return target.tearWrite((entries) => draws.below(entries + 1));
+    return target.tearWrite((records) => draws.below(records + 1));
   },
 });

@@ -256,9 +256,7 @@ export class TlaTrace {
     );
     // The specification remembers the length of the durable log, but takes its entries from memory.
     if (isSame && !durable.isOverwritten) return true;
-    this.stop(
-      `m${raft.id} restarts without a write that was in progress when it crashed, or with a part of it: in the specification, writes are durable at once`,
-    );
+    this.stop(`m${raft.id} crashed while a write was in progress: in the specification, writes are durable at once`);
     return false;
   }
 

@@ -125,7 +125,7 @@ export class ElectionTrials {
     storage.append(entries(logLength));
     storage.setHardState({ term, vote: NONE, commit: 0 });
     const program = new Program(cpu);
-    const wal = new Wal({ simulator, program, config, metrics, disk, publish: {} });
+    const wal = new Wal({ simulator, program, config, metrics, disk, storage, decisions: etcdDecisions, publish: {} });
     const driver = new RaftDriver({
       simulator,
       program,
