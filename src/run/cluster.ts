@@ -4,7 +4,7 @@ import {
   clusterVersionOf,
   Disk,
   Member,
-  type MemberConduct,
+  type MemberOverrides,
   MessageLog,
   prefilledState,
   SharedHistory,
@@ -21,7 +21,7 @@ interface ClusterOptions {
   /** That of another cluster in the same run; default: a new one with the seed. */
   readonly simulator?: Simulator;
   /** That of a variant or a mutant; default: as etcd. */
-  readonly conduct?: MemberConduct | undefined;
+  readonly overrides?: MemberOverrides | undefined;
   /** The voters of the first configuration; default: all members. */
   readonly initialVoters?: readonly MemberId[];
   /** Finds a balancer by name; default: among those that ship. */
@@ -50,7 +50,7 @@ export class Cluster {
   constructor(scenario: ResolvedScenario, seed: string, options: ClusterOptions = {}) {
     const { cluster, network, client } = scenario;
     const { simulator = new Simulator(seed) } = options;
-    invariant(cluster.variant === undefined || options.conduct !== undefined, 'a variant needs its plug-in');
+    invariant(cluster.variant === undefined || options.overrides !== undefined, 'a variant needs its plug-in');
     this.clientWakeUp = cluster.clientWakeUp;
     this.simulator = simulator;
     this.network = new Network(simulator, network.config);
@@ -77,7 +77,7 @@ export class Cluster {
       : undefined;
     const addresses = cluster.members.map(({ name }, i) => ({ id: (i + 1) as MemberId, name, host: memberHosts[i]! }));
     const isSpare = cluster.members.map(({ spare }) => spare === true);
-    const { observations = new Observations(), conduct } = options;
+    const { observations = new Observations(), overrides } = options;
     const { initialVoters = addresses.filter((_, i) => !isSpare[i]).map(({ id }) => id) } = options;
     const publish = {
       roles: observations.publisher('roles'),
@@ -98,7 +98,7 @@ export class Cluster {
     this.members = cluster.members.map((config, i) => {
       const cpu = this.cpus.get(memberHosts[i]!)!;
       const shared = { simulator, network: this.network, addresses, disk: sharedDisk, publish, messageLog, history };
-      return new Member({ ...shared, cpu, config, clusterVersion, initialVoters, initialState, conduct });
+      return new Member({ ...shared, cpu, config, clusterVersion, initialVoters, initialState, overrides });
     });
     const publishByClients = {
       clients: observations.publisher('clients'),

@@ -50,7 +50,7 @@ export const electionMutants: readonly Mutant[] = [
     name: 'vote-not-persisted',
     source: 'Raft paper, figure 2: votedFor is persistent state; etcd WAL state records',
     property: 'One Vote per Term',
-    conduct: withDecisions(() => ({
+    overrides: withDecisions(() => ({
       hardStateToStore: (next, stored) => ({ ...next, vote: next.term === stored.term ? stored.vote : NONE }),
     })),
     aim: { settings: { preVote: false } },
@@ -59,7 +59,7 @@ export const electionMutants: readonly Mutant[] = [
     name: 'term-not-persisted',
     source: 'Raft paper, figure 2: currentTerm is persistent state',
     property: 'Monotone Term',
-    conduct: withDecisions(() => ({
+    overrides: withDecisions(() => ({
       hardStateToStore: (next, stored) => ({ ...next, term: stored.term, vote: stored.vote }),
     })),
   },
@@ -67,13 +67,13 @@ export const electionMutants: readonly Mutant[] = [
     name: 'second-vote-in-a-term',
     source: 'Raft paper §5.2: votes are given first come, first served',
     property: 'One Vote per Term',
-    conduct: withRules({ mayVote: () => true }),
+    overrides: withRules({ mayVote: () => true }),
   },
   {
     name: 'vote-not-remembered',
     source: 'Raft paper, figure 2: a vote is recorded in votedFor',
     property: 'Election Safety',
-    conduct: withRules({
+    overrides: withRules({
       voteGranted: (raft) => {
         raft.electionElapsed = 0;
       },
@@ -83,20 +83,20 @@ export const electionMutants: readonly Mutant[] = [
     name: 'vote-without-log-check',
     source: 'Raft paper §5.4.1; the first bug of many student implementations',
     property: 'Leader Completeness',
-    conduct: withRules({ isLogNewEnough: () => true }),
+    overrides: withRules({ isLogNewEnough: () => true }),
   },
   {
     name: 'length-before-term',
     source: 'Raft paper §5.4.1: the term of the last entries is compared before the length',
     property: 'Leader Completeness',
     budgetRuns: 6000,
-    conduct: withRules({ isLogNewEnough: (raft, request) => request.index >= raft.log.lastIndex() }),
+    overrides: withRules({ isLogNewEnough: (raft, request) => request.index >= raft.log.lastIndex() }),
   },
   {
     name: 'duplicate-votes-counted',
     source: 'etcd-io/raft: votes are kept by voter, so a duplicated message counts once',
     property: 'Election Safety',
-    conduct: withDecisions(() => {
+    overrides: withDecisions(() => {
       const counted = new Set<string>();
       return {
         step: (raw, message) => {
@@ -125,7 +125,7 @@ export const electionMutants: readonly Mutant[] = [
     source: 'Raft paper §5.1: messages of an old term are stale; redisraft and others counted old votes',
     property: 'Election Safety',
     budgetRuns: 6000,
-    conduct: withRules({ ignoresLowerTerm: (_raft, message) => message.type !== 'MsgVoteResp' }),
+    overrides: withRules({ ignoresLowerTerm: (_raft, message) => message.type !== 'MsgVoteResp' }),
     aim: {
       actions: ['message-reordering', 'message-duplication', 'partition', 'cut-link', 'slow-disk'],
       settings: { preVote: false },
@@ -135,7 +135,7 @@ export const electionMutants: readonly Mutant[] = [
     name: 'election-quorum-off-by-one',
     source: 'Raft paper §5.2: a majority of the full cluster; two of four are not a majority',
     property: 'Election Safety',
-    conduct: withRules({
+    overrides: withRules({
       electionResult: (raft) => {
         const { granted } = raft.tracker.tally();
         const { incoming } = raft.tracker.configuration.voters;
@@ -148,7 +148,7 @@ export const electionMutants: readonly Mutant[] = [
     source: 'Raft paper §6: elections need separate majorities of both configurations',
     property: 'Election Safety',
     budgetRuns: 20_000,
-    conduct: withRules({
+    overrides: withRules({
       electionResult: (raft) => majorityVote(raft.tracker.configuration.voters.incoming, (id) => raft.tracker.vote(id)),
     }),
     // Joint configurations, with leaders lost in the meantime.
@@ -161,20 +161,20 @@ export const electionMutants: readonly Mutant[] = [
     name: 'higher-term-not-followed',
     source: 'Raft paper §5.1: a server that sees a larger term updates its own',
     property: 'Leader Completeness',
-    conduct: withRules({ yieldsToHigherTerm: () => false }),
+    overrides: withRules({ yieldsToHigherTerm: () => false }),
   },
   {
     name: 'timeouts-not-randomised',
     source: 'Raft paper §5.2 and §9.3: without randomness, votes are split again and again',
     property: 'A Leader Stands',
-    conduct: withVariant({ electionTimeoutUs: (member) => member.electionTimeoutUs }),
+    overrides: withVariant({ electionTimeoutUs: (member) => member.electionTimeoutUs }),
     aim: { settings: { voters: 5, delayMs: 150, jitterMs: 0, electionTicks: 10, preVote: false, tickMs: 100 } },
   },
   {
     name: 'voter-never-campaigns',
     source: 'Raft paper §5.4.1: the only member of a quorum that has all committed entries must be able to lead',
     property: 'A Leader Stands',
-    conduct: withRules({ mayCampaign: (raft) => raft.id !== 3 }),
+    overrides: withRules({ mayCampaign: (raft) => raft.id !== 3 }),
     aim: {
       settings: { voters: 3, spares: 0, clients: 2 },
       actions: ['crash', 'partition'],
@@ -186,7 +186,7 @@ export const electionMutants: readonly Mutant[] = [
     source: 'etcd issue 8501, pull request 8525: the answer to a PreVote of a lower term must name the higher one',
     property: 'A Leader Stands',
     budgetRuns: 6000,
-    conduct: withDecisions(() => ({
+    overrides: withDecisions(() => ({
       step: (raw, message) => {
         if (message.type === 'MsgPreVote' && message.term < raw.term) return;
         if (message.type === 'MsgPreVoteResp' && message.reject) return;
@@ -202,7 +202,7 @@ export const electionMutants: readonly Mutant[] = [
     name: 'check-quorum-wedge',
     source: 'etcd pull request 8288 and issue 5468: a member with a higher term never rejoins its leader',
     property: 'A Leader Stands',
-    conduct: withDecisions(() => ({
+    overrides: withDecisions(() => ({
       step: (raw, message) => {
         const isFromLeader = message.type === 'MsgHeartbeat' || message.type === 'MsgApp';
         if (isFromLeader && message.term < raw.term) return;

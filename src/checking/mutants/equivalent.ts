@@ -7,7 +7,7 @@ const changes: readonly Mutant[] = [
     name: 'log-check-in-other-words',
     source: 'Raft paper §5.4.1, written out',
     property: 'none: compares terms, then lengths, as before',
-    conduct: withRules({
+    overrides: withRules({
       isLogNewEnough: ({ log }, { index, logTerm }) =>
         logTerm > log.lastTerm() || (logTerm === log.lastTerm() && index >= log.lastIndex()),
     }),
@@ -16,25 +16,25 @@ const changes: readonly Mutant[] = [
     name: 'snapshot-to-an-inactive-peer',
     source: 'etcd-io/raft sends snapshots to active peers only, to spare work',
     property: 'none: an undelivered snapshot is reported and sent again',
-    conduct: withRules({ maySendSnapshot: () => true }),
+    overrides: withRules({ maySendSnapshot: () => true }),
   },
   {
     name: 'elections-despite-a-lease',
     source: 'Raft thesis §6.4.1: followers ignore campaigns while they hear their leader',
     property: 'none: leaders change more often',
-    conduct: withRules({ isLeaseHeld: () => false }),
+    overrides: withRules({ isLeaseHeld: () => false }),
   },
   {
     name: 'leader-without-a-quorum',
     source: 'Raft thesis §6.2: CheckQuorum is an addition to Raft',
     property: 'none: a leader that is cut off commits nothing',
-    conduct: withRules({ isQuorumActive: () => true }),
+    overrides: withRules({ isQuorumActive: () => true }),
   },
   {
     name: 'learner-campaigns',
     source: 'etcd-io/raft, promotable: only voters campaign',
     property: 'none: a learner still needs the votes of a majority',
-    conduct: withRules({
+    overrides: withRules({
       isPromotable: (raft) => raft.tracker.progress(raft.id) !== undefined && raft.log.unstable.snapshot === undefined,
     }),
   },
@@ -42,56 +42,56 @@ const changes: readonly Mutant[] = [
     name: 'campaign-before-a-change-is-applied',
     source: 'etcd-io/raft, hup: no campaign while a committed configuration change is not applied',
     property: 'none here: members apply a change as soon as they know that it is committed',
-    conduct: withRules({ mustApplyBeforeCampaign: () => false }),
+    overrides: withRules({ mustApplyBeforeCampaign: () => false }),
   },
   {
     name: 'commit-not-checked-after-a-change',
     source: 'etcd-io/raft, switchToConfig: a smaller quorum may have committed more',
     property: 'none: the next acknowledgement commits it',
-    conduct: withRules({ commitsAfterConfChange: () => false }),
+    overrides: withRules({ commitsAfterConfChange: () => false }),
   },
   {
     name: 'applies-before-storing',
     source: 'etcd-io/raft, applyUnstableEntries: only asynchronous storage writes make a difference',
     property: 'none: members write synchronously and store each Ready before they apply it',
-    conduct: withRules({ mayApplyUnstable: () => true }),
+    overrides: withRules({ mayApplyUnstable: () => true }),
   },
   {
     name: 'answers-before-storing',
     source: 'etcd-io/raft, msgsAfterAppend: only asynchronous storage writes make a difference',
     property: 'none: members write synchronously and store each Ready before they answer',
-    conduct: withRules({ waitsForStorage: () => false }),
+    overrides: withRules({ waitsForStorage: () => false }),
   },
   {
     name: 'longer-election-timeouts',
     source: 'Raft paper §5.6: any timeout far above the round trip',
     property: 'none: elections take longer',
-    conduct: withVariant({ electionTimeoutUs: (member, { etcd }) => etcd + member.electionTimeoutUs }),
+    overrides: withVariant({ electionTimeoutUs: (member, { etcd }) => etcd + member.electionTimeoutUs }),
   },
   {
     name: 'transfer-to-a-member-that-lags',
     source: 'Raft thesis §3.10: a target that lags loses its election',
     property: 'none: the vote checks its log, and the transfer ends after a timeout',
-    conduct: withRules({ mayTakeOver: () => true }),
+    overrides: withRules({ mayTakeOver: () => true }),
   },
   {
     name: 'read-contexts-counted',
     source: 'etcd: request ids from a counter',
     property: 'none: each is still unique within its process',
-    conduct: withDecisions(() => ({ readContext: () => ({ read: true }) })),
+    overrides: withDecisions(() => ({ readContext: () => ({ read: true }) })),
   },
   {
     name: 'leases-checkpointed',
     source: 'etcd --experimental-enable-lease-checkpoint',
     property: 'none: leases go on where they were',
-    conduct: withDecisions(() => ({ leaseCheckpointUs: CHECKPOINT_US })),
+    overrides: withDecisions(() => ({ leaseCheckpointUs: CHECKPOINT_US })),
     aim: { asks: ['lease', 'idle-lease', 'put'] },
   },
   {
     name: 'commit-checked-twice',
     source: 'Raft paper §5.4.2, asked a second time',
     property: 'none: the same answer twice',
-    conduct: withRules({
+    overrides: withRules({
       mayCommit: (raft, index) => etcdRules.mayCommit(raft, index) && raft.log.termOrZero(index) === raft.term,
     }),
   },

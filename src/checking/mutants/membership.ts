@@ -12,7 +12,7 @@ export const membershipMutants: readonly Mutant[] = [
     source: 'Ongaro, raft-dev, 10 July 2015: bug in single-server membership changes',
     property: 'State Machine Safety',
     budgetRuns: 60_000,
-    conduct: withRules({
+    overrides: withRules({
       refuseConfChange: (raft, change) => {
         const pending = raft.pendingConfIndex;
         // Ignores changes that an earlier leader left in the log.
@@ -32,7 +32,7 @@ export const membershipMutants: readonly Mutant[] = [
     source: 'Raft thesis §4.1: a change may only start when the previous one is committed',
     property: 'State Machine Safety',
     budgetRuns: 30_000,
-    conduct: withRules({ refuseConfChange: () => undefined }),
+    overrides: withRules({ refuseConfChange: () => undefined }),
     aim: {
       actions: ['change-members', 'change-members', 'partition'],
       settings: { voters: 3, fsyncMs: 20, delayMs: 10 },
@@ -43,7 +43,7 @@ export const membershipMutants: readonly Mutant[] = [
     source: 'Raft paper §6: entries are committed by majorities of both configurations',
     property: 'Durable Acknowledgement',
     budgetRuns: 20_000,
-    conduct: withRules({
+    overrides: withRules({
       quorumIndex: (raft) => {
         const { incoming } = raft.tracker.configuration.voters;
         const matches = incoming.map((id) => raft.tracker.progress(id)?.match ?? 0);
@@ -57,21 +57,21 @@ export const membershipMutants: readonly Mutant[] = [
     source: 'etcd-io/raft, AutoLeave: otherwise every decision needs both halves for ever',
     property: 'A Change Ends',
     budgetRuns: 6000,
-    conduct: withRules({ mayLeaveJoint: () => false }),
+    overrides: withRules({ mayLeaveJoint: () => false }),
     aim: { settings: { spares: 2 }, actions: CHANGES },
   },
   {
     name: 'removed-leader-still-heartbeats',
     source: 'Raft paper §6 and thesis §4.2.2: a leader that is not in the configuration steps down',
     property: 'Every Client Gets Through',
-    conduct: withDecisions(() => ({ heedsRemoval: () => false })),
+    overrides: withDecisions(() => ({ heedsRemoval: () => false })),
     aim: { actions: ['change-members'] },
   },
   {
     name: 'transfer-survives-step-down',
     source: 'etcd pull request 5809: stepping down aborts a leader transfer',
     property: 'Every Client Gets Through',
-    conduct: withDecisions(() => {
+    overrides: withDecisions(() => {
       let transferee: MemberId = NONE;
       return {
         step: (raw, message) => {

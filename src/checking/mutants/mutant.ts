@@ -1,6 +1,6 @@
-import { etcdDecisions, type MemberConduct, type MemberDecisions } from '../../model/etcd/index.js';
+import { etcdDecisions, type MemberDecisions, type MemberOverrides } from '../../model/etcd/index.js';
 import type { VariantDecisions } from '../../model/etcd/variant.js';
-import { conductOf } from '../../model/etcd/variant-conduct.js';
+import { overridesOf } from '../../model/etcd/variant-overrides.js';
 import { etcdRules, type RaftRules } from '../../model/raft/rules.js';
 
 /** Replaces a client's choice of a member. */
@@ -30,23 +30,23 @@ export interface Mutant {
   /** The number of runs within which a check must find it, if the default is not enough. */
   readonly budgetRuns?: number;
   readonly equivalent?: boolean;
-  readonly conduct?: MemberConduct;
+  readonly overrides?: MemberOverrides;
   readonly client?: ClientMutation;
   readonly aim?: MutantAim;
 }
 
 /** Replaces decisions that variants can replace too. */
-export function withVariant(decisions: VariantDecisions): MemberConduct {
-  return conductOf({ decisions });
+export function withVariant(decisions: VariantDecisions): MemberOverrides {
+  return overridesOf({ decisions });
 }
 
 /** Replaces some of Raft's rules. */
-export function withRules(rules: Partial<RaftRules>): MemberConduct {
+export function withRules(rules: Partial<RaftRules>): MemberOverrides {
   const replaced: RaftRules = { ...etcdRules, ...rules };
   return () => ({ rules: replaced });
 }
 
 /** Replaces some of a member's decisions. `decisions` is called for each process. */
-export function withDecisions(decisions: () => Partial<MemberDecisions>): MemberConduct {
+export function withDecisions(decisions: () => Partial<MemberDecisions>): MemberOverrides {
   return () => ({ decisions: { ...etcdDecisions, ...decisions() } });
 }

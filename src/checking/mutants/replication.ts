@@ -37,20 +37,20 @@ export const replicationMutants: readonly Mutant[] = [
     name: 'commit-quorum-off-by-one',
     source: 'Raft paper §5.3: a majority of the servers',
     property: 'Durable Acknowledgement',
-    conduct: withRules({ quorumIndex: (raft) => indexHeldBy(raft, (voters) => Math.max(1, voters >> 1)) }),
+    overrides: withRules({ quorumIndex: (raft) => indexHeldBy(raft, (voters) => Math.max(1, voters >> 1)) }),
   },
   {
     name: 'commit-needs-all',
     source: 'Raft paper §5.3: a minority of slow servers must not matter',
     property: 'Every Client Gets Through',
-    conduct: withRules({ quorumIndex: (raft) => indexHeldBy(raft, (voters) => voters) }),
+    overrides: withRules({ quorumIndex: (raft) => indexHeldBy(raft, (voters) => voters) }),
   },
   {
     name: 'union-quorum',
     source: 'Raft paper §6: agreement needs a majority of each configuration, not one of all servers together',
     property: 'Leader Completeness',
     budgetRuns: 20_000,
-    conduct: withRules({
+    overrides: withRules({
       quorumIndex: (raft) => {
         const { incoming, outgoing } = raft.tracker.configuration.voters;
         const all = [...new Set([...incoming, ...outgoing])];
@@ -72,7 +72,7 @@ export const replicationMutants: readonly Mutant[] = [
     source: 'Raft paper §5.4.2, figure 8',
     property: 'Leader Completeness',
     budgetRuns: 30_000,
-    conduct: withRules({ mayCommit: () => true }),
+    overrides: withRules({ mayCommit: () => true }),
     aim: {
       actions: ['crash', 'partition', 'move-leader', 'cut-link'],
       asks: ['put'],
@@ -96,7 +96,7 @@ export const replicationMutants: readonly Mutant[] = [
     name: 'commits-on-a-rejection',
     source: 'Raft paper §5.3: a rejection says that the logs differ; etcd-io/raft: MsgAppResp.Reject',
     property: 'State Machine Safety',
-    conduct: withDecisions(() => ({
+    overrides: withDecisions(() => ({
       step: (raw, message) => {
         const isRejection = message.type === 'MsgAppResp' && message.reject;
         raw.step(isRejection ? { ...message, reject: false, rejectHint: 0 } : message);
@@ -107,7 +107,7 @@ export const replicationMutants: readonly Mutant[] = [
     name: 'truncates-on-a-stale-append',
     source: 'Raft paper §5.3: only conflicting entries are deleted; many implementations got this wrong',
     property: 'Log Matching',
-    conduct: withDecisions(() => ({
+    overrides: withDecisions(() => ({
       step: (raw, message) => {
         const { log } = raw.raft;
         const end = message.index + message.entries.length;
@@ -125,7 +125,7 @@ export const replicationMutants: readonly Mutant[] = [
     source: 'Raft paper, figure 2: matchIndex covers only what the message has shown to match',
     property: 'Durable Acknowledgement',
     // The last index from before the message replaced conflicting entries.
-    conduct: withDecisions(() => ({
+    overrides: withDecisions(() => ({
       step: (raw, message) => {
         const last = raw.lastIndex;
         raw.step(message);
@@ -141,13 +141,13 @@ export const replicationMutants: readonly Mutant[] = [
     name: 'acknowledges-one-entry-too-many',
     source: 'Raft paper, figure 2: matchIndex is the last entry that matches, nextIndex the one after it',
     property: 'No Panic',
-    conduct: withRules({ acknowledgedIndex: (_raft, lastNewIndex) => lastNewIndex + 1 }),
+    overrides: withRules({ acknowledgedIndex: (_raft, lastNewIndex) => lastNewIndex + 1 }),
   },
   {
     name: 'commit-beyond-the-message',
     source: 'Raft paper, figure 2: min(leaderCommit, index of last new entry); etcd-io/raft maybeAppend',
     property: 'No Panic',
-    conduct: withRules({ followerCommit: (_raft, commit) => commit }),
+    overrides: withRules({ followerCommit: (_raft, commit) => commit }),
     aim: {
       settings: { maxMessageBytes: 1 },
       actions: ['crash', 'partition', 'cut-link', 'move-leader', 'message-loss'],
@@ -157,13 +157,13 @@ export const replicationMutants: readonly Mutant[] = [
     name: 'heartbeat-with-the-whole-commit',
     source: 'etcd-io/raft: a heartbeat carries min(match, committed)',
     property: 'State Machine Safety',
-    conduct: withRules({ heartbeatCommit: (raft) => raft.log.committed }),
+    overrides: withRules({ heartbeatCommit: (raft) => raft.log.committed }),
   },
   {
     name: 'commit-index-moves-back',
     source: 'Raft paper §5.3: commitIndex increases monotonically; etcd issue 5263',
     property: 'Monotone Commit',
-    conduct: withDecisions(() => ({
+    overrides: withDecisions(() => ({
       step: (raw, message) => {
         const { log } = raw.raft;
         if (message.type === 'MsgHeartbeat' && message.term === raw.term && raw.state === 'StateFollower') {
@@ -178,13 +178,13 @@ export const replicationMutants: readonly Mutant[] = [
     name: 'takes-stale-messages',
     source: 'Raft paper §5.1: a request with a stale term number is rejected',
     property: 'Log Matching',
-    conduct: withRules({ ignoresLowerTerm: () => false }),
+    overrides: withRules({ ignoresLowerTerm: () => false }),
   },
   {
     name: 'acknowledges-before-the-fsync',
     source: 'Raft paper §5.2: persistent state before responding; Protocol-aware recovery, FAST 2018',
     property: 'Durable Acknowledgement',
-    conduct: withVariant({ waitsForFsync: () => false }),
+    overrides: withVariant({ waitsForFsync: () => false }),
     aim: { settings: { fsyncMs: 20 } },
   },
   {
@@ -192,7 +192,7 @@ export const replicationMutants: readonly Mutant[] = [
     source: 'Raft paper §7: a snapshot that is not a prefix of the log replaces the whole log',
     property: 'Log Matching',
     budgetRuns: 6000,
-    conduct: withDecisions(() => ({
+    overrides: withDecisions(() => ({
       storeSnapshot: (storage, snapshot) => {
         const from = snapshot.index + 1;
         const end = storage.lastIndex() + 1;
@@ -211,14 +211,14 @@ export const replicationMutants: readonly Mutant[] = [
     name: 'installed-index-without-data',
     source: 'etcd issue 10219 and others: a member that takes over the index of a snapshot without its state',
     property: 'Equal Hash',
-    conduct: withDecisions(() => ({ installsData: () => false })),
+    overrides: withDecisions(() => ({ installsData: () => false })),
     aim: { settings: { snapshotCount: 3, catchUpEntries: 1 }, actions: ['partition', 'crash', 'cut-link', 'pause'] },
   },
   {
     name: 'takes-old-snapshots',
     source: 'etcd-io/raft restore: a snapshot at or below the commit index is ignored',
     property: 'No Panic',
-    conduct: withRules({ takesSnapshot: () => true }),
+    overrides: withRules({ takesSnapshot: () => true }),
     aim: {
       settings: { snapshotCount: 3, catchUpEntries: 1 },
       actions: ['partition', 'crash', 'message-duplication', 'message-reordering'],
@@ -228,7 +228,7 @@ export const replicationMutants: readonly Mutant[] = [
     name: 'applied-index-saved-before-the-apply',
     source: 'etcd issue 13766 (3.5.0 to 3.5.2): a consistent index ahead of the data',
     property: 'Equal Hash',
-    conduct: withDecisions(() => ({
+    overrides: withDecisions(() => ({
       resumesAfter: (snapshotIndex, commitIndex) => Math.min(commitIndex, snapshotIndex + 2),
     })),
     aim: { actions: ['crash', 'torn-write', 'failing-disk', 'partition'] },
@@ -237,7 +237,7 @@ export const replicationMutants: readonly Mutant[] = [
     name: 'progress-stuck-in-probe',
     source: 'etcd-io/raft: a heartbeat answer ends the wait of a probe (MsgAppFlowPaused)',
     property: 'Every Member Catches Up',
-    conduct: withDecisions(() => ({
+    overrides: withDecisions(() => ({
       step: (raw, message) => {
         const peer = raw.raft.tracker.progress(message.from);
         const waits = message.type === 'MsgHeartbeatResp' && peer?.state === 'StateProbe' && peer.paused;
@@ -251,7 +251,7 @@ export const replicationMutants: readonly Mutant[] = [
     name: 'progress-stuck-in-snapshot',
     source: 'etcd-io/raft, ReportSnapshot: the leader must learn that a snapshot was lost; cockroachdb issue 10532',
     property: 'Every Member Catches Up',
-    conduct: withDecisions(() => ({ reportsLostSnapshots: () => false })),
+    overrides: withDecisions(() => ({ reportsLostSnapshots: () => false })),
     aim: {
       settings: { snapshotCount: 3, catchUpEntries: 1 },
       actions: ['message-loss', 'crash', 'partition', 'cut-link', 'failing-disk'],

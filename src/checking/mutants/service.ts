@@ -12,14 +12,14 @@ export const serviceMutants: readonly Mutant[] = [
     name: 'reads-served-locally',
     source: 'Jepsen: etcd 0.4.1 and Consul, 2014: reads from the local state',
     property: 'Linearizability',
-    conduct: withVariant({ readsLocally: () => true }),
+    overrides: withVariant({ readsLocally: () => true }),
     aim: { asks: READS },
   },
   {
     name: 'leader-reads-served-locally',
     source: 'Jepsen: etcd 0.4.1, 2014: a deposed leader answers from its own state',
     property: 'Linearizability',
-    conduct: withVariant({ readsLocally: (member) => member.role === 'leader' }),
+    overrides: withVariant({ readsLocally: (member) => member.role === 'leader' }),
     aim: { asks: READS },
   },
   {
@@ -27,14 +27,14 @@ export const serviceMutants: readonly Mutant[] = [
     source: 'Raft thesis §6.4, step 1; etcd issue 7331',
     property: 'Linearizability',
     budgetRuns: 20_000,
-    conduct: withRules({ mayAnswerReads: () => true }),
+    overrides: withRules({ mayAnswerReads: () => true }),
     aim: { asks: READS },
   },
   {
     name: 'read-confirmed-by-one-answer',
     source: 'Raft thesis §6.4, step 3: a majority must answer the heartbeat',
     property: 'Linearizability',
-    conduct: withRules({ confirmedReads: () => Number.POSITIVE_INFINITY }),
+    overrides: withRules({ confirmedReads: () => Number.POSITIVE_INFINITY }),
     aim: {
       asks: READS,
       actions: ['cut-link'],
@@ -46,7 +46,7 @@ export const serviceMutants: readonly Mutant[] = [
     source: 'etcd-io/raft ReadIndex: the context must be unique; etcd issue 9563',
     property: 'Linearizability',
     budgetRuns: 20_000,
-    conduct: withDecisions(() => ({ readContext: () => 'read' })),
+    overrides: withDecisions(() => ({ readContext: () => 'read' })),
     aim: { asks: READS, actions: ['message-reordering', 'message-duplication', 'pause', 'partition', 'cut-link'] },
   },
   {
@@ -54,7 +54,7 @@ export const serviceMutants: readonly Mutant[] = [
     source: 'Raft thesis §6.4.1: leases trust the clocks; etcd docs on ReadOnlyLeaseBased',
     property: 'Linearizability',
     budgetRuns: 6000,
-    conduct: withRules({ holdsLease: () => true }),
+    overrides: withRules({ holdsLease: () => true }),
     aim: {
       asks: READS,
       settings: { checkQuorum: true, electionTicks: 3 },
@@ -66,7 +66,7 @@ export const serviceMutants: readonly Mutant[] = [
     source: 'etcd issue 15247: a leader that was stuck does not know that it was deposed, and revokes leases',
     property: 'Lease Lives Its Time',
     budgetRuns: 10_000,
-    conduct: withDecisions(() => ({ confirmsLeadership: () => false })),
+    overrides: withDecisions(() => ({ confirmsLeadership: () => false })),
     aim: {
       asks: ['lease', 'put'],
       actions: ['pause'],
@@ -83,35 +83,35 @@ export const serviceMutants: readonly Mutant[] = [
     name: 'checkpoints-lost-on-a-leader-change',
     source: 'etcd pull request 13508: the remaining time of leases was lost although checkpoints were on',
     property: 'Lease Keeps Its Checkpoint',
-    conduct: withDecisions(() => ({ leaseCheckpointUs: CHECKPOINT_US, keepsCheckpoints: () => false })),
+    overrides: withDecisions(() => ({ leaseCheckpointUs: CHECKPOINT_US, keepsCheckpoints: () => false })),
     aim: { asks: ['idle-lease', 'put'], actions: ['move-leader', 'crash'] },
   },
   {
     name: 'lessor-never-demoted',
     source: 'etcd lease/lessor.go, Demote: only the leader may let leases expire',
     property: 'Lease Lives Its Time',
-    conduct: withDecisions(() => ({ demotesLessor: () => false, confirmsLeadership: () => false })),
+    overrides: withDecisions(() => ({ demotesLessor: () => false, confirmsLeadership: () => false })),
     aim: { asks: ['lease', 'lease', 'put'], actions: ['move-leader', 'pause', 'partition'] },
   },
   {
     name: 'watch-loses-events',
     source: 'etcd issue 15220 and others: events between two batches lost',
     property: 'Watch Reliable',
-    conduct: withDecisions(() => everyThird((response) => (response.kind === 'watch-events' ? [] : [response]))),
+    overrides: withDecisions(() => everyThird((response) => (response.kind === 'watch-events' ? [] : [response]))),
     aim: { asks: WATCHES },
   },
   {
     name: 'watch-repeats-events',
     source: 'etcd issue 11888 and others: events are sent again from the history',
     property: 'Watch Unique',
-    conduct: withDecisions(() => everyThird((response) => [response, response])),
+    overrides: withDecisions(() => everyThird((response) => [response, response])),
     aim: { asks: WATCHES },
   },
   {
     name: 'watch-reorders-events',
     source: 'etcd robustness tests: watch events come in the order of their revisions',
     property: 'Watch Ordered',
-    conduct: withDecisions(() => {
+    overrides: withDecisions(() => {
       let held: WatchResponse[] = [];
       return {
         watchResponses: (response) => {

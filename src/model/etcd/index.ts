@@ -1,6 +1,6 @@
 export type { CpuCosts, DiskConfig, EtcdVersion } from './config.js';
 export { type Prefill, prefilledState, valueBytes } from './database/prefill.js';
-export { etcdDecisions, type MemberConduct, type MemberDecisions } from './decisions.js';
+export { etcdDecisions, type MemberDecisions, type MemberOverrides } from './decisions.js';
 export { Disk } from './disk.js';
 export { refusedLearner, refusedPromotion, saveSnapshot } from './etcdctl.js';
 export type {

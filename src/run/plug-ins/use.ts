@@ -1,9 +1,9 @@
 import type { Invariant } from '../../checking/invariants/invariant.js';
 import { invariant, optionValues, type Simulator } from '../../engine/index.js';
 import type { PickerPolicy } from '../../model/client/index.js';
-import type { MemberConduct } from '../../model/etcd/index.js';
+import type { MemberOverrides } from '../../model/etcd/index.js';
 import type { DecisionName } from '../../model/etcd/variant.js';
-import { conductOf } from '../../model/etcd/variant-conduct.js';
+import { overridesOf } from '../../model/etcd/variant-overrides.js';
 import type { Fault } from '../../model/faults/index.js';
 import type { Workload } from '../../model/workload/index.js';
 import type { VariantChoice } from '../../scenario/config.js';
@@ -60,12 +60,12 @@ export class PlugInUse {
   }
 
   /** How the members behave that run this variant, and which decisions it replaces. */
-  variant({ name, options }: VariantChoice): { conduct: MemberConduct; decisions: readonly DecisionName[] } {
+  variant({ name, options }: VariantChoice): { overrides: MemberOverrides; decisions: readonly DecisionName[] } {
     const found = this.of('variant').find((each) => each.name === name);
     invariant(found !== undefined, 'a scenario must name a variant that is loaded', { name });
     const { object, guard } = found;
     const values = Object.freeze(optionValues(object.options ?? {}, options));
-    return { conduct: conductOf(guardedVariant(object, guard), values), decisions: decisionsOf(object) };
+    return { overrides: overridesOf(guardedVariant(object, guard), values), decisions: decisionsOf(object) };
   }
 
   /** The run's virtual time. */

@@ -101,7 +101,7 @@ class CheckRun {
     const client = mutant?.client;
     this.cluster = new Cluster(checkScenario(settings), `check/${seed}`, {
       observations,
-      conduct: (variant ?? mutant)?.conduct,
+      overrides: (variant ?? mutant)?.overrides,
       policyNamed: client ? mutatedPolicy(client) : (name) => this.plugIns?.balancer(name) ?? policyNamed(name),
       initialVoters: Array.from({ length: settings.voters }, (_, i) => (i + 1) as MemberId),
     });

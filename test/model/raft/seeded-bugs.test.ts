@@ -46,9 +46,9 @@ const BROKEN_CLAIMS: Readonly<Record<string, string>> = {
 };
 
 /** The mutants that decide by other rules than etcd's. */
-const ruleMutants = mutants.flatMap(({ name, conduct }) => {
+const ruleMutants = mutants.flatMap(({ name, overrides }) => {
   // Those that are written as variants need a whole member.
-  const { rules, decisions } = conduct?.() ?? {};
+  const { rules, decisions } = overrides?.() ?? {};
   return rules === undefined || decisions !== undefined ? [] : [{ name, rules }];
 });
 

@@ -59,7 +59,7 @@ describe('a faulty member is found out', () => {
     ['heartbeat-with-the-whole-commit', /past the end of the log/],
     ['second-change-while-one-is-pending', /cannot be applied/],
   ])('%s', (name, how) => {
-    const rules = mutants.find((mutant) => mutant.name === name)!.conduct!().rules!;
+    const rules = mutants.find((mutant) => mutant.name === name)!.overrides!().rules!;
     const found: string[] = [];
     for (const [voters, actions] of fc.sample(fc.tuple(fc.constantFrom(3, 5), schedule), { seed: 1, numRuns: 300 })) {
       try {
