@@ -16,9 +16,15 @@ export interface RequestRecord {
   readonly member: string | undefined;
   /** gRPC's status code, if there was no answer. */
   readonly error: string | undefined;
+  /** Undefined if it was never sent. */
+  readonly lastTried: string | undefined;
+  readonly errorText: string | undefined;
 }
 
-export function recordOf({ client, request, invokedUs, returnedUs, outcome }: Operation): RequestRecord {
+export function recordOf(
+  { client, request, invokedUs, returnedUs, outcome }: Operation,
+  lastTried: string | undefined,
+): RequestRecord {
   const failed = outcome.kind === 'error';
   return {
     client,
@@ -29,6 +35,8 @@ export function recordOf({ client, request, invokedUs, returnedUs, outcome }: Op
     returnedUs,
     member: failed ? undefined : outcome.header.member,
     error: failed ? outcome.code : undefined,
+    lastTried,
+    errorText: failed ? outcome.text : undefined,
   };
 }
 
@@ -47,6 +55,8 @@ const COLUMNS: readonly Column[] = [
   { name: 'key', type: 'text', hasGaps: true },
   { name: 'member', type: 'text', hasGaps: true },
   { name: 'error', type: 'text', hasGaps: true },
+  { name: 'last_tried', type: 'text', hasGaps: true },
+  { name: 'error_text', type: 'text', hasGaps: true },
 ];
 
 /**
@@ -60,7 +70,7 @@ export function requestTable(requests: readonly RequestRecord[], startUs: number
 }
 
 function rowOf(of: RequestRecord, startUs: number): readonly ColumnValue[] {
-  const { client, request, serializable, key, member, error } = of;
+  const { client, request, serializable, key, member, error, lastTried, errorText } = of;
   const times = [(of.invokedUs - startUs) / 1000, (of.returnedUs - of.invokedUs) / 1000];
-  return [...times, client, request, serializable, key, member, error];
+  return [...times, client, request, serializable, key, member, error, lastTried, errorText];
 }

@@ -1,5 +1,7 @@
 import { type OptionValues, optionProblems, optionValues } from '../engine/index.js';
+import { ELECTION_OPTIONS, type Election, RETRY_JITTER_RATIO } from '../model/workload/apiserver/leader-elector.js';
 import type { OPTIONS as KUBERNETES_OPTIONS } from '../model/workload/kubernetes/options.js';
+import { durationText } from '../words/duration.js';
 import { type CheckContext, checkName } from './check-context.js';
 import { checkChoice, checkOptions } from './check-options.js';
 import { namesOf } from './choices.js';
@@ -21,6 +23,23 @@ export function checkWorkload(context: CheckContext): void {
   checkEnd(context, { isEndless: isEndless?.(values) ?? false, hasCount: 'count' in declared });
   checkValueSize(context, values['valueSizeBytes']);
   if (kind === 'kubernetes') checkApiserverNumbers(context, values);
+  if (Object.keys(ELECTION_OPTIONS).every((key) => key in declared)) checkElection(context, values as Election);
+}
+
+/** Source: client-go/tools/leaderelection (NewLeaderElector). */
+function checkElection({ add }: CheckContext, election: Election): void {
+  const { leaderElectLeaseDurationUs: leaseUs, leaderElectRenewDeadlineUs: deadlineUs } = election;
+  const leastUs = RETRY_JITTER_RATIO * election.leaderElectRetryPeriodUs;
+  if (deadlineUs > leastUs && deadlineUs < leaseUs) return;
+  const expected =
+    deadlineUs >= leaseUs
+      ? `less than leader-elect-lease-duration (${durationText(leaseUs)})`
+      : `more than ${RETRY_JITTER_RATIO} times leader-elect-retry-period (${durationText(leastUs)})`;
+  add({
+    path: ['workload', 'leader-elect-renew-deadline'],
+    message: `expected ${expected}, found ${durationText(deadlineUs)}`,
+    hint: 'the controller manager and the scheduler would not start; change the three durations together',
+  });
 }
 
 function checkApiserverNumbers({ file, add, isBroken }: CheckContext, values: Readonly<Record<string, unknown>>): void {

@@ -1,6 +1,6 @@
+import { checkEndpoints, checkKeepalive } from './check-client.js';
 import { checkCluster } from './check-cluster.js';
 import { type AssertionProblem, checkContext, type FileProblem } from './check-context.js';
-import { checkEndpoints } from './check-endpoints.js';
 import { checkFaults, checkQuorum } from './check-faults.js';
 import { checkNetwork } from './check-network.js';
 import { checkRestarts } from './check-restarts.js';
@@ -10,6 +10,7 @@ import { checkWarmUp, checkWorkload } from './check-workload.js';
 import { type Choices, SHIPPED_CHOICES } from './choices.js';
 import { inCurrentForm } from './earlier-form.js';
 import { type Problem, problemOf } from './issues.js';
+import { withPatchesApart } from './releases.js';
 import { readSections, type ScenarioFile } from './schema.js';
 
 export interface Checks {
@@ -30,7 +31,7 @@ export function checkData(
   written: unknown,
   { choices = SHIPPED_CHOICES, fileProblem, assertionProblem }: Checks,
 ): CheckedData {
-  const data = inCurrentForm(written, choices.workloads);
+  const data = withPatchesApart(inCurrentForm(written, choices.workloads));
   const reading = readSections(data);
   const problems = reading.problems.map((problem) => problemOf(problem, data));
   if (reading.valid === undefined) return { problems, file: undefined };
@@ -38,6 +39,7 @@ export function checkData(
   checkCluster(context);
   checkNetwork(context);
   checkEndpoints(context);
+  checkKeepalive(context);
   checkWorkload(context);
   checkFaults(context);
   checkQuorum(context);

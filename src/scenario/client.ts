@@ -1,7 +1,8 @@
-import type { BalancerChoice, NamedOptions, OptionValues } from '../engine/index.js';
+import type { BalancerChoice, NamedOptions } from '../engine/index.js';
 import { balancers } from '../model/client/balancers/index.js';
 import { cpuTime, derived, duration, keyOf, map, positiveDuration, ratio, wholeNumber } from './declare.js';
 import { distribution } from './distribution.js';
+import { patch, version } from './releases.js';
 
 /** The name of one of several choices: those that ship are offered, and plug-ins may add others. */
 export function choiceOf(choices: readonly NamedOptions[]) {
@@ -52,12 +53,19 @@ export const CLIENT = {
   balancer: keyOf(BALANCER)('which member a call goes to: a name, a file of your own, or a map of name and options', {
     default: 'round-robin',
   }),
+  version: version('the release of clientv3, with or without its patch', {
+    optional: "Kubernetes', or else the cluster's",
+  }),
+  patch,
   endpoints: keyOf(ENDPOINTS)("the members that clients connect to, as in kube-apiserver's --etcd-servers", {
     optional: 'all members; if stacked, only the local one',
   }),
   'request-timeout': duration('deadline of a call; 0s: none', { default: '0s' }),
   'dial-timeout': positiveDuration('timeout for establishing a connection', { default: '20s' }),
-  'keepalive-time': duration('interval between keepalive pings on an idle connection; 0s: none', { default: '0s' }),
+  'keepalive-time': duration(
+    'interval between keepalive pings on an idle connection, at least 10s; 0s: none, but API servers have 30s, with a timeout of 10s',
+    { default: '0s' },
+  ),
   'keepalive-timeout': positiveDuration('timeout for the response to a keepalive ping', { default: '20s' }),
   'call-cpu': cpuTime('CPU time of one call', { default: '42us' }),
   'loop-cpu': cpuTime("CPU time of waking a connection's reader or writer", { default: '14us' }),
@@ -72,12 +80,10 @@ export const CLIENT = {
     {
       // Source: clientv3/options.go: defaultUnaryMaxRetries, defaultBackoffWaitBetween, defaultBackoffJitterFraction.
       attempts: wholeNumber('maximum number of attempts', { min: 1, max: 1e6, default: 100 }),
-      backoff: duration('backoff after each round over all members', { default: '25ms' }),
+      backoff: duration('backoff whenever a quorum of the endpoints has been tried', { default: '25ms' }),
       jitter: ratio('jitter of the backoff', { default: 0.1 }),
     },
     { default: {} },
   ),
   hedging: keyOf(HEDGING)('hedged reads, which clientv3 does not have: off, or a map', { default: 'off' }),
 } as const;
-
-export type ClientFile = OptionValues<typeof CLIENT>;

@@ -1,4 +1,5 @@
 import { type MapType, NAME_PATTERN, type OptionDeclaration, type OptionType } from '../engine/index.js';
+import { FULL_RELEASE, RELEASES } from './releases.js';
 import { SCENARIO } from './schema.js';
 
 type Json = Readonly<Record<string, unknown>>;
@@ -49,8 +50,10 @@ function typeJson(of: OptionType): Json {
       };
     case 'flag':
       return { type: 'boolean' };
-    case 'one-of':
-      return { enum: of.words.flatMap((word) => (/^[\d.]+$/.test(word) ? [word, Number(word)] : [word])) };
+    case 'one-of': {
+      const words = { enum: of.words.flatMap((word) => (/^[\d.]+$/.test(word) ? [word, Number(word)] : [word])) };
+      return of.words === RELEASES ? { anyOf: [words, { type: 'string', pattern: FULL_RELEASE.source }] } : words;
+    }
     case 'weights':
       return { anyOf: [{ enum: of.words }, typeJson(weights(of.words))] };
     case 'name':

@@ -1,13 +1,14 @@
 import { optionValues } from '../engine/index.js';
 import type { ClientConfig } from '../model/client/config.js';
+import { clientRelease, MIN_KEEPALIVE_US } from '../model/client/release.js';
 import type { EtcdVersion, RaftSettings, ReleaseConfig, TlsRoundTrips } from '../model/etcd/config.js';
 import { type Prefill, prefillOf } from '../model/etcd/database/prefill.js';
 import { STOCK_ETCD } from '../model/etcd/variant.js';
 import type { FaultConfig } from '../model/faults/config.js';
 import type { WorkloadConfig } from '../model/workload/config.js';
+import { workloads } from '../model/workload/index.js';
 import { OPTIONS as KUBERNETES } from '../model/workload/kubernetes/options.js';
 import { USUALLY_FREE, usualObjects } from '../model/workload/kubernetes/usual-objects.js';
-import type { ClientFile } from './client.js';
 import { type ClusterFile, CPU, type MemberFile, RAFT, type RaftFile } from './cluster.js';
 import type { ClusterConfig, MemberSetting, ResolvedScenario, SweepConfig } from './config.js';
 import { COSTS_BY_VERSION, RAFT_BY_VERSION } from './etcd-defaults.js';
@@ -27,7 +28,7 @@ export function resolve(file: ScenarioFile, sweep: Omit<SweepConfig, 'replicatio
     seed: file.seed,
     cluster,
     network: resolveNetwork(file.network, cluster, file.cluster.members),
-    client: resolveClient(file.client, file.cluster.tls),
+    client: resolveClient(file),
     workload: file.workload,
     faults: file.faults.map(resolveFault),
     stop: { whenDone: file.stop.whenDone, afterUs: file.stop.afterUs ?? DEFAULT_STOP_US },
@@ -133,9 +134,18 @@ function roundTripsOf({ clients, members }: ClusterFile['tls']): TlsRoundTrips |
   return { clients: TLS_ROUND_TRIPS[clients], members: TLS_ROUND_TRIPS[members] };
 }
 
-function resolveClient({ retry, ...settings }: ClientFile, { clients }: ClusterFile['tls']): ClientConfig {
+function resolveClient({ client, cluster, workload }: ScenarioFile): ClientConfig {
+  const { retry, version, patch, ...settings } = client;
   const { attempts, backoffUs, jitter } = retry;
-  return { ...settings, tlsRoundTrips: TLS_ROUND_TRIPS[clients], retry: { attempts, backoffUs, jitterRatio: jitter } };
+  const { clientVersion, options = {} } = workloads.find(({ kind }) => kind === workload.kind) ?? {};
+  const usual = clientVersion?.(optionValues(options, workload.options)) ?? cluster;
+  return {
+    ...settings,
+    release: version === undefined ? clientRelease(usual.version, patch ?? usual.patch) : clientRelease(version, patch),
+    keepaliveTimeUs: settings.keepaliveTimeUs && Math.max(settings.keepaliveTimeUs, MIN_KEEPALIVE_US),
+    tlsRoundTrips: TLS_ROUND_TRIPS[cluster.tls.clients],
+    retry: { attempts, backoffUs, jitterRatio: jitter },
+  };
 }
 
 function resolveFault({ atUs, everyUs = 0, forUs = 0, ...fault }: FaultFile): FaultConfig {

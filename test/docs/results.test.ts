@@ -55,7 +55,7 @@ describe('docs/guides/experiments.md', () => {
     const { exitCode } = await inShell(`cd ${folder} && $ETCDSIM run hello --out results/requests --requests`);
     expect(exitCode).toBe(0);
     // The first request got its answer.
-    expect(rowsOf('results/requests/requests.csv')[1]).toEqual([...exampleRow('Single requests').slice(0, -1), '']);
+    expect(rowsOf('results/requests/requests.csv')[1]).toEqual(exampleRow('Single requests').with(-3, '').with(-1, ''));
   });
 
   test('DuckDB gives one row per delay and one column per balancer', async () => {

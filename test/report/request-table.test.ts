@@ -38,7 +38,12 @@ describe('the requests of a run', () => {
     const { rows } = await requestsOf('--set', 'client.request-timeout=1s', '--set', `faults=${faults}`);
     const failed = rows.filter(({ error }) => error !== '');
     expect(failed.length).toBeGreaterThan(0);
-    expect(failed[0]).toMatchObject({ error: 'DeadlineExceeded', member: '' });
+    expect(failed[0]).toMatchObject({
+      error: 'DeadlineExceeded',
+      member: '',
+      last_tried: 'm2',
+      error_text: 'context deadline exceeded',
+    });
   });
 
   it('need a folder', async () => {

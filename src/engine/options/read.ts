@@ -116,7 +116,8 @@ function readFlag(value: unknown): Reading<boolean> {
 function readWord(value: unknown, words: readonly string[]): Reading<string> {
   const said = typeof value === 'number' ? (words.find((word) => Number(word) === value) ?? String(value)) : value;
   if (typeof said === 'string' && words.includes(said)) return { ok: true, value: said };
-  const close = typeof said === 'string' ? nearest(said, words) : undefined;
+  // Of releases that are spelled equally alike, the newest is the best guess.
+  const close = typeof said === 'string' ? nearest(said, /^v?\d/.test(said) ? words.toReversed() : words) : undefined;
   return {
     ok: false,
     expected: words.length === 1 ? `"${words[0]}"` : `one of ${words.join(', ')}`,

@@ -36,7 +36,7 @@ export const ETCD_ERRORS = {
   leaseNotFound: error('NotFound', 'etcdserver: requested lease not found'),
   leaseExists: error('FailedPrecondition', 'etcdserver: lease already exists'),
   notPrimary: error('Unknown', 'not a primary lessor'),
-  /** What a learner does not answer. From 3.6 on, clients do not repeat such a call. */
+  /** What a learner does not answer. Whether a client repeats the call depends on its release and on this code. */
   notForLearner: error('FailedPrecondition', 'etcdserver: rpc not supported for learner'),
   notForLearnerBefore3_6: error('Unavailable', 'etcdserver: rpc not supported for learner'),
   peerExists: error('FailedPrecondition', 'etcdserver: Peer URLs already exists'),

@@ -36,6 +36,8 @@ export interface ChannelCall {
   readonly trace?: number | undefined;
   /** For a copy of a hedged call: the endpoints of the earlier copies, which it avoids. Its own is added. */
   readonly used?: string[];
+  /** The channel notes here where it has sent the call. */
+  readonly route?: { sentTo: string | undefined } | undefined;
 }
 
 export interface ChannelParts {
@@ -114,7 +116,7 @@ export class Channel {
 
   /** Sends a unary call over the subconnection that the picker chooses. */
   call(
-    { request, deadlineUs, trace, used }: ChannelCall,
+    { request, deadlineUs, trace, used, route }: ChannelCall,
     done: (outcome: Outcome) => void,
     attempt: Attempt = { placed: undefined },
   ): Attempt {
@@ -128,6 +130,7 @@ export class Channel {
         if (used !== undefined) placed = this.avoiding(used, placed);
         const { subconnection } = placed;
         attempt.placed = placed;
+        if (route !== undefined) route.sentTo = subconnection.endpoint;
         if (trace !== undefined) this.parts.requests?.sent(trace, subconnection.endpoint);
         subconnection.call({ kind: 'call', id, request, deadlineUs, trace }, (outcome) => {
           attempt.placed = undefined;

@@ -62,6 +62,10 @@ export class ClientProgram {
     this.connectCpuUs = sampler(config.connectCpu, simulator.streams.stream(`client/${name}/connect`));
   }
 
+  get config(): ClientConfig {
+    return this.parts.config;
+  }
+
   /** Names of the members that it knows, in the order of its configuration. */
   get endpoints(): readonly string[] {
     return this.endpointNames;
@@ -192,6 +196,7 @@ export class ClientProgram {
       },
       endpoints,
       options,
+      startsUniformly: this.parts.config.release?.startsUniformly,
       stream: (purpose) => simulator.streams.stream(`${prefix}/${purpose}`),
       after: (delayUs, run) => simulator.schedule(delayUs, run, undefined),
       askStatus: (endpoint, timeoutUs, done) => {

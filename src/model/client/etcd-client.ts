@@ -1,10 +1,18 @@
 import { NO_TIMER, type Program, type Simulator, type Stream, type Timer } from '../../engine/index.js';
-import { CLIENT_ERRORS, type ErrorResponse, type LeaseResponse, type Outcome, type Request } from '../api/index.js';
+import {
+  CLIENT_ERRORS,
+  type ErrorResponse,
+  ETCD_ERRORS,
+  type LeaseResponse,
+  type Outcome,
+  type Request,
+} from '../api/index.js';
 import type { Attempt, Channel } from './channel.js';
 import type { ClientConfig } from './config.js';
 import type { ClientPublishers } from './events.js';
 import { HedgedCall, mayHedge } from './hedged-call.js';
 import { type KeepAliveHandlers, LeaseStream, type Renewal } from './lease-stream.js';
+import { CLIENT_3_4_23 } from './release.js';
 import { type WatchHandlers, type WatchOptions, WatchStream } from './watch-stream.js';
 
 /** A call with all its attempts. */
@@ -23,7 +31,7 @@ interface Call {
   /** Result of the last attempt. */
   outcome: Outcome | undefined;
   /** The member that it was last sent to. */
-  sentTo: string | undefined;
+  readonly route: { sentTo: string | undefined };
 }
 
 interface EtcdClientParts {
@@ -37,6 +45,9 @@ interface EtcdClientParts {
 
 /**
  * An etcd client (clientv3): one channel, the retry rules, deadlines, watches, leases.
+ *
+ * Model: a client sends requests of any size, as if `MaxCallSendMsgSize` had been raised with the members' `--max-request-bytes`. With
+ * clientv3's default of 2 MiB, every put of 3 MiB fails on members that accept 10 MiB; here none does.
  *
  * Source: etcd clientv3/retry.go, retry_interceptor.go, v3.4.
  */
@@ -74,7 +85,7 @@ export class EtcdClient {
   /**
    * Sends one unary call. `done` is called once, with a response or an error.
    *
-   * Reads that end with Unavailable are tried again, writes only if they certainly had no effect: see `mayRetry`.
+   * Reads that end with Unavailable are tried again, writes only if they certainly had no effect: see `isSafeRetry`.
    *
    * @param timeoutUs deadline from now; 0 = none; if left out, the client's own
    */
@@ -129,7 +140,7 @@ export class EtcdClient {
       over: false,
       attempt: undefined,
       outcome: undefined,
-      sentTo: undefined,
+      route: { sentTo: undefined },
       trace: this.parts.publish.requests?.issued(this.name, request),
     };
   }
@@ -149,10 +160,10 @@ export class EtcdClient {
           const traced = new WeakSet<Call>();
           opened((call) => {
             const trace = traced.has(call) ? undefined : call.trace;
-            call.sentTo = subconnection.endpoint;
+            call.route.sentTo = subconnection.endpoint;
             if (trace !== undefined) {
               traced.add(call);
-              publish.requests!.sent(trace, call.sentTo);
+              publish.requests!.sent(trace, call.route.sentTo);
             }
             subconnection.send({ kind: 'lease-send', id, request: call.request, trace });
           });
@@ -182,7 +193,7 @@ export class EtcdClient {
     const outcome = call.outcome!;
     const { simulator, channel, config } = this.parts;
     const { attempts, backoffUs, jitterRatio } = config.retry;
-    if (outcome.kind !== 'error' || call.attempts >= attempts || !mayRetry(call.request, outcome)) {
+    if (outcome.kind !== 'error' || call.attempts >= attempts || !this.mayRetry(call.request, outcome)) {
       this.end(call, outcome);
       return;
     }
@@ -192,6 +203,15 @@ export class EtcdClient {
     const delayUs = waits ? Math.round(backoffUs * (1 + jitterRatio * (2 * this.backoff.uniform() - 1))) : 0;
     simulator.schedule(delayUs, this.attempt, call);
   };
+
+  /** A client recognises a learner's refusal only with the code of its own release. Source: retry_interceptor.go (isSafeRetry). */
+  private mayRetry(request: Request, error: ErrorResponse): boolean {
+    if (error.text !== ETCD_ERRORS.notForLearner.text) return isSafeRetry(request, error);
+    const { config, channel } = this.parts;
+    const { learnerCode, retriesAtLearners } = config.release ?? CLIENT_3_4_23;
+    if (error.code !== learnerCode) return false;
+    return (retriesAtLearners && channel.endpoints.length > 1) || isSafeRetry(request, error);
+  }
 
   private readonly onDeadline = (call: Call): void => {
     if (call.over) return;
@@ -211,6 +231,7 @@ export class EtcdClient {
       kind: 'operation-ended',
       atUs: nowUs,
       operation: { client: this.name, request, invokedUs, returnedUs: nowUs, outcome },
+      sentTo: call.route.sentTo,
     });
     call.done(outcome);
   }
@@ -227,7 +248,7 @@ export class EtcdClient {
  *
  * Source: clientv3 retry.go (withRetryPolicy, isSafeRetryImmutableRPC, isSafeRetryMutableRPC), retry_interceptor.go (isContextError).
  */
-function mayRetry(request: Request, { code, text }: ErrorResponse): boolean {
+function isSafeRetry(request: Request, { code, text }: ErrorResponse): boolean {
   if (code === 'DeadlineExceeded') return true;
   const isUnrepeatable = UNREPEATABLE.has(request.kind) || (request.kind === 'range' && request.streamed === true);
   return code === 'Unavailable' && (!isUnrepeatable || SURELY_NOT_SENT.has(text));

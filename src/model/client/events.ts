@@ -9,8 +9,8 @@ export interface Operation {
   readonly outcome: Outcome;
 }
 
-export type ClientEvent = { readonly atUs: number } & (
-  | { readonly kind: 'operation-ended'; readonly operation: Operation }
+export type ClientEvent = { readonly atUs: number } /** `sentTo` is the member of the last attempt that was sent. */ & (
+  | { readonly kind: 'operation-ended'; readonly operation: Operation; readonly sentTo?: string | undefined }
   | { readonly kind: 'hedge-sent' }
   | { readonly kind: 'hedge-won' }
   /** The balancer ended its program. */

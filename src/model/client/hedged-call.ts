@@ -51,7 +51,7 @@ export class HedgedCall {
 
   private readonly send = (): void => {
     const { simulator, channel, policy, publish } = this.parts;
-    const { request, deadlineUs, trace } = this.call;
+    const { request, deadlineUs, trace, route } = this.call;
     const isHedge = this.sent++ > 0;
     simulator.cancel(this.timer);
     if (this.sent < policy.attempts) this.timer = simulator.startTimer(policy.delayUs, this.send, undefined);
@@ -59,7 +59,7 @@ export class HedgedCall {
     const attempt: Attempt = { placed: undefined };
     // The channel may refuse the copy before `call` returns.
     this.open.add(attempt);
-    const copy = { request, deadlineUs, trace: isHedge ? undefined : trace, used: this.used };
+    const copy = { request, deadlineUs, trace: isHedge ? undefined : trace, used: this.used, route };
     channel.call(copy, (outcome) => this.ended(attempt, outcome, isHedge), attempt);
   };
 

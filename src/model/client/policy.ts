@@ -73,6 +73,8 @@ export interface PolicyEnv<Declared extends OptionDeclarations = OptionDeclarati
   readonly endpoints: readonly string[];
   /** Values of the declared options, as numbers without units and with defaults filled in. */
   readonly options: OptionValues<Declared>;
+  /** Of the client's release, for the balancers that ship. Undefined: false. */
+  readonly startsUniformly?: boolean | undefined;
   /** The policy's own random stream for that purpose. */
   stream(purpose: string): Stream;
   after(delayUs: number, run: () => void): void;

@@ -1,6 +1,6 @@
 import { optionValues, valueName } from '../../engine/index.js';
+import { ETCD_KEEPALIVE } from '../../model/workload/apiserver/client-settings.js';
 import { workloads } from '../../model/workload/index.js';
-import { ETCD_KEEPALIVE } from '../../model/workload/kubernetes/timing.js';
 import { asSettings, type Changes } from '../../scenario/change.js';
 import {
   type Choices,

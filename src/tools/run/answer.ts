@@ -27,7 +27,7 @@ async function observer(order: RunOrder): Promise<Observer<Promise<RunAnswer>>> 
     const requests: RequestRecord[] | undefined = order.requests ? [] : undefined;
     if (requests !== undefined) {
       observations.subscribe('clients', (event) => {
-        if (event.kind === 'operation-ended') requests.push(recordOf(event.operation));
+        if (event.kind === 'operation-ended') requests.push(recordOf(event.operation, event.sentTo));
       });
     }
     return async (output) => {

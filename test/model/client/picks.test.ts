@@ -41,9 +41,12 @@ describe('round robin', () => {
   });
 
   test.each(SEEDS)(
-    'starts at the first of three members more often than at the others: 0.59, 0.20, 0.20 (seed %i)',
+    'starts at the first of three members more often than at the others: 0.59, 0.20, 0.20 in 3.4.23 (seed %i)',
     (seed) => {
-      const cluster = TestCluster.settled({ seed, cluster: { 'client-cpu': { cores: 64, wake: '0us' } } });
+      const cluster = TestCluster.settled({
+        seed,
+        cluster: { version: '3.4', patch: 23, 'client-cpu': { cores: 64, wake: '0us' } },
+      });
       const program = cluster.cluster.programs[0]!;
       const first = new Map<string, number>();
       const clients = Array.from({ length: 600 }, (_, i) => program.newClient(`c${i}`));

@@ -75,6 +75,7 @@ export function runOnConstantEtcd<Declared extends OptionDeclarations>(
     name: `apiserver${i + 1}`,
     program: new Program(cpu),
     endpoints: ['m1', 'm2', 'm3'],
+    config: {},
     newClient: (name: string) => etcd.newClient(`apiserver${i + 1}/${name}`),
   }));
   const env: WorkloadEnv = {

@@ -13,10 +13,10 @@ workload: { kind: kubernetes, nodes: 40 }
 stop: { after: 34s }
 `;
 
-function run(set: Record<string, string>) {
+function run(set: Record<string, string>, replication = 0) {
   const observations = new Observations();
   const log = new RequestLog(observations, 'kubernetes');
-  const { result, startUs, endUs } = runScenario(resolved(CLUSTER, set), { ...OPTIONS, observations });
+  const { result, startUs, endUs } = runScenario(resolved(CLUSTER, set), { ...OPTIONS, replication, observations });
   const calls = log.requests(endUs);
   const sentIn = (fromSec: number, toSec: number): readonly SeenRequest[] =>
     calls.filter(({ sentUs }) => sentUs >= startUs + 1e6 * fromSec && sentUs < startUs + 1e6 * toSec);
@@ -40,7 +40,13 @@ describe('the constructed steady state of a Kubernetes cluster', () => {
       // The timers of a kubelet move a call by up to 10 s, so counts vary no more than those of random arrivals.
       expect(Math.abs(early! - late!), kind).toBeLessThanOrEqual(Math.max(2 * Math.sqrt(late!), 2));
     }
-    expect(waitingOf(first)!.medianMs / waitingOf(later)!.medianMs).toBeCloseTo(1, 0.5);
+    // The median of 3 s depends on which calls round robin happens to send to the leader, so two runs are pooled.
+    const other = run(set, 1).sentIn;
+    const [early, late] = [
+      [...first, ...other(0, 3)],
+      [...later, ...other(30, 33)],
+    ];
+    expect(waitingOf(early)!.medianMs / waitingOf(late)!.medianMs).toBeCloseTo(1, 0.5);
   });
 
   it('writes the status of nodes from the first second on', () => {

@@ -1,3 +1,4 @@
+import type { Stream } from '../../../engine/index.js';
 import type { PickableSubconnection, PickerPolicy, PickResult, PolicyEnv } from '../policy.js';
 
 const GO_MAP_BUCKET = 8;
@@ -17,20 +18,22 @@ export const roundRobin: PickerPolicy = {
 };
 
 /**
- * Returns a function that picks the ready subconnections in turn, in the order of the endpoints, from a random one on.
- *
- * In a Go program, the subconnections pass through two maps. A Go map of up to 8 entries is one bucket of 8 places, and
+ * In clientv3's own round robin, the subconnections pass through two maps. A Go map of up to 8 entries is one bucket of 8 places, and
  * iteration starts at a random place. So the first endpoint comes first more often (0.59, 0.20, 0.20 of three).
  */
+function startAfterMaps(count: number, draws: Stream): number {
+  let start = 0;
+  for (let map = 0; map < 2; map++) {
+    const place = draws.below(Math.max(count, GO_MAP_BUCKET));
+    if (place < count) start += place;
+  }
+  return start % count;
+}
+
+/** Returns a function that picks the ready subconnections in turn, in the order of the endpoints, from a random one on. */
 export function rotation(ready: readonly PickableSubconnection[], env: PolicyEnv): () => PickResult {
   const draws = env.stream('order');
-  const places = Math.max(ready.length, GO_MAP_BUCKET);
-  let next = 0;
-  for (let map = 0; map < 2; map++) {
-    const place = draws.below(places);
-    if (place < ready.length) next += place;
-  }
-  next %= ready.length;
+  let next = env.startsUniformly ? draws.below(ready.length) : startAfterMaps(ready.length, draws);
   const results = ready.map((subconnection): PickResult => ({ kind: 'complete', subconnection }));
   return () => {
     const result = results[next]!;

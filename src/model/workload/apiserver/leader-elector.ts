@@ -1,4 +1,4 @@
-import { type Process, type Stream, sleep } from '../../../engine/index.js';
+import { type OptionValues, type Process, type Stream, sleep } from '../../../engine/index.js';
 import type { Answer, ApiObject } from './api-call.js';
 import { ApiClient, type CallObserver } from './api-client.js';
 import type { Apiserver } from './apiserver.js';
@@ -7,13 +7,32 @@ import type { Lease } from './recording.js';
 import { keyOf } from './resource-keys.js';
 
 /** Leader election of the controller manager and the scheduler. Source: client-go and component-base's defaults. */
-const ELECTION = {
-  leaseUs: 15_000_000,
-  renewDeadlineUs: 10_000_000,
-  retryUs: 2_000_000,
-  /** A component that waits for the lease waits up to this much longer between two tries. */
-  retryJitterRatio: 1.2,
+export const ELECTION_OPTIONS = {
+  'leader-elect-lease-duration': {
+    type: 'duration',
+    min: '1s',
+    default: '15s',
+    help: 'how long a standby controller manager or scheduler waits for a renewal before it takes over',
+  },
+  'leader-elect-renew-deadline': {
+    type: 'duration',
+    min: '100ms',
+    default: '10s',
+    help: 'how long the active one tries to renew its lease before it exits',
+  },
+  'leader-elect-retry-period': {
+    type: 'duration',
+    min: '10ms',
+    default: '2s',
+    help: 'time between two attempts to renew or acquire the lease',
+  },
 } as const;
+
+export type Election = OptionValues<typeof ELECTION_OPTIONS>;
+
+/** A component that waits for the lease waits up to this much longer between two tries. */
+export const RETRY_JITTER_RATIO = 1.2;
+const MIN_CALL_US = 1_000_000;
 
 interface LeaseState {
   /** Empty if the lease was given back. */
@@ -24,6 +43,7 @@ interface LeaderElectorParts extends Lease {
   /** The process that wants to hold the lease. Its name is unique among all processes that ever did. */
   readonly machine: Machine;
   readonly apiserver: () => Apiserver;
+  readonly election: Election;
   readonly record: CallObserver;
   /** Whether it tries to give back a lease that it could not renew. */
   readonly releases?: boolean;
@@ -32,10 +52,13 @@ interface LeaderElectorParts extends Lease {
 /**
  * One process's part in the election of a leader among the processes of a component.
  *
- * It trusts only its own clock: a lease has expired when it has not changed for 15 s. Source: client-go/tools/leaderelection.
+ * It trusts only its own clock: a lease has expired when it has not changed for its duration. Source: client-go/tools/leaderelection.
  */
 export class LeaderElector {
   private readonly parts: LeaderElectorParts;
+  private readonly leaseUs: number;
+  private readonly renewDeadlineUs: number;
+  private readonly retryUs: number;
   /** Renewals have a client of their own, so nothing else delays them. */
   private client: ApiClient;
   /** Draws the pauses between two tries to get the lease. */
@@ -44,7 +67,10 @@ export class LeaderElector {
   private observed = { revision: 0, holder: 'unknown', atUs: 0 };
 
   constructor(parts: LeaderElectorParts) {
-    const { machine } = parts;
+    const { machine, election } = parts;
+    this.leaseUs = election.leaderElectLeaseDurationUs;
+    this.renewDeadlineUs = election.leaderElectRenewDeadlineUs;
+    this.retryUs = election.leaderElectRetryPeriodUs;
     this.parts = parts;
     this.client = this.newClient('standby');
     this.pauses = machine.simulator.streams.stream(`workload/kubernetes/${machine.name}/election`);
@@ -61,15 +87,15 @@ export class LeaderElector {
   *acquire(): Process {
     const { simulator } = this.client;
     while (!(yield* this.acquireOrRenew(Number.POSITIVE_INFINITY))) {
-      yield* sleep(simulator, Math.round(ELECTION.retryUs * (1 + ELECTION.retryJitterRatio * this.pauses.uniform())));
+      yield* sleep(simulator, Math.round(this.retryUs * (1 + RETRY_JITTER_RATIO * this.pauses.uniform())));
     }
   }
 
-  /** Renews the lease every 2 s, and ends when this has not succeeded for 10 s. */
+  /** Renews the lease once per retry period, and ends when this has not succeeded by the renew deadline. */
   *hold(): Process {
     const { simulator } = this.client;
     this.client = this.newClient('lease-holder');
-    while (yield* this.renew()) yield* sleep(simulator, ELECTION.retryUs);
+    while (yield* this.renew()) yield* sleep(simulator, this.retryUs);
   }
 
   /** What a process does between losing the lease and its exit: it may try to empty it, so that the next one need not wait. */
@@ -77,11 +103,15 @@ export class LeaderElector {
     if (!this.parts.releases) return;
     const { client } = this;
     const { machine, name, sizeBytes } = this.parts;
-    const { leaseCallUs } = client.apiserver.release;
+    const { leaseCallUs } = this;
     const present = yield* client.call((call) => call.get('leases', name), leaseCallUs);
     if (present.kind !== 'ok' || this.observed.holder !== machine.name) return;
     const change = { seen: present.object.modRevision, change: () => ({ holder: '' }), sizeOf: () => sizeBytes };
     yield* client.call((call) => call.update<LeaseState>('leases', name, change), leaseCallUs);
+  }
+
+  private get leaseCallUs(): number {
+    return Math.max(MIN_CALL_US, Math.round(this.client.apiserver.release.leaseCallRatio * this.renewDeadlineUs));
   }
 
   private newClient(caller: 'standby' | 'lease-holder'): ApiClient {
@@ -89,15 +119,15 @@ export class LeaderElector {
     return new ApiClient({ simulator: machine.simulator, caller, record, machine, apiserver });
   }
 
-  /** Tries again every 2 s. Ticks that pass during a try are skipped. Source: wait.PollImmediateUntil. */
+  /** Tries again once per retry period. Ticks that pass during a try are skipped. Source: wait.PollImmediateUntil. */
   private *renew(): Process<boolean> {
     const { simulator } = this.client;
     const startUs = simulator.nowUs;
-    const deadlineUs = startUs + ELECTION.renewDeadlineUs;
+    const deadlineUs = startUs + this.renewDeadlineUs;
     for (;;) {
       if (yield* this.acquireOrRenew(deadlineUs)) return true;
-      const ticks = Math.floor((simulator.nowUs - startUs) / ELECTION.retryUs) + 1;
-      const nextUs = startUs + ticks * ELECTION.retryUs;
+      const ticks = Math.floor((simulator.nowUs - startUs) / this.retryUs) + 1;
+      const nextUs = startUs + ticks * this.retryUs;
       yield* sleep(simulator, Math.max(Math.min(nextUs, deadlineUs) - simulator.nowUs, 0));
       if (simulator.nowUs >= deadlineUs) return false;
     }
@@ -109,14 +139,14 @@ export class LeaderElector {
     const { machine, name, sizeBytes } = this.parts;
     const identity = machine.name;
     // Each call has a limit, even while the process only waits for the lease.
-    const patienceUs = (): number => Math.min(deadlineUs - simulator.nowUs, client.apiserver.release.leaseCallUs);
+    const patienceUs = (): number => Math.min(deadlineUs - simulator.nowUs, this.leaseCallUs);
     const state: LeaseState = { holder: identity };
     const write = (seen: number): Process<Answer> => {
       const change = { seen, change: () => state, sizeOf: () => sizeBytes };
       return client.call((call) => call.update<LeaseState>('leases', name, change), patienceUs());
     };
     const known = this.observed;
-    const isValid = known.holder === identity && simulator.nowUs - known.atUs < ELECTION.leaseUs;
+    const isValid = known.holder === identity && simulator.nowUs - known.atUs < this.leaseUs;
     if (client.apiserver.release.renewsWithoutGet && isValid && known.revision > 0) {
       if (this.took(yield* write(known.revision))) return true;
     }
@@ -131,7 +161,7 @@ export class LeaderElector {
       this.observed = { revision: modRevision, holder, atUs: simulator.nowUs };
     }
     const { holder, atUs } = this.observed;
-    if (holder !== identity && holder !== '' && simulator.nowUs - atUs < ELECTION.leaseUs) return false;
+    if (holder !== identity && holder !== '' && simulator.nowUs - atUs < this.leaseUs) return false;
     return this.took(yield* write(modRevision));
   }
 

@@ -14,6 +14,8 @@ import { CPU, CPU_1_34 } from './timing.js';
  */
 export interface Release {
   readonly name: string;
+  /** The release of clientv3 that it is built with. Source: go.mod. */
+  readonly client: { readonly version: string; readonly patch?: number };
   /** What the programs do when they start, and the apiserver's etcd clients. */
   readonly recording: Recording;
   readonly cpu: typeof CPU;
@@ -73,11 +75,11 @@ export interface Release {
   /** Whether leaders renew their lease without reading it first. Source: client-go/tools/leaderelection/leaderelection.go. */
   readonly renewsWithoutGet: boolean;
   /**
-   * How long a leader waits for one call about its lease, µs. If that is half of the time that it has for a renewal, one call
+   * How long a leader waits for one call about its lease, as a share of its renew deadline. If that is half, one call
    * that hangs does not cost the lease. Source: client-go/tools/leaderelection/resourcelock/interface.go (NewFromKubeconfig);
    * before, cmd/kube-controller-manager/app/options/options.go.
    */
-  readonly leaseCallUs: number;
+  readonly leaseCallRatio: number;
   /** Whether a kubelet deletes an ended pod with its last status, not in its next sweep. Source: pkg/kubelet/status/status_manager.go. */
   readonly deletesPodsAtOnce: boolean;
   /** Limits of a kubelet's calls, per second and at once. Source: pkg/kubelet/apis/config/v1beta1/defaults.go. */
@@ -95,6 +97,7 @@ export interface Release {
 /** Measured on etcd 3.4.23. */
 export const KUBERNETES_1_20: Release = {
   name: '1.20',
+  client: { version: '3.4', patch: 13 },
   recording: recorded120 as unknown as Recording,
   cpu: CPU,
   healthClients: ['health'],
@@ -118,7 +121,7 @@ export const KUBERNETES_1_20: Release = {
   // The source has 4 % here too, but the measured nodes had none.
   leaseJitterRatio: 0,
   renewsWithoutGet: false,
-  leaseCallUs: 10_000_000,
+  leaseCallRatio: 1,
   deletesPodsAtOnce: false,
   kubeletLimit: { perSec: 5, burst: 10 },
   nodeGraceUs: 40_000_000,
@@ -130,6 +133,7 @@ export const KUBERNETES_1_20: Release = {
 /** Measured on etcd 3.5.30 and 3.6.14. */
 const KUBERNETES_1_34: Release = {
   name: '1.34',
+  client: { version: '3.6' },
   recording: recorded134 as unknown as Recording,
   cpu: CPU_1_34,
   healthClients: ['health', 'health.ready'],
@@ -152,7 +156,7 @@ const KUBERNETES_1_34: Release = {
   deletesFromCache: true,
   leaseJitterRatio: 0.04,
   renewsWithoutGet: true,
-  leaseCallUs: 5_000_000,
+  leaseCallRatio: 0.5,
   deletesPodsAtOnce: true,
   kubeletLimit: { perSec: 50, burst: 100 },
   nodeGraceUs: 50_000_000,
@@ -177,9 +181,9 @@ export const KUBERNETES_RELEASES = {
   '1.34': KUBERNETES_1_34,
   '1.35': { ...KUBERNETES_1_34, name: '1.35' },
   '1.36': KUBERNETES_1_36,
-  // Model: Kubernetes 1.37 was not measured. It is 1.36 with RangeStream, as in the apiserver's source shortly before the release.
+  // Model: Kubernetes 1.37 was not measured. It is 1.36 with RangeStream and clientv3 3.7, as in the source shortly before the release.
   // Resources and controllers that are new in 1.37 are missing, so its start has a few requests too few.
-  '1.37': { ...KUBERNETES_1_36, name: '1.37', streamsLists: true },
+  '1.37': { ...KUBERNETES_1_36, name: '1.37', client: { version: '3.7' }, streamsLists: true },
 } satisfies Readonly<Record<string, Release>>;
 
 /** Their names, oldest first. */

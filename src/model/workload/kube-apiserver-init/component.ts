@@ -1,7 +1,7 @@
 import { type Process, sleep, spawn } from '../../../engine/index.js';
 import type { CallObserver } from '../apiserver/api-client.js';
 import type { Apiserver } from '../apiserver/apiserver.js';
-import { LeaderElector } from '../apiserver/leader-elector.js';
+import { type Election, LeaderElector } from '../apiserver/leader-elector.js';
 import { Machine } from '../apiserver/machine.js';
 import { RecordedProgram } from '../apiserver/recorded-program.js';
 import { commandsOf, type Lease, leaseOf, type ProgramName, type ProgramSteps } from '../apiserver/recording.js';
@@ -28,6 +28,7 @@ interface ComponentParts {
   readonly apiserver: Apiserver;
   readonly cpuScale: number;
   readonly leaderElection: boolean;
+  readonly election: Election;
 }
 
 /**
@@ -120,7 +121,14 @@ export class StartingComponent {
   private elector(machine: Machine, lease: Lease): LeaderElector {
     const { apiserver, name } = this.parts;
     const releases = name === 'scheduler' && apiserver.release.schedulerReleasesLease;
-    return new LeaderElector({ ...lease, machine, apiserver: () => apiserver, record: this.record, releases });
+    return new LeaderElector({
+      ...lease,
+      machine,
+      apiserver: () => apiserver,
+      election: this.parts.election,
+      record: this.record,
+      releases,
+    });
   }
 
   private newMachine(): Machine {

@@ -1,4 +1,5 @@
 import { spawn } from '../../../engine/index.js';
+import { ELECTION_OPTIONS } from '../apiserver/leader-elector.js';
 import { leftObjects } from '../apiserver/objects-of-a-start.js';
 import { KUBERNETES_RELEASES, KUBERNETES_VERSIONS } from '../apiserver/release.js';
 import { storeObjects } from '../apiserver/store-objects.js';
@@ -27,6 +28,7 @@ const OPTIONS = {
     default: true,
     help: 'whether the controller manager and the scheduler acquire their leases first',
   },
+  ...ELECTION_OPTIONS,
   'local-steps': {
     type: 'duration',
     default: '0s',
@@ -48,6 +50,7 @@ export const kubeApiserverInit = workload({
   summary: 'the start of a kube-apiserver, controller manager and scheduler; measures the time until all are ready',
   phrase: 'a Kubernetes {version} [control plane] {restart}',
   options: OPTIONS,
+  clientVersion: ({ version }) => KUBERNETES_RELEASES[version].client,
   prepare(env, options, ready) {
     const begin = (): void => this.start(env, options);
     if (options.restart) {

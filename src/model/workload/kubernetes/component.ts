@@ -2,7 +2,7 @@ import { type Process, sleep, spawn } from '../../../engine/index.js';
 import { ApiClient } from '../apiserver/api-client.js';
 import { ApiWatch, type WatchObserver } from '../apiserver/api-watch.js';
 import type { Apiserver } from '../apiserver/apiserver.js';
-import { LeaderElector } from '../apiserver/leader-elector.js';
+import { type Election, LeaderElector } from '../apiserver/leader-elector.js';
 import { Machine } from '../apiserver/machine.js';
 import { Restarts } from '../apiserver/restarts.js';
 import type { CPU } from '../apiserver/timing.js';
@@ -54,6 +54,7 @@ interface ComponentParts {
   readonly index: number;
   readonly apiserver: () => Apiserver;
   readonly cpuScale: number;
+  readonly election: Election;
   readonly records: Records;
   /** Whether a kubelet runs it. */
   readonly isStaticPod: boolean;
@@ -110,7 +111,7 @@ export class Component {
   }
 
   private *run(): Process {
-    const { env, index, cpuScale, apiserver, records } = this.parts;
+    const { env, index, cpuScale, apiserver, records, election } = this.parts;
     const { name, startWork, leaseBytes: sizeBytes, releasesLease: releases = false } = this.kind;
     for (;;) {
       const identity = `${name}/${index + 1}/${++this.starts}`;
@@ -122,7 +123,7 @@ export class Component {
       const watch = this.standbyWatch(machine);
       yield* watch.isOpen();
       const lease = { name: `kube-system/${name}`, sizeBytes, releases };
-      const elector = new LeaderElector({ machine, apiserver, record: records.api, ...lease });
+      const elector = new LeaderElector({ machine, apiserver, election, record: records.api, ...lease });
       yield* elector.acquire();
       const term = { untilInformed: watch.handOver(), untilLost: elector.hold(), untilExit: elector.release() };
       if (!(yield* this.leadUntilLost(machine, term))) return;

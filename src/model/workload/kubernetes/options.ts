@@ -1,4 +1,5 @@
 import { DEFAULT_SEATS } from '../apiserver/flow-control.js';
+import { ELECTION_OPTIONS } from '../apiserver/leader-elector.js';
 import { KUBERNETES_VERSIONS } from '../apiserver/release.js';
 
 /** Options of the workload `kubernetes`. Everything but the control plane is off unless it is asked for. */
@@ -105,6 +106,7 @@ export const OPTIONS = {
     optional: 'they race',
     help: 'number of the API server beside which the controller manager and the scheduler hold their leases at first',
   },
+  ...ELECTION_OPTIONS,
   'load-balancer': {
     type: 'flag',
     default: true,

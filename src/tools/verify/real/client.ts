@@ -106,6 +106,7 @@ export class RealProgram {
       },
       endpoints: [...endpoints.keys()],
       options: optionValues(this.policy.options ?? {}, config.balancer.options),
+      startsUniformly: config.release?.startsUniformly,
       stream: (purpose) => streams.stream(`client/${name}/${owner}/${purpose}`),
       after: (delayUs, run) => void setTimeout(() => this.isClosed || run(), delayUs / 1000),
       askStatus: (endpoint, timeoutUs, done) =>

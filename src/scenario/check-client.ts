@@ -1,3 +1,5 @@
+import { MIN_KEEPALIVE_US } from '../model/client/release.js';
+import { durationText } from '../words/duration.js';
 import { type CheckContext, checkName } from './check-context.js';
 import { type Path, valueAt } from './path.js';
 
@@ -25,4 +27,11 @@ export function checkEndpoints(context: CheckContext): void {
     const message = `expected one of client.endpoints (${endpoints.join(', ')}), found ${missing}`;
     add({ path, message, hint: `add ${missing} to client.endpoints` });
   }
+}
+
+export function checkKeepalive({ file, add }: CheckContext): void {
+  const { keepaliveTimeUs = 0 } = file.client ?? {};
+  if (keepaliveTimeUs === 0 || keepaliveTimeUs >= MIN_KEEPALIVE_US) return;
+  const message = `${durationText(keepaliveTimeUs)} is raised to ${durationText(MIN_KEEPALIVE_US)}, gRPC's minimum`;
+  add({ path: ['client', 'keepalive-time'], message, hint: 'keepalive-timeout has no minimum', isWarning: true });
 }

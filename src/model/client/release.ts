@@ -1,0 +1,30 @@
+import type { StatusCode } from '../api/index.js';
+
+/** What differs from one release of clientv3 to another. docs/reference/versions.md has a table. */
+export interface ClientRelease {
+  /** The code that it expects with a learner's refusal. Source: api/v3rpc/rpctypes/error.go. */
+  readonly learnerCode: StatusCode;
+  /** Whether it repeats any call that is refused with this code, given several endpoints. Source: pull requests 17641, 17692. */
+  readonly retriesAtLearners: boolean;
+  /** Whether it uses gRPC's round robin, which starts at any endpoint with equal odds, and not its own. */
+  readonly startsUniformly: boolean;
+  /** Whether an API server that creates a client waits for its connection. Source: pull request 21942; Kubernetes 139381. */
+  readonly blocksOnCreation: boolean;
+}
+
+/** @param version `3.6` @param patch default: the newest */
+export function clientRelease(version: string, patch = Number.POSITIVE_INFINITY): ClientRelease {
+  const minor = Number(version.split('.')[1]);
+  return {
+    learnerCode: minor < 6 ? 'Unavailable' : 'FailedPrecondition',
+    retriesAtLearners: minor >= 6 || patch >= (minor === 4 ? 32 : 14),
+    startsUniformly: minor >= 5 || patch >= 28,
+    blocksOnCreation: minor < 7,
+  };
+}
+
+/** That of a client whose settings name none. */
+export const CLIENT_3_4_23 = clientRelease('3.4', 23);
+
+/** grpc-go raises a shorter keepalive time to this. Source: dialoptions.go (WithKeepaliveParams). */
+export const MIN_KEEPALIVE_US = 10_000_000;

@@ -1,0 +1,37 @@
+import { ETCD_VERSIONS } from '../model/etcd/release.js';
+import { keyOf, wholeNumber } from './declare.js';
+
+/** The words of a key that also takes a release with its patch. */
+export const RELEASES = [...ETCD_VERSIONS] as const;
+export const FULL_RELEASE = new RegExp(`^v?(${RELEASES.join('|').replaceAll('.', '\\.')})\\.(\\d{1,3})$`);
+
+export const version = keyOf({ type: 'one-of', words: RELEASES });
+export const patch = wholeNumber('the patch release, 23 for 3.4.23; docs/reference/versions.md says where it matters', {
+  min: 0,
+  max: 1000,
+  optional: 'the newest',
+});
+
+type Data = Readonly<Record<string, unknown>>;
+
+const isMap = (data: unknown): data is Data => typeof data === 'object' && data !== null && !Array.isArray(data);
+
+/** Writes `version: 3.7.1` of the cluster, a member or the client as `version: 3.7` and `patch: 1`, which replaces any other patch. */
+export function withPatchesApart(scenario: unknown): unknown {
+  if (!isMap(scenario)) return scenario;
+  const sections = ['cluster', 'client']
+    .filter((name) => name in scenario)
+    .map((name) => [name, apart(scenario[name])]);
+  return { ...scenario, ...Object.fromEntries(sections) };
+}
+
+function apart(section: unknown): unknown {
+  if (!isMap(section)) return section;
+  const { version: written, members } = section;
+  const found = typeof written === 'string' ? FULL_RELEASE.exec(written) : null;
+  return {
+    ...section,
+    ...(found && { version: found[1], patch: Number(found[2]) }),
+    ...(Array.isArray(members) && { members: members.map(apart) }),
+  };
+}
