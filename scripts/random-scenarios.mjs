@@ -1,13 +1,18 @@
-// node scripts/random-scenarios.mjs [--count N] [--seed S] > list.yaml
+// node scripts/random-scenarios.mjs [--count N] [--seed S] [--streams] > list.yaml
 //
-// Draws scenarios with one or two faults for scripts/record-trials.mjs. Run `npm run build` first.
+// Draws scenarios with one or two faults for scripts/record-trials.mjs. With --streams they have leases and watches, and only what
+// clientv3 can do. Run `npm run build` first.
 
 import { parseArgs } from 'node:util';
 import { stringify } from 'yaml';
 import { Streams } from '../dist/engine/index.js';
 
 const { values: options } = parseArgs({
-  options: { count: { type: 'string', default: '40' }, seed: { type: 'string', default: '1' } },
+  options: {
+    count: { type: 'string', default: '40' },
+    seed: { type: 'string', default: '1' },
+    streams: { type: 'boolean' },
+  },
 });
 
 /** How long a trial goes on after its last fault has ended, s. */
@@ -34,11 +39,38 @@ const FAULTS = {
   compact: () => ({}),
 };
 
+/** Puts and gets beside leases and watches, which have a client each or share some. All have begun before the first fault. */
+function drawStreams(draw) {
+  const calls = { prefix: '/k/', keys: 10, rate: '5/s', timeout: draw('2s', '5s', '10s') };
+  const count = draw(6, 12, 24);
+  const leases = { count, rate: `${count / 2}/s`, arrivals: 'even', connections: draw(count, count, 3) };
+  return {
+    client: draw(
+      {},
+      {},
+      { 'keepalive-time': '10s', 'keepalive-timeout': '3s' },
+      { 'keepalive-time': '30s', 'keepalive-timeout': '10s' },
+    ),
+    workload: {
+      kind: 'mixed',
+      streams: {
+        put: { operation: 'put', ...calls },
+        get: { operation: 'get', ...calls },
+        lease: { operation: 'lease', ttl: draw('3s', '5s', '10s', '15s'), ...leases, ...draw({}, {}, { to: 'm2' }) },
+        watch: { operation: 'watch', prefix: '/k/', callers: 9, connections: 9, 'require-leader': draw(false, true) },
+      },
+    },
+  };
+}
+
+/** The others hardly touch a lease or a watch. */
+const STREAM_FAULTS = ['crash', 'stop', 'pause', 'pause', 'power-off', 'partition', 'partition', 'cut-link', 'restart'];
+
 function drawScenario(name) {
   const stream = new Streams(name).stream('scenario');
   const draw = (...values) => stream.pickFrom(values);
   const faults = Array.from({ length: draw(1, 2) }, (_, i) => {
-    const action = draw(...Object.keys(FAULTS));
+    const action = draw(...(options.streams ? STREAM_FAULTS : Object.keys(FAULTS)));
     return { at: 3 + i * draw(1, 4, 8), action, target: draw('leader', 'follower'), ...FAULTS[action](draw) };
   });
   const endSec = Math.max(...faults.map((fault) => fault.at + (fault.for ?? 5))) + AFTERMATH_SEC;
@@ -55,7 +87,8 @@ function drawScenario(name) {
     client: { balancer: draw('round-robin', 'round-robin', 'pick-leader', { name: 'fixed', to: 'm2' }) },
     workload: { ...load, operations: { put: 1, lget: 1 }, timeout: draw('1s', '2s', '5s', '10s') },
     faults: faults.map((fault) => ({ ...fault, at: `${fault.at}s`, ...(fault.for && { for: `${fault.for}s` }) })),
-    stop: { after: `${endSec}s` },
+    stop: { after: `${endSec}s`, ...(options.streams && { 'when-done': false }) },
+    ...(options.streams && drawStreams(draw)),
   };
 }
 

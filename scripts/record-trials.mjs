@@ -1,5 +1,5 @@
-// node scripts/record-trials.mjs predict LIST.yaml [--etcd FILE] [NAME...]
-// node scripts/record-trials.mjs measure LIST.yaml [--etcd FILE] [NAME...]
+// node scripts/record-trials.mjs predict LIST.yaml [--etcd FILE] [--driver FILE] [NAME...]
+// node scripts/record-trials.mjs measure LIST.yaml [--etcd FILE] [--driver FILE] [NAME...]
 //
 // Records trials that are predicted before they are measured, in LIST.json beside the list of scenarios. `predict` stores the simulated
 // runs of each scenario. `measure` runs it on real etcd, and stores its score against those runs. Neither touches what is stored, so
@@ -14,7 +14,7 @@ import { writeWhole } from '../dist/cli/whole-file.js';
 import { usualOf } from '../dist/run/drills/usual.js';
 import { judgeValues, REPLICATIONS, ruleOf } from '../dist/run/verify/agreement.js';
 import { NO_ALLOWANCE, overheadMsOf, slowedCallers, withStalls } from '../dist/run/verify/allowance.js';
-import { seenOf, valuesOf } from '../dist/run/verify/observed.js';
+import { isOfStream, seenOf, valuesOf } from '../dist/run/verify/observed.js';
 import { simulatedValues, withoutFaults } from '../dist/run/verify/simulated.js';
 import { InvalidScenario, parseScenario } from '../dist/scenario/index.js';
 import { judgeTrial } from '../dist/tools/verify/comparison.js';
@@ -23,10 +23,15 @@ import { inspectMachine } from '../dist/tools/verify/machine.js';
 import { feasible, fittedTo } from '../dist/tools/verify/plan.js';
 import { startTrial } from '../dist/tools/verify/real/start-trial.js';
 
-const { values: options, positionals } = parseArgs({ options: { etcd: { type: 'string' } }, allowPositionals: true });
+const { values: options, positionals } = parseArgs({
+  options: { etcd: { type: 'string' }, driver: { type: 'string' } },
+  allowPositionals: true,
+});
 const [step, list, ...names] = positionals;
 if (!['predict', 'measure'].includes(step) || !list?.endsWith('.yaml')) {
-  console.error('usage: node scripts/record-trials.mjs predict|measure LIST.yaml [--etcd FILE] [NAME...]');
+  console.error(
+    'usage: node scripts/record-trials.mjs predict|measure LIST.yaml [--etcd FILE] [--driver FILE] [NAME...]',
+  );
   process.exit(2);
 }
 
@@ -47,16 +52,20 @@ function parsed(document, set = []) {
   return result;
 }
 
-const machineFor = (scenario) => inspectMachine({ etcd: options.etcd, hasKubernetes: isKubernetes(scenario) });
+const machineFor = (scenario) => inspectMachine({ ...options, hasKubernetes: isKubernetes(scenario) });
 
 async function predict(written) {
   const source = { bytes: Buffer.from(JSON.stringify(written)), shownAs: written.name };
-  const possible = feasible(source, { ...parsed(written), set: [] }, false);
+  const possible = feasible(
+    source,
+    { ...parsed(written), set: [] },
+    { leavesOut: false, hasDriver: options.driver !== undefined },
+  );
   const { document } = fittedTo(machineFor(possible.scenario), possible);
   const { scenario } = parsed(document, slowedCallers(document, ASSUMED));
   const allowance = { ...NO_ALLOWANCE, stallMs: ASSUMED.stallMs };
   const runs = Array.from({ length: REPLICATIONS }, (_, i) => simulatedValues(scenario, i, allowance));
-  const metrics = [...new Set(runs.flatMap(Object.keys))];
+  const metrics = [...new Set(runs.flatMap(Object.keys))].filter((metric) => options.driver || !isOfStream(metric));
   const commit = execFileSync('git', ['describe', '--always', '--dirty', '--exclude=*'], { encoding: 'utf8' }).trim();
   const columns = Object.fromEntries(metrics.map((metric) => [metric, runs.map((run) => run[metric] ?? null)]));
   const predicted = { at: new Date().toISOString(), commit, runs: columns };
@@ -80,12 +89,22 @@ const quietTrials = new Map();
 
 async function measure(record) {
   const { scenario } = parsed(record.scenario);
-  const { etcd, kubernetes, network, congestionControl } = machineFor(scenario);
+  const { etcd, driver, kubernetes, network, congestionControl } = machineFor(scenario);
   const { cluster, client, workload } = record.scenario;
   if (etcd.version !== `${cluster.version}.${cluster.patch}`) {
     return console.log(`${record.name}: skipped, since it was not predicted for etcd ${etcd.version}`);
   }
-  const order = { network, etcd: etcd.path, kubernetes: kubernetes?.programs, replication: 0, keepsFiles: false };
+  if (driver?.version !== (client?.retry ? undefined : client?.version && `${client.version}.${client.patch}`)) {
+    return console.log(`${record.name}: skipped, since it was predicted for another client`);
+  }
+  const order = {
+    network,
+    etcd: etcd.path,
+    driver: driver?.path,
+    kubernetes: kubernetes?.programs,
+    replication: 0,
+    keepsFiles: false,
+  };
   const run = (of) => startTrial({ ...order, scenario: of }, { signal: interruption.signal, begins() {} });
   const key = JSON.stringify([{ ...cluster, raft: 0, disk: 0 }, record.scenario.network, client, workload]);
   const quiet = withoutFaults(scenario) && (quietTrials.get(key) ?? (await run(withoutFaults(scenario))));
@@ -104,6 +123,7 @@ async function measure(record) {
   Object.assign(record, {
     measuredAt: new Date().toISOString(),
     etcd: etcd.version,
+    clientv3: driver?.version,
     kubernetes: kubernetes?.version,
     values,
     history,

@@ -10,6 +10,7 @@ const TOPICS: Groups = {
   'When something fails': [
     'leader-crash',
     'slow-return',
+    'paused-leader',
     'balancer-stale-pin',
     'kubernetes-full-quota',
     'full-database',

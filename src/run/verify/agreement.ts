@@ -2,7 +2,7 @@ import { deviation } from 'd3-array';
 import { Stream } from '../../engine/index.js';
 import type { ReproduceRow } from '../result.js';
 import { mean, median } from '../sweep/statistics.js';
-import { MILESTONES, unitOf, type Values } from './observed.js';
+import { isOfStream, MILESTONES, unitOf, type Values } from './observed.js';
 
 /*
  * The rule by which real trials and simulated runs agree.
@@ -32,6 +32,8 @@ export const TOLERANCES = {
   startUp: { share: 0.1, amount: 1 },
   /** One request may be in flight at the moment of a fault. */
   requests: { share: 0, amount: 1 },
+  /** So may one renewal. */
+  leases: { share: 0, amount: 1 },
   /** These never leave the simulated range. */
   events: { share: 0, amount: 0 },
 } as const satisfies Record<string, Tolerance>;
@@ -39,6 +41,7 @@ export const TOLERANCES = {
 function kindOf(metric: string): keyof typeof TOLERANCES {
   const unit = unitOf(metric);
   if (unit === 'ms') return 'latency';
+  if (isOfStream(metric) && metric.startsWith('leases_')) return 'leases';
   if (unit === 'count') return metric === 'leader_changes' || metric === 'leases_lost' ? 'events' : 'requests';
   if (MILESTONES.includes(metric)) return 'startUp';
   return metric.startsWith('time_to_leader') ? 'election' : 'outage';
@@ -135,7 +138,7 @@ class Band {
 }
 
 /** Nobody runs more trials to see a smaller difference. */
-const NEGLIGIBLE = { latency: 1, election: 0.25, outage: 1, startUp: 1, requests: 10, events: 1 } as const;
+const NEGLIGIBLE = { latency: 1, election: 0.25, outage: 1, startUp: 1, requests: 10, leases: 2, events: 1 } as const;
 
 const isWithin = (value: number, { from, to }: Limits): boolean => value >= from && value <= to;
 

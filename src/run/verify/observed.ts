@@ -16,6 +16,8 @@ export interface RecordedRequest {
   readonly error: string | undefined;
 }
 
+export type Reported = Readonly<Record<string, { readonly value: number; readonly isLowerBound?: boolean }>>;
+
 /** What can be seen of a real cluster and of a simulated one alike. Times count from the start of the workload. */
 export interface Observed {
   /** To etcd, or those of the users to the Kubernetes API. */
@@ -26,6 +28,8 @@ export interface Observed {
   readonly components?: readonly ComponentEvent[] | undefined;
   /** When a control plane reached each step of its start, s, by the name of the metric. */
   readonly milestones?: Readonly<Record<string, number>> | undefined;
+  /** The workload's own metrics. Of these, only those of leases and watches are compared. */
+  readonly reported?: Reported | undefined;
   /** When faults were injected, in order. */
   readonly strikesUs: readonly number[];
   readonly endUs: number;
@@ -37,7 +41,13 @@ export const MILESTONES = ['serving', 'readyz', 'kcm_lease', 'scheduler_lease', 
 /** By the name of the metric. */
 export type Values = Readonly<Record<string, number>>;
 
+/** Whether a metric is about the leases or watches of a stream. A trial has these only with clientv3. */
+export function isOfStream(metric: string): boolean {
+  return /^(leases_(lost|expired|revoked_early|overdue)|watch_(events_late|events_missing|lag))_/.test(metric);
+}
+
 export function unitOf(metric: string): 'ms' | 's' | 'count' {
+  if (isOfStream(metric)) return metric.startsWith('watch_lag') ? 's' : 'count';
   if (metric.includes('_latency_')) return 'ms';
   if (metric.startsWith('time_to_leader')) return 's';
   return [...MILESTONES, 'no_writes', 'recovery', 'no_controllers'].includes(metric) ? 's' : 'count';
@@ -86,6 +96,7 @@ export function valuesOf(observed: Observed, usual: Usual | undefined): Values {
     unanswered: withOutcome('unanswered').length,
     leader_changes: electedUs.length,
     ...timesToLeader(observed),
+    ...ofStreams(observed, () => true),
     ...(components && {
       leases_lost: components.filter(({ kind, atUs }) => kind === 'component-lost-lease' && atUs >= 0).length,
       no_controllers: withoutControllersSec ?? 0,
@@ -105,9 +116,15 @@ export function boundsOf(observed: Observed, usual: Usual | undefined): Values {
   const isOpen = recoverySec === undefined || isThin || strikesUs.some((atUs) => endUs - atUs < LAST_US);
   return {
     ...((impact.isStillWithoutWrites || isThin) && { no_writes: impact.withoutWritesSec! }),
+    ...ofStreams(observed, ({ isLowerBound = false }) => isLowerBound),
     ...(impact.isStillAbsent && { no_controllers: impact.withoutControllersSec! }),
     ...(usual !== undefined && strikesUs.length > 0 && isOpen && { recovery: troubleSec }),
   };
+}
+
+function ofStreams({ reported = {} }: Observed, isWanted: (found: Reported[string]) => boolean): Values {
+  const wanted = Object.entries(reported).filter(([metric, found]) => isOfStream(metric) && isWanted(found));
+  return Object.fromEntries(wanted.map(([metric, { value }]) => [metric, value]));
 }
 
 function impactIn(observed: Observed, requests: readonly SeenRequest[], usual: Usual | undefined): Impact {

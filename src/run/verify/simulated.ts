@@ -66,6 +66,7 @@ export function observe(observations: Observations, { workload }: ResolvedScenar
           ),
         )
       : undefined,
+    reported: workload.kind === 'mixed' ? metrics : undefined,
     strikesUs: strikesUs.map((atUs) => atUs - startUs),
     endUs: endUs - startUs,
   });

@@ -14,6 +14,10 @@ export const verifyCommand = () =>
       'the etcd program to start; default: the one on the PATH (example: --etcd ./etcd-v3.5.30-linux-amd64/etcd)',
     )
     .option(
+      '--driver <file>',
+      "sends the requests through Go's clientv3, with the program built from driver/; default: grpc-js, without retries (example: --driver ./etcdsim-driver)",
+    )
+    .option(
       '--trials <n>',
       'runs on real etcd, which together tell smaller errors from chance (example: --trials 3)',
       positiveCount,
@@ -52,6 +56,7 @@ Examples:
   etcdsim verify hello
   etcdsim verify hello --balancer pick-leader --trials 3
   etcdsim verify slow-return --etcd ./etcd-3.5 --report return.html
+  etcdsim verify paused-leader --driver ./etcdsim-driver
   etcdsim verify control-plane-start --set network.members.egress.delay=15ms
 `,
     );

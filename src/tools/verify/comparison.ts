@@ -4,7 +4,7 @@ import type { ReproduceRow } from '../../run/result.js';
 import { median } from '../../run/sweep/statistics.js';
 import { judgeValues, type MetricVerdict, rowOf, ruleOf, valuesIn } from '../../run/verify/agreement.js';
 import { type Allowance, allowanceOf, withStalls } from '../../run/verify/allowance.js';
-import { boundsOf, seenOf, type Values, valuesOf } from '../../run/verify/observed.js';
+import { boundsOf, isOfStream, seenOf, type Values, valuesOf } from '../../run/verify/observed.js';
 import { millisecondsText } from '../../words/duration.js';
 import { percentText } from '../../words/number.js';
 import { checkAssertions, type RealAssertion } from './assertions.js';
@@ -115,7 +115,9 @@ export function compare(
 ): Comparison {
   const counted = countedOf(trials);
   const real = counted.map(({ values }) => values);
-  const model = simulated.map(({ values }) => values);
+  const isSeen = ([metric]: readonly [string, number]): boolean =>
+    !isOfStream(metric) || counted[0]!.trial.reported !== undefined;
+  const model = simulated.map(({ values }) => Object.fromEntries(Object.entries(values).filter(isSeen)));
   const rule = ruleOf(model, real.length);
   const rows = judgeValues(real, rule).map((verdict): VerifyRow => {
     const { outcome, trials: values, trialsNeeded, from, to } = verdict;

@@ -39,6 +39,7 @@ export function verifyFiles(plan: Feasible, comparison: Comparison, machine: Mac
       replications: simulated.length,
       trials: trials.length,
       etcd: machine.etcd.version,
+      clientv3: machine.driver?.version,
       kubernetes: machine.kubernetes?.version,
       network: machine.network,
       congestionControl: machine.congestionControl,

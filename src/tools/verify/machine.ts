@@ -10,6 +10,7 @@ import { median, quantile } from '../../run/sweep/statistics.js';
 import { percentText } from '../../words/number.js';
 import { nowUs } from './real/clock.js';
 import { COMPONENTS, type KubernetesPrograms } from './real/control-plane.js';
+import { DRIVER_PROTOCOL } from './real/go-driver.js';
 import { watchCores } from './real/machine-watch.js';
 import { CONGESTION_CONTROL, PROBE, UNSHARE } from './real/namespaces.js';
 import { type Command, cleanEnvironment, findProgram, isExecutable } from './real/processes.js';
@@ -29,6 +30,8 @@ export interface Release {
 /** What this machine has for a trial. */
 export interface Machine {
   readonly etcd: Release & { readonly path: string };
+  /** The Go driver, with its release of clientv3. */
+  readonly driver?: (Release & { readonly path: string }) | undefined;
   readonly kubernetes: (Release & { readonly programs: KubernetesPrograms }) | undefined;
   readonly network: NetworkKind;
   /** Why there are no namespaces, unless they were not wanted. */
@@ -44,17 +47,19 @@ export interface Machine {
 const INSTALL = {
   etcd: 'apt install etcd-server, brew install etcd, or unpack a release of github.com/etcd-io/etcd and name it with --etcd',
   kubernetes: 'micromamba install -c conda-forge kubernetes-server, or the server binaries of kubernetes.io/releases',
+  driver: "build it in etcdsim's folder driver/ with go mod tidy && go build; see docs/guides/verify.md",
   openssl: 'apt install openssl',
 } as const;
 
 interface Needs {
   readonly etcd?: string | undefined;
+  readonly driver?: string | undefined;
   readonly network?: NetworkKind | undefined;
   readonly hasKubernetes: boolean;
 }
 
 /** Finds the programs, and measures the disk. @throws UsageError if something is missing */
-export function inspectMachine({ etcd, network, hasKubernetes }: Needs): Machine {
+export function inspectMachine({ etcd, driver, network, hasKubernetes }: Needs): Machine {
   if (process.platform === 'win32') {
     throw new UsageError('verify needs the signals of Linux or macOS', 'run it in WSL');
   }
@@ -78,6 +83,7 @@ export function inspectMachine({ etcd, network, hasKubernetes }: Needs): Machine
   const busyRatio = watchCores();
   return {
     etcd: { ...release, path },
+    driver: driver === undefined ? undefined : inspectDriver(driver),
     kubernetes,
     network: kind,
     whyLoopback,
@@ -94,6 +100,19 @@ const IDLE_CORES = 1.5;
 export function busyWarning({ busyRatio }: Pick<Machine, 'busyRatio'>, cores = cpus().length): string | undefined {
   if (cores * (1 - busyRatio) >= Math.min(IDLE_CORES, 0.75 * cores)) return undefined;
   return `warning: other programs use ${percentText(busyRatio)} of this machine's CPU time, so the trial may be inconclusive`;
+}
+
+function inspectDriver(file: string): Machine['driver'] {
+  const refuse = (expected: string, found: string) =>
+    new UsageError(`--driver ${file}: expected ${expected}, found ${found}`, INSTALL.driver);
+  if (!isExecutable(file)) throw refuse("etcdsim's Go driver", 'no executable file');
+  const path = resolve(file);
+  const [line = ''] = outputOf([path, '--version']).printed.split('\n');
+  if (!line.startsWith(`etcdsim driver ${DRIVER_PROTOCOL},`))
+    throw refuse(`"etcdsim driver ${DRIVER_PROTOCOL}" from --version`, `"${line}"`);
+  const release = releaseOf(path, /clientv3 (\d+\.\d+\.\d+)/, ETCD_VERSIONS);
+  if (release.patch === undefined) throw refuse(`clientv3 ${ETCD_VERSIONS.join(', ')}`, release.version);
+  return { ...release, path };
 }
 
 function findKubernetes(): Machine['kubernetes'] {

@@ -7,13 +7,15 @@ import { workloads } from '../../../model/workload/index.js';
 import type { WorkloadEnv } from '../../../model/workload/workload.js';
 import { isWrite } from '../../../run/drills/request-log.js';
 import { kindOf } from '../../../run/unanswered.js';
+import type { Reported } from '../../../run/verify/observed.js';
 import type { ResolvedScenario } from '../../../scenario/index.js';
 import { call, RealProgram } from './client.js';
 import { nowUs, WallClockSimulator } from './clock.js';
 import type { RealCluster } from './etcd-cluster.js';
 import { asStored } from './etcd-grpc.js';
+import { GoDriver, type RealClient } from './go-driver.js';
+import { nodeClient } from './node-client.js';
 import { prefill } from './prefill.js';
-import { leaseStream, openWatch } from './streams.js';
 import type { RealRequest, RealWorkload, WorkloadRecord } from './workload.js';
 
 type Operation = { -readonly [Key in keyof RecordedOperation]: RecordedOperation[Key] };
@@ -28,16 +30,27 @@ export class RealLoad implements RealWorkload {
   private readonly programs = new Map<string, RealProgram>();
   /** With the preparation, by the machine's clock. */
   private readonly history: Operation[] = [];
+  private readonly driver: GoDriver | undefined;
+  private readonly endings: (() => void)[] = [];
+  private readonly reported: Record<string, Reported[string]> = {};
   private begin: () => void = () => {};
   private done: () => void = () => {};
   private startUs = 0;
   private leases = 0;
 
-  /** @param seed that of the replication whose operations and arrivals it takes */
-  constructor(scenario: ResolvedScenario, cluster: RealCluster, seed: string) {
+  /**
+   * @param seed that of the replication whose operations and arrivals it takes
+   * @param driver the path of the Go driver; without one, the clients are Node's
+   */
+  constructor(
+    scenario: ResolvedScenario,
+    cluster: RealCluster,
+    { seed, driver }: { readonly seed: string; readonly driver?: string | undefined },
+  ) {
     this.scenario = scenario;
     this.cluster = cluster;
     this.simulator = new WallClockSimulator(seed);
+    this.driver = driver === undefined ? undefined : new GoDriver(driver, cluster, this.simulator);
   }
 
   async prepare(): Promise<void> {
@@ -73,6 +86,7 @@ export class RealLoad implements RealWorkload {
 
   end(): WorkloadRecord {
     const { startUs } = this;
+    for (const end of this.endings) this.simulator.resume(end);
     this.simulator.close();
     const history = this.history.map(({ invokedUs, returnedUs, ...operation }) => ({
       ...operation,
@@ -80,10 +94,13 @@ export class RealLoad implements RealWorkload {
       returnedUs: returnedUs && returnedUs - startUs,
     }));
     for (const program of this.programs.values()) program.close();
-    return { requests: history.filter(({ invokedUs }) => invokedUs >= 0).map(requestOf), history };
+    return {
+      requests: history.filter(({ invokedUs }) => invokedUs >= 0).map(requestOf),
+      history,
+      ...(this.driver && { reported: this.reported }),
+    };
   }
 
-  /** Both sides get their metrics from the requests, so what the workload reports is dropped. */
   private env(): WorkloadEnv {
     const { cluster, scenario, simulator } = this;
     const programs = Array.from({ length: scenario.cluster.apiservers }, (_, i) => {
@@ -91,13 +108,33 @@ export class RealLoad implements RealWorkload {
       const addresses = new Map(known.map(({ name }) => [name, cluster.parts.network.clientAddress(name, i)]));
       const program: Pick<ClientProgram, 'endpoints' | 'newClient'> = {
         endpoints: [...addresses.keys()],
-        newClient: (name, balancer = scenario.client.balancer) =>
-          this.client(this.program(`apiserver${i + 1}`, addresses, balancer), name),
+        newClient: (name, balancer = scenario.client.balancer, { isObserver = false } = {}) => {
+          const owner = `apiserver${i + 1}`;
+          if (this.driver !== undefined && !isObserver) {
+            const sole = addresses.get(String(balancer.options['to']));
+            return this.recorded(
+              `${owner}/${name}`,
+              this.driver.newClient(sole ? [sole] : [...addresses.values()], scenario.client),
+            );
+          }
+          const program = this.program(owner, addresses, balancer);
+          return this.recorded(
+            `${owner}/${name}`,
+            nodeClient({ program, dialled: program.dial(name), simulator, isObserver }),
+          );
+        },
       };
       return program;
     });
     const ignore = (): void => {};
-    const reports = { observe: ignore, report: ignore, note: ignore, atEnd: ignore };
+    const reports: Partial<WorkloadEnv> = {
+      observe: ignore,
+      note: ignore,
+      report: (metric, _unit, value, about) => {
+        this.reported[metric] = { value, ...about };
+      },
+      atEnd: (end) => this.endings.push(end),
+    };
     const openRequests = { sent: () => 0, ended: ignore };
     // The workloads that `verify` accepts use no more than this.
     return { simulator, programs, openRequests, ...reports, done: () => this.done() } as unknown as WorkloadEnv;
@@ -111,22 +148,22 @@ export class RealLoad implements RealWorkload {
     return this.programs.get(key)!;
   }
 
-  private client(program: RealProgram, name: string): EtcdClient {
+  /** A client as workloads use it, whose requests go into the history. */
+  private recorded(name: string, real: RealClient): EtcdClient {
     const { simulator } = this;
-    const dialled = program.dial(name);
-    const leases = leaseStream({ program, dialled, simulator }, (request, done) => ({
-      request,
-      ended: this.record(`${program.name}/${name}`, request, done),
-    }));
     const client: Pick<EtcdClient, 'timeoutUs' | 'dial' | 'request' | 'watch' | 'keepAlive'> = {
-      keepAlive: (leaseId, handlers) => leases.add(leaseId, handlers),
       timeoutUs: this.scenario.client.requestTimeoutUs,
-      dial: (up) => void dialled.then(() => simulator.resume(up)),
+      dial: (up) => void real.dialled.then(() => simulator.resume(up)),
       request: (request, done, timeoutUs = client.timeoutUs) =>
-        void this.send(`${program.name}/${name}`, request, async (stored) =>
-          call(await dialled, stored, timeoutUs),
-        ).then((outcome) => simulator.resume(() => done(outcome))),
-      watch: (options, handlers) => openWatch({ program, dialled, simulator }, options, handlers),
+        void this.send(name, request, (stored) => real.call(stored, timeoutUs)).then((outcome) =>
+          simulator.resume(() => done(outcome)),
+        ),
+      watch: real.watch,
+      keepAlive: (leaseId, { renewing, lost }) =>
+        real.keepAlive(leaseId, {
+          lost,
+          renewing: () => this.record(name, { kind: 'lease-keep-alive', leaseId }, renewing()),
+        }),
     };
     return client as EtcdClient;
   }

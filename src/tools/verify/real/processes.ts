@@ -43,6 +43,8 @@ export function cleanEnvironment(folder: string): NodeJS.ProcessEnv {
 interface StartOptions {
   /** Gets each line that the process logs. */
   readonly onLine?: (line: string) => void;
+  /** Gets each line of stdout, which is then not logged. */
+  readonly onOutput?: (line: string) => void;
   /** Whether it is a Node process that exchanges messages with this one. */
   readonly hasChannel?: boolean;
 }
@@ -66,7 +68,7 @@ export class Processes {
   }
 
   /** @param name of its log. A later process of the same name appends to it. */
-  start(name: string, command: Command, { onLine, hasChannel = false }: StartOptions = {}): ChildProcess {
+  start(name: string, command: Command, { onLine, onOutput, hasChannel = false }: StartOptions = {}): ChildProcess {
     if (this.isStopped) throw new TrialFailed(`${name} was to start after the end`);
     const [program = '', ...args] = [...this.prefix, ...command];
     const child = this.spawn(program, args, {
@@ -80,7 +82,8 @@ export class Processes {
       appendFileSync(join(this.folder, `${name}.log`), `${line}\n`);
       onLine?.(line);
     };
-    for (const input of [child.stdout!, child.stderr!]) createInterface({ input }).on('line', log);
+    createInterface({ input: child.stdout! }).on('line', onOutput ?? log);
+    createInterface({ input: child.stderr! }).on('line', log);
     child.stdin!.on('error', () => {});
     child.on('error', ({ message }) => log(message));
     if (child.pid !== undefined) this.running.add(child);

@@ -38,12 +38,21 @@ export class RealKubernetes implements RealWorkload {
   async prepare(): Promise<void> {
     const { kind, options: written } = this.scenario.workload;
     const options = kind === kubeApiserverInit.kind ? undefined : optionValues(OPTIONS, written);
-    const { compactionIntervalUs } = options ?? optionValues(kubeApiserverInit.options!, written);
+    const common = options ?? optionValues(kubeApiserverInit.options!, written);
+    const election = [
+      `--leader-elect-lease-duration=${common.leaderElectLeaseDurationUs}us`,
+      `--leader-elect-renew-deadline=${common.leaderElectRenewDeadlineUs}us`,
+      `--leader-elect-retry-period=${common.leaderElectRetryPeriodUs}us`,
+    ];
     const plane = await ControlPlane.prepare({
       processes: this.cluster.parts.processes,
       programs: this.programs,
       etcdServers: Array.from({ length: this.scenario.cluster.apiservers }, (_, i) => this.etcdServers(i)),
-      flags: { 'kube-apiserver': [`--etcd-compaction-interval=${compactionIntervalUs}us`] },
+      flags: {
+        'kube-apiserver': [`--etcd-compaction-interval=${common.compactionIntervalUs}us`],
+        'kube-controller-manager': election,
+        'kube-scheduler': election,
+      },
       onEvent: (event) => this.heard(event),
     });
     this.plane = plane;

@@ -23,6 +23,8 @@ export interface TrialOrder {
   readonly network: NetworkKind;
   /** The path of the program. */
   readonly etcd: string;
+  /** The path of the Go driver; without one, the clients are Node's. */
+  readonly driver?: string | undefined;
   /** Undefined unless the workload needs them. */
   readonly kubernetes: KubernetesPrograms | undefined;
   /** Whether logs, scrapes and the status are wanted. */
@@ -60,7 +62,7 @@ export async function runTrial(order: TrialOrder, processes: Processes, begins: 
   const cluster = await RealCluster.start(scenario.cluster, { processes, network, command: () => [order.etcd] });
   const workload =
     kubernetes === undefined
-      ? new RealLoad(scenario, cluster, seed)
+      ? new RealLoad(scenario, cluster, { seed, driver: order.driver })
       : new RealKubernetes(scenario, cluster, kubernetes);
   await workload.prepare();
   const meter = await OverheadMeter.start(cluster);

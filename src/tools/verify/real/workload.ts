@@ -1,5 +1,6 @@
 import type { RecordedOperation } from '../../../checking/history/index.js';
 import type { ComponentEvent } from '../../../model/workload/events.js';
+import type { Reported } from '../../../run/verify/observed.js';
 
 /** A request to a real server. Times count from the start of the workload. */
 export interface RealRequest {
@@ -20,6 +21,8 @@ export interface WorkloadRecord {
   readonly requests: readonly RealRequest[];
   /** The same requests with their content, if they went to etcd itself. */
   readonly history?: readonly RecordedOperation[];
+  /** The workload's own metrics, if its clients were clientv3. */
+  readonly reported?: Reported;
   readonly components?: readonly ComponentEvent[];
   /** When a control plane reached each step of its start, s, by the name of the metric. */
   readonly milestones?: Readonly<Record<string, number>>;

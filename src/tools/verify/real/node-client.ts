@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { connectivityState } from '@grpc/grpc-js';
 import { CLIENT_ERRORS, type LeaseResponse } from '../../../model/api/index.js';
 import type { Channel } from '../../../model/client/channel.js';
 import type { EtcdClient } from '../../../model/client/index.js';
@@ -6,16 +7,31 @@ import { LeaseStream, type Renewal } from '../../../model/client/lease-stream.js
 import { call, type RealProgram } from './client.js';
 import type { WallClockSimulator } from './clock.js';
 import { eventOf, openStream, outcomeOf, type Reply } from './etcd-grpc.js';
+import type { RealClient } from './go-driver.js';
 
 interface Owner {
   readonly program: RealProgram;
   readonly dialled: Promise<Channel>;
   readonly simulator: WallClockSimulator;
+  /** Whether it leaves a member that shuts down, so that its watches do not delay that. */
+  readonly isObserver: boolean;
 }
 
 type Watch = EtcdClient['watch'];
 
 const RETRY_MS = 100;
+
+/** A client that consists of grpc-js and the simulator's own balancer. */
+export function nodeClient(owner: Owner): RealClient {
+  const { dialled } = owner;
+  const leases = leaseStream(owner);
+  return {
+    dialled,
+    call: async (request, timeoutUs) => call(await dialled, request, timeoutUs),
+    watch: (options, handlers) => openWatch(owner, options, handlers),
+    keepAlive: (leaseId, handlers) => leases.add(leaseId, handlers),
+  };
+}
 
 /** The member that the balancer picks, if it responds. */
 async function pick(channel: Channel): Promise<string> {
@@ -26,13 +42,10 @@ async function pick(channel: Channel): Promise<string> {
 }
 
 /** The simulator's own code for keep-alives, on a real stream. */
-export function leaseStream(
-  { program, dialled, simulator }: Owner,
-  newCall: (request: Renewal['request'], done: Renewal['ended']) => Renewal,
-): LeaseStream<Renewal> {
+function leaseStream({ program, dialled, simulator }: Owner): LeaseStream<Renewal> {
   return new LeaseStream({
     simulator,
-    newCall,
+    newCall: (request, ended) => ({ request, ended }),
     async open({ message, ended }, opened) {
       const stream = openStream(program.connectionTo(await pick(await dialled)), 'LeaseKeepAlive', true);
       stream.on('data', (reply: Reply) => {
@@ -47,8 +60,8 @@ export function leaseStream(
 }
 
 /** Watches on a stream of its own, at the member that the balancer picks. If the stream breaks, it resumes after the last event. */
-export function openWatch(
-  { program, dialled, simulator }: Owner,
+function openWatch(
+  { program, dialled, simulator, isObserver }: Owner,
   options: Parameters<Watch>[0],
   handlers: Parameters<Watch>[1],
 ): ReturnType<Watch> {
@@ -70,6 +83,8 @@ export function openWatch(
         cancel();
         simulator.resume(() => handlers.canceled?.(Number(reply.compactRevision)));
       } else if (reply.created) {
+        const channel = program.connectionTo(member).getChannel();
+        if (isObserver) channel.watchConnectivityState(connectivityState.READY, Infinity, () => opened.cancel());
         startRevision ||= revision + 1;
         simulator.resume(() => handlers.created?.(revision));
       } else if (events.length > 0) {

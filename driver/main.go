@@ -1,0 +1,115 @@
+// The driver lets `etcdsim verify` use Go's clientv3. It reads orders from stdin and writes events to stdout, one JSON object per line.
+// It has no workload of its own, and connects only to the endpoints in its orders. src/tools/verify/real/go-driver.ts is its other end.
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"log"
+	"os"
+	"sync"
+	"time"
+
+	"go.etcd.io/etcd/api/v3/version"
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/connectivity"
+)
+
+// protocol rises when orders or events change.
+const protocol = 1
+
+type order struct {
+	ID     int
+	Kind   string
+	Client int // the ID of its "dial"
+
+	Endpoints          []string
+	KeepaliveTimeUs    int64
+	KeepaliveTimeoutUs int64
+
+	Request   request
+	TimeoutUs int64
+	Watch     watchOptions
+	LeaseID   int64
+}
+
+type object = map[string]interface{}
+
+var output = log.New(os.Stdout, "", 0)
+
+// emit reports an event of the order with this ID.
+func emit(id int, kind string, reply object) {
+	line, err := json.Marshal(object{"id": id, "kind": kind, "reply": reply})
+	must(err)
+	output.Print(string(line))
+}
+
+func must(err error) {
+	if err != nil {
+		log.Fatal(err)
+	}
+}
+
+func microseconds(count int64) time.Duration { return time.Duration(count) * time.Microsecond }
+
+func dial(o order) *clientv3.Client {
+	client, err := clientv3.New(clientv3.Config{
+		Endpoints:            o.Endpoints,
+		DialKeepAliveTime:    microseconds(o.KeepaliveTimeUs),
+		DialKeepAliveTimeout: microseconds(o.KeepaliveTimeoutUs),
+		DialOptions:          []grpc.DialOption{grpc.WithChainStreamInterceptor(observeRenewals)},
+	})
+	must(err)
+	go func() {
+		connection := client.ActiveConnection()
+		// Newer releases connect only on demand, and older ones lack this method.
+		if lazy, ok := interface{}(connection).(interface{ Connect() }); ok {
+			lazy.Connect()
+		}
+		for state := connection.GetState(); state != connectivity.Ready; state = connection.GetState() {
+			connection.WaitForStateChange(context.Background(), state)
+		}
+		emit(o.ID, "ready", nil)
+	}()
+	return client
+}
+
+var tasks = map[string]func(context.Context, *clientv3.Client, order){"call": call, "watch": watch, "keep-alive": keepAlive}
+
+func main() {
+	if len(os.Args) > 1 {
+		fmt.Printf("etcdsim driver %d, clientv3 %s, grpc-go %s\n", protocol, version.Version, grpc.Version)
+		return
+	}
+	clients := map[int]*clientv3.Client{}
+	var cancels sync.Map
+	for input := json.NewDecoder(os.Stdin); ; {
+		var o order
+		err := input.Decode(&o)
+		if err == io.EOF {
+			return
+		}
+		must(err)
+		switch task, client := tasks[o.Kind], clients[o.Client]; {
+		case o.Kind == "dial":
+			clients[o.ID] = dial(o)
+		case o.Kind == "cancel":
+			if cancel, ok := cancels.Load(o.ID); ok {
+				cancel.(context.CancelFunc)()
+			}
+		case task != nil && client != nil:
+			ctx, cancel := context.WithCancel(context.Background())
+			cancels.Store(o.ID, cancel)
+			go func() {
+				defer cancel()
+				task(ctx, client, o)
+				cancels.Delete(o.ID)
+			}()
+		default:
+			log.Fatalf("unknown order %q for client %d", o.Kind, o.Client)
+		}
+	}
+}

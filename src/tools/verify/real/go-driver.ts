@@ -1,0 +1,140 @@
+import type { ChildProcess } from 'node:child_process';
+import {
+  CLIENT_ERRORS,
+  type ErrorResponse,
+  ETCD_ERRORS,
+  type Outcome,
+  type Request,
+} from '../../../model/api/index.js';
+import type { ClientConfig, EtcdClient } from '../../../model/client/index.js';
+import { TrialFailed, type WallClockSimulator } from './clock.js';
+import type { RealCluster } from './etcd-cluster.js';
+import { eventOf, outcomeOf, type Reply } from './etcd-grpc.js';
+
+/** Of the orders and events. driver/main.go has the same number. */
+export const DRIVER_PROTOCOL = 1;
+
+type DriverEvent =
+  | { readonly kind: 'ready' | 'sent' | 'lost' }
+  | { readonly kind: 'answered' | 'compacted'; readonly reply: Reply }
+  | { readonly kind: 'failed'; readonly reply: ErrorResponse };
+
+/** A client of real members. */
+export interface RealClient extends Pick<EtcdClient, 'watch' | 'keepAlive'> {
+  readonly dialled: Promise<unknown>;
+  /** @param timeoutUs 0: none */
+  call(request: Request, timeoutUs: number): Promise<Outcome>;
+}
+
+/** The process of `driver/`, which holds clients of Go's clientv3. Balancing, retries, keep-alives and resumed watches are all theirs. */
+export class GoDriver {
+  private readonly process: ChildProcess;
+  private readonly cluster: RealCluster;
+  private readonly simulator: WallClockSimulator;
+  private readonly listeners = new Map<number, (event: DriverEvent) => void>();
+  private orders = 0;
+
+  constructor(path: string, cluster: RealCluster, simulator: WallClockSimulator) {
+    const { processes } = cluster.parts;
+    this.cluster = cluster;
+    this.simulator = simulator;
+    let lastLine = 'killed';
+    this.process = processes.start('driver', [path], {
+      onLine(line) {
+        lastLine = line;
+      },
+      onOutput: (line) => {
+        const event: DriverEvent & { readonly id: number } = JSON.parse(line);
+        this.listeners.get(event.id)?.(event);
+      },
+    });
+    // The trial's process reports what nobody catches.
+    this.process.once('close', () => {
+      if (!processes.isStopped) throw new TrialFailed(`the driver has ended: ${lastLine}`);
+    });
+  }
+
+  /** @param endpoints `host:port` */
+  newClient(endpoints: readonly string[], { keepaliveTimeUs, keepaliveTimeoutUs }: ClientConfig): RealClient {
+    let client = 0;
+    const dialled = new Promise((up) => {
+      client = this.order({ kind: 'dial', endpoints, keepaliveTimeUs, keepaliveTimeoutUs }, up);
+    });
+    return {
+      dialled,
+      call: (request, timeoutUs) => this.call(client, request, timeoutUs),
+      watch: (...parameters) => this.watch(client, ...parameters),
+      keepAlive: (...parameters) => this.keepAlive(client, ...parameters),
+    };
+  }
+
+  private call(client: number, request: Request, timeoutUs: number): Promise<Outcome> {
+    return new Promise((done) => {
+      const id = this.order({ kind: 'call', client, request, timeoutUs }, (event) => {
+        this.listeners.delete(id);
+        if (event.kind === 'failed') done(event.reply);
+        else if (event.kind === 'answered') done(outcomeOf(request, event.reply, this.cluster.names));
+      });
+    });
+  }
+
+  private watch(client: number, ...[watch, handlers]: Parameters<EtcdClient['watch']>) {
+    let isCancelled = false;
+    const heard = (event: DriverEvent): void => {
+      if (isCancelled) return;
+      if (event.kind === 'compacted') handlers.canceled?.(Number(event.reply.compactRevision));
+      if (event.kind === 'failed')
+        handlers[event.reply.text === ETCD_ERRORS.noLeader.text ? 'leaderLost' : 'refused']?.();
+      if (event.kind !== 'answered') return;
+      const { created, events, header } = event.reply;
+      if (events.length > 0) handlers.events(events.map(eventOf), Number(header.revision));
+      else handlers[created ? 'created' : 'progress']?.(Number(header.revision));
+    };
+    const id = this.order({ kind: 'watch', client, watch }, (event) => this.simulator.resume(() => heard(event)));
+    return {
+      cancel: (): void => {
+        isCancelled = true;
+        this.write({ kind: 'cancel', id });
+      },
+    };
+  }
+
+  private keepAlive(client: number, ...[leaseId, handlers]: Parameters<EtcdClient['keepAlive']>) {
+    let unanswered: ((outcome: Outcome) => void) | undefined;
+    let isOver = false;
+    const heard = (event: DriverEvent): void => {
+      if (event.kind !== 'answered' && !isOver) unanswered ??= handlers.renewing();
+      if (event.kind === 'sent') return;
+      const outcome =
+        event.kind === 'answered'
+          ? outcomeOf({ kind: 'lease-keep-alive', leaseId }, event.reply, this.cluster.names)
+          : CLIENT_ERRORS.deadlineExceeded;
+      unanswered?.(outcome);
+      unanswered = undefined;
+      if (isOver || (outcome.kind === 'lease' && outcome.ttlSec > 0)) return;
+      isOver = true;
+      handlers.lost();
+    };
+    const id = this.order({ kind: 'keep-alive', client, leaseId }, (event) =>
+      this.simulator.resume(() => heard(event)),
+    );
+    return {
+      cancel: (): void => {
+        isOver = true;
+        this.write({ kind: 'cancel', id });
+      },
+    };
+  }
+
+  /** @returns the order's id */
+  private order(order: object, listener: (event: DriverEvent) => void): number {
+    const id = ++this.orders;
+    this.listeners.set(id, listener);
+    this.write({ ...order, id });
+    return id;
+  }
+
+  private write(order: object): void {
+    this.process.stdin!.write(`${JSON.stringify(order)}\n`);
+  }
+}
