@@ -30,6 +30,7 @@ import {
   forecastByTroubleTable,
   forecastScoresTable,
   hedgingTable,
+  leaderAwareTable,
 } from './docs/comparisons.mjs';
 import { distanceFigure } from './docs/distance-figure.mjs';
 import { exampleFile } from './docs/examples.mjs';
@@ -74,6 +75,7 @@ export const BLOCKS = {
   'symptoms-messages-table': symptomsMessagesTable,
   'balancers-table': balancersTable,
   'balancers-in-trouble-table': balancersInTroubleTable,
+  'leader-aware-table': leaderAwareTable,
   'hedging-table': hedgingTable,
   'forecast-scores-table': forecastScoresTable,
   'forecast-by-length-table': forecastByLengthTable,

@@ -62,7 +62,7 @@ function againstRoundRobin(columns) {
     [
       ['`round-robin`', ...baseline],
       ...policies.map((policy) => [
-        `\`${/name: ([^,]+)/.exec(policy)?.[1] ?? policy}\``,
+        `\`${/name: ([^,]+)/.exec(policy)?.[1] ?? policy}\`${policy === 'leader-aware' ? ', with unreleased headers' : ''}`,
         ...columns.map(([, wanted]) => change(findRow(rows, { ...wanted, 'client.balancer': policy }))),
       ]),
     ],
@@ -71,6 +71,24 @@ function againstRoundRobin(columns) {
 
 export const balancersTable = () => againstRoundRobin(BALANCERS_WITHOUT_TROUBLE);
 export const balancersInTroubleTable = () => againstRoundRobin(BALANCERS_IN_TROUBLE);
+
+/** Both forms of leader-aware beside round robin. */
+export function leaderAwareTable() {
+  const rows = readCsv('leader-aware/sweep.csv');
+  const policies = [
+    ['`round-robin`', 'round-robin'],
+    ["`leader-aware` with `headers: false`: polls only, as upstream's pull request", has('false')],
+    ['`leader-aware`: with unreleased headers', 'leader-aware'],
+  ];
+  const latency = (balancer, isMoved) => {
+    const faults = (value) => value.includes('move-leader') === isMoved;
+    return `${Number(findRow(rows, { balancer, faults, metric: 'put_latency_mean' }).mean).toFixed(0)} ms`;
+  };
+  return markdownTable(
+    ['policy', 'the leader stays', 'the leader is moved after 4 s'],
+    policies.map(([title, balancer]) => [title, latency(balancer, false), latency(balancer, true)]),
+  );
+}
 
 const forecaster = (options) => `{ name: pick-leader-forecast, model: ${options} }`;
 const XGBOOST = forecaster('thesis-xgboost');

@@ -50,6 +50,7 @@ const TOPICS: Groups = {
   'Load balancing': [
     'balancers',
     'thesis-init-time',
+    'balancers-leader-aware',
     'balancers-hedging',
     'balancers-init',
     'balancers-far-init',

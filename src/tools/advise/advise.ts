@@ -4,7 +4,7 @@ import { timeoutsChange } from '../../run/resources.js';
 import { changed, type Document, placesOf } from '../../scenario/change.js';
 import { type Choices, parseScenario } from '../../scenario/index.js';
 import type { Advice, Change, Goal } from './advice.js';
-import { choosePlacement } from './choose-placement.js';
+import { availableForm, choosePlacement } from './choose-placement.js';
 import { type ChosenTimeouts, chooseTimeouts, isShorter } from './choose-timeouts.js';
 import { type AdvisedCluster, adjusted, type Diagnosis, diagnose, healthWith, isHealthy } from './diagnose.js';
 import { type Health, keepsLeader } from './health.js';
@@ -213,6 +213,6 @@ export function advisedDocument(document: Document, changes: readonly Change[]):
     if (timeouts) return (rollout?.steps ?? [{ timeouts }]).reduce(withRaftChange, advised);
     if (kind === 'leader') return changed(advised, { 'cluster.leader': to });
     if (kind === 'endpoints') return changed(advised, { 'client.endpoints': to.split(',') });
-    return kind === 'balancer' ? changed(advised, { 'client.balancer': to }) : advised;
+    return kind === 'balancer' ? changed(advised, { 'client.balancer': availableForm(to) }) : advised;
   }, document);
 }

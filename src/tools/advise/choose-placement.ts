@@ -12,6 +12,11 @@ import { type Checked, withoutMembers, withTwoMore } from './variant.js';
 /** Policies that send requests where they are answered soonest. All others do what round robin does, or serve a special purpose. */
 const BALANCERS = ['leader-aware', 'pick-leader', 'nearest'];
 
+/** A balancer as it works with released members, whose responses do not name the leader. */
+export function availableForm(name: string): unknown {
+  return name === 'leader-aware' ? { name, headers: false } : name;
+}
+
 /**
  * Smaller differences do not matter: a tenth of what requests take today, and at least half a millisecond, since a request to the
  * Kubernetes API takes 5 ms or more of its own.
@@ -104,7 +109,13 @@ export async function choosePlacement({
     const sofar = steps.at(-1) ?? today;
     const best = await lowest(
       sofar,
-      values.flatMap((value) => candidate(kind, String(value), changed(sofar.document, { [path]: value }))),
+      values.flatMap((value) =>
+        candidate(
+          kind,
+          String(value),
+          changed(sofar.document, { [path]: kind === 'balancer' ? availableForm(String(value)) : value }),
+        ),
+      ),
     );
     const outcome = await compare(best, waits);
     if (outcome !== undefined) tried.push(outcome);

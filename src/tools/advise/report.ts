@@ -116,7 +116,9 @@ function orderOf({ kind, to, timeouts, rollout }: Change): string {
     return `${first}set the election timeout to ${timeouts.electionMs} ms${steps}`;
   }
   if (kind === 'endpoints') return `name only ${listed(to.split(','))} in --etcd-servers`;
-  return kind === 'leader' ? `let ${to} lead` : `patch the client to use the balancer ${to}`;
+  return kind === 'leader'
+    ? `let ${to} lead`
+    : `patch the client to use the balancer ${to}${to === 'leader-aware' ? ' (polling only)' : ''}`;
 }
 
 function shortName({ kind, to, timeouts }: Change): string {

@@ -11,11 +11,13 @@ import { rotation } from './round-robin.js';
  * of its responses suggests that it may be wrong. Then all members are asked at once, and again every 3 s until the leader is
  * certain; after that, every 30 s. Answers to calls that were sent before the hint last changed do not affect it.
  *
+ * No release sends that header, and the pull request does not read it: `headers: false` is what can be had.
+ *
  * Source: etcd issue 22268, pull requests 22327 and 22328.
  */
 export const leaderAware = balancer({
   name: 'leader-aware',
-  summary: 'writes to the leader, learnt from status polls and responses; the rest round robin (etcd 22268)',
+  summary: 'writes to the leader, learnt from polls and unreleased headers; the rest round robin (etcd 22268)',
   phrase: 'by [leader hints]',
   explanation: 'writes go to the leader that responses name; reads use round robin',
   options: {
@@ -24,7 +26,7 @@ export const leaderAware = balancer({
     headers: {
       type: 'flag',
       default: true,
-      help: 'whether every response names the leader, or only status responses do (as without pull request 22327)',
+      help: "whether every response names the leader, as in no release up to 3.7; false: it only polls, as upstream's pull request",
     },
   },
   shared(env): LeaderHint {
