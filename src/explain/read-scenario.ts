@@ -9,6 +9,8 @@ export function knowPlugIns(described: readonly PlugInDescription[]): void {
   choices = choicesWith(described);
 }
 
+export const knownChoices = (): Choices => choices;
+
 /** Reads a scenario on the page. */
 export function readScenario(text: string, options: Omit<ParseOptions, 'choices'> = {}): Parsed {
   return parseScenario(text, 'scenario.yaml', { sweep: 'ignored', ...options, choices });

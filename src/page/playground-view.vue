@@ -5,7 +5,7 @@ import ClusterCard from './cluster/cluster-card.vue';
 import EditorPanel from './editor/editor-panel.vue';
 import { QUESTIONS } from './lessons/questions.js';
 import { notice } from './navigation/open-place.js';
-import { panel } from './navigation/panel.js';
+import { panel, togglePanel } from './navigation/panel.js';
 import { place } from './navigation/place.js';
 import QuestionList from './navigation/question-list.vue';
 import BackToReport from './report/back-to-report.vue';
@@ -16,6 +16,7 @@ import ViolationLine from './report/violation-line.vue';
 import SentenceLine from './sentence/sentence-line.vue';
 import { session } from './session.js';
 import { askedQuestion, isAnswerHidden } from './share/question.js';
+import SweepCard from './sweep/sweep-card.vue';
 import TimeCard from './time/time-card.vue';
 import VerdictLine from './verdict/verdict-line.vue';
 import LeaderChangeDialog from './why/leader-change-dialog.vue';
@@ -32,6 +33,8 @@ const sweepName = computed(() => {
   const now = place.value;
   return now.kind === 'scenario' && /^ {2}axes:/m.test(session.text.value) ? now.name : undefined;
 });
+/** A sweep takes the place of the single run. */
+const sweeps = computed(() => panel.value === 'sweep' && !openedCounterexample.value);
 const verdict = useTemplateRef('verdict');
 
 async function reveal(): Promise<void> {
@@ -52,16 +55,18 @@ async function reveal(): Promise<void> {
   <div v-else-if="valid" :class="{ beside: panel === 'yaml' }">
     <div>
       <p v-if="question" class="question">{{ question }}</p>
-      <p v-if="question && sweepName" class="sweep">
-        This is one run. On the command line, <code>etcdsim sweep {{ sweepName }}</code> compares several settings.
+      <p v-if="question && sweepName && !sweeps" class="sweep">
+        This is one run. <button type="button" class="plain" @click="togglePanel('sweep')">Vary a number</button>, or compare all of
+        its settings with <code>etcdsim sweep {{ sweepName }}</code>.
       </p>
       <SentenceLine />
+      <KeepAlive><SweepCard v-if="sweeps" /></KeepAlive>
       <button v-if="isAnswerHidden" type="button" class="main reveal" @click="reveal">Show the answer</button>
-      <VerdictLine v-else-if="run" ref="verdict" tabindex="-1" />
+      <VerdictLine v-else-if="run && !sweeps" ref="verdict" tabindex="-1" />
     </div>
     <EditorPanel />
   </div>
-  <template v-if="run">
+  <template v-if="run && !sweeps">
     <template v-if="!isAnswerHidden">
       <RecordedLine />
       <TimeCard class="whole" />
@@ -105,6 +110,10 @@ async function reveal(): Promise<void> {
 .sweep {
   margin-bottom: 6px;
   color: var(--soft);
+}
+.sweep .plain {
+  min-height: 0;
+  padding: 0;
 }
 .reveal {
   min-height: 44px;

@@ -24,6 +24,7 @@ const pages = computed(() => [
       <StoryEntry />
     </nav>
     <div v-if="isPlayground(place) && !showsArticle && !openedCounterexample" class="panels">
+      <button type="button" :aria-expanded="panel === 'sweep'" @click="togglePanel('sweep')">Sweep</button>
       <button type="button" :aria-expanded="panel === 'yaml'" @click="togglePanel('yaml')">YAML</button>
       <button type="button" :aria-expanded="panel === 'share'" @click="togglePanel('share')">Share</button>
     </div>
@@ -84,6 +85,12 @@ button[aria-expanded="true"] {
     gap: 16px;
     font-size: 14px;
     white-space: nowrap;
+  }
+}
+@media (max-width: 389px) {
+  nav {
+    gap: 8px;
+    font-size: 13px;
   }
 }
 </style>

@@ -70,6 +70,13 @@ small {
   font-size: inherit;
   font-weight: 400;
 }
+/* With a comparison, a second line would push the Play button off a laptop's screen. */
+@media (max-width: 1360px) {
+  dl {
+    column-gap: 20px;
+    font-size: 13px;
+  }
+}
 @media (max-width: 860px) {
   dl {
     gap: 0 16px;

@@ -1,0 +1,62 @@
+import { ref, shallowRef } from 'vue';
+import type { CellResult } from '../../run/sweep/cell.js';
+import { SimulationThread } from '../simulation-thread.js';
+import { errorText, type SweepPlan } from './plan.js';
+
+/** One core is left to the page, and each thread has a heap of its own. */
+const threads = Array.from(
+  { length: Math.max(1, Math.min(4, (navigator.hardwareConcurrency || 2) - 1)) },
+  () => new SimulationThread(),
+);
+
+/** Results are shown at most this often, since each time all statistics are computed again. */
+const SHOW_MS = 250;
+
+/** The runs of one plan. After a stop, it resumes with those that are missing. */
+export class RunningSweep {
+  readonly plan: SweepPlan;
+  /** In the order of the command's results. */
+  readonly cells = shallowRef<readonly CellResult[]>([]);
+  readonly isRunning = ref(false);
+  readonly failure = ref('');
+  private readonly results = new Map<number, CellResult>();
+  private timer: ReturnType<typeof setTimeout> | undefined = undefined;
+
+  constructor(plan: SweepPlan) {
+    this.plan = plan;
+  }
+
+  async start(): Promise<void> {
+    const { text, set, runs } = this.plan;
+    const open = runs.filter(({ index }) => !this.results.has(index));
+    this.isRunning.value = true;
+    this.failure.value = '';
+    const work = async (thread: SimulationThread): Promise<void> => {
+      for (let run = open.shift(); run !== undefined; run = open.shift()) {
+        const own = Object.entries(run.cell).map(([path, value]) => ({ path, value }));
+        const answer = await thread.run({ text, set: [...set, ...own], replication: run.replication, record: false });
+        if (answer?.kind === 'failed' || answer?.kind === 'invalid') {
+          const why = answer.kind === 'failed' ? answer.message : errorText(answer.errors[0]!);
+          this.failure.value = `The run with ${Object.values(run.cell).join(' and ')} failed: ${why}`;
+          this.stop();
+        }
+        if (answer?.kind !== 'ran') return;
+        this.results.set(run.index, { ...run, metrics: answer.result.metrics });
+        this.timer ??= setTimeout(() => this.show(), SHOW_MS);
+      }
+    };
+    await Promise.all(threads.map(work));
+    this.show();
+    this.isRunning.value = false;
+  }
+
+  stop(): void {
+    if (this.isRunning.value) for (const thread of threads) thread.stop();
+  }
+
+  private show(): void {
+    clearTimeout(this.timer);
+    this.timer = undefined;
+    this.cells.value = [...this.results.values()].sort((a, b) => a.index - b.index);
+  }
+}
