@@ -1,6 +1,7 @@
 import { readableLabels, shortNames } from '../../report/cells.js';
 import type { Choices } from '../../scenario/choices.js';
 import type { ResolvedScenario, SweepAxis } from '../../scenario/config.js';
+import { kubernetesRelease } from '../../scenario/kubernetes-release.js';
 import { parseScenario } from '../../scenario/parse.js';
 import type { Setting } from '../../scenario/settings.js';
 import { readQuantities } from '../../scenario/sweep/quantity.js';
@@ -68,6 +69,15 @@ const NAMES: Readonly<Record<string, Pick<WordedAxis, 'name' | 'quantity'>>> = {
 
 /** A comparison of only these balancers uses their names in prose: `pick leader`. */
 const BALANCERS: ReadonlySet<string> = new Set(['pick-leader', 'round-robin']);
+
+/** The release of Kubernetes; undefined if there is none, or if an axis varies it. */
+export function releaseOf({ text, set, axes, choices }: VariedScenario): string | undefined {
+  const deciding = axes.filter(({ path }) => /^workload(?:\.version|\.kind)?$/.test(path));
+  if (deciding.some(({ values }) => values.length > 1)) return undefined;
+  const fixed = deciding.map(({ path, values }) => ({ path, value: values[0]! }));
+  const parsed = parseScenario(text, 'scenario.yaml', { set: [...set, ...fixed], choices, sweep: 'ignored' });
+  return parsed.ok ? kubernetesRelease(parsed.scenario) : undefined;
+}
 
 /** The title of an axis, without its unit: `One-way delay`, `Election timeout max`. */
 export function axisTitle({ path, quantity }: WordedAxis): string {

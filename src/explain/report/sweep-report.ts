@@ -16,6 +16,7 @@ import {
   DISTANCE,
   isNoFault,
   labelOf,
+  releaseOf,
   settingOf,
   startOf,
   subjectOf,
@@ -75,10 +76,16 @@ export function sweepAnswer(swept: SweptScenario): Answer & { readonly focus: Fo
 export function sweepFigure(swept: SweptScenario): PaperFigure | undefined {
   const { grid } = studyOf(swept);
   const unit = unitOf(grid);
-  const { title } = metricWords(grid.metric, unit);
+  const { title } = wordsOfMetric(grid);
   // A metric without a title goes by its key.
   const name = title === grid.metric ? capital(title.replaceAll('_', ' ')) : title;
   return gridFigure(grid, { title, label: `${name}${bracketed(unit === '1/s' ? '/s' : unit)}` });
+}
+
+/** A start-up time is that of one release. */
+function wordsOfMetric(grid: Grid): ReturnType<typeof metricWords> {
+  const words = metricWords(grid.metric, unitOf(grid));
+  return grid.metric === 'total' && grid.release ? { ...words, title: `${words.title} of ${grid.release}` } : words;
 }
 
 function bracketed(unit: string): string {
@@ -109,7 +116,17 @@ function gridOf(swept: SweptScenario, axes: readonly WordedAxis[], { metric, com
   const { measured, isHeldOut } = swept;
   const cells = inReadableUnit(swept.cells, metric);
   const found = axes.find((axis) => axis.path === path);
-  return { scenario: swept, axes, cells, metric, compared: found, best: ranked?.best, measured, isHeldOut };
+  return {
+    scenario: swept,
+    axes,
+    cells,
+    metric,
+    compared: found,
+    best: ranked?.best,
+    measured,
+    isHeldOut,
+    release: releaseOf(swept),
+  };
 }
 
 /** The same runs, with `metric` in kB, MB or GB if it is a size. */
@@ -234,7 +251,7 @@ function comparisonWords(grid: Grid, compared: WordedAxis): Omit<ComparisonWords
   const others = grid.axes.filter((axis) => axis !== compared && axis.values.length > 1);
   const along = others.length === 1 ? alongOf(others, undefined) : undefined;
   return {
-    ...metricWords(grid.metric, unitOf(grid)),
+    ...wordsOfMetric(grid),
     unit: unitText(grid, grid.metric),
     subject: (value) => subjectOf(compared, value).text,
     subjectAtStart: (value) => startOf(subjectOf(compared, value)),
@@ -267,7 +284,7 @@ function isFlat(all: readonly GridCell[]): boolean {
 function courseAnswer(grid: Grid, areSamples: boolean, yardstick: Yardstick | undefined): Answer {
   const all = gridCells(grid);
   const unit = unitText(grid, grid.metric);
-  const { title } = metricWords(grid.metric, unitOf(grid));
+  const { title } = wordsOfMetric(grid);
   if (all.length === 0) return { answer: 'Nothing was measured.', reason: '' };
   const range = rangeText(
     all.map(({ interval }) => interval.mean),
