@@ -13,9 +13,9 @@ seed: 1
 
 cluster:
   members: 3
-  version: "3.5" # the testbed's 3.5.1
+  version: "3.5" # its newest patch; the testbed had 3.5.1 (--set cluster.patch=1)
   leader: m1
-  # Four of the older cores of scenarios/thesis-init-time.yaml, and its desktop disk. They are not the bottleneck for reads:
+  # Four of the older cores of scenarios/thesis-init-time.yaml, and its assumed disk. They are not the bottleneck for reads:
   # a response byte costs a quarter of what it does when everything shares two cores.
   cpu: { cores: 4, speed: 0.36, costs: { byte: 1.5ns, send-byte: 1.5ns } }
   client-cpu: { cores: 4, speed: 0.36 }
@@ -26,7 +26,7 @@ network:
   # all share one queue of 1000 packets, which overflows: TCP backs off, and the longer the RTT, the more.
   segment-offload: auto
   members:
-    line-rate: 1gbit
+    line-rate: 1gbit # assumed: the thesis states neither a rate nor a queue
 
 workload: { kind: idle }
 

@@ -17,10 +17,10 @@ seed: 1
 
 cluster:
   members: 3
-  version: "3.5" # the testbed's 3.5.1
+  version: "3.5" # its newest patch; the testbed had 3.5.1 (--set cluster.patch=1)
   leader: m1
-  # How the testbed differs from the machine that the workload was recorded on: older cores, shared with kubelet, proxy
-  # and containers, and a desktop disk. The same for every delay and balancer.
+  # How the testbed is assumed to differ from the machine that the workload was recorded on: older cores, shared with kubelet, proxy
+  # and containers, and a slower disk. The same for every delay and balancer.
   cpu: { speed: 0.36 }
   client-cpu: { speed: 0.36 }
   disk: { fsync: { lognormal: { median: 4ms, sigma: 0.5 } } }
@@ -34,7 +34,7 @@ client:
 
 workload:
   kind: kube-apiserver-init
-  version: "1.20"
+  version: "1.20" # stands in for the testbed's 1.19.16
   leader-election: false # local-up-cluster.sh turns it off for controller manager and scheduler
   local-steps: 1s # the script's own first steps, which touch no etcd: certificates, configuration files
 

@@ -139,6 +139,12 @@ describe('the datagram', () => {
     for (const member of ['m1', 'm2', 'm3']) expect(value(`request_share_${member}`)).toBeCloseTo(1 / 3, 1);
   });
 
+  test("needs no network if the monitor runs on the API server's machine", () => {
+    const { value } = run('model: oracle, monitor: apiserver', { network: lost });
+    expect(value('forecast_moves')).toBe(1);
+    expect(value('request_share_m2')).toBeGreaterThan(0.6);
+  });
+
   test('that comes late keeps the client at the old leader for as long', () => {
     const { value } = run('model: oracle', { network: late });
     const inTime = run('model: oracle');

@@ -19,6 +19,12 @@ export const FORECASTER_OPTIONS = {
     default: 'delay',
     help: "what triggers a leadership transfer: delay (the thesis's states 1 and 3), or trouble (overload as well)",
   },
+  monitor: {
+    type: 'one-of',
+    words: ['own-host', 'apiserver'],
+    default: 'own-host',
+    help: "where the forecaster runs: on the host monitor, or on the first API server's machine, as in the thesis",
+  },
   cooldown: { type: 'duration', default: '0s', help: 'minimum time between leadership transfers' },
   choose: {
     type: 'one-of',
@@ -31,7 +37,7 @@ export const FORECASTER_OPTIONS = {
 /**
  * The thesis's policy with leader status forecasting (§6.4.2): calls go to the endpoint that the forecaster names.
  *
- * The forecaster watches the leader's counters from a host of its own. It moves leadership away from a member that it considers
+ * The forecaster watches the leader's counters. It moves leadership away from a member that it considers
  * delayed, and informs every client with a datagram, which a network in trouble may delay or lose. Round robin chooses until the
  * first datagram arrives, and while the named endpoint is not connected.
  */

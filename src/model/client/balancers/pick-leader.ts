@@ -43,7 +43,7 @@ export const pickLeader = balancer({
 });
 
 /**
- * Source: the thesis's appendix.
+ * Source: the thesis, listing 6.2.
  *
  * Model: the literal form asks for the leader over connections that stay open. The thesis's `etcdctl` opens a new one
  * each time, which costs more CPU time and two more round trips.

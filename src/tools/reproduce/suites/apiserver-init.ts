@@ -48,7 +48,7 @@ const totalAt30Ms = (balancer: string) =>
  */
 export const apiserverInit: Suite = {
   name: 'apiserver-init',
-  summary: 'a control plane starts with one-way delays of 0 and 30 ms: times, requests, and the leader’s share of them',
+  summary: 'Kubernetes 1.20 starts with one-way delays of 0 and 30 ms: times, requests, and the leader’s share of them',
   runs: [RUNS],
   figures: [
     ...TIMES.map(

@@ -98,8 +98,8 @@ export const thesisInit: Suite = {
     }),
   ],
   startUp: {
-    release: 'Kubernetes 1.20',
-    source: 'thesis, table 6.1',
+    release: 'Kubernetes 1.19',
+    source: 'thesis, table 6.1: measured with 1.19.16, simulated with 1.20',
     rows: 'initialisation time',
     pickLeader: 'pick-leader',
   },
@@ -118,7 +118,7 @@ export const thesisInit: Suite = {
       title: finding(results),
       xLabel: 'one-way delay of everything that an etcd member sends',
       xUnit: 'ms',
-      yLabel: 'time until the whole control plane is up (s)',
+      yLabel: 'start-up time of Kubernetes 1.20; the thesis measured 1.19.16 (s)',
       series: BALANCERS.flatMap((balancer) => {
         const points = TABLE_6_1.map((measured) => ({
           x: measured.delayMs,
