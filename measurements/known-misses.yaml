@@ -229,3 +229,9 @@
     put_latency_median, random-1-37: 10.9
     over_200ms, random-1-08: 0
     over_200ms, random-1-25: 0
+
+- suite: clientv3
+  cause: A leader that wakes from a pause proposes its revocations in a race with its successor's messages. The model has the
+    same odds for all releases. In Debian's build of 3.4.23 the messages won less often, so fewer healthy leases were revoked.
+  expected:
+    leases_revoked_early_ttl15, lease-leader-paused, 3.6.14, 3.4.23: 3.25

@@ -1,4 +1,4 @@
-# The suite `verify` replaces every section with that of a trial in measurements/verify/trials.json.
+# Suites replace every section with that of a trial in measurements/.
 name: verify
 description: A scenario that `etcdsim verify` has run on real etcd.
 workload: { kind: idle }

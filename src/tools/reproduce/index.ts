@@ -1,6 +1,7 @@
 import type { AnySuite } from './suite.js';
 import { apiserverInit } from './suites/apiserver-init.js';
 import { availsim } from './suites/availsim.js';
+import { clientv3 } from './suites/clientv3.js';
 import { crossover } from './suites/crossover.js';
 import { failures } from './suites/failures.js';
 import { kubernetes } from './suites/kubernetes.js';
@@ -43,6 +44,7 @@ export const suites: readonly AnySuite[] = [
   stability,
   paused,
   verify,
+  clientv3,
   leaderAware,
   pairs,
   twins,

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { percentText } from '../../report/accuracy.js';
 import { median } from '../../run/sweep/statistics.js';
 import type { MetricVerdict } from '../../run/verify/agreement.js';
-import { MILESTONES } from '../../run/verify/observed.js';
+import { isOfStream, MILESTONES } from '../../run/verify/observed.js';
 import { RAW_MEASUREMENTS } from './measurements.js';
 
 /* The scores of trials that were predicted first, or held out. They are read, never computed again, so no correction of the model improves them. */
@@ -28,6 +28,8 @@ const QUESTIONS = {
   latency: 'median latency',
   outage: 'time without writes',
   errors: 'failed requests',
+  leases: 'lost leases',
+  watches: 'late watch events',
   loss: 'packet loss',
   throughput: 'saturated throughput',
   memory: 'memory',
@@ -39,6 +41,7 @@ function questionOf({ question, scenario }: Prediction, metric: string): Questio
   // At a given rate, the number of operations says nothing that the errors do not.
   if (metric === 'operations') return undefined;
   if (/loss"/.test(JSON.stringify([scenario?.network, scenario?.faults]))) return 'loss';
+  if (isOfStream(metric)) return metric.startsWith('leases_') ? 'leases' : 'watches';
   if (MILESTONES.includes(metric)) return 'start-up';
   if (metric.includes('_latency_')) return 'latency';
   if (metric === 'no_writes' || metric.startsWith('time_to_leader')) return 'outage';

@@ -1,0 +1,113 @@
+import { groupBy } from '../../../engine/index.js';
+import type { Operation } from '../../../model/client/index.js';
+import { Observations } from '../../../model/observations.js';
+import { runScenario } from '../../../run/run.js';
+import { mean, median, quantile } from '../../../run/sweep/statistics.js';
+import type { ResolvedScenario } from '../../../scenario/index.js';
+import { measurements, RAW_MEASUREMENTS, yamlData } from '../measurements.js';
+import { average } from '../results.js';
+import type { Runs, Sample } from '../runs.js';
+import type { Measurement, Suite } from '../suite.js';
+
+/** `trials` has their values, separated by blanks. */
+type Row = Readonly<Record<'situation' | 'client' | 'server' | 'metric' | 'trials', string>>;
+
+const situations = yamlData<readonly Readonly<Record<string, unknown>>[]>('clientv3/situations');
+
+/** Of nine leases. */
+const LEASES = 1.5;
+const SLACK = { ratio: 0.1, count: 3, s: 1 } as const;
+/** A race decides how many of its 40 leases go, so the mean of a few trials says little. */
+const RACE = 'lease-leader-wakes';
+
+function runsOf({ situation, client, server }: Row): Runs {
+  const sections = Object.entries(situations().find(({ name }) => name === situation)!);
+  return {
+    scenario: 'reproduce/verify',
+    set: {
+      ...Object.fromEntries(sections.map(([section, value]) => [section, JSON.stringify(value)])),
+      'cluster.version': server,
+      'client.version': client,
+    },
+    replications: 20,
+    simulate: (scenario, replication) => [simulate(scenario, replication)],
+  };
+}
+
+function simulate(scenario: ResolvedScenario, replication: number): Sample {
+  const observations = new Observations();
+  const calls: Operation[] = [];
+  observations.subscribe('clients', (event) => {
+    if (event.kind === 'operation-ended') calls.push(event.operation);
+  });
+  const { startUs, result } = runScenario(scenario, { replication, document: {}, version: '', observations });
+  const ofStreams = Object.entries(result.metrics).flatMap(([name, { value }]) => {
+    const watch = /^watch_event_latency_(.+)_max$/.exec(name)?.[1];
+    if (watch !== undefined) return [[`${watch}_late_s`, value / 1000]];
+    return name.startsWith('leases_') ? [[name, value]] : [];
+  });
+  const own = calls.filter(({ invokedUs }) => invokedUs >= startUs);
+  return { ...Object.fromEntries(ofStreams), ...callMetrics(own, scenario, startUs) };
+}
+
+function callMetrics(calls: readonly Operation[], { faults }: ResolvedScenario, startUs: number): Sample {
+  const strikeUs = startUs + faults[0]!.atUs;
+  const healedUs = strikeUs + faults[0]!.forUs;
+  const failed = calls.flatMap(({ outcome, ...call }) => (outcome.kind === 'error' ? { ...call, ...outcome } : []));
+  const failures = (kind: string, atDeadline: boolean): number =>
+    failed.filter(({ request, code }) => request.kind === kind && (code === 'DeadlineExceeded') === atDeadline).length;
+  const back = calls.find(
+    ({ outcome, returnedUs }) =>
+      returnedUs >= healedUs &&
+      outcome.kind !== 'error' &&
+      faults.some(({ target }) => target === outcome.header.member),
+  );
+  return {
+    over_1s: calls.filter(({ invokedUs, returnedUs }) => returnedUs - invokedUs > 1e6).length,
+    put_failed_deadline: failures('put', true),
+    put_failed_other: failures('put', false),
+    get_failed_deadline: failures('range', true),
+    get_failed_other: failures('range', false),
+    last_failure_s: Math.max(0, ...failed.map(({ invokedUs }) => invokedUs - strikeUs)) / 1e6,
+    back_s: ((back ?? calls.at(-1)!).returnedUs - healedUs) / 1e6,
+  };
+}
+
+function figureOf({ metric: name, trials, ...cell }: Row, runs: Runs): Measurement {
+  const values = trials.split(' ').map(Number);
+  const unit = name.endsWith('_s') ? 's' : 'count';
+  const common = { name, cell, unit, absolute: true };
+  if (name.startsWith('leases_') && cell.situation !== RACE) {
+    return { ...common, measured: mean(values), simulated: average(runs, name), tolerance: LEASES };
+  }
+  const measured = median(values);
+  const slack = Math.max(SLACK.ratio * measured, SLACK[unit]);
+  return {
+    ...common,
+    measured,
+    // So small a value is the noise of the trials, and no effect of which half could be missed.
+    isOneTrial: measured <= slack,
+    simulated(results) {
+      const all = results.values(runs, name);
+      return { mean: median(all), ciLow: quantile(all, 0.1), ciHigh: quantile(all, 0.9), n: all.length };
+    },
+    tolerance: ({ mean: middle, ciLow, ciHigh }) => slack + (measured < middle ? middle - ciLow : ciHigh - middle),
+  };
+}
+
+const rows = measurements<Row>('clientv3/measured', RAW_MEASUREMENTS);
+const groups = [...groupBy(rows, ({ situation, client, server }) => `${situation} ${client} ${server}`).values()].map(
+  (own) => ({ own, runs: runsOf(own[0]!) }),
+);
+
+export const clientv3: Suite = {
+  name: 'clientv3',
+  summary: "Go's clientv3 under faults: failed calls, lost leases and late watch events",
+  runs: groups.map(({ runs }) => runs),
+  figures: groups.flatMap(({ own, runs }) => own.map((row) => figureOf(row, runs))),
+  notes: [
+    `Of nine leases, the means are compared. Accepted: ${LEASES} leases.`,
+    'Otherwise the medians are, and the interval is the p10 to p90 of the runs. Accepted: that interval, widened by 10 %, and by at least 3 or 1 s.',
+    'measurements/README.md defines the metrics.',
+  ],
+};
