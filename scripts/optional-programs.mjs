@@ -32,6 +32,11 @@ export const OPTIONAL_PROGRAMS = {
   etcd: { commands: ['etcd'], debian: ['etcd-server'] },
   etcdctl: { commands: ['etcdctl'], debian: ['etcd-client'] },
   git: { commands: ['git'], debian: ['git'], isUsedByNpm: true },
+  go: {
+    commands: ['go', 'cp', 'dirname', 'mktemp', 'rm', 'sed'],
+    debian: ['golang-go', 'golang-etcd-server-dev'],
+    find: (commands) => (existsSync('/usr/share/gocode/src/go.etcd.io/etcd') ? findAll(commands) : undefined),
+  },
   jupyter: {
     commands: ['python3'],
     debian: ['jupyter-nbconvert', 'python3-ipykernel', 'python3-pandas', 'python3-matplotlib'],

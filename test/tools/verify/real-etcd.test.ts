@@ -176,3 +176,58 @@ describe('a real control plane', { tags: ['etcd', 'kubernetes'], retry: 1, timeo
     expect(values).toMatchObject({ errors: 0, leases_lost: 0 });
   });
 });
+
+it("Go's clientv3 carries out every operation, retries, resumes watches and loses leases", {
+  tags: ['bash', 'etcd', 'go'],
+  timeout: 600_000,
+}, async () => {
+  const driver = join(emptyFolder(), 'driver');
+  execFileSync('sh', [fileURLToPath(new URL('../../../driver/build-on-debian.sh', import.meta.url)), driver]);
+  const calls = { rate: '3/s', arrivals: 'even', prefix: '/k/', to: 'm2' };
+  const streams = {
+    updates: { operation: 'update', keys: 5, ...calls },
+    creates: { operation: 'create', lifetime: '1s', ...calls },
+    deletes: { operation: 'delete', keys: 5, ...calls },
+    pages: { operation: 'list', keys: 5, limit: 2, ...calls },
+    gets: { operation: 'get', keys: 5, rate: '10/s', arrivals: 'even' },
+    moving: { operation: 'watch', callers: 9, connections: 9, prefix: '/k/', 'require-leader': true },
+    stuck: { operation: 'watch', prefix: '/k/', to: 'm3' },
+    kept: { operation: 'lease', ttl: '30s', count: 1, to: 'm1' },
+    doomed: { operation: 'lease', ttl: '2s', count: 2, callers: 2, to: 'm3' },
+  };
+  // Gets are in flight at m3 when it dies.
+  const faults = [
+    { at: '2s', action: 'pause', target: 'm3' },
+    { at: '3s', action: 'crash', target: 'm3' },
+  ];
+  const scenario = {
+    cluster: { leader: 'm2' },
+    workload: { kind: 'mixed', streams },
+    faults,
+    stop: { after: '8s', 'when-done': false },
+    expect: ['leases_lost_doomed = 0'],
+  };
+  const { values, requests, history, printed } = await verify(scenario, '--driver', driver).result();
+  expect(printed).toMatch(/Both have clientv3 3\.\d+\.\d+, with its retries/);
+  expect(printed).toContain('leases_lost_doomed = 0: failed');
+  expect(values).toMatchObject({
+    leases_lost_kept: 0,
+    leases_lost_doomed: 2,
+    leases_expired_doomed: 2,
+    watch_events_missing_moving: 0,
+  });
+  expect(values.watch_events_missing_stuck).toBeGreaterThan(0);
+  const kindsOf = (isWanted: (row: Record<string, string>) => unknown) =>
+    [...new Set(requests.filter(isWanted).map(({ request }: never) => request))].sort();
+  expect(kindsOf(({ member }) => member)).toEqual([
+    'delete-range',
+    'lease-grant',
+    'lease-keep-alive',
+    'list',
+    'put',
+    'range',
+    'txn',
+  ]);
+  expect(kindsOf(({ error }) => error)).toEqual(['lease-keep-alive']);
+  expect(history).toBe('linearizable');
+});
