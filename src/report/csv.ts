@@ -66,19 +66,50 @@ export function cellColumns<Row extends { readonly cell: Cell }>(rows: readonly 
 
 /** The summary of a sweep, with one row per cell and metric. */
 export function sweepCsv(rows: Iterable<SweepRow>, axes: readonly AxisColumn[]): Iterable<string> {
-  const own = ['metric', 'unit', 'mean', 'ci_low', 'ci_high', 'n', 'median', 'p25', 'p75'];
+  const own = [
+    'metric',
+    'unit',
+    'mean',
+    'ci_low',
+    'ci_high',
+    'n',
+    'median',
+    'p25',
+    'p75',
+    'lower_bound',
+    'unfinished',
+    'missing',
+  ];
   return csvPieces({ columns: [...axes, ...own.map((name) => ({ name }))], rows: summaryRows(rows, axes) });
 }
 
 function* summaryRows(rows: Iterable<SweepRow>, axes: readonly AxisColumn[]): Iterable<readonly ColumnValue[]> {
-  for (const { cell, metric, unit, mean, ciLow, ciHigh, n, median, p25, p75 } of rows) {
-    yield [...axes.map(({ valueIn }) => valueIn(cell)), metric, unit, mean, ciLow, ciHigh, n, median, p25, p75];
+  for (const { cell, metric, unit, mean, ciLow, ciHigh, n, median, p25, p75, ...rest } of rows) {
+    const censoring = [rest.isLowerBound ?? false, rest.unfinished ?? 0, rest.missing ?? 0];
+    yield [
+      ...axes.map(({ valueIn }) => valueIn(cell)),
+      metric,
+      unit,
+      mean,
+      ciLow,
+      ciHigh,
+      n,
+      median,
+      p25,
+      p75,
+      ...censoring,
+    ];
   }
 }
 
 export function runCsv(result: RunResult): string {
-  const rows = Object.entries(result.metrics).map(([metric, { unit, value }]) => [metric, unit, value]);
-  return csv(['metric', 'unit', 'value'], rows);
+  const rows = Object.entries(result.metrics).map(([metric, { unit, value, isLowerBound = false }]) => [
+    metric,
+    unit,
+    value,
+    isLowerBound,
+  ]);
+  return csv(['metric', 'unit', 'value', 'lower_bound'], rows);
 }
 
 /** The points of a run's time series. */

@@ -1,10 +1,11 @@
 import { groupBy } from '../engine/index.js';
+import { isIncomparable } from '../run/harm.js';
 import type { DifferenceRow } from '../run/result.js';
 import { isShown } from '../run/sweep/many-comparisons.js';
 import { published } from '../run/sweep/statistics.js';
 import { readableLabel, readableLabels, shortNames } from './cells.js';
 import { cellColumns, csvOf } from './csv.js';
-import { significant } from './numbers.js';
+import { boundText, significant } from './numbers.js';
 import { type Colors, renderTable } from './table.js';
 
 /** The axis of a comparison, and the value that the others are compared with. */
@@ -35,7 +36,9 @@ export function differenceText(
     const values = [...new Set(cell.map(({ value }) => value))];
     const of = (value: string, metric: string) => cell.find((row) => row.value === value && row.metric === metric);
     const units = metrics.map((metric) => `${metric} (${cell.find((row) => row.metric === metric)!.unit})`);
-    const first = metrics.map((metric) => significant(cell.find((row) => row.metric === metric)!.baselineMean));
+    const first = metrics
+      .map((metric) => cell.find((row) => row.metric === metric)!)
+      .map((row) => boundText({ isLowerBound: row.isBaselineLowerBound }) + significant(row.baselineMean));
     const [base, ...labels] = readableLabels([baseline, ...values]);
     const body = values.map((value, i) => [
       labels[i]!,
@@ -49,27 +52,35 @@ export function differenceText(
     };
     parts.push(`${color.bold(label)}\n${renderTable(table, color)}\n`);
   }
+  const unknown = rows.some(isIncomparable) ? '"?": cannot be compared, since runs did not finish. ' : '';
   const runs = rows.reduce((most, { n }) => Math.max(most, n), 0);
   parts.push(
     color.dim(
       `Differences are from ${readableLabel(baseline)}: means over ${runs} paired runs, ` +
-        `with confidence intervals. "=": no significant difference. ${HOW_CERTAIN}`,
+        `with confidence intervals. "=": no significant difference. ${unknown}${HOW_CERTAIN}`,
     ),
   );
   return `${parts.join('\n')}\n`;
+}
+
+/** What stands before a difference in which one side is a lower bound. */
+export function boundSign({ isLowerBound, isBaselineLowerBound }: DifferenceRow): string {
+  return isLowerBound ? '≥ ' : isBaselineLowerBound ? '≤ ' : '';
 }
 
 function shown(row: DifferenceRow | undefined): string {
   if (row === undefined) return '-';
   const half = (row.ciHigh - row.ciLow) / 2;
   const sign = row.difference > 0 ? '+' : '';
+  if (isIncomparable(row)) return '?';
+  if (boundSign(row) !== '') return `${boundSign(row)}${sign}${significant(row.difference, 3)}`;
   // Equal differences may differ by rounding errors.
   const interval = half > 1e-9 * Math.abs(row.difference) ? ` ± ${significant(half, 2)}` : '';
   return `${isShown(row) ? '' : '= '}${sign}${significant(row.difference, 3)}${interval}`;
 }
 
 export function differenceCsv(rows: readonly DifferenceRow[], { axis, baseline }: ComparedWith): string {
-  return csvOf(rows.map(published), {
+  return csvOf(rows, {
     scenario: ({ scenario }) => scenario,
     ...cellColumns(rows),
     [axis]: ({ value }) => value,
@@ -79,9 +90,11 @@ export function differenceCsv(rows: readonly DifferenceRow[], { axis, baseline }
     mean: ({ mean }) => mean,
     baseline_mean: ({ baselineMean }) => baselineMean,
     difference: ({ difference }) => difference,
-    ci_low: ({ ciLow }) => ciLow,
-    ci_high: ({ ciHigh }) => ciHigh,
+    ci_low: (row) => published(row).ciLow,
+    ci_high: (row) => published(row).ciHigh,
     n: ({ n }) => n,
     shown: isShown,
+    lower_bound: ({ isLowerBound = false }) => isLowerBound,
+    baseline_lower_bound: ({ isBaselineLowerBound = false }) => isBaselineLowerBound,
   });
 }

@@ -1,14 +1,16 @@
 import { scaleLinear } from 'd3-scale';
 import { area, line } from 'd3-shape';
 import type { FigureSeries, FigureSpec } from '../run/result.js';
-import { CARD, px, SOFT, textAt, textWidth } from './figure-frame.js';
-import { significant } from './numbers.js';
+import { CARD, px, SOFT, textAt, textWidth, wrapText } from './figure-frame.js';
+import { boundText, significant } from './numbers.js';
 import {
+  edgeOf,
   type Heading,
   type Key,
   type PlotArea,
   plotArea,
   plotDocument,
+  TICK_LINE,
   tickTexts,
   unitOf,
   WIDTH,
@@ -77,16 +79,21 @@ export function lineFigureSvg(figure: FigureSpec, width = WIDTH): string {
     unit: isBrief ? xUnit : '',
   });
   const linesFirst = [...series].sort((a, b) => Number(a.measured ?? false) - Number(b.measured ?? false));
+  const notes = figure.note ? wrapText(figure.note, { width: width - 2 * edgeOf(width), size: 13 }) : [];
+  const notesTop = frame.bottom + (isBrief ? 50 : 72);
   return plotDocument(
     heading,
     {
       area: frame,
       x: ticks,
+      below: notes.length === 0 ? 0 : notes.length * TICK_LINE + 8,
       y: y.ticks(5).map((value, i) => ({ at: y(value), text: yTexts[i]! })),
     },
     [
       ...(threshold === undefined ? [] : [thresholdLine(threshold.label, y(threshold.value), frame)]),
       ...linesFirst.map((each) => drawSeries(each, colors.get(each.name)!, { x, y, frame })),
+      ...series.flatMap((each) => boundArrows(each, colors.get(each.name)!, { x, y })),
+      ...notes.map((text, i) => textAt(edgeOf(width), notesTop + i * TICK_LINE, text, { color: SOFT })),
       ...(areBeside ? namesBeside(named, { colors, y, left: frame.right + 16, unit }) : []),
     ],
   );
@@ -120,9 +127,9 @@ interface Beside {
 /** Writes names and last values at the height of the lines' ends, or as near as there is room. */
 function namesBeside(series: readonly FigureSeries[], { colors, y, left, unit }: Beside): string[] {
   const ends = series
-    .map(({ name, points }) => {
-      const [, value] = points.filter(isFinitePoint).at(-1)!;
-      return { name, value, at: y(value) };
+    .map(({ name, points, bounds }) => {
+      const [x, value] = points.filter(isFinitePoint).at(-1)!;
+      return { name, value, at: y(value), isLowerBound: bounds?.includes(x) };
     })
     .sort((a, b) => a.at - b.at);
   const isRoomy = ends.every(({ at }, i) => i === 0 || at - ends[i - 1]!.at >= NAME_LINE + VALUE_LINE);
@@ -133,7 +140,9 @@ function namesBeside(series: readonly FigureSeries[], { colors, y, left, unit }:
   );
   return ends.map(({ name, value }, i) => {
     const at = places[i]! + 4.5;
-    const last = hasValues ? textAt(left, at + VALUE_LINE, `${significant(value, 3)} ${unit}`, { color: SOFT }) : '';
+    const last = hasValues
+      ? textAt(left, at + VALUE_LINE, `${boundText(ends[i]!)}${significant(value, 3)} ${unit}`, { color: SOFT })
+      : '';
     return textAt(left, at, name, { ...NAME, color: colors.get(name)! }) + last;
   });
 }
@@ -214,6 +223,20 @@ function drawSeries(series: FigureSeries, color: string, { x, y, frame }: Scales
     ([at, value]) => `<circle cx="${px(x(at))}" cy="${px(y(value))}" r="3.2" fill="${color}"/>`,
   );
   return `${leaves ? cut(shade, frame) : shade}<path d="${path(points) ?? ''}" fill="none" stroke="${color}" stroke-width="2.6" stroke-linejoin="round"/>${marks.join('')}`;
+}
+
+/** An arrow upwards from each point that is a lower bound. */
+export function boundArrows(
+  { points, bounds = [] }: FigureSeries,
+  color: string,
+  { x, y }: Omit<Scales, 'frame'>,
+): readonly string[] {
+  return points
+    .filter(([at]) => bounds.includes(at))
+    .map(
+      ([at, value]) =>
+        `<path d="M${px(x(at))},${px(y(value))}v-14m-4,5l4,-5l4,5" fill="none" stroke="${color}" stroke-width="1.8"/>`,
+    );
 }
 
 /** Shows only what lies in an area: a nested drawing ends at its edges. */

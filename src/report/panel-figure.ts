@@ -3,7 +3,7 @@ import { area, line } from 'd3-shape';
 import type { FigureSeries, FigureSpec } from '../run/result.js';
 import { sentences } from '../words/list.js';
 import { CARD, GRID, INK, px, SOFT, textAt, textWidth } from './figure-frame.js';
-import { bandOf, extent, isFinitePoint, limitsOf } from './line-figure.js';
+import { bandOf, boundArrows, extent, isFinitePoint, limitsOf } from './line-figure.js';
 import { type PlotArea, type Tick, tickTexts, unitOf, WIDTH } from './plot-frame.js';
 import { colorsByName } from './series-names.js';
 import { OWN_SCALES, pageSheet, paperSheet, type Sheet, sharesScale, wrapLabel, wrapTitle } from './sheet.js';
@@ -12,7 +12,6 @@ import { xAxis } from './x-axis.js';
 /** Small multiples: more lines than one figure can hold, in panels with the same axes. */
 export interface PanelFigureSpec extends Omit<FigureSpec, 'series'> {
   readonly panels: readonly LinePanel[];
-  readonly note?: string | undefined;
 }
 
 export interface LinePanel {
@@ -215,7 +214,7 @@ function panelParts({ series, others = [] }: LinePanel, { x, y, looks, isPaper }
       ...(isMarked ? points.map(([at, value]) => markAt(x(at), y(value), look)) : []),
     ].join('');
   });
-  return [...behind, ...own];
+  return [...behind, ...own, ...series.flatMap((each) => boundArrows(each, looks.get(each.name)!.color, { x, y }))];
 }
 
 function strokeOf(path: string, { color, number }: Look, isPaper: boolean): string {

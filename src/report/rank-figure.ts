@@ -3,7 +3,7 @@ import { sentences } from '../words/list.js';
 import { countText } from '../words/number.js';
 import { COLORS } from './colors.js';
 import { GRID, INK, px, textAt, textWidth, wrapText } from './figure-frame.js';
-import { significant } from './numbers.js';
+import { boundText, significant } from './numbers.js';
 import { unitOf, WIDTH } from './plot-frame.js';
 import { OWN_SCALES, pageSheet, paperSheet, type Sheet, sharesScale, wrapLabel, wrapTitle } from './sheet.js';
 
@@ -26,6 +26,8 @@ export interface RankPanel {
   readonly values: readonly (readonly [value: number, low?: number, high?: number] | undefined)[];
   /** Whether the whiskers reach to real runs. Otherwise they are intervals, which may be cut off. */
   readonly isRange?: boolean;
+  /** The rows whose values are lower bounds. */
+  readonly bounds?: readonly number[];
   /** The rows that stand out, since they are the best. */
   readonly best?: readonly number[];
 }
@@ -111,13 +113,20 @@ interface Place {
   readonly reach: number;
 }
 
-function panelParts({ values, label, best = [] }: RankPanel, place: Place, { isPaper, soft }: Sheet): string[] {
+function panelParts(
+  { values, label, best = [], bounds = [] }: RankPanel,
+  place: Place,
+  { isPaper, soft }: Sheet,
+): string[] {
   const { from, width, top, bottom, middles, thickness, reach } = place;
   const unit = unitOf(label).replace(/^(?=\w)/, ' ');
   const isRoomy = width > 300;
-  const texts = values.map((each) =>
-    each === undefined || isPaper ? '' : `${significant(each[0], 3)}${isRoomy ? unit : ''}`,
-  );
+  const texts = values.map((each, row) => {
+    const isLowerBound = bounds.includes(row);
+    return each === undefined || (isPaper && !isLowerBound)
+      ? ''
+      : `${boundText({ isLowerBound })}${significant(each[0], 3)}${isRoomy ? unit : ''}`;
+  });
   const tickWidth = textWidth(countText(reach));
   const end = from + width - Math.max(14, tickWidth / 2 + 4, ...texts.map((text) => textWidth(text, { size: 12 }) + 6));
   // There may be half as many ticks again as were asked for.
@@ -145,7 +154,7 @@ function panelParts({ values, label, best = [] }: RankPanel, place: Place, { isP
     const whisker =
       high > low ? `<path d="M${px(x(low))},${px(y)}H${px(x(high))}${caps.join('')}" stroke="${INK}"/>` : '';
     const look = { size: 12, bold: best.includes(row), halo: true };
-    return bar + whisker + (isPaper ? '' : textAt(x(Math.max(value, high)) + 6, y + 4, texts[row]!, look));
+    return bar + whisker + (texts[row] === '' ? '' : textAt(x(Math.max(value, high)) + 6, y + 4, texts[row]!, look));
   });
   const below = (isPaper ? wrapLabel(label, width) : []).map((line, i) =>
     textAt((from + end) / 2, bottom + 34 + i * LINE, line, { anchor: 'middle' }),

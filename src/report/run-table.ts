@@ -18,6 +18,7 @@ const OWN_COLUMNS: readonly Column[] = [
   { name: 'metric', type: 'text' },
   { name: 'unit', type: 'text' },
   { name: 'value', type: 'number' },
+  { name: 'lower_bound', type: 'flag' },
 ];
 
 /**
@@ -42,7 +43,8 @@ function* rowsOf({ cells, axes, metrics }: SweptRuns): Iterable<readonly ColumnV
       for (const metric of shown) {
         const unit = units.get(metric)!;
         const value = run.metrics[metric]?.value ?? (unit === 'count' ? 0 : undefined);
-        if (value !== undefined) yield [...cell, run.replication, metric, unit, value];
+        if (value !== undefined)
+          yield [...cell, run.replication, metric, unit, value, run.metrics[metric]?.isLowerBound ?? false];
       }
     }
   }

@@ -27,6 +27,9 @@ export const DRILL_METRICS = [
   { name: 'leader_changes', unit: 'count' },
   { name: 'recovery', unit: 's' },
   { name: 'no_controllers', unit: 's' },
+  { name: 'lost_leases', unit: 'count' },
+  { name: 'overdue_leases', unit: 'count' },
+  { name: 'late_events', unit: 'count' },
 ] as const;
 
 const DRILL = /^drill\.([^.]+)\.([^.]+)$/;

@@ -1,7 +1,6 @@
 import { groupBy } from '../../engine/index.js';
-import { boundText, significant } from '../../report/numbers.js';
-import { isMoreBetter } from '../../report/sweep-focus.js';
-import { isMaterial } from '../../run/harm.js';
+import { significant } from '../../report/numbers.js';
+import { isMaterial, isMoreBetter } from '../../run/harm.js';
 import type { DifferenceRow } from '../../run/result.js';
 import { isShown } from '../../run/sweep/many-comparisons.js';
 import { mean } from '../../run/sweep/statistics.js';
@@ -92,14 +91,13 @@ export function samenessAnswer(rows: readonly DifferenceRow[], words: Comparison
 export function pairAnswer(rows: readonly DifferenceRow[], words: ComparisonWords): Answer {
   const [better, worse, none] = [those(rows, 'better'), those(rows, 'worse'), those(rows, 'none')];
   const told = better.length > 0 ? better : worse;
-  const [own, other] = [told.map((row) => row.mean), told.map((row) => row.baselineMean)];
-  const against = `versus ${boundText({ isLowerBound: told.some((row) => row.isBaselineLowerBound) })}${rangeText(other, words.unit)} for ${words.subject(words.baseline)}`;
+  const against = `versus ${meansText(told.map(baselineOf), words.unit)} for ${words.subject(words.baseline)}`;
   const where = told.length === 1 && rows.length > 1 ? ` ${words.place(told[0]!)}` : '';
   const exception =
     better.length > 0 && worse.length > 0 ? `But ${placesText(worse, words)} it ${effectText(worse, words)}.` : '';
   return {
     answer: sentences(
-      `${words.title}${where}: ${words.subject(rows[0]!.value)} ${effectText(told, words)}, with ${boundText({ isLowerBound: told.some((row) => row.isLowerBound) })}${rangeText(own, words.unit)} ${against}.`,
+      `${words.title}${where}: ${words.subject(rows[0]!.value)} ${effectText(told, words)}, with ${meansText(told, words.unit)} ${against}.`,
       smallText(rows, words),
     ),
     reason: sentences(exception || elsewhereText(told, none, words), caveatText(rows)),
@@ -160,10 +158,7 @@ export function rankingAnswer(rows: readonly DifferenceRow[], words: ComparisonW
   const named = `${names} ${equals.length === 1 ? verb : verbs}${overall}`;
   const isNamed = equals.length === 1 || named.length <= MAX_LETTERS;
   const counts = `${countWord(equals.length)} of the ${countWord(values.length + 1)}`;
-  const best = rangeText(
-    rows.map((row) => row.baselineMean),
-    words.unit,
-  );
+  const best = meansText(rows.map(baselineOf), words.unit);
   return {
     answer: sentences(
       `${words.title}: ${isNamed ? named : `${counts} share first place`}, with ${best}.`,
@@ -185,13 +180,9 @@ function behindText(behind: readonly (readonly DifferenceRow[])[], words: Compar
   if (worst === undefined) return '';
   const isInShares = hasShares(behind.flat(), words);
   const amount = (rows: readonly DifferenceRow[]): string => {
-    if (!isInShares)
-      return rangeText(
-        those(rows, 'worse').map((row) => row.mean),
-        words.unit,
-      );
     const worse = those(rows, 'worse');
-    return `${worse.length < rows.length ? `up to ${sharesText([largest(worse)])}` : sharesText(worse)} slower`;
+    if (!isInShares) return meansText(worse, words.unit);
+    return `${worse.length < rows.length && !largest(worse).isLowerBound ? `up to ${sharesText([largest(worse)])}` : sharesText(worse)} slower`;
   };
   const verb = isInShares ? 'is' : 'has';
   if (behind.length > MAX_NAMED) {
@@ -233,11 +224,12 @@ function hasShares(rows: readonly DifferenceRow[], { isSpeed }: MetricWords): bo
 
 /** `14 to 19 %`; above a factor of 2, `11 times`. */
 function sharesText(rows: readonly DifferenceRow[]): string {
+  const bound = rows.some((row) => row.isLowerBound || row.isBaselineLowerBound) ? 'at least ' : '';
   const factors = endsOf(rows.map(({ mean, baselineMean }) => Math.max(mean / baselineMean, baselineMean / mean)));
-  if (factors[1] >= MIN_FACTOR) return `${[...new Set(factors.map(factorText))].join(' to ')} times`;
+  if (factors[1] >= MIN_FACTOR) return `${bound}${[...new Set(factors.map(factorText))].join(' to ')} times`;
   const shares = rows.map((row) => Math.max(1, Math.round(shareOf(row) * 100)));
   const [least, most] = endsOf(shares).map(countText);
-  return least === most ? `${most} %` : `${least} to ${most} %`;
+  return least === most ? `${bound}${most} %` : `${bound}${least} to ${most} %`;
 }
 
 /** The size of a difference as a share of what it is compared with. */
@@ -263,6 +255,26 @@ export function rangeText(values: readonly number[], unit: string): string {
   return least === most ? `${most}${unit}` : `${least} to ${most}${unit}`;
 }
 
-function placesText(rows: readonly DifferenceRow[], { place }: ComparisonWords): string {
+interface Mean {
+  readonly mean: number;
+  readonly isLowerBound?: true | undefined;
+}
+
+export function baselineOf({ baselineMean, isBaselineLowerBound }: DifferenceRow): Mean {
+  return { mean: baselineMean, isLowerBound: isBaselineLowerBound };
+}
+
+/** As `rangeText`, with lower bounds: `36 to over 60 s`. */
+export function meansText(means: readonly Mean[], unit: string): string {
+  const text = rangeText(
+    means.map((each) => each.mean),
+    unit,
+  );
+  const bounds = means.filter(({ isLowerBound }) => isLowerBound).length;
+  if (bounds === 0) return text;
+  return bounds < means.length && text.includes(' to ') ? text.replace(' to ', ' to over ') : `over ${text}`;
+}
+
+export function placesText(rows: readonly DifferenceRow[], { place }: ComparisonWords): string {
   return rows.length > MAX_NAMED ? `in ${countWord(rows.length)} other cases` : listed(rows.map(place));
 }

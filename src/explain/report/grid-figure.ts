@@ -5,10 +5,11 @@ import type { RankFigureSpec, RankPanel } from '../../report/rank-figure.js';
 import { SERIES_COLORS } from '../../report/series-names.js';
 import { isSpreadByFactors } from '../../report/x-axis.js';
 import type { FigureSeries } from '../../run/result.js';
+import { sentences } from '../../words/list.js';
 import { countText } from '../../words/number.js';
 import { axisTitle, labelOf, settingOf, type WordedAxis } from './axis-words.js';
-import { alongOf, type Grid, type GridCell, gridCells, leadersOf } from './grid.js';
-import { dotsOf, mostTellingAxis, numberOf } from './scatter.js';
+import { alongOf, type Grid, type GridCell, gridCells, leadersOf, unfinishedText } from './grid.js';
+import { boundsOf, dotsOf, mostTellingAxis, numberOf } from './scatter.js';
 
 /** What a figure shows: `Request latency`, and for its axis `Request latency (ms)`. */
 export interface Shown {
@@ -23,7 +24,12 @@ const MAX_PANELS = 36;
 const MAX_ROWS = 60;
 
 /** Every cell of a sweep: lines along an axis of numbers, or else bars. Undefined for a single cell. */
-export function gridFigure(grid: Grid, { title, label }: Shown): PaperFigure | undefined {
+export function gridFigure(grid: Grid, shown: Shown): PaperFigure | undefined {
+  const [figure, unfinished] = [plainFigure(grid, shown), unfinishedText(grid)];
+  return figure && unfinished !== '' ? { ...figure, note: sentences(figure.note, unfinished) } : figure;
+}
+
+function plainFigure(grid: Grid, { title, label }: Shown): PaperFigure | undefined {
   const { axes, compared } = grid;
   const all = gridCells(grid);
   if (all.length < 2) return undefined;
@@ -96,7 +102,7 @@ function lineOf(along: WordedAxis, name: string, own: readonly GridCell[]): Figu
   const points = own.map(
     ({ cell, interval: { mean, ciLow, ciHigh } }) => [numberOf(along, cell[along.path]), mean, ciLow, ciHigh] as const,
   );
-  return { name, points: points.sort(([a], [b]) => a - b) };
+  return { name, points: points.sort(([a], [b]) => a - b), ...boundsOf(along, own) };
 }
 
 /** The measurements beside a line: rings, and dots for those that were held out. */
@@ -134,6 +140,7 @@ function bars(grid: Grid, all: readonly GridCell[], label: string): Omit<RankFig
         title,
         label,
         best: best.length === rows.length ? [] : best,
+        bounds: found.flatMap((each, row) => (each?.interval.isLowerBound ? row : [])),
         values: found.map((each) => each && [each.interval.mean, each.interval.ciLow, each.interval.ciHigh]),
       };
     }),

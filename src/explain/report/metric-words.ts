@@ -1,7 +1,6 @@
 import { significant } from '../../report/numbers.js';
-import { isMoreBetter } from '../../report/sweep-focus.js';
 import type { Assertion } from '../../run/assertions.js';
-import { harmOf } from '../../run/harm.js';
+import { harmOf, isMoreBetter } from '../../run/harm.js';
 import { declarationOf } from '../../run/metrics.js';
 import { countText, readableUnit } from '../../words/number.js';
 
@@ -28,6 +27,10 @@ const TITLES: Readonly<Record<string, string>> = {
   errors: 'Failed requests',
   failed_requests: 'Failed or unanswered requests',
   unanswered: 'Unanswered requests',
+  lost_leases: 'Lost leases',
+  overdue_leases: 'Leases that outlive their TTL',
+  late_events: 'Late or missing watch events',
+  user_watch_gap: 'Longest time without a watch event',
   no_writes: 'Time without writes',
   no_controllers: 'Time without controllers',
   recovery: 'Time to full recovery',

@@ -5,7 +5,7 @@ import type { WordedAxis } from './axis-words.js';
 /** A value of the metric, and the cell that it belongs to. */
 interface Valued {
   readonly cell: Readonly<Record<string, string>>;
-  readonly interval: { readonly mean: number };
+  readonly interval: { readonly mean: number; readonly isLowerBound?: true };
 }
 
 /**
@@ -31,10 +31,18 @@ export function dotsOf(
   return [...groupBy(cells, ({ cell }) => nameOf(cell))].map(([name, own]) => ({
     name,
     hasDots: true,
+    ...boundsOf(along, own),
     points: own
       .map(({ cell, interval }) => [numberOf(along, cell[along.path]), interval.mean] as const)
       .sort(([a], [b]) => a - b),
   }));
+}
+
+export function boundsOf(along: WordedAxis, cells: readonly Valued[]): Pick<FigureSeries, 'bounds'> {
+  const bounds = cells.flatMap(({ cell, interval }) =>
+    interval.isLowerBound ? numberOf(along, cell[along.path]) : [],
+  );
+  return bounds.length === 0 ? {} : { bounds };
 }
 
 export function numberOf({ values }: WordedAxis, value: string | undefined): number {

@@ -1,13 +1,12 @@
 import type { PaperFigure } from '../../report/figure.js';
-import { significant } from '../../report/numbers.js';
-import { type Focus, focusOf, MIN_SHARE, type Swept } from '../../report/sweep-focus.js';
+import { finishingHint } from '../../report/numbers.js';
+import { type Focus, focusOf, type Swept } from '../../report/sweep-focus.js';
 import type { Assertion } from '../../run/assertions.js';
-import { hasLowerBound } from '../../run/metrics.js';
+import { isIncomparable } from '../../run/harm.js';
 import type { DifferenceRow } from '../../run/result.js';
 import type { CellResult } from '../../run/sweep/cell.js';
 import { errorForAll, withError } from '../../run/sweep/many-comparisons.js';
 import { pairedDifferences } from '../../run/sweep/paired-differences.js';
-import { mean } from '../../run/sweep/statistics.js';
 import { capital, listed, sentences } from '../../words/list.js';
 import { readableUnit } from '../../words/number.js';
 import type { Article } from './article.js';
@@ -15,7 +14,6 @@ import { assertedMetric, assertionAnswer } from './assertion-answer.js';
 import {
   DISTANCE,
   isNoFault,
-  labelOf,
   releaseOf,
   settingOf,
   startOf,
@@ -24,22 +22,34 @@ import {
   type WordedAxis,
   wordsOf,
 } from './axis-words.js';
+import { courseAnswer, isFlat } from './course-answer.js';
 import {
   type Answer,
+  baselineOf,
   type ComparisonWords,
   isAnyDifferent,
+  meansText,
   pairAnswer,
-  rangeText,
+  placesText,
   rankingAnswer,
   samenessAnswer,
-  smallText,
 } from './difference-answer.js';
 import type { ReportOfCommand } from './document.js';
-import { alongOf, type Grid, type GridCell, gridCells, gridTable, unitText } from './grid.js';
+import {
+  alongOf,
+  type Grid,
+  type GridCell,
+  gridCells,
+  gridTable,
+  unfinishedText,
+  unitOf,
+  unitText,
+  wordsOfMetric,
+} from './grid.js';
 import { gridFigure } from './grid-figure.js';
-import { metricPhrase, metricWords, type Yardstick, yardstickOf } from './metric-words.js';
+import { metricPhrase, metricWords, yardstickOf } from './metric-words.js';
 import { RunList } from './run-list.js';
-import { mostTellingAxis, numberOf } from './scatter.js';
+import { numberOf } from './scatter.js';
 
 export interface SweptScenario
   extends VariedScenario,
@@ -80,12 +90,6 @@ export function sweepFigure(swept: SweptScenario): PaperFigure | undefined {
   // A metric without a title goes by its key.
   const name = title === grid.metric ? capital(title.replaceAll('_', ' ')) : title;
   return gridFigure(grid, { title, label: `${name}${bracketed(unit === '1/s' ? '/s' : unit)}` });
-}
-
-/** A start-up time is that of one release. */
-function wordsOfMetric(grid: Grid): ReturnType<typeof metricWords> {
-  const words = metricWords(grid.metric, unitOf(grid));
-  return grid.metric === 'total' && grid.release ? { ...words, title: `${words.title} of ${grid.release}` } : words;
 }
 
 function bracketed(unit: string): string {
@@ -140,10 +144,6 @@ function inReadableUnit(cells: readonly CellResult[], metric: string): readonly 
   });
 }
 
-function unitOf({ cells, metric }: Pick<Grid, 'cells' | 'metric'>): string {
-  return cells.find(({ metrics }) => metric in metrics)?.metrics[metric]?.unit ?? '';
-}
-
 function sweepArticle(swept: SweptScenario, runs: RunList): Article {
   const { question, grid, focus } = studyOf(swept);
   const { cells, source } = swept;
@@ -187,8 +187,8 @@ const MAX_OTHERS = 5;
 function alsoDifferentText(grid: Grid, { alsoDifferent }: Focus): string {
   const others = alsoDifferent.slice(0, MAX_OTHERS).map((metric) => {
     const own = { ...grid, metric, cells: inReadableUnit(grid.cells, metric) };
-    const means = gridCells(own).map(({ interval }) => interval.mean);
-    return metricPhrase(metric, [rangeText(means, unitText(own, metric))]);
+    const means = gridCells(own).map(({ interval }) => interval);
+    return metricPhrase(metric, [meansText(means, unitText(own, metric))]);
   });
   const left = alsoDifferent.length - others.length;
   const all = listed(left === 0 ? others : [...others, `${left} more`]);
@@ -203,8 +203,8 @@ function differencesTo(baseline: string | undefined, { compared, cells, metric }
 
 function answerOf(grid: Grid, swept: SweptScenario, focus: Focus): Answer {
   const { answer, reason } = metricAnswer(grid, swept, focus);
-  const bound = hasLowerBound(grid.cells, grid.metric) ? 'In some runs it had not ended, so the truth is more.' : '';
-  const ofMetric = { answer, reason: sentences(worseText(grid, swept, focus), bound, reason) };
+  const hint = finishingHint(gridCells(grid).map(({ interval }) => interval));
+  const ofMetric = { answer, reason: sentences(reason, unfinishedText(grid), hint, worseText(grid, swept, focus)) };
   const asserted = assertionAnswer(grid, swept.assertions ?? []);
   if (asserted === undefined) return ofMetric;
   return { answer: asserted.answer, reason: sentences(asserted.reason, ofMetric.answer, ofMetric.reason) };
@@ -215,36 +215,71 @@ function worseText(grid: Grid, swept: SweptScenario, { worse }: Focus): string {
   if (worse === undefined) return '';
   const { metric, isCertain } = worse;
   if (isCertain) return `Worse than that: ${sweepAnswer({ ...swept, metric, assertions: [] }).answer}`;
-  const means = gridCells({ ...grid, metric }).map(({ interval }) => interval.mean);
-  return `${metricWords(metric, '').title} may differ too, but not significantly: ${rangeText(means, unitText(grid, metric))}.`;
+  const means = gridCells({ ...grid, metric }).map(({ interval }) => interval);
+  return `${metricWords(metric, '').title} may differ too, but not significantly: ${meansText(means, unitText(grid, metric))}.`;
 }
 
-function metricAnswer(grid: Grid, swept: SweptScenario, { ranked }: Focus): Answer {
+/** What the best value loses in other harms. */
+function costsText(grid: Grid, { costs }: Focus, { subject, place }: ComparisonWords): string {
+  const each = costs.map((row) => {
+    const unit = unitText(grid, row.metric);
+    const values = `${meansText([baselineOf(row)], unit)} versus ${meansText([row], unit)} for ${subject(row.value)} ${place(row)}`;
+    return metricPhrase(row.metric, [values.trim()]);
+  });
+  return costs.length === 0 ? '' : `But ${subject(grid.best!)} does worse in ${listed(each)}.`;
+}
+
+function incomparableText(open: readonly DifferenceRow[], words: ComparisonWords): string {
+  if (open.length === 0) return '';
+  const values = [...new Set([words.baseline, ...open.map(({ value }) => value)])];
+  const places = placesText([...new Map(open.map((row) => [words.place(row), row])).values()], words);
+  const who = values.length > 3 ? `${values.length} values` : listed(values.map(words.subject));
+  return places === ''
+    ? `Since runs did not finish, ${who} cannot be compared.`
+    : `${capital(places)}, ${who} cannot be compared.`;
+}
+
+function metricAnswer(grid: Grid, swept: SweptScenario, focus: Focus): Answer {
   const { compared, best } = grid;
   const yardstick = yardstickOf(grid.metric, swept.assertions);
-  if (compared === undefined || best === undefined) return courseAnswer(grid, ranked === undefined, yardstick);
+  if (compared === undefined || best === undefined) return courseAnswer(grid, focus.ranked === undefined, yardstick);
   const against = (baseline: string): readonly DifferenceRow[] => {
     const rows = differencesTo(baseline, grid);
     return withError(rows, swept.error ?? errorForAll(rows));
   };
   const wordsFor = (baseline: string): ComparisonWords => ({ ...comparisonWords(grid, compared), baseline, yardstick });
   const values = compared.values.map(({ value }) => value);
+  const [all, words] = [against(best), wordsFor(best)];
+  const rows = all.filter((row) => !isIncomparable(row));
+  if (rows.length === 0 && all.length > 0) {
+    const range = meansText(
+      gridCells(grid).map(({ interval }) => interval),
+      words.unit,
+    );
+    return { answer: `${words.title}: ${range}, which cannot be compared.`, reason: '' };
+  }
+  const qualified = ({ answer, reason }: Answer, more = ''): Answer => ({
+    answer,
+    reason: sentences(reason, more, incomparableText(all.filter(isIncomparable), words)),
+  });
+  const costs = costsText(grid, focus, words);
   const other = values.length === 2 ? values.find((value) => value !== best) : swept.baseline;
   if (other !== undefined && other !== best) {
-    const pair = against(other).filter(({ value }) => value === best);
-    if (isAnyDifferent(pair)) return pairAnswer(pair, wordsFor(other));
+    const pair = against(other).filter((row) => row.value === best && !isIncomparable(row));
+    if (isAnyDifferent(pair)) return qualified(pairAnswer(pair, wordsFor(other)), costs);
   }
-  const rows = against(best);
-  const words = wordsFor(best);
-  if (isAnyDifferent(rows)) return rankingAnswer(rows, words);
+  if (isAnyDifferent(rows)) return qualified(rankingAnswer(rows, words), costs);
   const others = grid.axes.filter((axis) => axis !== compared && axis.values.length > 1);
-  const same = samenessAnswer(rows, words);
+  const same = qualified(samenessAnswer(rows, words));
   if (others.length !== 1 || alongOf(others, undefined) === undefined) return same;
   // Lead with the axis that has an effect.
   const cells = grid.cells.filter(({ cell }) => cell[compared.path] === best);
   if (isFlat(gridCells({ ...grid, cells }))) return same;
-  const { answer, reason } = courseAnswer({ ...grid, axes: others, cells }, false, yardstick);
-  return { answer, reason: sentences(reason, `The ${compared.quantity} makes no significant difference.`) };
+  const where = rows.length < all.length ? ' where the runs finished' : '';
+  return qualified(
+    courseAnswer({ ...grid, axes: others, cells }, false, yardstick),
+    `The ${compared.quantity} makes no significant difference${where}.`,
+  );
 }
 
 function comparisonWords(grid: Grid, compared: WordedAxis): Omit<ComparisonWords, 'baseline' | 'yardstick'> {
@@ -273,84 +308,4 @@ function placeOf(axes: readonly WordedAxis[], cell: GridCell['cell']): string {
   if (distance === undefined) return settings.length === 0 ? '' : `with ${listed(settings)}`;
   if (numberOf(distance, cell[DISTANCE]) === 0) return `with ${listed(['no added delay', ...settings])}`;
   return `at ${settingOf(distance, cell[DISTANCE])}${settings.length === 0 ? '' : ` with ${listed(settings)}`}`;
-}
-
-function isFlat(all: readonly GridCell[]): boolean {
-  const first = all[0]?.interval.mean ?? 0;
-  return all.every(({ interval }) => Math.abs(interval.mean - first) <= MIN_SHARE * Math.abs(first));
-}
-
-/** How the metric changes along the only axis or between samples, or what it is if there is neither. */
-function courseAnswer(grid: Grid, areSamples: boolean, yardstick: Yardstick | undefined): Answer {
-  const all = gridCells(grid);
-  const unit = unitText(grid, grid.metric);
-  const { title } = wordsOfMetric(grid);
-  if (all.length === 0) return { answer: 'Nothing was measured.', reason: '' };
-  const range = rangeText(
-    all.map(({ interval }) => interval.mean),
-    unit,
-  );
-  if (all.length === 1) {
-    const { ciLow, ciHigh, n } = all[0]!.interval;
-    const interval = n > 1 ? `The 95 % confidence interval of ${n} runs is ${rangeText([ciLow, ciHigh], unit)}.` : '';
-    return { answer: `${title}: ${range}.`, reason: interval };
-  }
-  const along = alongOf(grid.axes, undefined);
-  if (along === undefined || areSamples) {
-    const telling = isFlat(all) ? undefined : mostTellingAxis(grid.axes, all);
-    const most = telling && `Of the settings that vary, the ${telling.quantity} matters most.`;
-    return { answer: `${title}: ${range}, in ${all.length} samples.`, reason: most ?? '' };
-  }
-  if (isFlat(all)) {
-    return { answer: `${title}: ${range}, whatever the ${along.quantity}.`, reason: '' };
-  }
-  const at = ({ cell }: GridCell): number => numberOf(along, cell[along.path]);
-  const sorted = [...all].sort((a, b) => at(a) - at(b));
-  const text = ({ cell, interval }: GridCell): string => {
-    const value = cell[along.path];
-    if (along.path === DISTANCE && numberOf(along, value) === 0)
-      return `${rangeText([interval.mean], unit)} with no added delay`;
-    const hasUnit = along.unit !== '' && along.path !== DISTANCE;
-    const place = hasUnit ? `at ${labelOf(along, value)}` : `with ${settingOf(along, value)}`;
-    return `${rangeText([interval.mean], unit)} ${place}`;
-  };
-  const baselineMean = sorted[0]!.interval.mean;
-  const spread = sorted
-    .slice(1)
-    .map(({ interval }) => ({ mean: interval.mean, baselineMean, difference: interval.mean - baselineMean }));
-  const turn = turnOf(sorted);
-  const points = sorted.map((each) => ({ x: at(each), y: each.interval.mean }));
-  return {
-    answer: sentences(
-      `${title}: ${text(sorted[0]!)}, ${text(sorted.at(-1)!)}.`,
-      smallText(spread, { unit, yardstick }),
-    ),
-    reason: turn === undefined ? slopeText(points, along, unit) : `It is ${turn.word} in between: ${text(turn.at)}.`,
-  };
-}
-
-/** Factor by which an interior value must exceed both ends to count as a peak or valley. */
-const TURN = 1.1;
-
-/** The peak or the valley that the two ends hide. */
-function turnOf(sorted: readonly GridCell[]): { readonly word: string; readonly at: GridCell } | undefined {
-  const ends = [sorted[0]!, sorted.at(-1)!].map(({ interval }) => interval.mean);
-  const inOrder = [...sorted].sort((a, b) => a.interval.mean - b.interval.mean);
-  const [lowest, highest] = [inOrder[0]!, inOrder.at(-1)!];
-  if (highest.interval.ciLow > TURN * Math.max(...ends)) return { word: 'highest', at: highest };
-  return lowest.interval.ciHigh * TURN < Math.min(...ends) ? { word: 'lowest', at: lowest } : undefined;
-}
-
-/** `Each additional 10 ms adds 17 s.`, if the metric changes steadily. */
-function slopeText(
-  points: readonly { readonly x: number; readonly y: number }[],
-  along: WordedAxis,
-  unit: string,
-): string {
-  const slopes = points.slice(1).map(({ x, y }, i) => (y - points[i]!.y) / (x - points[i]!.x));
-  const usual = mean(slopes);
-  if (slopes.length < 2 || !slopes.every((slope) => Math.abs(slope - usual) < 0.2 * Math.abs(usual))) return '';
-  const step = 10 ** Math.floor(Math.log10(Math.max(1e-9, points.at(-1)!.x / 2)));
-  const more = `${significant(step)}${along.unit === '' || along.unit.startsWith('/') ? '' : ' '}${along.unit}`;
-  return `Each additional ${more} ${usual > 0 ? 'adds' : 'subtracts'} ${significant(Math.abs(usual) * step, 2)}${unit}.`;
 }

@@ -1,8 +1,10 @@
 import { damagesOf } from '../../run/experiments/damage.js';
 import { type Findings, goalOf } from '../../run/experiments/findings.js';
+import { TOO_THIN } from '../../run/judgement.js';
+import { GOALS } from '../../run/metrics.js';
 import { outlookWarnings } from '../../run/outlook.js';
 import type { RunResult } from '../../run/result.js';
-import { sentences } from '../../words/list.js';
+import { capital, sentences } from '../../words/list.js';
 import type { Recording } from '../recording/recording.js';
 import type { SummarizedRun, Verdict } from './answer.js';
 import { calmVerdict, goalVerdict } from './calm.js';
@@ -33,6 +35,9 @@ export function verdictOf(run: SummarizedRun, findings?: Findings): Verdict {
     reason: sentences(
       first.reason,
       ...others.flatMap(({ answer, reason }) => [answer, reason]),
+      summary.bounds?.['benchmark_total'] === undefined ? '' : 'The benchmark did not finish.',
+      isCutShort(run) ? 'The run ended at stop.after.' : '',
+      summary.isThin ? `${capital(TOO_THIN)}.` : '',
       limitsText(run),
       hasFaults || damages.length === 0 ? '' : sentences('No fault was injected.', strainText(run)),
       ...outlookWarnings(
@@ -45,9 +50,15 @@ export function verdictOf(run: SummarizedRun, findings?: Findings): Verdict {
   };
 }
 
+function isCutShort({ summary }: SummarizedRun): boolean {
+  return GOALS.some((goal) => summary.bounds?.[goal] !== undefined);
+}
+
 /** Whether there were faults or damage, or the result needs a caveat. */
 export function isEventful(run: SummarizedRun): boolean {
-  return run.settings.faults.length > 0 || damagesOf(run.summary).length > 0 || caveatText(run) !== '';
+  return (
+    isCutShort(run) || run.settings.faults.length > 0 || damagesOf(run.summary).length > 0 || caveatText(run) !== ''
+  );
 }
 
 /** A verdict as text: one paragraph for what was observed, and one for the cause. */

@@ -14,6 +14,7 @@ export function drillMetrics(failure: string, impact: Impact): Readonly<Record<s
   };
   const values: Readonly<Partial<Record<Name, number | undefined>>> = {
     ...ofRequests,
+    ...impact.streams,
     leader_changes: impact.leaderChanges,
     no_controllers: impact.withoutControllersSec,
   };

@@ -1,3 +1,5 @@
+import { exactValues } from '../bounds.js';
+import { streamHarmsOf } from '../harm.js';
 import { outlookOf } from '../outlook.js';
 import type { RunOutput } from '../run.js';
 import type { Observer, Question } from '../tasks/simulate.js';
@@ -62,7 +64,10 @@ export function failureQuestion(failure: InjectedFailure): Question<Seen> {
     };
     const answer = (output: RunOutput): Seen => {
       const whole = { ...watched(output), availability: output.availability };
-      return { impact: impactOf(whole, usual), course: courseOf(whole.requests, whole, usual) };
+      const values = exactValues(output.result.metrics);
+      const hasStreams = Object.keys(values).some((name) => /^(leases_lost_|watch_events?_)/.test(name));
+      const impact = { ...impactOf(whole, usual), ...(hasStreams && { streams: streamHarmsOf(values) }) };
+      return { impact, course: courseOf(whole.requests, whole, usual) };
     };
     return Object.assign(answer, earliestEnd && { isOver });
   };

@@ -1,4 +1,6 @@
 import { groupBy } from '../../engine/index.js';
+import { valuesOf } from '../bounds.js';
+import { hasLowerBound } from '../metrics.js';
 import type { CellResult } from './cell.js';
 import { halfWidth, type Precision } from './precision.js';
 import { confidenceInterval, type Interval } from './statistics.js';
@@ -60,8 +62,8 @@ function shortfallsOf(results: readonly CellResult[], precisions: readonly Preci
   return precisions.flatMap((precision): Shortfall[] => {
     const { metric, within } = precision;
     const unit = results.find(({ metrics }) => metric in metrics)?.metrics[metric]?.unit;
-    // What a cell does not measure does not become more exact.
-    if (unit === undefined) return [];
+    // What a cell does not measure, or does not finish, does not become more exact.
+    if (unit === undefined || hasLowerBound(results, metric)) return [];
     const interval = confidenceInterval(valuesOf(results, { metric, unit }));
     const half = (interval.ciHigh - interval.ciLow) / 2;
     const wanted = halfWidth(precision, { mean: interval.mean, unit });
@@ -71,12 +73,4 @@ function shortfallsOf(results: readonly CellResult[], precisions: readonly Preci
     const replications = isPossible ? Math.ceil(results.length * factor * factor) : undefined;
     return [{ cell: results[0]!.cell, metric, unit, interval, within, replications }];
   });
-}
-
-/** A metric of each replication that has it. A count that a replication does not report is 0. */
-export function valuesOf(
-  results: readonly CellResult[],
-  { metric, unit }: { readonly metric: string; readonly unit: string },
-): number[] {
-  return results.flatMap(({ metrics }) => metrics[metric]?.value ?? (unit === 'count' ? 0 : []));
 }

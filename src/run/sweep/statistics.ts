@@ -1,4 +1,5 @@
 import * as d3 from 'd3-array';
+import type { DifferenceRow } from '../result.js';
 import { studentTQuantile } from './student-t.js';
 
 /** Of at least one value, so there is an answer. */
@@ -49,9 +50,13 @@ export function confidenceInterval(values: readonly number[], error = ERROR): In
   return { mean: centre, ciLow: centre - half, ciHigh: centre + half, n };
 }
 
-/** The interval for readers of the results: a single value has none. */
-export function published<Of extends Omit<Interval, 'mean'>>(interval: Of): Of {
-  return interval.n > 1 ? interval : { ...interval, ciLow: Number.NaN, ciHigh: Number.NaN };
+/** The interval for readers of the results: a single value has none, and neither has a lower bound. */
+export function published<
+  Of extends Omit<Interval, 'mean'> & Pick<DifferenceRow, 'isLowerBound' | 'isBaselineLowerBound'>,
+>(interval: Of): Of {
+  return interval.n > 1 && !interval.isLowerBound && !interval.isBaselineLowerBound
+    ? interval
+    : { ...interval, ciLow: Number.NaN, ciHigh: Number.NaN };
 }
 
 /** Two-sided 95 % quantiles of Student's t for 1 to 30 degrees of freedom. Source: any printed table. */

@@ -1,9 +1,8 @@
 import { groupBy } from '../../engine/index.js';
-import { hasLowerBound } from '../metrics.js';
+import { estimateOf, valuesOf } from '../bounds.js';
 import type { SweepRow } from '../result.js';
 import type { CellResult } from './cell.js';
-import { valuesOf } from './replicate-until.js';
-import { confidenceInterval, published, quartiles } from './statistics.js';
+import { published, quartiles } from './statistics.js';
 
 /**
  * One row per cell and metric: cells in order, metrics by name. A count that a replication does not report is 0.
@@ -20,14 +19,12 @@ export function* summaries(cells: readonly CellResult[], names?: readonly string
       if (names?.includes(metric) === false) continue;
       const unit = units.get(metric)!;
       const values = valuesOf(group, { metric, unit });
-      const bound = hasLowerBound(group, metric) && { isLowerBound: true as const };
       yield {
         cell: group[0]!.cell,
         metric,
         unit,
-        ...published(confidenceInterval(values)),
+        ...published(estimateOf(group, { metric, unit })),
         ...quartiles(values),
-        ...bound,
       };
     }
   }

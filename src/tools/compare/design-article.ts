@@ -3,10 +3,11 @@ import { type Answer, smallText } from '../../explain/report/difference-answer.j
 import type { ReportOfCommand } from '../../explain/report/document.js';
 import { amountText, metricWords, yardstickOf } from '../../explain/report/metric-words.js';
 import { RunList } from '../../explain/report/run-list.js';
-import { boundText } from '../../report/numbers.js';
+import { boundSign } from '../../report/difference-text.js';
+import { boundText, censoringText, finishingHint } from '../../report/numbers.js';
 import type { RankFigureSpec } from '../../report/rank-figure.js';
 import { drills } from '../../run/drills/index.js';
-import { harmOf, isCertain, isDecisive } from '../../run/harm.js';
+import { harmOf, isCertain, isDecisive, isIncomparable, rankOf } from '../../run/harm.js';
 import { isShown } from '../../run/index.js';
 import { ESTIMATED_DISKS } from '../../scenario/disks.js';
 import { capital, eitherOf, listed, sentences } from '../../words/list.js';
@@ -35,8 +36,8 @@ function differenceText(value: Value | undefined, unit: string): string {
   const row = value?.difference;
   if (row === undefined || row.difference === 0) return '';
   const amount = `${row.difference > 0 ? '+' : '-'}${amountText(Math.abs(row.difference), unit)}`;
-  if (row.isLowerBound && row.isBaselineLowerBound) return '';
-  const bounded = `${row.isLowerBound ? '≥ ' : row.isBaselineLowerBound ? '≤ ' : ''}${amount}`;
+  if (isIncomparable(row)) return '';
+  const bounded = boundSign(row) + amount;
   return isShown(row) ? bounded : `(${bounded})`;
 }
 
@@ -51,18 +52,27 @@ function comparisonText(line: Line, results: SideBySide): string {
 }
 
 /** The line of the main latency, and those that the conclusion names, the headline's first. */
-function linesOf({ lines, conclusion }: SideBySide) {
+function linesOf({ lines, conclusion, costs }: SideBySide) {
   const named = (metric: string | undefined): readonly Line[] => lines.filter((line) => line.metric === metric);
   const [deciding, price] = [conclusion.deciding.flatMap(named), lines.filter(({ failure }) => !failure).slice(0, 1)];
-  return { deciding, price, contrary: named(conclusion.contrary), uncertain: named(conclusion.uncertain) };
+  return {
+    deciding,
+    price,
+    contrary: named(conclusion.contrary),
+    uncertain: named(conclusion.uncertain),
+    incomparable: named(conclusion.incomparable),
+    costs: costs.flatMap(named),
+  };
 }
 
 /** The worst harm that differs, and what else a choice costs. */
 function designsAnswer(results: SideBySide): Answer {
-  const { deciding, price, contrary, uncertain } = linesOf(results);
+  const { deciding, price, contrary, uncertain, incomparable, costs } = linesOf(results);
   const told = (line: Line): string => {
     const pairs = results.pairs.filter(({ metric }) => metric === line.metric);
     const text = comparisonText(line, results);
+    if (!pairs.some(isDecisive) && (pairs.length === 0 || pairs.some(isIncomparable)))
+      return `${text}, which cannot be compared.`;
     if (!pairs.some(isDecisive))
       return `${text}, which is no ${pairs.some(isCertain) ? 'material' : 'significant'} difference.`;
     const yardstick = harmOf(line.metric) === 'latency' ? yardstickOf(line.metric, results.assertions) : undefined;
@@ -70,7 +80,8 @@ function designsAnswer(results: SideBySide): Answer {
   };
   // The latency of a design that fails in normal operation is that of its errors.
   const isBroken = deciding.some(({ metric, failure }) => !failure && harmOf(metric) !== 'latency');
-  const [first, ...others] = new Set([...deciding, ...(isBroken ? [] : price)]);
+  const named = [...deciding, ...incomparable].sort((a, b) => rankOf(a.metric) - rankOf(b.metric));
+  const [first, ...others] = new Set([...named, ...(isBroken ? [] : price)]);
   const hasDrills = results.outcomes.some((outcome) => outcome.drills !== undefined);
   const failing = results.lines.find(
     (line) => !line.failure && harmOf(line.metric) === 'failed requests' && line.values.every((value) => value?.mean),
@@ -80,12 +91,25 @@ function designsAnswer(results: SideBySide): Answer {
     reason: sentences(
       ...uncertain.map((line) => `${comparisonText(line, results)}, but that may be chance: try more replications.`),
       ...contrary.map((line) => `It is a trade-off. ${told(line)}`),
+      ...[...new Set([...named, ...price])].map((line) => unfinishedText(line, results)),
+      finishingHint(
+        [...named, ...price].flatMap(({ failure, values }) => (failure ? [] : values.flatMap((value) => value ?? []))),
+      ),
       ...others.map(told),
-      failing && !deciding.includes(failing) ? `Requests fail in every design. ${told(failing)}` : '',
+      ...costs
+        .filter((line) => line !== first && !others.includes(line))
+        .map((line, i) => sentences(i === 0 ? 'That has a price.' : '', told(line))),
+      failing && ![...deciding, ...costs].includes(failing) ? `Requests fail in every design. ${told(failing)}` : '',
       evenText(results),
       hasDrills ? '' : 'Add --drills to compare them under failures too.',
     ),
   };
+}
+
+/** `With three, 2 of 5 did not finish (over 60 s).` */
+function unfinishedText({ values, unit, failure }: Line, results: SideBySide): string {
+  const texts = values.map((value) => (value === undefined || failure ? '' : censoringText(value, ` ${unit}`)));
+  return sentences(...namesOf(results).map((name, i) => texts[i] && `With ${name}, ${texts[i]}.`));
 }
 
 /** No run of one failure shows what an even number of members costs. */
@@ -125,12 +149,15 @@ function notesOf({ outcomes }: SideBySide): readonly string[] {
 
 /** What the answer names, each with a bar per design. */
 export function designsFigure(results: SideBySide): RankFigureSpec {
-  const { deciding, price, contrary, uncertain } = linesOf(results);
-  const panels = [...new Set([...deciding, ...uncertain, ...contrary, ...price])].map((line) => ({
-    title: `${capital(drillOf(line)?.title ?? 'normal operation')}: ${titleOf(line).replace(/^[A-Z](?=[a-z])/, (first) => first.toLowerCase())}`,
-    label: ['count', 'ratio'].includes(line.unit) ? titleOf(line) : `${titleOf(line)} (${line.unit})`,
-    values: line.values.map((value) => value && ([value.mean, value.ciLow, value.ciHigh] as const)),
-  }));
+  const { deciding, price, contrary, uncertain, incomparable, costs } = linesOf(results);
+  const panels = [...new Set([...deciding, ...uncertain, ...contrary, ...incomparable, ...costs, ...price])].map(
+    (line) => ({
+      title: `${capital(drillOf(line)?.title ?? 'normal operation')}: ${titleOf(line).replace(/^[A-Z](?=[a-z])/, (first) => first.toLowerCase())}`,
+      label: ['count', 'ratio'].includes(line.unit) ? titleOf(line) : `${titleOf(line)} (${line.unit})`,
+      values: line.values.map((value) => value && ([value.mean, value.ciLow, value.ciHigh] as const)),
+      bounds: line.values.flatMap((value, row) => (value?.isLowerBound ? row : [])),
+    }),
+  );
   return { title: 'Side by side', rows: namesOf(results), panels };
 }
 

@@ -1,12 +1,12 @@
 import { groupBy } from '../../engine/index.js';
 import { type Assertion, failureOf } from '../../run/assertions.js';
+import { type Estimate, estimateOf } from '../../run/bounds.js';
+import { type Conclusion, conclusionOf, costsOf, type Pair } from '../../run/conclusion.js';
 import { drills } from '../../run/drills/index.js';
-import { harmMetricsOf, harmOf, isDecisive, withFailedRequests } from '../../run/harm.js';
-import { confidenceInterval, type Interval, pairedDifferences, published, readTogether } from '../../run/index.js';
-import { hasLowerBound } from '../../run/metrics.js';
+import { harmMetricsOf, harmOf, isDecisive, LATENCIES, withHarmTotals } from '../../run/harm.js';
+import { pairedDifferences, readTogether } from '../../run/index.js';
+import { GOALS, hasLowerBound } from '../../run/metrics.js';
 import type { VariantRuns } from '../../run/study/study.js';
-import { valuesOf } from '../../run/sweep/replicate-until.js';
-import { type Conclusion, conclusionOf, type Pair } from './conclusion.js';
 import type { Design } from './designs.js';
 
 /** The axis of the results, whose values are the names of the designs. */
@@ -27,8 +27,7 @@ export interface Line {
   readonly values: readonly (Value | undefined)[];
 }
 
-export interface Value extends Interval {
-  readonly isLowerBound: boolean;
+export interface Value extends Estimate {
   /** From the first design; undefined for that one. */
   readonly difference: Pair | undefined;
 }
@@ -41,19 +40,24 @@ export interface SideBySide {
   /** Between any two designs. */
   readonly pairs: readonly Pair[];
   readonly conclusion: Conclusion;
+  /** The metrics in which the best design is worse than another. */
+  readonly costs: readonly string[];
   readonly assertions: readonly Assertion[];
 }
 
-/** The most general first. They decide between designs that do not differ in a worse harm. */
-const LATENCIES = [
-  ...['total', 'rollout', 'api_latency_mean', 'wait_mean', 'benchmark_average', 'api_latency_p99', 'wait_p99'],
-  'pod_start_mean',
-];
 const OTHERS = [
   ...['api_calls_failed', 'api_calls_unanswered', 'leases_lost', 'etcd_requests', 'put_latency_mean'],
   ...['lget_latency_mean', 'errors', 'unanswered', 'leader_changes', 'peer_sent'],
 ];
-const OF_DRILLS = ['no_writes', 'failed_requests', 'no_controllers', 'recovery'];
+const OF_DRILLS = [
+  'no_writes',
+  'failed_requests',
+  'no_controllers',
+  'recovery',
+  'lost_leases',
+  'overdue_leases',
+  'late_events',
+];
 
 interface Chosen {
   /** Of normal operation; default: the usual ones. */
@@ -64,13 +68,14 @@ interface Chosen {
 export function sideBySide(outcomes: readonly DesignRuns[], { metrics: chosen = [], assertions }: Chosen): SideBySide {
   const names = outcomes.map(({ design }) => design.name);
   const { scenario } = outcomes[0]!.design;
-  const runs = withFailedRequests(
+  const runs = withHarmTotals(
     outcomes.flatMap(({ design, runs }) =>
       runs.map((run, index) => ({ ...run, index, cell: { [DESIGN]: design.name } })),
     ),
   );
   const shared = LATENCIES.filter((metric) => runs.every(({ metrics }) => metric in metrics));
-  const latencies = chosen.length > 0 ? chosen : shared;
+  // The other latencies of a workload that did not finish are those of its beginning.
+  const latencies = [...GOALS.filter((goal) => hasLowerBound(runs, goal)), ...(chosen.length > 0 ? chosen : shared)];
   const ofDrills = drills.flatMap(({ name }) => OF_DRILLS.map((metric) => `drill.${name}.${metric}`));
   const asserted = assertions.filter((each) => failureOf(each) === undefined).map(({ metric }) => metric);
   const [member] = outcomes.map(({ design }) => design.scenario.cluster.members[0]!.name).sort();
@@ -84,10 +89,9 @@ export function sideBySide(outcomes: readonly DesignRuns[], { metrics: chosen = 
   );
   const pairs = withAdjustedIntervals(all);
   const counts = new Set([...latencies, ...harms, ...ofDrills]);
-  const conclusion = conclusionOf(
-    names,
-    [...counts].flatMap((metric) => pairs.filter((pair) => pair.metric === metric)),
-  );
+  const counting = [...counts].flatMap((metric) => pairs.filter((pair) => pair.metric === metric));
+  const conclusion = conclusionOf(names, counting);
+  const costs = conclusion.best === undefined ? [] : costsOf(conclusion.best, counting).map(({ metric }) => metric);
   const lines = metrics.flatMap((metric): readonly Line[] => {
     const unit = runs.find((run) => metric in run.metrics)?.metrics[metric]?.unit;
     if (unit === undefined) return [];
@@ -95,17 +99,13 @@ export function sideBySide(outcomes: readonly DesignRuns[], { metrics: chosen = 
       const own = runs.filter(({ cell }) => cell[DESIGN] === name);
       if (!own.some((run) => metric in run.metrics)) return undefined;
       const difference = pairs.find((row) => row.metric === metric && row.value === name && row.baseline === names[0]);
-      return {
-        ...confidenceInterval(valuesOf(own, { metric, unit })),
-        isLowerBound: hasLowerBound(own, metric),
-        difference,
-      };
+      return { ...estimateOf(own, { metric, unit }), difference };
     });
     const isWanted = metric === metrics[0] || chosen.includes(metric) || metric.endsWith('.no_writes');
-    if (!isWanted && values.every((value) => !value?.mean)) return [];
+    if (!isWanted && values.every((value) => !value?.mean && !value?.isLowerBound)) return [];
     return [{ metric, unit, failure: /^drill\.([^.]+)\./.exec(metric)?.[1], values }];
   });
-  return { outcomes, lines, pairs, conclusion, assertions };
+  return { outcomes, lines, pairs, conclusion, costs, assertions };
 }
 
 /** The differences in each harm are read together. Those that are exactly 0 are no comparisons, and would only widen the others' intervals. */
@@ -123,7 +123,7 @@ export function differenceData({ outcomes, pairs, conclusion }: SideBySide) {
   return pairs
     .filter(({ baseline }) => baseline === outcomes[0]!.design.name)
     .map((pair) => ({
-      ...published(pair),
+      ...pair,
       harm: harmOf(pair.metric),
       decisive: isDecisive(pair),
       headline: pair.metric === conclusion.deciding[0],

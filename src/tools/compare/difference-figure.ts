@@ -2,8 +2,9 @@ import { scaleLinear } from 'd3-scale';
 import { groupBy } from '../../engine/index.js';
 import { readableLabels } from '../../report/cells.js';
 import { COLORS } from '../../report/colors.js';
-import { cellLabel } from '../../report/difference-text.js';
+import { boundSign, cellLabel } from '../../report/difference-text.js';
 import { GRID, INK, lineAt, px, SOFT, svgDocument, textAt, textWidth } from '../../report/figure-frame.js';
+import { isIncomparable } from '../../run/harm.js';
 import type { DifferenceRow } from '../../run/result.js';
 import { isShown } from '../../run/sweep/many-comparisons.js';
 
@@ -22,7 +23,9 @@ const EDGE = 20;
  */
 export function differenceFigure(rows: readonly DifferenceRow[], title: string): string {
   const all = groupBy(rows, cellLabel);
-  const cells = new Map([...all].filter(([, own]) => own.some(({ ciLow, ciHigh }) => ciLow !== 0 || ciHigh !== 0)));
+  const cells = new Map(
+    [...all].filter(([, own]) => own.some((row) => row.ciLow !== 0 || row.ciHigh !== 0 || isIncomparable(row))),
+  );
   if (cells.size === 0) return withoutDifference(title);
   const values = [...new Set(rows.map(({ value }) => value))];
   const height = PANEL.head + values.length * PANEL.line + PANEL.foot;
@@ -98,6 +101,9 @@ function panel(
     const row = cell.find((each) => each.value === value);
     if (row === undefined) return name;
     const color = !isShown(row) ? NONE : row.difference < 0 ? LESS : MORE;
+    if (isIncomparable(row)) return name + textAt(left + 4, y + 4, 'runs did not finish', { size: 12, color: SOFT });
+    if (boundSign(row) !== '')
+      return name + textAt(x(row.difference), y + 4, boundSign(row).trim(), { anchor: 'middle', bold: true, color });
     return (
       `${name}<path d="M${px(x(row.ciLow))},${px(y)}H${px(x(row.ciHigh))}" stroke="${color}" stroke-width="2"/>` +
       `<circle cx="${px(x(row.difference))}" cy="${px(y)}" r="3.5" fill="${color}"/>`

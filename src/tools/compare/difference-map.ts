@@ -1,7 +1,8 @@
 import { readableLabels } from '../../report/cells.js';
 import { COLORS } from '../../report/colors.js';
-import { cellLabel } from '../../report/difference-text.js';
+import { boundSign, cellLabel } from '../../report/difference-text.js';
 import { CARD, FILL, GRID, INK, px, SOFT, svgDocument, textAt, textWidth } from '../../report/figure-frame.js';
+import { isIncomparable } from '../../run/harm.js';
 import type { DifferenceRow } from '../../run/result.js';
 import { isShown } from '../../run/sweep/many-comparisons.js';
 
@@ -31,8 +32,9 @@ const WORDS =
  */
 export function differenceMap(rows: readonly DifferenceRow[], title: string): string {
   const family = familyOf([...new Set(rows.map(({ scenario }) => scenario))]);
+  const words = `${WORDS}${rows.some(isIncomparable) ? ' "?": runs did not finish.' : ''}`;
   let y = TOP;
-  let width = 2 * EDGE + Math.max(textWidth(title, { size: 17, bold: true }), textWidth(WORDS, { size: 12 }));
+  let width = 2 * EDGE + Math.max(textWidth(title, { size: 17, bold: true }), textWidth(words, { size: 12 }));
   const blocks: string[] = [];
   for (const metric of new Set(rows.map((row) => row.metric))) {
     const own = rows.filter((row) => row.metric === metric);
@@ -47,7 +49,7 @@ export function differenceMap(rows: readonly DifferenceRow[], title: string): st
   }
   return svgDocument({ width, height: y, title }, [
     textAt(EDGE, 34, title, { size: 17, bold: true }),
-    textAt(EDGE, 56, WORDS, { size: 12, color: SOFT }),
+    textAt(EDGE, 56, words, { size: 12, color: SOFT }),
     ...blocks,
   ]);
 }
@@ -105,7 +107,11 @@ function box(row: DifferenceRow, x: number, y: number): string {
   const fill = shown ? (row.difference < 0 ? LESS : MORE) : FILL;
   const opacity = shown ? ` fill-opacity="${DEPTHS[depth]}"` : '';
   const color = shown && depth >= 3 ? CARD : shown ? INK : SOFT;
-  const text = shown ? signed(Number.isNaN(ratio) ? row.difference : ratio * 100) : '=';
+  const text = shown
+    ? boundSign(row).trim() + signed(Number.isNaN(ratio) ? row.difference : ratio * 100)
+    : isIncomparable(row)
+      ? '?'
+      : '=';
   return (
     `<rect x="${px(x + 0.5)}" y="${px(y + 0.5)}" width="${BOX.width - 1}" height="${BOX.height - 1}" fill="${fill}"${opacity}/>` +
     textAt(x + BOX.width / 2, y + 12.5, text, { anchor: 'middle', size: 10.5, color })

@@ -1,7 +1,7 @@
 import { readableLabel } from '../../report/cells.js';
 import { type ComparedWith, cellLabel, HOW_CERTAIN } from '../../report/difference-text.js';
 import { markdownTable, markdownText } from '../../report/markdown.js';
-import { significant } from '../../report/numbers.js';
+import { boundText, significant } from '../../report/numbers.js';
 import type { DifferenceRow, LeastRow } from '../../run/result.js';
 import { isShown } from '../../run/sweep/many-comparisons.js';
 
@@ -77,10 +77,10 @@ function bestTable(scenario: string, rows: readonly LeastRow[], baseline: string
   return [`### ${markdownText(scenario)}`, '', ...markdownTable(['', ...head], body), ''];
 }
 
-function best({ mean, baselineMean, alike }: LeastRow, baseline: string): string {
+function best({ mean, baselineMean, isBaselineLowerBound, alike }: LeastRow, baseline: string): string {
   if (alike.includes(baseline)) return `= (${significant(baselineMean, 3)})`;
   const names = alike.map(readableLabel);
   const shown = markdownText(names.slice(0, MAX_NAMES).join(', '));
   const more = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : '';
-  return `**${significant(mean, 3)}** (${significant(baselineMean, 3)}) ${shown}${more}`;
+  return `**${significant(mean, 3)}** (${boundText({ isLowerBound: isBaselineLowerBound })}${significant(baselineMean, 3)}) ${shown}${more}`;
 }

@@ -3,7 +3,14 @@ import type { BandFigureSpec } from '../../report/band-figure.js';
 import type { RankFigureSpec, RankPanel } from '../../report/rank-figure.js';
 import type { Counts } from '../../run/drills/index.js';
 import type { DrillOutput, DrillRow } from '../../run/study/study.js';
-import { type DrillSummary, latencyText, type MetricSummary, secondsDigits, summaryOf } from './summary.js';
+import {
+  type DrillSummary,
+  isMostlyOpen,
+  latencyText,
+  type MetricSummary,
+  secondsDigits,
+  summaryOf,
+} from './summary.js';
 
 const TITLE = 'Outcome of requests, by the time at which they were sent';
 const SUBTITLE =
@@ -18,7 +25,10 @@ export function drillPaperFigure(rows: readonly DrillSummary[]): RankFigureSpec 
     values: rows.map(of).map((found) => found && [found.median, found.least, found.most]),
   });
   const panels = [
-    panel('Time without writes (s)', (row) => row.withoutWritesSec),
+    {
+      ...panel('Time without writes (s)', (row) => row.withoutWritesSec),
+      bounds: rows.flatMap((row, i) => (isMostlyOpen(row) ? i : [])),
+    },
     panel('Failed requests', (row) => row.failedRequests),
     panel('p99 latency during the failure (ms)', (row) => row.p99DuringMs),
   ];
@@ -56,9 +66,10 @@ export function drillFigure({ rows, drilled }: DrillOutput, answer?: string): Ba
 }
 
 function asideOf(row: DrillRow): string {
-  const { withoutWritesSec, p99DuringMs } = summaryOf(row);
+  const summary = summaryOf(row);
+  const { withoutWritesSec, p99DuringMs } = summary;
   if (withoutWritesSec !== undefined && withoutWritesSec.median > 0)
-    return `${secondsDigits(withoutWritesSec.median)} s without writes`;
+    return `${isMostlyOpen(summary) ? 'over ' : ''}${secondsDigits(withoutWritesSec.median)} s without writes`;
   return `p99 ${latencyText(p99DuringMs)}`;
 }
 

@@ -1,12 +1,13 @@
 import { csvOf } from '../../report/csv.js';
 import type { StuckClient } from '../../run/availability.js';
+import type { Estimate } from '../../run/bounds.js';
 import type { Impact, Seen } from '../../run/drills/index.js';
 import type { DrillRow } from '../../run/study/study.js';
-import { confidenceInterval, type Interval, median } from '../../run/sweep/statistics.js';
+import { confidenceInterval, median } from '../../run/sweep/statistics.js';
 import { durationText } from '../../words/duration.js';
 
 /** One metric over all replications. */
-export interface MetricSummary extends Interval {
+export interface MetricSummary extends Estimate {
   readonly median: number;
   readonly least: number;
   readonly most: number;
@@ -28,6 +29,10 @@ export interface DrillSummary {
   /** Set if clients waited for much longer than that in the median run. */
   readonly stuck: StuckClient | undefined;
   readonly failedRequests: MetricSummary | undefined;
+  /** Only for workloads with leases or watches. */
+  readonly lostLeases?: MetricSummary | undefined;
+  readonly overdueLeases?: MetricSummary | undefined;
+  readonly lateEvents?: MetricSummary | undefined;
   readonly p99BeforeMs: MetricSummary | undefined;
   readonly p99DuringMs: MetricSummary | undefined;
   readonly leaderChanges: MetricSummary | undefined;
@@ -39,7 +44,7 @@ export interface DrillSummary {
   readonly lostControllers: number;
   /** Whether one was still missing at the end of a run, so that nobody knows for how long. */
   readonly isStillAbsent: boolean;
-  /** Over the replications in which everything was as before when the run ended. */
+  /** A run that did not recover counts until its last trouble, as a lower bound. */
   readonly recoverySec: MetricSummary | undefined;
   /** The median of all replications; undefined if half of them or more did not recover. */
   readonly usualRecoverySec: number | undefined;
@@ -51,8 +56,11 @@ export interface DrillSummary {
   readonly watchedSec: number;
 }
 
+type Reader<Value> = (impact: Impact) => Value | undefined;
+
 export function summaryOf({ plan, seen }: DrillRow): DrillSummary {
-  const metric = (of: (impact: Impact) => number | undefined): MetricSummary | undefined => metricSummaryOf(seen, of);
+  const metric = (of: Reader<number>, isOpen?: Reader<boolean>): MetricSummary | undefined =>
+    metricSummaryOf(seen, of, isOpen);
   const recoveries = seen.map(({ impact }) => impact.recoverySec ?? Number.MAX_SAFE_INTEGER);
   const usualRecoverySec = median(recoveries);
   const watched = (runs: readonly Seen[]): number[] => runs.map(({ impact }) => impact.watchedSec);
@@ -66,19 +74,34 @@ export function summaryOf({ plan, seen }: DrillRow): DrillSummary {
     title: plan.title,
     noun: plan.noun,
     strikes: plan.whom,
-    withoutWritesSec: metric(({ withoutWritesSec }) => withoutWritesSec),
+    withoutWritesSec: metric(
+      ({ withoutWritesSec }) => withoutWritesSec,
+      ({ isStillWithoutWrites, isThin }) => isStillWithoutWrites || isThin,
+    ),
     isStillWithoutWrites: 2 * seen.filter(({ impact }) => impact.isStillWithoutWrites).length > seen.length,
-    clusterOutageSec: metric(({ clusterOutageSec }) => clusterOutageSec),
+    clusterOutageSec: metric(
+      ({ clusterOutageSec }) => clusterOutageSec,
+      ({ isStillWithoutWrites, isThin, stuck }) => (isStillWithoutWrites && !stuck) || isThin,
+    ),
     stuck: byOutage[seen.length >> 1]?.stuck,
     failedRequests: metric(({ failedRequests }) => failedRequests),
+    lostLeases: metric(({ streams }) => streams?.lost_leases),
+    overdueLeases: metric(({ streams }) => streams?.overdue_leases),
+    lateEvents: metric(({ streams }) => streams?.late_events),
     p99BeforeMs: metric(({ before }) => before?.p99Ms),
     p99DuringMs: metric(({ during }) => during?.p99Ms),
     leaderChanges: metric(({ leaderChanges }) => leaderChanges),
-    withoutControllersSec: metric(({ withoutControllersSec }) => withoutControllersSec),
+    withoutControllersSec: metric(
+      ({ withoutControllersSec }) => withoutControllersSec,
+      ({ isStillAbsent }) => isStillAbsent,
+    ),
     takesApiserver: plan.takesApiserver,
     lostControllers: seen.filter(({ impact }) => (impact.withoutControllersSec ?? 0) > 0).length,
     isStillAbsent: seen.some(({ impact }) => impact.isStillAbsent === true),
-    recoverySec: metric(({ recoverySec }) => recoverySec),
+    recoverySec: metric(
+      ({ recoverySec, troubleSec }) => recoverySec ?? troubleSec,
+      ({ recoverySec }) => recoverySec === undefined,
+    ),
     usualRecoverySec: 2 * recovered > seen.length ? usualRecoverySec : undefined,
     recovered,
     replications: seen.length,
@@ -87,11 +110,19 @@ export function summaryOf({ plan, seen }: DrillRow): DrillSummary {
   };
 }
 
-function metricSummaryOf(seen: readonly Seen[], of: (impact: Impact) => number | undefined): MetricSummary | undefined {
-  const values = seen.map(({ impact }) => of(impact)).filter((value) => value !== undefined);
+function metricSummaryOf(
+  seen: readonly Seen[],
+  of: Reader<number>,
+  isOpen: Reader<boolean> | undefined,
+): MetricSummary | undefined {
+  const impacts = seen.map(({ impact }) => impact).filter((impact) => of(impact) !== undefined);
+  const values = impacts.map((impact) => of(impact)!);
   if (values.length === 0) return undefined;
+  const open = impacts.filter((impact) => isOpen?.(impact));
+  const bound = { ciLow: Number.NaN, ciHigh: Number.NaN, isLowerBound: true, unfinished: open.length } as const;
   return {
     ...confidenceInterval(values),
+    ...(open.length > 0 && { ...bound, ...(open.every(({ isThin }) => isThin) && { isThin: true }) }),
     median: median(values),
     least: Math.min(...values),
     most: Math.max(...values),
@@ -121,8 +152,18 @@ export function latencyText(metric: MetricSummary | undefined): string {
   return metric === undefined ? '-' : durationText(metric.median * 1000);
 }
 
-export function outageText({ withoutWritesSec, isStillWithoutWrites }: DrillSummary): string {
-  return `${isStillWithoutWrites ? 'over ' : ''}${secondsText(withoutWritesSec)}`;
+/** Whether the median is a lower bound. Runs that never end are the longest, while those with too few writes may be any. */
+export function isMostlyOpen({ withoutWritesSec: metric }: DrillSummary): boolean {
+  return metric !== undefined && (metric.isThin === true || 2 * (metric.unfinished ?? 0) >= metric.n);
+}
+
+export function outageText(row: DrillSummary): string {
+  const metric = row.withoutWritesSec;
+  if (!metric?.isLowerBound) return secondsText(metric);
+  if (metric.most === 0) return 'unknown';
+  return isMostlyOpen(row)
+    ? `over ${secondsText(metric)}`
+    : `${secondsDigits(metric.median)} s (>${secondsDigits(metric.most)})`;
 }
 
 export function clusterOutageText(row: DrillSummary): string {
@@ -168,6 +209,9 @@ export function drillCsv(rows: readonly DrillSummary[]): string {
     ['full_recovery', 's', 'recoverySec'],
     ['without_controllers', 's', 'withoutControllersSec'],
     ['cluster_outage', 's', 'clusterOutageSec'],
+    ['lost_leases', 'count', 'lostLeases'],
+    ['overdue_leases', 'count', 'overdueLeases'],
+    ['late_events', 'count', 'lateEvents'],
   ] as const;
   const all = rows.flatMap((row) =>
     figures.flatMap(([metric, unit, key]) => {
@@ -187,5 +231,7 @@ export function drillCsv(rows: readonly DrillSummary[]): string {
     most: ({ found }) => found.most,
     n: ({ found }) => found.n,
     median: ({ found }) => found.median,
+    lower_bound: ({ found }) => found.isLowerBound ?? false,
+    unfinished: ({ found }) => found.unfinished ?? 0,
   });
 }

@@ -133,10 +133,23 @@ export function limitData(limit: Limit, warnings: readonly string[]): object {
 /** One row per value and assertion. */
 export function limitCsv(limit: Limit): string {
   const rows = limit.tried.flatMap((each) =>
-    each.readings.map(({ assertion, worst, unit, threshold, finding }) => {
+    each.readings.map(({ assertion, worst, unit, threshold, finding, isLowerBound }) => {
       const value = [limit.range.path, inUnit(limit, each)!, limit.unit.name];
-      return [...value, assertion.metric, unit, worst, threshold, finding === undefined, each.runs.length];
+      return [
+        ...value,
+        assertion.metric,
+        unit,
+        worst,
+        threshold,
+        finding === undefined,
+        each.runs.length,
+        isLowerBound,
+        finding?.kind !== 'not-checked',
+      ];
     }),
   );
-  return csv(['path', 'value', 'value_unit', 'metric', 'unit', 'worst', 'threshold', 'passes', 'n'], rows);
+  return csv(
+    ['path', 'value', 'value_unit', 'metric', 'unit', 'worst', 'threshold', 'passes', 'n', 'lower_bound', 'checked'],
+    rows,
+  );
 }

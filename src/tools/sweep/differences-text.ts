@@ -5,6 +5,7 @@ import { readableLabels, shortNames, valuesOf } from '../../report/cells.js';
 import { decimalsFor, significant } from '../../report/numbers.js';
 import type { Focus } from '../../report/sweep-focus.js';
 import { type Colors, renderTable } from '../../report/table.js';
+import { isIncomparable } from '../../run/harm.js';
 import type { DifferenceRow } from '../../run/result.js';
 import { isShown, readTogether } from '../../run/sweep/many-comparisons.js';
 import { pairedDifferences } from '../../run/sweep/paired-differences.js';
@@ -23,7 +24,7 @@ export function differencesText({ name, cells }: SweptScenario, { metric, ranked
   if (ranked === undefined) return '';
   const { axis, best: baseline } = ranked;
   const rows = readTogether(pairedDifferences(name, cells, { axis, baseline, metrics: [metric] }));
-  if (rows.every(({ n }) => n < 2)) return '';
+  if (rows.every(({ n }) => n < 2) || rows.every(isIncomparable)) return '';
   const others = Object.keys(rows[0]!.cell).filter((path) => path !== axis);
   const labelOf = labelsOf(cells);
   const title = `${metric} compared with ${labelOf(axis, baseline)}, the best`;
@@ -61,6 +62,7 @@ function noteFor({ length }: readonly DifferenceRow[]): string {
 
 /** `15 ms slower (± 1)` */
 export function differenceWords(row: DifferenceRow): string {
+  if (isIncomparable(row)) return 'cannot be compared';
   if (!isShown(row)) return 'no significant difference';
   const { lower, higher } = metricWords(row.metric, row.unit);
   const { unit: name, size } = readableUnit(row.unit, Math.abs(row.difference));
@@ -68,6 +70,7 @@ export function differenceWords(row: DifferenceRow): string {
   const unit = name === 'count' || name === 'ratio' ? '' : name === '1/s' ? '/s' : ` ${name}`;
   const word = row.difference < 0 ? lower : higher;
   const amount = Math.abs(row.difference) / size;
+  if (row.isLowerBound || row.isBaselineLowerBound) return `over ${significant(amount, 3)}${unit} ${word}`;
   // Equal differences may differ by rounding errors.
   if (half <= 1e-9 * amount) return `${significant(amount, 3)}${unit} ${word}`;
   const decimals = decimalsFor(half, 1);
@@ -77,12 +80,14 @@ export function differenceWords(row: DifferenceRow): string {
 /** `faster in 45 cells, no difference shown in 5` */
 function sumText(rows: readonly DifferenceRow[]): string {
   const { lower, higher } = metricWords(rows[0]!.metric, rows[0]!.unit);
-  const shown = rows.filter(isShown);
+  const comparable = rows.filter((row) => !isIncomparable(row));
+  const shown = comparable.filter(isShown);
   const less = shown.filter(({ difference }) => difference < 0).length;
   const parts = [
     [lower, less],
     [higher, shown.length - less],
-    ['no significant difference', rows.length - shown.length],
+    ['no significant difference', comparable.length - shown.length],
+    ['cannot be compared', rows.length - comparable.length],
   ] as const;
   return parts
     .flatMap(([word, count]) => (count === 0 ? [] : [`${word} in ${count} ${count === 1 ? 'cell' : 'cells'}`]))

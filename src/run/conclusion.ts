@@ -1,7 +1,6 @@
 import { greatest } from 'd3-array';
-import { isMoreBetter } from '../../report/sweep-focus.js';
-import { HARM_ORDER, harmOf, isDecisive, isLarge } from '../../run/harm.js';
-import type { DifferenceRow } from '../../run/result.js';
+import { HARM_ORDER, harmOf, isDecisive, isIncomparable, isLarge, isMoreBetter } from './harm.js';
+import type { DifferenceRow } from './result.js';
 
 /** The difference in one metric between two designs: `value` against `baseline`. */
 export interface Pair extends DifferenceRow {
@@ -10,7 +9,7 @@ export interface Pair extends DifferenceRow {
 
 /** Which design is better, and in what. Metrics are named as in the table. */
 export interface Conclusion {
-  /** Undefined if several are equal, or if each is worse than another in the same harm. */
+  /** Undefined if several are equal, if each is worse than another in the same harm, or if runs did not finish. */
   readonly best: string | undefined;
   /** The metrics that rule designs out, the headline's first. Empty if no difference is significant and material. */
   readonly deciding: readonly string[];
@@ -18,6 +17,8 @@ export interface Conclusion {
   readonly contrary: string | undefined;
   /** A worse harm than the headline's, which differs much but not significantly. */
   readonly uncertain: string | undefined;
+  /** A metric in which designs that are not ruled out cannot be compared, since runs did not finish. */
+  readonly incomparable?: string;
 }
 
 /** A second without writes weighs as much as this many seconds of any other unavailability, in which some requests are served. */
@@ -32,26 +33,58 @@ export function conclusionOf(designs: readonly string[], pairs: readonly Pair[])
   let left = designs;
   const deciding: string[] = [];
   let uncertain: string | undefined;
+  let incomparable: string | undefined;
   for (const harm of HARM_ORDER) {
     const own = pairs.filter(
       ({ metric, value, baseline }) => harmOf(metric) === harm && left.includes(value) && left.includes(baseline),
     );
-    const decisive = own.filter(isDecisive);
+    const first = own.find((pair) => isDecisive(pair) || isIncomparable(pair));
+    const counting = harm === 'latency' ? own.filter(({ metric }) => metric === first?.metric) : own;
+    const decisive = counting.filter(isDecisive);
+    const losers = decisive.map(worseOf);
+    const rest = left.filter((design) => !losers.includes(design));
+    incomparable ??= counting.find(
+      (pair) => blocks(pair) && rest.includes(pair.value) && rest.includes(pair.baseline),
+    )?.metric;
     const main = harm === 'latency' ? decisive[0] : weightiest(decisive);
     if (main === undefined) {
       if (deciding.length === 0 && harm !== 'latency') uncertain ??= weightiest(own.filter(isLarge))?.metric;
       continue;
     }
     deciding.push(failuresInstead(main, pairs) ?? main.metric);
-    const losers = decisive.filter(({ metric }) => harm !== 'latency' || metric === main.metric).map(worseOf);
-    const rest = left.filter((design) => !losers.includes(design));
     if (rest.length === 0) {
       const contrary = weightiest(decisive.filter((pair) => betterOf(pair) === worseOf(main)))?.metric;
       return { best: undefined, deciding, contrary, uncertain };
     }
     left = rest;
   }
+  if (incomparable !== undefined) return { best: undefined, deciding, contrary: undefined, uncertain, incomparable };
   return { best: left.length === 1 ? left[0] : undefined, deciding, contrary: undefined, uncertain };
+}
+
+/** A drill watches for as long as there is hope. Designs that both never recover from it are equal. */
+function blocks(pair: Pair): boolean {
+  return isIncomparable(pair) && !(pair.metric.startsWith('drill.') && pair.isLowerBound && pair.isBaselineLowerBound);
+}
+
+/** For each harm in which a winner is decisively worse than another design, the largest such difference. The worst harm first. */
+export function costsOf(winner: string, pairs: readonly Pair[]): readonly Pair[] {
+  const decisive = pairs.filter(isDecisive);
+  // Errors can come faster than responses.
+  const failing = decisive
+    .filter(
+      (pair) =>
+        harmOf(pair.metric) === 'failed requests' && !pair.metric.startsWith('drill.') && betterOf(pair) === winner,
+    )
+    .map(worseOf);
+  return HARM_ORDER.flatMap((harm) => {
+    const own = decisive.filter((pair) => harmOf(pair.metric) === harm && worseOf(pair) === winner);
+    const counting =
+      harm === 'latency'
+        ? own.filter((pair) => pair.metric === own[0]!.metric && !failing.includes(betterOf(pair)))
+        : own;
+    return weightiest(counting) ?? [];
+  });
 }
 
 function worseOf({ difference, metric, value, baseline }: Pair): string {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { conclusionOf, type Pair } from '../../../src/tools/compare/conclusion.js';
+import { conclusionOf, type Pair } from '../../src/run/conclusion.js';
 
 /** Design b against a, in five runs. @param half of the confidence interval */
 function pair(
