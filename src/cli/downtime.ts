@@ -1,27 +1,37 @@
 import type { Article } from '../explain/report/article.js';
 import type { ReportOfCommand } from '../explain/report/document.js';
+import type { DecisionName } from '../model/etcd/variant.js';
 import { toJson } from '../report/json.js';
 import { significant } from '../report/numbers.js';
 import { componentsOf, type Downtime, downtimeOf, type FailureRate } from '../run/drills/downtime.js';
 import type { Drill } from '../run/drills/index.js';
 import type { DrillOutput } from '../run/study/study.js';
-import type { ResolvedScenario } from '../scenario/config.js';
 import { spanText } from '../words/duration.js';
 import { listed } from '../words/list.js';
 import { UsageError } from './failure.js';
 import { say } from './output.js';
+import type { ValidScenario } from './scenario-file.js';
 
 /** The drill that measures the failover after each kind of failure. */
 const DRILLS = { member: 'leader-dies', zone: 'zone-gone' } as const;
 /** Maximum number of members and zones, since every combination of failures is enumerated. */
 const MAX_COMPONENTS = 18;
+/** With these, a variant decides which members can elect a leader and commit. Its answers may depend on the state of a run. */
+const ABOUT_QUORUMS: readonly DecisionName[] = ['isElectionQuorum', 'isCommitQuorum'];
 
 /** @throws UsageError if the rates do not fit a scenario or the chosen drills; before any work is done */
 export function checkRates(
   rates: readonly FailureRate[],
-  scenario: ResolvedScenario,
+  { scenario, choices }: Pick<ValidScenario, 'scenario' | 'choices'>,
   failures: readonly Drill[],
 ): void {
+  const variant = choices.variants.find(({ name }) => name === scenario.cluster.variant?.name);
+  const decision = variant?.decisions?.find((name) => ABOUT_QUORUMS.includes(name));
+  if (rates.length > 0 && decision !== undefined)
+    throw new UsageError(
+      `--failure-rate: expected a cluster in which any majority can write, but the variant ${variant!.name} replaces ${decision}`,
+      'leave out --failure-rate; the drills two-members-down and majority-lost show what the variant survives',
+    );
   const components = componentsOf(scenario, rates);
   for (const { kind } of rates) {
     if (!failures.some(({ name }) => name === DRILLS[kind]))

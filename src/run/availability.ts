@@ -3,6 +3,7 @@ import type { RequestEvent } from '../model/api/index.js';
 import type { Member } from '../model/etcd/index.js';
 import { disablesMember, type FaultEffect } from '../model/faults/index.js';
 import type { Observations } from '../model/observations.js';
+import type { ResolvedScenario } from '../scenario/config.js';
 import type { Cluster } from './cluster.js';
 import { isWrite } from './drills/request-log.js';
 import { MIN_OUTAGE_US, type Span } from './write-outages.js';
@@ -24,6 +25,18 @@ export class Quorum {
 
   isDisabled(member: string): boolean {
     return this.disabled.includes(member);
+  }
+
+  /** Whether no leader can commit. A variant may do with less than a majority, so with one, any leader counts. */
+  isLost({
+    scenario,
+    cluster: { members },
+  }: {
+    readonly scenario: ResolvedScenario;
+    readonly cluster: Cluster;
+  }): boolean {
+    if (scenario.cluster.variant === undefined) return this.working(members).length === 0;
+    return !members.some(({ role, name }) => role === 'leader' && !this.isDisabled(name));
   }
 
   /** The leader that a majority follows, and then its followers; empty if there is none. */

@@ -43,9 +43,14 @@ interface Ending {
 
 type Circumstances = Disturbances & Ending;
 
+export interface Outage extends Span {
+  /** Set if no write has succeeded since. */
+  readonly isOpen?: true;
+}
+
 export interface Outages {
   /** In chronological order. */
-  readonly spans: readonly Span[];
+  readonly spans: readonly Outage[];
   /** Whether one had begun and not ended when the run did. It may be too young to be among the spans. */
   readonly isOpen: boolean;
   /** Whether nobody tried to write around a fault, so that an outage may have gone unseen. */
@@ -162,9 +167,11 @@ export class WriteOutages {
     const spans = joined([...writes!.spans, ...requests!.spans], 0).map((span) =>
       strikeUs > span.fromUs && strikeUs < span.fromUs + MIN_OUTAGE_US ? { ...span, fromUs: strikeUs } : span,
     );
+    const isOpen = writes!.isOpen || requests!.isOpen || (hasFaults && isLeaderless);
+    const lastSuccessUs = writes!.gaps.at(-1)!.fromUs;
     return {
-      spans,
-      isOpen: writes!.isOpen || requests!.isOpen || (hasFaults && isLeaderless),
+      spans: spans.map((span) => (isOpen && span.fromUs >= lastSuccessUs ? { ...span, isOpen } : span)),
+      isOpen,
       isThin: writes!.gaps.some((gap) => isBlind(gap, spans, run)),
     };
   }

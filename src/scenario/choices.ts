@@ -1,6 +1,6 @@
 import type { NamedOptions } from '../engine/index.js';
 import { balancers } from '../model/client/balancers/index.js';
-import { STOCK_ETCD } from '../model/etcd/variant.js';
+import { type DecisionName, STOCK_ETCD } from '../model/etcd/variant.js';
 import { type Fault, faults } from '../model/faults/index.js';
 import { type Workload, workloads } from '../model/workload/index.js';
 
@@ -15,7 +15,7 @@ export interface Choices {
   /** Whether there are plug-ins whose code has not been loaded: unknown names may be theirs, and are accepted. */
   readonly unloadedPlugIns?: boolean;
   readonly balancers: readonly Choice[];
-  readonly variants: readonly Choice[];
+  readonly variants: readonly (Choice & { readonly decisions?: readonly DecisionName[] })[];
   readonly faults: readonly (Choice &
     Pick<Fault, 'isMomentary' | 'isOperation' | 'whyNotLeader' | 'effect' | 'example'>)[];
   readonly workloads: readonly (Choice & Pick<Workload, 'isEndless' | 'prepare'>)[];

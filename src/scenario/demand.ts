@@ -30,6 +30,8 @@ export interface Demand {
   readonly left?: { readonly bytes: number; readonly forSec: number | undefined } | undefined;
   /** What exists from the start. */
   readonly initialBytes?: number;
+  /** Of its leases. */
+  readonly ttlUs?: number | undefined;
 }
 
 /**
@@ -72,6 +74,7 @@ interface LoadOptions {
   readonly count?: number;
   readonly atUs?: number;
   readonly forUs?: number;
+  readonly ttlUs?: number;
   readonly lifetimeUs?: number;
   readonly valueSizeBytes?: number;
   readonly keySpace?: number;
@@ -113,7 +116,7 @@ export function demandOf({ workload, client }: ResolvedScenario): WorkloadDemand
       const operation = OPERATIONS.find((each) => each.name === stream.operation)!;
       const own = { ...stream, ...(optionValues(operation.options, stream.options ?? {}) as LoadOptions) };
       const initialBytes = operation.existing ? (own.keys ?? 0) * HEAP_BYTES.initialKey : 0;
-      return { ...load(['workload', 'streams', name], own), initialBytes };
+      return { ...load(['workload', 'streams', name], own), initialBytes, ttlUs: own.ttlUs };
     });
   };
   return { streams: streams(), compactionSec };

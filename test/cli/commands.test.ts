@@ -34,7 +34,7 @@ describe('run', () => {
     const short = await invoke('run', 'hello', ...SMALL, '--balancer', 'pick-leader', '--format', 'csv');
     const long = await invoke('run', 'hello', ...SMALL, '--set', 'client.balancer=pick-leader', '--format', 'csv');
     expect(short).toEqual(long);
-    expect(short.stdout.split('\n')[0]).toBe('metric,unit,value');
+    expect(short.stdout.split('\n')[0]).toBe('metric,unit,value,lower_bound');
   });
 
   test('the table says what happened, what was measured and what each member did', async () => {
@@ -216,7 +216,7 @@ describe('sweep', () => {
     expect(mean('pick-leader').mean).toBeLessThan(mean('round-robin').mean);
     const csv = (await invoke(...SWEEP, '--format', 'csv', '--jobs', '1')).stdout;
     const [head, first] = csv.split('\n');
-    expect(head).toBe('balancer,delay_ms,metric,unit,mean,ci_low,ci_high,n,median,p25,p75');
+    expect(head).toBe('balancer,delay_ms,metric,unit,mean,ci_low,ci_high,n,median,p25,p75,lower_bound,unfinished,missing');
     expect(first).toMatch(/^round-robin,0,acknowledged_writes,count,/);
   });
 

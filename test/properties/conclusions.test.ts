@@ -25,6 +25,7 @@ interface Row {
   readonly ciHigh: number;
   readonly isLowerBound?: true;
   readonly isBaselineLowerBound?: true;
+  readonly decisive: boolean;
   readonly headline: boolean;
   readonly best: string | null;
 }
@@ -33,6 +34,7 @@ interface Row {
 const HARMS = [
   { metric: /^acknowledged_writes_lost$/, least: 0, share: 0 },
   { metric: /^(no_writes|recovery|without_\w+)$/, least: 0.5, share: 0.2 },
+  { metric: /^(lost|overdue)_leases$/, least: 0.5, share: 0.2 },
   { metric: /^(failed_requests|api_calls_failed|errors)$/, least: 1, share: 0.2 },
 ];
 
@@ -44,8 +46,11 @@ function losersOf(all: readonly Row[], [baseline, other]: readonly [string, stri
     const losers = rows.flatMap((row) => {
       const gap = Math.abs(row.mean - row.baselineMean);
       if (!metric.test(row.metric) || gap < Math.max(least, share * Math.max(row.mean, row.baselineMean))) return [];
-      if (row.ciLow > 0 && !row.isBaselineLowerBound) return other;
-      return row.ciHigh < 0 && !row.isLowerBound ? baseline : [];
+      // A lower bound has no interval.
+      if (row.isLowerBound || row.isBaselineLowerBound)
+        return row.decisive ? (row.isLowerBound ? other : baseline) : [];
+      if (row.ciLow > 0) return other;
+      return row.ciHigh < 0 ? baseline : [];
     });
     if (losers.length > 0) return new Set(losers);
   }
@@ -79,7 +84,10 @@ property('a design that is worse in a higher harm never wins, and swapping two d
     expect(conclusionOf(swapped)).toEqual(conclusionOf(rows));
     const losers = losersOf(rows, ['a', 'b']);
     saw('a harm above latency decided', losers.size > 0);
-    if (losers.size > 0) expect(rows[0]!.best).toBe(['a', 'b'].find((name) => !losers.has(name)) ?? null);
+    const isOpen = (row: Row) =>
+      HARMS[1]!.metric.test(row.metric) && (row.isLowerBound || row.isBaselineLowerBound) && !row.decisive;
+    if (rows.some(isOpen)) expect([...losers]).not.toContain(rows[0]!.best);
+    else if (losers.size > 0) expect(rows[0]!.best).toBe(['a', 'b'].find((name) => !losers.has(name)) ?? null);
   },
 });
 
@@ -91,8 +99,8 @@ property('run confirms the values that compare gives', {
     const rows = await compared(bench, [a, b], 1);
     if (rows.length === 0) return;
     const [ofA, ofB] = [(await bench.run(a)).metrics, (await bench.run(b)).metrics];
-    // No run has the sum of failed and unanswered requests.
-    for (const row of rows.filter(({ metric }) => metric !== 'failed_requests')) {
+    // No run has the totals of the harms.
+    for (const row of rows.filter(({ metric }) => !/^(failed_requests|late_events|\w+_leases)$/.test(metric))) {
       const [base, own] = [ofA[row.metric], ofB[row.metric]];
       expect([row.baselineMean, row.mean], row.metric).toEqual([base?.value ?? 0, own?.value ?? 0]);
       expect([row.isBaselineLowerBound, row.isLowerBound], row.metric).toEqual([base?.isLowerBound, own?.isLowerBound]);

@@ -180,16 +180,21 @@ function networkOf(hasZones: boolean): Arbitrary<Written> {
     .map(([some, zones]) => ({ ...some, ...(hasZones && { zones }) }));
 }
 
-const CLIENT = someOf({
-  balancer: oneOf(...balancers.map(({ name }) => name)),
-  'request-timeout': oneOf('1s', '5s', '20ms'),
-});
+function clientOf(endpoints: readonly string[] | undefined): Arbitrary<Written> {
+  return someOf({
+    balancer: oneOf(...balancers.map(({ name }) => name)),
+    'request-timeout': oneOf('1s', '5s', '20ms'),
+    ...(endpoints && { endpoints: fc.subarray([...endpoints], { minLength: 1 }) }),
+  });
+}
 
 export function isValid(scenario: Written): boolean {
   return parseScenario(JSON.stringify(scenario), 'scenario.yaml').ok;
 }
 
-interface Wishes {
+export interface Wishes {
+  /** With up to seven members instead of five, and with subsets of them as endpoints. */
+  readonly isWide?: boolean;
   /** Default: all. */
   readonly workloads?: readonly string[];
   readonly faults?: { readonly minLength?: number; readonly maxLength: number };
@@ -197,21 +202,23 @@ interface Wishes {
 
 /** Any small scenario that `lint` accepts. */
 export function scenarios(wishes: Wishes = {}): Arbitrary<WrittenScenario> {
-  const { workloads: kinds = ALL_WORKLOADS, faults: lengths = { maxLength: 3 } } = wishes;
-  return fc.tuple(oneOf(3, 3, 1, 2, 4, 5), fc.boolean(), oneOf(...kinds)).chain(([size, hasZones, kind]) => {
-    const names = NAMES.slice(0, size);
-    return fc
-      .record({
-        name: fc.constant('generated'),
-        seed: fc.integer({ min: 1, max: 1000 }),
-        cluster: clusterOf(names, hasZones),
-        network: networkOf(hasZones),
-        client: CLIENT,
-        workload: workloadOf(kind, names),
-        faults: fc.array(faultOf(names), lengths),
-        'allow-quorum-loss': fc.constant(true),
-        stop: fc.record({ after: oneOf('4s', '6s', '9s') }),
-      })
-      .filter(isValid);
-  });
+  const { workloads: kinds = ALL_WORKLOADS, faults: lengths = { maxLength: 3 }, isWide } = wishes;
+  return fc
+    .tuple(oneOf(3, 3, 1, 2, 4, 5, ...(isWide ? [6, 7] : [])), fc.boolean(), oneOf(...kinds))
+    .chain(([size, hasZones, kind]) => {
+      const names = [...NAMES, 'm6', 'm7'].slice(0, size);
+      return fc
+        .record({
+          name: fc.constant('generated'),
+          seed: fc.integer({ min: 1, max: 1000 }),
+          cluster: clusterOf(names, hasZones),
+          network: networkOf(hasZones),
+          client: clientOf(isWide ? names : undefined),
+          workload: workloadOf(kind, names),
+          faults: fc.array(faultOf(names), lengths),
+          'allow-quorum-loss': fc.constant(true),
+          stop: fc.record({ after: oneOf('4s', '6s', '9s') }),
+        })
+        .filter(isValid);
+    });
 }

@@ -42,6 +42,10 @@ export interface Strike {
   readonly patienceUs?: number;
   /** Whether an API server loses its machine or its only member. */
   readonly takesApiserver?: boolean;
+  /** The same failure elsewhere, where it may do more harm. All are run, and the worst is shown. */
+  readonly alternatives?: readonly Strike[];
+  /** What the runs cannot show, as a sentence. */
+  readonly caveat?: string | undefined;
 }
 
 /** A fault as scenarios write it, without its time. */

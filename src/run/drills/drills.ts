@@ -1,6 +1,7 @@
 import { clusterVersionOf, ETCD_VERSIONS } from '../../model/etcd/release.js';
-import { machineOf, type Site, siteOfZone, zonesOf } from '../../scenario/placement.js';
+import { machineOf } from '../../scenario/placement.js';
 import { type Drill, type DrilledScenario, followersOf, type Strike, type WrittenFault } from './drill.js';
+import { zoneLoss } from './zone-loss.js';
 
 const ALONE = { whyNot: 'there is no other member' };
 const MINUTE_US = 60_000_000;
@@ -10,19 +11,6 @@ function onLeader({ cluster: { leader } }: DrilledScenario, fault: Omit<WrittenF
 }
 
 const takesApiserver = (of: DrilledScenario): boolean => machineOf(of, of.cluster.leader).apiservers.length > 0;
-
-/** The zone that most voters share; of several, the leader's, or else the first by name. Without two zones, the leader's machine. */
-function worstSite(scenario: DrilledScenario): Site {
-  const { leader, members } = scenario.cluster;
-  const voters = members.filter(({ spare }) => !spare).map(({ name }) => name);
-  const size = (site: Site): number => site.members.filter((name) => voters.includes(name)).length;
-  const zones = zonesOf(scenario)
-    .map((zone) => siteOfZone(scenario, zone))
-    .filter((site) => size(site) < voters.length);
-  const sites = [...zones, machineOf(scenario, leader)];
-  const weight = (site: Site): number => size(site) + (site.members.includes(leader) ? 0.5 : 0);
-  return sites.reduce((worst, site) => (weight(site) > weight(worst) ? site : worst));
-}
 
 /** Kills the leader and then followers. */
 function killed(scenario: DrilledScenario, count: number, length: string): Strike {
@@ -63,22 +51,8 @@ export const drills: readonly Drill[] = [
     title: 'zone outage',
     noun: 'the loss of a zone',
     summary:
-      "the zone with most members, or else the leader's, loses power and network at once, permanently; without zones, the leader's machine does",
-    plan(scenario) {
-      const { zone, members, apiservers } = worstSite(scenario);
-      const target = members[0]!;
-      const isZone = zone !== undefined;
-      return {
-        title: isZone ? `loss of zone ${zone}` : 'loss of a machine',
-        noun: isZone ? `the loss of zone ${zone}` : 'the loss of a machine',
-        whom: zone ?? target,
-        faults: [{ action: 'power-off', target, ...(isZone && { zone: true }) }],
-        isPermanent: true,
-        takesApiserver: apiservers.length > 0,
-        // With requests in flight, clients notice that nothing is acknowledged.
-        patienceUs: scenario.client.keepaliveTimeoutUs,
-      };
-    },
+      "a zone loses power and network at once, permanently: the worst of those that differ; without zones, the leader's machine",
+    plan: zoneLoss,
   },
   {
     name: 'machine-returns',

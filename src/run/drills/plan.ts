@@ -105,6 +105,9 @@ export interface DrillPlan {
   readonly takesApiserver: boolean;
   /** When the run may end early; undefined: it has a fixed length. */
   readonly earliestEnd: EarliestEnd | undefined;
+  /** See `Strike`. */
+  readonly alternatives?: readonly DrillPlan[];
+  readonly caveat?: string | undefined;
 }
 
 /** A run goes on at least until this many faults have ended, and for some time after that. */
@@ -114,9 +117,14 @@ export interface EarliestEnd {
 }
 
 /** @returns the reason if the failure makes no sense in the scenario */
-export function planDrill(drill: Drill, { scenario, set }: Drilled): DrillPlan | NoSense {
-  const strike = drill.plan(scenario);
+export function planDrill(drill: Drill, of: Drilled): DrillPlan | NoSense {
+  const strike = drill.plan(of.scenario);
   if ('whyNot' in strike) return strike;
+  const { alternatives = [], caveat } = strike;
+  return { ...planOf(drill, strike, of), alternatives: alternatives.map((each) => planOf(drill, each, of)), caveat };
+}
+
+function planOf(drill: Drill, strike: Strike, { scenario, set }: Drilled): DrillPlan {
   const { faults = [], changes = {}, stays = false, title = drill.title, noun = drill.noun, whom } = strike;
   const isFromStart = strike.fromStart === true || Object.keys(changes).length > 0;
   const at = isFromStart ? '0s' : `${STRIKE_US / 1e6}s`;

@@ -1,8 +1,9 @@
 import { max, sum } from 'd3-array';
 import { type Absence, absencesOf } from '../component-shifts.js';
+import { streamHarmsOf } from '../harm.js';
 import { leadershipsOf } from '../leaderships.js';
 import { requestsIn, slowIn, usualBin } from './slices.js';
-import { LATENCY_LIMITS_US, lengthOf, overlapOf, type RunSummary, type Slice, type Span } from './summary.js';
+import { atLeast, LATENCY_LIMITS_US, lengthOf, overlapOf, type RunSummary, type Slice, type Span } from './summary.js';
 
 /** One kind of damage in one stretch of time, which can be measured in any run of a scenario. */
 export interface Measure {
@@ -54,9 +55,16 @@ const KINDS = {
   'lost-leases': {
     amount: (run) => sum(Object.entries(run.metrics), ([name, value]) => (name.startsWith('leases_lost') ? value : 0)),
   },
+  'overdue-leases': { amount: (run) => streamHarmsOf(run.metrics).overdue_leases },
   outage: { amount: (run, { window }) => longestIn(run.stalls, window), least: MIN_OUTAGE_US },
   failed: { amount: (run, { window }) => sum(slicesIn(run, window), ({ failed }) => failed) },
   unanswered: { amount: (run, { window }) => sum(slicesIn(run, window), ({ unanswered }) => unanswered) },
+  'late-events': { amount: (run) => streamHarmsOf(run.metrics).late_events },
+  // Without writes, there are no events to deliver.
+  'silent-watch': {
+    amount: (run) => SECOND_US * Math.max(0, sum(atLeast(run, 'user_watch_gap')) - sum(atLeast(run, 'user_write_gap'))),
+    least: SECOND_US,
+  },
   slow: {
     amount: (run, { window, limitUs }) => sum(slicesIn(run, window), (each) => slowIn(each, limitUs!)),
     least: 3,
@@ -71,7 +79,7 @@ const KINDS = {
     isRelative: true,
   },
   rollout: {
-    amount: (run) => (run.metrics['rollout'] ?? run.endUs / SECOND_US) * SECOND_US,
+    amount: (run) => (atLeast(run, 'rollout')[0] ?? run.endUs / SECOND_US) * SECOND_US,
     least: SECOND_US,
     isRelative: true,
   },
@@ -90,7 +98,7 @@ const KINDS = {
 export type DamageKind =
   | ('lost-writes' | 'panic' | 'out-of-memory' | 'absence' | 'not-ready' | 'lost-leases' | 'outage' | 'failed')
   | ('unanswered' | 'slow' | 'late-pods' | 'leaderless' | 'election' | 'start-up' | 'rollout' | 'latency')
-  | 'max-latency';
+  | ('max-latency' | 'overdue-leases' | 'late-events' | 'silent-watch');
 
 export const DAMAGE_KINDS = Object.keys(KINDS) as readonly DamageKind[];
 const kindOf = (kind: DamageKind): Kind => KINDS[kind];
@@ -147,7 +155,11 @@ export function damagesOf(run: RunSummary): readonly Damage[] {
     return isThere && exceeds(kind, damage.amount, 0) ? [damage] : [];
   };
   const absences = episodes(run, { kind: 'absence' }, joined(absencesIn(run), 0));
-  const allOutages = episodes(run, { kind: 'outage' }, outagesOf(run));
+  const allOutages = episodes(
+    run,
+    { kind: 'outage' },
+    run.stalls.filter((stall) => lengthOf(stall) >= MIN_OUTAGE_US),
+  );
   const failed = requestEpisodes(run, { kind: 'failed' }, (slice) => slice.failed).filter(
     (each) =>
       each.amount >= FEW ||
@@ -175,8 +187,11 @@ export function damagesOf(run: RunSummary): readonly Damage[] {
     ...absences,
     ...whole('not-ready'),
     ...whole('lost-leases', absences.length === 0),
+    ...whole('overdue-leases'),
     ...outages,
     ...ofRequests,
+    ...whole('late-events'),
+    ...whole('silent-watch'),
     ...whole('late-pods', arePodsLate && absences.length + outages.length + ofRequests.length === 0),
     ...whole('leaderless', outages.length === 0),
     ...episodes(run, { kind: 'election' }, joined(elections, GAP_US)),
@@ -186,17 +201,6 @@ export function damagesOf(run: RunSummary): readonly Damage[] {
 export function wholeRunDamage(run: RunSummary, kind: DamageKind): Damage {
   const measure = { kind, window: WHOLE_RUN };
   return { ...measure, fromUs: 0, toUs: run.endUs, settledUs: run.endUs, amount: amountOf(run, measure) };
-}
-
-/** Stalls that are long beside the usual latency. Short ones that follow each other closely are batches of slow requests. */
-function outagesOf({ stalls, slices }: RunSummary): RunSummary['stalls'] {
-  const leastUs = Math.max(MIN_OUTAGE_US, 2 * LATENCY_LIMITS_US[usualBin(slices, 0.5)]!);
-  const isNear = (stall: Span, other: Span | undefined): boolean =>
-    other !== undefined && overlapOf(stall, other) > -lengthOf(stall) / 2 && lengthOf(other) > lengthOf(stall) / 4;
-  return stalls.filter((stall, i) => {
-    const isBatch = lengthOf(stall) < SECOND_US && (isNear(stall, stalls[i - 1]) || isNear(stall, stalls[i + 1]));
-    return lengthOf(stall) >= leastUs && !isBatch;
-  });
 }
 
 /** Damages that lie this near to each other belong together, µs. */

@@ -121,7 +121,12 @@ export class Summarizer {
       isApi,
       stalls: outages.map((span) => {
         const stuck = this.availability?.stuckIn(span);
-        return { fromUs: span.fromUs - startUs, toUs: span.endUs - startUs, ...(stuck && { stuck }) };
+        return {
+          fromUs: span.fromUs - startUs,
+          toUs: span.endUs - startUs,
+          ...(stuck && { stuck }),
+          ...(span.isOpen && { isOpen: true as const }),
+        };
       }),
       minorities: [...this.minorities, ...(this.minority ? [{ ...this.minority, toUs: endUs }] : [])],
       moments: this.moments.map((moment) => ({ ...moment, atUs: moment.atUs - startUs })),

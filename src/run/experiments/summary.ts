@@ -19,7 +19,7 @@ export interface RunSummary {
   readonly sliceUs: number;
   readonly isApi: boolean;
   /** The times that `no_writes` adds up. */
-  readonly stalls: readonly (Span & { readonly stuck?: StuckClient })[];
+  readonly stalls: readonly (Span & { readonly stuck?: StuckClient; readonly isOpen?: true })[];
   /** The times in which too few members took part for a quorum. */
   readonly minorities: readonly Minority[];
   readonly moments: readonly SummaryMoment[];

@@ -80,7 +80,7 @@ class Aftermath implements Meter {
     if (struck === undefined) return;
     const { success, ...election } = this.times;
     if (this.terms !== undefined) record('after_fault_terms_to_leader', 'count', this.terms);
-    else if (this.quorum.working(this.run.cluster.members).length > 0) {
+    else if (!this.quorum.isLost(this.run)) {
       for (const time of Object.values(election)) if (time.isRunning) time.reset();
     }
     record('after_fault_step_downs', 'count', this.stepDowns);

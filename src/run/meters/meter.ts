@@ -7,7 +7,7 @@ import type { Measurements, Qualifiers } from '../measurements.js';
 import type { MemberSummary, Series } from '../result.js';
 import type { UnansweredRequest } from '../unanswered.js';
 import type { WarmUp } from '../warm-up.js';
-import type { Span } from '../write-outages.js';
+import type { Outage } from '../write-outages.js';
 
 /** The run that a meter measures. */
 export interface MeasuredRun {
@@ -46,7 +46,7 @@ export interface Findings {
   readonly members: MemberSummary[];
   readonly series: Series[];
   /** The times in which no write succeeded. */
-  readonly outages: Span[];
+  readonly outages: Outage[];
 }
 
 /** Makes a meter of what can be read at any time. It compares the end of a run with the beginning, or with the end of the warm-up. */

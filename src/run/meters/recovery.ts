@@ -24,7 +24,7 @@ export function recovery(run: MeasuredRun): Meter {
       const requests = log.requests(endUs).filter(({ sentUs }) => sentUs >= startUs);
       const { strikeUs } = events;
       if (strikeUs === undefined || requests.length === 0) return;
-      const isLeaderless = quorum.working(run.cluster.members).length === 0;
+      const isLeaderless = quorum.isLost(run);
       const watched = { ...events, requests, inFlight: log.inFlight(endUs), isLeaderless, strikeUs, endUs };
       const { recoverySec, troubleSec = recoverySec!, isThin } = impactOf(watched, usualIn(run));
       const isOpen = recoverySec === undefined || isLeaderless || endUs - startUs < settledUs;

@@ -47,7 +47,7 @@ export function timeWithoutWrites(run: MeasuredRun): Meter {
       if (!outages.hasWrites) return;
       let slowestUs: number | undefined;
       const usualUs = (): number => (slowestUs ??= slowestWriteUs(run));
-      const isLeaderless = quorum.working(run.cluster.members).length === 0;
+      const isLeaderless = quorum.isLost(run);
       const { spans, isOpen, isThin } = outages.found({ endUs, isLeaderless, usualUs });
       for (const span of spans) to.outages.push(span);
       to.record('no_writes', 's', secondsOf(spans), { isLowerBound: isOpen || isThin, isThin: isThin && !isOpen });

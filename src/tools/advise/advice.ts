@@ -82,6 +82,8 @@ export interface Advice {
   readonly rejected: readonly Change[];
   /** Three members or five: what the other size costs. It is a choice of how many may fail, so it has no rank. */
   readonly size: Change | undefined;
+  /** Set if the goal includes latency, and the workload sends too few requests to measure it. */
+  readonly hasTooFewRequests?: true;
   readonly slowLeaders: readonly SlowLeader[];
   readonly timeouts: readonly TimeoutsRow[];
   /** The fsyncs that were measured at the voter with the fewest. */

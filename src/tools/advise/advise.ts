@@ -30,6 +30,9 @@ const MIN_FOR_ELECTIONS = 3;
 /** If more of its requests fail or stay unanswered, and nothing fixes that, there is no point in tuning a cluster. */
 const MAX_BAD_RATIO = 0.01;
 
+/** With fewer requests in its runs, no difference in latency would show. */
+const MIN_REQUESTS = 30;
+
 /** Looks at a cluster as it is, fixes it if it is unhealthy, and then evaluates further changes. */
 export async function advise({ runner, document, choices, goal }: AdviceOptions): Promise<Advice> {
   const check = (changed: Document): Checked | undefined => {
@@ -49,8 +52,9 @@ export async function advise({ runner, document, choices, goal }: AdviceOptions)
     isUnfixable || goal === 'latency' || votersOf(scenario).length < MIN_FOR_ELECTIONS
       ? { timeouts: undefined, health: diagnosis }
       : await tuneTimeouts({ cluster, diagnosis, fixed: today, situation, tails, goal });
+  const isAboutLatency = goal === 'latency' || goal === 'mix';
   const placement =
-    goal === 'outage' || goal === 'stability' || seconds === undefined
+    !isAboutLatency || seconds === undefined
       ? undefined
       : await choosePlacement({ runner, today, situation: situationOf(today.scenario), check });
 
@@ -76,6 +80,9 @@ export async function advise({ runner, document, choices, goal }: AdviceOptions)
     tradeOffs: verdicts['trade-off'],
     rejected: ranked(verdicts.rejected),
     size: placement?.size,
+    ...(isAboutLatency &&
+      !isUnfixable &&
+      (placement === undefined || health.before.requests < MIN_REQUESTS) && { hasTooFewRequests: true }),
     slowLeaders: placement?.slowLeaders ?? [],
     timeouts: timeouts?.rows ?? [],
     measuredFsyncs: tails.fsyncs,

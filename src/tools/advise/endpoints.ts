@@ -3,11 +3,12 @@ import { mean } from '../../run/index.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import { roundTripUs } from '../../scenario/resolve-network.js';
 
-/** A member counts as further away than another from this ratio on. */
+/** A member counts as further away or slower than another from this ratio on. */
 const FURTHER = 1.1;
 
 /**
- * The lists for `--etcd-servers` that are worth a run: without the members that are furthest from the clients and from the others.
+ * The lists for `--etcd-servers` that are worth a run: without the members that are furthest from the clients and from the others,
+ * or that have the slowest disks or CPUs.
  *
  * Who leads plays no part, since a flag outlasts an election. Each list has two members or more, in two zones if the cluster has several.
  */
@@ -22,14 +23,27 @@ export function endpointChoices({ cluster, network, client }: ResolvedScenario):
   const baseUs = 2 * meanUs(network.config.baseLatency);
   const rttUs = (member: string, others: readonly string[]): number =>
     baseUs + mean(others.map((other) => roundTripUs(network, member, other)));
-  const ranked = voters
-    .map((name) => ({ name, us: rttUs(name, clients) + rttUs(name, voters) }))
-    .sort((a, b) => a.us - b.us);
+  const machineOf = (member: string) => cluster.members.find(({ name }) => name === member)!;
+  const distanceUs = (name: string): number => rttUs(name, clients) + rttUs(name, voters);
+  // A member answers only when it has stored and applied an entry itself.
+  const fsyncUs = (name: string): number => {
+    const { fsync, slowPhases } = machineOf(name).disk;
+    return meanUs(slowPhases?.fsync ?? fsync);
+  };
+  const costs = [
+    distanceUs,
+    (name: string) => distanceUs(name) + fsyncUs(name),
+    (name: string) => 1 / (machineOf(name).speed * machineOf(name).cores),
+  ];
+  const lists = costs.flatMap((costOf) => {
+    const ranked = voters.map(costOf).sort((a, b) => a - b);
+    const steps = ranked.filter((cost, i) => (ranked[i + 1] ?? Number.POSITIVE_INFINITY) > FURTHER * cost);
+    return steps.map((most) => voters.filter((name) => costOf(name) <= most));
+  });
   const zonesOf = (names: readonly string[]): number =>
     new Set(names.map((name) => network.hosts.find((host) => host.name === name)!.zone)).size;
   const present = voters.filter((name) => client.endpoints?.includes(name) ?? true).join();
-  return ranked
-    .flatMap((_, i) => (ranked[i + 1] === undefined || ranked[i + 1]!.us > FURTHER * ranked[i]!.us ? i + 1 : []))
-    .map((count) => voters.filter((name) => ranked.slice(0, count).some((each) => each.name === name)))
-    .filter((names) => names.length > 1 && zonesOf(names) >= Math.min(2, zonesOf(voters)) && names.join() !== present);
+  return [...new Map(lists.map((names) => [names.join(), names])).values()].filter(
+    (names) => names.length > 1 && zonesOf(names) >= Math.min(2, zonesOf(voters)) && names.join() !== present,
+  );
 }

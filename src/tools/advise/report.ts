@@ -95,9 +95,10 @@ function changesArticle(advice: Advice, today: Checked, open: (document: Documen
   };
 }
 
-function noChange({ health, tradeOffs, rejected, warnings }: Advice): string {
+function noChange({ health, tradeOffs, rejected, warnings, hasTooFewRequests }: Advice): string {
   if (health.status !== 'healthy') return 'Nothing else is recommended.';
   if (health.before.outlook.length > 0) return 'The cluster cannot go on like this.';
+  if (hasTooFewRequests) return 'Cannot tell what would lower the latency: the workload sends too few requests.';
   return tradeOffs.length + warnings.length > 0 || rejected.some(({ rollout }) => rollout)
     ? 'No change is recommended.'
     : 'Nothing to gain: leave everything as it is.';

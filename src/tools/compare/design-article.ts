@@ -99,7 +99,9 @@ function designsAnswer(results: SideBySide): Answer {
       ...costs
         .filter((line) => line !== first && !others.includes(line))
         .map((line, i) => sentences(i === 0 ? 'That has a price.' : '', told(line))),
-      failing && ![...deciding, ...costs].includes(failing) ? `Requests fail in every design. ${told(failing)}` : '',
+      failing && ![...deciding, ...uncertain, ...costs].includes(failing)
+        ? `Requests fail in every design. ${told(failing)}`
+        : '',
       evenText(results),
       hasDrills ? '' : 'Add --drills to compare them under failures too.',
     ),
@@ -133,6 +135,7 @@ function notesOf({ outcomes }: SideBySide): readonly string[] {
   );
   const ofDrills = outcomes.flatMap(({ design, drills: output }) => [
     ...(output?.drilled.notes ?? []),
+    ...(output?.rows ?? []).flatMap(({ note }) => (note ? `With ${design.name}: ${note}` : [])),
     ...(output?.leftOut ?? []).map(({ title, whyNot }) => `Left out for ${design.name}: ${title}, since ${whyNot}.`),
   ]);
   return [

@@ -97,6 +97,7 @@ function notesOf(rows: readonly DrillSummary[], output: DrillOutput): readonly s
       placement && `Placement: ${placement}.`,
       `The leader is ${scenario.cluster.leader}.${databaseNote(output)}`,
     ),
+    ...output.rows.flatMap(({ note }) => note || []),
     ...output.leftOut.map(({ title, whyNot }) => `Left out: ${title}, since ${whyNot}.`),
   ];
 }

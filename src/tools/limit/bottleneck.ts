@@ -95,19 +95,22 @@ export async function findBottleneck(
   return together ?? { reliefs: [], relieved: undefined, tried };
 }
 
-function reliefsFor(of: Adjustable, { worst: { metrics } }: VariantResult): readonly Relief[] {
+function reliefsFor(of: Adjustable, { worst }: VariantResult): readonly Relief[] {
+  const metrics = { ...worst.untilStopped, ...worst.metrics };
   const names = Object.keys(metrics);
   const hasFaults = of.scenario.faults.length > 0 || names.some((name) => name.startsWith('drill.'));
   const isRefused = (name: string): boolean => name.includes(ETCD_ERRORS.noSpace.text) || name.endsWith(' no-space');
   const signs: Signs = {
-    errors: startsOverQuota(of.scenario) || names.some(isRefused) ? [ETCD_ERRORS.noSpace.text] : [],
+    errors: [
+      ...(startsOverQuota(of.scenario) || names.some(isRefused) ? [ETCD_ERRORS.noSpace.text] : []),
+      ...(`errors: ${ETCD_ERRORS.requestTooLarge.text}` in metrics ? [ETCD_ERRORS.requestTooLarge.text] : []),
+    ],
     losesLeader: !hasFaults && Boolean(metrics['leader_changes']?.value),
     isOutOfMemory: Boolean(metrics['out_of_memory_kills']?.value),
   };
   return RESOURCES.filter((resource) => hasFaults || resource !== shorterTimeouts).flatMap((resource) => {
-    const relief = resource.relief?.(of);
-    return relief && changesSomething(relief)
-      ? { ...relief, resource, isUsedUp: resource.isUsedUp?.(signs) ?? false }
-      : [];
+    const isUsedUp = resource.isUsedUp?.(signs) ?? false;
+    const relief = resource.relief?.(of) ?? (isUsedUp ? resource.steps?.(of).at(-1) : undefined);
+    return relief && changesSomething(relief) ? { ...relief, resource, isUsedUp } : [];
   });
 }

@@ -72,8 +72,8 @@ describe('the table of a drill', () => {
     const [head, first] = drillCsv(rowsWith({ withoutWritesSec: 1 }, { withoutWritesSec: 2 }).map(summaryOf)).split(
       '\n',
     );
-    expect(head).toBe('failure,strikes,metric,unit,mean,ci_low,ci_high,least,most,n,median');
-    expect(first).toMatch(/^leader-dies,m1,without_writes,s,1\.5,.*,1,2,2,1\.5$/);
+    expect(head).toBe('failure,strikes,metric,unit,mean,ci_low,ci_high,least,most,n,median,lower_bound,unfinished');
+    expect(first).toMatch(/^leader-dies,m1,without_writes,s,1\.5,.*,1,2,2,1\.5,false,0$/);
   });
 });
 

@@ -66,7 +66,7 @@ test('the fault of a plug-in is investigated like any other', async () => {
 
 test('a run with an outage says how its two measures of it differ', async () => {
   const { stdout } = await invoke('run', written(), '--jobs', '1');
-  expect(stdout).toMatch(/^longest_gap: The longest single gap .*\nno_writes: The sum of all gaps /m);
+  expect(stdout).toMatch(/^longest_gap: The longest single gap .*\nno_writes: Time in which writes /m);
 });
 
 test('a log of both streams has the verdict on a failed assertion once', { tags: 'bash' }, async () => {
