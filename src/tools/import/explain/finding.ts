@@ -2,8 +2,8 @@ import type { Episode } from '../log/episodes.js';
 
 /** Something that is wrong. */
 export interface Finding {
-  /** `sign`: from a status or a health check. `revisions`: they differ, but so little that only hashes can tell. */
-  readonly kind: Episode['kind'] | 'sign' | 'revisions' | 'slow';
+  /** `sign`: from a status or a health check. `doubt`: only hashes can tell whether the data differ. */
+  readonly kind: Episode['kind'] | 'sign' | 'doubt' | 'slow';
   readonly member?: string | undefined;
   readonly peer?: string | undefined;
   /** False if it is only a symptom. */

@@ -1,4 +1,4 @@
-import { greatest, max, median } from 'd3-array';
+import { extent, greatest, max, median } from 'd3-array';
 import { groupBy } from '../../../engine/index.js';
 import { listed } from '../../../words/list.js';
 import { countText, percentText, roughSize } from '../../../words/number.js';
@@ -67,15 +67,20 @@ function disagreementIn(all: ReturnType<typeof statusesOf>, leaders: State['lead
   const terms = sides(({ term, index }) => `term ${term} and index ${countText(index)}`);
   if (leaders.length > 1) return sign(`${listed(leaders)} each count as the leader${terms && `: ${terms}`}.`, split);
   // An entry raises the revision by one at most, so members can be compared at different indexes too.
-  const gaps = all.flatMap((a) =>
-    all.map((b) => ({ entries: a.applied - b.applied, revisions: a.revision - b.revision })),
-  );
-  const revisions = sides(({ revision, applied }) => `revision ${revision} with applied index ${applied}`);
-  if (gaps.some(({ entries, revisions }) => revisions > BLUR + 2 * Math.max(entries, 0))) {
+  const at = ({ applied, index }: MemberStatus): number => applied || index;
+  const gaps = all.flatMap((a) => all.map((b) => ({ entries: at(a) - at(b), revisions: a.revision - b.revision })));
+  const blur = all.every(({ applied }) => applied) ? BLUR : FAR_BEHIND;
+  const revisions = sides((each) => `revision ${each.revision} with index ${at(each)}`);
+  if (gaps.some(({ entries, revisions }) => revisions > blur + 2 * Math.max(entries, 0))) {
     const text = `the members' data differ: ${revisions}.`;
     return { kind: 'corrupt', isCause: true, text, helps: helpFor('corrupt'), endangersData: true };
   }
   if (new Set(all.map(({ term }) => term)).size > 1) return sign(`the members' terms differ: ${terms}.`, { helps });
-  if (!gaps.some(({ entries, revisions }) => entries === 0 && revisions > 0)) return undefined;
-  return sign(`the revisions differ slightly, as they may during a write: ${revisions}.`, { kind: 'revisions' });
+  if (gaps.some(({ entries, revisions }) => entries === 0 && revisions > 0))
+    return sign(`the revisions differ slightly, as they may during a write: ${revisions}.`, { kind: 'doubt' });
+  // A table has no revisions, so sizes are its only sign of different data.
+  const [least = 0, most = 0] = extent(all, ({ inUseBytes }) => inUseBytes);
+  if (most < 1.2 * least + 1e7) return undefined;
+  const sizes = sides(({ inUseBytes }) => roughSize(inUseBytes));
+  return sign(`the sizes differ, as they also do after a defragmentation: ${sizes}.`, { kind: 'doubt' });
 }

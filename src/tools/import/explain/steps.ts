@@ -27,8 +27,9 @@ export function stepsFor(diagnosis: Diagnosis, { cast }: Findings): readonly Ste
   const cluster = { url: urls[0], memberId: speaking?.member?.id };
   const hasAll = isSizeKnown && urls.length === size;
   const isEndangered = findings.some(({ endangersData }) => endangersData);
-  const needsHashes = findings.some(({ kind }) => kind === 'corrupt' || kind === 'revisions');
-  const mayChange = !isEndangered && !needsHashes;
+  const needsHashes = findings.some(({ kind }) => kind === 'corrupt' || kind === 'doubt');
+  // A mere doubt rules out nothing: the script for NOSPACE compares the hashes itself.
+  const mayChange = !isEndangered;
   const advised = findings.filter(({ endangersData, kind }) => mayChange || endangersData || kind === 'exit');
   const unlogged = cast
     .filter(({ name, logs }) => logs.length === 0 && (verdict !== 'cause' || absent.has(name)))

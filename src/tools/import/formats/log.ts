@@ -16,7 +16,7 @@ import { scrapeFormat } from './scrape.js';
 const BESIDE = [scrapeFormat, endpointStatus, memberList, etcdctlText];
 /** Matches every text that contains a log, or the output of several commands. */
 const SIGNS =
-  /"(?:msg|level)\\?":|\.go:\d| [CEWNI] \| |raft|etcd\S*\]: |panic: |fatal error: |flag provided but|etcdserver: |wal: |[$#%] .*etcdctl |^\[\{"/im;
+  /"(?:msg|level)\\?":|\.go:\d| [CEWNI] \| |raft|etcd\S*\]: |:\d\d \S+ etcd: |panic: |fatal error: |flag provided but|etcdserver: |wal: |[$#%] .*etcdctl |^\[\{"/im;
 /** A setting in the old text format: `heartbeat = 100ms`. */
 const OLD_FLAG = /^(?<name>[a-z][\w -]*?) ?= ?(?<value>\S.*)$/;
 /** A frame of Go's stack traces, which follow a panic. */
@@ -41,14 +41,8 @@ export const etcdLog: Format = {
     const writers = writersOf(kept);
     const unsigned = writers.flatMap(({ isMixed, lines }) => (isMixed ? lines : []));
     const events = [...strays, ...unsigned.flatMap(({ event }) => event ?? [])];
-    const lines: Reading = {
-      kind: 'log-lines',
-      source,
-      ...counts,
-      unsigned: unsigned.length,
-      events,
-      clusterIds: [...clusterIds],
-    };
+    const counted = { ...counts, unsigned: unsigned.length };
+    const lines: Reading = { kind: 'log-lines', source, ...counted, events, clusterIds: [...clusterIds] };
     return [
       ...writers.flatMap((writer) => readingsBy(writer, source, isRancher)),
       ...(kept.length + events.length > 0 ? [lines] : []),
@@ -65,6 +59,13 @@ function latestOf(readings: readonly Reading[]): readonly Reading[] {
     return each.kind === 'member-status' || each.kind === 'endpoint-health' ? `${each.kind} ${each.endpoint}` : each;
   };
   return [...new Map(readings.map((each) => [keyOf(each), each])).values()];
+}
+
+/** In the journal, the old format has no levels. Its fatal line is the one right before systemd reports a failure. */
+function withLastWords(line: LogLine, before: LogLine | undefined): LogLine {
+  const isLast = before?.program === 'etcd' && before.level !== 'fatal' && line.atSec! - before.atSec! <= 1;
+  if (!isLast || before.origin !== line.origin || !/^etcd.*code=exited, status=1\b/.test(line.message)) return line;
+  return { ...line, program: 'etcd', level: 'fatal', message: `${line.message}, after: ${wordsOf(before)}` };
 }
 
 /** Sorts the lines of a text into etcd's, those of other programs, and the output of commands. */
@@ -85,6 +86,7 @@ class Paste {
   private isOfEtcdctl = false;
   private lastSec: number | undefined = undefined;
   private lines = 0;
+  private previous: LogLine | undefined = undefined;
 
   constructor(source: string) {
     this.source = source;
@@ -92,6 +94,7 @@ class Paste {
 
   add(line: LogLine): void {
     if (++this.lines % 1024 === 0) needRoom(LINE_BYTES * this.lines, this.source);
+    [line, this.previous] = [withLastWords(line, this.previous), line];
     const { message, program } = line;
     const heading = program === 'none' || isPrompt(message) ? originBelow(message) : undefined;
     const meaning = heading === undefined ? meaningOf(line) : undefined;

@@ -151,3 +151,22 @@ it.for([
   ];
   expect(answer({ status: lines.join('\n') })).toMatch(/There is a quorum: .* state unknown c, .* 1\. Check etcdctl/);
 });
+
+it('data that differ show without an applied index, and in the sizes of a table', () => {
+  const old = caseText('diverged-revisions.txt').replace(/"raftAppliedIndex":\d+,/g, '');
+  expect(answer({ old })).toContain("Likely cause: the members' data differ");
+  const table = caseText('one-unhealthy.txt').split('$ etcdctl endpoint health')[0]!;
+  expect(answer({ table })).toMatch(NO_PROBLEM);
+  expect(answer({ table: table.replace('120 MB', '300 MB') })).toMatch(/not enough.* sizes differ.* hashkv/);
+});
+
+it('the journal has no levels, so the line before an exit is quoted', () => {
+  const lines = ['etcd[8]: two odd folders', 'systemd[1]: etcd.service: Main process exited, code=exited, status=1'];
+  const log = lines.map((line) => `Mar 09 08:10:00 a ${line}\n`).join('');
+  expect(answer({ log })).toMatch(/Likely cause: a exited with "[^"]*two odd folders"/);
+});
+
+it.for(['2026-03-09 08:10:00.1 I | embed:', 'Mar 09 08:10:00 a etcd:'])('a TLS error after %s counts', (prefix) => {
+  const log = `${prefix} rejected connection from "192.0.2.1:5" (error "tls: bad certificate")\n`;
+  expect(answer({ log })).toContain('Likely cause: TLS connections failed');
+});
