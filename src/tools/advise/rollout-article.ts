@@ -117,7 +117,7 @@ function restartSnippets({ order, steps }: Rollout, others: Flags, { cluster }: 
     };
     return `${steps.length > 1 ? `# Step ${i + 1}\n` : ''}${settingsSnippet(flags, form)}`;
   });
-  settings.unshift('# Save a snapshot of etcd and a copy of its present settings first.');
+  settings[0] = `# Save a snapshot of etcd and a copy of its present settings first.\n${settings[0]}`;
   if (order !== 'leader-last') return settings;
   const heading = `# Run this${steps.length > 1 ? ' for each step' : ''}. It names each member to restart, and checks the quorum and the restart:`;
   return [...settings, `${heading}\n${ROLLING_RESTART_SCRIPT}`];

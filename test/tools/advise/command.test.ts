@@ -34,7 +34,7 @@ describe('advise', PATIENCE, () => {
     expect(exitCode).toBe(0);
     expect(stderr).toContain('faults are left out');
     expect(stdout).toMatch(/^Let m[12] lead/m);
-    expect(stdout).toContain('move-leader "$id"');
+    expect(stdout).toContain('move-leader "$next"');
     expect(Object.keys(contentOf(out))).toEqual([
       'advice.json',
       'advice.txt',

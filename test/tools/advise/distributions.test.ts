@@ -1,8 +1,10 @@
 import { expect, test } from 'vitest';
+import { hashScript, moveLeaderScript, statusScript } from '../../../src/explain/etcdctl-scripts.js';
 import { RESOURCES, stepsOf } from '../../../src/run/resources.js';
 import type { Advice } from '../../../src/tools/advise/advice.js';
 import { flagsIn, settingsSnippet } from '../../../src/tools/advise/distributions.js';
 import { fixRolloutArticle } from '../../../src/tools/advise/rollout-article.js';
+import { fitted } from '../../../src/words/lines.js';
 import { imported } from '../import/imported.js';
 import { clusterOf, printed } from './advised.js';
 
@@ -59,6 +61,12 @@ test('auto-compaction is called a prevention, and comes with the cure; an extern
   expect(caveat).toContain('only prevents');
   expect(text).toMatch(/^--auto-compaction-mode.* defrag .* alarm disarm/ms);
   for (const command of commands) expect(text).toContain(command);
+});
+
+test('long URLs break no line of a script', () => {
+  const cluster = { url: `https://${'a'.repeat(120)}:2379`, memberId: 'a1' };
+  for (const script of [hashScript(cluster), moveLeaderScript({ id: 'b2' }, cluster), statusScript([cluster.url])])
+    expect(fitted(script)).toBe(script);
 });
 
 test('OpenShift gets at most 16 GiB, and is told that this is final', () => {
