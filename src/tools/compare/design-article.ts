@@ -10,6 +10,7 @@ import { drills } from '../../run/drills/index.js';
 import { harmOf, isCertain, isDecisive, isIncomparable, rankOf } from '../../run/harm.js';
 import { isShown } from '../../run/index.js';
 import { ESTIMATED_DISKS } from '../../scenario/disks.js';
+import { kubernetesRelease } from '../../scenario/kubernetes-release.js';
 import { capital, eitherOf, listed, sentences } from '../../words/list.js';
 import type { Line, SideBySide, Value } from './design-results.js';
 import { differingSettings } from './designs.js';
@@ -133,6 +134,7 @@ function notesOf({ outcomes }: SideBySide): readonly string[] {
   const hasOtherEtcd = outcomes.some(
     ({ design }) => (design.scenario.workload.options['events'] ?? 'shared') !== 'shared',
   );
+  const releases = new Set(outcomes.flatMap(({ design }) => kubernetesRelease(design.scenario) ?? []));
   const ofDrills = outcomes.flatMap(({ design, drills: output }) => [
     ...(output?.drilled.notes ?? []),
     ...(output?.rows ?? []).flatMap(({ note }) => (note ? `With ${design.name}: ${note}` : [])),
@@ -146,6 +148,7 @@ function notesOf({ outcomes }: SideBySide): readonly string[] {
     ...(hasOtherEtcd
       ? ['Assumed: the second etcd is ideal, so the API calls that go there lower the API latency.']
       : []),
+    ...(releases.size === 0 ? [] : [`Simulated: ${listed([...releases])}.`]),
     ...new Set(ofDrills),
   ];
 }
