@@ -1,10 +1,14 @@
-import type { ClientChanges, ClientConfig } from '../../client/index.js';
+import type { ClientProgram, EtcdClient } from '../../client/index.js';
 import type { Release } from './release.js';
 
 /** Source: apiserver/pkg/storage/storagebackend/factory/etcd3.go. */
 export const ETCD_KEEPALIVE = { keepaliveTimeUs: 30_000_000, keepaliveTimeoutUs: 10_000_000 } as const;
 
-/** How the etcd clients of any apiserver differ from the scenario's. A scenario's own keepalive stands for a patched apiserver. */
-export function clientChangesOf({ repeatsReads }: Release, { keepaliveTimeUs, retry }: ClientConfig): ClientChanges {
-  return { ...(keepaliveTimeUs === 0 && ETCD_KEEPALIVE), ...(!repeatsReads && { retry: { ...retry, attempts: 1 } }) };
+/** An etcd client with the settings of an apiserver. A scenario's own keepalive stands for a patched one. */
+export function newClientOf({ repeatsReads }: Release, program: ClientProgram, name: string): EtcdClient {
+  const { keepaliveTimeUs, retry } = program.config;
+  return program.newClient(`kube-apiserver-init/${name}`, undefined, {
+    ...(keepaliveTimeUs === 0 && ETCD_KEEPALIVE),
+    ...(!repeatsReads && { retry: { ...retry, attempts: 1 } }),
+  });
 }
