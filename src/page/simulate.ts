@@ -12,7 +12,8 @@ import type { RunResult } from '../run/result.js';
 import { type RunOptions, runScenario } from '../run/run.js';
 import { checkScenario } from '../run/schedules/check-scenario.js';
 import { type Counterexample, mutantNamed } from '../run/schedules/counterexample.js';
-import { runSchedule } from '../run/schedules/run-schedule.js';
+import { runAtItsLevel } from '../run/schedules/levels.js';
+import { PLAIN_SETTINGS } from '../run/schedules/schedule.js';
 import { traceRecords, withRecording } from '../run/trace-records.js';
 import type { ResolvedScenario } from '../scenario/config.js';
 import type { ScenarioError } from '../scenario/error.js';
@@ -111,13 +112,13 @@ export interface ReplayOrder {
 /** Runs a schedule again, up to the violation if there is one. */
 export function replay({ counterexample, version }: ReplayOrder): RunAnswer {
   const { schedule, mutant } = counterexample;
-  const settings = checkScenario(schedule.settings);
+  const settings = checkScenario({ ...PLAIN_SETTINGS, ...schedule.settings });
   const observations = new Observations();
   const recorder = new Recorder(
     observations,
     settings.cluster.members.map(({ name }) => name),
   );
-  const run = runSchedule(schedule, { mutant: mutantNamed(mutant), observations });
+  const run = runAtItsLevel(schedule, { mutant: mutantNamed(mutant), observations });
   const { endUs, events } = run;
   // Without steps, all there is to see is how the members elect their first leader.
   const startUs = schedule.steps.length === 0 ? 0 : run.startUs;

@@ -102,7 +102,7 @@ describe('run', () => {
 });
 
 test.each([
-  [['check', '--runs', '1000000'], /^(no violation in \d+ runs?|no run, so nothing was checked)$/m],
+  [['check', '--runs', '1000000'], /^(no violation in \d+ runs? of .*|no run, so nothing was checked)$/m],
   [['check', '--mutant', 'all'], /^mutant /],
   [['atlas', '--replications', '20'], /^members /],
 ])('an interrupt ends %j with 130, and what is finished is shown', async (command, shown) => {
@@ -216,7 +216,9 @@ describe('sweep', () => {
     expect(mean('pick-leader').mean).toBeLessThan(mean('round-robin').mean);
     const csv = (await invoke(...SWEEP, '--format', 'csv', '--jobs', '1')).stdout;
     const [head, first] = csv.split('\n');
-    expect(head).toBe('balancer,delay_ms,metric,unit,mean,ci_low,ci_high,n,median,p25,p75,lower_bound,unfinished,missing');
+    expect(head).toBe(
+      'balancer,delay_ms,metric,unit,mean,ci_low,ci_high,n,median,p25,p75,lower_bound,unfinished,missing',
+    );
     expect(first).toMatch(/^round-robin,0,acknowledged_writes,count,/);
   });
 

@@ -95,7 +95,7 @@ test('check names the properties that it has checked', async () => {
   for (const property of ['Election Safety', 'Linearizability', ...checkedProperties()['watches']!]) {
     expect(words).toContain(property);
   }
-  expect(stdout).toMatch(/\nno violation in 1 run\n$/);
+  expect(stdout).toMatch(/\nno violation in 1 run of complete members and 15 runs of the Raft core\n$/);
 });
 
 test.each([

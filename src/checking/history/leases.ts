@@ -9,6 +9,8 @@ interface LeaseJudgeOptions {
   readonly leaderChangesUs?: readonly number[];
   /** The tolerated error of clocks, as a share of the TTL. */
   readonly driftRatio?: number;
+  /** Whether the early end of this lease has a known cause, and is not to be reported. */
+  readonly excuses?: (leaseId: number, violation: Violation) => boolean;
 }
 
 interface Lease {
@@ -39,9 +41,12 @@ export function judgeLeases(records: readonly RecordedOperation[], options: Leas
     if (request.kind !== 'range' || request.revision || request.limit || request.countOnly) continue;
     if (isStale(request) || outcome?.kind !== 'range' || returnedUs === undefined) continue;
     const shown = new Set(outcome.kvs.map(({ key }) => key));
-    const blame = (property: string, text: string): void => {
-      found.push({ property, atUs: returnedUs, member: outcome.header.member, text });
-    };
+    const blame = (property: string, text: string): Violation => ({
+      property,
+      atUs: returnedUs,
+      member: outcome.header.member,
+      text,
+    });
     for (const [key, { leaseId, putReturnedUs }] of keys) {
       const lease = leases.get(leaseId);
       if (lease === undefined || lease.isRevoked || !coversKey(key, request)) continue;
@@ -49,14 +54,15 @@ export function judgeLeases(records: readonly RecordedOperation[], options: Leas
         const livesToUs = lease.renewedUs + lease.ttlUs * (1 - driftRatio);
         if (invokedUs <= putReturnedUs || returnedUs >= livesToUs) continue;
         const early = milliseconds(livesToUs - returnedUs);
-        blame('Lease Lives Its Time', `${key} is gone ${early} before lease ${leaseId} may end`);
+        const violation = blame('Lease Lives Its Time', `${key} is gone ${early} before lease ${leaseId} may end`);
+        if (!options.excuses?.(leaseId, violation)) found.push(violation);
       } else {
         const lastElectionUs = Math.max(0, ...leaderChangesUs.filter((atUs) => atUs <= invokedUs));
         const startUs = Math.max(lease.renewedBeforeUs, lastElectionUs);
         const goneByUs = startUs + lease.ttlUs * (1 + driftRatio) + graceUs;
         if (invokedUs <= goneByUs) continue;
         const late = milliseconds(invokedUs - goneByUs);
-        blame('Lease Ends', `${key} is still there ${late} after lease ${leaseId} must have ended`);
+        found.push(blame('Lease Ends', `${key} is still there ${late} after lease ${leaseId} must have ended`));
       }
     }
   }

@@ -1,7 +1,7 @@
-import type { MemberEvent, VoterSet } from '../../model/etcd/index.js';
+import type { MemberEvent, MessageEvent, VoterSet } from '../../model/etcd/index.js';
 import { describeConfChange } from '../../model/raft/confchange/conf-change.js';
 import type { Entry } from '../../model/raft/types.js';
-import { describeVoters } from './quorum.js';
+import { haveSameVoters } from './quorum.js';
 
 /** What is known of one member. */
 class MemberView {
@@ -40,9 +40,15 @@ export class ClusterView {
   private readonly changes = new Map<string, object>();
   private nextDigest = 1;
 
+  /** The names of the members that have started so far. */
+  readonly names: string[] = [];
+
   member(name: string): MemberView {
-    const view = this.members.get(name) ?? new MemberView();
-    this.members.set(name, view);
+    let view = this.members.get(name);
+    if (view === undefined) {
+      view = new MemberView();
+      this.members.set(name, view);
+    }
     return view;
   }
 
@@ -59,6 +65,8 @@ export class ClusterView {
    * configuration are compared by what they say.
    */
   digestOf({ confChange, data }: Entry): number {
+    // The core's proposals are positive numbers.
+    if (typeof data === 'number') return -data;
     const content =
       confChange === undefined ? (data as object | undefined) : this.changeNamed(describeConfChange(confChange));
     if (content === undefined) return 0;
@@ -73,7 +81,7 @@ export class ClusterView {
     return change;
   }
 
-  takeIn(event: MemberEvent): void {
+  takeIn(event: MemberEvent | MessageEvent): void {
     const member = this.member(event.member);
     switch (event.kind) {
       case 'became-leader':
@@ -112,6 +120,7 @@ export class ClusterView {
         return;
       }
       case 'started':
+        if (!event.isRestart) this.names.push(event.member);
         member.term = event.term;
         member.commitIndex = 0;
         member.appliedIndex = event.appliedIndex;
@@ -138,14 +147,10 @@ export class ClusterView {
     const before = configs[at - 1];
     const after = configs[at];
     // A snapshot holds the configuration of an earlier entry, which is not a new one.
-    if (before !== undefined && (before.index === index || isSame(before.config, config))) return;
-    if (after !== undefined && isSame(after.config, config)) configs[at] = { ...after, index };
+    if (before !== undefined && (before.index === index || haveSameVoters(before.config, config))) return;
+    if (after !== undefined && haveSameVoters(after.config, config)) configs[at] = { ...after, index };
     else configs.splice(at, 0, { index, config, member });
   }
-}
-
-function isSame(a: VoterSet, b: VoterSet): boolean {
-  return describeVoters(a) === describeVoters(b);
 }
 
 /**
@@ -186,8 +191,10 @@ class LogView {
     if (index < this.firstIndex || index > this.lastIndex + 1) return undefined;
     const hash = logHash(this.hashAt(index - 1) ?? EMPTY_LOG_HASH, term, digest);
     const kept = index - this.firstIndex;
-    this.terms.length = kept;
-    this.hashes.length = kept;
+    if (kept < this.terms.length) {
+      this.terms.length = kept;
+      this.hashes.length = kept;
+    }
     this.terms.push(term);
     this.hashes.push(hash);
     return hash;

@@ -1,11 +1,14 @@
 import type { Invariant } from './invariant.js';
-import { describeVoters, disjointQuorum } from './quorum.js';
+import { describeVoters, disjointQuorum, haveSameVoters } from './quorum.js';
 
 /** Source: Raft paper §6; Ongaro's thesis §4.1 and §4.3. */
 export const configIntersection: Invariant = {
   property: 'Configuration Intersection',
   meaning: 'every quorum of a configuration meets every quorum of the next, and members agree on both',
+  events: ['configured'],
+  levels: ['core', 'members'],
   start(view) {
+    let checked = 0;
     return {
       after(event) {
         if (event.kind !== 'configured') return undefined;
@@ -13,10 +16,11 @@ export const configIntersection: Invariant = {
         let at = configs.length - 1;
         while (at > 0 && configs[at]!.index > event.index) at--;
         const here = configs[at]!;
-        const own = describeVoters(event.config);
-        if (own !== describeVoters(here.config)) {
-          return `at index ${event.index}, ${event.member} has the voters ${own}; ${here.member} has ${describeVoters(here.config)}`;
+        if (!haveSameVoters(event.config, here.config)) {
+          return `at index ${event.index}, ${event.member} has the voters ${describeVoters(event.config)}; ${here.member} has ${describeVoters(here.config)}`;
         }
+        if (configs.length === checked) return undefined;
+        checked = configs.length;
         for (const [a, b] of [
           [configs[at - 1], here],
           [here, configs[at + 1]],

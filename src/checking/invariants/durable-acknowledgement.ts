@@ -10,6 +10,8 @@ import { describeVoters, isQuorum } from './quorum.js';
 export const durableAcknowledgement: Invariant = {
   property: 'Durable Acknowledgement',
   meaning: 'an acknowledged write is on the disks of a quorum',
+  events: ['acknowledged'],
+  levels: ['core', 'members'],
   start(view) {
     return {
       after(event) {

@@ -4,6 +4,8 @@ import { type Invariant, milliseconds } from './invariant.js';
 export const electionSafety: Invariant = {
   property: 'Election Safety',
   meaning: 'at most one leader can be elected in a given term',
+  events: ['became-leader'],
+  levels: ['core', 'members'],
   start() {
     const leaders = new Map<number, { readonly member: string; readonly atUs: number }>();
     return {

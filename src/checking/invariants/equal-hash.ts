@@ -4,6 +4,7 @@ import type { Invariant } from './invariant.js';
 export const equalHash: Invariant = {
   property: 'Equal Hash',
   meaning: 'members at the same revision hold the same keys and values',
+  events: ['hashed'],
   start() {
     const hashes = new Map<number, { readonly hash: number; readonly member: string }>();
     return {

@@ -1,5 +1,6 @@
 import { configIntersection } from './config-intersection.js';
 import { durableAcknowledgement } from './durable-acknowledgement.js';
+import { electionQuorum } from './election-quorum.js';
 import { electionSafety } from './election-safety.js';
 import { equalHash } from './equal-hash.js';
 import type { Invariant } from './invariant.js';
@@ -12,7 +13,7 @@ import { monotoneTerm } from './monotone-term.js';
 import { oneVotePerTerm } from './one-vote-per-term.js';
 import { stateMachineSafety } from './state-machine-safety.js';
 
-export { type Invariant, milliseconds } from './invariant.js';
+export { type CheckLevel, type Invariant, milliseconds } from './invariant.js';
 export { panicOf, SafetyMonitor, type Violation, ViolationError, violationText } from './safety-monitor.js';
 
 /** If one event violates several of them, the first one is reported. */
@@ -23,6 +24,7 @@ export const invariants: readonly Invariant[] = [
   leaderAppendOnly,
   logMatching,
   leaderCompleteness,
+  electionQuorum,
   monotoneCommit,
   stateMachineSafety,
   durableAcknowledgement,

@@ -4,18 +4,20 @@ import type { Invariant } from './invariant.js';
 export const leaderAppendOnly: Invariant = {
   property: 'Leader Append-Only',
   meaning: 'a leader never overwrites or deletes entries in its log',
+  events: ['entries-stored', 'snapshot-stored'],
+  levels: ['core', 'members'],
   start(view) {
     return {
       before(event) {
         const { leads, log } = view.member(event.member);
         if (leads === undefined) return undefined;
-        const who = `${event.member}, leader of term ${leads},`;
+        const who = (): string => `${event.member}, leader of term ${leads},`;
         if (event.kind === 'snapshot-stored') {
-          return `${who} replaces its log by a snapshot at index ${event.index}`;
+          return `${who()} replaces its log by a snapshot at index ${event.index}`;
         }
         const first = event.kind === 'entries-stored' ? event.entries[0] : undefined;
         if (first === undefined || first.index > log.lastIndex) return undefined;
-        return `${who} overwrites index ${first.index} of its log, which ends at ${log.lastIndex}`;
+        return `${who()} overwrites index ${first.index} of its log, which ends at ${log.lastIndex}`;
       },
     };
   },

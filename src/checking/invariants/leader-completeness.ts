@@ -4,6 +4,8 @@ import type { Invariant } from './invariant.js';
 export const leaderCompleteness: Invariant = {
   property: 'Leader Completeness',
   meaning: 'an entry that is committed is in the log of every later leader',
+  events: ['became-leader'],
+  levels: ['core', 'members'],
   start(view) {
     return {
       after(event) {

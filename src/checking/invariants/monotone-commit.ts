@@ -4,6 +4,8 @@ import type { Invariant } from './invariant.js';
 export const monotoneCommit: Invariant = {
   property: 'Monotone Commit',
   meaning: 'the commit index of a running member never falls, and nothing is applied beyond it',
+  events: ['committed', 'applied'],
+  levels: ['core', 'members'],
   start(view) {
     return {
       before(event) {

@@ -4,6 +4,8 @@ import type { Invariant } from './invariant.js';
 export const monotoneTerm: Invariant = {
   property: 'Monotone Term',
   meaning: 'the term of a member never falls',
+  events: ['term-changed', 'vote-stored', 'started'],
+  levels: ['core', 'members'],
   start(view) {
     return {
       before(event) {

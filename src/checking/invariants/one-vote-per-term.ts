@@ -4,6 +4,8 @@ import type { Invariant } from './invariant.js';
 export const oneVotePerTerm: Invariant = {
   property: 'One Vote per Term',
   meaning: 'a member gives one durable vote in a term',
+  events: ['vote-stored'],
+  levels: ['core', 'members'],
   start() {
     const votes = new Map<string, { readonly term: number; readonly candidate: string | undefined }>();
     return {

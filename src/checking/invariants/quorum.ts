@@ -27,6 +27,14 @@ export function disjointQuorum(a: VoterSet, b: VoterSet): readonly string[] | un
   return undefined;
 }
 
+export function haveSameVoters(a: VoterSet, b: VoterSet): boolean {
+  return isSameSet(a.voters, b.voters) && isSameSet(a.votersOutgoing, b.votersOutgoing);
+}
+
+function isSameSet(a: readonly string[], b: readonly string[]): boolean {
+  return a.length === b.length && a.every((member) => b.includes(member));
+}
+
 /** `m1 m2 m3`, or `m1 m2 and m2 m3` for a joint configuration. */
 export function describeVoters({ voters, votersOutgoing }: VoterSet): string {
   const incoming = [...voters].sort().join(' ');

@@ -4,6 +4,8 @@ import type { Invariant } from './invariant.js';
 export const stateMachineSafety: Invariant = {
   property: 'State Machine Safety',
   meaning: 'no two members apply different entries at the same index, and each applies all of them in order',
+  events: ['applied'],
+  levels: ['core', 'members'],
   start(view) {
     /** By index: the first applied entry. */
     const applied: ({ readonly term: number; readonly digest: number; readonly member: string } | undefined)[] = [];

@@ -4,46 +4,6 @@ import { etcdRules } from '../../model/raft/rules.js';
 import { type MemberId, NONE } from '../../model/raft/types.js';
 import { type Mutant, withDecisions, withRules, withVariant } from './mutant.js';
 
-/**
- * A member whose messages do not arrive campaigns without a pre-vote. When the leader crashes for good, this member has a higher
- * term than the third one but lacks some entries. The third member learns of that term only from its response.
- */
-const UNHEARD_CAMPAIGN = [
-  { kind: 'fault', atMs: 490, action: 'partition', target: 'follower', forMs: 2000, options: { direction: 'out' } },
-  { kind: 'fault', atMs: 500, action: 'move-leader', target: 'follower', forMs: 0, options: {} },
-  ...[600, 650, 700].map((atMs) => ({ kind: 'client', atMs, client: 0, ask: 'put', key: 0 })),
-  { kind: 'fault', atMs: 900, action: 'crash', target: 'leader', forMs: 0, options: {}, lasting: true },
-];
-
-/** Two of four members are not a majority. If a duplicated vote counts twice, both halves elect a leader. */
-const TWO_HALVES = [
-  ...['m1', 'm2', 'm3', 'm4'].map((target) => ({
-    kind: 'fault',
-    atMs: 0,
-    action: 'message-duplication',
-    target,
-    forMs: 0,
-    options: { ratio: 0.5, delay: '50ms' },
-  })),
-  ...['m1', 'm2'].flatMap((target) =>
-    ['m3', 'm4'].map((peer) => ({
-      kind: 'fault',
-      atMs: 300,
-      action: 'cut-link',
-      target,
-      forMs: 0,
-      options: { direction: 'both', peer },
-    })),
-  ),
-];
-
-/** The leader crashes for good after it has committed entries with m3 alone. */
-const ONLY_M3_HAS_ALL = [
-  { kind: 'fault', atMs: 300, action: 'partition', target: 'follower', forMs: 600, options: {} },
-  ...[400, 450, 500].map((atMs) => ({ kind: 'client', atMs, client: 0, ask: 'put', key: 0 })),
-  { kind: 'fault', atMs: 800, action: 'crash', target: 'leader', forMs: 0, options: {}, lasting: true },
-];
-
 /** Bugs in votes, terms and timeouts. */
 export const electionMutants: readonly Mutant[] = [
   {
@@ -53,7 +13,6 @@ export const electionMutants: readonly Mutant[] = [
     overrides: withDecisions(() => ({
       hardStateToStore: (next, stored) => ({ ...next, vote: next.term === stored.term ? stored.vote : NONE }),
     })),
-    aim: { settings: { preVote: false } },
   },
   {
     name: 'term-not-persisted',
@@ -89,7 +48,6 @@ export const electionMutants: readonly Mutant[] = [
     name: 'length-before-term',
     source: 'Raft paper §5.4.1: the term of the last entries is compared before the length',
     property: 'Leader Completeness',
-    budgetRuns: 6000,
     overrides: withRules({ isLogNewEnough: (raft, request) => request.index >= raft.log.lastIndex() }),
   },
   {
@@ -114,22 +72,12 @@ export const electionMutants: readonly Mutant[] = [
         },
       };
     }),
-    aim: {
-      actions: ['message-duplication', 'crash', 'pause'],
-      settings: { preVote: false, checkQuorum: true, voters: 4, spares: 0, electionTicks: 3, fsyncMs: 1, delayMs: 1 },
-      sketches: [TWO_HALVES],
-    },
   },
   {
     name: 'stale-vote-replies-counted',
     source: 'Raft paper §5.1: messages of an old term are stale; redisraft and others counted old votes',
     property: 'Election Safety',
-    budgetRuns: 6000,
     overrides: withRules({ ignoresLowerTerm: (_raft, message) => message.type !== 'MsgVoteResp' }),
-    aim: {
-      actions: ['message-reordering', 'message-duplication', 'partition', 'cut-link', 'slow-disk'],
-      settings: { preVote: false },
-    },
   },
   {
     name: 'election-quorum-off-by-one',
@@ -147,15 +95,9 @@ export const electionMutants: readonly Mutant[] = [
     name: 'joint-election-by-the-new-half',
     source: 'Raft paper §6: elections need separate majorities of both configurations',
     property: 'Election Safety',
-    budgetRuns: 20_000,
     overrides: withRules({
       electionResult: (raft) => majorityVote(raft.tracker.configuration.voters.incoming, (id) => raft.tracker.vote(id)),
     }),
-    // Joint configurations, with leaders lost in the meantime.
-    aim: {
-      settings: { spares: 2, voters: 3, preVote: false },
-      actions: ['change-members', 'partition', 'crash', 'move-leader', 'cut-link'],
-    },
   },
   {
     name: 'higher-term-not-followed',
@@ -168,24 +110,17 @@ export const electionMutants: readonly Mutant[] = [
     source: 'Raft paper §5.2 and §9.3: without randomness, votes are split again and again',
     property: 'A Leader Stands',
     overrides: withVariant({ electionTimeoutUs: (member) => member.electionTimeoutUs }),
-    aim: { settings: { voters: 5, delayMs: 150, jitterMs: 0, electionTicks: 10, preVote: false, tickMs: 100 } },
   },
   {
     name: 'voter-never-campaigns',
     source: 'Raft paper §5.4.1: the only member of a quorum that has all committed entries must be able to lead',
     property: 'A Leader Stands',
     overrides: withRules({ mayCampaign: (raft) => raft.id !== 3 }),
-    aim: {
-      settings: { voters: 3, spares: 0, clients: 2 },
-      actions: ['crash', 'partition'],
-      sketches: [ONLY_M3_HAS_ALL],
-    },
   },
   {
     name: 'lower-term-prevotes-not-answered',
     source: 'etcd issue 8501, pull request 8525: the answer to a PreVote of a lower term must name the higher one',
     property: 'A Leader Stands',
-    budgetRuns: 6000,
     overrides: withDecisions(() => ({
       step: (raw, message) => {
         if (message.type === 'MsgPreVote' && message.term < raw.term) return;
@@ -193,10 +128,6 @@ export const electionMutants: readonly Mutant[] = [
         raw.step(message);
       },
     })),
-    aim: {
-      settings: { preVote: true, checkQuorum: true, voters: 3, spares: 0, clients: 2, delayMs: 10 },
-      sketches: [UNHEARD_CAMPAIGN],
-    },
   },
   {
     name: 'check-quorum-wedge',
@@ -209,6 +140,5 @@ export const electionMutants: readonly Mutant[] = [
         raw.step(message);
       },
     })),
-    aim: { settings: { checkQuorum: true } },
   },
 ];

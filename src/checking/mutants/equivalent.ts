@@ -31,20 +31,6 @@ const changes: readonly Mutant[] = [
     overrides: withRules({ isQuorumActive: () => true }),
   },
   {
-    name: 'learner-campaigns',
-    source: 'etcd-io/raft, promotable: only voters campaign',
-    property: 'none: a learner still needs the votes of a majority',
-    overrides: withRules({
-      isPromotable: (raft) => raft.tracker.progress(raft.id) !== undefined && raft.log.unstable.snapshot === undefined,
-    }),
-  },
-  {
-    name: 'campaign-before-a-change-is-applied',
-    source: 'etcd-io/raft, hup: no campaign while a committed configuration change is not applied',
-    property: 'none here: members apply a change as soon as they know that it is committed',
-    overrides: withRules({ mustApplyBeforeCampaign: () => false }),
-  },
-  {
     name: 'commit-not-checked-after-a-change',
     source: 'etcd-io/raft, switchToConfig: a smaller quorum may have committed more',
     property: 'none: the next acknowledgement commits it',
@@ -53,14 +39,8 @@ const changes: readonly Mutant[] = [
   {
     name: 'applies-before-storing',
     source: 'etcd-io/raft, applyUnstableEntries: only asynchronous storage writes make a difference',
-    property: 'none: members write synchronously and store each Ready before they apply it',
+    property: 'none: a committed entry is durable on a quorum, and a restart applies it again',
     overrides: withRules({ mayApplyUnstable: () => true }),
-  },
-  {
-    name: 'answers-before-storing',
-    source: 'etcd-io/raft, msgsAfterAppend: only asynchronous storage writes make a difference',
-    property: 'none: members write synchronously and store each Ready before they answer',
-    overrides: withRules({ waitsForStorage: () => false }),
   },
   {
     name: 'longer-election-timeouts',
@@ -85,7 +65,6 @@ const changes: readonly Mutant[] = [
     source: 'etcd --experimental-enable-lease-checkpoint',
     property: 'none: leases go on where they were',
     overrides: withDecisions(() => ({ leaseCheckpointUs: CHECKPOINT_US })),
-    aim: { asks: ['lease', 'idle-lease', 'put'] },
   },
   {
     name: 'commit-checked-twice',

@@ -5,7 +5,7 @@ import type { Mutant } from './mutant.js';
 import { replicationMutants } from './replication.js';
 import { serviceMutants } from './service.js';
 
-export type { ClientMutation, Mutant, MutantAim } from './mutant.js';
+export type { ClientMutation, Mutant } from './mutant.js';
 
 /** All seeded bugs, followed by changes that are not bugs. To add one, add an entry to one of these lists. */
 export const mutants: readonly Mutant[] = [

@@ -3,15 +3,12 @@ import { etcdRules } from '../../model/raft/rules.js';
 import { type MemberId, NONE } from '../../model/raft/types.js';
 import { type Mutant, withDecisions, withRules } from './mutant.js';
 
-const CHANGES = ['change-members', 'partition', 'crash', 'move-leader', 'cut-link', 'pause'];
-
 /** Bugs in configuration changes and leadership transfers. */
 export const membershipMutants: readonly Mutant[] = [
   {
     name: 'membership-change-of-2015',
     source: 'Ongaro, raft-dev, 10 July 2015: bug in single-server membership changes',
     property: 'State Machine Safety',
-    budgetRuns: 60_000,
     overrides: withRules({
       refuseConfChange: (raft, change) => {
         const pending = raft.pendingConfIndex;
@@ -22,27 +19,17 @@ export const membershipMutants: readonly Mutant[] = [
         return reason;
       },
     }),
-    aim: {
-      actions: ['change-members', 'change-members', 'partition', 'move-leader'],
-      settings: { fsyncMs: 20, delayMs: 10 },
-    },
   },
   {
     name: 'second-change-while-one-is-pending',
     source: 'Raft thesis §4.1: a change may only start when the previous one is committed',
     property: 'State Machine Safety',
-    budgetRuns: 30_000,
     overrides: withRules({ refuseConfChange: () => undefined }),
-    aim: {
-      actions: ['change-members', 'change-members', 'partition'],
-      settings: { voters: 3, fsyncMs: 20, delayMs: 10 },
-    },
   },
   {
     name: 'joint-commit-by-one-half',
     source: 'Raft paper §6: entries are committed by majorities of both configurations',
     property: 'Durable Acknowledgement',
-    budgetRuns: 20_000,
     overrides: withRules({
       quorumIndex: (raft) => {
         const { incoming } = raft.tracker.configuration.voters;
@@ -50,22 +37,33 @@ export const membershipMutants: readonly Mutant[] = [
         return majorityIndex(matches, matches.length);
       },
     }),
-    aim: { settings: { spares: 2 }, actions: CHANGES },
   },
   {
     name: 'joint-configuration-never-left',
     source: 'etcd-io/raft, AutoLeave: otherwise every decision needs both halves for ever',
     property: 'A Change Ends',
-    budgetRuns: 6000,
     overrides: withRules({ mayLeaveJoint: () => false }),
-    aim: { settings: { spares: 2 }, actions: CHANGES },
+  },
+  {
+    name: 'learner-campaigns',
+    source:
+      'etcd-io/raft, promotable: only voters campaign; a learner that leads a single voter would confirm reads alone',
+    property: 'Linearizability',
+    overrides: withRules({
+      isPromotable: (raft) => raft.tracker.progress(raft.id) !== undefined && raft.log.unstable.snapshot === undefined,
+    }),
+  },
+  {
+    name: 'campaign-before-a-change-is-applied',
+    source: 'etcd-io/raft, hup: no campaign while a committed configuration change is not applied',
+    property: 'Election Safety',
+    overrides: withRules({ mustApplyBeforeCampaign: () => false }),
   },
   {
     name: 'removed-leader-still-heartbeats',
     source: 'Raft paper §6 and thesis §4.2.2: a leader that is not in the configuration steps down',
     property: 'Every Client Gets Through',
     overrides: withDecisions(() => ({ heedsRemoval: () => false })),
-    aim: { actions: ['change-members'] },
   },
   {
     name: 'transfer-survives-step-down',
@@ -81,6 +79,5 @@ export const membershipMutants: readonly Mutant[] = [
         },
       };
     }),
-    aim: { actions: ['move-leader', 'crash', 'partition', 'pause'] },
   },
 ];

@@ -11,15 +11,6 @@ export interface ClientMutation {
   heard?(before: string | undefined, leader: string | undefined): string | undefined;
 }
 
-/** Where to look for a mutant: settings, faults and requests that bring it out. Without an aim, everywhere. */
-export interface MutantAim {
-  readonly settings?: Readonly<Record<string, number | boolean | string>>;
-  readonly actions?: readonly string[];
-  readonly asks?: readonly string[];
-  /** Steps that half of the schedules start from, in the format of a schedule: what has to happen, roughly in order. */
-  readonly sketches?: readonly (readonly Readonly<Record<string, unknown>>[])[];
-}
-
 /** A seeded bug, taken from a real Raft or etcd implementation; or an equivalent change, which is not a bug. */
 export interface Mutant {
   readonly name: string;
@@ -27,12 +18,9 @@ export interface Mutant {
   readonly source: string;
   /** The property that it violates, though a check may find another one first. For an equivalent change, why it violates none. */
   readonly property: string;
-  /** The number of runs within which a check must find it, if the default is not enough. */
-  readonly budgetRuns?: number;
   readonly equivalent?: boolean;
   readonly overrides?: MemberOverrides;
   readonly client?: ClientMutation;
-  readonly aim?: MutantAim;
 }
 
 /** Replaces decisions that variants can replace too. */

@@ -3,34 +3,6 @@ import { majorityIndex } from '../../model/raft/quorum/majority.js';
 import type { MemberId } from '../../model/raft/types.js';
 import { type Mutant, withDecisions, withRules, withVariant } from './mutant.js';
 
-const PUT = { kind: 'client', ask: 'put', key: 0 } as const;
-const CUT_OFF = { kind: 'fault', action: 'partition', target: 'subject', options: {} } as const;
-
-/**
- * Source: Raft paper, figure 8. A leader cannot replicate an entry, and neither can its successor. The first one leads again,
- * replicates its old entry to a majority, and is cut off before it has replicated an entry of its new term.
- */
-const FIGURE_8 = [
-  { ...CUT_OFF, atMs: 500, target: 'leader', forMs: 1200 },
-  ...[520, 525, 530].flatMap((atMs) => [0, 1].map((client) => ({ ...PUT, atMs, client }))),
-  { ...CUT_OFF, atMs: 0, forMs: 2000, after: { step: 'became-leader', count: 1 } },
-  { ...CUT_OFF, atMs: 40, forMs: 3000, after: { step: 'became-leader', count: 2 } },
-];
-
-/** A leader that is cut off accepts more writes than the others, which go on without it and compact their first entries. */
-const LONELY_LEADER = [
-  { ...CUT_OFF, atMs: 500, target: 'leader', forMs: 2500 },
-  ...Array.from({ length: 24 }, (_, i) => ({ ...PUT, atMs: 505 + 5 * i, client: i % 2 })),
-  ...Array.from({ length: 8 }, (_, i) => ({ ...PUT, atMs: 1500 + 20 * i, client: i % 2 })),
-];
-
-/** A follower falls behind the leader's log, and dies before the leader has noticed. So the snapshot for it is lost. */
-const LOST_SNAPSHOT = [
-  { ...CUT_OFF, atMs: 300, target: 'follower', forMs: 50 },
-  ...Array.from({ length: 12 }, (_, i) => ({ ...PUT, atMs: 305 + 15 * i, client: i % 2 })),
-  { kind: 'fault', action: 'crash', atMs: 420, target: 'follower', forMs: 300, options: {} },
-];
-
 /** Bugs in the log: appending, acknowledging, committing, and snapshots. */
 export const replicationMutants: readonly Mutant[] = [
   {
@@ -49,7 +21,6 @@ export const replicationMutants: readonly Mutant[] = [
     name: 'union-quorum',
     source: 'Raft paper §6: agreement needs a majority of each configuration, not one of all servers together',
     property: 'Leader Completeness',
-    budgetRuns: 20_000,
     overrides: withRules({
       quorumIndex: (raft) => {
         const { incoming, outgoing } = raft.tracker.configuration.voters;
@@ -65,32 +36,12 @@ export const replicationMutants: readonly Mutant[] = [
         return 2 * (all.length - rejected) > all.length ? 'VotePending' : 'VoteLost';
       },
     }),
-    aim: { settings: { spares: 2 }, actions: ['change-members', 'partition', 'crash', 'move-leader', 'cut-link'] },
   },
   {
     name: 'commits-older-terms',
     source: 'Raft paper §5.4.2, figure 8',
     property: 'Leader Completeness',
-    budgetRuns: 30_000,
     overrides: withRules({ mayCommit: () => true }),
-    aim: {
-      actions: ['crash', 'partition', 'move-leader', 'cut-link'],
-      asks: ['put'],
-      settings: {
-        voters: 3,
-        spares: 0,
-        clients: 2,
-        maxMessageBytes: 1,
-        electionTicks: 3,
-        preVote: false,
-        delayMs: 10,
-        jitterMs: 0,
-        fsyncMs: 1,
-        snapshotCount: 10_000,
-        balancer: 'round-robin',
-      },
-      sketches: [FIGURE_8],
-    },
   },
   {
     name: 'commits-on-a-rejection',
@@ -118,7 +69,6 @@ export const replicationMutants: readonly Mutant[] = [
         raw.step(message);
       },
     })),
-    aim: { actions: ['message-reordering', 'message-duplication', 'crash', 'partition'] },
   },
   {
     name: 'acknowledges-its-last-index',
@@ -135,7 +85,6 @@ export const replicationMutants: readonly Mutant[] = [
         raw.raft.messagesAfterAppend = [...answers.slice(0, -1), { ...answer, index: last }];
       },
     })),
-    aim: { asks: ['put'], actions: ['partition', 'crash', 'move-leader'], settings: { voters: 3, spares: 0 } },
   },
   {
     name: 'acknowledges-one-entry-too-many',
@@ -148,10 +97,6 @@ export const replicationMutants: readonly Mutant[] = [
     source: 'Raft paper, figure 2: min(leaderCommit, index of last new entry); etcd-io/raft maybeAppend',
     property: 'No Panic',
     overrides: withRules({ followerCommit: (_raft, commit) => commit }),
-    aim: {
-      settings: { maxMessageBytes: 1 },
-      actions: ['crash', 'partition', 'cut-link', 'move-leader', 'message-loss'],
-    },
   },
   {
     name: 'heartbeat-with-the-whole-commit',
@@ -172,7 +117,6 @@ export const replicationMutants: readonly Mutant[] = [
         raw.step(message);
       },
     })),
-    aim: { actions: ['message-reordering', 'message-duplication', 'crash', 'partition'] },
   },
   {
     name: 'takes-stale-messages',
@@ -185,13 +129,17 @@ export const replicationMutants: readonly Mutant[] = [
     source: 'Raft paper §5.2: persistent state before responding; Protocol-aware recovery, FAST 2018',
     property: 'Durable Acknowledgement',
     overrides: withVariant({ waitsForFsync: () => false }),
-    aim: { settings: { fsyncMs: 20 } },
+  },
+  {
+    name: 'answers-before-storing',
+    source: 'etcd-io/raft, msgsAfterAppend: with asynchronous storage writes, responses must wait for the write',
+    property: 'Durable Acknowledgement',
+    overrides: withRules({ waitsForStorage: () => false }),
   },
   {
     name: 'snapshot-keeps-a-conflicting-suffix',
     source: 'Raft paper §7: a snapshot that is not a prefix of the log replaces the whole log',
     property: 'Log Matching',
-    budgetRuns: 6000,
     overrides: withDecisions(() => ({
       storeSnapshot: (storage, snapshot) => {
         const from = snapshot.index + 1;
@@ -201,28 +149,18 @@ export const replicationMutants: readonly Mutant[] = [
         if (typeof kept !== 'string') storage.append(kept);
       },
     })),
-    aim: {
-      settings: { voters: 3, spares: 0, clients: 2, electionTicks: 3, snapshotCount: 3, catchUpEntries: 1 },
-      actions: ['partition', 'crash', 'cut-link', 'pause'],
-      sketches: [LONELY_LEADER],
-    },
   },
   {
     name: 'installed-index-without-data',
     source: 'etcd issue 10219 and others: a member that takes over the index of a snapshot without its state',
     property: 'Equal Hash',
     overrides: withDecisions(() => ({ installsData: () => false })),
-    aim: { settings: { snapshotCount: 3, catchUpEntries: 1 }, actions: ['partition', 'crash', 'cut-link', 'pause'] },
   },
   {
     name: 'takes-old-snapshots',
     source: 'etcd-io/raft restore: a snapshot at or below the commit index is ignored',
     property: 'No Panic',
     overrides: withRules({ takesSnapshot: () => true }),
-    aim: {
-      settings: { snapshotCount: 3, catchUpEntries: 1 },
-      actions: ['partition', 'crash', 'message-duplication', 'message-reordering'],
-    },
   },
   {
     name: 'applied-index-saved-before-the-apply',
@@ -231,7 +169,6 @@ export const replicationMutants: readonly Mutant[] = [
     overrides: withDecisions(() => ({
       resumesAfter: (snapshotIndex, commitIndex) => Math.min(commitIndex, snapshotIndex + 2),
     })),
-    aim: { actions: ['crash', 'torn-write', 'failing-disk', 'partition'] },
   },
   {
     name: 'progress-stuck-in-probe',
@@ -245,18 +182,12 @@ export const replicationMutants: readonly Mutant[] = [
         else peer.recentActive = true;
       },
     })),
-    aim: { actions: ['message-loss', 'crash', 'partition', 'move-leader'] },
   },
   {
     name: 'progress-stuck-in-snapshot',
     source: 'etcd-io/raft, ReportSnapshot: the leader must learn that a snapshot was lost; cockroachdb issue 10532',
     property: 'Every Member Catches Up',
     overrides: withDecisions(() => ({ reportsLostSnapshots: () => false })),
-    aim: {
-      settings: { snapshotCount: 3, catchUpEntries: 1 },
-      actions: ['message-loss', 'crash', 'partition', 'cut-link', 'failing-disk'],
-      sketches: [LOST_SNAPSHOT],
-    },
   },
 ];
 

@@ -1,13 +1,14 @@
 import { invariants } from '../../checking/invariants/index.js';
 import { type Counterexample, departuresOf } from '../../run/schedules/counterexample.js';
-import { withNames } from '../../run/schedules/schedule.js';
+import { isCore } from '../../run/schedules/levels.js';
 import { capital } from '../../words/list.js';
-import { stepText } from '../words/step-text.js';
+import { stepTexts } from '../words/step-text.js';
 import type { Article } from './article.js';
 
 /** What the violation of a property means. */
 const HARMS: Readonly<Record<string, string>> = {
   'Election Safety': 'Two members won the same election, so both may acknowledge writes',
+  'Election Quorum': 'A member leads without the votes of a quorum, so another could win the same election',
   'One Vote per Term': 'A member voted twice in one election, so two members could win it',
   'Leader Completeness': 'A committed write is lost: the new leader does not have it',
   'Leader Append-Only': 'A leader overwrote or deleted an entry of its own log',
@@ -34,8 +35,11 @@ export function violationArticle({ violation, schedule, mutant }: Counterexample
   const meaning = invariants.find(({ property }) => property === violation.property)?.meaning;
   const changes = [...(mutant === undefined ? [] : [`the seeded bug "${mutant}"`]), ...departuresOf(schedule)];
   const seeded = changes.length === 0 ? '' : `, with ${changes.join(', ')},`;
+  const steps = stepTexts(schedule);
   return {
-    question: [`A cluster of ${members}${seeded} went through ${schedule.steps.length} steps of requests and faults.`],
+    question: [
+      `A cluster of ${members}${seeded} went through ${steps.length} ${steps.length === 1 ? 'step' : 'steps'}.`,
+    ],
     answer: `${violation.property} is violated.`,
     reason: [
       harm ?? '',
@@ -50,11 +54,13 @@ export function violationArticle({ violation, schedule, mutant }: Counterexample
         { text: 'when', look: 'text' },
         { text: 'what', look: 'text' },
       ],
-      rows: schedule.steps
-        .map((step) => stepText(withNames(step, schedule.settings)))
-        .map(({ when, what }) => ({ cells: [when, { text: what, look: 'text' }] })),
+      rows: steps.map(({ when, what }) => ({ cells: [when, { text: what, look: 'text' }] })),
     },
-    notes: ['Times are relative to the election of the first leader.'],
+    notes: [
+      isCore(schedule)
+        ? 'The Raft core has no clock: each step counts as 1 ms. A message that nobody receives is lost.'
+        : 'Times are relative to the election of the first leader.',
+    ],
   };
 }
 

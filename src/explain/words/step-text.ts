@@ -1,20 +1,26 @@
 import { optionValues } from '../../engine/index.js';
 import { effectOf, faults } from '../../model/faults/index.js';
-import type { Ask, ClientStep, FaultStep, Step } from '../../run/schedules/schedule.js';
+import { coreStepTexts } from '../../run/schedules/core/schedule.js';
+import { type AnySchedule, isCore } from '../../run/schedules/levels.js';
+import type { ClientOperation, ClientStep, FaultStep, Step } from '../../run/schedules/schedule.js';
+import { withNames } from '../../run/schedules/schedule.js';
 import { capital } from '../../words/list.js';
 import { wordsOfFault } from './fault-words.js';
 
-const ASKED: Readonly<Record<Ask, string>> = {
+const CALLS: Readonly<Record<ClientOperation, string>> = {
   put: 'writes {key}',
   get: 'reads {key}',
   delete: 'deletes {key}',
   'stale-get': 'reads {key} (serializable)',
   'get-all': 'reads all keys',
   create: 'creates {key}',
+  update: 'updates {key} if it is unchanged',
   watch: 'watches all keys',
   rewatch: 'watches all keys from the beginning',
   compact: 'compacts old revisions',
   lease: 'keeps a lease on {key}',
+  session: 'keeps a lease until after the faults',
+  'put-get': 'writes and reads {key} several times',
   'idle-lease': 'takes a lease',
 };
 
@@ -24,6 +30,7 @@ const WHO: Readonly<Record<string, string>> = {
   follower: 'a follower',
   laggard: 'the member that is furthest behind',
   candidate: 'a candidate',
+  all: 'every member',
   subject: 'that member',
 };
 
@@ -37,23 +44,30 @@ const MOMENTS: Readonly<Record<string, string>> = {
   started: 'start of a member',
 };
 
+/** The steps of a schedule of either level. */
+export function stepTexts(schedule: AnySchedule): readonly ReturnType<typeof stepText>[] {
+  if (isCore(schedule)) return coreStepTexts(schedule).map(({ when, what }) => ({ when, what: `${what}.` }));
+  return schedule.steps.map((step) => stepText(withNames(step, schedule.settings)));
+}
+
 /** A step of a checked schedule in words: when it happens, and what. */
 export function stepText(step: Step): { readonly when: string; readonly what: string } {
-  return step.kind === 'client' ? clientText(step) : faultText(step);
+  const { atMs, after } = step;
+  const when = after ? `${seconds(atMs)} after the ${ordinal(after.count)} ${MOMENTS[after.step]}` : seconds(atMs);
+  return { when, what: step.kind === 'client' ? clientText(step) : faultText(step) };
 }
 
-function clientText({ atMs, client, ask, key }: ClientStep) {
-  return { when: seconds(atMs), what: `Client ${client + 1} ${ASKED[ask].replace('{key}', `k${key}`)}.` };
+function clientText({ client, ask, key }: ClientStep): string {
+  return `client${client + 1} ${CALLS[ask].replace('{key}', `k${key}`)}.`;
 }
 
-function faultText({ atMs, after, action, target, forMs, lasting, options }: FaultStep) {
+function faultText({ action, target, forMs, lasting, options }: FaultStep): string {
   const who = WHO[target] ?? target;
   const fault = faults.find(({ name }) => name === action);
   const effect = fault && effectOf(fault, optionValues(fault.options ?? {}, lasting ? {} : options));
   const { strikes } = wordsOfFault({ fault: action, member: who, effect: effect ?? 'unknown' });
   const length = lasting ? ' permanently' : forMs > 0 ? ` for ${seconds(forMs)}` : '';
-  const when = after && `${seconds(atMs)} after the ${ordinal(after.count)} ${MOMENTS[after.step]}`;
-  return { when: when ?? seconds(atMs), what: `${capital(strikes)}${length}.` };
+  return `${capital(strikes)}${length}.`;
 }
 
 function seconds(ms: number): string {

@@ -110,12 +110,15 @@ export class VariantView {
         return process.applier.appliedIndex;
       },
       get clockUs() {
+        process.timeRead?.();
         return process.clockUs();
       },
       get leaderHeardUs() {
+        process.timeRead?.();
         return view.leaderHeardUs;
       },
       get followers() {
+        process.timeRead?.();
         return view.followers();
       },
       get hasHandedOver() {

@@ -1,13 +1,13 @@
 <script setup lang="ts">
 import { computed, watch } from 'vue';
 import { violationArticle } from '../../explain/report/violation-article.js';
-import { stepText } from '../../explain/words/step-text.js';
+import { stepTexts } from '../../explain/words/step-text.js';
 import type { Counterexample } from '../../run/schedules/counterexample.js';
 import { player } from '../player.js';
 import { session } from '../session.js';
 
 const { counterexample } = defineProps<{ counterexample: Counterexample }>();
-const steps = computed(() => counterexample.schedule.steps.map(stepText));
+const steps = computed(() => stepTexts(counterexample.schedule));
 const article = computed(() => violationArticle(counterexample));
 
 function seekViolation(): void {

@@ -1,6 +1,51 @@
-import type { Invariant, InvariantCheck } from '../../checking/invariants/invariant.js';
+import type { Invariant, InvariantCheck, InvariantEvent } from '../../checking/invariants/invariant.js';
 import { describe } from './arguments.js';
 import type { Guard } from './guard.js';
+
+const EVENT_KINDS = Object.keys({
+  started: true,
+  crashed: true,
+  'out-of-memory': true,
+  campaigned: true,
+  'became-leader': true,
+  'stepped-down': true,
+  'leader-changed': true,
+  'became-learner': true,
+  'became-voter': true,
+  'database-full': true,
+  'term-changed': true,
+  'vote-stored': true,
+  'entries-stored': true,
+  'snapshot-stored': true,
+  committed: true,
+  applied: true,
+  'snapshot-applied': true,
+  configured: true,
+  acknowledged: true,
+  hashed: true,
+  'lease-checkpointed': true,
+  'lease-started': true,
+  'leases-expired-in-pause': true,
+  'message-sent': true,
+  'message-received': true,
+  'message-dropped': true,
+} satisfies Record<InvariantEvent['kind'], true>);
+
+/** What is wrong with an invariant's `events` or `levels`. With a misspelt name, it would pass without being checked. */
+export function selectionProblem(invariant: Invariant): string | undefined {
+  for (const [name, allowed] of [
+    ['events', EVENT_KINDS],
+    ['levels', ['core', 'members']],
+  ] as const) {
+    const given: unknown = invariant[name];
+    if (given === undefined) continue;
+    const expected = `expected a list with some of ${allowed.join(', ')}`;
+    if (!Array.isArray(given) || given.length === 0) return `${name} is ${describe(given)}, ${expected}`;
+    const unknown = given.filter((each) => !allowed.includes(each));
+    if (unknown.length > 0) return `${name} has ${describe(unknown[0])}, ${expected}`;
+  }
+  return undefined;
+}
 
 /** Wraps an invariant so that its code runs in a `Guard`, which reports its errors. */
 export function guardedInvariant(invariant: Invariant, guard: Guard): Invariant {

@@ -1,4 +1,4 @@
-import type { Invariant } from '../../checking/invariants/invariant.js';
+import type { CheckLevel, Invariant } from '../../checking/invariants/invariant.js';
 import { declarationProblem, type OptionDeclarations, type Phrase } from '../../engine/index.js';
 import type { PickerPolicy } from '../../model/client/index.js';
 import type { DecisionName, Variant } from '../../model/etcd/variant.js';
@@ -7,6 +7,7 @@ import type { Workload } from '../../model/workload/index.js';
 import { type Choices, SHIPPED_CHOICES } from '../../scenario/index.js';
 import { describe } from './arguments.js';
 import { areTexts, inCurrentForm } from './earlier/plug-in.js';
+import { selectionProblem } from './guarded-invariant.js';
 import { decisionsOf, decisionsProblem } from './guarded-variant.js';
 import { PlugInError, ruleAgainst } from './rules.js';
 
@@ -33,6 +34,8 @@ export interface PlugInDescription {
   readonly options: OptionDeclarations;
   /** Of a variant: the decisions that it replaces. */
   readonly decisions?: readonly DecisionName[];
+  /** Of an invariant: where it holds. */
+  readonly levels?: readonly CheckLevel[];
 }
 
 type MemberType = 'name' | 'text' | 'phrase' | 'function' | 'object';
@@ -123,6 +126,7 @@ export function shapeProblem(kind: PlugInKind, candidate: unknown): string | und
     if (!FITS[type](value)) return `${member} is ${describe(value)}, expected ${WORDS[type]}`;
   }
   const { options } = object;
+  if (kind === 'invariant') return selectionProblem(candidate as Invariant);
   if (kind === 'variant') return decisionsProblem(candidate as Variant) ?? declarationProblem(options ?? {});
   return options === undefined || areTexts(options) ? undefined : declarationProblem(options);
 }
@@ -178,11 +182,21 @@ export function description(plugIn: PlugIn): PlugInDescription {
     options = {},
     phrase,
     explanation,
+    levels,
     ...members
   } = object as unknown as Readonly<Record<string, string>> & PlugInDescription;
   const words = { ...(phrase && { phrase }), ...(explanation && { explanation }) };
   const own = plugIn.kind === 'variant' && { decisions: decisionsOf(plugIn.object) };
-  return { kind, file, name: members[name]!, summary: members[summary]!, ...words, options: { ...options }, ...own };
+  return {
+    kind,
+    file,
+    name: members[name]!,
+    summary: members[summary]!,
+    ...words,
+    options: { ...options },
+    ...own,
+    ...(kind === 'invariant' && levels && { levels: [...levels] }),
+  };
 }
 
 /** What a scenario may name if it has these plug-ins. */

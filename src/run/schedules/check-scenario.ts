@@ -6,7 +6,8 @@ import { type CheckSettings, memberNames } from './schedule.js';
 
 /** The cluster that the settings of a schedule describe. */
 export function checkScenario(settings: CheckSettings): ResolvedScenario {
-  const { cluster, network, client } = PLAIN;
+  const plain = plainScenario(settings.release);
+  const { cluster, network, client } = plain;
   const pattern = cluster.members[0]!;
   const delayUs = settings.delayMs * 1000;
   const egress = { ...NETEM_OFF, delayUs, jitterUs: Math.min(delayUs, settings.jitterMs * 1000) };
@@ -33,7 +34,7 @@ export function checkScenario(settings: CheckSettings): ResolvedScenario {
     },
   }));
   return {
-    ...PLAIN,
+    ...plain,
     cluster: {
       ...cluster,
       topology: 'external',
@@ -63,10 +64,12 @@ export function checkScenario(settings: CheckSettings): ResolvedScenario {
   };
 }
 
-/**
- * A release whose leader always asks a quorum before it revokes leases. Older ones never ask. Later ones ask only if the
- * leader's clock stalls, which it no longer does when a paused leader goes on: that one may revoke leases that live.
- */
-const PLAIN = resolve(
-  readSections({ name: 'check', cluster: { version: '3.5', patch: 15 }, workload: { kind: 'idle' } }).file!,
-);
+const PLAIN = new Map<CheckSettings['release'], ResolvedScenario>();
+
+function plainScenario(release: CheckSettings['release']): ResolvedScenario {
+  if (!PLAIN.has(release)) {
+    const cluster = release === undefined ? { version: '3.5', patch: 15 } : { version: release };
+    PLAIN.set(release, resolve(readSections({ name: 'check', cluster, workload: { kind: 'idle' } }).file!));
+  }
+  return PLAIN.get(release)!;
+}

@@ -1,18 +1,27 @@
-import { fitting, list, number, object, type Shaped, text, words } from '../../checking/history/shape.js';
+import { fitting, list, number, object, type Shape, type Shaped, text, words } from '../../checking/history/shape.js';
+import { violationText } from '../../checking/index.js';
 import { type Mutant, mutants } from '../../checking/mutants/index.js';
 import { Observations } from '../../model/observations.js';
 import { jsonProblem } from '../../words/json-problem.js';
+import { type CoreStep, coreScheduleShape } from './core/schedule.js';
 import { type DiagramEvent, type DiagramRow, diagramRows } from './diagram-rows.js';
+import { callRows, stepRows } from './diagram-steps.js';
 import { fromFirstFormat } from './earlier-counterexample.js';
-import { type CheckRunOptions, runSchedule } from './run-schedule.js';
-import { describeStep, memberNames, type Schedule, scheduleShape, withNames } from './schedule.js';
+import { type AnySchedule, describeSteps, isCore, runAtItsLevel } from './levels.js';
+import { memberNames, scheduleShape } from './schedule.js';
+import type { CheckRunOptions } from './subject.js';
 
-const FORMAT = 'etcdsim-counterexample-2';
+const FORMAT = 'etcdsim-counterexample-3';
+/** It has only schedules of complete members. */
+const SECOND_FORMAT = 'etcdsim-counterexample-2';
 const FIRST_FORMAT = 'etcdsim-counterexample-1';
+
+const anyScheduleShape: Shape<AnySchedule> = (value, path) =>
+  ('level' in Object(value) ? coreScheduleShape : scheduleShape)(value, path);
 
 /** The content of a counterexample file: everything that the run needs, and its result. */
 const counterexampleShape = object({
-  format: words([FORMAT]),
+  format: words([FORMAT, SECOND_FORMAT]),
   /** The version of etcdsim. Another version may run differently. */
   version: text,
   'mutant?': fitting<string>('the name of a mutant', (name) => mutantNamed(String(name)) !== undefined),
@@ -22,7 +31,7 @@ const counterexampleShape = object({
   'variant?': object({ file: text, fingerprint: text }),
   /** The steps of the schedule in words. */
   steps: list(text),
-  schedule: scheduleShape,
+  schedule: anyScheduleShape,
   violation: object({ property: text, atUs: number, member: text, text }),
 });
 export type Counterexample = Shaped<typeof counterexampleShape>;
@@ -35,7 +44,7 @@ export interface CounterexampleOrigin {
 }
 
 export function newCounterexample(
-  schedule: Schedule,
+  schedule: AnySchedule,
   violation: Counterexample['violation'],
   { version, mutant, plugIns = [], variant }: CounterexampleOrigin,
 ): Counterexample {
@@ -45,7 +54,7 @@ export function newCounterexample(
     ...(mutant === undefined ? {} : { mutant: mutant.name }),
     ...(plugIns.length === 0 ? {} : { plugIns }),
     ...(variant && { variant }),
-    steps: schedule.steps.map((step) => describeStep(withNames(step, schedule.settings))),
+    steps: describeSteps(schedule),
     schedule,
     violation,
   };
@@ -72,19 +81,64 @@ export function readCounterexample(content: string): Counterexample | string {
 export interface ReplayedRun {
   readonly violation: Counterexample['violation'] | undefined;
   readonly trace: readonly DiagramRow[];
-  /** The names of the members. */
+  readonly needsClock: boolean;
+  /** The names of the clients that have made calls, and of the members. */
   readonly members: readonly string[];
 }
 
+/** A core that does not recover repeats itself, so its diagram has only this many steps of the healing. */
+const HEALING_STEPS = 100;
+
 /** Runs a schedule once more and records its events. */
-export function replaySchedule(schedule: Schedule, options: CheckRunOptions = {}): ReplayedRun {
+export function replaySchedule(schedule: AnySchedule, options: CheckRunOptions = {}): ReplayedRun {
   const observations = new Observations();
   const events: DiagramEvent[] = [];
   for (const topic of ['roles', 'steps', 'messages', 'faults'] as const) {
     observations.subscribe(topic, (event: DiagramEvent) => void events.push(event));
   }
-  const { violation } = runSchedule(schedule, { ...options, observations });
-  return { violation, trace: diagramRows(events), members: memberNames(schedule.settings) };
+  const steps: CoreStep[] = [];
+  const run = runAtItsLevel(schedule, { ...options, observations, onStep: (step) => steps.push(step) });
+  const { violation, history, needsClock = false } = run;
+  const names = memberNames(schedule.settings);
+  // A history is judged at the end of the run, but what follows its violation explains nothing.
+  const untilUs = Math.min(
+    violation?.atUs ?? run.endUs,
+    isCore(schedule) ? (steps.length + HEALING_STEPS) * 1000 : run.endUs,
+  );
+  const shown = [...stepRows(steps, names), ...events, ...(history ? callRows(history) : [])]
+    .filter(({ atUs }) => atUs <= untilUs)
+    .sort((a, b) => a.atUs - b.atUs);
+  const trace = diagramRows(shown, { isCore: isCore(schedule) });
+  const clients = new Set(trace.map(({ member }) => member).filter((name) => name !== '' && !names.includes(name)));
+  return { violation, needsClock, trace, members: [...[...clients].sort(), ...names] };
+}
+
+/** The violation, the cluster and the steps. */
+export function counterexampleLines({ violation, mutant, steps, schedule }: Counterexample): string[] {
+  const [headline, ...text] = violationText(violation).split('\n');
+  const changes = [...(mutant === undefined ? [] : [`mutant ${mutant}`]), ...departuresOf(schedule)];
+  return [
+    `${headline}${changes.length === 0 ? '' : ` (${changes.join(', ')})`}`,
+    ...text,
+    `${clusterFacts(schedule).filter(Boolean).join(', ')}; ${steps.length} ${steps.length === 1 ? 'step' : 'steps'}:`,
+    ...steps.map((step) => `  ${step}`),
+  ];
+}
+
+function clusterFacts(schedule: AnySchedule): readonly (string | false)[] {
+  const { voters, spares, preVote, checkQuorum, electionTicks, maxMessageBytes } = schedule.settings;
+  const learners = isCore(schedule) ? schedule.settings.learners : 0;
+  return [
+    `${voters} ${isCore(schedule) ? 'Raft core' : 'member'}${voters === 1 ? '' : 's'}`,
+    learners > 0 && `${learners} learning`,
+    spares > learners && `${spares - learners} spare`,
+    `pre-vote ${preVote}`,
+    `check-quorum ${checkQuorum}`,
+    isCore(schedule)
+      ? schedule.settings.asyncWrites && 'asynchronous writes'
+      : `election-timeout ${schedule.settings.tickMs * electionTicks}ms`,
+    maxMessageBytes === 1 && 'one entry per MsgApp',
+  ];
 }
 
 export function mutantNamed(name: string | undefined): Mutant | undefined {
@@ -92,7 +146,9 @@ export function mutantNamed(name: string | undefined): Mutant | undefined {
 }
 
 /** How the members of a schedule differ from etcd: `variant mine, delay=1s`, `lease-based reads`; empty if they do not. */
-export function departuresOf({ settings: { variant, leaseReads } }: Schedule): readonly string[] {
+export function departuresOf(schedule: AnySchedule): readonly string[] {
+  const { variant } = schedule.settings;
+  const leaseReads = !isCore(schedule) && schedule.settings.leaseReads;
   const options = Object.entries(variant?.options ?? {}).map(
     ([name, value]) => `${name}=${typeof value === 'string' ? value : JSON.stringify(value)}`,
   );

@@ -1,141 +1,156 @@
 import type { Member, MemberEvent } from '../../model/etcd/index.js';
+import { kindOf } from '../../model/raft/confchange/conf-change.js';
 
-const COUNTED = [
-  'leaders',
-  /** Terms in which several members stood for election and none won. */
-  'splitVotes',
-  /** Elections while an older leader had not heard of the new term. */
-  'staleLeaders',
-  'snapshots',
-  /** Configurations after the first one. */
-  'configurations',
-  'restarts',
-  'operations',
-] as const;
+/** The situations that a search counts, in words. */
+export const SITUATIONS = {
+  leaders: 'elections won',
+  splitVotes: 'split votes',
+  staleLeaders: 'stale leaders',
+  transfers: 'leadership transfers',
+  overwrites: 'log entries overwritten',
+  snapshots: 'snapshots installed',
+  configurations: 'membership changes',
+  jointConfigurations: 'joint configurations',
+  restarts: 'restarts',
+  operations: 'operations',
+  reads: 'linearizable reads',
+  histories: 'histories proved linearizable',
+  recoveries: 'recoveries after healing',
+} as const;
+export type Situation = keyof typeof SITUATIONS;
+const NAMES = Object.keys(SITUATIONS) as readonly Situation[];
+const NOTHING = Object.fromEntries(NAMES.map((name) => [name, 0])) as Record<Situation, number>;
 
-/** What one run reached. */
-export interface RunCoverage {
-  readonly counts: Readonly<Record<(typeof COUNTED)[number], number>>;
-  readonly highestTerm: number;
-  readonly faults: ReadonlySet<string>;
-  /** See `protocolState`. */
-  readonly states: ReadonlySet<number>;
-}
+type MemberState = Pick<Member, 'role' | 'term' | 'commitIndex'>;
 
-/** Collects what a run reaches. */
+/** Collects what one run reaches. */
 export class CoverageMeter {
-  readonly faults = new Set<string>();
-  private readonly states = new Set<number>();
-  private readonly configurations = new Set<number>();
-  /** By term: the members that voted for themselves. */
-  private readonly candidates = new Map<number, Set<string>>();
-  private readonly won = new Set<number>();
-  private readonly counts = { leaders: 0, staleLeaders: 0, snapshots: 0, restarts: 0 };
-  private highestTerm = 0;
+  readonly counts = { ...NOTHING };
+  readonly faults: string[] = [];
+  /** See `protocolState`. */
+  readonly states: number[] = [];
+  highestTerm = 0;
+  /** Of the highest term: how many members have campaigned, until one wins. */
+  private candidates = 0;
+  /** The index of the newest configuration. The first one has index 0 or 1. */
+  private configured = 1;
+  private readonly lastIndexes = new Map<string, number>();
 
-  heard(event: MemberEvent, members: readonly Member[]): void {
+  heard(event: MemberEvent, members: readonly MemberState[]): void {
     const { counts } = this;
     switch (event.kind) {
+      case 'entries-stored': {
+        const { member, entries } = event;
+        if (entries[0]!.index <= (this.lastIndexes.get(member) ?? 0)) counts.overwrites++;
+        this.lastIndexes.set(member, entries[entries.length - 1]!.index);
+        return;
+      }
+      case 'term-changed':
+        if (event.term <= this.highestTerm) return;
+        if (this.candidates > 1) counts.splitVotes++;
+        this.highestTerm = event.term;
+        this.candidates = 0;
+        return;
+      case 'campaigned':
+        if (!event.preVote && event.term === this.highestTerm) this.candidates++;
+        if (event.cause.kind === 'leader-transfer') counts.transfers++;
+        return;
       case 'became-leader':
         counts.leaders++;
-        this.won.add(event.term);
-        if (members.some(({ role, term, name }) => role === 'leader' && term < event.term && name !== event.member)) {
-          counts.staleLeaders++;
-        }
-        break;
-      case 'term-changed':
-        this.highestTerm = Math.max(this.highestTerm, event.term);
-        break;
-      case 'vote-stored':
-        if (event.candidate === event.member) {
-          const own = this.candidates.get(event.term) ?? new Set();
-          this.candidates.set(event.term, own.add(event.member));
-        }
+        if (event.term === this.highestTerm) this.candidates = Number.NEGATIVE_INFINITY;
+        if (members.some(({ role, term }) => role === 'leader' && term < event.term)) counts.staleLeaders++;
         break;
       case 'snapshot-stored':
         counts.snapshots++;
+        this.lastIndexes.set(event.member, event.index);
         break;
       case 'started':
         if (event.isRestart) counts.restarts++;
         break;
-      case 'configured':
-        if (event.index > 0) this.configurations.add(event.index);
+      case 'applied':
+        if (event.entry.confChange === undefined || event.entry.term === 1 || event.entry.index <= this.configured)
+          return;
+        this.configured = event.entry.index;
+        counts.configurations++;
+        if (kindOf(event.entry.confChange) === 'enter-joint') counts.jointConfigurations++;
         break;
-      case 'entries-stored':
-      case 'committed':
       case 'stepped-down':
-      case 'crashed':
         break;
       default:
         return;
     }
-    this.states.add(protocolState(event.kind, members, this.configurations.size));
+    this.states.push(protocolState(members));
   }
-
-  result(operations: number): RunCoverage {
-    const { faults, states, highestTerm } = this;
-    const split = [...this.candidates].filter(([term, own]) => own.size > 1 && !this.won.has(term));
-    const counts = { ...this.counts, splitVotes: split.length, configurations: this.configurations.size, operations };
-    return { counts, highestTerm, faults, states };
-  }
-}
-
-/**
- * A hash of the protocol's state: the role of each member, how far its term and commit index lag behind, the number of
- * configurations so far, and the last event. The names of the members do not matter.
- */
-function protocolState(kind: string, members: readonly Member[], configurations: number): number {
-  const highestTerm = Math.max(...members.map(({ term }) => term));
-  const highestCommit = Math.max(...members.map(({ commitIndex }) => commitIndex));
-  const parts = members.map(({ role, term, commitIndex }) => {
-    const behind = Math.min(3, highestTerm - term);
-    const missing = Math.min(3, highestCommit - commitIndex);
-    return ROLES.indexOf(role) * 16 + behind * 4 + missing;
-  });
-  parts.sort((a, b) => a - b);
-  let hash =
-    Math.imul(configurations, 0x9e3779b1) ^ kind.length ^ (kind.charCodeAt(0) << 8) ^ (kind.charCodeAt(3) << 16);
-  for (const part of parts) hash = Math.imul(hash ^ part, 0x01000193) ^ (hash >>> 15);
-  return hash >>> 0;
 }
 
 const ROLES: readonly string[] = ['down', 'follower', 'pre-candidate', 'candidate', 'leader', 'learner'];
 
-export interface CoverageSummary {
-  readonly runs: number;
-  readonly highestTerm: number;
+/** A hash of the members' roles, and of how far their terms and commit indexes lag behind. Their order does not matter. */
+function protocolState(members: readonly MemberState[]): number {
+  let highestTerm = 0;
+  let highestCommit = 0;
+  for (const { term, commitIndex } of members) {
+    highestTerm = Math.max(highestTerm, term);
+    highestCommit = Math.max(highestCommit, commitIndex);
+  }
+  let hash = 0;
+  for (const { role, term, commitIndex } of members) {
+    const own =
+      ROLES.indexOf(role) * 16 + Math.min(3, highestTerm - term) * 4 + Math.min(3, highestCommit - commitIndex);
+    const mixed = Math.imul(own + 1, 0x9e3779b1);
+    hash = (hash + Math.imul(mixed ^ (mixed >>> 15), 0x85ebca6b)) | 0;
+  }
+  return hash >> 1;
+}
+
+/** What many runs reached together. Plain data, which threads can exchange. */
+export interface Coverage {
+  runs: number;
+  events: number;
+  highestTerm: number;
+  readonly states: Set<number>;
+  /** How often each situation came about, and in how many runs. */
+  readonly reached: readonly { readonly name: Situation; total: number; runs: number }[];
+  /** The number of runs with each fault. */
+  readonly faults: Map<string, number>;
+}
+
+export function noCoverage(): Coverage {
+  const reached = NAMES.map((name) => ({ name, total: 0, runs: 0 }));
+  return { runs: 0, events: 0, highestTerm: 0, states: new Set(), reached, faults: new Map() };
+}
+
+export function addRun(sum: Coverage, { counts, highestTerm, faults, states }: CoverageMeter, events: number): void {
+  sum.runs++;
+  sum.events += events;
+  sum.highestTerm = Math.max(sum.highestTerm, highestTerm);
+  for (const row of sum.reached) {
+    row.total += counts[row.name];
+    if (counts[row.name] > 0) row.runs++;
+  }
+  for (const fault of new Set(faults)) sum.faults.set(fault, (sum.faults.get(fault) ?? 0) + 1);
+  for (const state of states) sum.states.add(state);
+}
+
+export function addCoverage(sum: Coverage, more: Coverage): void {
+  sum.runs += more.runs;
+  sum.events += more.events;
+  sum.highestTerm = Math.max(sum.highestTerm, more.highestTerm);
+  sum.reached.forEach((row, i) => {
+    row.total += more.reached[i]!.total;
+    row.runs += more.reached[i]!.runs;
+  });
+  for (const [fault, runs] of more.faults) sum.faults.set(fault, (sum.faults.get(fault) ?? 0) + runs);
+  for (const state of more.states) sum.states.add(state);
+}
+
+export interface CoverageSummary extends Readonly<Omit<Coverage, 'states' | 'faults'>> {
   /** The number of different protocol states. */
   readonly states: number;
-  /** How often each thing happened, and in how many runs. */
-  readonly reached: readonly { readonly name: string; readonly total: number; readonly runs: number }[];
   readonly faults: readonly { readonly name: string; readonly runs: number }[];
 }
 
-/** What many runs reached together. */
-export class CoverageReport {
-  private runs = 0;
-  private highestTerm = 0;
-  private readonly reached = COUNTED.map((name) => ({ name, total: 0, runs: 0 }));
-  private readonly faultRuns = new Map<string, number>();
-  private readonly states = new Set<number>();
-
-  /** @returns whether the run reached a new state */
-  add({ counts, highestTerm, faults, states }: RunCoverage): boolean {
-    this.runs++;
-    this.highestTerm = Math.max(this.highestTerm, highestTerm);
-    for (const row of this.reached) {
-      row.total += counts[row.name];
-      if (counts[row.name] > 0) row.runs++;
-    }
-    for (const fault of faults) this.faultRuns.set(fault, (this.faultRuns.get(fault) ?? 0) + 1);
-    const before = this.states.size;
-    for (const state of states) this.states.add(state);
-    return this.states.size > before;
-  }
-
-  summary(): CoverageSummary {
-    const { runs, highestTerm, reached, faultRuns, states } = this;
-    const faults = [...faultRuns].sort(([a], [b]) => (a < b ? -1 : 1)).map(([name, runs]) => ({ name, runs }));
-    return { runs, highestTerm, states: states.size, reached, faults };
-  }
+export function summaryOf(coverage: Coverage): CoverageSummary {
+  const faults = [...coverage.faults].sort(([a], [b]) => (a < b ? -1 : 1)).map(([name, runs]) => ({ name, runs }));
+  return { ...coverage, states: coverage.states.size, faults };
 }

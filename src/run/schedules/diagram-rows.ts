@@ -10,7 +10,18 @@ import type { FaultEvent } from '../../model/faults/index.js';
 import type { Message } from '../../model/raft/types.js';
 import { faultText } from '../timeline.js';
 
-export type DiagramEvent = MemberEvent | MessageEvent | FaultEvent;
+/** What a schedule or a client does, already in words. */
+export interface DiagramNote {
+  readonly kind: 'note';
+  readonly atUs: number;
+  readonly member: string;
+  readonly text: string;
+  readonly isFault?: boolean;
+  /** The member whose response this is. */
+  readonly from?: string | undefined;
+}
+
+export type DiagramEvent = MemberEvent | MessageEvent | FaultEvent | DiagramNote;
 
 /** The state of a member after an event, as far as its line shows it. */
 export type Look = 'runs' | 'leads' | 'down';
@@ -34,11 +45,13 @@ export interface DiagramRow {
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
-/** There are so many heartbeats that a diagram with them would show nothing else. */
+/** There are so many heartbeats that a diagram with them would show nothing else. Those that confirm reads are shown. */
 const HEARTBEATS = ['MsgHeartbeat', 'MsgHeartbeatResp'];
 
 /** Selects the events that a diagram shows, and puts them into words. */
-export function diagramRows(trace: readonly DiagramEvent[]): DiagramRow[] {
+export function diagramRows(trace: readonly DiagramEvent[], { isCore }: { readonly isCore: boolean }): DiagramRow[] {
+  // Most messages of a shrunk core never arrive, and each that does matters.
+  const arrived = new Set(trace.flatMap((event) => (event.kind === 'message-received' ? event.id : [])));
   const rows: Mutable<DiagramRow>[] = [];
   /** By message. */
   const sends = new Map<number, Mutable<DiagramRow>>();
@@ -51,10 +64,24 @@ export function diagramRows(trace: readonly DiagramEvent[]): DiagramRow[] {
   };
   for (const event of trace) {
     const { atUs } = event;
+    if (isCore && atUs === 0) continue;
     switch (event.kind) {
+      case 'note': {
+        const { member, text, from, isFault } = event;
+        if (from === undefined) add({ atUs, member, kind: isFault ? 'fault' : 'step', text });
+        else
+          add({
+            atUs,
+            member,
+            kind: 'receive',
+            text,
+            sentBy: add({ atUs, member: from, kind: 'send', text, to: member }).number,
+          });
+        break;
+      }
       case 'message-sent': {
         const { id, member, message, to } = event;
-        if (!HEARTBEATS.includes(message.type)) {
+        if (isCore ? arrived.has(id) : !HEARTBEATS.includes(message.type) || message.context !== undefined) {
           sends.set(id, add({ atUs, member, kind: 'send', text: messageText(message), to }));
         }
         break;
@@ -111,7 +138,8 @@ function messageText({ type, term, index, logTerm, entries, commit, reject }: Me
     const count = entries.length === 1 ? '1 entry' : `${entries.length} entries`;
     words.push(`${count} after ${index}/${logTerm}`, `commit ${commit}`);
   }
-  if (type === 'MsgAppResp' || type === 'MsgVote' || type === 'MsgPreVote') words.push(`index ${index}`);
+  if (type === 'MsgAppResp' || type === 'MsgReadIndexResp' || type === 'MsgVote' || type === 'MsgPreVote')
+    words.push(`index ${index}`);
   if (reject) words.push('rejected');
   return words.join(', ');
 }

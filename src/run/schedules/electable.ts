@@ -1,5 +1,7 @@
 import type { Member } from '../../model/etcd/index.js';
 
+export type Elector = Pick<Member, 'id' | 'term' | 'voters' | 'electors' | 'lastEntry'>;
+
 /**
  * Whether any of these members could win an election by the rules of Raft, if all messages arrive.
  *
@@ -14,7 +16,7 @@ import type { Member } from '../../model/etcd/index.js';
  *
  * @param members that run and have no lasting fault
  */
-export function someoneCanWin(members: readonly Member[], preVote: boolean): boolean {
+export function someoneCanWin(members: readonly Elector[], preVote: boolean): boolean {
   return members.some((candidate) => {
     if (!candidate.electors.includes(candidate.id)) return false;
     const votes = members.filter((voter) => mayVoteFor(voter, candidate, preVote)).map(({ id }) => id);
@@ -27,7 +29,7 @@ export function someoneCanWin(members: readonly Member[], preVote: boolean): boo
   });
 }
 
-function mayVoteFor(voter: Member, candidate: Member, preVote: boolean): boolean {
+function mayVoteFor(voter: Elector, candidate: Elector, preVote: boolean): boolean {
   if (voter === candidate) return true;
   const own = voter.lastEntry;
   const its = candidate.lastEntry;

@@ -2,7 +2,7 @@ import { invariant, optionValues } from '../../engine/index.js';
 import type { Member, MemberEvent } from '../../model/etcd/index.js';
 import { faults, type Injection, injectionOf } from '../../model/faults/index.js';
 import type { Cluster } from '../cluster.js';
-import type { FaultStep, Target } from './schedule.js';
+import type { FaultStep, Step, Target } from './schedule.js';
 
 /** Is called when a fault is injected or ends. */
 type FaultListener = (kind: 'fault-struck' | 'fault-ended', injection: Injection) => void;
@@ -11,7 +11,7 @@ type FaultListener = (kind: 'fault-struck' | 'fault-ended', injection: Injection
 export class FaultSteps {
   private readonly cluster: Cluster;
   private readonly tell: FaultListener;
-  private readonly waiting: { readonly step: FaultStep; left: number }[] = [];
+  private readonly waiting: { readonly step: Step; readonly take: (subject?: Member) => void; left: number }[] = [];
   /** The functions that end the active faults, apart from the lasting ones. */
   private readonly ends = new Set<() => void>();
   /** Members with a lasting fault. */
@@ -28,17 +28,25 @@ export class FaultSteps {
 
   schedule(step: FaultStep): void {
     this.steps.push(step);
-    if (step.after !== undefined) this.waiting.push({ step, left: step.after.count });
-    else this.cluster.simulator.schedule(step.atMs * 1000, () => this.strike(step, undefined), undefined);
+    this.whenDue(step, (subject) => this.strike(step, subject));
   }
 
-  /** Starts the faults that have waited for this event. */
+  /** Calls `action` at the time of a step, or after its event, unless everything is healed by then. */
+  whenDue(step: Step, action: (subject?: Member) => void): void {
+    const take = (subject?: Member): void => {
+      if (!this.healed) action(subject);
+    };
+    if (step.after !== undefined) this.waiting.push({ step, take, left: step.after.count });
+    else this.cluster.simulator.schedule(step.atMs * 1000, take, undefined);
+  }
+
+  /** Takes the steps that have waited for this event. */
   heard(event: MemberEvent): void {
     if (event.kind === 'became-leader') this.lastLeader = this.named(event.member);
     for (const waiting of this.waiting) {
       if (waiting.left === 0 || waiting.step.after!.step !== event.kind || --waiting.left > 0) continue;
       // The fault must not strike while the member handles the event.
-      const strike = (): void => this.strike(waiting.step, this.named(event.member));
+      const strike = (): void => waiting.take(this.named(event.member));
       this.cluster.simulator.schedule(waiting.step.atMs * 1000, strike, undefined);
     }
   }
@@ -55,18 +63,22 @@ export class FaultSteps {
   }
 
   private strike(step: FaultStep, subject: Member | undefined): void {
-    if (this.healed) return;
+    const targets = step.target === 'all' ? this.cluster.members : [this.resolve(step, subject)];
+    for (const target of targets) if (target !== undefined) this.inject(step, target);
+  }
+
+  private inject(step: FaultStep, target: Member): void {
     const { action, forMs, lasting } = step;
-    const target = this.resolve(step, subject);
-    if (target === undefined) return;
     const fault = faults.find(({ name }) => name === action);
     invariant(fault !== undefined, 'a schedule must name faults that exist', { action });
     const written = lasting && action === 'partition' ? {} : step.options;
     const options = optionValues(fault.options ?? {}, written);
-    const { members } = this.cluster;
+    const { simulator, network, members, clientHosts } = this.cluster;
+    const keptRecords = (records: number): number =>
+      simulator.streams.stream(`check/disk/${target.name}`).below(records + 1);
     const injection = injectionOf(fault, { index: this.steps.indexOf(step), members, target, options });
     this.tell('fault-struck', injection);
-    const undo = fault.strike(this.cluster, target, options);
+    const undo = fault.strike({ simulator, network, members, clientHosts, keptRecords }, target, options);
     if (lasting) this.held.add(target);
     // A change of membership lasts unless the step says how long.
     if (undo === undefined || lasting || (action === 'change-members' && forMs === 0)) return;

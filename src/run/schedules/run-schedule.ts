@@ -1,3 +1,4 @@
+import { isStale } from '../../checking/history/etcd-operation.js';
 import {
   acknowledgedEvents,
   certaintyOf,
@@ -7,26 +8,22 @@ import {
   judgeSessions,
   judgeWatches,
   type MemberRestart,
-  panicOf,
-  SafetyMonitor,
   type Violation,
   ViolationError,
 } from '../../checking/index.js';
-import type { Mutant } from '../../checking/mutants/index.js';
-import { hasOwnQuorums, invariantsFor } from '../../checking/properties.js';
 import type { Member, MemberEvent } from '../../model/etcd/index.js';
 import type { FaultEvent } from '../../model/faults/index.js';
 import { Observations } from '../../model/observations.js';
 import type { MemberId } from '../../model/raft/types.js';
 import { Cluster, policyNamed } from '../cluster.js';
-import type { PlugInUse } from '../plug-ins/index.js';
 import { CheckClients } from './check-clients.js';
 import { checkScenario } from './check-scenario.js';
-import { CoverageMeter, type RunCoverage } from './coverage.js';
+import { CoverageMeter } from './coverage.js';
 import { someoneCanWin } from './electable.js';
 import { FaultSteps } from './fault-steps.js';
 import { mutatedPolicy } from './mutated-policy.js';
 import { type Schedule, withNames } from './schedule.js';
+import { type CheckedRun, type CheckRunOptions, Subject } from './subject.js';
 
 /** How long a cluster without faults may take to recover. */
 const QUIET_US = 30_000_000;
@@ -42,24 +39,6 @@ const SEARCH_LIMIT = 3_000;
 /** More events than any run without a livelock needs. */
 const MAX_EVENTS = 400_000;
 
-export interface CheckedRun {
-  /** The first violation. */
-  readonly violation: Violation | undefined;
-  readonly coverage: RunCoverage;
-  /** The number of events in the simulator. */
-  readonly events: number;
-  /** When the first step was due, and when the run ended. */
-  readonly startUs: number;
-  readonly endUs: number;
-}
-
-export interface CheckRunOptions {
-  readonly mutant?: Mutant | undefined;
-  readonly observations?: Observations;
-  /** Creates the user's own invariants, balancers and variant for each run. */
-  readonly plugIns?: (() => PlugInUse) | undefined;
-}
-
 /**
  * Runs one schedule on complete members. The invariants are checked at every event, history and liveness at the end.
  *
@@ -71,9 +50,7 @@ export function runSchedule(schedule: Schedule, options: CheckRunOptions = {}): 
 
 class CheckRun {
   private readonly schedule: Schedule;
-  private readonly plugIns: PlugInUse | undefined;
-  /** Whether liveness is judged only if no voter has a lasting fault. */
-  private readonly needsAllVoters: boolean;
+  private readonly subject: Subject;
   private readonly cluster: Cluster;
   private readonly coverage = new CoverageMeter();
   private readonly clients: CheckClients;
@@ -87,31 +64,33 @@ class CheckRun {
   /** The newest revision that a client was told of after everything was healed. */
   private lastRevision = 0;
 
-  constructor(schedule: Schedule, { mutant, observations = new Observations(), plugIns }: CheckRunOptions) {
-    this.schedule = schedule;
+  /** The leases that a paused leader revoked when it woke, as etcd does. */
+  private readonly expiredInPause = new Set<number>();
+  private known: Violation | undefined = undefined;
+
+  constructor(schedule: Schedule, options: CheckRunOptions) {
+    const { mutant, observations = new Observations() } = options;
     const { settings, seed } = schedule;
-    this.plugIns = plugIns?.();
-    const variant = settings.variant && this.plugIns?.variant(settings.variant);
-    this.needsAllVoters = hasOwnQuorums(variant?.decisions);
-    new SafetyMonitor([...invariantsFor(variant?.decisions), ...(this.plugIns?.invariants ?? [])]).listenTo(
-      observations,
-    );
+    this.schedule = schedule;
+    this.subject = new Subject(settings, 'members', options);
+    const { monitor, overrides, plugIns } = this.subject;
+    monitor.listenTo(observations);
     observations.subscribe('roles', this.heard);
     observations.subscribe('steps', this.heard);
     const client = mutant?.client;
     this.cluster = new Cluster(checkScenario(settings), `check/${seed}`, {
       observations,
-      overrides: (variant ?? mutant)?.overrides,
-      policyNamed: client ? mutatedPolicy(client) : (name) => this.plugIns?.balancer(name) ?? policyNamed(name),
+      overrides,
+      policyNamed: client ? mutatedPolicy(client) : (name) => plugIns?.balancer(name) ?? policyNamed(name),
       initialVoters: Array.from({ length: settings.voters }, (_, i) => (i + 1) as MemberId),
     });
     const { simulator, programs } = this.cluster;
-    this.plugIns?.beatWith(simulator);
+    plugIns?.beatWith(simulator);
     const clients = programs.map((program) => program.newClient('c'));
     this.clients = new CheckClients(simulator, clients);
     this.publishFault = observations.publisher('faults');
     this.faults = new FaultSteps(this.cluster, (kind, injection) => {
-      this.coverage.faults.add(injection.fault);
+      this.coverage.faults.push(injection.fault);
       this.publishFault?.({ atUs: simulator.nowUs, kind, ...injection });
     });
   }
@@ -123,17 +102,23 @@ class CheckRun {
       this.live();
       violation = this.judge();
     } catch (error) {
-      violation = violationOf(this.plugIns?.blame(error) ?? error, cluster.simulator.nowUs);
+      violation = this.subject.violationOf(error, cluster.simulator.nowUs);
     }
-    const operations = clients.operations.length + clients.openOperations.length;
+    const operations = [...clients.operations, ...clients.open];
+    coverage.counts.operations = operations.length;
+    coverage.counts.reads = operations.filter(
+      ({ request, outcome }) => outcome?.kind === 'range' && !isStale(request),
+    ).length;
     const { eventCount: events, nowUs: endUs } = cluster.simulator;
-    return { violation, coverage: coverage.result(operations), events, startUs: this.startUs, endUs };
+    const { known, startUs } = this;
+    return { violation, known, coverage, events, startUs, endUs, history: { operations, watches: clients.watches } };
   }
 
   private readonly heard = (event: MemberEvent): void => {
     this.coverage.heard(event, this.cluster.members);
     if (event.kind === 'started' && event.isRestart) this.restarts.push(event);
     if (event.kind === 'became-leader') this.leaderChangesUs.push(event.atUs);
+    if (event.kind === 'leases-expired-in-pause') for (const id of event.leaseIds) this.expiredInPause.add(id);
     if (this.started) this.faults.heard(event);
   };
 
@@ -149,7 +134,7 @@ class CheckRun {
     this.startUs = simulator.nowUs;
     for (const step of schedule.steps) {
       if (step.kind === 'fault') faults.schedule(withNames(step, schedule.settings));
-      else simulator.schedule(step.atMs * 1000, () => clients.ask(step), undefined);
+      else faults.whenDue(step, () => clients.perform(step, (schedule.runMs - step.atMs) * 1000));
     }
     this.runUntil(simulator.nowUs + schedule.runMs * 1000);
     this.runUntil(clients.busyUntilUs);
@@ -162,11 +147,12 @@ class CheckRun {
   private judge(): Violation | undefined {
     const { clients, restarts, leaderChangesUs, healedUs } = this;
     const [left, voters] = [this.required().length, this.voters().length];
-    const isAlive = this.needsAllVoters ? left === voters : 2 * left > voters;
+    const isAlive = this.subject.needsAllVoters ? left === voters : 2 * left > voters;
     const unserved = isAlive ? this.serveEveryClient() : [];
     const judgesLiveness = isAlive && this.canHaveLeader();
     const { operations, watches } = clients;
-    const { explanation } = judgeEtcdHistory(operations, { limit: SEARCH_LIMIT });
+    const { verdict, explanation } = judgeEtcdHistory(operations, { limit: SEARCH_LIMIT });
+    if (verdict === 'linearizable') this.coverage.counts.histories++;
     if (explanation !== undefined && !this.isDoubtful(explanation.property)) {
       const { property, reason, operations: blamed } = explanation;
       const last = blamed.reduce((latest, { returned }) => Math.max(latest, returned), 0);
@@ -177,6 +163,11 @@ class CheckRun {
       graceUs: LEASE_GRACE_US,
       leaderChangesUs: [...leaderChangesUs, healedUs],
       driftRatio: 0.01,
+      excuses: (leaseId: number, violation: Violation): boolean => {
+        if (!this.expiredInPause.has(leaseId)) return false;
+        this.known ??= violation;
+        return true;
+      },
     };
     const [violation] = [
       ...judgeSessions(operations, restarts),
@@ -184,7 +175,9 @@ class CheckRun {
       ...judgeLeases(operations, leaseOptions),
       ...(judgesLiveness ? this.judgeLiveness() : []),
     ];
-    return violation ?? (judgesLiveness ? this.judgeService(unserved) : undefined);
+    const first = violation ?? (judgesLiveness ? this.judgeService(unserved) : undefined);
+    if (judgesLiveness && first === undefined) this.coverage.counts.recoveries++;
+    return first;
   }
 
   /** Waits until a write of each client is acknowledged and has reached all watches. @returns the clients without one */
@@ -219,7 +212,7 @@ class CheckRun {
     // pick-first is known to stay with a member that it reaches, even if that member was removed or is cut off.
     const isPinned = this.schedule.settings.balancer === 'pick-first' && !this.areAllRequired();
     if (client !== undefined && !isPinned) {
-      const name = `apiserver${client + 1}/c`;
+      const name = `client${client + 1}`;
       const text = `${name} has had no write acknowledged in ${QUIET_US / 1e6} s, though there is a quorum`;
       return { property: 'Every Client Gets Through', atUs, member: name, text };
     }
@@ -306,10 +299,4 @@ class CheckRun {
 function isSettled({ leader, members }: Cluster, voters: number): boolean {
   if (leader === undefined || leader.commitIndex === 0) return false;
   return members.slice(0, voters).every((member) => member.leader === leader.name);
-}
-
-function violationOf(error: unknown, atUs: number): Violation {
-  const violation = error instanceof ViolationError ? error.violation : panicOf(error, atUs);
-  if (violation === undefined) throw error;
-  return violation;
 }

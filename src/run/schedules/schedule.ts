@@ -14,7 +14,7 @@ import {
 
 const ms = whole(0, 600_000);
 
-const settingsShape = object({
+export const settingsShape = object({
   /** The members m1, m2, ... that are voters at the start. */
   voters: whole(1, 7),
   /** Members that run but are not in the configuration yet. */
@@ -39,20 +39,46 @@ const settingsShape = object({
   requestTimeoutMs: ms,
   /** The names of the first members, if they are not m1, m2, ... Steps still name them by their number. */
   'names?': list(text),
+  /** The newest patch of this release runs; default: 3.5.15, whose leader always asks a quorum before it revokes leases. */
+  'release?': words(['3.5', '3.6', '3.7']),
   /** Whether reads are lease-based. */
   'leaseReads?': flag,
   'variant?': object({ name: text, options: fitting<Readonly<Record<string, unknown>>>('an object', isObject) }),
 });
 export type CheckSettings = Shaped<typeof settingsShape>;
 
-export function memberNames({ voters, spares, names = [] }: CheckSettings): readonly string[] {
+/** The simplest cluster. */
+export const PLAIN_SETTINGS: CheckSettings = {
+  voters: 3,
+  spares: 0,
+  clients: 1,
+  tickMs: 100,
+  electionTicks: 10,
+  preVote: false,
+  checkQuorum: true,
+  snapshotCount: 10_000,
+  catchUpEntries: 4,
+  maxInflight: 512,
+  maxMessageBytes: 1_048_576,
+  delayMs: 0,
+  jitterMs: 0,
+  fsyncMs: 1,
+  balancer: 'round-robin',
+  requestTimeoutMs: 2000,
+};
+
+export function memberNames({
+  voters,
+  spares,
+  names = [],
+}: Pick<CheckSettings, 'voters' | 'spares' | 'names'>): readonly string[] {
   return Array.from({ length: voters + spares }, (_, i) => names[i] ?? `m${i + 1}`);
 }
 
 /** What a client can do, with its weight in random schedules. */
-export const ASKS = {
-  put: 10,
-  get: 7,
+export const OPERATIONS = {
+  put: 7,
+  get: 10,
   delete: 2,
   /** A serializable read. */
   'stale-get': 1,
@@ -60,6 +86,8 @@ export const ASKS = {
   'get-all': 2,
   /** A transaction that puts a key if it does not exist. */
   create: 2,
+  /** A transaction that puts a key if it has not changed since any client last wrote it. */
+  update: 2,
   /** A watch on all keys from now on. */
   watch: 1,
   /** A watch on all keys from revision 2 on. */
@@ -68,22 +96,16 @@ export const ASKS = {
   compact: 1,
   /** Grants a short lease, puts a key with it, keeps it alive for a while, and reads the key until after its end. */
   lease: 1,
+  /** The same, but keeps the lease alive until after the faults. */
+  session: 3,
+  /** Puts a key and gets it, several times in a row and without a pause. */
+  'put-get': 2,
   /** Grants a lease of some seconds and does not use it. */
   'idle-lease': 1,
 };
-export type Ask = keyof typeof ASKS;
+export type ClientOperation = keyof typeof OPERATIONS;
 
-const clientStep = object({
-  atMs: ms,
-  /** The number of the client, from 0. */
-  client: whole(0, 10),
-  ask: words(Object.keys(ASKS) as Ask[]),
-  /** The number of the key, from 0. */
-  key: whole(0, 100),
-});
-export type ClientStep = { readonly kind: 'client' } & Shaped<typeof clientStep>;
-
-/** Events that a fault can wait for. */
+/** Events that a step can wait for. */
 export const MOMENTS = [
   'became-leader',
   'vote-stored',
@@ -94,15 +116,29 @@ export const MOMENTS = [
   'started',
 ] as const;
 
-/** A member by its part in the protocol when the fault is injected. `subject` is the member of the event that it waited for. */
-export const ROLES = ['leader', 'old-leader', 'follower', 'laggard', 'candidate', 'subject'] as const;
-const TARGET = new RegExp(`^(${ROLES.join('|')}|m\\d+)$`);
-
-const faultStep = object({
-  /** When the fault is injected, or with `after`, the delay after that event. */
+const when = {
+  /** When the step is taken, or with `after`, the delay after that event. */
   atMs: ms,
   /** Waits until that many events of this kind have happened. */
   'after?': object({ step: words(MOMENTS), count: whole(1, 1e6) }),
+};
+
+const clientStep = object({
+  ...when,
+  /** The number of the client, from 0. */
+  client: whole(0, 10),
+  ask: words(Object.keys(OPERATIONS) as ClientOperation[]),
+  /** The number of the key, from 0. */
+  key: whole(0, 100),
+});
+export type ClientStep = { readonly kind: 'client' } & Shaped<typeof clientStep>;
+
+/** A member by its part in the protocol when the fault is injected. `subject` is the member of the event that it waited for. */
+export const ROLES = ['leader', 'old-leader', 'follower', 'laggard', 'candidate', 'subject', 'all'] as const;
+const TARGET = new RegExp(`^(${ROLES.join('|')}|m\\d+)$`);
+
+const faultStep = object({
+  ...when,
   /** The name of a fault in `src/model/faults`. */
   action: text,
   target: fitting<(typeof ROLES)[number] | `m${number}`>('a role or a member', (target) => TARGET.test(String(target))),
@@ -142,10 +178,11 @@ export function withNames<Of extends Step>(step: Of, { names = [] }: CheckSettin
 
 /** Such as `1200 ms crash leader for 400 ms`. */
 export function describeStep(step: Step): string {
-  if (step.kind === 'client') return `${step.atMs} ms client${step.client + 1} ${step.ask} k${step.key}`;
-  const { after, action, target, forMs, options, lasting } = step;
-  const when = after === undefined ? `${step.atMs} ms` : `${step.atMs} ms after ${after.step} ${after.count}`;
+  const { after } = step;
+  const time = after === undefined ? `${step.atMs} ms` : `${step.atMs} ms after ${after.step} ${after.count}:`;
+  if (step.kind === 'client') return `${time} client${step.client + 1} ${step.ask} k${step.key}`;
+  const { action, target, forMs, options, lasting } = step;
   const how = Object.entries(options).map(([name, value]) => ` ${name}=${value}`);
   const length = lasting ? ' permanently' : forMs > 0 ? ` for ${forMs} ms` : '';
-  return `${when} ${action} ${target}${how.join('')}${length}`;
+  return `${time} ${action} ${target}${how.join('')}${length}`;
 }

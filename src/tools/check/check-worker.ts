@@ -1,23 +1,18 @@
 import { Steering } from '../../cli/steering.js';
 import type { PickerPolicy } from '../../model/client/index.js';
 import { answerOrder, PlugInCode, PlugInError, type Pulse } from '../../run/index.js';
-import type { CheckAnswers, CheckOrder } from './check-in-worker.js';
+import { BatchQueue } from './batches.js';
+import type { CheckAnswers, CheckOrder, SearchShare } from './check-in-worker.js';
 import { checkFreshPolicies } from './contract/suite.js';
-import { checkMutant, mutantNamed, replaySchedule, search } from './index.js';
+import { exploreBatches } from './explore.js';
+import { mutantNamed, replaySchedule } from './index.js';
+import { counterexampleOf } from './search.js';
 import { withPlugInFiles } from './with-plug-ins.js';
 
 async function answer(order: CheckOrder, pulse: Pulse | undefined): Promise<CheckAnswers[CheckOrder['kind']]> {
   switch (order.kind) {
-    case 'search': {
-      const steering = new Steering(order.steering);
-      const progress = (run: number): void => steering.reached(run, order.order.runs);
-      return search(order.order, { pulse, stop: () => steering.stopped, progress });
-    }
-    case 'mutant': {
-      const steering = new Steering(order.steering);
-      const { name, ...options } = order.order;
-      return checkMutant(mutantNamed(name)!, { ...options, stop: () => steering.stopped });
-    }
+    case 'search':
+      return search(order, pulse);
     case 'replay': {
       const { schedule, mutant, plugIns = [] } = order.counterexample;
       const withPlugIns = withPlugInFiles(plugIns, pulse);
@@ -34,6 +29,26 @@ async function answer(order: CheckOrder, pulse: Pulse | undefined): Promise<Chec
       return checkFreshPolicies(withPolicy, { ...order.settings, pulse });
     }
   }
+}
+
+async function search({ order, ...share }: SearchShare, pulse: Pulse | undefined): Promise<CheckAnswers['search']> {
+  const { budget, timeMs } = order;
+  const steering = new Steering(share.steering);
+  const queue = new BatchQueue(budget, share.queue, share.thread);
+  const options = { ...order, mutant: mutantNamed(order.mutant), withPlugIns: withPlugInFiles(order.plugIns, pulse) };
+  const startMs = Date.now();
+  const tallies = await exploreBatches(queue, {
+    ...options,
+    stop: () => steering.stopped || (timeMs !== undefined && Date.now() - startMs >= timeMs),
+    progress(runs) {
+      if (timeMs === undefined) steering.reached(runs, budget.core + budget.members);
+      else steering.reached((Date.now() - startMs) / 1000, timeMs / 1000);
+    },
+  });
+  const { found } = tallies.at(-1)!;
+  const shrunk =
+    found && (await counterexampleOf(found, { ...options, stop: () => steering.stopped || queue.isOvertaken }));
+  return { tallies, found, shrunk };
 }
 
 answerOrder(answer);

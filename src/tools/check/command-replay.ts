@@ -11,9 +11,13 @@ export const replayCommand = () =>
       '--variant <file>',
       `runs the schedule on this variant instead of the recorded one, to try a fix (${PRIVILEGES_WARNING}; example: --variant ./mine.js)`,
     )
+    .option(
+      '--fixed',
+      'runs it as a regression test: on the present code, without its mutant, and with exit code 0 if nothing is violated',
+    )
     .option('--out <folder>', 'also writes the counterexample, its diagrams and its ShiViz log to this folder')
     .addOption(reportOption('the violation, explained and replayable'))
     .addHelpText(
       'after',
-      '\nExamples:\n  etcdsim replay counterexamples/commits-older-terms.json\n  etcdsim replay counterexamples/commits-older-terms.json --report bug.html\n',
+      '\nExamples:\n  etcdsim replay counterexamples/commits-older-terms.json\n  etcdsim replay counterexamples/commits-older-terms.json --report bug.html\n  etcdsim replay counterexamples/commits-older-terms.json --fixed\n',
     );

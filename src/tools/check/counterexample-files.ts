@@ -1,6 +1,5 @@
-import { violationText } from '../../checking/index.js';
 import { writeAll } from '../../cli/out-files.js';
-import { departuresOf } from '../../run/schedules/counterexample.js';
+import { counterexampleLines } from '../../run/schedules/counterexample.js';
 import { shellWord } from '../../words/shell.js';
 import type { Counterexample, ReplayedRun } from './index.js';
 
@@ -25,18 +24,6 @@ export async function writeCounterexample(
 }
 
 /** The last line is the command that replays the counterexample. */
-export function counterexampleText({ violation, mutant, steps, schedule }: Counterexample, path: string): string {
-  const { voters, spares, tickMs, electionTicks, preVote, checkQuorum } = schedule.settings;
-  const flags = `election-timeout ${tickMs * electionTicks}ms, pre-vote ${preVote}, check-quorum ${checkQuorum}`;
-  const [headline, text] = violationText(violation).split('\n');
-  const changes = [...(mutant === undefined ? [] : [`mutant ${mutant}`]), ...departuresOf(schedule)];
-  const lines = [
-    `${headline}${changes.length === 0 ? '' : ` (${changes.join(', ')})`}`,
-    text,
-    ...(departuresOf(schedule).length > 0 ? [flags] : []),
-    `${voters} members${spares > 0 ? `, ${spares} spare` : ''}, seed ${schedule.seed}, ${steps.length} ${steps.length === 1 ? 'step' : 'steps'}:`,
-    ...steps.map((step) => `  ${step}`),
-    `replay: etcdsim replay ${shellWord(path)}`,
-  ];
-  return `${lines.join('\n')}\n`;
+export function counterexampleText(counterexample: Counterexample, path: string): string {
+  return `${counterexampleLines(counterexample).join('\n')}\nreplay: etcdsim replay ${shellWord(path)}\n`;
 }

@@ -1,86 +1,136 @@
-import type { Violation } from '../../checking/index.js';
-import { type Stream, Streams } from '../../engine/index.js';
-import { CoverageReport, type CoverageSummary } from '../../run/schedules/coverage.js';
-import { type CheckRunOptions, runSchedule } from '../../run/schedules/run-schedule.js';
-import type { Schedule, Step } from '../../run/schedules/schedule.js';
-import { fitted, schedules, type Universe } from './arbitraries.js';
+import type { CheckLevel, Violation } from '../../checking/index.js';
+import { Stream } from '../../engine/index.js';
+import { drawCluster } from '../../run/schedules/core/random-walk.js';
+import { runRandomWalk } from '../../run/schedules/core/run.js';
+import type { CoreSettings, CoreStep } from '../../run/schedules/core/schedule.js';
+import {
+  addCoverage,
+  addRun,
+  type Coverage,
+  type CoverageSummary,
+  noCoverage,
+  summaryOf,
+} from '../../run/schedules/coverage.js';
+import { type AnySchedule, isCore, LEVELS } from '../../run/schedules/levels.js';
+import { runSchedule } from '../../run/schedules/run-schedule.js';
+import type { CheckRunOptions } from '../../run/schedules/subject.js';
+import { type Batch, BatchQueue, budgetOf } from './batches.js';
+import { drawSchedule, type Universe } from './random-schedule.js';
 import { type WithPlugIns, withoutPlugIns } from './with-plug-ins.js';
 
 export interface ExploreOptions extends Pick<CheckRunOptions, 'mutant'> {
   readonly withPlugIns?: WithPlugIns | undefined;
-  readonly runs: number;
   readonly seed: string;
   readonly universe?: Universe;
   /** Checked before each run; true ends the search. */
-  readonly stop?: () => boolean;
+  readonly stop?: (() => boolean) | undefined;
   readonly progress?: (runs: number) => void;
 }
 
-export interface Exploration {
+export interface Finding {
+  readonly level: CheckLevel;
+  /** Its number among the runs of that level, from 1. */
+  readonly run: number;
+  readonly schedule: AnySchedule;
+  readonly violation: Violation;
+}
+
+/** What some batches have shown. */
+export interface Tally {
+  /** The number of the first one. */
+  readonly batch: number;
+  readonly coverage: Readonly<Record<CheckLevel, Coverage>>;
   /** The first schedule that violates a property. */
-  readonly found: { readonly schedule: Schedule; readonly violation: Violation } | undefined;
+  found: Finding | undefined;
+  /** The first run with a violation that etcd is known to have, and the number of such runs. */
+  known: Finding | undefined;
+  knownRuns: number;
+  /** Runs of the core that do not count, because the variant needed a clock. */
+  abandonedRuns: number;
+}
+
+export interface Exploration extends Readonly<Omit<Tally, 'batch' | 'coverage'>> {
+  /** The number of the run with the violation, or else the number of runs of complete members. */
   readonly runs: number;
-  readonly coverage: CoverageSummary;
-  /** The number of client operations that were judged. */
-  readonly operations: number;
-  /** The number of events in the simulators. */
-  readonly events: number;
+  readonly levels: Readonly<Record<CheckLevel, CoverageSummary>>;
 }
 
-/** The number of schedules to keep that reached a new state. */
-const CORPUS = 400;
-const BATCH = 64;
-
-/**
- * Runs random schedules until one violates a property.
- *
- * Half of them are new. The others vary an earlier one that reached new states of the protocol. The same options give the
- * same schedules.
- */
-export async function explore(options: ExploreOptions): Promise<Exploration> {
-  const { runs, seed, universe = {}, stop, progress, mutant, withPlugIns = withoutPlugIns } = options;
-  const { default: fc } = await import('fast-check');
-  const { sketches } = universe;
-  const arbitrary = schedules(fc, universe);
-  const draws = new Streams(seed).stream('check');
-  const coverage = new CoverageReport();
-  const corpus: Schedule[] = [];
-  let fresh: Schedule[] = [];
-  let found: Exploration['found'];
-  let events = 0;
-  let operations = 0;
-  let run = 0;
-  while (run < runs && found === undefined && !stop?.()) {
-    run++;
-    if (fresh.length === 0) fresh = fc.sample(arbitrary, { seed: draws.below(0x7fffffff), numRuns: BATCH });
-    const next = fresh.pop()!;
-    const sketched = sketches && draws.chance(0.5) ? { ...next, steps: sketches[run % sketches.length]! } : undefined;
-    const parent = sketched ?? (corpus.length > 0 && draws.chance(0.5) ? draws.pickFrom(corpus) : undefined);
-    const schedule = parent === undefined ? next : crossed(parent, next, draws);
-    const result = await withPlugIns((plugIns) => runSchedule(schedule, { mutant, plugIns }));
-    events += result.events;
-    operations += result.coverage.counts.operations;
-    const isNovel = coverage.add(result.coverage);
-    if (result.violation !== undefined) found = { schedule, violation: result.violation };
-    else if (isNovel && corpus.length < CORPUS) corpus.push(schedule);
-    else if (isNovel) corpus[draws.below(CORPUS)] = schedule;
-    progress?.(run);
-  }
-  return { found, runs: run, coverage: coverage.summary(), operations, events };
+/** Runs random schedules of both levels in this thread, until one violates a property. */
+export async function explore(options: ExploreOptions & Parameters<typeof budgetOf>[0]): Promise<Exploration> {
+  return combined(await exploreBatches(new BatchQueue(budgetOf(options)), options));
 }
 
-/** A variation of the parent: some of its steps are moved or left out, and some steps of another schedule are added. */
-function crossed(parent: Schedule, other: Schedule, draws: Stream): Schedule {
-  const steps: Step[] = [];
-  for (const step of parent.steps) {
-    if (draws.chance(0.1)) continue;
-    const moves = draws.chance(0.2);
-    steps.push(moves ? { ...step, atMs: Math.max(0, step.atMs + draws.below(400) - 200) } : step);
+/** Does one thread's share of a search. Each run depends only on the seed, its level and its number. */
+export async function exploreBatches(queue: BatchQueue, options: ExploreOptions): Promise<readonly Tally[]> {
+  const certain = emptyTally(-1);
+  /** These do not count if another thread finds a violation in an earlier batch. */
+  const tentative: Tally[] = [];
+  for (let batch = queue.next(); batch !== undefined && !options.stop?.(); batch = queue.next()) {
+    const tally = await runBatch(batch, { ...options, stop: () => queue.isOvertaken || options.stop?.() === true });
+    if (tally.found !== undefined) queue.close(batch.number + 1);
+    tentative.push(tally);
+    while (tentative[0]!.batch < queue.firstOpen) add(certain, tentative.shift()!);
+    options.progress?.(queue.runsDone);
   }
-  for (const step of other.steps) if (draws.chance(step.kind === 'fault' ? 0.4 : 0.1)) steps.push(step);
-  return {
-    ...parent,
-    seed: draws.chance(0.5) ? parent.seed : other.seed,
-    steps: fitted(steps, parent.settings, parent.runMs),
-  };
+  return [certain, ...tentative];
+}
+
+/** The result of all threads, up to the first violation. */
+export function combined(tallies: readonly Tally[]): Exploration {
+  const sum = emptyTally(0);
+  for (const tally of tallies.toSorted((a, b) => a.batch - b.batch)) if (sum.found === undefined) add(sum, tally);
+  const { batch: _batch, coverage, ...rest } = sum;
+  const levels = { core: summaryOf(coverage.core), members: summaryOf(coverage.members) };
+  return { ...rest, runs: sum.found?.run ?? levels.members.runs, levels };
+}
+
+async function runBatch({ number, level, first, last }: Batch, options: ExploreOptions): Promise<Tally> {
+  const { seed, universe = {}, stop, mutant, withPlugIns = withoutPlugIns } = options;
+  const tally = emptyTally(number);
+  const fixed = coreSettingsOf(universe);
+  for (let run = first; run <= last && tally.found === undefined && !stop?.(); run++) {
+    const draws = new Stream(`${seed}/${level}/${run}`);
+    const schedule = level === 'core' ? drawCluster(draws, fixed) : drawSchedule(draws, universe);
+    const { violation, known, needsClock, coverage, events } = await withPlugIns((plugIns) =>
+      isCore(schedule) ? runRandomWalk(schedule, { mutant, plugIns }) : runSchedule(schedule, { mutant, plugIns }),
+    );
+    if (needsClock) tally.abandonedRuns++;
+    else addRun(tally.coverage[level], coverage, events);
+    if (known !== undefined) {
+      tally.known ??= { level, run, schedule, violation: known };
+      tally.knownRuns++;
+    }
+    if (violation !== undefined) tally.found = { level, run, schedule: await withSteps(schedule, options), violation };
+  }
+  return tally;
+}
+
+/** Repeats a random walk to record its steps. */
+async function withSteps(
+  schedule: AnySchedule,
+  { mutant, withPlugIns = withoutPlugIns }: ExploreOptions,
+): Promise<AnySchedule> {
+  if (!isCore(schedule)) return schedule;
+  const steps: CoreStep[] = [];
+  await withPlugIns((plugIns) => runRandomWalk(schedule, { mutant, plugIns, onStep: (step) => steps.push(step) }));
+  return { ...schedule, steps };
+}
+
+/** Delays and timeouts mean nothing to the core, which tries every timing. */
+function coreSettingsOf({ settings = {} }: Universe): Partial<CoreSettings> {
+  const shared = ['voters', 'spares', 'names', 'variant', 'preVote', 'checkQuorum', 'maxInflight', 'maxMessageBytes'];
+  return Object.fromEntries(Object.entries(settings).filter(([name]) => shared.includes(name)));
+}
+
+function emptyTally(batch: number): Tally {
+  const coverage = { core: noCoverage(), members: noCoverage() };
+  return { batch, coverage, found: undefined, known: undefined, knownRuns: 0, abandonedRuns: 0 };
+}
+
+function add(sum: Tally, { coverage, found, known, knownRuns, abandonedRuns }: Tally): void {
+  for (const level of LEVELS) addCoverage(sum.coverage[level], coverage[level]);
+  sum.found = found;
+  if (known !== undefined && (sum.known === undefined || known.run < sum.known.run)) sum.known = known;
+  sum.knownRuns += knownRuns;
+  sum.abandonedRuns += abandonedRuns;
 }

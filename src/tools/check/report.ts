@@ -1,8 +1,9 @@
-import type { Properties } from '../../checking/properties.js';
 import type { ReportOfCommand } from '../../explain/report/document.js';
 import { RunList } from '../../explain/report/run-list.js';
 import { violationArticle } from '../../explain/report/violation-article.js';
-import type { Counterexample, CoverageSummary } from './index.js';
+import { capital } from '../../words/list.js';
+import { coverageTable, type Pass, searchedText } from './check-text.js';
+import type { Counterexample } from './index.js';
 
 /** A counterexample to read about and to play. */
 export function violationReport(counterexample: Counterexample): ReportOfCommand {
@@ -18,22 +19,22 @@ export function violationReport(counterexample: Counterexample): ReportOfCommand
 }
 
 /** What a check without a violation has looked at. */
-export function noViolationReport(
-  { runs, states, reached, faults }: CoverageSummary,
-  properties: Properties,
-  subject: string,
-): ReportOfCommand {
-  const answer = runs === 0 ? 'Nothing was checked.' : 'No property was violated.';
-  const rows = [...reached, ...faults].map((each) => ({ cells: [each.name, String(each.runs)] }));
+export function noViolationReport({ explored, properties, notes }: Pass, subject: string): ReportOfCommand {
+  const searched = searchedText(explored);
+  const answer = searched === '' ? 'Nothing was checked.' : 'No property was violated.';
+  const { head, rows } = coverageTable(explored);
   return {
     title: answer,
     articles: [
       {
-        question: [`${runs} random schedules of requests and faults looked for a bug in ${subject}.`],
+        question: [`Random schedules of requests and faults looked for a bug in ${subject}.`],
         answer,
-        reason: `They reached ${states} distinct states of the cluster.`,
-        table: { head: ['event or fault', 'runs affected'], rows },
-        notes: Object.entries(properties).map(([about, names]) => `Checked, ${about}: ${names.join(', ')}.`),
+        reason: searched === '' ? '' : `The search took ${searched}.`,
+        table: { head, rows: rows.map((cells) => ({ cells })) },
+        notes: [
+          ...notes.map((note) => `${capital(note)}.`),
+          ...Object.entries(properties).map(([about, names]) => `Checked, ${about}: ${names.join(', ')}.`),
+        ],
       },
     ],
     content: new RunList(),

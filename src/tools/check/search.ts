@@ -1,20 +1,24 @@
-import type { Pulse } from '../../run/plug-ins/index.js';
 import {
   type Counterexample,
+  type CounterexampleOrigin,
   newCounterexample,
   type ReplayedRun,
   replaySchedule,
 } from '../../run/schedules/counterexample.js';
-import type { Universe } from './arbitraries.js';
-import { type Exploration, type ExploreOptions, explore } from './explore.js';
+import type { Budget } from './batches.js';
+import type { Exploration, ExploreOptions, Finding } from './explore.js';
+import type { Universe } from './random-schedule.js';
 import { shrinkSchedule } from './shrink.js';
-import { withPlugInFiles } from './with-plug-ins.js';
+import { withoutPlugIns } from './with-plug-ins.js';
 
-/** A search as plain data, which can be passed to a worker. */
+/** A search as plain data, which can be passed to threads. */
 export interface SearchOrder {
-  readonly runs: number;
+  readonly budget: Budget;
+  /** How long to search at most, in real time. */
+  readonly timeMs?: number | undefined;
   readonly seed: string;
   readonly universe: Universe;
+  readonly mutant?: string | undefined;
   /** The files of the invariants, the balancers and the variant to use. */
   readonly plugIns: readonly string[];
   readonly variant?: Counterexample['variant'] | undefined;
@@ -22,27 +26,20 @@ export interface SearchOrder {
   readonly version: string;
 }
 
-export type SearchResult = Omit<Exploration, 'found'> & {
-  /** The smallest schedule that violates the property, and its run. */
-  readonly found: { readonly counterexample: Counterexample; readonly replayed: ReplayedRun } | undefined;
-};
+/** The smallest schedule that violates a property, and its run. */
+export interface Shrunk {
+  readonly counterexample: Counterexample;
+  readonly replayed: ReplayedRun;
+}
 
-/** Looks for a schedule that violates a property, and shrinks it. */
-export async function search(
-  { runs, seed, universe, plugIns: files, variant, version }: SearchOrder,
-  { pulse, ...control }: Pick<ExploreOptions, 'stop' | 'progress'> & { readonly pulse?: Pulse | undefined } = {},
-): Promise<SearchResult> {
-  const withPlugIns = withPlugInFiles(files, pulse);
-  const { found, ...rest } = await explore({ runs, seed, universe, withPlugIns, ...control });
-  if (found === undefined) return { ...rest, found: undefined };
-  const schedule = await shrinkSchedule(found.schedule, {
-    property: found.violation.property,
-    withPlugIns,
-    chosen: universe.settings,
-    stop: control.stop,
-  });
-  const replayed = await withPlugIns((plugIns) => replaySchedule(schedule, { plugIns }));
-  const violation = replayed.violation ?? found.violation;
-  const counterexample = newCounterexample(schedule, violation, { version, plugIns: files, variant });
-  return { ...rest, found: { counterexample, replayed } };
+export type SearchResult = Exploration & { readonly shrunk: Shrunk | undefined };
+
+export async function counterexampleOf(
+  found: Finding,
+  options: Omit<ExploreOptions, 'seed'> & CounterexampleOrigin,
+): Promise<Shrunk> {
+  const { mutant, withPlugIns = withoutPlugIns } = options;
+  const schedule = await shrinkSchedule(found, options);
+  const replayed = await withPlugIns((plugIns) => replaySchedule(schedule, { mutant, plugIns }));
+  return { counterexample: newCounterexample(schedule, replayed.violation ?? found.violation, options), replayed };
 }

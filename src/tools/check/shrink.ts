@@ -1,112 +1,111 @@
-import { type CheckRunOptions, runSchedule } from '../../run/schedules/run-schedule.js';
-import type { CheckSettings, Schedule } from '../../run/schedules/schedule.js';
-import { fitted } from './arbitraries.js';
-import { type WithPlugIns, withoutPlugIns } from './with-plug-ins.js';
+import type { CoreSchedule, CoreSettings, CoreStep } from '../../run/schedules/core/schedule.js';
+import { type AnySchedule, isCore, runAtItsLevel } from '../../run/schedules/levels.js';
+import { type CheckSettings, PLAIN_SETTINGS, type Schedule } from '../../run/schedules/schedule.js';
+import type { ExploreOptions, Finding } from './explore.js';
+import { fitted } from './random-schedule.js';
+import { withoutPlugIns } from './with-plug-ins.js';
 
-interface ShrinkOptions extends Pick<CheckRunOptions, 'mutant'> {
-  readonly withPlugIns?: WithPlugIns | undefined;
-  /** The property that the schedule violates. A smaller schedule must violate the same one. */
-  readonly property: string;
-  /** The settings that the user has chosen. The size of the cluster, PreVote and CheckQuorum stay as they are there. */
-  readonly chosen?: Partial<CheckSettings> | undefined;
-  /** Checked before each attempt. If true, the smallest schedule so far is returned. */
-  readonly stop?: (() => boolean) | undefined;
-}
+/** How many events, or steps of the core, all attempts together may take: a few seconds. */
+const MAX_EVENTS = 1_500_000;
+/** Building a cluster takes as long as this many. */
+const EVENTS_PER_ATTEMPT = 200;
 
-const MAX_ATTEMPTS = 300;
-
-/** The settings of the simplest cluster. */
-const PLAIN: Partial<CheckSettings> = {
-  spares: 0,
-  clients: 1,
-  delayMs: 0,
-  jitterMs: 0,
-  fsyncMs: 1,
-  snapshotCount: 10_000,
-  maxInflight: 512,
-  maxMessageBytes: 1_048_576,
-  balancer: 'round-robin',
-  preVote: false,
-  checkQuorum: true,
-};
+/** Makes the candidate the current schedule if it violates the property too. */
+type Attempt = (candidate: AnySchedule) => Promise<boolean>;
 
 /**
- * A schedule that violates the same property with fewer steps, on a simpler cluster.
+ * A schedule that violates the same property with fewer steps, on a simpler cluster. Settings that the user has fixed stay.
  *
- * It leaves out ever smaller groups of steps (delta debugging, Zeller & Hildebrandt 2002). Then it tries simpler settings, a
- * smaller cluster, a shorter run and round times, until none of this changes anything. The result is deterministic.
+ * It leaves out ever smaller groups of steps (delta debugging, Zeller & Hildebrandt 2002), and tries simpler settings, until neither
+ * changes anything. The result is deterministic.
  */
-export async function shrinkSchedule(schedule: Schedule, options: ShrinkOptions): Promise<Schedule> {
-  const { mutant, chosen = {}, withPlugIns = withoutPlugIns } = options;
-  const kept = (['voters', 'preVote', 'checkQuorum'] as const).filter((name) => name in chosen);
-  let left = MAX_ATTEMPTS;
-  const fails = async (candidate: Schedule): Promise<boolean> => {
-    if (left <= 0 || options.stop?.()) return false;
-    if (kept.some((name) => candidate.settings[name] !== chosen[name])) return false;
-    left--;
-    const { violation } = await withPlugIns((plugIns) => runSchedule(candidate, { mutant, plugIns }));
-    return violation?.property === options.property;
+export async function shrinkSchedule(
+  { schedule, violation: { property } }: Finding,
+  options: Omit<ExploreOptions, 'seed'>,
+): Promise<AnySchedule> {
+  const { mutant, universe, stop, withPlugIns = withoutPlugIns } = options;
+  const kept = (['voters', 'preVote', 'checkQuorum'] as const).filter((name) => name in (universe?.settings ?? {}));
+  let current = schedule;
+  let left = MAX_EVENTS;
+  const attempt: Attempt = async (candidate) => {
+    if (left <= 0 || stop?.() || kept.some((name) => candidate.settings[name] !== schedule.settings[name]))
+      return false;
+    const steps: CoreStep[] = [];
+    const run = await withPlugIns((plugIns) =>
+      runAtItsLevel(candidate, { mutant, plugIns, onStep: (step) => steps.push(step) }),
+    );
+    left -= run.events + EVENTS_PER_ATTEMPT;
+    if (run.violation?.property !== property) return false;
+    // The core skips the steps that depended on a removed one.
+    current = isCore(candidate) ? { ...candidate, steps } : candidate;
+    return true;
   };
-  let current = schedule;
-  for (;;) {
-    const before = JSON.stringify(current);
-    for (const smaller of [fewerSteps, plainer, rounder]) current = await smaller(current, fails);
-    if (JSON.stringify(current) === before || left <= 0) return current;
+  if (isCore(schedule)) {
+    // Otherwise the healing could stand in for steps, and hide them from the reader.
+    const { healsWithout: _healsWithout, ...unhealed } = schedule;
+    await attempt(unhealed);
   }
-}
-
-type Fails = (candidate: Schedule) => Promise<boolean>;
-
-async function fewerSteps(schedule: Schedule, fails: Fails): Promise<Schedule> {
-  let current = schedule;
-  let size = Math.ceil(current.steps.length / 2);
-  while (size >= 1 && current.steps.length > 0) {
-    let removed = false;
-    for (let from = 0; from < current.steps.length; ) {
-      const steps = [...current.steps.slice(0, from), ...current.steps.slice(from + size)];
-      const candidate = { ...current, steps };
-      if (await fails(candidate)) {
-        current = candidate;
-        removed = true;
-      } else {
-        from += size;
-      }
-    }
-    if (!removed || size > 1) size = size === 1 ? 0 : Math.ceil(size / 2);
+  for (let before = ''; JSON.stringify(current) !== before; ) {
+    before = JSON.stringify(current);
+    await removeSteps(() => current, attempt);
+    const candidates = isCore(current)
+      ? simplerCores(() => current as CoreSchedule)
+      : simplerMembers(() => current as Schedule);
+    for (const candidate of candidates)
+      if (JSON.stringify(candidate) !== JSON.stringify(current)) await attempt(candidate);
   }
   return current;
 }
 
-async function plainer(schedule: Schedule, fails: Fails): Promise<Schedule> {
-  let current = schedule;
-  const attempt = async (settings: CheckSettings, runMs = current.runMs): Promise<void> => {
-    const candidate = { ...current, settings, runMs, steps: fitted(current.steps, settings, runMs) };
-    if (JSON.stringify(candidate) !== JSON.stringify(current) && (await fails(candidate))) current = candidate;
-  };
-  for (const [name, value] of Object.entries(PLAIN)) await attempt({ ...current.settings, [name]: value });
-  for (const voters of [3, 4, 5]) {
-    if (voters < current.settings.voters) await attempt({ ...current.settings, voters });
-  }
-  const last = current.steps.reduce((latest, { atMs }) => Math.max(latest, atMs), 0);
-  for (const runMs of [500, 1000, 1500, 3000]) {
-    if (runMs > last && runMs < current.runMs) await attempt(current.settings, runMs);
-  }
-  return current;
-}
-
-async function rounder(schedule: Schedule, fails: Fails): Promise<Schedule> {
-  let current = schedule;
-  for (const i of schedule.steps.keys()) {
-    const step = current.steps[i]!;
-    for (const to of [100, 10]) {
-      const atMs = Math.round(step.atMs / to) * to;
-      if (atMs === step.atMs) continue;
-      const steps = current.steps.map((each, j) => (j === i ? { ...step, atMs } : each));
-      const candidate = { ...current, steps };
-      if (!(await fails(candidate))) continue;
-      current = candidate;
-      break;
+async function removeSteps(current: () => AnySchedule, attempt: Attempt): Promise<void> {
+  for (let size = current().steps.length; size >= 1; size >>= 1) {
+    // Late steps first, since fewer others depend on them.
+    for (let end = current().steps.length; end > 0; end = Math.min(end - size, current().steps.length)) {
+      const from = Math.max(0, end - size);
+      await attempt({ ...current(), steps: current().steps.toSpliced(from, end - from) } as AnySchedule);
     }
   }
-  return current;
+}
+
+function* simplerCores(current: () => CoreSchedule): Generator<CoreSchedule> {
+  const withSettings = (settings: Partial<CoreSettings>): CoreSchedule => ({
+    ...current(),
+    settings: { ...current().settings, ...settings },
+  });
+  if (current().healsWithout !== undefined) yield { ...current(), healsWithout: 0 };
+  yield withSettings({ spares: 0, learners: 0 });
+  for (const name of ['asyncWrites', 'preVote', 'checkQuorum']) yield withSettings({ [name]: false });
+  for (const name of ['maxInflight', 'maxMessageBytes'] as const) yield withSettings({ [name]: PLAIN_SETTINGS[name] });
+  for (const voters of [3, 4]) if (voters < current().settings.voters) yield withSettings({ voters });
+  // A whole election or round of replication may be needless, though no part of it is.
+  for (let size = 2; size <= 12 && current().steps.length < 80; size++) {
+    for (let from = 0; from + size < current().steps.length; from++)
+      yield { ...current(), steps: current().steps.toSpliced(from, size) };
+  }
+  // One timeout may replace many ticks.
+  for (let i = 0; i < current().steps.length; i++) {
+    const { steps } = current();
+    if (steps[i]!.action === 'tick') yield { ...current(), steps: steps.with(i, { ...steps[i]!, action: 'campaign' }) };
+  }
+}
+
+function* simplerMembers(current: () => Schedule): Generator<Schedule> {
+  const changed = (changes: Partial<CheckSettings>, runMs = current().runMs): Schedule => {
+    const settings = { ...current().settings, ...changes };
+    return { ...current(), settings, runMs, steps: fitted(current().steps, settings, runMs) };
+  };
+  const { voters: _voters, tickMs: _tickMs, electionTicks: _electionTicks, ...plain } = PLAIN_SETTINGS;
+  for (const [name, value] of Object.entries(plain)) yield changed({ [name]: value });
+  for (const voters of [3, 4, 5]) if (voters < current().settings.voters) yield changed({ voters });
+  const lastMs = Math.max(0, ...current().steps.map(({ atMs }) => atMs));
+  for (const runMs of [500, 1000, 1500, 3000]) if (runMs > lastMs && runMs < current().runMs) yield changed({}, runMs);
+  for (const i of current().steps.keys()) {
+    for (const unitMs of [100, 10]) {
+      const { steps } = current();
+      yield {
+        ...current(),
+        steps: steps.with(i, { ...steps[i]!, atMs: Math.round(steps[i]!.atMs / unitMs) * unitMs }),
+      };
+    }
+  }
 }

@@ -8,6 +8,7 @@ const MAX_EVENTS = 400;
 const ROW = 18;
 const TOP = 74;
 const LEFT = 90;
+const MIN_COLUMN = 120;
 const FONT_SIZE = 11;
 /** Longer arrows are paler, since they cross many others. */
 const LONG_ARROW_ROWS = 25;
@@ -23,7 +24,7 @@ const LOOKS = { runs: 'follower', leads: 'leader', down: 'down' } as const satis
 
 const LEGEND = [
   'Time runs down, one row per event. A thick line: the member leads. A dotted line: it is down.',
-  'Arrows: Raft messages in the colour of their sender, without heartbeats. A red cross: the message was lost. A dashed stub: it did not arrive before the end.',
+  'Arrows: messages and responses in the colour of their sender. A red cross: the message was lost. A dashed stub: it did not arrive before the end.',
 ];
 
 /**
@@ -35,18 +36,20 @@ export function spaceTimeSvg({ trace, members, violation }: ReplayedRun): string
   const shown = trace.slice(-MAX_EVENTS);
   const firstNumber = trace.length - shown.length;
   const received = receivedOf(shown);
-  const longest = Math.max(...shown.map(({ text }) => textWidth(text, { size: FONT_SIZE })));
-  const column = Math.ceil(longest) + 24;
-  const x = (member: string): number => LEFT + Math.max(0, members.indexOf(member)) * column;
+  const lefts = [LEFT];
+  for (const [i, name] of members.entries()) {
+    const own = shown.filter(({ member, kind }) => kind !== 'receive' && (member || members[0]) === name);
+    lefts.push(
+      lefts[i]! + Math.ceil(Math.max(MIN_COLUMN, ...own.map(({ text }) => textWidth(text, { size: FONT_SIZE }) + 24))),
+    );
+  }
+  const x = (member: string): number => lefts[Math.max(0, members.indexOf(member))]!;
   const y = (number: number): number => TOP + (number - firstNumber) * ROW;
   const colorOf = (member: string): string => colorOfMember(Math.max(0, members.indexOf(member))).light;
   const bottom = y(trace.length);
   const height = bottom + (violation === undefined ? 20 : 60);
   const verdict = violation === undefined ? [] : [`violated: ${violation.property}`, violation.text];
-  const width = Math.max(
-    LEFT + members.length * column,
-    ...[...LEGEND, ...verdict].map((text) => 20 + textWidth(text, { size: 13 })),
-  );
+  const width = Math.max(lefts.at(-1)!, ...[...LEGEND, ...verdict].map((text) => 20 + textWidth(text, { size: 13 })));
   // Later elements cover earlier ones.
   const arrows: string[] = [];
   const dots: string[] = [];

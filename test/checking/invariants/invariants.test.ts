@@ -131,6 +131,15 @@ const wrong: readonly [property: string, steps: readonly Step[], text: string][]
     [['m1', leads(3)]],
     'm1 leads term 3 without index 4 of term 2, which is committed: its log ends at 3',
   ],
+  [
+    'Election Quorum',
+    [
+      ['m2', vote(3, 'm2')],
+      ['m3', vote(3, 'm2')],
+      ['m2', leads(3)],
+    ],
+    'm2 leads term 3 with the durable votes of m2 m3; its voters are m1 m2 m3 m4',
+  ],
   ['Monotone Commit', [['m2', commit(3, 2)]], 'm2 goes from commit index 4 back to 3'],
   [
     'Monotone Commit',

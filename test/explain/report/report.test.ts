@@ -92,7 +92,7 @@ describe('--report', () => {
     const file = join(folder, 'bug.html');
     await invoke('check', '--mutant', 'duplicate-votes-counted', '--out', folder, '--report', file);
     const { content, article } = read(file);
-    expect(article).toContain('Election Safety is violated');
+    expect(article).toContain('Election Quorum is violated');
     const again = join(folder, 'again.html');
     await invoke('replay', join(folder, 'duplicate-votes-counted.json'), '--report', again);
     expect(read(again).content).toEqual(content);

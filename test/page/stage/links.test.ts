@@ -5,7 +5,7 @@ import { replay } from '../../../src/page/simulate.js';
 import { linksOf } from '../../../src/page/stage/links.js';
 import { Scenes } from '../../../src/page/stage/scene.js';
 import { Ways } from '../../../src/page/stage/ways.js';
-import type { FaultStep } from '../../../src/run/schedules/schedule.js';
+import type { FaultStep, Schedule } from '../../../src/run/schedules/schedule.js';
 import { recorded } from '../recorded.js';
 
 /** The links that are not up so long after the start: `m1-m3 cut`. */
@@ -61,7 +61,7 @@ describe('in a run of check, a partition', () => {
       options: {},
       ...how,
     };
-    const schedule = { schedule: { ...forgottenVote.schedule.schedule, runMs: 1000, steps: [step] } };
+    const schedule = { schedule: { ...(forgottenVote.schedule.schedule as Schedule), runMs: 1000, steps: [step] } };
     const answer = replay({ counterexample: schedule, version: 'test' });
     if (answer.kind !== 'ran') throw new Error('the schedule does not run');
     const run = { ...answer, recording: answer.recording!, schedule };

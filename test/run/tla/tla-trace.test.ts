@@ -1,4 +1,7 @@
 // @module-tag long
+
+import { readFileSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { Observations } from '../../../src/model/observations.js';
@@ -111,10 +114,14 @@ faults: [{ at: 10ms, action: crash, target: follower, for: 200ms }]
     391_088_743,
   ];
 
+  /** The schedules of those seeds, which do not change with the generator. */
+  const stored = JSON.parse(String(gunzipSync(readFileSync(new URL('found-schedules.json.gz', import.meta.url)))));
+
   it.each([...SEEDS, ...FOUND])('is one that the specification takes, whatever happens (seed %i)', (seed) => {
     let whole = 0;
     let refused = 0;
-    for (const schedule of fc.sample(schedules(fc, { settings: { spares: 0 } }), { seed, numRuns: 12 })) {
+    for (const schedule of stored[seed] ??
+      fc.sample(schedules(fc, { settings: { spares: 0 } }), { seed, numRuns: 12 })) {
       const trace = traced(schedule);
       if (trace === undefined) refused++;
       else if (trace.end === undefined) whole++;

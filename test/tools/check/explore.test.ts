@@ -1,17 +1,10 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest';
 import { mutants } from '../../../src/checking/mutants/index.js';
-import {
-  CHECKED_FAULTS,
-  checkMutant,
-  explore,
-  mutantNamed,
-  newCounterexample,
-  readCounterexample,
-  replaySchedule,
-} from '../../../src/tools/check/index.js';
+import { explore } from '../../../src/tools/check/explore.js';
+import { mutantNamed, readCounterexample, replaySchedule } from '../../../src/tools/check/index.js';
+import { counterexampleOf } from '../../../src/tools/check/search.js';
 import { mermaidText, shivizLog, spaceTimeSvg } from '../../../src/tools/check/space-time.js';
-import { SEEDS } from '../../seeds.js';
 
 /** Found within a few runs, so that the tests stay short; `etcdsim check --mutant all` looks for all of them. */
 const QUICK = [
@@ -20,30 +13,28 @@ const QUICK = [
   'commit-quorum-off-by-one',
   'commit-beyond-the-message',
   'acknowledges-before-the-fsync',
-  'installed-index-without-data',
   'progress-stuck-in-probe',
   'progress-stuck-in-snapshot',
   'removed-leader-still-heartbeats',
+  'vote-not-remembered',
+  'heartbeat-with-the-whole-commit',
+  'second-change-while-one-is-pending',
+  'commits-older-terms',
+  'answers-before-storing',
+  'read-index-before-the-first-commit',
+];
+
+/** Only complete members have these. */
+const OF_MEMBERS = [
+  'installed-index-without-data',
   'watch-loses-events',
   'reads-served-locally',
   'client-pinned-to-a-partitioned-member',
 ];
 
-describe('the core under random schedules', () => {
-  it.each(SEEDS)('violates no property, though there are restarts and elections (seed %i)', async (seed) => {
-    const { found, coverage } = await explore({ runs: 60, seed: String(seed) });
-    expect(found, JSON.stringify(found)).toBeUndefined();
-    const reached = new Map(coverage.reached.map(({ name, runs }) => [name, runs]));
-    for (const name of ['leaders', 'restarts', 'operations'] as const) {
-      expect(reached.get(name), name).toBeGreaterThan(0);
-    }
-    expect(coverage.faults.length).toBeGreaterThan(CHECKED_FAULTS.length / 2);
-  });
-
-  it('gives the same search with the same seed', async () => {
-    const search = () => explore({ runs: 10, seed: 'twice' });
-    expect(JSON.stringify(await search())).toBe(JSON.stringify(await search()));
-  });
+it('the same seed gives the same search', async () => {
+  const search = () => explore({ runs: 10, seed: 'twice' });
+  expect(JSON.stringify(await search())).toBe(JSON.stringify(await search()));
 });
 
 describe('seeded bugs', () => {
@@ -58,12 +49,13 @@ describe('seeded bugs', () => {
     }
   });
 
-  it.each(QUICK)('%s is found, and replays to the same violation', async (name) => {
+  it.each([...QUICK, ...OF_MEMBERS])('%s is found, and replays to the same violation', async (name) => {
     const mutant = mutantNamed(name)!;
-    const { killed, schedule, violation, events } = await checkMutant(mutant, { seed: '1' });
-    expect(killed).toBe(true);
-    expect(events).toBeLessThanOrEqual(30);
-    const file = JSON.stringify(newCounterexample(schedule!, violation!, { version: 'test', mutant }));
+    const { found } = await explore({ seed: '1', mutant, ...(OF_MEMBERS.includes(name) && { coreRuns: 0 }) });
+    const { counterexample } = await counterexampleOf(found!, { version: 'test', mutant });
+    const { violation, steps } = counterexample;
+    expect(steps.length).toBeLessThanOrEqual(30);
+    const file = JSON.stringify(counterexample);
     const read = readCounterexample(file);
     if (typeof read === 'string') throw new Error(read);
     const runs = [replaySchedule(read.schedule, { mutant }), replaySchedule(read.schedule, { mutant })];
@@ -74,8 +66,8 @@ describe('seeded bugs', () => {
 
   it('do not include the equivalent changes, which are never reported', async () => {
     for (const mutant of mutants.filter(({ equivalent }) => equivalent)) {
-      const { killed, violation } = await checkMutant(mutant, { seed: '1', runs: 12 });
-      expect(killed, `${mutant.name}: ${violation?.text}`).toBe(false);
+      const { found } = await explore({ mutant, seed: '1', runs: 12 });
+      expect(found?.violation, mutant.name).toBeUndefined();
     }
   });
 });

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { explore } from '../../../src/tools/check/explore.js';
+import { whyNotCore } from '../../../src/tools/check/left-out.js';
 import { searchSpace } from '../../../src/tools/check/search-space.js';
 import { withPlugInFiles } from '../../../src/tools/check/with-plug-ins.js';
 import { emptyFolder, typed } from '../../cli/invoke.js';
@@ -17,8 +18,15 @@ const quorums = (election: number, commit: number, read: number) => ({
 /** The property that a search finds violated. */
 async function violated(settings: Readonly<Record<string, string>>, runs = 100): Promise<string | undefined> {
   const set = Object.entries(settings).map(([path, value]) => ({ path, value }));
-  const { universe, plugIns } = await searchSpace({ scenario: undefined, set, invariants: [] });
-  const { found } = await explore({ runs, seed: '1', universe, withPlugIns: withPlugInFiles(plugIns, undefined) });
+  const { universe, plugIns, described } = await searchSpace({ scenario: undefined, set, invariants: [] });
+  const coreRuns = whyNotCore(universe, described) === undefined ? 15 * runs : 0;
+  const { found } = await explore({
+    runs,
+    coreRuns,
+    seed: '1',
+    universe,
+    withPlugIns: withPlugInFiles(plugIns, undefined),
+  });
   return found?.violation.property;
 }
 

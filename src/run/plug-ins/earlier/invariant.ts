@@ -1,6 +1,5 @@
 import type { ClusterView } from '../../../checking/invariants/cluster-view.js';
-import type { Invariant, InvariantCheck } from '../../../checking/invariants/invariant.js';
-import type { MemberEvent } from '../../../model/etcd/index.js';
+import type { Invariant, InvariantCheck, InvariantEvent } from '../../../checking/invariants/invariant.js';
 import type { Entry } from '../../../model/raft/types.js';
 
 /** What 123462c4 called its events, by today's names. Events without a name here were called the same, or did not exist. */
@@ -13,15 +12,19 @@ const EARLIER_NAMES = {
   configured: 'config-applied',
   hashed: 'kv-hash',
   'snapshot-stored': 'snapshot-installed',
-} as const satisfies Readonly<Partial<Record<MemberEvent['kind'], string>>>;
+} as const satisfies Readonly<Partial<Record<InvariantEvent['kind'], string>>>;
 
 /** Events that did not exist. */
-const NEW: readonly MemberEvent['kind'][] = [
+const NEW: readonly InvariantEvent['kind'][] = [
   'campaigned',
   'leader-changed',
   'database-full',
   'out-of-memory',
   'snapshot-applied',
+  'message-sent',
+  'message-received',
+  'message-dropped',
+  'leases-expired-in-pause',
 ];
 
 /**
@@ -51,13 +54,13 @@ export function withCurrentEvents(invariant: Invariant, code: string): Invariant
   };
 }
 
-function heard(check: InvariantCheck, moment: keyof InvariantCheck, event: MemberEvent, view: ClusterView) {
+function heard(check: InvariantCheck, moment: keyof InvariantCheck, event: InvariantEvent, view: ClusterView) {
   const earlier = earlierEvent(event, view);
-  return earlier && check[moment]?.(earlier as MemberEvent);
+  return earlier && check[moment]?.(earlier as InvariantEvent);
 }
 
 /** @returns undefined if there was no such event */
-function earlierEvent(event: MemberEvent, view: ClusterView): object | undefined {
+function earlierEvent(event: InvariantEvent, view: ClusterView): object | undefined {
   const mark = (entry: Entry) => ({ index: entry.index, term: entry.term, digest: view.digestOf(entry) });
   if (NEW.includes(event.kind) || (event.kind === 'started' && !event.isRestart)) return undefined;
   const kind = (EARLIER_NAMES as Readonly<Record<string, string>>)[event.kind] ?? event.kind;
@@ -81,7 +84,7 @@ class EarlierMembers {
     this.view = Object.create(view, { member: { value: member } });
   }
 
-  takeIn(event: MemberEvent): void {
+  takeIn(event: InvariantEvent): void {
     const state = this.stateOf(event.member);
     if (event.kind === 'crashed') state.isUp = false;
     if (event.kind === 'started') state.isUp = true;

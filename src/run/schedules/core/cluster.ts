@@ -1,0 +1,268 @@
+import { type SafetyMonitor, ViolationError } from '../../../checking/index.js';
+import { Streams } from '../../../engine/index.js';
+import type { MemberEvent, MemberOverrides, MessageEvent } from '../../../model/etcd/index.js';
+import { etcdRules } from '../../../model/raft/rules.js';
+import type { ConfChangeV2, Entry, MemberId, Message, ReadState } from '../../../model/raft/types.js';
+import { CoverageMeter } from '../coverage.js';
+import { memberNames } from '../schedule.js';
+import { CoreNode, type NodeEnv } from './node.js';
+import type { CoreAction, CoreSchedule, CoreSettings, CoreStep, MembershipChange } from './schedule.js';
+
+/** More than any run without a livelock needs. */
+const MAX_READIES = 100_000;
+/** All members tick together while the cluster heals, so their timeouts have to differ by several ticks. */
+const TIMEOUT_SPREAD = 12;
+const PROPOSAL_BYTES = 8;
+
+/** A message that was sent. */
+export interface Envelope {
+  /** Counts messages from 1 on. */
+  readonly id: number;
+  /** A forwarded message still names its first sender. */
+  readonly sender: CoreNode;
+  readonly message: Message;
+  readonly sentMs: number;
+  isReceived: boolean;
+}
+
+/** The context of a ReadIndex. */
+interface Read {
+  /** The highest index that any member had applied when the read began. */
+  readonly atLeast: number;
+  readonly beganMs: number;
+}
+
+export interface CoreClusterParts {
+  readonly monitor: SafetyMonitor;
+  readonly overrides: MemberOverrides | undefined;
+  readonly onEvent: ((event: MemberEvent) => void) | undefined;
+  readonly onMessage: ((event: MessageEvent) => void) | undefined;
+  /** Hears of each step before it is taken. */
+  readonly onStep: ((step: CoreStep) => void) | undefined;
+}
+
+/** Raft cores without a network or a clock. The caller decides which message arrives next, and who times out. */
+export class CoreCluster implements NodeEnv {
+  readonly settings: CoreSettings;
+  readonly names: readonly string[];
+  readonly overrides: MemberOverrides | undefined;
+  readonly streams: Streams;
+  readonly nodes: readonly CoreNode[];
+  /** All messages so far. */
+  readonly sent: Envelope[] = [];
+  readonly coverage = new CoverageMeter();
+  /** The number of steps so far. */
+  nowMs = 0;
+  highestApplied = 0;
+  /** When the latest write that is applied was proposed, and when the latest confirmed read began. */
+  lastWriteMs = 0;
+  lastReadMs = 0;
+  isHealing = false;
+  needsClock = false;
+  private readonly parts: CoreClusterParts;
+  private readies = 0;
+
+  constructor({ settings, seed }: Pick<CoreSchedule, 'settings' | 'seed'>, parts: CoreClusterParts) {
+    this.settings = settings;
+    this.parts = parts;
+    this.overrides = parts.overrides;
+    this.names = memberNames(settings);
+    this.streams = new Streams(`check/${seed}`);
+    const ids = this.names.map((_, i) => (i + 1) as MemberId);
+    const voters = ids.slice(0, settings.voters);
+    const learners = ids.slice(settings.voters, settings.voters + settings.learners);
+    const confState = { voters, learners, votersOutgoing: [], learnersNext: [], autoLeave: false };
+    const initial = { index: 1, term: 1, confState, data: undefined, dataBytes: 0 };
+    this.nodes = ids.map((id) => new CoreNode(id, initial, this));
+  }
+
+  get nowUs(): number {
+    return this.nowMs * 1000;
+  }
+
+  deliver(envelope: Envelope): void {
+    const { id, sender, message } = envelope;
+    const node = this.nodes[message.to - 1];
+    if (node === undefined) throw this.violation('No Panic', sender, `${sender.name} sends ${message.type} to nobody`);
+    this.nowMs++;
+    const atUs = this.nowUs;
+    this.parts.onStep?.(this.stepOf(envelope));
+    this.parts.onMessage?.({
+      kind: 'message-received',
+      atUs,
+      member: node.name,
+      id,
+      message,
+      from: sender.name,
+      arrivedUs: atUs,
+    });
+    envelope.isReceived = true;
+    if (message.type !== 'MsgReadIndex' || takesReads(node)) node.decisions.step(node.raw, message);
+    node.settle();
+    if (message.type !== 'MsgSnap') return;
+    sender.raw.reportSnapshot(node.id, 'finish');
+    sender.settle();
+  }
+
+  change(node: CoreNode, change: MembershipChange): void {
+    this.nowMs++;
+    this.parts.onStep?.({ atMs: this.nowMs, action: 'change', member: node.id, change });
+    node.raw.proposeConfChange(confChangeOf(change));
+    node.settle();
+  }
+
+  /** Takes any other step. */
+  act(action: CoreAction, node: CoreNode, peer?: CoreNode): void {
+    this.nowMs++;
+    this.parts.onStep?.({ atMs: this.nowMs, action, member: node.id, ...(peer && { peer: peer.id }) });
+    const { raw, decisions } = node;
+    switch (action) {
+      case 'tick':
+        raw.tick();
+        decisions.ticked(raw);
+        break;
+      case 'campaign':
+        if (raw.state !== 'StateLeader' && raw.raft.rules.mayCampaign(raw.raft, false)) raw.campaign();
+        break;
+      case 'forget-leader':
+        raw.forgetLeader();
+        break;
+      case 'propose':
+        raw.propose(this.nowMs, PROPOSAL_BYTES);
+        break;
+      case 'read':
+        if (takesReads(node)) raw.readIndex({ atLeast: this.highestApplied, beganMs: this.nowMs } satisfies Read);
+        break;
+      case 'transfer':
+        raw.transferLeader((peer ?? node).id);
+        break;
+      case 'unreachable':
+        if (peer === undefined || peer === node) break;
+        raw.reportUnreachable(peer.id);
+        if (decisions.reportsLostSnapshots()) raw.reportSnapshot(peer.id, 'failure');
+        break;
+      case 'compact':
+        node.compact();
+        break;
+      case 'stall-disk':
+        node.isDiskStalled = true;
+        break;
+      case 'write':
+        node.writeNext();
+        break;
+      case 'stall-apply':
+        node.isApplyStalled = true;
+        break;
+      case 'apply':
+        node.applyNext();
+        break;
+      case 'resume':
+        node.isDiskStalled = false;
+        node.isApplyStalled = false;
+        break;
+      case 'crash':
+      case 'power-loss':
+        node.restart({ losesPower: action === 'power-loss' });
+        break;
+    }
+    node.settle();
+  }
+
+  violation(property: string, node: CoreNode | undefined, text: string): ViolationError {
+    return new ViolationError({ property, atUs: this.nowUs, member: node?.name ?? '', text });
+  }
+
+  // What follows is called by the nodes.
+
+  publish(event: MemberEvent): void {
+    this.parts.onEvent?.(event);
+    this.parts.monitor.observe(event);
+    if (this.nowMs > 0) this.coverage.heard(event, this.nodes);
+  }
+
+  /** Until the cluster heals, steps decide who times out. A draw would only make the removal of a step change all later ones. */
+  electionTimeout(id: MemberId): number {
+    const { electionTicks } = this.settings;
+    return (
+      electionTicks + (this.isHealing ? this.streams.stream('timeouts').below(TIMEOUT_SPREAD) : id % electionTicks)
+    );
+  }
+
+  send(sender: CoreNode, message: Message): void {
+    const id = this.sent.length + 1;
+    this.sent.push({ id, sender, message, sentMs: this.nowMs, isReceived: false });
+    this.parts.onMessage?.({
+      kind: 'message-sent',
+      atUs: this.nowUs,
+      member: sender.name,
+      id,
+      message,
+      to: this.names[message.to - 1]!,
+    });
+  }
+
+  applied({ name: member }: CoreNode, entry: Entry): void {
+    const { index, term, data } = entry;
+    const atUs = this.nowUs;
+    this.publish({ kind: 'applied', atUs, member, entry });
+    if (index <= this.highestApplied) return;
+    // From now on a client may have seen the entry.
+    this.highestApplied = index;
+    this.publish({ kind: 'acknowledged', atUs, member, index, term });
+    if (typeof data !== 'number') return;
+    this.lastWriteMs = Math.max(this.lastWriteMs, data);
+    this.coverage.counts.operations++;
+  }
+
+  readConfirmed(node: CoreNode, { index, context }: ReadState): void {
+    const { atLeast, beganMs } = context as Read;
+    this.lastReadMs = Math.max(this.lastReadMs, beganMs);
+    this.coverage.counts.reads++;
+    this.coverage.counts.operations++;
+    if (index >= atLeast) return;
+    const text = `${node.name} may serve its read of ${beganMs} ms at index ${index}, but index ${atLeast} was applied before it began`;
+    throw this.violation('Linearizability', node, text);
+  }
+
+  worked(): void {
+    if (++this.readies > MAX_READIES)
+      throw this.violation('No Livelock', undefined, `more than ${MAX_READIES} Readies in one run`);
+  }
+
+  timeRead(): void {
+    this.needsClock = true;
+  }
+
+  private stepOf({ id, sender, message: { type, to }, sentMs }: Envelope): CoreStep {
+    let nth = 0;
+    for (let i = id - 2; i >= 0 && this.sent[i]!.sentMs === sentMs; i--) {
+      const other = this.sent[i]!;
+      if (other.sender === sender && other.message.to === to && other.message.type === type) nth++;
+    }
+    return { atMs: this.nowMs, action: 'receive', member: to, peer: sender.id, message: { type, sentMs, nth } };
+  }
+}
+
+/**
+ * Raft lets a single voter answer before it has committed in its term, although a restart may have lost its commit index. So the
+ * application has to hold such reads back, as `ReadIndexLoop` does.
+ */
+function takesReads({ raw: { raft } }: CoreNode): boolean {
+  return raft.state !== 'StateLeader' || !raft.tracker.isSingleton || etcdRules.mayAnswerReads(raft);
+}
+
+const TRANSITIONS = {
+  auto: 'ConfChangeTransitionAuto',
+  joint: 'ConfChangeTransitionJointImplicit',
+  explicit: 'ConfChangeTransitionJointExplicit',
+} as const;
+const CHANGE_TYPES = {
+  voter: 'ConfChangeAddNode',
+  learner: 'ConfChangeAddLearnerNode',
+  removed: 'ConfChangeRemoveNode',
+} as const;
+
+function confChangeOf({ transition, members }: MembershipChange): ConfChangeV2 {
+  const changes = members.map(({ member, becomes }) => ({ type: CHANGE_TYPES[becomes], nodeId: member as MemberId }));
+  return { transition: TRANSITIONS[changes.length === 0 ? 'auto' : transition], changes };
+}

@@ -1,0 +1,91 @@
+import { judgeLiveness, ViolationError } from '../../../checking/index.js';
+import { type Elector, someoneCanWin } from '../electable.js';
+import type { CoreCluster } from './cluster.js';
+import type { CoreNode } from './node.js';
+
+/** In the worst cluster about one election in seven succeeds, so that all of so many fail less than once in a billion runs. */
+const MAX_ELECTIONS = 140;
+/** How many ticks after the shortest election timeout the first member campaigns, roughly. */
+const MEAN_JITTER = 3;
+
+/**
+ * Lets all members tick together and delivers every new message, until all have caught up and a write and a read have succeeded.
+ *
+ * @param down the member that takes no part
+ * @throws ViolationError if that does not happen, although it could
+ */
+export function heal(cluster: CoreCluster, down: CoreNode | undefined): void {
+  const { sent, settings, nowMs: healedMs } = cluster;
+  const running = cluster.nodes.filter((node) => node !== down);
+  let next = sent.length;
+  const deliverAll = (): void => {
+    while (next < sent.length) {
+      const envelope = sent[next++]!;
+      if (envelope.message.to !== down?.id) cluster.deliver(envelope);
+    }
+  };
+  cluster.isHealing = true;
+  for (const node of running) {
+    if (node.isDiskStalled || node.isApplyStalled) cluster.act('resume', node);
+    // The transport reports the snapshots that it has lost.
+    for (const peer of running) {
+      if (node.raw.raft.tracker.progress(peer.id)?.state === 'StateSnapshot') cluster.act('unreachable', node, peer);
+    }
+  }
+  let members = running;
+  let unserved: CoreNode | undefined;
+  for (let tick = 0; tick < MAX_ELECTIONS * (settings.electionTicks + MEAN_JITTER); tick++) {
+    for (const node of running) cluster.act('tick', node);
+    deliverAll();
+    members = membersAmong(running);
+    if (cluster.needsClock || (tick % 16 === 15 && !canRecover(cluster, running))) return;
+    const leader = members.find(({ role }) => role === 'leader');
+    if (
+      leader === undefined ||
+      members.some((node) => node.raw.lead !== leader.id || node.appliedIndex < leader.commitIndex)
+    )
+      continue;
+    const isJoint = leader.confState.votersOutgoing.length > 0;
+    if (isJoint && !leader.confState.autoLeave) cluster.change(leader, { transition: 'auto', members: [] });
+    unserved = members[healedMs % members.length]!;
+    if (cluster.lastWriteMs > healedMs && cluster.lastReadMs > healedMs && !isJoint) {
+      cluster.coverage.counts.recoveries++;
+      return;
+    }
+    cluster.act('propose', unserved);
+    cluster.act('read', unserved);
+    deliverAll();
+  }
+  if (canRecover(cluster, running)) throw failure(cluster, members, unserved);
+}
+
+/** Those in the newest configuration that any of them knows. */
+function membersAmong(nodes: readonly CoreNode[]): CoreNode[] {
+  const newest = nodes.reduce((a, b) => (b.appliedIndex > a.appliedIndex ? b : a));
+  const { voters, votersOutgoing, learners } = newest.confState;
+  return nodes.filter(({ id }) => voters.includes(id) || votersOutgoing.includes(id) || learners.includes(id));
+}
+
+function canRecover({ settings, coverage }: CoreCluster, running: readonly CoreNode[]): boolean {
+  // Without both, no leader learns that a removed member has raised the term of one of its followers.
+  if (coverage.counts.configurations > 0 && !settings.preVote && !settings.checkQuorum) return false;
+  return someoneCanWin(running.map(electorOf), settings.preVote);
+}
+
+function electorOf({ id, term, confState: { voters, votersOutgoing }, raw }: CoreNode): Elector {
+  const lastEntry = { index: raw.lastIndex, term: raw.raft.log.lastTerm() };
+  return { id, term, voters, electors: [...voters, ...votersOutgoing], lastEntry };
+}
+
+function failure(cluster: CoreCluster, nodes: readonly CoreNode[], unserved: CoreNode | undefined): ViolationError {
+  const members = nodes.map(({ name, role, term, commitIndex, appliedIndex, raw }) => {
+    return { name, up: true, role, term, leader: cluster.names[raw.lead - 1], commitIndex, appliedIndex };
+  });
+  const [violation] = judgeLiveness({ endUs: cluster.nowUs, healedUs: 0, members, openOperations: [] }, 0);
+  if (violation !== undefined) return new ViolationError(violation);
+  const joint = nodes.find(({ confState }) => confState.votersOutgoing.length > 0);
+  if (joint !== undefined)
+    return cluster.violation('A Change Ends', joint, `${joint.name} is still in a joint configuration`);
+  const text = `writes or reads through ${unserved?.name} never complete, though there is a quorum`;
+  return cluster.violation('Every Client Gets Through', unserved, text);
+}

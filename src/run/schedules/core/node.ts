@@ -1,0 +1,312 @@
+import type { Streams } from '../../../engine/index.js';
+import {
+  etcdDecisions,
+  type MemberDecisions,
+  type MemberOverrides,
+  ROLE_OF_STATE,
+  ticksOf,
+} from '../../../model/etcd/decisions.js';
+import { UnsyncedWrites, type WalWrite } from '../../../model/etcd/unsynced-writes.js';
+import { defaultRaftConfig } from '../../../model/raft/config.js';
+import { MemoryStorage } from '../../../model/raft/memory-storage.js';
+import { NO_ENTRIES, NO_MESSAGES } from '../../../model/raft/message.js';
+import { RawNode } from '../../../model/raft/raw-node.js';
+import {
+  type ConfChangeV2,
+  type ConfState,
+  type Entry,
+  type MemberId,
+  type Message,
+  NONE,
+  type ReadState,
+  type Ready,
+  type Snapshot,
+} from '../../../model/raft/types.js';
+import { type CoreObserver, CoreReporter } from './reporter.js';
+import type { CoreSettings } from './schedule.js';
+
+/** Variants give election timeouts as a time. */
+const TICK_US = 100_000;
+
+/** What a node needs of its cluster. */
+export interface NodeEnv extends CoreObserver {
+  readonly settings: CoreSettings;
+  readonly overrides: MemberOverrides | undefined;
+  readonly streams: Streams;
+  electionTimeout(id: MemberId): number;
+  send(from: CoreNode, message: Message): void;
+  applied(node: CoreNode, entry: Entry): void;
+  readConfirmed(node: CoreNode, read: ReadState): void;
+  /** Called for each Ready, so that an endless series can be stopped. */
+  worked(): void;
+  /** A variant has looked at a clock, which the core does not have. */
+  timeRead(): void;
+}
+
+/** Work for the disk or the state machine, and what follows from it. */
+interface Task extends WalWrite {
+  readonly mustSync: boolean;
+  readonly committed: readonly Entry[];
+  readonly responses: readonly Message[];
+}
+
+/** One Raft core in the smallest application that can run it: a WAL and a state machine, either of which can stall. */
+export class CoreNode {
+  readonly id: MemberId;
+  readonly name: string;
+  isDiskStalled = false;
+  isApplyStalled = false;
+  appliedIndex = 0;
+  // Set by `start`.
+  raw!: RawNode;
+  decisions!: MemberDecisions;
+  confState!: ConfState;
+  private reporter!: CoreReporter;
+  private wal!: UnsyncedWrites;
+  private readonly env: NodeEnv;
+  private storage = new MemoryStorage();
+  private appliedTerm = 0;
+  private syncedCommit = 0;
+  private writes: Task[] = [];
+  private applies: Task[] = [];
+  /** With synchronous writes: whether a Ready is being handled. */
+  private isBusy = false;
+
+  constructor(id: MemberId, initial: Snapshot, env: NodeEnv) {
+    this.id = id;
+    this.name = env.names[id - 1]!;
+    this.env = env;
+    this.storage.applySnapshot(initial);
+    this.storage.setHardState({ term: initial.term, vote: NONE, commit: initial.index });
+  }
+
+  get role(): (typeof ROLE_OF_STATE)[keyof typeof ROLE_OF_STATE] {
+    return ROLE_OF_STATE[this.raw.state];
+  }
+
+  get term(): number {
+    return this.raw.term;
+  }
+
+  get commitIndex(): number {
+    return this.raw.commitIndex;
+  }
+
+  start(isRestart: boolean): void {
+    const { env, id, name, storage } = this;
+    const { settings } = env;
+    const { rules, decisions = etcdDecisions } = env.overrides?.() ?? {};
+    const snapshot = storage.snapshot();
+    const config = defaultRaftConfig(id, storage, {
+      electionTick: settings.electionTicks,
+      applied: snapshot.index,
+      asyncStorageWrites: settings.asyncWrites,
+      maxSizePerMsg: settings.maxMessageBytes,
+      maxCommittedSizePerReady: settings.maxMessageBytes,
+      maxInflightMsgs: settings.maxInflight,
+      checkQuorum: settings.checkQuorum,
+      preVote: settings.preVote,
+      stepDownOnRemoval: decisions.heedsRemoval(),
+      drawElectionTimeout: () => ticksOf(decisions.electionTimeoutUs(env.electionTimeout(id) * TICK_US), TICK_US),
+    });
+    const raw = new RawNode(config, { rules });
+    this.raw = raw;
+    this.decisions = decisions;
+    this.reporter = new CoreReporter(env, raw.raft);
+    this.wal = new UnsyncedWrites(storage, decisions);
+    this.wal.onDurable = (write) => this.reporter.stored(write);
+    this.restore(snapshot);
+    decisions.started({
+      raw,
+      applier: this,
+      config: {
+        name,
+        raft: {
+          heartbeatIntervalUs: TICK_US,
+          electionTimeoutUs: settings.electionTicks * TICK_US,
+          electionTimer: 'ticks',
+        },
+      },
+      addresses: env.names.map((each, i) => ({ id: (i + 1) as MemberId, name: each })),
+      streams: env.streams,
+      clockUs: () => 0,
+      timeRead: () => env.timeRead(),
+    });
+    env.publish({
+      kind: 'started',
+      atUs: env.nowUs,
+      member: name,
+      isRestart,
+      term: raw.term,
+      appliedIndex: snapshot.index,
+    });
+    if (!isRestart) this.reporter.stored({ snapshot, hardState: undefined, entries: NO_ENTRIES });
+    this.reporter.configured(snapshot.index, snapshot.confState);
+  }
+
+  /** Without power, the pending writes and an unsynced commit index are lost. Otherwise the first one is stored, but nothing is sent. */
+  restart({ losesPower }: { readonly losesPower: boolean }): void {
+    const { env, writes } = this;
+    if (!losesPower && writes.length > 0) this.store(writes[0]!);
+    this.storage = this.wal.crash();
+    const { hardState } = this.storage.initialState();
+    const commit = Math.max(losesPower ? this.syncedCommit : hardState.commit, this.storage.snapshot().index);
+    this.storage.setHardState({ term: hardState.term, vote: hardState.vote, commit });
+    this.writes = [];
+    this.applies = [];
+    this.isBusy = false;
+    env.publish({ kind: 'crashed', atUs: env.nowUs, member: this.name });
+    this.start(true);
+  }
+
+  /** Does all the work that is not stalled. Call it after any use of `raw`. */
+  settle(): void {
+    for (;;) {
+      this.reporter.turned();
+      if (!this.isBusy && this.raw.hasReady()) this.take(this.raw.ready());
+      else if (this.writes.length > 0 && !this.isDiskStalled) this.writeNext();
+      else if (this.applies.length > 0 && !this.isApplyStalled) this.applyNext();
+      else return;
+    }
+  }
+
+  writeNext(): void {
+    const task = this.writes.shift();
+    if (task === undefined) return;
+    this.store(task);
+    this.written(task);
+  }
+
+  applyNext(): void {
+    const task = this.applies.shift();
+    if (task === undefined) return;
+    for (const entry of task.committed) this.apply(entry);
+    if (this.isBusy) this.advance();
+    else this.send(task.responses);
+  }
+
+  compact(): void {
+    const { storage, appliedIndex: index, confState } = this;
+    if (index <= storage.snapshot().index || index > this.raw.appliedIndex || this.writes.length > 0) return;
+    storage.createSnapshot(index, { confState });
+    storage.compact(index);
+  }
+
+  private take(ready: Ready): void {
+    const { env } = this;
+    env.worked();
+    for (const read of ready.readStates) env.readConfirmed(this, read);
+    if (env.settings.asyncWrites) {
+      this.takeAsynchronous(ready.messages);
+      return;
+    }
+    const { snapshot, hardState, entries, mustSync, committedEntries: committed, messages } = ready;
+    // etcd: a leader sends in parallel with its write.
+    const sendsFirst = this.raw.state === 'StateLeader' || !this.decisions.answersAfterSaved();
+    if (sendsFirst) this.send(messages);
+    const task = { snapshot, hardState, entries, mustSync, committed, responses: sendsFirst ? NO_MESSAGES : messages };
+    this.isBusy = true;
+    if (snapshot === undefined && hardState === undefined && entries.length === 0) this.written(task);
+    else this.writes.push(task);
+  }
+
+  private takeAsynchronous(messages: readonly Message[]): void {
+    // Raft lets a candidate ask before its term is stored. It could then win, lose power, and lead the same term a second time.
+    let voteRequests = NO_MESSAGES;
+    for (const message of messages) {
+      const { type, term, vote, commit, snapshot, entries } = message;
+      if (type === 'MsgStorageAppend') {
+        const hardState = term === 0 ? undefined : { term, vote, commit };
+        const responses = voteRequests.length === 0 ? message.responses : [...message.responses, ...voteRequests];
+        this.writes.push({
+          snapshot,
+          hardState,
+          entries,
+          mustSync: responses.length > 0,
+          committed: NO_ENTRIES,
+          responses,
+        });
+      } else if (type === 'MsgStorageApply') {
+        const { responses } = message;
+        this.applies.push({
+          snapshot,
+          hardState: undefined,
+          entries: NO_ENTRIES,
+          mustSync: false,
+          committed: entries,
+          responses,
+        });
+      } else if (type === 'MsgVote') voteRequests = [...voteRequests, message];
+      else this.dispatch(message);
+    }
+  }
+
+  private store(task: Task): void {
+    const { wal } = this;
+    wal.add(task);
+    if (task.mustSync) wal.synced();
+    wal.complete(task);
+    if (task.mustSync || task.snapshot !== undefined) this.syncedCommit = this.storage.initialState().hardState.commit;
+  }
+
+  private written(task: Task): void {
+    const { snapshot } = task;
+    if (snapshot !== undefined) {
+      this.restore(snapshot);
+      this.env.publish({ kind: 'snapshot-applied', atUs: this.env.nowUs, member: this.name, index: snapshot.index });
+      this.reporter.configured(snapshot.index, snapshot.confState);
+    }
+    this.send(task.responses);
+    if (task.committed.length > 0) this.applies.push(task);
+    else if (this.isBusy) this.advance();
+  }
+
+  private advance(): void {
+    this.isBusy = false;
+    this.raw.advance();
+  }
+
+  private send(messages: readonly Message[]): void {
+    for (let i = 0; i < messages.length; i++) this.dispatch(messages[i]!);
+  }
+
+  private dispatch(message: Message): void {
+    if (message.to === this.id) this.raw.step(message);
+    else this.env.send(this, message.type === 'MsgSnap' ? this.withCurrentState(message) : message);
+  }
+
+  /** As etcd does: a member that was added since the last snapshot would not find itself in that one. */
+  private withCurrentState(message: Message): Message {
+    const { appliedIndex: index, appliedTerm: term, confState } = this;
+    if (message.snapshot === undefined || index <= message.snapshot.index) return message;
+    return { ...message, snapshot: { index, term, confState, data: undefined, dataBytes: 0 } };
+  }
+
+  private restore({ index, term, confState }: Snapshot): void {
+    this.appliedIndex = index;
+    this.appliedTerm = term;
+    this.confState = confState;
+  }
+
+  private apply(entry: Entry): void {
+    const { index, term, confChange } = entry;
+    // A snapshot has overtaken the entry, and raft already has the configuration of that snapshot.
+    if (index < this.raw.raft.log.firstIndex()) return;
+    this.appliedIndex = index;
+    this.appliedTerm = term;
+    this.env.applied(this, entry);
+    if (confChange === undefined || !leavesVoters(confChange, this.confState)) return;
+    this.confState = this.raw.applyConfChange(confChange);
+    this.reporter.configured(index, this.confState);
+  }
+}
+
+/** The application has to refuse a change that removes all voters. */
+function leavesVoters({ changes }: ConfChangeV2, { voters }: ConfState): boolean {
+  const left = new Set(voters);
+  for (const { type, nodeId } of changes) {
+    if (type === 'ConfChangeAddNode') left.add(nodeId);
+    else left.delete(nodeId);
+  }
+  return left.size > 0;
+}

@@ -1,0 +1,96 @@
+import type { Violation } from '../../../checking/index.js';
+import type { MemberEvent, MessageEvent, RoleEvent, StepEvent } from '../../../model/etcd/index.js';
+import type { Observations } from '../../../model/observations.js';
+import { type CheckedRun, type CheckRunOptions, Subject } from '../subject.js';
+import { CoreCluster, type Envelope } from './cluster.js';
+import { heal } from './healing.js';
+import { RandomWalk } from './random-walk.js';
+import type { CoreSchedule, CoreStep } from './schedule.js';
+
+/** Takes the steps of a schedule. One whose member or message does not exist is skipped. */
+export function runCoreSchedule(schedule: CoreSchedule, options: CheckRunOptions = {}): CheckedRun {
+  return run(schedule, options, (cluster) => {
+    /** The steps that were taken, and their times without the others. */
+    const takenMs = new Map<number, number>();
+    for (const step of schedule.steps) {
+      const beforeMs = cluster.nowMs;
+      take(cluster, step, takenMs);
+      if (cluster.nowMs > beforeMs) takenMs.set(step.atMs, cluster.nowMs);
+    }
+  });
+}
+
+/** Takes the random steps of the schedule's seed instead. `onStep` hears of them. */
+export function runRandomWalk(schedule: CoreSchedule, options: CheckRunOptions = {}): CheckedRun {
+  return run(schedule, options, (cluster) => new RandomWalk(cluster, schedule.seed).run());
+}
+
+function run(schedule: CoreSchedule, options: CheckRunOptions, drive: (cluster: CoreCluster) => void): CheckedRun {
+  const { observations, onStep } = options;
+  const subject = new Subject(schedule.settings, 'core', options);
+  const { monitor, overrides } = subject;
+  const publishMessage = observations?.publisher('messages');
+  const onMessage = (event: MessageEvent): void => {
+    publishMessage?.(event);
+    monitor.observe(event);
+  };
+  const cluster: CoreCluster = new CoreCluster(schedule, {
+    monitor,
+    overrides,
+    onEvent: observations && publisherTo(observations),
+    onMessage: publishMessage !== undefined || monitor.needsMessages ? onMessage : undefined,
+    onStep: onStep && ((step) => cluster.isHealing || onStep(step)),
+  });
+  let violation: Violation | undefined;
+  try {
+    for (const node of cluster.nodes) node.start(false);
+    drive(cluster);
+    if (schedule.healsWithout !== undefined) {
+      const down =
+        subject.needsAllVoters || cluster.nodes.length < 2 ? undefined : cluster.nodes[schedule.healsWithout - 1];
+      if (down !== undefined) cluster.publish({ kind: 'crashed', atUs: cluster.nowUs, member: down.name });
+      observations?.publisher('faults')?.({ kind: 'all-healed', atUs: cluster.nowUs });
+      heal(cluster, down);
+    }
+  } catch (error) {
+    violation = subject.violationOf(error, cluster.nowUs);
+  }
+  const { coverage, needsClock, nowMs: events, nowUs: endUs } = cluster;
+  return { violation: needsClock ? undefined : violation, needsClock, coverage, events, startUs: 0, endUs };
+}
+
+function take(cluster: CoreCluster, step: CoreStep, takenMs: ReadonlyMap<number, number>): void {
+  const { nodes } = cluster;
+  const { action, member, peer, message, change } = step;
+  const named = [member, peer ?? member, ...(change?.members.map((each) => each.member) ?? [])];
+  if (named.some((id) => id > nodes.length)) return;
+  if (message !== undefined) {
+    const alike = cluster.sent.filter(
+      (each) => each.sender.id === peer && each.message.to === member && each.message.type === message.type,
+    );
+    const envelope =
+      alike.filter(({ sentMs }) => sentMs === takenMs.get(message.sentMs))[message.nth] ?? standIn(alike);
+    if (envelope !== undefined) cluster.deliver(envelope);
+  } else if (change !== undefined) cluster.change(nodes[member - 1]!, change);
+  else cluster.act(action, nodes[member - 1]!, peer === undefined ? undefined : nodes[peer - 1]);
+}
+
+/** If shrinking has removed the step that sent a message, the latest one of its kind often does as well. */
+function standIn(alike: readonly Envelope[]): Envelope | undefined {
+  const last = alike.at(-1);
+  return last?.isReceived ? undefined : last;
+}
+
+const ROLE_EVENTS: readonly MemberEvent['kind'][] = [
+  'started',
+  'crashed',
+  'campaigned',
+  'became-leader',
+  'stepped-down',
+  'leader-changed',
+];
+
+function publisherTo(observations: Observations): (event: MemberEvent) => void {
+  const [roles, steps] = [observations.publisher('roles'), observations.publisher('steps')];
+  return (event) => (ROLE_EVENTS.includes(event.kind) ? roles?.(event as RoleEvent) : steps?.(event as StepEvent));
+}

@@ -1,0 +1,69 @@
+import {
+  type CheckLevel,
+  panicOf,
+  type RecordedOperation,
+  type RecordedWatch,
+  SafetyMonitor,
+  type Violation,
+  ViolationError,
+} from '../../checking/index.js';
+import type { Mutant } from '../../checking/mutants/index.js';
+import { hasOwnQuorums, invariantsFor, isCheckedAt } from '../../checking/properties.js';
+import type { MemberOverrides } from '../../model/etcd/index.js';
+import type { Observations } from '../../model/observations.js';
+import type { PlugInUse } from '../plug-ins/index.js';
+import type { CoreStep } from './core/schedule.js';
+import type { CoverageMeter } from './coverage.js';
+import type { CheckSettings } from './schedule.js';
+
+export interface CheckRunOptions {
+  readonly mutant?: Mutant | undefined;
+  readonly observations?: Observations;
+  /** Creates the user's own invariants, balancers and variant for each run. */
+  readonly plugIns?: (() => PlugInUse) | undefined;
+  /** Hears of each step that the core takes before it heals. */
+  readonly onStep?: (step: CoreStep) => void;
+}
+
+export interface CheckedRun {
+  /** The first violation. */
+  readonly violation: Violation | undefined;
+  /** A violation that real etcd is known to have too. */
+  readonly known?: Violation | undefined;
+  /** Whether the run was abandoned, because its variant needs a clock and its level has none. */
+  readonly needsClock?: boolean;
+  readonly coverage: CoverageMeter;
+  /** The number of events in the simulator, or of steps of the core. */
+  readonly events: number;
+  /** When the first step was due, and when the run ended. */
+  readonly startUs: number;
+  readonly endUs: number;
+  /** What the clients of complete members saw. */
+  readonly history?: { readonly operations: readonly RecordedOperation[]; readonly watches: readonly RecordedWatch[] };
+}
+
+/** What one run tests, at either level: etcd, a variant or a mutant, and the invariants that it must keep. */
+export class Subject {
+  readonly plugIns: PlugInUse | undefined;
+  readonly overrides: MemberOverrides | undefined;
+  readonly monitor: SafetyMonitor;
+  /** Whether liveness is judged only if no voter has a lasting fault. */
+  readonly needsAllVoters: boolean;
+
+  constructor(settings: Pick<CheckSettings, 'variant'>, level: CheckLevel, { mutant, plugIns }: CheckRunOptions) {
+    this.plugIns = plugIns?.();
+    const variant = settings.variant && this.plugIns?.variant(settings.variant);
+    this.overrides = (variant ?? mutant)?.overrides;
+    this.needsAllVoters = hasOwnQuorums(variant?.decisions);
+    const invariants = [...invariantsFor(variant?.decisions), ...(this.plugIns?.invariants ?? [])];
+    this.monitor = new SafetyMonitor(invariants.filter((each) => isCheckedAt(level, each)));
+  }
+
+  /** @throws any error other than a violation or an InvariantError, since it must be a bug of a plug-in or of the check itself */
+  violationOf(thrown: unknown, atUs: number): Violation {
+    const error = this.plugIns?.blame(thrown) ?? thrown;
+    const violation = error instanceof ViolationError ? error.violation : panicOf(error, atUs);
+    if (violation === undefined) throw error;
+    return violation;
+  }
+}

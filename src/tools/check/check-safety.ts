@@ -1,0 +1,101 @@
+import { count } from '../../checking/history/shape.js';
+import { type Invariant, ViolationError } from '../../checking/index.js';
+import { version } from '../../cli/package-info.js';
+import { optionProblems } from '../../engine/index.js';
+import type { Variant } from '../../model/etcd/variant.js';
+import { description, PlugInUse, recognise } from '../../run/index.js';
+import { type Counterexample, counterexampleLines } from '../../run/schedules/counterexample.js';
+import { type AnySchedule, isCore, runAtItsLevel } from '../../run/schedules/levels.js';
+import { type CheckSettings, PLAIN_SETTINGS, settingsShape } from '../../run/schedules/schedule.js';
+import { budgetOf } from './batches.js';
+import { type Exploration, explore } from './explore.js';
+import { omissions, whyNotCore } from './left-out.js';
+import { counterexampleOf } from './search.js';
+import type { WithPlugIns } from './with-plug-ins.js';
+
+/** What to check; default: etcd, against the built-in properties. All runs share these objects. */
+export interface SafetySubject {
+  readonly variant?: Variant;
+  /** The values of the variant's options, as in a scenario. */
+  readonly variantOptions?: Readonly<Record<string, unknown>>;
+  /** Checked in addition to the built-in properties. */
+  readonly invariants?: readonly Invariant[];
+}
+
+export interface SafetyOptions extends SafetySubject {
+  /** Default: 1. */
+  readonly seed?: string | number;
+  /** How many schedules of complete members, and of the Raft core; default: as in `etcdsim check`. */
+  readonly runs?: number;
+  readonly coreRuns?: number;
+  /** Fixes settings that are otherwise drawn for each run, such as `{ voters: 5, spares: 0 }`. */
+  readonly settings?: Partial<Omit<CheckSettings, 'variant'>>;
+}
+
+/** What a search without a violation has explored, and what it has left out. */
+export interface SafetyReport extends Pick<Exploration, 'levels'> {
+  readonly leftOut: readonly string[];
+}
+
+/** A violation with the shrunk schedule that leads to it. The message has the steps in words. */
+export class CounterexampleError extends ViolationError {
+  readonly counterexample: Counterexample;
+
+  constructor(counterexample: Counterexample) {
+    super(counterexample.violation, counterexampleLines(counterexample).join('\n'));
+    this.counterexample = counterexample;
+  }
+}
+
+/**
+ * Searches for a violation as `etcdsim check` does, in the calling thread.
+ *
+ * @throws CounterexampleError if it finds one; PlugInError; TypeError for bad options
+ */
+export async function checkSafety(options: SafetyOptions = {}): Promise<SafetyReport> {
+  const { plugIns, described, chosen } = prepared(options);
+  const universe = { settings: { ...options.settings, ...chosen } };
+  const { core, members: runs } = budgetOf(options);
+  const problems = settingsShape({ ...PLAIN_SETTINGS, ...universe.settings }, 'settings');
+  for (const name of ['runs', 'coreRuns'] as const) problems.push(...count(options[name] ?? 0, name));
+  if (problems.length > 0) throw new TypeError(problems.join('\n'));
+  const withPlugIns: WithPlugIns = async (run) => run(plugIns);
+  const coreRuns = whyNotCore(universe, described) === undefined ? core : 0;
+  const search = { seed: String(options.seed ?? 1), runs, coreRuns, universe, withPlugIns, version: version() };
+  const explored = await explore(search);
+  if (explored.found !== undefined)
+    throw new CounterexampleError((await counterexampleOf(explored.found, search)).counterexample);
+  return { levels: explored.levels, leftOut: omissions(explored, universe, described) };
+}
+
+/**
+ * Runs one schedule: that of a counterexample, or one from `etcdsim/fast-check`.
+ *
+ * @throws ViolationError; PlugInError; TypeError if the level of the schedule cannot run the variant
+ */
+export function checkSchedule(schedule: AnySchedule, subject: SafetySubject = {}): void {
+  const { plugIns, described, chosen } = prepared(subject);
+  const { variant: _recorded, ...settings } = schedule.settings;
+  const { violation, needsClock } = runAtItsLevel(
+    { ...schedule, settings: { ...settings, ...chosen } } as AnySchedule,
+    { plugIns },
+  );
+  const reason = needsClock ? 'it needs a clock' : isCore(schedule) && whyNotCore({}, described);
+  if (reason) throw new TypeError(`the Raft core cannot run this variant, since ${reason}`);
+  if (violation !== undefined) throw new ViolationError(violation);
+}
+
+function prepared({ variant, variantOptions: options = {}, invariants = [] }: SafetySubject) {
+  const all = [
+    ...(variant ? [recognise('variant', variant)] : []),
+    ...invariants.map((each, i) => recognise(`invariants[${i}]`, each)),
+  ];
+  const [problem] = optionProblems(variant?.options ?? {}, options);
+  if (problem !== undefined)
+    throw new TypeError(`variantOptions.${problem.path.join('.')} does not fit the options of the variant`);
+  return {
+    plugIns: all.length === 0 ? undefined : () => new PlugInUse(all),
+    described: all.map(description),
+    chosen: variant && { variant: { name: variant.name, options } },
+  };
+}

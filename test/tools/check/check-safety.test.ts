@@ -1,0 +1,95 @@
+import fc from 'fast-check';
+import { afterEach, describe, expect, test, vi } from 'vitest';
+import type { Invariant } from '../../../src/checking/index.js';
+import { variant } from '../../../src/model/etcd/variant.js';
+import { Wal } from '../../../src/model/etcd/wal.js';
+import { runScenario } from '../../../src/run/index.js';
+import { coreSchedules } from '../../../src/tools/check/arbitraries.js';
+import { checkSafety, checkSchedule } from '../../../src/tools/check/check-safety.js';
+import { OPTIONS, resolved } from '../../run/scenarios.js';
+
+const noMessages: Invariant = {
+  property: 'No Messages',
+  meaning: 'no member ever sends a Raft message',
+  start: (view) => ({ after: ({ kind }) => (kind === 'message-sent' ? `among ${view.names}` : undefined) }),
+};
+const settings = { voters: 3, spares: 0 };
+const anyVote = variant({ name: 'any-vote', summary: 'ignores the logs', decisions: { grantsVote: () => true } });
+
+describe('an invariant', () => {
+  test('sees messages and the names of the members, at both levels', async () => {
+    await expect(checkSafety({ invariants: [noMessages], runs: 1, settings })).rejects.toThrow(
+      /among m1,m2,m3\n3 members/,
+    );
+    const invariants = [{ ...noMessages, levels: ['core'] as const }];
+    await expect(checkSafety({ invariants, runs: 1, settings })).rejects.toThrow(
+      /1 step:\n {2}1 ms m\d reaches its election timeout$/,
+    );
+  });
+
+  test('is left out of the core unless it names that level, and the report says so', async () => {
+    const { leftOut } = await checkSafety({ invariants: [noMessages], runs: 0, coreRuns: 5 });
+    expect(leftOut).toEqual([expect.stringContaining('No Messages on the Raft core')]);
+  });
+
+  test.each([{ events: ['raft-queued'] }, { events: [] }, { levels: 'core' }])('is refused with %j', async (more) => {
+    await expect(checkSafety({ invariants: [{ ...noMessages, ...more } as Invariant] })).rejects.toThrow(
+      /expected a list/,
+    );
+  });
+});
+
+describe('a variant', () => {
+  test('that is unsafe gives a counterexample, which passes without it', async () => {
+    const { violation, counterexample } = await checkSafety({ variant: anyVote }).catch((error) => error);
+    expect(violation.property).toBe('Leader Completeness');
+    expect(() => checkSchedule(counterexample.schedule, { variant: anyVote })).toThrow(violation.text);
+    expect(() => checkSchedule(counterexample.schedule)).not.toThrow();
+  });
+
+  test('fails under fast-check, which prints the shrunk steps in words', { tags: 'long' }, () => {
+    const isSafe = fc.property(coreSchedules(fc, settings), (schedule) =>
+      checkSchedule(schedule, { variant: anyVote }),
+    );
+    const details = fc.check(isSafe, { seed: 1 });
+    expect(details.counterexample![0].steps.length).toBeLessThan(30);
+    expect(fc.defaultReportMessage(details)).toMatch(/ms m\d receives MsgVote from m\d/);
+  });
+
+  test.each([
+    { holdsLease: () => true },
+    { grantsVote: ({ clockUs }: { clockUs: number }, { etcd }: { etcd: boolean }) => etcd || clockUs === 0 },
+  ])('that relies on a clock raises no false alarm in the core', async (decisions) => {
+    const { leftOut } = await checkSafety({ variant: { ...anyVote, decisions }, runs: 0, coreRuns: 50 });
+    expect(leftOut).toEqual([expect.stringMatching(/Raft core.* a clock/)]);
+  });
+});
+
+test('bad options are refused', async () => {
+  await expect(checkSafety({ runs: -1, settings: { voters: 0 } })).rejects.toThrow(
+    /settings.voters: expected .*\nruns: expected/,
+  );
+});
+
+describe('members that never sync their WAL', () => {
+  const { save } = Wal.prototype;
+  const neverSync = () =>
+    vi.spyOn(Wal.prototype, 'save').mockImplementation(function (this: Wal, bytes, _sync, saved) {
+      save.call(this, bytes, false, saved);
+    });
+  afterEach(() => vi.restoreAllMocks());
+
+  test('are found', async () => {
+    neverSync();
+    await expect(checkSafety({ runs: 1, coreRuns: 0 })).rejects.toThrow(/durable/);
+  });
+
+  test('lose acknowledged writes when all lose power, and others do not', () => {
+    const faults = ['m1', 'm2', 'm3'].map((target) => `{ at: 1s, action: power-off, target: ${target}, for: 1s }`);
+    const text = `{ name: cut, allow-quorum-loss: true, workload: { kind: open-loop, operations: put, rate: 50/s }, faults: [${faults}], stop: { after: 12s } }`;
+    const lost = () => runScenario(resolved(text), OPTIONS).result.metrics['acknowledged_writes_lost']!.value;
+    expect(lost()).toBe(0);
+    neverSync();
+    expect(lost()).toBeGreaterThan(0);
+  });
+});

@@ -1,0 +1,53 @@
+// @module-tag long
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { emptyFolder, typed } from '../../cli/invoke.js';
+
+test.each(['--runs 8 --core-runs 1600', '--set cluster.raft.read-only-option=lease-based --set cluster.members=3'])(
+  'check %s gives the same bytes with any number of threads',
+  async (args) => {
+    const check = async (jobs: number) =>
+      (await typed(`etcdsim check ${args} --seed 1 --jobs ${jobs} --format json`, emptyFolder())).stdout;
+    const alone = await check(1);
+    expect(JSON.parse(alone).coverage.runs).toBeGreaterThan(0);
+    expect(await check(3)).toBe(alone);
+  },
+);
+
+test('a pass names what was never reached, and what was left out', async () => {
+  const { stdout, exitCode } = await typed('etcdsim check leader-crash --runs 1 --seed 1', emptyFolder());
+  expect(exitCode).toBe(0);
+  expect(stdout).toMatch(/^never reached: .*membership changes/m);
+  expect(stdout).toMatch(/^left out: the Raft core, since/m);
+});
+
+test('a budget in time ends a search that has no other', async () => {
+  expect(await typed('etcdsim check --time 1s --seed 1 --jobs 1', emptyFolder())).toMatchObject({ exitCode: 0 });
+});
+
+test('figure 8 replays, and passes as a regression test once it is fixed', async () => {
+  const folder = emptyFolder();
+  await typed('etcdsim check --mutant commits-older-terms --jobs 1', folder);
+  const replay = 'etcdsim replay counterexamples/commits-older-terms.json';
+  expect(await typed(replay, folder)).toMatchObject({ exitCode: 1, stderr: 'the same as recorded\n' });
+  expect(await typed(`${replay} --fixed`, folder)).toMatchObject({ exitCode: 0, stdout: 'no violation\n' });
+});
+
+test('the diagram of a stale read has the calls, under the names of the steps and the violation', async () => {
+  const folder = emptyFolder();
+  await typed('etcdsim check --mutant reads-served-locally --core-runs 0 --jobs 1', folder);
+  const read = (ending: string) => readFileSync(join(folder, `counterexamples/reads-served-locally.${ending}`), 'utf8');
+  const { violation, steps } = JSON.parse(read('json'));
+  const calls = [...violation.text.matchAll(/(client\d): (\w+)/g)];
+  expect(calls).toHaveLength(2);
+  for (const [call, client] of calls) {
+    expect(steps.join()).toContain(client);
+    expect(read('mmd')).toContain(`Note over ${call}`);
+    expect(read('mmd')).toMatch(new RegExp(`m\\d->>${client}: `));
+  }
+});
+
+test.each(['--core-runs -1', '--time 5', '--time 1s --history a.log'])('check %s is refused', async (args) => {
+  expect(await typed(`etcdsim check ${args}`, emptyFolder())).toMatchObject({ exitCode: 2, stdout: '' });
+});
