@@ -14,6 +14,7 @@ const NAMES = [
   'start-up',
   'engine',
   'raft',
+  'check',
   'e2e',
   'clients',
   'counts',

@@ -25,7 +25,7 @@ export function sourcesBelow(folder: string, endings: readonly string[]): Source
   }
   return names
     .map((name) => name.replaceAll('\\', '/'))
-    .filter((name) => endings.some((ending) => name.endsWith(ending)))
+    .filter((name) => !name.includes('node_modules/') && endings.some((ending) => name.endsWith(ending)))
     .sort()
     .map((name) => ({ path: `${folder}/${name}`, text: readFileSync(join(ROOT, folder, name), 'utf8') }));
 }

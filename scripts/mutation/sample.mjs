@@ -1,0 +1,70 @@
+// Mechanical changes to the source of Raft and of the member's safety paths, from Stryker's instrumenter.
+
+import { createHash } from 'node:crypto';
+import { readdirSync, readFileSync } from 'node:fs';
+import { Instrumenter } from '@stryker-mutator/instrumenter';
+
+const MEMBER = ['applier', 'proposals', 'raft-driver', 'read-index', 'roster', 'snapshotter', 'wal'];
+
+/** Log lines, metrics, events and the texts of assertions decide nothing. */
+const BYSTANDERS =
+  /^(?:[\w.?]*\b(?:info|debug|warn|logger|publish|metrics|reporter|messageLog)\b|violated$|invariant$)/;
+const ignorer = {
+  shouldIgnore(path) {
+    const isCall = path.isCallExpression() || path.isOptionalCallExpression();
+    if (isCall && BYSTANDERS.test(path.get('callee').toString())) return 'output';
+    const name = path.isFunction() ? (path.node.id ?? path.node.key)?.name : undefined;
+    return /^(?:describe|facts|withFacts)/.test(name ?? '') ? 'output' : undefined;
+  },
+};
+
+/**
+ * A random sample, in two halves: the search may be improved on `training`, and `held-out` is only scored.
+ *
+ * A hash of each change decides whether it is drawn and for which half, so an edit elsewhere does not change the sample.
+ */
+export async function sample(size, seed) {
+  const raft = readdirSync('src/model/raft', { recursive: true }).filter((name) => name.endsWith('.ts'));
+  const names = [
+    ...raft.map((name) => `raft/${name.replaceAll('\\', '/')}`),
+    ...MEMBER.map((name) => `etcd/${name}.ts`),
+  ];
+  const files = names.map((name) => ({ name, content: readFileSync(`src/model/${name}`, 'utf8'), mutate: true }));
+  const silent = { debug() {}, info() {}, isDebugEnabled: () => false };
+  const { mutants } = await new Instrumenter(silent).instrument(files, {
+    plugins: null,
+    excludedMutations: [],
+    ignorers: [ignorer],
+  });
+  const seen = new Map();
+  const all = mutants
+    .filter(({ status }) => status !== 'Ignored')
+    .map(({ fileName: file, location: { start, end }, replacement, mutatorName }) => {
+      const { content } = files.find(({ name }) => name === file);
+      const lines = content.split('\n');
+      const [from, to] = [start, end].map(({ line, column }) =>
+        lines.slice(0, line).reduce((sum, each) => sum + each.length + 1, column),
+      );
+      const original = content.slice(from, to);
+      const key = JSON.stringify([seed, file, lines[start.line], original, replacement]);
+      seen.set(key, (seen.get(key) ?? 0) + 1);
+      const id = createHash('sha256')
+        .update(`${key}${seen.get(key)}`)
+        .digest('hex')
+        .slice(0, 8);
+      // Another operator may bind less tightly.
+      const code =
+        content.slice(0, from) +
+        (mutatorName === 'LogicalOperator' ? `(${replacement})` : replacement) +
+        content.slice(to);
+      const half = Number.parseInt(id, 16) % 2 === 0 ? 'training' : 'held-out';
+      return { id, half, file, line: start.line + 1, original: short(original), replacement: short(replacement), code };
+    })
+    .sort((a, b) => (a.id < b.id ? -1 : 1));
+  const drawn = ['training', 'held-out'].flatMap((half) => all.filter((each) => each.half === half).slice(0, size / 2));
+  return { population: all.length, drawn };
+}
+
+function short(code) {
+  return code.replace(/\s+/g, ' ').slice(0, 100);
+}

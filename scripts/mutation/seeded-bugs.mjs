@@ -1,0 +1,21 @@
+// In which run the default search of `etcdsim check` finds each built-in mutant. Needs a build, and takes about five minutes.
+
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mutants } from '../../dist/checking/mutants/index.js';
+import { explore } from '../../dist/tools/check/explore.js';
+import { recordPerLine } from '../record-per-line.mjs';
+import { MUTANTS, MUTATIONS } from './method.mjs';
+
+const rows = [];
+for (const mutant of mutants.filter(({ equivalent }) => !equivalent)) {
+  for (const seed of MUTANTS.seeds) {
+    const { found } = await explore({ seed, mutant });
+    rows.push({ mutant: mutant.name, seed, level: found?.level, run: found?.run, property: found?.violation.property });
+    console.log(`${mutant.name}, seed ${seed}: ${found ? `${found.level}, run ${found.run}` : 'missed'}`);
+  }
+}
+const folder = new URL('../../results/check-power/', import.meta.url);
+const { version } = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8'));
+mkdirSync(folder, { recursive: true });
+writeFileSync(new URL('mutants.json', folder), recordPerLine(rows));
+writeFileSync(new URL('manifest.json', folder), recordPerLine({ version, mutants: MUTANTS, mutations: MUTATIONS }));
