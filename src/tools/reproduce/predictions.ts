@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { percentText } from '../../report/accuracy.js';
 import { median } from '../../run/sweep/statistics.js';
 import type { MetricVerdict } from '../../run/verify/agreement.js';
-import { isOfStream, MILESTONES } from '../../run/verify/observed.js';
+import { isOfStream, MILESTONES, unitOf } from '../../run/verify/observed.js';
 import { RAW_MEASUREMENTS } from './measurements.js';
 
 /* The scores of trials that were predicted first, or held out. They are read, never computed again, so no correction of the model improves them. */
@@ -28,8 +28,7 @@ const QUESTIONS = {
   latency: 'median latency',
   outage: 'time without writes',
   errors: 'failed requests',
-  leases: 'lost leases',
-  watches: 'late watch events',
+  streams: 'leases and watches',
   loss: 'packet loss',
   throughput: 'saturated throughput',
   memory: 'memory',
@@ -41,7 +40,8 @@ function questionOf({ question, scenario }: Prediction, metric: string): Questio
   // At a given rate, the number of operations says nothing that the errors do not.
   if (metric === 'operations') return undefined;
   if (/loss"/.test(JSON.stringify([scenario?.network, scenario?.faults]))) return 'loss';
-  if (isOfStream(metric)) return metric.startsWith('leases_') ? 'leases' : 'watches';
+  // Even a healthy watch has some lag, so only the counts show whether anything happened.
+  if (isOfStream(metric)) return unitOf(metric) === 'count' ? 'streams' : undefined;
   if (MILESTONES.includes(metric)) return 'start-up';
   if (metric.includes('_latency_')) return 'latency';
   if (metric === 'no_writes' || metric.startsWith('time_to_leader')) return 'outage';
@@ -69,7 +69,10 @@ function errorOf({ measured, simulated }: Scored): number {
 function releasesOf(trials: readonly Prediction[]): string {
   const minors = (of: 'etcd' | 'kubernetes', label: string): readonly string[] => {
     const all = trials.flatMap((trial) => trial[of]?.match(/(?<![\d.])\d+\.\d+/g) ?? []);
-    return all.length === 0 ? [] : [`${label} ${[...new Set(all)].sort().join(', ')}`];
+    const names = [...new Set(all)].sort();
+    const [first, last] = [names[0], names.at(-1)].map((name) => Number(name?.split('.')[1]));
+    const isRange = names.length > 2 && last! - first! === names.length - 1;
+    return all.length === 0 ? [] : [`${label} ${isRange ? `${names[0]}–${names.at(-1)}` : names.join(', ')}`];
   };
   return [...minors('etcd', 'etcd'), ...minors('kubernetes', 'Kubernetes')].join('; ');
 }
