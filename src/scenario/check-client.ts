@@ -33,5 +33,11 @@ export function checkKeepalive({ file, add }: CheckContext): void {
   const { keepaliveTimeUs = 0 } = file.client ?? {};
   if (keepaliveTimeUs === 0 || keepaliveTimeUs >= MIN_KEEPALIVE_US) return;
   const message = `${durationText(keepaliveTimeUs)} is raised to ${durationText(MIN_KEEPALIVE_US)}, gRPC's minimum`;
-  add({ path: ['client', 'keepalive-time'], message, hint: 'keepalive-timeout has no minimum', isWarning: true });
+  add({
+    path: ['client', 'keepalive-time'],
+    message,
+    hint: 'keepalive-timeout has no minimum',
+    isWarning: true,
+    isCorrected: true,
+  });
 }

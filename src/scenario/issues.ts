@@ -13,6 +13,8 @@ export interface Problem {
   readonly hint?: string | undefined;
   /** Whether it is only a warning, so that the scenario still runs. */
   readonly isWarning?: boolean;
+  /** Whether the run has another value than was written. No other warning is given for the cells of a sweep. */
+  readonly isCorrected?: boolean;
 }
 
 /** Puts a problem with options into words. @param data the whole scenario @param above path of the map with the options */

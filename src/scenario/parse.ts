@@ -50,15 +50,23 @@ export function parseScenario(input: string | Uint8Array, fileName: string, opti
   errors.push(...problems.filter(({ isWarning }) => !isWarning).map(placed));
   const vary = withFullPaths(options.vary, input);
   const seed = file?.seed ?? '1';
-  const { errors: ofSweep, ...sweep } =
-    options.sweep === 'ignored'
-      ? NO_SWEEP
-      : readSweep({ document, data, settings, problems, seed }, { ...options, vary });
+  const {
+    errors: ofSweep,
+    warnings: ofCells = [],
+    ...sweep
+  } = options.sweep === 'ignored'
+    ? NO_SWEEP
+    : readSweep({ document, data, settings, problems, seed }, { ...options, vary });
   errors.push(...ofSweep);
   if (errors.length > 0 || file === undefined) return { ok: false, errors: inOrder(errors) };
   const scenario = resolve(file, sweep);
   const warnings = [...problems.filter(({ isWarning }) => isWarning), ...checkMemory(scenario, options.heapBytes)];
-  return { ok: true, scenario, document: data, warnings: inOrder([...ofSettings, ...warnings.map(placed)]) };
+  return {
+    ok: true,
+    scenario,
+    document: data,
+    warnings: inOrder([...ofSettings, ...ofCells, ...warnings.map(placed)]),
+  };
 }
 
 const NO_SWEEP: SweepReading = { axes: [], errors: [] };

@@ -120,3 +120,8 @@ test.each(['lease-duration: 10s', 'retry-period: 9s'])('leader-elect-%s does not
   const parsed = parseScenario(`name: x\nworkload: { kind: kube-apiserver-init, leader-elect-${setting} }`, 'x');
   expect(parsed).toMatchObject({ errors: [{ path: 'workload.leader-elect-renew-deadline' }] });
 });
+
+test('a sweep warns of each keepalive time that is raised', () => {
+  const parsed = parseScenario(`${IDLE}\nsweep: { axes: { client.keepalive-time: [0s, 1s, 10s] } }`, 'x');
+  expect(parsed).toMatchObject({ warnings: [{ message: expect.stringContaining('1 s is raised') }] });
+});

@@ -19,22 +19,24 @@ export function validAxes(axes: readonly Axis[], data: unknown): { valid: Axis[]
 }
 
 /** Problems that cells have, but not the scenario without them. @param before the scenario's own problems */
-export function cellErrors(
+export function cellProblems(
   cells: readonly AxisCell[],
   data: unknown,
   before: readonly Problem[],
   checks: Checks,
-): readonly ScenarioError[] {
+): Readonly<Record<'errors' | 'warnings', readonly ScenarioError[]>> {
   const errors: ScenarioError[] = [];
+  const warnings: ScenarioError[] = [];
   const known = new Set(before.map(identity));
   for (const cell of cells) {
     for (const problem of checkData(withCell(data, cell), checks).problems) {
-      if (problem.isWarning || known.has(identity(problem))) continue;
+      if ((problem.isWarning && !problem.isCorrected) || known.has(identity(problem))) continue;
       known.add(identity(problem));
-      errors.push(axisError(problem, cell, (value) => isOwn(problem, value, data, checks)));
+      const found = problem.isWarning ? warnings : errors;
+      found.push(axisError(problem, cell, (value) => isOwn(problem, value, data, checks)));
     }
   }
-  return errors;
+  return { errors, warnings };
 }
 
 /** The scenario as it is in a cell. */

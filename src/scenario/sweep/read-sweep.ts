@@ -8,7 +8,7 @@ import { optionAt } from '../option-at.js';
 import { parsePath, valueAt } from '../path.js';
 import { type AppliedSetting, placeOf } from '../settings.js';
 import { writtenAxes } from './axes.js';
-import { cellErrors, validAxes, withCell } from './axis-errors.js';
+import { cellProblems, validAxes, withCell } from './axis-errors.js';
 import { type AxisCell, combinations, freeGroups } from './cells.js';
 import { BadCondition, type Condition, readCondition } from './condition.js';
 import { withValues } from './values.js';
@@ -33,6 +33,7 @@ interface ReadScenario {
 
 export interface SweepReading extends Omit<SweepConfig, 'replications'> {
   readonly errors: readonly ScenarioError[];
+  readonly warnings?: readonly ScenarioError[];
 }
 
 const MAX_CELLS = 1_000_000;
@@ -68,17 +69,19 @@ export function readSweep(scenario: ReadScenario, options: SweepOptions): SweepR
   if (isPlain) {
     const isChecked = options.sweep !== 'by-value' && count <= MAX_CELLS_CHECKED;
     const checked = isChecked ? combinations(groups) : groups.flat();
-    const cells = valid.length === 0 ? [] : cellErrors(checked, data, problems, options);
-    return { ...plain, errors: [...plain.errors, ...cells] };
+    const found = cellProblems(valid.length === 0 ? [] : checked, data, problems, options);
+    return { ...plain, errors: [...plain.errors, ...found.errors], warnings: found.warnings };
   }
   // A condition may need an axis that has problems.
   if (plain.errors.length > 0) return plain;
   const { cells, errors: unmet } = cellsThatMeet(conditions, { cells: combinations(groups), data, choices });
   const checked = options.sweep !== 'by-value' && cells.length <= MAX_CELLS_CHECKED ? cells : oneForEachValue(cells);
+  const found = cellProblems(checked, data, problems, options);
   return {
     ...plain,
     cells: cells.map((cell) => Object.fromEntries(cell.map(({ axis, value }) => [axis.path, value.text]))),
-    errors: [...unmet, ...cellErrors(checked, data, problems, options)],
+    errors: [...unmet, ...found.errors],
+    warnings: found.warnings,
   };
 }
 

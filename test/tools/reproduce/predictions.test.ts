@@ -51,3 +51,9 @@ it('has found that verify catches a wrong election timeout in 9 of 10 trials, an
   expect(Math.min(ratio('election timeout halved'), ratio('election timeout doubled'))).toBeGreaterThanOrEqual(0.9);
   expect(ratio('right')).toBeLessThanOrEqual(0.1);
 });
+
+it('counts a trial for leases and watches only if one side lost a lease or had late events', () => {
+  const lag = scored('watch_lag_w', [0.01, 0.01], 'agrees');
+  const rows = rowsOf({ score: [lag] }, { score: [lag, scored('leases_lost_s', [3, 9], 'disagrees')] });
+  expect(rows['leases and watches'].slice(0, 3)).toEqual(['1', '0', '1']);
+});
