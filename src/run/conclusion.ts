@@ -62,8 +62,9 @@ export function conclusionOf(designs: readonly string[], pairs: readonly Pair[])
   return { best: left.length === 1 ? left[0] : undefined, deciding, contrary: undefined, uncertain };
 }
 
-/** A drill watches for as long as there is hope. Designs that both never recover from it are equal. */
+/** A drill watches for as long as there is hope. Designs that both never recover from it are equal, and so are those in which none of a harm was seen. */
 function blocks(pair: Pair): boolean {
+  if (pair.mean === 0 && pair.baselineMean === 0) return false;
   return isIncomparable(pair) && !(pair.metric.startsWith('drill.') && pair.isLowerBound && pair.isBaselineLowerBound);
 }
 

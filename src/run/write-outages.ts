@@ -75,6 +75,8 @@ interface Gap extends Span {
 class Gaps {
   /** Of the requests that succeeded before the first fault. */
   readonly before = { count: 0, slowestUs: 0 };
+  /** How long the last successful request took. */
+  lastTookUs = 0;
   private readonly closed: Gap[] = [];
   private readonly held: Attempt[] = [];
   private successUs: number;
@@ -94,6 +96,7 @@ class Gaps {
     if (outcome !== 'succeeded') return;
     if (endedUs - this.successUs >= MIN_OUTAGE_US) this.closed.push(this.gapUntil(endedUs));
     this.successUs = endedUs;
+    this.lastTookUs = endedUs - sentUs;
     this.overtakenUs = Math.max(this.overtakenUs, sentUs);
   }
 
@@ -155,8 +158,9 @@ export class WriteOutages {
         (us >= slowestUs + PATIENCE.moreUs && (count >= MANY || !hasFaults || us >= run.usualUs() + PATIENCE.moreUs));
       const gaps = own.until(endUs);
       const outages = gaps.map((gap) => outagesIn(gap, run, isTooLong));
-      const isStalled = ({ outcome, sentUs }: Attempt): boolean =>
-        outcome === 'failed' || endUs - sentUs >= slowestUs + MIN_OUTAGE_US;
+      // A slow cluster ends every run with requests that wait. Those are no beginning of an outage.
+      const stalledUs = Math.max(slowestUs, Math.min(2 * own.lastTookUs, slowestUs + PATIENCE.moreUs)) + MIN_OUTAGE_US;
+      const isStalled = ({ outcome, sentUs }: Attempt): boolean => outcome === 'failed' || endUs - sentUs >= stalledUs;
       return {
         gaps,
         spans: outages.flat(),
