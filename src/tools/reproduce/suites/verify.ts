@@ -31,8 +31,13 @@ export function verifiedRows(file: string, calibrated: readonly string[]): Pick<
   return { runs: all.map(({ runs }) => runs), figures: all.flatMap(({ figures }) => figures) };
 }
 
+/** Their recorded `no_writes` counts slow requests, which are no outage. The requests were not kept, so it cannot be computed again. */
+const SLOW_TRIALS = ['random-1-06', 'random-1-15', 'random-1-19'];
+
 function rowsOf(trial: StoredTrial, role: 'calibration' | 'validation') {
-  const { scenario, values, conditions, allowedStallMs } = trial;
+  const { scenario, conditions, allowedStallMs } = trial;
+  const { no_writes: _, ...others } = trial.values;
+  const values = SLOW_TRIALS.includes(trial.name) ? others : trial.values;
   const allowance = { ...allowanceOf(conditions), ...(allowedStallMs !== undefined && { stallMs: allowedStallMs }) };
   const runs: Runs = {
     scenario: 'reproduce/verify',
@@ -82,6 +87,7 @@ export const verify: Suite = {
   notes: [
     'Each measured value is one trial. The simulated one is the median of 40 runs, and the interval is their range.',
     'The rule of etcdsim verify accepts the rows. It aims to reject a right simulation in at most one trial of twenty.',
+    'Three trials have no row for no_writes: it was recorded by an earlier definition, which counted slow requests.',
     'measurements/verify/trials.json has the scenario of each trial.',
   ],
 };
