@@ -11,7 +11,7 @@ import { type AnySchedule, describeSteps, isCore, runAtItsLevel } from './levels
 import { memberNames, scheduleShape } from './schedule.js';
 import type { CheckRunOptions } from './subject.js';
 
-const FORMAT = 'etcdsim-counterexample-3';
+export const FORMAT = 'etcdsim-counterexample-3';
 /** It has only schedules of complete members. */
 const SECOND_FORMAT = 'etcdsim-counterexample-2';
 const FIRST_FORMAT = 'etcdsim-counterexample-1';

@@ -9,7 +9,7 @@ const MAX_ELECTIONS = 140;
 const MEAN_JITTER = 3;
 
 /**
- * Lets all members tick together and delivers every new message, until all have caught up and a write and a read have succeeded.
+ * Lets all members tick together and delivers every new message, until all have caught up and a write, a read and a membership change have succeeded.
  *
  * @param down the member that takes no part
  * @throws ViolationError if that does not happen, although it could
@@ -17,6 +17,11 @@ const MEAN_JITTER = 3;
 export function heal(cluster: CoreCluster, down: CoreNode | undefined): void {
   const { sent, settings, nowMs: healedMs } = cluster;
   const running = cluster.nodes.filter((node) => node !== down);
+  const { counts } = cluster.coverage;
+  const changesBefore = counts.configurations;
+  // Without both, no leader learns that a removed member has raised the term of one of its followers.
+  const isGuaranteed = (): boolean => settings.preVote || settings.checkQuorum || counts.configurations === 0;
+  const canRecover = (): boolean => isGuaranteed() && someoneCanWin(running.map(electorOf), settings.preVote);
   let next = sent.length;
   const deliverAll = (): void => {
     while (next < sent.length) {
@@ -38,7 +43,7 @@ export function heal(cluster: CoreCluster, down: CoreNode | undefined): void {
     for (const node of running) cluster.act('tick', node);
     deliverAll();
     members = membersAmong(running);
-    if (cluster.needsClock || (tick % 16 === 15 && !canRecover(cluster, running))) return;
+    if (cluster.needsClock || (tick % 16 === 15 && !canRecover())) return;
     const leader = members.find(({ role }) => role === 'leader');
     if (
       leader === undefined ||
@@ -48,15 +53,19 @@ export function heal(cluster: CoreCluster, down: CoreNode | undefined): void {
     const isJoint = leader.confState.votersOutgoing.length > 0;
     if (isJoint && !leader.confState.autoLeave) cluster.change(leader, { transition: 'auto', members: [] });
     unserved = members[healedMs % members.length]!;
-    if (cluster.lastWriteMs > healedMs && cluster.lastReadMs > healedMs && !isJoint) {
-      cluster.coverage.counts.recoveries++;
+    if (cluster.lastWriteMs <= healedMs || cluster.lastReadMs <= healedMs || isJoint) {
+      cluster.act('propose', unserved);
+      cluster.act('read', unserved);
+    } else if (counts.configurations === changesBefore && settings.variant === undefined) {
+      // It changes nothing. A variant may refuse it.
+      cluster.change(unserved, { transition: 'auto', members: [{ member: leader.id, becomes: 'voter' }] });
+    } else {
+      counts.recoveries++;
       return;
     }
-    cluster.act('propose', unserved);
-    cluster.act('read', unserved);
     deliverAll();
   }
-  if (canRecover(cluster, running)) throw failure(cluster, members, unserved);
+  if (canRecover()) throw failure(cluster, members, unserved);
 }
 
 /** Those in the newest configuration that any of them knows. */
@@ -64,12 +73,6 @@ function membersAmong(nodes: readonly CoreNode[]): CoreNode[] {
   const newest = nodes.reduce((a, b) => (b.appliedIndex > a.appliedIndex ? b : a));
   const { voters, votersOutgoing, learners } = newest.confState;
   return nodes.filter(({ id }) => voters.includes(id) || votersOutgoing.includes(id) || learners.includes(id));
-}
-
-function canRecover({ settings, coverage }: CoreCluster, running: readonly CoreNode[]): boolean {
-  // Without both, no leader learns that a removed member has raised the term of one of its followers.
-  if (coverage.counts.configurations > 0 && !settings.preVote && !settings.checkQuorum) return false;
-  return someoneCanWin(running.map(electorOf), settings.preVote);
 }
 
 function electorOf({ id, term, confState: { voters, votersOutgoing }, raw }: CoreNode): Elector {
@@ -86,6 +89,6 @@ function failure(cluster: CoreCluster, nodes: readonly CoreNode[], unserved: Cor
   const joint = nodes.find(({ confState }) => confState.votersOutgoing.length > 0);
   if (joint !== undefined)
     return cluster.violation('A Change Ends', joint, `${joint.name} is still in a joint configuration`);
-  const text = `writes or reads through ${unserved?.name} never complete, though there is a quorum`;
+  const text = `writes, reads or membership changes through ${unserved?.name} never complete, though there is a quorum`;
   return cluster.violation('Every Client Gets Through', unserved, text);
 }
