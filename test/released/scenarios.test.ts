@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { parseScenario } from '../../src/scenario/index.js';
-import { RELEASES } from './released.js';
+import { RELEASES, SCRIPTED_RELEASES } from './released.js';
 
 /*
  * People name shipped scenarios in their scripts and papers. So a name stands for one experiment for good; its comments and its
@@ -17,11 +17,14 @@ function meaningOf(text: string) {
   return { ...parsed.scenario, description: '' };
 }
 
-describe.each(RELEASES.filter((release) => existsSync(snapshotOf(release))))('what %s shipped', (release) => {
-  const shipped: Record<string, string> = JSON.parse(gunzipSync(readFileSync(snapshotOf(release))).toString());
+describe.each([...RELEASES, ...SCRIPTED_RELEASES].filter((release) => existsSync(snapshotOf(release))))(
+  'what %s shipped',
+  (release) => {
+    const shipped: Record<string, string> = JSON.parse(gunzipSync(readFileSync(snapshotOf(release))).toString());
 
-  test.each(Object.keys(shipped))('%s means the same', (name) => {
-    const today = readFileSync(new URL(`../../scenarios/${name}.yaml`, import.meta.url), 'utf8');
-    expect(meaningOf(today)).toEqual(meaningOf(shipped[name]!));
-  });
-});
+    test.each(Object.keys(shipped))('%s means the same', (name) => {
+      const today = readFileSync(new URL(`../../scenarios/${name}.yaml`, import.meta.url), 'utf8');
+      expect(meaningOf(today)).toEqual(meaningOf(shipped[name]!));
+    });
+  },
+);
