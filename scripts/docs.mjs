@@ -22,6 +22,7 @@ import {
   suiteTable,
   wrongSimulationTable,
 } from './docs/accuracy.mjs';
+import { checkPowerTable } from './docs/check-power.mjs';
 import { commandReference } from './docs/commands.mjs';
 import {
   balancersInTroubleTable,
@@ -66,6 +67,8 @@ export const BLOCKS = {
   'wrong-simulations': wrongSimulationTable,
   'role-list': roleList,
   'invariants-table': invariantsTable,
+  'check-power-table': checkPowerTable,
+  'example-safety-test': exampleFile('safety.test.mjs'),
   'suite-table': suiteTable,
   'suite-references': suiteReferences,
   'published-table': publishedTable,

@@ -27,7 +27,8 @@ const quorums = (sizes) =>
   );
 
 /**
- * `paragraphs` are those of stdout that the docs show, as the arguments of `slice`; default: all.
+ * `paragraphs` are those of stdout that the docs show, as the arguments of `slice`; default: all. `lines` cuts them short.
+ * A `picture` that the command writes is kept as NAME.svg.
  * The tests run each command again, unless it `isSlow`: `npm run results -- --check transcripts` checks those.
  */
 export const TRANSCRIPTS = {
@@ -39,6 +40,21 @@ export const TRANSCRIPTS = {
     paragraphs: [0, 2],
   },
   drill: { command: 'drill mine.yaml --failures leader-dies,leader-paused,slow-disk --replications 3' },
+  delays: {
+    command:
+      'sweep control-plane-start --vary delay=0ms,15ms,45ms --vary balancer=round-robin,pick-leader --metrics total --out delays',
+    paragraphs: [1, 2],
+    isSlow: true,
+    picture: 'delays/sweep.svg',
+  },
+  check: last('check --seed 1'),
+  'figure-8': {
+    command: 'check --mutant commits-older-terms',
+    paragraphs: [-1],
+    lines: 3,
+    isSlow: true,
+    picture: 'counterexamples/commits-older-terms.svg',
+  },
   disks: last('compare decisions/zones --vary cluster.disk=gp3,io2,nvme --replications 3'),
   events: last('compare decisions/zones --vary workload.events=shared,elsewhere,only --replications 3'),
   ranked: last('check --variant ./mine.mjs --seed 1'),
@@ -63,8 +79,6 @@ export const TRANSCRIPTS = {
   ),
   'quorums-safe': quorums('election: 4, commit: 2, read: 2'),
   'quorums-elections': quorums('election: 2, commit: 4, read: 4'),
-  'quorums-commits': quorums('election: 3, commit: 2, read: 3'),
-  'quorums-reads': quorums('election: 3, commit: 3, read: 2'),
 };
 
 /** Gives a folder the files that the commands name. */
@@ -84,6 +98,8 @@ export function recordTranscripts(out, names = Object.keys(TRANSCRIPTS)) {
   for (const name of names) {
     console.log(`etcdsim ${TRANSCRIPTS[name].command}`);
     writeFileSync(join(out, `${name}.txt`), outputOf(TRANSCRIPTS[name].command, cwd));
+    const { picture } = TRANSCRIPTS[name];
+    if (picture !== undefined) cpSync(join(cwd, picture), join(out, `${name}.svg`));
   }
   rmSync(cwd, { recursive: true });
   const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
@@ -104,10 +120,12 @@ function outputOf(command, cwd) {
 }
 
 function transcript(name) {
-  const { command, paragraphs = [0] } = TRANSCRIPTS[name];
+  const { command, paragraphs = [0], lines } = TRANSCRIPTS[name];
   const all = storedOutput(name).trimEnd().split('\n\n');
-  const shown = all.slice(...paragraphs);
-  const [before, after] = [shown[0] !== all[0], shown.at(-1) !== all.at(-1)].map((isCut) => (isCut ? ['...'] : []));
+  const shown = all.slice(...paragraphs).map((text) => text.split('\n').slice(0, lines).join('\n'));
+  const [before, after] = [!all[0].startsWith(shown[0]), shown.at(-1) !== all.at(-1)].map((isCut) =>
+    isCut ? ['...'] : [],
+  );
   return ['```console', `$ etcdsim ${command}`, ...before, shown.join('\n\n'), ...after, '```'].join('\n');
 }
 

@@ -66,7 +66,7 @@ test('every internal link leads somewhere, in help and error messages too', () =
 test('a missing page and a missing heading are found', () => {
   const page = linksIn(
     'docs/a.md',
-    '[a](../README.md#licence) [b](../README.md#none) [c](none.md) [d](https://etcd.io)',
+    '[a](../README.md#other-tools) [b](../README.md#none) [c](none.md) [d](https://etcd.io)',
   );
   expect(page.filter(isBroken)).toEqual(['README.md#none', 'docs/none.md']);
   expect(linksIn('src/a.ts', "hint: 'see docs/none.md'").filter(isBroken)).toEqual(['docs/none.md']);

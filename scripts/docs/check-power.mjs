@@ -1,0 +1,30 @@
+// How many bugs `etcdsim check` finds, from results/check-power/.
+
+import { readFileSync } from 'node:fs';
+import { markdownTable } from './results.mjs';
+
+const read = (path) => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
+
+export function checkPowerTable() {
+  const seeded = JSON.parse(read('results/check-power/mutants.json'));
+  const labels = JSON.parse(read('scripts/mutation/labels.json'));
+  const mutations = read('results/check-power/mutations.jsonl').trim().split('\n').map(JSON.parse);
+  const outcomes = [
+    ...seeded.map(({ seed, run }) => [`built-in mutants, seed ${seed}`, run === undefined ? 'missed' : 'found']),
+    // A survivor without a label counts as missed.
+    ...mutations.map(({ id, half, result }) => [
+      `mechanical, ${half} half`,
+      result === 'survived' ? (labels[id]?.split(':')[0] ?? 'missed') : result,
+    ]),
+  ];
+  const rows = [...new Set(outcomes.map(([name]) => name))].map((name) => {
+    const own = outcomes.filter(([each]) => each === name);
+    const counts = ['crashed', 'found', 'harmless', 'missed'].map(
+      (kind) => own.filter(([, each]) => each === kind).length,
+    );
+    return [name, own.length, ...counts].map(String);
+  });
+  const missed = new Set(seeded.filter(({ run }) => run === undefined).map(({ mutant }) => `\`${mutant}\``));
+  const table = markdownTable(['changes', 'number', 'crashed', 'found', 'harmless', 'missed'], rows);
+  return missed.size === 0 ? table : `${table}\n\nMissed with some seed: ${[...missed].join(', ')}.`;
+}
