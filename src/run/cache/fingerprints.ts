@@ -8,7 +8,7 @@ export function fingerprint(text: string): string {
   return createHash('sha256').update(text).digest('hex').slice(0, 16);
 }
 
-/** Defined by vite.program.config.ts. */
+/** Defined by config/vite.program.config.ts. */
 declare const IS_BUNDLED: true | undefined;
 
 let ofProgram: string | undefined;

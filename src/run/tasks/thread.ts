@@ -44,7 +44,7 @@ export function answerOrder<Order, Answer>(work: (order: Order, pulse: Pulse | u
 }
 
 /**
- * Finds the bundle of a thread's file: see vite.program.config.ts. Threads cannot load TypeScript, and take four times as long to load
+ * Finds the bundle of a thread's file: see config/vite.program.config.ts. Threads cannot load TypeScript, and take four times as long to load
  * hundreds of single modules.
  */
 export function compiled(file: URL): URL {
