@@ -1,0 +1,56 @@
+/* Names that only programs of the first release use. They keep working: see docs/reference/compatibility.md. */
+
+export {
+  /** @deprecated */ balancerNames,
+  /** @deprecated */ checkShippedBalancer,
+  /** @deprecated */ type Parsed,
+  /** @deprecated */ SweepAborted,
+  /** @deprecated */ watchPulse,
+} from './earlier-library.js';
+export type {
+  /** @deprecated */ BalancerConfig,
+  /** @deprecated */ ClientConfig,
+} from './model/client/index.js';
+export type {
+  /** @deprecated */ FaultConfig,
+} from './model/faults/index.js';
+export {
+  /** @deprecated */ BadTrace,
+  /** @deprecated */ type CellResult,
+  /** @deprecated */ type Comparison,
+  /** @deprecated */ choicesWith,
+  /** @deprecated */ describePlugIns,
+  /** @deprecated */ description,
+  /** @deprecated */ leastValues,
+  /** @deprecated */ loadPlugIns,
+  /** @deprecated */ type MetricDescription,
+  /** @deprecated */ memberMetrics,
+  /** @deprecated */ numbered,
+  /** @deprecated */ type PlugInDescription,
+  /** @deprecated */ type PlugInKind,
+  /** @deprecated */ PlugInUse,
+  /** @deprecated */ Pulse,
+  /** @deprecated */ pairedDifferences,
+  /** @deprecated */ readTrace,
+  /** @deprecated */ UntraceableError,
+  /** @deprecated */ withTrace,
+} from './run/index.js';
+export {
+  /** @deprecated */ PATIENCE_MS,
+} from './run/plug-ins/watched.js';
+export type {
+  /** @deprecated */ BarFigureSpec,
+  /** @deprecated */ DifferenceRow,
+  /** @deprecated */ FigureSeries,
+  /** @deprecated */ FigureSpec,
+  /** @deprecated */ LeastRow,
+  /** @deprecated */ ReproduceRow,
+  /** @deprecated */ SuiteResult,
+} from './run/result.js';
+export {
+  /** @deprecated */ formatScenarioError,
+  /** @deprecated */ type ResolvedScenario,
+} from './scenario/index.js';
+export type {
+  /** @deprecated */ RuleVerdict,
+} from './tools/check/contract/suite.js';
