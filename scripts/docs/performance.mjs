@@ -51,16 +51,8 @@ function writesTable() {
   return withMethod(markdownTable(['clients', 'writes per CPU second', 'events per write'], body), rows);
 }
 
-function summary() {
-  const valueOfFigure = (benchmark, figure) => rowsOf(benchmark).find((row) => row.figure.includes(figure)).value;
-  const writes = rounded(valueOfFigure('e2e', 'speed'));
-  const perSec = rounded(valueOfFigure('nodes', '5000 nodes: CPU time per further second'));
-  return `One 2 GHz core simulates ${writes} sequential writes per second, or one second of a Kubernetes cluster with 5000 nodes in ${perSec} s.`;
-}
-
 export const performanceBlocks = {
   'speed-of-commands': commandsTable,
   'speed-by-nodes': nodesTable,
   'speed-of-writes': writesTable,
-  'speed-summary': summary,
 };
