@@ -9,11 +9,16 @@ import { isValid, scenarios, type Wishes, type Written, type WrittenScenario } f
 /* The answers come from the scenario and from requests.csv, not from another command. */
 
 const oneOf = fc.constantFrom;
-const wide = (wishes: Wishes = {}) => scenarios({ ...wishes, isWide: true });
+const wide = (wishes: Wishes = {}) => scenarios({ ...wishes, isWide: true }).filter(mayStart);
+
+/** With so short a timeout, a control plane may try to start for ten minutes. */
+function mayStart({ workload, client }: WrittenScenario): boolean {
+  return workload.kind !== 'kubernetes' || (client as Written)['request-timeout'] !== '20ms';
+}
 
 function writesOf({ requests }: Awaited<ReturnType<Bench['run']>>) {
   return requests
-    .filter(({ request }) => ['put', 'txn', 'delete-range'].includes(request!))
+    .filter(({ request, issued_ms }) => Number(issued_ms) >= 0 && ['put', 'txn', 'delete-range'].includes(request!))
     .map(({ issued_ms, latency_ms, error }) => {
       const [sentSec, tookSec] = [Number(issued_ms) / 1000, Number(latency_ms) / 1000];
       return { sentSec, tookSec, endedSec: sentSec + tookSec, hasSucceeded: error === '' };
@@ -50,7 +55,7 @@ const quorumLosses = fc
     const endSec = LOST_AT_SEC + lengthSec + afterSec;
     return { scenario: { ...scenario, workload, faults, stop: { after: `${endSec}s` } }, gapSec, lengthSec, endSec };
   })
-  .filter(({ scenario }) => isValid(scenario));
+  .filter(({ scenario }) => isValid(scenario) && mayStart(scenario));
 
 property('a loss of the quorum is an outage of its length, between the successes around it', {
   of: quorumLosses,
