@@ -15,7 +15,11 @@ export function timeWithoutWrites(run: MeasuredRun): Meter {
   let outages = new WriteOutages(0, events);
   observations.subscribe('clients', (event) => {
     if (event.kind !== 'operation-ended' || isUpkeep(event.operation.request.kind)) return;
-    const { request, invokedUs: sentUs, returnedUs: endedUs, outcome } = event.operation;
+    const { client, request, invokedUs, returnedUs: endedUs, outcome } = event.operation;
+    // Nobody waits for the compactor, so only the moments of its successes count.
+    const isAwaited = !client.endsWith('/compactor');
+    if (!isAwaited && outcome.kind === 'error') return;
+    const sentUs = isAwaited ? invokedUs : endedUs;
     outages.add({
       isWrite: isWrite(request),
       sentUs,

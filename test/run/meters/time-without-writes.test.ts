@@ -27,6 +27,18 @@ describe('no_writes', () => {
     expect(await metrics('--set', 'workload.operations=lget', ...LEADER_DIES)).not.toHaveProperty('no_writes');
   });
 
+  it('does not grow when a write of the compactor times out, long after the outage', async () => {
+    const compacted = [
+      '--set',
+      'workload.compaction-interval=10ms',
+      '--set',
+      'workload.rate=4/s',
+      ...faults('{at: 2s, action: partition, target: leader}'),
+    ];
+    const load = [...compacted, '--set', 'client.endpoints=m2', '--set', 'cluster.leader=m1'];
+    expect((await metrics(...load, '--set', 'stop.after=6s'))['no_writes']).toBe((await metrics(...load))['no_writes']);
+  });
+
   it('lasts until the end if the majority does not come back', async () => {
     const lost = faults('{at: 4s, action: pause, target: m2}', '{at: 4s, action: pause, target: m3}');
     const forever = ['--set', 'allow-quorum-loss=true', '--set', 'workload.timeout=0s'];
