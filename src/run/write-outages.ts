@@ -159,7 +159,7 @@ export class WriteOutages {
       const gaps = own.until(endUs);
       const outages = gaps.map((gap) => outagesIn(gap, run, isTooLong));
       // A slow cluster ends every run with requests that wait. Those are no beginning of an outage.
-      const stalledUs = Math.max(slowestUs, Math.min(2 * own.lastTookUs, slowestUs + PATIENCE.moreUs)) + MIN_OUTAGE_US;
+      const stalledUs = Math.max(slowestUs, 2 * own.lastTookUs) + MIN_OUTAGE_US;
       const isStalled = ({ outcome, sentUs }: Attempt): boolean => outcome === 'failed' || endUs - sentUs >= stalledUs;
       return {
         gaps,

@@ -227,7 +227,7 @@ describe('sweep', () => {
     const [row] = JSON.parse((await invoke(...one, '--format', 'json')).stdout);
     expect(row).toMatchObject({ n: 1, ciLow: null, ciHigh: null });
     const [, line] = (await invoke(...one, '--format', 'csv')).stdout.split('\n');
-    expect(line).toMatch(/^wait_mean,ms,[\d.]+,,,1,[\d.]+,[\d.]+,[\d.]+$/);
+    expect(line).toMatch(/^wait_mean,ms,[\d.]+,,,1,[\d.]+,[\d.]+,[\d.]+,false,0,0$/);
     const compared = [...one, '--vary', 'client.balancer=random,nearest', '--format', 'json'].with(0, 'compare');
     const [difference] = JSON.parse((await invoke(...compared)).stdout);
     expect(difference).toMatchObject({ n: 1, ciLow: null, ciHigh: null });

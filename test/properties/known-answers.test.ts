@@ -28,6 +28,7 @@ function writesOf({ requests }: Awaited<ReturnType<Bench['run']>>) {
 /** Workloads that write all the time, with the longest pause between two writes, s. */
 const STEADY: readonly (readonly [WrittenScenario['workload'], gapSec: number])[] = [
   [{ kind: 'open-loop', operations: 'put', rate: '20/s' }, 0.6],
+  [{ kind: 'open-loop', operations: 'put', rate: '20/s', timeout: '1m' }, 0.6],
   [{ kind: 'closed-loop', operations: { put: 1, lget: 1 }, clients: 3, 'think-time': '100ms', count: 0 }, 0.1],
   [{ kind: 'sequential', operations: 'put', 'think-time': '100ms', count: 0 }, 0.1],
   [{ kind: 'mixed', streams: { writes: { operation: 'put', rate: '1/s', arrivals: 'even' } } }, 1],
@@ -41,25 +42,45 @@ const quorumLosses = fc
     load: oneOf(...STEADY),
     action: oneOf('pause', 'crash', 'power-off'),
     first: fc.nat(6),
-    lengthSec: fc.integer({ min: 5, max: 12 }),
-    afterSec: oneOf(1, 6),
+    share: oneOf(0.5, 1),
+    lengthSec: fc.integer({ min: 5, max: 30 }),
+    afterSec: oneOf(1, 4),
   })
-  .map(({ scenario, load: [workload, gapSec], action, first, lengthSec, afterSec }) => {
+  .map(({ scenario, load: [workload, gapSec], action, first, share, lengthSec, afterSec }) => {
     const voters = scenario.cluster.members.filter(({ spare }) => !spare);
-    const faults = Array.from({ length: Math.ceil(voters.length / 2) }, (_, i) => ({
+    const faults = Array.from({ length: Math.ceil(voters.length * share) }, (_, i) => ({
       at: `${LOST_AT_SEC}s`,
       action,
       target: voters[(first + i) % voters.length]!.name,
       for: `${lengthSec}s`,
     }));
     const endSec = LOST_AT_SEC + lengthSec + afterSec;
-    return { scenario: { ...scenario, workload, faults, stop: { after: `${endSec}s` } }, gapSec, lengthSec, endSec };
+    return {
+      scenario: { ...scenario, workload, faults, stop: { after: `${endSec}s` } } as WrittenScenario,
+      gapSec,
+      lengthSec,
+      endSec,
+    };
   })
   .filter(({ scenario }) => isValid(scenario) && mayStart(scenario));
 
 property('a loss of the quorum is an outage of its length, between the successes around it', {
   of: quorumLosses,
   cases: 8,
+  examples: [
+    {
+      scenario: {
+        name: 'most-writes-wait',
+        cluster: { members: [{ name: 'm1' }] },
+        workload: STEADY[0]![0],
+        faults: [{ at: `${LOST_AT_SEC}s`, action: 'pause', target: 'm1', for: '30s' }],
+        stop: { after: '33s' },
+      },
+      gapSec: 0.6,
+      lengthSec: 30,
+      endSec: 33,
+    },
+  ],
   sometimes: ['a write waited it out', 'writes failed', 'it had not ended'],
   async holds({ scenario, gapSec, lengthSec, endSec }, bench, saw) {
     const run = await bench.run(scenario);

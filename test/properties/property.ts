@@ -54,6 +54,8 @@ interface Property<Case, Seen extends string> {
   readonly of: Arbitrary<Case>;
   /** How many cases each seed has in CI; the long run has a multiple of that. */
   readonly cases: number;
+  /** Cases that once failed. They come first. */
+  readonly examples?: readonly Case[];
   /** What has to happen in some case, so that the property is not idle. */
   readonly sometimes: readonly Seen[];
   holds(given: Case, bench: Bench, saw: (what: Seen, happened?: boolean) => void): Promise<void>;
@@ -75,7 +77,7 @@ export function property<Case, const Seen extends string>(title: string, given: 
     for (const seed of seeds) {
       await fc.assert(
         fc.asyncProperty(cases, ({ value }) => holds(value)),
-        { seed, numRuns },
+        { seed, numRuns, examples: (given.examples ?? []).map((each): [{ readonly value: Case }] => [withJson(each)]) },
       );
     }
     expect(sometimes.missing()).toEqual([]);
