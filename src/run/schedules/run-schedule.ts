@@ -147,7 +147,7 @@ class CheckRun {
   private judge(): Violation | undefined {
     const { clients, restarts, leaderChangesUs, healedUs } = this;
     const [left, voters] = [this.required().length, this.voters().length];
-    const isAlive = this.subject.needsAllVoters ? left === voters : 2 * left > voters;
+    const isAlive = left === voters || (!this.subject.needsAllVoters && 2 * left > voters);
     const unserved = isAlive ? this.serveEveryClient() : [];
     const judgesLiveness = isAlive && this.canHaveLeader();
     const { operations, watches } = clients;
