@@ -4,7 +4,7 @@ import { markdownTable } from './results.mjs';
 
 /** One line per metric. */
 export async function metricsTable() {
-  const { RUN_METRICS } = await import('../../dist/run/metrics.js');
+  const { RUN_METRICS } = await import('../../dist/run/measuring/metrics.js');
   return markdownTable(
     ['metric', 'unit', 'what it is'],
     RUN_METRICS.map(({ name, unit, help, sampled }) => [`\`${name}\`${sampled ? ' (statistics)' : ''}`, unit, help]),

@@ -1,5 +1,5 @@
-import { failureOf } from '../run/assertions.js';
 import { type Drill, type Drilled, planDrill } from '../run/drills/index.js';
+import { failureOf } from '../run/judging/assertions.js';
 import type { VariantRuns } from '../run/study/study.js';
 import type { SimulationTask } from '../run/tasks/simulate.js';
 import type { RepeatableRun, Scope } from './assertions.js';

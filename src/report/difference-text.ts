@@ -1,5 +1,5 @@
 import { groupBy } from '../engine/index.js';
-import { isIncomparable } from '../run/harm.js';
+import { isIncomparable } from '../run/judging/harm.js';
 import type { DifferenceRow } from '../run/result.js';
 import { isShown } from '../run/sweep/many-comparisons.js';
 import { published } from '../run/sweep/statistics.js';

@@ -1,7 +1,7 @@
 export { commandCache } from './cache/cache.js';
-export { type MetricDescription, memberMetrics } from './member-metrics.js';
+export { type MetricDescription, memberMetrics } from './measuring/member-metrics.js';
+export type { ProbeName, Samples } from './measuring/probes/index.js';
 export * from './plug-ins/index.js';
-export type { ProbeName, Samples } from './probes/index.js';
 export * from './result.js';
 export { type RunOptions, type RunOutput, runScenario } from './run.js';
 export type { ScrapedMetrics } from './scrapes/scrape-record.js';

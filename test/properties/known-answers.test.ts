@@ -2,7 +2,7 @@
 import { max, min, pairs } from 'd3-array';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { declarationOf, RUN_METRICS } from '../../src/run/metrics.js';
+import { declarationOf, RUN_METRICS } from '../../src/run/measuring/metrics.js';
 import { type Bench, property } from './property.js';
 import { isValid, scenarios, type Wishes, type Written, type WrittenScenario } from './scenarios.js';
 

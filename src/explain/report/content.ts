@@ -1,5 +1,5 @@
-import type { Findings } from '../../run/experiments/findings.js';
-import type { RunSummary } from '../../run/experiments/summary.js';
+import type { Findings } from '../../run/judging/experiments/findings.js';
+import type { RunSummary } from '../../run/judging/experiments/summary.js';
 import type { RunResult } from '../../run/result.js';
 import type { Counterexample } from '../../run/schedules/counterexample.js';
 import type { Setting } from '../../scenario/settings.js';

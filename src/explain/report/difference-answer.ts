@@ -1,6 +1,6 @@
 import { groupBy } from '../../engine/index.js';
 import { significant } from '../../report/numbers.js';
-import { isMaterial, isMoreBetter } from '../../run/harm.js';
+import { isMaterial, isMoreBetter } from '../../run/judging/harm.js';
 import type { DifferenceRow } from '../../run/result.js';
 import { isShown } from '../../run/sweep/many-comparisons.js';
 import { mean } from '../../run/sweep/statistics.js';

@@ -1,7 +1,7 @@
 import { significant } from '../../report/numbers.js';
-import type { Assertion } from '../../run/assertions.js';
-import { harmOf, isMoreBetter } from '../../run/harm.js';
-import { declarationOf } from '../../run/metrics.js';
+import type { Assertion } from '../../run/judging/assertions.js';
+import { harmOf, isMoreBetter } from '../../run/judging/harm.js';
+import { declarationOf } from '../../run/measuring/metrics.js';
 import { countText, readableUnit } from '../../words/number.js';
 
 /** How reports talk about a metric of a run. */

@@ -1,7 +1,7 @@
 import { boundText, significant } from '../../report/numbers.js';
 import type { RunFigureSpec } from '../../report/run-figure.js';
-import { leadershipsOf } from '../../run/leaderships.js';
-import { declarationOf, headlinesOf, NOT_INJECTED } from '../../run/metrics.js';
+import { leadershipsOf } from '../../run/measuring/leaderships.js';
+import { declarationOf, headlinesOf, NOT_INJECTED } from '../../run/measuring/metrics.js';
 import type { RunResult } from '../../run/result.js';
 import { plainText, sentenceOf } from '../sentence/sentence.js';
 import type { JudgedRun, Verdict } from '../verdict/verdict.js';

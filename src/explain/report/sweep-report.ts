@@ -1,8 +1,8 @@
 import type { PaperFigure } from '../../report/figure.js';
 import { finishingHint } from '../../report/numbers.js';
 import { type Focus, focusOf, type Swept } from '../../report/sweep-focus.js';
-import type { Assertion } from '../../run/assertions.js';
-import { isIncomparable } from '../../run/harm.js';
+import type { Assertion } from '../../run/judging/assertions.js';
+import { isIncomparable } from '../../run/judging/harm.js';
 import type { DifferenceRow } from '../../run/result.js';
 import type { CellResult } from '../../run/sweep/cell.js';
 import { errorForAll, withError } from '../../run/sweep/many-comparisons.js';

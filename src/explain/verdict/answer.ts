@@ -1,4 +1,4 @@
-import type { RunSummary } from '../../run/experiments/summary.js';
+import type { RunSummary } from '../../run/judging/experiments/summary.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 
 /** What a run says, in words. */

@@ -1,6 +1,6 @@
 import { max, sum } from 'd3-array';
-import type { RunSummary } from '../../run/experiments/summary.js';
-import { leadershipsOf } from '../../run/leaderships.js';
+import type { RunSummary } from '../../run/judging/experiments/summary.js';
+import { leadershipsOf } from '../../run/measuring/leaderships.js';
 import { durationText } from '../../words/duration.js';
 import { capital, sentences } from '../../words/list.js';
 import { counted, countText, countWord, roughSize } from '../../words/number.js';

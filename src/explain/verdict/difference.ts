@@ -1,4 +1,4 @@
-import { exactValue } from '../../run/bounds.js';
+import { exactValue } from '../../run/measuring/bounds.js';
 import { confidenceInterval } from '../../run/sweep/statistics.js';
 import { durationText } from '../../words/duration.js';
 import { capital } from '../../words/list.js';

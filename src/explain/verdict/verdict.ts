@@ -1,8 +1,8 @@
-import { damagesOf } from '../../run/experiments/damage.js';
-import { type Findings, goalOf } from '../../run/experiments/findings.js';
-import { TOO_THIN } from '../../run/judgement.js';
-import { GOALS } from '../../run/metrics.js';
-import { outlookWarnings } from '../../run/outlook.js';
+import { damagesOf } from '../../run/judging/experiments/damage.js';
+import { type Findings, goalOf } from '../../run/judging/experiments/findings.js';
+import { TOO_THIN } from '../../run/judging/judgement.js';
+import { outlookWarnings } from '../../run/judging/outlook.js';
+import { GOALS } from '../../run/measuring/metrics.js';
 import type { RunResult } from '../../run/result.js';
 import { capital, sentences } from '../../words/list.js';
 import type { Recording } from '../recording/recording.js';

@@ -1,5 +1,5 @@
 import type { Injection } from '../../model/faults/index.js';
-import type { SummaryMoment } from '../../run/experiments/summary.js';
+import type { SummaryMoment } from '../../run/judging/experiments/summary.js';
 import type { Moment } from '../recording/recording.js';
 
 /** One injection of a fault, and how long it lasted. */

@@ -1,5 +1,5 @@
 import type { FaultEffect } from '../../model/faults/index.js';
-import type { StuckClient, StuckRequest } from '../../run/availability.js';
+import type { StuckClient, StuckRequest } from '../../run/measuring/availability.js';
 import { durationText } from '../../words/duration.js';
 
 /** What keeps a member from responding, after `which`. */

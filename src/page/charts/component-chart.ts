@@ -1,6 +1,6 @@
 import { rect, text } from '@observablehq/plot';
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
-import { absencesOf, shiftsOf } from '../../run/component-shifts.js';
+import { absencesOf, shiftsOf } from '../../run/measuring/component-shifts.js';
 import { durationText } from '../../words/duration.js';
 import { capital } from '../../words/list.js';
 import { memberColor } from '../member-color.js';

@@ -1,5 +1,5 @@
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
-import { exactValue } from '../../run/bounds.js';
+import { exactValue } from '../../run/measuring/bounds.js';
 import { durationText } from '../../words/duration.js';
 import { estimate, type ScenarioLesson } from './lesson.js';
 import { firstRequest, halfWayUs } from './moments.js';

@@ -2,7 +2,7 @@ import { greatest } from 'd3-array';
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { faultSpans } from '../../explain/why/fault-spans.js';
 import type { Told } from '../../explain/why/story.js';
-import { lengthOf } from '../../run/experiments/summary.js';
+import { lengthOf } from '../../run/judging/experiments/summary.js';
 import { decisiveVoteUs, electionsOf } from '../stage/elections.js';
 
 /** The part of a run that decides its answer. */

@@ -2,7 +2,7 @@ import { knownChoices, readScenario } from '../../explain/read-scenario.js';
 import type { SweptScenario } from '../../explain/report/sweep-report.js';
 import { axisColumns } from '../../report/axis-columns.js';
 import { sweepCsv } from '../../report/csv.js';
-import { withHarmTotals } from '../../run/harm.js';
+import { withHarmTotals } from '../../run/judging/harm.js';
 import type { CellResult } from '../../run/sweep/cell.js';
 import { type PlannedRun, plannedRuns } from '../../run/sweep/planned-runs.js';
 import { summaries } from '../../run/sweep/summaries.js';

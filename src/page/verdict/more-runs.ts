@@ -4,7 +4,7 @@ import { alternativesOf, type Comparison, compare, mostTelling } from '../../exp
 import { chanceText } from '../../explain/verdict/difference.js';
 import { rangeText } from '../../explain/verdict/range.js';
 import type { VerdictMetric } from '../../explain/verdict/verdict.js';
-import { exactValue } from '../../run/bounds.js';
+import { exactValue } from '../../run/measuring/bounds.js';
 import type { RunResult } from '../../run/result.js';
 import { confidenceInterval } from '../../run/sweep/statistics.js';
 import type { ValidScenario } from '../known-runs.js';

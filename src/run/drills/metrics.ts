@@ -1,4 +1,4 @@
-import { DRILL_METRICS } from '../assertions.js';
+import { DRILL_METRICS } from '../judging/assertions.js';
 import type { MetricValue } from '../result.js';
 import type { Impact } from './impact.js';
 

@@ -1,6 +1,6 @@
-import { exactValues } from '../bounds.js';
-import { streamHarmsOf } from '../harm.js';
-import { outlookOf } from '../outlook.js';
+import { streamHarmsOf } from '../judging/harm.js';
+import { outlookOf } from '../judging/outlook.js';
+import { exactValues } from '../measuring/bounds.js';
 import type { RunOutput } from '../run.js';
 import type { Observer, Question } from '../tasks/simulate.js';
 import { type Course, courseOf } from './course.js';

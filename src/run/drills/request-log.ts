@@ -1,9 +1,9 @@
 import { groupBy } from '../../engine/index.js';
 import type { Request } from '../../model/api/index.js';
 import type { Observations } from '../../model/observations.js';
+import { isUnanswered, kindOf } from '../measuring/unanswered.js';
+import type { Attempt } from '../measuring/write-outages.js';
 import { median } from '../sweep/statistics.js';
-import { isUnanswered, kindOf } from '../unanswered.js';
-import type { Attempt } from '../write-outages.js';
 
 /** A request as its caller saw it. */
 export interface SeenRequest extends Attempt {

@@ -1,7 +1,7 @@
 import type { FaultEffect } from '../../model/faults/index.js';
 import type { Observations } from '../../model/observations.js';
 import type { ComponentEvent } from '../../model/workload/events.js';
-import type { Disturbances } from '../write-outages.js';
+import type { Disturbances } from '../measuring/write-outages.js';
 
 /** What the impact of a fault is judged by, besides the requests. It grows during the run. */
 export interface RunEvents extends Disturbances {

@@ -1,6 +1,6 @@
 import { groupBy } from '../../engine/index.js';
+import { Sample } from '../measuring/sample.js';
 import type { RunResult } from '../result.js';
-import { Sample } from '../sample.js';
 import type { SeenRequest } from './request-log.js';
 
 /** The least length of a run that shows what is usual. */

@@ -2,7 +2,7 @@ import { requestShape } from '../../checking/index.js';
 import type { Program, Simulator } from '../../engine/index.js';
 import type { ClientProgram, EtcdClient } from '../../model/client/index.js';
 import type { OpenRequests, RequestKind, Workload } from '../../model/workload/index.js';
-import { kindOf } from '../unanswered.js';
+import { kindOf } from '../measuring/unanswered.js';
 import {
   type Argument,
   anything,

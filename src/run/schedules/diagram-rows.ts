@@ -8,7 +8,7 @@ import type {
 } from '../../model/etcd/index.js';
 import type { FaultEvent } from '../../model/faults/index.js';
 import type { Message } from '../../model/raft/types.js';
-import { faultText } from '../timeline.js';
+import { faultText } from '../measuring/timeline.js';
 
 /** What a schedule or a client does, already in words. */
 export interface DiagramNote {

@@ -1,10 +1,10 @@
 import type { ResolvedScenario } from '../../scenario/config.js';
-import type { Assertion } from '../assertions.js';
 import { failureQuestion, type InjectedFailure, type Seen, usualQuestion } from '../drills/question.js';
 import type { Usual } from '../drills/usual.js';
-import { untilFailedQuestion } from '../early-stop.js';
-import type { RunSummary } from '../experiments/summary.js';
-import { type Measured, metricsQuestion, type ProbeName } from '../probes/index.js';
+import type { Assertion } from '../judging/assertions.js';
+import { untilFailedQuestion } from '../judging/early-stop.js';
+import type { RunSummary } from '../judging/experiments/summary.js';
+import { type Measured, metricsQuestion, type ProbeName } from '../measuring/probes/index.js';
 import { type Question, type SimulationTask, simulate } from '../tasks/simulate.js';
 import { pooled } from '../tasks/task.js';
 

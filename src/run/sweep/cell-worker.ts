@@ -1,4 +1,4 @@
-import { metricsQuestion } from '../probes/index.js';
+import { metricsQuestion } from '../measuring/probes/index.js';
 import { simulate } from '../tasks/simulate.js';
 import { pooled } from '../tasks/task.js';
 import type { CellResult, CellTask } from './cell.js';

@@ -1,4 +1,4 @@
-import type { ProbeName, Samples } from '../probes/index.js';
+import type { ProbeName, Samples } from '../measuring/probes/index.js';
 import type { MetricValue } from '../result.js';
 import type { SimulationTask } from '../tasks/simulate.js';
 

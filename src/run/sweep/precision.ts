@@ -1,5 +1,5 @@
 import { type OptionType, readValue } from '../../engine/index.js';
-import { declarationOf, RUN_METRICS } from '../metrics.js';
+import { declarationOf, RUN_METRICS } from '../measuring/metrics.js';
 
 /** How narrow the 95 % interval of a metric's mean has to be: `total: 1%` is at most 1 % of the mean to either side. */
 export interface Precision {

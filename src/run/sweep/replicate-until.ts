@@ -1,6 +1,6 @@
 import { groupBy } from '../../engine/index.js';
-import { valuesOf } from '../bounds.js';
-import { hasLowerBound } from '../metrics.js';
+import { valuesOf } from '../measuring/bounds.js';
+import { hasLowerBound } from '../measuring/metrics.js';
 import type { CellResult } from './cell.js';
 import { halfWidth, type Precision } from './precision.js';
 import { confidenceInterval, type Interval } from './statistics.js';

@@ -1,5 +1,5 @@
 import { groupBy } from '../../engine/index.js';
-import { estimateOf, valuesOf } from '../bounds.js';
+import { estimateOf, valuesOf } from '../measuring/bounds.js';
 import type { SweepRow } from '../result.js';
 import type { CellResult } from './cell.js';
 import { published, quartiles } from './statistics.js';

@@ -9,8 +9,8 @@ import {
 import { type Cache, remembered } from '../cache/cache.js';
 import { checkUnchanged, type Input, type PlugInIdentity } from '../cache/identity.js';
 import type { Asked } from '../cache/key.js';
-import { withFaults } from '../experiments/laboratory.js';
 import { modelOf, type ScenarioModel } from '../forecast/models.js';
+import { withFaults } from '../judging/experiments/laboratory.js';
 import { choicesWith, PlugInCode, PlugInUse, type Pulse } from '../plug-ins/index.js';
 import { findWarmUp, type RunOptions, type RunOutput, runScenario } from '../run.js';
 import { withTraceInput } from '../trace-file.js';

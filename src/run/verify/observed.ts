@@ -3,8 +3,8 @@ import type { ComponentEvent } from '../../model/workload/events.js';
 import { type Impact, impactOf, LAST_US } from '../drills/impact.js';
 import type { SeenRequest } from '../drills/request-log.js';
 import { type Usual, usualOf } from '../drills/usual.js';
+import { isUnanswered } from '../measuring/unanswered.js';
 import { median, quantile } from '../sweep/statistics.js';
-import { isUnanswered } from '../unanswered.js';
 
 /** A request as its caller has recorded it. */
 export interface RecordedRequest {

@@ -4,8 +4,8 @@ import type { ResolvedScenario } from '../../scenario/index.js';
 import { isWrite } from '../drills/request-log.js';
 import { recordEvents } from '../drills/run-events.js';
 import { type Usual, usualOf } from '../drills/usual.js';
+import { kindOf } from '../measuring/unanswered.js';
 import { type RunOutput, runScenario } from '../run.js';
-import { kindOf } from '../unanswered.js';
 import { type Allowance, NO_ALLOWANCE, withOverhead, withStalls } from './allowance.js';
 import { MILESTONES, type Observed, type RecordedRequest, seenOf, type Values, valuesOf } from './observed.js';
 

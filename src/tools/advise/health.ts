@@ -1,6 +1,6 @@
 import { sum } from 'd3-array';
-import { worstOutlookWarnings } from '../../run/outlook.js';
-import { ERROR_PREFIX } from '../../run/probes/health.js';
+import { worstOutlookWarnings } from '../../run/judging/outlook.js';
+import { ERROR_PREFIX } from '../../run/measuring/probes/health.js';
 import { changed } from '../../scenario/change.js';
 import { demandOf } from '../../scenario/demand.js';
 import { type ResolvedScenario, SHIPPED_CHOICES } from '../../scenario/index.js';

@@ -1,5 +1,5 @@
 import type { ProbeName, Samples } from '../../run/index.js';
-import type { Measured } from '../../run/probes/index.js';
+import type { Measured } from '../../run/measuring/probes/index.js';
 import type { Study, Variant } from '../../run/study/study.js';
 import type { Document } from '../../scenario/change.js';
 

@@ -1,11 +1,11 @@
 import { groupBy } from '../../engine/index.js';
-import { type Assertion, failureOf } from '../../run/assertions.js';
-import { type Estimate, estimateOf } from '../../run/bounds.js';
-import { type Conclusion, conclusionOf, costsOf, type Pair } from '../../run/conclusion.js';
 import { drills } from '../../run/drills/index.js';
-import { harmMetricsOf, harmOf, isDecisive, LATENCIES, withHarmTotals } from '../../run/harm.js';
 import { pairedDifferences, readTogether } from '../../run/index.js';
-import { GOALS, hasLowerBound } from '../../run/metrics.js';
+import { type Assertion, failureOf } from '../../run/judging/assertions.js';
+import { type Conclusion, conclusionOf, costsOf, type Pair } from '../../run/judging/conclusion.js';
+import { harmMetricsOf, harmOf, isDecisive, LATENCIES, withHarmTotals } from '../../run/judging/harm.js';
+import { type Estimate, estimateOf } from '../../run/measuring/bounds.js';
+import { GOALS, hasLowerBound } from '../../run/measuring/metrics.js';
 import type { VariantRuns } from '../../run/study/study.js';
 import type { Design } from './designs.js';
 

@@ -4,7 +4,7 @@ import { readableLabels } from '../../report/cells.js';
 import { COLORS } from '../../report/colors.js';
 import { boundSign, cellLabel } from '../../report/difference-text.js';
 import { GRID, INK, lineAt, px, SOFT, svgDocument, textAt, textWidth } from '../../report/figure-frame.js';
-import { isIncomparable } from '../../run/harm.js';
+import { isIncomparable } from '../../run/judging/harm.js';
 import type { DifferenceRow } from '../../run/result.js';
 import { isShown } from '../../run/sweep/many-comparisons.js';
 

@@ -2,7 +2,7 @@ import { readableLabels } from '../../report/cells.js';
 import { COLORS } from '../../report/colors.js';
 import { boundSign, cellLabel } from '../../report/difference-text.js';
 import { CARD, FILL, GRID, INK, px, SOFT, svgDocument, textAt, textWidth } from '../../report/figure-frame.js';
-import { isIncomparable } from '../../run/harm.js';
+import { isIncomparable } from '../../run/judging/harm.js';
 import type { DifferenceRow } from '../../run/result.js';
 import { isShown } from '../../run/sweep/many-comparisons.js';
 

@@ -1,7 +1,7 @@
 import { csvOf } from '../../report/csv.js';
-import type { StuckClient } from '../../run/availability.js';
-import type { Estimate } from '../../run/bounds.js';
 import type { Impact, Seen } from '../../run/drills/index.js';
+import type { StuckClient } from '../../run/measuring/availability.js';
+import type { Estimate } from '../../run/measuring/bounds.js';
 import type { DrillRow } from '../../run/study/study.js';
 import { confidenceInterval, median } from '../../run/sweep/statistics.js';
 import { durationText } from '../../words/duration.js';

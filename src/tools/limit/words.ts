@@ -1,7 +1,7 @@
 import { amountText, metricPhrase } from '../../explain/report/metric-words.js';
 import { boundText } from '../../report/numbers.js';
-import { failureOf } from '../../run/assertions.js';
 import { drills } from '../../run/drills/index.js';
+import { failureOf } from '../../run/judging/assertions.js';
 import { countText } from '../../words/number.js';
 import type { Point, SearchRange } from './range.js';
 import { type Reading, STOPPED, type VariantResult } from './trials.js';

@@ -1,6 +1,6 @@
 import type { RoleEvent } from '../../model/etcd/index.js';
 import { type RequestRecord, recordOf } from '../../report/request-table.js';
-import { leadershipsOf } from '../../run/leaderships.js';
+import { leadershipsOf } from '../../run/measuring/leaderships.js';
 import { answerFrom, type Observer, type Question } from '../../run/tasks/simulate.js';
 import { numbered } from '../../run/tla/trace-line.js';
 import { withTrace } from '../../run/trace-file.js';

@@ -2,8 +2,8 @@ import type { Article } from '../../explain/report/article.js';
 import type { RecordedRun } from '../../explain/report/content.js';
 import type { RequestRecord } from '../../report/request-table.js';
 import type { RunFigureSpec } from '../../report/run-figure.js';
-import type { RunSummary } from '../../run/experiments/summary.js';
 import type { ScrapedMetrics, SimulationTask } from '../../run/index.js';
+import type { RunSummary } from '../../run/judging/experiments/summary.js';
 import type { RunResult } from '../../run/result.js';
 import type { ResolvedScenario } from '../../scenario/index.js';
 

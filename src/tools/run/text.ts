@@ -1,8 +1,8 @@
 import { sum } from 'd3-array';
 import { boundText, significant } from '../../report/numbers.js';
 import { type Colors, renderTable } from '../../report/table.js';
-import { requestCount } from '../../run/meters/traffic.js';
-import { declarationOf, headlinesOf, STATISTICS } from '../../run/metrics.js';
+import { requestCount } from '../../run/measuring/meters/traffic.js';
+import { declarationOf, headlinesOf, STATISTICS } from '../../run/measuring/metrics.js';
 import type { MemberSummary, RunResult } from '../../run/result.js';
 import { readableUnit } from '../../words/number.js';
 

@@ -5,7 +5,7 @@ import { readableLabels, shortNames, valuesOf } from '../../report/cells.js';
 import { decimalsFor, significant } from '../../report/numbers.js';
 import type { Focus } from '../../report/sweep-focus.js';
 import { type Colors, renderTable } from '../../report/table.js';
-import { isIncomparable } from '../../run/harm.js';
+import { isIncomparable } from '../../run/judging/harm.js';
 import type { DifferenceRow } from '../../run/result.js';
 import { isShown, readTogether } from '../../run/sweep/many-comparisons.js';
 import { pairedDifferences } from '../../run/sweep/paired-differences.js';

@@ -1,7 +1,7 @@
 // @module-tag long
 import { describe, expect, test } from 'vitest';
 import { sweepAnswer } from '../../../src/explain/report/sweep-report.js';
-import { type Assertion, readAssertion } from '../../../src/run/assertions.js';
+import { type Assertion, readAssertion } from '../../../src/run/judging/assertions.js';
 import { invoke } from '../../cli/invoke.js';
 import { DISK, madeUpSweep } from './made-up-sweep.js';
 

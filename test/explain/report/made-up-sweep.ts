@@ -1,6 +1,6 @@
 import type { SweptScenario } from '../../../src/explain/report/sweep-report.js';
 import type { CellResult } from '../../../src/run/index.js';
-import { declarationOf } from '../../../src/run/metrics.js';
+import { declarationOf } from '../../../src/run/measuring/metrics.js';
 
 export const DELAY = 'network.members.egress.delay';
 export const BALANCER = 'client.balancer';

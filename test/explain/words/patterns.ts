@@ -5,7 +5,7 @@ import { rangeText } from '../../../src/explain/verdict/range.js';
 import { amountClause, DAMAGE_WORDS, missingClause } from '../../../src/explain/words/damage-words.js';
 import { wordsOfFault } from '../../../src/explain/words/fault-words.js';
 import * as why from '../../../src/explain/words/why-words.js';
-import { DAMAGE_KINDS, WHOLE_RUN } from '../../../src/run/experiments/damage.js';
+import { DAMAGE_KINDS, WHOLE_RUN } from '../../../src/run/judging/experiments/damage.js';
 import { drillVerdicts, sweeps } from './outcomes.js';
 
 const S = 1_000_000;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { type FaultConfig, faults, scheduleFaults } from '../../../src/model/faults/index.js';
-import { faultText } from '../../../src/run/timeline.js';
+import { faultText } from '../../../src/run/measuring/timeline.js';
 import { get, put, type Setting, TestCluster } from '../etcd/cluster-fixture.js';
 
 const SECOND_US = 1_000_000;

@@ -1,5 +1,5 @@
-import { isMaterial } from '../../../src/run/harm.js';
 import { runSweep } from '../../../src/run/index.js';
+import { isMaterial } from '../../../src/run/judging/harm.js';
 import { confidenceInterval, type Interval, mean } from '../../../src/run/sweep/statistics.js';
 import type { Document } from '../../../src/scenario/change.js';
 

@@ -6,7 +6,7 @@ import type { ClientProgram, EtcdClient } from '../../../model/client/index.js';
 import { workloads } from '../../../model/workload/index.js';
 import type { WorkloadEnv } from '../../../model/workload/workload.js';
 import { isWrite } from '../../../run/drills/request-log.js';
-import { kindOf } from '../../../run/unanswered.js';
+import { kindOf } from '../../../run/measuring/unanswered.js';
 import type { Reported } from '../../../run/verify/observed.js';
 import type { ResolvedScenario } from '../../../scenario/index.js';
 import { call, RealProgram } from './client.js';

@@ -1,0 +1,58 @@
+import { optionValues } from '../../engine/index.js';
+import { workloads } from '../../model/workload/index.js';
+import type { ResolvedScenario } from '../../scenario/config.js';
+import { type Measured, metricsQuestion } from '../measuring/probes/index.js';
+import type { MetricValue } from '../result.js';
+import type { RunOutput, RunSoFar } from '../run.js';
+import type { Question } from '../tasks/simulate.js';
+import { type Assertion, readAmount } from './assertions.js';
+
+/** A run at a fixed rate has at most this multiple of the samples that it would have if every second were like its busiest so far. */
+const MARGIN = 2;
+
+/**
+ * The metrics of a run that ends as soon as it has failed one of some assertions. It then has only the metrics that failed, as
+ * lower bounds.
+ *
+ * A count or a maximum can only grow. A mean or a quantile is bounded by letting all later samples be 0. That takes a limit on
+ * their number, which only a fixed request rate gives.
+ */
+export function untilFailedQuestion(assertions: readonly Assertion[]): Question<Measured> {
+  const bounded = assertions.filter(({ comparison }) => !comparison.startsWith('>'));
+  if (bounded.length === 0) return metricsQuestion(undefined);
+  return {
+    about: ['until failed', bounded.map(({ metric, comparison, limit }) => [metric, comparison, limit])],
+    observe(_, scenario) {
+      const busiest = bounded.map(() => ({ count: 0, perSec: 0 }));
+      const bounds: Record<string, MetricValue> = {};
+      let isRateKnown: boolean | undefined;
+      const isOver = ({ startUs, endUs, measurements }: RunSoFar): boolean => {
+        // The first second shows the rate, unless a fault disturbs it.
+        isRateKnown ??= hasFixedRate(scenario) && scenario.faults.every(({ atUs }) => atUs >= endUs - startUs);
+        for (const [i, assertion] of bounded.entries()) {
+          const seen = busiest[i]!;
+          const count = measurements.samplesOf(assertion.metric);
+          seen.perSec = Math.max(seen.perSec, count - seen.count);
+          seen.count = count;
+          const most = Math.ceil((MARGIN * seen.perSec * scenario.stop.afterUs) / 1e6);
+          const bound = measurements.lowerBound(assertion.metric, isRateKnown ? most - count : undefined);
+          if (bound !== undefined && isExceeded(assertion, bound)) bounds[assertion.metric] = bound;
+        }
+        return Object.keys(bounds).length > 0;
+      };
+      const answer = ({ result: { metrics } }: RunOutput): Measured =>
+        Object.keys(bounds).length > 0 ? { metrics: bounds, untilStopped: metrics } : { metrics };
+      return Object.assign(answer, { isOver });
+    },
+  };
+}
+
+function hasFixedRate({ workload: { kind, options } }: ResolvedScenario): boolean {
+  const workload = workloads.find((each) => each.kind === kind);
+  return workload?.hasFixedRate?.(optionValues(workload.options ?? {}, options)) ?? false;
+}
+
+function isExceeded({ comparison, limit }: Assertion, { value, unit }: MetricValue): boolean {
+  const most = typeof limit === 'number' ? limit : readAmount(limit, unit);
+  return typeof most === 'number' && (comparison === '<' ? value >= most : value > most);
+}

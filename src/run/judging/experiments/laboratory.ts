@@ -1,0 +1,123 @@
+import type { ResolvedScenario } from '../../../scenario/config.js';
+import type { RunSummary } from './summary.js';
+
+/** Places in the scenario's list of faults. */
+export type Subset = readonly number[];
+
+/** One run of the scenario with some of its faults. */
+export interface Experiment {
+  /** Those that stay, in the order of the scenario. */
+  readonly faults: Subset;
+  readonly replication: number;
+  /** A run with more events need not be finished. */
+  readonly mostEvents: number;
+}
+
+/** Yields the runs that it needs, and gets their summaries in the same order: undefined for one with too many events. */
+export type Investigation<Result> = Generator<readonly Experiment[], Result, readonly (RunSummary | undefined)[]>;
+
+/** Every comparison has the first seeds; if they are inconclusive, it gets all. Seed 0 is that of the run itself. */
+export const FIRST_SEEDS = [0, 1] as const;
+export const ALL_SEEDS = [0, 1, 2, 3, 4] as const;
+
+export class OverBudget extends Error {
+  override readonly name = 'OverBudget';
+}
+
+interface Subject {
+  /** All faults, in chronological order. */
+  readonly faults: Subset;
+  readonly run: RunSummary;
+  readonly replication: number;
+  /** Events of all experiments together. */
+  readonly budget: number;
+}
+
+/** The experiments of one investigation. Each is asked for once, and counts against the budget whether or not it is cached. */
+export class Laboratory {
+  readonly all: Subset;
+  private readonly subject: Subject;
+  private readonly known = new Map<
+    string,
+    { readonly subset: Subset; readonly seed: number; readonly run: RunSummary }
+  >();
+  private spent = 0;
+
+  constructor(subject: Subject) {
+    this.subject = subject;
+    this.all = subject.faults;
+    this.known.set(keyOf(this.all, 0), { subset: this.all, seed: 0, run: subject.run });
+  }
+
+  /** How many experiments there have been. */
+  get runs(): number {
+    return this.known.size - 1;
+  }
+
+  /** The subsets that have been run with the random numbers of the run itself. */
+  get tried(): readonly Subset[] {
+    return [...this.known.values()].filter(({ seed }) => seed === 0).map(({ subset }) => subset);
+  }
+
+  /** @throws OverBudget if this many more runs, each as long as those so far on average, would not fit */
+  afford(runs: number): void {
+    const eachEvents = (this.spent + this.subject.run.events) / this.known.size;
+    if (this.spent + runs * eachEvents > this.subject.budget) throw new OverBudget();
+  }
+
+  /** Makes sure that each subset has been run with each seed. @throws OverBudget */
+  *need(subsets: readonly Subset[], seeds: readonly number[]): Investigation<void> {
+    const wanted = new Map(
+      subsets.flatMap((subset) => seeds.map((seed) => [keyOf(subset, seed), { subset, seed }] as const)),
+    );
+    const missing = [...wanted].filter(([key]) => !this.known.has(key));
+    if (missing.length === 0) return;
+    this.afford(missing.length);
+    const { replication, budget } = this.subject;
+    // Without a fault that stopped the clients, a run can be far longer than the first one.
+    const mostEvents = (2 * (budget - this.spent)) / Math.max(2, missing.length);
+    const runs = yield missing.map(([, { subset, seed }]) => ({
+      faults: inWrittenOrder(subset),
+      replication: replication + seed,
+      mostEvents,
+    }));
+    for (const [i, [key, experiment]] of missing.entries()) {
+      const run = runs[i];
+      if (run === undefined || run.events > mostEvents) throw new OverBudget();
+      this.spent += run.events;
+      this.known.set(key, { ...experiment, run });
+    }
+  }
+
+  /** A run that has been needed before. */
+  run(subset: Subset, seed: number): RunSummary {
+    return this.known.get(keyOf(subset, seed))!.run;
+  }
+}
+
+/** The scenario with the other faults' lines deleted. It computes no metric that takes another run. */
+export function withFaults(scenario: ResolvedScenario, faults: Subset): ResolvedScenario {
+  return { ...scenario, faults: faults.map((fault) => scenario.faults[fault]!), measure: undefined };
+}
+
+export function inWrittenOrder(subset: Subset): Subset {
+  return [...subset].sort((a, b) => a - b);
+}
+
+export function without(subset: Subset, ...faults: Subset): Subset {
+  return subset.filter((fault) => !faults.includes(fault));
+}
+
+function keyOf(subset: Subset, seed: number): string {
+  return `${inWrittenOrder(subset).join()}/${seed}`;
+}
+
+/** Carries out an investigation on this thread. */
+export function carriedOut<Result>(
+  investigation: Investigation<Result>,
+  run: (experiment: Experiment) => RunSummary | undefined,
+): Result {
+  let step = investigation.next([]);
+  while (!step.done) step = investigation.next(step.value.map(run));
+  return step.value;
+}

@@ -1,0 +1,230 @@
+import { ByNumber } from '../../../engine/index.js';
+import type { Request, RequestEvent } from '../../../model/api/index.js';
+import type { Member, RoleEvent } from '../../../model/etcd/index.js';
+import type { FaultEvent } from '../../../model/faults/index.js';
+import type { RequestKind } from '../../../model/workload/index.js';
+import { isUpkeep } from '../../drills/request-log.js';
+import { type Availability, Quorum } from '../../measuring/availability.js';
+import { exactValues, lowerBounds } from '../../measuring/bounds.js';
+import type { Findings, MeasuredRun } from '../../measuring/meters/index.js';
+import { requestCount } from '../../measuring/meters/traffic.js';
+import { Sample } from '../../measuring/sample.js';
+import type { RunResult } from '../../result.js';
+import { Slices } from './slices.js';
+import type { Minority, RunSummary, SummaryMoment } from './summary.js';
+
+/** A request to etcd that is in flight. */
+interface Open {
+  readonly kind: string;
+  readonly sentUs: number;
+  to: Strain | undefined;
+  isThroughLeader: boolean;
+}
+
+interface Strain {
+  readonly member: Member;
+  readonly cores: number;
+  failed: number;
+  busyUs: number;
+  saturatedUs: number;
+  longestFsyncUs: number;
+}
+
+/** A CPU is saturated from this share of its cores on, over this time. */
+const SATURATED = { share: 0.85, us: 1_000_000 };
+
+/** Makes the summary of a run. It schedules no event, and its memory hardly grows with the run's length. */
+export class Summarizer {
+  private readonly run: MeasuredRun;
+  private readonly availability: Availability | undefined;
+  private readonly mostEvents: number;
+  private startUs = Number.POSITIVE_INFINITY;
+  private readonly slices = { unanswered: new Slices(), api_calls_unanswered: new Slices() };
+  private readonly open = new ByNumber<Open>();
+  /** Latencies by kind: through a follower, and through the leader. */
+  private readonly routes = new Map<string, readonly [Sample, Sample]>();
+  private readonly errors = new Map<string, number>();
+  private readonly strains = new Map<string, Strain>();
+  private sampledUs = 0;
+  private readonly moments: SummaryMoment[] = [];
+  /** Members whose last campaign began with a leadership transfer. */
+  private readonly heirs = new Set<string>();
+  /** Members that do not run. */
+  private readonly down = new Set<string>();
+  private readonly quorum: Quorum;
+  private readonly minorities: Minority[] = [];
+  private minority: Omit<Minority, 'toUs'> | undefined = undefined;
+
+  /** @param mostEvents the run is stopped soon after it has had more */
+  constructor(run: MeasuredRun, availability: Availability | undefined, mostEvents = Number.POSITIVE_INFINITY) {
+    this.run = run;
+    this.availability = availability;
+    this.mostEvents = mostEvents;
+    const { observations } = run;
+    this.quorum = new Quorum(observations);
+    observations.subscribe('requests', this.onRequest);
+    observations.subscribe('roles', this.onRole);
+    observations.subscribe('faults', this.onFault);
+    observations.subscribe('workload', (event) => this.moments.push(event));
+    observations.subscribe('clients', (event) => {
+      if (event.kind === 'program-panicked') this.moments.push(event);
+    });
+    observations.subscribe('disks', ({ atUs, member, purpose, begunUs }) => {
+      this.limit();
+      const strain = purpose === 'backend' ? undefined : this.strains.get(member);
+      if (strain !== undefined && atUs - begunUs > strain.longestFsyncUs) strain.longestFsyncUs = atUs - begunUs;
+    });
+  }
+
+  /** The workload begins. */
+  start(): void {
+    const { cluster, scenario } = this.run;
+    this.startUs = cluster.simulator.nowUs;
+    this.sampledUs = this.startUs;
+    for (const [i, member] of cluster.members.entries()) {
+      const cores = scenario.cluster.sharedCores ?? scenario.cluster.members[i]!.cores;
+      const strain = { member, cores, failed: 0, busyUs: member.cpuBusyUs, saturatedUs: 0, longestFsyncUs: 0 };
+      this.strains.set(member.name, strain);
+    }
+  }
+
+  /** A request of the workload has ended. */
+  readonly ended = ({ counter }: RequestKind, sinceUs: number, hasSucceeded: boolean): void => {
+    const { nowUs } = this.run.cluster.simulator;
+    if (counter === undefined || nowUs < this.startUs) return;
+    this.slices[counter].add(sinceUs - this.startUs, nowUs - sinceUs, hasSucceeded ? 'succeeded' : 'failed');
+  };
+
+  finish(result: RunResult, { unanswered, outages }: Findings, events: number): RunSummary {
+    const { startUs } = this;
+    const endUs = this.run.cluster.simulator.nowUs - startUs;
+    for (const { kind, sinceUs, waitedUs } of unanswered) {
+      if (kind.counter !== undefined) this.slices[kind.counter].add(sinceUs - startUs, waitedUs, 'unanswered');
+    }
+    const isApi = 'api_calls' in result.metrics;
+    const slices = this.slices[isApi ? 'api_calls_unanswered' : 'unanswered'];
+    const routes = [...this.routes].flatMap(([kind, ways]) =>
+      ways.flatMap((sample, way) =>
+        sample.count === 0
+          ? []
+          : { kind, isThroughLeader: way === 1, count: sample.count, medianUs: sample.quantile(0.5) },
+      ),
+    );
+    return {
+      events,
+      endUs,
+      metrics: exactValues(result.metrics),
+      bounds: lowerBounds(result.metrics),
+      ...(result.metrics['no_writes']?.isThin && { isThin: true }),
+      slices: slices.finished(),
+      sliceUs: slices.sliceUs,
+      isApi,
+      stalls: outages.map((span) => {
+        const stuck = this.availability?.stuckIn(span);
+        return {
+          fromUs: span.fromUs - startUs,
+          toUs: span.endUs - startUs,
+          ...(stuck && { stuck }),
+          ...(span.isOpen && { isOpen: true as const }),
+        };
+      }),
+      minorities: [...this.minorities, ...(this.minority ? [{ ...this.minority, toUs: endUs }] : [])],
+      moments: this.moments.map((moment) => ({ ...moment, atUs: moment.atUs - startUs })),
+      routes: routes.sort((a, b) => b.count - a.count),
+      errors: Object.fromEntries(this.errors),
+      members: [...this.strains].map(([name, { failed, saturatedUs, longestFsyncUs }], i) => {
+        const received = requestCount(result.members[i]?.requests ?? {});
+        return { name, received, failed, saturatedUs, longestFsyncUs };
+      }),
+    };
+  }
+
+  private readonly onRequest = (event: RequestEvent): void => {
+    const atUs = event.atUs - this.startUs;
+    if (atUs < 0) return;
+    if (event.kind === 'request-issued') {
+      this.limit();
+      if (event.atUs - this.sampledUs >= SATURATED.us) this.sampleCpus(event.atUs);
+      const kind = requestKindOf(event.request);
+      if (isUpkeep(kind) || event.client.endsWith('/compactor')) return;
+      this.open.add(event.id, { kind, sentUs: atUs, to: undefined, isThroughLeader: false });
+    } else if (event.kind === 'request-sent') {
+      const open = this.open.get(event.id);
+      if (open === undefined) return;
+      open.to = this.strains.get(event.to);
+      open.isThroughLeader = open.to?.member.role === 'leader';
+    } else if (event.kind === 'request-ended') {
+      const open = this.open.take(event.id);
+      if (open === undefined) return;
+      const { outcome } = event;
+      if (outcome.kind !== 'error') this.route(open).add(atUs - open.sentUs);
+      else {
+        this.errors.set(outcome.text, (this.errors.get(outcome.text) ?? 0) + 1);
+        if (open.to !== undefined) open.to.failed++;
+      }
+    }
+  };
+
+  private route({ kind, isThroughLeader }: Open): Sample {
+    const ways = this.routes.get(kind) ?? [new Sample(), new Sample()];
+    this.routes.set(kind, ways);
+    return ways[isThroughLeader ? 1 : 0];
+  }
+
+  private limit(): void {
+    if (this.startUs === Number.POSITIVE_INFINITY) return;
+    const { simulator } = this.run.cluster;
+    if (simulator.eventCount - (this.availability?.samples ?? 0) > this.mostEvents) simulator.stop();
+  }
+
+  private sampleCpus(nowUs: number): void {
+    const us = nowUs - this.sampledUs;
+    this.sampledUs = nowUs;
+    for (const strain of this.strains.values()) {
+      const { cpuBusyUs } = strain.member;
+      if (cpuBusyUs - strain.busyUs > SATURATED.share * strain.cores * us) strain.saturatedUs += us;
+      strain.busyUs = cpuBusyUs;
+    }
+  }
+
+  private readonly onRole = (event: RoleEvent): void => {
+    const { atUs, member } = event;
+    if (event.kind === 'leader-changed') return;
+    if (event.kind === 'campaigned') {
+      if (event.cause.kind === 'leader-transfer') this.heirs.add(member);
+      else this.heirs.delete(member);
+      return;
+    }
+    this.moments.push(event);
+    if (event.kind === 'became-leader' && atUs > this.startUs && !this.heirs.has(member)) {
+      this.moments.push({ kind: 'elected', atUs, member });
+    }
+    if (event.kind === 'crashed') this.down.add(member);
+    if (event.kind === 'started') this.down.delete(member);
+    this.countVoters(atUs);
+  };
+
+  private readonly onFault = (event: FaultEvent): void => {
+    this.moments.push(event);
+    this.countVoters(event.atUs);
+  };
+
+  private countVoters(nowUs: number): void {
+    const atUs = nowUs - this.startUs;
+    if (atUs < 0) return;
+    const { members } = this.run.cluster;
+    const running = members.filter(({ up, voters }) => up && voters.length > 0);
+    const [informed] = running.sort((a, b) => b.commitIndex - a.commitIndex);
+    const voters = members.filter(({ id, config }) => informed?.voters.includes(id) ?? !config.spare);
+    const missing = voters.filter(({ name }) => this.down.has(name) || this.quorum.isDisabled(name)).length;
+    if (this.minority?.missing === missing) return;
+    if (this.minority !== undefined) this.minorities.push({ ...this.minority, toUs: atUs });
+    this.minority = 2 * missing >= voters.length ? { fromUs: atUs, missing, voters: voters.length } : undefined;
+  }
+}
+
+/** `read`, `stale read`, or the kind of the request. */
+export function requestKindOf(request: Request): string {
+  if (request.kind !== 'range') return request.kind;
+  return request.serializable ? 'stale read' : 'read';
+}

@@ -1,0 +1,139 @@
+import { durationText } from '../../words/duration.js';
+import { listed } from '../../words/list.js';
+import { declarationOf, GOALS, NOT_INJECTED } from '../measuring/metrics.js';
+import type { MetricValue } from '../result.js';
+import { type Assertion, failureOf, readAmount } from './assertions.js';
+
+/** One run, with what was measured. */
+export interface MeasuredValues {
+  readonly metrics: Readonly<Record<string, MetricValue>>;
+}
+
+/** Why a run does not pass an assertion. */
+export type Finding =
+  | { readonly kind: 'value'; readonly found: MetricValue }
+  /** The value with the unanswered requests is out of bounds. */
+  | { readonly kind: 'unanswered'; readonly found: MetricValue & { readonly withUnanswered: number } }
+  | { readonly kind: 'not-measured'; readonly why: string }
+  /** Inconclusive: a longer run might pass, or fail. */
+  | { readonly kind: 'not-checked'; readonly why: string };
+
+export const NOT_MEASURED = 'not measured';
+export const notReached = (metric: string): string => `${metric} was not reached`;
+export const TOO_THIN = 'too few writes were sent around a fault to see an outage';
+
+export interface FailedRun<Run> {
+  readonly run: Run;
+  readonly finding: Finding;
+}
+
+/** @returns the runs that do not pass an assertion, the worst first; those that could not check it come last */
+export function failedRuns<Run extends MeasuredValues>(
+  assertion: Assertion,
+  runs: readonly Run[],
+): readonly FailedRun<Run>[] {
+  return runs
+    .flatMap((run) => {
+      const failed = failure(assertion, run);
+      return failed === undefined ? [] : [{ run, ...failed }];
+    })
+    .sort((a, b) => (a.off === b.off ? 0 : b.off - a.off))
+    .map(({ run, finding }) => ({ run, finding }));
+}
+
+/** Whether unanswered requests could decide an assertion, and the run comes from a release that did not count them. */
+export function missesUnanswered(assertion: Assertion, { metrics }: MeasuredValues): boolean {
+  const declared = declarationOf(assertion.metric);
+  const isOfRequests = declared?.about !== undefined || declared?.sampled === true;
+  return isOfRequests && isUpperBound(assertion) && !('unanswered' in metrics);
+}
+
+/** `errors = 0` is an upper bound too. */
+function isUpperBound({ comparison }: Assertion): boolean {
+  return !comparison.startsWith('>');
+}
+
+interface Failure {
+  readonly finding: Finding;
+  /** The distance from the limit, by which runs are ranked. */
+  readonly off: number;
+}
+
+/** @returns undefined if the run passes */
+function failure(assertion: Assertion, { metrics }: MeasuredValues): Failure | undefined {
+  const notChecked = (why: string): Failure => ({ finding: { kind: 'not-checked', why }, off: -1 });
+  const failed = violation(assertion, metrics);
+  const missed = failureOf(assertion) === undefined ? Object.keys(metrics).filter(isMissedFault) : [];
+  // An exceeded upper bound fails even if a fault was never injected.
+  const isHarmed = failed !== undefined && 'found' in failed.finding && exceeds(failed.finding.found, assertion);
+  if (missed.length > 0 && !isHarmed) {
+    const faults = listed(missed.map((name) => name.slice(NOT_INJECTED.length)));
+    return notChecked(`${faults} ${missed.length === 1 ? 'was' : 'were'} never injected`);
+  }
+  const found = metrics[assertion.metric];
+  if (found === undefined) {
+    if (declarationOf(assertion.metric)?.interval) return notChecked(notReached(assertion.metric));
+    const goal = GOALS.find((name) => metrics[name]?.isLowerBound);
+    if (goal !== undefined)
+      return notChecked(`${assertion.metric} was not measured, and ${goal} had not ended when the run did`);
+  }
+  if (!found?.isLowerBound || isHarmed || (failed === undefined && !isUpperBound(assertion))) return failed;
+  if (found.isThin) return notChecked(TOO_THIN);
+  return notChecked(`${assertion.metric} had reached ${durationText(usOf(found))} and had not ended when the run did`);
+}
+
+const isMissedFault = (metric: string): boolean => metric.startsWith(NOT_INJECTED);
+const usOf = ({ value, unit }: MetricValue): number => value * (unit === 's' ? 1e6 : 1e3);
+
+/** Whether a value that fails an assertion would also fail if it were higher. */
+function exceeds({ value, withUnanswered = value }: MetricValue, assertion: Assertion): boolean {
+  const { comparison, limit } = assertion;
+  return comparison.startsWith('<') || (comparison === '=' && (typeof limit !== 'number' || withUnanswered > limit));
+}
+
+/** Judges the values as they are. */
+function violation(assertion: Assertion, metrics: MeasuredValues['metrics']): Failure | undefined {
+  const { metric, limit: written } = assertion;
+  const notMeasured = (why: string): Failure => ({ finding: { kind: 'not-measured', why }, off: Infinity });
+  const found = metrics[metric];
+  const about = declarationOf(metric)?.about;
+  if (about !== undefined && hasNone(about, metrics))
+    return notMeasured(`nothing to check, since no ${about} has ended`);
+  if (found === undefined) return notMeasured(NOT_MEASURED);
+  const { value, withUnanswered, unit } = found;
+  const limit = typeof written === 'number' ? written : readAmount(written, unit);
+  // An amount with an incompatible unit fails every comparison.
+  if (typeof limit !== 'number') return { finding: { kind: 'value', found }, off: Infinity };
+  if (withUnanswered !== undefined && isUpperBound(assertion) && !holds(withUnanswered, assertion, limit)) {
+    const finding = { kind: 'unanswered', found: { value, unit, withUnanswered } } as const;
+    return { finding, off: Math.abs(withUnanswered - limit) };
+  }
+  return holds(value, assertion, limit)
+    ? undefined
+    : { finding: { kind: 'value', found }, off: Math.abs(value - limit) };
+}
+
+/** The metrics that together count all requests, or API calls, with a known outcome. */
+const COUNTED_BY: Readonly<Record<string, readonly string[]>> = {
+  request: ['ended_requests', 'unanswered'],
+  'API call': ['api_calls', 'api_calls_unanswered'],
+};
+
+function hasNone(about: string, metrics: MeasuredValues['metrics']): boolean {
+  return COUNTED_BY[about]!.every((count) => metrics[count]?.value === 0);
+}
+
+function holds(value: number, { comparison }: Assertion, limit: number): boolean {
+  switch (comparison) {
+    case '<':
+      return value < limit;
+    case '<=':
+      return value <= limit;
+    case '=':
+      return value === limit;
+    case '>=':
+      return value >= limit;
+    case '>':
+      return value > limit;
+  }
+}

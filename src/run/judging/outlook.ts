@@ -1,0 +1,51 @@
+import { durationText } from '../../words/duration.js';
+import { trimmed } from '../../words/number.js';
+import type { RunResult } from '../result.js';
+
+/** The metrics of a run that are projections. Each is reported only if it warrants a warning; see meters/outlook.ts. */
+export const OUTLOOK_METRICS = ['time_to_quota', 'time_to_no_credits', 'backlog_growth', 'pod_backlog_growth'] as const;
+
+type Metrics = RunResult['metrics'];
+
+/** Only those metrics of a run that its warnings are made of. */
+export function outlookOf(metrics: Metrics): Metrics {
+  return Object.fromEntries(
+    [...OUTLOOK_METRICS, 'time_to_compaction'].flatMap((name) => (name in metrics ? [[name, metrics[name]!]] : [])),
+  );
+}
+
+/** Why the cluster cannot go on as in this run, in sentences; empty if it can, as far as the run shows. */
+export function outlookWarnings(metrics: Readonly<Record<string, { readonly value: number }>>): readonly string[] {
+  const [quotaSec, creditsSec, growth, podGrowth] = OUTLOOK_METRICS.map((name) => metrics[name]?.value);
+  const reason = 'time_to_compaction' in metrics ? '' : ', since nothing compacts it';
+  return [
+    growth !== undefined && `A backlog builds up: latency grows by about ${perMinute(growth)}.`,
+    podGrowth !== undefined && `A backlog of pods builds up: start-up latency grows by about ${perMinute(podGrowth)}.`,
+    quotaSec !== undefined && `The database reaches its quota after about ${roughTime(quotaSec)}${reason}.`,
+    creditsSec !== undefined && `A volume runs out of burst credits after about ${roughTime(creditsSec)}.`,
+  ].filter((warning) => warning !== false);
+}
+
+/** The warnings of several runs, such as the replications of one design: each with the worst value that any run has. */
+export function worstOutlookWarnings(runs: readonly Metrics[]): readonly string[] {
+  const worst: Record<string, Metrics[string]> = {};
+  for (const name of [...OUTLOOK_METRICS, 'time_to_compaction']) {
+    const values = runs.flatMap((metrics) => metrics[name] ?? []).sort((a, b) => a.value - b.value);
+    const value = values[0]?.unit === 's' ? values[0] : values.at(-1);
+    if (value !== undefined) worst[name] = value;
+  }
+  return outlookWarnings(worst);
+}
+
+function perMinute(growth: number): string {
+  return `${durationText(Number((growth * 60e6).toPrecision(2)))} per minute`;
+}
+
+/** `40 s`, `5 min`, `2.5 h`, `14 h`: no more precise than a projection is. */
+function roughTime(seconds: number): string {
+  if (seconds < 115) return `${seconds < 20 ? Math.max(seconds, 1) : 5 * Math.round(seconds / 5)} s`;
+  const minutes = seconds / 60;
+  if (minutes < 115) return `${minutes < 20 ? Math.round(minutes) : 5 * Math.round(minutes / 5)} min`;
+  const hours = minutes / 60;
+  return `${hours < 5 ? trimmed(Math.round(2 * hours) / 2) : Math.round(hours)} h`;
+}

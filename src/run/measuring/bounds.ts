@@ -1,0 +1,57 @@
+import type { Censoring, MetricValue, RunResult } from '../result.js';
+import { confidenceInterval, type Interval } from '../sweep/statistics.js';
+
+type Numbers = Readonly<Record<string, number>>;
+
+/** @returns undefined for a lower bound, as for a metric that the run does not have */
+export function exactValue(metric: MetricValue | undefined): number | undefined {
+  return metric?.isLowerBound ? undefined : metric?.value;
+}
+
+/** The metrics that are plain numbers. */
+export function exactValues(metrics: RunResult['metrics']): Numbers {
+  return numbersOf(metrics, ({ isLowerBound, value }) => !isLowerBound && Number.isFinite(value));
+}
+
+export function lowerBounds(metrics: RunResult['metrics']): Numbers {
+  return numbersOf(metrics, ({ isLowerBound }) => isLowerBound === true);
+}
+
+function numbersOf(metrics: RunResult['metrics'], isWanted: (metric: MetricValue) => boolean): Numbers {
+  return Object.fromEntries(
+    Object.entries(metrics).flatMap(([name, metric]) => (isWanted(metric) ? [[name, metric.value]] : [])),
+  );
+}
+
+type Runs = readonly Pick<RunResult, 'metrics'>[];
+
+interface Named {
+  readonly metric: string;
+  readonly unit: string;
+}
+
+/** A metric of each run that has it, lower bounds included. A count that a run does not report is 0. */
+export function valuesOf(runs: Runs, { metric, unit }: Named): number[] {
+  return runs.flatMap(({ metrics }) => metrics[metric]?.value ?? (unit === 'count' ? 0 : []));
+}
+
+/** A mean that accounts for every run. The interval of a lower bound has no width. */
+export interface Estimate extends Interval, Censoring {}
+
+/** @param runs of which at least one has the metric */
+export function estimateOf(runs: Runs, named: Named): Estimate {
+  const interval = confidenceInterval(valuesOf(runs, named));
+  const { mean, n } = interval;
+  const bounds = runs.map(({ metrics }) => metrics[named.metric]).filter((each) => each?.isLowerBound);
+  const all = { ...interval, ...(n < runs.length && { missing: runs.length - n }) };
+  if (bounds.length === 0) return all;
+  const isThin = bounds.every((each) => each!.isThin);
+  return {
+    ...all,
+    ciLow: mean,
+    ciHigh: mean,
+    isLowerBound: true,
+    unfinished: bounds.length,
+    ...(isThin && { isThin }),
+  };
+}

@@ -1,0 +1,59 @@
+import type { ComponentEvent } from '../../model/workload/events.js';
+
+/** The events of a run in chronological order, with all `ComponentEvent`s; others do not matter. */
+interface Course {
+  readonly moments: readonly { readonly kind: string }[];
+  readonly startUs: number;
+  readonly endUs: number;
+}
+
+/** An interval in which one process of a component held the lease. */
+export interface Shift {
+  /** `controller manager`, `scheduler` */
+  readonly component: string;
+  /** Number of its machine, from 0. */
+  readonly machine: number;
+  readonly fromUs: number;
+  readonly toUs: number;
+  /** Undefined if it worked until the end of the run. */
+  readonly end: 'lost-lease' | 'stopped' | undefined;
+}
+
+/** An interval in which no instance of a component was active. */
+export interface Absence extends Pick<Shift, 'component' | 'fromUs' | 'toUs'> {
+  /** How it began. */
+  readonly cause: 'lost-lease' | 'stopped';
+  /** Whether another process took over before the end of the run. */
+  readonly isOver: boolean;
+}
+
+/** The lease holders of the control plane's components, chronologically, from the start of the run. */
+export function shiftsOf({ moments, startUs, endUs }: Course): readonly Shift[] {
+  const shifts: Shift[] = [];
+  for (const moment of moments as readonly ComponentEvent[]) {
+    if (moment.kind === 'component-began') {
+      const { component, machine, atUs } = moment;
+      shifts.push({ component, machine, fromUs: Math.max(atUs, startUs), toUs: endUs, end: undefined });
+    } else if (moment.kind === 'component-lost-lease' || moment.kind === 'component-stopped') {
+      const open = shifts.findLastIndex(
+        ({ component, machine, end }) =>
+          component === moment.component && machine === moment.machine && end === undefined,
+      );
+      const end = moment.kind === 'component-stopped' ? 'stopped' : 'lost-lease';
+      if (open >= 0) shifts[open] = { ...shifts[open]!, toUs: moment.atUs, end };
+    }
+  }
+  return shifts.filter(({ fromUs, toUs }) => toUs > fromUs);
+}
+
+/** The intervals in which a component had no active instance. */
+export function absencesOf(course: Course): readonly Absence[] {
+  const shifts = shiftsOf(course);
+  return shifts.flatMap(({ component, toUs, end }, i): readonly Absence[] => {
+    if (end === undefined) return [];
+    const next = shifts.find((other, place) => place > i && other.component === component);
+    // A process that cannot renew its lease may work on until after its successor has begun.
+    if (next !== undefined && next.fromUs <= toUs) return [];
+    return [{ component, fromUs: toUs, toUs: next?.fromUs ?? course.endUs, cause: end, isOver: next !== undefined }];
+  });
+}

@@ -1,0 +1,35 @@
+import { ETCD_ERRORS } from '../../model/api/index.js';
+import { MemberMetrics } from '../../model/etcd/metrics.js';
+
+export interface MetricDescription {
+  readonly name: string;
+  readonly type: 'counter' | 'gauge' | 'histogram';
+  readonly unit: string;
+  readonly help: string;
+}
+
+/** The metrics of a member under etcd's own names, each name once, sorted. */
+export function memberMetrics(): readonly MetricDescription[] {
+  const metrics = new MemberMetrics();
+  // Metrics with a label exist from its first value on.
+  const { peerSentBytes, peerReceivedBytes, peerSentFailures, snapshotsSent, snapshotsNotSent } = metrics;
+  const { snapshotSending, peerRoundTrip, activePeers } = metrics;
+  for (const each of [peerSentBytes, peerReceivedBytes, peerSentFailures, snapshotsSent, snapshotsNotSent])
+    each.of('m2');
+  for (const each of [snapshotSending, peerRoundTrip, activePeers]) each.of('m2');
+  metrics.applied.of('Put');
+  metrics.received.of('range');
+  metrics.calls.answered('range', ETCD_ERRORS.timeout, 0);
+  for (const name of ['etcd_server_id', 'etcd_server_version'] as const) metrics.tell(name, {});
+  metrics.tellClusterVersion('');
+  const samples = metrics.registry.samples();
+  return samples
+    .filter(({ name }, i) => samples.findIndex((other) => other.name === name) === i)
+    .map(({ name, type, help }) => ({ name, type, unit: unitOf(name), help }));
+}
+
+function unitOf(name: string): string {
+  if (/_seconds$/.test(name)) return 's';
+  if (/_bytes(_total)?$/.test(name)) return 'bytes';
+  return /_(is|has)_leader$/.test(name) ? '0 or 1' : 'count';
+}

@@ -1,0 +1,102 @@
+import type { Operation } from '../../../model/client/index.js';
+import type { RoleEvent } from '../../../model/etcd/index.js';
+import type { Stopwatch } from '../../../model/workload/stopwatch.js';
+import { Quorum } from '../availability.js';
+import type { Findings, MeasuredRun, Meter } from './meter.js';
+
+interface Struck {
+  readonly timeUs: number;
+  readonly term: number;
+}
+
+/**
+ * Measures what follows the last fault: the election, and the operations that begin after the fault.
+ *
+ * See `metrics.json` for the metrics. `terms_to_leader` exceeds 1 after a split vote, or if a voter still trusts the old leader.
+ */
+class Aftermath implements Meter {
+  private readonly run: MeasuredRun;
+  private struck: Struck | undefined = undefined;
+  private readonly quorum: Quorum;
+  private readonly times: Readonly<Record<'candidate' | 'leader' | 'known' | 'success', Stopwatch>>;
+  private terms: number | undefined = undefined;
+  private readonly operations = { succeeded: 0, failed: 0 };
+  private stepDowns = 0;
+
+  constructor(run: MeasuredRun) {
+    this.run = run;
+    const { observations } = run;
+    this.quorum = new Quorum(observations);
+    const time = (name: string): Stopwatch => run.stopwatch(`after_fault_${name}`, 'ms');
+    this.times = {
+      candidate: time('first_candidate'),
+      leader: time('new_leader'),
+      known: time('leader_known'),
+      success: time('first_success'),
+    };
+    observations.subscribe('faults', ({ kind, atUs }) => {
+      if (kind === 'fault-struck') this.strike(atUs);
+    });
+    observations.subscribe('roles', (event) => this.heard(event));
+    observations.subscribe('clients', (event) => {
+      if (event.kind === 'operation-ended') this.finished(event.operation);
+    });
+  }
+
+  private strike(nowUs: number): void {
+    this.struck = { timeUs: nowUs, term: Math.max(...this.run.cluster.members.map(({ term }) => term)) };
+    for (const time of Object.values(this.times)) time.reset().start();
+    this.terms = undefined;
+    this.operations.succeeded = 0;
+    this.operations.failed = 0;
+    this.stepDowns = 0;
+  }
+
+  private heard(event: RoleEvent): void {
+    const { struck } = this;
+    if (struck === undefined) return;
+    if (event.kind === 'stepped-down') this.stepDowns++;
+    if (event.kind === 'campaigned') this.times.candidate.stop();
+    if (event.kind === 'became-leader' && event.term > struck.term) {
+      this.times.leader.stop();
+      this.terms ??= event.term - struck.term;
+    }
+    if (this.isKnown()) this.times.known.stop();
+  }
+
+  private finished({ invokedUs, outcome }: Operation): void {
+    if (this.struck === undefined || invokedUs < this.struck.timeUs) return;
+    if (outcome.kind === 'error') {
+      this.operations.failed++;
+      return;
+    }
+    this.operations.succeeded++;
+    this.times.success.stop();
+  }
+
+  /** Reports nothing if no fault was injected, and leaves out an election that is not needed. */
+  report({ record, unanswered, inFlight }: Findings): void {
+    const { struck } = this;
+    if (struck === undefined) return;
+    const { success, ...election } = this.times;
+    if (this.terms !== undefined) record('after_fault_terms_to_leader', 'count', this.terms);
+    else if (!this.quorum.isLost(this.run)) {
+      for (const time of Object.values(election)) if (time.isRunning) time.reset();
+    }
+    record('after_fault_step_downs', 'count', this.stepDowns);
+    record('after_fault_successes', 'count', this.operations.succeeded);
+    const { failed } = this.operations;
+    const open = unanswered.filter(({ kind, sinceUs }) => kind.counter === 'unanswered' && sinceUs >= struck.timeUs);
+    record('after_fault_errors', 'count', failed, { withUnanswered: failed + open.length });
+    if (success.isRunning && failed + inFlight.length === 0) success.reset();
+  }
+
+  private isKnown(): boolean {
+    const running = this.run.cluster.members.filter(({ up }) => up);
+    const leader = running.find(({ role, term }) => role === 'leader' && term > this.struck!.term);
+    return leader !== undefined && running.every((member) => member.leader === leader.name);
+  }
+}
+
+/** What follows the last fault. */
+export const aftermath = (run: MeasuredRun): Meter => new Aftermath(run);

@@ -1,0 +1,13 @@
+import { sum } from 'd3-array';
+import type { Cluster } from '../../cluster.js';
+import { sinceStart } from './meter.js';
+
+/** The CPU time of members and clients. */
+export const cpuUse = sinceStart(busyUs, ({ record }, before, now) => {
+  for (const [name, us] of now) record(`cpu_${name}`, 's', (us - before.get(name)!) / 1e6);
+});
+
+function busyUs({ members, programs }: Cluster): ReadonlyMap<string, number> {
+  const clientsUs = sum(programs, ({ program }) => program.busyUs);
+  return new Map([...members.map(({ name, cpuBusyUs }) => [name, cpuBusyUs] as const), ['clients', clientsUs]]);
+}

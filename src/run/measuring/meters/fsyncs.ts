@@ -1,0 +1,61 @@
+import { sum } from 'd3-array';
+import type { Member } from '../../../model/etcd/index.js';
+import { sinceStart } from './meter.js';
+
+/** The histograms that etcd's documentation judges a disk by, and the names of their metrics. */
+const HISTOGRAMS = { fsync_p99: 'walFsync', commit_p99: 'backendCommit' } as const;
+
+type Histogram = (typeof HISTOGRAMS)[keyof typeof HISTOGRAMS];
+
+/** How long each member's writes to its disk took, and how many entries of the log it wrote with one fsync. */
+export const fsyncs = sinceStart(
+  ({ members }) => members.map(readingOf),
+  ({ record }, before, now) => {
+    for (const [i, { name, histograms, entries, fsyncs }] of now.entries()) {
+      const earlier = before[i]!;
+      for (const [j, { prefix, counts, upperBounds }] of histograms.entries()) {
+        const own = counts.map((count, bucket) => count - (earlier.histograms[j]!.counts[bucket] ?? 0));
+        const longMs = quantileMs(0.99, own, upperBounds);
+        if (longMs !== undefined) record(`${prefix}_${name}`, 'ms', longMs);
+      }
+      const ownFsyncs = fsyncs - earlier.fsyncs;
+      if (ownFsyncs > 0) record(`entries_per_fsync_${name}`, 'ratio', (entries - earlier.entries) / ownFsyncs);
+    }
+  },
+);
+
+/** Since the member's first start. */
+function readingOf({ name, metrics, incarnations }: Member) {
+  const histograms = Object.entries(HISTOGRAMS).map(([prefix, histogram]) => ({
+    prefix,
+    counts: countsOf(incarnations, histogram),
+    upperBounds: metrics[histogram].upperBounds,
+  }));
+  return {
+    name,
+    histograms,
+    entries: sum(incarnations, ({ proposalsCommitted }) => proposalsCommitted.value),
+    fsyncs: sum(incarnations, ({ walFsync }) => walFsync.count),
+  };
+}
+
+/** By bucket, not cumulative. */
+function countsOf(incarnations: Member['incarnations'], histogram: Histogram): readonly number[] {
+  const all = incarnations.map((metrics) => metrics[histogram].counts);
+  return (all[0] ?? []).map((_, bucket) => sum(all, (counts) => counts[bucket]!));
+}
+
+/** As Prometheus's histogram_quantile: linear within a bucket, and the highest bound for all that is above it. */
+function quantileMs(quantile: number, counts: readonly number[], upperBounds: readonly number[]): number | undefined {
+  const rank = quantile * sum(counts);
+  if (rank === 0) return undefined;
+  let below = 0;
+  let lowSec = 0;
+  for (const [i, upToSec] of upperBounds.entries()) {
+    const count = counts[i]!;
+    if (below + count >= rank) return (lowSec + ((upToSec - lowSec) * (rank - below)) / count) * 1000;
+    below += count;
+    lowSec = upToSec;
+  }
+  return lowSec * 1000;
+}

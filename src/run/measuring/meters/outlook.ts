@@ -1,0 +1,227 @@
+import { greatest, max, min, pairs, range, sum } from 'd3-array';
+import { autoCompactionSchedule, type CompactionSchedule } from '../../../model/etcd/auto-compaction.js';
+import type { DatabaseWrites } from '../../../model/etcd/database/database-file.js';
+import { compact } from '../../../model/faults/compact.js';
+import type { ResolvedScenario } from '../../../scenario/config.js';
+import { demandOf } from '../../../scenario/demand.js';
+import { isOpenEnded } from '../load-pattern.js';
+import type { DurationTotal } from '../measurements.js';
+import { type DatabaseTrend, timeOfSize } from './database-projection.js';
+import type { Findings, MeasuredRun, Meter } from './meter.js';
+
+const DAY_US = 86_400e6;
+/** When there are too many readings, every other one is dropped, and the interval doubles. */
+const READINGS = { firstIntervalUs: 200_000, most: 128 };
+/** A shorter part of a run shows no trend. */
+const MIN_US = 1_500_000;
+
+interface MemberReading {
+  readonly written: DatabaseWrites;
+  readonly inUseBytes: number;
+  readonly isCompacting: boolean;
+  /** Revisions since the last compaction; undefined before the first. */
+  readonly revisionsKept: number | undefined;
+  readonly revision: number;
+  readonly credits: number | undefined;
+}
+
+interface Reading {
+  readonly atUs: number;
+  readonly members: readonly MemberReading[];
+  readonly durations: ReadonlyMap<string, DurationTotal>;
+}
+
+/** What a run has shown. */
+interface Course {
+  /** When the workload began. */
+  readonly start: Reading;
+  /** From the end of the warm-up to the end of the run. */
+  readonly all: readonly Reading[];
+  /** Those of them that the trends are taken from. */
+  readonly steady: readonly Reading[];
+}
+
+/** Whether the cluster can go on like this: projects the trends of an open-ended workload beyond the end of the run. */
+export function outlook(run: MeasuredRun): Meter {
+  if (!isOpenEnded(run.scenario)) return {};
+  let wasFull = false;
+  run.observations.subscribe('roles', ({ kind }) => {
+    wasFull ||= kind === 'database-full';
+  });
+  let start: Reading;
+  let readings: Reading[] = [];
+  let intervalUs = READINGS.firstIntervalUs;
+  const sample = (): void => {
+    if (readings.push(read(run)) > READINGS.most) {
+      readings = readings.filter((_, i) => i % 2 === 0);
+      intervalUs *= 2;
+    }
+    run.cluster.simulator.schedule(intervalUs, sample, undefined);
+  };
+  return {
+    start() {
+      sample();
+      start = readings[0]!;
+    },
+    restart() {
+      readings = [read(run)];
+      intervalUs = READINGS.firstIntervalUs;
+    },
+    report(to) {
+      const all = [...readings, read(run)];
+      const course = { start, all, steady: steadyReadings(run, all) };
+      if (course.steady.length === 0) return;
+      if (!wasFull) reportQuota(run, course, to);
+      reportCredits(course, to);
+      reportBacklogs(course, to);
+    },
+  };
+}
+
+function read({ cluster, measurements }: MeasuredRun): Reading {
+  const members = cluster.members.map(({ database, store, disk }) => ({
+    written: database.written,
+    inUseBytes: database.inUseBytes,
+    isCompacting: database.isCompacting,
+    revisionsKept: store?.compactRevision ? store.revision - store.compactRevision : undefined,
+    revision: store?.revision ?? 0,
+    credits: disk.burstCredits,
+  }));
+  return { atUs: cluster.simulator.nowUs, members, durations: measurements.durations() };
+}
+
+/** The readings of the last steady part of the run, unless that is much shorter than another. Empty if all are too short. */
+function steadyReadings({ load }: MeasuredRun, all: readonly Reading[]): readonly Reading[] {
+  const parts = load
+    .steadyParts({ fromUs: all[0]!.atUs, toUs: all.at(-1)!.atUs })
+    .map(({ fromUs, toUs }) => all.filter(({ atUs }) => atUs >= fromUs && atUs <= toUs));
+  const leastUs = Math.max((max(parts, lengthOf) ?? 0) / 2, MIN_US);
+  return parts.findLast((part) => lengthOf(part) >= leastUs) ?? [];
+}
+
+function lengthOf(readings: readonly Reading[]): number {
+  return readings.length === 0 ? 0 : readings.at(-1)!.atUs - readings[0]!.atUs;
+}
+
+/** Fewer versions give no rate. */
+const MIN_VERSIONS = 5;
+
+function reportQuota(run: MeasuredRun, course: Course, { record }: Findings): void {
+  const { members } = run.cluster;
+  const [first, last] = [course.steady[0]!, course.steady.at(-1)!];
+  // The member that was furthest ahead writes what the clients send, and has nothing to catch up with.
+  const running = range(members.length).filter((i) => members[i]!.up && last.members[i]!.revision > 0);
+  const index = greatest(running, (i) => first.members[i]!.revision + last.members[i]!.revision);
+  const trend = index === undefined ? undefined : trendOf(run, course, index);
+  if (trend === undefined) return;
+  const startUs = course.start.atUs;
+  const bytes = min(running, (i) => members[i]!.config.raft.quotaBackendBytes)!;
+  const fullUs = timeOfSize(trend, { bytes, untilUs: startUs + DAY_US });
+  if (fullUs === undefined) return;
+  record('time_to_quota', 's', Math.round((fullUs - startUs) / 1e6));
+  const compactedUs = min(trend.compactions, ({ firstUs }) => firstUs);
+  if (compactedUs !== undefined)
+    record('time_to_compaction', 's', Math.round(Math.max(compactedUs - startUs, 0) / 1e6));
+}
+
+/** What a key takes in the database besides its value, roughly. */
+const KEY_BYTES = 80;
+
+/** @returns undefined if the member has written next to nothing */
+function trendOf(run: MeasuredRun, { start, all, steady }: Course, index: number): DatabaseTrend | undefined {
+  const own = ({ members }: Reading): MemberReading => members[index]!;
+  const [first, last] = [own(steady[0]!), own(steady.at(-1)!)];
+  const added = (what: keyof DatabaseWrites): number => last.written[what] - first.written[what];
+  if (added('versions') < MIN_VERSIONS || added('fileBytes') <= 0) return undefined;
+  const steadyUs = lengthOf(steady);
+  const revisions = last.revision - first.revision;
+  const overhead = added('fileBytes') / added('bytes');
+
+  // During a compaction, the size in use is on its way down.
+  const base = all.findLast((reading) => !own(reading).isCompacting) ?? all.at(-1)!;
+  const { inUseBytes, revisionsKept, written } = own(base);
+  const writers = demandOf(run.scenario).streams.filter(({ writes = 0 }) => writes > 0);
+  const keysBytes = sum(writers, ({ keys = 0, valueBytes = 0 }) => keys * (valueBytes + KEY_BYTES));
+  const createdBytes = Math.min(written.createdBytes - own(start).written.createdBytes, keysBytes);
+  const outdatedBytes =
+    revisionsKept === undefined
+      ? prefilledHistoryBytes(run.scenario) + overhead * (written.bytes - own(start).written.bytes - createdBytes)
+      : (overhead * (added('bytes') - (keysBytes > 0 ? added('createdBytes') : 0)) * revisionsKept) / revisions;
+  const { autoCompaction } = run.cluster.members[index]!.config.raft;
+  return {
+    atUs: base.atUs,
+    inUseBytes,
+    outdatedBytes: Math.min(outdatedBytes, inUseBytes),
+    bytesPerUs: added('fileBytes') / steadyUs,
+    createdPerUs: (overhead * added('createdBytes')) / steadyUs,
+    missingKeysBytes: overhead * (keysBytes - createdBytes),
+    ceasingRatio: max(writers, ({ creatingRatio }) => creatingRatio) ?? 0,
+    compactions: [
+      ...(run.load.compactions ? [run.load.compactions] : []),
+      ...(autoCompaction ? [autoCompactionSchedule(autoCompaction, revisions / steadyUs)] : []),
+      ...operatorCompactions(run.scenario, start.atUs),
+    ],
+  };
+}
+
+function prefilledHistoryBytes({ cluster: { prefill } }: ResolvedScenario): number {
+  if (!prefill?.history) return 0;
+  return (prefill.sizeBytes * (1 - prefill.freeRatio) * prefill.history) / (prefill.keys + prefill.history);
+}
+
+function operatorCompactions({ faults }: ResolvedScenario, startUs: number): readonly CompactionSchedule[] {
+  return faults
+    .filter(({ action, everyUs }) => action === compact.name && everyUs > 0)
+    .map(({ atUs, everyUs }) => ({ firstUs: startUs + atUs, everyUs, keptUs: 0 }));
+}
+
+/** The balance goes up and down by a few credits with every commit. */
+const CREDIT_NOISE = 20;
+
+function reportCredits({ start, all, steady }: Course, { record }: Findings): void {
+  const end = all.at(-1)!;
+  const timesUs = start.members.map(({ credits: initial = 0 }, i) => {
+    const creditsAt = ({ members }: Reading): number => members[i]!.credits!;
+    if (initial <= CREDIT_NOISE) return undefined;
+    if (creditsAt(end) <= CREDIT_NOISE) return all.find((reading) => creditsAt(reading) <= CREDIT_NOISE)!.atUs;
+    const spent = creditsAt(steady[0]!) - creditsAt(steady.at(-1)!);
+    return spent > CREDIT_NOISE ? end.atUs + (creditsAt(end) * lengthOf(steady)) / spent : undefined;
+  });
+  const afterUs = (min(timesUs, (us) => us) ?? Number.POSITIVE_INFINITY) - start.atUs;
+  if (afterUs < DAY_US) record('time_to_no_credits', 's', Math.round(afterUs / 1e6));
+}
+
+/**
+ * In a queue that grows, latency grows in a straight line. After a stall it falls, and requests that hang do not change it.
+ *
+ * So the mean latency has to rise from each window to the next by a share of the average step, to at least `leastUs`, and by `leastFactor`
+ * altogether.
+ */
+const BACKLOG = { windows: 5, fewest: 5, leastStepRatio: 0.25, leastUs: 100_000, leastFactor: 1.5, leastGrowth: 0.01 };
+
+function reportBacklogs({ steady }: Course, { record }: Findings): void {
+  if (steady.length <= BACKLOG.windows) return;
+  const edges = range(BACKLOG.windows + 1).map((i) => steady[Math.round((i * (steady.length - 1)) / BACKLOG.windows)]!);
+  const metrics = [...edges.at(-1)!.durations.keys()];
+  const ofRequests = max(metrics, (metric) => (metric === 'pod_start' ? undefined : growthOf(metric, edges)));
+  const ofPods = growthOf('pod_start', edges);
+  if (ofRequests !== undefined) record('backlog_growth', 'ratio', ofRequests);
+  if (ofPods !== undefined) record('pod_backlog_growth', 'ratio', ofPods);
+}
+
+/** @returns seconds of latency per second; undefined unless it grows steadily */
+function growthOf(metric: string, edges: readonly Reading[]): number | undefined {
+  const windows = pairs(edges).map(([from, to]) => {
+    const added = (what: keyof DurationTotal): number =>
+      (to.durations.get(metric)?.[what] ?? 0) - (from.durations.get(metric)?.[what] ?? 0);
+    return { atUs: (from.atUs + to.atUs) / 2, count: added('count'), meanUs: added('sumUs') / added('count') };
+  });
+  if (windows.some(({ count }) => count < BACKLOG.fewest)) return undefined;
+  const [first, last] = [windows[0]!, windows.at(-1)!];
+  const growth = (last.meanUs - first.meanUs) / (last.atUs - first.atUs);
+  const isSteady = pairs(windows).every(
+    ([a, b]) => b.meanUs - a.meanUs >= BACKLOG.leastStepRatio * growth * (b.atUs - a.atUs),
+  );
+  const isLarge = last.meanUs >= Math.max(BACKLOG.leastUs, BACKLOG.leastFactor * first.meanUs);
+  return isSteady && isLarge && growth >= BACKLOG.leastGrowth ? growth : undefined;
+}

@@ -1,0 +1,93 @@
+import type { RunResult } from '../result.js';
+import METRICS from './metrics.json' with { type: 'json' };
+
+/** A metric of a run, as tables, `--metrics`, `list metrics` and the docs show it. */
+export interface MetricDeclaration {
+  /** `*` stands for what varies, such as the name of a member. */
+  readonly name: string;
+  readonly unit: string;
+  readonly help: string;
+  /** Measured many times in a run: the run reports its mean, quantiles, minimum, maximum and count. */
+  readonly sampled?: boolean;
+  /** The time from one event to another: a lower bound if the run ends between them, and missing if it ends before the first. */
+  readonly interval?: boolean;
+  /** Whether it is printed by default. */
+  readonly headline?: boolean;
+  /** The same, wherever it is not 0. */
+  readonly headlineUnlessZero?: boolean;
+  /** `request` or `API call`, for a metric that is meaningless in a run without any. */
+  readonly about?: string;
+  /** For a sampled duration: what it leaves out because the run ended first. Default: unanswered requests. */
+  readonly unfinished?: string;
+}
+
+/** What a run gives of each quantity that it measures many times: `put_latency_mean` and so on. */
+export const STATISTICS = ['mean', 'median', 'p95', 'p99', 'min', 'max', 'count'] as const;
+
+/** In the order in which people read them: start-up, requests, the time after the last fault, the cluster, forecasts. */
+export const RUN_METRICS: readonly MetricDeclaration[] = METRICS;
+
+/** What the metrics of faults that were never injected begin with. The fault follows: `faults[0] (crash at 2 s)`. */
+export const NOT_INJECTED = 'not_injected: ';
+
+/** The durations of workloads that end by themselves. */
+export const GOALS: readonly string[] = ['total', 'rollout', 'benchmark_total'];
+
+const found = new Map<string, MetricDeclaration | undefined>();
+
+/** @returns undefined for a metric of a plug-in */
+export function declarationOf(metric: string): MetricDeclaration | undefined {
+  if (!found.has(metric)) {
+    const isMetric = (name: string): boolean => name === metric || (name.includes('*') && matches(name, metric));
+    found.set(
+      metric,
+      RUN_METRICS.find((declared) => namesOf(declared).some(isMetric)),
+    );
+  }
+  return found.get(metric);
+}
+
+/** Metrics in the order in which they are declared; those of plug-ins come last. */
+export function inReadingOrder(metrics: readonly string[]): readonly string[] {
+  const place = (metric: string): number => {
+    const declared = declarationOf(metric);
+    return declared === undefined ? RUN_METRICS.length : RUN_METRICS.indexOf(declared);
+  };
+  const places = new Map(metrics.map((metric) => [metric, place(metric)]));
+  return [...metrics].sort((a, b) => places.get(a)! - places.get(b)!);
+}
+
+/**
+ * Whether a metric is printed by default. Those of plug-ins always are.
+ *
+ * @param isZero whether it is 0 in all runs that are shown
+ */
+export function isHeadline(metric: string, isZero: boolean): boolean {
+  const declared = declarationOf(metric);
+  if (declared === undefined || declared.headline) return true;
+  return declared.headlineUnlessZero === true && !isZero;
+}
+
+/** The headline metrics of some runs, as the first one has them. */
+export function headlinesOf(runs: readonly Pick<RunResult, 'metrics'>[]): readonly string[] {
+  const isZero = (name: string): boolean =>
+    runs.every(({ metrics }) => !metrics[name]?.value) && !hasLowerBound(runs, name);
+  return inReadingOrder(Object.keys(runs[0]?.metrics ?? {}).filter((name) => isHeadline(name, isZero(name))));
+}
+
+/** Whether a duration had not ended in one of these runs. Their mean is then a lower bound too. */
+export function hasLowerBound(runs: readonly Pick<RunResult, 'metrics'>[], metric: string): boolean {
+  return runs.some(({ metrics }) => metrics[metric]?.isLowerBound);
+}
+
+export function namesOf({ name, sampled = false }: MetricDeclaration): readonly string[] {
+  return sampled ? STATISTICS.map((statistic) => `${name}_${statistic}`) : [name];
+}
+
+/** Whether some text fits both patterns. In each, `*` stands for any text; a name is a pattern without it. */
+export function matches(a: string, b: string): boolean {
+  if (a === '' || b === '') return /^\**$/.test(a + b);
+  if (a.startsWith('*')) return matches(a.slice(1), b) || matches(a, b.slice(1));
+  if (b.startsWith('*')) return matches(b, a);
+  return a[0] === b[0] && matches(a.slice(1), b.slice(1));
+}

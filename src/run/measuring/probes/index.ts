@@ -1,0 +1,39 @@
+import type { MetricValue } from '../../result.js';
+import type { Question } from '../../tasks/simulate.js';
+import { disruptions } from './disruptions.js';
+import { health } from './health.js';
+import { latencies } from './latencies.js';
+import { leaderLosses } from './leader-losses.js';
+import type { Probe, Samples } from './probe.js';
+import { silences } from './silences.js';
+
+export type { Probe, Samples } from './probe.js';
+
+/** All probes. A task names the one that it needs, since threads cannot send functions to each other. */
+export const probes = {
+  disruptions,
+  health,
+  latencies,
+  'leader-losses': leaderLosses,
+  silences,
+} as const satisfies Readonly<Record<string, Probe>>;
+
+export type ProbeName = keyof typeof probes;
+
+/** The metrics of a run, and what its probe has observed, if it had one. */
+export interface Measured {
+  readonly metrics: Readonly<Record<string, MetricValue>>;
+  readonly samples?: Samples;
+  /** Set if the run was stopped because it had failed: the metrics of the part that ran. `metrics` has only those that failed. */
+  readonly untilStopped?: Measured['metrics'];
+}
+
+export function metricsQuestion(probe: ProbeName | undefined): Question<Measured> {
+  return {
+    about: ['figures', probe],
+    observe(observations) {
+      const observed = probe && probes[probe](observations);
+      return (output) => ({ metrics: output.result.metrics, ...(observed && { samples: observed(output) }) });
+    },
+  };
+}

@@ -1,0 +1,28 @@
+import type { Request } from '../../../model/api/index.js';
+import type { Probe } from './probe.js';
+
+/**
+ * How long the callers of reads and writes wait, whatever the workload is: `write` and `read`, in ms.
+ *
+ * A failed request counts with the time after which its caller knows. Otherwise a cluster that loses its slowest requests would
+ * seem fast.
+ */
+export const latencies: Probe = (observations) => {
+  const ended: { readonly kind: 'write' | 'read'; readonly invokedUs: number; readonly ms: number }[] = [];
+  observations.subscribe('clients', (event) => {
+    if (event.kind !== 'operation-ended') return;
+    const { request, invokedUs, returnedUs } = event.operation;
+    const kind = kindOf(request);
+    if (kind !== undefined) ended.push({ kind, invokedUs, ms: (returnedUs - invokedUs) / 1000 });
+  });
+  return ({ startUs }) => {
+    const of = (wanted: string): readonly number[] =>
+      ended.filter(({ kind, invokedUs }) => kind === wanted && invokedUs >= startUs).map(({ ms }) => ms);
+    return { write: of('write'), read: of('read') };
+  };
+};
+
+function kindOf({ kind }: Request): 'write' | 'read' | undefined {
+  if (kind === 'range') return 'read';
+  return kind === 'put' || kind === 'txn' || kind === 'delete-range' ? 'write' : undefined;
+}

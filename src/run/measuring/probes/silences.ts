@@ -1,0 +1,80 @@
+import type { MessageType } from '../../../model/raft/types.js';
+import type { Probe } from './probe.js';
+
+/** Messages that reset a follower's election timer. */
+const SIGNS_OF_LIFE: ReadonlySet<MessageType> = new Set(['MsgHeartbeat', 'MsgApp', 'MsgSnap']);
+
+/** Messages that mark a follower as active for CheckQuorum. */
+const RESPONSES: ReadonlySet<MessageType> = new Set(['MsgHeartbeatResp', 'MsgAppResp']);
+
+/** Only the longest matter. */
+const MAX_SILENCES = 200;
+
+/**
+ * How long followers hear nothing from their leader. All in descending order, in ms.
+ *
+ * `single`: one follower, which then starts an election unless it has to ask the others first (pre-vote). `majority`: so many at
+ * the same time that they can elect somebody else. `quorum`: how long the leader hears from no quorum, and may step down.
+ * `watched` is the time in which these occurred, in s.
+ */
+export const silences: Probe = (observations) => {
+  const heardUs = new Map<string, number>();
+  const single: Silence[] = [];
+  const majority: Silence[] = [];
+  const quorum: Silence[] = [];
+  /** By the member that responded. */
+  const respondedUs = new Map<string, number>();
+  observations.subscribe('messages', (event) => {
+    if (event.kind !== 'message-received' || !RESPONSES.has(event.message.type)) return;
+    const beforeUs = majorityHeardUs([...respondedUs.values()]);
+    respondedUs.set(String(event.message.from), event.atUs);
+    if (majorityHeardUs([...respondedUs.values()]) !== beforeUs) add(quorum, beforeUs, event.atUs);
+  });
+  observations.subscribe('roles', ({ kind }) => {
+    if (kind === 'became-leader') respondedUs.clear();
+  });
+  observations.subscribe('messages', (event) => {
+    if (event.kind !== 'message-received' || !SIGNS_OF_LIFE.has(event.message.type)) return;
+    const { member, atUs } = event;
+    add(single, heardUs.get(member), atUs);
+    const beforeUs = majorityHeardUs([...heardUs.values()]);
+    heardUs.set(member, atUs);
+    if (majorityHeardUs([...heardUs.values()]) !== beforeUs) add(majority, beforeUs, atUs);
+  });
+  return ({ startUs, endUs }) => {
+    for (const beforeUs of heardUs.values()) add(single, beforeUs, endUs);
+    add(majority, majorityHeardUs([...heardUs.values()]), endUs);
+    add(quorum, majorityHeardUs([...respondedUs.values()]), endUs);
+    const longest = (of: readonly Silence[]): readonly number[] =>
+      of
+        .filter(({ fromUs }) => fromUs >= startUs)
+        .map(({ ms }) => ms)
+        .sort((a, b) => b - a)
+        .slice(0, MAX_SILENCES);
+    return {
+      single: longest(single),
+      majority: longest(majority),
+      quorum: longest(quorum),
+      watched: [(endUs - startUs) / 1e6],
+    };
+  };
+};
+
+interface Silence {
+  readonly fromUs: number;
+  readonly ms: number;
+}
+
+function add(to: Silence[], fromUs: number | undefined, untilUs: number): void {
+  if (fromUs !== undefined) to.push({ fromUs, ms: (untilUs - fromUs) / 1000 });
+}
+
+/**
+ * Since when so many followers have heard nothing that they are a majority of all members without their leader.
+ *
+ * @param followersUs when each follower last heard from the leader
+ */
+function majorityHeardUs(followersUs: readonly number[]): number | undefined {
+  const majority = Math.floor((followersUs.length + 1) / 2) + 1;
+  return [...followersUs].sort((a, b) => a - b)[majority - 1];
+}

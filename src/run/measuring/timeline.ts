@@ -1,0 +1,52 @@
+import type { FaultEvent } from '../../model/faults/index.js';
+import type { Observations } from '../../model/observations.js';
+
+/** The events of a run in words, with times from the start of the workload. */
+export class Timeline {
+  readonly entries: { readonly timeMs: number; readonly text: string }[] = [];
+  private readonly clock: () => number;
+  private startUs: number | undefined = undefined;
+
+  /** @param clock virtual time, µs */
+  constructor(observations: Observations, clock: () => number) {
+    this.clock = clock;
+    observations.subscribe('roles', (event) => {
+      if (event.kind === 'became-leader') this.note(`${event.member} leads in term ${event.term}`);
+      if (event.kind === 'became-learner') this.note(`${event.member} is a learner`);
+      if (event.kind === 'became-voter') this.note(`${event.member} is promoted, and votes from now on`);
+      if (event.kind === 'out-of-memory') this.note(`${event.member} is killed: it has reached its memory limit`);
+      if (event.kind === 'database-full') this.note(`the database of ${event.member} is full: no member takes writes`);
+    });
+    observations.subscribe('faults', (event) => this.note(faultText(event)));
+    observations.subscribe('clients', (event) => {
+      if (event.kind === 'program-panicked') this.note(`${event.program} panics: ${event.text}`);
+    });
+  }
+
+  /** Events before this call, such as the first election, are left out. */
+  start(): void {
+    this.startUs = this.clock();
+  }
+
+  readonly note = (text: string): void => {
+    if (this.startUs !== undefined) this.entries.push({ timeMs: (this.clock() - this.startUs) / 1000, text });
+  };
+}
+
+/** `crash m1`, `end of crash m1`. */
+export function faultText(event: FaultEvent): string {
+  switch (event.kind) {
+    case 'fault-struck':
+      return `${event.fault} ${event.member}`;
+    case 'fault-ended':
+      return `end of ${event.fault} ${event.member}`;
+    case 'fault-missed':
+      return `${event.fault}: no ${event.target} to inject it into`;
+    case 'operation-refused':
+      return `${event.fault} ${event.member} is refused: ${event.error}`;
+    case 'cluster-upgraded':
+      return `all members have ${event.version}: the cluster is upgraded`;
+    case 'all-healed':
+      return 'everything is healed';
+  }
+}
