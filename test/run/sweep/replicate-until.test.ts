@@ -83,7 +83,14 @@ describe('a sweep with --until', () => {
     const replications = whole.rows.filter(({ metric }) => metric === 'wait_mean').map(({ n }) => n);
     expect(replications).toHaveLength(2);
     expect(new Set(replications).size).toBe(2);
-    expect(replications[1]).toBe(FIRST_REPLICATIONS);
+    // The steadier cell stops at the first count that is enough.
+    const steadier = whole.cells.slice(replications[0]);
+    const enough = (count) => {
+      const wanted = replicationsWanted(steadier.slice(0, count), until, 40);
+      return wanted === count || wanted > steadier.length ? wanted : enough(wanted);
+    };
+    expect(replications[1]).toBe(enough(FIRST_REPLICATIONS));
+    expect(shortfalls(steadier, until)).toEqual([]);
     expect(whole.cells.map(({ index }) => index)).toEqual([
       ...Array.from({ length: replications[0]! }, (_, i) => i),
       ...Array.from({ length: replications[1]! }, (_, i) => 40 + i),
