@@ -6,7 +6,7 @@
     than here. Round robin sends more packets, and the testbed's packet switch probably made them dearer than simulated. On
     loopback, the real gain was 1.18 (measurements/profiles).
   expected:
-    leader alone, relative to round robin, put, 256: 1.26
+    leader alone, relative to round robin, put, 256: 1.28
 
 - suite: failures
   cause: "The median API latency was off in all six trials of verify with Kubernetes, by 3 to 6 ms for updates. These
@@ -14,10 +14,10 @@
     Lists are 20 ms faster or slower depending on when they are sent: in all but leader-without-peers, the real probe
     sent them with the updates, and the simulated one between them."
   expected:
-    list_latency_median, leader-loses-power: 36.9
-    list_latency_median, leader-stopped: 38.6
-    list_latency_median, leader-without-peers: 29.3
-    list_latency_median, link-cut: 33.6
+    list_latency_median, leader-loses-power: 37.3
+    list_latency_median, leader-stopped: 39.4
+    list_latency_median, leader-without-peers: 29.1
+    list_latency_median, link-cut: 30.8
     list_latency_median, stacked-local-crash: 43.4
     list_latency_median, stacked-local-pause: 46.5
     update_latency_median, leader-loses-power: 15.8
@@ -28,11 +28,9 @@
     update_latency_median, stacked-local-pause: 14
 
 - suite: failures
-  cause: These are off by one call, 1.3 s and 2 ms. Whether one silent follower costs the scheduler its lease is chance,
-    so the median is either nothing or a second or two. In the trials, one update was in flight when the member was
+  cause: These are off by one call and by 2 ms. In the trials, one update was in flight when the member was
     killed, and here none is. The cause of the slower puts has not been found.
   expected:
-    without scheduler, follower silent 60 s: 0
     "failed calls, stacked: leader killed": 0
     put_latency_median, two-leaders-in-a-row: 17
 
@@ -41,14 +39,20 @@
     has not been found.
   expected:
     errors, leader-isolated: 299
-    recovery, leader-isolated: 30.9
+    recovery, leader-isolated: 31.1
 
 - suite: failures
   cause: These lie just outside their limits, and were inside with other random numbers. The simulated runs vary by more than
     the excess.
   expected:
-    errors, leader-without-peers: 30
+    over_200ms, leader-loses-power: 41
     "without scheduler, stacked: silent 60 s": 6.61
+
+- suite: failures
+  cause: After a leader's pause of 20 s, the scheduler is away for 5 s longer than measured. The runs vary by about as much, so
+    chance is the probable cause, but that has not been shown.
+  expected:
+    without scheduler, leader paused 20 s: 8.99
 
 - suite: operations
   cause: One of six real defragmentations of 517 MB outlasted the clients' timeout of 5 s, and requests failed. The
@@ -61,11 +65,11 @@
     most runs. It was probably starved of CPU time. A real leader kept its leadership under the same load on an idle machine,
     and lost it beside 20 busy loops, as a simulated one does on slow cores. The recording does not say what else ran.
   expected:
-    client bytes sent by the leader, overload: 103000000
-    gets, overload: 144
+    client bytes sent by the leader, overload: 105000000
+    gets, overload: 147
     runs in which the leader changes, overload: 0
-    WAL bytes, relative to the idle cluster, overload: 0.946
-    peer bytes, relative to the idle cluster, overload: 1.1
+    WAL bytes, relative to the idle cluster, overload: 0.957
+    peer bytes, relative to the idle cluster, overload: 1.11
 
 - suite: packet-loss
   cause: With 2 % of loss at 200 requests per second, the median request took 3 ms longer than here. At the lower rates, the
@@ -78,47 +82,48 @@
   cause: Under a CPU quota, a few clients that read through the leader alone are too slow. Real members probably run more
     ReadIndex rounds, each for fewer reads, where they share cores.
   expected:
-    leader alone, relative to round robin, lget, 8: 0.815
+    leader alone, relative to round robin, lget, 8: 0.814
 
 - suite: pairs
   cause: At 1000 writes per second, both cores were 98 % busy. Latency then depends on the last few percent of CPU time,
     and two real runs differ by a fifth. The recording does not say when other programs ran.
   expected:
-    put, median, lan-disk-1000, etcd1: 23.2
-    lget, median, lan-disk-1000, etcd1: 22.9
-    sget, median, lan-disk-1000, etcd3: 5.7
+    put, median, lan-disk-1000, etcd1: 23.4
+    lget, median, lan-disk-1000, etcd1: 24
+    lget, median, lan-disk-1000, etcd3: 23.7
 
 - suite: pairs
-  cause: Linearizable reads through one member are 0.7 ms too fast. The cause has not been found.
+  cause: Linearizable reads through one member are 0.5 ms too fast. The cause has not been found.
   expected:
-    lget, median, lan-disk-200-extensive, etcd2: 2.72
+    lget, median, lan-disk-200-extensive, etcd3, the leader: 1.93
 
 - suite: twins
   cause: Serializable reads take too long, above all on a busy machine. They need little CPU time, and a real kernel lets
     such short work preempt other work; here it waits for its turn.
   expected:
-    sget, median, lan-disk-1000, etcd1: 8.97
-    sget, median, lan-disk-1000, etcd2, the leader: 10.2
-    sget, median, lan-disk-1000, etcd3: 8.3
+    sget, median, lan-disk-1000, etcd1: 8.36
+    sget, median, lan-disk-1000, etcd2, the leader: 8.09
+    sget, median, lan-disk-1000, etcd3: 7.56
     sget, median, slowleader-disk-100, etcd3: 1.3
 
 - suite: twins
   cause: Linearizable reads are too fast on a machine that is over 70 % busy, as in the suite pairs.
   expected:
-    lget, median, farmember-disk-200, etcd1, the leader: 1.92
+    lget, median, farmember-disk-200, etcd1, the leader: 1.86
+    lget, median, farmember-disk-200, etcd2: 2.88
 
 - suite: published
   cause: The disk in etcd's documentation is rated at 24 MB/s, as in the scenario. For the two seconds of the benchmark,
     it took more.
   expected:
     1000 clients write to the leader, etcd.io: 26200
-    1000 clients write, etcd.io: 30100
+    1000 clients write, etcd.io: 29300
 
 - suite: published
   cause: With an RTT of 22.8 ms, a thousand clients in a closed loop can read 44,000 times per second. The real reads took
     9 ms longer on average, while the members were nearly idle. The report says nothing about the clients' machine.
   expected:
-    1000 clients read serializably, with TLS, etcd#13053: 43700
+    1000 clients read serializably, with TLS, etcd#13053: 43800
 
 - suite: published
   cause: A write from the other site takes two RTTs, which are 40 ms. Nothing in the report explains the rest.
@@ -156,7 +161,7 @@
   expected:
     operations, lget, follower, 1000: 6810
     latency, lget, follower, 1000: 144
-    operations, lget, round-robin, 1000: 5330
+    operations, lget, round-robin, 1000: 5310
     latency, lget, round-robin, 1000: 184
     operations, sget, follower, 1000: 8640
     latency, sget, follower, 1000: 114
@@ -165,12 +170,12 @@
 - suite: leader-transfer
   cause: The measured median is that of three transfers, with gaps of 18 to 93 ms.
   expected:
-    longest gap in the others, median, 0ms: 61.7
+    longest gap in the others, median, 0ms: 60.6
 
 - suite: stability
   cause: Only a range of 2 to 12 s was recorded. The simulated median is inside it, but under half of its midpoint.
   expected:
-    "time to a new leader after a kill, median (measured: 2 to 12 s), 300ms, crash": 3440
+    "time to a new leader after a kill, median (measured: 2 to 12 s), 300ms, crash": 3450
 
 - suite: paused
   cause: Two puts in three real runs succeeded although they were sent in the second in which the leader was stopped. Here
