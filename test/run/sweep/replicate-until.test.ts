@@ -85,7 +85,7 @@ describe('a sweep with --until', () => {
     expect(new Set(replications).size).toBe(2);
     // The steadier cell stops at the first count that is enough.
     const steadier = whole.cells.slice(replications[0]);
-    const enough = (count) => {
+    const enough = (count: number): number => {
       const wanted = replicationsWanted(steadier.slice(0, count), until, 40);
       return wanted === count || wanted > steadier.length ? wanted : enough(wanted);
     };
