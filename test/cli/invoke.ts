@@ -92,11 +92,11 @@ export function inShell(command: string, { cwd }: { cwd?: string } = {}): Promis
 function outcomeOf(child: ChildProcessByStdio<null, Readable, Readable>) {
   let stdout = '';
   let stderr = '';
-  child.stdout.on('data', (chunk) => {
-    stdout += String(chunk);
+  child.stdout.setEncoding('utf8').on('data', (chunk) => {
+    stdout += chunk;
   });
-  child.stderr.on('data', (chunk) => {
-    stderr += String(chunk);
+  child.stderr.setEncoding('utf8').on('data', (chunk) => {
+    stderr += chunk;
   });
   const ended = new Promise<Outcome>((resolve, reject) => {
     child.on('error', reject);
