@@ -26,10 +26,10 @@ test('a quota above 8 GiB has a warning', () => {
   expect(warned.map(({ name }) => name)).toEqual(['a quota of 16 GiB', 'a quota of 32 GiB', 'a quota of 100 GiB']);
 });
 
-test('OpenShift has a slower profile, quotas up to 32 GiB, and no other flags', () => {
+test('OpenShift has a slower profile, quotas up to 16 GiB, and no other flags', () => {
   const cluster = { distribution: 'openshift' };
   expect(flagsFor('elections', cluster)).toEqual(['--heartbeat-interval=500 --election-timeout=2500']);
-  expect(stepsFor('quota', cluster).at(-1)!.name).toBe('a quota of 32 GiB');
+  expect(stepsFor('quota', cluster).at(-1)!.name).toBe('a quota of 16 GiB');
   expect([...flagsFor('compaction', cluster), ...flagsFor('request-size', cluster)]).toEqual([]);
 });
 
