@@ -18,8 +18,8 @@ const TUNNEL = '-Urn --pid --fork --mount-proc ip link add tunnel type vxlan id 
 /** optional-programs.d.mts explains the fields. */
 export const OPTIONAL_PROGRAMS = {
   bash: {
-    commands: ['bash', 'sh', 'awk', 'cat', 'gzip', 'head', 'mkfifo', 'mknod', 'mv', 'paste', 'seq', 'sleep', 'tr'],
-    debian: ['bash', 'coreutils', 'gzip', 'mawk'],
+    commands: 'bash sh awk cat cp dirname gzip head mkfifo mknod mktemp mv paste rm sed seq sleep tr'.split(' '),
+    debian: ['bash', 'coreutils', 'gzip', 'mawk', 'sed'],
     isUsedByNpm: true,
   },
   chromium: {
@@ -33,7 +33,7 @@ export const OPTIONAL_PROGRAMS = {
   etcdctl: { commands: ['etcdctl'], debian: ['etcd-client'] },
   git: { commands: ['git'], debian: ['git'], isUsedByNpm: true },
   go: {
-    commands: ['go', 'cp', 'dirname', 'mktemp', 'rm', 'sed'],
+    commands: ['go'],
     debian: ['golang-go', 'golang-etcd-server-dev'],
     find: (commands) => (existsSync('/usr/share/gocode/src/go.etcd.io/etcd') ? findAll(commands) : undefined),
   },
