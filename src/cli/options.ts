@@ -115,3 +115,12 @@ export function settingsOf(options: {
   if ([...metrics, ...expect].some(namesRecovery)) settings.push({ path: 'measure', value: '[recovery]' });
   return [...settings, ...set.filter(isOption)];
 }
+
+export const expectOption = (example = 'put_latency_p99 < 100ms') =>
+  new Option(
+    '--expect <assertion>',
+    `an additional assertion that every run must pass; exit code 1 if it fails; repeatable (example: --expect '${example}')`,
+  ).argParser((text: string, before: readonly string[] = []): readonly string[] => [...before, text]);
+
+export const junitOption = () =>
+  new Option('--junit <file>', 'writes the assertions as a JUnit report, for CI (example: --junit assertions.xml)');

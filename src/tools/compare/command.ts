@@ -1,14 +1,15 @@
 import { Option } from '@commander-js/extra-typings';
 import { positiveCount } from '../../cli/arguments.js';
-import { expectOption, junitOption } from '../../cli/assertions.js';
 import { newCommand } from '../../cli/command.js';
 import { chosenFailures, failureRateOption } from '../../cli/failure-choice.js';
 import { metricsOption } from '../../cli/metric-choice.js';
 import {
+  expectOption,
   faultOption,
   formatOption,
   invariantOption,
   jobsOption,
+  junitOption,
   outOption,
   samplesOption,
   seedOption,

@@ -1,8 +1,16 @@
 import { positiveCount } from '../../cli/arguments.js';
-import { expectOption, junitOption } from '../../cli/assertions.js';
 import { newCommand } from '../../cli/command.js';
 import { chosenFailures, failureRateOption } from '../../cli/failure-choice.js';
-import { formatOption, jobsOption, outOption, seedOption, setOption, variantOption } from '../../cli/options.js';
+import {
+  expectOption,
+  formatOption,
+  jobsOption,
+  junitOption,
+  outOption,
+  seedOption,
+  setOption,
+  variantOption,
+} from '../../cli/options.js';
 import { reportOption } from '../../cli/report-file.js';
 import { drills } from '../../run/drills/drills.js';
 

@@ -1,9 +1,9 @@
 import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import { collectAxis, positiveCount } from '../../cli/arguments.js';
-import { expectOption } from '../../cli/assertions.js';
 import { newCommand } from '../../cli/command.js';
 import {
   balancerOption,
+  expectOption,
   formatOption,
   jobsOption,
   outOption,

@@ -1,13 +1,14 @@
 import { positiveCount, shard } from '../../cli/arguments.js';
-import { expectOption, junitOption } from '../../cli/assertions.js';
 import { newCommand } from '../../cli/command.js';
 import { metricsOption } from '../../cli/metric-choice.js';
 import {
   balancerOption,
+  expectOption,
   faultOption,
   formatOption,
   invariantOption,
   jobsOption,
+  junitOption,
   outOption,
   samplesOption,
   seedOption,
