@@ -63,7 +63,7 @@ export const TRANSCRIPTS = {
     'lease-reads',
     '--metrics lget_latency_mean,put_latency_mean,peer_sent',
   ),
-  'lease-drift': last(`check --variant ${VARIANTS}/lease-reads.js --set cluster.members=3 --seed 1`),
+  'lease-drift': last(`check --variant ${VARIANTS}/lease-reads.js --set cluster.members=3 --seed 1 --runs 5000`),
   'lease-pause': last('check --set cluster.raft.read-only-option=lease-based --set cluster.members=3 --seed 1'),
   'priority-gain': priority('{at: 1s, action: crash, target: m1}'),
   'priority-cost': priority(
