@@ -67,6 +67,12 @@ export class StepReporter {
     this.publish({ kind: 'applied', entry });
   }
 
+  leasesAboutToStart(lessor: Lessor, nowUs: number): void {
+    const all = lessor.snapshot().map(({ leaseId }) => leaseId);
+    const leaseIds = all.filter((leaseId) => lessor.remainingUs(leaseId, nowUs)! <= 0);
+    if (leaseIds.length > 0) this.publish({ kind: 'expired-leases-restarted', leaseIds });
+  }
+
   /** @param fromUs when the leases' time starts */
   leasesStarted(lessor: Lessor, fromUs: number): void {
     for (const { leaseId, ttlSec } of lessor.snapshot()) {

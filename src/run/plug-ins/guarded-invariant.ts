@@ -26,6 +26,7 @@ const EVENT_KINDS = Object.keys({
   'lease-checkpointed': true,
   'lease-started': true,
   'leases-expired-in-pause': true,
+  'expired-leases-restarted': true,
   'message-sent': true,
   'message-received': true,
   'message-dropped': true,

@@ -23,7 +23,7 @@ import { someoneCanWin } from './electable.js';
 import { FaultSteps } from './fault-steps.js';
 import { mutatedPolicy } from './mutated-policy.js';
 import { type Schedule, withNames } from './schedule.js';
-import { type CheckedRun, type CheckRunOptions, Subject } from './subject.js';
+import { type CheckedRun, type CheckRunOptions, type KnownViolation, Subject } from './subject.js';
 
 /** How long a cluster without faults may take to recover. */
 const QUIET_US = 30_000_000;
@@ -34,6 +34,11 @@ const START_US = 20_000_000;
 const POLL_INTERVAL_US = 100_000;
 /** The lessor looks every half second, and again three seconds later. The rest is for an election. */
 const LEASE_GRACE_US = 6_000_000;
+/** The events after which etcd may end a lease early. */
+const EARLY_ENDS = {
+  'leases-expired-in-pause': 'a deposed leader wakes from a pause and revokes leases that were renewed elsewhere',
+  'expired-leases-restarted': 'after a refused membership change, a leader renews a lease that it is revoking',
+} as const;
 /** Configurations to try for each history. A history that needs more passes. */
 const SEARCH_LIMIT = 3_000;
 /** More events than any run without a livelock needs. */
@@ -64,9 +69,9 @@ class CheckRun {
   /** The newest revision that a client was told of after everything was healed. */
   private lastRevision = 0;
 
-  /** The leases that a paused leader revoked when it woke, as etcd does. */
-  private readonly expiredInPause = new Set<number>();
-  private known: Violation | undefined = undefined;
+  /** The leases that etcd too may end early, and why. */
+  private readonly excusedLeases = new Map<number, string>();
+  private known: KnownViolation | undefined = undefined;
 
   constructor(schedule: Schedule, options: CheckRunOptions) {
     const { mutant, observations = new Observations() } = options;
@@ -118,7 +123,7 @@ class CheckRun {
     this.coverage.heard(event, this.cluster.members);
     if (event.kind === 'started' && event.isRestart) this.restarts.push(event);
     if (event.kind === 'became-leader') this.leaderChangesUs.push(event.atUs);
-    if (event.kind === 'leases-expired-in-pause') for (const id of event.leaseIds) this.expiredInPause.add(id);
+    if ('leaseIds' in event) for (const id of event.leaseIds) this.excusedLeases.set(id, EARLY_ENDS[event.kind]);
     if (this.started) this.faults.heard(event);
   };
 
@@ -164,8 +169,9 @@ class CheckRun {
       leaderChangesUs: [...leaderChangesUs, healedUs],
       driftRatio: 0.01,
       excuses: (leaseId: number, violation: Violation): boolean => {
-        if (!this.expiredInPause.has(leaseId)) return false;
-        this.known ??= violation;
+        const cause = this.excusedLeases.get(leaseId);
+        if (cause === undefined) return false;
+        this.known ??= { ...violation, cause };
         return true;
       },
     };

@@ -25,11 +25,15 @@ export interface CheckRunOptions {
   readonly onStep?: (step: CoreStep) => void;
 }
 
+/** A violation that real etcd is known to have too. */
+export interface KnownViolation extends Violation {
+  readonly cause: string;
+}
+
 export interface CheckedRun {
   /** The first violation. */
   readonly violation: Violation | undefined;
-  /** A violation that real etcd is known to have too. */
-  readonly known?: Violation | undefined;
+  readonly known?: KnownViolation | undefined;
   /** Whether the run was abandoned, because its variant needs a clock and its level has none. */
   readonly needsClock?: boolean;
   readonly coverage: CoverageMeter;

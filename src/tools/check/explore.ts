@@ -13,7 +13,7 @@ import {
 } from '../../run/schedules/coverage.js';
 import { type AnySchedule, isCore, LEVELS } from '../../run/schedules/levels.js';
 import { runSchedule } from '../../run/schedules/run-schedule.js';
-import type { CheckRunOptions } from '../../run/schedules/subject.js';
+import type { CheckRunOptions, KnownViolation } from '../../run/schedules/subject.js';
 import { type Batch, BatchQueue, budgetOf } from './batches.js';
 import { drawSchedule, type Universe } from './random-schedule.js';
 import { type WithPlugIns, withoutPlugIns } from './with-plug-ins.js';
@@ -43,7 +43,7 @@ export interface Tally {
   /** The first schedule that violates a property. */
   found: Finding | undefined;
   /** The first run with a violation that etcd is known to have, and the number of such runs. */
-  known: Finding | undefined;
+  known: (Finding & { readonly violation: KnownViolation }) | undefined;
   knownRuns: number;
   /** Runs of the core that do not count, because the variant needed a clock. */
   abandonedRuns: number;

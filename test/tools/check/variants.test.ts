@@ -3,6 +3,8 @@ import { appendFileSync, copyFileSync, existsSync, readFileSync, renameSync, wri
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
+import { runSchedule } from '../../../src/run/schedules/run-schedule.js';
+import type { Schedule } from '../../../src/run/schedules/schedule.js';
 import { explore } from '../../../src/tools/check/explore.js';
 import { whyNotCore } from '../../../src/tools/check/left-out.js';
 import { searchSpace } from '../../../src/tools/check/search-space.js';
@@ -50,6 +52,53 @@ describe('the examples', () => {
   test('a commit quorum below a majority is no violation by itself', async () => {
     expect(await violated(quorums(4, 2, 2), 15)).toBeUndefined();
   });
+});
+
+test('a lease that is renewed during its revocation, after a refused membership change, is known behaviour', async () => {
+  const schedule: Schedule = {
+    seed: 760273962,
+    settings: {
+      voters: 5,
+      clients: 1,
+      tickMs: 100,
+      electionTicks: 3,
+      preVote: true,
+      checkQuorum: true,
+      snapshotCount: 10000,
+      catchUpEntries: 4,
+      maxInflight: 512,
+      maxMessageBytes: 1048576,
+      delayMs: 1,
+      jitterMs: 0,
+      fsyncMs: 1,
+      balancer: 'round-robin',
+      requestTimeoutMs: 2000,
+      spares: 0,
+      variant: { options: { election: 4, commit: 2, read: 2 }, name: 'flexible-quorums' },
+      names: ['m1', 'm2', 'm3', 'm4', 'm5'],
+    },
+    runMs: 4200,
+    steps: [
+      { kind: 'client', atMs: 100, client: 0, ask: 'session', key: 1 },
+      { kind: 'client', atMs: 2400, client: 0, ask: 'get-all', key: 0 },
+      { kind: 'fault', atMs: 2400, action: 'crash', target: 'leader', forMs: 0, options: {} },
+      { kind: 'fault', atMs: 3200, action: 'pause', target: 'leader', forMs: 1600, options: {} },
+      {
+        kind: 'fault',
+        atMs: 3300,
+        action: 'change-members',
+        target: 'follower',
+        forMs: 0,
+        options: { change: 'remove' },
+      },
+    ],
+  };
+  const { violation, known } = await withPlugInFiles(
+    [`${EXAMPLES}flexible-quorums.js`],
+    undefined,
+  )((plugIns) => runSchedule(schedule, { plugIns }));
+  expect(violation).toBeUndefined();
+  expect(known).toMatchObject({ property: 'Lease Lives Its Time', cause: expect.stringContaining('refused') });
 });
 
 const STALE = "export default { name: 'mine', summary: 'reads locally', decisions: { readsLocally: () => true } };\n";

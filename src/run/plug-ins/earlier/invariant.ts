@@ -25,6 +25,7 @@ const NEW: readonly InvariantEvent['kind'][] = [
   'message-received',
   'message-dropped',
   'leases-expired-in-pause',
+  'expired-leases-restarted',
 ];
 
 /**
