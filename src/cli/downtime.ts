@@ -1,10 +1,11 @@
 import type { Article } from '../explain/report/article.js';
 import type { ReportOfCommand } from '../explain/report/document.js';
-import type { DecisionName } from '../model/etcd/variant.js';
 import { toJson } from '../report/json.js';
 import { significant } from '../report/numbers.js';
 import { componentsOf, type Downtime, downtimeOf, type FailureRate } from '../run/drills/downtime.js';
 import type { Drill } from '../run/drills/index.js';
+import { PlugInCode } from '../run/plug-ins/index.js';
+import { decisionAgainstMajorities } from '../run/plug-ins/majority-quorums.js';
 import type { DrillOutput } from '../run/study/study.js';
 import { spanText } from '../words/duration.js';
 import { listed } from '../words/list.js';
@@ -16,22 +17,16 @@ import type { ValidScenario } from './scenario-file.js';
 const DRILLS = { member: 'leader-dies', zone: 'zone-gone' } as const;
 /** Maximum number of members and zones, since every combination of failures is enumerated. */
 const MAX_COMPONENTS = 18;
-/** With these, a variant decides which members can elect a leader and commit. Its answers may depend on the state of a run. */
-const ABOUT_QUORUMS: readonly DecisionName[] = ['isElectionQuorum', 'isCommitQuorum'];
+
+type RatedScenario = Pick<ValidScenario, 'scenario' | 'plugIns'>;
 
 /** @throws UsageError if the rates do not fit a scenario or the chosen drills; before any work is done */
-export function checkRates(
+export async function checkRates(
   rates: readonly FailureRate[],
-  { scenario, choices }: Pick<ValidScenario, 'scenario' | 'choices'>,
+  valid: RatedScenario,
   failures: readonly Drill[],
-): void {
-  const variant = choices.variants.find(({ name }) => name === scenario.cluster.variant?.name);
-  const decision = variant?.decisions?.find((name) => ABOUT_QUORUMS.includes(name));
-  if (rates.length > 0 && decision !== undefined)
-    throw new UsageError(
-      `--failure-rate: expected a cluster in which any majority can write, but the variant ${variant!.name} replaces ${decision}`,
-      'leave out --failure-rate; the drills two-members-down and majority-lost show what the variant survives',
-    );
+): Promise<void> {
+  const { scenario } = valid;
   const components = componentsOf(scenario, rates);
   for (const { kind } of rates) {
     if (!failures.some(({ name }) => name === DRILLS[kind]))
@@ -48,6 +43,24 @@ export function checkRates(
   if (components.length > MAX_COMPONENTS)
     throw new UsageError(
       `--failure-rate: expected at most ${MAX_COMPONENTS} members and zones, found ${components.length}`,
+    );
+  if (rates.length > 0) await checkQuorums(valid);
+}
+
+/** @throws UsageError unless the quorums are majorities, which are what the downtime counts */
+async function checkQuorums({ scenario: { cluster }, plugIns }: RatedScenario): Promise<void> {
+  const { variant } = cluster;
+  if (variant === undefined) return;
+  const voters = cluster.members.filter(({ spare }) => !spare).map(({ name }) => name);
+  const [decision] = await new PlugInCode(plugIns).forOneRun(undefined, (loaded) =>
+    loaded.flatMap(({ kind, object }) =>
+      kind === 'variant' && object.name === variant.name ? decisionAgainstMajorities(object, variant, voters) : [],
+    ),
+  );
+  if (decision !== undefined)
+    throw new UsageError(
+      `--failure-rate: expected a cluster in which any majority can write, but the variant ${variant.name} replaces ${decision}`,
+      'leave out --failure-rate; the drills two-members-down and majority-lost show what the variant survives',
     );
 }
 

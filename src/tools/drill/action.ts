@@ -34,7 +34,7 @@ export default async function drill(
   const failures = options.failures === undefined ? drills : drillsNamed(options.failures);
   const task = taskOf(source, valid);
   const variant = { ...task, choices: valid.choices };
-  checkRates(options.failureRate ?? [], valid, failures);
+  await checkRates(options.failureRate ?? [], valid, failures);
   const assertions = await assertionsOf(valid, options, drillScope(failures, drilled(variant)));
   const [runs] = await withStudy(
     { jobs, plugIns: task.plugIns, signal: interruption(session), counting: 'runs' },

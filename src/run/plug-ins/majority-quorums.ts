@@ -1,0 +1,38 @@
+import { optionValues } from '../../engine/index.js';
+import type { DecisionName, Variant, VariantMember } from '../../model/etcd/variant.js';
+import type { VariantChoice } from '../../scenario/config.js';
+
+/** With these, a variant decides which members can elect a leader and commit. */
+const ABOUT_QUORUMS = ['isElectionQuorum', 'isCommitQuorum'] as const;
+
+/**
+ * Asks a variant about every set of voters.
+ *
+ * @returns a decision whose quorums are not the majorities, or depend on the state of a run; undefined if there is none
+ */
+export function decisionAgainstMajorities(
+  variant: Variant,
+  choice: VariantChoice,
+  voters: readonly string[],
+): DecisionName | undefined {
+  const known = { voters, options: optionValues(variant.options ?? {}, choice.options) };
+  const member = new Proxy(known, {
+    get(target, field) {
+      if (!(field in target)) throw new RangeError(`${String(field)} is known only in a run`);
+      return Reflect.get(target, field);
+    },
+  }) as VariantMember;
+  const sets = Array.from({ length: 2 ** voters.length }, (_, bits) => voters.filter((_, i) => (bits >> i) & 1));
+  return ABOUT_QUORUMS.find((name) => {
+    const decide = variant.decisions[name];
+    if (decide === undefined) return false;
+    try {
+      return sets.some((members) => {
+        const etcd = 2 * members.length > voters.length;
+        return decide(member, { etcd, members, voters }) !== etcd;
+      });
+    } catch {
+      return true;
+    }
+  });
+}
