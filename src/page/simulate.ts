@@ -14,6 +14,7 @@ import { checkScenario } from '../run/schedules/check-scenario.js';
 import { type Counterexample, mutantNamed } from '../run/schedules/counterexample.js';
 import { runAtItsLevel } from '../run/schedules/levels.js';
 import { PLAIN_SETTINGS } from '../run/schedules/schedule.js';
+import type { CheckRunOptions } from '../run/schedules/subject.js';
 import { traceRecords, withRecording } from '../run/trace-records.js';
 import type { ResolvedScenario } from '../scenario/config.js';
 import type { ScenarioError } from '../scenario/error.js';
@@ -101,7 +102,7 @@ function prepare({ text, set = [], version, files = {}, plugIns = [] }: Omit<Run
 }
 
 /** What a run of `check` needs to happen again. */
-export type ReplayedSchedule = Pick<Counterexample, 'schedule' | 'mutant'>;
+export type ReplayedSchedule = Pick<Counterexample, 'schedule' | 'mutant'> & Pick<CheckRunOptions, 'only'>;
 
 /** A request to replay a counterexample. */
 export interface ReplayOrder {
@@ -111,14 +112,14 @@ export interface ReplayOrder {
 
 /** Runs a schedule again, up to the violation if there is one. */
 export function replay({ counterexample, version }: ReplayOrder): RunAnswer {
-  const { schedule, mutant } = counterexample;
+  const { schedule, mutant, only } = counterexample;
   const settings = checkScenario({ ...PLAIN_SETTINGS, ...schedule.settings });
   const observations = new Observations();
   const recorder = new Recorder(
     observations,
     settings.cluster.members.map(({ name }) => name),
   );
-  const run = runAtItsLevel(schedule, { mutant: mutantNamed(mutant), observations });
+  const run = runAtItsLevel(schedule, { mutant: mutantNamed(mutant), only, observations });
   const { endUs, events } = run;
   // Without steps, all there is to see is how the members elect their first leader.
   const startUs = schedule.steps.length === 0 ? 0 : run.startUs;

@@ -2,7 +2,7 @@ import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { type CheckLesson, estimate } from './lesson.js';
 import { firstMoment, halfWayUs } from './moments.js';
 
-/** What `etcdsim check --mutant vote-not-remembered` finds, as short as it gets: three members start, and nothing else. */
+/** A counterexample to Election Safety for the mutant `vote-not-remembered`, as short as it gets: three members start, and nothing else. */
 const SCHEDULE = {
   seed: 42488664,
   settings: {
@@ -48,7 +48,7 @@ export const forgottenVote: CheckLesson = {
   summary: 'What goes wrong when a member forgets that it has voted.',
   topics: ['testing', 'safety', 'simulation', 'two leaders'],
   isBare: true,
-  schedule: { schedule: SCHEDULE, mutant: 'vote-not-remembered' },
+  schedule: { schedule: SCHEDULE, mutant: 'vote-not-remembered', only: 'Election Safety' },
   stops: [
     {
       atUs: (run) => {

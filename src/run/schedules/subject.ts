@@ -19,6 +19,8 @@ import type { CheckSettings } from './schedule.js';
 export interface CheckRunOptions {
   readonly mutant?: Mutant | undefined;
   readonly observations?: Observations;
+  /** The one invariant to check, so that no other ends the run first. Default: all. */
+  readonly only?: string | undefined;
   /** Creates the user's own invariants, balancers and variant for each run. */
   readonly plugIns?: (() => PlugInUse) | undefined;
   /** Hears of each step that the core takes before it heals. */
@@ -54,13 +56,14 @@ export class Subject {
   /** Whether liveness is judged only if no voter has a lasting fault. */
   readonly needsAllVoters: boolean;
 
-  constructor(settings: Pick<CheckSettings, 'variant'>, level: CheckLevel, { mutant, plugIns }: CheckRunOptions) {
+  constructor(settings: Pick<CheckSettings, 'variant'>, level: CheckLevel, { mutant, plugIns, only }: CheckRunOptions) {
     this.plugIns = plugIns?.();
     const variant = settings.variant && this.plugIns?.variant(settings.variant);
     this.overrides = (variant ?? mutant)?.overrides;
     this.needsAllVoters = hasOwnQuorums(variant?.decisions);
     const invariants = [...invariantsFor(variant?.decisions), ...(this.plugIns?.invariants ?? [])];
-    this.monitor = new SafetyMonitor(invariants.filter((each) => isCheckedAt(level, each)));
+    const chosen = invariants.filter(({ property }) => only === undefined || property === only);
+    this.monitor = new SafetyMonitor(chosen.filter((each) => isCheckedAt(level, each)));
   }
 
   /** @throws any error other than a violation or an InvariantError, since it must be a bug of a plug-in or of the check itself */
