@@ -24,7 +24,7 @@ describe('the answer in Chromium', { tags: 'chromium' }, () => {
     const { page, troubles } = await open(browser, { hash: '#/scenario/leader-crash' });
     await page.getByRole('button', { name: 'why?', exact: true }).click();
     const dialog = page.getByRole('dialog', { name: 'A write through m3 got no response for 7 s.' });
-    await dialog.getByText('m3 passed it on to m1, where it got lost.').waitFor();
+    await dialog.getByText('m3 passed it on to m1, which was dead.').waitFor();
     // The run plays on from there, so the moment is soon over.
     await Promise.all([
       page.locator('[aria-current=time]').getByText('m1, the leader, is killed.').waitFor(),

@@ -14,7 +14,7 @@ test('an election is told from the crash to the new leader', () => {
   const from = story.indexOf('m1, the leader, is killed.');
   expect(story.slice(from, from + 6)).toEqual([
     'm1, the leader, is killed.',
-    'm2 has heard nothing from m1 for 1.4 s and asks who would vote for it.',
+    'm2 has heard nothing from m1 for 1.3 s and asks who would vote for it.',
     'm3 would vote for m2.',
     'A majority would vote for m2, so it asks for votes.',
     'm3 has agreed; its vote is on the way.',
