@@ -66,6 +66,6 @@ describe('the stages of a request', () => {
     const { recording } = recorded(SHIPPED.get('leader-crash')!);
     const story = requestStory(recording, routesOf(recording), slowestRequest(recording)!);
     expect(story.title).toBe('A write through m3 got no response for 7 s.');
-    expect(story.reason).toContain('m3 passed it on to m1, where it got lost.');
+    expect(story.reason).toContain('m3 passed it on to m1, which was dead.');
   });
 });
