@@ -14,6 +14,9 @@ const TIMEOUTS = [
   [500, 2500],
 ] as const;
 
+/** The share of time that a disk with slow phases is slow: a minute after each hour. */
+export const SLOW_SHARE = 1 / 61;
+
 const BALANCERS = ['round-robin', 'round-robin', 'leader-aware', 'pick-leader'];
 
 /** A cluster as somebody might have it, with its own places, disks, load and flags. The same seed gives the same cluster. */

@@ -2,6 +2,7 @@ import { runSweep } from '../../../src/run/index.js';
 import { isMaterial } from '../../../src/run/judging/harm.js';
 import { confidenceInterval, type Interval, mean } from '../../../src/run/sweep/statistics.js';
 import type { Document } from '../../../src/scenario/change.js';
+import { SLOW_SHARE } from './generated-cluster.js';
 
 const REPLICATIONS = 8;
 
@@ -34,6 +35,15 @@ export async function judge(today: Document, advised: Document): Promise<Verdict
   const crash = [{ at: '2s', action: 'crash', target: 'leader' }];
   const [before, after] = [await metricsOf(today, crash, 9), await metricsOf(advised, crash, 9)];
   const [calmBefore, calmAfter] = [await metricsOf(today, [], 6), await metricsOf(advised, [], 6)];
+  // These runs are too short to meet a slow phase, so each gets runs of its own, weighted by its share of time.
+  const waitsOf = async (document: Document, calm: readonly number[]): Promise<readonly number[]> => {
+    let waits = calm;
+    for (const slow of inSlowPhases(document)) {
+      const own = (await metricsOf(slow, [], 6))('wait_mean');
+      waits = waits.map((ms, i) => ms + SLOW_SHARE * (own[i]! - calm[i]!));
+    }
+    return waits;
+  };
   const less = (own: readonly number[], other: readonly number[]): Interval =>
     confidenceInterval(own.map((value, i) => value - other[i]!));
   const total = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0);
@@ -45,7 +55,17 @@ export async function judge(today: Document, advised: Document): Promise<Verdict
   return {
     worse: [...worseOf(before, after), ...worseOf(calmBefore, calmAfter)],
     outage: less(after('after_fault_new_leader'), before('after_fault_new_leader')),
-    wait: less(calmAfter('wait_mean'), calmBefore('wait_mean')),
+    wait: less(await waitsOf(advised, calmAfter('wait_mean')), await waitsOf(today, calmBefore('wait_mean'))),
     needless: { today: total(calmBefore('leader_changes')), advised: total(calmAfter('leader_changes')) },
   };
+}
+
+/** The cluster during the slow phase of each disk that has one. */
+function inSlowPhases(document: Document): readonly Document[] {
+  const cluster = document['cluster'] as { members: { disk: { 'slow-phases'?: { fsync: unknown } } }[] };
+  return cluster.members.flatMap((slow) => {
+    const fsync = slow.disk['slow-phases']?.fsync;
+    const members = cluster.members.map((each) => (each === slow ? { ...each, disk: { fsync } } : each));
+    return fsync === undefined ? [] : [{ ...document, cluster: { ...cluster, members } }];
+  });
 }
