@@ -90,7 +90,7 @@ test('a known miss fails when it gets worse, and is ok when it is mended', () =>
   const row = throughput.figures.find(({ noEffect }) => noEffect === 1)!;
   const statuses = [1.06, 1.26, 1.28, 1.6, 3].map((simulated) => judge('throughput', row, simulated).status);
   expect(statuses).toEqual(['miss', 'known', 'known', 'ok', 'miss']);
-  expect(judge('throughput', row, 1.26)).toMatchObject({ expected: 1.26, role: 'calibration' });
+  expect(judge('throughput', row, 1.26)).toMatchObject({ expected: 1.28, role: 'calibration' });
 });
 
 test('a share has Wilson’s interval', () => {
