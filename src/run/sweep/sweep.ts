@@ -4,7 +4,7 @@ import type { Input } from '../cache/identity.js';
 import { choicesWith, describePlugIns } from '../plug-ins/index.js';
 import type { SweepRow } from '../result.js';
 import type { CellResult } from './cell.js';
-import { openCellPool } from './cell-pool.js';
+import { type CellPool, openCellPool } from './cell-pool.js';
 import { type PlannedRun, plannedRuns } from './planned-runs.js';
 import type { Precision } from './precision.js';
 import { MAX_REPLICATIONS } from './replicate-until.js';
@@ -21,8 +21,8 @@ export interface SweepOptions {
   readonly replications?: number | undefined;
   /** Replicates each cell until its metrics have this precision, `replications` times at most. */
   readonly until?: readonly Precision[] | undefined;
-  /** Worker threads; with 1, and no signal, everything runs in the calling one. */
-  readonly jobs: number;
+  /** Worker threads; with 1, the default, and no signal, everything runs in the calling one. */
+  readonly jobs?: number;
   /** Runs only every `of`-th task, starting with the `index`-th (1-based). With `until`, every `of`-th cell. */
   readonly shard?: { readonly index: number; readonly of: number } | undefined;
   /** Results of an earlier, interrupted sweep of the same scenario. They are not computed again. */
@@ -39,6 +39,8 @@ export interface SweepOptions {
   readonly inputs?: readonly Input[] | undefined;
   /** The cache; default: that of the running command. */
   readonly cache?: Cache | undefined;
+  /** A pool that several sweeps share. It stays open, and brings its own threads, signal and cache. */
+  readonly sharedPool?: CellPool | undefined;
 }
 
 export interface SweepOutput {
@@ -55,7 +57,7 @@ export interface SweepOutput {
  * @throws InvalidScenario; an `AbortError` if the signal ended it
  */
 export async function runSweep(options: SweepOptions): Promise<SweepOutput> {
-  const { text, fileName, set = [], axes: vary, where, jobs, shard, onCell, signal, plugIns = [] } = options;
+  const { text, fileName, set = [], axes: vary, where, jobs = 1, shard, onCell, signal, plugIns = [] } = options;
   const choices = choicesWith(await describePlugIns(plugIns));
   const parsed = parseScenario(text, fileName, { set, vary, where, choices });
   if (!parsed.ok) throw new InvalidScenario(parsed.errors);
@@ -67,7 +69,8 @@ export async function runSweep(options: SweepOptions): Promise<SweepOutput> {
   const planned = () => plannedRuns(scenario.sweep, { replications, until, shard }, results);
   let runs = planned();
   const isOpen = ({ index }: PlannedRun): boolean => !results.has(index);
-  const pool = await openCellPool({ threads: Math.min(jobs, runs.filter(isOpen).length), plugIns, signal, cache });
+  const threads = Math.min(jobs, runs.filter(isOpen).length);
+  const pool = options.sharedPool ?? (await openCellPool({ threads, plugIns, signal, cache }));
   try {
     // With `until`, the results decide whether others are needed.
     for (let open = runs.filter(isOpen); open.length > 0; open = runs.filter(isOpen)) {
@@ -79,7 +82,7 @@ export async function runSweep(options: SweepOptions): Promise<SweepOutput> {
       if (until !== undefined) runs = planned();
     }
   } finally {
-    await pool.close();
+    if (pool !== options.sharedPool) await pool.close();
   }
   const cells = runs.map(({ index }) => results.get(index)!);
   let rows: readonly SweepRow[] | undefined;

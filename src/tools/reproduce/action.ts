@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { Format } from '../../cli/arguments.js';
 import type { OptionsOf } from '../../cli/command.js';
@@ -11,6 +12,7 @@ import { OutFolder, printResults } from '../../cli/results.js';
 import type { Session } from '../../cli/session.js';
 import { nearest } from '../../engine/index.js';
 import { renderTable } from '../../report/table.js';
+import { withCellPool } from '../../run/sweep/cell-pool.js';
 import type { reproduceCommand } from './command.js';
 import { reproduceCsv, suiteFiles } from './files.js';
 import { type AnySuite, runSuite, type SuiteOutcome, suites } from './index.js';
@@ -33,17 +35,15 @@ export default async function reproduce(
   await checkFolder('--reference (or ETCDSIM_REFERENCE)', options.reference);
 
   const results: SuiteOutcome[] = [];
-  for (const suite of chosen) {
-    const progress = await startProgress(`runs of ${suite.name}`);
-    const result = await runSuite(suite, {
-      reference: options.reference === undefined ? undefined : resolve(options.reference),
-      jobs: options.jobs,
-      replications: options.replications,
-      onProgress: (done, total) => progress.update(done, total),
-    });
-    progress.stop();
-    results.push(result);
-  }
+  const reference = options.reference === undefined ? undefined : resolve(options.reference);
+  await withCellPool(options.jobs ?? availableParallelism(), async (pool) => {
+    for (const suite of chosen) {
+      const { update: onProgress, stop } = await startProgress(`runs of ${suite.name}`);
+      results.push(
+        await runSuite(suite, { reference, pool, replications: options.replications, onProgress }).finally(stop),
+      );
+    }
+  });
   const about = { version: version(), replications: options.replications };
   const files = Object.assign({}, ...results.map((result) => suiteFiles(result, about)));
   await out.write(files);
