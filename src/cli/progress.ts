@@ -1,17 +1,29 @@
+import { say } from './output.js';
+
 /** A progress bar on stderr, if that is a terminal. */
 export interface Progress {
   update(done: number, total: number): void;
+  /** Prints a message above the bar, and also where there is no bar. */
+  say(text: string): void;
+  /** Prints an interim result above the bar. Without a terminal, or if the work ends at once, it is left out. */
+  preview(text: string): void;
   stop(): void;
 }
 
-const SILENT: Progress = { update() {}, stop() {} };
+const WITHOUT_BAR: Progress = { update() {}, say, preview() {}, stop() {} };
+
+/** Interim results are held back for this long, since the final ones may be there by then. */
+const PREVIEW_DELAY_MS = 500;
 
 /** @param what the unit: `runs` */
 export async function startProgress(what: string): Promise<Progress> {
-  if (process.stderr.isTTY !== true) return SILENT;
-  const { default: progress } = await import('cli-progress');
-  const bar = new progress.SingleBar({
+  if (process.stderr.isTTY !== true) return WITHOUT_BAR;
+  const { SingleBar, Format } = (await import('cli-progress')).default;
+  const startedMs = Date.now();
+  const bar = new SingleBar({
     format: `{bar} {value}/{total} ${what}, {duration_formatted}`,
+    // The bar's own clock restarts after each message.
+    formatTime: (_, options) => Format.TimeFormat(Math.round((Date.now() - startedMs) / 1000), options, 1),
     stream: process.stderr,
     // An interrupted process could not show the cursor again.
     hideCursor: false,
@@ -20,16 +32,35 @@ export async function startProgress(what: string): Promise<Progress> {
     barIncompleteChar: '.',
     barsize: 30,
   });
-  let started = false;
+  let shown: { readonly done: number; readonly total: number } | undefined;
+  let isStopped = false;
+  const sayAbove = (text: string): void => {
+    if (isStopped) return;
+    bar.stop();
+    say(text);
+    if (shown !== undefined) bar.start(shown.total, shown.done);
+  };
+  let heldBack: string[] | undefined = [];
+  setTimeout(() => {
+    heldBack?.forEach(sayAbove);
+    heldBack = undefined;
+  }, PREVIEW_DELAY_MS).unref();
   return {
     update(done, total) {
-      if (!started) bar.start(total, done);
-      else bar.update(done);
-      started = true;
+      if (isStopped) return;
+      if (shown === undefined) bar.start(total, done);
+      shown = { done, total };
       bar.setTotal(total);
+      bar.update(done);
+    },
+    say: sayAbove,
+    preview(text) {
+      if (heldBack === undefined) sayAbove(text);
+      else heldBack.push(text);
     },
     stop() {
-      if (started) bar.stop();
+      isStopped = true;
+      bar.stop();
     },
   };
 }

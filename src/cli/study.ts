@@ -1,27 +1,27 @@
 import { availableParallelism } from 'node:os';
 import { Study } from '../run/study/study.js';
-import { startProgress } from './progress.js';
+import { type Progress, startProgress } from './progress.js';
 
 interface Options {
   /** Worker threads; default: one per core. */
   readonly jobs?: number | undefined;
   readonly plugIns: readonly string[];
   readonly signal?: AbortSignal | undefined;
-  /** What the progress bar counts: `runs`. Without, there is none. */
-  readonly counting?: string;
+  /** What the progress bar counts: `runs`. */
+  readonly counting: string;
 }
 
 /** Does a command's work with one study, and ends its threads afterwards. */
 export async function withStudy<Result>(
   { jobs = availableParallelism(), plugIns, signal, counting }: Options,
-  work: (study: Study) => Promise<Result>,
+  work: (study: Study, progress: Progress) => Promise<Result>,
 ): Promise<Result> {
-  const progress = counting === undefined ? undefined : await startProgress(counting);
-  const study = await Study.open({ threads: jobs, plugIns, signal, ...(progress && { onRun: progress.update }) });
+  const progress = await startProgress(counting);
+  const study = await Study.open({ threads: jobs, plugIns, signal, onRun: progress.update });
   try {
-    return await work(study);
+    return await work(study, progress);
   } finally {
-    progress?.stop();
+    progress.stop();
     await study.close();
   }
 }

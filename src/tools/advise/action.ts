@@ -17,6 +17,7 @@ import { colors } from '../../report/table.js';
 import type { Document } from '../../scenario/change.js';
 import { advise, advisedDocument, fixedDocument } from './advise.js';
 import type { adviseCommand } from './command.js';
+import { interimAdvice } from './interim.js';
 import { adviceReport } from './report.js';
 import { Runner } from './runner.js';
 
@@ -37,7 +38,8 @@ export default async function giveAdvice(
   const origin = { plugIns, fileName: source.shownAs, folder: dirname(source.path) };
   const advice = await withStudy(
     { jobs, plugIns, signal: interruption(session), counting: `runs of ${scenario.name}` },
-    (study) => advise({ runner: new Runner(study, origin), document, choices, goal }),
+    (study, { preview }) =>
+      advise({ runner: new Runner(study, origin), document, choices, goal, observer: interimAdvice(preview) }),
   );
   const report = adviceReport(advice, { document, scenario });
   await destination.deliver({

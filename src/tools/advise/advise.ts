@@ -22,6 +22,16 @@ interface AdviceOptions {
   readonly document: Document;
   readonly choices: Choices;
   readonly goal: Goal;
+  readonly observer?: AdviceObserver;
+}
+
+/** Learns of each step's result, long before the advice is complete. */
+export interface AdviceObserver {
+  /** The cluster as it is: after a short run, and again after longer ones. */
+  observed(health: Health): void;
+  diagnosed(diagnosis: Diagnosis): void;
+  /** Its rollout has not been simulated yet. */
+  tried(change: Change): void;
 }
 
 /** Two members cannot elect anybody while one of them is dead. */
@@ -34,7 +44,7 @@ const MAX_BAD_RATIO = 0.01;
 const MIN_REQUESTS = 30;
 
 /** Looks at a cluster as it is, fixes it if it is unhealthy, and then evaluates further changes. */
-export async function advise({ runner, document, choices, goal }: AdviceOptions): Promise<Advice> {
+export async function advise({ runner, document, choices, goal, observer }: AdviceOptions): Promise<Advice> {
   const check = (changed: Document): Checked | undefined => {
     const parsed = parseScenario(JSON.stringify(changed), 'advice', { choices, sweep: 'ignored' });
     return parsed.ok ? { document: changed, scenario: parsed.scenario } : undefined;
@@ -43,7 +53,8 @@ export async function advise({ runner, document, choices, goal }: AdviceOptions)
   const { scenario } = cluster.today;
   const situation = situationOf(scenario);
   const tails = tailsOf(check(document)?.scenario ?? scenario);
-  const diagnosis = await diagnose(cluster);
+  const diagnosis = await diagnose(cluster, observer?.observed);
+  observer?.diagnosed(diagnosis);
   const isUnfixable = diagnosis.status === 'not-cured' && !isMild(diagnosis.before);
   const fixed = fixedDocument(document, diagnosis);
   const seconds = isUnfixable ? undefined : await lengthOfRuns(runner, fixed);
@@ -52,11 +63,13 @@ export async function advise({ runner, document, choices, goal }: AdviceOptions)
     isUnfixable || goal === 'latency' || votersOf(scenario).length < MIN_FOR_ELECTIONS
       ? { timeouts: undefined, health: diagnosis }
       : await tuneTimeouts({ cluster, diagnosis, fixed: today, situation, tails, goal });
+  if (timeouts?.change) observer?.tried(timeouts.change.change);
   const isAboutLatency = goal === 'latency' || goal === 'mix';
   const placement =
     !isAboutLatency || seconds === undefined
       ? undefined
       : await choosePlacement({ runner, today, situation: situationOf(today.scenario), check });
+  for (const { change } of placement?.tried ?? []) observer?.tried(change);
 
   const verdicts: Record<Verdict, Change[]> = { advised: [], 'trade-off': [], rejected: [] };
   for (const { change, isWorthIt } of [...(timeouts?.change ? [timeouts.change] : []), ...(placement?.tried ?? [])]) {

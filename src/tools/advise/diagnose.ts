@@ -50,7 +50,7 @@ export async function healthWith(
   from = 0,
 ): Promise<Health | undefined> {
   const checked = cluster.check(adjusted(cluster.today.document, changes));
-  return checked && measureHealth(cluster.runner, checked, from);
+  return checked && measureHealth(cluster.runner, checked, { from });
 }
 
 export function isHealthy(health: Health | undefined): boolean {
@@ -58,8 +58,8 @@ export function isHealthy(health: Health | undefined): boolean {
 }
 
 /** Runs a cluster without faults. If it is unhealthy, tries changes in further runs. */
-export async function diagnose(cluster: AdvisedCluster): Promise<Diagnosis> {
-  const before = await measureHealth(cluster.runner, cluster.today);
+export async function diagnose(cluster: AdvisedCluster, onLook?: (health: Health) => void): Promise<Diagnosis> {
+  const before = await measureHealth(cluster.runner, cluster.today, { onLook });
   if (isHealthy(before)) return { status: 'healthy', before, cure: [], after: undefined, tried: [], together: [] };
   const relief = keepsLeader(before) ? undefined : await timeoutsThatKeepLeader(cluster);
   if (relief !== undefined && isHealthy(relief.health))

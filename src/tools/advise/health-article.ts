@@ -19,8 +19,13 @@ const SYMPTOMS: Readonly<Record<Symptom, string>> = {
   'falls-behind': 'it does not keep up with the load',
 };
 
-function symptomsText({ symptoms }: Health): string {
+export function symptomsText({ symptoms }: Health): string {
   return listed(symptoms.map((each) => SYMPTOMS[each]));
+}
+
+/** `3 runs of 20 s` */
+export function runsText({ runs, runSec }: Health): string {
+  return `${runs} ${runs === 1 ? 'run' : 'runs'} of ${durationText(runSec * 1e6)}`;
 }
 
 /** What is wrong with an unhealthy cluster, and what fixes it. @param open adds a run to the report */
@@ -48,7 +53,7 @@ export function healthArticle(
   };
 }
 
-function fixText({ status, cure, tried }: Diagnosis): string {
+export function fixText({ status, cure, tried }: Diagnosis): string {
   if (status === 'cured') return `The fix, shown by a run: ${cure.map(({ name }) => name).join('; and ')}.`;
   return tried.length === 0 ? 'No setting was found to try.' : `Nothing that was tried fixes it: ${tried.join('; ')}.`;
 }
@@ -74,10 +79,7 @@ function healthTable({ status, before, after }: Diagnosis): { head: string[]; ro
   return {
     head: ['', 'as it is', status === 'cured' ? 'with the fix' : 'with changes combined'].slice(0, both.length + 1),
     rows: [
-      row(
-        'observed in',
-        ({ runs, runSec }) => `${runs} ${runs === 1 ? 'run' : 'runs'} of ${durationText(runSec * 1e6)}`,
-      ),
+      row('observed in', runsText),
       row('leaders lost', ({ leadersLost }) => countText(leadersLost)),
       ...(both.some(({ lostQuorum }) => lostQuorum > 0)
         ? [row('of these, for lack of a quorum', ({ lostQuorum }) => countText(lostQuorum))]

@@ -42,17 +42,25 @@ const MAX_RUN = { sec: 3600, requests: 300_000 };
 /** A run with few requests is repeated: a cluster with short timeouts may keep its leader after one start, and not after the next. */
 const REPEATED = { times: 3, sec: 600, requests: 30_000 };
 
-/**
- * Runs a scenario as it is.
- *
- * @param checked without faults
- * @param from the first replication
- */
-export async function measureHealth(runner: Runner, { document, scenario }: Checked, from = 0): Promise<Health> {
+interface HealthOptions {
+  /** The first replication. */
+  readonly from?: number;
+  /** Called after the first, short run, and after the longer ones. */
+  readonly onLook?: ((health: Health) => void) | undefined;
+}
+
+/** Runs a scenario as it is. It has to be without faults. */
+export async function measureHealth(
+  runner: Runner,
+  { document, scenario }: Checked,
+  { from = 0, onLook }: HealthOptions = {},
+): Promise<Health> {
   const look = async (seconds: number, times: number): Promise<Health> => {
     const timed = withRunTime(changed(document, { expect: undefined }), seconds);
     const trials = Array.from({ length: times }, (_, i) => ({ document: timed, replication: from + i }));
-    return healthOf(await runner.results(trials.map((trial) => ({ ...trial, probe: 'health' }))), scenario);
+    const health = healthOf(await runner.results(trials.map((trial) => ({ ...trial, probe: 'health' }))), scenario);
+    onLook?.(health);
+    return health;
   };
   const wholeSec = scenario.stop.afterUs / 1e6;
   const offeredPerSec = sum(demandOf(scenario).streams, ({ waitingBytes, ratePerSec }) =>

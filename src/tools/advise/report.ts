@@ -122,7 +122,7 @@ function orderOf({ kind, to, timeouts, rollout }: Change): string {
     : `patch the client to use the balancer ${to}${to === 'leader-aware' ? ' (polling only)' : ''}`;
 }
 
-function shortName({ kind, to, timeouts }: Change): string {
+export function shortName({ kind, to, timeouts }: Change): string {
   if (timeouts) return `timeouts ${timeoutsText(timeouts)}`;
   return kind === 'members' ? `${to} members` : `${kind} ${to}`;
 }
@@ -199,7 +199,7 @@ function slowLeaderWarning({ slowLeaders }: Advice): readonly string[] {
 
 const unitOf = ({ measure }: Change): string => (measure === 'outage' ? 's' : 'ms');
 
-function valueText(change: Change, value: number): string {
+export function valueText(change: Change, value: number): string {
   return `${significant(value, 3)} ${unitOf(change)}`;
 }
 

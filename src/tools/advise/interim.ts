@@ -1,0 +1,25 @@
+import { countText } from '../../words/number.js';
+import type { AdviceObserver } from './advise.js';
+import { isHealthy } from './diagnose.js';
+import { fixText, runsText, symptomsText } from './health-article.js';
+import { shortName, valueText } from './report.js';
+
+/** One line for each step of `advise`. None of them recommends anything, since a later step may still rule a change out. */
+export function interimAdvice(show: (line: string) => void): AdviceObserver {
+  return {
+    observed(health) {
+      const state = isHealthy(health)
+        ? `stable leader, 0 of ${countText(health.requests)} requests failed`
+        : symptomsText(health);
+      show(`as it is, in ${runsText(health)}: ${state}`);
+    },
+    diagnosed(diagnosis) {
+      if (diagnosis.status !== 'healthy') show(fixText(diagnosis));
+    },
+    tried(change) {
+      const metric = change.measure === 'latency' ? 'mean latency' : 'time without a leader';
+      const [before, after] = [change.before, change.after].map((value) => valueText(change, value));
+      show(`tried ${shortName(change)}: ${metric} ${after} instead of ${before}`);
+    },
+  };
+}

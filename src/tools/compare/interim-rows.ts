@@ -1,0 +1,51 @@
+import { amountText, metricPhrase } from '../../explain/report/metric-words.js';
+import { axisLabel } from '../../report/cells.js';
+import { boundText } from '../../report/numbers.js';
+import type { CellResult } from '../../run/index.js';
+import { LATENCIES } from '../../run/judging/harm.js';
+import { estimateOf } from '../../run/measuring/bounds.js';
+import type { RunResult } from '../../run/result.js';
+import type { SweepAxis } from '../../scenario/index.js';
+import { counted } from '../../words/number.js';
+
+type Run = Pick<RunResult, 'metrics'>;
+
+/** What a comparison shows while it runs: its very first run, and then the mean of each row that is complete. */
+export class InterimRows {
+  private readonly runs = new Map<string, readonly Run[]>();
+  private readonly replications: number;
+  private readonly wanted: readonly string[];
+
+  /** @param wanted the metrics that the user has asked for */
+  constructor(replications: number, wanted: readonly string[] = []) {
+    this.replications = replications;
+    this.wanted = wanted;
+  }
+
+  /** @returns a line to show, if this run is the occasion for one */
+  add(row: string, run: Run): string | undefined {
+    const isFirst = this.runs.size === 0;
+    const runs = [...(this.runs.get(row) ?? []), run];
+    this.runs.set(row, runs);
+    if (!isFirst && runs.length !== this.replications) return undefined;
+    const names = Object.keys(run.metrics);
+    const metric =
+      [...this.wanted, ...LATENCIES].find((name) => names.includes(name)) ??
+      names.find((name) => name.endsWith('no_writes'));
+    if (metric === undefined) return undefined;
+    const { unit } = run.metrics[metric]!;
+    const estimate = estimateOf(runs, { metric, unit });
+    const value = boundText(estimate) + amountText(estimate.mean, unit);
+    return `${row}: ${metricPhrase(metric.replace(/^drill\.[^.]+\./, ''))} ${value}, from ${counted(estimate.n, 'run')}`;
+  }
+}
+
+/** `15ms, pick-leader` */
+export function cellName({ cell }: CellResult, axes: readonly SweepAxis[]): string {
+  const labels = Object.entries(cell).map(([path, value]) => {
+    const label = axisLabel(value);
+    const others = axes.find((axis) => axis.path === path)?.values.filter((other) => other !== value) ?? [];
+    return label === value || others.some((other) => axisLabel(other) === label) ? value : label;
+  });
+  return labels.join(', ');
+}
