@@ -52,6 +52,7 @@ export function limitReport(limit: Limit, text: string): ReportOfCommand {
     cells: [
       { text: name, run: content.add(text, trial.set) },
       ...trial.readings.map(readingText),
+      String(trial.runs.length),
       { text: outcomeText(trial), look: 'text' },
     ],
   });
@@ -70,12 +71,12 @@ export function limitReport(limit: Limit, text: string): ReportOfCommand {
     ],
     ...limitAnswer(limit),
     figure: limitFigure(limit),
-    table: { head: [settingName(range), ...assertions, { text: 'outcome', look: 'text' }], rows },
+    table: { head: [settingName(range), ...assertions, 'seeds', { text: 'outcome', look: 'text' }], rows },
     notes: [
       sentences(
         replications === 1
           ? 'Each value has one run.'
-          : `Each row has the worst of its runs; a value passes if all ${replications} do.`,
+          : `Each row has the worst of its seeds. The search uses one; the limit and the scenario's own value have to pass with all ${replications}.`,
         tried.some(({ runs }) => runs.some(isStopped))
           ? 'Runs that had failed were stopped, except next to the limit.'
           : '',

@@ -30,7 +30,7 @@ export const limitCommand = () =>
     .addOption(expectOption('api_latency_p99 < 1s'))
     .option(
       '--replications <n>',
-      `runs that a value must all pass; default: the scenario's, else ${REPLICATIONS} (example: --replications 10)`,
+      `seeds that the limit must pass with; default: the scenario's, else ${REPLICATIONS} (example: --replications 10)`,
       positiveCount,
     )
     .addOption(

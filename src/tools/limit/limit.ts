@@ -1,10 +1,10 @@
 import { csv } from '../../report/csv.js';
 import type { Bottleneck } from './bottleneck.js';
 import type { Point, SearchRange } from './range.js';
-import { bracketsOf, isMaximum, mainBracket } from './search.js';
-import { isStopped, strainOf, type VariantResult } from './trials.js';
+import { bracketsOf, isMaximum, mainBracket, type Tried } from './search.js';
+import { isStopped, type VariantResult } from './trials.js';
 
-export interface TriedValue extends Point, VariantResult {
+export interface TriedValue extends Tried, VariantResult {
   /** False for a load beyond what the model covers. */
   readonly isCovered: boolean;
 }
@@ -69,7 +69,7 @@ export function headroomOf(limit: Limit): Headroom | undefined {
 
 /** Where all values pass: 1 if higher ones come nearer to failing, -1 if lower ones do, and 0 if that does not show. */
 function harderDirection({ tried, isLoad }: Limit): number {
-  const [low, high] = [strainOf(tried[0]!), strainOf(tried.at(-1)!)];
+  const [low, high] = [tried[0]!.strain, tried.at(-1)!.strain];
   return isLoad || high > 1.1 * low ? 1 : low > 1.1 * high ? -1 : 0;
 }
 

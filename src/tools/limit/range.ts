@@ -72,13 +72,23 @@ export class SearchRange {
     return [...distinct.values()].sort((a, b) => a.value - b.value);
   }
 
-  /** A round value near the middle of two others. @returns undefined if they are as close as `precision` asks, or can be */
-  between(lower: Point, upper: Point, precision: number): Point | undefined {
+  /**
+   * A round value between two others: near their middle, or beside the expected limit, so that at most one more closes the bracket.
+   *
+   * @returns undefined if they are as close as `precision` asks, or can be
+   */
+  between([lower, upper]: readonly [Point, Point], precision: number, expected?: number): Point | undefined {
     const gap = upper.value - lower.value;
     if (gap <= precision * lower.value * (1 + 1e-9)) return undefined;
     if (lower.value === 0 && gap <= FINEST * this.high.value) return undefined;
-    const middle = this.rounded(this.at(lower, upper, 0.5), gap);
-    return middle.value > lower.value && middle.value < upper.value ? middle : undefined;
+    const candidates = [this.rounded(this.at(lower, upper, 0.5), gap)];
+    if (expected !== undefined && expected > 0) {
+      // On the side of the farther end. A third of the precision leaves room for rounding, and for an error in the trend.
+      const step = (expected * precision) / 3;
+      const sign = expected - lower.value < upper.value - expected ? 1 : -1;
+      candidates.unshift(this.rounded(expected + sign * step, 3 * step));
+    }
+    return candidates.find(({ value }) => value > lower.value && value < upper.value);
   }
 
   /** Twice a value, or the upper end. */

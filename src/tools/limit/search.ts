@@ -1,8 +1,12 @@
 import type { Point, SearchRange } from './range.js';
 
-/** A value, and whether all its replications pass. */
+/** A value, and whether all its runs so far pass. */
 export interface Tried extends Point {
   readonly passes: boolean;
+  /** The highest ratio of a metric to its threshold; 1 or more fails. */
+  readonly strain: number;
+  /** Whether the strain may be higher, since a run was stopped. */
+  readonly isLowerBound: boolean;
 }
 
 /** Two neighbouring values, of which one passes. */
@@ -11,46 +15,60 @@ export interface Bracket<Of extends Tried = Tried> {
   readonly fails: Of;
 }
 
-interface Search<Of extends Tried> {
+export interface Search {
   readonly range: SearchRange;
   /** How far apart the ends of a bracket may be, as a share of the lower one. */
   readonly precision: number;
   /** Whether a higher value means more load. Runs far above the limit would then take long, or fill the memory. */
   readonly isLoad: boolean;
-
-  attempt(point: Point): Promise<Of>;
 }
 
 /**
- * Scans the range in coarse steps, and bisects where the outcome changes. The scan goes on behind a bracket, so that a second change
- * is found too.
+ * Scans the range in coarse steps, and narrows a bracket where the outcome changes. The scan goes on behind a bracket, so that a second
+ * change is found too.
  *
- * @returns all values that were tried, ascending
+ * @param tried ascending
+ * @returns undefined when the search is over
  */
-export async function search<Of extends Tried>(options: Search<Of>): Promise<readonly Of[]> {
-  const { range, precision, isLoad, attempt } = options;
-  let tried: readonly Of[] = [];
-  const add = async (point: Point): Promise<void> => {
-    const outcome = await attempt(point);
-    tried = [...tried, outcome].sort((a, b) => a.value - b.value);
-  };
-  const middle = (): Point | undefined =>
-    bracketsOf(tried)
-      .slice(0, MAX_BRACKETS)
-      .map((bracket) => range.between(...ascending(bracket), precision))
-      .find((point) => point !== undefined);
-  const grid = range.grid();
-  const next = (): Point | undefined => {
-    const last = tried.at(-1);
-    const above = grid.find(({ value }) => last === undefined || value > last.value);
-    const [failing] = tried.slice(tried.findLastIndex(({ passes }) => passes) + 1);
-    if (above === undefined || !isLoad || failing === undefined || failing === tried[0]) return above;
-    return last!.value < ENOUGH * failing.value ? range.twice(failing) : undefined;
-  };
-  for (let point = next(); point !== undefined; point = middle() ?? next()) await add(point);
-  return tried;
+export function nextPoint(search: Search, tried: readonly Tried[]): Point | undefined {
+  const { range, precision, isLoad } = search;
+  for (const bracket of bracketsOf(tried).slice(0, MAX_BRACKETS)) {
+    const inside = range.between(ascending(bracket), precision, expectedLimit(bracket, tried));
+    if (inside !== undefined) return inside;
+  }
+  const last = tried.at(-1);
+  const above = range.grid().find(({ value }) => last === undefined || value > last.value);
+  const [failing] = tried.slice(tried.findLastIndex(({ passes }) => passes) + 1);
+  if (above === undefined || !isLoad || failing === undefined || failing === tried[0]) return above;
+  return last!.value < ENOUGH * failing.value ? range.twice(failing) : undefined;
 }
 
+/**
+ * Where the line through the last two passing values reaches the threshold. Undefined unless the failing value fits that line too: a
+ * full quota or a saturated queue gives no warning, and bisection finds those sooner.
+ */
+function expectedLimit({ passes, fails }: Bracket, tried: readonly Tried[]): number | undefined {
+  const before = tried[2 * tried.indexOf(passes) - tried.indexOf(fails)];
+  // A metric that hits its threshold exactly moves in steps, as counts do.
+  if (!before?.passes || passes.strain === 1 || fails.strain === 1) return undefined;
+  const slope = (passes.strain - before.strain) / (passes.value - before.value);
+  const expectedRise = slope * (fails.value - passes.value);
+  const error = (fails.strain - passes.strain) / expectedRise - 1;
+  const fits = (fails.isLowerBound ? error : Math.abs(error)) < TREND_TOLERANCE;
+  return fits && passes.strain + expectedRise >= 1 ? passes.value + (1 - passes.strain) / slope : undefined;
+}
+
+/**
+ * The passing values that the answer rests on, which need all their replications: the scenario's own, and both ends of each stretch of
+ * passing values, except the lightest load. @param tried ascending
+ */
+export function decidingValues<Of extends Tried>({ range, isLoad }: Search, tried: readonly Of[]): readonly Of[] {
+  const isInside = (i: number): boolean => (tried[i - 1]?.passes ?? isLoad) && tried[i + 1]?.passes === true;
+  return tried.filter(({ passes, value }, i) => passes && (!isInside(i) || value === range.own?.value));
+}
+
+/** The relative error up to which a value fits a trend. */
+const TREND_TOLERANCE = 0.2;
 /** Maximum number of brackets to bisect, since a noisy outcome flips repeatedly. */
 const MAX_BRACKETS = 3;
 /** A load that fails at this multiple of its first failing value is taken to fail from there on. */

@@ -33,9 +33,21 @@ describe('limit', () => {
     expect(found.passes).toBeGreaterThan(19);
     expect(found.fails).toBeLessThan(20.4);
     expect(found.headroom).toBeCloseTo(found.passes / 5);
-    expect(
-      found.tried.filter((each: { passes: boolean; replications: number }) => each.passes && each.replications !== 3),
-    ).toEqual([]);
+    const tried: { value: number; replications: number }[] = found.tried;
+    expect(tried.filter((each) => each.replications === 3).map(({ value }) => value)).toEqual([0, 5, found.passes]);
+  });
+
+  test('steps back when another seed fails, to a bracket that a sweep of all seeds confirms', async () => {
+    const JITTER = 'network.members.egress.jitter';
+    const assertion = 'put_latency_max < 65ms';
+    const flags = ['--set', 'workload.count=6', '--replications'];
+    const search = (seeds: string) =>
+      limit('hello', `${JITTER}=0ms..15ms`, assertion, '--precision', '2%', ...flags, seeds);
+    const sweep = async (ms: number) =>
+      (await invoke('sweep', 'hello', '--vary', `${JITTER}=${ms}ms`, '--expect', assertion, ...flags, '8')).exitCode;
+    const [lucky, found] = [await search('1'), await search('8')];
+    expect(found.fails).toBeLessThan(lucky.passes);
+    expect([await sweep(found.passes), await sweep(found.fails)]).toEqual([0, 1]);
   });
 
   const OPEN = 'name: open\nworkload: { kind: open-loop, operations: put, rate: 50/s }\nstop: { after: 2s }';
