@@ -4,8 +4,7 @@ import { toJson } from '../report/json.js';
 import { significant } from '../report/numbers.js';
 import { componentsOf, type Downtime, downtimeOf, type FailureRate } from '../run/drills/downtime.js';
 import type { Drill } from '../run/drills/index.js';
-import { PlugInCode } from '../run/plug-ins/index.js';
-import { decisionAgainstMajorities } from '../run/plug-ins/majority-quorums.js';
+import { inspectQuorums } from '../run/plug-ins/majority-quorums.js';
 import type { DrillOutput } from '../run/study/study.js';
 import { spanText } from '../words/duration.js';
 import { listed } from '../words/list.js';
@@ -52,11 +51,7 @@ async function checkQuorums({ scenario: { cluster }, plugIns }: RatedScenario): 
   const { variant } = cluster;
   if (variant === undefined) return;
   const voters = cluster.members.filter(({ spare }) => !spare).map(({ name }) => name);
-  const [decision] = await new PlugInCode(plugIns).forOneRun(undefined, (loaded) =>
-    loaded.flatMap(({ kind, object }) =>
-      kind === 'variant' && object.name === variant.name ? decisionAgainstMajorities(object, variant, voters) : [],
-    ),
-  );
+  const decision = await inspectQuorums({ files: plugIns, variant, voters });
   if (decision !== undefined)
     throw new UsageError(
       `--failure-rate: expected a cluster in which any majority can write, but the variant ${variant.name} replaces ${decision}`,
