@@ -30,8 +30,8 @@ const MEANINGS = {
   acknowledged: 'The member is about to tell the client that the write in this entry succeeded.',
   hashed: 'A write was applied, after which the store has this hash.',
   'lease-checkpointed': 'The log recorded how many seconds a lease has left; 0 stands for all of them.',
-  'expired-leases-restarted': 'a leader restarts these leases, although their revocation may be under way',
-  'leases-expired-in-pause': 'a leader has woken from a pause, and revokes these leases without asking a quorum',
+  'expired-leases-restarted': 'A leader restarts these leases, although their revocation may be in flight.',
+  'leases-expired-in-pause': 'A leader has woken from a pause, and revokes these leases without asking a quorum.',
   'lease-started': 'A new leader restarted a lease with `givenSec` of its `ttlSec` left.',
 
   'message-sent': 'The member sent the message, or tried to.',

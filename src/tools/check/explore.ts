@@ -35,6 +35,12 @@ export interface Finding {
   readonly violation: Violation;
 }
 
+/** A violation that etcd is known to have: the first run with it, and the number of such runs. */
+interface KnownBehaviour extends KnownViolation {
+  readonly run: number;
+  readonly runs: number;
+}
+
 /** What some batches have shown. */
 export interface Tally {
   /** The number of the first one. */
@@ -42,9 +48,8 @@ export interface Tally {
   readonly coverage: Readonly<Record<CheckLevel, Coverage>>;
   /** The first schedule that violates a property. */
   found: Finding | undefined;
-  /** The first run with a violation that etcd is known to have, and the number of such runs. */
-  known: (Finding & { readonly violation: KnownViolation }) | undefined;
-  knownRuns: number;
+  /** By their cause. */
+  readonly known: Record<string, KnownBehaviour>;
   /** Runs of the core that do not count, because the variant needed a clock. */
   abandonedRuns: number;
 }
@@ -96,10 +101,7 @@ async function runBatch({ number, level, first, last }: Batch, options: ExploreO
     );
     if (needsClock) tally.abandonedRuns++;
     else addRun(tally.coverage[level], coverage, events);
-    if (known !== undefined) {
-      tally.known ??= { level, run, schedule, violation: known };
-      tally.knownRuns++;
-    }
+    if (known !== undefined) addKnown(tally, { ...known, run, runs: 1 });
     if (violation !== undefined) tally.found = { level, run, schedule: await withSteps(schedule, options), violation };
   }
   return tally;
@@ -124,13 +126,17 @@ function coreSettingsOf({ settings = {} }: Universe): Partial<CoreSettings> {
 
 function emptyTally(batch: number): Tally {
   const coverage = { core: noCoverage(), members: noCoverage() };
-  return { batch, coverage, found: undefined, known: undefined, knownRuns: 0, abandonedRuns: 0 };
+  return { batch, coverage, found: undefined, known: {}, abandonedRuns: 0 };
 }
 
-function add(sum: Tally, { coverage, found, known, knownRuns, abandonedRuns }: Tally): void {
+function add(sum: Tally, { coverage, found, known, abandonedRuns }: Tally): void {
   for (const level of LEVELS) addCoverage(sum.coverage[level], coverage[level]);
   sum.found = found;
-  if (known !== undefined && (sum.known === undefined || known.run < sum.known.run)) sum.known = known;
-  sum.knownRuns += knownRuns;
+  for (const behaviour of Object.values(known)) addKnown(sum, behaviour);
   sum.abandonedRuns += abandonedRuns;
+}
+
+function addKnown({ known }: Tally, more: KnownBehaviour): void {
+  const sofar = known[more.cause] ?? { ...more, runs: 0 };
+  known[more.cause] = { ...(sofar.run < more.run ? sofar : more), runs: sofar.runs + more.runs };
 }
