@@ -8,7 +8,7 @@ import { COMMANDS, loadedBy } from '../../bench/start-up.mjs';
  */
 const LIMITS = [
   { command: '--help', modules: 110, builtIns: 13 },
-  { command: 'run hello', modules: 740, builtIns: 16 },
+  { command: 'run hello', modules: 720, builtIns: 16 },
   { command: 'a sweep of 10 short cells', modules: 780, builtIns: 16 },
 ] as const;
 

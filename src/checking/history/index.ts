@@ -6,7 +6,6 @@ export { acknowledgedEvents, type History, judgeHistory, readHistory } from './j
 export { judgeRegisters } from './judge-registers.js';
 export { judgeLeases } from './leases.js';
 export { certaintyOf, type RecordedOperation } from './recorded-operation.js';
-export { requestShape } from './request-shape.js';
 export { judgeSessions, type MemberRestart } from './sessions.js';
 export { explanationText } from './verdict.js';
 export { judgeWatches, type RecordedWatch, type WatchObservation } from './watch-guarantees.js';

@@ -1,4 +1,4 @@
-import { requestShape } from '../../checking/index.js';
+import { requestShape } from '../../checking/history/request-shape.js';
 import type { Program, Simulator } from '../../engine/index.js';
 import type { ClientProgram, EtcdClient } from '../../model/client/index.js';
 import type { OpenRequests, RequestKind, Workload } from '../../model/workload/index.js';
