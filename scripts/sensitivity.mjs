@@ -3,11 +3,14 @@
 // suite) and the table in docs/internals/parameters.md. Without names it runs the five suites of that table, which takes an hour.
 
 import { mkdirSync, writeFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { stringify } from 'csv-stringify/sync';
 import { parseDocument } from 'yaml';
 import { optionValues } from '../dist/engine/index.js';
+import { openCache, setCommandCache } from '../dist/run/cache/cache.js';
+import { openCellPool } from '../dist/run/index.js';
 import { CLIENT } from '../dist/scenario/client.js';
 import { CPU_COSTS } from '../dist/scenario/cluster.js';
 import { DISK_PROFILES } from '../dist/scenario/disks.js';
@@ -82,6 +85,7 @@ const PARAMETERS = [
 
 async function run(suite, change, factor) {
   const { rows } = await runSuite(suite, {
+    pool,
     change(text) {
       const document = parseDocument(text);
       change?.(document, factor);
@@ -118,6 +122,9 @@ function write(lines) {
   writeFileSync(join(folder, 'sensitivity.csv'), stringify([head, ...lines]));
 }
 
+// Many parameters leave a suite's scenarios as they are. Those runs are cached, and so are those of an interrupted call.
+setCommandCache(openCache());
+const pool = await openCellPool({ threads: availableParallelism() });
 const lines = [];
 for (const suite of chosen) {
   const base = await run(suite);
@@ -132,4 +139,5 @@ for (const suite of chosen) {
   // After each suite, so that an interrupted run leaves what it has.
   write(lines);
 }
+await pool.close();
 await writePages();
