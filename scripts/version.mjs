@@ -18,4 +18,4 @@ replace('CITATION.cff', /^version: .*$/m, `version: ${version}`);
 replace('CITATION.cff', /^date-released: .*$/m, `date-released: ${new Date().toISOString().slice(0, 10)}`);
 const results = readdirSync('results', { recursive: true }).filter((file) => /(^|[/.])manifest\.json$/.test(file));
 // The scenarios inside name versions of etcd and Kubernetes, which have two numbers.
-for (const file of results) replace(`results/${file}`, /"version": "\d+\.\d+\.\d+"/g, `"version": "${version}"`);
+for (const file of results) replace(`results/${file}`, /(?<="version": ?")\d+\.\d+\.\d+(?=")/g, version);
