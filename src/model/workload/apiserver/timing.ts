@@ -164,5 +164,4 @@ export const DIAL_TIMEOUT_US = 20_000_000;
 
 export const CACHE_LIST_LIMIT = 10_000;
 export const CLIENT_LIST_LIMIT = 500;
-export const MASTER_LEASE_TTL_SEC = 15;
 export const EVENT_TTL_SEC = 3_660;
