@@ -74,10 +74,10 @@ export class CheckClients {
     }
   }
 
-  /** Repeats a put until it is acknowledged, then passes its revision to `done`. */
-  insist(index: number, done: (revision: number) => void): void {
+  /** Repeats a call until it succeeds, then passes its revision to `done`. */
+  insist(index: number, ask: 'put' | 'get', done: (revision: number) => void): void {
     const again = (): void =>
-      this.call(this.clients[index]!, this.put('k0'), (outcome) => {
+      this.call(this.clients[index]!, this.requestFor(ask, 'k0'), (outcome) => {
         if (outcome.kind === 'error') this.simulator.schedule(100_000, again, undefined);
         else done(outcome.header.revision);
       });

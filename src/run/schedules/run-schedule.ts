@@ -181,24 +181,30 @@ class CheckRun {
       ...judgeLeases(operations, leaseOptions),
       ...(judgesLiveness ? this.judgeLiveness() : []),
     ];
-    const first = violation ?? (judgesLiveness ? this.judgeService(unserved) : undefined);
+    const first = violation ?? (judgesLiveness ? (this.judgeService(unserved) ?? this.judgeReads()) : undefined);
     if (judgesLiveness && first === undefined) this.coverage.counts.recoveries++;
     return first;
   }
 
   /** Waits until a write of each client is acknowledged and has reached all watches. @returns the clients without one */
   private serveEveryClient(): readonly number[] {
+    const waiting = this.insist('put');
+    this.waitUntil(() => waiting.size === 0 && this.hasRecovered() && !this.required().some(({ isJoint }) => isJoint));
+    if (this.areAllRequired()) this.waitUntil(() => this.areWatchesUpToDate(), WATCH_QUIET_US);
+    return [...waiting];
+  }
+
+  /** Lets each client repeat a call until it succeeds. @returns those that are still trying, at any time */
+  private insist(ask: 'put' | 'get'): ReadonlySet<number> {
     const waiting = new Set<number>();
     for (let i = 0; i < this.schedule.settings.clients; i++) {
       waiting.add(i);
-      this.clients.insist(i, (revision) => {
+      this.clients.insist(i, ask, (revision) => {
         waiting.delete(i);
         this.lastRevision = Math.max(this.lastRevision, revision);
       });
     }
-    this.waitUntil(() => waiting.size === 0 && this.hasRecovered() && !this.required().some(({ isJoint }) => isJoint));
-    if (this.areAllRequired()) this.waitUntil(() => this.areWatchesUpToDate(), WATCH_QUIET_US);
-    return [...waiting];
+    return waiting;
   }
 
   /** Writes without a response may have happened in an order other than the one that such a read is compared with. */
@@ -213,15 +219,26 @@ class CheckRun {
     return judgeLiveness({ endUs: cluster.simulator.nowUs, healedUs, members, openOperations }, QUIET_US);
   }
 
-  private judgeService([client]: readonly number[]): Violation | undefined {
-    const atUs = this.cluster.simulator.nowUs;
+  /** A history in which every read fails is linearizable. */
+  private judgeReads(): Violation | undefined {
+    const waiting = this.insist('get');
+    this.waitUntil(() => waiting.size === 0);
+    return this.judgeClients(waiting, 'linearizable read answered');
+  }
+
+  private judgeClients([unserved]: Iterable<number>, awaited: string): Violation | undefined {
     // pick-first is known to stay with a member that it reaches, even if that member was removed or is cut off.
     const isPinned = this.schedule.settings.balancer === 'pick-first' && !this.areAllRequired();
-    if (client !== undefined && !isPinned) {
-      const name = `client${client + 1}`;
-      const text = `${name} has had no write acknowledged in ${QUIET_US / 1e6} s, though there is a quorum`;
-      return { property: 'Every Client Gets Through', atUs, member: name, text };
-    }
+    if (unserved === undefined || isPinned) return undefined;
+    const name = `client${unserved + 1}`;
+    const text = `${name} has had no ${awaited} in ${QUIET_US / 1e6} s, though there is a quorum`;
+    return { property: 'Every Client Gets Through', atUs: this.cluster.simulator.nowUs, member: name, text };
+  }
+
+  private judgeService(unserved: readonly number[]): Violation | undefined {
+    const ofClients = this.judgeClients(unserved, 'write acknowledged');
+    if (ofClients !== undefined) return ofClients;
+    const atUs = this.cluster.simulator.nowUs;
     const joint = this.required().find(({ isJoint }) => isJoint);
     if (joint !== undefined) {
       const text = `${joint.name} is still in a joint configuration`;

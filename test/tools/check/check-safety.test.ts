@@ -93,3 +93,8 @@ describe('members that never sync their WAL', () => {
     expect(lost()).toBeGreaterThan(0);
   });
 });
+
+test('members that take writes but answer no linearizable read are not live', async () => {
+  const mute = { name: 'mute', summary: 'confirms no read', decisions: { isReadQuorum: () => false } };
+  await expect(checkSafety({ variant: mute, runs: 3, coreRuns: 0 })).rejects.toThrow('no linearizable read answered');
+});
