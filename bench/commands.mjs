@@ -1,7 +1,6 @@
 // Whole commands that answer a design question, as users type them: without the cache, and on all cores.
 
-import { runCommand } from './command.mjs';
-import { amount, seconds } from './figures.mjs';
+import { costOf } from './command.mjs';
 
 const COMMANDS = [
   ['limit', 'decisions/capacity', '--vary', 'workload.nodes=100..20000', '--expect', 'api_latency_p99 < 1s'],
@@ -18,12 +17,7 @@ export function prepare({ dist }) {
     const figures = [];
     for (const args of COMMANDS) {
       const name = args.map((arg) => (arg.includes(' ') ? `'${arg}'` : arg)).join(' ');
-      const { wallUs, cpuUs, peakBytes } = await runCommand(dist, args);
-      figures.push(
-        amount(`${name}: wall time`, 's', wallUs / 1e6),
-        seconds(`${name}: CPU time`, cpuUs),
-        amount(`${name}: peak memory`, 'MB', peakBytes / 1e6),
-      );
+      figures.push(...(await costOf(name, dist, args)));
     }
     return figures;
   };

@@ -35,6 +35,12 @@ function commandsTable() {
   return withMethod(markdownTable(['command', 'wall time', 'CPU time', 'peak memory'], body), rows);
 }
 
+function sweepsTable() {
+  const rows = rowsOf('delay-sweep', 'delay-sweep-large');
+  const body = bySubject(rows).map(([work, own]) => [work, ...cells(own)]);
+  return withMethod(markdownTable(['work', 'wall time', 'CPU time', 'peak memory'], body), rows);
+}
+
 function nodesTable() {
   const rows = rowsOf('nodes');
   const heading = ['cluster', 'CPU time, first second', 'per further second', 'peak memory', 'per further second'];
@@ -53,6 +59,7 @@ function writesTable() {
 
 export const performanceBlocks = {
   'speed-of-commands': commandsTable,
+  'speed-of-sweeps': sweepsTable,
   'speed-by-nodes': nodesTable,
   'speed-of-writes': writesTable,
 };
