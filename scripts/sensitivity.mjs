@@ -1,6 +1,6 @@
 // npm run sensitivity -- [SUITE...]: what a change of 20 % in one parameter does to the figures of each suite.
 // Writes results/sensitivity/sensitivity.csv (the mean relative change of the simulated figures, for each parameter and
-// suite) and the table in docs/internals/parameters.md. Without names it runs the five suites of that table, which takes an hour.
+// suite) and the table in docs/internals/parameters.md. Without names it runs the five suites of that table, in about 25 CPU minutes.
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { stringify } from 'csv-stringify/sync';
 import { parseDocument } from 'yaml';
+import { version } from '../dist/cli/package-info.js';
 import { optionValues } from '../dist/engine/index.js';
 import { openCache, setCommandCache } from '../dist/run/cache/cache.js';
 import { openCellPool } from '../dist/run/index.js';
@@ -16,6 +17,7 @@ import { CPU_COSTS } from '../dist/scenario/cluster.js';
 import { DISK_PROFILES } from '../dist/scenario/disks.js';
 import { runSuite, suites } from '../dist/tools/reproduce/index.js';
 import { writePages } from './docs.mjs';
+import { recordPerLine } from './record-per-line.mjs';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const STEP = 0.2;
@@ -120,6 +122,8 @@ function write(lines) {
   mkdirSync(folder, { recursive: true });
   const head = ['parameter', 'change', 'suite', 'mean_change', 'more_rows_off'];
   writeFileSync(join(folder, 'sensitivity.csv'), stringify([head, ...lines]));
+  const manifest = { version: version(), command: 'npm run sensitivity', suites: names, step: STEP };
+  writeFileSync(join(folder, 'manifest.json'), recordPerLine(manifest));
 }
 
 // Many parameters leave a suite's scenarios as they are. Those runs are cached, and so are those of an interrupted call.

@@ -56,7 +56,6 @@ export const TRANSCRIPTS = {
     picture: 'counterexamples/commits-older-terms.svg',
   },
   disks: last('compare decisions/zones --vary cluster.disk=gp3,io2,nvme --replications 3'),
-  events: last('compare decisions/zones --vary workload.events=shared,elsewhere,only --replications 3'),
   ranked: last('check --variant ./mine.mjs --seed 1'),
   'lease-gain': besideEtcd(
     `${VARIANTS}/wan.yaml`,
@@ -64,7 +63,10 @@ export const TRANSCRIPTS = {
     '--metrics lget_latency_mean,put_latency_mean,peer_sent',
   ),
   'lease-drift': last(`check --variant ${VARIANTS}/lease-reads.js --set cluster.members=3 --seed 1 --runs 5000`),
-  'lease-pause': last('check --set cluster.raft.read-only-option=lease-based --set cluster.members=3 --seed 1'),
+  'lease-pause': {
+    ...last('check --set cluster.raft.read-only-option=lease-based --set cluster.members=3 --seed 1'),
+    lines: 1,
+  },
   'priority-gain': priority('{at: 1s, action: crash, target: m1}'),
   'priority-cost': priority(
     '{at: 1s, action: partition, target: m2, for: 500ms}, {at: 1500ms, action: crash, target: m1}',
@@ -78,7 +80,7 @@ export const TRANSCRIPTS = {
     "--set 'network.hosts.m2.egress={delay: 1ms}' --metrics put_latency_mean,lget_latency_mean",
   ),
   'quorums-safe': quorums('election: 4, commit: 2, read: 2'),
-  'quorums-elections': quorums('election: 2, commit: 4, read: 4'),
+  'quorums-elections': { ...quorums('election: 2, commit: 4, read: 4'), lines: 2 },
 };
 
 /** Gives a folder the files that the commands name. */
@@ -97,7 +99,9 @@ export function recordTranscripts(out, names = Object.keys(TRANSCRIPTS)) {
   mkdirSync(out, { recursive: true });
   for (const name of names) {
     console.log(`etcdsim ${TRANSCRIPTS[name].command}`);
-    writeFileSync(join(out, `${name}.txt`), outputOf(TRANSCRIPTS[name].command, cwd));
+    // The table of mutants has real seconds, which differ from run to run.
+    const output = outputOf(TRANSCRIPTS[name].command, cwd).replace(/^mutant .*?\n\n/s, '...\n\n');
+    writeFileSync(join(out, `${name}.txt`), output);
     const { picture } = TRANSCRIPTS[name];
     if (picture !== undefined) cpSync(join(cwd, picture), join(out, `${name}.svg`));
   }
