@@ -28,7 +28,6 @@ import {
   balancersInTroubleTable,
   balancersTable,
   forecastByLengthTable,
-  forecastByTroubleTable,
   forecastScoresTable,
   hedgingTable,
   leaderAwareTable,
@@ -82,7 +81,6 @@ export const BLOCKS = {
   'hedging-table': hedgingTable,
   'forecast-scores-table': forecastScoresTable,
   'forecast-by-length-table': forecastByLengthTable,
-  'forecast-by-trouble-table': forecastByTroubleTable,
   'import-formats-table': importFormatsTable,
   'metrics-table': metricsTable,
   'top-options-table': topOptionsTable,
@@ -109,10 +107,13 @@ export const BLOCKS = {
 /** Pictures that are drawn from results/, and the functions that return them (or a promise of them). */
 const PICTURES = { 'docs/images/round-trip-time.svg': distanceFigure, 'docs/images/accuracy.svg': accuracyChart };
 
-/** The pages that may have blocks: README.md and its neighbours, and everything in docs/. */
+/** Tables of single results, beside their data. */
+const INDEXES = ['measurements/missed-predictions.md', 'scenarios/published/README.md', 'scenarios/rules/README.md'];
+
+/** The pages that may have blocks: README.md and its neighbours, everything in docs/, and the indexes. */
 export function pages() {
   const inDocs = readdirSync(join(ROOT, 'docs'), { recursive: true }).map((name) => `docs/${name}`);
-  return [...readdirSync(ROOT), ...inDocs].filter((name) => name.endsWith('.md')).sort();
+  return [...readdirSync(ROOT), ...inDocs, ...INDEXES].filter((name) => name.endsWith('.md')).sort();
 }
 
 /** The names of the blocks in a page's text. */

@@ -61,7 +61,7 @@ export async function missedPredictions() {
 export function wrongSimulationTable() {
   const file = new URL('../../measurements/verify/wrong-simulations.json', import.meta.url);
   const kinds = { standIns: 'simulated stand-ins', elections: 'real, repeated elections', others: 'other real trials' };
-  const cell = (counts) => (counts === undefined ? '-' : `${counts.verify} of ${counts.trials} (${counts.fixed})`);
+  const cell = (counts) => (counts === undefined ? '-' : `${counts.verify} of ${counts.trials}`);
   return markdownTable(
     ['simulation', ...Object.values(kinds)],
     JSON.parse(readFileSync(file, 'utf8')).map((row) => [

@@ -126,37 +126,6 @@ export function forecastByLengthTable() {
   );
 }
 
-const TROUBLE = {
-  'overload on the leader': has('[{ at: 10s, every: 62s, action: overload, target: leader'),
-  'slow disk on the leader': has('slow-disk'),
-  'lossy link on the leader': has('packet-loss'),
-  'delay on a follower': has('action: egress-delay, target: follower'),
-  'overload on a follower': has('action: overload, target: follower'),
-};
-
-/** One line per kind of trouble that is not a delayed leader: the same comparison. */
-export function forecastByTroubleTable() {
-  const rows = readCsv('forecast/value/differences.csv');
-  const policies = [XGBOOST, ORACLE, forecaster('oracle, move-on: trouble')];
-  return markdownTable(
-    [
-      '',
-      'writes: XGBoost',
-      'oracle',
-      'oracle, `move-on: trouble`',
-      'reads: XGBoost',
-      'oracle',
-      'oracle, `move-on: trouble`',
-    ],
-    Object.entries(TROUBLE).map(([name, faults]) => [
-      name,
-      ...['put_latency_mean', 'lget_latency_mean'].flatMap((metric) =>
-        policies.map((balancer) => change(forecastRow(rows, faults, balancer, metric))),
-      ),
-    ]),
-  );
-}
-
 /** F1 by state, on simulated and on recorded data, beside the thesis's table 6.2. */
 export function forecastScoresTable() {
   const scores = (folder) => readCsv(`forecast/${folder}/scores.csv`);

@@ -112,7 +112,7 @@ export function observationsTable() {
     });
     const summary = ts.getJSDocCommentsAndTags(topic)[0].comment;
     const table = markdownTable(['kind', 'when', 'other fields'], rows);
-    return `### \`${topic.name.text}\`\n\n${summary} All of these events have ${code(shared)}.\n\n${table}`;
+    return `### \`${topic.name.text}\`\n\n${summary} Common fields: ${code(shared)}.\n\n${table}`;
   });
   if (unseen.size > 0)
     throw new Error(`scripts/docs/observations.mjs explains events that do not exist: ${[...unseen]}`);

@@ -13,11 +13,14 @@ export function sensitivityTable() {
     const value = Number(row.mean_change);
     return `${value < 0 ? '-' : '+'}${Math.abs(value * 100).toFixed(1)}`;
   };
+  const matters = (parameter) => rows.some((row) => row.parameter === parameter && Math.abs(row.mean_change) >= 0.01);
   return markdownTable(
     [`${more * 100} % less / more of`, ...suites.map((suite) => `\`${suite}\``)],
-    different('parameter').map((parameter) => [
-      `\`${parameter}\``,
-      ...suites.map((suite) => `${percent(parameter, suite, less)} / ${percent(parameter, suite, more)}`),
-    ]),
+    different('parameter')
+      .filter(matters)
+      .map((parameter) => [
+        `\`${parameter}\``,
+        ...suites.map((suite) => `${percent(parameter, suite, less)} / ${percent(parameter, suite, more)}`),
+      ]),
   );
 }

@@ -2,6 +2,7 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { group } from 'd3-array';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -27,7 +28,10 @@ export function simplificationsList() {
   return PARTS.map(([heading, folder], i) => {
     const earlier = PARTS.slice(0, i).map(([, each]) => each);
     const own = entries.filter(({ path }) => folder.test(path) && !earlier.some((each) => each.test(path)));
-    const lines = own.map(({ path, text }) => `- [\`${path}\`](../../src/${path}): ${text}`);
+    const lines = [...group(own, ({ path }) => path)].map(([path, ofFile]) => {
+      const list = ofFile.map(({ text }) => (ofFile.length === 1 ? ` ${text}` : `\n  - ${text}`));
+      return `- [\`${path}\`](../../src/${path}):${list.join('')}`;
+    });
     return `## ${heading}\n\n${lines.join('\n')}`;
   }).join('\n\n');
 }

@@ -42,7 +42,7 @@ function toMeasurement(report: string, { runs, metric, divisor, from, over, ...f
 export const published: Suite = {
   name: 'published',
   summary: "other people's clusters, as they were reported: throughput, RTTs, defragmentation, lost members and leases",
-  reference: 'what others have reported about their clusters; docs/reference/accuracy.md lists them',
+  reference: 'what others have reported about their clusters; scenarios/published/README.md lists them',
   runs: [...new Set(figures.flatMap(({ runs, from, over }) => [runs, from ?? [], over ?? []].flat()))],
   figures: reports.flatMap(({ name, figures }) => figures.map((figure) => toMeasurement(name, figure))),
   notes: [
