@@ -71,9 +71,12 @@ export const TRANSCRIPTS = {
   'priority-cost': priority(
     '{at: 1s, action: partition, target: m2, for: 500ms}, {at: 1500ms, action: crash, target: m1}',
   ),
-  'priority-never': last(
-    `check decisions/witness --variant ${VARIANTS}/election-priority.js --set cluster.variant.campaigns=false --seed 1`,
-  ),
+  'priority-never': {
+    ...last(
+      `check decisions/witness --variant ${VARIANTS}/election-priority.js --set cluster.variant.campaigns=false --seed 1`,
+    ),
+    lines: 2,
+  },
   'quorums-gain': besideEtcd(
     `${VARIANTS}/wan.yaml`,
     'flexible-quorums',

@@ -56,9 +56,10 @@ test.each([
 ])('%s %s shows interim results on a terminal alone, and prints the same', async (command, flags, line) => {
   const args = [command, ...SHORT, ...flags.split(' ')];
   // However fast the machine is, the work lasts long enough.
-  const { setTimeout } = globalThis;
-  vi.spyOn(globalThis, 'setTimeout').mockImplementation((then) => setTimeout(then, 0));
-  const onTerminal = await invoke(...args);
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  const clock = setInterval(() => vi.advanceTimersByTime(1000), 1);
+  const onTerminal = await invoke(...args).finally(() => clearInterval(clock));
+  vi.useRealTimers();
   process.stderr.isTTY = false;
   const piped = await invoke(...args);
   expect(onTerminal.stderr).toMatch(line);

@@ -80,7 +80,9 @@ describe('scenarios/rules/', () => {
   }
 
   it('has the scenarios whose results are kept', () => {
-    const files = readdirSync(SCENARIOS).map((file) => file.replace('.yaml', ''));
+    const files = readdirSync(SCENARIOS)
+      .filter((file) => file.endsWith('.yaml'))
+      .map((file) => file.replace('.yaml', ''));
     expect(Object.keys(RULE_SWEEPS).sort()).toEqual(files.sort());
   });
 
