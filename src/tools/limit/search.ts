@@ -5,6 +5,8 @@ export interface Tried extends Point {
   readonly passes: boolean;
   /** The highest ratio of a metric to its threshold; 1 or more fails. */
   readonly strain: number;
+  /** The range of the strain over its seeds. */
+  readonly spread: number;
   /** Whether the strain may be higher, since a run was stopped. */
   readonly isLowerBound: boolean;
 }
@@ -59,12 +61,18 @@ function expectedLimit({ passes, fails }: Bracket, tried: readonly Tried[]): num
 }
 
 /**
- * The passing values that the answer rests on, which need all their replications: the scenario's own, and both ends of each stretch of
- * passing values, except the lightest load. @param tried ascending
+ * The passing values that the answer rests on, which need all their replications: the scenario's own, both ends of each stretch of
+ * passing values except the lightest load, and those so near the threshold that another seed may cross it.
+ *
+ * @param tried ascending
  */
 export function decidingValues<Of extends Tried>({ range, isLoad }: Search, tried: readonly Of[]): readonly Of[] {
   const isInside = (i: number): boolean => (tried[i - 1]?.passes ?? isLoad) && tried[i + 1]?.passes === true;
-  return tried.filter(({ passes, value }, i) => passes && (!isInside(i) || value === range.own?.value));
+  // The range of a few seeds underestimates that of others.
+  const margin = 2 * Math.max(...tried.map(({ passes, spread }) => (passes ? spread : 0)));
+  return tried.filter(
+    ({ passes, value, strain }, i) => passes && (!isInside(i) || value === range.own?.value || strain + margin > 1),
+  );
 }
 
 /** The relative error up to which a value fits a trend. */

@@ -19,7 +19,13 @@ function searched(ends: string, passes: (value: number) => boolean, asked: Asked
   const tried: Tried[] = [];
   for (let point = nextPoint(search, tried); point !== undefined; point = nextPoint(search, tried)) {
     const outcome = passes(point.value);
-    tried.push({ ...point, passes: outcome, strain: strain?.(point.value) ?? Number(!outcome), isLowerBound: false });
+    tried.push({
+      ...point,
+      passes: outcome,
+      strain: strain?.(point.value) ?? Number(!outcome),
+      spread: 0,
+      isLowerBound: false,
+    });
     tried.sort((a, b) => a.value - b.value);
   }
   const deciding = decidingValues(search, tried).map(({ value }) => value);
