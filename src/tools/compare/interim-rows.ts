@@ -12,7 +12,7 @@ type Run = Pick<RunResult, 'metrics'>;
 
 /** What a comparison shows while it runs: its very first run, and then the mean of each row that is complete. */
 export class InterimRows {
-  private readonly runs = new Map<string, readonly Run[]>();
+  private readonly runs = new Map<string, Run[]>();
   private readonly replications: number;
   private readonly wanted: readonly string[];
 
@@ -22,10 +22,11 @@ export class InterimRows {
     this.wanted = wanted;
   }
 
-  /** @returns a line to show, if this run is the occasion for one */
+  /** @returns a line to show, if this run is the first or completes its row */
   add(row: string, run: Run): string | undefined {
     const isFirst = this.runs.size === 0;
-    const runs = [...(this.runs.get(row) ?? []), run];
+    const runs = this.runs.get(row) ?? [];
+    runs.push(run);
     this.runs.set(row, runs);
     if (!isFirst && runs.length !== this.replications) return undefined;
     const names = Object.keys(run.metrics);
@@ -44,8 +45,9 @@ export class InterimRows {
 export function cellName({ cell }: CellResult, axes: readonly SweepAxis[]): string {
   const labels = Object.entries(cell).map(([path, value]) => {
     const label = axisLabel(value);
+    if (label === value) return value;
     const others = axes.find((axis) => axis.path === path)?.values.filter((other) => other !== value) ?? [];
-    return label === value || others.some((other) => axisLabel(other) === label) ? value : label;
+    return others.some((other) => axisLabel(other) === label) ? value : label;
   });
   return labels.join(', ');
 }
