@@ -1,6 +1,6 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { counted, countText } from '../words/number.js';
-import { say } from './output.js';
+import { printStderr } from './output.js';
 
 /** Lets a command use the results of earlier runs, unless it gets `--no-cache`, and say at its end how many it found. */
 export function cached<Of extends CommandUnknownOpts>(command: Of): Of {
@@ -17,10 +17,10 @@ export function cached<Of extends CommandUnknownOpts>(command: Of): Of {
       setCommandCache(undefined);
       if (cache === undefined) return;
       const { runs, cached: hits, unsaved } = countsOf(cache);
-      if (hits > 0) say(hitsText(hits, runs));
+      if (hits > 0) printStderr(hitsText(hits, runs));
       if (unsaved > 0) {
         const hint = 'ETCDSIM_CACHE names another folder, or "off"';
-        say(`warning: ${counted(unsaved, 'run')} could not be cached in ${cache.folder}; ${hint}`);
+        printStderr(`warning: ${counted(unsaved, 'run')} could not be cached in ${cache.folder}; ${hint}`);
       }
     });
   return command;

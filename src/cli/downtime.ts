@@ -9,7 +9,7 @@ import type { DrillOutput } from '../run/study/study.js';
 import { spanText } from '../words/duration.js';
 import { listed } from '../words/list.js';
 import { UsageError } from './failure.js';
-import { say } from './output.js';
+import { printStderr } from './output.js';
 import type { ValidScenario } from './scenario-file.js';
 
 /** The drill that measures the failover after each kind of failure. */
@@ -107,7 +107,7 @@ export function withDowntime(
     },
     notes: ['Assumed: failures are independent. Requests that fail while others succeed do not count.'],
   };
-  if (format !== 'table') say(`${article.answer} ${article.reason}`);
+  if (format !== 'table') printStderr(`${article.answer} ${article.reason}`);
   return {
     report: { ...report, articles: [article, ...report.articles] },
     files: { 'downtime.json': toJson({ rates, minutesPerYear: all }) },

@@ -2,14 +2,14 @@ import { existsSync, readFileSync } from 'node:fs';
 import { SourceMap } from 'node:module';
 import { dirname, relative, resolve } from 'node:path';
 import { formatScenarioError, InvalidScenario } from '../scenario/error.js';
-import { say } from './output.js';
+import { printStderr } from './output.js';
 import { PACKAGE_ROOT } from './package-info.js';
 
 export const EXIT = { fine: 0, checkFailed: 1, badInput: 2, ourBug: 3, interrupted: 130 } as const;
 
 /** For `Session.onInterrupt` of commands that have nothing to keep. */
 export function endAtOnce(): never {
-  say('interrupted');
+  printStderr('interrupted');
   process.exit(EXIT.interrupted);
 }
 

@@ -3,7 +3,7 @@ import { link, open, readFile, rename, rm, utimes, writeFile } from 'node:fs/pro
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
 import { UsageError } from './failure.js';
-import { say } from './output.js';
+import { printStderr } from './output.js';
 
 const FILE = '.etcdsim.lock';
 
@@ -60,7 +60,9 @@ async function isRenewed(path: string, content: string, patienceMs: number): Pro
   for (let waitedMs = 0; waitedMs < patienceMs; waitedMs += HEARTBEAT_MS / 4) {
     if (waitedMs === 3 * HEARTBEAT_MS) {
       const { pid, host } = read(content);
-      say(`waiting for ${patienceMs / 1000} s, in case process ${pid} on ${host} still writes to ${dirname(path)}`);
+      printStderr(
+        `waiting for ${patienceMs / 1000} s, in case process ${pid} on ${host} still writes to ${dirname(path)}`,
+      );
     }
     await new Promise((resume) => setTimeout(resume, HEARTBEAT_MS / 4));
     const now = await timeOf(path);

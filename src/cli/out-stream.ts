@@ -2,7 +2,7 @@ import { constants, fstatSync, openSync } from 'node:fs';
 import { open, writeFile } from 'node:fs/promises';
 import { Socket } from 'node:net';
 import type { Writable } from 'node:stream';
-import { say } from './output.js';
+import { printStderr } from './output.js';
 
 /** What a file holds. Large texts come in pieces, which are made as they are written. */
 export type FileContent = string | Uint8Array | Iterable<string>;
@@ -52,7 +52,7 @@ async function openPipe(path: string): Promise<Socket> {
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'ENXIO') throw error;
     }
-    if (waitedMs === PATIENCE_MS) say(`${path}: waiting for a reader on this pipe`);
+    if (waitedMs === PATIENCE_MS) printStderr(`${path}: waiting for a reader on this pipe`);
     await new Promise((resume) => setTimeout(resume, POLL_INTERVAL_MS));
   }
 }

@@ -37,7 +37,7 @@ export function wrapped(text: string): string {
 }
 
 /** Prints a message on stderr, without the secrets of URLs that it quotes from files. */
-export function say(text: string): void {
+export function printStderr(text: string): void {
   const clean = wrapped(cleanText(withoutSecrets(text), { keepColors: wantsColor(process.stderr) }));
   process.stderr.write(clean.endsWith('\n') ? clean : `${clean}\n`);
 }

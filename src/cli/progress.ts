@@ -1,16 +1,16 @@
-import { say } from './output.js';
+import { printStderr } from './output.js';
 
 /** A progress bar on stderr, if that is a terminal. */
 export interface Progress {
   update(done: number, total: number): void;
   /** Prints a message above the bar, and also where there is no bar. */
-  say(text: string): void;
+  printStderr(text: string): void;
   /** Prints an interim result above the bar. Without a terminal, or if the work ends at once, it is left out. */
   preview(text: string): void;
   stop(): void;
 }
 
-const WITHOUT_BAR: Progress = { update() {}, say, preview() {}, stop() {} };
+const WITHOUT_BAR: Progress = { update() {}, printStderr, preview() {}, stop() {} };
 
 /** Interim results are held back for this long, since the final ones may be there by then. */
 const PREVIEW_DELAY_MS = 500;
@@ -37,7 +37,7 @@ export async function startProgress(what: string): Promise<Progress> {
   const sayAbove = (text: string): void => {
     if (isStopped) return;
     bar.stop();
-    say(text);
+    printStderr(text);
     if (shown !== undefined) bar.start(shown.total, shown.done);
   };
   let heldBack: string[] | undefined = [];
@@ -53,7 +53,7 @@ export async function startProgress(what: string): Promise<Progress> {
       bar.setTotal(total);
       bar.update(done);
     },
-    say: sayAbove,
+    printStderr: sayAbove,
     preview(text) {
       if (heldBack === undefined) sayAbove(text);
       else heldBack.push(text);

@@ -7,7 +7,7 @@ import type { ReportOfCommand } from '../explain/report/document.js';
 import type { PlugInDescription } from '../run/index.js';
 import { UsageError } from './failure.js';
 import { checkOutFile, isStdout, makeFolder } from './out-files.js';
-import { print, say } from './output.js';
+import { print, printStderr } from './output.js';
 import { build, PACKAGE_ROOT } from './package-info.js';
 import type { ScenarioSource, ValidScenario } from './scenario-file.js';
 import { writeWhole } from './whole-file.js';
@@ -74,7 +74,7 @@ export class ReportFile {
     // The command may have had nothing else to write into the folder of --out.
     await makeFolder(dirname(this.path));
     await writeWhole(this.path, text);
-    say(`report: ${this.path}`);
+    printStderr(`report: ${this.path}`);
   }
 }
 

@@ -4,7 +4,7 @@ import type { Format } from './arguments.js';
 import { machineJson } from './manifest.js';
 import { checkOutFolder, writeAll } from './out-files.js';
 import type { FileContent } from './out-stream.js';
-import { print, printText, say, wantsColor } from './output.js';
+import { print, printStderr, printText, wantsColor } from './output.js';
 import { ReportFile } from './report-file.js';
 
 /** The same results as data, as CSV and as text for people. */
@@ -51,7 +51,7 @@ export class OutFolder {
   async write(files: Readonly<Record<string, FileContent>>): Promise<void> {
     if (this.folder === undefined) return;
     await writeAll(this.folder, { ...files, 'machine.json': machineJson(this.startedMs) });
-    say(`written: ${this.folder}`);
+    printStderr(`written: ${this.folder}`);
   }
 }
 

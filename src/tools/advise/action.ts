@@ -4,7 +4,7 @@ import { skipAssertions } from '../../cli/assertions.js';
 import type { OptionsOf } from '../../cli/command.js';
 import { manifestJson } from '../../cli/manifest.js';
 import { settingsOf } from '../../cli/options.js';
-import { say } from '../../cli/output.js';
+import { printStderr } from '../../cli/output.js';
 import { version } from '../../cli/package-info.js';
 import { filesFor } from '../../cli/report-file.js';
 import { Destination } from '../../cli/results.js';
@@ -32,7 +32,7 @@ export default async function giveAdvice(
   const { scenario, plugIns, choices } = valid;
   const { goal, jobs } = options;
   if (scenario.faults.length > 0)
-    say("The scenario's faults are left out. Stalls among them count as stalls that the cluster has.");
+    printStderr("The scenario's faults are left out. Stalls among them count as stalls that the cluster has.");
   skipAssertions(valid, 'advise checks no assertions');
   const document = valid.document as Document;
   const origin = { plugIns, fileName: source.shownAs, folder: dirname(source.path) };

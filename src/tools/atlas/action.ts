@@ -1,6 +1,6 @@
 import type { OptionsOf } from '../../cli/command.js';
 import { EXIT, UsageError } from '../../cli/failure.js';
-import { say } from '../../cli/output.js';
+import { printStderr } from '../../cli/output.js';
 import { version } from '../../cli/package-info.js';
 import { startProgress } from '../../cli/progress.js';
 import { Destination } from '../../cli/results.js';
@@ -32,7 +32,7 @@ export default async function atlas(session: Session, options: OptionsOf<typeof 
   }
   progress.stop();
   if (stopped) {
-    say(`interrupted: the results cover ${rows.length} of ${cells.length} combinations of graph and setting`);
+    printStderr(`interrupted: the results cover ${rows.length} of ${cells.length} combinations of graph and setting`);
     session.setExitCode(EXIT.interrupted);
   }
   await destination.deliver({

@@ -1,5 +1,5 @@
 import type { OptionsOf } from '../../cli/command.js';
-import { say } from '../../cli/output.js';
+import { printStderr } from '../../cli/output.js';
 import { printResults } from '../../cli/results.js';
 import type { Session } from '../../cli/session.js';
 import { openCache } from '../../run/cache/cache.js';
@@ -23,7 +23,7 @@ export default async function showCache(
   if (action === 'clear') {
     const { entries } = usageOf(cache);
     clear(cache);
-    say(`deleted ${counted(entries, 'run')}`);
+    printStderr(`deleted ${counted(entries, 'run')}`);
   }
   const { folder, limitBytes } = cache;
   const { entries: runs, bytes } = usageOf(cache);

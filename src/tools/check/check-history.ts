@@ -7,7 +7,7 @@ import {
   violationText,
 } from '../../checking/index.js';
 import { EXIT, UsageError } from '../../cli/failure.js';
-import { print, printText, say } from '../../cli/output.js';
+import { print, printStderr, printText } from '../../cli/output.js';
 import type { Session } from '../../cli/session.js';
 import { toJson } from '../../report/json.js';
 import { readTextFile } from '../../run/text-file.js';
@@ -34,7 +34,7 @@ export async function checkHistory(session: Session, path: string, format: 'tabl
   for (const violation of violations) lines.push(violationText(violation));
   await printText(`${lines.join('\n')}\n`);
   if (verdict === 'undecided') {
-    say('hint: the search reached its limit before it found a valid order or a contradiction');
+    printStderr('hint: the search reached its limit before it found a valid order or a contradiction');
     session.setExitCode(EXIT.checkFailed);
   }
 }

@@ -2,7 +2,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import type { OptionsOf } from '../../cli/command.js';
 import { UsageError } from '../../cli/failure.js';
 import { checkOutFile } from '../../cli/out-files.js';
-import { printText, say } from '../../cli/output.js';
+import { printStderr, printText } from '../../cli/output.js';
 import type { Session } from '../../cli/session.js';
 import { writeWhole } from '../../cli/whole-file.js';
 import { Streams } from '../../engine/index.js';
@@ -56,6 +56,6 @@ export default async function trainModel(
     const rows = probes(text, split.unseen, streams.stream('probes'));
     await writeWhole(predictions, predictionsCsv(rows, predict));
   }
-  say(`written: ${out}`);
+  printStderr(`written: ${out}`);
   await printText(scoresText([evaluation]));
 }

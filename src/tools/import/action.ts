@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import { type OptionsOf, requireBeside } from '../../cli/command.js';
 import { UsageError } from '../../cli/failure.js';
 import { checkOutFile, isStdout } from '../../cli/out-files.js';
-import { print, printText, say, wantsColor } from '../../cli/output.js';
+import { print, printStderr, printText, wantsColor } from '../../cli/output.js';
 import { ReportFile } from '../../cli/report-file.js';
 import type { Session } from '../../cli/session.js';
 import { writeWhole } from '../../cli/whole-file.js';
@@ -56,8 +56,8 @@ export default async function importSources(
   if (explains && out === undefined) {
     const findings = findingsIn(readings, settings);
     const text = findingsText(findings);
-    for (const line of accountLines(findings.accounts)) say(line);
-    for (const warning of findings.warnings) say(`warning: ${warning}`);
+    for (const line of accountLines(findings.accounts)) printStderr(line);
+    for (const warning of findings.warnings) printStderr(`warning: ${warning}`);
     await writeReport(findings);
     if (!report?.isPrinted) await printText(text);
     return;
@@ -66,11 +66,11 @@ export default async function importSources(
   const replayed = options.run && first.replay ? await runReplay(first) : undefined;
   const { seed = 1 } = replayed ?? {};
   const cluster = seed === 1 ? first : importCluster(readings, { ...settings, cpuUse: first.cpuUse, seed });
-  say(summary(cluster));
+  printStderr(summary(cluster));
   if (out === undefined) await print(cluster.text, { isFile: true });
   else {
     await writeWhole(out, cluster.text);
-    say(`wrote ${out}; next: etcdsim ${cluster.replay ? 'run' : 'drill'} ${shellWord(out)}`);
+    printStderr(`wrote ${out}; next: etcdsim ${cluster.replay ? 'run' : 'drill'} ${shellWord(out)}`);
   }
   await writeReport(cluster);
   // The scenario itself may be on stdout, which then holds nothing else.
@@ -82,7 +82,7 @@ export default async function importSources(
   ].filter(Boolean);
   if (parts.length === 0) return;
   if (isFree) await printText(parts.join('\n'));
-  else say(parts.join('\n'));
+  else printStderr(parts.join('\n'));
 }
 
 const WATCH_SEC = 60;
@@ -104,7 +104,7 @@ async function readAll(
   const forSec = options.for ?? WATCH_SEC;
   const running = await readAddresses(sources.filter(isAddress).map(revealed), {
     seconds: forSec,
-    begins: () => say(`watching the cluster for ${forSec} s`),
+    begins: () => printStderr(`watching the cluster for ${forSec} s`),
   });
   if (options.prometheus === undefined) return [...files, ...skipped, ...running];
   const recorded = await readPrometheus({

@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import { newCommand, requireBeside } from '../../cli/command.js';
 import { checkOutFile, isStdout } from '../../cli/out-files.js';
-import { print, say } from '../../cli/output.js';
+import { print, printStderr } from '../../cli/output.js';
 import { builtPage, PAGE_PATH } from '../../cli/report-file.js';
 import { onInterrupt } from '../../cli/session.js';
 import { writeWhole } from '../../cli/whole-file.js';
@@ -67,7 +67,7 @@ async function serveUntilInterrupted(page: string, listening: Listening, opens: 
   try {
     const interrupted = new Promise<void>((resolve) => onInterrupt(resolve));
     await print(server.addresses.map((address) => `${address}\n`).join(''));
-    say(
+    printStderr(
       server.isLocal
         ? 'Only this computer can open it; --host 0.0.0.0 lets others in your network in. Ctrl-C stops the server.'
         : 'Everybody who can reach this computer can open it. Only the playground is served. Ctrl-C stops the server.',
@@ -82,7 +82,7 @@ async function serveUntilInterrupted(page: string, listening: Listening, opens: 
 /** Where there is no browser, the path or address that was printed has to do. */
 async function openInBrowser(place: string): Promise<void> {
   const { default: open } = await import('open');
-  const regret = (): void => say('no browser was found; open it yourself');
+  const regret = (): void => printStderr('no browser was found; open it yourself');
   try {
     (await open(place)).on('error', regret);
   } catch {

@@ -4,7 +4,7 @@ import type { Format } from '../../cli/arguments.js';
 import type { OptionsOf } from '../../cli/command.js';
 import { EXIT, UsageError } from '../../cli/failure.js';
 import { checkFolder } from '../../cli/out-files.js';
-import { say } from '../../cli/output.js';
+import { printStderr } from '../../cli/output.js';
 import { version } from '../../cli/package-info.js';
 import { startProgress } from '../../cli/progress.js';
 import { ReportFile } from '../../cli/report-file.js';
@@ -48,10 +48,10 @@ export default async function reproduce(
   const files = Object.assign({}, ...results.map((result) => suiteFiles(result, about)));
   await out.write(files);
   if (out.folder !== undefined) {
-    for (const name of Object.keys(files)) if (name.endsWith('.svg')) say(`figure: ${join(out.folder, name)}`);
+    for (const name of Object.keys(files)) if (name.endsWith('.svg')) printStderr(`figure: ${join(out.folder, name)}`);
   }
   if (options.format !== 'table') {
-    for (const { suite, skipped } of results) if (skipped !== undefined) say(`${suite}: skipped: ${skipped}`);
+    for (const { suite, skipped } of results) if (skipped !== undefined) printStderr(`${suite}: skipped: ${skipped}`);
   }
   const rows = results.flatMap((result) => result.rows);
   if (!report?.isPrinted) {
@@ -62,7 +62,7 @@ export default async function reproduce(
     });
   }
   if (report !== undefined) await report.write(reproduceReport(results));
-  if (options.format === 'table' && isAboutStartUp(results)) say(`\n${NEXT_STEPS}`);
+  if (options.format === 'table' && isAboutStartUp(results)) printStderr(`\n${NEXT_STEPS}`);
   const accepted = rows.every(({ status }) => status === 'ok' || (status === 'known' && !options.strict));
   session.setExitCode(accepted ? EXIT.fine : EXIT.checkFailed);
 }

@@ -1,6 +1,6 @@
 import { newCommand } from '../../cli/command.js';
 import { EXIT, explain } from '../../cli/failure.js';
-import { say } from '../../cli/output.js';
+import { printStderr } from '../../cli/output.js';
 import { loadScenario, readScenario } from '../../cli/scenario-file.js';
 import type { Session } from '../../cli/session.js';
 
@@ -22,17 +22,19 @@ export const lintCommand = (session: Session) =>
           const { sweepSizeWarning } = await import('../../run/sweep/plan.js');
           const { heapLimitBytes } = await import('../../run/tasks/memory.js');
           const warning = sweepSizeWarning(scenario.sweep, scenario.sweep, heapLimitBytes());
-          if (warning !== undefined) say(`warning: ${source.shownAs}: ${warning}`);
-          say(`${source.shownAs}: ${warnings.length > 0 || warning !== undefined ? 'valid, with warnings' : 'fine'}`);
+          if (warning !== undefined) printStderr(`warning: ${source.shownAs}: ${warning}`);
+          printStderr(
+            `${source.shownAs}: ${warnings.length > 0 || warning !== undefined ? 'valid, with warnings' : 'fine'}`,
+          );
           if (plugIns.length > 0 && !runPlugIns) {
-            say(
+            printStderr(
               `The names and options of its plug-ins were not checked: --run-plug-ins does that, and runs their code.`,
             );
           }
         } catch (error) {
           const { text, exitCode } = explain(error);
           if (exitCode !== EXIT.badInput) throw error;
-          say(text);
+          printStderr(text);
           session.setExitCode(EXIT.badInput);
         }
       }

@@ -3,7 +3,7 @@ import { skipAssertions } from '../../cli/assertions.js';
 import type { OptionsOf } from '../../cli/command.js';
 import { EXIT } from '../../cli/failure.js';
 import { checkMetricNames } from '../../cli/metric-choice.js';
-import { say } from '../../cli/output.js';
+import { printStderr } from '../../cli/output.js';
 import { version } from '../../cli/package-info.js';
 import { ReportFile } from '../../cli/report-file.js';
 import { OutFolder } from '../../cli/results.js';
@@ -29,7 +29,7 @@ export default async function merge(
   const { source: copy } = parts[0]!;
   const identity = { ...parts[0]!.identity, shard: undefined };
   if (identity.version !== version()) {
-    say(
+    printStderr(
       `warning: these shards were made by etcdsim ${identity.version}; version ${version()} may draw them differently`,
     );
   }
@@ -42,25 +42,27 @@ export default async function merge(
     plannedRuns(sweep, { ...plan, shard }, results);
   const found = missingRuns(runsOf, results, parts);
   const unchecked = parts.length > 1 ? uncheckedText(identity) : undefined;
-  if (unchecked !== undefined) say(`warning: ${unchecked}`);
-  for (const line of strange) say(`warning: ${line}`);
+  if (unchecked !== undefined) printStderr(`warning: ${unchecked}`);
+  for (const line of strange) printStderr(`warning: ${line}`);
   for (const { folder, damaged } of parts) {
     for (const number of damaged) {
       const place = `${join(folder, JOURNAL)}:${number}`;
-      say(`warning: ${place}: expected the result of a run; the line is corrupt, so that run has to be repeated`);
+      printStderr(
+        `warning: ${place}: expected the result of a run; the line is corrupt, so that run has to be repeated`,
+      );
     }
   }
   if (found.missing > 0) {
     const { problem, commands } = missingText(found, parts);
     if (options.partial !== true) {
       const how = identity.origin?.build === programFingerprint() ? '' : ` with etcdsim ${buildText(identity)}`;
-      say(
+      printStderr(
         `error: ${problem}\nhint: run the missing shards${how}, then merge again; --partial shows the finished runs\n${commands}`,
       );
       session.setExitCode(EXIT.checkFailed);
       return;
     }
-    say(`warning: ${problem}`);
+    printStderr(`warning: ${problem}`);
   }
   const cells = runsOf().flatMap(({ index }) => results.get(index) ?? []);
   const about = { source, valid, files: copy.files, identity, missing: found.missing };

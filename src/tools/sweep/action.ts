@@ -3,7 +3,7 @@ import { type OptionsOf, requireBeside } from '../../cli/command.js';
 import { EXIT } from '../../cli/failure.js';
 import { checkMetricNames } from '../../cli/metric-choice.js';
 import { ownFilesOf, settingsOf } from '../../cli/options.js';
-import { say } from '../../cli/output.js';
+import { printStderr } from '../../cli/output.js';
 import { ReportFile } from '../../cli/report-file.js';
 import { OutFolder } from '../../cli/results.js';
 import { checkAgainstAxes, loadScenario, readScenario } from '../../cli/scenario-file.js';
@@ -64,7 +64,7 @@ export default async function sweep(
   const made = journal?.ofOtherBuild ?? identity;
   const isKept = made !== identity;
   const unchecked = journal?.completed.length && (made.origin || valid.plugIns.length > 0) && uncheckedText(made);
-  if (unchecked) say(`warning: ${unchecked}`);
+  if (unchecked) printStderr(`warning: ${unchecked}`);
   const abort = new AbortController();
   session.onInterrupt(() => abort.abort());
   const finished = { runs: 0, of: 0 };
@@ -90,7 +90,9 @@ export default async function sweep(
       },
     });
     if (isKept)
-      say(`these are the finished results of etcdsim ${buildText(made)}\nthe files in ${out.folder} stay as they are`);
+      printStderr(
+        `these are the finished results of etcdsim ${buildText(made)}\nthe files in ${out.folder} stay as they are`,
+      );
     const writing = isKept ? { journal: undefined, out: completing(out.folder!) } : { journal, out };
     const kept = [await judged(valid.scenario.name, assertions, repeatableRuns(source, valid, cells), options)];
     await publish(cells, { source, valid, files: copy.files, identity: made, ...writing, report, options, kept });
@@ -103,7 +105,9 @@ export default async function sweep(
     }
     const withoutOut = commandCache() ? 'the same command resumes the sweep' : 'nothing is saved without --out';
     const kept = journal ? `saved in ${out.folder}; continue with --resume` : withoutOut;
-    say(`interrupted: ${finished.runs === 0 ? 'no run' : `${finished.runs} of ${finished.of} runs`} done, ${kept}`);
+    printStderr(
+      `interrupted: ${finished.runs === 0 ? 'no run' : `${finished.runs} of ${finished.of} runs`} done, ${kept}`,
+    );
     session.setExitCode(EXIT.interrupted);
   } finally {
     if (journal) await journal.close();

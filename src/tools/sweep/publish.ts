@@ -6,7 +6,7 @@ import { machineJson, manifestJson } from '../../cli/manifest.js';
 import { chosenMetrics } from '../../cli/metric-choice.js';
 import { writeAll } from '../../cli/out-files.js';
 import type { FileContent } from '../../cli/out-stream.js';
-import { say } from '../../cli/output.js';
+import { printStderr } from '../../cli/output.js';
 import type { ReportFile } from '../../cli/report-file.js';
 import { type OutFolder, printResults } from '../../cli/results.js';
 import type { ScenarioSource, ValidScenario } from '../../cli/scenario-file.js';
@@ -132,9 +132,9 @@ async function sayShortfalls(cells: readonly CellResult[], until: readonly strin
   ]);
   const precisions = until.map(readPrecision);
   const unknown = precisions.filter(({ metric }) => cells.every(({ metrics }) => !(metric in metrics)));
-  for (const { metric } of unknown) say(`warning: --until ${metric}: not measured in this scenario`);
+  for (const { metric } of unknown) printStderr(`warning: --until ${metric}: not measured in this scenario`);
   const missed = shortfalls(cells, precisions);
-  if (missed.length > 0) say(shortfallText(missed));
+  if (missed.length > 0) printStderr(shortfallText(missed));
 }
 
 interface RunFiles {
