@@ -5,20 +5,20 @@ import { uptimeSec } from './elapsed.js';
 import { diskOf, testedMember } from './facts/disk.js';
 import type { Cast } from './log/cast.js';
 import type { MeasuredMember } from './members.js';
-import { pingAccount } from './pings.js';
 import {
   type DiskTest,
+  inputsOfKind,
   type ListedMember,
   type LogLines,
   type MemberLog,
   type MemberScrape,
+  type ParsedInput,
   type Ping,
-  type Reading,
   type RecordedMetrics,
-  readingsOf,
   type Settings,
   type Told,
-} from './reading.js';
+} from './parsed-input.js';
+import { pingAccount } from './pings.js';
 import { claimsAbout, isPlaceholder, memberOf } from './settings/claims.js';
 import { flagCalled, isSimulated, sameValue, TIMEOUTS, writtenValue } from './settings/flags.js';
 import { type Setup, setupsOf } from './settings/setups.js';
@@ -32,13 +32,13 @@ const TOLD_NOTHING: Told = { told: [], unused: [] };
 
 /** The findings of each source, in the order in which they were given. */
 export function accountsOf(
-  readings: readonly Reading[],
+  parsedInputs: readonly ParsedInput[],
   members: readonly MeasuredMember[],
   cast: Cast,
 ): readonly Account[] {
-  return [...groupBy(readings, ({ source }) => source)].map(([source, own]) => {
+  return [...groupBy(parsedInputs, ({ source }) => source)].map(([source, own]) => {
     const parts = [...groupBy(own, ({ kind }) => kind).values()].map((alike) =>
-      accountOf(alike, { members, readings, cast }),
+      accountOf(alike, { members, parsedInputs, cast }),
     );
     return { source, ...joined(parts) };
   });
@@ -52,11 +52,11 @@ export function accountText({ source, told, unused }: Account): string {
 interface Cluster {
   readonly cast: Cast;
   readonly members: readonly MeasuredMember[];
-  readonly readings: readonly Reading[];
+  readonly parsedInputs: readonly ParsedInput[];
 }
 
 /** @param alike readings of one kind and source */
-function accountOf(alike: readonly Reading[], { members, readings, cast }: Cluster): Told {
+function accountOf(alike: readonly ParsedInput[], { members, parsedInputs, cast }: Cluster): Told {
   const told = (text: string): Told => ({ told: [text], unused: [] });
   const [first] = alike;
   switch (first?.kind) {
@@ -66,7 +66,8 @@ function accountOf(alike: readonly Reading[], { members, readings, cast }: Clust
       return recordedAccount(alike as readonly RecordedMetrics[], members);
     case 'apiserver-scrape': {
       const isTimed =
-        alike.length > 1 || readings.some((each) => each.kind === 'apiserver-scrape' && uptimeSec(each) !== undefined);
+        alike.length > 1 ||
+        parsedInputs.some((each) => each.kind === 'apiserver-scrape' && uptimeSec(each) !== undefined);
       const why = 'requests of an apiserver, since nothing says how long it counted them; add a whole scrape, or two';
       return isTimed ? told('requests of an apiserver') : { told: [], unused: [why] };
     }
@@ -90,15 +91,15 @@ function accountOf(alike: readonly Reading[], { members, readings, cast }: Clust
     case 'round-trip':
       return told(counted(alike.length, 'round-trip time'));
     case 'ping':
-      return joined(alike.map((ping) => pingAccount(ping as Ping, { members, readings })));
+      return joined(alike.map((ping) => pingAccount(ping as Ping, { members, parsedInputs })));
     case 'disk-test':
       return joined(alike.map((test) => diskTestAccount(test as DiskTest, members)));
     case 'disk-history':
       return told('how its disk did over time');
     case 'settings':
-      return joined(alike.map((each) => settingsAccount(each as Settings, { members, readings })));
+      return joined(alike.map((each) => settingsAccount(each as Settings, { members, parsedInputs })));
     case 'unused':
-      return { told: [], unused: readingsOf(alike, 'unused').map(({ why }) => why) };
+      return { told: [], unused: inputsOfKind(alike, 'unused').map(({ why }) => why) };
     default:
       return TOLD_NOTHING;
   }
@@ -173,7 +174,7 @@ const NAMING = new Set(['name', 'initial-cluster', 'initial-cluster-token', 'con
 
 interface FlagFacts {
   readonly members: readonly MeasuredMember[];
-  readonly readings: readonly Reading[];
+  readonly parsedInputs: readonly ParsedInput[];
 }
 
 /** Those of a unit's command come to light when it is put together with its variables. */
@@ -192,8 +193,8 @@ function shownValue(flag: string, value: string): string {
 }
 
 /** The flags in one source, and whether each was used. */
-function settingsAccount(settings: Settings, { members, readings }: FlagFacts): Told {
-  const setups = setupsOf(readingsOf(readings, 'settings'));
+function settingsAccount(settings: Settings, { members, parsedInputs }: FlagFacts): Told {
+  const setups = setupsOf(inputsOfKind(parsedInputs, 'settings'));
   const { source, form } = settings;
   const isUnit = settings.command !== undefined;
   const own = setups.find((setup) => (isUnit ? setup.source === source : setup.settings === settings));

@@ -13,7 +13,7 @@ import type { importCommand } from './command.js';
 import { findingsArticles, findingsText } from './explain/presentation.js';
 import { type Findings, findingsIn, type ImportedCluster, importCluster } from './imported.js';
 import { asName } from './members.js';
-import type { Reading } from './reading.js';
+import type { ParsedInput } from './parsed-input.js';
 import { isAddress, readAddresses } from './sources/addresses.js';
 import { readFiles } from './sources/files.js';
 import { readPrometheus } from './sources/prometheus.js';
@@ -51,10 +51,10 @@ export default async function importSources(
       articles: findingsArticles(findings),
       content: { scenarios: [], runs: [] },
     });
-  const readings = await readAll(session, sources, options);
+  const parsedInputs = await readAll(session, sources, options);
   const settings = { name: nameFor(options), isAnonymous: options.anonymous === true, betweenSec: options.for };
   if (explains && out === undefined) {
-    const findings = findingsIn(readings, settings);
+    const findings = findingsIn(parsedInputs, settings);
     const text = findingsText(findings);
     for (const line of accountLines(findings.accounts)) printStderr(line);
     for (const warning of findings.warnings) printStderr(`warning: ${warning}`);
@@ -62,10 +62,10 @@ export default async function importSources(
     if (!report?.isPrinted) await printText(text);
     return;
   }
-  const first = await (options.run ? importOnBusyCores : importCluster)(readings, settings);
+  const first = await (options.run ? importOnBusyCores : importCluster)(parsedInputs, settings);
   const replayed = options.run && first.replay ? await runReplay(first) : undefined;
   const { seed = 1 } = replayed ?? {};
-  const cluster = seed === 1 ? first : importCluster(readings, { ...settings, cpuUse: first.cpuUse, seed });
+  const cluster = seed === 1 ? first : importCluster(parsedInputs, { ...settings, cpuUse: first.cpuUse, seed });
   printStderr(summary(cluster));
   if (out === undefined) await print(cluster.text, { isFile: true });
   else {
@@ -92,11 +92,11 @@ async function readAll(
   { revealed }: Session,
   sources: readonly string[],
   options: ImportOptions,
-): Promise<readonly Reading[]> {
+): Promise<readonly ParsedInput[]> {
   if (sources.length === 0 && options.prometheus === undefined) {
     throw new UsageError('nothing to import', 'name files or addresses, or a Prometheus with --prometheus');
   }
-  const skipped: Reading[] = [];
+  const skipped: ParsedInput[] = [];
   const files = readFiles(
     sources.filter((source) => !isAddress(source)),
     (source, why = 'import does not know what it is') => skipped.push({ kind: 'unused', source, why }),

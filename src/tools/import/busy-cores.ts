@@ -5,7 +5,7 @@ import { readExposition } from './exposition.js';
 import { FSYNC } from './facts/disk.js';
 import type { CpuUse } from './facts/machine.js';
 import { type ImportedCluster, type ImportOptions, importCluster } from './imported.js';
-import type { Reading } from './reading.js';
+import type { ParsedInput } from './parsed-input.js';
 import { runTwin } from './twin/twin.js';
 
 const CPU_TIME = 'process_cpu_seconds_total';
@@ -26,10 +26,10 @@ interface Effort {
  * keep the cores busy that they share, or because the cores are faster.
  */
 export async function importOnBusyCores(
-  readings: readonly Reading[],
+  parsedInputs: readonly ParsedInput[],
   options: ImportOptions = {},
 ): Promise<ImportedCluster> {
-  const cluster = importCluster(readings, options);
+  const cluster = importCluster(parsedInputs, options);
   const { members, sharesCores } = cluster;
   const seconds = members.map((member) => member.seconds);
   if (seconds.includes(undefined) || members.some(({ gained }) => !gained.has(CPU_TIME))) return cluster;
@@ -42,7 +42,7 @@ export async function importOnBusyCores(
   const calm = await twinsEffort(cluster);
   const busy = sharesCores ? await neighboursOf(cluster, own, calm) : undefined;
   const use = await cpuUse(cluster, own, { calm, busy });
-  return use === undefined ? cluster : importCluster(readings, { ...options, cpuUse: use });
+  return use === undefined ? cluster : importCluster(parsedInputs, { ...options, cpuUse: use });
 }
 
 /** Differences below this are within the model's error. */

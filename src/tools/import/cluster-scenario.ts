@@ -15,14 +15,14 @@ import { topologyOf } from './facts/topology.js';
 import type { Replay } from './log/replay.js';
 import type { MeasuredMember } from './members.js';
 import { assumed, derived, Noted, read } from './noted.js';
-import { type Reading, readingsOf } from './reading.js';
+import { inputsOfKind, type ParsedInput } from './parsed-input.js';
 import { countBasis } from './roster.js';
 import { initialMembers } from './settings/initial-cluster.js';
 
 export interface ClusterFacts {
   /** Without learners. */
   readonly members: readonly MeasuredMember[];
-  readonly readings: readonly Reading[];
+  readonly parsedInputs: readonly ParsedInput[];
   /** Time between two scrapes of the same process, from `--for`. */
   readonly betweenSec?: number | undefined;
   readonly cpuUse?: CpuUse | undefined;
@@ -31,13 +31,16 @@ export interface ClusterFacts {
 }
 
 /** The cluster as a scenario, with the origin of each value as a comment. */
-export function clusterScenario(name: string, { members, readings, betweenSec, cpuUse, replay, seed }: ClusterFacts) {
-  const { links, tls, trips } = linksOf(members, readings);
-  const releases = releasesOf(members, readings);
+export function clusterScenario(
+  name: string,
+  { members, parsedInputs, betweenSec, cpuUse, replay, seed }: ClusterFacts,
+) {
+  const { links, tls, trips } = linksOf(members, parsedInputs);
+  const releases = releasesOf(members, parsedInputs);
   const copying = copyCosts(members);
-  const workload = workloadOf({ members, readings, betweenSec });
-  const { disks, othersDisk } = disksOf(members, readings);
-  const flags = flagsOf(members, readings);
+  const workload = workloadOf({ members, parsedInputs, betweenSec });
+  const { disks, othersDisk } = disksOf(members, parsedInputs);
+  const flags = flagsOf(members, parsedInputs);
   const entries = members.map((member) => {
     const costs = copying.get(member.name);
     const own = {
@@ -50,7 +53,7 @@ export function clusterScenario(name: string, { members, readings, betweenSec, c
     const isPlain = Object.values(own).every((value) => value === undefined);
     return isPlain ? member.name : { name: withAddress(member), ...own };
   });
-  const { basis, note } = countBasis([...readings, ...initialMembers(readings)]);
+  const { basis, note } = countBasis([...parsedInputs, ...initialMembers(parsedInputs)]);
   const content = {
     name,
     description: replay
@@ -60,9 +63,9 @@ export function clusterScenario(name: string, { members, readings, betweenSec, c
     cluster: {
       members: new Noted(entries, basis, note),
       ...releases.usual,
-      distribution: distributionOf(readings),
+      distribution: distributionOf(parsedInputs),
       leader: replay?.leader ? read(replay.leader, 'in the logs, before the first fault') : leaderOf(members),
-      ...topologyOf(members, readings),
+      ...topologyOf(members, parsedInputs),
       tls,
       disk: disks.size < members.length ? othersDisk : undefined,
       raft: flags.raft,
@@ -96,11 +99,11 @@ function withAddress({ name, addresses }: MeasuredMember): Noted | string {
 }
 
 /** The disks of the members that have metrics, and that of all others, which is likely to be of the same kind. */
-function disksOf(members: readonly MeasuredMember[], readings: readonly Reading[]) {
-  const histories = readingsOf(readings, 'disk-history');
+function disksOf(members: readonly MeasuredMember[], parsedInputs: readonly ParsedInput[]) {
+  const histories = inputsOfKind(parsedInputs, 'disk-history');
   const disks = new Map<string, Noted>();
   for (const member of members) {
-    const disk = diskWithPhases(member, histories) ?? diskOf(member) ?? testedDisk(member, members, readings);
+    const disk = diskWithPhases(member, histories) ?? diskOf(member) ?? testedDisk(member, members, parsedInputs);
     if (disk !== undefined) disks.set(member.name, disk);
   }
   const [like] = disks;
@@ -115,8 +118,8 @@ const MANY_TIMES = 1.5;
 const MANY_PER_SEC = 5;
 
 /** @returns a message if the members get many requests that the scenario does not have, since it has those of apiservers */
-export function missingRequests({ members, readings, betweenSec }: ClusterFacts): string | undefined {
-  const sent = apiserverRate(readingsOf(readings, 'apiserver-scrape'), betweenScrapes(members, betweenSec));
+export function missingRequests({ members, parsedInputs, betweenSec }: ClusterFacts): string | undefined {
+  const sent = apiserverRate(inputsOfKind(parsedInputs, 'apiserver-scrape'), betweenScrapes(members, betweenSec));
   const got = requestRate(members);
   if (sent === 0 || got < MANY_TIMES * sent || got < sent + MANY_PER_SEC) return undefined;
   return `the members get ${inPerSec(got)} requests, and the apiservers send ${inPerSec(sent)}, which are those of the scenario; add a scrape of every kube-apiserver, or none to have all requests`;
@@ -130,9 +133,9 @@ interface Workload {
   readonly streams?: Readonly<Record<string, Stream>>;
 }
 
-function workloadOf({ members, readings, betweenSec }: ClusterFacts): Workload {
+function workloadOf({ members, parsedInputs, betweenSec }: ClusterFacts): Workload {
   const valueSize = writtenSize(members);
-  const apiservers = readingsOf(readings, 'apiserver-scrape');
+  const apiservers = inputsOfKind(parsedInputs, 'apiserver-scrape');
   const own = apiserverStreams(apiservers, { betweenSec: betweenScrapes(members, betweenSec), valueSize });
   const isFromApiserver = Object.keys(own).length > 0;
   const counting = members.filter(hasCounted);

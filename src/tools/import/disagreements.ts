@@ -6,7 +6,7 @@ import { statedTrips } from './facts/links.js';
 import { QUOTA_FLAG, ROUNDING, statedQuotas } from './facts/quota.js';
 import { simulatedRelease, statedReleases } from './facts/release.js';
 import type { MeasuredMember } from './members.js';
-import { type Reading, readingsOf } from './reading.js';
+import { inputsOfKind, type ParsedInput } from './parsed-input.js';
 import { claimsOf, memberOf } from './settings/claims.js';
 import { sameValue } from './settings/flags.js';
 import { setupsOf } from './settings/setups.js';
@@ -22,8 +22,11 @@ interface Statement {
 }
 
 /** Source: etcd 3.7, server/embed/config.go, which has no such flag. */
-export function removedFlagsIn(members: readonly MeasuredMember[], readings: readonly Reading[]): readonly string[] {
-  const setups = setupsOf(readingsOf(readings, 'settings'));
+export function removedFlagsIn(
+  members: readonly MeasuredMember[],
+  parsedInputs: readonly ParsedInput[],
+): readonly string[] {
+  const setups = setupsOf(inputsOfKind(parsedInputs, 'settings'));
   return setups.flatMap((setup) => {
     const own = members.filter((member) => (memberOf(setup, members) ?? member) === member);
     const releases = own.flatMap((member) => statedReleases(member, members, setups));
@@ -37,8 +40,11 @@ export function removedFlagsIn(members: readonly MeasuredMember[], readings: rea
 }
 
 /** One warning for each setting about which two sources say different things. */
-export function disagreementsIn(members: readonly MeasuredMember[], readings: readonly Reading[]): readonly string[] {
-  const found = [...groupBy(statementsIn(members, readings), ({ about }) => about)].flatMap(([about, all]) => {
+export function disagreementsIn(
+  members: readonly MeasuredMember[],
+  parsedInputs: readonly ParsedInput[],
+): readonly string[] {
+  const found = [...groupBy(statementsIn(members, parsedInputs), ({ about }) => about)].flatMap(([about, all]) => {
     const other = all.flatMap((one) => all.filter((each) => !agree(one, each)).map((each) => [one, each]))[0];
     return other === undefined
       ? []
@@ -54,8 +60,8 @@ function agree(one: Statement, other: Statement): boolean {
   return one.range[0] <= other.range[1] && other.range[0] <= one.range[1];
 }
 
-function statementsIn(members: readonly MeasuredMember[], readings: readonly Reading[]): readonly Statement[] {
-  const setups = setupsOf(readingsOf(readings, 'settings'));
+function statementsIn(members: readonly MeasuredMember[], parsedInputs: readonly ParsedInput[]): readonly Statement[] {
+  const setups = setupsOf(inputsOfKind(parsedInputs, 'settings'));
   const ofMembers = members.flatMap((member): readonly Statement[] => {
     const own = setups.filter((setup) => (memberOf(setup, members) ?? member) === member);
     const flags = own.flatMap((setup) => [...claimsOf(setup)].filter(([flag]) => flag !== QUOTA_FLAG));
@@ -87,16 +93,16 @@ function statementsIn(members: readonly MeasuredMember[], readings: readonly Rea
           ]),
     ];
   });
-  const trips = statedTrips(members, readings).map(({ a, b, us, lowUs, highUs, source }): Statement => {
+  const trips = statedTrips(members, parsedInputs).map(({ a, b, us, lowUs, highUs, source }): Statement => {
     return { about: `the RTT between ${a.name} and ${b.name}`, text: durationText(us), source, range: [lowUs, highUs] };
   });
-  const topologies = readingsOf(readings, 'topology').map(({ topology, source }) => ({
+  const topologies = inputsOfKind(parsedInputs, 'topology').map(({ topology, source }) => ({
     about: 'the topology',
     text: topology,
     source,
   }));
   const lists = groupBy(
-    readingsOf(readings, 'listed-member').filter(({ failure }) => !failure),
+    inputsOfKind(parsedInputs, 'listed-member').filter(({ failure }) => !failure),
     ({ source }) => source,
   );
   const counts = [...lists].map(([source, some]) => ({

@@ -1,7 +1,7 @@
 import { median } from '../../run/sweep/statistics.js';
 import { spanText } from '../../words/duration.js';
 import { OBSERVE_SEC, PROBE } from './facts/probes.js';
-import type { MemberScrape } from './reading.js';
+import type { MemberScrape } from './parsed-input.js';
 import type { Samples } from './samples.js';
 
 const COMMITS = 'etcd_disk_backend_commit_duration_seconds';

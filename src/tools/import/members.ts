@@ -1,6 +1,6 @@
 import { basename, dirname } from 'node:path';
 import { elapsedBetween, uptimeSec } from './elapsed.js';
-import type { ListedMember, MemberLog, MemberScrape, MemberStatus, Reading } from './reading.js';
+import type { ListedMember, MemberLog, MemberScrape, MemberStatus, ParsedInput } from './parsed-input.js';
 import { hostOf, rosterOf, stem } from './roster.js';
 import { Samples } from './samples.js';
 
@@ -44,10 +44,10 @@ const NOTHING = Samples.of([]);
 
 /** Sorts the readings by member. Members come in the order of their names. */
 export function measuredMembers(
-  readings: readonly Reading[],
+  parsedInputs: readonly ParsedInput[],
   { isAnonymous = false, betweenSec }: MemberOptions = {},
 ): readonly MeasuredMember[] {
-  const found = [...rosterOf(readings)].map(([key, { scrapes: ownScrapes, logs, entries, status }]) => {
+  const found = [...rosterOf(parsedInputs)].map(([key, { scrapes: ownScrapes, logs, entries, status }]) => {
     const urls = [...entries, ...logs].flatMap(({ endpoints }) => endpoints);
     const endpoints = [ownScrapes[0]?.endpoint, status?.endpoint, ...urls].map(hostOf);
     const addresses = [...new Set(endpoints)].filter((endpoint) => endpoint !== '');

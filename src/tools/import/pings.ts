@@ -2,21 +2,21 @@ import { basename } from 'node:path';
 import { durationText } from '../../words/duration.js';
 import { percentText } from '../../words/number.js';
 import type { MeasuredMember } from './members.js';
-import { type Ping, type Reading, type RoundTrip, readingsOf, type Told } from './reading.js';
+import { inputsOfKind, type ParsedInput, type Ping, type RoundTrip, type Told } from './parsed-input.js';
 import { memberCalled } from './table-names.js';
 
 interface Cluster {
   readonly members: readonly MeasuredMember[];
-  readonly readings: readonly Reading[];
+  readonly parsedInputs: readonly ParsedInput[];
 }
 
 /** The members between which `ping` or `mtr` was run, or why that is not known. */
 type Ends = { readonly from: MeasuredMember; readonly to: MeasuredMember } | { readonly why: string };
 
 /** The round trips that `ping` and `mtr` saw between two members. */
-export function pingedTrips({ members, readings }: Cluster): readonly RoundTrip[] {
-  return readingsOf(readings, 'ping').flatMap((ping): RoundTrip[] => {
-    const ends = endsOf(ping, { members, readings });
+export function pingedTrips({ members, parsedInputs }: Cluster): readonly RoundTrip[] {
+  return inputsOfKind(parsedInputs, 'ping').flatMap((ping): RoundTrip[] => {
+    const ends = endsOf(ping, { members, parsedInputs });
     if ('why' in ends || ping.us === undefined) return [];
     return [{ kind: 'round-trip', source: ping.source, from: ends.from.name, to: ends.to.name, us: ping.us }];
   });
@@ -37,7 +37,7 @@ export function pingAccount(ping: Ping, cluster: Cluster): Told {
  * `ping` says where its packets went, but not where they came from. That is the prompt before it, the name of the file, or the only
  * member that remains.
  */
-function endsOf(ping: Ping, { members, readings }: Cluster): Ends {
+function endsOf(ping: Ping, { members, parsedInputs }: Cluster): Ends {
   const { source } = ping;
   const called = (names: readonly string[]) =>
     names.map((name) => memberCalled(name, members)).find((each) => each !== undefined);
@@ -51,7 +51,7 @@ function endsOf(ping: Ping, { members, readings }: Cluster): Ends {
   if (named !== undefined) return named === to ? { why: `ping from ${to.name} to itself` } : { from: named, to };
   if (ping.from !== undefined)
     return { why: `ping from ${ping.from} to ${to.name}, since no member is called ${ping.from}` };
-  const reached = readingsOf(readings, 'ping')
+  const reached = inputsOfKind(parsedInputs, 'ping')
     .filter((other) => other.source === source)
     .map((other) => called(other.to));
   const [rest, ...others] = members.filter((member) => !reached.includes(member));

@@ -1,6 +1,6 @@
 import { groupBy } from '../../engine/index.js';
 import { scrapesOf } from './formats/scrape.js';
-import type { DiskHistory, DiskStep, Reading, RecordedMetrics } from './reading.js';
+import type { DiskHistory, DiskStep, ParsedInput, RecordedMetrics } from './parsed-input.js';
 import { type Labels, Samples } from './samples.js';
 
 /** A series as a Prometheus recorded it. */
@@ -17,7 +17,7 @@ type Value = readonly [name: string, labels: Labels, value: number];
  *
  * @param given the source; that of a running Prometheus is the process
  */
-export function recordedIn(all: readonly RecordedSeries[], given?: string): readonly Reading[] {
+export function recordedIn(all: readonly RecordedSeries[], given?: string): readonly ParsedInput[] {
   return [...groupBy(all, ({ metric }) => instanceOf(metric))].flatMap(([endpoint, series]) => {
     const source = given ?? endpoint;
     const at = valuesByTime(series);
@@ -42,9 +42,9 @@ export function recordedIn(all: readonly RecordedSeries[], given?: string): read
 }
 
 /** People ask a Prometheus for one metric after the other. Together, the answers make scrapes. */
-export function withRecordedScrapes(readings: readonly Reading[]): readonly Reading[] {
-  const parts = readings.filter((each): each is RecordedMetrics => each.kind === 'recorded-metrics');
-  if (parts.length === 0) return readings;
+export function withRecordedScrapes(parsedInputs: readonly ParsedInput[]): readonly ParsedInput[] {
+  const parts = parsedInputs.filter((each): each is RecordedMetrics => each.kind === 'recorded-metrics');
+  if (parts.length === 0) return parsedInputs;
   const scrapes = [...groupBy(parts, ({ endpoint }) => endpoint).values()].flatMap((own) => {
     const moments: RecordedMetrics[] = [];
     for (const part of [...own].sort((a, b) => a.atSec - b.atSec)) {
@@ -57,20 +57,20 @@ export function withRecordedScrapes(readings: readonly Reading[]): readonly Read
       scrapesOf(samples, source).map((scrape) => ({ ...scrape, endpoint, name, atSec })),
     );
   });
-  return [...readings.filter(({ kind }) => kind !== 'recorded-metrics'), ...scrapes];
+  return [...parsedInputs.filter(({ kind }) => kind !== 'recorded-metrics'), ...scrapes];
 }
 
 /** What the histogram of fsyncs gained from each scrape to the next. Where one is missing or the process restarted, nothing is known. */
 export function stepsIn(series: readonly RecordedSeries[]): readonly DiskStep[] {
   const fsyncs = series.filter(({ metric }) => metric['__name__']?.startsWith(FSYNC));
-  const readings = [...valuesByTime(fsyncs)]
+  const parsedInputs = [...valuesByTime(fsyncs)]
     .sort(([a], [b]) => a - b)
     .map(([sec, values]) => ({ sec, samples: Samples.of(values) }))
     .map((reading) => ({ ...reading, count: reading.samples.value(`${FSYNC}_count`) ?? 0 }))
     // Between two scrapes, Prometheus repeats the earlier one.
     .filter(({ count }, i, all) => i === 0 || count !== all[i - 1]!.count);
-  return readings.slice(1).flatMap(({ sec, samples, count }, i) => {
-    const before = readings[i]!;
+  return parsedInputs.slice(1).flatMap(({ sec, samples, count }, i) => {
+    const before = parsedInputs[i]!;
     return count < before.count ? [] : [{ seconds: sec - before.sec, gained: samples.since(before.samples) }];
   });
 }

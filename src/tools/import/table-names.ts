@@ -1,12 +1,12 @@
 import { UsageError } from '../../cli/failure.js';
 import { groupBy } from '../../engine/index.js';
 import type { MeasuredMember } from './members.js';
-import { type Reading, type RoundTrip, readingsOf } from './reading.js';
+import { inputsOfKind, type ParsedInput, type RoundTrip } from './parsed-input.js';
 import { hostOf } from './roster.js';
 
 interface NamedTables {
   /** With the members' own names in tables of round trips, and without times to anybody else. */
-  readonly readings: readonly Reading[];
+  readonly parsedInputs: readonly ParsedInput[];
   /** Warnings about names in tables that match no member. */
   readonly warnings: readonly string[];
 }
@@ -16,9 +16,9 @@ interface NamedTables {
  *
  * @throws UsageError if a table has no time between two of them
  */
-export function withMemberNames(readings: readonly Reading[], members: readonly MeasuredMember[]): NamedTables {
+export function withMemberNames(parsedInputs: readonly ParsedInput[], members: readonly MeasuredMember[]): NamedTables {
   const warnings: string[] = [];
-  const tables = groupBy(readingsOf(readings, 'round-trip'), ({ source }) => source);
+  const tables = groupBy(inputsOfKind(parsedInputs, 'round-trip'), ({ source }) => source);
   const named = [...tables].flatMap(([source, trips]) => {
     const found = trips.flatMap((trip): RoundTrip[] => {
       const [from, to] = [memberCalled(trip.from, members), memberCalled(trip.to, members)];
@@ -36,7 +36,7 @@ export function withMemberNames(readings: readonly Reading[], members: readonly 
     if (strangers.length > 0) warnings.push(`left out ${listOf(strangers)} of ${source}; the members are ${known}`);
     return found;
   });
-  return { readings: [...readings.filter(({ kind }) => kind !== 'round-trip'), ...named], warnings };
+  return { parsedInputs: [...parsedInputs.filter(({ kind }) => kind !== 'round-trip'), ...named], warnings };
 }
 
 /** A table may name hundreds. */

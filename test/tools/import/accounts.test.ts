@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { importCluster } from '../../../src/tools/import/imported.js';
-import type { Reading } from '../../../src/tools/import/reading.js';
+import type { ParsedInput } from '../../../src/tools/import/parsed-input.js';
 import { readText } from '../../../src/tools/import/sources/files.js';
 import { summary } from '../../../src/tools/import/summary.js';
 import { emptyFolder, invoke } from '../../cli/invoke.js';
@@ -14,8 +14,8 @@ const pod = (...command: readonly string[]) =>
 
 /** What each source told, and what was not used. */
 function accountsOf(files: Readonly<Record<string, string>>) {
-  const readings = Object.entries(files).flatMap(([source, text]) => readText(text, source)!);
-  const { accounts, warnings } = importCluster(readings, { betweenSec: 60 });
+  const parsedInputs = Object.entries(files).flatMap(([source, text]) => readText(text, source)!);
+  const { accounts, warnings } = importCluster(parsedInputs, { betweenSec: 60 });
   return { ...Object.fromEntries(accounts.map(({ source, ...told }) => [source, told])), warnings };
 }
 
@@ -89,8 +89,8 @@ test('a manifest alone names the members, and metrics with ids get their names',
   expect(importCluster(readText(manifest, 'etcd.yaml')!).members.map(({ name }) => name)).toEqual(['infra1', 'infra2']);
   // etcd calls a member at that address so.
   const own = page({ member: 'a' }).replace('server_id="a1"', 'server_id="8e9e05c52164694d"');
-  const readings = [...readText(own, 'x.txt')!, ...readText(manifest, 'etcd.yaml')!];
-  expect(importCluster(readings).members).toMatchObject([
+  const parsedInputs = [...readText(own, 'x.txt')!, ...readText(manifest, 'etcd.yaml')!];
+  expect(importCluster(parsedInputs).members).toMatchObject([
     { name: 'infra1', isSinceStart: true, scrapes: [{}] },
     { name: 'infra2' },
   ]);
@@ -108,8 +108,8 @@ test('metrics of other programs are named as such', () => {
 test("metrics have another port than a member's clients", () => {
   const list = JSON.stringify({ members: [{ ID: 161, name: 'infra1', clientURLs: ['https://192.0.2.1:2379'] }] });
   const [metrics] = readText(page({ member: 'a' }).replace(/^etcd_server_id.*\n/m, ''), 'x.txt')!;
-  const readings = [...readText(list, 'list.json')!, { ...metrics!, endpoint: '192.0.2.1:2381' } as Reading];
-  expect(importCluster(readings).members.map(({ name }) => name)).toEqual(['infra1']);
+  const parsedInputs = [...readText(list, 'list.json')!, { ...metrics!, endpoint: '192.0.2.1:2381' } as ParsedInput];
+  expect(importCluster(parsedInputs).members.map(({ name }) => name)).toEqual(['infra1']);
 });
 
 test('the terminal lists all files, and why some were not used', async () => {

@@ -2,12 +2,12 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
-import type { Reading } from '../../../src/tools/import/reading.js';
+import type { ParsedInput } from '../../../src/tools/import/parsed-input.js';
 import { readFiles, readText } from '../../../src/tools/import/sources/files.js';
 import { emptyFolder } from '../../cli/invoke.js';
 import { page } from './pages.js';
 
-const read = (text: string): readonly Reading[] => readText(text, 'source') ?? [];
+const read = (text: string): readonly ParsedInput[] => readText(text, 'source') ?? [];
 
 test('the answer of etcdctl endpoint status, with ids of 20 digits', () => {
   const header = { cluster_id: 1, member_id: 'ID', revision: 5, raft_term: 2 };

@@ -14,8 +14,10 @@ const CORES = 'go_sched_gomaxprocs_threads 4';
 const STARTED_SEC = 1_700_000_000;
 
 function clusterOf(pages: readonly PageOptions[]) {
-  const readings = pages.flatMap((of) => readText(page({ fsyncs: 3000, more: [CORES], ...of }), `${of.member}.txt`)!);
-  return parse(importCluster(readings).text).cluster;
+  const parsedInputs = pages.flatMap(
+    (of) => readText(page({ fsyncs: 3000, more: [CORES], ...of }), `${of.member}.txt`)!,
+  );
+  return parse(importCluster(parsedInputs).text).cluster;
 }
 
 describe('the cores of members', () => {
@@ -63,11 +65,11 @@ describe('the database', () => {
 async function neighboursOf(cluster: string) {
   const folder = measured('pairs', cluster);
   const pages = readdirSync(folder).filter((name) => name.endsWith('.prom.gz'));
-  const readings = readFiles(
+  const parsedInputs = readFiles(
     pages.map((name) => join(folder, name)),
     () => {},
   );
-  return parse((await importOnBusyCores(readings)).text).cluster.cpu.neighbours;
+  return parse((await importOnBusyCores(parsedInputs)).text).cluster.cpu.neighbours;
 }
 
 describe('other programs on shared cores', () => {

@@ -10,12 +10,12 @@ const LIST = JSON.stringify({
 
 /** Delays of the links, and what the accounts say, for files beside a list of the members m1, m2 and m3. */
 function importedWith(files: Readonly<Record<string, string>>) {
-  const readings = Object.entries({ 'list.json': LIST, ...files }).flatMap(([source, text]) => {
+  const parsedInputs = Object.entries({ 'list.json': LIST, ...files }).flatMap(([source, text]) => {
     const read = readText(text, source);
     if (read === undefined) throw new Error(`${source} is of no known format`);
     return read;
   });
-  const { text, accounts } = importCluster(readings);
+  const { text, accounts } = importCluster(parsedInputs);
   const links = [...text.matchAll(/from: (\w+), to: (\w+), delay: (\w+(?:\.\w+)?)/g)].map((link) =>
     link.slice(1).join(' '),
   );
@@ -152,8 +152,8 @@ test.each([
   ['JSON', FIO_JSON],
   ['text', FIO_TEXT],
 ])("fio's result as %s is the disk of a member without metrics", (_, text) => {
-  const readings = [...readText(LIST, 'list.json')!, ...readText(text, 'fio.txt')!];
-  const { text: scenario, accounts } = importCluster(readings);
+  const parsedInputs = [...readText(LIST, 'list.json')!, ...readText(text, 'fio.txt')!];
+  const { text: scenario, accounts } = importCluster(parsedInputs);
   const { disk } = parse(scenario).cluster;
   expect(disk.fsync.histogram).toEqual([
     { le: '300us', count: 0 },

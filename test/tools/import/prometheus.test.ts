@@ -62,8 +62,8 @@ async function standIn(): Promise<string> {
 
 it('a disk that was slow for a while has slow phases', async () => {
   const address = await standIn();
-  const readings = await readPrometheus({ address, match: '{job="etcd"}', rangeSec: 3600, endSec: END_SEC });
-  const imported = importCluster(readings);
+  const parsedInputs = await readPrometheus({ address, match: '{job="etcd"}', rangeSec: 3600, endSec: END_SEC });
+  const imported = importCluster(parsedInputs);
   expect(imported.slowAtTimes).toEqual(['m1']);
   const { cluster } = parse(imported.text);
   const [{ disk }] = cluster.members;

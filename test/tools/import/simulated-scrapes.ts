@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { runScenario } from '../../../src/run/index.js';
 import { parseScenario } from '../../../src/scenario/index.js';
-import type { MemberScrape } from '../../../src/tools/import/reading.js';
+import type { MemberScrape } from '../../../src/tools/import/parsed-input.js';
 import { type Labels, Samples } from '../../../src/tools/import/samples.js';
 
 const INCIDENTS = fileURLToPath(new URL('../../../scenarios/incidents/', import.meta.url));

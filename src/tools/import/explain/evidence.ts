@@ -7,7 +7,7 @@ import type { Findings } from '../imported.js';
 import type { LeaderChange, Logged } from '../log/events.js';
 import { DATED_SEC, type Incident } from '../log/incident.js';
 import { episodeText, KINDS, quoted, secondsText, shapeOf, timeText } from '../log/words.js';
-import { readingsOf } from '../reading.js';
+import { inputsOfKind } from '../parsed-input.js';
 import type { Diagnosis } from './diagnosis.js';
 
 /** A statement, and the lines that show it. */
@@ -98,9 +98,9 @@ export function grouped(lines: readonly Logged[]): readonly Row[] {
 const DAMAGES = { cut: 'cut off and read in part', wrapped: 'wrapped and joined again' } as const;
 
 /** What the logs leave unknown. */
-export function limitsOf({ cast, readings }: Findings, { findings }: Diagnosis): readonly string[] {
+export function limitsOf({ cast, parsedInputs }: Findings, { findings }: Diagnosis): readonly string[] {
   const missing = cast.filter(({ logs }) => logs.length === 0).map(({ name }) => name);
-  const mixed = readingsOf(readings, 'log-lines').filter(({ unsigned }) => unsigned > 0);
+  const mixed = inputsOfKind(parsedInputs, 'log-lines').filter(({ unsigned }) => unsigned > 0);
   const isBlamed = (name: string): boolean => findings.some(({ member, peer }) => member === name || peer === name);
   const assumed = cast.flatMap(({ name, logs }) =>
     logs

@@ -3,7 +3,7 @@ import { durationText } from '../../../words/duration.js';
 import { countText } from '../../../words/number.js';
 import { FSYNC } from '../facts/disk.js';
 import type { MeasuredMember } from '../members.js';
-import { type Reading, readingsOf } from '../reading.js';
+import { inputsOfKind, type ParsedInput } from '../parsed-input.js';
 
 /** Source: etcd's FAQ wants 99 % of all fsyncs below 10 ms. */
 const GOOD_P99_US = 10_000;
@@ -14,7 +14,10 @@ const TAILS_US = [1_024_000, 512_000, 128_000];
 const DISK_HELP = 'What helps: A disk with faster fsyncs, such as an SSD that etcd has to itself.';
 
 /** What needs no time span to be understood: a lone histogram, a disk test. One paragraph each. */
-export function signsWithoutTime(members: readonly MeasuredMember[], readings: readonly Reading[]): readonly string[] {
+export function signsWithoutTime(
+  members: readonly MeasuredMember[],
+  parsedInputs: readonly ParsedInput[],
+): readonly string[] {
   const untimed = members.filter(({ seconds, isSinceStart }) => seconds === undefined && isSinceStart);
   return [
     ...untimed.flatMap(({ name, now }) => {
@@ -24,7 +27,7 @@ export function signsWithoutTime(members: readonly MeasuredMember[], readings: r
       const meanUs = (1e6 * (now.withTotals().value(`${FSYNC}_sum`) ?? 0)) / count;
       return `${diskText(`The disk of ${name}`, buckets, meanUs)}\nThe histogram counts since the member's start, and does not say when.`;
     }),
-    ...readingsOf(readings, 'disk-test').map(({ source, fsyncs, meanUs }) =>
+    ...inputsOfKind(parsedInputs, 'disk-test').map(({ source, fsyncs, meanUs }) =>
       diskText(`The disk that fio tested (${source})`, fsyncs, meanUs),
     ),
   ];

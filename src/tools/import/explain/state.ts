@@ -2,7 +2,7 @@ import type { Findings } from '../imported.js';
 import type { Actor } from '../log/cast.js';
 import type { Episode } from '../log/episodes.js';
 import { firstIn, type Logged, type Search } from '../log/events.js';
-import { type MemberStatus, readingsOf } from '../reading.js';
+import { inputsOfKind, type MemberStatus } from '../parsed-input.js';
 import { countBasis, hostOf, withoutPort } from '../roster.js';
 
 /** Why a member does not count towards the quorum. */
@@ -50,12 +50,12 @@ const OF_OBSERVER =
 const schemeOf = (endpoint: string) => /^\w+:\/\//.exec(endpoint)?.[0];
 
 export function stateOf(findings: Findings): State {
-  const { cast, readings, incident } = findings;
+  const { cast, parsedInputs, incident } = findings;
   const { episodes, events, searches } = incident;
   const lasting = episodes.filter(({ hasEnded }) => !hasEnded);
   const removed = new Set(lasting.flatMap(({ kind, member }) => (kind === 'removed' ? (member ?? []) : [])));
   const voters = cast.filter(({ name, member }) => member !== undefined && !removed.has(name));
-  const checks = readingsOf(readings, 'endpoint-health');
+  const checks = inputsOfKind(parsedInputs, 'endpoint-health');
   const healthy = checks.flatMap(({ endpoint, failure }) => (failure ? [] : nameAt(findings, endpoint)));
   const statuses = statusesOf(findings);
   const responding = [...healthy, ...statuses.map(({ name }) => name)];
@@ -63,7 +63,7 @@ export function stateOf(findings: Findings): State {
   const missesLeader = healthy.length > 0 && statuses.length > 0 && statuses.every((s) => s.leaderId !== s.memberId);
   const schemes = [...statuses, ...checks.filter(({ failure }) => !failure)].map(({ endpoint }) => schemeOf(endpoint));
   // A health check fails while there is an alarm, and at a learner.
-  const failures = [...checks, ...readingsOf(readings, 'listed-member')].flatMap((each) => {
+  const failures = [...checks, ...inputsOfKind(parsedInputs, 'listed-member')].flatMap((each) => {
     const { failure, source } = each;
     if (!failure || /NOSPACE|CORRUPT|for learner/.test(failure)) return [];
     const endpoint = 'endpoint' in each ? each.endpoint : each.endpoints[0]!;
@@ -134,8 +134,10 @@ export function stateOf(findings: Findings): State {
 }
 
 /** The last status from each endpoint, learners included. */
-export function statusesOf({ cast, readings }: Findings): readonly (MemberStatus & { readonly name: string })[] {
-  const latest = new Map(readingsOf(readings, 'member-status').map((each) => [each.endpoint + each.memberId, each]));
+export function statusesOf({ cast, parsedInputs }: Findings): readonly (MemberStatus & { readonly name: string })[] {
+  const latest = new Map(
+    inputsOfKind(parsedInputs, 'member-status').map((each) => [each.endpoint + each.memberId, each]),
+  );
   const nameOf = (id: string): string => cast.find(({ member }) => member?.id === id)?.name ?? `the learner ${id}`;
   return [...latest.values()].map((each) => ({ ...each, name: nameOf(each.memberId) }));
 }
@@ -156,9 +158,9 @@ function lacksLeader({ member }: Actor): boolean {
 }
 
 /** Whether some source has all members. A log has them only if it has a start up to the first leader. */
-function isListed({ members, readings, incident: { events } }: Findings): boolean {
-  const logs = new Set(readingsOf(readings, 'member-log').map(({ source }) => source));
-  const others = readings.filter((each) =>
+function isListed({ members, parsedInputs, incident: { events } }: Findings): boolean {
+  const logs = new Set(inputsOfKind(parsedInputs, 'member-log').map(({ source }) => source));
+  const others = parsedInputs.filter((each) =>
     each.kind === 'listed-member' ? each.name !== undefined || !logs.has(each.source) : each.kind !== 'member-status',
   );
   // One or two endpoints are more often a part of a cluster than all of it.
@@ -194,7 +196,7 @@ function loggedLeader(
 function alarmsOf(findings: Findings): State['alarms'] {
   const { episodes, events } = findings.incident;
   const statuses = statusesOf(findings);
-  const others = findings.readings.map((each) =>
+  const others = findings.parsedInputs.map((each) =>
     each.kind === 'alarm' ? each.name : 'failure' in each && each.failure,
   );
   const errors = [...statuses.flatMap((status) => status.errors), ...others].join();

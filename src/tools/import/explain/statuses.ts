@@ -4,7 +4,7 @@ import { listed } from '../../../words/list.js';
 import { countText, percentText, roughSize } from '../../../words/number.js';
 import type { Findings } from '../imported.js';
 import { helpFor, SCRAPES, secondsText } from '../log/words.js';
-import { type MemberStatus, readingsOf } from '../reading.js';
+import { inputsOfKind, type MemberStatus } from '../parsed-input.js';
 import type { Finding } from './finding.js';
 import { nameAt, type State, statusesOf } from './state.js';
 
@@ -28,7 +28,7 @@ export function signsIn(sources: Findings, { alarms, leaders }: State): readonly
   // One that is larger than the default quota has another.
   const crowded = statuses.filter((each) => share(each) > NEARLY_FULL && (each.quotaBytes || share(each) < 1.05));
   const fullest = alarms.has('NOSPACE') ? undefined : greatest(crowded, share);
-  const checks = readingsOf(sources.readings, 'endpoint-health').filter(({ failure }) => failure === undefined);
+  const checks = inputsOfKind(sources.parsedInputs, 'endpoint-health').filter(({ failure }) => failure === undefined);
   const slow = checks.filter(({ tookSec }) => tookSec >= SLOW_CHECK_SEC);
   const usualSec = median(checks, ({ tookSec }) => (tookSec < SLOW_CHECK_SEC ? tookSec : undefined));
   const names = listed([...new Set(slow.map(({ endpoint }) => nameAt(sources, endpoint)))]);

@@ -2,7 +2,7 @@ import { sum } from 'd3-array';
 import { groupBy } from '../../../engine/index.js';
 import { uptimeSec } from '../elapsed.js';
 import { assumed, derived, type Noted } from '../noted.js';
-import type { ApiserverScrape } from '../reading.js';
+import type { ApiserverScrape } from '../parsed-input.js';
 import type { Samples } from '../samples.js';
 import { inPerSec, MIN_PER_SEC } from './rates.js';
 import type { Stream } from './requests.js';

@@ -6,7 +6,7 @@ import { measuredDisk } from '../../../scenario/disks.js';
 import { durationText } from '../../../words/duration.js';
 import type { MeasuredMember } from '../members.js';
 import { derived, type Noted, read } from '../noted.js';
-import { type DiskHistory, type DiskStep, type DiskTest, type Reading, readingsOf } from '../reading.js';
+import { type DiskHistory, type DiskStep, type DiskTest, inputsOfKind, type ParsedInput } from '../parsed-input.js';
 import { Samples } from '../samples.js';
 import { memberCalled } from '../table-names.js';
 
@@ -84,8 +84,8 @@ export function diskWithPhases(member: MeasuredMember, histories: readonly DiskH
   return derived(disk, note);
 }
 
-export function hasSlowPhases(member: MeasuredMember, readings: readonly Reading[]): boolean {
-  return diskWithPhases(member, readingsOf(readings, 'disk-history')) !== undefined;
+export function hasSlowPhases(member: MeasuredMember, parsedInputs: readonly ParsedInput[]): boolean {
+  return diskWithPhases(member, inputsOfKind(parsedInputs, 'disk-history')) !== undefined;
 }
 
 const countOf = (gained: Samples): number => gained.value(`${FSYNC}_count`) ?? 0;
@@ -118,9 +118,9 @@ export function testedMember(
 export function testedDisk(
   member: MeasuredMember,
   members: readonly MeasuredMember[],
-  readings: readonly Reading[],
+  parsedInputs: readonly ParsedInput[],
 ): Noted | undefined {
-  const tests = readingsOf(readings, 'disk-test');
+  const tests = inputsOfKind(parsedInputs, 'disk-test');
   const test =
     tests.find((each) => testedMember(each, members) === member) ??
     tests.find((each) => testedMember(each, members) === undefined);

@@ -1,6 +1,6 @@
 import type { Distribution } from '../../../scenario/config.js';
 import { derived, type Noted } from '../noted.js';
-import { type Reading, readingsOf } from '../reading.js';
+import { inputsOfKind, type ParsedInput } from '../parsed-input.js';
 import { setupsOf } from '../settings/setups.js';
 import { KUBEADM, RANCHER, TALOS } from '../settings/start.js';
 
@@ -14,8 +14,8 @@ const PATHS: readonly (readonly [Distribution, string])[] = [
 ];
 
 /** What runs etcd; undefined if no source shows it. */
-export function distributionOf(readings: readonly Reading[]): Noted | undefined {
-  const setups = setupsOf(readingsOf(readings, 'settings'));
+export function distributionOf(parsedInputs: readonly ParsedInput[]): Noted | undefined {
+  const setups = setupsOf(inputsOfKind(parsedInputs, 'settings'));
   for (const { source, flags } of setups) {
     const found = PATHS.find(([, path]) => [...flags.values()].some(({ value }) => value.startsWith(path)));
     if (found !== undefined) return derived(found[0], `${source} has paths in ${found[1]}`);
@@ -24,7 +24,7 @@ export function distributionOf(readings: readonly Reading[]): Noted | undefined 
     if (usual === KUBEADM) return derived('kubeadm', `${source} is its configuration`);
     if (usual === TALOS) return derived('talos', `${source} is its configuration`);
     // RKE has the same defaults, but its file says nothing of the topology.
-    const isStacked = readingsOf(readings, 'topology').some((each) => each.source === source);
+    const isStacked = inputsOfKind(parsedInputs, 'topology').some((each) => each.source === source);
     if (usual !== RANCHER || (form === 'file' && !isStacked)) continue;
     if (/rke2/.test(`${source} ${settings.command}`)) return derived('rke2', `${source} is its configuration`);
     return derived('k3s', `${source} is of K3s or RKE2; for RKE2, write rke2`);

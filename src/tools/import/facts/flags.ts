@@ -2,7 +2,7 @@ import { UsageError } from '../../../cli/failure.js';
 import { readDuration } from '../../../engine/options/units.js';
 import type { MeasuredMember } from '../members.js';
 import { assumed, derived, type Noted, read } from '../noted.js';
-import { type Reading, readingsOf } from '../reading.js';
+import { inputsOfKind, type ParsedInput } from '../parsed-input.js';
 import { type Claim, type Claims, claimsAbout, memberOf } from '../settings/claims.js';
 import { TIMEOUTS, writtenValue } from '../settings/flags.js';
 import { type Setup, setupsOf } from '../settings/setups.js';
@@ -21,8 +21,8 @@ export interface ClusterFlags {
 const RETENTION = 'auto-compaction-retention';
 
 /** etcd's own flags, where a source names them. Metrics show the quota alone, but that for certain. */
-export function flagsOf(members: readonly MeasuredMember[], readings: readonly Reading[]): ClusterFlags {
-  const setups = setupsOf(readingsOf(readings, 'settings'));
+export function flagsOf(members: readonly MeasuredMember[], parsedInputs: readonly ParsedInput[]): ClusterFlags {
+  const setups = setupsOf(inputsOfKind(parsedInputs, 'settings'));
   const claims = claimsAbout(members, setups);
   const usual = claims.get(undefined)!;
   const quota = quotaBesideFlags(members, usual.get(QUOTA_FLAG));

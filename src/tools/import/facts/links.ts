@@ -2,7 +2,7 @@ import { groupBy } from '../../../engine/index.js';
 import { durationText } from '../../../words/duration.js';
 import type { MeasuredMember } from '../members.js';
 import { assumed, derived, type Noted, read } from '../noted.js';
-import { type Reading, readingsOf } from '../reading.js';
+import { inputsOfKind, type ParsedInput } from '../parsed-input.js';
 import { initialMembers } from '../settings/initial-cluster.js';
 import { oneMachine } from './machine.js';
 import { PROBE } from './probes.js';
@@ -34,23 +34,23 @@ interface StatedTrip extends Pair {
 const pairsOf = (members: readonly MeasuredMember[]) =>
   members.flatMap((a, i) => members.slice(i + 1).map((b) => ({ a, b })));
 
-function isEncrypted(readings: readonly Reading[]): boolean | undefined {
+function isEncrypted(parsedInputs: readonly ParsedInput[]): boolean | undefined {
   const listed = [
-    ...readingsOf(readings, 'listed-member'),
-    ...readingsOf(readings, 'member-log'),
-    ...initialMembers(readings),
+    ...inputsOfKind(parsedInputs, 'listed-member'),
+    ...inputsOfKind(parsedInputs, 'member-log'),
+    ...initialMembers(parsedInputs),
   ];
   const peerUrls = listed.flatMap((member) => member.peerUrls);
   return peerUrls.length === 0 ? undefined : peerUrls.some((url) => url.startsWith('https:'));
 }
 
-/** For each pair, what tables and pings say, and then the members' probes. @param readings with the members' own names in tables */
+/** For each pair, what tables and pings say, and then the members' probes. @param parsedInputs with the members' own names in tables */
 export function statedTrips(
   members: readonly MeasuredMember[],
-  readings: readonly Reading[],
-  probed: ProbedTrips = probedRoundTrips(members, isEncrypted(readings)),
+  parsedInputs: readonly ParsedInput[],
+  probed: ProbedTrips = probedRoundTrips(members, isEncrypted(parsedInputs)),
 ): readonly StatedTrip[] {
-  const table = groupBy(readingsOf(readings, 'round-trip'), ({ from, to }) => [from, to].sort().join(' '));
+  const table = groupBy(inputsOfKind(parsedInputs, 'round-trip'), ({ from, to }) => [from, to].sort().join(' '));
   const waitUs = oneMachine(members) === undefined ? PROBE_OVERHEAD_US : ONE_MACHINE_US;
   return pairsOf(members).flatMap(({ a, b }) => {
     const written = (table.get([a.name, b.name].sort().join(' ')) ?? []).map(({ source, us }): StatedTrip => {
@@ -66,12 +66,12 @@ export function statedTrips(
   });
 }
 
-export function linksOf(members: readonly MeasuredMember[], readings: readonly Reading[]): Links {
-  const hasTls = isEncrypted(readings);
+export function linksOf(members: readonly MeasuredMember[], parsedInputs: readonly ParsedInput[]): Links {
+  const hasTls = isEncrypted(parsedInputs);
   const probed = probedRoundTrips(members, hasTls);
   const nameOf = ({ a, b }: Pick<Pair, 'a' | 'b'>): string => `${a.name} to ${b.name}`;
   const surest = new Map(
-    [...groupBy(statedTrips(members, readings, probed), nameOf)].map(([name, all]) => [name, all[0]!]),
+    [...groupBy(statedTrips(members, parsedInputs, probed), nameOf)].map(([name, all]) => [name, all[0]!]),
   );
   const pairs = [...surest.values()].filter(({ us }) => us >= LOCAL_US);
   const sources = [...new Set(pairs.map(({ source }) => source))];

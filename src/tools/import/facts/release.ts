@@ -5,7 +5,7 @@ import { ETCD_RELEASES } from '../../../model/etcd/index.js';
 import { DEFAULT_VERSION } from '../../../scenario/cluster.js';
 import type { MeasuredMember } from '../members.js';
 import { assumed, type Noted, read } from '../noted.js';
-import { type Reading, readingsOf } from '../reading.js';
+import { inputsOfKind, type ParsedInput } from '../parsed-input.js';
 import { memberOf } from '../settings/claims.js';
 import { type Setup, setupsOf } from '../settings/setups.js';
 
@@ -59,9 +59,9 @@ interface Release {
 /** The release of most members, and by name those that have another. */
 export function releasesOf(
   members: readonly MeasuredMember[],
-  readings: readonly Reading[],
+  parsedInputs: readonly ParsedInput[],
 ): { readonly usual: Release; readonly others: ReadonlyMap<string, Release> } {
-  const setups = setupsOf(readingsOf(readings, 'settings'));
+  const setups = setupsOf(inputsOfKind(parsedInputs, 'settings'));
   const known = members.flatMap((member) =>
     statedReleases(member, members, setups)
       .slice(0, 1)

@@ -1,30 +1,30 @@
 import type { MeasuredMember } from '../members.js';
 import { derived, type Noted, read } from '../noted.js';
-import { type Reading, readingsOf } from '../reading.js';
+import { inputsOfKind, type ParsedInput } from '../parsed-input.js';
 import { setupsOf } from '../settings/setups.js';
 import { RANCHER } from '../settings/start.js';
 
 /** Whether each API server knows only the member beside it, for the section `cluster`. Empty if no source has it. */
 export function topologyOf(
   members: readonly MeasuredMember[],
-  readings: readonly Reading[],
+  parsedInputs: readonly ParsedInput[],
 ): { readonly topology?: Noted; readonly apiservers?: Noted } {
-  const topology = statedTopology(readings) ?? likelyTopology(members, readings);
+  const topology = statedTopology(parsedInputs) ?? likelyTopology(members, parsedInputs);
   if (topology === undefined) return {};
   if (topology.value !== 'stacked') return { topology };
   return { topology, apiservers: derived(members.length, 'one beside each member') };
 }
 
-function statedTopology(readings: readonly Reading[]): Noted | undefined {
-  const all = readingsOf(readings, 'topology');
+function statedTopology(parsedInputs: readonly ParsedInput[]): Noted | undefined {
+  const all = inputsOfKind(parsedInputs, 'topology');
   const found = all.find(({ why }) => why === undefined) ?? all[0];
   if (found === undefined) return undefined;
   const { topology, source, why } = found;
   return why === undefined ? read(topology, `--etcd-servers in ${source}`) : derived(topology, `${source}: ${why}`);
 }
 
-function likelyTopology(members: readonly MeasuredMember[], readings: readonly Reading[]): Noted | undefined {
-  for (const { source, form, usual, flags } of setupsOf(readingsOf(readings, 'settings'))) {
+function likelyTopology(members: readonly MeasuredMember[], parsedInputs: readonly ParsedInput[]): Noted | undefined {
+  for (const { source, form, usual, flags } of setupsOf(inputsOfKind(parsedInputs, 'settings'))) {
     if (form === 'command' && usual === RANCHER) return derived('stacked', `${source}: K3s or RKE2 runs etcd`);
     if (flags.get('cert-file')?.value.startsWith('/etc/kubernetes/pki/etcd/')) {
       return derived('stacked', `${source} has kubeadm's paths, and that is its default`);

@@ -1,6 +1,6 @@
 import { fitting, isObject, list, number, object, type Shaped, text } from '../../../checking/history/shape.js';
 import { readExposition } from '../exposition.js';
-import type { Reading } from '../reading.js';
+import type { ParsedInput } from '../parsed-input.js';
 import { statusReading, statusShape } from './endpoint-status.js';
 import type { Format } from './format.js';
 import { checkShape, parseWithIds } from './json-text.js';
@@ -31,11 +31,11 @@ export const diagnosisReport: Format = {
     const report = parseWithIds(content) as Report | undefined;
     if (!Array.isArray(report?.results)) return undefined;
     checkShape(source, reportShape, report);
-    const readings = report.results.flatMap(
-      ({ memberList = {}, epStatusList = [], epMetricsList = [] }): readonly Reading[] => [
+    const parsedInputs = report.results.flatMap(
+      ({ memberList = {}, epStatusList = [], epMetricsList = [] }): readonly ParsedInput[] => [
         ...listedMembers(source, memberList),
         ...epStatusList.map(({ endpoint = '', epStatus = {} }) => statusReading(source, endpoint, epStatus)),
-        ...epMetricsList.map(({ endpoint = '', epMetrics = {} }): Reading => {
+        ...epMetricsList.map(({ endpoint = '', epMetrics = {} }): ParsedInput => {
           const lines = Object.values(epMetrics).flat();
           return { kind: 'member-scrape', source, endpoint, samples: readExposition(lines.join('\n')).withTotals() };
         }),
@@ -44,8 +44,8 @@ export const diagnosisReport: Format = {
     const quota = report.input?.['db-quota-bytes'];
     if (quota !== undefined && quota > 0) {
       const flags = { 'quota-backend-bytes': String(quota) };
-      return [...readings, { kind: 'settings', source, form: 'variables', flags }];
+      return [...parsedInputs, { kind: 'settings', source, form: 'variables', flags }];
     }
-    return readings;
+    return parsedInputs;
   },
 };

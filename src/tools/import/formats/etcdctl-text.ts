@@ -1,6 +1,6 @@
 import { durationSec } from '../log/lines.js';
 import { isPrompt } from '../log/prefixes.js';
-import type { Reading } from '../reading.js';
+import type { ParsedInput } from '../parsed-input.js';
 import { failedEndpoints } from './endpoint-status.js';
 import type { Format } from './format.js';
 import { hexId } from './json-text.js';
@@ -21,13 +21,13 @@ export const etcdctlText: Format = {
       rows.map((row) => [`${Object.keys(row)} ${row['endpoint'] ?? row['id'] ?? row['alarm']}`, row]),
     );
     const found = [...latest.values()].map((row) => readingIn(row, source, leaders.at(-1)?.['id']));
-    const readings = [...found.flatMap((each) => each ?? []), ...failedEndpoints(text, source)];
-    if (readings.length === 0) return undefined;
+    const parsedInputs = [...found.flatMap((each) => each ?? []), ...failedEndpoints(text, source)];
+    if (parsedInputs.length === 0) return undefined;
     const isRead = (line: string): boolean =>
       LAYOUT.test(line) || isPrompt(line) || simpleRows(line).length + healthRows(line).length > 0;
     const others = text.split('\n').flatMap((line) => (isRead(line) ? [] : `"${line.trim()}"`));
     const why = [...others.slice(0, 5), ...(found.includes(undefined) ? ['rows of a table'] : [])].join(', ');
-    return why === '' ? readings : [...readings, { kind: 'unused', source, why }];
+    return why === '' ? parsedInputs : [...parsedInputs, { kind: 'unused', source, why }];
   },
 };
 
@@ -36,7 +36,7 @@ const LAYOUT =
   /^\W*$|^\s*(?:[|│]|"\w+" ?: |```|Error: unhealthy cluster|Failed to get the status of endpoint \S+ \(.*\)$)/;
 
 /** @param leading the id in the row that says "is leader" @returns undefined for a row of another command */
-function readingIn(row: Row, source: string, leading = ''): Reading | undefined {
+function readingIn(row: Row, source: string, leading = ''): ParsedInput | undefined {
   const { endpoint = '', id: memberId = '', name, version, health, alarm, dbsize, inuse = dbsize, errors = '' } = row;
   const isLearner = row['islearner'] === 'true';
   if (alarm !== undefined) return { kind: 'alarm', source, name: alarm };

@@ -1,6 +1,6 @@
 import { isObject } from '../../../checking/history/shape.js';
 import type { HistogramBucket } from '../../../engine/index.js';
-import type { DiskTest, Reading } from '../reading.js';
+import type { DiskTest, ParsedInput } from '../parsed-input.js';
 import type { Format } from './format.js';
 
 /** Without these, fio only measures writes into the page cache. */
@@ -23,7 +23,7 @@ export const fioResult: Format = {
       return undefined;
     const tests = text.includes('"fio version"') ? jsonTests(text) : textTests(text);
     if (tests.length === 0) return [{ kind: 'unused', source, why: WITHOUT_SYNC }];
-    return tests.map((test): Reading => ({ kind: 'disk-test', source, ...test }));
+    return tests.map((test): ParsedInput => ({ kind: 'disk-test', source, ...test }));
   },
 };
 

@@ -1,4 +1,4 @@
-import type { Reading } from '../reading.js';
+import type { ParsedInput } from '../parsed-input.js';
 
 /** A kind of text that `import` understands. */
 export interface Format {
@@ -14,5 +14,5 @@ export interface Format {
    * @returns undefined if the text is of another kind
    * @throws UsageError if it is of this kind, but damaged
    */
-  read(text: string, source: string): readonly Reading[] | undefined;
+  read(text: string, source: string): readonly ParsedInput[] | undefined;
 }

@@ -4,7 +4,7 @@ import { type LogLine, logLines } from '../log/lines.js';
 import { clusterOf, meaningOf, wordsOf, writerOf } from '../log/messages.js';
 import { isPrompt, originBelow } from '../log/prefixes.js';
 import { type KeptLine, type Writer, writersOf } from '../log/writers.js';
-import type { ListedMember, LogEvent, MemberLog, Reading } from '../reading.js';
+import type { ListedMember, LogEvent, MemberLog, ParsedInput } from '../parsed-input.js';
 import { RANCHER } from '../settings/start.js';
 import { endpointStatus } from './endpoint-status.js';
 import { etcdctlText } from './etcdctl-text.js';
@@ -37,12 +37,12 @@ export const etcdLog: Format = {
     const { kept, strays, outputs, counts, clusterIds } = paste;
     if (kept.length === 0 && !paste.hasClient && outputs.length < 2) return undefined;
     const isRancher = /\b(?:k3s|rke2)(?:\[\d+\])?: |\/var\/lib\/rancher\/(?:k3s|rke2)\//.test(text);
-    const topology: Reading = { kind: 'topology', source, topology: 'stacked', why: 'K3s or RKE2 runs etcd' };
+    const topology: ParsedInput = { kind: 'topology', source, topology: 'stacked', why: 'K3s or RKE2 runs etcd' };
     const writers = writersOf(kept);
     const unsigned = writers.flatMap(({ isMixed, lines }) => (isMixed ? lines : []));
     const events = [...strays, ...unsigned.flatMap(({ event }) => event ?? [])];
     const counted = { ...counts, unsigned: unsigned.length };
-    const lines: Reading = { kind: 'log-lines', source, ...counted, events, clusterIds: [...clusterIds] };
+    const lines: ParsedInput = { kind: 'log-lines', source, ...counted, events, clusterIds: [...clusterIds] };
     return [
       ...writers.flatMap((writer) => readingsBy(writer, source, isRancher)),
       ...(kept.length + events.length > 0 ? [lines] : []),
@@ -53,12 +53,12 @@ export const etcdLog: Format = {
 };
 
 /** The last status of each member, since the command may have been run repeatedly. */
-function latestOf(readings: readonly Reading[]): readonly Reading[] {
-  const keyOf = (each: Reading): unknown => {
+function latestOf(parsedInputs: readonly ParsedInput[]): readonly ParsedInput[] {
+  const keyOf = (each: ParsedInput): unknown => {
     if (each.kind === 'listed-member') return `${each.kind} ${each.memberId || each.endpoints}`;
     return each.kind === 'member-status' || each.kind === 'endpoint-health' ? `${each.kind} ${each.endpoint}` : each;
   };
-  return [...new Map(readings.map((each) => [keyOf(each), each])).values()];
+  return [...new Map(parsedInputs.map((each) => [keyOf(each), each])).values()];
 }
 
 /** In the journal, the old format has no levels. Its fatal line is the one right before systemd reports a failure. */
@@ -73,7 +73,7 @@ class Paste {
   readonly kept: KeptLine[] = [];
   /** What other programs complain of. */
   readonly strays: LogEvent[] = [];
-  readonly outputs: (readonly Reading[])[] = [];
+  readonly outputs: (readonly ParsedInput[])[] = [];
   readonly counts = { understood: 0, routine: 0, unread: 0, cut: 0, wrapped: 0 };
   readonly clusterIds = new Set<string>();
   hasClient = false;
@@ -145,11 +145,11 @@ class Paste {
     if (lines.length === 0) return;
     this.output = [];
     const text = `${lines.map(({ message }) => message).join('\n')}\n`;
-    const readings = BESIDE.reduce<ReturnType<Format['read']>>(
+    const parsedInputs = BESIDE.reduce<ReturnType<Format['read']>>(
       (found, { read }) => found ?? read(text, this.source),
       undefined,
     );
-    if (readings !== undefined) this.outputs.push(readings);
+    if (parsedInputs !== undefined) this.outputs.push(parsedInputs);
     else for (const line of lines) this.addStray(this.isOfEtcdctl ? { ...line, level: 'warn' } : line);
   }
 
@@ -186,7 +186,7 @@ function readingsBy(
   { id, origin, isMixed, lines: given }: Writer,
   source: string,
   isRancher: boolean,
-): readonly Reading[] {
+): readonly ParsedInput[] {
   const lines = given.toSorted((a, b) => (a.atSec ?? 0) - (b.atSec ?? 0));
   const events = lines.flatMap(({ event }) => event ?? []);
   const telling = lines.flatMap(({ whole }) => whole ?? []);
@@ -219,7 +219,7 @@ function readingsBy(
   const named = { 'heartbeat-interval': last('heartbeat-interval'), 'quota-backend-bytes': last('quota-size-bytes') };
   const known = Object.entries(named).flatMap(([flag, value]) => (value === undefined ? [] : [[flag, String(value)]]));
   const usual = isRancher ? RANCHER : {};
-  const some: Reading = { ...settings, form: 'variables', flags: Object.fromEntries(known), usual };
+  const some: ParsedInput = { ...settings, form: 'variables', flags: Object.fromEntries(known), usual };
   return [...own, ...(known.length > 0 || isRancher ? [some] : [])];
 }
 

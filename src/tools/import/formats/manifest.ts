@@ -2,7 +2,7 @@ import { LineCounter, parseAllDocuments } from 'yaml';
 import { isObject } from '../../../checking/history/shape.js';
 import { UsageError } from '../../../cli/failure.js';
 import { listed } from '../../../words/list.js';
-import type { Reading } from '../reading.js';
+import type { ParsedInput } from '../parsed-input.js';
 import { chartValues, filesIn, settingsIn } from '../settings/documents.js';
 import type { Format } from './format.js';
 import { systemdUnit } from './systemd-unit.js';
@@ -23,11 +23,11 @@ export const manifest: Format = {
   read(text, source) {
     if (!BEGINS.test(text)) return undefined;
     const contents = jsonIn(text) ?? yamlIn(text, source);
-    const found = contents.flatMap((content): readonly Reading[] => {
+    const found = contents.flatMap((content): readonly ParsedInput[] => {
       const chart = chartValues(content);
       // Of a chart, only etcd's own variables have a certain meaning.
       const settings = settingsIn(content).filter((each) => chart.length === 0 || 'variables' in each);
-      const own = [...settings, ...chart].map((each): Reading => {
+      const own = [...settings, ...chart].map((each): ParsedInput => {
         if ('topology' in each) return { kind: 'topology', source, ...each };
         return 'why' in each ? { kind: 'unused', source, ...each } : { kind: 'settings', source, ...each };
       });
@@ -38,7 +38,7 @@ export const manifest: Format = {
       isObject(content) && content['apiVersion'] ? [String(content['kind'])] : [],
     );
     if (kinds.length === 0) return undefined;
-    return [{ kind: 'unused', source, why: `${listed([...new Set(kinds)])} without etcd` } satisfies Reading];
+    return [{ kind: 'unused', source, why: `${listed([...new Set(kinds)])} without etcd` } satisfies ParsedInput];
   },
 };
 
@@ -77,9 +77,9 @@ function yamlIn(text: string, source: string): readonly unknown[] {
 }
 
 /** A file inside a ConfigMap, or one that cloud-init writes. */
-function readInner(text: string, source: string): readonly Reading[] {
+function readInner(text: string, source: string): readonly ParsedInput[] {
   for (const { read } of [systemdUnit, manifest, variables]) {
-    const found = plain(() => read(text, source)) as readonly Reading[] | undefined;
+    const found = plain(() => read(text, source)) as readonly ParsedInput[] | undefined;
     if (found !== undefined) return found;
   }
   return [];

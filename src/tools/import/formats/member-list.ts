@@ -1,5 +1,5 @@
 import { flag, list, object, type Shaped, text } from '../../../checking/history/shape.js';
-import type { ListedMember } from '../reading.js';
+import type { ListedMember } from '../parsed-input.js';
 import type { Format } from './format.js';
 import { checkShape, hexId, idShape, parseWithIds } from './json-text.js';
 

@@ -1,7 +1,7 @@
 import { isObject } from '../../../checking/history/shape.js';
 import { tablesIn } from '../../../cli/table.js';
 import { groupBy } from '../../../engine/index.js';
-import type { Ping } from '../reading.js';
+import type { Ping } from '../parsed-input.js';
 import type { Format } from './format.js';
 import { timeUs } from './times.js';
 

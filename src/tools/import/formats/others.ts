@@ -1,4 +1,4 @@
-import type { Reading } from '../reading.js';
+import type { ParsedInput } from '../parsed-input.js';
 import type { Format } from './format.js';
 
 /** What people often have, and `import` does not read: each with what only it has, and with what to give instead. */
@@ -36,7 +36,7 @@ const ETCD_SERVERS =
 const LOCAL = /^unix|\/\/(?:127\.[\d.]+|localhost|\[::1\])(?::|$)/;
 
 /** What kube-apiserver's `--etcd-servers` says, in whatever text it stands. */
-export function etcdServersIn(text: string, source: string): readonly Reading[] {
+export function etcdServersIn(text: string, source: string): readonly ParsedInput[] {
   const urls = text.includes('etcd-servers') ? ETCD_SERVERS.exec(text)?.groups?.['urls']?.split(',') : undefined;
   if (urls === undefined) return [];
   const isStacked = urls.filter((url) => url !== '').length === 1 && LOCAL.test(urls[0]!);

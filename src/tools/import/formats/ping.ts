@@ -1,5 +1,5 @@
 import { median } from '../../../run/sweep/statistics.js';
-import type { Ping } from '../reading.js';
+import type { Ping } from '../parsed-input.js';
 import type { Format } from './format.js';
 
 /** `PING m2 (192.0.2.2) 56(84) bytes`, on Linux maybe with the own address; `Pinging m2 [192.0.2.2] with`, in any language. */

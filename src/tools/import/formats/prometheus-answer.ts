@@ -1,6 +1,6 @@
 import { isObject } from '../../../checking/history/shape.js';
 import { readSeries } from '../exposition.js';
-import type { Gap, Reading } from '../reading.js';
+import type { Gap, ParsedInput } from '../parsed-input.js';
 import { type RecordedSeries, recordedIn } from '../recorded.js';
 import type { Format } from './format.js';
 import { parseWithIds } from './json-text.js';
@@ -15,7 +15,8 @@ export const prometheusAnswer: Format = {
     if (series === undefined) return undefined;
     const named = series.filter(({ metric }) => metric['__name__'] !== undefined);
     const computed = 'results without names of metrics, such as those of rate(); ask for the metrics themselves';
-    const unused: readonly Reading[] = named.length < series.length ? [{ kind: 'unused', source, why: computed }] : [];
+    const unused: readonly ParsedInput[] =
+      named.length < series.length ? [{ kind: 'unused', source, why: computed }] : [];
     if (series.length === 0) return [{ kind: 'unused', source, why: 'an empty response of Prometheus' }];
     return [...recordedIn(named, source), ...unused, ...warningsIn(text, source)];
   },

@@ -1,7 +1,7 @@
 import { UsageError } from '../../../cli/failure.js';
 import { type Row, tablesIn } from '../../../cli/table.js';
 import { listed } from '../../../words/list.js';
-import type { Reading, RoundTrip } from '../reading.js';
+import type { ParsedInput, RoundTrip } from '../parsed-input.js';
 import type { Format } from './format.js';
 import { isMissing, otherUnitIn, timeUs, unitIn } from './times.js';
 
@@ -40,7 +40,7 @@ interface Pair extends Pick<RoundTrip, 'from' | 'to'> {
   readonly line: number;
 }
 
-function readingsIn(pairs: readonly Pair[], source: string): readonly Reading[] {
+function readingsIn(pairs: readonly Pair[], source: string): readonly ParsedInput[] {
   const known = pairs.flatMap(({ from, to, us }): RoundTrip[] =>
     us === undefined ? [] : [{ kind: 'round-trip', source, from, to, us }],
   );

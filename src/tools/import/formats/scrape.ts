@@ -1,6 +1,6 @@
 import { UsageError } from '../../../cli/failure.js';
 import { readExposition } from '../exposition.js';
-import type { ApiserverScrape, MemberScrape } from '../reading.js';
+import type { ApiserverScrape, MemberScrape } from '../parsed-input.js';
 import type { Samples } from '../samples.js';
 import type { Format } from './format.js';
 

@@ -1,4 +1,4 @@
-import type { Reading } from '../reading.js';
+import type { ParsedInput } from '../parsed-input.js';
 import { invocationsIn, type Variables } from '../settings/shell.js';
 import { flagsInVariables, startsIn } from '../settings/start.js';
 import type { Format } from './format.js';
@@ -26,7 +26,7 @@ export const systemdUnit: Format = {
     if (commands.length > 0) return [{ kind: 'settings', source, form: 'command', flags, command, variables, reads }];
     const isDropIn = Object.keys(variables).length > 0 || reads.length > 0;
     if (!isDropIn) return [{ kind: 'unused', source, why: 'a unit without ExecStart and Environment' }];
-    return [{ kind: 'settings', source, form: 'variables', flags, variables, reads } satisfies Reading];
+    return [{ kind: 'settings', source, form: 'variables', flags, variables, reads } satisfies ParsedInput];
   },
 };
 

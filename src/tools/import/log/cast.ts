@@ -1,5 +1,5 @@
 import type { MeasuredMember } from '../members.js';
-import { type MemberLog, type Reading, readingsOf } from '../reading.js';
+import { inputsOfKind, type MemberLog, type ParsedInput } from '../parsed-input.js';
 import { dialedHosts, withoutPort } from '../roster.js';
 
 /** A member or client that a diagnosis mentions. */
@@ -13,9 +13,13 @@ export interface Actor {
 
 export type Cast = readonly Actor[];
 
-export function castOf(members: readonly MeasuredMember[], readings: readonly Reading[], isAnonymous = false): Cast {
-  const logs = readingsOf(readings, 'member-log');
-  const dialed = dialedHosts(readings);
+export function castOf(
+  members: readonly MeasuredMember[],
+  parsedInputs: readonly ParsedInput[],
+  isAnonymous = false,
+): Cast {
+  const logs = inputsOfKind(parsedInputs, 'member-log');
+  const dialed = dialedHosts(parsedInputs);
   // The name of the only file, such as etcd.log, does not identify a member.
   const isOneFile = new Set(logs.map(({ source }) => source)).size === 1;
   const isFileName = (name: string): boolean =>

@@ -1,6 +1,6 @@
 import { bisector } from 'd3-array';
 import { groupBy } from '../../../engine/index.js';
-import type { LogEvent } from '../reading.js';
+import type { LogEvent } from '../parsed-input.js';
 
 /** A line in chronological order. Its `other` and `former` are names. */
 export interface Logged extends LogEvent {

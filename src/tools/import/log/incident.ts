@@ -1,5 +1,5 @@
 import { bisector, max, min } from 'd3-array';
-import { type LogEvent, type Reading, readingsOf } from '../reading.js';
+import { inputsOfKind, type LogEvent, type ParsedInput } from '../parsed-input.js';
 import { electionsIn, type Scene, silencesIn, withQuietEnd } from './absences.js';
 import type { Cast } from './cast.js';
 import { downtimesIn, type Episode, noticesIn, stallsIn, type Timeouts } from './episodes.js';
@@ -19,8 +19,8 @@ export interface Incident extends Pick<Scene, 'events' | 'searches' | 'changes'>
 /** Earlier times are syslog's, which have no year. */
 export const DATED_SEC = Date.UTC(NO_YEAR + 1) / 1000;
 
-export function incidentOf(cast: Cast, readings: readonly Reading[], timeouts: Timeouts): Incident {
-  const strays = readingsOf(readings, 'log-lines').flatMap(({ events }) => events);
+export function incidentOf(cast: Cast, parsedInputs: readonly ParsedInput[], timeouts: Timeouts): Incident {
+  const strays = inputsOfKind(parsedInputs, 'log-lines').flatMap(({ events }) => events);
   const times = new Map(
     cast.map(({ name, logs }) => [name, logs.flatMap(({ timesSec }) => timesSec).sort((a, b) => a - b)]),
   );

@@ -1,5 +1,5 @@
 import { groupBy } from '../../../engine/index.js';
-import type { LogEvent } from '../reading.js';
+import type { LogEvent } from '../parsed-input.js';
 import type { LogLine } from './lines.js';
 
 /** What is kept of a line of etcd's. */

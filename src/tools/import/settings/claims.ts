@@ -1,6 +1,6 @@
 import { groupBy } from '../../../engine/index.js';
 import type { MeasuredMember } from '../members.js';
-import type { SettingsForm } from '../reading.js';
+import type { SettingsForm } from '../parsed-input.js';
 import { memberCalled } from '../table-names.js';
 import { SIMULATED_FLAGS } from './flags.js';
 import type { Setup } from './setups.js';

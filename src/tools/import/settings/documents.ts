@@ -1,5 +1,5 @@
 import { isObject } from '../../../checking/history/shape.js';
-import type { Settings, Topology, Unused } from '../reading.js';
+import type { Settings, Topology, Unused } from '../parsed-input.js';
 import { isOfEtcd } from './flags.js';
 import type { Variables } from './shell.js';
 import {

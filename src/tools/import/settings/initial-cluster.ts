@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { type ListedMember, type Reading, readingsOf } from '../reading.js';
+import { inputsOfKind, type ListedMember, type ParsedInput } from '../parsed-input.js';
 import { countBasis, mentionedIn } from '../roster.js';
 import { setupsOf } from './setups.js';
 
@@ -9,8 +9,8 @@ import { setupsOf } from './setups.js';
  * Their ids follow from their addresses, so metrics that only have ids get names. A member that joined later has another id. It is
  * only known from here if no other source lists all members.
  */
-export function initialMembers(readings: readonly Reading[]): readonly ListedMember[] {
-  const listed = setupsOf(readingsOf(readings, 'settings')).flatMap(({ flags }): ListedMember[] => {
+export function initialMembers(parsedInputs: readonly ParsedInput[]): readonly ListedMember[] {
+  const listed = setupsOf(inputsOfKind(parsedInputs, 'settings')).flatMap(({ flags }): ListedMember[] => {
     const { value = '', source = '' } = flags.get('initial-cluster') ?? {};
     const token = flags.get('initial-cluster-token')?.value || 'etcd-cluster';
     const urls = new Map<string, string[]>();
@@ -28,8 +28,8 @@ export function initialMembers(readings: readonly Reading[]): readonly ListedMem
       isLearner: false,
     }));
   });
-  const named = [...readingsOf(readings, 'listed-member'), ...readingsOf(readings, 'member-log')];
-  const known = new Set(readings.flatMap(idsIn).filter((id) => id !== ''));
+  const named = [...inputsOfKind(parsedInputs, 'listed-member'), ...inputsOfKind(parsedInputs, 'member-log')];
+  const known = new Set(parsedInputs.flatMap(idsIn).filter((id) => id !== ''));
   const all = [...new Map(listed.map((member) => [member.name, member])).values()].map((member) => {
     const same = named.find(
       ({ memberId, name, peerUrls }) => memberId && (name === member.name || peerUrls.includes(member.peerUrls[0]!)),
@@ -37,7 +37,7 @@ export function initialMembers(readings: readonly Reading[]): readonly ListedMem
     return { ...member, memberId: same?.memberId ?? member.memberId };
   });
   const found = all.filter(({ memberId }) => known.has(memberId));
-  if (countBasis(readings).basis !== 'assumed') return found;
+  if (countBasis(parsedInputs).basis !== 'assumed') return found;
   // Each id that fits no address is one of the remaining members.
   return [...found, ...all.filter((member) => !found.includes(member)).slice(known.size - found.length)];
 }
@@ -50,7 +50,7 @@ function idOf(peerUrls: readonly string[], token: string): string {
   return hash.slice(0, 16).replace(/^0+/, '');
 }
 
-function idsIn(reading: Reading): readonly string[] {
+function idsIn(reading: ParsedInput): readonly string[] {
   const own = reading.kind === 'member-scrape' ? reading.samples.label('etcd_server_id', 'server_id') : undefined;
   const id = 'memberId' in reading && reading.kind !== 'settings' ? reading.memberId : own;
   return [id ?? '', ...mentionedIn(reading)];

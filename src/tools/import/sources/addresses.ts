@@ -1,6 +1,6 @@
 import { UsageError } from '../../../cli/failure.js';
 import { hiddenAddress } from '../../../words/address.js';
-import type { Reading } from '../reading.js';
+import type { ParsedInput } from '../parsed-input.js';
 import { readText } from './files.js';
 import { Address } from './http.js';
 
@@ -18,7 +18,7 @@ interface Pause {
  *
  * @throws UsageError
  */
-export async function readAddresses(addresses: readonly string[], pause: Pause): Promise<readonly Reading[]> {
+export async function readAddresses(addresses: readonly string[], pause: Pause): Promise<readonly ParsedInput[]> {
   if (addresses.length === 0) return [];
   const urls = addresses.map(scrapeAt);
   const first = await readAll(urls);
@@ -37,18 +37,18 @@ function scrapeAt(text: string): Address {
   return address.path === '/' ? address.at('/metrics') : address;
 }
 
-async function readAll(urls: readonly Address[]): Promise<readonly Reading[]> {
+async function readAll(urls: readonly Address[]): Promise<readonly ParsedInput[]> {
   const all = await Promise.all(
     urls.map(async (url) => {
       const text = await url.fetchText();
       const atSec = Date.now() / 1000;
-      const readings = readText(text, url.host);
-      if (!readings?.some(({ kind }) => kind === 'member-scrape' || kind === 'apiserver-scrape')) {
-        const isPrometheus = readings?.some(({ kind }) => kind === 'recorded-metrics');
+      const parsedInputs = readText(text, url.host);
+      if (!parsedInputs?.some(({ kind }) => kind === 'member-scrape' || kind === 'apiserver-scrape')) {
+        const isPrometheus = parsedInputs?.some(({ kind }) => kind === 'recorded-metrics');
         const hint = isPrometheus ? `for a Prometheus, say --prometheus ${url.origin}` : undefined;
         throw new UsageError(`${url}: is no /metrics endpoint of etcd or of a kube-apiserver`, hint);
       }
-      return readings.map((reading) => ({ ...reading, atSec, endpoint: url.host }) as Reading);
+      return parsedInputs.map((reading) => ({ ...reading, atSec, endpoint: url.host }) as ParsedInput);
     }),
   );
   return all.flat();

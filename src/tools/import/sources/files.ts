@@ -8,7 +8,7 @@ import { FORMATS } from '../formats/index.js';
 import { etcdServersIn, otherOutput } from '../formats/others.js';
 import { needRoom } from '../log/heap.js';
 import { STDIN as STDIN_NAME } from '../members.js';
-import type { Reading } from '../reading.js';
+import type { ParsedInput } from '../parsed-input.js';
 
 /** A text that the user gave, and how to call it. */
 interface SourceText {
@@ -30,13 +30,13 @@ interface SourceText {
 export function readFiles(
   paths: readonly string[],
   skipped: (path: string, found?: string) => void,
-): readonly Reading[] {
+): readonly ParsedInput[] {
   const texts = paths.flatMap((path) => (isFolder(path) ? textsInside(path, skipped) : [textAt(path)]));
   return texts.flatMap(({ source, text, isNamed, savedSec }) => {
-    const readings = readText(text, source);
-    if (readings?.length === 0) return [{ kind: 'unused', source, why: 'nothing in it is about a member' }];
-    if (readings !== undefined) {
-      return readings.map((each) => (each.kind === 'member-scrape' ? { ...each, savedSec } : each));
+    const parsedInputs = readText(text, source);
+    if (parsedInputs?.length === 0) return [{ kind: 'unused', source, why: 'nothing in it is about a member' }];
+    if (parsedInputs !== undefined) {
+      return parsedInputs.map((each) => (each.kind === 'member-scrape' ? { ...each, savedSec } : each));
     }
     if (isNamed && text.trim() === '') throw new UsageError(`${source}: is empty`, 'was it saved completely?');
     if (isNamed) throw unknownFormat(text, source);
@@ -46,13 +46,15 @@ export function readFiles(
 }
 
 /** @returns undefined if the text is of no known format */
-export function readText(given: string, source: string): readonly Reading[] | undefined {
+export function readText(given: string, source: string): readonly ParsedInput[] | undefined {
   const text = withoutLooks(given);
   const topology = etcdServersIn(text, source);
   for (const { longest = Number.POSITIVE_INFINITY, read } of [...FORMATS.slice(0, -1), otherOutput, FORMATS.at(-1)!]) {
-    const readings = text.length > longest ? undefined : read(text, source);
-    if (readings === undefined) continue;
-    return topology.length === 0 ? readings : [...readings.filter(({ kind }) => kind !== 'unused'), ...topology];
+    const parsedInputs = text.length > longest ? undefined : read(text, source);
+    if (parsedInputs === undefined) continue;
+    return topology.length === 0
+      ? parsedInputs
+      : [...parsedInputs.filter(({ kind }) => kind !== 'unused'), ...topology];
   }
   return topology.length === 0 ? undefined : topology;
 }

@@ -2,7 +2,7 @@ import { UsageError } from '../../../cli/failure.js';
 import { groupBy } from '../../../engine/index.js';
 import { hiddenAddress } from '../../../words/address.js';
 import { seriesIn, warningsIn } from '../formats/prometheus-answer.js';
-import type { DiskHistory, Gap, Reading } from '../reading.js';
+import type { DiskHistory, Gap, ParsedInput } from '../parsed-input.js';
 import { instanceOf, type RecordedSeries, recordedIn, stepsIn, withRecordedScrapes } from '../recorded.js';
 import { Address } from './http.js';
 
@@ -33,7 +33,7 @@ const EXAMPLE = 'an example of one: http://10.0.0.9:9090';
  *
  * @throws UsageError if there is no such Prometheus, or it knows no member
  */
-export async function readPrometheus(given: PrometheusQuery): Promise<readonly Reading[]> {
+export async function readPrometheus(given: PrometheusQuery): Promise<readonly ParsedInput[]> {
   const query: Asking = { ...given, warnings: [] };
   const last = await scrapesAt(query, query.endSec);
   if (!last.some(({ kind }) => kind === 'member-scrape')) {
@@ -46,14 +46,14 @@ export async function readPrometheus(given: PrometheusQuery): Promise<readonly R
 }
 
 /** A Prometheus may be younger than the range. */
-async function earliestScrapes(query: Asking): Promise<readonly Reading[]> {
+async function earliestScrapes(query: Asking): Promise<readonly ParsedInput[]> {
   const stepSec = stepOf(query);
   const seen = await range(query, selector(query, '__name__="etcd_server_has_leader"'), stepSec);
   const firstSec = Math.max(...seen.map(({ values }) => values[0]?.[0] ?? 0));
   return firstSec >= query.endSec ? [] : scrapesAt(query, firstSec);
 }
 
-async function scrapesAt(query: Asking, atSec: number): Promise<readonly Reading[]> {
+async function scrapesAt(query: Asking, atSec: number): Promise<readonly ParsedInput[]> {
   const [found, times] = await Promise.all([
     ask(query, 'query', { query: selector(query, NAMES), time: String(atSec) }),
     // When the values were read, which is up to a scrape's interval earlier.

@@ -6,7 +6,7 @@ import { LEFT, SHOWN } from '../../../../src/tools/import/explain/causes/index.j
 import { type Explanation, explain } from '../../../../src/tools/import/explain/explain.js';
 import { explanationText } from '../../../../src/tools/import/explain/text.js';
 import { measuredMembers } from '../../../../src/tools/import/members.js';
-import type { Reading } from '../../../../src/tools/import/reading.js';
+import type { ParsedInput } from '../../../../src/tools/import/parsed-input.js';
 import { readFiles, readText } from '../../../../src/tools/import/sources/files.js';
 import { measured } from '../../../measurements.js';
 import { page } from '../pages.js';
@@ -14,7 +14,7 @@ import { scrapesOf } from '../simulated-scrapes.js';
 
 const named = (explanation: Explanation): string =>
   explanation.kind === 'found' ? explanation.findings[0].name : explanation.kind;
-const causeIn = (readings: readonly Reading[]): string => named(explain(measuredMembers(readings)));
+const causeIn = (parsedInputs: readonly ParsedInput[]): string => named(explain(measuredMembers(parsedInputs)));
 
 /** Not the severities and seeds that ship, and short. */
 const INCIDENTS: readonly (readonly [name: string, settings: Readonly<Record<string, string>>])[] = [

@@ -17,8 +17,8 @@ const caseText = (name: string): string => readFileSync(new URL(`cases/${name}`,
 const STATUS = caseText('both-alarms.txt').replace(/"errors":\[.*?\]/g, '"errors":[]');
 
 function answer(files: Readonly<Record<string, string>>): string {
-  const readings = Object.entries(files).flatMap(([source, text]) => readText(text, source)!);
-  return findingsText(findingsIn(readings, { betweenSec: 60 })).replace(/\s+/g, ' ');
+  const parsedInputs = Object.entries(files).flatMap(([source, text]) => readText(text, source)!);
+  return findingsText(findingsIn(parsedInputs, { betweenSec: 60 })).replace(/\s+/g, ' ');
 }
 
 function withNth(text: string, pattern: RegExp, nth: number, change: (value: string) => unknown): string {

@@ -6,8 +6,8 @@ import { type PageOptions, page } from '../pages.js';
 
 /** The streams that `import` finds in pages, by name. */
 function streamsIn(...pages: readonly string[]) {
-  const readings = pages.flatMap((text, i) => readText(`${text}\n`, `m${i + 1}.txt`)!);
-  return parse(importCluster(readings).text).workload.streams;
+  const parsedInputs = pages.flatMap((text, i) => readText(`${text}\n`, `m${i + 1}.txt`)!);
+  return parse(importCluster(parsedInputs).text).workload.streams;
 }
 
 /** An hour of a member. */
@@ -61,11 +61,11 @@ it('the database has the pods of the original, even if hardly anybody asks for t
 });
 
 it('warns if pages of apiservers are missing', () => {
-  const readings = [
+  const parsedInputs = [
     ...readText(hour({ puts: 72_000 }), 'm1')!,
     ...readText([calls('{operation="get",type="pods"}'), ...AN_HOUR, ''].join('\n'), 'api')!,
   ];
-  expect(importCluster(readings).warnings).toEqual([expect.stringMatching(/get 20\/s requests.* send 1\/s/)]);
+  expect(importCluster(parsedInputs).warnings).toEqual([expect.stringMatching(/get 20\/s requests.* send 1\/s/)]);
 });
 
 describe('requests of apiservers', () => {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { type ProbedTrips, probedRoundTrips } from '../../../../src/tools/import/facts/round-trips.js';
 import { measuredMembers } from '../../../../src/tools/import/members.js';
-import type { Reading } from '../../../../src/tools/import/reading.js';
+import type { ParsedInput } from '../../../../src/tools/import/parsed-input.js';
 import { readFiles, readText } from '../../../../src/tools/import/sources/files.js';
 import { measured } from '../../../measurements.js';
 import { idOf, type PageOptions, page } from '../pages.js';
@@ -94,11 +94,11 @@ describe('real members with an RTT of 60 ms', () => {
   it.each(['plain', 'tls'])('%s', (kind) => {
     const folder = measured('tls');
     const pages = readdirSync(folder).filter((name) => name.startsWith(`${kind}-member`));
-    const readings: readonly Reading[] = readFiles(
+    const parsedInputs: readonly ParsedInput[] = readFiles(
       pages.map((name) => join(folder, name)),
       () => {},
     );
-    const { us, connections } = probedRoundTrips(measuredMembers(readings));
+    const { us, connections } = probedRoundTrips(measuredMembers(parsedInputs));
     expect(connections.tls).toBe(kind === 'tls' ? '1.3' : 'off');
     expect(us.size).toBe(6);
     for (const trip of us.values()) expect(trip / 1000).toSatisfy((ms: number) => ms > 57 && ms < 69);

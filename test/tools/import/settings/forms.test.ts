@@ -4,11 +4,11 @@ import { readText } from '../../../../src/tools/import/sources/files.js';
 
 /** What a scenario gets from a text, as `raft` of the cluster. */
 function raftIn(...texts: readonly (string | readonly [source: string, text: string])[]) {
-  const readings = texts.flatMap((each, i) => {
+  const parsedInputs = texts.flatMap((each, i) => {
     const [source, text] = typeof each === 'string' ? [`source-${i}`, each] : each;
     return readText(text, source) ?? [];
   });
-  const { raft } = flagsOf([], readings);
+  const { raft } = flagsOf([], parsedInputs);
   return Object.fromEntries(
     Object.entries(raft).map(([flag, { value, basis }]) => [flag, basis === 'assumed' ? `${value}?` : value]),
   );

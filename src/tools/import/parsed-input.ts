@@ -230,7 +230,7 @@ export interface Told {
 }
 
 /** One thing that a source says. */
-export type Reading =
+export type ParsedInput =
   | MemberScrape
   | ApiserverScrape
   | RecordedMetrics
@@ -250,9 +250,9 @@ export type Reading =
   | DiskTest;
 
 /** All readings of one kind. */
-export function readingsOf<Kind extends Reading['kind']>(
-  readings: readonly Reading[],
+export function inputsOfKind<Kind extends ParsedInput['kind']>(
+  parsedInputs: readonly ParsedInput[],
   kind: Kind,
-): readonly Extract<Reading, { kind: Kind }>[] {
-  return readings.filter((each): each is Extract<Reading, { kind: Kind }> => each.kind === kind);
+): readonly Extract<ParsedInput, { kind: Kind }>[] {
+  return parsedInputs.filter((each): each is Extract<ParsedInput, { kind: Kind }> => each.kind === kind);
 }
