@@ -1,5 +1,5 @@
-import type { Article } from '../explain/report/article.js';
 import type { ReportOfCommand } from '../explain/report/document.js';
+import type { ReportSection } from '../explain/report/section.js';
 import { toJson } from '../report/json.js';
 import { significant } from '../report/numbers.js';
 import { componentsOf, type Downtime, downtimeOf, type FailureRate } from '../run/drills/downtime.js';
@@ -90,7 +90,7 @@ export function withDowntime(
     ({ kind, perYear, repairSec }) => `each ${kind} fails ${perYear} times per year, for ${spanText(repairSec)}`,
   );
   const totals = all.map(({ name, total }) => `${text(total)} min${all.length > 1 ? ` with ${name}` : ''}`);
-  const article: Article = {
+  const section: ReportSection = {
     question: ['How many minutes per year are there no writes?'],
     answer: `Time without writes per year: ${listed(totals)}.`,
     reason: `With your rates: ${given.join('; ')}.`,
@@ -107,9 +107,9 @@ export function withDowntime(
     },
     notes: ['Assumed: failures are independent. Requests that fail while others succeed do not count.'],
   };
-  if (format !== 'table') printStderr(`${article.answer} ${article.reason}`);
+  if (format !== 'table') printStderr(`${section.answer} ${section.reason}`);
   return {
-    report: { ...report, articles: [article, ...report.articles] },
+    report: { ...report, sections: [section, ...report.sections] },
     files: { 'downtime.json': toJson({ rates, minutesPerYear: all }) },
   };
 }

@@ -50,14 +50,14 @@ export class ReportFile {
     return file;
   }
 
-  async write({ content, articles, title, files = {}, plugIns = [], missing = [] }: ReportOfCommand): Promise<void> {
+  async write({ content, sections, title, files = {}, plugIns = [], missing = [] }: ReportOfCommand): Promise<void> {
     const { reportDocument } = await import('../explain/report/document.js');
     const { scenarios, runs, isOneRun = false } = content;
     const canRun = missing.length === 0;
     const note = `These runs need ${missing.join(', ')}, which cannot be embedded in a report. The command line can repeat them.`;
     const text = reportDocument(await builtPage(), {
       title,
-      articles: canRun ? articles : articles.map((each) => ({ ...each, notes: [note, ...each.notes] })),
+      sections: canRun ? sections : sections.map((each) => ({ ...each, notes: [note, ...each.notes] })),
       content: {
         version: build(),
         scenarios,

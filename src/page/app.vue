@@ -11,8 +11,8 @@ import PieceView from './piece/piece-view.vue';
 import PlaygroundView from './playground-view.vue';
 import PuzzleView from './puzzles/puzzle-view.vue';
 import { content } from './report/content.js';
-import { showsArticle, startReport } from './report/opened.js';
-import ReportArticle from './report/report-article.vue';
+import { showsReport, startReport } from './report/opened.js';
+import ReportSections from './report/report-sections.vue';
 import { session } from './session.js';
 import { restoreSaved } from './share/save.js';
 import SharePanel from './share/share-panel.vue';
@@ -26,7 +26,7 @@ else {
 }
 
 const isReady = computed(() => {
-  if (showsArticle.value) return !content?.isOneRun;
+  if (showsReport.value) return !content?.isOneRun;
   // A piece sets the mark itself.
   if (place.value.kind === 'piece') return false;
   const needsRun = isPlayground(place.value) || place.value.kind === 'lesson' || place.value.kind === 'puzzle';
@@ -42,7 +42,7 @@ const isReady = computed(() => {
   <!-- Tests and reports wait for this mark: there is something to see. -->
   <main :data-ready="isReady ? '' : undefined">
     <StoryView v-if="showsStory" />
-    <ReportArticle v-else-if="showsArticle" />
+    <ReportSections v-else-if="showsReport" />
     <PlaygroundView v-else-if="isPlayground(place)" />
     <PieceView v-else-if="place.kind === 'piece'" :address="place.address" />
     <AccuracyView v-else-if="place.kind === 'accuracy'" />

@@ -132,11 +132,11 @@ function faultsIn(name: string, text: string): readonly string[] {
 function faultsInReport(html: string): readonly string[] {
   const content = html.lastIndexOf(`<script type="application/json" id="${CONTENT_ID}">`);
   const data = html.slice(html.indexOf('>', content) + 1, html.indexOf('</script>', content));
-  const article = html.slice(html.lastIndexOf('<article id=', content), content);
-  expect(article).toContain('class="answer"');
+  const section = html.slice(html.lastIndexOf('<article id=', content), content);
+  expect(section).toContain('class="answer"');
   return [
     ...faultsIn('report title', /<title>(.*?)<\/title>/.exec(html)![1]!),
-    ...faultsIn('report', article),
+    ...faultsIn('report', section),
     ...faultsIn('report.json', data.replace(/"packed":"[^"]*"/g, '')),
   ];
 }

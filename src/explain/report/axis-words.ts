@@ -9,7 +9,7 @@ import { capital, eitherOf, listed } from '../../words/list.js';
 import { countWord } from '../../words/number.js';
 import { numberText } from '../sentence/number-control.js';
 import { type Sentence, sentenceOf } from '../sentence/sentence.js';
-import type { QuestionPart } from './article.js';
+import type { QuestionPart } from './section.js';
 
 /** A scenario whose settings have several values each. */
 export interface VariedScenario {

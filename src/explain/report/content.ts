@@ -8,7 +8,7 @@ import type { EmbeddedPlugIn } from '../plug-in-module.js';
 /** The element that holds the content of a report, as JSON. */
 export const CONTENT_ID = 'etcdsim-report';
 /** The element that holds the part that reads without scripts. */
-export const ARTICLE_ID = 'report';
+export const REPORT_ID = 'report';
 
 /** What a report contains besides the page: everything needed to reproduce its runs. */
 export interface ReportContent {

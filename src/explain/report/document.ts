@@ -1,12 +1,12 @@
 import { escapeXml } from '../../report/figure-frame.js';
-import { type Article, articlesHtml } from './article.js';
 import { CONTENT_ID, type ReportContent } from './content.js';
+import { type ReportSection, sectionsHtml } from './section.js';
 
 export interface Report {
   /** The title of the window. */
   readonly title: string;
   /** One below the other. */
-  readonly articles: readonly Article[];
+  readonly sections: readonly ReportSection[];
   readonly content: ReportContent;
 }
 
@@ -22,12 +22,12 @@ export interface ReportOfCommand extends Omit<Report, 'content'> {
 const APP = '<div id="app"></div>';
 
 /** Puts a report into the page. @param page the built page */
-export function reportDocument(page: string, { title, articles, content }: Report): string {
+export function reportDocument(page: string, { title, sections, content }: Report): string {
   const [beforeTitle, afterTitle] = cutAt(page, '<title>etcdsim</title>', page.indexOf('<title>'));
   const [before, after] = cutAt(afterTitle, APP, afterTitle.lastIndexOf(APP));
   return [
     `${beforeTitle}<title>${escapeXml(title)}</title>${before}`,
-    articlesHtml(articles, content),
+    sectionsHtml(sections, content),
     `<script type="application/json" id="${CONTENT_ID}">${scriptJson(content)}</script>`,
     `${APP}${after}`,
   ].join('\n');

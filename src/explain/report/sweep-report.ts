@@ -9,7 +9,6 @@ import { errorForAll, withError } from '../../run/sweep/many-comparisons.js';
 import { pairedDifferences } from '../../run/sweep/paired-differences.js';
 import { capital, listed, sentences } from '../../words/list.js';
 import { readableUnit } from '../../words/number.js';
-import type { Article } from './article.js';
 import { assertedMetric, assertionAnswer } from './assertion-answer.js';
 import {
   DISTANCE,
@@ -50,6 +49,7 @@ import { gridFigure } from './grid-figure.js';
 import { metricPhrase, metricWords, yardstickOf } from './metric-words.js';
 import { RunList } from './run-list.js';
 import { numberOf } from './scatter.js';
+import type { ReportSection } from './section.js';
 
 export interface SweptScenario
   extends VariedScenario,
@@ -72,8 +72,8 @@ export interface SweptScenario
 /** Each sweep as a question, its answer, a figure and a table whose values open as runs. */
 export function sweepReport(...sweeps: readonly SweptScenario[]): ReportOfCommand {
   const content = new RunList();
-  const articles = sweeps.map((swept) => sweepArticle(swept, content));
-  return { title: `${sweeps[0]!.name}: ${articles[0]!.answer}`, articles, content };
+  const sections = sweeps.map((swept) => sweepSection(swept, content));
+  return { title: `${sweeps[0]!.name}: ${sections[0]!.answer}`, sections, content };
 }
 
 /** The answer alone, for a terminal. */
@@ -97,7 +97,7 @@ function bracketed(unit: string): string {
 }
 
 interface Study {
-  readonly question: Article['question'];
+  readonly question: ReportSection['question'];
   readonly focus: Focus;
   readonly grid: Grid;
 }
@@ -144,7 +144,7 @@ function inReadableUnit(cells: readonly CellResult[], metric: string): readonly 
   });
 }
 
-function sweepArticle(swept: SweptScenario, runs: RunList): Article {
+function sweepSection(swept: SweptScenario, runs: RunList): ReportSection {
   const { question, grid, focus } = studyOf(swept);
   const { cells, source } = swept;
   const figure = sweepFigure(swept);

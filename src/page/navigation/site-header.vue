@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue';
 import { content } from '../report/content.js';
-import { openedCounterexample, showsArticle } from '../report/opened.js';
+import { openedCounterexample, showsReport } from '../report/opened.js';
 import StoryEntry from '../story/story-entry.vue';
 import { panel, togglePanel } from './panel.js';
 import { isPlayground, lastPlayground, place } from './place.js';
@@ -23,7 +23,7 @@ const pages = computed(() => [
       </a>
       <StoryEntry />
     </nav>
-    <div v-if="isPlayground(place) && !showsArticle && !openedCounterexample" class="panels">
+    <div v-if="isPlayground(place) && !showsReport && !openedCounterexample" class="panels">
       <button type="button" :aria-expanded="panel === 'sweep'" @click="togglePanel('sweep')">Sweep</button>
       <button type="button" :aria-expanded="panel === 'yaml'" @click="togglePanel('yaml')">YAML</button>
       <button type="button" :aria-expanded="panel === 'share'" @click="togglePanel('share')">Share</button>

@@ -10,7 +10,7 @@ import { content } from './content.js';
 const opened = ref<number>();
 
 /** Whether the report's own text is shown, and not one of its runs. */
-export const showsArticle = computed(() => content !== undefined && opened.value === undefined);
+export const showsReport = computed(() => content !== undefined && opened.value === undefined);
 
 /** The counterexample that is open; undefined for the run of a scenario. */
 export const openedCounterexample = computed(() => {

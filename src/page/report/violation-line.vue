@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed, watch } from 'vue';
-import { violationArticle } from '../../explain/report/violation-article.js';
+import { violationSection } from '../../explain/report/violation-section.js';
 import { stepTexts } from '../../explain/words/step-text.js';
 import type { Counterexample } from '../../run/schedules/counterexample.js';
 import { player } from '../player.js';
@@ -8,7 +8,7 @@ import { session } from '../session.js';
 
 const { counterexample } = defineProps<{ counterexample: Counterexample }>();
 const steps = computed(() => stepTexts(counterexample.schedule));
-const article = computed(() => violationArticle(counterexample));
+const section = computed(() => violationSection(counterexample));
 
 function seekViolation(): void {
   player.seek(counterexample.violation.atUs);
@@ -18,9 +18,9 @@ watch(session.run, seekViolation, { immediate: true, flush: 'post' });
 
 <template>
   <section class="violation">
-    <h1>{{ article.question.join('') }}</h1>
+    <h1>{{ section.question.join('') }}</h1>
     <p class="answer">
-      <strong>{{ article.answer }}</strong> <span>{{ article.reason }}</span>
+      <strong>{{ section.answer }}</strong> <span>{{ section.reason }}</span>
     </p>
     <button class="plain" type="button" @click="seekViolation">Show the violation</button>
     <details>

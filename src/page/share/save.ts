@@ -1,7 +1,7 @@
 import { watch } from 'vue';
-import { ARTICLE_ID, CONTENT_ID, type ReportContent } from '../../explain/report/content.js';
+import { CONTENT_ID, REPORT_ID, type ReportContent } from '../../explain/report/content.js';
 import { reportDocument } from '../../explain/report/document.js';
-import { runArticle } from '../../explain/report/run-article.js';
+import { runSection } from '../../explain/report/run-section.js';
 import { player } from '../player.js';
 import { content } from '../report/content.js';
 import { type PlayedRun, session } from '../session.js';
@@ -48,7 +48,7 @@ export function saveReport(run: PlayedRun): void {
   const html = reportDocument(emptyPage(), {
     title,
     // The article is seen before the page has started, which would give an exercise away.
-    articles: shared?.hidesAnswer ? [] : [runArticle(run, headlineOf(run, plainVerdict.value!))],
+    sections: shared?.hidesAnswer ? [] : [runSection(run, headlineOf(run, plainVerdict.value!))],
     content: own,
   });
   saveFile(`${fileNameOf(run.settings.name)}.html`, html, 'text/html');
@@ -73,7 +73,7 @@ function emptyPage(): string {
   app.id = 'app';
   page.querySelector('#app')!.replaceWith(app);
   // A report that is saved again contains only the newest run.
-  for (const id of [CONTENT_ID, ARTICLE_ID]) page.querySelector(`#${id}`)?.remove();
+  for (const id of [CONTENT_ID, REPORT_ID]) page.querySelector(`#${id}`)?.remove();
   page.querySelector('title')!.textContent = 'etcdsim';
   return `<!doctype html>\n${page.outerHTML}`;
 }

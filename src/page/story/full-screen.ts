@@ -1,14 +1,14 @@
 import { computed, ref, watch } from 'vue';
 import { asksForStory, hashOf, isPlayground, type Place, place, storyHashOf } from '../navigation/place.js';
 import { content } from '../report/content.js';
-import { showsArticle } from '../report/opened.js';
+import { showsReport } from '../report/opened.js';
 
 /** A report has addresses of its own, so a story of one of its runs has none. */
 const isToldInReport = ref(false);
 
 /** Runs and lessons can be shown as stories. */
 export const canBeStory = computed((): boolean =>
-  content === undefined ? isPlayground(place.value) || place.value.kind === 'lesson' : !showsArticle.value,
+  content === undefined ? isPlayground(place.value) || place.value.kind === 'lesson' : !showsReport.value,
 );
 
 /** Whether a story fills the window. */

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue';
-import { violationArticle } from '../../explain/report/violation-article.js';
+import { violationSection } from '../../explain/report/violation-section.js';
 import { headingForUs, playTo } from '../player.js';
 import { openedCounterexample } from '../report/opened.js';
 import { session } from '../session.js';
@@ -17,7 +17,7 @@ const ending = computed(() => {
   const found = openedCounterexample.value;
   if (found === undefined) return presentVerdict.value!;
   // The first sentence of a violation is the one for everybody.
-  const { answer = '', reason = '' } = violationArticle(found);
+  const { answer = '', reason = '' } = violationSection(found);
   return { answer, reason: reason.split(/(?<=\.) /)[0] };
 });
 const slides = computed(() =>

@@ -1,7 +1,7 @@
 import { countText } from '../../words/number.js';
 import type { AdviceObserver } from './advise.js';
 import { isHealthy } from './diagnose.js';
-import { fixText, runsText, symptomsText } from './health-article.js';
+import { fixText, runsText, symptomsText } from './health-section.js';
 import { shortName, valueText } from './report.js';
 
 /** One line for each step of `advise`. None of them recommends anything, since a later step may still rule a change out. */

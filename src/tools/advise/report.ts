@@ -1,9 +1,9 @@
 import { stringify } from 'yaml';
 import { groupBy } from '../../engine/index.js';
-import type { Article, ArticleRow } from '../../explain/report/article.js';
 import { rangeText } from '../../explain/report/difference-answer.js';
 import type { ReportOfCommand } from '../../explain/report/document.js';
 import { RunList } from '../../explain/report/run-list.js';
+import type { ReportSection, SectionRow } from '../../explain/report/section.js';
 import { significant } from '../../report/numbers.js';
 import type { Document } from '../../scenario/change.js';
 import { capital, eitherOf, listed, sentences } from '../../words/list.js';
@@ -11,9 +11,9 @@ import { countText } from '../../words/number.js';
 import type { Advice, Change } from './advice.js';
 import { advisedDocument, fixedDocument } from './advise.js';
 import { otherSize } from './choose-placement.js';
-import { healthArticle } from './health-article.js';
-import { fixRolloutArticle, rolloutArticle } from './rollout-article.js';
-import { frequency, stallsArticle, timeoutsArticle, timeoutsText, withLeaderCrash } from './timeouts-articles.js';
+import { healthSection } from './health-section.js';
+import { fixRolloutSection, rolloutSection } from './rollout-section.js';
+import { frequency, stallsSection, timeoutsSection, timeoutsText, withLeaderCrash } from './timeouts-sections.js';
 import type { Checked } from './variant.js';
 
 /**
@@ -29,18 +29,18 @@ export function adviceReport(advice: Advice, given: Checked): ReportOfCommand {
   const isWell = health.status === 'healthy';
   const tried = [...besidesFix(advice), ...tradeOffs, ...rejected];
   const [first, ...others] = [
-    ...(isWell ? [] : [healthArticle(advice, given.document, open)]),
-    ...(isWell || tried.length > 0 || size !== undefined ? [changesArticle(advice, today, open)] : []),
-    ...fixRolloutArticle(advice, given.scenario),
+    ...(isWell ? [] : [healthSection(advice, given.document, open)]),
+    ...(isWell || tried.length > 0 || size !== undefined ? [changesSection(advice, today, open)] : []),
+    ...fixRolloutSection(advice, given.scenario),
     ...tried.flatMap((change) => [
-      ...stallsArticle(change, advice),
-      ...rolloutArticle(change, { scenario: given.scenario, isTradeOff: tradeOffs.includes(change) }),
+      ...stallsSection(change, advice),
+      ...rolloutSection(change, { scenario: given.scenario, isTradeOff: tradeOffs.includes(change) }),
     ]),
-    ...(advice.timeouts.length < 2 ? [] : [timeoutsArticle(advice, today.document, open)]),
+    ...(advice.timeouts.length < 2 ? [] : [timeoutsSection(advice, today.document, open)]),
   ];
   const warnings = [...advice.warnings, ...slowLeaderWarning(advice)].map((warning) => `Warning: ${warning}`);
-  const articles = [warnings.length === 0 ? first! : { ...first!, cause: sentences(...warnings) }, ...others];
-  return { title: `${advice.scenario}: ${first!.answer}`, articles, content };
+  const sections = [warnings.length === 0 ? first! : { ...first!, cause: sentences(...warnings) }, ...others];
+  return { title: `${advice.scenario}: ${first!.answer}`, sections, content };
 }
 
 /** The changes that are not part of a fix. */
@@ -48,7 +48,7 @@ function besidesFix({ changes }: Advice): readonly Change[] {
   return changes.filter(({ measure }) => measure !== 'leaderless');
 }
 
-function changesArticle(advice: Advice, today: Checked, open: (document: Document) => number): Article {
+function changesSection(advice: Advice, today: Checked, open: (document: Document) => number): ReportSection {
   const { scenario, health, tradeOffs, rejected, size, runs } = advice;
   const changes = besidesFix(advice);
   const isWell = health.status === 'healthy';
@@ -57,7 +57,7 @@ function changesArticle(advice: Advice, today: Checked, open: (document: Documen
     if (change.kind === 'members') return otherSize(today)[0]![1];
     return advisedDocument(today.document, [...triedWith(change, changes), change]);
   };
-  const row = (change: Change, verdict: string): ArticleRow => ({
+  const row = (change: Change, verdict: string): SectionRow => ({
     cells: [
       { text: shortName(change), run: open(documentOf(change)) },
       { text: change.measure === 'latency' ? 'mean latency' : 'no leader', look: 'text' },

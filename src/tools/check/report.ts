@@ -1,6 +1,6 @@
 import type { ReportOfCommand } from '../../explain/report/document.js';
 import { RunList } from '../../explain/report/run-list.js';
-import { violationArticle } from '../../explain/report/violation-article.js';
+import { violationSection } from '../../explain/report/violation-section.js';
 import { capital } from '../../words/list.js';
 import { coverageTable, type Pass, searchedText } from './check-text.js';
 import type { Counterexample } from './index.js';
@@ -9,10 +9,10 @@ import type { Counterexample } from './index.js';
 export function violationReport(counterexample: Counterexample): ReportOfCommand {
   const { scenarios, runs } = new RunList();
   runs.push({ counterexample });
-  const article = violationArticle(counterexample);
+  const section = violationSection(counterexample);
   return {
-    title: article.answer,
-    articles: [article],
+    title: section.answer,
+    sections: [section],
     content: { scenarios, runs, isOneRun: true },
     missing: counterexample.plugIns ?? [],
   };
@@ -25,7 +25,7 @@ export function noViolationReport({ explored, properties, notes }: Pass, subject
   const { head, rows } = coverageTable(explored);
   return {
     title: answer,
-    articles: [
+    sections: [
       {
         question: [`Random schedules of requests and faults looked for a bug in ${subject}.`],
         answer,
@@ -58,7 +58,7 @@ export function mutantReport(
   }));
   return {
     title: answer,
-    articles: [
+    sections: [
       {
         question: ['Known bugs of Raft and etcd were injected one at a time. Does a check find them?'],
         answer,

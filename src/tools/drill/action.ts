@@ -10,15 +10,15 @@ import { Destination } from '../../cli/results.js';
 import { loadScenario, readScenario, taskOf } from '../../cli/scenario-file.js';
 import { interruption, type Session } from '../../cli/session.js';
 import { withStudy } from '../../cli/study.js';
-import { articlesText } from '../../explain/report/article-text.js';
+import { sectionsText } from '../../explain/report/section-text.js';
 import { figureSvg, paperSvg } from '../../report/figure.js';
 import { toJson } from '../../report/json.js';
 import { colors } from '../../report/table.js';
 import { drilled, drills, drillsNamed } from '../../run/drills/index.js';
 import { firstReplications } from '../../run/study/study.js';
-import { drillReport } from './article.js';
 import type { drillCommand } from './command.js';
 import { drillFigure, drillPaperFigure } from './figures.js';
+import { drillReport } from './report.js';
 import { drillCsv, summaryOf } from './summary.js';
 
 export default async function drill(
@@ -49,11 +49,11 @@ export default async function drill(
   await destination.deliver({
     files: () => ({
       ...files,
-      'drill.txt': articlesText(report.articles, colors(false)),
+      'drill.txt': sectionsText(report.sections, colors(false)),
       'drill.csv': drillCsv(rows),
       'drill.json': toJson(rows),
       ...(rows.length > 0 && {
-        'drill.svg': figureSvg(drillFigure(output, own.articles[0]!.answer)),
+        'drill.svg': figureSvg(drillFigure(output, own.sections[0]!.answer)),
         'paper.svg': paperSvg(drillPaperFigure(rows)),
       }),
       'manifest.json': manifestJson('drill', {
@@ -67,7 +67,7 @@ export default async function drill(
     report: async () => withAssertions({ ...report, ...(await filesFor(source, valid)) }, outcomes),
     data: rows,
     csv: () => drillCsv(rows),
-    text: (color) => articlesText(report.articles, color),
+    text: (color) => sectionsText(report.sections, color),
   });
   await conclude(session, outcomes, options);
 }

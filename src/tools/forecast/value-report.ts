@@ -1,6 +1,6 @@
-import type { ArticleCell } from '../../explain/report/article.js';
 import type { ReportOfCommand } from '../../explain/report/document.js';
 import { RunList } from '../../explain/report/run-list.js';
+import type { SectionCell } from '../../explain/report/section.js';
 import type { Setting } from '../../scenario/index.js';
 import type { Cell, ValueOutcome } from './value.js';
 import { isForecaster, lengthFigure, type ValueReport } from './value-text.js';
@@ -35,7 +35,7 @@ export function valueReport(value: ValueReport, { text, set }: Swept): ReportOfC
   const figure = lengthFigure(value);
   return {
     title: `Does it pay to forecast the leader's status? ${answer}`,
-    articles: [
+    sections: [
       {
         question: ["Does it pay to forecast faults, and to move etcd's leadership away from them?"],
         answer,
@@ -58,7 +58,7 @@ export function valueReport(value: ValueReport, { text, set }: Swept): ReportOfC
     return harms === 0 ? which : `${which} It ${cost}.`;
   }
 
-  function verdicts({ outcomes }: Cell): ArticleCell[] {
+  function verdicts({ outcomes }: Cell): SectionCell[] {
     return policies.map((policy) => {
       const found = outcomes.find((each) => each.policy === policy);
       const [row] = found?.rows.values() ?? [];

@@ -10,7 +10,7 @@ import { colors } from '../../report/table.js';
 import { shellWord } from '../../words/shell.js';
 import { importOnBusyCores } from './busy-cores.js';
 import type { importCommand } from './command.js';
-import { findingsArticles, findingsText } from './explain/presentation.js';
+import { findingsSections, findingsText } from './explain/presentation.js';
 import { type Findings, findingsIn, type ImportedCluster, importCluster } from './imported.js';
 import { asName } from './members.js';
 import type { ParsedInput } from './parsed-input.js';
@@ -48,7 +48,7 @@ export default async function importSources(
   const writeReport = (findings: Findings) =>
     report?.write({
       title: 'etcd: diagnosis',
-      articles: findingsArticles(findings),
+      sections: findingsSections(findings),
       content: { scenarios: [], runs: [] },
     });
   const parsedInputs = await readAll(session, sources, options);

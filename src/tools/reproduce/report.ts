@@ -1,6 +1,6 @@
-import type { ArticleRow } from '../../explain/report/article.js';
 import type { ReportOfCommand } from '../../explain/report/document.js';
 import { RunList } from '../../explain/report/run-list.js';
+import type { SectionRow } from '../../explain/report/section.js';
 import { type SweptScenario, sweepReport } from '../../explain/report/sweep-report.js';
 import {
   agreementByRole,
@@ -27,7 +27,7 @@ export function reproduceReport(results: readonly SuiteOutcome[]): ReportOfComma
   const figure = ran.length === 1 ? ran[0]!.figures[0]?.figure : undefined;
   return {
     title: `How accurate? ${answer}`,
-    articles: [
+    sections: [
       {
         question: ['How close does the simulator come to what was measured on ', { setting: 'real clusters' }, '?'],
         answer,
@@ -49,9 +49,9 @@ export function reproduceReport(results: readonly SuiteOutcome[]): ReportOfComma
 /** One article per suite. Those on start-up times lead with the time that pick leader saves. */
 function questionsReport(results: readonly SuiteOutcome[]): ReportOfCommand {
   const tables = results.map(({ startUp, rows }) => startUp && startUpTable(startUp, rows));
-  const { content, articles: plain } = sweepReport(...results.map(({ swept }, i) => withStartUp(swept!, tables[i])));
-  const articles = plain.map((article, i) => ({ ...article, ...(tables[i] && startUpAnswer(tables[i])) }));
-  return { title: `${results[0]!.swept!.name}: ${articles[0]!.answer}`, articles, content };
+  const { content, sections: plain } = sweepReport(...results.map(({ swept }, i) => withStartUp(swept!, tables[i])));
+  const sections = plain.map((section, i) => ({ ...section, ...(tables[i] && startUpAnswer(tables[i])) }));
+  return { title: `${results[0]!.swept!.name}: ${sections[0]!.answer}`, sections, content };
 }
 
 function withStartUp(swept: SweptScenario, table: StartUpTable | undefined): SweptScenario {
@@ -64,7 +64,7 @@ function withStartUp(swept: SweptScenario, table: StartUpTable | undefined): Swe
   };
 }
 
-function rowOf({ suite, scenarios, runs }: SuiteOutcome, row: ReproduceRow, i: number, list: RunList): ArticleRow {
+function rowOf({ suite, scenarios, runs }: SuiteOutcome, row: ReproduceRow, i: number, list: RunList): SectionRow {
   const { unit, measured, simulated, role, tolerance, status } = row;
   const text = (value: number): string => valueText(value, unit);
   const run = runs[i];

@@ -1,6 +1,6 @@
 import { packForReport } from '../../explain/recording/packed.js';
 import { Recorder } from '../../explain/recording/recorder.js';
-import { runArticle } from '../../explain/report/run-article.js';
+import { runSection } from '../../explain/report/run-section.js';
 import { verdictOf } from '../../explain/verdict/verdict.js';
 import type { Observations } from '../../model/observations.js';
 import type { RunOutput } from '../../run/run.js';
@@ -20,10 +20,10 @@ export function startRecording(settings: ResolvedScenario, observations: Observa
     async finish(output: RunOutput): Promise<ReportedAnswer> {
       const tookMs = Date.now() - startedMs;
       const run = { settings, result: output.result, summary: output.summary!, recording: recorder.finish(output) };
-      const article = runArticle(run, verdictOf(run));
-      if (tookMs < LONG_MS) return { article, recorded: undefined };
+      const section = runSection(run, verdictOf(run));
+      if (tookMs < LONG_MS) return { section, recorded: undefined };
       const packed = await packForReport(run.recording);
-      return { article, recorded: { summary: run.summary, events: output.events, tookMs, packed } };
+      return { section, recorded: { summary: run.summary, events: output.events, tookMs, packed } };
     },
   };
 }

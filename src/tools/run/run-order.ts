@@ -1,5 +1,5 @@
-import type { Article } from '../../explain/report/article.js';
 import type { RecordedRun } from '../../explain/report/content.js';
+import type { ReportSection } from '../../explain/report/section.js';
 import type { RequestRecord } from '../../report/request-table.js';
 import type { RunFigureSpec } from '../../report/run-figure.js';
 import type { ScrapedMetrics, SimulationTask } from '../../run/index.js';
@@ -31,7 +31,7 @@ export interface RunAnswer {
 
 /** What a report needs of the run. */
 export interface ReportedAnswer {
-  readonly article: Article;
+  readonly section: ReportSection;
   /** Undefined for a short run, which the page repeats at once. */
   readonly recorded: Omit<RecordedRun, 'result'> | undefined;
 }

@@ -1,6 +1,6 @@
-import type { Article } from '../../explain/report/article.js';
 import type { ReportOfCommand } from '../../explain/report/document.js';
 import { RunList } from '../../explain/report/run-list.js';
+import type { ReportSection } from '../../explain/report/section.js';
 import type { BarFigureSpec, FigureSeries, FigureSpec } from '../../run/result.js';
 import { rangeOf } from '../../run/verify/agreement.js';
 import { type Moment, momentsOf } from '../../run/verify/observed.js';
@@ -35,7 +35,7 @@ export function verifyReport(plan: Feasible, comparison: Comparison, stepUs: num
     series: seriesOf(comparison, stepUs, of),
   });
   const perSec = (count: number): number => (count * 1e6) / stepUs;
-  const summary: Article = {
+  const summary: ReportSection = {
     question: ['Does real etcd behave as ', { setting: name }, ' is simulated?'],
     answer: sentences(plan.warning ?? '', answer),
     reason,
@@ -55,7 +55,7 @@ export function verifyReport(plan: Feasible, comparison: Comparison, stepUs: num
     },
     notes: [...plan.notes, ...remarksOf(comparison)],
   };
-  const timelines: Article = {
+  const timelines: ReportSection = {
     question: ['What happened when?'],
     answer: '',
     reason: 'The first trial that counts, and the first simulated run.',
@@ -65,7 +65,7 @@ export function verifyReport(plan: Feasible, comparison: Comparison, stepUs: num
     table: eventTable(comparison),
     notes: [],
   };
-  return { title: `${name}: ${answer}`, articles: [summary, timelines], content };
+  return { title: `${name}: ${answer}`, sections: [summary, timelines], content };
 }
 
 function seriesOf(
@@ -107,7 +107,7 @@ function stepsFigure({ rows }: Comparison): BarFigureSpec {
   };
 }
 
-function eventTable({ counted, simulated }: Comparison): Article['table'] {
+function eventTable({ counted, simulated }: Comparison): ReportSection['table'] {
   const events = [
     ...counted[0]!.trial.timeline.map(({ timeMs, text }) => ({ timeMs, texts: [text, ''] })),
     ...simulated[0]!.timeline.map(({ timeMs, text }) => ({ timeMs, texts: ['', text] })),

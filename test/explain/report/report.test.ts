@@ -9,11 +9,11 @@ import { emptyFolder, invoke } from '../../cli/invoke.js';
 const SMALL = ['--set', 'workload.count=20'];
 
 /** The content of a report, and what it says without scripts. */
-function read(file: string): { readonly content: ReportContent; readonly article: string; readonly html: string } {
+function read(file: string): { readonly content: ReportContent; readonly section: string; readonly html: string } {
   const html = readFileSync(file, 'utf8');
   const json = new RegExp(`<script type="application/json" id="${CONTENT_ID}">(.*?)</script>`, 's').exec(html)![1]!;
-  const article = /<article id="report">.*?<\/article>/s.exec(html)![0];
-  return { content: JSON.parse(json) as ReportContent, article, html };
+  const section = /<article id="report">.*?<\/article>/s.exec(html)![0];
+  return { content: JSON.parse(json) as ReportContent, section, html };
 }
 
 /** The figures of a run, made again from the report alone. */
@@ -30,11 +30,11 @@ describe('--report', () => {
   test('of a run gives the same figures again, and reads without scripts', async () => {
     const file = join(emptyFolder(), 'run.html');
     const { stdout, stderr } = await invoke('run', 'hello', ...SMALL, '--format', 'json', '--report', file);
-    const { content, article } = read(file);
+    const { content, section } = read(file);
     expect(metricsOf(content, 0)).toEqual(JSON.parse(stdout).metrics);
-    expect(article).toMatch(/<strong>.+<\/strong>/);
-    expect(article).toContain('<svg');
-    expect(article).toContain('<table>');
+    expect(section).toMatch(/<strong>.+<\/strong>/);
+    expect(section).toContain('<svg');
+    expect(section).toContain('<table>');
     expect(stderr).toContain(file);
   });
 
@@ -47,9 +47,9 @@ describe('--report', () => {
       'client.balancer=round-robin,pick-leader',
     ];
     await invoke('sweep', 'hello', ...SMALL, ...axes, '--replications', '1', '--report', file);
-    const { content, article } = read(file);
+    const { content, section } = read(file);
     expect(content.runs).toHaveLength(4);
-    const links = [...article.matchAll(/<a href="#run=(\d+)">([\d.]+) ms<\/a>/g)];
+    const links = [...section.matchAll(/<a href="#run=(\d+)">([\d.]+) ms<\/a>/g)];
     expect(links).toHaveLength(4);
     for (const [, place, shown] of links) {
       expect(metricsOf(content, Number(place))['wait_mean']!.value).toBeCloseTo(Number(shown), 1);
@@ -82,17 +82,17 @@ describe('--report', () => {
     writeFileSync(join(folder, 'sticky-balancer.js'), `import { first } from './delay.js';\nvoid first;\n${text}`);
     writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
     await invoke('run', 'hello', ...SMALL, '--balancer', join(folder, 'sticky-balancer.js'), '--report', file);
-    const { content, article } = read(file);
+    const { content, section } = read(file);
     expect(content.runs).toEqual([]);
-    expect(article).toContain('sticky-balancer.js');
+    expect(section).toContain('sticky-balancer.js');
   });
 
   test('of a counterexample says which property is violated', async () => {
     const folder = emptyFolder();
     const file = join(folder, 'bug.html');
     await invoke('check', '--mutant', 'duplicate-votes-counted', '--out', folder, '--report', file);
-    const { content, article } = read(file);
-    expect(article).toContain('Election Quorum is violated');
+    const { content, section } = read(file);
+    expect(section).toContain('Election Quorum is violated');
     const again = join(folder, 'again.html');
     await invoke('replay', join(folder, 'duplicate-votes-counted.json'), '--report', again);
     expect(read(again).content).toEqual(content);
@@ -143,7 +143,7 @@ test('a report names the other metrics that differ in words', async () => {
   const file = join(emptyFolder(), 'compare.html');
   const flags = ['--vary', 'client.balancer=round-robin,pick-leader', '--replications', '3', '--jobs', '1'];
   await invoke('compare', 'hello', ...flags, '--report', file);
-  const [, others, flag] = /Other metrics that differ: (.*?)(--metrics \w+)/.exec(read(file).article)!;
+  const [, others, flag] = /Other metrics that differ: (.*?)(--metrics \w+)/.exec(read(file).section)!;
   expect(others).toContain('write latency (p99, ');
   expect(others).not.toContain('_');
   expect(flag).toBe('--metrics put_latency_mean');

@@ -59,8 +59,8 @@ describe('the answer and the table of a sweep', () => {
     ['gp2', 'gp3', 'ssd'],
     ['gp3', 'ssd', 'gp2'],
   ])('compare with the best, wherever it stands: %s, %s, %s', (...names) => {
-    const [{ answer, reason, table }] = sweepReport(disks(names)).articles as [
-      ReturnType<typeof sweepReport>['articles'][0],
+    const [{ answer, reason, table }] = sweepReport(disks(names)).sections as [
+      ReturnType<typeof sweepReport>['sections'][0],
     ];
     expect(answer).toBe('Request latency: ssd is the fastest, with 10 ms.');
     expect(reason).toContain('gp3 is 10 % slower, and gp2 is 75 % slower.');
@@ -82,10 +82,10 @@ describe('the answer and the table of a sweep', () => {
     const sweep = madeUpSweep({ [DISK]: ['ssd', 'gp3'] }, ([disk], run) => ({
       wait_mean: disk === 'ssd' ? 10 : 11 + 10 * NOISE[run]!,
     }));
-    const [article] = sweepReport(sweep).articles;
-    expect(article!.answer).toBe('Request latency: 10 to 11 ms, with no significant difference.');
-    expect(article!.table!.rows[1]!.cells.at(-1)).toBe('(+10 %)');
-    expect(article!.notes.join(' ')).toContain('Differences in parentheses are not significant.');
+    const [section] = sweepReport(sweep).sections;
+    expect(section!.answer).toBe('Request latency: 10 to 11 ms, with no significant difference.');
+    expect(section!.table!.rows[1]!.cells.at(-1)).toBe('(+10 %)');
+    expect(section!.notes.join(' ')).toContain('Differences in parentheses are not significant.');
   });
 
   test('name both balancers, and say that the delay is one-way', () => {
@@ -95,7 +95,7 @@ describe('the answer and the table of a sweep', () => {
         wait_mean: 1 + Number.parseFloat(delay!) * (balancer === 'pick-leader' ? 3 : 4),
       }),
     );
-    const { question, answer, reason, table } = sweepReport(sweep).articles[0]!;
+    const { question, answer, reason, table } = sweepReport(sweep).sections[0]!;
     const asked = question.map((part) => (typeof part === 'string' ? part : part.setting)).join('');
     expect(asked).toContain('have 0 to 30 ms one-way delay, and requests are routed by round robin or pick leader.');
     expect(answer).toBe(
@@ -109,7 +109,7 @@ describe('the answer and the table of a sweep', () => {
     const sweep = madeUpSweep({ 'network.clients.egress.delay': ['0ms', '10ms'] }, ([delay]) => ({
       wait_mean: 1 + Number.parseFloat(delay!),
     }));
-    expect(JSON.stringify(sweepReport(sweep).articles[0]!.question)).toContain(
+    expect(JSON.stringify(sweepReport(sweep).sections[0]!.question)).toContain(
       '{"setting":"0 to 10 ms"}," RTT to clients"',
     );
   });

@@ -108,7 +108,7 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
     const runs = [{ scenario: 0, set: [], recorded }];
     const content = { version: '1.2.3', scenarios: [text], runs, files: {}, plugIns: [], isOneRun: true };
     const file = join(emptyFolder(), 'long.html');
-    writeFileSync(file, reportDocument(readFileSync(PLAYGROUND, 'utf8'), { title: 'long', articles: [], content }));
+    writeFileSync(file, reportDocument(readFileSync(PLAYGROUND, 'utf8'), { title: 'long', sections: [], content }));
     const page = await (await browser.newContext()).newPage();
     await page.addInitScript(LISTEN);
     await page.goto(pathToFileURL(file).href);
@@ -128,7 +128,7 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
     );
     const runs = scenarios.map((_, scenario) => ({ scenario, set: [] }));
     const content = { version: '1.2.3', scenarios, runs, files: {}, plugIns: [], isOneRun: false };
-    writeFileSync(file, reportDocument(readFileSync(PLAYGROUND, 'utf8'), { title: 'ten', articles: [], content }));
+    writeFileSync(file, reportDocument(readFileSync(PLAYGROUND, 'utf8'), { title: 'ten', sections: [], content }));
     const page = await (await browser.newContext()).newPage();
     // Listens to what the simulation's thread answers.
     await page.addInitScript(LISTEN);

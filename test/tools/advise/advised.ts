@@ -1,7 +1,7 @@
 import { afterAll, beforeAll } from 'vitest';
 import { wrapped } from '../../../src/cli/output.js';
-import type { Article } from '../../../src/explain/report/article.js';
-import { articlesText } from '../../../src/explain/report/article-text.js';
+import type { ReportSection } from '../../../src/explain/report/section.js';
+import { sectionsText } from '../../../src/explain/report/section-text.js';
 import { colors } from '../../../src/report/table.js';
 import { Study } from '../../../src/run/study/study.js';
 import type { Document } from '../../../src/scenario/change.js';
@@ -30,6 +30,6 @@ export function clusterOf(cluster: object): Checked {
 }
 
 /** What the terminal shows. */
-export function printed(articles: readonly Article[]): string {
-  return wrapped(articlesText(articles, colors(false)));
+export function printed(sections: readonly ReportSection[]): string {
+  return wrapped(sectionsText(sections, colors(false)));
 }

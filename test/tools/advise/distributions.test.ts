@@ -3,7 +3,7 @@ import { hashScript, moveLeaderScript, statusScript } from '../../../src/explain
 import { RESOURCES, stepsOf } from '../../../src/run/resources.js';
 import type { Advice } from '../../../src/tools/advise/advice.js';
 import { flagsIn, settingsSnippet } from '../../../src/tools/advise/distributions.js';
-import { fixRolloutArticle } from '../../../src/tools/advise/rollout-article.js';
+import { fixRolloutSection } from '../../../src/tools/advise/rollout-section.js';
 import { fitted } from '../../../src/words/lines.js';
 import { imported } from '../import/imported.js';
 import { clusterOf, printed } from './advised.js';
@@ -44,8 +44,8 @@ function fixFor(resource: string, cluster: object) {
   const fix = stepsOf(RESOURCES.find(({ name }) => name === resource)!, today).at(-1)!;
   const steps = [{ seeds: 1, unsafeSeeds: 0, leaderlessMs: 0, writes: 1, failed: 0, longestWaitMs: 1 }];
   const advice = { health: { cure: [fix] }, fixRollout: { order: 'leader-last', isSafe: true, steps } };
-  const articles = fixRolloutArticle(advice as unknown as Advice, today.scenario);
-  return { ...fix, text: printed(articles), commands: articles[0]!.commands! };
+  const sections = fixRolloutSection(advice as unknown as Advice, today.scenario);
+  return { ...fix, text: printed(sections), commands: sections[0]!.commands! };
 }
 
 test.for(['kubeadm', 'k3s', 'rke2', 'talos', 'openshift'])("%s gets the vendor's procedure", (distribution) => {

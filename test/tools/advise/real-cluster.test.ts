@@ -5,7 +5,7 @@ import { RESOURCES, stepsOf } from '../../../src/run/resources.js';
 import type { ResolvedScenario } from '../../../src/scenario/config.js';
 import type { Advice, Change } from '../../../src/tools/advise/advice.js';
 import { type Rollout, restartRollout } from '../../../src/tools/advise/rollout.js';
-import { fixRolloutArticle, rolloutArticle } from '../../../src/tools/advise/rollout-article.js';
+import { fixRolloutSection, rolloutSection } from '../../../src/tools/advise/rollout-section.js';
 import { until } from '../../../src/tools/verify/real/clock.js';
 import type { RealCluster, RealMember } from '../../../src/tools/verify/real/etcd-cluster.js';
 import { loopbackCluster } from '../../../src/tools/verify/real/loopback-cluster.js';
@@ -107,7 +107,7 @@ const STEP = { seeds: 10, unsafeSeeds: 0, leaderlessMs: 0, limitMs: 1, writes: 1
 /** The printed commands for a change whose rollout is safe. */
 function textFor(change: Partial<Change>, scenario: ResolvedScenario, rollout?: Rollout): string {
   const whole = { to: '', ...change, rollout: rollout ?? { order: 'leader-last', isSafe: true, steps: [STEP] } };
-  return printed(rolloutArticle(whole as Change, { scenario, isTradeOff: false }));
+  return printed(rolloutSection(whole as Change, { scenario, isTradeOff: false }));
 }
 
 const SHORT = { heartbeatMs: 50, electionMs: 500 };
@@ -178,7 +178,7 @@ describe('on real etcd', { tags: ['etcd', 'etcdctl', 'bash', 'curl'], timeout: 6
     const bytes = Number(fix.flags!.split('=')[1]) - 100;
     await expect(put(first, bytes)).rejects.toThrow();
     await follow(
-      printed(fixRolloutArticle({ health: { cure: [fix] }, fixRollout } as unknown as Advice, today.scenario)),
+      printed(fixRolloutSection({ health: { cure: [fix] }, fixRollout } as unknown as Advice, today.scenario)),
     );
     await until('the large write', () => put(first, bytes).then(() => true));
     await until('it is stored', async () => (await second.ask('Range', { key: 'a' }, 60e6)) !== undefined);

@@ -75,17 +75,17 @@ const ADVICE: Advice = {
 };
 
 test('the report of advise says what to do first, what to paste, and opens everything that was tried', () => {
-  const { articles, content } = adviceReport(ADVICE, today);
-  expect(articles.map(({ answer }) => answer)).toEqual([
+  const { sections, content } = adviceReport(ADVICE, today);
+  expect(sections.map(({ answer }) => answer)).toEqual([
     'Set the election timeout to 500 ms.',
     'To roll out timeouts 50 / 500 ms: restart one member at a time, the leader last.',
     'No leader after a crash: 0.56 s as advised, 1.12 s today.',
   ]);
-  expect(articles[0]!.reason).toContain(
+  expect(sections[0]!.reason).toContain(
     'Also let m2 lead. The mean etcd request latency is then 20 ms instead of 30 ms.',
   );
   // Each snippet is one box.
-  expect(articles[1]!.commands).toEqual([
+  expect(sections[1]!.commands).toEqual([
     expect.stringContaining('\n--heartbeat-interval=50 --election-timeout=500\n'),
     expect.stringMatching(/^\($.*^\)$/ms),
   ]);
@@ -108,12 +108,12 @@ test('the report of advise says what to do first, what to paste, and opens every
 
 test('nothing to gain is an answer too', () => {
   const nothing = { ...ADVICE, changes: [], rejected: [], size: undefined, timeouts: [] };
-  expect(adviceReport(nothing, today).articles).toMatchObject([
+  expect(adviceReport(nothing, today).sections).toMatchObject([
     { answer: 'Nothing to gain: leave everything as it is.' },
   ]);
 });
 
-const textOf = (changes: Partial<Advice>): string => printed(adviceReport({ ...ADVICE, ...changes }, today).articles);
+const textOf = (changes: Partial<Advice>): string => printed(adviceReport({ ...ADVICE, ...changes }, today).sections);
 
 test('a difference that may be chance is not stated as one', () => {
   expect(textOf({})).toMatch(/no\s+significant\s+difference/);

@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { articlesText } from '../../../src/explain/report/article-text.js';
+import { sectionsText } from '../../../src/explain/report/section-text.js';
 import { colors } from '../../../src/report/table.js';
 import type { Impact, Usual } from '../../../src/run/drills/index.js';
 import type { DrillRow } from '../../../src/run/study/study.js';
-import { drillReport } from '../../../src/tools/drill/article.js';
+import { drillReport } from '../../../src/tools/drill/report.js';
 import { drillCsv, summaryOf } from '../../../src/tools/drill/summary.js';
 import { drillVerdict } from '../../../src/tools/drill/verdict.js';
 import { USUAL } from '../../run/drills/requests.js';
@@ -12,7 +12,7 @@ import { SEEDS } from '../../seeds.js';
 import { rowsWith, SETTING } from './made-up-drill.js';
 
 const drillText = (rows: readonly DrillRow[], usual: readonly Usual[] = []) =>
-  articlesText(drillReport('', { ...SETTING, rows, usual }).articles, colors(false));
+  sectionsText(drillReport('', { ...SETTING, rows, usual }).sections, colors(false));
 
 describe('the table of a drill', () => {
   it('fits a terminal of 80 columns and 30 lines', () => {
@@ -112,7 +112,7 @@ describe('the verdict of a drill', () => {
     const numbersIn = (text: string): readonly string[] => text.match(/\d+(?:[.,]\d+)*/g) ?? [];
     const property = fc.property(fc.array(impact, { minLength: 1, maxLength: 6 }), (impacts) => {
       const { answer, reason, table } = drillReport('', { ...SETTING, rows: rowsWith(...impacts).slice(0, 1) })
-        .articles[0]!;
+        .sections[0]!;
       const inTable = table!.rows[0]!.cells.slice(1).flatMap((cell) => numbersIn(cell as string));
       for (const number of numbersIn(`${answer} ${reason}`)) expect(inTable).toContain(number);
     });

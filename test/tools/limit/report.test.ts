@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { emptyFolder, invoke } from '../../cli/invoke.js';
 
-async function articleOf(vary: string, assertion: string): Promise<string> {
+async function sectionOf(vary: string, assertion: string): Promise<string> {
   const file = join(emptyFolder(), 'limit.html');
   const small = ['--set', 'workload.count=20', '--precision', '50%', '--jobs', '1'];
   await invoke('limit', 'hello', ...small, '--vary', vary, '--expect', assertion, '--report', file);
@@ -12,13 +12,13 @@ async function articleOf(vary: string, assertion: string): Promise<string> {
 }
 
 test('the table says what its last row is, and aligns the outcomes with their heading', async () => {
-  const article = await articleOf('cluster.disk.fsync=1ms..1s', 'put_latency_mean < 100ms');
-  expect(article).toContain('ms, bottleneck removed');
-  expect(article).toContain('class="text">outcome<');
+  const section = await sectionOf('cluster.disk.fsync=1ms..1s', 'put_latency_mean < 100ms');
+  expect(section).toContain('ms, bottleneck removed');
+  expect(section).toContain('class="text">outcome<');
 });
 
 test('the chart of a size has a readable unit', async () => {
-  const article = await articleOf('workload.value-size=1kB..1MB', 'peer_sent < 2MB');
-  expect(article).toContain('worst run (MB)');
-  expect(article).toContain('value size (kB)');
+  const section = await sectionOf('workload.value-size=1kB..1MB', 'peer_sent < 2MB');
+  expect(section).toContain('worst run (MB)');
+  expect(section).toContain('value size (kB)');
 });

@@ -1,11 +1,11 @@
 <script setup lang="ts">
 import { onMounted, useTemplateRef } from 'vue';
-import { article } from './content.js';
+import { section } from './content.js';
 
 // The text is in the file already, so that it reads without scripts. Here it only moves to its place.
 const place = useTemplateRef<HTMLElement>('place');
 onMounted(() => {
-  if (article !== null) place.value?.append(article);
+  if (section !== null) place.value?.append(section);
 });
 </script>
 

@@ -1,4 +1,4 @@
-import type { Article } from '../../explain/report/article.js';
+import type { ReportSection } from '../../explain/report/section.js';
 import { mean } from '../../run/index.js';
 import { asSettings, type Document } from '../../scenario/change.js';
 import { durationText, millisecondsText } from '../../words/duration.js';
@@ -29,11 +29,11 @@ export function runsText({ runs, runSec }: Health): string {
 }
 
 /** What is wrong with an unhealthy cluster, and what fixes it. @param open adds a run to the report */
-export function healthArticle(
+export function healthSection(
   { scenario, health, fixRollout }: Advice,
   document: Document,
   open: (document: Document) => number,
-): Article {
+): ReportSection {
   const { head, rows } = healthTable(health);
   const runs = [[], [...health.cure, ...health.together]].map((changes) => calmDocument(adjusted(document, changes)));
   // The first row says which runs these are.

@@ -1,19 +1,19 @@
 import { answerLines, type Colors, renderTable, terminalLines } from '../../report/table.js';
 import { sentences } from '../../words/list.js';
-import type { Article, ArticleCell, ArticleTable } from './article.js';
+import type { ReportSection, SectionCell, SectionTable } from './section.js';
 
 /** Articles for a terminal, without their figures. The first one has the conclusion, so it comes last, and ends with its answer. */
-export function articlesText([first, ...others]: readonly Article[], color: Colors): string {
-  const answerOf = ({ answer, reason, cause }: Article): string =>
+export function sectionsText([first, ...others]: readonly ReportSection[], color: Colors): string {
+  const answerOf = ({ answer, reason, cause }: ReportSection): string =>
     answer === '' ? '' : answerLines({ answer, reason: sentences(reason, cause) }, color);
   const parts = [
-    ...others.flatMap((article) => [answerOf(article), ...detailsOf(article, color)]),
+    ...others.flatMap((section) => [answerOf(section), ...detailsOf(section, color)]),
     ...(first === undefined ? [] : [...detailsOf(first, color), answerOf(first)]),
   ];
   return `${parts.filter((part) => part !== '').join('\n\n')}\n`;
 }
 
-function detailsOf({ table, commands = [], notes }: Article, color: Colors): readonly string[] {
+function detailsOf({ table, commands = [], notes }: ReportSection, color: Colors): readonly string[] {
   return [
     table === undefined || table.rows.length === 0 ? '' : tableText(table, color),
     commands.join('\n'),
@@ -21,9 +21,9 @@ function detailsOf({ table, commands = [], notes }: Article, color: Colors): rea
   ];
 }
 
-function tableText({ head, rows }: ArticleTable, color: Colors): string {
-  const textOf = (cell: ArticleCell): string => (typeof cell === 'string' ? cell : cell.text);
-  const isText = (cell: ArticleCell | undefined): boolean => typeof cell === 'object' && cell.look === 'text';
+function tableText({ head, rows }: SectionTable, color: Colors): string {
+  const textOf = (cell: SectionCell): string => (typeof cell === 'string' ? cell : cell.text);
+  const isText = (cell: SectionCell | undefined): boolean => typeof cell === 'object' && cell.look === 'text';
   const right = [...head.keys()].filter(
     (i) => i > 0 && ![head, ...rows.map(({ cells }) => cells)].some((row) => isText(row[i])),
   );

@@ -5,13 +5,13 @@ import { declarationOf, headlinesOf, NOT_INJECTED } from '../../run/measuring/me
 import type { RunResult } from '../../run/result.js';
 import { plainText, sentenceOf } from '../sentence/sentence.js';
 import type { JudgedRun, Verdict } from '../verdict/verdict.js';
-import type { Article, ArticleRow } from './article.js';
+import type { ReportSection, SectionRow } from './section.js';
 
 /** One run as an article: its verdict, its requests over time and its most important metrics. */
-export function runArticle(
+export function runSection(
   { settings, result, recording }: Omit<JudgedRun, 'summary'>,
   { answer, reason, cause }: Verdict,
-): Article {
+): ReportSection {
   return {
     question: [plainText(sentenceOf(settings))],
     answer,
@@ -31,7 +31,7 @@ export function runArticle(
 const MAX_EVENTS = 12;
 
 /** The most important metrics in words. Quantities that were measured many times have a mean and a 99th percentile. */
-function metricRows({ metrics }: RunResult): ArticleRow[] {
+function metricRows({ metrics }: RunResult): SectionRow[] {
   const names = headlinesOf([{ metrics }]);
   const text = (name: string): string => {
     const { value, unit } = metrics[name]!;

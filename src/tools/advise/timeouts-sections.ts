@@ -1,4 +1,4 @@
-import type { Article } from '../../explain/report/article.js';
+import type { ReportSection } from '../../explain/report/section.js';
 import type { RankFigureSpec } from '../../report/rank-figure.js';
 import { changed, type Document } from '../../scenario/change.js';
 import { millisecondsText } from '../../words/duration.js';
@@ -13,11 +13,11 @@ export function timeoutsText({ heartbeatMs, electionMs }: Timeouts): string {
 }
 
 /** Today's timeouts beside the best that were found and the usual ones. @param open adds a run to the report */
-export function timeoutsArticle(
+export function timeoutsSection(
   { timeouts, changes }: Advice,
   today: Document,
   open: (document: Document) => number,
-): Article {
+): ReportSection {
   const isAdvised = changes.some(({ kind }) => kind === 'timeouts');
   // Today's come first, and then the best that were found, which may not be advised.
   const rows = timeouts.map((row) =>
@@ -98,7 +98,10 @@ const STALLS: Readonly<Record<Stall['kind'], string>> = {
 };
 
 /** Which stalls the leader survives before and after a change of the timeouts, and what is known of the cluster's own. */
-export function stallsArticle({ stalls, timeouts }: Change, { situation, measuredFsyncs }: Advice): readonly Article[] {
+export function stallsSection(
+  { stalls, timeouts }: Change,
+  { situation, measuredFsyncs }: Advice,
+): readonly ReportSection[] {
   if (stalls === undefined || timeouts === undefined) return [];
   const shortest = (of: 'beforeMs' | 'afterMs'): string =>
     millisecondsText(Math.min(...stalls.map((each) => each[of])));

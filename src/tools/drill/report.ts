@@ -1,6 +1,6 @@
-import type { Article, ArticleTable } from '../../explain/report/article.js';
 import type { ReportOfCommand } from '../../explain/report/document.js';
 import { RunList } from '../../explain/report/run-list.js';
+import type { ReportSection, SectionTable } from '../../explain/report/section.js';
 import { placementText } from '../../explain/words/placement.js';
 import { stuckText } from '../../explain/words/stuck-words.js';
 import type { DrillOutput } from '../../run/study/study.js';
@@ -41,7 +41,7 @@ export function drillReport(text: string, output: DrillOutput): ReportOfCommand 
   const rows = output.rows.map(summaryOf);
   const content = new RunList();
   const columns = COLUMNS.filter(([, , isNeeded]) => isNeeded === undefined || rows.some(isNeeded));
-  const table: ArticleTable = {
+  const table: SectionTable = {
     head: ['', ...columns.map(([head]) => head)],
     rows: rows.map((row, i) => ({
       cells: [
@@ -50,29 +50,29 @@ export function drillReport(text: string, output: DrillOutput): ReportOfCommand 
       ],
     })),
   };
-  const article: Article = {
+  const section: ReportSection = {
     question: ['What do the users of ', { setting: name }, ' see when something fails?'],
     ...drillVerdict(rows, output.usual[0]?.databaseBytes),
     figure: rows.length === 0 ? undefined : drillFigure(output),
     table,
     notes: notesOf(rows, output),
   };
-  return { title: `${name}: ${article.answer}`, articles: [article, ...waitsOf(rows)], content };
+  return { title: `${name}: ${section.answer}`, sections: [section, ...waitsOf(rows)], content };
 }
 
 /** The failures after which clients waited for much longer than the cluster was out. */
-function waitsOf(all: readonly DrillSummary[]): readonly Article[] {
+function waitsOf(all: readonly DrillSummary[]): readonly ReportSection[] {
   const rows = all.flatMap(({ title, stuck }) =>
     stuck === undefined ? [] : { cells: [title, { text: stuckText(stuck), look: 'text' as const }] },
   );
-  const article = {
+  const section = {
     question: ['Why did clients wait for longer than the cluster was out?'],
     answer: 'A request that hangs keeps its client from writing, although the cluster would take writes.',
     reason: '',
     table: { head: ['', 'the longest wait'], rows },
     notes: [],
   };
-  return rows.length > 1 ? [article] : [];
+  return rows.length > 1 ? [section] : [];
 }
 
 const WORKLOAD_NOTES: Readonly<Record<string, string>> = {

@@ -2,10 +2,10 @@ import { type Figure, figureSvg } from '../../report/figure.js';
 import { escapeXml } from '../../report/figure-frame.js';
 import { NARROW } from '../../report/plot-frame.js';
 import { unbroken } from '../../words/number.js';
-import { ARTICLE_ID, type ReportContent } from './content.js';
+import { REPORT_ID, type ReportContent } from './content.js';
 
 /** The part of a report that reads without scripts: a question, the answer, a figure and a table. */
-export interface Article {
+export interface ReportSection {
   readonly question: readonly QuestionPart[];
   /** Short enough for the largest type on the page. */
   readonly answer: string;
@@ -13,7 +13,7 @@ export interface Article {
   /** What experiments have shown. */
   readonly cause?: string | undefined;
   readonly figure?: Figure | undefined;
-  readonly table?: ArticleTable | undefined;
+  readonly table?: SectionTable | undefined;
   /** Lines to copy into a terminal or a file, below the table. */
   readonly commands?: readonly string[];
   /** Paragraphs below these. */
@@ -23,17 +23,17 @@ export interface Article {
 /** Plain words, or a setting that has several values. */
 export type QuestionPart = string | { readonly setting: string };
 
-export interface ArticleTable {
-  readonly head: readonly ArticleCell[];
-  readonly rows: readonly ArticleRow[];
+export interface SectionTable {
+  readonly head: readonly SectionCell[];
+  readonly rows: readonly SectionRow[];
 }
 
-export interface ArticleRow {
+export interface SectionRow {
   /** A single cell is the heading of the rows below it. */
-  readonly cells: readonly ArticleCell[];
+  readonly cells: readonly SectionCell[];
 }
 
-export type ArticleCell = string | StyledCell;
+export type SectionCell = string | StyledCell;
 
 interface StyledCell {
   readonly text: string;
@@ -44,12 +44,12 @@ interface StyledCell {
 }
 
 /** Articles as HTML, one below the other. Whatever their texts contain, they stay texts. */
-export function articlesHtml(articles: readonly Article[], { version, runs }: ReportContent): string {
+export function sectionsHtml(sections: readonly ReportSection[], { version, runs }: ReportContent): string {
   // Without its run, a value is plain text.
   const isOpen = runs.length > 0;
   return [
-    `<article id="${ARTICLE_ID}">`,
-    ...articles.map((article, i) => articleHtml(article, i === 0 ? 'h1' : 'h2', isOpen)),
+    `<article id="${REPORT_ID}">`,
+    ...sections.map((section, i) => sectionHtml(section, i === 0 ? 'h1' : 'h2', isOpen)),
     `<p class="note">Made by etcdsim ${escapeXml(version)}.</p>`,
     '</article>',
   ].join('\n');
@@ -57,12 +57,12 @@ export function articlesHtml(articles: readonly Article[], { version, runs }: Re
 
 const HOW_TO_OPEN = 'Click a blue value to open its run in the playground.';
 
-function opensRun({ cells }: ArticleRow): boolean {
+function opensRun({ cells }: SectionRow): boolean {
   return cells.some((cell) => typeof cell === 'object' && cell.run !== undefined);
 }
 
-function articleHtml(article: Article, heading: 'h1' | 'h2', isOpen: boolean): string {
-  const { question, answer, reason, cause, figure, table, commands = [], notes } = article;
+function sectionHtml(section: ReportSection, heading: 'h1' | 'h2', isOpen: boolean): string {
+  const { question, answer, reason, cause, figure, table, commands = [], notes } = section;
   const words = question.map((part) =>
     typeof part === 'string' ? escapeXml(part) : `<b>${escapeXml(part.setting)}</b>`,
   );
@@ -97,7 +97,7 @@ function figureHtml(figure: Figure): string {
 /** A table with this many columns stands below its figure. On a phone, each of its rows becomes a block. */
 const WIDE = 5;
 
-function tableHtml({ head, rows }: ArticleTable, isOpen: boolean): string {
+function tableHtml({ head, rows }: SectionTable, isOpen: boolean): string {
   const columns = head.map(styled);
   const heads = columns.map(({ text, look }) => `<th scope="col"${classes(look, look)}>${escapeXml(text)}</th>`);
   const cellHtml = ({ text, look, run }: StyledCell, i: number): string => {
@@ -114,7 +114,7 @@ function tableHtml({ head, rows }: ArticleTable, isOpen: boolean): string {
   return `<table${isWide ? ' class="wide"' : ''}><thead><tr>${heads.join('')}</tr></thead><tbody>${body.join('\n')}</tbody></table>`;
 }
 
-function styled(cell: ArticleCell): StyledCell {
+function styled(cell: SectionCell): StyledCell {
   return typeof cell === 'string' ? { text: cell } : cell;
 }
 

@@ -1,7 +1,7 @@
-import type { Article, ArticleRow } from '../../explain/report/article.js';
 import type { ReportOfCommand } from '../../explain/report/document.js';
 import { amountText } from '../../explain/report/metric-words.js';
 import { RunList } from '../../explain/report/run-list.js';
+import type { ReportSection, SectionRow } from '../../explain/report/section.js';
 import type { FigureSeries, FigureSpec } from '../../run/result.js';
 import { capital, listed, sentences } from '../../words/list.js';
 import { readableUnit } from '../../words/number.js';
@@ -48,7 +48,7 @@ export function limitFigure(limit: Limit): FigureSpec | undefined {
 export function limitReport(limit: Limit, text: string): ReportOfCommand {
   const { range, tried, bottleneck, replications } = limit;
   const content = new RunList();
-  const rowOf = (name: string, trial: VariantResult): ArticleRow => ({
+  const rowOf = (name: string, trial: VariantResult): SectionRow => ({
     cells: [
       { text: name, run: content.add(text, trial.set) },
       ...trial.readings.map(readingText),
@@ -61,7 +61,7 @@ export function limitReport(limit: Limit, text: string): ReportOfCommand {
     rows.push(rowOf(`${pointText(endsOf(limit).fails!)}, bottleneck removed`, bottleneck.relieved));
   const assertions = tried[0]!.readings.map((reading) => `${metricText(reading)} ${thresholdText(reading)}`);
   const last = tried.at(-1)!;
-  const article: Article = {
+  const section: ReportSection = {
     question: [
       'How far can the ',
       { setting: quantityText(range) },
@@ -86,5 +86,5 @@ export function limitReport(limit: Limit, text: string): ReportOfCommand {
       ...limit.caveats,
     ],
   };
-  return { title: `${limit.scenario}: ${article.answer}`, articles: [article], content };
+  return { title: `${limit.scenario}: ${section.answer}`, sections: [section], content };
 }

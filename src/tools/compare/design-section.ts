@@ -1,8 +1,8 @@
-import type { Article, ArticleCell, ArticleRow } from '../../explain/report/article.js';
 import { type Answer, smallText } from '../../explain/report/difference-answer.js';
 import type { ReportOfCommand } from '../../explain/report/document.js';
 import { amountText, metricWords, yardstickOf } from '../../explain/report/metric-words.js';
 import { RunList } from '../../explain/report/run-list.js';
+import type { ReportSection, SectionCell, SectionRow } from '../../explain/report/section.js';
 import { boundSign } from '../../report/difference-text.js';
 import { boundText, censoringText, finishingHint } from '../../report/numbers.js';
 import type { RankFigureSpec } from '../../report/rank-figure.js';
@@ -180,8 +180,8 @@ export function designsReport(results: SideBySide): ReportOfCommand {
     if (!opened.has(key)) opened.set(key, content.add(design.task.text, set));
     return opened.get(key)!;
   };
-  const rows = lines.flatMap((line, at): readonly ArticleRow[] => {
-    const values = line.values.flatMap((value, i): readonly ArticleCell[] => [
+  const rows = lines.flatMap((line, at): readonly SectionRow[] => {
+    const values = line.values.flatMap((value, i): readonly SectionCell[] => [
       value === undefined ? '-' : { text: valueText(value, line.unit), run: open(i, line.failure) },
       ...(i === 0 ? [] : [{ text: differenceText(value, line.unit), look: 'soft' as const }]),
     ]);
@@ -189,8 +189,8 @@ export function designsReport(results: SideBySide): ReportOfCommand {
     return line.failure === lines[at - 1]?.failure ? [row] : [{ cells: [drillOf(line)!.title] }, row];
   });
   const settings = differingSettings(outcomes.map(({ design }) => design));
-  const text = (cell: string): ArticleCell => ({ text: cell, look: 'text' });
-  const articles: readonly Article[] = [
+  const text = (cell: string): SectionCell => ({ text: cell, look: 'text' });
+  const sections: readonly ReportSection[] = [
     {
       question: ['Which design is better: ', { setting: eitherOf(names) }, '?'],
       ...designsAnswer(results),
@@ -212,5 +212,5 @@ export function designsReport(results: SideBySide): ReportOfCommand {
       notes: [],
     },
   ];
-  return { title: eitherOf(names), articles, content };
+  return { title: eitherOf(names), sections, content };
 }

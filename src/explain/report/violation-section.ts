@@ -3,7 +3,7 @@ import { type Counterexample, departuresOf } from '../../run/schedules/counterex
 import { isCore } from '../../run/schedules/levels.js';
 import { capital } from '../../words/list.js';
 import { stepTexts } from '../words/step-text.js';
-import type { Article } from './article.js';
+import type { ReportSection } from './section.js';
 
 /** What the violation of a property means. */
 const HARMS: Readonly<Record<string, string>> = {
@@ -28,7 +28,7 @@ const HARMS: Readonly<Record<string, string>> = {
 };
 
 /** A violated property in words: which one, by what, and the steps that lead there. */
-export function violationArticle({ violation, schedule, mutant }: Counterexample): Article {
+export function violationSection({ violation, schedule, mutant }: Counterexample): ReportSection {
   const { voters, spares } = schedule.settings;
   const members = `${voters} ${voters === 1 ? 'member' : 'members'}${spares > 0 ? ` and ${spares} to spare` : ''}`;
   const harm = HARMS[violation.property];

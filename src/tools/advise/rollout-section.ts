@@ -4,7 +4,7 @@ import {
   noSpaceScript,
   ROLLING_RESTART_SCRIPT,
 } from '../../explain/etcdctl-scripts.js';
-import type { Article } from '../../explain/report/article.js';
+import type { ReportSection } from '../../explain/report/section.js';
 import { significant } from '../../report/numbers.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import { millisecondsText } from '../../words/duration.js';
@@ -13,7 +13,7 @@ import { countText } from '../../words/number.js';
 import type { Advice, Change } from './advice.js';
 import { type Flags, flagsIn, settingsSnippet } from './distributions.js';
 import type { Rollout, RolloutStep } from './rollout.js';
-import { timeoutsText } from './timeouts-articles.js';
+import { timeoutsText } from './timeouts-sections.js';
 
 const ORDERS: Readonly<Record<Rollout['order'], string>> = {
   'leader-last': 'restart one member at a time, the leader last',
@@ -24,14 +24,14 @@ const ORDERS: Readonly<Record<Rollout['order'], string>> = {
 };
 
 /** How to make a change, and what that costs clients; nothing for a change without a rollout. */
-export function rolloutArticle(
+export function rolloutSection(
   { kind, to, timeouts, rollout }: Change,
   { scenario, isTradeOff }: { readonly scenario: ResolvedScenario; readonly isTradeOff: boolean },
-): readonly Article[] {
+): readonly ReportSection[] {
   if (rollout === undefined) return [];
   if (timeouts) {
     const what = `${isTradeOff ? 'the trade-off' : 'timeouts'} ${timeoutsText(timeouts)}`;
-    return [articleOf(what, rollout, restartSnippets(rollout, {}, scenario))];
+    return [sectionOf(what, rollout, restartSnippets(rollout, {}, scenario))];
   }
   const { members } = scenario.cluster;
   const names = to.split(',').map((name) => members.find((each) => each.name === name)?.etcdName ?? name);
@@ -39,14 +39,17 @@ export function rolloutArticle(
     kind === 'leader'
       ? `# Moves the leader:\n${moveLeaderScript({ name: names[0]! })}`
       : `# Prints the flag for every kube-apiserver:\n${endpointsScript(names)}`;
-  return [articleOf(`${kind} ${to}`, rollout, [snippet])];
+  return [sectionOf(`${kind} ${to}`, rollout, [snippet])];
 }
 
-export function fixRolloutArticle({ health, fixRollout }: Advice, scenario: ResolvedScenario): readonly Article[] {
+export function fixRolloutSection(
+  { health, fixRollout }: Advice,
+  scenario: ResolvedScenario,
+): readonly ReportSection[] {
   if (fixRollout === undefined) return [];
   const flags = flagsIn(health.cure.map(({ flags, timeouts }) => (timeouts ? '' : flags)).join(' '));
   const snippets = [...restartSnippets(fixRollout, flags, scenario), ...alarmSnippet(flags, scenario)];
-  return [articleOf('the fix', fixRollout, snippets)];
+  return [sectionOf('the fix', fixRollout, snippets)];
 }
 
 /** No setting ends the alarm of a database that is full already. OpenShift has a procedure of its own. */
@@ -57,7 +60,11 @@ function alarmSnippet(flags: Flags, { cluster }: ResolvedScenario): readonly str
   return [`# Then, if NOSPACE is active, this ${what}:\n${noSpaceScript({}, { makesRoom })}`];
 }
 
-function articleOf(what: string, { order, isSafe, steps, inOneStep }: Rollout, snippets: readonly string[]): Article {
+function sectionOf(
+  what: string,
+  { order, isSafe, steps, inOneStep }: Rollout,
+  snippets: readonly string[],
+): ReportSection {
   const rows = [
     ...steps.map((step, i) => ({ name: steps.length > 1 ? `step ${i + 1}` : 'as a whole', step })),
     ...(inOneStep ? [{ name: 'in one step instead', step: inOneStep }] : []),
