@@ -1,3 +1,4 @@
+import { Annotated, assumed, derived, read } from './annotated.js';
 import { apiserverRate, apiserverStreams } from './facts/apiserver-requests.js';
 import { copyCosts, databaseOf } from './facts/database.js';
 import { diskOf, diskWithPhases, testedDisk } from './facts/disk.js';
@@ -14,7 +15,6 @@ import { requestStreams, type Stream, writtenSize } from './facts/requests.js';
 import { topologyOf } from './facts/topology.js';
 import type { Replay } from './log/replay.js';
 import type { MeasuredMember } from './members.js';
-import { assumed, derived, Noted, read } from './noted.js';
 import { inputsOfKind, type ParsedInput } from './parsed-input.js';
 import { countBasis } from './roster.js';
 import { initialMembers } from './settings/initial-cluster.js';
@@ -61,7 +61,7 @@ export function clusterScenario(
       : 'A cluster as its own sources describe it.',
     seed: seed && derived(seed, 'the first with which the leader changes as often as in the logs'),
     cluster: {
-      members: new Noted(entries, basis, note),
+      members: new Annotated(entries, basis, note),
       ...releases.usual,
       distribution: distributionOf(parsedInputs),
       leader: replay?.leader ? read(replay.leader, 'in the logs, before the first fault') : leaderOf(members),
@@ -93,7 +93,7 @@ const CLIENTS = {
 };
 
 /** A member that only has a number is easier to find with its address. */
-function withAddress({ name, addresses }: MeasuredMember): Noted | string {
+function withAddress({ name, addresses }: MeasuredMember): Annotated | string {
   const [address] = addresses;
   return address === undefined || address.includes(name) ? name : read(name, address);
 }
@@ -101,7 +101,7 @@ function withAddress({ name, addresses }: MeasuredMember): Noted | string {
 /** The disks of the members that have metrics, and that of all others, which is likely to be of the same kind. */
 function disksOf(members: readonly MeasuredMember[], parsedInputs: readonly ParsedInput[]) {
   const histories = inputsOfKind(parsedInputs, 'disk-history');
-  const disks = new Map<string, Noted>();
+  const disks = new Map<string, Annotated>();
   for (const member of members) {
     const disk = diskWithPhases(member, histories) ?? diskOf(member) ?? testedDisk(member, members, parsedInputs);
     if (disk !== undefined) disks.set(member.name, disk);
@@ -129,7 +129,7 @@ const betweenScrapes = (members: readonly MeasuredMember[], betweenSec: number |
   betweenSec ?? members.find(({ isSinceStart }) => !isSinceStart)?.seconds;
 
 interface Workload {
-  readonly kind: string | Noted;
+  readonly kind: string | Annotated;
   readonly streams?: Readonly<Record<string, Stream>>;
 }
 

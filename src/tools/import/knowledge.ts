@@ -5,8 +5,8 @@ import { durationText } from '../../words/duration.js';
 import { COLUMNS, linesOf } from '../../words/lines.js';
 import { listed } from '../../words/list.js';
 import { roughSize } from '../../words/number.js';
+import { Annotated, assumed, type Basis, plain } from './annotated.js';
 import { inPerSec } from './facts/rates.js';
-import { assumed, type Basis, Noted, plain } from './noted.js';
 
 /** One setting of the twin, and how it is known. */
 export interface Known {
@@ -23,14 +23,14 @@ interface Entry {
   /** Which members it is about; undefined: the cluster. */
   readonly of?: string;
   readonly value: string;
-  readonly noted: unknown;
+  readonly annotated: unknown;
 }
 
 /** The imported file, with its notes. */
 interface Content {
   readonly cluster: Readonly<Record<string, unknown>>;
   /** RTTs by pair, µs. */
-  readonly trips: ReadonlyMap<string, Noted | undefined>;
+  readonly trips: ReadonlyMap<string, Annotated | undefined>;
   readonly workload: {
     readonly kind: unknown;
     readonly streams?: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
@@ -61,13 +61,13 @@ function ofMembers(name: string, path: string, advice: string, text: (member: Me
       cluster.members.map((member, i) => ({
         of: member.name,
         value: text(member),
-        noted: at(content.cluster, ['members', i, ...keys]) ?? at(content.cluster, keys),
+        annotated: at(content.cluster, ['members', i, ...keys]) ?? at(content.cluster, keys),
       })),
   };
 }
 
 function ofCluster(name: string, key: string, advice: string, text: (scenario: ResolvedScenario) => string): Setting {
-  return { name, advice, entries: (scenario, { cluster }) => [{ value: text(scenario), noted: cluster[key] }] };
+  return { name, advice, entries: (scenario, { cluster }) => [{ value: text(scenario), annotated: cluster[key] }] };
 }
 
 /** The settings that decide what a twin answers. Each value is taken from the scenario as it will run, whatever a reader has written. */
@@ -91,12 +91,16 @@ const SETTINGS: readonly Setting[] = [
     entries: (_, { trips }) =>
       [...trips]
         .sort(([, a], [, b]) => Number(a?.value ?? 0) - Number(b?.value ?? 0))
-        .map(([of, noted]) => ({ of, value: noted?.value ? durationText(Number(noted.value)) : LAN, noted })),
+        .map(([of, annotated]) => ({
+          of,
+          value: annotated?.value ? durationText(Number(annotated.value)) : LAN,
+          annotated,
+        })),
   },
   {
     name: 'RTT to clients',
     advice: 'If clients are far from the members, add network.clients.egress.delay.',
-    entries: () => [{ value: LAN, noted: undefined }],
+    entries: () => [{ value: LAN, annotated: undefined }],
   },
   ofMembers('mean fsync', 'disk', SCRAPES, ({ disk }) => durationText(meanUs(disk.fsync) + disk.syncUs)),
   ofMembers('heartbeat-interval', 'raft.heartbeat-interval', FLAGS, ({ raft }) =>
@@ -109,20 +113,21 @@ const SETTINGS: readonly Setting[] = [
     name: 'machines',
     advice: '',
     entries: (_, { cluster }) =>
-      cluster['shared-cores'] ? [{ value: 'one for all', noted: cluster['shared-cores'] }] : [],
+      cluster['shared-cores'] ? [{ value: 'one for all', annotated: cluster['shared-cores'] }] : [],
   },
   {
     name: 'TLS',
     advice: '',
-    entries: (_, { cluster: { tls } }) => (tls ? [{ value: String(plain(tls)), noted: tls }] : []),
+    entries: (_, { cluster: { tls } }) => (tls ? [{ value: String(plain(tls)), annotated: tls }] : []),
   },
   {
     name: 'database',
     advice: 'Add a scrape, or `etcdctl endpoint status`.',
     entries: (_, { cluster }) => {
-      const noted = at(cluster, ['prefill', 'size']) ?? cluster['prefill'];
-      const size = plain(noted) === undefined ? 'under 1 MB' : roughSize(1e6 * Number.parseFloat(String(plain(noted))));
-      return [{ value: size, noted }];
+      const annotated = at(cluster, ['prefill', 'size']) ?? cluster['prefill'];
+      const size =
+        plain(annotated) === undefined ? 'under 1 MB' : roughSize(1e6 * Number.parseFloat(String(plain(annotated))));
+      return [{ value: size, annotated }];
     },
   },
   {
@@ -130,8 +135,8 @@ const SETTINGS: readonly Setting[] = [
     advice: SCRAPES,
     entries(_, { workload: { kind, streams = {} } }) {
       const rates = Object.values(streams).flatMap(({ rate }) => rate ?? []);
-      if (rates.length === 0) return [{ value: 'no requests', noted: kind }];
-      return [{ value: inPerSec(sum(rates, (rate) => Number.parseFloat(String(plain(rate))))), noted: rates[0] }];
+      if (rates.length === 0) return [{ value: 'no requests', annotated: kind }];
+      return [{ value: inPerSec(sum(rates, (rate) => Number.parseFloat(String(plain(rate))))), annotated: rates[0] }];
     },
   },
 ];
@@ -142,8 +147,8 @@ const SETTINGS: readonly Setting[] = [
  */
 export function knowledgeOf(scenario: ResolvedScenario, content: Content): readonly Known[] {
   return SETTINGS.flatMap(({ name, advice, entries }) => {
-    const all = entries(scenario, content).map(({ of = '', value, noted }) => {
-      const known = noted instanceof Noted ? noted : assumed(undefined, 'no source has it');
+    const all = entries(scenario, content).map(({ of = '', value, annotated }) => {
+      const known = annotated instanceof Annotated ? annotated : assumed(undefined, 'no source has it');
       const { basis, unseen } = known;
       const others = unseen.length > 0 && basis !== 'assumed' ? `; assumed for ${few(unseen)}` : '';
       const source = `${known.note.replace(/\s+/g, ' ')}${others}`;

@@ -1,7 +1,7 @@
 import { sum } from 'd3-array';
 import { groupBy } from '../../../engine/index.js';
+import { type Annotated, assumed, derived } from '../annotated.js';
 import { uptimeSec } from '../elapsed.js';
-import { assumed, derived, type Noted } from '../noted.js';
 import type { ApiserverScrape } from '../parsed-input.js';
 import type { Samples } from '../samples.js';
 import { inPerSec, MIN_PER_SEC } from './rates.js';
@@ -57,7 +57,7 @@ interface Requests {
  */
 export function apiserverStreams(
   scrapes: readonly ApiserverScrape[],
-  { betweenSec, valueSize }: { readonly betweenSec: number | undefined; readonly valueSize: Noted },
+  { betweenSec, valueSize }: { readonly betweenSec: number | undefined; readonly valueSize: Annotated },
 ): Readonly<Record<string, Stream>> {
   const servers = [...groupBy(scrapes, startOf).values()].map((own) => progress(own, betweenSec));
   const all = servers.flatMap(requestsTo);

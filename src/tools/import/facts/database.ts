@@ -3,8 +3,8 @@ import { groupBy } from '../../../engine/index.js';
 import { DEFRAGMENTATION_BATCH } from '../../../model/etcd/database/database-file.js';
 import { CPU_COSTS } from '../../../scenario/cluster.js';
 import { durationText } from '../../../words/duration.js';
+import { assumed, derived, plain, read } from '../annotated.js';
 import type { MeasuredMember } from '../members.js';
-import { assumed, derived, plain, read } from '../noted.js';
 import { FSYNC } from './disk.js';
 import type { Stream } from './requests.js';
 

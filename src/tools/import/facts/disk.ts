@@ -4,8 +4,8 @@ import type { HistogramBucket } from '../../../engine/index.js';
 import { median } from '../../../run/sweep/statistics.js';
 import { measuredDisk } from '../../../scenario/disks.js';
 import { durationText } from '../../../words/duration.js';
+import { type Annotated, derived, read } from '../annotated.js';
 import type { MeasuredMember } from '../members.js';
-import { derived, type Noted, read } from '../noted.js';
 import { type DiskHistory, type DiskStep, type DiskTest, inputsOfKind, type ParsedInput } from '../parsed-input.js';
 import { Samples } from '../samples.js';
 import { memberCalled } from '../table-names.js';
@@ -22,7 +22,7 @@ const ENOUGH = 100;
 const IN_MEMORY_US = 250;
 
 /** The disk of a member, as its fsyncs show it. @returns undefined if there were too few */
-export function diskOf({ gained }: MeasuredMember): Noted | undefined {
+export function diskOf({ gained }: MeasuredMember): Annotated | undefined {
   const buckets = gained.histogram(FSYNC);
   const count = buckets.at(-1)?.cumulativeCount ?? 0;
   if (count < ENOUGH) return undefined;
@@ -57,7 +57,7 @@ const MIN_SLOW = 2;
  *
  * @returns undefined if it never was, or most of the time
  */
-export function diskWithPhases(member: MeasuredMember, histories: readonly DiskHistory[]): Noted | undefined {
+export function diskWithPhases(member: MeasuredMember, histories: readonly DiskHistory[]): Annotated | undefined {
   const history = histories.find(({ endpoint }) => member.knownAs.includes(endpoint));
   const steps = history?.steps.filter(({ gained }) => countOf(gained) >= ENOUGH_IN_A_STEP) ?? [];
   if (steps.length < 5) return undefined;
@@ -119,7 +119,7 @@ export function testedDisk(
   member: MeasuredMember,
   members: readonly MeasuredMember[],
   parsedInputs: readonly ParsedInput[],
-): Noted | undefined {
+): Annotated | undefined {
   const tests = inputsOfKind(parsedInputs, 'disk-test');
   const test =
     tests.find((each) => testedMember(each, members) === member) ??

@@ -1,5 +1,5 @@
 import type { Distribution } from '../../../scenario/config.js';
-import { derived, type Noted } from '../noted.js';
+import { type Annotated, derived } from '../annotated.js';
 import { inputsOfKind, type ParsedInput } from '../parsed-input.js';
 import { setupsOf } from '../settings/setups.js';
 import { KUBEADM, RANCHER, TALOS } from '../settings/start.js';
@@ -14,7 +14,7 @@ const PATHS: readonly (readonly [Distribution, string])[] = [
 ];
 
 /** What runs etcd; undefined if no source shows it. */
-export function distributionOf(parsedInputs: readonly ParsedInput[]): Noted | undefined {
+export function distributionOf(parsedInputs: readonly ParsedInput[]): Annotated | undefined {
   const setups = setupsOf(inputsOfKind(parsedInputs, 'settings'));
   for (const { source, flags } of setups) {
     const found = PATHS.find(([, path]) => [...flags.values()].some(({ value }) => value.startsWith(path)));

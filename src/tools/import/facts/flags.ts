@@ -1,7 +1,7 @@
 import { UsageError } from '../../../cli/failure.js';
 import { readDuration } from '../../../engine/options/units.js';
+import { type Annotated, assumed, derived, read } from '../annotated.js';
 import type { MeasuredMember } from '../members.js';
-import { assumed, derived, type Noted, read } from '../noted.js';
 import { inputsOfKind, type ParsedInput } from '../parsed-input.js';
 import { type Claim, type Claims, claimsAbout, memberOf } from '../settings/claims.js';
 import { TIMEOUTS, writtenValue } from '../settings/flags.js';
@@ -9,7 +9,7 @@ import { type Setup, setupsOf } from '../settings/setups.js';
 import { RANCHER } from '../settings/start.js';
 import { QUOTA_FLAG, quotaBesideFlags } from './quota.js';
 
-type Raft = Readonly<Record<string, Noted>>;
+type Raft = Readonly<Record<string, Annotated>>;
 
 /** etcd's own flags, for `raft` of the cluster and of single members. */
 export interface ClusterFlags {
@@ -43,7 +43,7 @@ export function flagsOf(members: readonly MeasuredMember[], parsedInputs: readon
 /** @param unseen members about which these claims say nothing */
 function raftOf(claims: Claims, unseen: readonly string[]): Raft {
   const isRevisions = claims.get('auto-compaction-mode')?.value === 'revision';
-  const notedFlag = (flag: string, { value, source, isDefault }: Claim): Noted => {
+  const annotatedFlag = (flag: string, { value, source, isDefault }: Claim): Annotated => {
     const unset = `default, since ${source} does not set it`;
     if (value === undefined) return derived(TIMEOUTS[flag], `etcd's ${unset}`);
     // Without a unit, a retention counts hours, or revisions in that mode.
@@ -57,7 +57,7 @@ function raftOf(claims: Claims, unseen: readonly string[]): Raft {
     }
     return isDefault ? derived(written.value, `the distribution's ${unset}`) : read(written.value, source);
   };
-  return Object.fromEntries([...claims].map(([flag, claim]) => [flag, notedFlag(flag, claim).assumedFor(unseen)]));
+  return Object.fromEntries([...claims].map(([flag, claim]) => [flag, annotatedFlag(flag, claim).assumedFor(unseen)]));
 }
 
 /** The timeouts of most members, s. */
@@ -74,7 +74,7 @@ function likelyTimeouts(claims: Claims, setups: readonly Setup[]): Raft {
   const advice = incomplete ? `Add ${missing.join(' and ')}, which ${source} reads.` : undefined;
   const whose = Object.keys(usual).length > 0 ? "the distribution's default" : "etcd's default";
   const open = Object.entries(TIMEOUTS).filter(([flag]) => !claims.has(flag));
-  const likely = open.map(([flag, own]): [string, Noted] => {
+  const likely = open.map(([flag, own]): [string, Annotated] => {
     const value = usual[flag] === undefined ? own : `${usual[flag]}ms`;
     return [flag, assumed(value, whose, advice)];
   });

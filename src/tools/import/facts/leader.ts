@@ -1,11 +1,11 @@
+import { type Annotated, derived, read } from '../annotated.js';
 import type { MeasuredMember } from '../members.js';
-import { derived, type Noted, read } from '../noted.js';
 
 const IS_LEADER = 'etcd_server_is_leader';
 const RECEIVED = 'etcd_network_peer_received_bytes_total';
 
 /** The member that led when the latest scrape was written. @returns undefined if unknown */
-export function leaderOf(members: readonly MeasuredMember[]): Noted | undefined {
+export function leaderOf(members: readonly MeasuredMember[]): Annotated | undefined {
   const leading = members.find(({ now }) => now.value(IS_LEADER) === 1);
   if (leading !== undefined) return read(leading.name, IS_LEADER);
   const { leaderId } = members.find(({ status }) => status !== undefined)?.status ?? {};

@@ -1,7 +1,7 @@
 import { groupBy } from '../../../engine/index.js';
 import { durationText } from '../../../words/duration.js';
+import { type Annotated, assumed, derived, read } from '../annotated.js';
 import type { MeasuredMember } from '../members.js';
-import { assumed, derived, type Noted, read } from '../noted.js';
 import { inputsOfKind, type ParsedInput } from '../parsed-input.js';
 import { initialMembers } from '../settings/initial-cluster.js';
 import { oneMachine } from './machine.js';
@@ -17,10 +17,10 @@ const SCATTER = 0.25;
 
 /** The network between the members, for the sections `network` and `cluster`. */
 export interface Links {
-  readonly links: Noted | undefined;
-  readonly tls: Noted | undefined;
+  readonly links: Annotated | undefined;
+  readonly tls: Annotated | undefined;
   /** By pairs of members; undefined for those about which nothing is known. */
-  readonly trips: ReadonlyMap<string, Noted | undefined>;
+  readonly trips: ReadonlyMap<string, Annotated | undefined>;
 }
 
 /** What one source says about the round trip between two members. */
@@ -88,12 +88,12 @@ export function linksOf(members: readonly MeasuredMember[], parsedInputs: readon
     trips: new Map(
       pairsOf(members)
         .map(nameOf)
-        .map((name) => [name, notedTrip(surest.get(name))]),
+        .map((name) => [name, annotatedTrip(surest.get(name))]),
     ),
   };
 }
 
-function notedTrip(trip: StatedTrip | undefined): Noted | undefined {
+function annotatedTrip(trip: StatedTrip | undefined): Annotated | undefined {
   if (trip === undefined) return undefined;
   const { source, us, lowUs, highUs } = trip;
   const value = us < LOCAL_US ? 0 : us;
@@ -117,7 +117,7 @@ const FAR_US = 5000;
 const NOTABLE_US = 1000;
 
 /** Whether the members talk over TLS. If the metrics are ambiguous, the inferred RTT depends on it. */
-function tlsOf({ connections: { tls } }: ProbedTrips, pairs: readonly Pair[]): Noted | undefined {
+function tlsOf({ connections: { tls } }: ProbedTrips, pairs: readonly Pair[]): Annotated | undefined {
   if (pairs.every(({ us }) => us < FAR_US)) return undefined;
   const difference = ({ us, otherwiseUs }: Pair) => Math.abs(us - otherwiseUs);
   const [most] = [...pairs].sort((a, b) => difference(b) - difference(a));

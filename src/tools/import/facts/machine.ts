@@ -1,6 +1,6 @@
 import { sum } from 'd3-array';
+import { type Annotated, assumed, derived } from '../annotated.js';
 import type { MeasuredMember } from '../members.js';
-import { assumed, derived, type Noted } from '../noted.js';
 
 const CORES = 'go_sched_gomaxprocs_threads';
 const STARTED = 'process_start_time_seconds';
@@ -36,7 +36,7 @@ export interface CpuUse {
 
 /** The cores on which the members run, for the section `cluster`. */
 export interface Cores {
-  readonly 'shared-cores'?: Noted;
+  readonly 'shared-cores'?: Annotated;
   readonly cpu?: Readonly<Record<string, unknown>>;
 }
 

@@ -1,7 +1,7 @@
 import { max } from 'd3-array';
 import { readSize } from '../../../engine/options/units.js';
+import { type Annotated, assumed, derived, read } from '../annotated.js';
 import type { MeasuredMember } from '../members.js';
-import { assumed, derived, type Noted, read } from '../noted.js';
 import { type Claim, claimsOf } from '../settings/claims.js';
 import { inBytes, writtenValue } from '../settings/flags.js';
 import type { Setup } from '../settings/setups.js';
@@ -40,7 +40,7 @@ export function quotaBytes(written: unknown): number {
 }
 
 /** The quota that running members show, or that their databases need. @returns undefined if the flags or etcd's default hold */
-export function quotaBesideFlags(members: readonly MeasuredMember[], flag: Claim | undefined): Noted | undefined {
+export function quotaBesideFlags(members: readonly MeasuredMember[], flag: Claim | undefined): Annotated | undefined {
   const shown = members.map(({ now }) => now.value(QUOTA) ?? 0).find((bytes) => bytes > 0);
   if (shown !== undefined) return read(inBytes(Math.round(shown)), QUOTA);
   const { quotaBytes: inStatus, source = '' } = members.find(({ status }) => status?.quotaBytes)?.status ?? {};

@@ -3,8 +3,8 @@ import { groupBy } from '../../../engine/index.js';
 import type { EtcdVersion } from '../../../model/etcd/config.js';
 import { ETCD_RELEASES } from '../../../model/etcd/index.js';
 import { DEFAULT_VERSION } from '../../../scenario/cluster.js';
+import { type Annotated, assumed, read } from '../annotated.js';
 import type { MeasuredMember } from '../members.js';
-import { assumed, type Noted, read } from '../noted.js';
 import { inputsOfKind, type ParsedInput } from '../parsed-input.js';
 import { memberOf } from '../settings/claims.js';
 import { type Setup, setupsOf } from '../settings/setups.js';
@@ -52,8 +52,8 @@ export function simulatedRelease(full: string): EtcdVersion {
 
 /** The keys of a scenario. */
 interface Release {
-  readonly version: Noted;
-  readonly patch?: Noted;
+  readonly version: Annotated;
+  readonly patch?: Annotated;
 }
 
 /** The release of most members, and by name those that have another. */
@@ -72,18 +72,20 @@ export function releasesOf(
     return { usual: { version: assumed(DEFAULT_VERSION, 'no source has it') }, others: new Map() };
   const unseen = members.map(({ name }) => name).filter((name) => !known.some((each) => each.name === name));
   return {
-    usual: notedRelease(alike[0]!, unseen),
-    others: new Map(known.filter((each) => !alike.includes(each)).map((each) => [each.name, notedRelease(each, [])])),
+    usual: annotatedRelease(alike[0]!, unseen),
+    others: new Map(
+      known.filter((each) => !alike.includes(each)).map((each) => [each.name, annotatedRelease(each, [])]),
+    ),
   };
 }
 
-function notedRelease({ full, source }: Stated, unseen: readonly string[]): Release {
+function annotatedRelease({ full, source }: Stated, unseen: readonly string[]): Release {
   const simulated = simulatedRelease(full);
   if (!`${full}.`.startsWith(`${simulated}.`)) {
     const advice = `etcd ${full} cannot be simulated, and this is the nearest release.`;
     return { version: assumed(simulated, `the nearest release to ${full} that can be simulated`, advice) };
   }
-  const stated = (value: unknown): Noted => read(value, `etcd ${full} in ${source}`).assumedFor(unseen);
+  const stated = (value: unknown): Annotated => read(value, `etcd ${full} in ${source}`).assumedFor(unseen);
   const patch = full.split('.')[2];
   return { version: stated(simulated), ...(patch && { patch: stated(Number(patch)) }) };
 }

@@ -1,6 +1,6 @@
 import { sum } from 'd3-array';
+import { type Annotated, assumed, derived } from '../annotated.js';
 import type { MeasuredMember } from '../members.js';
-import { assumed, derived, type Noted } from '../noted.js';
 import type { Samples } from '../samples.js';
 import { inPerSec, ratesOf } from './rates.js';
 import { requestCounts } from './request-counts.js';
@@ -71,13 +71,13 @@ function changesIn(gained: Samples): number {
   return (gained.value('etcd_mvcc_put_total') ?? 0) + (gained.value('etcd_mvcc_delete_total') ?? 0);
 }
 
-function keyCount(members: readonly MeasuredMember[]): Noted {
+function keyCount(members: readonly MeasuredMember[]): Annotated {
   const keys = Math.max(0, ...members.map(({ now }) => now.value(KEYS) ?? 0));
   return keys > 0 ? derived(keys, KEYS) : assumed(1000, 'no source counts keys');
 }
 
 /** The mean size of what was written. */
-export function writtenSize(members: readonly MeasuredMember[]): Noted {
+export function writtenSize(members: readonly MeasuredMember[]): Annotated {
   const bytes = writtenBytes(members);
   if (bytes !== undefined)
     return derived(`${bytes}B`, hasSizes(members) ? `${PUT_BYTES}, per write` : `${RECEIVED}, per write`);

@@ -1,5 +1,5 @@
+import { type Annotated, derived, read } from '../annotated.js';
 import type { MeasuredMember } from '../members.js';
-import { derived, type Noted, read } from '../noted.js';
 import { inputsOfKind, type ParsedInput } from '../parsed-input.js';
 import { setupsOf } from '../settings/setups.js';
 import { RANCHER } from '../settings/start.js';
@@ -8,14 +8,14 @@ import { RANCHER } from '../settings/start.js';
 export function topologyOf(
   members: readonly MeasuredMember[],
   parsedInputs: readonly ParsedInput[],
-): { readonly topology?: Noted; readonly apiservers?: Noted } {
+): { readonly topology?: Annotated; readonly apiservers?: Annotated } {
   const topology = statedTopology(parsedInputs) ?? likelyTopology(members, parsedInputs);
   if (topology === undefined) return {};
   if (topology.value !== 'stacked') return { topology };
   return { topology, apiservers: derived(members.length, 'one beside each member') };
 }
 
-function statedTopology(parsedInputs: readonly ParsedInput[]): Noted | undefined {
+function statedTopology(parsedInputs: readonly ParsedInput[]): Annotated | undefined {
   const all = inputsOfKind(parsedInputs, 'topology');
   const found = all.find(({ why }) => why === undefined) ?? all[0];
   if (found === undefined) return undefined;
@@ -23,7 +23,10 @@ function statedTopology(parsedInputs: readonly ParsedInput[]): Noted | undefined
   return why === undefined ? read(topology, `--etcd-servers in ${source}`) : derived(topology, `${source}: ${why}`);
 }
 
-function likelyTopology(members: readonly MeasuredMember[], parsedInputs: readonly ParsedInput[]): Noted | undefined {
+function likelyTopology(
+  members: readonly MeasuredMember[],
+  parsedInputs: readonly ParsedInput[],
+): Annotated | undefined {
   for (const { source, form, usual, flags } of setupsOf(inputsOfKind(parsedInputs, 'settings'))) {
     if (form === 'command' && usual === RANCHER) return derived('stacked', `${source}: K3s or RKE2 runs etcd`);
     if (flags.get('cert-file')?.value.startsWith('/etc/kubernetes/pki/etcd/')) {

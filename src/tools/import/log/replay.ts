@@ -1,5 +1,5 @@
 import { exactDuration } from '../../../words/duration.js';
-import { derived, type Noted, read } from '../noted.js';
+import { type Annotated, derived, read } from '../annotated.js';
 import type { Cast } from './cast.js';
 import type { Episode } from './episodes.js';
 import { overlapsOf } from './events.js';
@@ -8,7 +8,7 @@ import { episodeText, KINDS, timeText } from './words.js';
 
 /** An incident as the faults of a scenario. */
 export interface Replay {
-  readonly faults: readonly Noted[];
+  readonly faults: readonly Annotated[];
   /** Who leads before the first of them; undefined if no line says. */
   readonly leader: string | undefined;
   /** How long the run has to last. */
@@ -30,7 +30,7 @@ const MAX_FAULTS = 40;
 interface Step {
   readonly fromSec: number;
   readonly toSec: number;
-  readonly fault: (at: string) => Noted;
+  readonly fault: (at: string) => Annotated;
 }
 
 /** @returns undefined if nothing in the logs can be replayed */
@@ -49,7 +49,7 @@ export function replayOf(incident: Incident, cast: Cast, electionSec: number): R
       const { member, fromSec, toSec, isMeasured } = episode;
       // The others need time to notice one whose length the logs do not have.
       const lengthSec = Math.min(Math.max(toSec - fromSec, isMeasured ? 0 : 3 * electionSec), MAX_SEC);
-      const fault = (at: string): Noted => {
+      const fault = (at: string): Annotated => {
         const value = {
           at,
           action: KINDS[episode.kind].action,

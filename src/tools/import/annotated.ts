@@ -4,7 +4,7 @@ import { Document, isMap, isScalar, isSeq, type Node, Pair, Scalar, type YAMLMap
 export type Basis = 'read' | 'derived' | 'assumed';
 
 /** A value with a comment that says where it comes from. Without a value, the scenario's default is meant, and no line is written. */
-export class Noted {
+export class Annotated {
   readonly value: unknown;
   readonly basis: Basis;
   readonly note: string;
@@ -13,7 +13,7 @@ export class Noted {
   /** Members that get this value although no source is about them. */
   readonly unseen: readonly string[];
 
-  constructor(value: unknown, basis: Basis, note: string, more: Partial<Pick<Noted, 'advice' | 'unseen'>> = {}) {
+  constructor(value: unknown, basis: Basis, note: string, more: Partial<Pick<Annotated, 'advice' | 'unseen'>> = {}) {
     this.value = value;
     this.basis = basis;
     this.note = note;
@@ -21,22 +21,22 @@ export class Noted {
     this.unseen = more.unseen ?? [];
   }
 
-  assumedFor(unseen: readonly string[]): Noted {
-    return new Noted(this.value, this.basis, this.note, { advice: this.advice, unseen });
+  assumedFor(unseen: readonly string[]): Annotated {
+    return new Annotated(this.value, this.basis, this.note, { advice: this.advice, unseen });
   }
 }
 
 /** A value that a source states. */
-export const read = (value: unknown, note: string): Noted => new Noted(value, 'read', note);
+export const read = (value: unknown, note: string): Annotated => new Annotated(value, 'read', note);
 
 /** A value that is computed or concluded from what sources state. */
-export const derived = (value: unknown, note: string): Noted => new Noted(value, 'derived', note);
+export const derived = (value: unknown, note: string): Annotated => new Annotated(value, 'derived', note);
 
 /** A value that no source has. */
-export const assumed = (value: unknown, why: string, advice?: string): Noted =>
-  new Noted(value, 'assumed', why, { advice });
+export const assumed = (value: unknown, why: string, advice?: string): Annotated =>
+  new Annotated(value, 'assumed', why, { advice });
 
-export const plain = (value: unknown): unknown => (value instanceof Noted ? value.value : value);
+export const plain = (value: unknown): unknown => (value instanceof Annotated ? value.value : value);
 
 /** Maps with at most this many keys, all of them plain, stand on one line. */
 const SHORT = 3;
@@ -69,7 +69,7 @@ class Writer {
     for (const [name, value] of Object.entries(content)) {
       if (plain(value) === undefined) continue;
       const key = new Scalar(name);
-      const note = value instanceof Noted ? this.newNote(value) : undefined;
+      const note = value instanceof Annotated ? this.newNote(value) : undefined;
       const node = this.node(plain(value));
       if (isMap(node) && node.items.length === 0) continue;
       if (note !== undefined) {
@@ -81,7 +81,7 @@ class Writer {
     return map;
   }
 
-  private newNote({ basis, note: own }: Noted): string | undefined {
+  private newNote({ basis, note: own }: Annotated): string | undefined {
     const note = basis === 'assumed' ? `assumed: ${own}` : own;
     if (this.said.has(note) && basis !== 'assumed') return undefined;
     this.said.add(note);
@@ -89,12 +89,12 @@ class Writer {
   }
 
   private node(value: unknown): Node {
-    if (value instanceof Noted) return this.node(value.value);
+    if (value instanceof Annotated) return this.node(value.value);
     if (Array.isArray(value)) {
       const list = this.document.createNode([]);
       list.items = value.map((each) => {
         const item = this.node(each);
-        const note = each instanceof Noted ? this.newNote(each) : undefined;
+        const note = each instanceof Annotated ? this.newNote(each) : undefined;
         if (note !== undefined) item.commentBefore = ` ${note}`;
         return item;
       }) as never;
