@@ -29,10 +29,10 @@ export {
   /** @deprecated */ type PlugInDescription,
   /** @deprecated */ type PlugInKind,
   /** @deprecated */ PlugInUse,
-  /** @deprecated */ Pulse,
   /** @deprecated */ pairedDifferences,
   /** @deprecated */ readTrace,
   /** @deprecated */ UntraceableError,
+  /** @deprecated */ Watchdog as Pulse,
   /** @deprecated */ withTrace,
 } from './run/index.js';
 export {

@@ -136,11 +136,11 @@ interface WatchOptions {
 }
 
 /** Calls `stuck` if a thread with plug-ins stalls, until `over` is called. */
-export function watchPulse(pulse: run.Pulse, { stuck, ...plugIns }: WatchOptions): { readonly over: () => void } {
+export function watchPulse(watchdog: run.Watchdog, { stuck, ...plugIns }: WatchOptions): { readonly over: () => void } {
   let over = (): void => {};
   const work = new Promise<void>((resolve) => {
     over = resolve;
   });
-  watched(work, pulse, plugIns).catch(stuck);
+  watched(work, watchdog, plugIns).catch(stuck);
   return { over };
 }

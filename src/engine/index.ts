@@ -28,5 +28,5 @@ export { partitionPoint, partitionPointOf } from './partition-point.js';
 export { all, type Process, type Start, sleep, spawn, wait } from './process.js';
 export { Program } from './program.js';
 export type { WakeUp } from './run-queue.js';
-export { type Handler, NO_TIMER, Simulator, setWatchdog, type Timer } from './simulator.js';
+export { type Handler, NO_TIMER, Simulator, setPeriodicCheck, type Timer } from './simulator.js';
 export { Stream, Streams } from './streams.js';

@@ -19,14 +19,14 @@ const MAX_PASSED = 16;
 const KEPT_LISTED = 8;
 
 /** Looks at a run from outside, and may end it with an error. @returns the number of events until it is called again, >= 1 */
-export type Watchdog = (nowUs: number) => number;
+export type PeriodicCheck = (nowUs: number) => number;
 
 const FIRST_WATCH_EVENTS = 256;
-let watchdog: Watchdog = () => 2 ** 29;
+let periodicCheck: PeriodicCheck = () => 2 ** 29;
 
-/** Sets the watchdog of all simulators in this thread. It cannot change what they do. */
-export function setWatchdog(next: Watchdog): void {
-  watchdog = next;
+/** Sets the periodic check of all simulators in this thread. It cannot change what they do. */
+export function setPeriodicCheck(next: PeriodicCheck): void {
+  periodicCheck = next;
 }
 
 /** An event in the list. The objects are reused, by the simulator or by the caller of `scheduleOwn`. */
@@ -58,7 +58,7 @@ export class Simulator {
   /** What `ran` would be if no event had gone straight to the list since the last `refill`. */
   private ranFromQueue = 0;
   private stopping = false;
-  private untilWatched = FIRST_WATCH_EVENTS;
+  private untilCheck = FIRST_WATCH_EVENTS;
   /** Sentinel before the first event of the list. */
   private readonly start = new SimEvent();
   /** Sentinel after the last one. */
@@ -162,7 +162,7 @@ export class Simulator {
     const lastUs = Math.min(untilUs, Number.MAX_VALUE);
     this.stopping = false;
     while (!this.stopping) {
-      if (--this.untilWatched <= 0) this.untilWatched = watchdog(this.now);
+      if (--this.untilCheck <= 0) this.untilCheck = periodicCheck(this.now);
       const event = start.after!;
       const { timeUs } = event;
       // The end of the list lies at Infinity.

@@ -1,4 +1,4 @@
-import type { Doing } from './pulse.js';
+import type { Doing } from './watchdog.js';
 
 export interface Runner {
   run<T>(doing: Doing, work: () => T): T;

@@ -2,4 +2,4 @@ import { answerOrder } from '../tasks/thread.js';
 import { PlugInCode } from './load.js';
 
 /** The thread that `inspectPlugIns` starts. */
-answerOrder(({ files }: { readonly files: readonly string[] }, pulse) => new PlugInCode(files).inspect(pulse));
+answerOrder(({ files }: { readonly files: readonly string[] }, watchdog) => new PlugInCode(files).inspect(watchdog));

@@ -1,8 +1,8 @@
 import { type Argument, describe, Misfit } from './arguments.js';
-import type { Doing, Pulse } from './pulse.js';
 import { type Mistake, PlugInError, type RuleId, ruleAgainst } from './rules.js';
 import { sourceLineOf } from './source-line.js';
 import { enterPlugIn, leavePlugIn, OutOfBounds, restoreBuiltIns, setTraps } from './traps.js';
+import type { Doing, Watchdog } from './watchdog.js';
 
 /** Limit for the calls of one plug-in at one instant of virtual time. With more, the plug-in probably stops time. */
 const MAX_CALLS_AT_ONCE = 1_000_000;
@@ -26,7 +26,7 @@ interface GuardOptions {
   readonly place?: number;
   /** Virtual time, µs. */
   readonly nowUs: () => number;
-  readonly pulse?: Pulse | undefined;
+  readonly watchdog?: Watchdog | undefined;
 }
 
 /**
@@ -52,9 +52,9 @@ export class Guard {
 
   /** Runs the plug-in's own code, which may cause nested calls. */
   run<T>(doing: Doing, work: () => T): T {
-    const { pulse, place = 0, nowUs } = this.options;
+    const { watchdog, place = 0, nowUs } = this.options;
     this.count(doing);
-    const outer = pulse?.begin({ file: place, doing }, nowUs());
+    const outer = watchdog?.begin({ file: place, doing }, nowUs());
     if (this.depth++ === 0) this.steps = 0;
     this.doing = doing;
     enterPlugIn();
@@ -67,7 +67,7 @@ export class Guard {
     } finally {
       leavePlugIn();
       this.depth--;
-      if (outer !== undefined) pulse!.end(outer);
+      if (outer !== undefined) watchdog!.end(outer);
     }
   }
 

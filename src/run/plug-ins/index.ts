@@ -11,6 +11,6 @@ export {
   recognise,
   shapeProblem,
 } from './plug-in.js';
-export { Pulse } from './pulse.js';
 export { PlugInError, RULES, type RuleId } from './rules.js';
 export { PlugInUse } from './use.js';
+export { Watchdog } from './watchdog.js';

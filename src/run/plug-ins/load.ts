@@ -8,10 +8,10 @@ import type { Evaluation } from './modules/evaluation.js';
 import type { ModuleFile } from './modules/module-file.js';
 import type { ModuleGraph } from './modules/module-graph.js';
 import { description, onlyExport, type PlugIn, type PlugInDescription, type PlugInKind, recognise } from './plug-in.js';
-import type { Pulse } from './pulse.js';
 import { PlugInError, ruleAgainst } from './rules.js';
 import { sourceLineOf } from './source-line.js';
 import { restoreBuiltIns } from './traps.js';
+import type { Watchdog } from './watchdog.js';
 
 /** Names that plug-ins cannot have. */
 const SHIPPED: Readonly<Record<PlugInKind, readonly string[]>> = {
@@ -29,8 +29,8 @@ const SHIPPED: Readonly<Record<PlugInKind, readonly string[]>> = {
  *
  * @throws PlugInError
  */
-export async function loadPlugIns(files: readonly string[], pulse?: Pulse): Promise<PlugIn[]> {
-  return new PlugInCode(files).load(pulse);
+export async function loadPlugIns(files: readonly string[], watchdog?: Watchdog): Promise<PlugIn[]> {
+  return new PlugInCode(files).load(watchdog);
 }
 
 /** What can be said about plug-ins without a run. Plain data. */
@@ -50,8 +50,8 @@ export class PlugInCode {
   }
 
   /** @throws PlugInError */
-  async inspect(pulse: Pulse | undefined): Promise<Inspection> {
-    const described = await this.forOneRun(pulse, (plugIns) => plugIns.map(description));
+  async inspect(watchdog: Watchdog | undefined): Promise<Inspection> {
+    const described = await this.forOneRun(watchdog, (plugIns) => plugIns.map(description));
     const all = described.map(({ kind, name }, i) => ({
       owner: `the ${kind} ${name}`,
       ...this.graph!.contentsOf(this.entries[i]!),
@@ -71,11 +71,14 @@ export class PlugInCode {
    *
    * @throws PlugInError, and what `run` throws
    */
-  async forOneRun<Result>(pulse: Pulse | undefined, run: (plugIns: readonly PlugIn[]) => Result): Promise<Result> {
+  async forOneRun<Result>(
+    watchdog: Watchdog | undefined,
+    run: (plugIns: readonly PlugIn[]) => Result,
+  ): Promise<Result> {
     const globals = new Set(Reflect.ownKeys(globalThis));
     let plugIns: readonly PlugIn[] = [];
     try {
-      plugIns = await this.load(pulse);
+      plugIns = await this.load(watchdog);
       return run(plugIns);
     } catch (error) {
       throw error instanceof OutOfMemory && plugIns.length > 0 ? blamedForMemory(error, plugIns) : error;
@@ -85,7 +88,7 @@ export class PlugInCode {
   }
 
   /** @throws PlugInError */
-  async load(pulse: Pulse | undefined): Promise<PlugIn[]> {
+  async load(watchdog: Watchdog | undefined): Promise<PlugIn[]> {
     if (this.files.length === 0) return [];
     // The parser is only loaded if there are plug-ins.
     const { Evaluation, ModuleGraph } = await import('./modules/index.js');
@@ -94,9 +97,9 @@ export class PlugInCode {
     const taken = new Map<string, string>();
     const plugIns: PlugIn[] = [];
     for (const [place, file] of this.files.entries()) {
-      const outer = pulse?.begin({ file: place, doing: 'loading' }, 0);
+      const outer = watchdog?.begin({ file: place, doing: 'loading' }, 0);
       const plugIn = await this.evaluate(place, evaluation);
-      if (outer !== undefined) pulse!.end(outer);
+      if (outer !== undefined) watchdog!.end(outer);
       const { kind, name } = description(plugIn);
       if (SHIPPED[kind].includes(name))
         throw new PlugInError(file, 'P1', `takes the name of a built-in ${kind}: ${name}`);

@@ -3,8 +3,8 @@ import { PlugInCode } from './load.js';
 import { decisionAgainstMajorities, type QuorumsOrder } from './majority-quorums.js';
 
 /** The thread that `inspectQuorums` starts. */
-answerOrder(({ files, variant, voters }: QuorumsOrder, pulse) =>
-  new PlugInCode(files).forOneRun(pulse, (loaded) =>
+answerOrder(({ files, variant, voters }: QuorumsOrder, watchdog) =>
+  new PlugInCode(files).forOneRun(watchdog, (loaded) =>
     loaded
       .flatMap(({ kind, object }) =>
         kind === 'variant' && object.name === variant.name ? decisionAgainstMajorities(object, variant, voters) : [],

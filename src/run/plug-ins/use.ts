@@ -14,9 +14,9 @@ import { guardedInvariant } from './guarded-invariant.js';
 import { decisionsOf, guardedVariant } from './guarded-variant.js';
 import { guardedWorkload } from './guarded-workload.js';
 import { description, type PlugIn, type PlugInKind } from './plug-in.js';
-import type { Pulse } from './pulse.js';
 import { PlugInError } from './rules.js';
 import { restoreBuiltIns } from './traps.js';
+import type { Watchdog } from './watchdog.js';
 
 /** Virtual time between two heartbeats, µs. */
 const BEAT_US = 100_000;
@@ -24,17 +24,17 @@ const BEAT_US = 100_000;
 /** The plug-ins of one run, each in a guard. */
 export class PlugInUse {
   private readonly plugIns: readonly (PlugIn & { readonly name: string; readonly guard: Guard })[];
-  private readonly pulse: Pulse | undefined;
+  private readonly watchdog: Watchdog | undefined;
   /** All clients share one object per policy. */
   private readonly policies = new Map<string, PickerPolicy>();
   private clock: { readonly nowUs: number } = { nowUs: 0 };
 
-  constructor(plugIns: readonly PlugIn[], pulse?: Pulse) {
-    this.pulse = pulse;
+  constructor(plugIns: readonly PlugIn[], watchdog?: Watchdog) {
+    this.watchdog = watchdog;
     this.plugIns = plugIns.map((plugIn, place) => {
       const { kind, file } = plugIn;
       const isBalancer = kind === 'balancer';
-      const guard = new Guard({ isBalancer, file, place, pulse, nowUs: () => this.clock.nowUs });
+      const guard = new Guard({ isBalancer, file, place, watchdog, nowUs: () => this.clock.nowUs });
       return { ...plugIn, name: description(plugIn).name, guard };
     });
     for (const { name, object, guard } of this.of('balancer')) this.policies.set(name, guardedBalancer(object, guard));
@@ -42,7 +42,7 @@ export class PlugInUse {
 
   /** The same plug-ins for another run. */
   renewed(): PlugInUse {
-    return new PlugInUse(this.plugIns, this.pulse);
+    return new PlugInUse(this.plugIns, this.watchdog);
   }
 
   balancer(name: string): PickerPolicy | undefined {
@@ -80,10 +80,10 @@ export class PlugInUse {
   /** Uses the run's clock, and gives signs of life as virtual time advances, so that other threads notice if it stops. */
   beatWith(simulator: Simulator): void {
     this.clock = simulator;
-    const { pulse } = this;
-    if (pulse === undefined) return;
+    const { watchdog } = this;
+    if (watchdog === undefined) return;
     const beat = (): void => {
-      pulse.beat(simulator.nowUs);
+      watchdog.beat(simulator.nowUs);
       simulator.schedule(BEAT_US, beat, undefined);
     };
     beat();

@@ -1,5 +1,5 @@
-import { isBalancers, type Pulse } from './pulse.js';
 import { type Mistake, PlugInError, ruleAgainst } from './rules.js';
+import { isBalancers, type Watchdog } from './watchdog.js';
 
 /** Watchdog timeout: after this time without a heartbeat, a plug-in counts as hung, ms. */
 export const PATIENCE_MS = 10_000;
@@ -24,32 +24,32 @@ export interface Watched {
  */
 export async function watched<T>(
   work: Promise<T>,
-  pulse: Pulse,
+  watchdog: Watchdog,
   { files, patienceMs = PATIENCE_MS }: Watched,
 ): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const stuck = new Promise<never>((_resolve, reject) => {
-    let { beats } = pulse;
+    let { beats } = watchdog;
     let stillMs = 0;
     let cpuBefore = cpuMs();
     timer = setInterval(() => {
-      const now = pulse.beats;
+      const now = watchdog.beats;
       stillMs = now === beats ? stillMs + POLL_INTERVAL_MS : 0;
       beats = now;
       if (stillMs === 0) cpuBefore = cpuMs();
       const busyMs = cpuMs() - cpuBefore;
       if (stillMs < patienceMs || (busyMs < patienceMs && stillMs < WAITING * patienceMs)) return;
-      reject(culprit(pulse, files, 'endless', `did not return for ${patienceMs / 1000} s`));
+      reject(culprit(watchdog, files, 'endless', `did not return for ${patienceMs / 1000} s`));
     }, POLL_INTERVAL_MS);
   });
   try {
     return await Promise.race([work, stuck]);
   } catch (error) {
     const { code, message = '' } = error as NodeJS.ErrnoException;
-    if (code === 'ERR_WORKER_OUT_OF_MEMORY' && pulse.busy !== undefined) {
-      throw culprit(pulse, files, 'endless', 'ran out of memory');
+    if (code === 'ERR_WORKER_OUT_OF_MEMORY' && watchdog.busy !== undefined) {
+      throw culprit(watchdog, files, 'endless', 'ran out of memory');
     }
-    if (/worker exited with code/.test(message)) throw culprit(pulse, files, 'tampers', 'exited the process');
+    if (/worker exited with code/.test(message)) throw culprit(watchdog, files, 'tampers', 'exited the process');
     throw error;
   } finally {
     clearInterval(timer);
@@ -57,7 +57,7 @@ export async function watched<T>(
 }
 
 /** Blames the running plug-in, or all of them if none is running. */
-function culprit({ busy, nowUs }: Pulse, files: readonly string[], mistake: Mistake, did: string): PlugInError {
+function culprit({ busy, nowUs }: Watchdog, files: readonly string[], mistake: Mistake, did: string): PlugInError {
   const at = `(at ${nowUs / 1000} ms)`;
   if (busy === undefined) return new PlugInError(files.join(', '), ruleAgainst(mistake, false), `${did} ${at}`);
   const { file, doing } = busy;

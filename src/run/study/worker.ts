@@ -56,10 +56,10 @@ const QUESTIONS: { readonly [Name in keyof Answers]: (task: StudyTask) => Questi
 };
 
 export default pooled<Order, { readonly index: number; readonly answer: unknown }>(
-  async (order, pulse) => {
+  async (order, watchdog) => {
     const { index, question } = order;
     try {
-      return { index, answer: await simulate<unknown>(order, QUESTIONS[question](order), pulse) };
+      return { index, answer: await simulate<unknown>(order, QUESTIONS[question](order), watchdog) };
     } catch (error) {
       if (error instanceof TooManyEvents) return { index, answer: undefined };
       throw error;

@@ -1,7 +1,7 @@
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { type ResourceLimits, resourceLimits } from 'node:worker_threads';
-import { setWatchdog } from '../../engine/index.js';
+import { setPeriodicCheck } from '../../engine/index.js';
 import { durationText } from '../../words/duration.js';
 
 /*
@@ -50,7 +50,7 @@ export class OutOfMemory extends Error {
 
 /** From now on, simulations in this thread throw `OutOfMemory` when the heap is full. */
 export function watchMemory(): void {
-  setWatchdog(checkHeap);
+  setPeriodicCheck(checkHeap);
 }
 
 /**

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { commandCache, countsOf } from '../cache/cache.js';
-import { Pulse } from '../plug-ins/index.js';
+import { Watchdog } from '../plug-ins/index.js';
 import { type PoolOptions, succeeded, TookTooLong, type Work, type WorkerPool } from './task.js';
 
 /** A module whose default export does the work. */
@@ -84,7 +84,7 @@ export async function openPool<Task, Result extends object>(
 }
 
 /** The pulse of a task in the calling thread, which ends the task after a while. */
-class Patience extends Pulse {
+class Patience extends Watchdog {
   private readonly limitMs: number;
   private readonly startedMs = performance.now();
   private readonly before = process.cpuUsage();

@@ -11,7 +11,7 @@ import { checkUnchanged, type Input, type PlugInIdentity } from '../cache/identi
 import type { Asked } from '../cache/key.js';
 import { modelOf, type ScenarioModel } from '../forecast/models.js';
 import { withFaults } from '../judging/experiments/laboratory.js';
-import { choicesWith, PlugInCode, PlugInUse, type Pulse } from '../plug-ins/index.js';
+import { choicesWith, PlugInCode, PlugInUse, type Watchdog } from '../plug-ins/index.js';
 import { findWarmUp, type RunOptions, type RunOutput, runScenario } from '../run.js';
 import { withTraceInput } from '../trace-file.js';
 import { watchMemory } from './memory.js';
@@ -67,25 +67,25 @@ export interface Question<Answer> {
 export async function simulate<Answer>(
   task: SimulationTask,
   question: Question<Answer>,
-  pulse: Pulse | undefined,
+  watchdog: Watchdog | undefined,
 ): Promise<Answer> {
   const memo = memoFor(task);
-  const plugIns = await plugInsOf(task, memo, pulse);
+  const plugIns = await plugInsOf(task, memo, watchdog);
   const read = scenarioOf(task, memo, plugIns);
   const { code, choices, identity } = plugIns;
-  if (task.plugIns.length === 0) return await answerOf(task, read, question, new PlugInUse([], pulse));
+  if (task.plugIns.length === 0) return await answerOf(task, read, question, new PlugInUse([], watchdog));
   return await remembered(
     task.cache,
     { ...asked(task, read, question), plugIns: { ...identity, choices } },
     async () => {
       // The run that finds the warm-up must not leave its state to this one.
       if (read.scenario.warmUp === 'auto' && !read.hasWarmUp) {
-        await code.forOneRun(pulse, (own) =>
-          findWarmUp(read.scenario, optionsOf(task, read, new PlugInUse(own, pulse))),
+        await code.forOneRun(watchdog, (own) =>
+          findWarmUp(read.scenario, optionsOf(task, read, new PlugInUse(own, watchdog))),
         );
         read.hasWarmUp = true;
       }
-      return code.forOneRun(pulse, (own) => computed(task, read, question, new PlugInUse(own, pulse)));
+      return code.forOneRun(watchdog, (own) => computed(task, read, question, new PlugInUse(own, watchdog)));
     },
   );
 }
@@ -153,10 +153,10 @@ function memoFor({ pool, plugIns }: SimulationTask): Memo {
   return latest;
 }
 
-async function plugInsOf(task: SimulationTask, memo: Memo, pulse: Pulse | undefined): Promise<PreparedPlugIns> {
+async function plugInsOf(task: SimulationTask, memo: Memo, watchdog: Watchdog | undefined): Promise<PreparedPlugIns> {
   if (memo.plugIns === undefined) {
     const code = new PlugInCode(task.plugIns);
-    const { described, identity } = await code.inspect(pulse);
+    const { described, identity } = await code.inspect(watchdog);
     checkUnchanged(identity.inputs, task.inputs ?? []);
     memo.plugIns = { code, identity, choices: choicesWith(described) };
   }

@@ -1,10 +1,10 @@
 import type { Cache } from '../cache/cache.js';
-import { Pulse } from '../plug-ins/pulse.js';
+import { Watchdog } from '../plug-ins/watchdog.js';
 
 /** A task as a pool sends it to a worker: plain data. */
 export type Pooled<Task> = Task & {
   /** Memory in which the task shows that it still makes progress. */
-  readonly pulse?: SharedArrayBuffer;
+  readonly watchdog?: SharedArrayBuffer;
 };
 
 /** What a task answers if it fails: an error would lose its name between threads. */
@@ -15,9 +15,9 @@ export interface TaskFailure {
 /**
  * Does a task, in a worker thread or in the calling one.
  *
- * @param pulse is told about the progress, and may end the task with an error; default: the task's own
+ * @param watchdog is told about the progress, and may end the task with an error; default: the task's own
  */
-export type Work<Task, Result> = (task: Task, pulse?: Pulse) => Promise<Result | TaskFailure>;
+export type Work<Task, Result> = (task: Task, watchdog?: Watchdog) => Promise<Result | TaskFailure>;
 
 /** A task needs more time than the calling thread can spend on it. */
 export class TookTooLong extends Error {
@@ -30,13 +30,13 @@ export class TookTooLong extends Error {
  * @param title of a task, for errors: `client.balancer=random, replication 2`
  */
 export function pooled<Task, Result extends object>(
-  work: (task: Task, pulse: Pulse | undefined) => Promise<Result>,
+  work: (task: Task, watchdog: Watchdog | undefined) => Promise<Result>,
   title: (task: Task) => string,
 ): Work<Task, Result> {
-  return async (task, pulse) => {
-    const { pulse: memory } = task as Pooled<Task>;
+  return async (task, watchdog) => {
+    const { watchdog: memory } = task as Pooled<Task>;
     try {
-      return await work(task, pulse ?? (memory && new Pulse(memory)));
+      return await work(task, watchdog ?? (memory && new Watchdog(memory)));
     } catch (error) {
       if (!(error instanceof Error) || error instanceof TookTooLong) throw error;
       const where = `in ${title(task)}`;

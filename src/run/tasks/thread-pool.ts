@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { Piscina } from 'piscina';
-import { Pulse } from '../plug-ins/pulse.js';
+import { Watchdog } from '../plug-ins/watchdog.js';
 import { watched } from '../plug-ins/watched.js';
 import { checkHeap, isThreadOutOfMemory, limitsForPlugIns, OutOfMemory } from './memory.js';
 import { type Pooled, type PoolOptions, succeeded, type TaskFailure, type WorkerPool } from './task.js';
@@ -27,20 +27,20 @@ export function openThreads<Task, Result extends object>(
     async runAll(tasks, onResult) {
       let next = 0;
       let failed = false;
-      const lane = async (pulse?: Pulse): Promise<void> => {
+      const lane = async (watchdog?: Watchdog): Promise<void> => {
         while (next < tasks.length && !failed) {
           // A prefetch can outlive its command.
           if (isClosed) throw new Error('the pool is closed');
           const task = tasks[next++]!;
-          const order = pulse === undefined ? task : { ...task, pulse: pulse.memory };
+          const order = watchdog === undefined ? task : { ...task, watchdog: watchdog.memory };
           onResult(succeeded(await pool.run(order, signal && { signal })));
           // The results pile up in this thread.
           checkHeap();
         }
       };
       const watchedLane = (): Promise<void> => {
-        const pulse = new Pulse();
-        return watched(lane(pulse), pulse, { files: plugIns }).catch((error: unknown) => {
+        const watchdog = new Watchdog();
+        return watched(lane(watchdog), watchdog, { files: plugIns }).catch((error: unknown) => {
           // A plug-in that fails in one lane would fail in all of them.
           failed = true;
           throw error;

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { parentPort, Worker, workerData } from 'node:worker_threads';
-import { Pulse } from '../plug-ins/pulse.js';
+import { Watchdog } from '../plug-ins/watchdog.js';
 import { type Watched, watched } from '../plug-ins/watched.js';
 import { isThreadOutOfMemory, limitsForPlugIns, OutOfMemory, watchMemory } from './memory.js';
 
@@ -8,7 +8,7 @@ import { isThreadOutOfMemory, limitsForPlugIns, OutOfMemory, watchMemory } from 
 interface ThreadData<Order> {
   readonly order: Order;
   /** Memory for the signs of life; undefined without plug-ins. */
-  readonly pulse: SharedArrayBuffer | undefined;
+  readonly watchdog: SharedArrayBuffer | undefined;
 }
 
 /**
@@ -19,16 +19,19 @@ interface ThreadData<Order> {
  * @throws PlugInError if there is no answer because of a plug-in
  */
 export async function runThread<Answer>(file: URL, order: object, plugIns: Watched): Promise<Answer> {
-  const pulse = plugIns.files.length === 0 ? undefined : new Pulse();
-  const data: ThreadData<object> = { order, pulse: pulse?.memory };
-  const worker = new Worker(compiled(file), { workerData: data, ...(pulse && { resourceLimits: limitsForPlugIns() }) });
+  const watchdog = plugIns.files.length === 0 ? undefined : new Watchdog();
+  const data: ThreadData<object> = { order, watchdog: watchdog?.memory };
+  const worker = new Worker(compiled(file), {
+    workerData: data,
+    ...(watchdog && { resourceLimits: limitsForPlugIns() }),
+  });
   const answer = new Promise<Answer>((resolve, reject) => {
     worker.once('message', resolve);
     worker.once('error', reject);
     worker.once('exit', (code) => reject(new Error(`the worker exited with code: ${code}`)));
   });
   try {
-    return await (pulse === undefined ? answer : watched(answer, pulse, plugIns));
+    return await (watchdog === undefined ? answer : watched(answer, watchdog, plugIns));
   } catch (error) {
     throw isThreadOutOfMemory(error) ? new OutOfMemory().suspecting(plugIns.files) : error;
   } finally {
@@ -37,10 +40,12 @@ export async function runThread<Answer>(file: URL, order: object, plugIns: Watch
 }
 
 /** Does the work of a thread that `runThread` has started. */
-export function answerOrder<Order, Answer>(work: (order: Order, pulse: Pulse | undefined) => Promise<Answer>): void {
-  const { order, pulse } = workerData as ThreadData<Order>;
+export function answerOrder<Order, Answer>(
+  work: (order: Order, watchdog: Watchdog | undefined) => Promise<Answer>,
+): void {
+  const { order, watchdog } = workerData as ThreadData<Order>;
   watchMemory();
-  void work(order, pulse && new Pulse(pulse)).then((answer) => parentPort?.postMessage(answer));
+  void work(order, watchdog && new Watchdog(watchdog)).then((answer) => parentPort?.postMessage(answer));
 }
 
 /**

@@ -1,6 +1,6 @@
 import { Steering } from '../../cli/steering.js';
 import type { PickerPolicy } from '../../model/client/index.js';
-import { answerOrder, PlugInCode, PlugInError, type Pulse } from '../../run/index.js';
+import { answerOrder, PlugInCode, PlugInError, type Watchdog } from '../../run/index.js';
 import { BatchQueue } from './batches.js';
 import type { CheckAnswers, CheckOrder, SearchShare } from './check-in-worker.js';
 import { checkFreshPolicies } from './contract/suite.js';
@@ -9,33 +9,40 @@ import { mutantNamed, replaySchedule } from './index.js';
 import { counterexampleOf } from './search.js';
 import { withPlugInFiles } from './with-plug-ins.js';
 
-async function answer(order: CheckOrder, pulse: Pulse | undefined): Promise<CheckAnswers[CheckOrder['kind']]> {
+async function answer(order: CheckOrder, watchdog: Watchdog | undefined): Promise<CheckAnswers[CheckOrder['kind']]> {
   switch (order.kind) {
     case 'search':
-      return search(order, pulse);
+      return search(order, watchdog);
     case 'replay': {
       const { schedule, mutant, plugIns = [] } = order.counterexample;
-      const withPlugIns = withPlugInFiles(plugIns, pulse);
+      const withPlugIns = withPlugInFiles(plugIns, watchdog);
       return withPlugIns((own) => replaySchedule(schedule, { mutant: mutantNamed(mutant), plugIns: own }));
     }
     case 'balancer': {
       const code = new PlugInCode([order.file]);
       const withPolicy = <Result>(use: (policy: PickerPolicy) => Result): Promise<Result> =>
-        code.forOneRun(pulse, ([plugIn]) => {
+        code.forOneRun(watchdog, ([plugIn]) => {
           const { kind, file, object } = plugIn!;
           if (kind !== 'balancer') throw new PlugInError(file, 'B1', `holds a ${kind}, expected a balancer`);
           return use(object);
         });
-      return checkFreshPolicies(withPolicy, { ...order.settings, pulse });
+      return checkFreshPolicies(withPolicy, { ...order.settings, watchdog });
     }
   }
 }
 
-async function search({ order, ...share }: SearchShare, pulse: Pulse | undefined): Promise<CheckAnswers['search']> {
+async function search(
+  { order, ...share }: SearchShare,
+  watchdog: Watchdog | undefined,
+): Promise<CheckAnswers['search']> {
   const { budget, timeMs } = order;
   const steering = new Steering(share.steering);
   const queue = new BatchQueue(budget, share.queue, share.thread);
-  const options = { ...order, mutant: mutantNamed(order.mutant), withPlugIns: withPlugInFiles(order.plugIns, pulse) };
+  const options = {
+    ...order,
+    mutant: mutantNamed(order.mutant),
+    withPlugIns: withPlugInFiles(order.plugIns, watchdog),
+  };
   const startMs = Date.now();
   const tallies = await exploreBatches(queue, {
     ...options,

@@ -1,4 +1,4 @@
-import { PlugInCode, PlugInUse, type Pulse } from '../../run/plug-ins/index.js';
+import { PlugInCode, PlugInUse, type Watchdog } from '../../run/plug-ins/index.js';
 import type { CheckRunOptions } from '../../run/schedules/subject.js';
 
 /** Makes one run, with plug-ins that no other run has used. */
@@ -6,8 +6,8 @@ export type WithPlugIns = <Result>(run: (plugIns: CheckRunOptions['plugIns']) =>
 
 export const withoutPlugIns: WithPlugIns = async (run) => run(undefined);
 
-export function withPlugInFiles(files: readonly string[], pulse: Pulse | undefined): WithPlugIns {
+export function withPlugInFiles(files: readonly string[], watchdog: Watchdog | undefined): WithPlugIns {
   if (files.length === 0) return withoutPlugIns;
   const code = new PlugInCode(files);
-  return (run) => code.forOneRun(pulse, (plugIns) => run(() => new PlugInUse(plugIns, pulse)));
+  return (run) => code.forOneRun(watchdog, (plugIns) => run(() => new PlugInUse(plugIns, watchdog)));
 }

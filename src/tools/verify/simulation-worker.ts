@@ -21,7 +21,7 @@ export interface Simulated {
 }
 
 export default pooled<SimulationOrder, Simulated>(
-  ({ stepUs, allowance, ...task }, pulse) =>
+  ({ stepUs, allowance, ...task }, watchdog) =>
     simulate(
       task,
       {
@@ -41,7 +41,7 @@ export default pooled<SimulationOrder, Simulated>(
           };
         },
       },
-      pulse,
+      watchdog,
     ),
   ({ replication }) => `replication ${replication}`,
 );

@@ -1,6 +1,6 @@
 import { Streams } from '../../../engine/index.js';
 import type { PickerPolicy } from '../../../model/client/index.js';
-import { type Pulse, RULES, type RuleId, shapeProblem } from '../../../run/index.js';
+import { RULES, type RuleId, shapeProblem, type Watchdog } from '../../../run/index.js';
 import { type Happening, type Plan, runTrial, type Violation } from './trial.js';
 
 /** The rules for balancers, in their order. */
@@ -26,7 +26,7 @@ export interface ContractOptions {
   /** How many random plans there are besides the fixed ones. */
   readonly randomPlans?: number;
   readonly options?: Readonly<Record<string, unknown>>;
-  readonly pulse?: Pulse | undefined;
+  readonly watchdog?: Watchdog | undefined;
 }
 
 const THREE = ['m1', 'm2', 'm3'];
@@ -111,9 +111,9 @@ function* trialsOf(
   { exceptions: exempt = {} }: PickerPolicy,
   settings: ContractOptions,
 ): Generator<ContractCase, readonly RuleVerdict[], ReturnType<typeof runTrial>> {
-  const { seed = 'contract', options = {}, pulse, randomPlans: count = 5 } = settings;
+  const { seed = 'contract', options = {}, watchdog, randomPlans: count = 5 } = settings;
   for (const plan of [...PLANS, ...randomPlans(seed, count)]) {
-    const trial = { options, plan, seed, pulse };
+    const trial = { options, plan, seed, watchdog };
     const first = yield trial;
     if (first.violation !== undefined && !Object.hasOwn(exempt, first.violation.rule)) {
       return verdicts(first.violation, exempt);

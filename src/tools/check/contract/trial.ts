@@ -1,7 +1,7 @@
 import { Cpu, Program, Simulator } from '../../../engine/index.js';
 import { type ClientConfig, ClientProgram, type EtcdClient, type PickerPolicy } from '../../../model/client/index.js';
 import { NETEM_OFF, Network } from '../../../model/network/index.js';
-import { Guard, guardedBalancer, PlugInError, type Pulse, type RuleId } from '../../../run/index.js';
+import { Guard, guardedBalancer, PlugInError, type RuleId, type Watchdog } from '../../../run/index.js';
 import { type Health, StandInMembers } from './stand-in-members.js';
 
 /** What happens to whom, and when. */
@@ -23,7 +23,7 @@ export interface TrialOptions {
   readonly plan: Plan;
   readonly seed: string;
   /** Tells another thread that the policy runs. */
-  readonly pulse?: Pulse | undefined;
+  readonly watchdog?: Watchdog | undefined;
 }
 
 /** How a policy broke a rule. */
@@ -59,7 +59,7 @@ const CLIENT: Omit<ClientConfig, 'balancer'> = {
 };
 
 /** Two clients use the policy while members fail and recover. Ends as soon as a rule is broken. */
-export function runTrial({ policy, options, plan, seed, pulse }: TrialOptions): ContractRun {
+export function runTrial({ policy, options, plan, seed, watchdog }: TrialOptions): ContractRun {
   const simulator = new Simulator(seed);
   const network = new Network(simulator, {
     baseLatency: { kind: 'constant', valueUs: 500 },
@@ -70,7 +70,7 @@ export function runTrial({ policy, options, plan, seed, pulse }: TrialOptions): 
   const members = new StandInMembers(simulator, network, plan.members);
   const picks: string[] = [];
   const asked = new Map<string, number>();
-  const guard = new Guard({ isBalancer: true, file: policy.name, nowUs: () => simulator.nowUs, pulse });
+  const guard = new Guard({ isBalancer: true, file: policy.name, nowUs: () => simulator.nowUs, watchdog });
   const guarded = guardedBalancer(policy, guard, {
     asked: (endpoint) => asked.set(endpoint, (asked.get(endpoint) ?? 0) + 1),
     picked: (_call, result) => picks.push(result.kind === 'complete' ? result.subconnection.endpoint : result.kind),

@@ -43,7 +43,7 @@ interface Busy {
 }
 
 /** Signs of life in shared memory. The thread that runs plug-ins writes them, and another thread reads them to notice if it hangs. */
-export class Pulse {
+export class Watchdog {
   readonly memory: SharedArrayBuffer;
   private readonly cells: Int32Array;
   private readonly times: Float64Array;
