@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { Simulator, spawn } from '../../../src/engine/index.js';
 import { retryAfterUs } from '../../../src/model/workload/apiserver/api-watch.js';
 import { FlowControl, type PriorityLevel } from '../../../src/model/workload/apiserver/flow-control.js';
-import type { Machine } from '../../../src/model/workload/apiserver/machine.js';
+import type { ProcessCpu } from '../../../src/model/workload/apiserver/process-cpu.js';
 import { Restarts } from '../../../src/model/workload/apiserver/restarts.js';
 import { Seats } from '../../../src/model/workload/apiserver/seats.js';
 
@@ -23,7 +23,7 @@ describe('seats', () => {
 describe('a priority level', () => {
   const limitOf = (borrows: boolean, level: PriorityLevel, afterUs: number): number => {
     const simulator = new Simulator(1);
-    const flowControl = new FlowControl({ machine: { simulator, isUp: true } as Machine, seats: 600, borrows });
+    const flowControl = new FlowControl({ machine: { simulator, isUp: true } as ProcessCpu, seats: 600, borrows });
     const seats = flowControl.seatsOf(level);
     let running = 0;
     for (let i = 0; i < 1000; i++) {

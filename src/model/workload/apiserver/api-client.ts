@@ -6,7 +6,7 @@ import { type Answer, ApiCall } from './api-call.js';
 import { MAX_RETRIES } from './api-watch.js';
 import type { Apiserver } from './apiserver.js';
 import type { PriorityLevel } from './flow-control.js';
-import type { Machine } from './machine.js';
+import type { ProcessCpu } from './process-cpu.js';
 import { Seats } from './seats.js';
 import { API_TIMEOUT_US } from './timing.js';
 
@@ -38,7 +38,7 @@ interface ApiClientParts {
   /** Whether the caller has power and a network; default: always. */
   readonly isOn?: () => boolean;
   /** The program that calls, if its CPU work shares the apiserver's machine. */
-  readonly machine?: Machine;
+  readonly machine?: ProcessCpu;
   /** client-go's limit: requests per second, and at once. */
   readonly limit?: { readonly perSec: number; readonly burst: number };
   /** The caller's own deadline for a call; default: none. */

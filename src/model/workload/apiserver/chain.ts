@@ -4,7 +4,7 @@ import type { RateLimitClock } from '../rate-limit.js';
 import { Signal } from '../signal.js';
 import type { Apiserver, WrittenObject } from './apiserver.js';
 import { follow } from './follower.js';
-import type { Machine } from './machine.js';
+import type { ProcessCpu } from './process-cpu.js';
 import {
   type ChainSteps,
   type Condition,
@@ -36,7 +36,7 @@ export interface ChainOwner {
 export interface ProgramParts {
   readonly steps: ProgramSteps;
   readonly apiserver: Apiserver;
-  readonly machine: Machine;
+  readonly machine: ProcessCpu;
   readonly conditions: Readonly<Record<Condition, boolean>>;
   /** Limits the program's calls of the API. */
   readonly limit?: RateLimitClock;

@@ -1,4 +1,4 @@
-import type { Machine } from './machine.js';
+import type { ProcessCpu } from './process-cpu.js';
 import { Seats } from './seats.js';
 
 /** The default priority levels. Source: apiserver/pkg/apis/flowcontrol/bootstrap/default.go. */
@@ -31,7 +31,7 @@ interface Level {
 }
 
 interface FlowControlParts {
-  readonly machine: Machine;
+  readonly machine: ProcessCpu;
   readonly seats: number;
   /** Whether levels borrow each other's seats, heartbeats have a level of their own, and lists take several seats. */
   readonly borrows: boolean;

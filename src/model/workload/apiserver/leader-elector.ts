@@ -2,7 +2,7 @@ import { type OptionValues, type Process, type Stream, sleep } from '../../../en
 import type { Answer, ApiObject } from './api-call.js';
 import { ApiClient, type CallObserver } from './api-client.js';
 import type { Apiserver } from './apiserver.js';
-import type { Machine } from './machine.js';
+import type { ProcessCpu } from './process-cpu.js';
 import type { Lease } from './recording.js';
 import { keyOf } from './resource-keys.js';
 
@@ -41,7 +41,7 @@ interface LeaseState {
 
 interface LeaderElectorParts extends Lease {
   /** The process that wants to hold the lease. Its name is unique among all processes that ever did. */
-  readonly machine: Machine;
+  readonly machine: ProcessCpu;
   readonly apiserver: () => Apiserver;
   readonly election: Election;
   readonly record: CallObserver;

@@ -1,7 +1,7 @@
 import { type Process, sleep, spawn } from '../../../engine/index.js';
 import { type KeyValue, prefixRangeEnd, type WatchEvent } from '../../api/index.js';
 import type { EtcdClient } from '../../client/index.js';
-import type { Machine } from './machine.js';
+import type { ProcessCpu } from './process-cpu.js';
 import type { Release } from './release.js';
 import type { ResourceCache } from './resource-cache.js';
 import { prefixOf } from './resource-keys.js';
@@ -11,7 +11,7 @@ import { CACHE_EVENT_US, TIMERS_US } from './timing.js';
 
 /** What a reflector needs of its `Apiserver`. */
 interface Host {
-  readonly machine: Machine;
+  readonly machine: ProcessCpu;
   readonly release: Release;
   readonly tally: Tally;
   cache(name: string): ResourceCache;

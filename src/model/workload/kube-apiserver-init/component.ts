@@ -2,7 +2,7 @@ import { type Process, sleep, spawn } from '../../../engine/index.js';
 import type { CallObserver } from '../apiserver/api-client.js';
 import type { Apiserver } from '../apiserver/apiserver.js';
 import { type Election, LeaderElector } from '../apiserver/leader-elector.js';
-import { Machine } from '../apiserver/machine.js';
+import { ProcessCpu } from '../apiserver/process-cpu.js';
 import { RecordedProgram } from '../apiserver/recorded-program.js';
 import { commandsOf, type Lease, leaseOf, type ProgramName, type ProgramSteps } from '../apiserver/recording.js';
 import { RESTART_US } from '../apiserver/restarts.js';
@@ -17,7 +17,7 @@ export type ComponentName = Exclude<ProgramName, 'apiserver'>;
 export interface Leader {
   /** `kube-scheduler` */
   readonly component: string;
-  readonly machine: Machine;
+  readonly machine: ProcessCpu;
   /** Fires when it could not renew the lease. */
   readonly lost: Signal;
 }
@@ -43,7 +43,7 @@ export class StartingComponent {
   private readonly steps: ProgramSteps;
   private readonly record: CallObserver;
   /** The present process. */
-  private machine: Machine;
+  private machine: ProcessCpu;
   private leader: Leader | undefined;
   private starts = 0;
   private isHandedOver = false;
@@ -93,13 +93,13 @@ export class StartingComponent {
     return this.leader;
   }
 
-  private *elect(machine: Machine, lease: Lease): Process {
+  private *elect(machine: ProcessCpu, lease: Lease): Process {
     const elector = this.elector(machine, lease);
     yield* elector.acquire();
     spawn(this.lead(machine, elector));
   }
 
-  private *lead(machine: Machine, elector: LeaderElector): Process {
+  private *lead(machine: ProcessCpu, elector: LeaderElector): Process {
     const { env, name } = this.parts;
     const lost = new Signal();
     this.leader = { component: `kube-${name}`, machine, lost };
@@ -118,7 +118,7 @@ export class StartingComponent {
     this.start();
   }
 
-  private elector(machine: Machine, lease: Lease): LeaderElector {
+  private elector(machine: ProcessCpu, lease: Lease): LeaderElector {
     const { apiserver, name } = this.parts;
     const releases = name === 'scheduler' && apiserver.release.schedulerReleasesLease;
     return new LeaderElector({
@@ -131,10 +131,10 @@ export class StartingComponent {
     });
   }
 
-  private newMachine(): Machine {
+  private newMachine(): ProcessCpu {
     const { env, apiserver, cpuScale } = this.parts;
     const { index, release } = apiserver;
     const name = `kube-${this.parts.name}${++this.starts === 1 ? '' : `/${index + 1}/start-${this.starts}`}`;
-    return new Machine({ name, program: env.newProgram(index), cpuScale, release }, env.simulator);
+    return new ProcessCpu({ name, program: env.newProgram(index), cpuScale, release }, env.simulator);
   }
 }

@@ -3,7 +3,7 @@ import { ApiClient } from '../apiserver/api-client.js';
 import { ApiWatch, type WatchObserver } from '../apiserver/api-watch.js';
 import type { Apiserver } from '../apiserver/apiserver.js';
 import { type Election, LeaderElector } from '../apiserver/leader-elector.js';
-import { Machine } from '../apiserver/machine.js';
+import { ProcessCpu } from '../apiserver/process-cpu.js';
 import { Restarts } from '../apiserver/restarts.js';
 import type { CPU } from '../apiserver/timing.js';
 import type { Leader } from '../kube-apiserver-init/component.js';
@@ -32,7 +32,7 @@ export interface ComponentKind {
 
 /** A running process of a component. */
 export interface ComponentProcess {
-  readonly machine: Machine;
+  readonly machine: ProcessCpu;
   /** The present process of the apiserver on its machine. It never calls another one. */
   readonly apiserver: () => Apiserver;
   readonly recordWatch: WatchObserver;
@@ -71,7 +71,7 @@ export class Component {
   private readonly kind: ComponentKind;
   private readonly parts: ComponentParts;
   private readonly restarts: Restarts;
-  private machine: Machine | undefined;
+  private machine: ProcessCpu | undefined;
   private starts = 0;
 
   constructor(kind: ComponentKind, parts: ComponentParts) {
@@ -117,7 +117,7 @@ export class Component {
       const identity = `${name}/${index + 1}/${++this.starts}`;
       const { release } = apiserver();
       const parts = { name: identity, program: env.newProgram(index), cpuScale, release };
-      const machine = new Machine(parts, env.simulator);
+      const machine = new ProcessCpu(parts, env.simulator);
       this.machine = machine;
       yield* machine.worker(startWork, 'main')();
       const watch = this.standbyWatch(machine);
@@ -131,13 +131,13 @@ export class Component {
   }
 
   /** The watch of a process that does not lead yet. Its events are not simulated, only whether it is open. */
-  private standbyWatch(machine: Machine): StandbyWatch {
+  private standbyWatch(machine: ProcessCpu): StandbyWatch {
     const { apiserver, records } = this.parts;
     return new StandbyWatch(this.kind.watches, { machine, apiserver, recordWatch: records.apiservers.clientWatch });
   }
 
   /** @returns whether the process has ended alone, so that another one may start; false: the whole machine has */
-  private *leadUntilLost(machine: Machine, { untilInformed, untilLost, untilExit }: Term): Process<boolean> {
+  private *leadUntilLost(machine: ProcessCpu, { untilInformed, untilLost, untilExit }: Term): Process<boolean> {
     const { leaders } = this.parts.records;
     const { name } = this.kind;
     if (!machine.isUp) return false;
@@ -155,7 +155,7 @@ export class Component {
     return this.machine === machine;
   }
 
-  private *beginToLead(machine: Machine, isSuccessor: boolean, untilInformed: Process | undefined): Process {
+  private *beginToLead(machine: ProcessCpu, isSuccessor: boolean, untilInformed: Process | undefined): Process {
     const { simulator } = machine;
     const { apiserver, records } = this.parts;
     const { prepare, lead, limit } = this.kind;

@@ -1,7 +1,7 @@
 import type { KeyValue, WatchEvent } from '../../api/index.js';
 import { ApiWatch, type WatchObserver } from '../apiserver/api-watch.js';
 import type { Apiserver } from '../apiserver/apiserver.js';
-import type { Machine } from '../apiserver/machine.js';
+import type { ProcessCpu } from '../apiserver/process-cpu.js';
 import { Signal } from '../signal.js';
 import { isUntouchedPod, stateOf } from './object-state.js';
 import { INFORMER_EVENT_US } from './timing.js';
@@ -11,7 +11,7 @@ interface Owned {
 }
 
 interface InformerParts {
-  readonly machine: Machine;
+  readonly machine: ProcessCpu;
   readonly apiserver: () => Apiserver;
   readonly recordWatch: WatchObserver;
 }
@@ -27,7 +27,7 @@ type Handler = (event: WatchEvent, last: KeyValue) => void;
 export class Informer {
   /** Fires when it has all objects for the first time. */
   readonly synced = new Signal();
-  private readonly machine: Machine;
+  private readonly machine: ProcessCpu;
   private readonly resource: string;
   private readonly watch: ApiWatch;
   /** The last process whose events it has listened to. */

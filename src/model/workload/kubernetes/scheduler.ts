@@ -1,7 +1,7 @@
 import type { Process } from '../../../engine/index.js';
 import type { KeyValue } from '../../api/index.js';
 import type { ApiClient } from '../apiserver/api-client.js';
-import type { Machine } from '../apiserver/machine.js';
+import type { ProcessCpu } from '../apiserver/process-cpu.js';
 import { requeueing, WorkQueue } from '../apiserver/work-queue.js';
 import { EventRecorder } from './event-recorder.js';
 import type { Informer } from './informer.js';
@@ -11,7 +11,7 @@ import { BINDING_BACKOFF } from './timing.js';
 
 interface SchedulerParts {
   readonly client: ApiClient;
-  readonly machine: Machine;
+  readonly machine: ProcessCpu;
   readonly pods: Informer;
   readonly nodes: number;
 }

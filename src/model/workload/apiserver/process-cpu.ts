@@ -21,7 +21,7 @@ interface MachineParts {
 }
 
 /** One program of the control plane: its CPU work and its random numbers. */
-export class Machine {
+export class ProcessCpu {
   readonly name: string;
   readonly simulator: Simulator;
   private readonly program: Program;
