@@ -1,7 +1,7 @@
 import { groupBy } from '../engine/index.js';
 import { isIncomparable } from '../run/judging/harm.js';
 import type { DifferenceRow } from '../run/result.js';
-import { isShown } from '../run/sweep/many-comparisons.js';
+import { isSignificant } from '../run/sweep/many-comparisons.js';
 import { published } from '../run/sweep/statistics.js';
 import { readableLabel, readableLabels, shortNames } from './cells.js';
 import { cellColumns, csvOf } from './csv.js';
@@ -76,7 +76,7 @@ function shown(row: DifferenceRow | undefined): string {
   if (boundSign(row) !== '') return `${boundSign(row)}${sign}${significant(row.difference, 3)}`;
   // Equal differences may differ by rounding errors.
   const interval = half > 1e-9 * Math.abs(row.difference) ? ` ± ${significant(half, 2)}` : '';
-  return `${isShown(row) ? '' : '= '}${sign}${significant(row.difference, 3)}${interval}`;
+  return `${isSignificant(row) ? '' : '= '}${sign}${significant(row.difference, 3)}${interval}`;
 }
 
 export function differenceCsv(rows: readonly DifferenceRow[], { axis, baseline }: ComparedWith): string {
@@ -93,7 +93,7 @@ export function differenceCsv(rows: readonly DifferenceRow[], { axis, baseline }
     ci_low: (row) => published(row).ciLow,
     ci_high: (row) => published(row).ciHigh,
     n: ({ n }) => n,
-    shown: isShown,
+    shown: isSignificant,
     lower_bound: ({ isLowerBound = false }) => isLowerBound,
     baseline_lower_bound: ({ isBaselineLowerBound = false }) => isBaselineLowerBound,
   });

@@ -8,7 +8,7 @@ export type { ScrapedMetrics } from './scrapes/scrape-record.js';
 export type { ScrapeOptions } from './scrapes/scraping.js';
 export type { CellResult, CellTask } from './sweep/cell.js';
 export { type CellPool, openCellPool } from './sweep/cell-pool.js';
-export { errorForAll, isShown, readTogether, withError } from './sweep/many-comparisons.js';
+export { errorForAll, isSignificant, readTogether, withError } from './sweep/many-comparisons.js';
 export { type Comparison, leastValues, pairedDifferences } from './sweep/paired-differences.js';
 export { type PlannedRun, plannedRuns } from './sweep/planned-runs.js';
 export { BadPrecision, type Precision, readPrecision } from './sweep/precision.js';

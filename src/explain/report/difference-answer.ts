@@ -2,7 +2,7 @@ import { groupBy } from '../../engine/index.js';
 import { significant } from '../../report/numbers.js';
 import { isMaterial, isMoreBetter } from '../../run/judging/harm.js';
 import type { DifferenceRow } from '../../run/result.js';
-import { isShown } from '../../run/sweep/many-comparisons.js';
+import { isSignificant } from '../../run/sweep/many-comparisons.js';
 import { mean } from '../../run/sweep/statistics.js';
 import { capital, listed, sentences } from '../../words/list.js';
 import { counted, countText, countWord, factorText, MIN_FACTOR } from '../../words/number.js';
@@ -70,7 +70,7 @@ export function samenessAnswer(rows: readonly DifferenceRow[], words: Comparison
     rows.flatMap((row) => [row.mean, row.baselineMean]),
     words.unit,
   );
-  if (rows.every((row) => !isMaterial(row.metric, row.mean, row.baselineMean)) && rows.some(isShown)) {
+  if (rows.every((row) => !isMaterial(row.metric, row.mean, row.baselineMean)) && rows.some(isSignificant)) {
     return { answer: `${words.title}: ${range}, which is no material difference.`, reason: '' };
   }
   if (mayDiffer(rows, FAR_SHARE)) {

@@ -1,7 +1,7 @@
 import { sum } from 'd3-array';
 import { exactValues } from '../measuring/bounds.js';
 import type { DifferenceRow, RunResult } from '../result.js';
-import { isOpen, isShown } from '../sweep/many-comparisons.js';
+import { isOpen, isSignificant } from '../sweep/many-comparisons.js';
 
 /** A difference is material if it is at least `least`, in the metric's unit, and at least `share` of the higher value. */
 interface Threshold {
@@ -68,7 +68,7 @@ export const CHANCE_COUNT = 5;
 
 /** Whether a difference is significant. A single pair of runs has no interval, so any difference counts, except one of a few events. */
 export function isCertain(row: DifferenceRow): boolean {
-  if (row.n > 1) return isShown(row);
+  if (row.n > 1) return isSignificant(row);
   return (
     row.unit !== 'count' ||
     ['lost writes', 'leases'].includes(harmOf(row.metric)) ||

@@ -7,7 +7,7 @@ import { boundSign } from '../../report/difference-text.js';
 import { boundText, censoringText, finishingHint } from '../../report/numbers.js';
 import type { RankFigureSpec } from '../../report/rank-figure.js';
 import { drills } from '../../run/drills/index.js';
-import { isShown } from '../../run/index.js';
+import { isSignificant } from '../../run/index.js';
 import { harmOf, isCertain, isDecisive, isIncomparable, rankOf } from '../../run/judging/harm.js';
 import { ESTIMATED_DISKS } from '../../scenario/disks.js';
 import { kubernetesRelease } from '../../scenario/kubernetes-release.js';
@@ -39,7 +39,7 @@ function differenceText(value: Value | undefined, unit: string): string {
   const amount = `${row.difference > 0 ? '+' : '-'}${amountText(Math.abs(row.difference), unit)}`;
   if (isIncomparable(row)) return '';
   const bounded = boundSign(row) + amount;
-  return isShown(row) ? bounded : `(${bounded})`;
+  return isSignificant(row) ? bounded : `(${bounded})`;
 }
 
 /** `Time without writes after a leader crash: 8.5 s with three and 8.7 s with five` */

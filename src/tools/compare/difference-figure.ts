@@ -6,7 +6,7 @@ import { boundSign, cellLabel } from '../../report/difference-text.js';
 import { GRID, INK, lineAt, px, SOFT, svgDocument, textAt, textWidth } from '../../report/figure-frame.js';
 import { isIncomparable } from '../../run/judging/harm.js';
 import type { DifferenceRow } from '../../run/result.js';
-import { isShown } from '../../run/sweep/many-comparisons.js';
+import { isSignificant } from '../../run/sweep/many-comparisons.js';
 
 const PANEL = { width: 240, line: 17, head: 40, foot: 30, gap: 60 } as const;
 const COLUMNS = 5;
@@ -100,7 +100,7 @@ function panel(
     const name = named ? textAt(left - 10, y + 4, labels[i]!, { anchor: 'end', size: 12 }) : '';
     const row = cell.find((each) => each.value === value);
     if (row === undefined) return name;
-    const color = !isShown(row) ? NONE : row.difference < 0 ? LESS : MORE;
+    const color = !isSignificant(row) ? NONE : row.difference < 0 ? LESS : MORE;
     if (isIncomparable(row)) return name + textAt(left + 4, y + 4, 'runs did not finish', { size: 12, color: SOFT });
     if (boundSign(row) !== '')
       return name + textAt(x(row.difference), y + 4, boundSign(row).trim(), { anchor: 'middle', bold: true, color });

@@ -4,7 +4,7 @@ import { boundSign, cellLabel } from '../../report/difference-text.js';
 import { CARD, FILL, GRID, INK, px, SOFT, svgDocument, textAt, textWidth } from '../../report/figure-frame.js';
 import { isIncomparable } from '../../run/judging/harm.js';
 import type { DifferenceRow } from '../../run/result.js';
-import { isShown } from '../../run/sweep/many-comparisons.js';
+import { isSignificant } from '../../run/sweep/many-comparisons.js';
 
 const BOX = { width: 46, height: 17, gap: 26 } as const;
 const HEAD = { size: 10, turn: -35 } as const;
@@ -102,7 +102,7 @@ function block(rows: readonly DifferenceRow[], cells: readonly string[], { headi
 
 function box(row: DifferenceRow, x: number, y: number): string {
   const ratio = row.baselineMean === 0 ? Number.NaN : row.difference / row.baselineMean;
-  const shown = isShown(row) && row.difference !== 0;
+  const shown = isSignificant(row) && row.difference !== 0;
   const depth = Number.isNaN(ratio) ? 2 : STEPS.findLastIndex((step) => Math.abs(ratio) >= step);
   const fill = shown ? (row.difference < 0 ? LESS : MORE) : FILL;
   const opacity = shown ? ` fill-opacity="${DEPTHS[depth]}"` : '';

@@ -3,7 +3,7 @@ import { type ComparedWith, cellLabel, HOW_CERTAIN } from '../../report/differen
 import { markdownTable, markdownText } from '../../report/markdown.js';
 import { boundText, significant } from '../../report/numbers.js';
 import type { DifferenceRow, LeastRow } from '../../run/result.js';
-import { isShown } from '../../run/sweep/many-comparisons.js';
+import { isSignificant } from '../../run/sweep/many-comparisons.js';
 
 /** Further names are only counted. */
 const MAX_NAMES = 4;
@@ -53,7 +53,7 @@ function scoreTable(rows: readonly DifferenceRow[]): string[] {
   const head = metrics.map((metric) => `${markdownText(metric)} (${of(values[0]!, metric).length} cells)`);
   const body = values.map((value) => {
     const counts = metrics.map((metric) => {
-      const shown = of(value, metric).filter((row) => isShown(row) && row.difference !== 0);
+      const shown = of(value, metric).filter((row) => isSignificant(row) && row.difference !== 0);
       const better = shown.filter(({ difference }) => difference < 0).length;
       return `${better} / ${shown.length - better}`;
     });

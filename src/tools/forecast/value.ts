@@ -1,6 +1,6 @@
 import { groupBy } from '../../engine/index.js';
 import type { DifferenceRow } from '../../run/result.js';
-import { isShown } from '../../run/sweep/many-comparisons.js';
+import { isSignificant } from '../../run/sweep/many-comparisons.js';
 import { policyLabel, type Regime, regimeOf, trafficOf } from './labels.js';
 
 /** Metrics that should be low, with their names in the answer. */
@@ -49,7 +49,7 @@ type RightVerdicts = Pick<DifferenceRow, 'cell' | 'value' | 'mean'>;
 
 /** Whether a difference in cost is unlikely to be chance and large enough to matter. */
 export function counts(row: DifferenceRow): boolean {
-  if (!(row.metric in COSTS) || !isShown(row)) return false;
+  if (!(row.metric in COSTS) || !isSignificant(row)) return false;
   const least = row.unit === 'count' ? MIN_COUNT : Math.abs(row.baselineMean) * MIN_SHARE;
   return Math.abs(row.difference) >= least;
 }

@@ -7,7 +7,7 @@ import type { Focus } from '../../report/sweep-focus.js';
 import { type Colors, renderTable } from '../../report/table.js';
 import { isIncomparable } from '../../run/judging/harm.js';
 import type { DifferenceRow } from '../../run/result.js';
-import { isShown, readTogether } from '../../run/sweep/many-comparisons.js';
+import { isSignificant, readTogether } from '../../run/sweep/many-comparisons.js';
 import { pairedDifferences } from '../../run/sweep/paired-differences.js';
 import { readableUnit } from '../../words/number.js';
 
@@ -63,7 +63,7 @@ function noteFor({ length }: readonly DifferenceRow[]): string {
 /** `15 ms slower (± 1)` */
 export function differenceWords(row: DifferenceRow): string {
   if (isIncomparable(row)) return 'cannot be compared';
-  if (!isShown(row)) return 'no significant difference';
+  if (!isSignificant(row)) return 'no significant difference';
   const { lower, higher } = metricWords(row.metric, row.unit);
   const { unit: name, size } = readableUnit(row.unit, Math.abs(row.difference));
   const half = (row.ciHigh - row.ciLow) / 2 / size;
@@ -81,7 +81,7 @@ export function differenceWords(row: DifferenceRow): string {
 function sumText(rows: readonly DifferenceRow[]): string {
   const { lower, higher } = metricWords(rows[0]!.metric, rows[0]!.unit);
   const comparable = rows.filter((row) => !isIncomparable(row));
-  const shown = comparable.filter(isShown);
+  const shown = comparable.filter(isSignificant);
   const less = shown.filter(({ difference }) => difference < 0).length;
   const parts = [
     [lower, less],

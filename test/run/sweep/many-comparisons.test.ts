@@ -1,7 +1,7 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest';
 import { type Stream, Streams } from '../../../src/engine/index.js';
-import { errorForAll, isShown, readTogether, withError } from '../../../src/run/index.js';
+import { errorForAll, isSignificant, readTogether, withError } from '../../../src/run/index.js';
 import type { DifferenceRow } from '../../../src/run/result.js';
 import { confidenceInterval } from '../../../src/run/sweep/statistics.js';
 import { studentTQuantile, studentTTail } from '../../../src/run/sweep/student-t.js';
@@ -49,7 +49,7 @@ describe('many comparisons together', () => {
     const draws = new Streams('no difference').stream('draws');
     const rows = Array.from({ length: 2000 }, () => drawn(draws, Array(20).fill(0)));
     const showing = (all: readonly (readonly DifferenceRow[])[]) =>
-      all.filter((own) => own.some(isShown)).length / all.length;
+      all.filter((own) => own.some(isSignificant)).length / all.length;
     expect(showing(rows)).toBeGreaterThan(0.6);
     expect(showing(rows.map(readTogether))).toBeGreaterThan(0.03);
     expect(showing(rows.map(readTogether))).toBeLessThan(0.065);
@@ -61,7 +61,7 @@ describe('many comparisons together', () => {
     let [chance, real] = [0, 0];
     for (let i = 0; i < 500; i++) {
       for (const [place, row] of readTogether(drawn(draws, truths)).entries()) {
-        if (!isShown(row)) continue;
+        if (!isSignificant(row)) continue;
         if (place % 2 === 0) chance++;
         else real++;
       }

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { axisLabel } from '../../../src/report/cells.js';
 import { differenceCsv, differenceText } from '../../../src/report/difference-text.js';
 import { colors } from '../../../src/report/table.js';
-import { type CellResult, isShown, leastValues, pairedDifferences } from '../../../src/run/index.js';
+import { type CellResult, isSignificant, leastValues, pairedDifferences } from '../../../src/run/index.js';
 import { differenceFigure } from '../../../src/tools/compare/difference-figure.js';
 import { differenceMap } from '../../../src/tools/compare/difference-map.js';
 import { differenceSummary } from '../../../src/tools/compare/difference-summary.js';
@@ -32,7 +32,7 @@ describe('paired differences', () => {
     const [latency] = pairedDifferences('test', results(1), comparison);
     expect(latency!.difference).toBeCloseTo(-1.04, 10);
     expect(latency!.ciHigh).toBeLessThan(-0.9);
-    expect(isShown(latency!)).toBe(true);
+    expect(isSignificant(latency!)).toBe(true);
     expect(latency!.cell).toEqual({ delay: '5ms' });
     expect(latency!.n).toBe(5);
   });
@@ -41,7 +41,7 @@ describe('paired differences', () => {
     const rows = pairedDifferences('test', results(0), comparison);
     expect(rows.map(({ metric }) => metric)).toEqual(['latency', 'errors']);
     expect(rows[1]!.difference).toBeCloseTo(0.2, 10);
-    expect(isShown(rows[1]!)).toBe(false);
+    expect(isSignificant(rows[1]!)).toBe(false);
   });
 
   it('are said in words where they are not there', () => {
