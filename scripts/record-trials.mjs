@@ -11,7 +11,7 @@ import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { parse } from 'yaml';
 import { writeWhole } from '../dist/cli/whole-file.js';
-import { usualOf } from '../dist/run/drills/usual.js';
+import { baselineOf } from '../dist/run/drills/baseline.js';
 import { judgeValues, REPLICATIONS, ruleOf } from '../dist/run/verify/agreement.js';
 import { NO_ALLOWANCE, overheadMsOf, slowedCallers, withStalls } from '../dist/run/verify/allowance.js';
 import { isOfStream, seenOf, valuesOf } from '../dist/run/verify/observed.js';
@@ -115,7 +115,7 @@ async function measure(record) {
     return save();
   }
   quietTrials.set(key, quiet);
-  const usual = quiet && withStalls(usualOf(seenOf(quiet)), { stallMs: record.allowedStallMs });
+  const usual = quiet && withStalls(baselineOf(seenOf(quiet)), { stallMs: record.allowedStallMs });
   const values = valuesOf(trial, usual);
   const verdicts = judgeValues([values], ruleOf(runsOf(record.predicted, trial.overhead)));
   const score = verdicts.map(({ trials, least, most, trialsNeeded, ...kept }) => kept);

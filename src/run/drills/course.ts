@@ -1,5 +1,5 @@
+import { type Baseline, isBad } from './baseline.js';
 import type { SeenRequest } from './request-log.js';
-import { isBad, type Usual } from './usual.js';
 
 /** How requests went over time, for pictures. Plain data. */
 export interface Course {
@@ -29,7 +29,7 @@ interface Times {
   readonly endUs: number;
 }
 
-export function courseOf(requests: readonly SeenRequest[], { strikeUs, endUs }: Times, usual: Usual): Course {
+export function courseOf(requests: readonly SeenRequest[], { strikeUs, endUs }: Times, usual: Baseline): Course {
   const fromUs = strikeUs - LEAD_US;
   const intervals = Array.from({ length: Math.floor((endUs - fromUs) / STEP_US) }, () => ({
     usual: 0,

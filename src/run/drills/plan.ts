@@ -9,8 +9,8 @@ import {
   type ResolvedScenario,
   type Setting,
 } from '../../scenario/index.js';
+import { QUIET_RUN_US } from './baseline.js';
 import type { Drill, DrilledScenario, NoSense, Strike } from './drill.js';
-import { QUIET_RUN_US } from './usual.js';
 import { CALM_US, MAX_WATCH_US } from './watch-time.js';
 
 /** When failures are injected, µs from the start of the workload. */

@@ -3,19 +3,19 @@ import { outlookOf } from '../judging/outlook.js';
 import { exactValues } from '../measuring/bounds.js';
 import type { RunOutput } from '../run.js';
 import type { Observer, Question } from '../tasks/simulate.js';
+import { type Baseline, baselineOf } from './baseline.js';
 import { type Course, courseOf } from './course.js';
 import { type Impact, impactOf } from './impact.js';
 import { type EarliestEnd, STRIKE_US } from './plan.js';
 import { RequestLog } from './request-log.js';
 import { recordEvents } from './run-events.js';
-import { type Usual, usualOf } from './usual.js';
 import { CALM_US, hasSettled } from './watch-time.js';
 
 /** The failure of a run. */
 export interface InjectedFailure {
   readonly name: string;
   /** What is usual in the same replication. */
-  readonly usual: Usual;
+  readonly baseline: Baseline;
   readonly earliestEnd: EarliestEnd | undefined;
 }
 
@@ -26,12 +26,12 @@ export interface Seen {
 }
 
 /** What is usual in a run without a failure. */
-export const usualQuestion: Question<Usual> = {
+export const baselineQuestion: Question<Baseline> = {
   about: ['usual'],
   observe(observations, { cluster, workload }) {
     const log = new RequestLog(observations, workload.kind);
     return ({ startUs, endUs, result }) => ({
-      ...usualOf(log.requests(endUs).filter(({ sentUs }) => sentUs >= startUs)),
+      ...baselineOf(log.requests(endUs).filter(({ sentUs }) => sentUs >= startUs)),
       databaseBytes: result.metrics[`database_${cluster.leader}`]?.value,
       outlook: outlookOf(result.metrics),
     });
@@ -40,7 +40,7 @@ export const usualQuestion: Question<Usual> = {
 
 /** What users see of a failure. The run ends when more of it would show nothing new. */
 export function failureQuestion(failure: InjectedFailure): Question<Seen> {
-  const { earliestEnd, usual } = failure;
+  const { earliestEnd, baseline } = failure;
   const observe: Observer<Seen> = (observations, { workload }) => {
     const log = new RequestLog(observations, workload.kind);
     const events = recordEvents(observations);
@@ -60,14 +60,14 @@ export function failureQuestion(failure: InjectedFailure): Question<Seen> {
       // A look takes as long as the run so far has requests.
       nextLookUs = endUs + Math.max(CALM_US, (endUs - startUs) / 8);
       const sofar = watched(times);
-      return hasSettled(impactOf(sofar, usual), sofar.requests, endUs);
+      return hasSettled(impactOf(sofar, baseline), sofar.requests, endUs);
     };
     const answer = (output: RunOutput): Seen => {
       const whole = { ...watched(output), availability: output.availability };
       const values = exactValues(output.result.metrics);
       const hasStreams = Object.keys(values).some((name) => /^(leases_lost_|watch_events?_)/.test(name));
-      const impact = { ...impactOf(whole, usual), ...(hasStreams && { streams: streamHarmsOf(values) }) };
-      return { impact, course: courseOf(whole.requests, whole, usual) };
+      const impact = { ...impactOf(whole, baseline), ...(hasStreams && { streams: streamHarmsOf(values) }) };
+      return { impact, course: courseOf(whole.requests, whole, baseline) };
     };
     return Object.assign(answer, earliestEnd && { isOver });
   };

@@ -1,6 +1,6 @@
+import { waitingOf } from './baseline.js';
 import type { Impact } from './impact.js';
 import type { SeenRequest } from './request-log.js';
-import { waitingOf } from './usual.js';
 
 /** No failure is watched for longer, µs. */
 export const MAX_WATCH_US = 300_000_000;

@@ -1,6 +1,6 @@
 import type { ResolvedScenario } from '../../scenario/config.js';
-import { failureQuestion, type InjectedFailure, type Seen, usualQuestion } from '../drills/question.js';
-import type { Usual } from '../drills/usual.js';
+import type { Baseline } from '../drills/baseline.js';
+import { baselineQuestion, failureQuestion, type InjectedFailure, type Seen } from '../drills/question.js';
 import type { Assertion } from '../judging/assertions.js';
 import { untilFailedQuestion } from '../judging/early-stop.js';
 import type { RunSummary } from '../judging/experiments/summary.js';
@@ -17,7 +17,7 @@ export interface KnownRun {
 /** What a study can ask of a run, and the answers. */
 export interface Answers {
   readonly metrics: Measured;
-  readonly usual: Usual;
+  readonly baseline: Baseline;
   readonly failure: Seen;
   /** Undefined if the run has more events than its task's `summary` allows. */
   readonly summary: KnownRun | undefined;
@@ -42,7 +42,7 @@ class TooManyEvents extends Error {}
 
 const QUESTIONS: { readonly [Name in keyof Answers]: (task: StudyTask) => Question<Answers[Name]> } = {
   metrics: ({ probe, untilFailed }) => (untilFailed ? untilFailedQuestion(untilFailed) : metricsQuestion(probe)),
-  usual: () => usualQuestion,
+  baseline: () => baselineQuestion,
   failure: ({ failure }) => failureQuestion(failure!),
   summary: ({ summary }) => ({
     about: ['summary'],

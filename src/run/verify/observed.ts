@@ -1,8 +1,8 @@
 import { groupBy } from '../../engine/index.js';
 import type { ComponentEvent } from '../../model/workload/events.js';
+import { type Baseline, baselineOf } from '../drills/baseline.js';
 import { type Impact, impactOf, LAST_US } from '../drills/impact.js';
 import type { SeenRequest } from '../drills/request-log.js';
-import { type Usual, usualOf } from '../drills/usual.js';
 import { isUnanswered } from '../measuring/unanswered.js';
 import { median, quantile } from '../sweep/statistics.js';
 
@@ -68,9 +68,9 @@ export function operationOf(kind: string): string {
 /**
  * The metrics that `verify` compares. Both sides get them from this function.
  *
- * @param usual from a run without the faults; undefined if the scenario has none
+ * @param baseline from a run without the faults; undefined if the scenario has none
  */
-export function valuesOf(observed: Observed, usual: Usual | undefined): Values {
+export function valuesOf(observed: Observed, baseline: Baseline | undefined): Values {
   const { electedUs, components, milestones, endUs } = observed;
   const [strikeUs] = observed.strikesUs;
   // What was not reached took until the end at least.
@@ -86,7 +86,7 @@ export function valuesOf(observed: Observed, usual: Usual | undefined): Values {
     .map(([name, own]) => [`${name}_latency_median`, median(own.map(tookUs)) / 1000]);
   // The tail is counted: in one short trial, a p95 shows the machine's jitter more than etcd.
   const slowerThan = (us: number): number => succeeded.filter((request) => tookUs(request) > us).length;
-  const { withoutWritesSec, withoutControllersSec, recoverySec, watchedSec } = impactIn(observed, requests, usual);
+  const { withoutWritesSec, withoutControllersSec, recoverySec, watchedSec } = impactIn(observed, requests, baseline);
   return {
     ...Object.fromEntries(latencies),
     operations: succeeded.length,
@@ -102,23 +102,23 @@ export function valuesOf(observed: Observed, usual: Usual | undefined): Values {
       no_controllers: withoutControllersSec ?? 0,
     }),
     ...(withoutWritesSec !== undefined && { no_writes: withoutWritesSec }),
-    ...(usual !== undefined && { recovery: strikeUs === undefined ? 0 : (recoverySec ?? watchedSec) }),
+    ...(baseline !== undefined && { recovery: strikeUs === undefined ? 0 : (recoverySec ?? watchedSec) }),
   };
 }
 
 /** The durations among `valuesOf` that had not ended when the run did, each with the least that it can be. */
-export function boundsOf(observed: Observed, usual: Usual | undefined): Values {
+export function boundsOf(observed: Observed, baseline: Baseline | undefined): Values {
   const { milestones, strikesUs, endUs } = observed;
   if (milestones !== undefined)
     return Object.fromEntries(MILESTONES.filter((step) => !(step in milestones)).map((step) => [step, endUs / 1e6]));
-  const impact = impactIn(observed, seenOf(observed), usual);
+  const impact = impactIn(observed, seenOf(observed), baseline);
   const { recoverySec, troubleSec = recoverySec!, isThin } = impact;
   const isOpen = recoverySec === undefined || isThin || strikesUs.some((atUs) => endUs - atUs < LAST_US);
   return {
     ...((impact.isStillWithoutWrites || isThin) && { no_writes: impact.withoutWritesSec! }),
     ...ofStreams(observed, ({ isLowerBound = false }) => isLowerBound),
     ...(impact.isStillAbsent && { no_controllers: impact.withoutControllersSec! }),
-    ...(usual !== undefined && strikesUs.length > 0 && isOpen && { recovery: troubleSec }),
+    ...(baseline !== undefined && strikesUs.length > 0 && isOpen && { recovery: troubleSec }),
   };
 }
 
@@ -127,14 +127,14 @@ function ofStreams({ reported = {} }: Observed, isWanted: (found: Reported[strin
   return Object.fromEntries(wanted.map(([metric, { value }]) => [metric, value]));
 }
 
-function impactIn(observed: Observed, requests: readonly SeenRequest[], usual: Usual | undefined): Impact {
+function impactIn(observed: Observed, requests: readonly SeenRequest[], baseline: Baseline | undefined): Impact {
   const { electedUs, components = [], strikesUs: stoppedUs, endUs } = observed;
   const inFlight = observed.requests
     .filter(({ endedUs }) => endedUs === undefined)
     .map((request): SeenRequest => ({ ...request, endedUs: endUs, outcome: 'unanswered' }));
   return impactOf(
     { requests, inFlight, electedUs, components, stoppedUs, strikeUs: stoppedUs[0] ?? 0, endUs },
-    usual ?? usualOf(requests),
+    baseline ?? baselineOf(requests),
   );
 }
 

@@ -1,9 +1,9 @@
 import { Observations } from '../../model/observations.js';
 import type { ApiCaller } from '../../model/workload/events.js';
 import type { ResolvedScenario } from '../../scenario/index.js';
+import { type Baseline, baselineOf } from '../drills/baseline.js';
 import { isWrite } from '../drills/request-log.js';
 import { recordEvents } from '../drills/run-events.js';
-import { type Usual, usualOf } from '../drills/usual.js';
 import { kindOf } from '../measuring/unanswered.js';
 import { type RunOutput, runScenario } from '../run.js';
 import { type Allowance, NO_ALLOWANCE, withOverhead, withStalls } from './allowance.js';
@@ -73,17 +73,17 @@ export function observe(observations: Observations, { workload }: ResolvedScenar
 }
 
 /** What is usual in one replication of a scenario; undefined if it has no faults. */
-export function simulatedUsual(
+export function simulatedBaseline(
   scenario: ResolvedScenario,
   replication: number,
   allowance: Allowance,
-): Usual | undefined {
+): Baseline | undefined {
   const quiet = withoutFaults(scenario);
-  return quiet && withStalls(usualOf(seenOf(simulated(quiet, replication, allowance))), allowance);
+  return quiet && withStalls(baselineOf(seenOf(simulated(quiet, replication, allowance))), allowance);
 }
 
 export function simulatedValues(scenario: ResolvedScenario, replication: number, allowance = NO_ALLOWANCE): Values {
-  return valuesOf(simulated(scenario, replication, allowance), simulatedUsual(scenario, replication, allowance));
+  return valuesOf(simulated(scenario, replication, allowance), simulatedBaseline(scenario, replication, allowance));
 }
 
 function simulated(scenario: ResolvedScenario, replication: number, allowance: Allowance): Observed {

@@ -52,7 +52,7 @@ export function drillReport(text: string, output: DrillOutput): ReportOfCommand 
   };
   const section: ReportSection = {
     question: ['What do the users of ', { setting: name }, ' see when something fails?'],
-    ...drillVerdict(rows, output.usual[0]?.databaseBytes),
+    ...drillVerdict(rows, output.baseline[0]?.databaseBytes),
     figure: rows.length === 0 ? undefined : drillFigure(output),
     table,
     notes: notesOf(rows, output),
@@ -104,7 +104,7 @@ function notesOf(rows: readonly DrillSummary[], output: DrillOutput): readonly s
 
 /** An empty database is defragmented and opened in no time, which says nothing about a real one. */
 function databaseNote(output: DrillOutput): string {
-  const bytes = output.usual[0]?.databaseBytes;
+  const bytes = output.baseline[0]?.databaseBytes;
   const { cluster, workload } = output.drilled.scenario;
   const size = bytes === undefined ? 'is almost empty' : `holds ${roughSize(bytes)}`;
   if (cluster.prefill !== undefined) return ` Its database ${size}.`;

@@ -1,5 +1,5 @@
 import { explanationText } from '../../checking/history/index.js';
-import { usualOf } from '../../run/drills/usual.js';
+import { baselineOf } from '../../run/drills/baseline.js';
 import type { ReproduceRow } from '../../run/result.js';
 import { median } from '../../run/sweep/statistics.js';
 import { judgeValues, type MetricVerdict, rowOf, ruleOf, valuesIn } from '../../run/verify/agreement.js';
@@ -80,11 +80,11 @@ export function troubleOf({
 export function judgeTrial(trial: Trial, quiet: Trial | undefined): JudgedTrial {
   const verdict = trial.history && judgeRealHistory(trial.history);
   const before = quiet && troubleOf(quiet);
-  const usual = quiet && withStalls(usualOf(seenOf(quiet)), allowanceOf(trial.conditions));
+  const baseline = quiet && withStalls(baselineOf(seenOf(quiet)), allowanceOf(trial.conditions));
   return {
     trial,
-    values: valuesOf(trial, usual),
-    bounds: boundsOf(trial, usual),
+    values: valuesOf(trial, baseline),
+    bounds: boundsOf(trial, baseline),
     trouble: troubleOf(trial) ?? (before && `${before} in the run without faults`),
     history: verdict?.verdict,
     violation: verdict?.explanation && explanationText(verdict.explanation, 'us'),

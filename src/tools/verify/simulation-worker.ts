@@ -3,7 +3,7 @@ import { type SimulationTask, simulate } from '../../run/tasks/simulate.js';
 import { pooled } from '../../run/tasks/task.js';
 import { type Allowance, withOverhead } from '../../run/verify/allowance.js';
 import { type Moment, momentsOf, type Values, valuesOf } from '../../run/verify/observed.js';
-import { observe, simulatedUsual } from '../../run/verify/simulated.js';
+import { observe, simulatedBaseline } from '../../run/verify/simulated.js';
 
 export interface SimulationOrder extends SimulationTask {
   /** The length of each of the `moments`; undefined if they are not wanted. */
@@ -33,7 +33,7 @@ export default pooled<SimulationOrder, Simulated>(
             const observed = withOverhead(seen(output), allowance);
             return {
               replication,
-              values: valuesOf(observed, simulatedUsual(scenario, replication, allowance)),
+              values: valuesOf(observed, simulatedBaseline(scenario, replication, allowance)),
               moments: stepUs === undefined ? [] : momentsOf(observed, stepUs),
               timeline: output.result.timeline,
               endUs: observed.endUs,

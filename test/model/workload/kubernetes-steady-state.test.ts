@@ -1,8 +1,8 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest';
 import { Observations } from '../../../src/model/observations.js';
+import { waitingOf } from '../../../src/run/drills/baseline.js';
 import { RequestLog, type SeenRequest } from '../../../src/run/drills/request-log.js';
-import { waitingOf } from '../../../src/run/drills/usual.js';
 import { runScenario } from '../../../src/run/index.js';
 import { OPTIONS, resolved } from '../../run/scenarios.js';
 

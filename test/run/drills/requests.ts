@@ -1,8 +1,8 @@
+import type { Baseline } from '../../../src/run/drills/baseline.js';
 import type { SeenRequest } from '../../../src/run/drills/request-log.js';
-import type { Usual } from '../../../src/run/drills/usual.js';
 
 /** Requests take 2 ms, and more than 10 ms is unusual. */
-export const USUAL: Usual = {
+export const USUAL: Baseline = {
   waiting: { medianMs: 2, p99Ms: 4 },
   limitsUs: { put: 10_000, range: 10_000 },
   failedRatio: 0,

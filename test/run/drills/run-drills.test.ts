@@ -17,7 +17,7 @@ async function run(failures: readonly string[], text = TEXT, replications = 2) {
 }
 
 it('shows the outage after the death of a leader, and none when a member restarts', async () => {
-  const { rows, usual } = await run(['leader-dies', 'member-restarts']);
+  const { rows, baseline } = await run(['leader-dies', 'member-restarts']);
   expect(rows.map(({ plan }) => plan.drill)).toEqual(['leader-dies', 'member-restarts']);
   const [death, restart] = rows.map(({ seen }) => seen.map(({ impact }) => impact));
   for (const [i, impact] of death!.entries()) {
@@ -27,7 +27,7 @@ it('shows the outage after the death of a leader, and none when a member restart
     expect(impact.recoverySec).toBeGreaterThanOrEqual(impact.withoutWritesSec! - 0.1);
     expect(impact.leaderChanges).toBe(1);
     expect(impact.during!.p99Ms).toBeGreaterThan(100 * impact.before!.p99Ms);
-    expect(impact.before).toEqual(usual[i]!.waiting);
+    expect(impact.before).toEqual(baseline[i]!.waiting);
   }
   for (const impact of restart!) expect(impact).toMatchObject({ withoutWritesSec: 0, leaderChanges: 1 });
   // The same random numbers before the failure.

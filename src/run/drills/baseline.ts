@@ -7,7 +7,7 @@ import type { SeenRequest } from './request-log.js';
 export const QUIET_RUN_US = 20_000_000;
 
 /** What is usual in a cluster where nothing fails, in one replication. Plain data. */
-export interface Usual {
+export interface Baseline {
   /** Undefined if there were no requests. */
   readonly waiting: Waiting | undefined;
   /** What takes longer is unusual, µs, by kind of request. */
@@ -20,12 +20,12 @@ export interface Usual {
 }
 
 /** How often a request took as long as is usual at most; more than 1 is unusual. 0 if nothing like it is known. */
-export function slowness({ kind, sentUs, endedUs }: SeenRequest, { limitsUs }: Usual): number {
+export function slowness({ kind, sentUs, endedUs }: SeenRequest, { limitsUs }: Baseline): number {
   return (endedUs - sentUs) / (limitsUs[kind] ?? Number.POSITIVE_INFINITY);
 }
 
-export function isBad(request: SeenRequest, usual: Usual): boolean {
-  return request.outcome !== 'succeeded' || slowness(request, usual) > 1;
+export function isBad(request: SeenRequest, baseline: Baseline): boolean {
+  return request.outcome !== 'succeeded' || slowness(request, baseline) > 1;
 }
 
 /** How long callers wait, for answers and for errors. */
@@ -35,7 +35,7 @@ export interface Waiting {
 }
 
 /** @param requests in the order in which they ended */
-export function usualOf(requests: readonly SeenRequest[]): Usual {
+export function baselineOf(requests: readonly SeenRequest[]): Baseline {
   const answered = requests.filter(({ outcome }) => outcome === 'succeeded');
   const limits = [...groupBy(answered, ({ kind }) => kind)].map(([kind, own]) => [kind, limitUs(own)]);
   const failed = requests.filter(({ outcome }) => outcome === 'failed').length;
