@@ -5,14 +5,14 @@ import { runRandomWalk } from '../../run/schedules/core/run.js';
 import type { CoreSchedule, CoreSettings, CoreStep } from '../../run/schedules/core/schedule.js';
 import { type AnySchedule, describeSteps } from '../../run/schedules/levels.js';
 import type { Schedule } from '../../run/schedules/schedule.js';
-import { drawSchedule, type Universe } from './random-schedule.js';
+import { drawSchedule, type ScheduleConstraints } from './random-schedule.js';
 
 /** The caller's own copy of fast-check, so that etcdsim does not need one. */
 type FastCheck = Pick<typeof import('fast-check'), 'Arbitrary' | 'Value' | 'stream' | 'toStringMethod'>;
 
 /** The schedules of complete members that `etcdsim check` draws. */
-export function schedules(fc: FastCheck, universe: Universe = {}): Arbitrary<Schedule> {
-  return arbitraryOf(fc, (draws) => drawSchedule(draws, universe));
+export function schedules(fc: FastCheck, constraints: ScheduleConstraints = {}): Arbitrary<Schedule> {
+  return arbitraryOf(fc, (draws) => drawSchedule(draws, constraints));
 }
 
 /** The schedules of the Raft core that `etcdsim check` draws for etcd. A variant skips the messages that it does not send. */

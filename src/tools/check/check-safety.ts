@@ -54,18 +54,18 @@ export class CounterexampleError extends ViolationError {
  */
 export async function checkSafety(options: SafetyOptions = {}): Promise<SafetyReport> {
   const { plugIns, described, chosen } = prepared(options);
-  const universe = { settings: { ...options.settings, ...chosen } };
+  const constraints = { settings: { ...options.settings, ...chosen } };
   const { core, members: runs } = budgetOf(options);
-  const problems = settingsShape({ ...PLAIN_SETTINGS, ...universe.settings }, 'settings');
+  const problems = settingsShape({ ...PLAIN_SETTINGS, ...constraints.settings }, 'settings');
   for (const name of ['runs', 'coreRuns'] as const) problems.push(...count(options[name] ?? 0, name));
   if (problems.length > 0) throw new TypeError(problems.join('\n'));
   const withPlugIns: WithPlugIns = async (run) => run(plugIns);
-  const coreRuns = whyNotCore(universe, described) === undefined ? core : 0;
-  const search = { seed: String(options.seed ?? 1), runs, coreRuns, universe, withPlugIns, version: version() };
+  const coreRuns = whyNotCore(constraints, described) === undefined ? core : 0;
+  const search = { seed: String(options.seed ?? 1), runs, coreRuns, constraints, withPlugIns, version: version() };
   const explored = await explore(search);
   if (explored.found !== undefined)
     throw new CounterexampleError((await counterexampleOf(explored.found, search)).counterexample);
-  return { levels: explored.levels, leftOut: omissions(explored, universe, described) };
+  return { levels: explored.levels, leftOut: omissions(explored, constraints, described) };
 }
 
 /**

@@ -15,13 +15,13 @@ import { type AnySchedule, isCore, LEVELS } from '../../run/schedules/levels.js'
 import { runSchedule } from '../../run/schedules/run-schedule.js';
 import type { CheckRunOptions, KnownViolation } from '../../run/schedules/subject.js';
 import { type Batch, BatchQueue, budgetOf } from './batches.js';
-import { drawSchedule, type Universe } from './random-schedule.js';
+import { drawSchedule, type ScheduleConstraints } from './random-schedule.js';
 import { type WithPlugIns, withoutPlugIns } from './with-plug-ins.js';
 
 export interface ExploreOptions extends Pick<CheckRunOptions, 'mutant'> {
   readonly withPlugIns?: WithPlugIns | undefined;
   readonly seed: string;
-  readonly universe?: Universe;
+  readonly constraints?: ScheduleConstraints;
   /** Checked before each run; true ends the search. */
   readonly stop?: (() => boolean) | undefined;
   readonly progress?: (runs: number) => void;
@@ -90,12 +90,12 @@ export function combined(tallies: readonly Tally[]): Exploration {
 }
 
 async function runBatch({ number, level, first, last }: Batch, options: ExploreOptions): Promise<Tally> {
-  const { seed, universe = {}, stop, mutant, withPlugIns = withoutPlugIns } = options;
+  const { seed, constraints = {}, stop, mutant, withPlugIns = withoutPlugIns } = options;
   const tally = emptyTally(number);
-  const fixed = coreSettingsOf(universe);
+  const fixed = coreSettingsOf(constraints);
   for (let run = first; run <= last && tally.found === undefined && !stop?.(); run++) {
     const draws = new Stream(`${seed}/${level}/${run}`);
-    const schedule = level === 'core' ? drawCluster(draws, fixed) : drawSchedule(draws, universe);
+    const schedule = level === 'core' ? drawCluster(draws, fixed) : drawSchedule(draws, constraints);
     const { violation, known, needsClock, coverage, events } = await withPlugIns((plugIns) =>
       isCore(schedule) ? runRandomWalk(schedule, { mutant, plugIns }) : runSchedule(schedule, { mutant, plugIns }),
     );
@@ -119,7 +119,7 @@ async function withSteps(
 }
 
 /** Delays and timeouts mean nothing to the core, which tries every timing. */
-function coreSettingsOf({ settings = {} }: Universe): Partial<CoreSettings> {
+function coreSettingsOf({ settings = {} }: ScheduleConstraints): Partial<CoreSettings> {
   const shared = ['voters', 'spares', 'names', 'variant', 'preVote', 'checkQuorum', 'maxInflight', 'maxMessageBytes'];
   return Object.fromEntries(Object.entries(settings).filter(([name]) => shared.includes(name)));
 }

@@ -2,10 +2,13 @@ import { isCheckedAt } from '../../checking/properties.js';
 import type { PlugInDescription } from '../../run/plug-ins/index.js';
 import { LEVEL_NAMES, LEVELS } from '../../run/schedules/levels.js';
 import type { Exploration } from './explore.js';
-import type { Universe } from './random-schedule.js';
+import type { ScheduleConstraints } from './random-schedule.js';
 
 /** Why the Raft core cannot honour a search; undefined if it can. */
-export function whyNotCore({ settings, actions }: Universe, plugIns: readonly PlugInDescription[]): string | undefined {
+export function whyNotCore(
+  { settings, actions }: ScheduleConstraints,
+  plugIns: readonly PlugInDescription[],
+): string | undefined {
   const decisions = plugIns.flatMap((each) => each.decisions ?? []);
   if (settings?.leaseReads || decisions.includes('holdsLease')) return 'lease-based reads need a clock';
   if (decisions.includes('readsLocally')) return 'local reads need a key-value store';
@@ -16,10 +19,10 @@ export function whyNotCore({ settings, actions }: Universe, plugIns: readonly Pl
 /** What a search has left out, and why. */
 export function omissions(
   { levels, abandonedRuns }: Exploration,
-  universe: Universe,
+  constraints: ScheduleConstraints,
   plugIns: readonly PlugInDescription[],
 ): string[] {
-  const reason = whyNotCore(universe, plugIns);
+  const reason = whyNotCore(constraints, plugIns);
   const invariants = LEVELS.filter((level) => levels[level].runs > 0).flatMap((level) =>
     plugIns
       .filter((each) => each.kind === 'invariant' && !isCheckedAt(level, each))

@@ -13,7 +13,7 @@ import {
 } from '../../run/schedules/schedule.js';
 
 /** What random schedules may contain. */
-export interface Universe {
+export interface ScheduleConstraints {
   /** Fixed settings. The others are drawn. */
   readonly settings?: Partial<CheckSettings>;
   /** The names of the faults to draw from. */
@@ -65,7 +65,10 @@ const MAX_LONG_LIVED = 4;
  * Each schedule has only a few kinds of faults and operations, but many of each, so that the kinds do not suppress each other's effects.
  * Source: Groce et al., "Swarm testing", ISSTA 2012.
  */
-export function drawSchedule(draws: Stream, { settings: fixed, actions = CHECKED_FAULTS }: Universe): Schedule {
+export function drawSchedule(
+  draws: Stream,
+  { settings: fixed, actions = CHECKED_FAULTS }: ScheduleConstraints,
+): Schedule {
   const kinds = (faults: Faults, count: number): string[] => {
     const weighted = actions.flatMap((action) => times(faults[action]?.weight ?? 0, () => action));
     return weighted.length === 0 ? [] : times(count, () => draws.pickFrom(weighted));

@@ -7,7 +7,7 @@ import {
 } from '../../run/schedules/counterexample.js';
 import type { Budget } from './batches.js';
 import type { Exploration, ExploreOptions, Finding } from './explore.js';
-import type { Universe } from './random-schedule.js';
+import type { ScheduleConstraints } from './random-schedule.js';
 import { shrinkSchedule } from './shrink.js';
 import { withoutPlugIns } from './with-plug-ins.js';
 
@@ -17,7 +17,7 @@ export interface SearchOrder {
   /** How long to search at most, in real time. */
   readonly timeMs?: number | undefined;
   readonly seed: string;
-  readonly universe: Universe;
+  readonly constraints: ScheduleConstraints;
   readonly mutant?: string | undefined;
   /** The files of the invariants, the balancers and the variant to use. */
   readonly plugIns: readonly string[];

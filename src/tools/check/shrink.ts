@@ -23,8 +23,8 @@ export async function shrinkSchedule(
   { schedule, violation: { property } }: Finding,
   options: Omit<ExploreOptions, 'seed'>,
 ): Promise<AnySchedule> {
-  const { mutant, universe, stop, withPlugIns = withoutPlugIns } = options;
-  const kept = (['voters', 'preVote', 'checkQuorum'] as const).filter((name) => name in (universe?.settings ?? {}));
+  const { mutant, constraints, stop, withPlugIns = withoutPlugIns } = options;
+  const kept = (['voters', 'preVote', 'checkQuorum'] as const).filter((name) => name in (constraints?.settings ?? {}));
   let current = schedule;
   let left = MAX_EVENTS;
   const attempt: Attempt = async (candidate) => {

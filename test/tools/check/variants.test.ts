@@ -20,13 +20,13 @@ const quorums = (election: number, commit: number, read: number) => ({
 /** The property that a search finds violated. */
 async function violated(settings: Readonly<Record<string, string>>, runs = 100): Promise<string | undefined> {
   const set = Object.entries(settings).map(([path, value]) => ({ path, value }));
-  const { universe, plugIns, described } = await searchSpace({ scenario: undefined, set, invariants: [] });
-  const coreRuns = whyNotCore(universe, described) === undefined ? 15 * runs : 0;
+  const { constraints, plugIns, described } = await searchSpace({ scenario: undefined, set, invariants: [] });
+  const coreRuns = whyNotCore(constraints, described) === undefined ? 15 * runs : 0;
   const { found } = await explore({
     runs,
     coreRuns,
     seed: '1',
-    universe,
+    constraints,
     withPlugIns: withPlugInFiles(plugIns, undefined),
   });
   return found?.violation.property;
