@@ -3,7 +3,7 @@ import type { Recording } from '../recording/recording.js';
 import { wordsOfFault } from '../words/fault-words.js';
 import { faultSpans } from './fault-spans.js';
 import { Silences } from './silence.js';
-import type { Told } from './story.js';
+import type { NarratedEvent } from './story.js';
 
 /** Why another member leads, as a short chain of causes. */
 export interface LeaderChange {
@@ -12,7 +12,7 @@ export interface LeaderChange {
   /** The time without a leader. */
   readonly reason: string;
   /** From the first cause to the election, in the order in which they happened. */
-  readonly causes: readonly Told[];
+  readonly causes: readonly NarratedEvent[];
 }
 
 /**
@@ -23,7 +23,7 @@ export interface LeaderChange {
  */
 export function leaderChange(
   recording: Recording,
-  story: readonly Told[],
+  story: readonly NarratedEvent[],
   electedUs: number,
 ): LeaderChange | undefined {
   const { moments } = recording;
@@ -61,6 +61,6 @@ export function leaderChange(
   };
 }
 
-function between(story: readonly Told[], fromUs: number, toUs: number): readonly Told[] {
+function between(story: readonly NarratedEvent[], fromUs: number, toUs: number): readonly NarratedEvent[] {
   return story.filter(({ atUs }) => atUs >= fromUs && atUs <= toUs);
 }

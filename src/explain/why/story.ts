@@ -9,7 +9,7 @@ import { firstRefusalUs, stuckWritesOf } from './blocked-writes.js';
 import { Silences } from './silence.js';
 
 /** An event of a run in plain words, with its cause. */
-export interface Told {
+export interface NarratedEvent {
   readonly atUs: number;
   readonly text: string;
   /** Undefined for events that are not rare, such as votes. */
@@ -21,16 +21,16 @@ export interface Told {
 const CAMPAIGNS: ReadonlySet<Role> = new Set(['pre-candidate', 'candidate']);
 
 /** All rare events of a run since its workload began, in the order in which they happened. */
-export function storyOf(recording: Recording): readonly Told[] {
+export function storyOf(recording: Recording): readonly NarratedEvent[] {
   const teller = new Teller(recording);
   const { startUs } = recording;
   const told = recording.moments
     .filter(({ atUs }) => atUs >= startUs)
-    .flatMap((moment): readonly Told[] => {
+    .flatMap((moment): readonly NarratedEvent[] => {
       const text = teller.textOf(moment);
       return text === undefined ? [] : [{ atUs: moment.atUs, text, moment }];
     });
-  const stuck = stuckWritesOf(recording).map((each): Told => ({ ...each, moment: undefined }));
+  const stuck = stuckWritesOf(recording).map((each): NarratedEvent => ({ ...each, moment: undefined }));
   const fullUs = firstRefusalUs(recording);
   const refusals =
     fullUs === undefined
@@ -49,7 +49,7 @@ class Teller {
     this.silences = new Silences(recording);
   }
 
-  beginning(): Told {
+  beginning(): NarratedEvent {
     const { startUs, members, states, requests } = this.recording;
     const leader = members.find((_, i) => this.roleAt(i, startUs) === 'leader');
     const clients = requests.columns.issuedUs.length > 0 ? ' The clients begin.' : '';
@@ -91,11 +91,11 @@ class Teller {
   }
 
   /** The responses to members that ask for votes. */
-  votes(): readonly Told[] {
+  votes(): readonly NarratedEvent[] {
     const { messages, members, startUs } = this.recording;
     const { type, sentUs, from, to, reject } = messages.columns;
     const [vote, preVote] = ['MsgVoteResp', 'MsgPreVoteResp'].map((name) => messages.types.indexOf(name));
-    const told: Told[] = [];
+    const told: NarratedEvent[] = [];
     for (let row = lastUntil(sentUs, startUs - 1) + 1; row < type.length; row++) {
       if (type[row] !== vote && type[row] !== preVote) continue;
       const [voter, candidate] = [members[from[row]!]!, members[to[row]!]!];

@@ -6,7 +6,7 @@ import type { StageLook } from '../stage/layout.js';
 /** A minute or two about one idea: a run, a few moments of it, and something to try. */
 export type Lesson = ScenarioLesson | CheckLesson;
 
-interface Told {
+interface Narration {
   /** In links. */
   readonly name: string;
   readonly title: string;
@@ -19,14 +19,14 @@ interface Told {
   readonly stops: readonly Stop[];
 }
 
-export interface ScenarioLesson extends Told {
+export interface ScenarioLesson extends Narration {
   /** The scenario as YAML. */
   readonly scenario: string;
   readonly attempt: Attempt & { readonly edits: (run: JudgedRun) => readonly Edit[] };
 }
 
 /** A lesson about a run that `check` has found. */
-export interface CheckLesson extends Told {
+export interface CheckLesson extends Narration {
   readonly schedule: ReplayedSchedule;
   readonly attempt: Attempt & { readonly schedule: ReplayedSchedule };
 }

@@ -1,14 +1,14 @@
 import { greatest } from 'd3-array';
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { faultSpans } from '../../explain/why/fault-spans.js';
-import type { Told } from '../../explain/why/story.js';
+import type { NarratedEvent } from '../../explain/why/story.js';
 import { lengthOf } from '../../run/judging/experiments/summary.js';
 import { decisiveVoteUs, electionsOf } from '../stage/elections.js';
 
 /** The part of a run that decides its answer. */
 export interface DecisiveSeconds {
   /** What happens in it; a few events at most, and none in a calm run. */
-  readonly events: readonly Told[];
+  readonly events: readonly NarratedEvent[];
   /** Its beginning, the times of its events, and its end. */
   readonly stopsUs: readonly number[];
   /** The one moment that shows most. */
@@ -22,7 +22,7 @@ const AROUND = 5;
 const CALM = 16;
 
 export interface Viewing {
-  readonly story: readonly Told[];
+  readonly story: readonly NarratedEvent[];
   /** How long a message between members takes. */
   readonly travelUs: number;
   /** The moment that the reader looks at. A run in which nothing fails has none that is better. */

@@ -1,6 +1,6 @@
 import { lastUntil } from '../../explain/recording/lookup.js';
 import type { Recording } from '../../explain/recording/recording.js';
-import type { Told } from '../../explain/why/story.js';
+import type { NarratedEvent } from '../../explain/why/story.js';
 import { minorMomentText } from '../../explain/words/moment-text.js';
 import { messageWords } from './message-words.js';
 import type { Way, Ways } from './ways.js';
@@ -8,7 +8,7 @@ import type { Way, Ways } from './ways.js';
 interface ToldRun {
   readonly recording: Recording;
   readonly ways: Ways;
-  readonly story: readonly Told[];
+  readonly story: readonly NarratedEvent[];
 }
 
 /** What happens exactly at this moment, in words; undefined if nothing does. Every step of the player has a sentence. */

@@ -1,6 +1,6 @@
 import { valueAt } from '../../explain/recording/lookup.js';
 import { type Recording, ROLES } from '../../explain/recording/recording.js';
-import type { Told } from '../../explain/why/story.js';
+import type { NarratedEvent } from '../../explain/why/story.js';
 
 /** A moment of a run with its sentence. */
 export interface Slide {
@@ -25,7 +25,7 @@ const MAX_SENTENCES = 2;
  */
 export function slidesOf(
   recording: Recording,
-  story: readonly Told[],
+  story: readonly NarratedEvent[],
   { ending, travelUs }: { readonly ending: string; readonly travelUs: number },
 ): readonly Slide[] {
   const moments: { atUs: number; texts: string[]; sends: boolean }[] = [];
@@ -56,7 +56,7 @@ export function slidesOf(
 }
 
 /** Without a majority, members ask for votes until the run ends. Only the first campaigns are shown. */
-function withoutVainCampaigns(story: readonly Told[]): readonly Told[] {
+function withoutVainCampaigns(story: readonly NarratedEvent[]): readonly NarratedEvent[] {
   let campaigns = new Map<string, number>();
   let isRepeated = false;
   const winning = new Set(
@@ -78,7 +78,7 @@ function withoutVainCampaigns(story: readonly Told[]): readonly Told[] {
 }
 
 /** The event with which a member began the campaign that it has won at this place of the story. */
-function campaignBefore(story: readonly Told[], place: number, winner: string): readonly Told[] {
+function campaignBefore(story: readonly NarratedEvent[], place: number, winner: string): readonly NarratedEvent[] {
   for (let i = place - 1; i >= 0; i--) {
     const { moment } = story[i]!;
     if (moment?.kind === 'campaigned' && moment.member === winner && moment.cause.kind !== 'pre-vote-won')
@@ -88,7 +88,10 @@ function campaignBefore(story: readonly Told[], place: number, winner: string): 
 }
 
 /** The cluster just before its first fault, which is also where the rings are explained. */
-function calmBefore({ startUs, members, states }: Recording, story: readonly Told[]): readonly Told[] {
+function calmBefore(
+  { startUs, members, states }: Recording,
+  story: readonly NarratedEvent[],
+): readonly NarratedEvent[] {
   const atUs = (story.find(({ moment }) => moment?.kind === 'fault-struck')?.atUs ?? startUs) - BEFORE_US;
   const leader = members.find((_, i) => ROLES[valueAt(states[i]!.role, atUs)] === 'leader');
   if (atUs <= startUs || leader === undefined || members.length === 1) return [];

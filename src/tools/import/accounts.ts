@@ -13,10 +13,10 @@ import {
   type MemberLog,
   type MemberScrape,
   type ParsedInput,
+  type ParseResult,
   type Ping,
   type RecordedMetrics,
   type Settings,
-  type Told,
 } from './parsed-input.js';
 import { pingAccount } from './pings.js';
 import { claimsAbout, isPlaceholder, memberOf } from './settings/claims.js';
@@ -24,11 +24,11 @@ import { flagCalled, isSimulated, sameValue, TIMEOUTS, writtenValue } from './se
 import { type Setup, setupsOf } from './settings/setups.js';
 
 /** The result of reading one source. */
-export interface Account extends Told {
+export interface Account extends ParseResult {
   readonly source: string;
 }
 
-const TOLD_NOTHING: Told = { told: [], unused: [] };
+const EMPTY_RESULT: ParseResult = { told: [], unused: [] };
 
 /** The findings of each source, in the order in which they were given. */
 export function accountsOf(
@@ -56,8 +56,8 @@ interface Cluster {
 }
 
 /** @param alike readings of one kind and source */
-function accountOf(alike: readonly ParsedInput[], { members, parsedInputs, cast }: Cluster): Told {
-  const told = (text: string): Told => ({ told: [text], unused: [] });
+function accountOf(alike: readonly ParsedInput[], { members, parsedInputs, cast }: Cluster): ParseResult {
+  const told = (text: string): ParseResult => ({ told: [text], unused: [] });
   const [first] = alike;
   switch (first?.kind) {
     case 'member-scrape':
@@ -76,7 +76,7 @@ function accountOf(alike: readonly ParsedInput[], { members, parsedInputs, cast 
     case 'listed-member': {
       const answered = (alike as readonly ListedMember[]).filter(({ failure }) => failure === undefined);
       const count = new Set(answered.map(({ memberId }) => memberId)).size;
-      return count === 0 ? TOLD_NOTHING : told(`${answered[0]!.name ? 'names' : 'ids'} of ${counted(count, 'member')}`);
+      return count === 0 ? EMPTY_RESULT : told(`${answered[0]!.name ? 'names' : 'ids'} of ${counted(count, 'member')}`);
     }
     case 'member-log':
       return joined(alike.map((log) => logAccount(log as MemberLog, cast)));
@@ -101,18 +101,18 @@ function accountOf(alike: readonly ParsedInput[], { members, parsedInputs, cast 
     case 'unused':
       return { told: [], unused: inputsOfKind(alike, 'unused').map(({ why }) => why) };
     default:
-      return TOLD_NOTHING;
+      return EMPTY_RESULT;
   }
 }
 
-function joined(parts: readonly Told[]): Told {
+function joined(parts: readonly ParseResult[]): ParseResult {
   // Of two scrapes in one source, the second is enough.
   const all = (texts: readonly string[]): readonly string[] =>
     [...new Set(texts)].filter((text, _, own) => !own.some((other) => other.startsWith(`${text}, `)));
   return { told: all(parts.flatMap(({ told }) => told)), unused: all(parts.flatMap(({ unused }) => unused)) };
 }
 
-function recordedAccount(alike: readonly RecordedMetrics[], members: readonly MeasuredMember[]): Told {
+function recordedAccount(alike: readonly RecordedMetrics[], members: readonly MeasuredMember[]): ParseResult {
   const count = new Set(alike.flatMap(({ samples }) => samples.names)).size;
   const endpoints = [...new Set(alike.map(({ endpoint }) => endpoint))];
   const known = members.filter(({ scrapes }) => scrapes.some(({ endpoint = '' }) => endpoints.includes(endpoint)));
@@ -123,14 +123,14 @@ function recordedAccount(alike: readonly RecordedMetrics[], members: readonly Me
   return { told: [metrics(known.map(({ name }) => name).join(', '))], unused: [] };
 }
 
-function logAccount(log: MemberLog, cast: Cast): Told {
+function logAccount(log: MemberLog, cast: Cast): ParseResult {
   const { name, member } = cast.find(({ logs }) => logs.includes(log))!;
   const told = [`${counted(log.lines, 'line')} of ${name}`];
   const why = `its lines in a replay, since nothing says which member wrote them; name the file after it, such as ${cast[0]!.name}.log`;
   return { told, unused: member === undefined ? [why] : [] };
 }
 
-function linesAccount({ understood, routine, unread, unsigned }: LogLines): Told {
+function linesAccount({ understood, routine, unread, unsigned }: LogLines): ParseResult {
   const counts = `${countText(understood)} understood, ${countText(routine)} routine and ${countText(unread)} unread`;
   return {
     told: [...(unsigned > 0 ? [`${counted(unsigned, 'line')} of an unknown member`] : []), `of all lines ${counts}`],
@@ -138,7 +138,7 @@ function linesAccount({ understood, routine, unread, unsigned }: LogLines): Told
   };
 }
 
-function diskTestAccount(test: DiskTest, members: readonly MeasuredMember[]): Told {
+function diskTestAccount(test: DiskTest, members: readonly MeasuredMember[]): ParseResult {
   const member = testedMember(test, members);
   const measured = members.filter((each) => diskOf(each) !== undefined);
   const name = member?.name ?? 'members without metrics';
@@ -152,13 +152,13 @@ function diskTestAccount(test: DiskTest, members: readonly MeasuredMember[]): To
   };
 }
 
-function scrapeAccount(scrape: MemberScrape, members: readonly MeasuredMember[]): Told {
+function scrapeAccount(scrape: MemberScrape, members: readonly MeasuredMember[]): ParseResult {
   const isSame = (other: MemberScrape): boolean => other === scrape || other.samples.equals(scrape.samples);
   const member = members.find(({ scrapes }) => scrapes.some(isSame));
-  if (member === undefined) return TOLD_NOTHING;
+  if (member === undefined) return EMPTY_RESULT;
   const { name, scrapes, isSinceStart, seconds } = member;
   const used = scrapes.find(isSame)!;
-  const unused = (why: string): Told => ({ told: [], unused: [`metrics of ${name}, ${why}`] });
+  const unused = (why: string): ParseResult => ({ told: [], unused: [`metrics of ${name}, ${why}`] });
   if (used !== scrape) return unused(`the same as in ${used.source}`);
   const place = scrapes.indexOf(scrape);
   if (place === scrapes.length - 1) {
@@ -193,7 +193,7 @@ function shownValue(flag: string, value: string): string {
 }
 
 /** The flags in one source, and whether each was used. */
-function settingsAccount(settings: Settings, { members, parsedInputs }: FlagFacts): Told {
+function settingsAccount(settings: Settings, { members, parsedInputs }: FlagFacts): ParseResult {
   const setups = setupsOf(inputsOfKind(parsedInputs, 'settings'));
   const { source, form } = settings;
   const isUnit = settings.command !== undefined;

@@ -222,7 +222,7 @@ export interface DiskStep {
 }
 
 /** The result of reading a source. */
-export interface Told {
+export interface ParseResult {
   /** What a scenario has from it. */
   readonly told: readonly string[];
   /** What was not used, and why. */

@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import { durationText } from '../../words/duration.js';
 import { percentText } from '../../words/number.js';
 import type { MeasuredMember } from './members.js';
-import { inputsOfKind, type ParsedInput, type Ping, type RoundTrip, type Told } from './parsed-input.js';
+import { inputsOfKind, type ParsedInput, type ParseResult, type Ping, type RoundTrip } from './parsed-input.js';
 import { memberCalled } from './table-names.js';
 
 interface Cluster {
@@ -22,10 +22,10 @@ export function pingedTrips({ members, parsedInputs }: Cluster): readonly RoundT
   });
 }
 
-export function pingAccount(ping: Ping, cluster: Cluster): Told {
+export function pingAccount(ping: Ping, cluster: Cluster): ParseResult {
   const { us, lossRatio } = ping;
   const ends = endsOf(ping, cluster);
-  const unused = (why: string): Told => ({ told: [], unused: [why] });
+  const unused = (why: string): ParseResult => ({ told: [], unused: [why] });
   if ('why' in ends) return unused(ends.why);
   const between = `${ends.from.name} to ${ends.to.name}`;
   if (us === undefined) return unused(`${between}, since there was no reply`);
