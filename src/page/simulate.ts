@@ -3,8 +3,8 @@ import { Recorder } from '../explain/recording/recorder.js';
 import type { Recording } from '../explain/recording/recording.js';
 import { readModel } from '../model/forecast/read-model.js';
 import { Observations } from '../model/observations.js';
+import { runInvestigation, withFaults } from '../run/judging/experiments/experiment-runner.js';
 import { type Findings, investigate } from '../run/judging/experiments/findings.js';
-import { carriedOut, withFaults } from '../run/judging/experiments/laboratory.js';
 import { NO_SUMMARY, type RunSummary } from '../run/judging/experiments/summary.js';
 import type { PlugIn } from '../run/plug-ins/plug-in.js';
 import { PlugInUse } from '../run/plug-ins/use.js';
@@ -75,7 +75,7 @@ export function experiment({ summary, budget, ...order }: ExperimentsOrder): Exp
   const prepared = prepare(order);
   if (prepared.kind === 'invalid') return prepared;
   const { settings, play } = prepared;
-  const findings = carriedOut(
+  const findings = runInvestigation(
     investigate(settings, summary, { replication: order.replication, budget }),
     ({ faults, replication, mostEvents }) =>
       play(withFaults(settings, faults), { replication, summary: { mostEvents } }).summary,

@@ -10,7 +10,7 @@ import { type Cache, remembered } from '../cache/cache.js';
 import { checkUnchanged, type Input, type PlugInIdentity } from '../cache/identity.js';
 import type { Asked } from '../cache/key.js';
 import { modelOf, type ScenarioModel } from '../forecast/models.js';
-import { withFaults } from '../judging/experiments/laboratory.js';
+import { withFaults } from '../judging/experiments/experiment-runner.js';
 import { choicesWith, PlugInCode, PlugInUse, type Watchdog } from '../plug-ins/index.js';
 import { findWarmUp, type RunOptions, type RunOutput, runScenario } from '../run.js';
 import { withTraceInput } from '../trace-file.js';

@@ -1,5 +1,12 @@
 import { amountOf, type Damage, exceeds, isRelative, WHOLE_RUN } from './damage.js';
-import { ALL_SEEDS, FIRST_SEEDS, type Investigation, type Laboratory, type Subset, without } from './laboratory.js';
+import {
+  ALL_SEEDS,
+  type ExperimentRunner,
+  FIRST_SEEDS,
+  type Investigation,
+  type Subset,
+  without,
+} from './experiment-runner.js';
 
 /** Where a damage comes from. */
 export interface Origin {
@@ -25,14 +32,14 @@ const BACKGROUND = 0.8;
 const FEW = 5;
 
 /** @param suspects the faults that were due before the damage was over, in chronological order */
-export function* originOf(lab: Laboratory, damage: Damage, suspects: Subset): Investigation<Origin> {
-  const trial = new SubsetTest(lab, damage);
+export function* originOf(runner: ExperimentRunner, damage: Damage, suspects: Subset): Investigation<Origin> {
+  const trial = new SubsetTest(runner, damage);
   let seeds: readonly number[] = FIRST_SEEDS;
-  yield* lab.need([[], lab.all], seeds);
+  yield* runner.need([[], runner.all], seeds);
   const isEverywhere = (): boolean => seeds.every((seed) => trial.isBackground(seed));
   if (trial.showing(seeds).length < seeds.length && !isEverywhere()) {
     seeds = ALL_SEEDS;
-    yield* lab.need([[], lab.all], seeds);
+    yield* runner.need([[], runner.all], seeds);
   }
   const counts = { shown: trial.showing(seeds).length, seeds: seeds.length };
   const isRare = 2 * counts.shown < seeds.length;
@@ -43,7 +50,7 @@ export function* originOf(lab: Laboratory, damage: Damage, suspects: Subset): In
   const search = (faults: Subset) => (faults.length <= MAX_EXHAUSTIVE ? bySize : byShrinking)(trial, faults);
   let subsets = yield* search(suspects);
   // With other seeds, the damage may last until a later fault.
-  if (subsets.length === 0) subsets = yield* search(lab.all);
+  if (subsets.length === 0) subsets = yield* search(runner.all);
   const isFew = ['failed', 'unanswered', 'slow'].includes(damage.kind) && damage.amount < FEW;
   if (isRare && isFew) subsets = subsets.filter((subset) => subset.length === 1);
   return { source: subsets.length === 0 ? 'chance' : 'faults', subsets, ...counts };
@@ -51,36 +58,36 @@ export function* originOf(lab: Laboratory, damage: Damage, suspects: Subset): In
 
 /** Decides which subsets reproduce one damage. */
 class SubsetTest {
-  private readonly lab: Laboratory;
+  private readonly runner: ExperimentRunner;
   private readonly damage: Damage;
 
-  constructor(lab: Laboratory, damage: Damage) {
-    this.lab = lab;
+  constructor(runner: ExperimentRunner, damage: Damage) {
+    this.runner = runner;
     this.damage = damage;
   }
 
   /** The seeds in which all faults together reproduce the damage. The others are ignored. */
   showing(seeds: readonly number[]): readonly number[] {
-    return seeds.filter((seed) => this.amount(this.lab.all, seed) > 0 && !this.isBackground(seed));
+    return seeds.filter((seed) => this.amount(this.runner.all, seed) > 0 && !this.isBackground(seed));
   }
 
   isBackground(seed: number): boolean {
     const { kind } = this.damage;
-    const [none, all] = [this.amount([], seed), this.amount(this.lab.all, seed)];
+    const [none, all] = [this.amount([], seed), this.amount(this.runner.all, seed)];
     return isRelative(kind) ? !exceeds(kind, all, none) : none > 0 && none >= BACKGROUND * all;
   }
 
   /** Whether no run without faults has such damage at any time. */
   isUnknownWithoutFaults(seeds: readonly number[]): boolean {
     const anywhere = { ...this.damage, window: WHOLE_RUN };
-    return seeds.every((seed) => !exceeds(anywhere.kind, amountOf(this.lab.run([], seed), anywhere), 0));
+    return seeds.every((seed) => !exceeds(anywhere.kind, amountOf(this.runner.run([], seed), anywhere), 0));
   }
 
   /** Those of the subsets that, with most of the seeds that show the damage, reach half of it above the run without faults. */
   *reproducing(subsets: readonly Subset[]): Investigation<readonly Subset[]> {
-    const { lab } = this;
+    const { runner } = this;
     const first = this.showing(FIRST_SEEDS);
-    yield* lab.need(subsets, first);
+    yield* runner.need(subsets, first);
     const isClear = (subset: Subset): boolean => {
       const shares = first.map((seed) => this.share(subset, seed));
       const agree = shares.every((share) => share < CLOSE[0]) || shares.every((share) => share > CLOSE[1]);
@@ -88,12 +95,12 @@ class SubsetTest {
     };
     const found = subsets.filter((subset) => isClear(subset) && this.share(subset, 0) >= 0.5);
     let open = subsets.filter((subset) => !isClear(subset));
-    if (open.length > 0) yield* lab.need([[], lab.all], ALL_SEEDS);
+    if (open.length > 0) yield* runner.need([[], runner.all], ALL_SEEDS);
     // One seed after the other, until the rest could not change the majority.
     for (let count = 1; open.length > 0; count++) {
       const seeds = this.showing(ALL_SEEDS);
       const asked = seeds.slice(0, count);
-      yield* lab.need(open, asked);
+      yield* runner.need(open, asked);
       const votes = (subset: Subset): number => asked.filter((seed) => this.share(subset, seed) >= 0.5).length;
       found.push(...open.filter((subset) => 2 * votes(subset) > seeds.length));
       open = open.filter(
@@ -105,11 +112,11 @@ class SubsetTest {
 
   private share(subset: Subset, seed: number): number {
     const none = this.amount([], seed);
-    return (this.amount(subset, seed) - none) / (this.amount(this.lab.all, seed) - none);
+    return (this.amount(subset, seed) - none) / (this.amount(this.runner.all, seed) - none);
   }
 
   private amount(subset: Subset, seed: number): number {
-    return amountOf(this.lab.run(subset, seed), this.damage);
+    return amountOf(this.runner.run(subset, seed), this.damage);
   }
 }
 

@@ -15,14 +15,14 @@ import {
 } from './damage.js';
 import {
   ALL_SEEDS,
+  ExperimentRunner,
   FIRST_SEEDS,
   type Investigation,
   inWrittenOrder,
-  Laboratory,
   OverBudget,
   type Subset,
   without,
-} from './laboratory.js';
+} from './experiment-runner.js';
 import type { RunSummary } from './summary.js';
 
 /** The default budget of events for the experiments of one verdict: a few seconds of one core. */
@@ -114,19 +114,19 @@ export function* investigate(
     scenario.cluster.members.every(({ name }) => name !== scenario.faults[fault]!.target);
   const faults = [...scenario.faults.keys()].sort((a, b) => dueUs(a) - dueUs(b));
   if (faults.length === 0) return { kind: 'shown', runs: 0, explanations: [], faults: [], background: brief(run) };
-  const lab = new Laboratory({ faults, run, replication, budget });
+  const runner = new ExperimentRunner({ faults, run, replication, budget });
   const observed = damagesOf(run);
   const goal = goalOf(scenario, run);
   const relative = goal ?? (observed.length === 0 ? 'latency' : undefined);
   try {
     // No investigation needs fewer runs: none, all, each alone, and all but each.
-    lab.afford(FIRST_SEEDS.length * Math.min(2 ** faults.length, 2 * faults.length + 2) - 1);
+    runner.afford(FIRST_SEEDS.length * Math.min(2 ** faults.length, 2 * faults.length + 2) - 1);
     const explanations: Explanation[] = [];
     for (const damage of [...observed, ...(relative === undefined ? [] : [wholeRunDamage(run, relative)])]) {
       const suspects = faults.filter((fault) => dueUs(fault) <= damage.settledUs);
-      const origin = yield* originOf(lab, damage, suspects);
+      const origin = yield* originOf(runner, damage, suspects);
       if (origin.source === 'faults' || observed.includes(damage))
-        explanations.push(yield* explained(lab, damage, origin));
+        explanations.push(yield* explained(runner, damage, origin));
     }
     const kinds = DAMAGE_KINDS.filter((kind) => (kind !== 'start-up' && kind !== 'rollout') || kind === goal);
     const findings: FaultFinding[] = [];
@@ -135,17 +135,17 @@ export function* investigate(
         .flatMap(({ subsets }) => subsets.filter((each) => each.includes(fault)))
         .map(({ length }) => length);
       const effect = sizes.includes(1) ? 'cause' : sizes.length > 0 ? 'joint' : 'none';
-      findings.push({ fault, effect, ...(effect === 'none' && (yield* sideEffects(lab, fault, kinds))) });
+      findings.push({ fault, effect, ...(effect === 'none' && (yield* sideEffects(runner, fault, kinds))) });
     }
     return {
       kind: 'shown',
-      runs: lab.runs,
+      runs: runner.runs,
       explanations,
       faults: findings.map((finding) => ({
         ...finding,
-        retargeted: isAimedAtRole(finding.fault) ? retargetingOf(lab, finding.fault) : undefined,
+        retargeted: isAimedAtRole(finding.fault) ? retargetingOf(runner, finding.fault) : undefined,
       })),
-      background: brief(lab.run([], 0)),
+      background: brief(runner.run([], 0)),
     };
   } catch (error) {
     if (error instanceof OverBudget) return { kind: 'over-budget' };
@@ -157,53 +157,54 @@ function brief(run: RunSummary): RunSummary {
   return { ...run, slices: [], stalls: [] };
 }
 
-function* explained(lab: Laboratory, damage: Damage, origin: Origin): Investigation<Explanation> {
-  const blamed = lab.all.filter((fault) => origin.subsets.some((subset) => subset.includes(fault)));
-  yield* lab.need(
-    blamed.flatMap((fault) => [[fault], without(lab.all, fault)]),
+function* explained(runner: ExperimentRunner, damage: Damage, origin: Origin): Investigation<Explanation> {
+  const blamed = runner.all.filter((fault) => origin.subsets.some((subset) => subset.includes(fault)));
+  yield* runner.need(
+    blamed.flatMap((fault) => [[fault], without(runner.all, fault)]),
     [0],
   );
   const amountWith = (subset: Subset): Amount => ({
-    amount: amountOf(lab.run(subset, 0), damage),
-    total: amountOf(lab.run(subset, 0), { ...damage, window: WHOLE_RUN }),
+    amount: amountOf(runner.run(subset, 0), damage),
+    total: amountOf(runner.run(subset, 0), { ...damage, window: WHOLE_RUN }),
   });
   return {
     ...origin,
     damage,
     withoutAll: amountWith([]),
     mostAlone: Math.max(0, ...blamed.map((fault) => amountWith([fault]).amount - amountWith([]).amount)),
-    without: blamed.map((fault) => ({ fault, ...amountWith(without(lab.all, fault)) })),
+    without: blamed.map((fault) => ({ fault, ...amountWith(without(runner.all, fault)) })),
   };
 }
 
 /** What a fault does that is the cause of no damage. */
 function* sideEffects(
-  lab: Laboratory,
+  runner: ExperimentRunner,
   fault: number,
   kinds: readonly DamageKind[],
 ): Investigation<Partial<FaultFinding>> {
-  const others = without(lab.all, fault);
-  yield* lab.need([[], [fault], others, lab.all], FIRST_SEEDS);
-  const limitUs = slowLimitUs(lab.run([], 0));
+  const others = without(runner.all, fault);
+  yield* runner.need([[], [fault], others, runner.all], FIRST_SEEDS);
+  const limitUs = slowLimitUs(runner.run([], 0));
   const measures = kinds.map((kind) => ({ kind, window: WHOLE_RUN, limitUs }));
-  const alone = yield* worstDifference(lab, measures, { more: [fault], less: [] });
-  const adds = others.length === 0 ? undefined : yield* worstDifference(lab, measures, { more: lab.all, less: others });
+  const alone = yield* worstDifference(runner, measures, { more: [fault], less: [] });
+  const adds =
+    others.length === 0 ? undefined : yield* worstDifference(runner, measures, { more: runner.all, less: others });
   if (alone !== undefined || adds !== undefined) return { alone, adds };
-  const prevents = yield* worstDifference(lab, measures, { more: others, less: lab.all });
+  const prevents = yield* worstDifference(runner, measures, { more: others, less: runner.all });
   return prevents?.isSignificant ? { prevents } : {};
 }
 
 /** The worst kind of damage of which one subset has more than another: significantly if there is one, or else with some seed. */
 function* worstDifference(
-  lab: Laboratory,
+  runner: ExperimentRunner,
   measures: readonly Measure[],
   { more, less }: { readonly more: Subset; readonly less: Subset },
 ): Investigation<Difference | undefined> {
   let possible: Difference | undefined;
   for (const measure of measures) {
     const pairOf = (seed: number) => ({
-      more: amountOf(lab.run(more, seed), measure),
-      less: amountOf(lab.run(less, seed), measure),
+      more: amountOf(runner.run(more, seed), measure),
+      less: amountOf(runner.run(less, seed), measure),
       isOwnSeed: seed === 0,
     });
     const isMore = (pair: { more: number; less: number }): boolean => exceeds(measure.kind, pair.more, pair.less);
@@ -211,7 +212,7 @@ function* worstDifference(
     if (!first.some(isMore)) continue;
     if (first.every((pair) => isMore(pair) && pair.more > 2 * pair.less))
       return { measure, ...first[0]!, isSignificant: true };
-    yield* lab.need([more, less], ALL_SEEDS);
+    yield* runner.need([more, less], ALL_SEEDS);
     const pairs = ALL_SEEDS.map(pairOf);
     const isNew = pairs.every((pair) => pair.less === 0);
     const isUsual = 2 * pairs.filter(isMore).length > pairs.length;
@@ -227,19 +228,19 @@ function* worstDifference(
 }
 
 /** Of the experiments with the run's own seed in which a fault hit another member, the one that differs least from the run. */
-function retargetingOf(lab: Laboratory, fault: number): Retargeting | undefined {
+function retargetingOf(runner: ExperimentRunner, fault: number): Retargeting | undefined {
   const targetsIn = (subset: Subset): readonly (string | undefined)[] => {
     const index = inWrittenOrder(subset).indexOf(fault);
-    return lab.run(subset, 0).moments.flatMap((moment) => {
+    return runner.run(subset, 0).moments.flatMap((moment) => {
       if (moment.kind === 'fault-struck' && moment.index === index) return [moment.member];
       return moment.kind === 'fault-missed' && moment.index === index ? [undefined] : [];
     });
   };
-  const own = targetsIn(lab.all);
-  for (const subset of lab.tried.filter((each) => each.includes(fault)).sort((a, b) => b.length - a.length)) {
+  const own = targetsIn(runner.all);
+  for (const subset of runner.tried.filter((each) => each.includes(fault)).sort((a, b) => b.length - a.length)) {
     const targets = targetsIn(subset);
     const place = own.findIndex((member, i) => (i === 0 || i < targets.length) && member !== targets[i]);
-    if (place >= 0) return { without: without(lab.all, ...subset), member: targets[place], insteadOf: own[place] };
+    if (place >= 0) return { without: without(runner.all, ...subset), member: targets[place], insteadOf: own[place] };
   }
   return undefined;
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { parseScenario } from '../../../../src/index.js';
+import { runInvestigation, type Subset } from '../../../../src/run/judging/experiments/experiment-runner.js';
 import { causesIn, investigate } from '../../../../src/run/judging/experiments/findings.js';
-import { carriedOut, type Subset } from '../../../../src/run/judging/experiments/laboratory.js';
 import { Slices } from '../../../../src/run/judging/experiments/slices.js';
 import { NO_SUMMARY, type RunSummary } from '../../../../src/run/judging/experiments/summary.js';
 
@@ -22,7 +22,7 @@ function search(count: number, failures: (faults: Subset, seed: number) => numbe
     return { ...NO_SUMMARY, events: EVENTS, endUs: 9e6, moments, slices: slices.finished(), sliceUs: slices.sliceUs };
   };
   let runs = 0;
-  const findings = carriedOut(
+  const findings = runInvestigation(
     investigate(settings, run([...lines.keys()], 0), { replication: 0, budget }),
     (experiment) => {
       runs++;

@@ -3,8 +3,13 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parseScenario } from '../../../../src/index.js';
 import { amountOf } from '../../../../src/run/judging/experiments/damage.js';
+import {
+  ALL_SEEDS,
+  runInvestigation,
+  type Subset,
+  withFaults,
+} from '../../../../src/run/judging/experiments/experiment-runner.js';
 import { causesIn, investigate, type Shown } from '../../../../src/run/judging/experiments/findings.js';
-import { ALL_SEEDS, carriedOut, type Subset, withFaults } from '../../../../src/run/judging/experiments/laboratory.js';
 import type { RunSummary } from '../../../../src/run/judging/experiments/summary.js';
 import { runScenario } from '../../../../src/run/run.js';
 import { SEEDS } from '../../../seeds.js';
@@ -56,7 +61,7 @@ faults: [${lines.join()}]`);
     replication: 0,
     budget: Number.POSITIVE_INFINITY,
   });
-  const findings = carriedOut(investigation, ({ faults, replication }) => run(faults, replication)) as Shown;
+  const findings = runInvestigation(investigation, ({ faults, replication }) => run(faults, replication)) as Shown;
   return { findings, run, effects: causesIn(findings).map(({ effect }) => effect) };
 }
 

@@ -34,7 +34,7 @@ interface Subject {
 }
 
 /** The experiments of one investigation. Each is asked for once, and counts against the budget whether or not it is cached. */
-export class Laboratory {
+export class ExperimentRunner {
   readonly all: Subset;
   private readonly subject: Subject;
   private readonly known = new Map<
@@ -113,7 +113,7 @@ function keyOf(subset: Subset, seed: number): string {
 }
 
 /** Carries out an investigation on this thread. */
-export function carriedOut<Result>(
+export function runInvestigation<Result>(
   investigation: Investigation<Result>,
   run: (experiment: Experiment) => RunSummary | undefined,
 ): Result {
