@@ -1,13 +1,13 @@
 <script setup lang="ts">
 import { computed } from 'vue';
 import AccuracyView from './accuracy/accuracy-view.vue';
+import EmbedView from './embed/embed-view.vue';
 import LessonList from './lessons/lesson-list.vue';
 import LessonView from './lessons/lesson-view.vue';
 import { followAddress } from './navigation/open-place.js';
 import { isPlayground, place } from './navigation/place.js';
 import RunningNotice from './navigation/running-notice.vue';
 import SiteHeader from './navigation/site-header.vue';
-import PieceView from './piece/piece-view.vue';
 import PlaygroundView from './playground-view.vue';
 import PuzzleView from './puzzles/puzzle-view.vue';
 import { content } from './report/content.js';
@@ -44,7 +44,7 @@ const isReady = computed(() => {
     <StoryView v-if="showsStory" />
     <ReportSections v-else-if="showsReport" />
     <PlaygroundView v-else-if="isPlayground(place)" />
-    <PieceView v-else-if="place.kind === 'piece'" :address="place.address" />
+    <EmbedView v-else-if="place.kind === 'piece'" :address="place.address" />
     <AccuracyView v-else-if="place.kind === 'accuracy'" />
     <LessonView v-else-if="place.kind === 'lesson'" :name="place.name" :step="place.stop" />
     <PuzzleView v-else-if="place.kind === 'puzzle'" :name="place.name" />

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { storyOf } from '../../src/explain/why/story.js';
+import { addressOf, embedCode, pieceAt } from '../../src/page/embed/embed.js';
 import { topicsOf } from '../../src/page/navigation/topics.js';
-import { addressOf, embedCode, pieceAt } from '../../src/page/piece/piece.js';
 import { decisiveSeconds, framesOf } from '../../src/page/share/decisive-seconds.js';
 import { reachOf, webAddress } from '../../src/page/share/reach.js';
 import { SHIPPED } from '../explain/sentence/shipped.js';

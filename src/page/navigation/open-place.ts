@@ -1,6 +1,6 @@
 import { ref, watch } from 'vue';
+import { embedAt } from '../embed/embed.js';
 import { QUESTIONS } from '../lessons/questions.js';
-import { pieceAt } from '../piece/piece.js';
 import { player } from '../player.js';
 import { session } from '../session.js';
 import { BadLink, packRun, type SharedRun, unpackRun } from '../share/link.js';
@@ -36,7 +36,7 @@ export function placeOfSource(source: string): Place | undefined {
 }
 
 async function open(wanted: Place): Promise<void> {
-  const next = wanted.kind === 'piece' ? placeOfSource(pieceAt(wanted.address).source) : wanted;
+  const next = wanted.kind === 'piece' ? placeOfSource(embedAt(wanted.address).source) : wanted;
   if (wanted.kind === 'run' && wanted.packed === written) return;
   // A lesson shows runs of its own, so the way back from it has to open the address again.
   written = '';

@@ -3,8 +3,8 @@ import { computed, ref, watchEffect } from 'vue';
 import type { Control } from '../../explain/sentence/control.js';
 import { sentenceOf } from '../../explain/sentence/sentence.js';
 import { charts } from '../charts/charts.js';
+import { addressOf, CLUSTER, type Embed, embedCode } from '../embed/embed.js';
 import { hashOf } from '../navigation/place.js';
-import { addressOf, CLUSTER, embedCode, type Piece } from '../piece/piece.js';
 import { player } from '../player.js';
 import { session } from '../session.js';
 import CopyButton from './copy-button.vue';
@@ -23,7 +23,7 @@ const numbers = computed(() => {
 
 const shows = ref(relevant.value[0]?.name ?? CLUSTER);
 const drag = ref((numbers.value.find(({ id }) => id === 'distance') ?? numbers.value[0])?.id ?? '');
-const theme = ref<Piece['theme']>();
+const theme = ref<Embed['theme']>();
 const source = ref('');
 
 watchEffect(async (onCleanup) => {
@@ -39,13 +39,13 @@ watchEffect(async (onCleanup) => {
 
 const url = computed(() => {
   const isThere = numbers.value.some(({ id }) => id === drag.value);
-  const piece = {
+  const embed = {
     shows: shows.value,
     source: source.value,
     drag: isThere ? drag.value : undefined,
     theme: theme.value,
   };
-  return `${pageAddress.value}${hashOf({ kind: 'piece', address: addressOf(piece) })}`;
+  return `${pageAddress.value}${hashOf({ kind: 'piece', address: addressOf(embed) })}`;
 });
 const code = computed(() =>
   embedCode(url.value, {

@@ -1,7 +1,7 @@
 import { escapeXml } from '../../report/figure-frame.js';
 
 /** A part of the page that stands by itself, in an iframe of another page. */
-export interface Piece {
+export interface Embed {
   /** `cluster`, or the name of a chart. */
   readonly shows: string;
   /** The name of a question or of a scenario that ships, or a packed run. */
@@ -15,7 +15,7 @@ export interface Piece {
 export const CLUSTER = 'cluster';
 
 /** @param address what follows `#/piece/`: `requests/leader-dies?drag=distance` */
-export function pieceAt(address: string): Piece {
+export function embedAt(address: string): Embed {
   const [path = '', query] = address.split('?');
   const [shows = '', source = ''] = path.split('/');
   const options = new URLSearchParams(query);
@@ -28,7 +28,7 @@ export function pieceAt(address: string): Piece {
   };
 }
 
-export function addressOf({ shows, source, drag, theme }: Piece): string {
+export function addressOf({ shows, source, drag, theme }: Embed): string {
   const query = String(new URLSearchParams({ ...(drag && { drag }), ...(theme && { theme }) }));
   return `${shows}/${source}${query && `?${query}`}`;
 }

@@ -11,19 +11,19 @@ import { session } from '../session.js';
 import { askedQuestion, isAnswerHidden } from '../share/question.js';
 import { presentVerdict } from '../shown-run.js';
 import { followWithMoreRuns, presentAnswer } from '../verdict/more-runs.js';
-import { CLUSTER, pieceAt } from './piece.js';
-import PieceChart from './piece-chart.vue';
-import PieceCluster from './piece-cluster.vue';
+import { CLUSTER, embedAt } from './embed.js';
+import EmbedChart from './embed-chart.vue';
+import EmbedCluster from './embed-cluster.vue';
 
 const props = defineProps<{ address: string }>();
 
 const { run, failure, valid } = session;
-const piece = computed(() => pieceAt(props.address));
-const chart = computed(() => charts.find(({ name }) => name === piece.value.shows));
+const embed = computed(() => embedAt(props.address));
+const chart = computed(() => charts.find(({ name }) => name === embed.value.shows));
 
 /** The error message for an invalid address. */
 const problem = computed((): string | undefined => {
-  const { shows, source } = piece.value;
+  const { shows, source } = embed.value;
   if (shows !== CLUSTER && chart.value === undefined) {
     return `An embed cannot show "${shows}". It can show ${eitherOf([CLUSTER, ...charts.map(({ name }) => name)])}.`;
   }
@@ -32,7 +32,7 @@ const problem = computed((): string | undefined => {
 });
 
 const dragProblem = computed((): string | undefined => {
-  const { drag } = piece.value;
+  const { drag } = embed.value;
   if (drag === undefined || valid.value === undefined) return undefined;
   const numbers = sentenceOf(valid.value.settings, valid.value).flatMap((part) =>
     typeof part !== 'string' && part.input.kind === 'number' ? part.id : [],
@@ -45,8 +45,8 @@ followWithMoreRuns({ isForDifferences: true });
 
 const { dataset } = document.documentElement;
 watchEffect(() => {
-  if (piece.value.theme === undefined) delete dataset['theme'];
-  else dataset['theme'] = piece.value.theme;
+  if (embed.value.theme === undefined) delete dataset['theme'];
+  else dataset['theme'] = embed.value.theme;
 });
 onBeforeUnmount(() => delete dataset['theme']);
 
@@ -66,7 +66,7 @@ watchEffect(() => {
     <h1 v-if="problem" class="problem">{{ problem }}</h1>
     <template v-else-if="valid">
       <p v-if="askedQuestion" class="question">{{ askedQuestion }}</p>
-      <SentenceLine :only="piece.drag ?? ''" />
+      <SentenceLine :only="embed.drag ?? ''" />
       <p v-if="failure || dragProblem" class="problem" role="alert">{{ failure ?? dragProblem }}</p>
       <button v-if="isAnswerHidden" type="button" class="main reveal" @click="isAnswerHidden = false">Show the answer</button>
       <template v-else-if="run">
@@ -74,12 +74,12 @@ watchEffect(() => {
           <strong aria-live="polite">{{ presentAnswer.answer }}</strong>
           <span v-if="chart">{{ unbroken(presentVerdict?.isDifference ? presentAnswer.range : (presentVerdict?.reason ?? '')) }}</span>
         </p>
-        <PieceChart v-if="chart" :chart="chart" />
-        <PieceCluster v-else />
+        <EmbedChart v-if="chart" :chart="chart" />
+        <EmbedCluster v-else />
       </template>
     </template>
     <footer>
-      <span>{{ valid && piece.drag && !dragProblem ? 'Drag the blue number.' : '' }}</span>
+      <span>{{ valid && embed.drag && !dragProblem ? 'Drag the blue number.' : '' }}</span>
       <button type="button" class="licences" popovertarget="licences">Licences</button>
       <a :href="whole" target="_blank" rel="noopener" @focus="updateWhole" @pointerenter="updateWhole">Open in etcdsim</a>
     </footer>
