@@ -37,7 +37,7 @@ export {
 } from './run/index.js';
 export {
   /** @deprecated */ PATIENCE_MS,
-} from './run/plug-ins/watched.js';
+} from './run/plug-ins/supervise.js';
 export type {
   /** @deprecated */ BarFigureSpec,
   /** @deprecated */ DifferenceRow,

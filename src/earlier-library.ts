@@ -6,7 +6,7 @@
 import * as library from './library.js';
 import { balancers } from './model/client/index.js';
 import * as run from './run/index.js';
-import { watched } from './run/plug-ins/watched.js';
+import { supervise } from './run/plug-ins/supervise.js';
 import { watchMemory } from './run/tasks/memory.js';
 import {
   type Choices,
@@ -141,6 +141,6 @@ export function watchPulse(watchdog: run.Watchdog, { stuck, ...plugIns }: WatchO
   const work = new Promise<void>((resolve) => {
     over = resolve;
   });
-  watched(work, watchdog, plugIns).catch(stuck);
+  supervise(work, watchdog, plugIns).catch(stuck);
   return { over };
 }

@@ -8,7 +8,7 @@ export interface EmbeddedPlugIn {
 }
 
 /** Runs the module of a plug-in, and returns what it exports. */
-export async function loaded({ description: { file }, source }: EmbeddedPlugIn): Promise<PlugIn> {
+export async function loadEmbeddedPlugIn({ description: { file }, source }: EmbeddedPlugIn): Promise<PlugIn> {
   const module: Readonly<Record<string, unknown>> = await import(
     /* @vite-ignore */ `data:text/javascript;charset=utf-8,${encodeURIComponent(source)}`
   );

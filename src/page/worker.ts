@@ -1,4 +1,4 @@
-import { type EmbeddedPlugIn, loaded } from '../explain/plug-in-module.js';
+import { type EmbeddedPlugIn, loadEmbeddedPlugIn } from '../explain/plug-in-module.js';
 import { knowPlugIns } from '../explain/read-scenario.js';
 import { description, type PlugIn } from '../run/plug-ins/plug-in.js';
 import {
@@ -26,7 +26,7 @@ self.onmessage = async ({ data }: MessageEvent<WorkerOrder>): Promise<void> => {
   let answer: WorkerAnswer;
   try {
     if (plugIns === undefined) {
-      plugIns = await Promise.all(data.plugIns.map(loaded));
+      plugIns = await Promise.all(data.plugIns.map(loadEmbeddedPlugIn));
       knowPlugIns(plugIns.map(description));
     }
     if ('counterexample' in data) answer = replay(data);

@@ -27,7 +27,7 @@ async function chartsFile(format: 'svg' | 'png', chosen = mainCharts()): Promise
   const name = `${fileNameOf(run.settings.name)}-${subject}.${format}`;
   return format === 'svg'
     ? new File([svg], name, { type: 'image/svg+xml' })
-    : new File([await rasterized(svg)], name, { type: 'image/png' });
+    : new File([await rasterize(svg)], name, { type: 'image/png' });
 }
 
 /** Hands charts to the reader as a download. */
@@ -130,7 +130,7 @@ function inLight(svg: string): string {
 }
 
 /** An SVG as a PNG of the same size. Text is drawn in the page's font. */
-async function rasterized(svg: string): Promise<Blob> {
+async function rasterize(svg: string): Promise<Blob> {
   const font = pageRules((rule) => rule instanceof CSSFontFaceRule);
   const image = await imageOf(svg.replace('>', `><style>${font}</style>`));
   const canvas = document.createElement('canvas');

@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { Piscina } from 'piscina';
+import { supervise } from '../plug-ins/supervise.js';
 import { Watchdog } from '../plug-ins/watchdog.js';
-import { watched } from '../plug-ins/watched.js';
 import { checkHeap, isThreadOutOfMemory, limitsForPlugIns, OutOfMemory } from './memory.js';
 import { type Pooled, type PoolOptions, succeeded, type TaskFailure, type WorkerPool } from './task.js';
 import { compiled } from './thread.js';
@@ -40,7 +40,7 @@ export function openThreads<Task, Result extends object>(
       };
       const watchedLane = (): Promise<void> => {
         const watchdog = new Watchdog();
-        return watched(lane(watchdog), watchdog, { files: plugIns }).catch((error: unknown) => {
+        return supervise(lane(watchdog), watchdog, { files: plugIns }).catch((error: unknown) => {
           // A plug-in that fails in one lane would fail in all of them.
           failed = true;
           throw error;

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { parentPort, Worker, workerData } from 'node:worker_threads';
+import { type SupervisedPlugIns, supervise } from '../plug-ins/supervise.js';
 import { Watchdog } from '../plug-ins/watchdog.js';
-import { type Watched, watched } from '../plug-ins/watched.js';
 import { isThreadOutOfMemory, limitsForPlugIns, OutOfMemory, watchMemory } from './memory.js';
 
 /** A thread's `workerData`. */
@@ -18,7 +18,7 @@ interface ThreadData<Order> {
  * @param order plain data
  * @throws PlugInError if there is no answer because of a plug-in
  */
-export async function runThread<Answer>(file: URL, order: object, plugIns: Watched): Promise<Answer> {
+export async function runThread<Answer>(file: URL, order: object, plugIns: SupervisedPlugIns): Promise<Answer> {
   const watchdog = plugIns.files.length === 0 ? undefined : new Watchdog();
   const data: ThreadData<object> = { order, watchdog: watchdog?.memory };
   const worker = new Worker(compiled(file), {
@@ -31,7 +31,7 @@ export async function runThread<Answer>(file: URL, order: object, plugIns: Watch
     worker.once('exit', (code) => reject(new Error(`the worker exited with code: ${code}`)));
   });
   try {
-    return await (watchdog === undefined ? answer : watched(answer, watchdog, plugIns));
+    return await (watchdog === undefined ? answer : supervise(answer, watchdog, plugIns));
   } catch (error) {
     throw isThreadOutOfMemory(error) ? new OutOfMemory().suspecting(plugIns.files) : error;
   } finally {

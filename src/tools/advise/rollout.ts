@@ -137,7 +137,7 @@ async function restarts(
     ...(preVote && { 'pre-vote': true }),
   };
   const isTogether = order === 'together';
-  const outcome = await simulated(runner, {
+  const outcome = await simulateProcedure(runner, {
     electionMs,
     isTogether,
     lengthsSec: RESTART_SEC.map((sec) => (isTogether ? 1 : voters.length) * (sec + pauseSec)),
@@ -161,7 +161,7 @@ async function restarts(
 /** A leadership transfer to a member, from each of the others. */
 export async function transferRollout(runner: Runner, today: Checked, target: string): Promise<Rollout> {
   const others = votersOf(today.scenario).filter(({ name }) => name !== target);
-  const step = await simulated(runner, {
+  const step = await simulateProcedure(runner, {
     electionMs: longestElectionMs(today),
     lengthsSec: [Math.max(PAUSE.leastSec, (PAUSE.timeouts * longestElectionMs(today)) / 1000)],
     isMomentary: true,
@@ -188,7 +188,7 @@ export async function endpointsRollout(runner: Runner, today: Checked, endpoints
       ...(isKubernetes && { workload: controlPlane, 'cluster.prefill': undefined }),
       faults: [{ at: `${START_SEC}s`, action: 'change-endpoints', target: 'leader', endpoints }],
     });
-  const step = await simulated(runner, {
+  const step = await simulateProcedure(runner, {
     electionMs: longestElectionMs(today),
     lengthsSec: (isKubernetes ? APISERVER_RESTART_SEC : RESTART_SEC).map((sec) => cluster.apiservers * sec),
     documentOf,
@@ -220,7 +220,7 @@ interface Procedure {
   readonly isTogether?: boolean;
 }
 
-async function simulated(runner: Runner, procedure: Procedure): Promise<RolloutStep> {
+async function simulateProcedure(runner: Runner, procedure: Procedure): Promise<RolloutStep> {
   const { documentOf, lengthsSec, electionMs, isMomentary, isTogether } = procedure;
   // A member campaigns after one to two election timeouts.
   const limitMs = 2 * electionMs;

@@ -1,4 +1,4 @@
-import { assertionsOf, checkJunit, conclude, judged, withAssertions } from '../../cli/assertions.js';
+import { assertionsOf, checkAssertions, checkJunit, conclude, withAssertions } from '../../cli/assertions.js';
 import type { OptionsOf } from '../../cli/command.js';
 import { checkRates, withDowntime } from '../../cli/downtime.js';
 import { drillScope, runsToJudge } from '../../cli/drill-assertions.js';
@@ -45,7 +45,7 @@ export default async function drill(
   const rows = output.rows.map(summaryOf);
   const own = drillReport(task.text, output);
   const { report, files } = withDowntime(own, [{ name: valid.scenario.name, drills: output }], options);
-  const outcomes = [await judged(valid.scenario.name, assertions, runsToJudge(task, runs!), options)];
+  const outcomes = [await checkAssertions(valid.scenario.name, assertions, runsToJudge(task, runs!), options)];
   await destination.deliver({
     files: () => ({
       ...files,

@@ -68,7 +68,7 @@ export default async function evaluateModels(
     ...classifiers.map((each) => evaluated(each.name, verdictsOf(each, samples))),
     evaluated('persistence', persistenceVerdicts(samples)),
     ...baselines.map((each) => evaluated(each.name, verdictsOf(each, samples))),
-    ...(retrain ? await retrained(samples, repeats, streams) : []),
+    ...(retrain ? await retrainAndScore(samples, repeats, streams) : []),
   ];
   const importance = classifiers.map((classifier) => ({
     name: classifier.name,
@@ -114,7 +114,7 @@ function trainedBaselines(training: readonly Sample[]): Classifier[] {
 }
 
 /** Splits the episodes `repeats` times; trains on one side and scores on the other. */
-async function retrained(samples: readonly Sample[], repeats: number, streams: Streams): Promise<Evaluation[]> {
+async function retrainAndScore(samples: readonly Sample[], repeats: number, streams: Streams): Promise<Evaluation[]> {
   const splits = Array.from({ length: repeats }, (_, i) => splitByEpisode(samples, 0.34, streams.stream(`split${i}`)));
   const evaluations: Evaluation[] = [];
   for (const kind of ['xgboost', 'threshold-rule'] as const) {

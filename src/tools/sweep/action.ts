@@ -1,4 +1,4 @@
-import { assertionsOf, checkJunit, conclude, judged } from '../../cli/assertions.js';
+import { assertionsOf, checkAssertions, checkJunit, conclude } from '../../cli/assertions.js';
 import { type OptionsOf, requireBeside } from '../../cli/command.js';
 import { EXIT } from '../../cli/failure.js';
 import { checkMetricNames } from '../../cli/metric-choice.js';
@@ -94,7 +94,9 @@ export default async function sweep(
         `these are the finished results of etcdsim ${buildText(made)}\nthe files in ${out.folder} stay as they are`,
       );
     const writing = isKept ? { journal: undefined, out: completing(out.folder!) } : { journal, out };
-    const kept = [await judged(valid.scenario.name, assertions, repeatableRuns(source, valid, cells), options)];
+    const kept = [
+      await checkAssertions(valid.scenario.name, assertions, repeatableRuns(source, valid, cells), options),
+    ];
     await publish(cells, { source, valid, files: copy.files, identity: made, ...writing, report, options, kept });
     await conclude(session, kept, options);
   } catch (error) {

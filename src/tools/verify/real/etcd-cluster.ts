@@ -7,7 +7,7 @@ import type { ResolvedScenario } from '../../../scenario/index.js';
 import { nowUs, TrialFailed, until } from './clock.js';
 import { ask, type Reply } from './etcd-grpc.js';
 import type { RealNetwork } from './links.js';
-import { type Command, hasEnded, type Processes, signalled } from './processes.js';
+import { type Command, hasEnded, type Processes, signalAndWait } from './processes.js';
 
 /** What a member has logged about an election. */
 export interface RoleChange {
@@ -101,7 +101,7 @@ export class RealMember {
   async end(signal: 'SIGKILL' | 'SIGTERM'): Promise<void> {
     this.isMeantToEnd = true;
     if (signal === 'SIGKILL') this.role = undefined;
-    if (this.child !== undefined) await signalled(this.child, signal);
+    if (this.child !== undefined) await signalAndWait(this.child, signal);
   }
 
   /** Ends the process. @returns starts it again, as soon as it has ended and no other fault keeps it down */

@@ -5,7 +5,7 @@ import { TrialFailed, until } from './clock.js';
 import type { LinkChange, Place, RealNetwork, Topology } from './links.js';
 import type { SwitchOrder } from './packet-switch.js';
 import { addressOf, bypassOf, DIRECT_SUBNET, HARNESS, MAC, PEER_SUBNET, UNDERLAY, VXLAN_PORT } from './packets.js';
-import { type Command, type Processes, signalled } from './processes.js';
+import { type Command, type Processes, signalAndWait } from './processes.js';
 
 /** Starts a process as root of a user namespace with a network of its own. When it ends, the kernel kills all that it has started. */
 export const UNSHARE: Command = [
@@ -82,7 +82,7 @@ export class Namespaces implements RealNetwork {
     const holder = this.holders.get(member)!;
     // Sockets that still retransmit keep the old namespace alive, and with it the id of its tunnel.
     await this.ip(holder, [`link delete tunnel${this.hostOf(member)}`, 'link delete bypass']);
-    await signalled(holder, 'SIGKILL');
+    await signalAndWait(holder, 'SIGKILL');
     await this.boot(member);
   }
 

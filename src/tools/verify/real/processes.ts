@@ -108,7 +108,7 @@ export class Processes {
   /** Kills all processes, and deletes the folder. */
   async stop(): Promise<void> {
     this.isStopped = true;
-    await Promise.all([...this.running].map((child) => signalled(child, 'SIGKILL')));
+    await Promise.all([...this.running].map((child) => signalAndWait(child, 'SIGKILL')));
     rmSync(this.folder, { recursive: true, force: true, maxRetries: 3 });
   }
 }
@@ -118,7 +118,7 @@ export function hasEnded({ pid, exitCode, signalCode }: ChildProcess): boolean {
 }
 
 /** Sends a signal, and waits until the process has ended. */
-export async function signalled(child: ChildProcess, signal: NodeJS.Signals): Promise<void> {
+export async function signalAndWait(child: ChildProcess, signal: NodeJS.Signals): Promise<void> {
   if (hasEnded(child)) return;
   const ended = once(child, 'exit');
   child.kill(signal);

@@ -8,7 +8,7 @@ const POLL_INTERVAL_MS = 100;
 const WAITING = 12;
 
 /** Plug-ins that run on another thread. */
-export interface Watched {
+export interface SupervisedPlugIns {
   /** In the order in which that thread loads them. */
   readonly files: readonly string[];
   readonly patienceMs?: number | undefined;
@@ -22,10 +22,10 @@ export interface Watched {
  *
  * @throws PlugInError
  */
-export async function watched<T>(
+export async function supervise<T>(
   work: Promise<T>,
   watchdog: Watchdog,
-  { files, patienceMs = PATIENCE_MS }: Watched,
+  { files, patienceMs = PATIENCE_MS }: SupervisedPlugIns,
 ): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const stuck = new Promise<never>((_resolve, reject) => {
