@@ -51,13 +51,13 @@ export function leaderChange(
   const silence = { member, leader, silentUs, atUs: campaign!.atUs };
   const why = new Silences(recording).causeOf(silence) ?? `it heard nothing from ${leader}`;
   const silentSinceUs = campaign!.atUs - silentUs;
-  const strike = faultSpans(moments).findLast(
+  const injection = faultSpans(moments).findLast(
     (fault) => fault.fromUs <= campaign!.atUs && why === wordsOfFault(fault).struck,
   );
   return {
     title: `${member} leads because ${why}.`,
     reason: `Nothing was heard from ${leader} for ${durationText(silentUs)}, and the election took ${durationText(electedUs - campaign!.atUs)}.`,
-    causes: between(story, Math.min(strike?.fromUs ?? silentSinceUs, silentSinceUs), electedUs).slice(-6),
+    causes: between(story, Math.min(injection?.fromUs ?? silentSinceUs, silentSinceUs), electedUs).slice(-6),
   };
 }
 

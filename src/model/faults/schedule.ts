@@ -24,9 +24,9 @@ export function scheduleFaults(configs: readonly FaultConfig[], { env, faultName
         return;
       }
       const zone = (fault.isZoneWide?.(options) && env.zoneMembers?.(aimedAt.name)) || [aimedAt.name];
-      for (const member of env.members) if (zone.includes(member.name)) strikeOne(member);
+      for (const member of env.members) if (zone.includes(member.name)) injectInto(member);
     };
-    const strikeOne = (struck: Member): void => {
+    const injectInto = (struck: Member): void => {
       const injection = injectionOf(fault, { index, members: env.members, target: struck, options });
       const announce = (kind: 'fault-struck' | 'fault-ended'): void =>
         publish?.({ atUs: simulator.nowUs, kind, ...injection });

@@ -8,10 +8,10 @@ import {
   addFault,
   faultsOn,
   INTERVENTIONS,
+  type InjectedFault,
   type Intervention,
   readableTimeUs,
   removeFault,
-  type StruckFault,
 } from '../stage/interventions.js';
 
 /** How long a fault can last, s; 0: until the end of the run. */
@@ -49,16 +49,16 @@ async function open(number: number, beside: DOMRect): Promise<void> {
 }
 defineExpose({ open });
 
-async function strike(intervention: Intervention): Promise<void> {
+async function inject(intervention: Intervention): Promise<void> {
   menu.value!.hidePopover();
   const { startUs, endUs } = session.run.value!.recording;
   // The cursor is at the fault itself, so that it can be seen.
   const atUs = startUs + readableTimeUs(nowUs.value - startUs, endUs - startUs);
   player.seek(atUs);
-  const strikeAt = { member: name.value, atUs: atUs - startUs, forUs: seconds.value * 1e6 };
-  await session.edit(addFault(session.text.value, intervention, strikeAt));
+  const injection = { member: name.value, atUs: atUs - startUs, forUs: seconds.value * 1e6 };
+  await session.edit(addFault(session.text.value, intervention, injection));
 }
-async function undo(fault: StruckFault): Promise<void> {
+async function undo(fault: InjectedFault): Promise<void> {
   menu.value!.hidePopover();
   await session.edit(removeFault(fault));
 }
@@ -67,7 +67,7 @@ async function undo(fault: StruckFault): Promise<void> {
 <template>
   <div ref="menu" popover class="menu" role="dialog" :aria-label="`change ${name}`" :style="place">
     <p class="when">{{ name }} at {{ nowS.toFixed(2) }} s</p>
-     <button v-for="each in offered" :key="each.action" type="button" @click="strike(each)">{{ each.text }}</button>
+     <button v-for="each in offered" :key="each.action" type="button" @click="inject(each)">{{ each.text }}</button>
     <label>
       for
       <select v-model="seconds">

@@ -2,7 +2,7 @@ import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { durationText } from '../../words/duration.js';
 import { decisiveVoteUs, electionsOf } from '../stage/elections.js';
 import type { ScenarioLesson } from './lesson.js';
-import { afterStrike, electedUs, firstMoment, halfWayUs, leaderAt, newLeader, struckUs } from './moments.js';
+import { afterInjection, electedUs, firstMoment, halfWayUs, injectedUs, leaderAt, newLeader } from './moments.js';
 
 const SCENARIO = `\
 name: election
@@ -66,7 +66,7 @@ export const election: ScenarioLesson = {
       text: () => 'The ring around a follower is its election timer. It runs down, and each heartbeat resets it.',
     },
     {
-      atUs: afterStrike(400_000),
+      atUs: afterInjection(400_000),
       leadUs: 800_000,
       hides: UNTOLD,
       text: () => 'Now m1 dies. Nobody announces that. The heartbeats just stop, and nothing tops up the rings.',
@@ -85,11 +85,11 @@ export const election: ScenarioLesson = {
       hides: ['term'],
       text: (run) => {
         const { atUs = 0, member } = firstMoment(run, 'campaigned') ?? {};
-        return `After ${durationText(atUs - (struckUs(run) ?? 0))} of silence, the ring of ${member} is empty. It has had enough.`;
+        return `After ${durationText(atUs - (injectedUs(run) ?? 0))} of silence, the ring of ${member} is empty. It has had enough.`;
       },
     },
     {
-      atUs: (run) => halfWayUs(run.recording, { type: 'MsgVote', afterUs: struckUs(run) ?? Number.NaN }),
+      atUs: (run) => halfWayUs(run.recording, { type: 'MsgVote', afterUs: injectedUs(run) ?? Number.NaN }),
       text: (run) =>
         `${newLeader(run)} calls an election, which starts a new *term*. It votes for itself, and asks the others for their votes.`,
     },

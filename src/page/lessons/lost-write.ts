@@ -1,7 +1,7 @@
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { durationText } from '../../words/duration.js';
 import { estimate, type ScenarioLesson, yesOrNo } from './lesson.js';
-import { electedUs, firstRequest, newLeader, type SeenRequest, struckUs, tookUs } from './moments.js';
+import { electedUs, firstRequest, injectedUs, newLeader, type SeenRequest, tookUs } from './moments.js';
 
 const SCENARIO = `\
 name: lost-write
@@ -35,7 +35,7 @@ stop:
 const lost = (run: JudgedRun): SeenRequest | undefined => firstRequest(run, ({ error }) => error >= 0);
 
 /** How long after the crash the client learnt of it. */
-const noticedUs = (run: JudgedRun): number => (lost(run)?.endedUs ?? Number.NaN) - (struckUs(run) ?? Number.NaN);
+const noticedUs = (run: JudgedRun): number => (lost(run)?.endedUs ?? Number.NaN) - (injectedUs(run) ?? Number.NaN);
 
 export const lostWrite: ScenarioLesson = {
   name: 'lost-write',

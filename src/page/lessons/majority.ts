@@ -5,9 +5,9 @@ import {
   answeringUs,
   firstRequest,
   halfWayUs,
-  lastStruckUs,
+  injectedUs,
+  lastInjectedUs,
   type SeenRequest,
-  struckUs,
   tookUs,
   writesAfter,
 } from './moments.js';
@@ -49,12 +49,12 @@ const earlyWrite = (run: JudgedRun): SeenRequest | undefined =>
 
 /** The first write after two members died. */
 const lateWrite = (run: JudgedRun): SeenRequest | undefined =>
-  firstRequest(run, ({ issuedUs }) => issuedUs > (struckUs(run) ?? Number.NaN));
+  firstRequest(run, ({ issuedUs }) => issuedUs > (injectedUs(run) ?? Number.NaN));
 
 const halfWay = (run: JudgedRun, type: string, request = earlyWrite(run)): number | undefined =>
   halfWayUs(run.recording, { type, afterUs: request?.proposedUs ?? Number.NaN });
 
-const stillWrites = (run: JudgedRun): boolean => writesAfter(run, lastStruckUs(run));
+const stillWrites = (run: JudgedRun): boolean => writesAfter(run, lastInjectedUs(run));
 
 export const majority: ScenarioLesson = {
   name: 'majority',
@@ -105,7 +105,7 @@ export const majority: ScenarioLesson = {
       { path: `faults[${settings.faults.length}]`, value: { at: '5s', action: 'crash', target: 'm3' } },
     ],
     isDone: ({ settings }) => new Set(settings.faults.map(({ target }) => target)).size > 2,
-    atUs: (run) => Math.min(run.recording.endUs, lastStruckUs(run) + 900_000),
+    atUs: (run) => Math.min(run.recording.endUs, lastInjectedUs(run) + 900_000),
     leadUs: 1_200_000,
     outcome: (run) =>
       stillWrites(run)

@@ -20,17 +20,17 @@ export function firstMoment<Kind extends Moment['kind']>(
 }
 
 /** When the first fault was injected. */
-export function struckUs(run: JudgedRun): number | undefined {
+export function injectedUs(run: JudgedRun): number | undefined {
   return firstMoment(run, 'fault-struck')?.atUs;
 }
 
 /** A time, relative to the first fault. */
-export function afterStrike(laterUs: number): (run: JudgedRun) => number {
-  return (run) => (struckUs(run) ?? Number.NaN) + laterUs;
+export function afterInjection(laterUs: number): (run: JudgedRun) => number {
+  return (run) => (injectedUs(run) ?? Number.NaN) + laterUs;
 }
 
 /** When the last fault was injected. */
-export function lastStruckUs({ recording }: JudgedRun): number {
+export function lastInjectedUs({ recording }: JudgedRun): number {
   return recording.moments.findLast(({ kind }) => kind === 'fault-struck')?.atUs ?? Number.NaN;
 }
 

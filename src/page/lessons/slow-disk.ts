@@ -1,7 +1,7 @@
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { durationText } from '../../words/duration.js';
 import { type ScenarioLesson, yesOrNo } from './lesson.js';
-import { afterStrike, electedUs, firstMoment, newLeader, struckUs } from './moments.js';
+import { afterInjection, electedUs, firstMoment, injectedUs, newLeader } from './moments.js';
 
 const SCENARIO = `\
 name: slow-disk
@@ -42,7 +42,7 @@ export const slowDisk: ScenarioLesson = {
   scenario: SCENARIO,
   stops: [
     {
-      atUs: afterStrike(120_000),
+      atUs: afterInjection(120_000),
       leadUs: 500_000,
       text: () =>
         "A change counts as stored only when it is on the disk. Now m1's disk gets into trouble: each write to it takes 3 s longer.",
@@ -53,7 +53,7 @@ export const slowDisk: ScenarioLesson = {
       leadUs: 2e6,
       text: (run) => {
         const { atUs = 0, member } = firstMoment(run, 'campaigned') ?? {};
-        return `While m1 waits for its disk, it sends no heartbeats. To the others, that looks just like death. After ${durationText(atUs - (struckUs(run) ?? 0))}, ${member} asks for votes.`;
+        return `While m1 waits for its disk, it sends no heartbeats. To the others, that looks just like death. After ${durationText(atUs - (injectedUs(run) ?? 0))}, ${member} asks for votes.`;
       },
     },
     {
@@ -67,7 +67,7 @@ export const slowDisk: ScenarioLesson = {
     button: 'Make the disk a little slow',
     edits: () => [{ path: 'faults[0].extra', value: '300ms' }],
     isDone: ({ settings }) => settings.faults[0]?.options['extra'] !== '3s',
-    atUs: afterStrike(2e6),
+    atUs: afterInjection(2e6),
     leadUs: 2e6,
     outcome: (run) =>
       keepsLeader(run)

@@ -1,6 +1,6 @@
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { type ScenarioLesson, yesOrNo } from './lesson.js';
-import { afterStrike, electedUs, halfWayUs, newLeader } from './moments.js';
+import { afterInjection, electedUs, halfWayUs, newLeader } from './moments.js';
 
 const SCENARIO = `\
 name: slow-network
@@ -45,13 +45,13 @@ export const slowNetwork: ScenarioLesson = {
         'From now on, whatever m1 sends takes 600 ms: twenty times as long. Will there be an election?',
         elects,
       ),
-      atUs: afterStrike(590_000),
+      atUs: afterInjection(590_000),
       leadUs: 800_000,
       text: () =>
         'The rings sink while the first slow heartbeat is on its way. But it will arrive before they are empty.',
     },
     {
-      atUs: afterStrike(2e6),
+      atUs: afterInjection(2e6),
       leadUs: 1_500_000,
       text: () =>
         'And the rings are as full as ever. Heartbeats arrive ten times a second again, only later. A follower notices gaps, not delay.',
@@ -62,7 +62,7 @@ export const slowNetwork: ScenarioLesson = {
     button: 'Make it 2.5 s',
     edits: () => [{ path: 'faults[0].delay', value: '2500ms' }],
     isDone: ({ settings }) => settings.faults[0]?.options['delay'] !== '600ms',
-    atUs: (run) => electedUs(run) ?? afterStrike(2e6)(run),
+    atUs: (run) => electedUs(run) ?? afterInjection(2e6)(run),
     leadUs: 2_200_000,
     outcome: (run) =>
       elects(run)

@@ -1,7 +1,7 @@
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { durationText } from '../../words/duration.js';
 import type { ScenarioLesson } from './lesson.js';
-import { afterStrike, electedUs, firstMoment, firstRequest, newLeader, struckUs } from './moments.js';
+import { afterInjection, electedUs, firstMoment, firstRequest, injectedUs, newLeader } from './moments.js';
 
 const SCENARIO = `\
 name: split-brain
@@ -45,7 +45,7 @@ function caughtUpUs(run: JudgedRun): number {
 
 /** Whether m1, or else one of the others, confirmed a write that was made during the partition, before its end. */
 function confirms(run: JudgedRun, side: 'old' | 'new'): boolean {
-  const [fromUs, toUs] = [struckUs(run) ?? Number.NaN, healedUs(run)];
+  const [fromUs, toUs] = [injectedUs(run) ?? Number.NaN, healedUs(run)];
   const confirmed = firstRequest(
     run,
     ({ member, issuedUs, endedUs, error }) =>
@@ -62,7 +62,7 @@ export const splitBrain: ScenarioLesson = {
   scenario: SCENARIO,
   stops: [
     {
-      atUs: afterStrike(400_000),
+      atUs: afterInjection(400_000),
       leadUs: 800_000,
       text: () =>
         'A *partition*: the network between m1 and the other two is cut. All three still run, and the apiserver still reaches all three.',
@@ -106,6 +106,6 @@ export const splitBrain: ScenarioLesson = {
     atUs: (run) => givenUpUs(run) + 100_000,
     leadUs: 2_400_000,
     outcome: (run) =>
-      `m1 gives up by itself after ${durationText(givenUpUs(run) - (struckUs(run) ?? 0))}, as it does in etcd. The data was safe without that. But now m1 knows that it is of no use to clients.`,
+      `m1 gives up by itself after ${durationText(givenUpUs(run) - (injectedUs(run) ?? 0))}, as it does in etcd. The data was safe without that. But now m1 knows that it is of no use to clients.`,
   },
 };

@@ -3,7 +3,7 @@ import { durationText } from '../../words/duration.js';
 import { countWord } from '../../words/number.js';
 import { electionsOf } from '../stage/elections.js';
 import { type ScenarioLesson, yesOrNo } from './lesson.js';
-import { afterStrike, electedUs, firstMoment, halfWayUs, newLeader } from './moments.js';
+import { afterInjection, electedUs, firstMoment, halfWayUs, newLeader } from './moments.js';
 
 const SCENARIO = `\
 name: split-vote
@@ -46,7 +46,7 @@ export const splitVote: ScenarioLesson = {
   scenario: SCENARIO,
   stops: [
     {
-      atUs: afterStrike(500_000),
+      atUs: afterInjection(500_000),
       leadUs: 800_000,
       text: () => 'The leader has died again. But this time, by chance, the two rings are almost the same length.',
     },

@@ -2,7 +2,7 @@ import { valueAt } from '../../explain/recording/lookup.js';
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { counted, countWord } from '../../words/number.js';
 import { type ScenarioLesson, yesOrNo } from './lesson.js';
-import { afterStrike, answeringUs, firstMoment, firstRequest, type SeenRequest, struckUs } from './moments.js';
+import { afterInjection, answeringUs, firstMoment, firstRequest, injectedUs, type SeenRequest } from './moments.js';
 
 const SCENARIO = `\
 name: stale-read
@@ -59,7 +59,7 @@ export function staleRead(run: JudgedRun): SeenRequest | undefined {
 
 /** Whether the member without contact answered a read before it was connected again. */
 function answersAlone(run: JudgedRun): boolean {
-  const [fromUs, toUs] = [struckUs(run) ?? Number.NaN, firstMoment(run, 'fault-ended')?.atUs ?? Number.NaN];
+  const [fromUs, toUs] = [injectedUs(run) ?? Number.NaN, firstMoment(run, 'fault-ended')?.atUs ?? Number.NaN];
   const isAnswered = ({ member, issuedUs, endedUs, error }: SeenRequest): boolean =>
     member === CUT_OFF && error < 0 && issuedUs > fromUs && endedUs < toUs;
   return firstRequest(run, isAnswered) !== undefined;
@@ -73,7 +73,7 @@ export const staleReadLesson: ScenarioLesson = {
   scenario: SCENARIO,
   stops: [
     {
-      atUs: afterStrike(650_000),
+      atUs: afterInjection(650_000),
       leadUs: 1e6,
       pointsAt: 'log',
       text: () =>
@@ -108,7 +108,7 @@ export const staleReadLesson: ScenarioLesson = {
     button: 'Ask for reads that are never old',
     edits: () => [{ path: 'workload.operations', value: { put: 1, lget: 1 } }],
     isDone: ({ recording }) => !recording.requests.kinds.includes('stale read'),
-    atUs: afterStrike(2.5e6),
+    atUs: afterInjection(2.5e6),
     leadUs: 2.5e6,
     outcome: (run) => {
       const { columns, kinds } = run.recording.requests;

@@ -1,7 +1,7 @@
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { durationText } from '../../words/duration.js';
 import { type ScenarioLesson, yesOrNo } from './lesson.js';
-import { afterStrike, electedUs, lastStruckUs, newLeader, struckUs, writesAfter } from './moments.js';
+import { afterInjection, electedUs, injectedUs, lastInjectedUs, newLeader, writesAfter } from './moments.js';
 
 const SCENARIO = `\
 name: witness
@@ -37,7 +37,7 @@ stop:
   after: 8s
 `;
 
-const writesAgain = (run: JudgedRun): boolean => writesAfter(run, lastStruckUs(run));
+const writesAgain = (run: JudgedRun): boolean => writesAfter(run, lastInjectedUs(run));
 
 export const witness: ScenarioLesson = {
   name: 'witness',
@@ -47,14 +47,14 @@ export const witness: ScenarioLesson = {
   scenario: SCENARIO,
   stops: [
     {
-      atUs: afterStrike(-50_000),
+      atUs: afterInjection(-50_000),
       leadUs: 600_000,
       text: () =>
         'Two data centres, north and south, have two members each. A fifth member, w, stands alone in a third place. It is the *witness*.',
     },
     {
       guess: yesOrNo('The north will lose its power, and the leader with it. Can one write afterwards?', writesAgain),
-      atUs: afterStrike(400_000),
+      atUs: afterInjection(400_000),
       leadUs: 450_000,
       text: () => 'The north is gone. Three of five members are left: b1, b2 and w. That is still a quorum.',
     },
@@ -62,7 +62,7 @@ export const witness: ScenarioLesson = {
       atUs: electedUs,
       leadUs: 2e6,
       text: (run) =>
-        `${newLeader(run)} has all three votes, and leads. ${durationText((electedUs(run) ?? 0) - (struckUs(run) ?? 0))} after the loss of a whole data centre, writes work again.`,
+        `${newLeader(run)} has all three votes, and leads. ${durationText((electedUs(run) ?? 0) - (injectedUs(run) ?? 0))} after the loss of a whole data centre, writes work again.`,
     },
   ],
   attempt: {
@@ -70,7 +70,7 @@ export const witness: ScenarioLesson = {
     button: 'Remove the witness',
     edits: () => [{ path: 'cluster.members', value: ['a1', 'a2', 'b1', 'b2'] }, { path: 'network.zones.of.w' }],
     isDone: ({ settings }) => settings.cluster.members.length < 5,
-    atUs: afterStrike(3e6),
+    atUs: afterInjection(3e6),
     leadUs: 3_200_000,
     outcome: () =>
       'Two of four are not more than half. From the south, a dead north looks the same as a cut cable: if each half went on alone, there would be two truths.',

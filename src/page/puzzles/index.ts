@@ -6,7 +6,7 @@ import { firstRequest } from '../lessons/moments.js';
 import { type Choice, type Finding, type Puzzle, plainOptions } from './puzzle.js';
 
 /** When members are killed, and how long the others then get: enough for several elections. */
-const STRIKE_US = 1_000_000;
+const INJECTION_US = 1_000_000;
 const STEADY_WRITES = `\
 client:
   request-timeout: 2s
@@ -24,18 +24,18 @@ stop:
 `;
 
 function killing(members: readonly string[]): string {
-  const faults = members.map((name) => `  - { at: ${STRIKE_US / 1e6}s, action: crash, target: ${name} }\n`);
+  const faults = members.map((name) => `  - { at: ${INJECTION_US / 1e6}s, action: crash, target: ${name} }\n`);
   return members.length === 0 ? '' : `\nfaults:\n${faults.join('')}`;
 }
 
 /** Passed if writes work again after the fault. */
 function recovery(run: JudgedRun): Finding {
-  const struckUs = run.recording.startUs + STRIKE_US;
-  const write = firstRequest(run, ({ issuedUs, error }) => issuedUs > struckUs && error === -1);
-  const fromUs = struckUs - 300_000;
+  const injectedUs = run.recording.startUs + INJECTION_US;
+  const write = firstRequest(run, ({ issuedUs, error }) => issuedUs > injectedUs && error === -1);
+  const fromUs = injectedUs - 300_000;
   if (write === undefined)
-    return { isPassed: false, text: 'No write succeeds any more.', fromUs, toUs: struckUs + 3e6 };
-  const afterUs = write.endedUs - struckUs;
+    return { isPassed: false, text: 'No write succeeds any more.', fromUs, toUs: injectedUs + 3e6 };
+  const afterUs = write.endedUs - injectedUs;
   const text = afterUs < 500_000 ? 'Writes go on as before.' : `Writes work again after ${durationText(afterUs)}.`;
   return { isPassed: true, text, fromUs, toUs: write.endedUs + 500_000 };
 }
@@ -59,7 +59,7 @@ const stopWrites: Puzzle = {
     },
   ],
   isBare: true,
-  previewUs: STRIKE_US,
+  previewUs: INJECTION_US,
   trials: ({ killed = [] }) => [
     {
       name: '',
@@ -106,7 +106,7 @@ const lostZone: Puzzle = {
   })),
   isBare: true,
   zones: ZONES,
-  previewUs: STRIKE_US / 2,
+  previewUs: INJECTION_US / 2,
   trials(choice) {
     const used = ZONES.filter((zone) => membersIn(zone, choice).length > 0);
     const members = used.flatMap((zone) => membersIn(zone, choice));

@@ -40,9 +40,9 @@ const LEAD_US = 50_000;
 
 /** The moment that a run opens at: just before the first fault or election. Without any, the start. */
 export function openingUs({ startUs, moments }: Recording, elections: readonly Election[]): number {
-  const strike = moments.find(({ kind, atUs }) => kind === 'fault-struck' && atUs >= startUs);
+  const injection = moments.find(({ kind, atUs }) => kind === 'fault-struck' && atUs >= startUs);
   const election = elections.find(({ fromUs }) => fromUs > startUs);
-  const firstUs = Math.min(strike?.atUs ?? Number.POSITIVE_INFINITY, election?.fromUs ?? Number.POSITIVE_INFINITY);
+  const firstUs = Math.min(injection?.atUs ?? Number.POSITIVE_INFINITY, election?.fromUs ?? Number.POSITIVE_INFINITY);
   return Number.isFinite(firstUs) ? Math.max(startUs, firstUs - LEAD_US) : startUs;
 }
 

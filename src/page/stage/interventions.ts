@@ -34,7 +34,7 @@ export const INTERVENTIONS: readonly Intervention[] = [
   { text: 'Make it the leader', action: 'move-leader', options: {}, lasts: false, silences: false },
 ];
 
-interface Strike {
+interface Injection {
   readonly member: string;
   /** From the start of the workload, µs. */
   readonly atUs: number;
@@ -56,7 +56,7 @@ export function readableTimeUs(sinceStartUs: number, endUs: number): number {
 export function addFault(
   text: string,
   { action, options, lasts, silences }: Intervention,
-  { member, atUs, forUs }: Strike,
+  { member, atUs, forUs }: Injection,
 ): readonly Edit[] {
   const duration = lasts && forUs > 0 ? { for: exactDuration(forUs) } : {};
   const fault = { at: exactDuration(atUs), action, target: member, ...duration, ...options };
@@ -69,7 +69,7 @@ export function addFault(
 }
 
 /** A fault of the scenario that was injected into a member. */
-export interface StruckFault {
+export interface InjectedFault {
   /** Place in the scenario's list of faults. */
   readonly number: number;
   /** `killed` */
@@ -82,13 +82,13 @@ export function faultsOn(
   member: string,
   faults: readonly FaultConfig[],
   { moments }: Recording,
-): readonly StruckFault[] {
+): readonly InjectedFault[] {
   return faults.flatMap((_, number) => {
-    const strike = faultSpans(moments).find((span) => span.index === number && span.member === member);
-    return strike === undefined ? [] : [{ number, text: wordsOfFault(strike).mark, atUs: strike.fromUs }];
+    const injection = faultSpans(moments).find((span) => span.index === number && span.member === member);
+    return injection === undefined ? [] : [{ number, text: wordsOfFault(injection).mark, atUs: injection.fromUs }];
   });
 }
 
-export function removeFault({ number }: StruckFault): readonly Edit[] {
+export function removeFault({ number }: InjectedFault): readonly Edit[] {
   return [{ path: `faults[${number}]` }];
 }

@@ -17,10 +17,10 @@ export class Pace {
   constructor({ moments }: Recording, elections: readonly Election[], travelUs: number) {
     const wanted = travelUs / 1e6 / TRAVEL_S;
     this.slow = SPEEDS.find((speed) => speed <= wanted) ?? SPEEDS.at(-1)!;
-    const strikes = moments.filter(({ kind }) => kind === 'fault-struck');
+    const injections = moments.filter(({ kind }) => kind === 'fault-struck');
     this.stretches = [
       ...elections.map(({ fromUs, toUs }) => ({ fromUs: fromUs - 2 * travelUs, toUs: toUs + 4 * travelUs })),
-      ...strikes.map(({ atUs }) => ({ fromUs: atUs - 2 * travelUs, toUs: atUs + 3 * travelUs })),
+      ...injections.map(({ atUs }) => ({ fromUs: atUs - 2 * travelUs, toUs: atUs + 3 * travelUs })),
     ];
   }
 

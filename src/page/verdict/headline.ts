@@ -59,14 +59,14 @@ function whatHappens(run: JudgedRun, verdict: Verdict): Verdict | undefined {
   // Any other verdict reports worse damage than a late start, and takes precedence.
   const isStart = verdict.figure?.metric === 'total' && totalS !== undefined;
   if (succession === undefined || !isStart) return undefined;
-  const { struck, winner, struckUs, electedUs } = succession;
+  const { struck, winner, injectedUs, electedUs } = succession;
   const failed = run.result.metrics['errors']?.value ?? 0;
   const failures =
     failed === 0 ? 'Requests only wait' : failed === 1 ? 'One request failed' : `${failed} requests failed`;
   return {
-    answer: `${winner} takes over after ${durationText(electedUs - struckUs)}.`,
+    answer: `${winner} takes over after ${durationText(electedUs - injectedUs)}.`,
     reason:
-      `${capital(struck)} at ${clockText(struckUs - run.recording.startUs)}. ` +
+      `${capital(struck)} at ${clockText(injectedUs - run.recording.startUs)}. ` +
       `${failures}, and the control plane is up after ${durationText(totalS * 1e6)}.`,
     figure: NEW_LEADER,
   };
@@ -76,11 +76,11 @@ function whatHappens(run: JudgedRun, verdict: Verdict): Verdict | undefined {
 function howLong(run: JudgedRun, verdict: Verdict): Verdict | undefined {
   const succession = successionIn(run);
   if (succession === undefined || verdict.figure?.metric === 'acknowledged_writes_lost') return undefined;
-  const { lost, winner, struckUs, askedUs, electedUs } = succession;
+  const { lost, winner, injectedUs, askedUs, electedUs } = succession;
   return {
-    answer: `The election takes ${durationText(electedUs - struckUs)}.`,
+    answer: `The election takes ${durationText(electedUs - injectedUs)}.`,
     reason:
-      `The others waited ${durationText(askedUs - struckUs)} to hear from ${lost}, ` +
+      `The others waited ${durationText(askedUs - injectedUs)} to hear from ${lost}, ` +
       `and then needed ${durationText(electedUs - askedUs)} to elect ${winner}. ${verdict.answer}`,
     figure: NEW_LEADER,
   };
@@ -91,7 +91,7 @@ interface Succession {
   /** `m1 was killed` */
   readonly struck: string;
   readonly winner: string;
-  readonly struckUs: number;
+  readonly injectedUs: number;
   /** When the first member asked for votes. */
   readonly askedUs: number;
   readonly electedUs: number;
@@ -99,19 +99,19 @@ interface Succession {
 
 /** How the leader was replaced, if the only fault of the run silenced it. */
 function successionIn({ recording }: JudgedRun): Succession | undefined {
-  const [strike, second] = recording.moments.filter((moment) => moment.kind === 'fault-struck');
-  if (strike?.kind !== 'fault-struck' || second !== undefined || !disablesMember(strike.effect)) return undefined;
-  const leader = recording.moments.findLast(({ kind, atUs }) => kind === 'became-leader' && atUs <= strike.atUs);
-  if (leader?.kind !== 'became-leader' || leader.member !== strike.member) return undefined;
-  const election = electionsOf(recording).find(({ toUs }) => toUs > strike.atUs);
-  if (election?.winner === undefined || election.winner === leader.member || election.fromUs < strike.atUs)
+  const [injection, second] = recording.moments.filter((moment) => moment.kind === 'fault-struck');
+  if (injection?.kind !== 'fault-struck' || second !== undefined || !disablesMember(injection.effect)) return undefined;
+  const leader = recording.moments.findLast(({ kind, atUs }) => kind === 'became-leader' && atUs <= injection.atUs);
+  if (leader?.kind !== 'became-leader' || leader.member !== injection.member) return undefined;
+  const election = electionsOf(recording).find(({ toUs }) => toUs > injection.atUs);
+  if (election?.winner === undefined || election.winner === leader.member || election.fromUs < injection.atUs)
     return undefined;
   const { winner, fromUs: askedUs, toUs: electedUs } = election;
   return {
     lost: leader.member,
-    struck: wordsOfFault(strike).struck,
+    struck: wordsOfFault(injection).struck,
     winner,
-    struckUs: strike.atUs,
+    injectedUs: injection.atUs,
     askedUs,
     electedUs,
   };

@@ -25,12 +25,12 @@ const STEP_US = 250_000;
 const VERY_SLOW_US = 1_000_000;
 
 interface Times {
-  readonly strikeUs: number;
+  readonly injectionUs: number;
   readonly endUs: number;
 }
 
-export function courseOf(requests: readonly SeenRequest[], { strikeUs, endUs }: Times, usual: Baseline): Course {
-  const fromUs = strikeUs - LEAD_US;
+export function courseOf(requests: readonly SeenRequest[], { injectionUs, endUs }: Times, usual: Baseline): Course {
+  const fromUs = injectionUs - LEAD_US;
   const intervals = Array.from({ length: Math.floor((endUs - fromUs) / STEP_US) }, () => ({
     usual: 0,
     slow: 0,

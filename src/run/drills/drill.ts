@@ -12,7 +12,7 @@ export interface Drill {
   /** For the command's help. */
   readonly summary: string;
   /** @param scenario without faults; `cluster.leader` names the member that leads when the failure strikes */
-  plan(scenario: DrilledScenario): Strike | NoSense;
+  plan(scenario: DrilledScenario): Injection | NoSense;
 }
 
 export interface DrilledScenario extends ResolvedScenario {
@@ -22,7 +22,7 @@ export interface DrilledScenario extends ResolvedScenario {
 }
 
 /** How a failure is injected into one scenario. */
-export interface Strike {
+export interface Injection {
   /** What happens, where that depends on the scenario; default: the failure's own title. */
   readonly title?: string;
   readonly noun?: string;
@@ -43,7 +43,7 @@ export interface Strike {
   /** Whether an API server loses its machine or its only member. */
   readonly takesApiserver?: boolean;
   /** The same failure elsewhere, where it may do more harm. All are run, and the worst is shown. */
-  readonly alternatives?: readonly Strike[];
+  readonly alternatives?: readonly Injection[];
   /** What the runs cannot show, as a sentence. */
   readonly caveat?: string | undefined;
 }

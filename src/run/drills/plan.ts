@@ -10,11 +10,11 @@ import {
   type Setting,
 } from '../../scenario/index.js';
 import { QUIET_RUN_US } from './baseline.js';
-import type { Drill, DrilledScenario, NoSense, Strike } from './drill.js';
+import type { Drill, DrilledScenario, Injection, NoSense } from './drill.js';
 import { CALM_US, MAX_WATCH_US } from './watch-time.js';
 
 /** When failures are injected, µs from the start of the workload. */
-export const STRIKE_US = 4_000_000;
+export const INJECTION_US = 4_000_000;
 /** The run without a failure, which shows what is usual. */
 const QUIET_RUN = { 'stop.after': `${QUIET_RUN_US / 1e6}s` };
 /** How long a permanent change is observed. */
@@ -105,7 +105,7 @@ export interface DrillPlan {
   readonly takesApiserver: boolean;
   /** When the run may end early; undefined: it has a fixed length. */
   readonly earliestEnd: EarliestEnd | undefined;
-  /** See `Strike`. */
+  /** See `Injection`. */
   readonly alternatives?: readonly DrillPlan[];
   readonly caveat?: string | undefined;
 }
@@ -118,16 +118,16 @@ export interface EarliestEnd {
 
 /** @returns the reason if the failure makes no sense in the scenario */
 export function planDrill(drill: Drill, of: Drilled): DrillPlan | NoSense {
-  const strike = drill.plan(of.scenario);
-  if ('whyNot' in strike) return strike;
-  const { alternatives = [], caveat } = strike;
-  return { ...planOf(drill, strike, of), alternatives: alternatives.map((each) => planOf(drill, each, of)), caveat };
+  const injection = drill.plan(of.scenario);
+  if ('whyNot' in injection) return injection;
+  const { alternatives = [], caveat } = injection;
+  return { ...planOf(drill, injection, of), alternatives: alternatives.map((each) => planOf(drill, each, of)), caveat };
 }
 
-function planOf(drill: Drill, strike: Strike, { scenario, set }: Drilled): DrillPlan {
-  const { faults = [], changes = {}, stays = false, title = drill.title, noun = drill.noun, whom } = strike;
-  const isFromStart = strike.fromStart === true || Object.keys(changes).length > 0;
-  const at = isFromStart ? '0s' : `${STRIKE_US / 1e6}s`;
+function planOf(drill: Drill, injection: Injection, { scenario, set }: Drilled): DrillPlan {
+  const { faults = [], changes = {}, stays = false, title = drill.title, noun = drill.noun, whom } = injection;
+  const isFromStart = injection.fromStart === true || Object.keys(changes).length > 0;
+  const at = isFromStart ? '0s' : `${INJECTION_US / 1e6}s`;
   return {
     drill: drill.name,
     title,
@@ -143,10 +143,10 @@ function planOf(drill: Drill, strike: Strike, { scenario, set }: Drilled): Drill
     ],
     stays,
     isFromStart,
-    takesApiserver: strike.takesApiserver ?? false,
+    takesApiserver: injection.takesApiserver ?? false,
     earliestEnd: stays
       ? undefined
-      : { faults: strike.isPermanent ? 0 : faults.length, afterUs: settleUs(strike, scenario) },
+      : { faults: injection.isPermanent ? 0 : faults.length, afterUs: settleUs(injection, scenario) },
   };
 }
 
@@ -157,11 +157,11 @@ export function watchedFor(plan: DrillPlan, watchedUs: number): DrillPlan {
 }
 
 function stopAfter(watchedUs: number): Changes {
-  return { 'stop.after': `${Math.ceil((STRIKE_US + watchedUs) / 1e6)}s` };
+  return { 'stop.after': `${Math.ceil((INJECTION_US + watchedUs) / 1e6)}s` };
 }
 
 /** How long after the end of a failure its consequences may still begin. */
-function settleUs({ patienceUs = 0 }: Strike, { cluster, workload }: DrilledScenario): number {
+function settleUs({ patienceUs = 0 }: Injection, { cluster, workload }: DrilledScenario): number {
   const electionUs = Math.max(...cluster.members.map(({ raft }) => raft.electionTimeoutMaxUs));
   const requestsUs = patienceUs + PROPOSAL_US + 2 * electionUs + CALM_US;
   return workload.kind === 'kubernetes' ? Math.max(requestsUs, TAKEOVER_US) : requestsUs;

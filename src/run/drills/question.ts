@@ -6,7 +6,7 @@ import type { Observer, Question } from '../tasks/simulate.js';
 import { type Baseline, baselineOf } from './baseline.js';
 import { type Course, courseOf } from './course.js';
 import { type Impact, impactOf } from './impact.js';
-import { type EarliestEnd, STRIKE_US } from './plan.js';
+import { type EarliestEnd, INJECTION_US } from './plan.js';
 import { RequestLog } from './request-log.js';
 import { recordEvents } from './run-events.js';
 import { CALM_US, hasSettled } from './watch-time.js';
@@ -50,13 +50,13 @@ export function failureQuestion(failure: InjectedFailure): Question<Seen> {
     });
     const watched = ({ startUs, endUs }: Pick<RunOutput, 'startUs' | 'endUs'>) => {
       const requests = log.requests(endUs).filter(({ sentUs }) => sentUs >= startUs);
-      return { ...events, requests, inFlight: log.inFlight(endUs), strikeUs: startUs + STRIKE_US, endUs };
+      return { ...events, requests, inFlight: log.inFlight(endUs), injectionUs: startUs + INJECTION_US, endUs };
     };
     let nextLookUs = 0;
     const isOver = (times: Pick<RunOutput, 'startUs' | 'endUs'>): boolean => {
       const { startUs, endUs } = times;
       if (endUs < nextLookUs || faultsEndedUs.length < earliestEnd!.faults) return false;
-      if (endUs < Math.max(startUs + STRIKE_US, ...faultsEndedUs) + earliestEnd!.afterUs) return false;
+      if (endUs < Math.max(startUs + INJECTION_US, ...faultsEndedUs) + earliestEnd!.afterUs) return false;
       // A look takes as long as the run so far has requests.
       nextLookUs = endUs + Math.max(CALM_US, (endUs - startUs) / 8);
       const sofar = watched(times);

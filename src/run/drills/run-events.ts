@@ -17,7 +17,7 @@ export function recordEvents(observations: Observations): RunEvents {
     stoppedUs: [] as number[],
     resumedUs: [] as number[],
     components: [] as ComponentEvent[],
-    strikeUs: undefined as number | undefined,
+    injectionUs: undefined as number | undefined,
   };
   observations.subscribe('roles', ({ kind, atUs }) => {
     if (kind === 'became-leader') events.electedUs.push(atUs);
@@ -27,7 +27,7 @@ export function recordEvents(observations: Observations): RunEvents {
   });
   observations.subscribe('faults', (event) => {
     if (event.kind !== 'fault-struck' && event.kind !== 'fault-ended') return;
-    events.strikeUs ??= event.atUs;
+    events.injectionUs ??= event.atUs;
     if (!SLOWING.includes(event.effect))
       events[event.kind === 'fault-struck' ? 'stoppedUs' : 'resumedUs'].push(event.atUs);
   });

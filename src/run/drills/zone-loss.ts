@@ -1,10 +1,10 @@
 import { groupBy } from '../../engine/index.js';
 import { machineOf, type Site, siteOfZone, zonesOf } from '../../scenario/placement.js';
 import { roundTripUs } from '../../scenario/resolve-network.js';
-import type { DrilledScenario, Strike } from './drill.js';
+import type { DrilledScenario, Injection } from './drill.js';
 
 /** The loss of each zone that differs from the others. Of equal zones, the leader's stands for all, since it also costs an election. */
-export function zoneLoss(scenario: DrilledScenario): Strike {
+export function zoneLoss(scenario: DrilledScenario): Injection {
   const { leader, members, apiservers } = scenario.cluster;
   const voters = members.filter(({ spare }) => !spare).map(({ name }) => name);
   const size = (site: Site): number => site.members.filter((name) => voters.includes(name)).length;
@@ -39,7 +39,7 @@ function contentsOf({ cluster, client, network, workload }: DrilledScenario, sit
   return JSON.stringify([members.sort(), hasApiservers && site.apiservers.length]);
 }
 
-function lossOf({ client }: DrilledScenario, { zone, members, apiservers }: Site): Strike {
+function lossOf({ client }: DrilledScenario, { zone, members, apiservers }: Site): Injection {
   const target = members[0]!;
   const isZone = zone !== undefined;
   return {

@@ -25,7 +25,7 @@ export interface Attempt {
 /** What has disturbed a cluster. It may grow during a run. */
 export interface Disturbances {
   /** When the first fault was injected; undefined until then. */
-  readonly strikeUs: number | undefined;
+  readonly injectionUs: number | undefined;
   /** When members became the leader. */
   readonly electedUs: readonly number[];
   /** When faults began that may stop writes, and not merely slow them; and when they ended. */
@@ -141,7 +141,7 @@ export class WriteOutages {
 
   /** To be called in the order in which requests end. */
   add(request: Attempt): void {
-    const isBeforeFaults = request.endedUs <= (this.disturbances.strikeUs ?? request.endedUs);
+    const isBeforeFaults = request.endedUs <= (this.disturbances.injectionUs ?? request.endedUs);
     this.hasWrites ||= request.isWrite;
     if (request.isWrite) this.writes.add(request, isBeforeFaults);
     this.requests.add(request, isBeforeFaults);
@@ -149,8 +149,8 @@ export class WriteOutages {
 
   found(ending: Ending): Outages {
     const run = { ...this.disturbances, ...ending };
-    const { endUs, strikeUs = Number.POSITIVE_INFINITY, isLeaderless = false } = run;
-    const hasFaults = strikeUs <= endUs;
+    const { endUs, injectionUs = Number.POSITIVE_INFINITY, isLeaderless = false } = run;
+    const hasFaults = injectionUs <= endUs;
     const [writes, requests] = [this.writes, this.requests].map((own) => {
       const { count, slowestUs } = own.before;
       const isTooLong = (us: number): boolean =>
@@ -169,7 +169,7 @@ export class WriteOutages {
     });
     // What was in flight when the fault came had not been held up until then.
     const spans = joined([...writes!.spans, ...requests!.spans], 0).map((span) =>
-      strikeUs > span.fromUs && strikeUs < span.fromUs + MIN_OUTAGE_US ? { ...span, fromUs: strikeUs } : span,
+      injectionUs > span.fromUs && injectionUs < span.fromUs + MIN_OUTAGE_US ? { ...span, fromUs: injectionUs } : span,
     );
     const isOpen = writes!.isOpen || requests!.isOpen || (hasFaults && isLeaderless);
     const lastSuccessUs = writes!.gaps.at(-1)!.fromUs;

@@ -31,7 +31,7 @@ export interface Observed {
   /** The workload's own metrics. Of these, only those of leases and watches are compared. */
   readonly reported?: Reported | undefined;
   /** When faults were injected, in order. */
-  readonly strikesUs: readonly number[];
+  readonly injectionsUs: readonly number[];
   readonly endUs: number;
 }
 
@@ -72,7 +72,7 @@ export function operationOf(kind: string): string {
  */
 export function valuesOf(observed: Observed, baseline: Baseline | undefined): Values {
   const { electedUs, components, milestones, endUs } = observed;
-  const [strikeUs] = observed.strikesUs;
+  const [injectionUs] = observed.injectionsUs;
   // What was not reached took until the end at least.
   if (milestones !== undefined) {
     const steps = MILESTONES.map((step) => [step, milestones[step] ?? endUs / 1e6]);
@@ -102,23 +102,23 @@ export function valuesOf(observed: Observed, baseline: Baseline | undefined): Va
       no_controllers: withoutControllersSec ?? 0,
     }),
     ...(withoutWritesSec !== undefined && { no_writes: withoutWritesSec }),
-    ...(baseline !== undefined && { recovery: strikeUs === undefined ? 0 : (recoverySec ?? watchedSec) }),
+    ...(baseline !== undefined && { recovery: injectionUs === undefined ? 0 : (recoverySec ?? watchedSec) }),
   };
 }
 
 /** The durations among `valuesOf` that had not ended when the run did, each with the least that it can be. */
 export function boundsOf(observed: Observed, baseline: Baseline | undefined): Values {
-  const { milestones, strikesUs, endUs } = observed;
+  const { milestones, injectionsUs, endUs } = observed;
   if (milestones !== undefined)
     return Object.fromEntries(MILESTONES.filter((step) => !(step in milestones)).map((step) => [step, endUs / 1e6]));
   const impact = impactIn(observed, seenOf(observed), baseline);
   const { recoverySec, troubleSec = recoverySec!, isThin } = impact;
-  const isOpen = recoverySec === undefined || isThin || strikesUs.some((atUs) => endUs - atUs < LAST_US);
+  const isOpen = recoverySec === undefined || isThin || injectionsUs.some((atUs) => endUs - atUs < LAST_US);
   return {
     ...((impact.isStillWithoutWrites || isThin) && { no_writes: impact.withoutWritesSec! }),
     ...ofStreams(observed, ({ isLowerBound = false }) => isLowerBound),
     ...(impact.isStillAbsent && { no_controllers: impact.withoutControllersSec! }),
-    ...(baseline !== undefined && strikesUs.length > 0 && isOpen && { recovery: troubleSec }),
+    ...(baseline !== undefined && injectionsUs.length > 0 && isOpen && { recovery: troubleSec }),
   };
 }
 
@@ -128,12 +128,12 @@ function ofStreams({ reported = {} }: Observed, isWanted: (found: Reported[strin
 }
 
 function impactIn(observed: Observed, requests: readonly SeenRequest[], baseline: Baseline | undefined): Impact {
-  const { electedUs, components = [], strikesUs: stoppedUs, endUs } = observed;
+  const { electedUs, components = [], injectionsUs: stoppedUs, endUs } = observed;
   const inFlight = observed.requests
     .filter(({ endedUs }) => endedUs === undefined)
     .map((request): SeenRequest => ({ ...request, endedUs: endUs, outcome: 'unanswered' }));
   return impactOf(
-    { requests, inFlight, electedUs, components, stoppedUs, strikeUs: stoppedUs[0] ?? 0, endUs },
+    { requests, inFlight, electedUs, components, stoppedUs, injectionUs: stoppedUs[0] ?? 0, endUs },
     baseline ?? baselineOf(requests),
   );
 }
@@ -142,13 +142,15 @@ function impactIn(observed: Observed, requests: readonly SeenRequest[], baseline
 const REPEATED_FAULTS = 4;
 
 /** From each fault to the next election, if there is one before the next fault: the median, and after many faults the quartiles too. */
-function timesToLeader({ strikesUs, electedUs }: Observed): Values {
-  const seconds = strikesUs.flatMap((strikeUs, i) => {
-    const atUs = electedUs.find((each) => each >= strikeUs);
-    return atUs === undefined || atUs >= (strikesUs[i + 1] ?? Number.POSITIVE_INFINITY) ? [] : (atUs - strikeUs) / 1e6;
+function timesToLeader({ injectionsUs, electedUs }: Observed): Values {
+  const seconds = injectionsUs.flatMap((injectionUs, i) => {
+    const atUs = electedUs.find((each) => each >= injectionUs);
+    return atUs === undefined || atUs >= (injectionsUs[i + 1] ?? Number.POSITIVE_INFINITY)
+      ? []
+      : (atUs - injectionUs) / 1e6;
   });
   if (seconds.length === 0) return {};
-  if (strikesUs.length < REPEATED_FAULTS) return { time_to_leader: median(seconds) };
+  if (injectionsUs.length < REPEATED_FAULTS) return { time_to_leader: median(seconds) };
   return {
     time_to_leader_p25: quantile(seconds, 0.25),
     time_to_leader: median(seconds),

@@ -49,9 +49,9 @@ export function observe(observations: Observations, { workload }: ResolvedScenar
     });
   }
   const events = recordEvents(observations);
-  const strikesUs: number[] = [];
+  const injectionsUs: number[] = [];
   observations.subscribe('faults', ({ kind, atUs }) => {
-    if (kind === 'fault-struck') strikesUs.push(atUs);
+    if (kind === 'fault-struck') injectionsUs.push(atUs);
   });
   return ({ startUs, endUs, result: { metrics } }) => ({
     requests: [...requests.values()]
@@ -67,7 +67,7 @@ export function observe(observations: Observations, { workload }: ResolvedScenar
         )
       : undefined,
     reported: workload.kind === 'mixed' ? metrics : undefined,
-    strikesUs: strikesUs.map((atUs) => atUs - startUs),
+    injectionsUs: injectionsUs.map((atUs) => atUs - startUs),
     endUs: endUs - startUs,
   });
 }

@@ -44,7 +44,7 @@ export function randomSchedule(draws: Stream): FaultConfig[] {
   });
 }
 
-export interface Strike {
+export interface Injection {
   readonly action: string;
   readonly target: Member;
   /** As the fault gets them. */
@@ -56,10 +56,10 @@ export interface Strike {
  *
  * @returns the strikes that last now, in the order of their beginnings
  */
-export function strikeAll({ cluster }: TestCluster, schedule: readonly FaultConfig[]): ReadonlySet<Strike> {
+export function strikeAll({ cluster }: TestCluster, schedule: readonly FaultConfig[]): ReadonlySet<Injection> {
   const { simulator, network, members, clientHosts } = cluster;
   const untilUs = simulator.nowUs + LAST_STRIKE_US;
-  const active = new Set<Strike>();
+  const active = new Set<Injection>();
   const watched = (name: string): Fault => {
     const fault = reversibleFaults.find((each) => each.name === name)!;
     return {
@@ -101,10 +101,10 @@ export function stateOf({ cluster }: TestCluster) {
  *
  * @param quiet the state without faults
  */
-export function stateUnder(strikes: ReadonlySet<Strike>, test: TestCluster, quiet: ReturnType<typeof stateOf>) {
+export function stateUnder(strikes: ReadonlySet<Injection>, test: TestCluster, quiet: ReturnType<typeof stateOf>) {
   const { members, clientHosts } = test.cluster;
   const hosts = hostsOf(test.cluster);
-  const onMember = (member: Member, ...actions: string[]): Strike[] =>
+  const onMember = (member: Member, ...actions: string[]): Injection[] =>
     [...strikes].filter(({ target, action }) => target === member && actions.includes(action));
   const worst = (member: Member, action: string, option: string, otherwise: number): number => {
     const values = onMember(member, action).map(({ options }) => options[option] as number);

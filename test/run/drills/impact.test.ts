@@ -5,7 +5,7 @@ import { inOrder, sentAt, steadily, USUAL } from './requests.js';
 
 /** The failure strikes at 1 s, and the run ends at 12 s. */
 const impact = (requests: readonly SeenRequest[], electedUs: readonly number[] = []) =>
-  impactOf({ requests: inOrder(requests), electedUs, strikeUs: 1_000_000, endUs: 12_000_000 }, USUAL);
+  impactOf({ requests: inOrder(requests), electedUs, injectionUs: 1_000_000, endUs: 12_000_000 }, USUAL);
 
 describe('the impact of a failure', () => {
   it('is nothing if requests go on as usual, with a slow one now and then', () => {
@@ -53,7 +53,7 @@ describe('the impact of a failure', () => {
         [9_000_000, 'component-began', 1],
       ] as const
     ).map(([atUs, kind, machine]) => ({ atUs, kind, machine, component: 'scheduler' }));
-    const watched = { requests: steadily(0, 12_000), electedUs: [], strikeUs: 1_000_000, endUs: 12_000_000 };
+    const watched = { requests: steadily(0, 12_000), electedUs: [], injectionUs: 1_000_000, endUs: 12_000_000 };
     const seen = (count: number) => impactOf({ ...watched, components: components.slice(0, count) }, USUAL);
     expect(seen(3)).toMatchObject({ withoutControllersSec: 8, recoverySec: 8 });
     expect(seen(2)).toMatchObject({ withoutControllersSec: 11, recoverySec: undefined });

@@ -86,8 +86,11 @@ describe('with eight skewed metrics', () => {
 
 it('times each new leader from the last fault before it', () => {
   const times = (strikesSec: readonly number[], electedSec: readonly number[]) => {
-    const [strikesUs, electedUs] = [strikesSec, electedSec].map((all) => all.map((sec) => 1e6 * sec));
-    const values = valuesOf({ requests: [], strikesUs: strikesUs!, electedUs: electedUs!, endUs: 60e6 }, undefined);
+    const [injectionsUs, electedUs] = [strikesSec, electedSec].map((all) => all.map((sec) => 1e6 * sec));
+    const values = valuesOf(
+      { requests: [], injectionsUs: injectionsUs!, electedUs: electedUs!, endUs: 60e6 },
+      undefined,
+    );
     return Object.entries(values).flatMap(([name, value]) => (name.startsWith('time_to_leader') ? value : []));
   };
   expect(times([3], [1])).toEqual([]);

@@ -20,7 +20,7 @@ function trialOf(latencyMs: number, more: Partial<Trial> = {}): Trial {
     const times = { sentUs: i * 1e5, endedUs: i * 1e5 + 1000 * latencyMs };
     return { client: 'c', kind: 'put', isWrite: true, bytes: 0, ...times, member: 'm1', error: undefined };
   });
-  const rest = { electedUs: [], strikesUs: [], timeline: [], failures: [], files: {}, history: [] };
+  const rest = { electedUs: [], injectionsUs: [], timeline: [], failures: [], files: {}, history: [] };
   return { requests, endUs: 10e6, conditions: CALM, overhead: { overheadMs: 0, overheadsMs: {} }, ...rest, ...more };
 }
 

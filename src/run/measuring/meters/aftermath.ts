@@ -4,7 +4,7 @@ import type { Stopwatch } from '../../../model/workload/stopwatch.js';
 import { Quorum } from '../availability.js';
 import type { Findings, MeasuredRun, Meter } from './meter.js';
 
-interface Struck {
+interface Injected {
   readonly timeUs: number;
   readonly term: number;
 }
@@ -16,7 +16,7 @@ interface Struck {
  */
 class Aftermath implements Meter {
   private readonly run: MeasuredRun;
-  private struck: Struck | undefined = undefined;
+  private struck: Injected | undefined = undefined;
   private readonly quorum: Quorum;
   private readonly times: Readonly<Record<'candidate' | 'leader' | 'known' | 'success', Stopwatch>>;
   private terms: number | undefined = undefined;
@@ -35,7 +35,7 @@ class Aftermath implements Meter {
       success: time('first_success'),
     };
     observations.subscribe('faults', ({ kind, atUs }) => {
-      if (kind === 'fault-struck') this.strike(atUs);
+      if (kind === 'fault-struck') this.inject(atUs);
     });
     observations.subscribe('roles', (event) => this.heard(event));
     observations.subscribe('clients', (event) => {
@@ -43,7 +43,7 @@ class Aftermath implements Meter {
     });
   }
 
-  private strike(nowUs: number): void {
+  private inject(nowUs: number): void {
     this.struck = { timeUs: nowUs, term: Math.max(...this.run.cluster.members.map(({ term }) => term)) };
     for (const time of Object.values(this.times)) time.reset().start();
     this.terms = undefined;

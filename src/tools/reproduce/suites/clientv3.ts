@@ -51,8 +51,8 @@ function simulate(scenario: ResolvedScenario, replication: number): Sample {
 }
 
 function callMetrics(calls: readonly Operation[], { faults }: ResolvedScenario, startUs: number): Sample {
-  const strikeUs = startUs + faults[0]!.atUs;
-  const healedUs = strikeUs + faults[0]!.forUs;
+  const injectionUs = startUs + faults[0]!.atUs;
+  const healedUs = injectionUs + faults[0]!.forUs;
   const failed = calls.flatMap(({ outcome, ...call }) => (outcome.kind === 'error' ? { ...call, ...outcome } : []));
   const failures = (kind: string, atDeadline: boolean): number =>
     failed.filter(({ request, code }) => request.kind === kind && (code === 'DeadlineExceeded') === atDeadline).length;
@@ -68,7 +68,7 @@ function callMetrics(calls: readonly Operation[], { faults }: ResolvedScenario, 
     put_failed_other: failures('put', false),
     get_failed_deadline: failures('range', true),
     get_failed_other: failures('range', false),
-    last_failure_s: Math.max(0, ...failed.map(({ invokedUs }) => invokedUs - strikeUs)) / 1e6,
+    last_failure_s: Math.max(0, ...failed.map(({ invokedUs }) => invokedUs - injectionUs)) / 1e6,
     back_s: ((back ?? calls.at(-1)!).returnedUs - healedUs) / 1e6,
   };
 }

@@ -32,11 +32,11 @@ interface Scene {
 
 type Ending = () => void | Promise<void>;
 /** @returns what ends the fault; for an operation, its work */
-type Strike<Options> = (scene: Scene, target: RealMember, options: Options) => Ending | Promise<void>;
+type Injection<Options> = (scene: Scene, target: RealMember, options: Options) => Ending | Promise<void>;
 
-function real<Declared extends OptionDeclarations>(fault: Fault<Declared>, strike: Strike<OptionValues<Declared>>) {
-  const withOptions: Strike<FaultConfig['options']> = (scene, target, written) =>
-    strike(scene, target, optionValues((fault.options ?? {}) as Declared, written));
+function real<Declared extends OptionDeclarations>(fault: Fault<Declared>, inject: Injection<OptionValues<Declared>>) {
+  const withOptions: Injection<FaultConfig['options']> = (scene, target, written) =>
+    inject(scene, target, optionValues((fault.options ?? {}) as Declared, written));
   return [fault.name, withOptions] as const;
 }
 
@@ -45,7 +45,7 @@ const PATIENCE = { patienceMs: Number.POSITIVE_INFINITY, everyMs: 50 } as const;
 const OPERATION_US = 600e6;
 
 /** The faults that can be injected for real, by name. */
-export const REAL_FAULTS: ReadonlyMap<string, Strike<FaultConfig['options']>> = new Map([
+export const REAL_FAULTS: ReadonlyMap<string, Injection<FaultConfig['options']>> = new Map([
   real(crash, (_, target) => target.takeDown('SIGKILL')),
   real(stop, (_, target) => target.takeDown('SIGTERM')),
   real(pause, (_, target) => target.pause()),
@@ -140,7 +140,7 @@ async function restart({ cluster, note }: Scene, member: RealMember, { version: 
 export async function inject(scene: Scene, fault: FaultConfig, startUs: number, struck: () => void): Promise<void> {
   const { action, target, atUs, everyUs, forUs, options } = fault;
   const { cluster, note } = scene;
-  const strike = async (dueUs: number): Promise<void> => {
+  const inject = async (dueUs: number): Promise<void> => {
     const member = resolveTarget(cluster, target);
     if (member === undefined) return note(`${action}: there is no ${target}`);
     struck();
@@ -156,7 +156,7 @@ export async function inject(scene: Scene, fault: FaultConfig, startUs: number, 
   };
   const from = async (dueUs: number): Promise<void> => {
     await sleepUntil(dueUs);
-    await Promise.all([strike(dueUs), everyUs > 0 && from(dueUs + everyUs)]);
+    await Promise.all([inject(dueUs), everyUs > 0 && from(dueUs + everyUs)]);
   };
   await from(startUs + atUs);
 }

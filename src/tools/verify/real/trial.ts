@@ -35,7 +35,7 @@ export interface TrialOrder {
 export interface Trial extends WorkloadRecord {
   readonly electedUs: readonly number[];
   /** When faults were injected, in order. */
-  readonly strikesUs: readonly number[];
+  readonly injectionsUs: readonly number[];
   readonly endUs: number;
   readonly timeline: readonly { readonly timeMs: number; readonly text: string }[];
   readonly conditions: Conditions;
@@ -74,8 +74,8 @@ export async function runTrial(order: TrialOrder, processes: Processes, begins: 
   const startUs = nowUs();
   const notes = [{ atUs: startUs, text: `start: ${cluster.leader?.name ?? 'nobody'} leads` }];
   const scene = { cluster, topology, workload, note: (text: string) => void notes.push({ atUs: nowUs(), text }) };
-  const strikesUs: number[] = [];
-  const struck = (): void => void strikesUs.push(nowUs() - startUs);
+  const injectionsUs: number[] = [];
+  const struck = (): void => void injectionsUs.push(nowUs() - startUs);
   const never = (): Promise<never> => new Promise(() => {});
   await Promise.race([
     sleepUntil(startUs + scenario.stop.afterUs),
@@ -92,7 +92,7 @@ export async function runTrial(order: TrialOrder, processes: Processes, begins: 
   return {
     ...record,
     electedUs: elections.map(({ atUs }) => atUs - startUs),
-    strikesUs: strikesUs.filter((atUs) => atUs <= endUs),
+    injectionsUs: injectionsUs.filter((atUs) => atUs <= endUs),
     overhead: meter.overheadOf(record.requests, startUs),
     endUs,
     timeline: events
