@@ -72,7 +72,7 @@ export function countsOf({ counts }: Cache): Readonly<Record<keyof typeof COUNTE
  *
  * @param compute returns plain data, or a promise of it
  */
-export function remembered<Answer>(cache: Cache | undefined, asked: Asked, compute: () => Answer): Answer {
+export function memoize<Answer>(cache: Cache | undefined, asked: Asked, compute: () => Answer): Answer {
   if (cache === undefined) return compute();
   const count = (counter: number): number => Atomics.add(cache.counts, counter, 1);
   const key = keyOf(asked);

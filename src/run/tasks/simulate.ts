@@ -6,7 +6,7 @@ import {
   type ResolvedScenario,
   type Setting,
 } from '../../scenario/index.js';
-import { type Cache, remembered } from '../cache/cache.js';
+import { type Cache, memoize } from '../cache/cache.js';
 import { checkUnchanged, type Input, type PlugInIdentity } from '../cache/identity.js';
 import type { Asked } from '../cache/key.js';
 import { modelOf, type ScenarioModel } from '../forecast/models.js';
@@ -74,20 +74,16 @@ export async function simulate<Answer>(
   const read = scenarioOf(task, memo, plugIns);
   const { code, choices, identity } = plugIns;
   if (task.plugIns.length === 0) return await answerOf(task, read, question, new PlugInUse([], watchdog));
-  return await remembered(
-    task.cache,
-    { ...asked(task, read, question), plugIns: { ...identity, choices } },
-    async () => {
-      // The run that finds the warm-up must not leave its state to this one.
-      if (read.scenario.warmUp === 'auto' && !read.hasWarmUp) {
-        await code.forOneRun(watchdog, (own) =>
-          findWarmUp(read.scenario, optionsOf(task, read, new PlugInUse(own, watchdog))),
-        );
-        read.hasWarmUp = true;
-      }
-      return code.forOneRun(watchdog, (own) => computed(task, read, question, new PlugInUse(own, watchdog)));
-    },
-  );
+  return await memoize(task.cache, { ...asked(task, read, question), plugIns: { ...identity, choices } }, async () => {
+    // The run that finds the warm-up must not leave its state to this one.
+    if (read.scenario.warmUp === 'auto' && !read.hasWarmUp) {
+      await code.forOneRun(watchdog, (own) =>
+        findWarmUp(read.scenario, optionsOf(task, read, new PlugInUse(own, watchdog))),
+      );
+      read.hasWarmUp = true;
+    }
+    return code.forOneRun(watchdog, (own) => computed(task, read, question, new PlugInUse(own, watchdog)));
+  });
 }
 
 /** Answers a question about a scenario without plug-ins that has been read already. */
@@ -96,7 +92,7 @@ export function answerFrom<Answer>(task: SimulationTask, read: ReadScenario, que
 }
 
 function answerOf<Answer>(task: SimulationTask, read: Prepared, question: Question<Answer>, use?: PlugInUse): Answer {
-  return remembered(task.cache, asked(task, read, question), () => computed(task, read, question, use));
+  return memoize(task.cache, asked(task, read, question), () => computed(task, read, question, use));
 }
 
 function asked(task: SimulationTask, { scenario, model }: Prepared, { about }: Question<unknown>): Asked {
