@@ -1,7 +1,7 @@
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { readSize } from '../../engine/options/units.js';
-import { type Asked, keyOf } from './key.js';
+import { type CacheKey, keyOf } from './key.js';
 import { readEntry, type Store, writeEntry } from './store.js';
 
 /** The results of earlier runs. Plain data, which is sent to threads. */
@@ -72,7 +72,7 @@ export function countsOf({ counts }: Cache): Readonly<Record<keyof typeof COUNTE
  *
  * @param compute returns plain data, or a promise of it
  */
-export function memoize<Answer>(cache: Cache | undefined, asked: Asked, compute: () => Answer): Answer {
+export function memoize<Answer>(cache: Cache | undefined, asked: CacheKey, compute: () => Answer): Answer {
   if (cache === undefined) return compute();
   const count = (counter: number): number => Atomics.add(cache.counts, counter, 1);
   const key = keyOf(asked);

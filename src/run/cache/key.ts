@@ -6,7 +6,7 @@ import { programFingerprint } from './fingerprints.js';
 import type { Input, PlugInIdentity } from './identity.js';
 
 /** Every input that determines a run's result, apart from the program. */
-export interface Asked {
+export interface CacheKey {
   /** With its recording. */
   readonly scenario: ResolvedScenario;
   /** The model that its forecaster uses; default: the present content of its file. */
@@ -21,7 +21,7 @@ export interface Asked {
 const READ_FILES = [...SHIPPED_CHOICES.workloads, ...SHIPPED_CHOICES.balancers].map(({ name }) => name);
 
 /** The cache key: 64 hexadecimal digits. Undefined if the result must not be cached. */
-export function keyOf({ scenario, model, replication, question, plugIns }: Asked): string | undefined {
+export function keyOf({ scenario, model, replication, question, plugIns }: CacheKey): string | undefined {
   if (plugIns !== undefined && (plugIns.unknown.length > 0 || plugIns.prints)) return undefined;
   try {
     const parts = [

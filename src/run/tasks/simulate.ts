@@ -8,7 +8,7 @@ import {
 } from '../../scenario/index.js';
 import { type Cache, memoize } from '../cache/cache.js';
 import { checkUnchanged, type Input, type PlugInIdentity } from '../cache/identity.js';
-import type { Asked } from '../cache/key.js';
+import type { CacheKey } from '../cache/key.js';
 import { modelOf, type ScenarioModel } from '../forecast/models.js';
 import { withFaults } from '../judging/experiments/experiment-runner.js';
 import { choicesWith, PlugInCode, PlugInUse, type Watchdog } from '../plug-ins/index.js';
@@ -95,7 +95,7 @@ function answerOf<Answer>(task: SimulationTask, read: Prepared, question: Questi
   return memoize(task.cache, asked(task, read, question), () => computed(task, read, question, use));
 }
 
-function asked(task: SimulationTask, { scenario, model }: Prepared, { about }: Question<unknown>): Asked {
+function asked(task: SimulationTask, { scenario, model }: Prepared, { about }: Question<unknown>): CacheKey {
   const { replication, version = '', scrape, tla = false } = task;
   return { scenario, model: model?.input, replication, question: [about, version, scrape, tla] };
 }
