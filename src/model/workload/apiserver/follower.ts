@@ -1,6 +1,6 @@
 import type { Apiserver } from './apiserver.js';
 import type { ProcessCpu } from './process-cpu.js';
-import type { Follower } from './recording.js';
+import type { ReactingController } from './recording.js';
 import { keyOf, prefixOf } from './resource-keys.js';
 import type { CPU } from './timing.js';
 import { WorkQueue } from './work-queue.js';
@@ -9,7 +9,7 @@ import { WorkQueue } from './work-queue.js';
  * Starts a controller that writes objects again when others have changed: a flow schema's status says whether its priority level
  * exists, and an aggregated role has the rules of other roles.
  */
-export function follow(apiserver: Apiserver, machine: ProcessCpu, name: string, follower: Follower): void {
+export function follow(apiserver: Apiserver, machine: ProcessCpu, name: string, follower: ReactingController): void {
   const { resource, follows, objects, workers } = follower;
   const think = machine.worker(follower.thinks as keyof typeof CPU, name);
   const written = new Map<string, number>();

@@ -1,4 +1,4 @@
-import { commandsOf, type Follower, type Recording, stepsFor } from './recording.js';
+import { commandsOf, type ReactingController, type Recording, stepsFor } from './recording.js';
 import type { StoredObject } from './store-objects.js';
 
 /** Ephemeral objects, which expire with the process that wrote them. */
@@ -18,7 +18,7 @@ export function objectsOf({ programs }: Recording): ReadonlyMap<string, number> 
       for (const object of Object.keys(reaction.sizes))
         for (const step of commandsOf(stepsFor(reaction, object))) visit(step);
     }
-    for (const { resource, objects: sizes } of Object.values<Follower>(followers)) {
+    for (const { resource, objects: sizes } of Object.values<ReactingController>(followers)) {
       for (const [name, { bytes }] of Object.entries(sizes)) objects.set(`${resource}/${name}`, bytes.at(-1)!);
     }
   }

@@ -75,7 +75,7 @@ export function stepsFor({ steps, sizes }: Reaction, object: string): readonly S
 }
 
 /** A controller that writes objects again when others have changed. */
-export interface Follower {
+export interface ReactingController {
   readonly thinks: string;
   readonly workers: number;
   /** Whether it begins with the objects that exist already. */
@@ -90,7 +90,7 @@ export interface Follower {
 export interface ProgramSteps {
   readonly chains: Readonly<Record<string, ChainSteps>>;
   readonly reactions?: Readonly<Record<string, Reaction>>;
-  readonly followers?: Readonly<Record<string, Follower>>;
+  readonly followers?: Readonly<Record<string, ReactingController>>;
 }
 
 /** The programs of a control plane. */
