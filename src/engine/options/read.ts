@@ -1,7 +1,7 @@
 import type { OptionType, OptionValue, Range } from './declaration.js';
 import { nearest } from './nearest.js';
 import {
-  type Reading,
+  type ParsedValue,
   readBitRate,
   readByteRate,
   readCpuTime,
@@ -22,11 +22,11 @@ export const NAME_PATTERN = '^[A-Za-z][A-Za-z0-9._-]{0,62}$';
 const NAME = new RegExp(NAME_PATTERN);
 const A_NAME = 'a name (a letter, then letters, digits, "-", "_" or ".", at most 63)';
 
-export function readScalar<const Of extends ScalarType>(of: Of, value: unknown): Reading<OptionValue<Of>> {
-  return read(of, value) as Reading<OptionValue<Of>>;
+export function readScalar<const Of extends ScalarType>(of: Of, value: unknown): ParsedValue<OptionValue<Of>> {
+  return read(of, value) as ParsedValue<OptionValue<Of>>;
 }
 
-function read(of: ScalarType, value: unknown): Reading<string | number | boolean> {
+function read(of: ScalarType, value: unknown): ParsedValue<string | number | boolean> {
   switch (of.type) {
     case 'duration':
       return withinRange('a duration', of, readDuration, value);
@@ -75,9 +75,9 @@ export function rangeText({ min, max, above }: Range<string | number>): string |
 function withinRange(
   what: string,
   range: Range<string | number>,
-  quantity: (value: unknown) => Reading,
+  quantity: (value: unknown) => ParsedValue,
   value: unknown,
-): Reading {
+): ParsedValue {
   const reading = quantity(value);
   const text = rangeText(range);
   if (text === undefined) return reading;
@@ -96,7 +96,7 @@ function withinRange(
   return bounds.every(isValid) ? reading : { ok: false, expected };
 }
 
-function readWholeNumber(value: unknown): Reading {
+function readWholeNumber(value: unknown): ParsedValue {
   return readNumber(value, { whole: true });
 }
 
@@ -107,13 +107,13 @@ const FLAG_HINTS: Readonly<Record<string, string>> = {
   off: 'did you mean false?',
 };
 
-function readFlag(value: unknown): Reading<boolean> {
+function readFlag(value: unknown): ParsedValue<boolean> {
   if (typeof value === 'boolean') return { ok: true, value };
   return { ok: false, expected: 'true or false', hint: typeof value === 'string' ? FLAG_HINTS[value] : undefined };
 }
 
 /** Also accepts a number, because YAML reads `version: 3.5` as one, and `1.20` as 1.2. */
-function readWord(value: unknown, words: readonly string[]): Reading<string> {
+function readWord(value: unknown, words: readonly string[]): ParsedValue<string> {
   const said = typeof value === 'number' ? (words.find((word) => Number(word) === value) ?? String(value)) : value;
   if (typeof said === 'string' && words.includes(said)) return { ok: true, value: said };
   // Of releases that are spelled equally alike, the newest is the best guess.
@@ -125,11 +125,11 @@ function readWord(value: unknown, words: readonly string[]): Reading<string> {
   };
 }
 
-function readName(value: unknown, expected = A_NAME): Reading<string> {
+function readName(value: unknown, expected = A_NAME): ParsedValue<string> {
   return typeof value === 'string' && NAME.test(value) ? { ok: true, value } : { ok: false, expected };
 }
 
-function readText(value: unknown): Reading<string> {
+function readText(value: unknown): ParsedValue<string> {
   if (typeof value === 'string' && value.trim() !== '') return { ok: true, value: value.trim() };
   const bare = typeof value === 'number' || typeof value === 'boolean';
   return { ok: false, expected: 'text', hint: bare ? `put it in quotes: "${value}"` : undefined };

@@ -4,7 +4,7 @@
  * Each function takes any value from a file and returns either the number or a description of what was expected.
  */
 
-export type Reading<T = number> =
+export type ParsedValue<T = number> =
   | { readonly ok: true; readonly value: T }
   | { readonly ok: false; readonly expected: string; readonly hint?: string | undefined };
 
@@ -25,7 +25,7 @@ const TIME_PART = new RegExp(`${NUMBER}(us|µs|μs|ms|s|m|h)`, 'g');
 const MAX_US = 365 * 24 * 3600e6;
 
 /** A duration in whole µs: `15ms`, `2s`, `100us`, `1m30s`; at most 365 days. */
-export function readDuration(value: unknown): Reading {
+export function readDuration(value: unknown): ParsedValue {
   const expected = 'a duration with its unit (100us, 15ms, 2s, 5m)';
   const text = asText(value);
   if (text === undefined) return { ok: false, expected };
@@ -49,7 +49,7 @@ interface Quantity {
   readonly suffix?: string;
 }
 
-function readQuantity(value: unknown, { expected, units, usual, suffix = '' }: Quantity): Reading {
+function readQuantity(value: unknown, { expected, units, usual, suffix = '' }: Quantity): ParsedValue {
   const text = asText(value);
   if (text === undefined) return { ok: false, expected };
   const match = new RegExp(`^${NUMBER}(${Object.keys(units).join('|')})${suffix}$`).exec(text);
@@ -65,7 +65,7 @@ const CPU_TIME: Quantity = {
 };
 
 /** CPU time of one small step in µs, fractions allowed: `0.5ns`, `90us`. */
-export function readCpuTime(value: unknown): Reading {
+export function readCpuTime(value: unknown): ParsedValue {
   const reading = readQuantity(value, CPU_TIME);
   if (reading.ok && reading.value > 1e6) return { ok: false, expected: 'a CPU time of at most 1000ms' };
   return reading;
@@ -78,7 +78,7 @@ const SIZE: Quantity = {
 };
 
 /** A size in whole bytes: `256B`, `64KiB`, `1MB`. */
-export function readSize(value: unknown): Reading {
+export function readSize(value: unknown): ParsedValue {
   const reading = readQuantity(value, SIZE);
   if (!reading.ok) return reading;
   const bytes = Math.round(reading.value);
@@ -92,7 +92,7 @@ const RATE: Quantity = {
 };
 
 /** Events per second, above 0: `50/s`, `3000/min`. */
-export function readRate(value: unknown): Reading {
+export function readRate(value: unknown): ParsedValue {
   const reading = readQuantity(value, RATE);
   if (reading.ok && (reading.value <= 0 || reading.value > 1e6)) {
     return { ok: false, expected: 'a rate above 0/s, at most 1000000/s' };
@@ -108,7 +108,7 @@ const BYTE_RATE: Quantity = {
 };
 
 /** Bytes per second: `200MB/s`, or `unlimited`, which reads as 0. */
-export function readByteRate(value: unknown): Reading {
+export function readByteRate(value: unknown): ParsedValue {
   if (asText(value) === 'unlimited') return { ok: true, value: 0 };
   const reading = readQuantity(value, BYTE_RATE);
   return reading.ok && reading.value <= 0 ? { ok: false, expected: BYTE_RATE.expected } : reading;
@@ -121,7 +121,7 @@ const BIT_RATE: Quantity = {
 };
 
 /** Bits per second in tc's notation, upper or lower case: `1Gbit`, `512kbit`; or `unlimited`, which reads as 0. */
-export function readBitRate(value: unknown): Reading {
+export function readBitRate(value: unknown): ParsedValue {
   const { expected } = BIT_RATE;
   const text = asText(value)?.toLowerCase();
   if (text === 'unlimited') return { ok: true, value: 0 };
@@ -135,7 +135,7 @@ export function readBitRate(value: unknown): Reading {
 const PERCENT_TEXT = new RegExp(`^${NUMBER}\\s?%$`);
 
 /** A ratio 0..1, written as `0.05` or `5%`. */
-export function readRatio(value: unknown): Reading {
+export function readRatio(value: unknown): ParsedValue {
   const expected = 'a ratio 0..1 or a percentage';
   const text = asText(value);
   if (text === undefined) return { ok: false, expected };
@@ -145,7 +145,7 @@ export function readRatio(value: unknown): Reading {
   return { ok: false, expected, hint: !percent && ratio > 1 && ratio <= 100 ? `did you mean ${text}% ?` : undefined };
 }
 
-export function readNumber(value: unknown, { whole = false } = {}): Reading {
+export function readNumber(value: unknown, { whole = false } = {}): ParsedValue {
   const expected = whole ? 'a whole number' : 'a number';
   const quoted = typeof value === 'string' && value.trim() !== '' && Number.isFinite(Number(value));
   if (typeof value === 'number' && (whole ? Number.isSafeInteger(value) : Number.isFinite(value))) {

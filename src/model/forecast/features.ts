@@ -17,7 +17,7 @@ export const STATES = ['idle', 'delay', 'overload', 'both'] as const;
 export type State = 0 | 1 | 2 | 3;
 
 /** One answered scrape. */
-export interface Reading {
+export interface CounterScrape {
   /** When the scrape was sent, µs. */
   readonly atUs: number;
   readonly values: ReadonlyMap<string, number>;
@@ -28,7 +28,7 @@ export interface Reading {
  *
  * @returns undefined if a counter is missing or has fallen, which means that the process restarted in between
  */
-export function ratesBetween(before: Reading, after: Reading): Features | undefined {
+export function ratesBetween(before: CounterScrape, after: CounterScrape): Features | undefined {
   const seconds = (after.atUs - before.atUs) / 1e6;
   if (seconds <= 0) return undefined;
   const rates: number[] = [];

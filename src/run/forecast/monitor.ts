@@ -1,4 +1,4 @@
-import { type Features, type Reading, ratesBetween } from '../../model/forecast/features.js';
+import { type CounterScrape, type Features, ratesBetween } from '../../model/forecast/features.js';
 import { Scraper } from '../../model/forecast/scraper.js';
 import { type HostConfig, NETEM_OFF } from '../../model/network/types.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
@@ -19,7 +19,7 @@ export class Monitor {
   private readonly intervalUs: number;
   private readonly scrapers: readonly Scraper[];
   /** Per member, by the time of the scrape. */
-  private readonly readings: readonly Map<number, Reading>[];
+  private readonly readings: readonly Map<number, CounterScrape>[];
 
   constructor(cluster: Cluster, host: HostConfig, intervalUs: number) {
     const { simulator, network, members } = cluster;

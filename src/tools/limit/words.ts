@@ -4,7 +4,7 @@ import { drills } from '../../run/drills/index.js';
 import { failureOf } from '../../run/judging/assertions.js';
 import { countText } from '../../words/number.js';
 import type { Point, SearchRange } from './range.js';
-import { type Reading, STOPPED, type VariantResult } from './trials.js';
+import { type AssertionReading, STOPPED, type VariantResult } from './trials.js';
 
 /** Names for settings whose last key is too vague. The others are named after that key, as in sweeps. */
 const QUANTITIES: Readonly<Record<string, string>> = {
@@ -49,23 +49,23 @@ export function pointText({ text }: Point): string {
 }
 
 /** `API call latency (p99)`, `time without writes (leader crash)`. */
-export function metricText({ assertion }: Reading): string {
+export function metricText({ assertion }: AssertionReading): string {
   const drill = drills.find(({ name }) => name === failureOf(assertion));
   return drill ? metricPhrase(assertion.metric.split('.').at(-1)!, [drill.title]) : metricPhrase(assertion.metric);
 }
 
 /** `< 1 s` */
-export function thresholdText({ assertion: { comparison, limit }, threshold, unit }: Reading): string {
+export function thresholdText({ assertion: { comparison, limit }, threshold, unit }: AssertionReading): string {
   return `${comparison} ${threshold === undefined ? limit : amountText(threshold, unit)}`;
 }
 
-export function readingText(reading: Reading): string {
+export function readingText(reading: AssertionReading): string {
   if (reading.finding === STOPPED) return 'not checked';
   return reading.worst === undefined ? 'not measured' : boundText(reading) + amountText(reading.worst, reading.unit);
 }
 
 /** `API call latency (p99) is 6.13 s`, `the number of failed requests is 3`. */
-export function readingClause(reading: Reading): string {
+export function readingClause(reading: AssertionReading): string {
   const name = metricText(reading);
   // A metric without a title is called by its key.
   const isCounted = reading.unit === 'count' && !name.includes('_');
