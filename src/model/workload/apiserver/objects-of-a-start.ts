@@ -1,11 +1,11 @@
-import { commandsOf, type ReactingController, type Recording, stepsFor } from './recording.js';
+import { commandsOf, type ReactingController, type RecordedStart, stepsFor } from './recording.js';
 import type { StoredObject } from './store-objects.js';
 
 /** Ephemeral objects, which expire with the process that wrote them. */
 const FLEETING = /^(?:events|masterleases|peerserverleases)\//;
 
 /** The objects that a start leaves behind: their keys, and their sizes after the last write, bytes. */
-export function objectsOf({ programs }: Recording): ReadonlyMap<string, number> {
+export function objectsOf({ programs }: RecordedStart): ReadonlyMap<string, number> {
   const objects = new Map<string, number>();
   const visit = (step: string): void => {
     const [verb, key = '', bytes] = step.split(' ');
@@ -26,7 +26,7 @@ export function objectsOf({ programs }: Recording): ReadonlyMap<string, number> 
 }
 
 /** What an earlier start has left behind. @param except what somebody else writes */
-export function leftObjects(recording: Recording, except?: RegExp): readonly StoredObject[] {
+export function leftObjects(recording: RecordedStart, except?: RegExp): readonly StoredObject[] {
   return [...objectsOf(recording)]
     .filter(([name]) => except?.test(name) !== true)
     .map(([name, sizeBytes]) => ({ key: `/registry/${name}`, value: { text: `/registry/${name}`, sizeBytes } }));

@@ -96,7 +96,7 @@ export interface ProgramSteps {
 /** The programs of a control plane. */
 export type ProgramName = 'apiserver' | 'controller-manager' | 'scheduler';
 
-export interface Recording {
+export interface RecordedStart {
   /** The apiserver's etcd clients, one per resource and API version, in the order in which they are opened. */
   readonly clients: readonly string[];
   /** CPU time before some of them, in which the apiserver builds an API group, µs. */
@@ -113,7 +113,7 @@ export interface Additions {
 }
 
 /** The recording of a release that was not measured: an older one, and what has been added since. */
-export function extended(recording: Recording, { clients, steps, chains }: Additions): Recording {
+export function extended(recording: RecordedStart, { clients, steps, chains }: Additions): RecordedStart {
   const programOf = (name: ProgramName): ProgramSteps => {
     const program = recording.programs[name];
     const longer = Object.entries(steps[name] ?? {}).map(([chain, more]): [string, ChainSteps] => {

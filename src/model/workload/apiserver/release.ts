@@ -1,7 +1,7 @@
 import added136 from './recorded/added-1.36.json' with { type: 'json' };
 import recorded120 from './recorded/kubernetes-1.20.json' with { type: 'json' };
 import recorded134 from './recorded/kubernetes-1.34.json' with { type: 'json' };
-import { type Additions, extended, type Recording } from './recording.js';
+import { type Additions, extended, type RecordedStart } from './recording.js';
 import { CPU, CPU_1_34 } from './timing.js';
 
 /**
@@ -17,7 +17,7 @@ export interface Release {
   /** The release of clientv3 that it is built with. Source: go.mod. */
   readonly client: { readonly version: string; readonly patch?: number };
   /** What the programs do when they start, and the apiserver's etcd clients. */
-  readonly recording: Recording;
+  readonly recording: RecordedStart;
   readonly cpu: typeof CPU;
   /**
    * The etcd clients of the health checks, which are opened beside the others. Source: storagebackend/factory/etcd3.go
@@ -98,7 +98,7 @@ export interface Release {
 export const KUBERNETES_1_20: Release = {
   name: '1.20',
   client: { version: '3.4', patch: 13 },
-  recording: recorded120 as unknown as Recording,
+  recording: recorded120 as unknown as RecordedStart,
   cpu: CPU,
   healthClients: ['health'],
   healthDialUs: 1_000_000,
@@ -134,7 +134,7 @@ export const KUBERNETES_1_20: Release = {
 const KUBERNETES_1_34: Release = {
   name: '1.34',
   client: { version: '3.6' },
-  recording: recorded134 as unknown as Recording,
+  recording: recorded134 as unknown as RecordedStart,
   cpu: CPU_1_34,
   healthClients: ['health', 'health.ready'],
   healthDialUs: 0,
