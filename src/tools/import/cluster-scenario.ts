@@ -11,7 +11,7 @@ import { QUOTA_FLAG, quotaBytes } from './facts/quota.js';
 import { inPerSec } from './facts/rates.js';
 import { releasesOf } from './facts/release.js';
 import { hasCounted, requestRate } from './facts/request-counts.js';
-import { requestStreams, type Stream, writtenSize } from './facts/requests.js';
+import { requestStreams, type WrittenStream, writtenSize } from './facts/requests.js';
 import { topologyOf } from './facts/topology.js';
 import type { Replay } from './log/replay.js';
 import type { MeasuredMember } from './members.js';
@@ -130,7 +130,7 @@ const betweenScrapes = (members: readonly MeasuredMember[], betweenSec: number |
 
 interface Workload {
   readonly kind: string | Annotated;
-  readonly streams?: Readonly<Record<string, Stream>>;
+  readonly streams?: Readonly<Record<string, WrittenStream>>;
 }
 
 function workloadOf({ members, parsedInputs, betweenSec }: ClusterFacts): Workload {

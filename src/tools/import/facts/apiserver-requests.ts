@@ -5,7 +5,7 @@ import { uptimeSec } from '../elapsed.js';
 import type { ApiserverScrape } from '../parsed-input.js';
 import type { Samples } from '../samples.js';
 import { inPerSec, MIN_PER_SEC } from './rates.js';
-import type { Stream } from './requests.js';
+import type { WrittenStream } from './requests.js';
 
 const REQUESTS = 'etcd_request_duration_seconds_count';
 const BYTES = 'apiserver_resource_size_estimate_bytes';
@@ -16,7 +16,7 @@ const OBJECTS = ['apiserver_resource_objects', 'apiserver_storage_objects', 'etc
  *
  * Source: Kubernetes 1.20 to 1.36, apiserver/pkg/storage/etcd3/store.go: RecordEtcdRequest.
  */
-const OPERATIONS: Readonly<Record<string, Stream>> = {
+const OPERATIONS: Readonly<Record<string, WrittenStream>> = {
   get: { operation: 'get' },
   list: { operation: 'list' },
   listStream: { operation: 'list' },
@@ -58,7 +58,7 @@ interface Requests {
 export function apiserverStreams(
   scrapes: readonly ApiserverScrape[],
   { betweenSec, valueSize }: { readonly betweenSec: number | undefined; readonly valueSize: Annotated },
-): Readonly<Record<string, Stream>> {
+): Readonly<Record<string, WrittenStream>> {
   const servers = [...groupBy(scrapes, startOf).values()].map((own) => progress(own, betweenSec));
   const all = servers.flatMap(requestsTo);
   const byKind = [...groupBy(all, ({ operation, resource }) => `${operation} ${resource}`).values()].map((same) => ({
@@ -69,7 +69,7 @@ export function apiserverStreams(
   const frequent = withoutDeletions(withoutRare(byKind, objects));
   const watched = new Set(frequent.map(({ resource }) => resource));
   return Object.fromEntries([
-    ...frequent.map(({ operation, resource, perSec, isDeletedToo }): [string, Stream] => {
+    ...frequent.map(({ operation, resource, perSec, isDeletedToo }): [string, WrittenStream] => {
       const { count = 0, bytes = 0 } = objects.get(resource) ?? {};
       const stream = {
         ...OPERATIONS[operation],
@@ -83,7 +83,7 @@ export function apiserverStreams(
       return [`${NAMES[operation] ?? operation}-${resource}`, stream];
     }),
     // Each apiserver watches each resource once, for its cache.
-    ...[...watched].map((resource): [string, Stream] => [
+    ...[...watched].map((resource): [string, WrittenStream] => [
       `watch-${resource}`,
       {
         operation: 'watch',

@@ -6,7 +6,7 @@ import { durationText } from '../../../words/duration.js';
 import { assumed, derived, plain, read } from '../annotated.js';
 import type { MeasuredMember } from '../members.js';
 import { FSYNC } from './disk.js';
-import type { Stream } from './requests.js';
+import type { WrittenStream } from './requests.js';
 
 export const SIZE = 'etcd_mvcc_db_total_size_in_bytes';
 const IN_USE = 'etcd_mvcc_db_total_size_in_use_in_bytes';
@@ -27,7 +27,7 @@ const MIN_SHARE = 0.05;
  *
  * @param streams which write the keys that they need first
  */
-export function databaseOf(members: readonly MeasuredMember[], streams: readonly Stream[], quotaBytes: number) {
+export function databaseOf(members: readonly MeasuredMember[], streams: readonly WrittenStream[], quotaBytes: number) {
   const largest = members.map(contentOf).reduce((a, b) => (b.bytes > a.bytes ? b : a));
   const { keys, history: all, source } = largest;
   // Space may have been freed since the alarm.
@@ -79,7 +79,7 @@ export function contentOf({ now, status, logs }: MeasuredMember) {
 }
 
 /** What streams write before the first request. Those with the same prefix share their keys. */
-function contentWrittenBy(streams: readonly Stream[]): { readonly keys: number; readonly bytes: number } {
+function contentWrittenBy(streams: readonly WrittenStream[]): { readonly keys: number; readonly bytes: number } {
   const contents = [...groupBy(streams, ({ prefix }) => prefix).values()].map((alike) => {
     const keys = Math.max(0, ...alike.map((stream) => Number(plain(stream['keys']) ?? 0)));
     const valueBytes = Math.max(0, ...alike.map((stream) => bytesIn(String(plain(stream['value-size']) ?? 0))));

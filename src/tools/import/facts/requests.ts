@@ -10,7 +10,7 @@ const KEYS = 'etcd_debugging_mvcc_keys_total';
 const WATCHERS = 'etcd_debugging_mvcc_watcher_total';
 const EVENTS = 'etcd_debugging_mvcc_events_total';
 
-export type Stream = Readonly<Record<string, unknown>>;
+export type WrittenStream = Readonly<Record<string, unknown>>;
 
 /** Requests that the metrics count, and the operation that stands for them. */
 const KINDS = [
@@ -22,15 +22,15 @@ const KINDS = [
 ] as const;
 
 /** The streams of operations, derived from the members' counters. */
-export function requestStreams(members: readonly MeasuredMember[]): Readonly<Record<string, Stream>> {
+export function requestStreams(members: readonly MeasuredMember[]): Readonly<Record<string, WrittenStream>> {
   const sizes = { keys: keyCount(members), 'value-size': writtenSize(members) };
   const watched = watchedShare(members);
   const counted = requestCounts(members);
   const streams = KINDS.flatMap(({ name, method, stream, writes }) => {
     const sources = members.flatMap((member) => counted(member, method)?.source ?? []);
     return ratesOf(members, (member) => counted(member, method)?.count).flatMap(
-      ({ to, perSec }): [string, Stream][] => {
-        const part = (suffix: string, share: number, prefix: string): [string, Stream] => {
+      ({ to, perSec }): [string, WrittenStream][] => {
+        const part = (suffix: string, share: number, prefix: string): [string, WrittenStream] => {
           const rate = derived(inPerSec(perSec * share), [...new Set(sources)].join(', '));
           return [
             [name, suffix, to].filter(Boolean).join('-'),
@@ -59,9 +59,9 @@ function watchedShare(members: readonly MeasuredMember[]): number {
   return share > 0.95 ? 1 : Number(share.toPrecision(2));
 }
 
-function watches(members: readonly MeasuredMember[]): [string, Stream][] {
+function watches(members: readonly MeasuredMember[]): [string, WrittenStream][] {
   const watching = members.filter(({ now }) => (now.value(WATCHERS) ?? 0) > 0);
-  return watching.map(({ name, now }): [string, Stream] => {
+  return watching.map(({ name, now }): [string, WrittenStream] => {
     const callers = derived(now.value(WATCHERS), WATCHERS);
     return [`watches-${name}`, { operation: 'watch', prefix: WATCHED, to: name, callers }];
   });
