@@ -2,7 +2,7 @@ import { type Stream, Streams } from '../../engine/index.js';
 import type { State } from '../../model/forecast/features.js';
 import type { Episode, EpisodeSetting, Range, Regime } from './episode.js';
 
-export interface Session {
+export interface RecordingSession {
   readonly number: number;
   readonly episodes: readonly Episode[];
 }
@@ -25,9 +25,9 @@ export const LEAD_IN_S = 10;
  * Each group of four episodes has every state once, in random order, so that no state is rare. Regimes take turns in the
  * same way. A session's draws depend only on its number and the seed.
  */
-export function planSessions(setting: EpisodeSetting, episodes: number, seed: string): Session[] {
+export function planSessions(setting: EpisodeSetting, episodes: number, seed: string): RecordingSession[] {
   const streams = new Streams(`${seed}/forecast/${setting.name}`);
-  const sessions: Session[] = [];
+  const sessions: RecordingSession[] = [];
   for (let number = 0; number * setting.episodesPerSession < episodes; number++) {
     const draws = streams.stream(`session${number}`);
     const first = number * setting.episodesPerSession;

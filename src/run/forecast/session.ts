@@ -13,7 +13,7 @@ import { OverloadTool } from '../overload-tool.js';
 import { settle } from '../settle.js';
 import type { Episode, EpisodeSetting } from './episode.js';
 import { Monitor, monitorHost } from './monitor.js';
-import type { Session } from './plan.js';
+import type { RecordingSession } from './plan.js';
 
 /** One scrape of the leader in an episode. */
 export interface WindowRow {
@@ -46,7 +46,7 @@ const LOSS_RATIO = 0.05;
 export function runSession(
   scenario: ResolvedScenario,
   setting: EpisodeSetting,
-  { number, episodes }: Session,
+  { number, episodes }: RecordingSession,
   seed: string,
 ) {
   let leaderChanges = 0;

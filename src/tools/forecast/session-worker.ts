@@ -1,6 +1,6 @@
 import { invariant } from '../../engine/index.js';
 import type { EpisodeSetting } from '../../run/forecast/episode.js';
-import type { Session } from '../../run/forecast/plan.js';
+import type { RecordingSession } from '../../run/forecast/plan.js';
 import { runSession, type SessionResult } from '../../run/forecast/session.js';
 import { pooled } from '../../run/tasks/task.js';
 import { parseScenario } from '../../scenario/index.js';
@@ -11,7 +11,7 @@ export interface SessionTask {
   /** The scenario's text. */
   readonly text: string;
   readonly fileName: string;
-  readonly session: Session;
+  readonly session: RecordingSession;
   readonly seed: string;
 }
 
