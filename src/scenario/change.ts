@@ -1,6 +1,6 @@
 import { invariant } from '../engine/index.js';
 import { readYamlValue } from './document.js';
-import { formatPath, type Path, parsePath, valueAt, withoutValueAt, withValueAt } from './path.js';
+import { formatPath, type KeyPath, parsePath, valueAt, withoutValueAt, withValueAt } from './path.js';
 import type { Setting } from './settings.js';
 
 /** A scenario as plain data, as its file has it. */
@@ -41,7 +41,7 @@ export function forAll(document: Document, section: 'raft' | 'cpu', values: Chan
   const members = valueAt(document, ['cluster', 'members']);
   const indexes = Array.isArray(members) ? [...members.keys()] : [];
   const changes = Object.entries(values).flatMap(([key, value]) => {
-    const own = indexes.map((i): Path => ['cluster', 'members', i, section, key]);
+    const own = indexes.map((i): KeyPath => ['cluster', 'members', i, section, key]);
     const paths = [['cluster', section, key], ...own.filter((path) => valueAt(document, path) !== undefined)];
     return paths.map((path) => [formatPath(path), value]);
   });
@@ -54,7 +54,7 @@ export function placesOf(document: Document, key: string): readonly string[] {
 }
 
 /** Every value inside some data with its path, maps and lists included. */
-export function valuesIn(data: unknown, above: Path = []): readonly (readonly [Path, unknown])[] {
+export function valuesIn(data: unknown, above: KeyPath = []): readonly (readonly [KeyPath, unknown])[] {
   if (typeof data !== 'object' || data === null) return [];
   const entries: readonly [string | number, unknown][] = Array.isArray(data)
     ? [...data.entries()]

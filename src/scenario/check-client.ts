@@ -1,9 +1,9 @@
 import { MIN_KEEPALIVE_US } from '../model/client/release.js';
 import { durationText } from '../words/duration.js';
 import { type CheckContext, checkName } from './check-context.js';
-import { type Path, valueAt } from './path.js';
+import { type KeyPath, valueAt } from './path.js';
 
-const PATH: Path = ['client', 'endpoints'];
+const PATH: KeyPath = ['client', 'endpoints'];
 
 /** Endpoints are members, and clients can send only to them. */
 export function checkEndpoints(context: CheckContext): void {
@@ -17,7 +17,7 @@ export function checkEndpoints(context: CheckContext): void {
       add({ path, message: `expected each endpoint once, found "${name}" a second time`, hint: 'remove one' });
     }
   }
-  const wanted: readonly (readonly [Path, unknown])[] = [
+  const wanted: readonly (readonly [KeyPath, unknown])[] = [
     [['client', 'balancer', 'to'], balancer?.options['to']],
     [['workload', 'endpoints'], file.workload?.options?.['endpoints']],
   ];

@@ -6,7 +6,7 @@ import { OPTIONS as KUBERNETES } from '../model/workload/kubernetes/options.js';
 import { type CheckContext, checkName } from './check-context.js';
 import { checkChoice } from './check-options.js';
 import { DEFAULT_VERSION, type MemberFile } from './cluster.js';
-import { type Path, valueAt } from './path.js';
+import { type KeyPath, valueAt } from './path.js';
 import { resolvePrefill, resolveRaft } from './resolve.js';
 
 /** etcd's compaction looks at the clock ten times as often. */
@@ -85,7 +85,7 @@ function checkPrefill({ file, isBroken, add }: CheckContext): void {
 function checkCpuNeighbours({ file, data, isBroken, add }: CheckContext, members: readonly MemberFile[]): void {
   const { cpu = {}, sharedCores } = file.cluster ?? {};
   if (isBroken('cluster.cpu')) return;
-  const [own, all]: Path[] = [
+  const [own, all]: KeyPath[] = [
     ['cluster', 'members'],
     ['cluster', 'cpu', 'neighbours'],
   ];
@@ -104,11 +104,11 @@ function checkCpuNeighbours({ file, data, isBroken, add }: CheckContext, members
 export interface RaftCheck {
   readonly settings: RaftSettings;
   /** Where a setting was made: for this member or for the whole cluster; undefined if it is a default. */
-  placeOf(key: string): Path | undefined;
-  complain(path: Path | undefined, expected: string, found: string, hint: string): void;
+  placeOf(key: string): KeyPath | undefined;
+  complain(path: KeyPath | undefined, expected: string, found: string, hint: string): void;
 }
 
-function placeOfSetting({ data }: CheckContext, i: number, key: string): Path | undefined {
+function placeOfSetting({ data }: CheckContext, i: number, key: string): KeyPath | undefined {
   const paths = [
     ['cluster', 'members', i, 'raft', key],
     ['cluster', 'raft', key],
@@ -119,7 +119,7 @@ function placeOfSetting({ data }: CheckContext, i: number, key: string): Path | 
 function checkMemberNames({ data, hosts, add }: CheckContext, members: readonly MemberFile[]): void {
   const seen = new Set<string>();
   for (const [i, { name }] of members.entries()) {
-    const element: Path = ['cluster', 'members', i];
+    const element: KeyPath = ['cluster', 'members', i];
     const path = typeof valueAt(data, element) === 'object' ? [...element, 'name'] : element;
     if (seen.has(name)) {
       const message = `expected each member once, found "${name}" a second time`;

@@ -4,7 +4,7 @@ import type { NetemConfig } from '../model/network/types.js';
 import { type CheckContext, checkName } from './check-context.js';
 import { checkOptions } from './check-options.js';
 import { type Choices, namesOf } from './choices.js';
-import type { Path } from './path.js';
+import type { KeyPath } from './path.js';
 import { FAULT_KEYS, type FaultFile } from './schema.js';
 
 export function checkFaults(context: CheckContext): void {
@@ -13,7 +13,7 @@ export function checkFaults(context: CheckContext): void {
   }
 }
 
-function checkFault(context: CheckContext, fault: FaultFile, path: Path): void {
+function checkFault(context: CheckContext, fault: FaultFile, path: KeyPath): void {
   const { members, choices, file, add } = context;
   const { atUs, everyUs, action, target, forUs, options } = fault;
   const known = namesOf(choices.faults);
@@ -59,7 +59,7 @@ export function checkQuorum(context: CheckContext): void {
     const left = names.filter((name) => !lost.has(name));
     return Math.max(0, ...left.map((name) => groupOf(context, name, left))) - lostUnnamed;
   };
-  const complain = (path: Path, why: string, hint: string) => {
+  const complain = (path: KeyPath, why: string, hint: string) => {
     const expected = `${majority} of ${names.length} members that reach each other`;
     add({ path, message: `unreachable quorum: expected ${expected}, found ${Math.max(0, reachable())} ${why}`, hint });
   };
@@ -122,7 +122,7 @@ function losesAll(netem: NetemConfig | undefined): boolean {
   return netem?.lossRatio === 1 || (model?.lossInBad === 1 && model.lossInGood === 1);
 }
 
-function pathOfLoss({ file }: CheckContext, names: readonly string[]): Path {
+function pathOfLoss({ file }: CheckContext, names: readonly string[]): KeyPath {
   const { network } = file;
   if (losesAll(network?.members?.egress)) return ['network', 'members', 'egress', 'loss'];
   const host = names.find(

@@ -1,7 +1,7 @@
 import type { NetemConfig } from '../model/network/types.js';
 import { type CheckContext, checkName } from './check-context.js';
 import type { NetworkFile } from './network.js';
-import type { Path } from './path.js';
+import type { KeyPath } from './path.js';
 
 export function checkNetwork(context: CheckContext): void {
   const { file, hosts } = context;
@@ -19,10 +19,10 @@ export function checkNetwork(context: CheckContext): void {
 function checkLinks(context: CheckContext, network: Partial<NetworkFile>, hosts: readonly string[]): void {
   const seen = new Set<string>();
   for (const [i, { from, to }] of (network.links ?? []).entries()) {
-    const path: Path = ['network', 'links', i];
+    const path: KeyPath = ['network', 'links', i];
     checkName(context, { path: [...path, 'from'], name: from, what: 'host', known: hosts });
     checkName(context, { path: [...path, 'to'], name: to, what: 'host', known: hosts });
-    const complain = (at: Path, message: string, hint: string) => context.add({ path: at, message, hint });
+    const complain = (at: KeyPath, message: string, hint: string) => context.add({ path: at, message, hint });
     if (from === to)
       complain([...path, 'to'], `expected a host other than ${from}, found ${to}`, 'a link connects two hosts');
     if (seen.has(`${from}->${to}`)) {
@@ -33,7 +33,7 @@ function checkLinks(context: CheckContext, network: Partial<NetworkFile>, hosts:
 }
 
 function checkNetems(context: CheckContext, network: Partial<NetworkFile>): void {
-  const check = (path: Path, netem: NetemConfig | undefined) => {
+  const check = (path: KeyPath, netem: NetemConfig | undefined) => {
     if (netem === undefined || netem.jitterUs <= netem.delayUs) return;
     const message = `jitter of ${netem.jitterUs / 1000}ms exceeds the delay of ${netem.delayUs / 1000}ms`;
     const hint = 'netem clamps negative delays to 0, so the mean is higher than the delay';
@@ -49,7 +49,7 @@ function checkNetems(context: CheckContext, network: Partial<NetworkFile>): void
 
 interface ZoneUse {
   readonly zone: string;
-  readonly path: Path;
+  readonly path: KeyPath;
 }
 
 function checkZones(context: CheckContext): void {
@@ -65,7 +65,7 @@ function checkZones(context: CheckContext): void {
     if (zone !== undefined) uses.push({ zone, path: ['network', 'hosts', name, 'zone'] });
   }
   for (const [host, zone] of Object.entries(zones?.of ?? {})) {
-    const path: Path = ['network', 'zones', 'of', host];
+    const path: KeyPath = ['network', 'zones', 'of', host];
     uses.push({ zone, path });
     if (hosts) checkName(context, { path, atKey: true, name: host, what: 'host', known: hosts });
   }

@@ -11,10 +11,10 @@ import {
 import { type CheckContext, checkName } from './check-context.js';
 import { printable } from './error.js';
 import { problemOf } from './issues.js';
-import { type Path, valueAt } from './path.js';
+import { type KeyPath, valueAt } from './path.js';
 
 interface OptionPlace {
-  readonly path: Path;
+  readonly path: KeyPath;
   /** Other keys of that map, suggested for a misspelt one. */
   readonly others?: readonly string[];
   readonly target?: string;
@@ -51,7 +51,7 @@ function checkMeaning(
   name: string,
   place: OptionPlace,
 ): void {
-  const path: Path = [...place.path, name];
+  const path: KeyPath = [...place.path, name];
   const value = written[name];
   switch (option.type) {
     case 'member':
@@ -91,7 +91,7 @@ export function checkChoice(
   context: CheckContext,
   what: 'balancer' | 'variant',
   { name, options }: BalancerChoice,
-  path: Path,
+  path: KeyPath,
 ): void {
   const at = typeof valueAt(context.data, path) === 'object' ? [...path, 'name'] : path;
   const choices = context.choices[`${what}s`];
@@ -113,7 +113,7 @@ function checkMember(
   context: CheckContext,
   { roles, otherThanTarget }: { readonly roles?: true; readonly otherThanTarget?: true },
   name: string,
-  path: Path,
+  path: KeyPath,
   target: string | undefined,
 ): void {
   if (context.members === undefined) return;
@@ -137,7 +137,7 @@ function checkElements(
   context: CheckContext,
   declared: OptionDeclarations,
   elements: readonly WrittenOptions[],
-  path: Path,
+  path: KeyPath,
 ): void {
   const seen = new Set<unknown>();
   for (const [i, element] of elements.entries()) {
@@ -156,7 +156,7 @@ function checkNamed(
   context: CheckContext,
   { of: declared, others }: MapType,
   named: Readonly<Record<string, WrittenOptions>>,
-  path: Path,
+  path: KeyPath,
 ): void {
   for (const [name, written] of Object.entries(named)) {
     const at = [...path, name];

@@ -3,12 +3,12 @@ import { workloads } from '../model/workload/index.js';
 import { OPTIONS as KUBERNETES } from '../model/workload/kubernetes/options.js';
 import { OPERATIONS } from '../model/workload/mixed/operations.js';
 import type { ResolvedScenario } from './config.js';
-import type { Path } from './path.js';
+import type { KeyPath } from './path.js';
 
 /** One stream of a workload's requests, as far as memory depends on it. Absent numbers are 0, and absent limits infinite. */
 export interface Demand {
   /** The map with its options. */
-  readonly path: Path;
+  readonly path: KeyPath;
   /** The option that matters most. */
   readonly option: string;
   readonly ratePerSec: number;
@@ -106,7 +106,7 @@ export function demandOf({ workload, client }: ResolvedScenario): WorkloadDemand
   const declared = workloads.find(({ kind }) => kind === workload.kind)?.options;
   const values = (declared ? optionValues(declared, workload.options) : {}) as LoadOptions & Partial<BenchmarkOptions>;
   const compactionSec = seconds(values.compactionIntervalUs || values.compactIntervalUs || undefined);
-  const load = (path: Path, options: LoadOptions): Demand =>
+  const load = (path: KeyPath, options: LoadOptions): Demand =>
     loadDemand(path, { ...options, timeoutUs: options.timeoutUs || client.requestTimeoutUs }, values.load ?? 1);
   const streams = (): readonly Demand[] => {
     if (workload.kind === 'kubernetes') return kubernetesDemand(optionValues(KUBERNETES, workload.options));
@@ -124,7 +124,7 @@ export function demandOf({ workload, client }: ResolvedScenario): WorkloadDemand
 
 const WRITES: readonly string[] = ['put', 'txn', 'create', 'update'];
 
-function loadDemand(path: Path, options: LoadOptions, factor: number): Demand {
+function loadDemand(path: KeyPath, options: LoadOptions, factor: number): Demand {
   const { operation = '', operations = { [operation]: 1 }, ratePerSec, callers, timeoutUs, lifetimeUs } = options;
   const weightOf = (names: readonly string[]): number => names.reduce((sum, name) => sum + (operations[name] ?? 0), 0);
   const closedPerSec = (callers ?? options.clients ?? 1) / (FASTEST_SEC + (options.thinkTimeUs ?? 0) / 1e6);

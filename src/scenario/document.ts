@@ -1,6 +1,6 @@
 import { type Document, isAlias, isMap, isScalar, isSeq, LineCounter, parseDocument } from 'yaml';
 import type { ErrorPlace, ScenarioError } from './error.js';
-import { formatPath, type Path, type PathSegment } from './path.js';
+import { formatPath, type KeyPath, type PathSegment } from './path.js';
 import { decodeText, LARGEST_SCENARIO } from './text-encoding.js';
 import {
   firstAliasOffset,
@@ -20,11 +20,11 @@ import {
 export interface ScenarioDocument {
   readonly data: unknown;
   /** The place of the value at a path or of its key; if there is none, that of the nearest value above it. */
-  place(path: Path, what?: 'value' | 'key'): ErrorPlace;
+  place(path: KeyPath, what?: 'value' | 'key'): ErrorPlace;
   /** Whether the file itself has something at this path. */
-  has(path: Path): boolean;
+  has(path: KeyPath): boolean;
   /** The value's text as written, or undefined where there is none. */
-  textOf(path: Path): string | undefined;
+  textOf(path: KeyPath): string | undefined;
 }
 
 type DocumentReading =
@@ -126,7 +126,7 @@ class PlacedDocument implements ScenarioDocument {
     this.at = at;
   }
 
-  place(path: Path, what: 'value' | 'key' = 'value'): ErrorPlace {
+  place(path: KeyPath, what: 'value' | 'key' = 'value'): ErrorPlace {
     let node: unknown = this.document.contents;
     let offset = rangeOf(node)?.[0] ?? 0;
     for (let i = 0; i < path.length; i++) {
@@ -142,11 +142,11 @@ class PlacedDocument implements ScenarioDocument {
     return this.at(offset);
   }
 
-  has(path: Path): boolean {
+  has(path: KeyPath): boolean {
     return this.find(path) !== undefined;
   }
 
-  textOf(path: Path): string | undefined {
+  textOf(path: KeyPath): string | undefined {
     const node = this.find(path)?.value;
     const range = rangeOf(node);
     if (!range) return undefined;
@@ -154,7 +154,7 @@ class PlacedDocument implements ScenarioDocument {
     return this.text.slice(range[0], range[1]).trim();
   }
 
-  private find(path: Path): Step | undefined {
+  private find(path: KeyPath): Step | undefined {
     const root: Step = { key: undefined, value: this.document.contents };
     return path.reduce<Step | undefined>((at, segment) => at && this.step(at.value, segment), root);
   }
@@ -180,7 +180,7 @@ function isBlock(node: unknown): boolean {
 }
 
 /** The value of a `--set`, read as YAML: `15ms`, `true`, `[a, b]`, `{name: fixed}`. */
-export function readYamlValue(text: string, path: Path): { value: unknown } | { problem: string } {
+export function readYamlValue(text: string, path: KeyPath): { value: unknown } | { problem: string } {
   if (text.length > LARGEST_SCENARIO) return { problem: `the value for ${formatPath(path)} is too long` };
   try {
     const document = parseDocument(text, { prettyErrors: false });

@@ -2,7 +2,7 @@ import { groupBy } from '../engine/index.js';
 import { SHIPPED_CHOICES } from './choices.js';
 import { readDocument } from './document.js';
 import { allOptions } from './option-at.js';
-import { formatPath, type Path, parsePath, startsWith, valueAt } from './path.js';
+import { formatPath, type KeyPath, parsePath, startsWith, valueAt } from './path.js';
 import { SCENARIO } from './schema.js';
 
 /** What a key means that several places have. */
@@ -23,12 +23,12 @@ const SYNONYMS: ReadonlyMap<string, readonly string[]> = new Map([
 ]);
 
 /** Those with the highest score. */
-function best(paths: readonly Path[], score: (path: Path) => number): readonly Path[] {
+function best(paths: readonly KeyPath[], score: (path: KeyPath) => number): readonly KeyPath[] {
   const highest = paths.reduce((most, path) => Math.max(most, score(path)), Number.NEGATIVE_INFINITY);
   return paths.filter((path) => score(path) === highest);
 }
 
-const usualOf = (paths: readonly Path[]): readonly string[] =>
+const usualOf = (paths: readonly KeyPath[]): readonly string[] =>
   best(paths, (path) => (USUAL.has(formatPath(path)) ? 0 : -path.length)).map(formatPath);
 
 const plain = (key: unknown): string =>
@@ -37,11 +37,11 @@ const plain = (key: unknown): string =>
     .toLowerCase();
 
 /** A file may have thousands of unknown keys, so its options are listed once. */
-const byKey = new WeakMap<object, ReadonlyMap<string, readonly Path[]>>();
+const byKey = new WeakMap<object, ReadonlyMap<string, readonly KeyPath[]>>();
 const MAX_ALIKE = 200;
 
 /** The options with this key, or with the last key of this path. */
-function pathsOf(key: string, written: unknown): readonly Path[] {
+function pathsOf(key: string, written: unknown): readonly KeyPath[] {
   const data: object = Object(written);
   if (!byKey.has(data)) {
     const paths = allOptions(data, SHIPPED_CHOICES).map(({ path }) => path);
@@ -54,7 +54,7 @@ function pathsOf(key: string, written: unknown): readonly Path[] {
 }
 
 /** Where a key belongs that is unknown in its place, whatever its case: the nearest options of that name. */
-export function likelyPaths(unknown: Path, data: unknown): readonly string[] {
+export function likelyPaths(unknown: KeyPath, data: unknown): readonly string[] {
   const key = plain(unknown.at(-1));
   const alike = [key, ...(SYNONYMS.get(key) ?? [])].flatMap((name) => pathsOf(name, data));
   // Deep inside another section, the same word means something else.

@@ -2,11 +2,11 @@ import { nearest, type OptionProblem } from '../engine/index.js';
 import { withoutSecrets } from '../words/address.js';
 import { printable, type ScenarioError } from './error.js';
 import { likelyPaths } from './find-path.js';
-import { formatPath, type Path, valueAt } from './path.js';
+import { formatPath, type KeyPath, valueAt } from './path.js';
 
 /** A problem with its path, before its line and column are looked up. */
 export interface Problem {
-  readonly path: Path;
+  readonly path: KeyPath;
   /** Whether the error points at the key instead of the value. */
   readonly atKey?: boolean;
   readonly message: string;
@@ -18,12 +18,12 @@ export interface Problem {
 }
 
 /** Puts a problem with options into words. @param data the whole scenario @param above path of the map with the options */
-export function problemOf({ path, known, expected, hint }: OptionProblem, data: unknown, above: Path = []): Problem {
+export function problemOf({ path, known, expected, hint }: OptionProblem, data: unknown, above: KeyPath = []): Problem {
   const at = [...above, ...path];
   return known ? unknownKey(at, data, known) : mismatch(at, data, expected, hint);
 }
 
-function unknownKey(path: Path, data: unknown, known: readonly string[]): Problem {
+function unknownKey(path: KeyPath, data: unknown, known: readonly string[]): Problem {
   const key = String(path.at(-1));
   const close =
     nearest(key, known) ?? known.find((name) => name.replaceAll('-', '') === key.replace(/[-_]/g, '').toLowerCase());
@@ -34,7 +34,7 @@ function unknownKey(path: Path, data: unknown, known: readonly string[]): Proble
   return { path, atKey: true, message: `unknown key "${found}"; expected ${expected}`, hint };
 }
 
-function mismatch(path: Path, data: unknown, expected: string, hint?: string): Problem {
+function mismatch(path: KeyPath, data: unknown, expected: string, hint?: string): Problem {
   const value = valueAt(data, path);
   if (value === undefined) return { path, message: `missing; expected ${expected}`, hint };
   return { path, message: `expected ${expected}, found ${describe(value)}`, hint };

@@ -8,7 +8,7 @@ import {
 } from '../engine/index.js';
 import { type Choices, SHIPPED_CHOICES } from './choices.js';
 import { readYamlValue } from './document.js';
-import { formatPath, type Path, type PathSegment, parsePath, valueAt, withValueAt } from './path.js';
+import { formatPath, type KeyPath, type PathSegment, parsePath, valueAt, withValueAt } from './path.js';
 import { SCENARIO } from './schema.js';
 
 /** An option of a scenario: what it may hold, and what it holds. */
@@ -27,7 +27,7 @@ interface MissingOption {
 }
 
 /** Looks up the option at a path of a scenario. @param data the scenario as written */
-export function optionAt(data: unknown, path: Path, choices: Choices): FoundOption | MissingOption {
+export function optionAt(data: unknown, path: KeyPath, choices: Choices): FoundOption | MissingOption {
   let here: FoundOption = { type: SCENARIO, written: data };
   for (const [i, segment] of path.entries()) {
     const parent: Written = { of: containerOf(here.type, here.written) ?? here.type, written: here.written, choices };
@@ -43,7 +43,7 @@ export function optionAt(data: unknown, path: Path, choices: Choices): FoundOpti
 
 /** An option and its place. */
 export interface PlacedOption extends FoundOption {
-  readonly path: Path;
+  readonly path: KeyPath;
 }
 
 /** Every option that a scenario has or could have. Of lists and of maps with free names, only the entries that it has count. */
@@ -104,7 +104,7 @@ function containerOf(type: OptionType, written: unknown): OptionType | undefined
 /** A number or flag in the value of a setting. */
 interface PlacedQuantity extends Quantity {
   /** Leads to it from the setting; empty if it is the whole value. */
-  readonly path: Path;
+  readonly path: KeyPath;
 }
 
 /**
@@ -125,7 +125,7 @@ export function quantitiesIn(
 }
 
 /** @param path to go first; everything below it counts */
-function quantitiesAt(here: Written, path: Path): readonly PlacedQuantity[] {
+function quantitiesAt(here: Written, path: KeyPath): readonly PlacedQuantity[] {
   const { of, written } = here;
   if (of.type === 'derived') return quantitiesAt({ ...here, of: of.of }, path);
   if (of.type === 'any-of') {

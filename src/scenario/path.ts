@@ -1,9 +1,9 @@
 /** Paths into a scenario: `network.links[2].loss` in text, `['network', 'links', 2, 'loss']` in pieces. */
 
 export type PathSegment = string | number;
-export type Path = readonly PathSegment[];
+export type KeyPath = readonly PathSegment[];
 
-export function formatPath(path: Path): string {
+export function formatPath(path: KeyPath): string {
   let text = '';
   for (const segment of path) {
     if (typeof segment === 'number') text += `[${segment}]`;
@@ -17,7 +17,7 @@ export function formatPath(path: Path): string {
  *
  * @returns undefined for an empty name or a bracket without a number
  */
-export function parsePath(text: string): Path | undefined {
+export function parsePath(text: string): KeyPath | undefined {
   const path: PathSegment[] = [];
   for (const part of text.split('.')) {
     const match = /^([^[\]]+)((?:\[\d{1,6}\])*)$/.exec(part.trim());
@@ -29,11 +29,11 @@ export function parsePath(text: string): Path | undefined {
   return path;
 }
 
-export function startsWith(path: Path, start: Path): boolean {
+export function startsWith(path: KeyPath, start: KeyPath): boolean {
   return start.length <= path.length && start.every((segment, i) => String(segment) === String(path[i]));
 }
 
-export function valueAt(data: unknown, path: Path): unknown {
+export function valueAt(data: unknown, path: KeyPath): unknown {
   let here = data;
   for (const segment of path) {
     if (typeof here !== 'object' || here === null || !Object.hasOwn(here, segment)) return undefined;
@@ -47,7 +47,7 @@ export function valueAt(data: unknown, path: Path): unknown {
  *
  * @returns an explanation instead if the path leads through a single value or past the end of a list
  */
-export function withValueAt(data: unknown, path: Path, value: unknown): { data: unknown } | { problem: string } {
+export function withValueAt(data: unknown, path: KeyPath, value: unknown): { data: unknown } | { problem: string } {
   if (path.length === 0) return { data: value };
   const [segment, ...rest] = path;
   if (Array.isArray(data)) {
@@ -68,7 +68,7 @@ export function withValueAt(data: unknown, path: Path, value: unknown): { data: 
 }
 
 /** A copy of `data` without the value at `path`; `data` itself if there is none. */
-export function withoutValueAt(data: unknown, path: Path): unknown {
+export function withoutValueAt(data: unknown, path: KeyPath): unknown {
   const [segment, ...rest] = path;
   if (valueAt(data, path) === undefined) return data;
   const map = data as Readonly<Record<PathSegment, unknown>>;

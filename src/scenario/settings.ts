@@ -2,7 +2,7 @@ import type { SweepAxis } from './config.js';
 import { readYamlValue, type ScenarioDocument } from './document.js';
 import type { ErrorPlace, ScenarioError } from './error.js';
 import type { Problem } from './issues.js';
-import { formatPath, type Path, parsePath, startsWith, valueAt, withValueAt } from './path.js';
+import { formatPath, type KeyPath, parsePath, startsWith, valueAt, withValueAt } from './path.js';
 
 /** One `--set path=value`. */
 export interface Setting {
@@ -16,9 +16,9 @@ export interface Setting {
 }
 
 export interface AppliedSetting {
-  readonly path: Path;
+  readonly path: KeyPath;
   /** Where it has replaced a word with a map, if it has. */
-  readonly replacedAt?: Path | undefined;
+  readonly replacedAt?: KeyPath | undefined;
   readonly flag: string;
   readonly isDerived: boolean;
 }
@@ -77,8 +77,8 @@ export function applySetting(data: unknown, { path: text, value }: Setting) {
  */
 function withMapAbove(
   data: unknown,
-  path: Path,
-): { readonly opened: unknown; readonly replaced?: { readonly at: Path; readonly word: unknown } } {
+  path: KeyPath,
+): { readonly opened: unknown; readonly replaced?: { readonly at: KeyPath; readonly word: unknown } } {
   const length = path.findIndex(
     (key, i) => typeof key === 'string' && typeof valueAt(data, path.slice(0, i)) === 'string',
   );
@@ -92,7 +92,7 @@ function withMapAbove(
 }
 
 /** The name of a balancer or variant is short for a map with that name. */
-function isChoice(path: Path): boolean {
+function isChoice(path: KeyPath): boolean {
   return path.at(-1) === 'balancer' || path.at(-1) === 'variant';
 }
 
@@ -110,7 +110,7 @@ export function placeOf(problem: Problem, document: ScenarioDocument, settings: 
 
 /** A setting as the user gave it. */
 interface Given {
-  readonly path: Path;
+  readonly path: KeyPath;
   readonly value: unknown;
   readonly text: string;
 }
@@ -162,7 +162,7 @@ function replaces(later: Given, earlier: Given): boolean {
 }
 
 /** What a setting sets at a path; undefined if that lies elsewhere. */
-function inside({ path, value }: Given, at: Path): unknown {
+function inside({ path, value }: Given, at: KeyPath): unknown {
   return startsWith(at, path) ? valueAt(value, at.slice(path.length)) : undefined;
 }
 

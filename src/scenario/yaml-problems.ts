@@ -1,6 +1,6 @@
 import { type Document, isMap, isScalar, isSeq, type Node, visit, type YAMLError, type YAMLMap } from 'yaml';
 import type { ErrorPlace, ScenarioError } from './error.js';
-import { formatPath, type Path, type PathSegment } from './path.js';
+import { formatPath, type KeyPath, type PathSegment } from './path.js';
 
 const MAX_PROBLEMS = 20;
 
@@ -36,7 +36,7 @@ function yamlProblem(problem: YAMLError, document: Document.Parsed, at: (offset:
 }
 
 /** Path of the innermost value around an offset, as far as the text could be read. */
-export function pathAt(document: Document.Parsed, offset: number): Path {
+export function pathAt(document: Document.Parsed, offset: number): KeyPath {
   const path: PathSegment[] = [];
   let node: unknown = document.contents;
   for (;;) {

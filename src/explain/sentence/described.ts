@@ -1,5 +1,5 @@
 import type { Choices, ResolvedScenario } from '../../scenario/index.js';
-import { type Path, parsePath, valueAt } from '../../scenario/path.js';
+import { type KeyPath, parsePath, valueAt } from '../../scenario/path.js';
 import type { SentencePart } from './control.js';
 
 /** A scenario of which a sentence is made. */
@@ -18,7 +18,7 @@ export interface Described {
 
 /** What the scenario itself says at a path. */
 export function writtenAt({ data }: Described, path: string): unknown {
-  return valueAt(data, parsePath(path) as Path);
+  return valueAt(data, parsePath(path) as KeyPath);
 }
 
 export function memberNames({ settings }: Described): readonly string[] {

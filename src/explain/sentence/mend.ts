@@ -1,6 +1,6 @@
 import { isMap, isSeq, parseDocument } from 'yaml';
 import type { ScenarioError } from '../../scenario/index.js';
-import { type Path, parsePath } from '../../scenario/path.js';
+import { type KeyPath, parsePath } from '../../scenario/path.js';
 import { readScenario } from '../read-scenario.js';
 import { withoutValue, withWritten } from './splice.js';
 
@@ -38,7 +38,7 @@ export function withValidSweep(text: string): string {
   return valid;
 }
 
-type Repair = (text: string, path: Path) => string;
+type Repair = (text: string, path: KeyPath) => string;
 
 const remove: Repair = withoutValue;
 const allowQuorumLoss: Repair = (text) => withWritten(text, ['allow-quorum-loss'], true);
@@ -67,7 +67,7 @@ function repair(text: string, { path: written }: ScenarioError): string | undefi
 }
 
 /** The path of the value that an error is about, or of its whole axis. */
-function placeInSweep(text: string, { place, path }: ScenarioError): Path | undefined {
+function placeInSweep(text: string, { place, path }: ScenarioError): KeyPath | undefined {
   if (path === 'sweep.where' || path === 'sweep.samples') return parsePath(path);
   if (place.kind !== 'file') return undefined;
   const lines = text.split('\n');
@@ -75,7 +75,7 @@ function placeInSweep(text: string, { place, path }: ScenarioError): Path | unde
   const axes = parseDocument(text).getIn(['sweep', 'axes'], true);
   if (!isMap(axes)) return undefined;
   for (const { key, value } of axes.items as readonly { readonly key: Ranged; readonly value: Ranged }[]) {
-    const at: Path = ['sweep', 'axes', String(key)];
+    const at: KeyPath = ['sweep', 'axes', String(key)];
     if (offset >= key.range[0] && offset < key.range[1]) return at;
     if (offset < value.range[0] || offset >= value.range[1]) continue;
     if (!isSeq(value)) return at;

@@ -10,7 +10,7 @@ import {
   type YAMLMap,
   type YAMLSeq,
 } from 'yaml';
-import { type Path, withValueAt } from '../../scenario/path.js';
+import { type KeyPath, withValueAt } from '../../scenario/path.js';
 
 /** Sections in the order in which scenarios have them. */
 const SECTIONS = ['name', 'description', 'seed', 'cluster', 'network', 'client', 'workload', 'faults', 'stop', 'sweep'];
@@ -20,7 +20,7 @@ type List = YAMLSeq<Node>;
 type Entry = Pair<Node, Node | null>;
 
 /** Writes a value into the text of a scenario. Everything else stays as it is, character by character. */
-export function withWritten(text: string, path: Path, value: unknown): string {
+export function withWritten(text: string, path: KeyPath, value: unknown): string {
   const document = parseDocument(text);
   let node = document.contents as Node | null;
   let above: Entry | undefined;
@@ -47,7 +47,7 @@ export function withWritten(text: string, path: Path, value: unknown): string {
 }
 
 /** Takes a value out of the text of a scenario, and the maps that are empty without it. */
-export function withoutValue(text: string, path: Path): string {
+export function withoutValue(text: string, path: KeyPath): string {
   const document = parseDocument(text);
   const parent = path.length === 1 ? document.contents : document.getIn(path.slice(0, -1), true);
   const above = path.length < 3 ? document.contents : document.getIn(path.slice(0, -2), true);
@@ -155,7 +155,7 @@ function replace(text: string, node: Node | null, value: unknown, above?: Entry)
   return splice(text, [colon, to], ` ${written}${comment}\n`);
 }
 
-function nested(path: Path, value: unknown): unknown {
+function nested(path: KeyPath, value: unknown): unknown {
   return path.reduceRight<unknown>((inner, key) => (typeof key === 'number' ? [inner] : { [key]: inner }), value);
 }
 

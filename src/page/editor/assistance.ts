@@ -2,7 +2,7 @@ import type { Completion, CompletionContext, CompletionResult } from '@codemirro
 import { parseDocument } from 'yaml';
 import { type Choice, SHIPPED_CHOICES } from '../../scenario/index.js';
 import { jsonSchema } from '../../scenario/json-schema.js';
-import { type Path, valueAt } from '../../scenario/path.js';
+import { type KeyPath, valueAt } from '../../scenario/path.js';
 import { cursorPlace } from './cursor-place.js';
 
 /** Offers the keys and values that fit where the cursor is. */
@@ -51,7 +51,7 @@ function keys(schemas: readonly Schema[], present: unknown): readonly Completion
 /** Keys whose value is a member or a role, which a schema cannot know. */
 const NAMES_A_MEMBER = ['target', 'peer', 'through', 'to', 'leader'];
 
-function values(schemas: readonly Schema[], path: Path, data: unknown): readonly Completion[] {
+function values(schemas: readonly Schema[], path: KeyPath, data: unknown): readonly Completion[] {
   const found = schemas.flatMap((schema) => [
     ...(schema.enum ?? []),
     ...(schema.examples ?? []),
@@ -102,7 +102,7 @@ const SCENARIO = jsonSchema() as Schema;
  *
  * @param data the scenario as far as it can be read: which options fit depends on the name beside them
  */
-export function schemasAt(path: Path, data: unknown): readonly Schema[] {
+export function schemasAt(path: KeyPath, data: unknown): readonly Schema[] {
   let here = alternatives(SCENARIO, data);
   for (const [depth, segment] of path.entries()) {
     const inner = valueAt(data, path.slice(0, depth + 1));
@@ -126,7 +126,7 @@ function fits(condition: Schema | undefined, data: unknown): boolean {
   return wanted.every(([key, { const: value }]) => valueAt(data, [key]) === value);
 }
 
-function within({ properties = {}, additionalProperties, items }: Schema, segment: Path[number]): readonly Schema[] {
+function within({ properties = {}, additionalProperties, items }: Schema, segment: KeyPath[number]): readonly Schema[] {
   if (typeof segment === 'number') return items === undefined ? [] : [items];
   if (Object.hasOwn(properties, segment)) return [properties[segment]!];
   return typeof additionalProperties === 'object' ? [additionalProperties] : [];

@@ -1,9 +1,9 @@
-import type { Path, PathSegment } from '../../scenario/path.js';
+import type { KeyPath, PathSegment } from '../../scenario/path.js';
 
 /** Where in a scenario the cursor is, found without a parser, since a text that is being written is seldom valid. */
 export interface CursorPlace {
   /** The map or list around the cursor, or the key whose value it is in. Elements of lists all count as 0. */
-  readonly path: Path;
+  readonly path: KeyPath;
   readonly expects: 'key' | 'value';
   /** Where the word at the cursor begins. */
   readonly from: number;

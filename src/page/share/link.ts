@@ -1,7 +1,7 @@
 import { fromBase64Url, toBase64Url } from '../../explain/recording/base64-url.js';
 import { withWritten } from '../../explain/sentence/splice.js';
 import { namedFiles, parseScenario } from '../../scenario/parse.js';
-import { type Path, valueAt } from '../../scenario/path.js';
+import { type KeyPath, valueAt } from '../../scenario/path.js';
 
 /** What a link opens: a run, and a moment of it. */
 export interface SharedRun {
@@ -148,9 +148,9 @@ async function readAll(stream: ReadableStream<Uint8Array>, most: number): Promis
 function withFormerReleases(text: string): string {
   const parsed = parseScenario(text, 'link');
   if (!parsed.ok) return text;
-  const isMissing = (path: Path): boolean => valueAt(parsed.document, path) === undefined;
-  const etcd: Path = ['cluster', 'version'];
-  const kubernetes: Path = ['workload', 'version'];
+  const isMissing = (path: KeyPath): boolean => valueAt(parsed.document, path) === undefined;
+  const etcd: KeyPath = ['cluster', 'version'];
+  const kubernetes: KeyPath = ['workload', 'version'];
   const dated = isMissing(etcd) ? withWritten(text, etcd, '3.5') : text;
   const needsKubernetes = parsed.scenario.workload.kind === 'kubernetes' && isMissing(kubernetes);
   return needsKubernetes ? withWritten(dated, kubernetes, '1.20') : dated;

@@ -3,7 +3,7 @@ import type { SweepAxis } from '../config.js';
 import { readYamlValue, type ScenarioDocument } from '../document.js';
 import type { ErrorPlace } from '../error.js';
 import { problemOf } from '../issues.js';
-import { formatPath, type Path, startsWith, valueAt } from '../path.js';
+import { formatPath, type KeyPath, startsWith, valueAt } from '../path.js';
 import { type AppliedSetting, placeOf } from '../settings.js';
 import { MAX_AXES, MAX_AXIS_VALUES, SPREAD } from './declaration.js';
 import { type RangeProblem, type WrittenRange, writtenRange } from './range.js';
@@ -44,8 +44,8 @@ export function writtenAxes(
   const own = entries.slice(0, MAX_AXES).flatMap(([path, content]): WrittenAxis[] => {
     if (vary.some((axis) => axis.path === path)) return [];
     if (settings.some((setting) => !setting.isDerived && formatPath(setting.path) === path)) return [];
-    const at: Path = ['sweep', 'axes', path];
-    const place = (of: Path, atKey: boolean) => placeOf({ path: of, message: '', atKey }, document, settings);
+    const at: KeyPath = ['sweep', 'axes', path];
+    const place = (of: KeyPath, atKey: boolean) => placeOf({ path: of, message: '', atKey }, document, settings);
     if (!Array.isArray(content)) {
       const source = typeof content === 'string' ? sourceInText(content) : sourceInMap(content);
       return source === undefined ? [] : [{ path, place: place(at, true), source, sourcePlace: place(at, false) }];

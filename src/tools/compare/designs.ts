@@ -5,7 +5,7 @@ import type { SimulationTask } from '../../run/index.js';
 import type { Document } from '../../scenario/change.js';
 import { cellsOf, InvalidScenario, parseScenario, type ResolvedScenario } from '../../scenario/index.js';
 import { optionAt } from '../../scenario/option-at.js';
-import { formatPath, type Path, parsePath } from '../../scenario/path.js';
+import { formatPath, type KeyPath, parsePath } from '../../scenario/path.js';
 import { BALANCER_AXIS } from './command.js';
 
 export interface Loaded {
@@ -114,7 +114,7 @@ function settingsOf({ document, scenario: { cluster, network } }: Design): Reado
 }
 
 /** Single values by their paths. Members go by their names. */
-function leavesOf(data: unknown, path: Path): readonly (readonly [string, string])[] {
+function leavesOf(data: unknown, path: KeyPath): readonly (readonly [string, string])[] {
   const isSingle = (value: unknown): boolean => typeof value !== 'object' || value === null;
   if (isSingle(data)) return [[formatPath(path), String(data)]];
   if (!Array.isArray(data))

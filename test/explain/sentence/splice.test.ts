@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { withoutValue, withWritten } from '../../../src/explain/sentence/splice.js';
-import { formatPath, type Path, parsePath, valueAt, withValueAt } from '../../../src/scenario/path.js';
+import { formatPath, type KeyPath, parsePath, valueAt, withValueAt } from '../../../src/scenario/path.js';
 import { SHIPPED } from './shipped.js';
 
 const FILE = `name: test # what it is called
@@ -28,7 +28,7 @@ stop:
   after: 1m
 `;
 
-function path(text: string): Path {
+function path(text: string): KeyPath {
   return parsePath(text)!;
 }
 
@@ -96,7 +96,7 @@ test.each([...SHIPPED])('%s: any value can be written and taken out, and nothing
   }
 });
 
-function leaves(value: unknown, at: Path = []): readonly Path[] {
+function leaves(value: unknown, at: KeyPath = []): readonly KeyPath[] {
   if (typeof value !== 'object' || value === null) return [at];
   const inner = Array.isArray(value) ? [...value.entries()] : Object.entries(value);
   return inner.flatMap(([key, each]) => leaves(each, [...at, key]));
