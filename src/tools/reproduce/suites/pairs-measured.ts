@@ -12,7 +12,7 @@ export type Operation = (typeof OPERATIONS)[number];
 export interface Pair {
   readonly conditions: Conditions;
   readonly leader: string;
-  readonly members: readonly MeasuredMember[];
+  readonly members: readonly PairedMember[];
   /** From the kill of a leader to the next one, ms. */
   readonly electionsMs: readonly number[];
 }
@@ -34,7 +34,7 @@ export interface Conditions {
   readonly scheduling: string;
 }
 
-export interface MeasuredMember {
+export interface PairedMember {
   readonly name: string;
   /** Fsyncs of the WAL up to each bound of etcd's histogram, during the minute in which the latencies were measured. */
   readonly fsyncs: readonly number[];
