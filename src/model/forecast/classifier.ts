@@ -1,5 +1,5 @@
 import { exp } from '../../engine/index.js';
-import { COUNTERS, type Features, STATES, type State } from './features.js';
+import { COUNTERS, type Features, type LeaderCondition, STATES } from './features.js';
 import { BadModel, type ModelNode } from './model-node.js';
 
 /** Estimates from a leader's rates which state it is in. */
@@ -17,9 +17,9 @@ export interface Classifier {
 }
 
 /** The likeliest state; the lowest one if several are equally likely. */
-export function classify(classifier: Classifier, features: Features): State {
+export function classify(classifier: Classifier, features: Features): LeaderCondition {
   const probabilities = classifier.probabilities(features);
-  return probabilities.indexOf(Math.max(...probabilities)) as State;
+  return probabilities.indexOf(Math.max(...probabilities)) as LeaderCondition;
 }
 
 /**

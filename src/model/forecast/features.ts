@@ -14,7 +14,7 @@ export type Features = readonly number[];
 export const STATES = ['idle', 'delay', 'overload', 'both'] as const;
 
 /** 0 idle, 1 network delay, 2 overload, 3 both. */
-export type State = 0 | 1 | 2 | 3;
+export type LeaderCondition = 0 | 1 | 2 | 3;
 
 /** One answered scrape. */
 export interface CounterScrape {

@@ -1,5 +1,5 @@
 import { type Classifier, checkFeatures, featurePlaces } from './classifier.js';
-import { COUNTERS, type Features, type State } from './features.js';
+import { COUNTERS, type Features, type LeaderCondition } from './features.js';
 import { BadModel, type ModelNode } from './model-node.js';
 import { standardisation, standardise } from './standardisation.js';
 
@@ -7,7 +7,7 @@ const NEIGHBOURS = 5;
 
 interface Known {
   readonly features: Features;
-  readonly state: State;
+  readonly state: LeaderCondition;
 }
 
 /** The five most similar windows vote. Similar means close in the standardised logarithms of the rates. */
@@ -41,7 +41,7 @@ export function readNearestNeighbour(root: ModelNode): Classifier {
     windows.map((window) => {
       const [state, ...rates] = window.numbers(places.length + 1);
       if (state !== 0 && state !== 1 && state !== 2 && state !== 3) window.wrong('a state from 0 to 3 first');
-      return { state: state as State, features: COUNTERS.map((_, i) => rates[places.indexOf(i)]!) };
+      return { state: state as LeaderCondition, features: COUNTERS.map((_, i) => rates[places.indexOf(i)]!) };
     }),
   );
 }

@@ -1,5 +1,5 @@
 import { type Classifier, checkFeatures } from './classifier.js';
-import type { Features, State } from './features.js';
+import type { Features, LeaderCondition } from './features.js';
 import { BadModel, type ModelNode } from './model-node.js';
 
 /** Positions in `COUNTERS` of the two features that the rule looks at. */
@@ -18,7 +18,7 @@ export interface Thresholds {
 
 /** Client bytes show load. Delay shows in slow applies without load, and in a lower throughput with it. */
 export function thresholdRule({ loadBytes, slowApplies, delayedBytes }: Thresholds): Classifier {
-  const stateOf = (features: Features): State => {
+  const stateOf = (features: Features): LeaderCondition => {
     const bytes = features[CLIENT_BYTES]!;
     if (bytes < loadBytes) return features[SLOW_APPLIES]! >= slowApplies ? 1 : 0;
     return bytes < delayedBytes ? 3 : 2;

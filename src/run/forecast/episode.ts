@@ -1,4 +1,4 @@
-import type { State } from '../../model/forecast/features.js';
+import type { LeaderCondition } from '../../model/forecast/features.js';
 
 /** Kinds of trouble beyond the thesis's four states; `none` for an episode with one of the four. */
 export type Regime = 'none' | 'slow-disk' | 'lossy-link' | 'follower-delay' | 'follower-overload' | 'moving-leader';
@@ -7,7 +7,7 @@ export type Regime = 'none' | 'slow-disk' | 'lossy-link' | 'follower-delay' | 'f
 export interface Episode {
   readonly episode: number;
   /** The state of the leader while it is the affected member, which is what a classifier should say. */
-  readonly state: State;
+  readonly state: LeaderCondition;
   readonly regime: Regime;
   /** Seconds since the start of the session. */
   readonly startS: number;

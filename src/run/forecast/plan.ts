@@ -1,5 +1,5 @@
 import { type Stream, Streams } from '../../engine/index.js';
-import type { State } from '../../model/forecast/features.js';
+import type { LeaderCondition } from '../../model/forecast/features.js';
 import type { Episode, EpisodeSetting, Range, Regime } from './episode.js';
 
 export interface RecordingSession {
@@ -8,7 +8,7 @@ export interface RecordingSession {
 }
 
 /** What a classifier should say about the leader in each regime. */
-const STATE_OF: Readonly<Record<Regime, State>> = {
+const STATE_OF: Readonly<Record<Regime, LeaderCondition>> = {
   none: 0,
   'slow-disk': 0,
   'lossy-link': 0,

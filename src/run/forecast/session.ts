@@ -4,7 +4,7 @@ import { egressDelay } from '../../model/faults/egress-delay.js';
 import { moveLeader } from '../../model/faults/move-leader.js';
 import { packetLoss } from '../../model/faults/packet-loss.js';
 import { slowDisk } from '../../model/faults/slow-disk.js';
-import type { Features, State } from '../../model/forecast/features.js';
+import type { Features, LeaderCondition } from '../../model/forecast/features.js';
 import { Observations } from '../../model/observations.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import { BackgroundTraffic } from '../background-traffic.js';
@@ -26,7 +26,7 @@ export interface WindowRow {
   readonly target: number;
   readonly sinceChangeS: number;
   /** The leader's true state: idle if the affected member no longer leads. */
-  readonly state: State;
+  readonly state: LeaderCondition;
   /** The leader and its state were the same over the whole window. */
   readonly steady: boolean;
   /** Undefined if a scrape at either end of the window failed. */
@@ -122,8 +122,8 @@ export function runSession(
   };
 }
 
-function stateOfTarget({ delayMs, clients }: Episode): State {
-  return ((delayMs > 0 ? 1 : 0) + (clients > 0 ? 2 : 0)) as State;
+function stateOfTarget({ delayMs, clients }: Episode): LeaderCondition {
+  return ((delayMs > 0 ? 1 : 0) + (clients > 0 ? 2 : 0)) as LeaderCondition;
 }
 
 /** The affected member: the leader, or another one in the regimes that say so. */

@@ -2,15 +2,15 @@ import { sum } from 'd3-array';
 import type { Stream } from '../../engine/index.js';
 import { groupBy } from '../../engine/index.js';
 import { type Classifier, classify } from '../../model/forecast/classifier.js';
-import { COUNTERS, STATES, type State } from '../../model/forecast/features.js';
+import { COUNTERS, type LeaderCondition, STATES } from '../../model/forecast/features.js';
 import { mean } from '../../run/sweep/statistics.js';
 import { episodesOf, type Sample } from './samples.js';
 
 /** The true state of one window, and what a classifier said. */
 export interface Verdict {
   readonly episode: number;
-  readonly truth: State;
-  readonly said: State;
+  readonly truth: LeaderCondition;
+  readonly said: LeaderCondition;
 }
 
 export type Scores = ReturnType<typeof score>;
@@ -38,7 +38,13 @@ export function score(verdicts: readonly Omit<Verdict, 'episode'>[]) {
     const support = sum(confusion[i]!);
     const precision = ratio(hits[i]!, sum(confusion.map((row) => row[i]!)));
     const recall = ratio(hits[i]!, support);
-    return { state: i as State, support, precision, recall, f1: ratio(2 * precision * recall, precision + recall) };
+    return {
+      state: i as LeaderCondition,
+      support,
+      precision,
+      recall,
+      f1: ratio(2 * precision * recall, precision + recall),
+    };
   });
   const present = classes.filter(({ support }) => support > 0);
   return {
@@ -105,7 +111,7 @@ export type Split = ReturnType<typeof splitByEpisode>;
 
 /** Splits by episode, never by window, with the same share of each state. Two episodes of a state go to different sides. */
 export function splitByEpisode(samples: readonly Sample[], unseenShare: number, draws: Stream) {
-  const stateOf = new Map<number, State>(samples.map(({ episode, state }) => [episode, state]));
+  const stateOf = new Map<number, LeaderCondition>(samples.map(({ episode, state }) => [episode, state]));
   const unseen = new Set<number>();
   for (const state of [0, 1, 2, 3]) {
     const episodes = draws.shuffled(episodesOf(samples).filter((episode) => stateOf.get(episode) === state));

@@ -1,12 +1,12 @@
 import { type Row, tablesIn } from '../../cli/table.js';
-import { COUNTERS, type Features, type State } from '../../model/forecast/features.js';
+import { COUNTERS, type Features, type LeaderCondition } from '../../model/forecast/features.js';
 import { readTextFile } from '../../run/text-file.js';
 
 /** One window of a leader's rates, with the state that it was in. */
 export interface Sample {
   readonly episode: number;
   readonly timeS: number;
-  readonly state: State;
+  readonly state: LeaderCondition;
   readonly features: Features;
   /** The leader was in this state over the whole window. */
   readonly clean: boolean;
@@ -72,7 +72,7 @@ export function samplesOf(text: string, name: string): readonly Sample[] {
       {
         episode: number('episode'),
         timeS: number('t_s'),
-        state: number('state') as State,
+        state: number('state') as LeaderCondition,
         features: rates.map(number),
         clean: isMarked(cell('window_clean')),
         apart: isMarked(cell('window_nonoverlap')),

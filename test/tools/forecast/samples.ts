@@ -1,5 +1,5 @@
 import type { Stream } from '../../../src/engine/index.js';
-import type { State } from '../../../src/model/forecast/features.js';
+import type { LeaderCondition } from '../../../src/model/forecast/features.js';
 import type { Sample } from '../../../src/tools/forecast/samples.js';
 
 /** Typical rates of each state: WAL bytes, client bytes, peer bytes, late heartbeats, slow applies. */
@@ -17,7 +17,7 @@ export function samplesOf(
 ): Sample[] {
   return Array.from({ length: episodes * windows }, (_, i): Sample => {
     const episode = Math.floor(i / windows);
-    const state = (episode % 4) as State;
+    const state = (episode % 4) as LeaderCondition;
     const features = TYPICAL[state]!.map((rate) => Math.max(0, rate * (1 + blur * (2 * draws.uniform() - 1))));
     return { episode, timeS: i, state, features, clean: true, apart: true };
   });

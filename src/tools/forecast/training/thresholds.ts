@@ -1,11 +1,11 @@
-import type { State } from '../../../model/forecast/features.js';
+import type { LeaderCondition } from '../../../model/forecast/features.js';
 import { CLIENT_BYTES, SLOW_APPLIES, type Thresholds } from '../../../model/forecast/threshold-rule.js';
 import type { Sample } from '../samples.js';
 
 /** Finds the thresholds with the fewest errors on the samples, each halfway between two neighbouring values. */
 export function fitThresholds(samples: readonly Sample[]): Thresholds {
-  const isLoaded = (state: State): boolean => state >= 2;
-  const isDelayed = (state: State): boolean => state === 1 || state === 3;
+  const isLoaded = (state: LeaderCondition): boolean => state >= 2;
+  const isDelayed = (state: LeaderCondition): boolean => state === 1 || state === 3;
   const quiet = samples.filter(({ state }) => !isLoaded(state));
   const busy = samples.filter(({ state }) => isLoaded(state));
   return {
@@ -16,7 +16,11 @@ export function fitThresholds(samples: readonly Sample[]): Thresholds {
 }
 
 /** @param isAbove whether a sample in this state belongs above the threshold */
-function bestThreshold(samples: readonly Sample[], feature: number, isAbove: (state: State) => boolean): number {
+function bestThreshold(
+  samples: readonly Sample[],
+  feature: number,
+  isAbove: (state: LeaderCondition) => boolean,
+): number {
   const sorted = samples
     .map(({ features, state }) => ({ value: features[feature]!, above: isAbove(state) }))
     .sort((a, b) => a.value - b.value);

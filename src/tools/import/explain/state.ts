@@ -9,7 +9,7 @@ import { countBasis, hostOf, withoutPort } from '../roster.js';
 export type Absence = 'down' | 'cut off' | 'not responding' | 'unhealthy';
 
 /** The cluster at the end of the evidence. A status, a health check and a scrape are taken to be newer than the logs. */
-export interface State {
+export interface DiagnosedCluster {
   readonly quorum: 'held' | 'lost' | 'unknown';
   readonly leader: string | undefined;
   /** All that some status or scrape takes for the leader. */
@@ -49,7 +49,7 @@ const OF_OBSERVER =
 
 const schemeOf = (endpoint: string) => /^\w+:\/\//.exec(endpoint)?.[0];
 
-export function stateOf(findings: Findings): State {
+export function stateOf(findings: Findings): DiagnosedCluster {
   const { cast, parsedInputs, incident } = findings;
   const { episodes, events, searches } = incident;
   const lasting = episodes.filter(({ hasEnded }) => !hasEnded);
@@ -175,7 +175,7 @@ function isListed({ members, parsedInputs, incident: { events } }: Findings): bo
 /** The leader of the highest term, unless something has happened to it since. */
 function loggedLeader(
   { incident }: Findings,
-  absent: State['absent'],
+  absent: DiagnosedCluster['absent'],
   removed: ReadonlySet<string>,
 ): string | undefined {
   const { events, leaderAt, episodes, span } = incident;
@@ -193,7 +193,7 @@ function loggedLeader(
     : leader;
 }
 
-function alarmsOf(findings: Findings): State['alarms'] {
+function alarmsOf(findings: Findings): DiagnosedCluster['alarms'] {
   const { episodes, events } = findings.incident;
   const statuses = statusesOf(findings);
   const others = findings.parsedInputs.map((each) =>

@@ -6,7 +6,7 @@ import type { Findings } from '../imported.js';
 import { helpFor, SCRAPES, secondsText } from '../log/words.js';
 import { inputsOfKind, type MemberStatus } from '../parsed-input.js';
 import type { Finding } from './finding.js';
-import { nameAt, type State, statusesOf } from './state.js';
+import { type DiagnosedCluster, nameAt, statusesOf } from './state.js';
 
 /** Share of the quota from which the database size gets a warning. */
 const NEARLY_FULL = 0.8;
@@ -22,7 +22,7 @@ const SLOW_CHECK_SEC = 0.25;
 const sign = (text: string, more?: Partial<Finding>): Finding => ({ kind: 'sign', isCause: false, text, ...more });
 
 /** What statuses and health checks show besides the state. */
-export function signsIn(sources: Findings, { alarms, leaders }: State): readonly Finding[] {
+export function signsIn(sources: Findings, { alarms, leaders }: DiagnosedCluster): readonly Finding[] {
   const statuses = statusesOf(sources);
   const share = ({ sizeBytes, quotaBytes = 2 ** 31 }: MemberStatus): number => sizeBytes / quotaBytes;
   // One that is larger than the default quota has another.
@@ -57,7 +57,7 @@ export function signsIn(sources: Findings, { alarms, leaders }: State): readonly
 }
 
 /** The first thing on which the members differ, since the others follow from it. */
-function disagreementIn(all: ReturnType<typeof statusesOf>, leaders: State['leaders']): Finding | undefined {
+function disagreementIn(all: ReturnType<typeof statusesOf>, leaders: DiagnosedCluster['leaders']): Finding | undefined {
   const sides = (textOf: (status: MemberStatus) => string): string =>
     [...groupBy(all, textOf)].map(([text, own]) => `${text} at ${listed(own.map(({ name }) => name))}`).join('; ');
   const helps = "Take all statuses again at once. If they still disagree, compare each member's own member list.";
