@@ -28,7 +28,7 @@ import {
 } from './evaluation.js';
 import { confusionText, importanceText, scoresCsv, scoresText } from './evaluation-text.js';
 import { sha256Of } from './file-hash.js';
-import { chosenWindows, type Sample, samplesOf, usableWindows } from './samples.js';
+import { chosenWindows, type LabelledWindow, samplesOf, usableWindows } from './samples.js';
 import { fitThresholds } from './training/thresholds.js';
 import { MODEL_KINDS, train } from './training/train.js';
 
@@ -53,7 +53,7 @@ export default async function evaluateModels(
   const classifiers = names.map((name) => ({ ...loadModel(name), name: basename(name, '.json') }));
   const baselines = train === undefined ? [] : trainedBaselines(usableWindows(train, 'training'));
 
-  let samples: readonly Sample[];
+  let samples: readonly LabelledWindow[];
   if (data === undefined) {
     const { windowsCsv } = await makeDataSet({ setting, episodes, seed, jobs: options.jobs });
     samples = chosenWindows(samplesOf(windowsCsv, 'new episodes'), windows);
@@ -109,12 +109,16 @@ function checkNames(names: readonly string[]): void {
 }
 
 /** Simple classifiers to compare the others with. */
-function trainedBaselines(training: readonly Sample[]): Classifier[] {
+function trainedBaselines(training: readonly LabelledWindow[]): Classifier[] {
   return [nearestNeighbour(training), { ...thresholdRule(fitThresholds(training)), name: 'fitted-thresholds' }];
 }
 
 /** Splits the episodes `repeats` times; trains on one side and scores on the other. */
-async function retrainAndScore(samples: readonly Sample[], repeats: number, streams: Streams): Promise<Evaluation[]> {
+async function retrainAndScore(
+  samples: readonly LabelledWindow[],
+  repeats: number,
+  streams: Streams,
+): Promise<Evaluation[]> {
   const splits = Array.from({ length: repeats }, (_, i) => splitByEpisode(samples, 0.34, streams.stream(`split${i}`)));
   const evaluations: Evaluation[] = [];
   for (const kind of ['xgboost', 'threshold-rule'] as const) {

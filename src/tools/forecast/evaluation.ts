@@ -4,7 +4,7 @@ import { groupBy } from '../../engine/index.js';
 import { type Classifier, classify } from '../../model/forecast/classifier.js';
 import { COUNTERS, type LeaderCondition, STATES } from '../../model/forecast/features.js';
 import { mean } from '../../run/sweep/statistics.js';
-import { episodesOf, type Sample } from './samples.js';
+import { episodesOf, type LabelledWindow } from './samples.js';
 
 /** The true state of one window, and what a classifier said. */
 export interface Verdict {
@@ -57,7 +57,7 @@ export function score(verdicts: readonly Omit<Verdict, 'episode'>[]) {
   };
 }
 
-export function verdictsOf(classifier: Classifier, samples: readonly Sample[]): Verdict[] {
+export function verdictsOf(classifier: Classifier, samples: readonly LabelledWindow[]): Verdict[] {
   return samples.map(({ episode, state, features }) => ({
     episode,
     truth: state,
@@ -66,7 +66,7 @@ export function verdictsOf(classifier: Classifier, samples: readonly Sample[]): 
 }
 
 /** Verdicts that repeat the true state of the previous window, for comparison: no real classifier knows that state. */
-export function persistenceVerdicts(samples: readonly Sample[]): Verdict[] {
+export function persistenceVerdicts(samples: readonly LabelledWindow[]): Verdict[] {
   return samples.map(({ episode, state }, i) => ({ episode, truth: state, said: samples[i - 1]?.state ?? 0 }));
 }
 
@@ -98,7 +98,11 @@ export function evaluationOf(name: string, scores: Scores, repeats: readonly Sco
 }
 
 /** For each feature, how much macro F1 drops when its values are shuffled among the windows. */
-export function permutationImportance(classifier: Classifier, samples: readonly Sample[], draws: Stream): number[] {
+export function permutationImportance(
+  classifier: Classifier,
+  samples: readonly LabelledWindow[],
+  draws: Stream,
+): number[] {
   const whole = score(verdictsOf(classifier, samples)).macroF1;
   return COUNTERS.map((_, feature) => {
     const shuffled = draws.shuffled(samples.map(({ features }) => features[feature]!));
@@ -110,7 +114,7 @@ export function permutationImportance(classifier: Classifier, samples: readonly 
 export type Split = ReturnType<typeof splitByEpisode>;
 
 /** Splits by episode, never by window, with the same share of each state. Two episodes of a state go to different sides. */
-export function splitByEpisode(samples: readonly Sample[], unseenShare: number, draws: Stream) {
+export function splitByEpisode(samples: readonly LabelledWindow[], unseenShare: number, draws: Stream) {
   const stateOf = new Map<number, LeaderCondition>(samples.map(({ episode, state }) => [episode, state]));
   const unseen = new Set<number>();
   for (const state of [0, 1, 2, 3]) {

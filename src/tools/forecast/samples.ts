@@ -3,7 +3,7 @@ import { COUNTERS, type Features, type LeaderCondition } from '../../model/forec
 import { readTextFile } from '../../run/text-file.js';
 
 /** One window of a leader's rates, with the state that it was in. */
-export interface Sample {
+export interface LabelledWindow {
   readonly episode: number;
   readonly timeS: number;
   readonly state: LeaderCondition;
@@ -25,7 +25,7 @@ export function columnOf(counter: string, windowS: number | string): string {
 }
 
 /** @throws BadDataSet with file and line, or UnreadableFile */
-export function readDataSet(path: string): readonly Sample[] {
+export function readDataSet(path: string): readonly LabelledWindow[] {
   return samplesOf(readTextFile(path, { expected: 'a data set' }), path);
 }
 
@@ -37,7 +37,7 @@ export function readDataSet(path: string): readonly Sample[] {
  *
  * @throws BadDataSet with name and line
  */
-export function samplesOf(text: string, name: string): readonly Sample[] {
+export function samplesOf(text: string, name: string): readonly LabelledWindow[] {
   if (text.trim() === '') throw new BadDataSet(`${name}: is empty, expected a header and rows`);
   const { header, line, rows, separator } = tableIn(text, name);
   const rate = new RegExp(`^${columnOf(COUNTERS[0], '(\\d+)')}$`);
@@ -47,7 +47,7 @@ export function samplesOf(text: string, name: string): readonly Sample[] {
   if (missing !== undefined) throw new BadDataSet(`${name}:${line}: missing column ${missing}`);
 
   const signs = new Map<string, string>();
-  const samples = rows.flatMap(({ line, cells: record }): Sample[] => {
+  const samples = rows.flatMap(({ line, cells: record }): LabelledWindow[] => {
     const where = `${name}:${line}`;
     if (record.length !== header.length) {
       throw new BadDataSet(`${where}: expected ${header.length} columns as in the header, found ${record.length}`);
@@ -120,7 +120,7 @@ const columnName = (heading: string): string => heading.toLowerCase().replace(/[
 /** The windows over which the state stayed the same, those of them that do not overlap, or all. */
 type WindowChoice = 'clean' | 'apart' | 'all';
 
-export function chosenWindows(samples: readonly Sample[], which: WindowChoice): readonly Sample[] {
+export function chosenWindows(samples: readonly LabelledWindow[], which: WindowChoice): readonly LabelledWindow[] {
   return which === 'all' ? samples : samples.filter((sample) => sample[which]);
 }
 
@@ -142,6 +142,6 @@ export function usableWindows(path: string, purpose: 'training' | 'judging', whi
 }
 
 /** The numbers of the episodes, ascending. */
-export function episodesOf(samples: readonly Sample[]): number[] {
+export function episodesOf(samples: readonly LabelledWindow[]): number[] {
   return [...new Set(samples.map(({ episode }) => episode))].sort((a, b) => a - b);
 }

@@ -1,22 +1,22 @@
 import type { CellResult } from '../../run/sweep/cell.js';
 import { confidenceInterval, type Interval, mean, median, published, quantile } from '../../run/sweep/statistics.js';
-import type { Cell, Runs, Sample } from './runs.js';
+import type { Cell, RunMetrics, Runs } from './runs.js';
 
 /** The name of a metric, or a function that calculates one for each run. */
-export type Metric = string | ((run: Sample) => number);
+export type Metric = string | ((run: RunMetrics) => number);
 
 /** A simulated value, from the runs of one cell. */
 type Estimate = (results: Results, cell?: Cell) => Interval;
 
 /** The results of a suite's runs. */
 export class Results {
-  private readonly samples = new Map<Runs, { readonly cell: Cell; readonly sample: Sample }[]>();
+  private readonly samples = new Map<Runs, { readonly cell: Cell; readonly sample: RunMetrics }[]>();
   /** All cells of a sweep, as far as whole clusters ran. */
   readonly cells = new Map<Runs, readonly CellResult[]>();
   /** The runs that the last row came from. */
   asked: { readonly runs: Runs; readonly cell: Cell } | undefined;
 
-  add(runs: Runs, cell: Cell, sample: Sample): void {
+  add(runs: Runs, cell: Cell, sample: RunMetrics): void {
     const known = this.samples.get(runs);
     if (known === undefined) this.samples.set(runs, [{ cell, sample }]);
     else known.push({ cell, sample });
@@ -42,7 +42,7 @@ export class Results {
   }
 
   /** All that each run has given. */
-  samplesOf(runs: Runs): readonly Sample[] {
+  samplesOf(runs: Runs): readonly RunMetrics[] {
     return (this.samples.get(runs) ?? []).map(({ sample }) => sample);
   }
 

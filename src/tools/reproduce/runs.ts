@@ -14,11 +14,11 @@ export interface Runs {
   /** Default: the number in the file. */
   readonly replications?: number;
   /** Replaces the simulation of a whole cluster under the scenario's workload. Returns one or more samples. */
-  readonly simulate?: (scenario: ResolvedScenario, replication: number) => readonly Sample[];
+  readonly simulate?: (scenario: ResolvedScenario, replication: number) => readonly RunMetrics[];
 }
 
 /** The results of one run, by metric. */
-export type Sample = Readonly<Record<string, number>>;
+export type RunMetrics = Readonly<Record<string, number>>;
 
 export const DELAY = 'network.members.egress.delay';
 export const BALANCER = 'client.balancer';

@@ -1,6 +1,6 @@
 import type { Stream } from '../../../src/engine/index.js';
 import type { LeaderCondition } from '../../../src/model/forecast/features.js';
-import type { Sample } from '../../../src/tools/forecast/samples.js';
+import type { LabelledWindow } from '../../../src/tools/forecast/samples.js';
 
 /** Typical rates of each state: WAL bytes, client bytes, peer bytes, late heartbeats, slow applies. */
 const TYPICAL: readonly (readonly number[])[] = [
@@ -14,8 +14,8 @@ const TYPICAL: readonly (readonly number[])[] = [
 export function samplesOf(
   draws: Stream,
   { episodes = 16, windows = 10, blur = 0.2 }: { episodes?: number; windows?: number; blur?: number } = {},
-): Sample[] {
-  return Array.from({ length: episodes * windows }, (_, i): Sample => {
+): LabelledWindow[] {
+  return Array.from({ length: episodes * windows }, (_, i): LabelledWindow => {
     const episode = Math.floor(i / windows);
     const state = (episode % 4) as LeaderCondition;
     const features = TYPICAL[state]!.map((rate) => Math.max(0, rate * (1 + blur * (2 * draws.uniform() - 1))));

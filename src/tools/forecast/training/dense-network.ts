@@ -4,7 +4,7 @@ import { Streams } from '../../../engine/index.js';
 import { MODEL_FORMAT } from '../../../model/forecast/classifier.js';
 import { COUNTERS, STATES } from '../../../model/forecast/features.js';
 import { type Standardisation, standardisation, standardise } from '../../../model/forecast/standardisation.js';
-import type { Sample } from '../samples.js';
+import type { LabelledWindow } from '../samples.js';
 import { NoTrainer } from './xgboost.js';
 
 /** The thesis's hidden layers. */
@@ -42,7 +42,7 @@ interface TensorFlow {
  * @returns the model as `readDenseNetwork` reads it, and TensorFlow.js's own predictions for rows of features
  * @throws NoTrainer
  */
-export async function trainNetwork(samples: readonly Sample[], folder: string, settings = NETWORK_SETTINGS) {
+export async function trainNetwork(samples: readonly LabelledWindow[], folder: string, settings = NETWORK_SETTINGS) {
   const tf = await tensorFlow(folder);
   const scale = standardisation(samples);
   const model = tf.sequential();

@@ -1,6 +1,6 @@
 import type { Stream } from '../../../engine/index.js';
 import { COUNTERS, type Features, STATES } from '../../../model/forecast/features.js';
-import type { Sample } from '../samples.js';
+import type { LabelledWindow } from '../samples.js';
 import { runXgboost } from './xgboost.js';
 
 /** What the library that trained a model predicts itself: one row of probabilities per row of features. */
@@ -10,7 +10,7 @@ export type Predict = (features: readonly Features[]) => number[][];
  * Rows of features to compare predictions on: unseen windows, windows with one value exactly on a tree's threshold (where a
  * double could take the other branch), mixtures of two windows, which leave a model in doubt, and rates far outside any window.
  */
-export function probes(model: string, unseen: readonly Sample[], draws: Stream): Features[] {
+export function probes(model: string, unseen: readonly LabelledWindow[], draws: Stream): Features[] {
   const windows = Array.from({ length: 60 }, () => draws.pickFrom(unseen).features);
   const thresholds = thresholdsOf(model);
   const onThresholds = Array.from({ length: thresholds.length > 0 ? 60 : 0 }, () => {

@@ -1,9 +1,9 @@
 import type { LeaderCondition } from '../../../model/forecast/features.js';
 import { CLIENT_BYTES, SLOW_APPLIES, type Thresholds } from '../../../model/forecast/threshold-rule.js';
-import type { Sample } from '../samples.js';
+import type { LabelledWindow } from '../samples.js';
 
 /** Finds the thresholds with the fewest errors on the samples, each halfway between two neighbouring values. */
-export function fitThresholds(samples: readonly Sample[]): Thresholds {
+export function fitThresholds(samples: readonly LabelledWindow[]): Thresholds {
   const isLoaded = (state: LeaderCondition): boolean => state >= 2;
   const isDelayed = (state: LeaderCondition): boolean => state === 1 || state === 3;
   const quiet = samples.filter(({ state }) => !isLoaded(state));
@@ -17,7 +17,7 @@ export function fitThresholds(samples: readonly Sample[]): Thresholds {
 
 /** @param isAbove whether a sample in this state belongs above the threshold */
 function bestThreshold(
-  samples: readonly Sample[],
+  samples: readonly LabelledWindow[],
   feature: number,
   isAbove: (state: LeaderCondition) => boolean,
 ): number {

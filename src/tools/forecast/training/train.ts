@@ -1,6 +1,6 @@
 import { MODEL_FORMAT } from '../../../model/forecast/classifier.js';
 import { COUNTERS } from '../../../model/forecast/features.js';
-import type { Sample } from '../samples.js';
+import type { LabelledWindow } from '../samples.js';
 import type { Predict } from './predictions.js';
 
 export const MODEL_KINDS = ['xgboost', 'ann', 'threshold-rule', 'nearest-neighbour'] as const;
@@ -20,7 +20,7 @@ interface Trained {
  * @param tensorflow the folder that TensorFlow.js is installed in; only for `ann`
  * @throws NoTrainer if the library is missing or fails
  */
-export async function train(kind: ModelKind, samples: readonly Sample[], tensorflow: string): Promise<Trained> {
+export async function train(kind: ModelKind, samples: readonly LabelledWindow[], tensorflow: string): Promise<Trained> {
   switch (kind) {
     case 'xgboost': {
       const { trainXgboost, XGBOOST_SETTINGS } = await import('./xgboost.js');

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { COUNTERS, STATES } from '../../../model/forecast/features.js';
-import type { Sample } from '../samples.js';
+import type { LabelledWindow } from '../samples.js';
 
 /** The program or library that trains a model is not installed, or has failed. */
 export class NoTrainer extends Error {
@@ -19,7 +19,7 @@ export const XGBOOST_SETTINGS = { rounds: 60, maxDepth: 3, eta: 0.15, minChildWe
  * @returns XGBoost's JSON model, with our feature names filled in
  * @throws NoTrainer
  */
-export function trainXgboost(samples: readonly Sample[]): string {
+export function trainXgboost(samples: readonly LabelledWindow[]): string {
   const rows = samples.map(({ state, features }) => [state, ...features].join(','));
   const settings = XGBOOST_SETTINGS;
   const options = [

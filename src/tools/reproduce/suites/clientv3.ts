@@ -6,7 +6,7 @@ import { mean, median, quantile } from '../../../run/sweep/statistics.js';
 import type { ResolvedScenario } from '../../../scenario/index.js';
 import { measurements, RAW_MEASUREMENTS, yamlData } from '../measurements.js';
 import { average } from '../results.js';
-import type { Runs, Sample } from '../runs.js';
+import type { RunMetrics, Runs } from '../runs.js';
 import type { Measurement, Suite } from '../suite.js';
 
 /** `trials` has their values, separated by blanks. */
@@ -34,7 +34,7 @@ function runsOf({ situation, client, server }: Row): Runs {
   };
 }
 
-function simulate(scenario: ResolvedScenario, replication: number): Sample {
+function simulate(scenario: ResolvedScenario, replication: number): RunMetrics {
   const observations = new Observations();
   const calls: Operation[] = [];
   observations.subscribe('clients', (event) => {
@@ -50,7 +50,7 @@ function simulate(scenario: ResolvedScenario, replication: number): Sample {
   return { ...Object.fromEntries(ofStreams), ...callMetrics(own, scenario, startUs) };
 }
 
-function callMetrics(calls: readonly Operation[], { faults }: ResolvedScenario, startUs: number): Sample {
+function callMetrics(calls: readonly Operation[], { faults }: ResolvedScenario, startUs: number): RunMetrics {
   const injectionUs = startUs + faults[0]!.atUs;
   const healedUs = injectionUs + faults[0]!.forUs;
   const failed = calls.flatMap(({ outcome, ...call }) => (outcome.kind === 'error' ? { ...call, ...outcome } : []));

@@ -1,7 +1,7 @@
 import { median } from '../../../run/sweep/statistics.js';
 import { measurements, RAW_MEASUREMENTS } from '../measurements.js';
 import { type Metric, medianOfFew, shareOfRuns } from '../results.js';
-import type { Runs, Sample } from '../runs.js';
+import type { RunMetrics, Runs } from '../runs.js';
 import type { Measurement, Suite } from '../suite.js';
 import { verifiedRows } from './verify.js';
 
@@ -118,7 +118,7 @@ const CASES = FAULTS.map(({ setup, fault, title, faults, seconds }) => {
 /** The sum of a metric that is reported by verb, without the GETs. */
 const withoutGets =
   (metric: string): Metric =>
-  (run: Sample): number =>
+  (run: RunMetrics): number =>
     Object.entries(run).reduce(
       (sum, [name, count]) =>
         name.startsWith(`${metric}: `) && !name.startsWith(`${metric}: get`) ? sum + count : sum,

@@ -4,7 +4,7 @@ import { runScenario } from '../../../run/run.js';
 import type { ResolvedScenario } from '../../../scenario/config.js';
 import { measurements } from '../measurements.js';
 import { average } from '../results.js';
-import type { Cell, Runs, Sample } from '../runs.js';
+import type { Cell, RunMetrics, Runs } from '../runs.js';
 import type { Measurement, Suite } from '../suite.js';
 
 /** What etcd is asked in the life of a pod of a Deployment, events apart, in order. */
@@ -34,7 +34,7 @@ const POD = '/registry/pods/';
 const EVENT = '/registry/events/';
 
 /** One sample per pod that came and went during the run. */
-function podLives(scenario: ResolvedScenario, replication: number): Sample[] {
+function podLives(scenario: ResolvedScenario, replication: number): RunMetrics[] {
   const { history } = runScenario(scenario, { replication, document: {}, version: '', history: true });
   const lives = new Map<string, Operation[]>();
   const firstEvents = new Map<string, number>();
@@ -51,7 +51,7 @@ function podLives(scenario: ResolvedScenario, replication: number): Sample[] {
       if (life !== undefined && life.length > 3 && !firstEvents.has(name)) firstEvents.set(name, operation.invokedUs);
     }
   }
-  return [...lives].flatMap(([name, life]): Sample[] => {
+  return [...lives].flatMap(([name, life]): RunMetrics[] => {
     const kinds = life.map(({ request }) => kindOf(request));
     if (!kinds.includes('delete') || kinds.at(-1) === 'delete') return [];
     const at = (step: number | 'event'): number =>

@@ -4,7 +4,7 @@ import { runSession } from '../../../run/forecast/session.js';
 import type { ResolvedScenario } from '../../../scenario/config.js';
 import { measurements } from '../measurements.js';
 import { average, type Metric } from '../results.js';
-import type { Runs, Sample } from '../runs.js';
+import type { RunMetrics, Runs } from '../runs.js';
 import type { Measurement, Suite } from '../suite.js';
 
 /** An episode in which many clients read 700 kB each from the leader, beside small background requests. */
@@ -24,7 +24,7 @@ const SETTING = EPISODE_SETTINGS.find(({ name }) => name === 'recorded')!;
 /** States in the columns of data sets: an overloaded leader, and one that is delayed too. */
 const [OVERLOAD, BOTH] = [2, 3] as const;
 
-function run(scenario: ResolvedScenario, replication: number, measured: Measured): Sample {
+function run(scenario: ResolvedScenario, replication: number, measured: Measured): RunMetrics {
   const state = measured.delayMs > 0 ? BOTH : OVERLOAD;
   const times = { startS: LEAD_IN_S, endS: LEAD_IN_S + measured.lastedS };
   const session = { number: 0, episodes: [{ ...measured, episode: 0, state, regime: 'none', ...times } as const] };

@@ -5,7 +5,7 @@ import { Observations } from '../../../model/observations.js';
 import { runScenario } from '../../../run/index.js';
 import { quantile } from '../../../run/sweep/statistics.js';
 import type { ResolvedScenario } from '../../../scenario/config.js';
-import type { Sample } from '../runs.js';
+import type { RunMetrics } from '../runs.js';
 import type { Operation } from './pairs-measured.js';
 
 /** Time until all connections are up and batches have found their rhythm. */
@@ -16,7 +16,7 @@ export const sampleName = (operation: Operation, member: string, quantile: strin
   `${operation} ${member} ${quantile}`;
 
 /** Latencies of puts, linearizable gets and serializable gets, by the member that answered, ms. */
-export function memberLatencies(scenario: ResolvedScenario, replication: number): readonly Sample[] {
+export function memberLatencies(scenario: ResolvedScenario, replication: number): readonly RunMetrics[] {
   const ended: Ended[] = [];
   const observations = new Observations();
   observations.subscribe('clients', (event: ClientEvent) => {

@@ -9,7 +9,7 @@ import { mean } from '../../../run/sweep/statistics.js';
 import type { ResolvedScenario } from '../../../scenario/config.js';
 import { measurements, RAW_MEASUREMENTS } from '../measurements.js';
 import { average } from '../results.js';
-import type { Runs, Sample } from '../runs.js';
+import type { RunMetrics, Runs } from '../runs.js';
 import type { Measurement, Suite } from '../suite.js';
 
 const PREFIX = '/k/';
@@ -61,7 +61,7 @@ export const memory: Suite = {
   notes: ['Accepted: 35 %. The two releases, which the model does not tell apart, differ by up to as much.'],
 };
 
-function growth(scenario: ResolvedScenario, { keys, valueBytes, readers, limit }: MeasuredLoad): Sample {
+function growth(scenario: ResolvedScenario, { keys, valueBytes, readers, limit }: MeasuredLoad): RunMetrics {
   const prefill = prefillOf(PREFIX, [{ prefix: PREFIX, keys, valueBytes }], 0);
   const cluster = new Cluster({ ...scenario, cluster: { ...scenario.cluster, prefill } }, `${scenario.seed}/memory`);
   settle(cluster, 'm1');

@@ -8,7 +8,7 @@ import { mean, median } from '../../../run/sweep/statistics.js';
 import type { ResolvedScenario } from '../../../scenario/config.js';
 import { measurements } from '../measurements.js';
 import { average } from '../results.js';
-import type { Runs, Sample } from '../runs.js';
+import type { RunMetrics, Runs } from '../runs.js';
 import type { Measurement, Suite } from '../suite.js';
 
 const SCENARIO = 'reproduce/operations';
@@ -251,7 +251,7 @@ interface RangeKind {
 }
 
 /** Median time of the same Range, asked again and again, ms. */
-function rangeTime(scenario: ResolvedScenario, replication: number, of: RangeKind): Sample {
+function rangeTime(scenario: ResolvedScenario, replication: number, of: RangeKind): RunMetrics {
   const cluster = started(scenario, replication);
   const key = keyOf(scenario);
   const serializable = of.serializable === 'true';
@@ -265,7 +265,7 @@ function rangeTime(scenario: ResolvedScenario, replication: number, of: RangeKin
 }
 
 /** Deletes the first half of the keys in ten ranges, one after the other. @returns the whole time, s */
-function deletionTime(scenario: ResolvedScenario, replication: number, keys: number): Sample {
+function deletionTime(scenario: ResolvedScenario, replication: number, keys: number): RunMetrics {
   const cluster = started(scenario, replication);
   const key = keyOf(scenario);
   const step = keys / 20;
@@ -277,7 +277,7 @@ function deletionTime(scenario: ResolvedScenario, replication: number, keys: num
 }
 
 /** Writes that many entries, kills a follower, and starts it again. @returns until it has them all, s */
-function restartTime(scenario: ResolvedScenario, replication: number, entries: number): Sample {
+function restartTime(scenario: ResolvedScenario, replication: number, entries: number): RunMetrics {
   const cluster = started(scenario, replication);
   const put = (i: number): Request => {
     return { kind: 'put', key: `key${i}`, value: { text: String(i), sizeBytes: 1024 } };

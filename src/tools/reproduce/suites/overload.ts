@@ -7,7 +7,7 @@ import { settle } from '../../../run/settle.js';
 import { mean } from '../../../run/sweep/statistics.js';
 import type { ResolvedScenario } from '../../../scenario/config.js';
 import { average, shareOfRuns } from '../results.js';
-import type { Runs, Sample } from '../runs.js';
+import type { RunMetrics, Runs } from '../runs.js';
 import type { Measurement, Suite } from '../suite.js';
 
 /** 100 clients, each with 2 linearizable gets of 700 kB in flight at the leader. */
@@ -51,7 +51,7 @@ const DELAYED = inState('delay');
 const BOTH = inState('overload', 'delay');
 
 /** @returns rates per second at the member that led when the trouble began, as in `MEASURED` */
-function run(scenario: ResolvedScenario, replication: number, troubles: readonly Trouble[]): Sample {
+function run(scenario: ResolvedScenario, replication: number, troubles: readonly Trouble[]): RunMetrics {
   const putsMs: number[] = [];
   let leadersLost = 0;
   let running = false;

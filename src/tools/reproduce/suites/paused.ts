@@ -1,7 +1,7 @@
 import { runScenario } from '../../../run/run.js';
 import type { ResolvedScenario } from '../../../scenario/config.js';
 import { average } from '../results.js';
-import type { Runs, Sample } from '../runs.js';
+import type { RunMetrics, Runs } from '../runs.js';
 import type { Measurement, Suite } from '../suite.js';
 
 const TARGET = 'faults[0].target';
@@ -37,7 +37,7 @@ const RUNS: Runs = {
 };
 
 /** Puts that succeed: `second-0`, `second-1`, ..., and the `total`. */
-function successes(scenario: ResolvedScenario, replication: number): Sample {
+function successes(scenario: ResolvedScenario, replication: number): RunMetrics {
   const { history } = runScenario(scenario, { replication, document: {}, version: '', history: true });
   const firstUs = Math.min(...history.map(({ invokedUs }) => invokedUs));
   const counts: Record<string, number> = Object.fromEntries(SECONDS.map((second) => [`second-${second}`, 0]));

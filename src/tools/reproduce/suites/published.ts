@@ -1,6 +1,6 @@
 import { yamlData } from '../measurements.js';
 import { average } from '../results.js';
-import type { Runs, Sample } from '../runs.js';
+import type { RunMetrics, Runs } from '../runs.js';
 import type { Measurement, Suite } from '../suite.js';
 
 /** What somebody has reported about a cluster of their own. */
@@ -29,7 +29,7 @@ export const reports = yamlData<readonly Report[]>('published')();
 const figures = reports.flatMap((report) => report.figures);
 
 function toMeasurement(report: string, { runs, metric, divisor, from, over, ...figure }: Reported): Measurement {
-  const value = divisor === undefined ? metric : (run: Sample) => run[metric]! / divisor;
+  const value = divisor === undefined ? metric : (run: RunMetrics) => run[metric]! / divisor;
   const simulated: Measurement['simulated'] = (results) => {
     if (from !== undefined) return results.mean(runs, value) - results.mean(from, value);
     if (over !== undefined) return results.mean(over, value) / results.mean(runs, value);
