@@ -14,16 +14,19 @@ export interface Experiment {
   readonly source: string;
 }
 
-export interface Measured {
+export interface MeasuredOverlay {
   /** `80.8 s until it was up` */
   readonly text: string;
   readonly source: string;
 }
 
-const known = new WeakMap<Experiment, ReadonlyMap<string, readonly Measured[]>>();
+const known = new WeakMap<Experiment, ReadonlyMap<string, readonly MeasuredOverlay[]>>();
 
 /** What was measured with exactly these settings; empty if nothing was. */
-export function measuredWith(settings: ResolvedScenario, experiments: readonly Experiment[]): readonly Measured[] {
+export function measuredWith(
+  settings: ResolvedScenario,
+  experiments: readonly Experiment[],
+): readonly MeasuredOverlay[] {
   const conditions = conditionsOf(settings);
   return experiments.flatMap((experiment) => {
     let figures = known.get(experiment);
@@ -35,8 +38,13 @@ export function measuredWith(settings: ResolvedScenario, experiments: readonly E
   });
 }
 
-function figuresByConditions({ text, rows, describe, source }: Experiment): ReadonlyMap<string, readonly Measured[]> {
-  const figures = new Map<string, Measured[]>();
+function figuresByConditions({
+  text,
+  rows,
+  describe,
+  source,
+}: Experiment): ReadonlyMap<string, readonly MeasuredOverlay[]> {
+  const figures = new Map<string, MeasuredOverlay[]>();
   for (const row of rows) {
     const what = describe(row);
     if (what === undefined) continue;

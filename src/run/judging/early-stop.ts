@@ -1,7 +1,7 @@
 import { optionValues } from '../../engine/index.js';
 import { workloads } from '../../model/workload/index.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
-import { type Measured, metricsQuestion } from '../measuring/probes/index.js';
+import { metricsQuestion, type ProbedRun } from '../measuring/probes/index.js';
 import type { MetricValue } from '../result.js';
 import type { RunOutput, RunSoFar } from '../run.js';
 import type { Question } from '../tasks/simulate.js';
@@ -17,7 +17,7 @@ const MARGIN = 2;
  * A count or a maximum can only grow. A mean or a quantile is bounded by letting all later samples be 0. That takes a limit on
  * their number, which only a fixed request rate gives.
  */
-export function untilFailedQuestion(assertions: readonly Assertion[]): Question<Measured> {
+export function untilFailedQuestion(assertions: readonly Assertion[]): Question<ProbedRun> {
   const bounded = assertions.filter(({ comparison }) => !comparison.startsWith('>'));
   if (bounded.length === 0) return metricsQuestion(undefined);
   return {
@@ -40,7 +40,7 @@ export function untilFailedQuestion(assertions: readonly Assertion[]): Question<
         }
         return Object.keys(bounds).length > 0;
       };
-      const answer = ({ result: { metrics } }: RunOutput): Measured =>
+      const answer = ({ result: { metrics } }: RunOutput): ProbedRun =>
         Object.keys(bounds).length > 0 ? { metrics: bounds, untilStopped: metrics } : { metrics };
       return Object.assign(answer, { isOver });
     },

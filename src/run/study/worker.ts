@@ -4,7 +4,7 @@ import { baselineQuestion, failureQuestion, type InjectedFailure, type Seen } fr
 import type { Assertion } from '../judging/assertions.js';
 import { untilFailedQuestion } from '../judging/early-stop.js';
 import type { RunSummary } from '../judging/experiments/summary.js';
-import { type Measured, metricsQuestion, type ProbeName } from '../measuring/probes/index.js';
+import { metricsQuestion, type ProbedRun, type ProbeName } from '../measuring/probes/index.js';
 import { type Question, type SimulationTask, simulate } from '../tasks/simulate.js';
 import { pooled } from '../tasks/task.js';
 
@@ -16,7 +16,7 @@ export interface KnownRun {
 
 /** What a study can ask of a run, and the answers. */
 export interface Answers {
-  readonly metrics: Measured;
+  readonly metrics: ProbedRun;
   readonly baseline: Baseline;
   readonly failure: Seen;
   /** Undefined if the run has more events than its task's `summary` allows. */

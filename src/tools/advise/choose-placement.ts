@@ -4,7 +4,7 @@ import type { Change, SlowLeader } from './advice.js';
 import { endpointChoices } from './endpoints.js';
 import { measureLatencies } from './latency.js';
 import { afterElection } from './next-election.js';
-import { type Measured, paired } from './paired.js';
+import { paired, type ReplicationValues } from './paired.js';
 import type { Runner } from './runner.js';
 import type { Situation } from './situation.js';
 import { type Checked, withoutMembers, withTwoMore } from './variant.js';
@@ -82,7 +82,7 @@ export async function choosePlacement({
     return others[best - 1];
   };
 
-  const compare = async (candidate: Candidate | undefined, from: Measured): Promise<Tried | undefined> => {
+  const compare = async (candidate: Candidate | undefined, from: ReplicationValues): Promise<Tried | undefined> => {
     if (candidate === undefined) return undefined;
     const { kind, to } = candidate;
     const after = await measure(runner, candidate, FRESH.count);
@@ -150,11 +150,11 @@ export async function choosePlacement({
 interface Tried {
   readonly change: Change;
   /** By replication, ms. */
-  readonly after: Measured;
+  readonly after: ReplicationValues;
   readonly isWorthIt: boolean;
 }
 
-async function measure(runner: Runner, checked: Checked, count: number): Promise<Measured> {
+async function measure(runner: Runner, checked: Checked, count: number): Promise<ReplicationValues> {
   return measureLatencies(
     runner,
     Array.from({ length: count }, (_, i) => ({ ...checked, replication: FRESH.from + i })),

@@ -4,7 +4,7 @@ import { MAX_ELECTION_MS } from '../../run/resources.js';
 import type { Document } from '../../scenario/change.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import type { Change, Goal, TimeoutsRow } from './advice.js';
-import { type Measured, type Paired, paired } from './paired.js';
+import { type Paired, paired, type ReplicationValues } from './paired.js';
 import type { Runner } from './runner.js';
 import type { Situation } from './situation.js';
 import { countLosses, type Stability } from './stability.js';
@@ -107,7 +107,7 @@ export async function chooseTimeouts(options: TimeoutsOptions): Promise<ChosenTi
     })),
   );
   const measured = await measureOutages(runner, document, trials);
-  const outagesOf = (row: number): Measured => measured.filter((_, i) => trials[i]!.row === row);
+  const outagesOf = (row: number): ReplicationValues => measured.filter((_, i) => trials[i]!.row === row);
   const rows = named.map((each, i): TimeoutsRow => {
     const outages = outagesOf(i).filter((outage) => outage !== undefined);
     return {
@@ -208,7 +208,7 @@ async function measureOutages(
   runner: Runner,
   document: Document,
   wanted: readonly { readonly timeouts: Timeouts; readonly replication: number }[],
-): Promise<Measured> {
+): Promise<ReplicationValues> {
   const samples = await runner.run(
     wanted.map(({ timeouts, replication }) => ({
       document: withLeaderKills(withTimeouts(withSteadyDisks(document), timeouts), {

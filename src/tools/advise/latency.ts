@@ -1,7 +1,7 @@
 import { mean, type Samples } from '../../run/index.js';
 import type { Document } from '../../scenario/change.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
-import type { Measured } from './paired.js';
+import type { ReplicationValues } from './paired.js';
 import type { Runner } from './runner.js';
 import { slowPhasesOf } from './stability.js';
 import { withRunTime, withSteadyDisks } from './variant.js';
@@ -33,7 +33,7 @@ export interface LatencyTrial {
  * Slow phases of disks are rarer than a run is long. So the leader's disk (or that of another member, if it has none) is slow in
  * a second run, which counts with the share of time that the slow phases take.
  */
-export async function measureLatencies(runner: Runner, trials: readonly LatencyTrial[]): Promise<Measured> {
+export async function measureLatencies(runner: Runner, trials: readonly LatencyTrial[]): Promise<ReplicationValues> {
   const parts = trials.flatMap(({ document, scenario, replication }, trial) => {
     const phases = slowPhasesOf(scenario);
     const usual = { trial, weight: 1 - (phases?.share ?? 0), document: withSteadyDisks(document), replication };

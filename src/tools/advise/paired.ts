@@ -1,7 +1,7 @@
 import { confidenceInterval, type Interval, mean } from '../../run/index.js';
 
 /** One value per replication; undefined where a run had nothing to measure. */
-export type Measured = readonly (number | undefined)[];
+export type ReplicationValues = readonly (number | undefined)[];
 
 /** The means of two settings, and their difference. */
 export interface Paired {
@@ -11,7 +11,7 @@ export interface Paired {
 }
 
 /** Compares the replications in which both settings were measured. @returns undefined if they are too few for an interval */
-export function paired(before: Measured, after: Measured): Paired | undefined {
+export function paired(before: ReplicationValues, after: ReplicationValues): Paired | undefined {
   const pairs = before.flatMap((from, i) => {
     const to = after[i];
     return from === undefined || to === undefined ? [] : [{ from, to }];

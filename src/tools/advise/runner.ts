@@ -1,5 +1,5 @@
 import type { ProbeName, Samples } from '../../run/index.js';
-import type { Measured } from '../../run/measuring/probes/index.js';
+import type { ProbedRun } from '../../run/measuring/probes/index.js';
 import type { Study, Variant } from '../../run/study/study.js';
 import type { Document } from '../../scenario/change.js';
 
@@ -10,7 +10,7 @@ export interface ProbeRun {
   readonly replication: number;
 }
 
-export type ProbeResult = Required<Pick<Measured, 'metrics' | 'samples'>>;
+export type ProbeResult = Required<Pick<ProbedRun, 'metrics' | 'samples'>>;
 
 /** A study, and the file that all its documents are variants of. */
 export class Runner {

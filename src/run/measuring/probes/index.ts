@@ -21,14 +21,14 @@ export const probes = {
 export type ProbeName = keyof typeof probes;
 
 /** The metrics of a run, and what its probe has observed, if it had one. */
-export interface Measured {
+export interface ProbedRun {
   readonly metrics: Readonly<Record<string, MetricValue>>;
   readonly samples?: Samples;
   /** Set if the run was stopped because it had failed: the metrics of the part that ran. `metrics` has only those that failed. */
-  readonly untilStopped?: Measured['metrics'];
+  readonly untilStopped?: ProbedRun['metrics'];
 }
 
-export function metricsQuestion(probe: ProbeName | undefined): Question<Measured> {
+export function metricsQuestion(probe: ProbeName | undefined): Question<ProbedRun> {
   return {
     about: ['figures', probe],
     observe(observations) {
