@@ -8,7 +8,7 @@ import { capital, listed, sentences } from '../../words/list.js';
 import { counted, countText, countWord, factorText, MIN_FACTOR } from '../../words/number.js';
 import type { MetricWords, Yardstick } from './metric-words.js';
 
-export interface Answer {
+export interface DifferenceHeadline {
   readonly answer: string;
   readonly reason: string;
 }
@@ -64,7 +64,7 @@ function tooFewText(rows: readonly DifferenceRow[]): string {
 }
 
 /** If nothing differs: how far apart the means are, and whether more runs might tell. */
-export function samenessAnswer(rows: readonly DifferenceRow[], words: ComparisonWords): Answer {
+export function samenessAnswer(rows: readonly DifferenceRow[], words: ComparisonWords): DifferenceHeadline {
   if (rows.length === 0) return { answer: 'There is nothing to compare.', reason: '' };
   const range = rangeText(
     rows.flatMap((row) => [row.mean, row.baselineMean]),
@@ -88,7 +88,7 @@ export function samenessAnswer(rows: readonly DifferenceRow[], words: Comparison
  *
  * @param rows differences of the better value to the other one; some are significant
  */
-export function pairAnswer(rows: readonly DifferenceRow[], words: ComparisonWords): Answer {
+export function pairAnswer(rows: readonly DifferenceRow[], words: ComparisonWords): DifferenceHeadline {
   const [better, worse, none] = [those(rows, 'better'), those(rows, 'worse'), those(rows, 'none')];
   const told = better.length > 0 ? better : worse;
   const against = `versus ${meansText(told.map(baselineOf), words.unit)} for ${words.subject(words.baseline)}`;
@@ -139,7 +139,7 @@ const MAX_LETTERS = 60;
  *
  * @param rows differences of all others to the best; some are significant
  */
-export function rankingAnswer(rows: readonly DifferenceRow[], words: ComparisonWords): Answer {
+export function rankingAnswer(rows: readonly DifferenceRow[], words: ComparisonWords): DifferenceHeadline {
   const { baseline, subject, isSpeed } = words;
   const values = [...groupBy(rows, ({ value }) => value).values()];
   const behind = values.filter((own) => those(own, 'worse').length > 0).sort((a, b) => gapOf(a) - gapOf(b));

@@ -23,9 +23,9 @@ import {
 } from './axis-words.js';
 import { courseAnswer, isFlat } from './course-answer.js';
 import {
-  type Answer,
   baselineOf,
   type ComparisonWords,
+  type DifferenceHeadline,
   isAnyDifferent,
   meansText,
   pairAnswer,
@@ -77,7 +77,7 @@ export function sweepReport(...sweeps: readonly SweptScenario[]): ReportOfComman
 }
 
 /** The answer alone, for a terminal. */
-export function sweepAnswer(swept: SweptScenario): Answer & { readonly focus: Focus } {
+export function sweepAnswer(swept: SweptScenario): DifferenceHeadline & { readonly focus: Focus } {
   const { grid, focus } = studyOf(swept);
   return { ...answerOf(grid, swept, focus), focus };
 }
@@ -201,7 +201,7 @@ function differencesTo(baseline: string | undefined, { compared, cells, metric }
   return pairedDifferences('', cells, { axis: compared.path, baseline, metrics: [metric] });
 }
 
-function answerOf(grid: Grid, swept: SweptScenario, focus: Focus): Answer {
+function answerOf(grid: Grid, swept: SweptScenario, focus: Focus): DifferenceHeadline {
   const { answer, reason } = metricAnswer(grid, swept, focus);
   const hint = finishingHint(gridCells(grid).map(({ interval }) => interval));
   const ofMetric = { answer, reason: sentences(reason, unfinishedText(grid), hint, worseText(grid, swept, focus)) };
@@ -239,7 +239,7 @@ function incomparableText(open: readonly DifferenceRow[], words: ComparisonWords
     : `${capital(places)}, ${who} cannot be compared.`;
 }
 
-function metricAnswer(grid: Grid, swept: SweptScenario, focus: Focus): Answer {
+function metricAnswer(grid: Grid, swept: SweptScenario, focus: Focus): DifferenceHeadline {
   const { compared, best } = grid;
   const yardstick = yardstickOf(grid.metric, swept.assertions);
   if (compared === undefined || best === undefined) return courseAnswer(grid, focus.ranked === undefined, yardstick);
@@ -258,7 +258,7 @@ function metricAnswer(grid: Grid, swept: SweptScenario, focus: Focus): Answer {
     );
     return { answer: `${words.title}: ${range}, which cannot be compared.`, reason: '' };
   }
-  const qualified = ({ answer, reason }: Answer, more = ''): Answer => ({
+  const qualified = ({ answer, reason }: DifferenceHeadline, more = ''): DifferenceHeadline => ({
     answer,
     reason: sentences(reason, more, incomparableText(all.filter(isIncomparable), words)),
   });

@@ -1,4 +1,4 @@
-import { type Answer, smallText } from '../../explain/report/difference-answer.js';
+import { type DifferenceHeadline, smallText } from '../../explain/report/difference-answer.js';
 import type { ReportOfCommand } from '../../explain/report/document.js';
 import { amountText, metricWords, yardstickOf } from '../../explain/report/metric-words.js';
 import { RunList } from '../../explain/report/run-list.js';
@@ -67,7 +67,7 @@ function linesOf({ lines, conclusion, costs }: SideBySide) {
 }
 
 /** The worst harm that differs, and what else a choice costs. */
-function designsAnswer(results: SideBySide): Answer {
+function designsAnswer(results: SideBySide): DifferenceHeadline {
   const { deciding, price, contrary, uncertain, incomparable, costs } = linesOf(results);
   const told = (line: Line): string => {
     const pairs = results.pairs.filter(({ metric }) => metric === line.metric);

@@ -1,4 +1,4 @@
-import type { Answer } from '../../explain/report/difference-answer.js';
+import type { DifferenceHeadline } from '../../explain/report/difference-answer.js';
 import { amountText } from '../../explain/report/metric-words.js';
 import { percentText } from '../../report/accuracy.js';
 import { type Colors, terminalLines } from '../../report/table.js';
@@ -97,7 +97,7 @@ export function conclusion(tables: readonly StartUpTable[]): string {
 }
 
 /** The headline of one release's report. */
-export function startUpAnswer(table: StartUpTable): Answer {
+export function startUpAnswer(table: StartUpTable): DifferenceHeadline {
   const win = largestWin(table);
   if (win === undefined) return { answer: NO_WIN, reason: '' };
   const [roundRobin, pickLeader] = [win.roundRobin, win.pickLeader].map(({ simulated }) => amountText(simulated, 's'));

@@ -23,7 +23,7 @@ export interface ApiObject<State> extends Value {
 }
 
 /** How an API call ends. `conflict`: somebody else has changed the object since the caller read it. `done`: success without an object. */
-export type Answer =
+export type ApiCallResult =
   | { readonly kind: 'ok'; readonly object: KeyValue }
   | { readonly kind: 'done' | 'not-found' | 'exists' | 'conflict' }
   | { readonly kind: 'failed'; readonly cause: ApiFailure; readonly retryAfterUs?: number };
@@ -50,9 +50,9 @@ interface Mark<State> extends Change<State> {
 
 type Read = KeyValue | 'missing' | 'failed';
 
-const DONE: Answer = { kind: 'done' };
-const NOT_FOUND: Answer = { kind: 'not-found' };
-const CONFLICT: Answer = { kind: 'conflict' };
+const DONE: ApiCallResult = { kind: 'done' };
+const NOT_FOUND: ApiCallResult = { kind: 'not-found' };
+const CONFLICT: ApiCallResult = { kind: 'conflict' };
 
 /** A list takes a seat for this many bytes, and one from the cache is streamed. Source: flowcontrol/request/list_work_estimator.go. */
 const LIST_BYTES = { perSeat: 100_000, mostAtOnce: 1_000_000 } as const;
@@ -73,7 +73,7 @@ export class ApiCall {
   private readonly callerDeadlineUs: number;
   private deadlineUs: number;
   /** The result if the last request to etcd has failed. */
-  private failed: Answer = { kind: 'failed', cause: 'timeout' };
+  private failed: ApiCallResult = { kind: 'failed', cause: 'timeout' };
 
   /** @param deadlineUs when the caller gives up; may be infinite */
   constructor(apiserver: Apiserver, deadlineUs: number) {
@@ -93,12 +93,12 @@ export class ApiCall {
     this.deadlineUs = Math.min(this.callerDeadlineUs, this.apiserver.nowUs + timeoutUs);
   }
 
-  get(resource: string, name: string): Process<Answer> {
+  get(resource: string, name: string): Process<ApiCallResult> {
     return this.wants('get', resource, this.getting(resource, name));
   }
 
   /** A consistent list of all objects. @param limit objects per page; 0: all at once */
-  list(resource: string, limit: number): Process<Answer> {
+  list(resource: string, limit: number): Process<ApiCallResult> {
     const cache = this.apiserver.cache(resource);
     const [any] = cache.all();
     const bytes = Math.min(cache.size, limit || cache.size) * (any?.value.sizeBytes ?? 0);
@@ -107,32 +107,32 @@ export class ApiCall {
   }
 
   /** @param admission what the apiserver looks up first */
-  create<State>(resource: string, object: NewObject<State>, admission?: Process): Process<Answer> {
+  create<State>(resource: string, object: NewObject<State>, admission?: Process): Process<ApiCallResult> {
     return this.wants('create', resource, this.creating(resource, object, admission));
   }
 
-  update<State>(resource: string, name: string, change: Change<State>): Process<Answer> {
+  update<State>(resource: string, name: string, change: Change<State>): Process<ApiCallResult> {
     return this.wants('update', resource, this.updating(resource, name, change));
   }
 
   /** Deletes an object at once, or only marks it. @param mark if given, this is written first */
-  delete<State>(resource: string, name: string, mark?: Mark<State>): Process<Answer> {
+  delete<State>(resource: string, name: string, mark?: Mark<State>): Process<ApiCallResult> {
     return this.wants('delete', resource, this.deleting(resource, name, mark));
   }
 
   /** Creates an event, or changes one that is repeated. @param client the version of the events' API */
-  recordEvent(client: string, event: WrittenObject, isRepeated: boolean): Process<Answer> {
+  recordEvent(client: string, event: WrittenObject, isRepeated: boolean): Process<ApiCallResult> {
     const work = this.apiserver.recordEvent(event, client, isRepeated);
     return this.wants(isRepeated ? 'update' : 'create', resourceOf(client), this.inTime(work));
   }
 
-  private wants(verb: ApiVerb, resource: string, work: Process<Answer>): Process<Answer> {
+  private wants(verb: ApiVerb, resource: string, work: Process<ApiCallResult>): Process<ApiCallResult> {
     this.verb = verb;
     this.resource = resource;
     return work;
   }
 
-  private *getting(resource: string, name: string): Process<Answer> {
+  private *getting(resource: string, name: string): Process<ApiCallResult> {
     return this.answerOf(yield* this.read(resource, keyOf(resource, name)));
   }
 
@@ -140,7 +140,7 @@ export class ApiCall {
    * A cache that is not ready rejects a list, unless that has a limit. That goes to etcd, as does one for which the cache
    * does not catch up in time. Source: apiserver/pkg/storage/cacher/delegator.go.
    */
-  private *listing(resource: string, limit: number): Process<Answer> {
+  private *listing(resource: string, limit: number): Process<ApiCallResult> {
     const { apiserver } = this;
     const cache = apiserver.cache(resource);
     if (apiserver.release.listsFromCache && cache.isReady) {
@@ -156,7 +156,7 @@ export class ApiCall {
   }
 
   /** If the object exists already, the apiserver reads it, to see whether it is being deleted. */
-  private *creating<State>(resource: string, object: NewObject<State>, admission?: Process): Process<Answer> {
+  private *creating<State>(resource: string, object: NewObject<State>, admission?: Process): Process<ApiCallResult> {
     const admitted = admission === undefined ? DONE : yield* this.inTime(admission);
     if (admitted.kind === 'failed') return admitted;
     const { name, state, sizeBytes } = object;
@@ -178,7 +178,11 @@ export class ApiCall {
    * Changes an object, starting from the version in the apiserver's cache. Only if that leads to a refusal or to no change, the
    * apiserver asks etcd whether there is a newer one. Source: store.GuaranteedUpdate.
    */
-  private *updating<State>(resource: string, name: string, { seen, change, sizeOf }: Change<State>): Process<Answer> {
+  private *updating<State>(
+    resource: string,
+    name: string,
+    { seen, change, sizeOf }: Change<State>,
+  ): Process<ApiCallResult> {
     let key = keyOf(resource, name);
     let current: Read = this.apiserver.cache(resource).get(key) ?? 'missing';
     // One string for all versions takes less memory, and maps find it sooner than an equal one.
@@ -213,7 +217,7 @@ export class ApiCall {
     }
   }
 
-  private *deleting<State>(resource: string, name: string, mark?: Mark<State>): Process<Answer> {
+  private *deleting<State>(resource: string, name: string, mark?: Mark<State>): Process<ApiCallResult> {
     const key = keyOf(resource, name);
     const first = yield* this.read(resource, key);
     if (typeof first === 'string') return this.answerOf(first);
@@ -259,7 +263,7 @@ export class ApiCall {
    * Model: an event, and the look-up of a namespace's limits, are tried again within their API call when etcd returns an error. So
    * these calls are slow or time out where real ones would fail at once.
    */
-  private *inTime(work: Process): Process<Answer> {
+  private *inTime(work: Process): Process<ApiCallResult> {
     const { machine, nowUs } = this.apiserver;
     const done = new Signal();
     spawn(work, done.fire);
@@ -267,7 +271,7 @@ export class ApiCall {
     return isInTime ? DONE : { kind: 'failed', cause: 'timeout' };
   }
 
-  private answerOf(read: Read): Answer {
+  private answerOf(read: Read): ApiCallResult {
     if (read === 'missing') return NOT_FOUND;
     return read === 'failed' ? this.failed : { kind: 'ok', object: read };
   }
@@ -290,7 +294,7 @@ function written(
   key: string,
   value: KeyValue['value'],
   { revision, previous }: { readonly revision: number; readonly previous?: KeyValue },
-): Answer {
+): ApiCallResult {
   const createRevision = previous?.createRevision ?? revision;
   const version = (previous?.version ?? 0) + 1;
   return { kind: 'ok', object: { key, value, createRevision, modRevision: revision, version, leaseId: 0 } };

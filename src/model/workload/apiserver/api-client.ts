@@ -2,7 +2,7 @@ import { type Process, type Simulator, sleep, wait } from '../../../engine/index
 import type { ApiCaller, ApiVerb } from '../events.js';
 import type { RequestKind } from '../open-requests.js';
 import { RateLimitClock } from '../rate-limit.js';
-import { type Answer, ApiCall } from './api-call.js';
+import { ApiCall, type ApiCallResult } from './api-call.js';
 import { MAX_RETRIES } from './api-watch.js';
 import type { Apiserver } from './apiserver.js';
 import type { PriorityLevel } from './flow-control.js';
@@ -24,7 +24,7 @@ export interface CallObserver {
 export interface CallEnd {
   readonly id: number;
   readonly caller: ApiCaller;
-  readonly answer: Answer;
+  readonly answer: ApiCallResult;
   /** From the first attempt to the last response. */
   readonly tookUs: number;
 }
@@ -80,9 +80,9 @@ const RETRY_US = 2_000_000;
  */
 const SILENCE_US = { connecting: 5_000_000, connected: 45_000_000 } as const;
 
-const UNREACHABLE: Answer = { kind: 'failed', cause: 'unreachable' };
-const TIMED_OUT: Answer = { kind: 'failed', cause: 'timeout' };
-const THROTTLED: Answer = { kind: 'failed', cause: 'throttled', retryAfterUs: 1_000_000 };
+const UNREACHABLE: ApiCallResult = { kind: 'failed', cause: 'unreachable' };
+const TIMED_OUT: ApiCallResult = { kind: 'failed', cause: 'timeout' };
+const THROTTLED: ApiCallResult = { kind: 'failed', cause: 'throttled', retryAfterUs: 1_000_000 };
 
 const METRICS = { latencies: ['api_latency'], errors: ['api_calls_failed', 'api_calls_over_1s'] };
 const USER_METRICS = {
@@ -120,9 +120,9 @@ export class ApiClient {
    * @param timeoutUs the caller's patience; the apiserver has its own
    */
   *call(
-    request: (call: ApiCall) => Process<Answer>,
+    request: (call: ApiCall) => Process<ApiCallResult>,
     timeoutUs = this.parts.timeoutUs ?? Number.POSITIVE_INFINITY,
-  ): Process<Answer> {
+  ): Process<ApiCallResult> {
     const { limit, simulator, work } = this;
     const { caller, record, isOn } = this.parts;
     if (work !== undefined) yield* work();
@@ -155,7 +155,7 @@ export class ApiClient {
   }
 
   /** Retries a call until it succeeds or fails permanently. */
-  *insist(request: (call: ApiCall) => Process<Answer>): Process<Answer> {
+  *insist(request: (call: ApiCall) => Process<ApiCallResult>): Process<ApiCallResult> {
     for (;;) {
       const answer = yield* this.call(request);
       if (answer.kind !== 'failed') return answer;
@@ -163,11 +163,11 @@ export class ApiClient {
     }
   }
 
-  private *attempt(call: ApiCall, handler: Process<Answer>): Process<Answer> {
+  private *attempt(call: ApiCall, handler: Process<ApiCallResult>): Process<ApiCallResult> {
     const { apiserver } = call;
     const connection = this.connectionTo(apiserver);
     if (connection?.tryTake(1) === false && !(yield* connection.await(1, call.patienceUs))) return TIMED_OUT;
-    const answer = yield* wait<Answer | undefined>((done) => apiserver.accept(this.served(call, handler), done));
+    const answer = yield* wait<ApiCallResult | undefined>((done) => apiserver.accept(this.served(call, handler), done));
     if (answer === undefined && apiserver.isSilent) {
       const silenceUs = isUser(this.parts.caller) ? SILENCE_US.connecting : SILENCE_US.connected;
       yield* apiserver.hungUp.waitAtMost(this.simulator, Math.min(silenceUs, call.patienceUs));
@@ -177,7 +177,7 @@ export class ApiClient {
   }
 
   /** The apiserver's side of an attempt. A call waits for its seats for a quarter of its deadline. */
-  private *served(call: ApiCall, handler: Process<Answer>): Process<Answer> {
+  private *served(call: ApiCall, handler: Process<ApiCallResult>): Process<ApiCallResult> {
     const { flowControl, serve } = call.apiserver;
     const level = LEVELS[this.parts.caller];
     const seats = level && flowControl.seatsOf(level);

@@ -1,5 +1,5 @@
 import { type OptionValues, type Process, type Stream, sleep } from '../../../engine/index.js';
-import type { Answer, ApiObject } from './api-call.js';
+import type { ApiCallResult, ApiObject } from './api-call.js';
 import { ApiClient, type CallObserver } from './api-client.js';
 import type { Apiserver } from './apiserver.js';
 import type { ProcessCpu } from './process-cpu.js';
@@ -141,7 +141,7 @@ export class LeaderElector {
     // Each call has a limit, even while the process only waits for the lease.
     const patienceUs = (): number => Math.min(deadlineUs - simulator.nowUs, this.leaseCallUs);
     const state: LeaseState = { holder: identity };
-    const write = (seen: number): Process<Answer> => {
+    const write = (seen: number): Process<ApiCallResult> => {
       const change = { seen, change: () => state, sizeOf: () => sizeBytes };
       return client.call((call) => call.update<LeaseState>('leases', name, change), patienceUs());
     };
@@ -166,7 +166,7 @@ export class LeaderElector {
   }
 
   /** Whether a write of the lease has succeeded. */
-  private took(answer: Answer): boolean {
+  private took(answer: ApiCallResult): boolean {
     if (answer.kind !== 'ok') return false;
     const { name: holder, simulator } = this.parts.machine;
     this.observed = { revision: answer.object.modRevision, holder, atUs: simulator.nowUs };

@@ -1,4 +1,4 @@
-import type { Answer, ApiCall } from '../apiserver/api-call.js';
+import type { ApiCall, ApiCallResult } from '../apiserver/api-call.js';
 import { type CallEnd, type CallObserver, isUser } from '../apiserver/api-client.js';
 import type { ApiCaller, ApiFailure, ApiVerb } from '../events.js';
 import type { RequestKind } from '../open-requests.js';
@@ -7,7 +7,7 @@ import type { Waits } from './lead-in.js';
 import { SLOW_CALL_US } from './timing.js';
 
 /** HTTP's status codes. */
-const CODES: Readonly<Record<Exclude<Answer['kind'], 'failed'> | ApiFailure, number | undefined>> = {
+const CODES: Readonly<Record<Exclude<ApiCallResult['kind'], 'failed'> | ApiFailure, number | undefined>> = {
   ok: 200,
   done: 200,
   'not-found': 404,

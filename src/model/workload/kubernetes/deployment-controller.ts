@@ -1,6 +1,6 @@
 import type { Process } from '../../../engine/index.js';
 import type { KeyValue } from '../../api/index.js';
-import type { Answer } from '../apiserver/api-call.js';
+import type { ApiCallResult } from '../apiserver/api-call.js';
 import type { ApiClient } from '../apiserver/api-client.js';
 import { requeueing } from '../apiserver/work-queue.js';
 import { EventRecorder } from './event-recorder.js';
@@ -124,7 +124,7 @@ export class DeploymentController {
     return answer.kind === 'ok' || answer.kind === 'not-found';
   }
 
-  private write(seen: KeyValue, change: (state: DeploymentState) => DeploymentState): Process<Answer> {
+  private write(seen: KeyValue, change: (state: DeploymentState) => DeploymentState): Process<ApiCallResult> {
     const name = seen.key.slice(DEPLOYMENTS.length);
     return this.client.call((call) =>
       call.update('deployments', name, { seen: seen.modRevision, change, sizeOf: SIZE_BYTES.deployment }),

@@ -1,6 +1,6 @@
 import { type Process, type Simulator, type Stream, sleep, spawn } from '../../../engine/index.js';
 import type { KeyValue } from '../../api/index.js';
-import type { Answer, ApiCall } from '../apiserver/api-call.js';
+import type { ApiCall, ApiCallResult } from '../apiserver/api-call.js';
 import { ApiClient } from '../apiserver/api-client.js';
 import { ApiWatch } from '../apiserver/api-watch.js';
 import type { Apiserver } from '../apiserver/apiserver.js';
@@ -150,7 +150,7 @@ class Kubelet {
     }
   }
 
-  private readonly renewal = (call: ApiCall): Process<Answer> =>
+  private readonly renewal = (call: ApiCall): Process<ApiCallResult> =>
     call.update<NodeState>('leases', this.lease, {
       seen: this.leaseRevision > 0 ? this.leaseRevision : undefined,
       change: unchanged,
@@ -210,7 +210,7 @@ class Kubelet {
     return known !== undefined && stateOf<NodeStatus>(known).isUnknown;
   }
 
-  private beat(request: (call: ApiCall) => Process<Answer>): Process<Answer> {
+  private beat(request: (call: ApiCall) => Process<ApiCallResult>): Process<ApiCallResult> {
     return this.heartbeats.call(request, KUBELET.callTimeoutUs);
   }
 

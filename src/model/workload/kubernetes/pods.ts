@@ -1,5 +1,5 @@
 import type { Process } from '../../../engine/index.js';
-import type { Answer } from '../apiserver/api-call.js';
+import type { ApiCallResult } from '../apiserver/api-call.js';
 import type { ApiClient } from '../apiserver/api-client.js';
 import { type PodState, SIZE_BYTES } from './object-state.js';
 
@@ -10,7 +10,7 @@ export function createPod(
   client: ApiClient,
   name: string,
   { owner, runsForUs }: Pick<PodState, 'owner' | 'runsForUs'>,
-): Process<Answer> {
+): Process<ApiCallResult> {
   const state: PodState = {
     owner,
     phase: 'pending',
@@ -22,7 +22,7 @@ export function createPod(
 }
 
 /** Asks for a pod's deletion. Its kubelet does the rest, unless it has none. */
-export function deletePod(client: ApiClient, key: string): Process<Answer> {
+export function deletePod(client: ApiClient, key: string): Process<ApiCallResult> {
   return client.call((call) =>
     call.delete<PodState>('pods', key.slice(PODS.length), {
       change: (state) => ({ ...state, isDeleting: true }),

@@ -1,5 +1,5 @@
 import { type OptionValue, type Process, sleep, spawn } from '../../../engine/index.js';
-import type { Answer, ApiCall } from '../apiserver/api-call.js';
+import type { ApiCall, ApiCallResult } from '../apiserver/api-call.js';
 import { ApiClient } from '../apiserver/api-client.js';
 import { ApiWatch } from '../apiserver/api-watch.js';
 import type { Apiserver } from '../apiserver/apiserver.js';
@@ -77,7 +77,7 @@ export class Probe {
     });
   }
 
-  private read(perSec: number, offsetUs: number, request: (call: ApiCall) => Process<Answer>): void {
+  private read(perSec: number, offsetUs: number, request: (call: ApiCall) => Process<ApiCallResult>): void {
     const { simulator } = this.parts.env;
     const client = this.newClient();
     spawn(sleep(simulator, offsetUs), () => atRate(simulator, perSec, () => spawn(client.call(request))));
