@@ -1,6 +1,6 @@
 export { commandCache } from './cache/cache.js';
 export { type MetricDescription, memberMetrics } from './measuring/member-metrics.js';
-export type { ProbeName, Samples } from './measuring/probes/index.js';
+export type { ProbeName, ProbeSamples } from './measuring/probes/index.js';
 export * from './plug-ins/index.js';
 export * from './result.js';
 export { type RunOptions, type RunOutput, runScenario } from './run.js';

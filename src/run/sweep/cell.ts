@@ -1,4 +1,4 @@
-import type { ProbeName, Samples } from '../measuring/probes/index.js';
+import type { ProbeName, ProbeSamples } from '../measuring/probes/index.js';
 import type { MetricValue } from '../result.js';
 import type { SimulationTask } from '../tasks/simulate.js';
 
@@ -19,5 +19,5 @@ export interface CellResult {
   readonly replication: number;
   readonly metrics: Readonly<Record<string, MetricValue>>;
   /** What the task's probe observed. */
-  readonly samples?: Samples;
+  readonly samples?: ProbeSamples;
 }

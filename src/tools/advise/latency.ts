@@ -1,4 +1,4 @@
-import { mean, type Samples } from '../../run/index.js';
+import { mean, type ProbeSamples } from '../../run/index.js';
 import type { Document } from '../../scenario/change.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import type { ReplicationValues } from './paired.js';
@@ -51,6 +51,6 @@ export async function measureLatencies(runner: Runner, trials: readonly LatencyT
   });
 }
 
-function waitsOf({ write = [], read = [] }: Samples): readonly number[] {
+function waitsOf({ write = [], read = [] }: ProbeSamples): readonly number[] {
   return [...write, ...read];
 }

@@ -1,4 +1,4 @@
-import type { ProbeName, Samples } from '../../run/index.js';
+import type { ProbeName, ProbeSamples } from '../../run/index.js';
 import type { ProbedRun } from '../../run/measuring/probes/index.js';
 import type { Study, Variant } from '../../run/study/study.js';
 import type { Document } from '../../scenario/change.js';
@@ -28,7 +28,7 @@ export class Runner {
   }
 
   /** @returns what each trial's probe observed, in the order of the trials */
-  async run(trials: readonly ProbeRun[]): Promise<readonly Samples[]> {
+  async run(trials: readonly ProbeRun[]): Promise<readonly ProbeSamples[]> {
     return (await this.results(trials)).map(({ samples }) => samples);
   }
 

@@ -1,6 +1,6 @@
 import { sum } from 'd3-array';
 import { exp, log, meanUs, pow } from '../../engine/index.js';
-import { mean, type Samples } from '../../run/index.js';
+import { mean, type ProbeSamples } from '../../run/index.js';
 import { changed, type Document } from '../../scenario/change.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import type { Runner } from './runner.js';
@@ -70,7 +70,7 @@ export async function measureStability(
   const others = await runner.run(
     [quiet, ...(slow ? [slow] : [])].map((each) => ({ document: each, probe: 'silences', replication: 0 })),
   );
-  const perSec = (samples: readonly Samples[], { heartbeatMs, electionMs }: Timeouts): number => {
+  const perSec = (samples: readonly ProbeSamples[], { heartbeatMs, electionMs }: Timeouts): number => {
     const longerThan = (kind: string, ms: number): number => {
       const silences: Silences = {
         ms: samples.flatMap((each) => each[kind] ?? []).sort((a, b) => b - a),

@@ -4,10 +4,10 @@ import { disruptions } from './disruptions.js';
 import { health } from './health.js';
 import { latencies } from './latencies.js';
 import { leaderLosses } from './leader-losses.js';
-import type { Probe, Samples } from './probe.js';
+import type { Probe, ProbeSamples } from './probe.js';
 import { silences } from './silences.js';
 
-export type { Probe, Samples } from './probe.js';
+export type { Probe, ProbeSamples } from './probe.js';
 
 /** All probes. A task names the one that it needs, since threads cannot send functions to each other. */
 export const probes = {
@@ -23,7 +23,7 @@ export type ProbeName = keyof typeof probes;
 /** The metrics of a run, and what its probe has observed, if it had one. */
 export interface ProbedRun {
   readonly metrics: Readonly<Record<string, MetricValue>>;
-  readonly samples?: Samples;
+  readonly samples?: ProbeSamples;
   /** Set if the run was stopped because it had failed: the metrics of the part that ran. `metrics` has only those that failed. */
   readonly untilStopped?: ProbedRun['metrics'];
 }
