@@ -65,4 +65,4 @@ export function shard(text: string): Shard {
 }
 
 export const FORMATS = ['table', 'json', 'csv'] as const;
-export type Format = (typeof FORMATS)[number];
+export type OutputFormat = (typeof FORMATS)[number];

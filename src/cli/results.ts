@@ -1,6 +1,6 @@
 import type { ReportOfCommand } from '../explain/report/document.js';
 import type { Colors } from '../report/table.js';
-import type { Format } from './arguments.js';
+import type { OutputFormat } from './arguments.js';
 import { machineJson } from './manifest.js';
 import { checkOutFolder, writeAll } from './out-files.js';
 import type { FileContent } from './out-stream.js';
@@ -14,7 +14,7 @@ interface Results {
   readonly text: (color: Colors) => string;
 }
 
-export async function printResults(format: Format, { data, csv, text }: Results): Promise<void> {
+export async function printResults(format: OutputFormat, { data, csv, text }: Results): Promise<void> {
   if (format === 'json') {
     const { jsonPieces, toJson } = await import('../report/json.js');
     for (const piece of isList(data) ? jsonPieces(data) : [toJson(data)]) await print(piece);
@@ -70,9 +70,9 @@ export class Destination {
   readonly out: OutFolder;
   /** Undefined without the option. */
   readonly report: ReportFile | undefined;
-  private readonly format: Format;
+  private readonly format: OutputFormat;
 
-  private constructor(out: OutFolder, report: ReportFile | undefined, format: Format) {
+  private constructor(out: OutFolder, report: ReportFile | undefined, format: OutputFormat) {
     this.out = out;
     this.report = report;
     this.format = format;
@@ -82,7 +82,7 @@ export class Destination {
   static async of(options: {
     readonly out?: string | undefined;
     readonly report?: string | undefined;
-    readonly format: Format;
+    readonly format: OutputFormat;
   }): Promise<Destination> {
     const out = await OutFolder.at(options.out);
     return new Destination(out, await ReportFile.at(options), options.format);

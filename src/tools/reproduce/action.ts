@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { join, resolve } from 'node:path';
-import type { Format } from '../../cli/arguments.js';
+import type { OutputFormat } from '../../cli/arguments.js';
 import type { OptionsOf } from '../../cli/command.js';
 import { EXIT, UsageError } from '../../cli/failure.js';
 import { checkFolder } from '../../cli/out-files.js';
@@ -81,7 +81,7 @@ function choose(suites: readonly AnySuite[], names: readonly string[]): readonly
   return suites.filter((suite) => names.includes(suite.name));
 }
 
-async function printList(suites: readonly AnySuite[], format: Format): Promise<void> {
+async function printList(suites: readonly AnySuite[], format: OutputFormat): Promise<void> {
   const rows = suites.map(({ name, summary, reference }) => ({ name, summary, reference }));
   const body = rows.map(({ name, summary }) => [name, summary]);
   await printResults(format, {

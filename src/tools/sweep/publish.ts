@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Format } from '../../cli/arguments.js';
+import type { OutputFormat } from '../../cli/arguments.js';
 import { type JudgedScenario, withAssertions } from '../../cli/assertions.js';
 import { machineJson, manifestJson } from '../../cli/manifest.js';
 import { chosenMetrics } from '../../cli/metric-choice.js';
@@ -39,7 +39,7 @@ interface Publication {
   readonly report: ReportFile | undefined;
   /** The outcomes of the assertions; default: none. */
   readonly kept?: readonly JudgedScenario[];
-  readonly options: { readonly metrics?: readonly string[] | undefined; readonly format: Format };
+  readonly options: { readonly metrics?: readonly string[] | undefined; readonly format: OutputFormat };
 }
 
 /** Writes the results of a finished sweep into its folder and its report, and prints them. */

@@ -2,7 +2,7 @@ import { fitting, isObject, list, number, object, type Shaped, text } from '../.
 import { readExposition } from '../exposition.js';
 import type { ParsedInput } from '../parsed-input.js';
 import { statusReading, statusShape } from './endpoint-status.js';
-import type { Format } from './format.js';
+import type { InputFormat } from './format.js';
 import { checkShape, parseWithIds } from './json-text.js';
 import { listedMembers, memberListShape } from './member-list.js';
 
@@ -23,7 +23,7 @@ const reportShape = object({
 type Report = Shaped<typeof reportShape>;
 
 /** Source: etcd-diagnosis, examples/etcd_diagnosis_report.json. */
-export const diagnosisReport: Format = {
+export const diagnosisReport: InputFormat = {
   summary: 'the report of etcd-diagnosis',
   get: '[etcd-diagnosis](https://github.com/ahrtr/etcd-diagnosis) writes etcd_diagnosis_report.json',
   tells: 'members, disks and RTTs, but no requests',

@@ -1,6 +1,6 @@
 import { flag, list, number, object, type Shaped, text } from '../../../checking/history/shape.js';
 import { type ListedMember, type MemberStatus, unnamedMember } from '../parsed-input.js';
-import type { Format } from './format.js';
+import type { InputFormat } from './format.js';
 import { checkShape, hexId, idShape, parseWithIds } from './json-text.js';
 
 /** The response to a Status request, in the names of etcd's API. */
@@ -24,7 +24,7 @@ interface ListedStatus {
   readonly Status?: StatusAnswer;
 }
 
-export const endpointStatus: Format = {
+export const endpointStatus: InputFormat = {
   summary: 'the status of the members',
   get: '`etcdctl endpoint status --cluster -w json`',
   tells: 'leader, release, size and quota of the database, alarms, and members without metrics',

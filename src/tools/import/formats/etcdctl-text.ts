@@ -2,14 +2,14 @@ import { durationSec } from '../log/lines.js';
 import { isPrompt } from '../log/prefixes.js';
 import type { ParsedInput } from '../parsed-input.js';
 import { failedEndpoints } from './endpoint-status.js';
-import type { Format } from './format.js';
+import type { InputFormat } from './format.js';
 import { hexId } from './json-text.js';
 
 /** A row of a table, or a member's paragraph, by the names of columns or fields: `isleader`, `dbsize`. */
 type Row = Readonly<Partial<Record<string, string>>>;
 
 /** Source: etcd, etcdctl/ctlv3/command/printer.go and its neighbours. */
-export const etcdctlText: Format = {
+export const etcdctlText: InputFormat = {
   summary: 'members, their status and their health as a table, as lines or as fields',
   get: 'the same commands with `-w table`, `-w simple` or `-w fields`, and `etcdctl endpoint health`',
   tells: 'the same, with rounded sizes',

@@ -1,7 +1,7 @@
 import { isObject } from '../../../checking/history/shape.js';
 import type { HistogramBucket } from '../../../engine/index.js';
 import type { DiskTest, ParsedInput } from '../parsed-input.js';
-import type { Format } from './format.js';
+import type { InputFormat } from './format.js';
 
 /** Without these, fio only measures writes into the page cache. */
 const WITHOUT_SYNC = 'fio without the times of fdatasync; run it with --fdatasync=1, version 3.5 or later';
@@ -9,7 +9,7 @@ const WITHOUT_SYNC = 'fio without the times of fdatasync; run it with --fdatasyn
 const USUAL_COUNT = 10_000;
 
 /** Source: fio, "Interpreting the output". */
-export const fioResult: Format = {
+export const fioResult: InputFormat = {
   summary: 'the result of a disk test with `fio`, as text or JSON',
   get: '`fio --rw=write --ioengine=sync --fdatasync=1 --directory=/var/lib/etcd --size=22m --bs=2300 --name=m1`',
   tells: 'the disk of a member without metrics',

@@ -1,7 +1,7 @@
 import type { ParsedInput } from '../parsed-input.js';
 
 /** A kind of text that `import` understands. */
-export interface Format {
+export interface InputFormat {
   /** What it is, as an error message and docs/guides/import.md list it. */
   readonly summary: string;
   /** How people get it: commands, or where the file is. */

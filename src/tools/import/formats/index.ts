@@ -2,7 +2,7 @@ import { diagnosisReport } from './diagnosis-report.js';
 import { endpointStatus } from './endpoint-status.js';
 import { etcdctlText } from './etcdctl-text.js';
 import { fioResult } from './fio.js';
-import type { Format } from './format.js';
+import type { InputFormat } from './format.js';
 import { etcdLog } from './log.js';
 import { manifest } from './manifest.js';
 import { memberList } from './member-list.js';
@@ -15,7 +15,7 @@ import { systemdUnit } from './systemd-unit.js';
 import { commandLine, variables } from './variables.js';
 
 /** All formats, in the order in which they are tried. A log may have others between its lines, so it comes first. A table can look like anything, so it comes last. */
-export const FORMATS: readonly Format[] = [
+export const FORMATS: readonly InputFormat[] = [
   etcdLog,
   scrapeFormat,
   prometheusAnswer,

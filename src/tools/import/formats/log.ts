@@ -8,7 +8,7 @@ import type { ListedMember, LogEvent, MemberLog, ParsedInput } from '../parsed-i
 import { RANCHER } from '../settings/start.js';
 import { endpointStatus } from './endpoint-status.js';
 import { etcdctlText } from './etcdctl-text.js';
-import type { Format } from './format.js';
+import type { InputFormat } from './format.js';
 import { memberList } from './member-list.js';
 import { scrapeFormat } from './scrape.js';
 
@@ -24,7 +24,7 @@ const FRAME = /\.go:\d+(?: \+0x\w+)?$|\w\([^ ]*(?:, [^ ]*)*\)$/;
 /** Memory that the diagnosis needs per line, in addition to parsing. */
 const LINE_BYTES = 300;
 
-export const etcdLog: Format = {
+export const etcdLog: InputFormat = {
   summary:
     "etcd's log in JSON or text, of one member or several, whole or in part; or a client's, such as kube-apiserver's",
   get: '`journalctl -u etcd`, `kubectl logs etcd-...`, `docker logs`, `talosctl logs etcd`, or the files of the container runtime',
@@ -145,7 +145,7 @@ class Paste {
     if (lines.length === 0) return;
     this.output = [];
     const text = `${lines.map(({ message }) => message).join('\n')}\n`;
-    const parsedInputs = BESIDE.reduce<ReturnType<Format['read']>>(
+    const parsedInputs = BESIDE.reduce<ReturnType<InputFormat['read']>>(
       (found, { read }) => found ?? read(text, this.source),
       undefined,
     );

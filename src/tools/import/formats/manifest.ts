@@ -4,7 +4,7 @@ import { UsageError } from '../../../cli/failure.js';
 import { listed } from '../../../words/list.js';
 import type { ParsedInput } from '../parsed-input.js';
 import { chartValues, filesIn, settingsIn } from '../settings/documents.js';
-import type { Format } from './format.js';
+import type { InputFormat } from './format.js';
 import { systemdUnit } from './systemd-unit.js';
 import { variables } from './variables.js';
 
@@ -15,7 +15,7 @@ const KNOWN =
 /** A text that begins otherwise is not YAML. Finding that out by parsing a long log would take minutes. */
 const BEGINS = /^(?:\s*(?:#.*|---.*|%YAML.*)?\n)*\s*(?:["']?[\w./-]+["']?\s*:(?:\s|$)|- |[[{])/;
 
-export const manifest: Format = {
+export const manifest: InputFormat = {
   summary:
     'a manifest or a configuration file, in YAML or JSON: of etcd, a pod, kubeadm, K3s, RKE, RKE2, Talos, kops, k0s, Cluster API or Docker Compose',
   get: '/etc/kubernetes/manifests/etcd.yaml, /etc/rancher/k3s/config.yaml, `kubectl get pod -o yaml`, `kops get cluster -o yaml`, `docker inspect`',

@@ -1,6 +1,6 @@
 import { flag, list, object, type Shaped, text } from '../../../checking/history/shape.js';
 import type { ListedMember } from '../parsed-input.js';
-import type { Format } from './format.js';
+import type { InputFormat } from './format.js';
 import { checkShape, hexId, idShape, parseWithIds } from './json-text.js';
 
 /** The response to a MemberList request, in the names of etcd's API. */
@@ -17,7 +17,7 @@ export const memberListShape = object({
 });
 export type MemberListAnswer = Shaped<typeof memberListShape>;
 
-export const memberList: Format = {
+export const memberList: InputFormat = {
   summary: 'the list of members',
   get: '`etcdctl member list -w json`',
   tells: 'names and addresses of the members, and which are learners',

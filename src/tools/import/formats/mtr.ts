@@ -2,7 +2,7 @@ import { isObject } from '../../../checking/history/shape.js';
 import { tablesIn } from '../../../cli/table.js';
 import { groupBy } from '../../../engine/index.js';
 import type { Ping } from '../parsed-input.js';
-import type { Format } from './format.js';
+import type { InputFormat } from './format.js';
 import { timeUs } from './times.js';
 
 /** One line of a report: a router on the way, or the target. */
@@ -15,7 +15,7 @@ interface Hop {
   readonly averageMs: number;
 }
 
-export const mtrReport: Format = {
+export const mtrReport: InputFormat = {
   summary: 'a report of `mtr`, as text, JSON or CSV',
   get: '`mtr --report --report-wide etcd-2`, with `--json` or `--csv` if you like',
   tells: 'RTTs between members',

@@ -1,5 +1,5 @@
 import type { ParsedInput } from '../parsed-input.js';
-import type { Format } from './format.js';
+import type { InputFormat } from './format.js';
 
 /** What people often have, and `import` does not read: each with what only it has, and with what to give instead. */
 const OTHERS: readonly (readonly [RegExp, string])[] = [
@@ -22,7 +22,7 @@ const OTHERS: readonly (readonly [RegExp, string])[] = [
   [/"apiVersion": ?"audit\.k8s\.io\//, "an API server's audit log; add that server's /metrics instead"],
 ];
 
-export const otherOutput: Pick<Format, 'read' | 'longest'> = {
+export const otherOutput: Pick<InputFormat, 'read' | 'longest'> = {
   read(text, source) {
     const start = text.slice(0, 20_000);
     const found = OTHERS.find(([pattern]) => pattern.test(start));

@@ -1,6 +1,6 @@
 import { median } from '../../../run/sweep/statistics.js';
 import type { Ping } from '../parsed-input.js';
-import type { Format } from './format.js';
+import type { InputFormat } from './format.js';
 
 /** `PING m2 (192.0.2.2) 56(84) bytes`, on Linux maybe with the own address; `Pinging m2 [192.0.2.2] with`, in any language. */
 const UNIX =
@@ -29,7 +29,7 @@ interface Run {
   lossRatio: number;
 }
 
-export const pingOutput: Format = {
+export const pingOutput: InputFormat = {
   summary: 'what `ping` printed, on Linux, BSD, macOS or Windows; or `fping`',
   get: '`ping -c 10 etcd-2 > etcd-1.txt`, where the file is called after the member that pings',
   tells: 'RTTs between members',

@@ -2,11 +2,11 @@ import { isObject } from '../../../checking/history/shape.js';
 import { readSeries } from '../exposition.js';
 import type { Gap, ParsedInput } from '../parsed-input.js';
 import { type RecordedSeries, recordedIn } from '../recorded.js';
-import type { Format } from './format.js';
+import type { InputFormat } from './format.js';
 import { parseWithIds } from './json-text.js';
 
 /** Source: Prometheus, "HTTP API" and "Federation"; promtool. */
-export const prometheusAnswer: Format = {
+export const prometheusAnswer: InputFormat = {
   summary: "Prometheus's response to a query, instant or range, or a scrape of its /federate",
   get: `\`promtool query instant http://10.0.0.9:9090 '{job="etcd"}'\`, \`curl\` of /api/v1/query or query_range`,
   tells: 'the same as scrapes of all members; one metric per file is fine',

@@ -2,14 +2,14 @@ import { UsageError } from '../../../cli/failure.js';
 import { type Row, tablesIn } from '../../../cli/table.js';
 import { listed } from '../../../words/list.js';
 import type { ParsedInput, RoundTrip } from '../parsed-input.js';
-import type { Format } from './format.js';
+import type { InputFormat } from './format.js';
 import { isMissing, otherUnitIn, timeUs, unitIn } from './times.js';
 
 /**
  * A table of round-trip times: a matrix with members at both edges, or one line per pair: `m1 m2 10ms`. There may be titles above it
  * and remarks below. Numbers without a unit are milliseconds, unless a title or a heading names another one.
  */
-export const roundTripTable: Format = {
+export const roundTripTable: InputFormat = {
   summary: 'a table of round-trip times between members: a matrix, or lines such as `m1,m2,10ms`',
   get: 'a spreadsheet saved as CSV, or typed',
   tells: 'better RTTs than those of the metrics',

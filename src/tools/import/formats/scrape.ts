@@ -2,9 +2,9 @@ import { UsageError } from '../../../cli/failure.js';
 import { readExposition } from '../exposition.js';
 import type { ApiserverScrape, MemberScrape } from '../parsed-input.js';
 import type { Samples } from '../samples.js';
-import type { Format } from './format.js';
+import type { InputFormat } from './format.js';
 
-export const scrapeFormat: Format = {
+export const scrapeFormat: InputFormat = {
   summary: 'a scrape of the /metrics of a member or of a kube-apiserver',
   get: '`curl http://10.0.0.1:2381/metrics`, once or twice; `kubectl get --raw /metrics`',
   tells: 'disks, RTTs, requests, sizes, watchers, release, leader; of an apiserver, the requests by resource',

@@ -1,10 +1,10 @@
 import type { ParsedInput } from '../parsed-input.js';
 import { invocationsIn, type Variables } from '../settings/shell.js';
 import { flagsInVariables, startsIn } from '../settings/start.js';
-import type { Format } from './format.js';
+import type { InputFormat } from './format.js';
 
 /** A unit of systemd, its drop-ins, or all of them as `systemctl cat` prints them. Source: systemd.syntax(7), systemd.exec(5). */
-export const systemdUnit: Format = {
+export const systemdUnit: InputFormat = {
   summary: 'a systemd unit with its drop-ins',
   get: '`systemctl cat etcd`; add the file that it names as EnvironmentFile',
   tells: "etcd's flags",

@@ -1,11 +1,11 @@
 import { parseEnv } from 'node:util';
 import { isOfEtcd } from '../settings/flags.js';
 import { flagsIn, flagsInVariables, startsIn } from '../settings/start.js';
-import type { Format } from './format.js';
+import type { InputFormat } from './format.js';
 
 const ANY = /^\s*(?:export\s+)?(?:ETCD_[A-Z_]+|[A-Z_]*(?:ARGS|OPTS)[A-Z_]*)\s*=/m;
 
-export const variables: Format = {
+export const variables: InputFormat = {
   summary: 'a file of variables such as ETCD_ELECTION_TIMEOUT',
   get: '/etc/default/etcd, /etc/etcd.env, /etc/etcd/etcd.conf, or `env`',
   tells: "etcd's flags",
@@ -20,7 +20,7 @@ export const variables: Format = {
   },
 };
 
-export const commandLine: Format = {
+export const commandLine: InputFormat = {
   summary: 'a command line or a script that starts etcd, K3s or RKE2',
   get: '`ps -ww -o args= -C etcd`, or the script itself',
   tells: "etcd's flags",
