@@ -11,7 +11,7 @@ import { shellWord } from '../../words/shell.js';
 import { importOnBusyCores } from './busy-cores.js';
 import type { importCommand } from './command.js';
 import { findingsSections, findingsText } from './explain/presentation.js';
-import { type Findings, findingsIn, type ImportedCluster, importCluster } from './imported.js';
+import { findingsIn, type ImportedCluster, type ImportedSources, importCluster } from './imported.js';
 import { asName } from './members.js';
 import type { ParsedInput } from './parsed-input.js';
 import { isAddress, readAddresses } from './sources/addresses.js';
@@ -45,7 +45,7 @@ export default async function importSources(
     throw new UsageError('--report - and --out: expected only one of them', 'name a file for the report');
   }
   const explains = options.explain || report !== undefined;
-  const writeReport = (findings: Findings) =>
+  const writeReport = (findings: ImportedSources) =>
     report?.write({
       title: 'etcd: diagnosis',
       sections: findingsSections(findings),

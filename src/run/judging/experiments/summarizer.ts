@@ -6,7 +6,7 @@ import type { RequestKind } from '../../../model/workload/index.js';
 import { isUpkeep } from '../../drills/request-log.js';
 import { type Availability, Quorum } from '../../measuring/availability.js';
 import { exactValues, lowerBounds } from '../../measuring/bounds.js';
-import type { Findings, MeasuredRun } from '../../measuring/meters/index.js';
+import type { MeasuredRun, MeterResult } from '../../measuring/meters/index.js';
 import { requestCount } from '../../measuring/meters/traffic.js';
 import { Sample } from '../../measuring/sample.js';
 import type { RunResult } from '../../result.js';
@@ -95,7 +95,7 @@ export class Summarizer {
     this.slices[counter].add(sinceUs - this.startUs, nowUs - sinceUs, hasSucceeded ? 'succeeded' : 'failed');
   };
 
-  finish(result: RunResult, { unanswered, outages }: Findings, events: number): RunSummary {
+  finish(result: RunResult, { unanswered, outages }: MeterResult, events: number): RunSummary {
     const { startUs } = this;
     const endUs = this.run.cluster.simulator.nowUs - startUs;
     for (const { kind, sinceUs, waitedUs } of unanswered) {

@@ -2,7 +2,7 @@ import type { Operation } from '../../../model/client/index.js';
 import type { RoleEvent } from '../../../model/etcd/index.js';
 import type { Stopwatch } from '../../../model/workload/stopwatch.js';
 import { Quorum } from '../availability.js';
-import type { Findings, MeasuredRun, Meter } from './meter.js';
+import type { MeasuredRun, Meter, MeterResult } from './meter.js';
 
 interface Injected {
   readonly timeUs: number;
@@ -75,7 +75,7 @@ class Aftermath implements Meter {
   }
 
   /** Reports nothing if no fault was injected, and leaves out an election that is not needed. */
-  report({ record, unanswered, inFlight }: Findings): void {
+  report({ record, unanswered, inFlight }: MeterResult): void {
     const { struck } = this;
     if (struck === undefined) return;
     const { success, ...election } = this.times;

@@ -16,7 +16,7 @@ import { timeWithoutWrites } from './time-without-writes.js';
 import { times } from './times.js';
 import { traffic } from './traffic.js';
 
-export type { Findings, MeasuredRun, Meter } from './meter.js';
+export type { MeasuredRun, Meter, MeterResult } from './meter.js';
 
 /** Everything that is measured in every run. Each makes a meter for one run. */
 export const meters: readonly ((run: MeasuredRun) => Meter)[] = [

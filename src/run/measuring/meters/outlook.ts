@@ -7,7 +7,7 @@ import { demandOf } from '../../../scenario/demand.js';
 import { isOpenEnded } from '../load-pattern.js';
 import type { DurationTotal } from '../measurements.js';
 import { type DatabaseTrend, timeOfSize } from './database-projection.js';
-import type { Findings, MeasuredRun, Meter } from './meter.js';
+import type { MeasuredRun, Meter, MeterResult } from './meter.js';
 
 const DAY_US = 86_400e6;
 /** When there are too many readings, every other one is dropped, and the interval doubles. */
@@ -106,7 +106,7 @@ function lengthOf(readings: readonly Reading[]): number {
 /** Fewer versions give no rate. */
 const MIN_VERSIONS = 5;
 
-function reportQuota(run: MeasuredRun, course: Course, { record }: Findings): void {
+function reportQuota(run: MeasuredRun, course: Course, { record }: MeterResult): void {
   const { members } = run.cluster;
   const [first, last] = [course.steady[0]!, course.steady.at(-1)!];
   // The member that was furthest ahead writes what the clients send, and has nothing to catch up with.
@@ -178,7 +178,7 @@ function operatorCompactions({ faults }: ResolvedScenario, startUs: number): rea
 /** The balance goes up and down by a few credits with every commit. */
 const CREDIT_NOISE = 20;
 
-function reportCredits({ start, all, steady }: Course, { record }: Findings): void {
+function reportCredits({ start, all, steady }: Course, { record }: MeterResult): void {
   const end = all.at(-1)!;
   const timesUs = start.members.map(({ credits: initial = 0 }, i) => {
     const creditsAt = ({ members }: Reading): number => members[i]!.credits!;
@@ -199,7 +199,7 @@ function reportCredits({ start, all, steady }: Course, { record }: Findings): vo
  */
 const BACKLOG = { windows: 5, fewest: 5, leastStepRatio: 0.25, leastUs: 100_000, leastFactor: 1.5, leastGrowth: 0.01 };
 
-function reportBacklogs({ steady }: Course, { record }: Findings): void {
+function reportBacklogs({ steady }: Course, { record }: MeterResult): void {
   if (steady.length <= BACKLOG.windows) return;
   const edges = range(BACKLOG.windows + 1).map((i) => steady[Math.round((i * (steady.length - 1)) / BACKLOG.windows)]!);
   const metrics = [...edges.at(-1)!.durations.keys()];

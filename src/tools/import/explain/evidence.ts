@@ -3,7 +3,7 @@ import { groupBy } from '../../../engine/index.js';
 import { spanText } from '../../../words/duration.js';
 import { listed } from '../../../words/list.js';
 import { counted, countText } from '../../../words/number.js';
-import type { Findings } from '../imported.js';
+import type { ImportedSources } from '../imported.js';
 import type { LeaderChange, Logged } from '../log/events.js';
 import { DATED_SEC, type Incident } from '../log/incident.js';
 import { episodeText, KINDS, quoted, secondsText, shapeOf, timeText } from '../log/words.js';
@@ -98,7 +98,7 @@ export function grouped(lines: readonly Logged[]): readonly Row[] {
 const DAMAGES = { cut: 'cut off and read in part', wrapped: 'wrapped and joined again' } as const;
 
 /** What the logs leave unknown. */
-export function limitsOf({ cast, parsedInputs }: Findings, { findings }: Diagnosis): readonly string[] {
+export function limitsOf({ cast, parsedInputs }: ImportedSources, { findings }: Diagnosis): readonly string[] {
   const missing = cast.filter(({ logs }) => logs.length === 0).map(({ name }) => name);
   const mixed = inputsOfKind(parsedInputs, 'log-lines').filter(({ unsigned }) => unsigned > 0);
   const isBlamed = (name: string): boolean => findings.some(({ member, peer }) => member === name || peer === name);

@@ -1,4 +1,4 @@
-import type { Findings } from '../imported.js';
+import type { ImportedSources } from '../imported.js';
 import type { Actor } from '../log/cast.js';
 import type { Episode } from '../log/episodes.js';
 import { firstIn, type Logged, type Search } from '../log/events.js';
@@ -49,7 +49,7 @@ const OF_OBSERVER =
 
 const schemeOf = (endpoint: string) => /^\w+:\/\//.exec(endpoint)?.[0];
 
-export function stateOf(findings: Findings): DiagnosedCluster {
+export function stateOf(findings: ImportedSources): DiagnosedCluster {
   const { cast, parsedInputs, incident } = findings;
   const { episodes, events, searches } = incident;
   const lasting = episodes.filter(({ hasEnded }) => !hasEnded);
@@ -134,7 +134,10 @@ export function stateOf(findings: Findings): DiagnosedCluster {
 }
 
 /** The last status from each endpoint, learners included. */
-export function statusesOf({ cast, parsedInputs }: Findings): readonly (MemberStatus & { readonly name: string })[] {
+export function statusesOf({
+  cast,
+  parsedInputs,
+}: ImportedSources): readonly (MemberStatus & { readonly name: string })[] {
   const latest = new Map(
     inputsOfKind(parsedInputs, 'member-status').map((each) => [each.endpoint + each.memberId, each]),
   );
@@ -143,7 +146,7 @@ export function statusesOf({ cast, parsedInputs }: Findings): readonly (MemberSt
 }
 
 /** The member at an endpoint, or else the endpoint's host. */
-export function nameAt({ cast }: Findings, endpoint: string): string {
+export function nameAt({ cast }: ImportedSources, endpoint: string): string {
   const host = hostOf(endpoint);
   return cast.find(({ member }) => member?.addresses.includes(host))?.name ?? withoutPort(host);
 }
@@ -158,7 +161,7 @@ function lacksLeader({ member }: Actor): boolean {
 }
 
 /** Whether some source has all members. A log has them only if it has a start up to the first leader. */
-function isListed({ members, parsedInputs, incident: { events } }: Findings): boolean {
+function isListed({ members, parsedInputs, incident: { events } }: ImportedSources): boolean {
   const logs = new Set(inputsOfKind(parsedInputs, 'member-log').map(({ source }) => source));
   const others = parsedInputs.filter((each) =>
     each.kind === 'listed-member' ? each.name !== undefined || !logs.has(each.source) : each.kind !== 'member-status',
@@ -174,7 +177,7 @@ function isListed({ members, parsedInputs, incident: { events } }: Findings): bo
 
 /** The leader of the highest term, unless something has happened to it since. */
 function loggedLeader(
-  { incident }: Findings,
+  { incident }: ImportedSources,
   absent: DiagnosedCluster['absent'],
   removed: ReadonlySet<string>,
 ): string | undefined {
@@ -193,7 +196,7 @@ function loggedLeader(
     : leader;
 }
 
-function alarmsOf(findings: Findings): DiagnosedCluster['alarms'] {
+function alarmsOf(findings: ImportedSources): DiagnosedCluster['alarms'] {
   const { episodes, events } = findings.incident;
   const statuses = statusesOf(findings);
   const others = findings.parsedInputs.map((each) =>

@@ -2,7 +2,7 @@ import { extent, greatest, max, median } from 'd3-array';
 import { groupBy } from '../../../engine/index.js';
 import { listed } from '../../../words/list.js';
 import { countText, percentText, roughSize } from '../../../words/number.js';
-import type { Findings } from '../imported.js';
+import type { ImportedSources } from '../imported.js';
 import { helpFor, SCRAPES, secondsText } from '../log/words.js';
 import { inputsOfKind, type MemberStatus } from '../parsed-input.js';
 import type { Finding } from './finding.js';
@@ -22,7 +22,7 @@ const SLOW_CHECK_SEC = 0.25;
 const sign = (text: string, more?: Partial<Finding>): Finding => ({ kind: 'sign', isCause: false, text, ...more });
 
 /** What statuses and health checks show besides the state. */
-export function signsIn(sources: Findings, { alarms, leaders }: DiagnosedCluster): readonly Finding[] {
+export function signsIn(sources: ImportedSources, { alarms, leaders }: DiagnosedCluster): readonly Finding[] {
   const statuses = statusesOf(sources);
   const share = ({ sizeBytes, quotaBytes = 2 ** 31 }: MemberStatus): number => sizeBytes / quotaBytes;
   // One that is larger than the default quota has another.

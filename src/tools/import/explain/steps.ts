@@ -1,6 +1,6 @@
 import { hashScript, moveLeaderScript, noSpaceScript, statusScript } from '../../../explain/etcdctl-scripts.js';
 import { eitherOf, listed } from '../../../words/list.js';
-import type { Findings } from '../imported.js';
+import type { ImportedSources } from '../imported.js';
 import type { Actor } from '../log/cast.js';
 import { DOCS } from '../log/words.js';
 import type { Diagnosis } from './diagnosis.js';
@@ -12,7 +12,7 @@ export interface Step {
 }
 
 /** What to do now: protect the data and the quorum, end what lasts, look into the causes, and get what is missing. */
-export function stepsFor(diagnosis: Diagnosis, { cast }: Findings): readonly Step[] {
+export function stepsFor(diagnosis: Diagnosis, { cast }: ImportedSources): readonly Step[] {
   const { verdict, state, findings } = diagnosis;
   const { quorum, absent, spare, leader, alarms, size, isSizeKnown, unreached } = state;
   if (verdict === 'all-clear') return [];
