@@ -21,7 +21,7 @@ interface Access {
 }
 
 /** One HTTP/2 connection to a kube-apiserver on 127.0.0.1, which is opened again when it has closed. It never retries. */
-export class ApiClient {
+export class RealApiClient {
   private readonly access: Access;
   private session: ClientHttp2Session | undefined = undefined;
 

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { OptionValues } from '../../../engine/index.js';
 import type { OPTIONS } from '../../../model/workload/kubernetes/options.js';
 import { readOffsetUs } from '../../../model/workload/kubernetes/probe.js';
-import type { ApiClient, ApiRequest } from './api-client.js';
+import type { ApiRequest, RealApiClient } from './api-client.js';
 import { nowUs, sleepUntil, TrialFailed } from './clock.js';
 import type { ControlPlane } from './control-plane.js';
 import type { RealRequest } from './workload.js';
@@ -104,7 +104,7 @@ export class ApiLoad {
   private async send({ verb, perSec, offsetUs = 0, bytes = 0, request }: Calls, startUs: number): Promise<void> {
     if (perSec === undefined) return;
     const { machines } = this;
-    const clients: readonly ApiClient[] = machines.map((machine) => this.plane.client(machine));
+    const clients: readonly RealApiClient[] = machines.map((machine) => this.plane.client(machine));
     const timeoutUs = this.options.users?.timeoutUs;
     await sleepUntil(startUs + offsetUs);
     for (let number = 0; !this.isOver; number++) {

@@ -2,7 +2,7 @@ import type { ChildProcess } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ApiClient } from './api-client.js';
+import { RealApiClient } from './api-client.js';
 import { nowUs, TrialFailed, until } from './clock.js';
 import { type Command, freePorts, hasEnded, type Processes } from './processes.js';
 
@@ -86,9 +86,9 @@ export class ControlPlane {
   }
 
   /** A new connection of the administrator to one API server. */
-  client(machine: number): ApiClient {
+  client(machine: number): RealApiClient {
     const ca = readFileSync(this.file('ca.pem'), 'utf8');
-    return new ApiClient({ port: this.ports[machine]!, ca, token: `${this.token}admin` });
+    return new RealApiClient({ port: this.ports[machine]!, ca, token: `${this.token}admin` });
   }
 
   /** Starts an API server, and waits until it is ready. @param serves is called when it first responds */
