@@ -23,11 +23,11 @@ export type OptionDeclaration = OptionType & {
 
 export type OptionType =
   /** `15ms`, `2s`; resolved to µs. */
-  | ({ readonly type: 'duration' } & Range<string>)
+  | ({ readonly type: 'duration' } & OptionBounds<string>)
   /** CPU time of one small step, such as `0.5ns` or `90us`; resolved to µs. */
   | { readonly type: 'cpu-time' }
   /** `256B`, `64KiB`; resolved to bytes. */
-  | ({ readonly type: 'size' } & Range<string>)
+  | ({ readonly type: 'size' } & OptionBounds<string>)
   /** `50/s`, always above 0; resolved to events per second. */
   | { readonly type: 'rate' }
   /** `200MB/s` or `unlimited`; resolved to bytes per second, 0 if unlimited. */
@@ -36,8 +36,8 @@ export type OptionType =
   | { readonly type: 'bit-rate' }
   /** `0.05` or `5%`; resolved to 0..1. */
   | { readonly type: 'ratio' }
-  | ({ readonly type: 'number' } & Range<number>)
-  | ({ readonly type: 'whole-number' } & Range<number>)
+  | ({ readonly type: 'number' } & OptionBounds<number>)
+  | ({ readonly type: 'whole-number' } & OptionBounds<number>)
   | { readonly type: 'flag' }
   | { readonly type: 'one-of'; readonly words: readonly string[] }
   /** One of the words, or a map of words and weights; resolved to the map. */
@@ -111,7 +111,7 @@ export type Complain = (path: readonly (string | number)[], expected: string, hi
 export type FileContent = 'recording' | 'classifier';
 
 /** Bounds are inclusive, except `above`. */
-export interface Range<Written> {
+export interface OptionBounds<Written> {
   readonly min?: Written;
   readonly max?: Written;
   readonly above?: Written;

@@ -1,4 +1,4 @@
-import type { OptionType, OptionValue, Range } from './declaration.js';
+import type { OptionBounds, OptionType, OptionValue } from './declaration.js';
 import { nearest } from './nearest.js';
 import {
   type ParsedValue,
@@ -65,7 +65,7 @@ function read(of: ScalarType, value: unknown): ParsedValue<string | number | boo
 }
 
 /** `above 0s`, `1..1000`, `at least 1B`; undefined if there are no limits. */
-export function rangeText({ min, max, above }: Range<string | number>): string | undefined {
+export function rangeText({ min, max, above }: OptionBounds<string | number>): string | undefined {
   if (above !== undefined) return `above ${above}${max === undefined ? '' : `, at most ${max}`}`;
   if (min !== undefined && max !== undefined) return `${min}..${max}`;
   if (min !== undefined) return `at least ${min}`;
@@ -74,7 +74,7 @@ export function rangeText({ min, max, above }: Range<string | number>): string |
 
 function withinRange(
   what: string,
-  range: Range<string | number>,
+  range: OptionBounds<string | number>,
   quantity: (value: unknown) => ParsedValue,
   value: unknown,
 ): ParsedValue {

@@ -20,7 +20,7 @@ export interface Episode {
 }
 
 /** A range to draw whole numbers from uniformly, both ends included. */
-export interface Range {
+export interface IntegerRange {
   readonly min: number;
   readonly max: number;
 }
@@ -31,18 +31,18 @@ export interface EpisodeSetting {
   readonly summary: string;
   /** Name of the scenario that describes the cluster. */
   readonly scenario: string;
-  readonly durationS: Range;
-  readonly delayMs: Range;
-  readonly clients: Range;
+  readonly durationS: IntegerRange;
+  readonly delayMs: IntegerRange;
+  readonly clients: IntegerRange;
   /** Connections that the clients of an overload share; one per client if left out. */
   readonly connections?: number;
-  readonly inFlight: Range;
+  readonly inFlight: IntegerRange;
   /** Gets per client of an overload; 0 means until the episode ends. */
   readonly readsPerClient: number;
   readonly valueBytes: number;
-  readonly putsPerSec: Range;
-  readonly getsPerSec: Range;
-  readonly putBytes: Range;
+  readonly putsPerSec: IntegerRange;
+  readonly getsPerSec: IntegerRange;
+  readonly putBytes: IntegerRange;
   readonly getBytes: number;
   readonly watchers: number;
   readonly scrapeIntervalS: number;

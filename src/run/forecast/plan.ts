@@ -1,6 +1,6 @@
 import { type Stream, Streams } from '../../engine/index.js';
 import type { LeaderCondition } from '../../model/forecast/features.js';
-import type { Episode, EpisodeSetting, Range, Regime } from './episode.js';
+import type { Episode, EpisodeSetting, IntegerRange, Regime } from './episode.js';
 
 export interface RecordingSession {
   readonly number: number;
@@ -71,6 +71,6 @@ function drawEpisode(setting: EpisodeSetting, { state, regime }: Kind, draws: St
   };
 }
 
-function within({ min, max }: Range, draws: Stream): number {
+function within({ min, max }: IntegerRange, draws: Stream): number {
   return min + draws.below(max - min + 1);
 }

@@ -48,14 +48,14 @@ function kindOf(metric: string): keyof typeof TOLERANCES {
 }
 
 /** The simulated values of one metric. */
-export interface Range {
+export interface SimulatedRange {
   readonly median: number;
   readonly least: number;
   readonly most: number;
 }
 
 /** @param values at least one */
-export function rangeOf(values: readonly number[]): Range {
+export function rangeOf(values: readonly number[]): SimulatedRange {
   return { median: median(values), least: Math.min(...values), most: Math.max(...values) };
 }
 

@@ -22,7 +22,7 @@ export interface RangeProblem {
 }
 
 /** Either all values of a range, or any value between its ends, by its place 0..1. */
-export type Range =
+export type AxisRange =
   | { readonly values: readonly string[] }
   | { readonly valueAt: (place: number, samples: number) => string };
 
@@ -46,7 +46,7 @@ export function writtenRange([ends = '', ...options]: readonly string[]): Writte
 }
 
 /** @param isWhole whether only whole numbers make sense */
-export function readRange(range: WrittenRange, { isWhole }: { readonly isWhole: boolean }): Range | RangeProblem {
+export function readRange(range: WrittenRange, { isWhole }: { readonly isWhole: boolean }): AxisRange | RangeProblem {
   const { from, to, step, factor, points } = range;
   const quantities = readQuantities([from, to, ...(step === undefined ? [] : [step])]);
   const problem = formProblem(range) ?? (quantities === undefined ? unitProblem(range) : undefined);
@@ -132,7 +132,7 @@ function sizeProblem(
   return { problem: `expected a logarithmic range to begin above 0, found ${from}`, hint };
 }
 
-function limited(values: readonly string[]): Range | RangeProblem {
+function limited(values: readonly string[]): AxisRange | RangeProblem {
   if (values.length <= MAX_AXIS_VALUES) return { values: [...new Set(values)] };
   return { problem: `expected at most ${MAX_AXIS_VALUES} values, found more`, hint: 'use larger steps' };
 }
