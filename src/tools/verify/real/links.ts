@@ -29,7 +29,7 @@ export type LinkChange =
   | { readonly kind: 'egress'; readonly host: string; readonly changes: Parameters<Network['disturbEgress']>[1] };
 
 /** Where a member runs. Addresses are `host:port`. */
-export interface Place {
+export interface MemberPlacement {
   /** Starts a process there. */
   readonly prefix: Command;
   readonly listensForClients: string;
@@ -44,7 +44,7 @@ export interface Place {
 
 /** A network with a scenario's delays and losses, between processes of this machine. */
 export interface RealNetwork {
-  placeOf(member: string): Place;
+  placeOf(member: string): MemberPlacement;
   /** Where a program, numbered from 0, reaches a member. */
   clientAddress(member: string, program: number): string;
   /** @returns ends the change */

@@ -2,7 +2,7 @@ import type { ChildProcess } from 'node:child_process';
 import { readlinkSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { TrialFailed, until } from './clock.js';
-import type { LinkChange, Place, RealNetwork, Topology } from './links.js';
+import type { LinkChange, MemberPlacement, RealNetwork, Topology } from './links.js';
 import type { SwitchOrder } from './packet-switch.js';
 import { addressOf, bypassOf, DIRECT_SUBNET, HARNESS, MAC, PEER_SUBNET, UNDERLAY, VXLAN_PORT } from './packets.js';
 import { type Command, type Processes, signalAndWait } from './processes.js';
@@ -56,7 +56,7 @@ export class Namespaces implements RealNetwork {
     return network;
   }
 
-  placeOf(member: string): Place {
+  placeOf(member: string): MemberPlacement {
     const host = this.hostOf(member);
     return {
       prefix: enter(this.holders.get(member)!),

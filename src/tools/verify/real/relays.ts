@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { SEGMENT_BYTES } from '../../../model/network/index.js';
 import { ExactTimers, nowUs } from './clock.js';
-import { type LinkChange, Links, type Place, type RealNetwork, type Topology } from './links.js';
+import { type LinkChange, Links, type MemberPlacement, type RealNetwork, type Topology } from './links.js';
 import { freePorts } from './processes.js';
 
 /** What is only approximated without namespaces, and how. */
@@ -23,7 +23,7 @@ export class Relays implements RealNetwork {
   private readonly topology: Topology;
   private readonly links: Links;
   private readonly timers = new ExactTimers();
-  private readonly places = new Map<string, Place>();
+  private readonly places = new Map<string, MemberPlacement>();
   /** By member, then by program. */
   private readonly clientAddresses = new Map<string, readonly string[]>();
   private readonly servers: Server[] = [];
@@ -62,7 +62,7 @@ export class Relays implements RealNetwork {
     return relays;
   }
 
-  placeOf(member: string): Place {
+  placeOf(member: string): MemberPlacement {
     return this.places.get(member)!;
   }
 
