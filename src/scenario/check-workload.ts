@@ -1,5 +1,9 @@
 import { type OptionValues, optionProblems, optionValues } from '../engine/index.js';
-import { ELECTION_OPTIONS, type Election, RETRY_JITTER_RATIO } from '../model/workload/apiserver/leader-elector.js';
+import {
+  ELECTION_OPTIONS,
+  type LeaderElectionConfig,
+  RETRY_JITTER_RATIO,
+} from '../model/workload/apiserver/leader-elector.js';
 import type { OPTIONS as KUBERNETES_OPTIONS } from '../model/workload/kubernetes/options.js';
 import { durationText } from '../words/duration.js';
 import { type CheckContext, checkName } from './check-context.js';
@@ -23,11 +27,12 @@ export function checkWorkload(context: CheckContext): void {
   checkEnd(context, { isEndless: isEndless?.(values) ?? false, hasCount: 'count' in declared });
   checkValueSize(context, values['valueSizeBytes']);
   if (kind === 'kubernetes') checkApiserverNumbers(context, values);
-  if (Object.keys(ELECTION_OPTIONS).every((key) => key in declared)) checkElection(context, values as Election);
+  if (Object.keys(ELECTION_OPTIONS).every((key) => key in declared))
+    checkElection(context, values as LeaderElectionConfig);
 }
 
 /** Source: client-go/tools/leaderelection (NewLeaderElector). */
-function checkElection({ add }: CheckContext, election: Election): void {
+function checkElection({ add }: CheckContext, election: LeaderElectionConfig): void {
   const { leaderElectLeaseDurationUs: leaseUs, leaderElectRenewDeadlineUs: deadlineUs } = election;
   const leastUs = RETRY_JITTER_RATIO * election.leaderElectRetryPeriodUs;
   if (deadlineUs > leastUs && deadlineUs < leaseUs) return;

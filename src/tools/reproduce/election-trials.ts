@@ -23,7 +23,7 @@ export interface ElectionConditions {
   readonly start: 'fresh' | 'heartbeat';
 }
 
-export type Election = {
+export type ElectionSample = {
   /** From the start of the clock until the new leader was elected, ms. */
   readonly electedMs: number;
   /** From the start of the clock until every other member knew the new leader, ms. */
@@ -76,11 +76,11 @@ export class ElectionTrials {
     });
   }
 
-  run(count: number): Election[] {
+  run(count: number): ElectionSample[] {
     return Array.from({ length: count }, () => this.next());
   }
 
-  private next(): Election {
+  private next(): ElectionSample {
     const { simulator, conditions } = this;
     for (const candidate of this.candidates) candidate?.program.kill();
     this.leader = undefined;

@@ -28,7 +28,7 @@ export const ELECTION_OPTIONS = {
   },
 } as const;
 
-export type Election = OptionValues<typeof ELECTION_OPTIONS>;
+export type LeaderElectionConfig = OptionValues<typeof ELECTION_OPTIONS>;
 
 /** A component that waits for the lease waits up to this much longer between two tries. */
 export const RETRY_JITTER_RATIO = 1.2;
@@ -43,7 +43,7 @@ interface LeaderElectorParts extends Lease {
   /** The process that wants to hold the lease. Its name is unique among all processes that ever did. */
   readonly machine: ProcessCpu;
   readonly apiserver: () => Apiserver;
-  readonly election: Election;
+  readonly election: LeaderElectionConfig;
   readonly record: CallObserver;
   /** Whether it tries to give back a lease that it could not renew. */
   readonly releases?: boolean;

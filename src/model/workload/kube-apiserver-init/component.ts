@@ -1,7 +1,7 @@
 import { type Process, sleep, spawn } from '../../../engine/index.js';
 import type { CallObserver } from '../apiserver/api-client.js';
 import type { Apiserver } from '../apiserver/apiserver.js';
-import { type Election, LeaderElector } from '../apiserver/leader-elector.js';
+import { type LeaderElectionConfig, LeaderElector } from '../apiserver/leader-elector.js';
 import { ProcessCpu } from '../apiserver/process-cpu.js';
 import { RecordedProgram } from '../apiserver/recorded-program.js';
 import { commandsOf, type Lease, leaseOf, type ProgramName, type ProgramSteps } from '../apiserver/recording.js';
@@ -28,7 +28,7 @@ interface ComponentParts {
   readonly apiserver: Apiserver;
   readonly cpuScale: number;
   readonly leaderElection: boolean;
-  readonly election: Election;
+  readonly election: LeaderElectionConfig;
 }
 
 /**

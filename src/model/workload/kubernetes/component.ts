@@ -2,7 +2,7 @@ import { type Process, sleep, spawn } from '../../../engine/index.js';
 import { ApiClient } from '../apiserver/api-client.js';
 import { ApiWatch, type WatchObserver } from '../apiserver/api-watch.js';
 import type { Apiserver } from '../apiserver/apiserver.js';
-import { type Election, LeaderElector } from '../apiserver/leader-elector.js';
+import { type LeaderElectionConfig, LeaderElector } from '../apiserver/leader-elector.js';
 import { ProcessCpu } from '../apiserver/process-cpu.js';
 import { Restarts } from '../apiserver/restarts.js';
 import type { CPU } from '../apiserver/timing.js';
@@ -54,7 +54,7 @@ interface ComponentParts {
   readonly index: number;
   readonly apiserver: () => Apiserver;
   readonly cpuScale: number;
-  readonly election: Election;
+  readonly election: LeaderElectionConfig;
   readonly records: Records;
   /** Whether a kubelet runs it. */
   readonly isStaticPod: boolean;
