@@ -3,7 +3,7 @@ import { durationText } from '../../words/duration.js';
 import { capital } from '../../words/list.js';
 import { counted } from '../../words/number.js';
 import { firstRequest } from '../lessons/moments.js';
-import { type Choice, type Finding, type Puzzle, plainOptions } from './puzzle.js';
+import { type Choice, type Puzzle, type PuzzleOutcome, plainOptions } from './puzzle.js';
 
 /** When members are killed, and how long the others then get: enough for several elections. */
 const INJECTION_US = 1_000_000;
@@ -29,7 +29,7 @@ function killing(members: readonly string[]): string {
 }
 
 /** Passed if writes work again after the fault. */
-function recovery(run: JudgedRun): Finding {
+function recovery(run: JudgedRun): PuzzleOutcome {
   const injectedUs = run.recording.startUs + INJECTION_US;
   const write = firstRequest(run, ({ issuedUs, error }) => issuedUs > injectedUs && error === -1);
   const fromUs = injectedUs - 300_000;

@@ -9,7 +9,7 @@ import { player, playTo } from '../player.js';
 import { type PlayedRun, session } from '../session.js';
 import TimeCard from '../time/time-card.vue';
 import { PUZZLES } from './index.js';
-import { type Attempt, type Choice, type Finding, firstChoice, gradeOf, type Knob } from './puzzle.js';
+import { type Attempt, type Choice, firstChoice, gradeOf, type Knob, type PuzzleOutcome } from './puzzle.js';
 import PuzzleKnob from './puzzle-knob.vue';
 import { markSolved } from './solved.js';
 
@@ -26,7 +26,7 @@ const following = computed(() => PUZZLES[number.value + 1]);
 const choice = shallowRef<Choice>(firstChoice(puzzle.value));
 const trials = computed(() => puzzle.value.trials(choice.value));
 /** Undefined until the present choice has been run. */
-const results = shallowRef<readonly (Attempt & Finding)[]>();
+const results = shallowRef<readonly (Attempt & PuzzleOutcome)[]>();
 const isJudging = ref(false);
 const grade = computed(() => results.value && gradeOf(puzzle.value, choice.value, results.value));
 const headline = computed(() => {
@@ -58,7 +58,7 @@ async function preview(): Promise<void> {
 async function judge(): Promise<void> {
   const own = ++turn;
   isJudging.value = true;
-  const found: (Attempt & Finding)[] = [];
+  const found: (Attempt & PuzzleOutcome)[] = [];
   for (const trial of trials.value) {
     const run = await open(trial, own);
     if (run === undefined) break;
@@ -72,7 +72,7 @@ async function judge(): Promise<void> {
   await watchTrial(found.find(({ isPassed }) => !isPassed) ?? found[0]!);
 }
 
-async function watchTrial(result: Attempt & Finding): Promise<void> {
+async function watchTrial(result: Attempt & PuzzleOutcome): Promise<void> {
   if ((await open(result, ++turn)) !== undefined) playTo(result.toUs, result.toUs - result.fromUs);
 }
 

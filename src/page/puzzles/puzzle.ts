@@ -21,7 +21,7 @@ export interface Puzzle {
   readonly previewUs: number;
   /** The runs that a choice has to pass, all of them. None: the choice makes no cluster. */
   readonly trials: (choice: Choice) => readonly Attempt[];
-  readonly judge: (run: JudgedRun) => Finding;
+  readonly judge: (run: JudgedRun) => PuzzleOutcome;
   /** What has to be as small as possible. No choice passes with less than `least`. */
   readonly cost?: { readonly of: (choice: Choice) => number; readonly least: number; readonly unit: string };
 }
@@ -46,7 +46,7 @@ export interface Attempt {
   readonly scenario: string;
 }
 
-export interface Finding {
+export interface PuzzleOutcome {
   readonly isPassed: boolean;
   readonly text: string;
   /** The stretch of the run that shows it. */
@@ -57,7 +57,7 @@ export interface Finding {
 /** `wasteful`: it works, but less would do. */
 export type Grade = 'failed' | 'wasteful' | 'solved';
 
-export function gradeOf({ cost }: Puzzle, choice: Choice, findings: readonly Finding[]): Grade {
+export function gradeOf({ cost }: Puzzle, choice: Choice, findings: readonly PuzzleOutcome[]): Grade {
   if (findings.length === 0 || findings.some(({ isPassed }) => !isPassed)) return 'failed';
   return cost !== undefined && cost.of(choice) > cost.least ? 'wasteful' : 'solved';
 }

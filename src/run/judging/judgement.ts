@@ -10,7 +10,7 @@ export interface MeasuredValues {
 }
 
 /** Why a run does not pass an assertion. */
-export type Finding =
+export type AssertionFailure =
   | { readonly kind: 'value'; readonly found: MetricValue }
   /** The value with the unanswered requests is out of bounds. */
   | { readonly kind: 'unanswered'; readonly found: MetricValue & { readonly withUnanswered: number } }
@@ -24,7 +24,7 @@ export const TOO_THIN = 'too few writes were sent around a fault to see an outag
 
 export interface FailedRun<Run> {
   readonly run: Run;
-  readonly finding: Finding;
+  readonly finding: AssertionFailure;
 }
 
 /** @returns the runs that do not pass an assertion, the worst first; those that could not check it come last */
@@ -54,7 +54,7 @@ function isUpperBound({ comparison }: Assertion): boolean {
 }
 
 interface Failure {
-  readonly finding: Finding;
+  readonly finding: AssertionFailure;
   /** The distance from the limit, by which runs are ranked. */
   readonly off: number;
 }

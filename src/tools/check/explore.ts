@@ -27,7 +27,7 @@ export interface ExploreOptions extends Pick<CheckRunOptions, 'mutant'> {
   readonly progress?: (runs: number) => void;
 }
 
-export interface Finding {
+export interface FailedSchedule {
   readonly level: CheckLevel;
   /** Its number among the runs of that level, from 1. */
   readonly run: number;
@@ -47,7 +47,7 @@ export interface Tally {
   readonly batch: number;
   readonly coverage: Readonly<Record<CheckLevel, Coverage>>;
   /** The first schedule that violates a property. */
-  found: Finding | undefined;
+  found: FailedSchedule | undefined;
   /** By their cause. */
   readonly known: Record<string, KnownBehaviour>;
   /** Runs of the core that do not count, because the variant needed a clock. */

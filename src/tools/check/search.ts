@@ -6,7 +6,7 @@ import {
   replaySchedule,
 } from '../../run/schedules/counterexample.js';
 import type { Budget } from './batches.js';
-import type { Exploration, ExploreOptions, Finding } from './explore.js';
+import type { Exploration, ExploreOptions, FailedSchedule } from './explore.js';
 import type { ScheduleConstraints } from './random-schedule.js';
 import { shrinkSchedule } from './shrink.js';
 import { withoutPlugIns } from './with-plug-ins.js';
@@ -35,7 +35,7 @@ export interface Shrunk {
 export type SearchResult = Exploration & { readonly shrunk: Shrunk | undefined };
 
 export async function counterexampleOf(
-  found: Finding,
+  found: FailedSchedule,
   options: Omit<ExploreOptions, 'seed'> & CounterexampleOrigin,
 ): Promise<Shrunk> {
   const { mutant, withPlugIns = withoutPlugIns } = options;

@@ -1,7 +1,7 @@
 import type { CoreSchedule, CoreSettings, CoreStep } from '../../run/schedules/core/schedule.js';
 import { type AnySchedule, isCore, runAtItsLevel } from '../../run/schedules/levels.js';
 import { type CheckSettings, PLAIN_SETTINGS, type Schedule } from '../../run/schedules/schedule.js';
-import type { ExploreOptions, Finding } from './explore.js';
+import type { ExploreOptions, FailedSchedule } from './explore.js';
 import { fitted } from './random-schedule.js';
 import { withoutPlugIns } from './with-plug-ins.js';
 
@@ -20,7 +20,7 @@ type Attempt = (candidate: AnySchedule) => Promise<boolean>;
  * changes anything. The result is deterministic.
  */
 export async function shrinkSchedule(
-  { schedule, violation: { property } }: Finding,
+  { schedule, violation: { property } }: FailedSchedule,
   options: Omit<ExploreOptions, 'seed'>,
 ): Promise<AnySchedule> {
   const { mutant, constraints, stop, withPlugIns = withoutPlugIns } = options;

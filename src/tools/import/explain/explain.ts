@@ -2,11 +2,11 @@ import { sum } from 'd3-array';
 import { millisecondsText } from '../../../words/duration.js';
 import { percentText } from '../../../words/number.js';
 import type { MeasuredMember } from '../members.js';
-import { FAILED_MS, type Finding, NOTICED_MS } from './causes/cause.js';
+import { type CauseEstimate, FAILED_MS, NOTICED_MS } from './causes/cause.js';
 import { LEFT, SHOWN } from './causes/index.js';
 import { type ClusterIndicators, indicatorsOf, type MemberIndicators, sumOf } from './indicators.js';
 
-interface NamedFinding extends Finding {
+interface NamedFinding extends CauseEstimate {
   /** The cause's name. */
   readonly name: string;
 }

@@ -1,7 +1,7 @@
 import type { ClusterIndicators } from '../indicators.js';
 
 /** What a cause would do to this cluster, judging by the metrics that it changes. */
-export interface Finding {
+export interface CauseEstimate {
   /** How much longer the average request takes because of it. One that fails counts as `FAILED_MS`. */
   readonly waitMs: number;
   /** Whether it is reported even if it barely affects the mean latency. */
@@ -21,7 +21,7 @@ export interface Cause {
    * @param unexplainedMs how much longer requests take than all causes with metrics of their own explain
    * @returns undefined if the metrics do not show it
    */
-  find(cluster: ClusterIndicators, unexplainedMs: number): Finding | undefined;
+  find(cluster: ClusterIndicators, unexplainedMs: number): CauseEstimate | undefined;
 }
 
 /** The latency that a failed request is counted as. etcd's own limit is 7 s. */

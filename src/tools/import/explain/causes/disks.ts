@@ -1,6 +1,6 @@
 import { millisecondsText } from '../../../../words/duration.js';
 import type { ClusterIndicators, MemberIndicators } from '../indicators.js';
-import type { Cause, Finding } from './cause.js';
+import type { Cause, CauseEstimate } from './cause.js';
 import { standstillOf } from './standstill.js';
 
 /** If requests wait this many times longer than a usual fsync takes, a few very slow ones are the reason. */
@@ -39,7 +39,7 @@ function slowestDisk(cluster: ClusterIndicators): SlowDisk | undefined {
   return { member, isLeader, isAll, isChanging, waitMs: member.fsync.waitMs - usualMs };
 }
 
-function evidenceOf({ members }: ClusterIndicators, { member, isChanging }: SlowDisk): Finding['evidence'] {
+function evidenceOf({ members }: ClusterIndicators, { member, isChanging }: SlowDisk): CauseEstimate['evidence'] {
   const { meanMs, medianMs, longestMs } = member.fsync;
   const others = members
     .filter((other) => other !== member)

@@ -1,7 +1,7 @@
 import { millisecondsText } from '../../../../words/duration.js';
 import { percentText } from '../../../../words/number.js';
 import { type ClusterIndicators, type MemberIndicators, sumOf } from '../indicators.js';
-import type { Cause, Finding } from './cause.js';
+import type { Cause, CauseEstimate } from './cause.js';
 import { farMemberOf } from './distance.js';
 
 /** A member whose process did nothing at times. Its disk seems slow then, and its network too. */
@@ -105,7 +105,7 @@ export const hangingMember: Cause = {
 };
 
 /** With almost no writes, the other members' probes are the only evidence. */
-function slowToAnswer(cluster: ClusterIndicators): Finding | undefined {
+function slowToAnswer(cluster: ClusterIndicators): CauseEstimate | undefined {
   const far = farMemberOf(cluster);
   if (far === undefined || !far.member.keepsWaiting) return undefined;
   const { member, tripMs, usualMs } = far;
@@ -113,7 +113,7 @@ function slowToAnswer(cluster: ClusterIndicators): Finding | undefined {
   return { waitMs: tripMs, evidence: [evidence], ...about(member) };
 }
 
-function about({ name, isLeader }: MemberIndicators): Pick<Finding, 'what' | 'helps'> {
+function about({ name, isLeader }: MemberIndicators): Pick<CauseEstimate, 'what' | 'helps'> {
   return {
     what: `${name} stalls repeatedly. ${isLeader ? 'It leads, so every request waits.' : 'Only the clients that are connected to it wait.'}`,
     helps:
