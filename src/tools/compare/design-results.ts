@@ -24,10 +24,10 @@ export interface Line {
   /** The drill that it belongs to; undefined in normal operation. */
   readonly failure: string | undefined;
   /** By design; undefined where it was not measured. */
-  readonly values: readonly (Value | undefined)[];
+  readonly values: readonly (DesignEstimate | undefined)[];
 }
 
-export interface Value extends Estimate {
+export interface DesignEstimate extends Estimate {
   /** From the first design; undefined for that one. */
   readonly difference: Pair | undefined;
 }
@@ -95,7 +95,7 @@ export function sideBySide(outcomes: readonly DesignRuns[], { metrics: chosen = 
   const lines = metrics.flatMap((metric): readonly Line[] => {
     const unit = runs.find((run) => metric in run.metrics)?.metrics[metric]?.unit;
     if (unit === undefined) return [];
-    const values = names.map((name): Value | undefined => {
+    const values = names.map((name): DesignEstimate | undefined => {
       const own = runs.filter(({ cell }) => cell[DESIGN] === name);
       if (!own.some((run) => metric in run.metrics)) return undefined;
       const difference = pairs.find((row) => row.metric === metric && row.value === name && row.baseline === names[0]);

@@ -12,7 +12,7 @@ import { harmOf, isCertain, isDecisive, isIncomparable, rankOf } from '../../run
 import { ESTIMATED_DISKS } from '../../scenario/disks.js';
 import { kubernetesRelease } from '../../scenario/kubernetes-release.js';
 import { capital, eitherOf, listed, sentences } from '../../words/list.js';
-import type { Line, SideBySide, Value } from './design-results.js';
+import type { DesignEstimate, Line, SideBySide } from './design-results.js';
 import { differingSettings } from './designs.js';
 
 function namesOf({ outcomes }: SideBySide): readonly string[] {
@@ -29,11 +29,11 @@ function titleOf({ metric, unit, failure }: Line): string {
   return metricWords(failure === undefined ? metric : metric.split('.').at(-1)!, unit).title;
 }
 
-function valueText(value: Value | undefined, unit: string): string {
+function valueText(value: DesignEstimate | undefined, unit: string): string {
   return value === undefined ? '-' : boundText(value) + amountText(value.mean, unit);
 }
 
-function differenceText(value: Value | undefined, unit: string): string {
+function differenceText(value: DesignEstimate | undefined, unit: string): string {
   const row = value?.difference;
   if (row === undefined || row.difference === 0) return '';
   const amount = `${row.difference > 0 ? '+' : '-'}${amountText(Math.abs(row.difference), unit)}`;
