@@ -7,7 +7,7 @@ import type { RunAnswer } from './simulate.js';
 export type FinishedRun = Extract<RunAnswer, { kind: 'ran' }>;
 
 /** A scenario without errors. */
-export interface ValidScenario {
+export interface PlayableScenario {
   /** As YAML. */
   readonly text: string;
   readonly settings: ResolvedScenario;
@@ -17,7 +17,7 @@ export interface ValidScenario {
 
 /** One run of a scenario. */
 export interface WantedRun {
-  readonly scenario: ValidScenario;
+  readonly scenario: PlayableScenario;
   readonly replication: number;
   /** Whether it is to be looked at; otherwise only its metrics count. */
   readonly record: boolean;
@@ -105,7 +105,7 @@ function valuesOf(choices: readonly NamedOptions[], name: string, written: Writt
 }
 
 /** A run with the name and the wording of another scenario that has the same key. */
-export function relabelled(run: FinishedRun, { settings, data }: ValidScenario): FinishedRun {
+export function relabelled(run: FinishedRun, { settings, data }: PlayableScenario): FinishedRun {
   return {
     ...run,
     settings: { ...settings, workload: { ...run.settings.workload, ...settings.workload } },

@@ -4,7 +4,7 @@ import type { Recording } from '../explain/recording/recording.js';
 import { applyEdits, type Edit } from '../explain/sentence/edit.js';
 import { withValidSweep } from '../explain/sentence/mend.js';
 import type { ScenarioError } from '../scenario/index.js';
-import type { FinishedRun, ValidScenario } from './known-runs.js';
+import type { FinishedRun, PlayableScenario } from './known-runs.js';
 import type { ReplayedSchedule } from './simulate.js';
 import { SimulationThread } from './simulation-thread.js';
 
@@ -26,7 +26,7 @@ export interface Change {
 const thread = new SimulationThread();
 
 const text = ref('');
-const valid = shallowRef<ValidScenario>();
+const valid = shallowRef<PlayableScenario>();
 const errors = shallowRef<readonly ScenarioError[]>([]);
 const failure = ref<string>();
 const run = shallowRef<PlayedRun>();
@@ -38,18 +38,18 @@ let before: PlayedRun | undefined;
 /** The texts before each change of the scenario, the newest last. */
 const past: string[] = [];
 /** A scenario that is to be pinned as soon as its run is there. */
-const toPin = shallowRef<ValidScenario>();
+const toPin = shallowRef<PlayableScenario>();
 /** Counts the orders, so that each knows whether it is still the newest. */
 let orders = 0;
 
 /** Undefined if the text has an error. */
-export function validScenario(written: string): ValidScenario | undefined {
+export function validScenario(written: string): PlayableScenario | undefined {
   const parsed = readScenario(written);
   return parsed.ok ? { text: written, settings: parsed.scenario, data: parsed.document } : undefined;
 }
 
 /** Takes a text as the present one. @returns undefined if it has an error */
-function read(written: string): ValidScenario | undefined {
+function read(written: string): PlayableScenario | undefined {
   text.value = written;
   const parsed = readScenario(written);
   errors.value = parsed.ok ? [] : parsed.errors;
@@ -59,7 +59,7 @@ function read(written: string): ValidScenario | undefined {
 }
 
 /** @returns undefined if the run failed, was stopped, or was replaced by a newer one */
-async function played(scenario: ValidScenario): Promise<PlayedRun | undefined> {
+async function played(scenario: PlayableScenario): Promise<PlayedRun | undefined> {
   const answer = await thread.run({ scenario, replication: 0, record: true });
   if (answer === undefined) return undefined;
   if (answer.kind === 'invalid') errors.value = answer.errors;

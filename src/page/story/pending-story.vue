@@ -1,13 +1,13 @@
 <script setup lang="ts">
 import { computed } from 'vue';
 import { plainText, sentenceOf } from '../../explain/sentence/sentence.js';
-import type { ValidScenario } from '../known-runs.js';
+import type { PlayableScenario } from '../known-runs.js';
 import { session } from '../session.js';
 import { askedQuestion } from '../share/question.js';
 import StoryFrame from './story-frame.vue';
 
 /** The question and the scenario of a story whose run is still being simulated. */
-const { scenario } = defineProps<{ scenario: ValidScenario }>();
+const { scenario } = defineProps<{ scenario: PlayableScenario }>();
 
 const { isRunning, failure } = session;
 const sentence = computed(() => plainText(sentenceOf(scenario.settings, { data: scenario.data })));

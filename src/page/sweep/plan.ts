@@ -10,7 +10,7 @@ import { fullPath } from '../../scenario/find-path.js';
 import type { ResolvedScenario, ScenarioError, Setting } from '../../scenario/index.js';
 import { valueAt } from '../../scenario/path.js';
 import { shellWord } from '../../words/shell.js';
-import type { ValidScenario } from '../known-runs.js';
+import type { PlayableScenario } from '../known-runs.js';
 
 /** What the reader has chosen. */
 export interface SweepForm {
@@ -41,7 +41,7 @@ export function errorText({ path, message, hint }: ScenarioError): string {
   return `${path && `${path}: `}${message}${hint ? ` (${hint})` : ''}`;
 }
 
-export function planOf({ text, data }: ValidScenario, form: SweepForm): SweepPlan | { readonly problem: string } {
+export function planOf({ text, data }: PlayableScenario, form: SweepForm): SweepPlan | { readonly problem: string } {
   const { path, points, replications } = form;
   const isWithin = (count: number, min: number, max: number) => Number.isInteger(count) && count >= min && count <= max;
   if (!isWithin(points, 2, MAX_POINTS)) return { problem: `Expected 2 to ${MAX_POINTS} points.` };

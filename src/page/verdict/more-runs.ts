@@ -7,7 +7,7 @@ import type { VerdictMetric } from '../../explain/verdict/verdict.js';
 import { exactValue } from '../../run/measuring/bounds.js';
 import type { RunResult } from '../../run/result.js';
 import { confidenceInterval } from '../../run/sweep/statistics.js';
-import type { ValidScenario } from '../known-runs.js';
+import type { PlayableScenario } from '../known-runs.js';
 import { type PlayedRun, session, validScenario } from '../session.js';
 import { plainVerdict, presentVerdict } from '../shown-run.js';
 import { knownRuns, SimulationThread } from '../simulation-thread.js';
@@ -166,7 +166,7 @@ class MoreRuns {
   }
 
   /** Undefined if the run failed, or is no longer wanted. */
-  private async resultOf(scenario: ValidScenario | undefined, replication: number): Promise<RunResult | undefined> {
+  private async resultOf(scenario: PlayableScenario | undefined, replication: number): Promise<RunResult | undefined> {
     if (scenario === undefined) return undefined;
     if (!this.isKnown(replication, scenario)) await this.paused();
     if (!this.isWanted) return undefined;
