@@ -6,7 +6,7 @@ export type Worse<Settings> = {
 };
 
 /** The settings that one disturbance changes. Those that are missing or undefined stay as they are. */
-export type Changes<Settings> = { readonly [Name in keyof Settings]?: Settings[Name] | undefined };
+export type DisturbedSettings<Settings> = { readonly [Name in keyof Settings]?: Settings[Name] | undefined };
 
 /**
  * The disturbances that act on one thing (a host's interface, a link, a member), and the settings that result from them.
@@ -15,7 +15,7 @@ export type Changes<Settings> = { readonly [Name in keyof Settings]?: Settings[N
  * disturbance removes only that one, so they may overlap in any order and leave no trace once all have ended.
  */
 export class Disturbances<Settings extends object, Name extends keyof Settings = keyof Settings> {
-  private readonly active = new Set<Changes<Pick<Settings, Name>>>();
+  private readonly active = new Set<DisturbedSettings<Pick<Settings, Name>>>();
   private undisturbed: Settings;
   private readonly worse: Worse<Pick<Settings, Name>>;
   private readonly changed: (settings: Settings) => void;
@@ -40,7 +40,7 @@ export class Disturbances<Settings extends object, Name extends keyof Settings =
   }
 
   /** @returns a function that ends this disturbance; calling it again does nothing */
-  begin(changes: Changes<Pick<Settings, Name>>): () => void {
+  begin(changes: DisturbedSettings<Pick<Settings, Name>>): () => void {
     // A copy, so that the same changes may be active twice.
     const own = { ...changes };
     const unknown = Object.keys(own).find((name) => !Object.hasOwn(this.worse, name));

@@ -2,7 +2,7 @@ export { BatchWriter } from './batch-writer.js';
 export { ByNumber } from './by-number.js';
 export { Cpu } from './cpu.js';
 export * from './distributions.js';
-export { type Changes, Disturbances, either, type Worse } from './disturbances.js';
+export { Disturbances, type DisturbedSettings, either, type Worse } from './disturbances.js';
 export { exp, log, pow } from './elementary.js';
 export { EventQueue } from './event-queue.js';
 export { Fifo } from './fifo.js';

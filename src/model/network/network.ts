@@ -1,4 +1,4 @@
-import { type Changes, Disturbances, invariant, type Simulator, type Worse } from '../../engine/index.js';
+import { Disturbances, type DisturbedSettings, invariant, type Simulator, type Worse } from '../../engine/index.js';
 import { Dial } from './dial.js';
 import { type Accept, Host, type Socket } from './host.js';
 import { LOST } from './netem.js';
@@ -88,7 +88,7 @@ export class Network {
    *
    * @returns a function that ends this disturbance, and no other
    */
-  disturbEgress(name: string, changes: Changes<EgressDisturbance>): () => void {
+  disturbEgress(name: string, changes: DisturbedSettings<EgressDisturbance>): () => void {
     return this.disturbancesOf(name).begin(changes);
   }
 

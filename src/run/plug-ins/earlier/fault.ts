@@ -1,4 +1,4 @@
-import type { Changes } from '../../../engine/index.js';
+import type { DisturbedSettings } from '../../../engine/index.js';
 import type { MemberCondition } from '../../../model/etcd/condition.js';
 import type { Member } from '../../../model/etcd/index.js';
 import type { FaultEnv } from '../../../model/faults/index.js';
@@ -40,7 +40,7 @@ function extend(member: Member): void {
   if ('slowDisk' in member) return;
   const ends = new Map<string, () => void>();
   /** Replaces an earlier change of the same kind. */
-  const change = (kind: string, changes: Changes<MemberCondition> | undefined): void => {
+  const change = (kind: string, changes: DisturbedSettings<MemberCondition> | undefined): void => {
     const before = ends.get(kind);
     ends.delete(kind);
     if (changes !== undefined) ends.set(kind, member.disturb(changes));
