@@ -18,7 +18,7 @@ export interface PlayedRun extends Omit<FinishedRun, 'kind' | 'recording'> {
   readonly known?: { readonly tookMs: number };
 }
 
-export interface Change {
+export interface ScenarioEdit {
   /** Whether this belongs to the change before it, as while a number is dragged. `previous` then stays. */
   readonly continues?: boolean;
 }
@@ -108,7 +108,7 @@ export const session = {
     if (text.value === newText) previous.value = undefined;
   },
 
-  async write(newText: string, { continues = false }: Change = {}): Promise<void> {
+  async write(newText: string, { continues = false }: ScenarioEdit = {}): Promise<void> {
     const scenario = read(newText);
     if (scenario === undefined) return;
     // A schedule of `check` has no figures to compare with.
@@ -148,7 +148,7 @@ export const session = {
     run.value = { ...answer, recording: answer.recording, text: '', schedule };
   },
 
-  edit(edits: readonly Edit[], change: Change = {}): Promise<void> {
+  edit(edits: readonly Edit[], change: ScenarioEdit = {}): Promise<void> {
     // Never overwrite text that is being edited.
     if (errors.value.length > 0) return Promise.resolve();
     if (!change.continues) past.push(text.value);

@@ -34,7 +34,7 @@ export interface NewObject<State> {
   readonly sizeBytes: number;
 }
 
-export interface Change<State> {
+export interface ObjectChange<State> {
   /** The revision that the caller read. Without it, the change applies to whatever is there (a patch). */
   readonly seen?: number | undefined;
   /** Returns undefined if the object is as it should be; then nothing is written. */
@@ -43,7 +43,7 @@ export interface Change<State> {
 }
 
 /** A pod is marked, and its kubelet deletes it when its containers have stopped. */
-interface Mark<State> extends Change<State> {
+interface Mark<State> extends ObjectChange<State> {
   /** Whether the object is removed at once, without finalizers or a grace period. */
   readonly isLast: (state: State) => boolean;
 }
@@ -111,7 +111,7 @@ export class ApiCall {
     return this.wants('create', resource, this.creating(resource, object, admission));
   }
 
-  update<State>(resource: string, name: string, change: Change<State>): Process<ApiCallResult> {
+  update<State>(resource: string, name: string, change: ObjectChange<State>): Process<ApiCallResult> {
     return this.wants('update', resource, this.updating(resource, name, change));
   }
 
@@ -181,7 +181,7 @@ export class ApiCall {
   private *updating<State>(
     resource: string,
     name: string,
-    { seen, change, sizeOf }: Change<State>,
+    { seen, change, sizeOf }: ObjectChange<State>,
   ): Process<ApiCallResult> {
     let key = keyOf(resource, name);
     let current: Read = this.apiserver.cache(resource).get(key) ?? 'missing';
