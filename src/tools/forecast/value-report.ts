@@ -2,7 +2,7 @@ import type { ReportOfCommand } from '../../explain/report/document.js';
 import { RunList } from '../../explain/report/run-list.js';
 import type { SectionCell } from '../../explain/report/section.js';
 import type { Setting } from '../../scenario/index.js';
-import type { Cell, ValueOutcome } from './value.js';
+import type { ValueCase, ValueOutcome } from './value.js';
 import { isForecaster, lengthFigure, type ValueReport } from './value-text.js';
 
 interface Swept {
@@ -58,7 +58,7 @@ export function valueReport(value: ValueReport, { text, set }: Swept): ReportOfC
     return harms === 0 ? which : `${which} It ${cost}.`;
   }
 
-  function verdicts({ outcomes }: Cell): SectionCell[] {
+  function verdicts({ outcomes }: ValueCase): SectionCell[] {
     return policies.map((policy) => {
       const found = outcomes.find((each) => each.policy === policy);
       const [row] = found?.rows.values() ?? [];

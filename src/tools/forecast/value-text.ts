@@ -4,13 +4,13 @@ import { colors, renderTable } from '../../report/table.js';
 import type { DifferenceRow, FigureSpec } from '../../run/result.js';
 import { mean } from '../../run/sweep/statistics.js';
 import { SCRAPE_S, scrapeIntervalOf } from './labels.js';
-import { BESIDE, type Cell, COSTS, counts, type ValueOutcome, VERDICTS } from './value.js';
+import { BESIDE, COSTS, counts, type ValueCase, type ValueOutcome, VERDICTS } from './value.js';
 
 /** Everything that the answer is made from. */
 export interface ValueReport {
   /** Label of the policy that the others are compared with. */
   readonly baseline: string;
-  readonly cells: readonly Cell[];
+  readonly cells: readonly ValueCase[];
 }
 
 const METRICS = { ...COSTS, ...BESIDE };
@@ -57,19 +57,19 @@ export function isForecaster(policy: string): boolean {
   return policy.startsWith('forecast ');
 }
 
-function policiesOf(cells: readonly Cell[]): string[] {
+function policiesOf(cells: readonly ValueCase[]): string[] {
   return [...new Set(cells.flatMap(({ outcomes }) => outcomes.map(({ policy }) => policy)))];
 }
 
-function outcomeOf(cell: Cell, policy: string): ValueOutcome | undefined {
+function outcomeOf(cell: ValueCase, policy: string): ValueOutcome | undefined {
   return cell.outcomes.find((outcome) => outcome.policy === policy);
 }
 
-function rowOf(cell: Cell, policy: string, metric: string): DifferenceRow | undefined {
+function rowOf(cell: ValueCase, policy: string, metric: string): DifferenceRow | undefined {
   return outcomeOf(cell, policy)?.rows.get(metric);
 }
 
-function rowsOf(cells: readonly Cell[]): DifferenceRow[] {
+function rowsOf(cells: readonly ValueCase[]): DifferenceRow[] {
   return cells.flatMap(({ outcomes }) => outcomes.flatMap(({ rows }) => [...rows.values()]));
 }
 
@@ -79,7 +79,7 @@ function table(head: readonly string[], rows: readonly (readonly string[])[]): s
   return `\`\`\`\n${renderTable({ head, rows, right }, colors(false))}\n\`\`\``;
 }
 
-function numberOfCells(cells: readonly Cell[]): string {
+function numberOfCells(cells: readonly ValueCase[]): string {
   const rows = policiesOf(cells).map((policy) => {
     const own = cells.map((cell) => outcomeOf(cell, policy)?.verdict);
     return [policy, ...VERDICTS.map((verdict) => String(own.filter((each) => each === verdict).length))];
@@ -88,7 +88,7 @@ function numberOfCells(cells: readonly Cell[]): string {
 }
 
 /** The cells in which a policy pays, harms or does nothing, with the differences that say so. */
-function verdictsOn(policy: string, cells: readonly Cell[]): string {
+function verdictsOn(policy: string, cells: readonly ValueCase[]): string {
   const lines = ['pays', 'pays and harms', 'harms', 'does nothing'].flatMap((verdict) => {
     const found = cells.filter((cell) => outcomeOf(cell, policy)?.verdict === verdict);
     if (found.length === 0) return [];
@@ -112,7 +112,7 @@ function change({ unit, difference, baselineMean }: DifferenceRow): string {
 }
 
 /** Cells in which even a forecaster that is never wrong gains nothing. */
-function limits(baseline: string, cells: readonly Cell[]): string {
+function limits(baseline: string, cells: readonly ValueCase[]): string {
   const oracle = policiesOf(cells).find((policy) => policy.startsWith('forecast oracle'));
   if (oracle === undefined) return 'No oracle took part.';
   const lines = cells.flatMap((cell) => {
@@ -131,10 +131,10 @@ rule can be expected to be better:
 ${lines.join('\n')}`;
 }
 
-type CellWithLength = Cell & { readonly lengthS: number };
+type CellWithLength = ValueCase & { readonly lengthS: number };
 
 /** Groups of cells that differ only in the duration of the fault, shortest first, if there are at least three lengths. */
-function families(cells: readonly Cell[]): CellWithLength[][] {
+function families(cells: readonly ValueCase[]): CellWithLength[][] {
   const withLength = cells
     .filter((cell): cell is CellWithLength => cell.lengthS !== undefined)
     .sort((a, b) => a.lengthS - b.lengthS);
@@ -169,7 +169,7 @@ function byLength(cells: readonly CellWithLength[]): string {
   return `${family}; "=" marks a difference that is not significant or too small.\n\n${table(head, rows)}\n\n${sentences.join('\n')}`;
 }
 
-function leaderChanges(baseline: string, cells: readonly Cell[]): string {
+function leaderChanges(baseline: string, cells: readonly ValueCase[]): string {
   const average = (values: readonly number[]): string => significant(values.length === 0 ? 0 : mean(values), 2);
   const lines = policiesOf(cells).flatMap((policy) => {
     const own = cells.flatMap((cell) => {
@@ -187,7 +187,7 @@ function leaderChanges(baseline: string, cells: readonly Cell[]): string {
 }
 
 /** All metrics of all policies in one cell. */
-function wholeTable(baseline: string, cell: Cell): string {
+function wholeTable(baseline: string, cell: ValueCase): string {
   const all = rowsOf([cell]);
   const shown = Object.entries(METRICS).flatMap(([metric, name]) => {
     const row = all.find((each) => each.metric === metric);

@@ -41,7 +41,7 @@ export interface ValueOutcome {
 }
 
 /** One combination of workload and trouble. */
-export interface Cell extends Regime {
+export interface ValueCase extends Regime {
   readonly outcomes: readonly ValueOutcome[];
 }
 
@@ -55,7 +55,7 @@ export function counts(row: DifferenceRow): boolean {
 }
 
 /** Groups the differences by cell and policy, and judges each policy in each cell. */
-export function cellsOf(rows: readonly DifferenceRow[], right: readonly RightVerdicts[]): Cell[] {
+export function cellsOf(rows: readonly DifferenceRow[], right: readonly RightVerdicts[]): ValueCase[] {
   return [...groupBy(rows, ({ cell }) => JSON.stringify(cell)).values()].map((inCell) => {
     const { cell } = inCell[0]!;
     const traffic = trafficOf(cell['workload']);
