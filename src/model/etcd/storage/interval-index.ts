@@ -1,7 +1,7 @@
 import { partitionPoint } from '../../../engine/index.js';
 import type { KeyRange } from './key-range.js';
 
-export interface Interval {
+export interface KeyInterval {
   readonly range: KeyRange;
   /** Unique. Intervals are returned in this order. */
   readonly sequence: number;
@@ -16,7 +16,7 @@ const NOBODY: readonly never[] = [];
  * intervals. The segments are computed at the first lookup after a change, since watchers change rarely and events are
  * frequent.
  */
-export class IntervalIndex<T extends Interval> {
+export class IntervalIndex<T extends KeyInterval> {
   private readonly intervals = new Set<T>();
   /** Segment i begins at boundaries[i] and goes up to the next boundary. */
   private boundaries: string[] = [];
