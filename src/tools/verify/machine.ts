@@ -13,7 +13,7 @@ import { COMPONENTS, type KubernetesPrograms } from './real/control-plane.js';
 import { DRIVER_PROTOCOL } from './real/go-driver.js';
 import { watchCores } from './real/machine-watch.js';
 import { CONGESTION_CONTROL, PROBE, UNSHARE } from './real/namespaces.js';
-import { type Command, cleanEnvironment, findProgram, isExecutable } from './real/processes.js';
+import { type CommandLine, cleanEnvironment, findProgram, isExecutable } from './real/processes.js';
 import { temporaryFolder } from './real/start-trial.js';
 import type { NetworkKind } from './real/trial.js';
 
@@ -150,7 +150,7 @@ function whyNoNamespaces(): string | undefined {
   return hasFailed ? `no network namespace could be made (${printed.split('\n')[0]})` : undefined;
 }
 
-function outputOf([program = '', ...args]: Command, input = '') {
+function outputOf([program = '', ...args]: CommandLine, input = '') {
   const options = { input, env: cleanEnvironment(tmpdir()), encoding: 'utf8', killSignal: 'SIGKILL' } as const;
   const { status, stdout, stderr, error } = spawnSync(program, args, { ...options, timeout: 30_000 });
   return { hasFailed: status !== 0, printed: `${stdout ?? ''}${stderr ?? ''}`.trim() || (error?.message ?? '') };

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { RealApiClient } from './api-client.js';
 import { nowUs, TrialFailed, until } from './clock.js';
-import { type Command, freePorts, hasEnded, type Processes } from './processes.js';
+import { type CommandLine, freePorts, hasEnded, type Processes } from './processes.js';
 
 export const COMPONENTS = ['kube-controller-manager', 'kube-scheduler'] as const;
 export type Component = (typeof COMPONENTS)[number];
@@ -27,7 +27,7 @@ interface ControlPlaneParts {
   /** For each API server, the URLs of the members that it knows. */
   readonly etcdServers: readonly (readonly string[])[];
   /** More flags, by program. */
-  readonly flags?: Partial<Readonly<Record<ProcessEvent['program'], Command>>>;
+  readonly flags?: Partial<Readonly<Record<ProcessEvent['program'], CommandLine>>>;
   readonly onEvent?: (event: ProcessEvent) => void;
 }
 
@@ -135,7 +135,7 @@ export class ControlPlane {
     };
   }
 
-  private flagsOf(machine: number, program: ProcessEvent['program']): Command {
+  private flagsOf(machine: number, program: ProcessEvent['program']): CommandLine {
     const [ca, key] = [this.file('ca.pem'), this.file('key.pem')];
     if (program === 'kube-apiserver') {
       return [

@@ -7,7 +7,7 @@ import type { ResolvedScenario } from '../../../scenario/index.js';
 import { nowUs, TrialFailed, until } from './clock.js';
 import { ask, type Reply } from './etcd-grpc.js';
 import type { RealNetwork } from './links.js';
-import { type Command, hasEnded, type Processes, signalAndWait } from './processes.js';
+import { type CommandLine, hasEnded, type Processes, signalAndWait } from './processes.js';
 
 /** What a member has logged about an election. */
 export interface RoleChange {
@@ -22,7 +22,7 @@ interface ClusterParts {
   readonly processes: Processes;
   readonly network: RealNetwork;
   /** How a member's etcd is started. */
-  readonly command: (member: string) => Command;
+  readonly command: (member: string) => CommandLine;
 }
 
 /** One member: a data folder, and a process that can be killed, paused and started again. */

@@ -3,7 +3,7 @@ import { Network } from '../../../model/network/index.js';
 import { LOST } from '../../../model/network/netem.js';
 import type { ResolvedScenario } from '../../../scenario/index.js';
 import { apiserverHosts, type Site, zoneAround } from '../../../scenario/placement.js';
-import type { Command } from './processes.js';
+import type { CommandLine } from './processes.js';
 
 /** The hosts of a trial, and what lies between them. */
 export interface Topology {
@@ -31,7 +31,7 @@ export type LinkChange =
 /** Where a member runs. Addresses are `host:port`. */
 export interface MemberPlacement {
   /** Starts a process there. */
-  readonly prefix: Command;
+  readonly prefix: CommandLine;
   readonly listensForClients: string;
   readonly listensForPeers: string;
   /** Where other members reach it. */

@@ -1,7 +1,7 @@
 import { InvalidScenario, parseScenario } from '../../../scenario/index.js';
 import { RealCluster } from './etcd-cluster.js';
 import { topologyOf } from './links.js';
-import type { Command, Processes } from './processes.js';
+import type { CommandLine, Processes } from './processes.js';
 import { Relays } from './relays.js';
 
 /**
@@ -13,7 +13,7 @@ import { Relays } from './relays.js';
 export async function loopbackCluster(
   processes: Processes,
   sections: { readonly cluster: object; readonly network?: object },
-  command: (member: string) => Command = () => ['etcd'],
+  command: (member: string) => CommandLine = () => ['etcd'],
 ): Promise<RealCluster> {
   const parsed = parseScenario(
     JSON.stringify({ name: 'real', ...sections, workload: { kind: 'idle' }, stop: { after: '1s' } }),

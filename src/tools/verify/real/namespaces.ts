@@ -5,10 +5,10 @@ import { TrialFailed, until } from './clock.js';
 import type { LinkChange, MemberPlacement, RealNetwork, Topology } from './links.js';
 import type { SwitchOrder } from './packet-switch.js';
 import { addressOf, bypassOf, DIRECT_SUBNET, HARNESS, MAC, PEER_SUBNET, UNDERLAY, VXLAN_PORT } from './packets.js';
-import { type Command, type Processes, signalAndWait } from './processes.js';
+import { type CommandLine, type Processes, signalAndWait } from './processes.js';
 
 /** Starts a process as root of a user namespace with a network of its own. When it ends, the kernel kills all that it has started. */
-export const UNSHARE: Command = [
+export const UNSHARE: CommandLine = [
   ...['unshare', '--user', '--map-root-user', '--net'],
   ...['--pid', '--fork', '--kill-child', '--mount-proc'],
 ];
@@ -147,7 +147,7 @@ export class Namespaces implements RealNetwork {
   }
 }
 
-function enter({ pid }: ChildProcess): Command {
+function enter({ pid }: ChildProcess): CommandLine {
   return ['nsenter', '--target', String(pid), '--net'];
 }
 

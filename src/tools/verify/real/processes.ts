@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline';
 import { TrialFailed } from './clock.js';
 
 /** A program and its arguments. */
-export type Command = readonly string[];
+export type CommandLine = readonly string[];
 
 /** `ip` is often in a folder that only root has on the PATH. */
 const searchPath = (): readonly string[] => [...(process.env['PATH'] ?? '').split(delimiter), '/usr/sbin', '/sbin'];
@@ -53,7 +53,7 @@ interface StartOptions {
 export class Processes {
   readonly folder: string;
   private readonly spawn: typeof spawn;
-  private readonly prefix: Command;
+  private readonly prefix: CommandLine;
   private readonly running = new Set<ChildProcess>();
   isStopped = false;
 
@@ -61,14 +61,14 @@ export class Processes {
    * @param folder an empty one, which `stop` deletes
    * @param options.prefix starts each process, such as `setpriv --pdeathsig KILL`
    */
-  constructor(folder: string, options: { readonly spawn?: typeof spawn; readonly prefix?: Command } = {}) {
+  constructor(folder: string, options: { readonly spawn?: typeof spawn; readonly prefix?: CommandLine } = {}) {
     this.folder = folder;
     this.spawn = options.spawn ?? spawn;
     this.prefix = options.prefix ?? [];
   }
 
   /** @param name of its log. A later process of the same name appends to it. */
-  start(name: string, command: Command, { onLine, onOutput, hasChannel = false }: StartOptions = {}): ChildProcess {
+  start(name: string, command: CommandLine, { onLine, onOutput, hasChannel = false }: StartOptions = {}): ChildProcess {
     if (this.isStopped) throw new TrialFailed(`${name} was to start after the end`);
     const [program = '', ...args] = [...this.prefix, ...command];
     const child = this.spawn(program, args, {
@@ -91,7 +91,7 @@ export class Processes {
   }
 
   /** Runs a program to its end. @throws TrialFailed with what it has printed, if it fails */
-  async run(command: Command, input = ''): Promise<void> {
+  async run(command: CommandLine, input = ''): Promise<void> {
     const lines: string[] = [];
     const child = this.start('setup', command, { onLine: (line) => lines.push(line) });
     child.stdin!.end(input);

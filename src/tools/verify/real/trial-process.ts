@@ -1,4 +1,4 @@
-import { type Command, Processes } from './processes.js';
+import { type CommandLine, Processes } from './processes.js';
 import { runTrial, type Trial, type TrialOrder } from './trial.js';
 
 /*
@@ -8,7 +8,7 @@ import { runTrial, type Trial, type TrialOrder } from './trial.js';
 export interface TrialStart {
   readonly order: TrialOrder;
   /** Starts each server. */
-  readonly prefix: Command;
+  readonly prefix: CommandLine;
 }
 
 export type TrialMessage =
