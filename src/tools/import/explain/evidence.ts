@@ -11,7 +11,7 @@ import { inputsOfKind } from '../parsed-input.js';
 import type { Diagnosis } from './diagnosis.js';
 
 /** A statement, and the lines that show it. */
-export interface Row {
+export interface EvidenceRow {
   /** A time, a count, or a name. */
   readonly label: string;
   readonly text: string;
@@ -39,7 +39,7 @@ const cited = (line: Logged): string =>
     .slice(1, -1)
     .replace(/; took too long.*/, '')}${line.tookSec ? ` (${secondsText(line.tookSec)})` : ''}`;
 
-export function timelineOf({ episodes, changes, events, span }: Incident): readonly Row[] {
+export function timelineOf({ episodes, changes, events, span }: Incident): readonly EvidenceRow[] {
   const slowest = greatest(events.of('slow'), ({ tookSec = 0 }) => tookSec);
   // An episode without a length, or without an end, is not a short one.
   const all = [
@@ -81,7 +81,7 @@ function changeText({ from, to, term, isTransfer }: LeaderChange): string {
 }
 
 /** Lines that differ only in numbers and ids, with their count and the first of them. The fatal and the frequent ones come first. */
-export function grouped(lines: readonly Logged[]): readonly Row[] {
+export function grouped(lines: readonly Logged[]): readonly EvidenceRow[] {
   const keyOf = ({ message, damage }: Logged): string => damage ?? shapeOf(message.slice(0, 120));
   const groups = [...groupBy(lines, keyOf).values()].sort(
     (a, b) => Number(b[0]!.isFatal) - Number(a[0]!.isFatal) || b.length - a.length,
