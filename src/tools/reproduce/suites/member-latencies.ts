@@ -6,13 +6,13 @@ import { runScenario } from '../../../run/index.js';
 import { quantile } from '../../../run/sweep/statistics.js';
 import type { ResolvedScenario } from '../../../scenario/config.js';
 import type { RunMetrics } from '../runs.js';
-import type { Operation } from './pairs-measured.js';
+import type { MeasuredOperation } from './pairs-measured.js';
 
 /** Time until all connections are up and batches have found their rhythm. */
 const WARM_UP_US = 2e6;
 
 /** The name under which `memberLatencies` reports a quantile: `p50` or `p99`. */
-export const sampleName = (operation: Operation, member: string, quantile: string) =>
+export const sampleName = (operation: MeasuredOperation, member: string, quantile: string) =>
   `${operation} ${member} ${quantile}`;
 
 /** Latencies of puts, linearizable gets and serializable gets, by the member that answered, ms. */
@@ -44,7 +44,7 @@ interface Ended {
   readonly ms: number;
 }
 
-function operationOf(request: Request): Operation | undefined {
+function operationOf(request: Request): MeasuredOperation | undefined {
   if (request.kind === 'put') return 'put';
   if (request.kind !== 'range') return undefined;
   return request.serializable ? 'sget' : 'lget';

@@ -6,7 +6,7 @@ import { countedBetween, pastedHistogram } from '../../../scenario/pasted-histog
 import { RAW_MEASUREMENTS } from '../measurements.js';
 
 export const OPERATIONS = ['put', 'lget', 'sget'] as const;
-export type Operation = (typeof OPERATIONS)[number];
+export type MeasuredOperation = (typeof OPERATIONS)[number];
 
 /** A cluster whose conditions, metrics and clients were recorded together. */
 export interface Pair {
@@ -41,7 +41,7 @@ export interface PairedMember {
   /** CPU time in that minute, s. */
   readonly cpuSec: number;
   /** Of the requests that this member answered, ms. */
-  readonly latencies: Readonly<Record<Operation, Latency>>;
+  readonly latencies: Readonly<Record<MeasuredOperation, Latency>>;
 }
 
 interface Latency {
@@ -57,7 +57,7 @@ interface Latencies {
 
 interface ClientFile {
   readonly leader: string;
-  readonly operations: Readonly<Record<Operation, Latencies>>;
+  readonly operations: Readonly<Record<MeasuredOperation, Latencies>>;
   readonly leader_kills: readonly { readonly elected_ms: number }[];
 }
 
@@ -85,7 +85,7 @@ function readPair(folder: string): Pair {
   const conditions = json('conditions.json') as Conditions;
   const { leader, operations, leader_kills: kills } = json('client.json') as ClientFile;
   const names = [leader, ...Object.keys(operations.put.via_follower)].sort();
-  const latency = (operation: Operation, member: string) => {
+  const latency = (operation: MeasuredOperation, member: string) => {
     const { via_leader, via_follower } = operations[operation];
     const { n, p50, p99 } = member === leader ? via_leader : via_follower[member]!;
     return { n, p50, p99 };
