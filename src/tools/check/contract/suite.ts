@@ -1,7 +1,7 @@
 import { Streams } from '../../../engine/index.js';
 import type { PickerPolicy } from '../../../model/client/index.js';
 import { RULES, type RuleId, shapeProblem, type Watchdog } from '../../../run/index.js';
-import { type Happening, type Plan, runTrial, type Violation } from './trial.js';
+import { type Happening, type Plan, type RuleViolation, runTrial } from './trial.js';
 
 /** The rules for balancers, in their order. */
 export const RULE_IDS = (Object.keys(RULES) as RuleId[]).filter((rule) => rule.startsWith('B'));
@@ -139,7 +139,7 @@ function randomPlans(seed: string, count: number): Plan[] {
   });
 }
 
-function verdicts(violation: Violation | undefined, exempt: Readonly<Record<string, string>>): RuleVerdict[] {
+function verdicts(violation: RuleViolation | undefined, exempt: Readonly<Record<string, string>>): RuleVerdict[] {
   return RULE_IDS.map((rule): RuleVerdict => {
     const says = RULES[rule];
     if (violation?.rule === rule) return { rule, says, status: 'broken', text: violation.text };

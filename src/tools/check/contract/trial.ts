@@ -27,14 +27,14 @@ export interface TrialOptions {
 }
 
 /** How a policy broke a rule. */
-export interface Violation {
+export interface RuleViolation {
   readonly rule: RuleId;
   /** What it did, and when. */
   readonly text: string;
 }
 
 export interface ContractRun {
-  readonly violation: Violation | undefined;
+  readonly violation: RuleViolation | undefined;
   /** Endpoint by endpoint. */
   readonly picks: string;
 }
