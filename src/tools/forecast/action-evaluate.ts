@@ -16,6 +16,7 @@ import type { evaluateCommand } from './command-evaluate.js';
 import { confusionSvg } from './confusion-figure.js';
 import { makeDataSet } from './data-set.js';
 import {
+  type Classification,
   type Evaluation,
   evaluate,
   evaluationOf,
@@ -23,7 +24,6 @@ import {
   persistenceVerdicts,
   score,
   splitByEpisode,
-  type Verdict,
   verdictsOf,
 } from './evaluation.js';
 import { confusionText, importanceText, scoresCsv, scoresText } from './evaluation-text.js';
@@ -62,7 +62,7 @@ export default async function evaluateModels(
   }
 
   const streams = new Streams(`${seed}/forecast/evaluate`);
-  const evaluated = (name: string, verdicts: readonly Verdict[]): Evaluation =>
+  const evaluated = (name: string, verdicts: readonly Classification[]): Evaluation =>
     evaluate(name, verdicts, repeats, streams.stream('repeats'));
   const results = [
     ...classifiers.map((each) => evaluated(each.name, verdictsOf(each, samples))),
@@ -123,7 +123,7 @@ async function retrainAndScore(
   const evaluations: Evaluation[] = [];
   for (const kind of ['xgboost', 'threshold-rule'] as const) {
     const name = `retrained-${kind}`;
-    const verdicts: Verdict[][] = [];
+    const verdicts: Classification[][] = [];
     for (const { training, unseen } of splits) {
       const { text } = await train(kind, training, '');
       verdicts.push(verdictsOf(readModel(text, name), unseen));

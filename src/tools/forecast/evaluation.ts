@@ -7,7 +7,7 @@ import { mean } from '../../run/sweep/statistics.js';
 import { episodesOf, type LabelledWindow } from './samples.js';
 
 /** The true state of one window, and what a classifier said. */
-export interface Verdict {
+export interface Classification {
   readonly episode: number;
   readonly truth: LeaderCondition;
   readonly said: LeaderCondition;
@@ -28,7 +28,7 @@ export interface Evaluation {
 }
 
 /** Precision, recall and F1 of each state; 0 where there is nothing to divide by. */
-export function score(verdicts: readonly Omit<Verdict, 'episode'>[]) {
+export function score(verdicts: readonly Omit<Classification, 'episode'>[]) {
   /** `confusion[truth][said]`: number of windows. */
   const confusion = STATES.map(() => STATES.map(() => 0));
   for (const { truth, said } of verdicts) confusion[truth]![said]!++;
@@ -57,7 +57,7 @@ export function score(verdicts: readonly Omit<Verdict, 'episode'>[]) {
   };
 }
 
-export function verdictsOf(classifier: Classifier, samples: readonly LabelledWindow[]): Verdict[] {
+export function verdictsOf(classifier: Classifier, samples: readonly LabelledWindow[]): Classification[] {
   return samples.map(({ episode, state, features }) => ({
     episode,
     truth: state,
@@ -66,7 +66,7 @@ export function verdictsOf(classifier: Classifier, samples: readonly LabelledWin
 }
 
 /** Verdicts that repeat the true state of the previous window, for comparison: no real classifier knows that state. */
-export function persistenceVerdicts(samples: readonly LabelledWindow[]): Verdict[] {
+export function persistenceVerdicts(samples: readonly LabelledWindow[]): Classification[] {
   return samples.map(({ episode, state }, i) => ({ episode, truth: state, said: samples[i - 1]?.state ?? 0 }));
 }
 
@@ -76,7 +76,12 @@ export function persistenceVerdicts(samples: readonly LabelledWindow[]): Verdict
  * Each repeat draws whole episodes with replacement, as many of each state as there are. Windows of one episode resemble
  * each other, so drawing single windows would make the spread too small.
  */
-export function evaluate(name: string, verdicts: readonly Verdict[], repeats: number, draws: Stream): Evaluation {
+export function evaluate(
+  name: string,
+  verdicts: readonly Classification[],
+  repeats: number,
+  draws: Stream,
+): Evaluation {
   const episodes = [...groupBy(verdicts, ({ episode }) => episode).values()];
   const groups = STATES.map((_, state) => episodes.filter(([first]) => first!.truth === state));
   const drawn = Array.from({ length: repeats }, () =>
