@@ -14,7 +14,7 @@ export interface CauseEstimate {
   readonly helps: string;
 }
 
-export interface Cause {
+export interface CandidateCause {
   /** That of the scenario in `scenarios/incidents/` that reproduces it. */
   readonly name: string;
   /**

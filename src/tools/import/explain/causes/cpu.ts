@@ -1,7 +1,7 @@
 import { millisecondsText } from '../../../../words/duration.js';
 import { percentText } from '../../../../words/number.js';
 import { type ClusterIndicators, type MemberIndicators, sumOf } from '../indicators.js';
-import type { Cause } from './cause.js';
+import type { CandidateCause } from './cause.js';
 import { standstillOf } from './standstill.js';
 
 /** Go lets one task run for this long while others wait. Source: Go, runtime/proc.go: forcePreemptNS. */
@@ -51,7 +51,7 @@ function answersShare({ members }: ClusterIndicators): number {
 /** Minimum share of CPU time at which large responses are blamed. */
 const MUCH = 0.3;
 
-export const largeLists: Cause = {
+export const largeLists: CandidateCause = {
   name: 'large-lists',
   find(cluster, unexplainedMs) {
     const { members, seconds } = cluster;
@@ -69,7 +69,7 @@ export const largeLists: Cause = {
   },
 };
 
-export const busyCpu: Cause = {
+export const busyCpu: CandidateCause = {
   name: 'busy-cpu',
   find(cluster, unexplainedMs) {
     // Requests to a member that stalls pile up, too.

@@ -1,12 +1,12 @@
 import { millisecondsText } from '../../../../words/duration.js';
 import { percentText } from '../../../../words/number.js';
 import { type ClusterIndicators, sumOf } from '../indicators.js';
-import { type Cause, FAILED_MS } from './cause.js';
+import { type CandidateCause, FAILED_MS } from './cause.js';
 
 /** Writes are refused until someone makes room, even if the file is a little below the quota. */
 const FULL = 0.98;
 
-export const fullQuota: Cause = {
+export const fullQuota: CandidateCause = {
   name: 'full-quota',
   find({ members }) {
     const fullest = [...members].sort((a, b) => b.databaseBytes / b.quotaBytes - a.databaseBytes / a.quotaBytes)[0]!;
@@ -31,7 +31,7 @@ export const fullQuota: Cause = {
   },
 };
 
-export const defragmentation: Cause = {
+export const defragmentation: CandidateCause = {
   name: 'defragmentation',
   find({ members, size }: ClusterIndicators) {
     const longest = [...members].sort((a, b) => b.defragmentation.waitMs - a.defragmentation.waitMs)[0]!;
@@ -51,7 +51,7 @@ export const defragmentation: Cause = {
   },
 };
 
-export const compaction: Cause = {
+export const compaction: CandidateCause = {
   name: 'compaction',
   find({ members, size }) {
     const longest = [...members].sort((a, b) => b.compaction.waitMs - a.compaction.waitMs)[0]!;

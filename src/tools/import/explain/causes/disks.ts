@@ -1,6 +1,6 @@
 import { millisecondsText } from '../../../../words/duration.js';
 import type { ClusterIndicators, MemberIndicators } from '../indicators.js';
-import type { Cause, CauseEstimate } from './cause.js';
+import type { CandidateCause, CauseEstimate } from './cause.js';
 import { standstillOf } from './standstill.js';
 
 /** If requests wait this many times longer than a usual fsync takes, a few very slow ones are the reason. */
@@ -56,7 +56,7 @@ function evidenceOf({ members }: ClusterIndicators, { member, isChanging }: Slow
   ];
 }
 
-export const slowLeaderDisk: Cause = {
+export const slowLeaderDisk: CandidateCause = {
   name: 'slow-leader-disk',
   find(cluster) {
     const disk = slowestDisk(cluster);
@@ -74,7 +74,7 @@ export const slowLeaderDisk: Cause = {
   },
 };
 
-export const slowFollowerDisk: Cause = {
+export const slowFollowerDisk: CandidateCause = {
   name: 'slow-follower-disk',
   find(cluster) {
     const disk = slowestDisk(cluster);
@@ -88,7 +88,7 @@ export const slowFollowerDisk: Cause = {
   },
 };
 
-export const noisyNeighbour: Cause = {
+export const noisyNeighbour: CandidateCause = {
   name: 'noisy-neighbour',
   find(cluster) {
     const disk = slowestDisk(cluster);

@@ -1,7 +1,7 @@
 import { median } from '../../../../run/sweep/statistics.js';
 import { millisecondsText } from '../../../../words/duration.js';
 import type { ClusterIndicators, MemberIndicators } from '../indicators.js';
-import type { Cause } from './cause.js';
+import type { CandidateCause } from './cause.js';
 
 /** The round trip that every write takes: from the leader to the nearest members that are a majority with it. */
 export function majorityTripMs({ leader, members, size }: ClusterIndicators): number {
@@ -35,7 +35,7 @@ export function farMemberOf({ members }: ClusterIndicators): FarMember | undefin
 /** Between the limits that vendors name: 33 and 50 ms. */
 const FAR_MS = 40;
 
-export const distantMembers: Cause = {
+export const distantMembers: CandidateCause = {
   name: 'distant-members',
   find(cluster) {
     const tripMs = majorityTripMs(cluster);

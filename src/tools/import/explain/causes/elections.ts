@@ -1,6 +1,6 @@
 import { millisecondsText } from '../../../../words/duration.js';
 import { type ClusterIndicators, sumOf } from '../indicators.js';
-import { type Cause, FAILED_MS } from './cause.js';
+import { type CandidateCause, FAILED_MS } from './cause.js';
 import { majorityTripMs } from './distance.js';
 
 /** With less between the members, no usual timeout is too short for it. etcd wants ten round trips, and its default is 1 s. */
@@ -9,7 +9,7 @@ const SHORT_MS = 20;
 /** Minimum number of leader changes, since restarts and upgrades cause a few. */
 const SEVERAL = 2;
 
-export const shortElectionTimeout: Cause = {
+export const shortElectionTimeout: CandidateCause = {
   name: 'short-election-timeout',
   find(cluster) {
     const changes = changesOf(cluster);
@@ -44,7 +44,7 @@ export function leaderlessShare(cluster: ClusterIndicators): number {
 const RESTLESS = 3;
 const DAY_SEC = 86_400;
 
-export const restlessLeader: Cause = {
+export const restlessLeader: CandidateCause = {
   name: 'restless-leader',
   find(cluster) {
     const { members, seconds } = cluster;

@@ -1,9 +1,9 @@
 import { millisecondsText } from '../../../../words/duration.js';
-import type { Cause } from './cause.js';
+import type { CandidateCause } from './cause.js';
 import { farMemberOf } from './distance.js';
 import { standstillOf } from './standstill.js';
 
-export const farMember: Cause = {
+export const farMember: CandidateCause = {
   name: 'far-member',
   find(cluster) {
     const far = farMemberOf(cluster);

@@ -1,4 +1,4 @@
-import type { Cause } from './cause.js';
+import type { CandidateCause } from './cause.js';
 import { busyCpu, largeLists } from './cpu.js';
 import { compaction, defragmentation, fullQuota } from './database.js';
 import { noisyNeighbour, slowFollowerDisk, slowLeaderDisk } from './disks.js';
@@ -10,7 +10,7 @@ import { hangingMember } from './standstill.js';
 import { tooManyClients } from './too-many-clients.js';
 
 /** Causes that metrics of their own show. */
-export const SHOWN: readonly Cause[] = [
+export const SHOWN: readonly CandidateCause[] = [
   fullQuota,
   tooManyClients,
   defragmentation,
@@ -26,4 +26,4 @@ export const SHOWN: readonly Cause[] = [
 ];
 
 /** Causes that show in what the others leave unexplained. */
-export const LEFT: readonly Cause[] = [largeLists, busyCpu, lossyNetwork];
+export const LEFT: readonly CandidateCause[] = [largeLists, busyCpu, lossyNetwork];

@@ -1,12 +1,12 @@
 import { percentText } from '../../../../words/number.js';
 import { sumOf } from '../indicators.js';
-import { type Cause, FAILED_MS } from './cause.js';
+import { type CandidateCause, FAILED_MS } from './cause.js';
 import { isSlowInMemory } from './cpu.js';
 import { majorityTripMs } from './distance.js';
 import { changesOf, leaderlessShare, shortElectionTimeout } from './elections.js';
 import { standstillOf } from './standstill.js';
 
-export const lossyNetwork: Cause = {
+export const lossyNetwork: CandidateCause = {
   name: 'lossy-network',
   find(cluster, unexplainedMs) {
     if (

@@ -1,7 +1,7 @@
 import { millisecondsText } from '../../../../words/duration.js';
 import { percentText } from '../../../../words/number.js';
 import { type ClusterIndicators, type MemberIndicators, sumOf } from '../indicators.js';
-import type { Cause, CauseEstimate } from './cause.js';
+import type { CandidateCause, CauseEstimate } from './cause.js';
 import { farMemberOf } from './distance.js';
 
 /** A member whose process did nothing at times. Its disk seems slow then, and its network too. */
@@ -92,7 +92,7 @@ const FASTER = 3;
 /** Assumed length of a stall, as of a throttled container. */
 const USUAL_MS = 500;
 
-export const hangingMember: Cause = {
+export const hangingMember: CandidateCause = {
   name: 'hanging-member',
   find(cluster) {
     const found = standstillOf(cluster);

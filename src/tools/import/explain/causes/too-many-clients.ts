@@ -1,8 +1,8 @@
 import { sumOf } from '../indicators.js';
-import { type Cause, FAILED_MS } from './cause.js';
+import { type CandidateCause, FAILED_MS } from './cause.js';
 import { fullQuota } from './database.js';
 
-export const tooManyClients: Cause = {
+export const tooManyClients: CandidateCause = {
   name: 'too-many-clients',
   find(cluster) {
     const { members } = cluster;
