@@ -77,13 +77,13 @@ export interface Attempt {
 }
 
 /** What is on the screen between two presses of "next". `stop` has the picture: while a question is asked, the last one. */
-export type Step =
+export type LessonStep =
   | { readonly kind: 'stop'; readonly stop: Stop }
   | { readonly kind: 'question'; readonly stop: Stop; readonly guess: Guess }
   | { readonly kind: 'outcome'; readonly stop: Stop };
 
-export function stepsOf({ stops, attempt }: Lesson): readonly Step[] {
-  const told = stops.flatMap((stop, i): readonly Step[] => [
+export function stepsOf({ stops, attempt }: Lesson): readonly LessonStep[] {
+  const told = stops.flatMap((stop, i): readonly LessonStep[] => [
     ...(stop.guess === undefined ? [] : [{ kind: 'question', stop: stops[i - 1]!, guess: stop.guess } as const]),
     { kind: 'stop', stop },
   ]);

@@ -5,7 +5,7 @@ import { PUZZLES } from '../puzzles/index.js';
 import { type PlayedRun, session } from '../session.js';
 import type { StageLook } from '../stage/layout.js';
 import { LESSONS } from './index.js';
-import { type Guess, keysOf, type Lesson, type Step, stepsOf } from './lesson.js';
+import { type Guess, keysOf, type Lesson, type LessonStep, stepsOf } from './lesson.js';
 
 /** How a guess came out. */
 export interface Solution {
@@ -17,7 +17,7 @@ export interface Solution {
 /** The way through a lesson. Its page and its story in full screen show the same steps. */
 export interface Walk {
   readonly lesson: ComputedRef<Lesson>;
-  readonly steps: ComputedRef<readonly Step[]>;
+  readonly steps: ComputedRef<readonly LessonStep[]>;
   /** From 1. */
   readonly reached: ComputedRef<number>;
   /** Whether there is a run to show. Just after a change of the lesson, it is still that of the last one. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { ChainSteps, ProgramSteps, Step } from '../../../src/model/workload/apiserver/recording.js';
+import type { ChainSteps, ProgramSteps, RecordedStep } from '../../../src/model/workload/apiserver/recording.js';
 import { KUBERNETES_RELEASES, type Release } from '../../../src/model/workload/apiserver/release.js';
 import { BURSTS, CPU, TIMER_RANGES, TIMERS_US } from '../../../src/model/workload/apiserver/timing.js';
 
@@ -36,7 +36,7 @@ function mistakes(program: ProgramSteps, { thinks, creates, steps }: ChainSteps)
     react: Object.keys(program.reactions ?? {}),
     follow: Object.keys(program.followers ?? {}),
   };
-  const check = (step: Step): string[] => {
+  const check = (step: RecordedStep): string[] => {
     if (typeof step !== 'string') {
       const wrong = step.thinks === undefined || step.thinks === 'call' || step.thinks in CPU ? [] : [step.thinks];
       return [...wrong, ...step.steps.flatMap(check)];

@@ -12,7 +12,7 @@ import {
   type Lease,
   leaseOf,
   type ProgramSteps,
-  type Step,
+  type RecordedStep,
 } from './recording.js';
 import { keyOf } from './resource-keys.js';
 import { BURSTS, type CPU, TIMER_RANGES, TIMERS_US } from './timing.js';
@@ -69,7 +69,7 @@ export class Chain {
     return this.all(this.chain.steps);
   }
 
-  private *all(steps: readonly Step[]): Process {
+  private *all(steps: readonly RecordedStep[]): Process {
     for (const step of steps) yield* typeof step === 'string' ? this.command(step) : this.group(step);
   }
 
@@ -87,12 +87,12 @@ export class Chain {
     else yield* this.all(order === undefined ? steps : this.ordered(group));
   }
 
-  private ordered({ order, steps }: Group): readonly Step[] {
+  private ordered({ order, steps }: Group): readonly RecordedStep[] {
     if (order === undefined) return steps;
     return this.program.parts.machine.shuffled(steps, this.name === 'main' ? 'order' : `${this.name}/order`);
   }
 
-  private *inParallel(steps: readonly Step[], workers: number): Process {
+  private *inParallel(steps: readonly RecordedStep[], workers: number): Process {
     const left = [...steps];
     const worker = function* (this: Chain, _: unknown, index: number): Process {
       const chain = new Chain(this.program, `${this.name}/${index + 1}`, this.chain);

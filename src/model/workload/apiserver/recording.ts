@@ -4,10 +4,10 @@
  */
 
 /** A command, such as `get clusterroles/admin`, or steps that belong together. */
-export type Step = string | Group;
+export type RecordedStep = string | Group;
 
 export interface Group {
-  readonly steps: readonly Step[];
+  readonly steps: readonly RecordedStep[];
   /** These steps are another chain's, with work and random numbers of its own. */
   readonly as?: string;
   readonly thinks?: string;
@@ -37,7 +37,7 @@ export interface ChainSteps {
   readonly creates?: string;
   /** The metric for the latency of each read. */
   readonly observes?: string;
-  readonly steps: readonly Step[];
+  readonly steps: readonly RecordedStep[];
 }
 
 /** What a component holds while it leads. */
@@ -54,7 +54,7 @@ export function leaseOf(step: string): Lease {
 }
 
 /** The commands among these steps, those of groups included. */
-export function commandsOf(steps: readonly Step[]): readonly string[] {
+export function commandsOf(steps: readonly RecordedStep[]): readonly string[] {
   return steps.flatMap((step) => (typeof step === 'string' ? [step] : commandsOf(step.steps)));
 }
 
@@ -63,15 +63,15 @@ export interface Reaction {
   readonly on: string;
   readonly workers: number;
   /** `{object}` stands for the object's name, and another word in braces for one of its sizes. */
-  readonly steps: readonly Step[];
+  readonly steps: readonly RecordedStep[];
   readonly sizes: Readonly<Record<string, Readonly<Record<string, number>>>>;
 }
 
 /** The steps of a reaction to one object, without braces. */
-export function stepsFor({ steps, sizes }: Reaction, object: string): readonly Step[] {
+export function stepsFor({ steps, sizes }: Reaction, object: string): readonly RecordedStep[] {
   const words: Readonly<Record<string, string | number>> = { ...sizes[object], object };
   const filled = JSON.stringify(steps).replace(/\{(\w+)\}/g, (_, word: string) => String(words[word]));
-  return JSON.parse(filled) as readonly Step[];
+  return JSON.parse(filled) as readonly RecordedStep[];
 }
 
 /** A controller that writes objects again when others have changed. */
@@ -108,7 +108,7 @@ export interface RecordedStart {
 export interface Additions {
   readonly clients: readonly string[];
   /** Further steps of chains. */
-  readonly steps: Readonly<Partial<Record<ProgramName, Readonly<Record<string, readonly Step[]>>>>>;
+  readonly steps: Readonly<Partial<Record<ProgramName, Readonly<Record<string, readonly RecordedStep[]>>>>>;
   readonly chains: Readonly<Partial<Record<ProgramName, ProgramSteps['chains']>>>;
 }
 

@@ -6,13 +6,13 @@ import { DOCS } from '../log/words.js';
 import type { Diagnosis } from './diagnosis.js';
 
 /** Something to do, or to leave undone. No command deletes a key or a file, or changes the membership. */
-export interface Step {
+export interface RemedyStep {
   readonly text: string;
   readonly commands?: readonly string[];
 }
 
 /** What to do now: protect the data and the quorum, end what lasts, look into the causes, and get what is missing. */
-export function stepsFor(diagnosis: Diagnosis, { cast }: ImportedSources): readonly Step[] {
+export function stepsFor(diagnosis: Diagnosis, { cast }: ImportedSources): readonly RemedyStep[] {
   const { verdict, state, findings } = diagnosis;
   const { quorum, absent, spare, leader, alarms, size, isSizeKnown, unreached } = state;
   if (verdict === 'all-clear') return [];
@@ -34,7 +34,7 @@ export function stepsFor(diagnosis: Diagnosis, { cast }: ImportedSources): reado
   const unlogged = cast
     .filter(({ name, logs }) => logs.length === 0 && (verdict !== 'cause' || absent.has(name)))
     .map(({ name }) => name);
-  const steps: readonly (Step | false)[] = [
+  const steps: readonly (RemedyStep | false)[] = [
     isEndangered && {
       text: "Copy every member's data directory before you change anything, and keep your snapshots. Leave the alarms, the history and the database files as they are.",
     },
