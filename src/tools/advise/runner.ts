@@ -1,6 +1,6 @@
 import type { ProbeName, ProbeSamples } from '../../run/index.js';
 import type { ProbedRun } from '../../run/measuring/probes/index.js';
-import type { Study, Variant } from '../../run/study/study.js';
+import type { Study, StudyCase } from '../../run/study/study.js';
 import type { Document } from '../../scenario/change.js';
 
 /** One run that answers a question. */
@@ -15,7 +15,7 @@ export type ProbeResult = Required<Pick<ProbedRun, 'metrics' | 'samples'>>;
 /** A study, and the file that all its documents are variants of. */
 export class Runner {
   private readonly study: Study;
-  private readonly origin: Pick<Variant, 'fileName' | 'folder' | 'plugIns'>;
+  private readonly origin: Pick<StudyCase, 'fileName' | 'folder' | 'plugIns'>;
 
   constructor(study: Study, origin: Runner['origin']) {
     this.study = study;
