@@ -1,7 +1,7 @@
 import { printStderr } from './output.js';
 
 /** A progress bar on stderr, if that is a terminal. */
-export interface Progress {
+export interface ProgressBar {
   update(done: number, total: number): void;
   /** Prints a message above the bar, and also where there is no bar. */
   printStderr(text: string): void;
@@ -10,13 +10,13 @@ export interface Progress {
   stop(): void;
 }
 
-const WITHOUT_BAR: Progress = { update() {}, printStderr, preview() {}, stop() {} };
+const WITHOUT_BAR: ProgressBar = { update() {}, printStderr, preview() {}, stop() {} };
 
 /** Interim results are held back for this long, since the final ones may be there by then. */
 const PREVIEW_DELAY_MS = 500;
 
 /** @param what the unit: `runs` */
-export async function startProgress(what: string): Promise<Progress> {
+export async function startProgress(what: string): Promise<ProgressBar> {
   if (process.stderr.isTTY !== true) return WITHOUT_BAR;
   const { SingleBar, Format } = (await import('cli-progress')).default;
   const startedMs = Date.now();

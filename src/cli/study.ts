@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { Study } from '../run/study/study.js';
-import { type Progress, startProgress } from './progress.js';
+import { type ProgressBar, startProgress } from './progress.js';
 
 interface Options {
   /** Worker threads; default: one per core. */
@@ -14,7 +14,7 @@ interface Options {
 /** Does a command's work with one study, and ends its threads afterwards. */
 export async function withStudy<Result>(
   { jobs = availableParallelism(), plugIns, signal, counting }: Options,
-  work: (study: Study, progress: Progress) => Promise<Result>,
+  work: (study: Study, progress: ProgressBar) => Promise<Result>,
 ): Promise<Result> {
   const progress = await startProgress(counting);
   const study = await Study.open({ threads: jobs, plugIns, signal, onRun: progress.update });
