@@ -19,7 +19,7 @@ import { certaintyOf, type RecordedOperation } from './recorded-operation.js';
 import { DEFAULT_SEARCH_LIMIT, search } from './search.js';
 import type { SequentialModel, TimedOperation } from './sequential-model.js';
 import { type Judge, shrink } from './shrink.js';
-import type { Explanation, HistoryVerdict } from './verdict.js';
+import type { Contradiction, HistoryVerdict } from './verdict.js';
 
 /** Longer histories are not shrunk: only the operation at which the search got stuck is shown. */
 const MAX_TO_SHRINK = 2000;
@@ -49,7 +49,7 @@ export function judgeEtcdHistory(
   }
   return { verdict, ...counts, explanation: undefined };
 
-  function judgePart(part: readonly TimedEtcdOperation[]): Explanation | 'undecided' | undefined {
+  function judgePart(part: readonly TimedEtcdOperation[]): Contradiction | 'undecided' | undefined {
     // The revisions of two answers show most violations without a search.
     const contradiction = mode.hasRevisions ? findContradiction(part) : undefined;
     if (contradiction !== undefined) return explain(contradiction.reason, contradiction.operations);
@@ -71,7 +71,7 @@ function explainStuck(
   stuckAt: number,
   time: number,
   mode: RevisionMode,
-): Explanation {
+): Contradiction {
   const seen = part.filter(({ invoked }) => invoked <= time).length;
   if (seen > MAX_TO_SHRINK) {
     return explain(`no order of the ${seen} operations that had begun by then explains this answer`, [part[stuckAt]!]);
@@ -92,7 +92,7 @@ function answeredRecords(operations: readonly TimedEtcdOperation[]): RecordedOpe
   return operations.flatMap(({ op }) => (op.response === undefined || op.record === undefined ? [] : [op.record]));
 }
 
-function explain(reason: string, operations: readonly { readonly op: EtcdOperation }[]): Explanation {
+function explain(reason: string, operations: readonly { readonly op: EtcdOperation }[]): Contradiction {
   const records = operations.flatMap(({ op }) => op.record ?? []);
   return {
     property: 'Linearizability',

@@ -3,7 +3,7 @@ import { addTo } from './lists.js';
 import { describeRegisterInput, type RegisterOperation, registerModel } from './register-model.js';
 import { DEFAULT_SEARCH_LIMIT, search } from './search.js';
 import { type Judge, shrink } from './shrink.js';
-import type { Explanation, HistoryVerdict } from './verdict.js';
+import type { Contradiction, HistoryVerdict } from './verdict.js';
 
 const judge: Judge<RegisterOperation> = {
   model: () => registerModel,
@@ -33,7 +33,7 @@ export function judgeRegisters(records: readonly RegisterRecord[], limit = DEFAU
   return { verdict, ...counts, explanation: undefined };
 }
 
-function explain(key: string, operations: readonly RegisterRecord[]): Explanation {
+function explain(key: string, operations: readonly RegisterRecord[]): Contradiction {
   const name = key === '' ? 'the register' : `register ${key}`;
   const reason =
     operations.length === 1

@@ -12,7 +12,7 @@ interface ExplainedOperation {
 }
 
 /** Why a history is refused. */
-export interface Explanation {
+export interface Contradiction {
   readonly property: string;
   /** In one sentence, why these operations contradict each other. */
   readonly reason: string;
@@ -26,7 +26,7 @@ export interface HistoryVerdict {
   /** The number of objects that were judged separately. */
   readonly partitions: number;
   /** Present if the verdict is `not-linearizable`. */
-  readonly explanation: Explanation | undefined;
+  readonly explanation: Contradiction | undefined;
 }
 
 /** The unit in which a history counts its time. */
@@ -38,7 +38,7 @@ function describeTime(time: number, unit: HistoryTime): string {
 }
 
 /** An explanation as several lines, with aligned columns. */
-export function explanationText({ property, reason, operations }: Explanation, unit: HistoryTime): string {
+export function explanationText({ property, reason, operations }: Contradiction, unit: HistoryTime): string {
   const last = operations.reduce((latest, { returned }) => Math.max(latest, returned), 0);
   const rows = operations.map(({ client, asked, answer, invoked, returned }) => {
     const from = describeTime(invoked, unit);

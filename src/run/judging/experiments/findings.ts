@@ -34,14 +34,14 @@ export type Findings = Shown | { readonly kind: 'over-budget' } | { readonly kin
 export interface Shown {
   readonly kind: 'shown';
   readonly runs: number;
-  readonly explanations: readonly Explanation[];
+  readonly explanations: readonly Attribution[];
   /** In chronological order. */
   readonly faults: readonly FaultFinding[];
   /** The run without faults, less its requests. */
   readonly background: RunSummary;
 }
 
-export interface Explanation extends Origin {
+export interface Attribution extends Origin {
   readonly damage: Damage;
   /** The damage with the run's own seed: without any fault, and without each fault of `subsets`. */
   readonly withoutAll: Amount;
@@ -121,7 +121,7 @@ export function* investigate(
   try {
     // No investigation needs fewer runs: none, all, each alone, and all but each.
     runner.afford(FIRST_SEEDS.length * Math.min(2 ** faults.length, 2 * faults.length + 2) - 1);
-    const explanations: Explanation[] = [];
+    const explanations: Attribution[] = [];
     for (const damage of [...observed, ...(relative === undefined ? [] : [wholeRunDamage(run, relative)])]) {
       const suspects = faults.filter((fault) => dueUs(fault) <= damage.settledUs);
       const origin = yield* originOf(runner, damage, suspects);
@@ -157,7 +157,7 @@ function brief(run: RunSummary): RunSummary {
   return { ...run, slices: [], stalls: [] };
 }
 
-function* explained(runner: ExperimentRunner, damage: Damage, origin: Origin): Investigation<Explanation> {
+function* explained(runner: ExperimentRunner, damage: Damage, origin: Origin): Investigation<Attribution> {
   const blamed = runner.all.filter((fault) => origin.subsets.some((subset) => subset.includes(fault)));
   yield* runner.need(
     blamed.flatMap((fault) => [[fault], without(runner.all, fault)]),

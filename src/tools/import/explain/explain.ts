@@ -12,7 +12,7 @@ interface NamedFinding extends CauseEstimate {
 }
 
 /** Diagnoses a cluster from its metrics. */
-export type Explanation =
+export type MetricsDiagnosis =
   | { readonly kind: 'no-metrics' }
   | { readonly kind: 'healthy'; readonly indicators: ClusterIndicators }
   /** Requests are slow or fail, and no cause explains it. */
@@ -34,7 +34,7 @@ const ROUGHLY = 2.5;
  *
  * Each cause says how much longer requests take because of it, from the metrics that it changes. The largest wins.
  */
-export function explain(members: readonly MeasuredMember[]): Explanation {
+export function explain(members: readonly MeasuredMember[]): MetricsDiagnosis {
   const indicators = indicatorsOf(members);
   if (indicators === undefined) return { kind: 'no-metrics' };
   const named = (causes: typeof SHOWN, unexplainedMs: number): readonly NamedFinding[] =>

@@ -2,7 +2,7 @@ import { millisecondsText } from '../../../words/duration.js';
 import { whatWasRead } from '../imported.js';
 import type { MeasuredMember } from '../members.js';
 import type { Diagnosis } from './diagnosis.js';
-import type { Explanation } from './explain.js';
+import type { MetricsDiagnosis } from './explain.js';
 import type { ClusterIndicators } from './indicators.js';
 
 /** Further causes that are named. */
@@ -10,7 +10,7 @@ const MORE = 3;
 
 /** An explanation in at most a dozen lines. What the other sources show limits what it says. */
 export function explanationText(
-  explanation: Explanation,
+  explanation: MetricsDiagnosis,
   members: readonly MeasuredMember[],
   others?: Diagnosis,
 ): string {

@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { LEFT, SHOWN } from '../../../../src/tools/import/explain/causes/index.js';
-import { type Explanation, explain } from '../../../../src/tools/import/explain/explain.js';
+import { explain, type MetricsDiagnosis } from '../../../../src/tools/import/explain/explain.js';
 import { explanationText } from '../../../../src/tools/import/explain/text.js';
 import { measuredMembers } from '../../../../src/tools/import/members.js';
 import type { ParsedInput } from '../../../../src/tools/import/parsed-input.js';
@@ -12,7 +12,7 @@ import { measured } from '../../../measurements.js';
 import { page } from '../pages.js';
 import { scrapesOf } from '../simulated-scrapes.js';
 
-const named = (explanation: Explanation): string =>
+const named = (explanation: MetricsDiagnosis): string =>
   explanation.kind === 'found' ? explanation.findings[0].name : explanation.kind;
 const causeIn = (parsedInputs: readonly ParsedInput[]): string => named(explain(measuredMembers(parsedInputs)));
 
