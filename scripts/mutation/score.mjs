@@ -38,7 +38,7 @@ async function bundleWith({ file, code, half }) {
     configFile: false,
     logLevel: 'silent',
     plugins: [mutated],
-    build: { ssr: 'src/tools/check/explore.ts', outDir, minify: false, rolldownOptions: { output } },
+    build: { ssr: 'src/run/check/explore.ts', outDir, minify: false, rolldownOptions: { output } },
   });
   return `${outDir}/explore.cjs`;
 }

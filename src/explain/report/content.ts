@@ -1,7 +1,7 @@
+import type { Counterexample } from '../../run/check/counterexample.js';
 import type { Findings } from '../../run/judging/experiments/findings.js';
 import type { RunSummary } from '../../run/judging/experiments/summary.js';
 import type { RunResult } from '../../run/result.js';
-import type { Counterexample } from '../../run/schedules/counterexample.js';
 import type { Setting } from '../../scenario/settings.js';
 import type { EmbeddedPlugIn } from '../plug-in-module.js';
 

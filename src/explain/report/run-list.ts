@@ -1,4 +1,4 @@
-import type { Counterexample } from '../../run/schedules/counterexample.js';
+import type { Counterexample } from '../../run/check/counterexample.js';
 import { readYamlValue } from '../../scenario/document.js';
 import { parsePath } from '../../scenario/path.js';
 import type { Setting } from '../../scenario/settings.js';

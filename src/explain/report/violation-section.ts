@@ -1,6 +1,6 @@
 import { invariants } from '../../checking/invariants/index.js';
-import { type Counterexample, departuresOf } from '../../run/schedules/counterexample.js';
-import { isCore } from '../../run/schedules/levels.js';
+import { type Counterexample, departuresOf } from '../../run/check/counterexample.js';
+import { isCore } from '../../run/check/levels.js';
 import { capital } from '../../words/list.js';
 import { stepTexts } from '../words/step-text.js';
 import type { ReportSection } from './section.js';

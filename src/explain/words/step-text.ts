@@ -1,9 +1,9 @@
 import { optionValues } from '../../engine/index.js';
 import { effectOf, faults } from '../../model/faults/index.js';
-import { coreStepTexts } from '../../run/schedules/core/schedule.js';
-import { type AnySchedule, isCore } from '../../run/schedules/levels.js';
-import type { ClientOperation, ClientStep, FaultStep, Step } from '../../run/schedules/schedule.js';
-import { withNames } from '../../run/schedules/schedule.js';
+import { coreStepTexts } from '../../run/check/core/schedule.js';
+import { type AnySchedule, isCore } from '../../run/check/levels.js';
+import type { ClientOperation, ClientStep, FaultStep, Step } from '../../run/check/members/schedule.js';
+import { withNames } from '../../run/check/members/schedule.js';
 import { capital } from '../../words/list.js';
 import { wordsOfFault } from './fault-words.js';
 

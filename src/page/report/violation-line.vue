@@ -2,7 +2,7 @@
 import { computed, watch } from 'vue';
 import { violationSection } from '../../explain/report/violation-section.js';
 import { stepTexts } from '../../explain/words/step-text.js';
-import type { Counterexample } from '../../run/schedules/counterexample.js';
+import type { Counterexample } from '../../run/check/counterexample.js';
 import { player } from '../player.js';
 import { session } from '../session.js';
 

@@ -1,11 +1,11 @@
 import type { Arbitrary } from 'fast-check';
 import { Stream } from '../../engine/index.js';
-import { drawCluster } from '../../run/schedules/core/random-walk.js';
-import { runRandomWalk } from '../../run/schedules/core/run.js';
-import type { CoreSchedule, CoreSettings, CoreStep } from '../../run/schedules/core/schedule.js';
-import { type AnySchedule, describeSteps } from '../../run/schedules/levels.js';
-import type { Schedule } from '../../run/schedules/schedule.js';
-import { drawSchedule, type ScheduleConstraints } from './random-schedule.js';
+import { drawCluster } from '../../run/check/core/random-walk.js';
+import { runRandomWalk } from '../../run/check/core/run.js';
+import type { CoreSchedule, CoreSettings, CoreStep } from '../../run/check/core/schedule.js';
+import { type AnySchedule, describeSteps } from '../../run/check/levels.js';
+import { drawSchedule, type ScheduleConstraints } from '../../run/check/members/random-schedule.js';
+import type { Schedule } from '../../run/check/members/schedule.js';
 
 /** The caller's own copy of fast-check, so that etcdsim does not need one. */
 type FastCheck = Pick<typeof import('fast-check'), 'Arbitrary' | 'Value' | 'stream' | 'toStringMethod'>;

@@ -3,15 +3,15 @@ import { type Invariant, ViolationError } from '../../checking/index.js';
 import { version } from '../../cli/package-info.js';
 import { optionProblems } from '../../engine/index.js';
 import type { Variant } from '../../model/etcd/variant.js';
+import { budgetOf } from '../../run/check/batches.js';
+import { type Counterexample, counterexampleLines } from '../../run/check/counterexample.js';
+import { type Exploration, explore } from '../../run/check/explore.js';
+import { omissions, whyNotCore } from '../../run/check/left-out.js';
+import { type AnySchedule, isCore, runAtItsLevel } from '../../run/check/levels.js';
+import { type CheckSettings, PLAIN_SETTINGS, settingsShape } from '../../run/check/members/schedule.js';
+import { counterexampleOf } from '../../run/check/search.js';
+import type { WithPlugIns } from '../../run/check/with-plug-ins.js';
 import { description, PlugInUse, recognise } from '../../run/index.js';
-import { type Counterexample, counterexampleLines } from '../../run/schedules/counterexample.js';
-import { type AnySchedule, isCore, runAtItsLevel } from '../../run/schedules/levels.js';
-import { type CheckSettings, PLAIN_SETTINGS, settingsShape } from '../../run/schedules/schedule.js';
-import { budgetOf } from './batches.js';
-import { type Exploration, explore } from './explore.js';
-import { omissions, whyNotCore } from './left-out.js';
-import { counterexampleOf } from './search.js';
-import type { WithPlugIns } from './with-plug-ins.js';
 
 /** What to check; default: etcd, against the built-in properties. All runs share these objects. */
 export interface SafetySubject {

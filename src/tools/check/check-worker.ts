@@ -1,13 +1,13 @@
 import { Steering } from '../../cli/steering.js';
 import type { PickerPolicy } from '../../model/client/index.js';
+import { BatchQueue } from '../../run/check/batches.js';
+import { exploreBatches } from '../../run/check/explore.js';
+import { counterexampleOf } from '../../run/check/search.js';
+import { withPlugInFiles } from '../../run/check/with-plug-ins.js';
 import { answerOrder, PlugInCode, PlugInError, type Watchdog } from '../../run/index.js';
-import { BatchQueue } from './batches.js';
 import type { CheckAnswers, CheckOrder, SearchShare } from './check-in-worker.js';
 import { checkFreshPolicies } from './contract/suite.js';
-import { exploreBatches } from './explore.js';
 import { mutantNamed, replaySchedule } from './index.js';
-import { counterexampleOf } from './search.js';
-import { withPlugInFiles } from './with-plug-ins.js';
 
 async function answer(order: CheckOrder, watchdog: Watchdog | undefined): Promise<CheckAnswers[CheckOrder['kind']]> {
   switch (order.kind) {

@@ -1,5 +1,5 @@
 import { writeAll } from '../../cli/out-files.js';
-import { counterexampleLines } from '../../run/schedules/counterexample.js';
+import { counterexampleLines } from '../../run/check/counterexample.js';
 import { shellWord } from '../../words/shell.js';
 import type { Counterexample, ReplayedRun } from './index.js';
 

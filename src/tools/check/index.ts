@@ -5,6 +5,6 @@ export {
   type ReplayedRun,
   readCounterexample,
   replaySchedule,
-} from '../../run/schedules/counterexample.js';
-export { runSchedule } from '../../run/schedules/run-schedule.js';
-export type { Schedule } from '../../run/schedules/schedule.js';
+} from '../../run/check/counterexample.js';
+export { runSchedule } from '../../run/check/members/run.js';
+export type { Schedule } from '../../run/check/members/schedule.js';

@@ -1,6 +1,6 @@
 import { COLORS, colorOfMember, MEMBER_LINES } from '../../report/colors.js';
 import { escapeXml, textWidth } from '../../report/figure-frame.js';
-import type { DiagramRow, Look } from '../../run/schedules/diagram-rows.js';
+import type { DiagramRow, Look } from '../../run/check/diagram-rows.js';
 import type { ReplayedRun } from './index.js';
 
 /** Only the end of a long run is drawn. */

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { BatchQueue, budgetOf } from '../../../src/tools/check/batches.js';
+import { BatchQueue, budgetOf } from '../../../src/run/check/batches.js';
+import { combined, exploreBatches, type Tally } from '../../../src/run/check/explore.js';
 import { knownText } from '../../../src/tools/check/check-text.js';
-import { combined, exploreBatches, type Tally } from '../../../src/tools/check/explore.js';
 
 test('each known behaviour is named with its own count and its first run, whichever thread found it', async () => {
   const [empty] = await exploreBatches(new BatchQueue(budgetOf({ runs: 0, coreRuns: 0 })), { seed: '1' });

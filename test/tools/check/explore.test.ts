@@ -1,9 +1,9 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest';
 import { mutants } from '../../../src/checking/mutants/index.js';
-import { explore } from '../../../src/tools/check/explore.js';
+import { explore } from '../../../src/run/check/explore.js';
+import { counterexampleOf } from '../../../src/run/check/search.js';
 import { mutantNamed, readCounterexample, replaySchedule } from '../../../src/tools/check/index.js';
-import { counterexampleOf } from '../../../src/tools/check/search.js';
 import { mermaidText, shivizLog, spaceTimeSvg } from '../../../src/tools/check/space-time.js';
 
 /** Found within a few runs, so that the tests stay short; `etcdsim check --mutant all` looks for all of them. */

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { SITUATIONS } from '../../../src/run/schedules/coverage.js';
+import { SITUATIONS } from '../../../src/run/check/coverage.js';
+import { CHECKED_FAULTS } from '../../../src/run/check/members/random-schedule.js';
 import { coreSchedules, schedules } from '../../../src/tools/check/arbitraries.js';
 import { checkSafety, checkSchedule } from '../../../src/tools/check/check-safety.js';
-import { CHECKED_FAULTS } from '../../../src/tools/check/random-schedule.js';
 import { SEEDS } from '../../seeds.js';
 
 /* npm run test:safety. A failure prints the shrunk schedule in words. */

@@ -3,12 +3,12 @@ import { appendFileSync, copyFileSync, existsSync, readFileSync, renameSync, wri
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { runSchedule } from '../../../src/run/schedules/run-schedule.js';
-import type { Schedule } from '../../../src/run/schedules/schedule.js';
-import { explore } from '../../../src/tools/check/explore.js';
-import { whyNotCore } from '../../../src/tools/check/left-out.js';
+import { explore } from '../../../src/run/check/explore.js';
+import { whyNotCore } from '../../../src/run/check/left-out.js';
+import { runSchedule } from '../../../src/run/check/members/run.js';
+import type { Schedule } from '../../../src/run/check/members/schedule.js';
+import { withPlugInFiles } from '../../../src/run/check/with-plug-ins.js';
 import { searchSpace } from '../../../src/tools/check/search-space.js';
-import { withPlugInFiles } from '../../../src/tools/check/with-plug-ins.js';
 import { emptyFolder, typed } from '../../cli/invoke.js';
 
 const EXAMPLES = fileURLToPath(new URL('../../../examples/variants/', import.meta.url));

@@ -14,7 +14,7 @@ import type { Observations } from '../../model/observations.js';
 import type { PlugInUse } from '../plug-ins/index.js';
 import type { CoreStep } from './core/schedule.js';
 import type { CoverageMeter } from './coverage.js';
-import type { CheckSettings } from './schedule.js';
+import type { CheckSettings } from './members/schedule.js';
 
 export interface CheckRunOptions {
   readonly mutant?: Mutant | undefined;

@@ -1,4 +1,4 @@
-import type { Stream } from '../../engine/index.js';
+import type { Stream } from '../../../engine/index.js';
 import {
   type CheckSettings,
   type ClientOperation,
@@ -10,7 +10,7 @@ import {
   type Schedule,
   type Step,
   type Target,
-} from '../../run/schedules/schedule.js';
+} from './schedule.js';
 
 /** What random schedules may contain. */
 export interface ScheduleConstraints {

@@ -11,7 +11,7 @@ import {
   words,
 } from '../../../checking/history/shape.js';
 import { listed } from '../../../words/list.js';
-import { memberNames } from '../schedule.js';
+import { memberNames } from '../members/schedule.js';
 
 const settingsShape = object({
   /** The members m1, m2, ... that are voters at the start. */

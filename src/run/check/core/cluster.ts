@@ -4,7 +4,7 @@ import type { MemberEvent, MemberOverrides, MessageEvent } from '../../../model/
 import { etcdRules } from '../../../model/raft/rules.js';
 import type { ConfChangeV2, Entry, MemberId, Message, ReadState } from '../../../model/raft/types.js';
 import { CoverageMeter } from '../coverage.js';
-import { memberNames } from '../schedule.js';
+import { memberNames } from '../members/schedule.js';
 import { CoreNode, type NodeEnv } from './node.js';
 import type { CoreAction, CoreSchedule, CoreSettings, CoreStep, MembershipChange } from './schedule.js';
 

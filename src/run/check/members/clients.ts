@@ -1,7 +1,7 @@
-import type { RecordedOperation, RecordedWatch, WatchObservation } from '../../checking/index.js';
-import type { Simulator } from '../../engine/index.js';
-import type { Outcome, PutRequest, Request } from '../../model/api/index.js';
-import type { EtcdClient } from '../../model/client/index.js';
+import type { RecordedOperation, RecordedWatch, WatchObservation } from '../../../checking/index.js';
+import type { Simulator } from '../../../engine/index.js';
+import type { Outcome, PutRequest, Request } from '../../../model/api/index.js';
+import type { EtcdClient } from '../../../model/client/index.js';
 import type { ClientOperation, ClientStep } from './schedule.js';
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };

@@ -1,7 +1,7 @@
-import { invariant, optionValues } from '../../engine/index.js';
-import type { Member, MemberEvent } from '../../model/etcd/index.js';
-import { faults, type Injection, injectionOf } from '../../model/faults/index.js';
-import type { Cluster } from '../cluster.js';
+import { invariant, optionValues } from '../../../engine/index.js';
+import type { Member, MemberEvent } from '../../../model/etcd/index.js';
+import { faults, type Injection, injectionOf } from '../../../model/faults/index.js';
+import type { Cluster } from '../../cluster.js';
 import type { FaultStep, Step, Target } from './schedule.js';
 
 /** Is called when a fault is injected or ends. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { runSchedule } from '../../../src/run/schedules/run-schedule.js';
-import type { FaultStep, Schedule, Target } from '../../../src/run/schedules/schedule.js';
+import { runSchedule } from '../../../src/run/check/members/run.js';
+import type { FaultStep, Schedule, Target } from '../../../src/run/check/members/schedule.js';
 
 function schedule(steps: readonly FaultStep[]): Schedule {
   return {

@@ -1,6 +1,6 @@
-import type { ClientMutation } from '../../checking/mutants/index.js';
-import { invariant } from '../../engine/index.js';
-import { balancers, type PickerPolicy } from '../../model/client/index.js';
+import type { ClientMutation } from '../../../checking/mutants/index.js';
+import { invariant } from '../../../engine/index.js';
+import { balancers, type PickerPolicy } from '../../../model/client/index.js';
 
 /** The balancers that ship, with their choices changed by a mutant. */
 export function mutatedPolicy(mutation: ClientMutation): (name: string) => PickerPolicy {

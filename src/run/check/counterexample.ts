@@ -8,7 +8,7 @@ import { type DiagramEvent, type DiagramRow, diagramRows } from './diagram-rows.
 import { callRows, stepRows } from './diagram-steps.js';
 import { fromFirstFormat } from './earlier-counterexample.js';
 import { type AnySchedule, describeSteps, isCore, runAtItsLevel } from './levels.js';
-import { memberNames, scheduleShape } from './schedule.js';
+import { memberNames, scheduleShape } from './members/schedule.js';
 import type { CheckRunOptions } from './subject.js';
 
 export const FORMAT = 'etcdsim-counterexample-3';

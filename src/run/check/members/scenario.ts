@@ -1,7 +1,7 @@
-import { NETEM_OFF } from '../../model/network/types.js';
-import type { ResolvedScenario } from '../../scenario/config.js';
-import { resolve } from '../../scenario/resolve.js';
-import { readSections } from '../../scenario/schema.js';
+import { NETEM_OFF } from '../../../model/network/types.js';
+import type { ResolvedScenario } from '../../../scenario/config.js';
+import { resolve } from '../../../scenario/resolve.js';
+import { readSections } from '../../../scenario/schema.js';
 import { type CheckSettings, memberNames } from './schedule.js';
 
 /** The cluster that the settings of a schedule describe. */

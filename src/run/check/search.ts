@@ -1,13 +1,13 @@
+import type { Budget } from './batches.js';
 import {
   type Counterexample,
   type CounterexampleOrigin,
   newCounterexample,
   type ReplayedRun,
   replaySchedule,
-} from '../../run/schedules/counterexample.js';
-import type { Budget } from './batches.js';
+} from './counterexample.js';
 import type { Exploration, ExploreOptions, FailedSchedule } from './explore.js';
-import type { ScheduleConstraints } from './random-schedule.js';
+import type { ScheduleConstraints } from './members/random-schedule.js';
 import { shrinkSchedule } from './shrink.js';
 import { withoutPlugIns } from './with-plug-ins.js';
 

@@ -1,8 +1,8 @@
 import type { CheckLevel } from '../../checking/index.js';
 import { runCoreSchedule } from './core/run.js';
 import { type CoreSchedule, coreStepTexts } from './core/schedule.js';
-import { runSchedule } from './run-schedule.js';
-import { describeStep, type Schedule, withNames } from './schedule.js';
+import { runSchedule } from './members/run.js';
+import { describeStep, type Schedule, withNames } from './members/schedule.js';
 import type { CheckedRun, CheckRunOptions } from './subject.js';
 
 /** A schedule of the Raft core, or of complete members. */

@@ -1,5 +1,5 @@
-import { PlugInCode, PlugInUse, type Watchdog } from '../../run/plug-ins/index.js';
-import type { CheckRunOptions } from '../../run/schedules/subject.js';
+import { PlugInCode, PlugInUse, type Watchdog } from '../plug-ins/index.js';
+import type { CheckRunOptions } from './subject.js';
 
 /** Makes one run, with plug-ins that no other run has used. */
 export type WithPlugIns = <Result>(run: (plugIns: CheckRunOptions['plugIns']) => Result) => Promise<Result>;

@@ -10,7 +10,7 @@ import {
   text,
   whole,
   words,
-} from '../../checking/history/shape.js';
+} from '../../../checking/history/shape.js';
 
 const ms = whole(0, 600_000);
 

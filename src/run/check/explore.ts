@@ -1,21 +1,14 @@
 import type { CheckLevel, Violation } from '../../checking/index.js';
 import { Stream } from '../../engine/index.js';
-import { drawCluster } from '../../run/schedules/core/random-walk.js';
-import { runRandomWalk } from '../../run/schedules/core/run.js';
-import type { CoreSettings, CoreStep } from '../../run/schedules/core/schedule.js';
-import {
-  addCoverage,
-  addRun,
-  type Coverage,
-  type CoverageSummary,
-  noCoverage,
-  summaryOf,
-} from '../../run/schedules/coverage.js';
-import { type AnySchedule, isCore, LEVELS } from '../../run/schedules/levels.js';
-import { runSchedule } from '../../run/schedules/run-schedule.js';
-import type { CheckRunOptions, KnownViolation } from '../../run/schedules/subject.js';
 import { type Batch, BatchQueue, budgetOf } from './batches.js';
-import { drawSchedule, type ScheduleConstraints } from './random-schedule.js';
+import { drawCluster } from './core/random-walk.js';
+import { runRandomWalk } from './core/run.js';
+import type { CoreSettings, CoreStep } from './core/schedule.js';
+import { addCoverage, addRun, type Coverage, type CoverageSummary, noCoverage, summaryOf } from './coverage.js';
+import { type AnySchedule, isCore, LEVELS } from './levels.js';
+import { drawSchedule, type ScheduleConstraints } from './members/random-schedule.js';
+import { runSchedule } from './members/run.js';
+import type { CheckRunOptions, KnownViolation } from './subject.js';
 import { type WithPlugIns, withoutPlugIns } from './with-plug-ins.js';
 
 export interface ExploreOptions extends Pick<CheckRunOptions, 'mutant'> {

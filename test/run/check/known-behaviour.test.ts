@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { mutantNamed } from '../../../src/run/schedules/counterexample.js';
-import { runSchedule } from '../../../src/run/schedules/run-schedule.js';
-import { PLAIN_SETTINGS } from '../../../src/run/schedules/schedule.js';
+import { mutantNamed } from '../../../src/run/check/counterexample.js';
+import { runSchedule } from '../../../src/run/check/members/run.js';
+import { PLAIN_SETTINGS } from '../../../src/run/check/members/schedule.js';
 
 /** A written schedule, as a regression test: a leader is paused while a lease is renewed elsewhere. The seeds decide its races. */
 function outcomes(release: { release?: '3.6' }, mutant?: string): Set<string> {

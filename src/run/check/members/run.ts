@@ -1,4 +1,4 @@
-import { isStale } from '../../checking/history/etcd-operation.js';
+import { isStale } from '../../../checking/history/etcd-operation.js';
 import {
   acknowledgedEvents,
   certaintyOf,
@@ -10,20 +10,20 @@ import {
   type MemberRestart,
   type Violation,
   ViolationError,
-} from '../../checking/index.js';
-import type { Member, MemberEvent } from '../../model/etcd/index.js';
-import type { FaultEvent } from '../../model/faults/index.js';
-import { Observations } from '../../model/observations.js';
-import type { MemberId } from '../../model/raft/types.js';
-import { Cluster, policyNamed } from '../cluster.js';
-import { CheckClients } from './check-clients.js';
-import { checkScenario } from './check-scenario.js';
-import { CoverageMeter } from './coverage.js';
-import { someoneCanWin } from './electable.js';
+} from '../../../checking/index.js';
+import type { Member, MemberEvent } from '../../../model/etcd/index.js';
+import type { FaultEvent } from '../../../model/faults/index.js';
+import { Observations } from '../../../model/observations.js';
+import type { MemberId } from '../../../model/raft/types.js';
+import { Cluster, policyNamed } from '../../cluster.js';
+import { CoverageMeter } from '../coverage.js';
+import { someoneCanWin } from '../electable.js';
+import { type CheckedRun, type CheckRunOptions, type KnownViolation, Subject } from '../subject.js';
+import { CheckClients } from './clients.js';
 import { FaultSteps } from './fault-steps.js';
 import { mutatedPolicy } from './mutated-policy.js';
+import { checkScenario } from './scenario.js';
 import { type Schedule, withNames } from './schedule.js';
-import { type CheckedRun, type CheckRunOptions, type KnownViolation, Subject } from './subject.js';
 
 /** How long a cluster without faults may take to recover. */
 const QUIET_US = 30_000_000;

@@ -1,8 +1,8 @@
-import type { CoreSchedule, CoreSettings, CoreStep } from '../../run/schedules/core/schedule.js';
-import { type AnySchedule, isCore, runAtItsLevel } from '../../run/schedules/levels.js';
-import { type CheckSettings, PLAIN_SETTINGS, type Schedule } from '../../run/schedules/schedule.js';
+import type { CoreSchedule, CoreSettings, CoreStep } from './core/schedule.js';
 import type { ExploreOptions, FailedSchedule } from './explore.js';
-import { fitted } from './random-schedule.js';
+import { type AnySchedule, isCore, runAtItsLevel } from './levels.js';
+import { fitted } from './members/random-schedule.js';
+import { type CheckSettings, PLAIN_SETTINGS, type Schedule } from './members/schedule.js';
 import { withoutPlugIns } from './with-plug-ins.js';
 
 /** How many events, or steps of the core, all attempts together may take: a few seconds. */

@@ -1,8 +1,8 @@
 import { isCheckedAt } from '../../checking/properties.js';
-import type { PlugInDescription } from '../../run/plug-ins/index.js';
-import { LEVEL_NAMES, LEVELS } from '../../run/schedules/levels.js';
+import type { PlugInDescription } from '../plug-ins/index.js';
 import type { Exploration } from './explore.js';
-import type { ScheduleConstraints } from './random-schedule.js';
+import { LEVEL_NAMES, LEVELS } from './levels.js';
+import type { ScheduleConstraints } from './members/random-schedule.js';
 
 /** Why the Raft core cannot honour a search; undefined if it can. */
 export function whyNotCore(
