@@ -14,11 +14,15 @@ const RUNS = { core: 2000, members: 100 };
 export const rounds = 3;
 
 export async function prepare({ dist }) {
-  const walk = new URL('run/schedules/core/random-walk.js', dist);
+  // 1.0.0 has the search in two other folders.
+  const [levels, search] = !existsSync(new URL('run/check', dist))
+    ? ['run/schedules', 'tools/check']
+    : ['run/check', 'run/check'];
+  const walk = new URL(`${levels}/core/random-walk.js`, dist);
   // Releases up to 0.3.0 have only one level.
   if (!existsSync(walk)) return () => [];
   const { MOVES_PER_RUN } = await import(walk);
-  const { explore } = await import(`${dist}tools/check/explore.js`);
+  const { explore } = await import(`${dist}${search}/explore.js`);
   const perSecond = async (budget) => {
     const before = process.cpuUsage();
     await explore({ seed: 'bench', ...budget });

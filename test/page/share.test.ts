@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { storyOf } from '../../src/explain/why/story.js';
-import { addressOf, embedCode, pieceAt } from '../../src/page/embed/embed.js';
+import { addressOf, embedAt, embedCode } from '../../src/page/embed/embed.js';
 import { topicsOf } from '../../src/page/navigation/topics.js';
 import { decisiveSeconds, framesOf } from '../../src/page/share/decisive-seconds.js';
 import { reachOf, webAddress } from '../../src/page/share/reach.js';
@@ -32,9 +32,9 @@ test('only an address of the web is taken for a copy of the page', () => {
 describe('a piece', () => {
   test('is read from the address that was written for it, and from one that was typed', () => {
     const piece = { shows: 'errors', source: '2a-_b', drag: 'faults[0].at', theme: 'dark' } as const;
-    expect(pieceAt(addressOf(piece))).toEqual(piece);
-    expect(pieceAt('errors/2a-_b?theme=dark&drag=faults[0].at')).toEqual(piece);
-    expect(addressOf(pieceAt('cluster/hello?theme=pink'))).toBe('cluster/hello');
+    expect(embedAt(addressOf(piece))).toEqual(piece);
+    expect(embedAt('errors/2a-_b?theme=dark&drag=faults[0].at')).toEqual(piece);
+    expect(addressOf(embedAt('cluster/hello?theme=pink'))).toBe('cluster/hello');
   });
 
   test('has code in which a question stays text', () => {

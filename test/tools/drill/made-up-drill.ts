@@ -6,7 +6,7 @@ const scenario = drilled({
   text: 'name: test\ncluster: { members: 3 }\nworkload: { kind: open-loop, operations: put, rate: 50/s }\nfaults: [{ at: 1s, action: crash, target: leader, for: 1s }]',
   fileName: 'test.yaml',
 });
-export const SETTING = { drilled: scenario, leftOut: [], usual: [] };
+export const SETTING = { drilled: scenario, leftOut: [], baseline: [] };
 const waiting = { medianMs: 2, p99Ms: 4.2 };
 const CALM: Impact = {
   withoutWritesSec: 0,
