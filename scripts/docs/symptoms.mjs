@@ -1,5 +1,6 @@
 // What each incident in scenarios/incidents/ does to clients and to metrics, from results/symptoms/.
 
+import { parseMetric } from '../../dist/run/measuring/metric-key.js';
 import { markdownTable, readJson } from './results.mjs';
 
 /** The incidents in the order of the page, and what the second cell of their sweep changes. */
@@ -73,7 +74,7 @@ export function symptomsMessagesTable() {
   const messages = new Map();
   for (const incident of Object.keys(INCIDENTS)) {
     for (const [metric, count] of Object.entries(cellsOf(incident)[0])) {
-      const [, message] = /^errors: (.*)/.exec(metric) ?? [];
+      const message = parseMetric(metric).labels.error;
       if (message !== undefined) messages.set(message, [...(messages.get(message) ?? []), [incident, count]]);
     }
   }

@@ -1,6 +1,7 @@
 import { significant } from '../../report/numbers.js';
 import type { Assertion } from '../../run/judging/assertions.js';
 import { harmOf, isMoreBetter } from '../../run/judging/harm.js';
+import { parseMetric } from '../../run/measuring/metric-key.js';
 import { declarationOf } from '../../run/measuring/metrics.js';
 import { countText, readableUnit } from '../../words/number.js';
 
@@ -80,7 +81,7 @@ export function metricWords(metric: string, unit: string): MetricWords {
   if (unit !== 's' && unit !== 'ms') {
     return { title, lower: unit === 'count' ? 'fewer' : 'less', higher: 'more', isSpeed: false };
   }
-  const isSpeed = !/^longest_gap/.test(metric) && harmOf(metric) === 'latency';
+  const isSpeed = metric !== 'longest_gap' && harmOf(metric) === 'latency';
   return {
     title,
     isSpeed,
@@ -114,32 +115,33 @@ export interface Yardstick {
   readonly name: string;
 }
 
+const ETCD_LATENCIES = ['wait', 'put_latency', 'lget_latency', 'sget_latency', 'txn_latency', 'delete_latency'];
+
 // Sources: Kubernetes' scalability SLOs (API call and pod start-up latency); etcd, --warning-apply-duration.
-const YARDSTICKS: readonly (readonly [metric: RegExp, Yardstick])[] = [
-  [/^(api|user)_latency_/, { value: 1000, name: "Kubernetes' SLO of 1 s" }],
-  [/^pod_start_/, { value: 5, name: "Kubernetes' SLO of 5 s" }],
-  [/^(wait|(put|[ls]get|txn|delete)_latency)_/, { value: 100, name: 'the 100 ms at which etcd logs a slow request' }],
+const YARDSTICKS: readonly (readonly [families: readonly string[], Yardstick])[] = [
+  [['api_latency', 'user_latency'], { value: 1000, name: "Kubernetes' SLO of 1 s" }],
+  [['pod_start'], { value: 5, name: "Kubernetes' SLO of 5 s" }],
+  [ETCD_LATENCIES, { value: 100, name: 'the 100 ms at which etcd logs a slow request' }],
 ];
 
 /** An asserted upper bound on any statistic of the same time, or else a published one. */
 export function yardstickOf(metric: string, assertions: readonly Assertion[] = []): Yardstick | undefined {
   const declared = declarationOf(metric);
-  if (declared === undefined || !['s', 'ms'].includes(declared.unit) || metric.endsWith('_count')) return undefined;
+  if (declared === undefined || !['s', 'ms'].includes(declared.unit) || parseMetric(metric).statistic === 'count')
+    return undefined;
   const { limit } =
     assertions.find((each) => declarationOf(each.metric) === declared && each.comparison.startsWith('<')) ?? {};
   if (typeof limit === 'number')
     return { value: limit, name: `the asserted limit of ${amountText(limit, declared.unit)}` };
-  return YARDSTICKS.find(([pattern]) => pattern.test(metric))?.[1];
+  return YARDSTICKS.find(([families]) => families.includes(declared.name))?.[1];
 }
 
 function titleOf(metric: string): string {
   const declared = declarationOf(metric);
   if (declared === undefined) return Object.hasOwn(TITLES, metric) ? TITLES[metric]! : metric;
-  if (declared.name.endsWith('*') && declared.name in TITLES) {
-    return `${TITLES[declared.name]}, ${metric.slice(declared.name.length - 1)}`;
-  }
-  // Only its name says which member or stream it is about.
-  if (declared.name.includes('*')) return Object.hasOwn(TITLES, metric) ? TITLES[metric]! : metric;
-  const statistic = declared.sampled ? STATISTICS[metric.slice(declared.name.length + 1)] : '';
-  return statistic === undefined ? metric : `${TITLES[declared.name] ?? declared.help}${statistic}`;
+  const { family, labels, statistic = 'mean' } = parseMetric(metric);
+  // Without a title, only its name says which member or stream it is about.
+  if (Object.keys(labels).length > 0)
+    return family in TITLES ? `${TITLES[family]}, ${labels.subject}` : (TITLES[metric] ?? metric);
+  return statistic === 'count' ? metric : `${TITLES[family] ?? declared.help}${STATISTICS[statistic]}`;
 }

@@ -1,7 +1,8 @@
 import { boundText, significant } from '../../report/numbers.js';
 import type { RunFigureSpec } from '../../report/run-figure.js';
 import { leadershipsOf } from '../../run/measuring/leaderships.js';
-import { declarationOf, headlinesOf, NOT_INJECTED } from '../../run/measuring/metrics.js';
+import { parseMetric } from '../../run/measuring/metric-key.js';
+import { declarationOf, headlinesOf } from '../../run/measuring/metrics.js';
 import type { RunResult } from '../../run/result.js';
 import { plainText, sentenceOf } from '../sentence/sentence.js';
 import type { JudgedRun, Verdict } from '../verdict/verdict.js';
@@ -39,9 +40,9 @@ function metricRows({ metrics }: RunResult): SectionRow[] {
   };
   return names.flatMap((name) => {
     const { sampled = false, help = name } = declarationOf(name) ?? {};
-    if (!sampled) return [{ cells: [name.startsWith(NOT_INJECTED) ? name : help, text(name), ''] }];
-    if (!name.endsWith('_mean')) return [];
-    return [{ cells: [help, text(name), text(name.replace(/mean$/, 'p99'))] }];
+    const { quantity, statistic, labels } = parseMetric(name);
+    if (!sampled) return [{ cells: [labels.fault ? name : help, text(name), ''] }];
+    return statistic === 'mean' ? [{ cells: [help, text(name), text(`${quantity}_p99`)] }] : [];
   });
 }
 

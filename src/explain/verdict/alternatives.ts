@@ -1,3 +1,4 @@
+import { parseMetric } from '../../run/measuring/metric-key.js';
 import { confidenceInterval } from '../../run/sweep/statistics.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import { durationText } from '../../words/duration.js';
@@ -31,7 +32,7 @@ export function alternativesOf(settings: ResolvedScenario, figure: VerdictMetric
     });
   }
   // Removing the fault is not offered, since it would trivially remove the outage or election.
-  if (faults.length > 0 && (figure.metric === 'total' || figure.metric.endsWith('_mean'))) {
+  if (faults.length > 0 && (figure.metric === 'total' || parseMetric(figure.metric).statistic === 'mean')) {
     alternatives.push({ before: 'If ', phrase: 'nothing fails', edits: [{ path: 'faults', value: [] }] });
   }
   return alternatives;

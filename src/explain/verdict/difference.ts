@@ -1,4 +1,5 @@
 import { exactValue } from '../../run/measuring/bounds.js';
+import { parseMetric } from '../../run/measuring/metric-key.js';
 import { confidenceInterval } from '../../run/sweep/statistics.js';
 import { durationText } from '../../words/duration.js';
 import { capital } from '../../words/list.js';
@@ -50,13 +51,13 @@ export function differenceText(difference: number, { metric, unit }: VerdictMetr
   const size = Math.abs(difference);
   const more = isMore ? 'more' : 'fewer';
   if (unit === 'count') {
-    const noun = metric.startsWith('api_') ? 'API call' : 'request';
+    const noun = metric === 'api_calls_failed' ? 'API call' : 'request';
     return size === 1 ? `One ${more} ${noun} fails.` : `${capital(countWord(size))} ${more} ${noun}s fail.`;
   }
   if (unit === 'rate') return `${countText(Number(size.toPrecision(2)))} ${more} responses per second.`;
   const verb = isMore ? 'costs' : 'saves';
   if (metric === 'total') return `${subject} ${verb} ${durationText(size * 1e6)} at the start.`;
-  const per = metric === 'put_latency_mean' ? ' per write' : /latency|wait/.test(metric) ? ' per request' : '';
+  const per = metric === 'put_latency_mean' ? ' per write' : parseMetric(metric).statistic ? ' per request' : '';
   return `${subject} ${verb} ${durationText(size * 1000)}${per}.`;
 }
 

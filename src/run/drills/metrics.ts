@@ -1,4 +1,5 @@
 import { DRILL_METRICS } from '../judging/assertions.js';
+import { drillMetricName } from '../measuring/metric-key.js';
 import type { MetricValue } from '../result.js';
 import type { Impact } from './impact.js';
 
@@ -29,7 +30,7 @@ export function drillMetrics(failure: string, impact: Impact): Readonly<Record<s
       ? []
       : [
           [
-            `drill.${failure}.${name}`,
+            drillMetricName(failure, name),
             {
               value,
               unit,

@@ -1,6 +1,7 @@
 import { streamHarmsOf } from '../judging/harm.js';
 import { outlookOf } from '../judging/outlook.js';
 import { exactValues } from '../measuring/bounds.js';
+import { isOfFamily } from '../measuring/metric-key.js';
 import type { RunOutput } from '../run.js';
 import type { Observer, Question } from '../tasks/simulate.js';
 import { type Baseline, baselineOf } from './baseline.js';
@@ -65,7 +66,9 @@ export function failureQuestion(failure: InjectedFailure): Question<Seen> {
     const answer = (output: RunOutput): Seen => {
       const whole = { ...watched(output), availability: output.availability };
       const values = exactValues(output.result.metrics);
-      const hasStreams = Object.keys(values).some((name) => /^(leases_lost_|watch_events?_)/.test(name));
+      const hasStreams = Object.keys(values).some((name) =>
+        isOfFamily(name, 'leases_lost_*', 'watch_event_latency_*', 'watch_events_late_*'),
+      );
       const impact = { ...impactOf(whole, baseline), ...(hasStreams && { streams: streamHarmsOf(values) }) };
       return { impact, course: courseOf(whole.requests, whole, baseline) };
     };

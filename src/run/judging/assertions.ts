@@ -1,4 +1,5 @@
 import { nearest, type OptionType, readValue } from '../../engine/index.js';
+import { isOfDrill, parseMetric } from '../measuring/metric-key.js';
 import { declarationOf, matches, namesOf, RUN_METRICS } from '../measuring/metrics.js';
 
 /** What every run must satisfy: `put_latency_p99 < 100ms`. */
@@ -32,7 +33,6 @@ export const DRILL_METRICS = [
   { name: 'late_events', unit: 'count' },
 ] as const;
 
-const DRILL = /^drill\.([^.]+)\.([^.]+)$/;
 const SHAPE = /^\s*([^\s<>=]+)\s*(<=|>=|==|<|>|=)\s*([^<>=]+?)\s*$/;
 const EXAMPLE = 'a metric, a comparison and a value, as in errors = 0 or put_latency_p99 < 100ms';
 
@@ -53,7 +53,7 @@ export function readAssertion(
   const isSampled = RUN_METRICS.some((declared) => declared.sampled && declared.name === name);
   const metric = isSampled ? `${name}_mean` : name;
   const unit = unitOf(metric, failures);
-  if (typeof unit === 'object' && !(hasPlugIns && !metric.startsWith('drill.'))) return unit;
+  if (typeof unit === 'object' && !(hasPlugIns && !isOfDrill(metric))) return unit;
   if (typeof unit === 'object') return { text, metric, comparison, limit: amount };
   const limit = readAmount(amount, unit);
   return typeof limit === 'number' ? { text: text.trim(), metric, comparison, limit } : limit;
@@ -61,16 +61,16 @@ export function readAssertion(
 
 /** The failure that an assertion on a drill is about; undefined for an assertion on a run. */
 export function failureOf({ metric }: Assertion): string | undefined {
-  return DRILL.exec(metric)?.[1];
+  return parseMetric(metric).drill;
 }
 
 function unitOf(metric: string, failures: readonly string[]): string | AssertionProblem {
-  if (metric.startsWith('drill.')) {
-    const [, failure, own] = DRILL.exec(metric) ?? [];
+  const { drill: failure, quantity: own } = parseMetric(metric);
+  if (failure !== undefined) {
     const known = DRILL_METRICS.find(({ name }) => name === own);
-    if (failure !== undefined && failures.includes(failure) && known !== undefined) return known.unit;
+    if (failures.includes(failure) && known !== undefined) return known.unit;
     const names = DRILL_METRICS.map(({ name }) => name);
-    const close = failure !== undefined && !failures.includes(failure) ? nearest(failure, failures) : undefined;
+    const close = failures.includes(failure) ? undefined : nearest(failure, failures);
     return {
       expected: `drill.FAILURE.METRIC with one of ${names.join(', ')}`,
       hint: close === undefined ? `the failures: ${failures.join(', ')}` : `did you mean drill.${close}?`,

@@ -1,4 +1,5 @@
 import { greatest } from 'd3-array';
+import { isOfDrill, isOfFamily } from '../measuring/metric-key.js';
 import type { DifferenceRow } from '../result.js';
 import { HARM_ORDER, harmOf, isDecisive, isIncomparable, isLarge, isMoreBetter } from './harm.js';
 
@@ -65,7 +66,7 @@ export function conclusionOf(designs: readonly string[], pairs: readonly Pair[])
 /** A drill watches for as long as there is hope. Designs that both never recover from it are equal, and so are those in which none of a harm was seen. */
 function blocks(pair: Pair): boolean {
   if (pair.mean === 0 && pair.baselineMean === 0) return false;
-  return isIncomparable(pair) && !(pair.metric.startsWith('drill.') && pair.isLowerBound && pair.isBaselineLowerBound);
+  return isIncomparable(pair) && !(isOfDrill(pair.metric) && pair.isLowerBound && pair.isBaselineLowerBound);
 }
 
 /** For each harm in which a winner is decisively worse than another design, the largest such difference. The worst harm first. */
@@ -73,10 +74,7 @@ export function costsOf(winner: string, pairs: readonly Pair[]): readonly Pair[]
   const decisive = pairs.filter(isDecisive);
   // Errors can come faster than responses.
   const failing = decisive
-    .filter(
-      (pair) =>
-        harmOf(pair.metric) === 'failed requests' && !pair.metric.startsWith('drill.') && betterOf(pair) === winner,
-    )
+    .filter((pair) => harmOf(pair.metric) === 'failed requests' && !isOfDrill(pair.metric) && betterOf(pair) === winner)
     .map(worseOf);
   return HARM_ORDER.flatMap((harm) => {
     const own = decisive.filter((pair) => harmOf(pair.metric) === harm && worseOf(pair) === winner);
@@ -98,10 +96,10 @@ function betterOf(pair: Pair): string {
 
 /** What happens in normal operation comes before what happens under a failure. */
 function weightiest(pairs: readonly Pair[]): Pair | undefined {
-  const normal = pairs.filter(({ metric }) => !metric.startsWith('drill.'));
+  const normal = pairs.filter(({ metric }) => !isOfDrill(metric));
   return greatest(
     normal.length > 0 ? normal : pairs,
-    ({ metric, difference }) => Math.abs(difference) * (metric.endsWith('no_writes') ? OUTAGE_WEIGHT : 1),
+    ({ metric, difference }) => Math.abs(difference) * (isOfFamily(metric, 'no_writes') ? OUTAGE_WEIGHT : 1),
   );
 }
 
@@ -110,10 +108,6 @@ function failuresInstead(outage: Pair, pairs: readonly Pair[]): string | undefin
   if (outage.metric !== 'no_writes' || !(outage.isLowerBound || outage.isBaselineLowerBound)) return undefined;
   const isSame = (pair: Pair): boolean => worseOf(pair) === worseOf(outage) && betterOf(pair) === betterOf(outage);
   return pairs.find(
-    (pair) =>
-      harmOf(pair.metric) === 'failed requests' &&
-      !pair.metric.startsWith('drill.') &&
-      isDecisive(pair) &&
-      isSame(pair),
+    (pair) => harmOf(pair.metric) === 'failed requests' && !isOfDrill(pair.metric) && isDecisive(pair) && isSame(pair),
   )?.metric;
 }

@@ -1,5 +1,7 @@
 import { sum } from 'd3-array';
 import { exactValues } from '../measuring/bounds.js';
+import { isOfFamily } from '../measuring/metric-key.js';
+import { matches } from '../measuring/metrics.js';
 import type { DifferenceRow, RunResult } from '../result.js';
 import { isOpen, isSignificant } from '../sweep/many-comparisons.js';
 
@@ -9,11 +11,11 @@ interface Threshold {
   readonly share: number;
 }
 
-/** The counts of a workload's streams that show harm to leases and watches, by how their names begin. */
+/** The counts of a workload's streams that show harm to leases and watches, by family. */
 const STREAM_HARMS = {
-  lost_leases: ['leases_lost_'],
-  overdue_leases: ['leases_overdue_'],
-  late_events: ['watch_events_missing_', 'watch_events_late_'],
+  lost_leases: ['leases_lost_*'],
+  overdue_leases: ['leases_overdue_*'],
+  late_events: ['watch_events_missing_*', 'watch_events_late_*'],
 } as const;
 
 /** What can harm the users of a cluster, the worst first. Less is better in all these metrics; those of drills are named without their failure. */
@@ -37,17 +39,23 @@ export const HARM_ORDER = Object.keys(HARMS) as readonly Harm[];
 
 /** A metric that belongs to no other harm counts as latency. */
 export function harmOf(metric: string): Harm {
-  const name = metric.replace(/^drill\.[^.]+\./, '');
-  return HARM_ORDER.find((harm) => HARMS[harm].metrics.some((each) => each === name)) ?? 'latency';
+  return HARM_ORDER.find((harm) => isOfFamily(metric, ...HARMS[harm].metrics)) ?? 'latency';
 }
 
 /** The worse its harm, the lower. */
 export const rankOf = (metric: string): number => HARM_ORDER.indexOf(harmOf(metric));
 
-const MORE_IS_BETTER = /^(throughput|operations|check_passed|forecast_right|benchmark_requests_per_second)/;
+/** Patterns as in `--metrics`, which cover the metrics of plug-ins too. */
+const MORE_IS_BETTER = [
+  'throughput*',
+  'operations*',
+  'check_passed',
+  'forecast_right',
+  'benchmark_requests_per_second',
+];
 
 export function isMoreBetter(metric: string): boolean {
-  return MORE_IS_BETTER.test(metric);
+  return MORE_IS_BETTER.some((pattern) => matches(pattern, metric));
 }
 
 /** The most general first. They decide between designs that do not differ in a worse harm. */
@@ -109,8 +117,8 @@ export function streamHarmsOf(
   values: Readonly<Record<string, number>>,
 ): Readonly<Record<keyof typeof STREAM_HARMS, number>> {
   const names = Object.keys(values);
-  const total = (prefixes: readonly string[]): number =>
-    sum(names, (name) => (prefixes.some((prefix) => name.startsWith(prefix)) ? values[name] : 0));
+  const total = (families: readonly string[]): number =>
+    sum(names, (name) => (isOfFamily(name, ...families) ? values[name] : 0));
   const { lost_leases, overdue_leases, late_events } = STREAM_HARMS;
   return { lost_leases: total(lost_leases), overdue_leases: total(overdue_leases), late_events: total(late_events) };
 }

@@ -1,6 +1,7 @@
 import { durationText } from '../../words/duration.js';
 import { listed } from '../../words/list.js';
-import { declarationOf, GOALS, NOT_INJECTED } from '../measuring/metrics.js';
+import { faultsNotInjected } from '../measuring/metric-key.js';
+import { declarationOf, GOALS } from '../measuring/metrics.js';
 import type { MetricValue } from '../result.js';
 import { type Assertion, failureOf, readAmount } from './assertions.js';
 
@@ -63,12 +64,11 @@ interface Failure {
 function failure(assertion: Assertion, { metrics }: MeasuredValues): Failure | undefined {
   const notChecked = (why: string): Failure => ({ finding: { kind: 'not-checked', why }, off: -1 });
   const failed = violation(assertion, metrics);
-  const missed = failureOf(assertion) === undefined ? Object.keys(metrics).filter(isMissedFault) : [];
+  const missed = failureOf(assertion) === undefined ? faultsNotInjected(metrics) : [];
   // An exceeded upper bound fails even if a fault was never injected.
   const isHarmed = failed !== undefined && 'found' in failed.finding && exceeds(failed.finding.found, assertion);
   if (missed.length > 0 && !isHarmed) {
-    const faults = listed(missed.map((name) => name.slice(NOT_INJECTED.length)));
-    return notChecked(`${faults} ${missed.length === 1 ? 'was' : 'were'} never injected`);
+    return notChecked(`${listed(missed)} ${missed.length === 1 ? 'was' : 'were'} never injected`);
   }
   const found = metrics[assertion.metric];
   if (found === undefined) {
@@ -82,7 +82,6 @@ function failure(assertion: Assertion, { metrics }: MeasuredValues): Failure | u
   return notChecked(`${assertion.metric} had reached ${durationText(usOf(found))} and had not ended when the run did`);
 }
 
-const isMissedFault = (metric: string): boolean => metric.startsWith(NOT_INJECTED);
 const usOf = ({ value, unit }: MetricValue): number => value * (unit === 's' ? 1e6 : 1e3);
 
 /** Whether a value that fails an assertion would also fail if it were higher. */

@@ -1,10 +1,14 @@
 import type { RunResult } from '../result.js';
 import METRICS from './metrics.json' with { type: 'json' };
 
+export type LabelName = 'subject' | 'error' | 'fault' | 'verb' | 'cause';
+
 /** A metric of a run, as tables, `--metrics`, `list metrics` and the docs show it. */
 export interface MetricDeclaration {
   /** `*` stands for what varies, such as the name of a member. */
   readonly name: string;
+  /** What `*` stands for, separated by spaces; default: a `subject`. */
+  readonly labels?: readonly LabelName[];
   readonly unit: string;
   readonly help: string;
   /** Measured many times in a run: the run reports its mean, quantiles, minimum, maximum and count. */
@@ -25,10 +29,7 @@ export interface MetricDeclaration {
 export const STATISTICS = ['mean', 'median', 'p95', 'p99', 'min', 'max', 'count'] as const;
 
 /** In the order in which people read them: start-up, requests, the time after the last fault, the cluster, forecasts. */
-export const RUN_METRICS: readonly MetricDeclaration[] = METRICS;
-
-/** What the metrics of faults that were never injected begin with. The fault follows: `faults[0] (crash at 2 s)`. */
-export const NOT_INJECTED = 'not_injected: ';
+export const RUN_METRICS = METRICS as readonly MetricDeclaration[];
 
 /** The durations of workloads that end by themselves. */
 export const GOALS: readonly string[] = ['total', 'rollout', 'benchmark_total'];

@@ -1,8 +1,9 @@
 import { deviation } from 'd3-array';
 import { Stream } from '../../engine/index.js';
+import { isOfFamily } from '../measuring/metric-key.js';
 import type { ReproduceRow } from '../result.js';
 import { mean, median } from '../sweep/statistics.js';
-import { isOfStream, MILESTONES, unitOf, type Values } from './observed.js';
+import { LEASE_COUNTS, MILESTONES, TIMES_TO_LEADER, unitOf, type Values } from './observed.js';
 
 /*
  * The rule by which real trials and simulated runs agree.
@@ -41,10 +42,10 @@ export const TOLERANCES = {
 function kindOf(metric: string): keyof typeof TOLERANCES {
   const unit = unitOf(metric);
   if (unit === 'ms') return 'latency';
-  if (isOfStream(metric) && metric.startsWith('leases_')) return 'leases';
+  if (isOfFamily(metric, ...LEASE_COUNTS)) return 'leases';
   if (unit === 'count') return metric === 'leader_changes' || metric === 'leases_lost' ? 'events' : 'requests';
   if (MILESTONES.includes(metric)) return 'startUp';
-  return metric.startsWith('time_to_leader') ? 'election' : 'outage';
+  return TIMES_TO_LEADER.includes(metric) ? 'election' : 'outage';
 }
 
 /** The simulated values of one metric. */

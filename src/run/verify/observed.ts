@@ -3,6 +3,7 @@ import type { ComponentEvent } from '../../model/workload/events.js';
 import { type Baseline, baselineOf } from '../drills/baseline.js';
 import { type Impact, impactOf, LAST_US } from '../drills/impact.js';
 import type { SeenRequest } from '../drills/request-log.js';
+import { isOfFamily, parseMetric } from '../measuring/metric-key.js';
 import { isUnanswered } from '../measuring/unanswered.js';
 import { median, quantile } from '../sweep/statistics.js';
 
@@ -41,16 +42,18 @@ export const MILESTONES = ['serving', 'readyz', 'kcm_lease', 'scheduler_lease', 
 /** By the name of the metric. */
 export type Values = Readonly<Record<string, number>>;
 
+export const LEASE_COUNTS = ['leases_lost_*', 'leases_expired_*', 'leases_revoked_early_*', 'leases_overdue_*'];
+export const TIMES_TO_LEADER = ['time_to_leader_p25', 'time_to_leader', 'time_to_leader_p75'];
+
 /** Whether a metric is about the leases or watches of a stream. A trial has these only with clientv3. */
 export function isOfStream(metric: string): boolean {
-  return /^(leases_(lost|expired|revoked_early|overdue)|watch_(events_late|events_missing|lag))_/.test(metric);
+  return isOfFamily(metric, ...LEASE_COUNTS, 'watch_events_late_*', 'watch_events_missing_*', 'watch_lag_*');
 }
 
 export function unitOf(metric: string): 'ms' | 's' | 'count' {
-  if (isOfStream(metric)) return metric.startsWith('watch_lag') ? 's' : 'count';
-  if (metric.includes('_latency_')) return 'ms';
-  if (metric.startsWith('time_to_leader')) return 's';
-  return [...MILESTONES, 'no_writes', 'recovery', 'no_controllers'].includes(metric) ? 's' : 'count';
+  if (parseMetric(metric).statistic !== undefined) return 'ms';
+  const durations = [...MILESTONES, ...TIMES_TO_LEADER, 'watch_lag_*', 'no_writes', 'recovery', 'no_controllers'];
+  return isOfFamily(metric, ...durations) ? 's' : 'count';
 }
 
 /** The names that workloads have for the kinds of requests to etcd. */

@@ -1,6 +1,6 @@
 import { sum } from 'd3-array';
 import { worstOutlookWarnings } from '../../run/judging/outlook.js';
-import { ERROR_PREFIX } from '../../run/measuring/probes/health.js';
+import { isOfFamily, parseMetric } from '../../run/measuring/metric-key.js';
 import { changed } from '../../scenario/change.js';
 import { demandOf } from '../../scenario/demand.js';
 import { type ResolvedScenario, SHIPPED_CHOICES } from '../../scenario/index.js';
@@ -107,7 +107,7 @@ function healthOf(results: readonly ProbeResult[], { workload }: ResolvedScenari
     failed,
     unanswered,
     waiting: total('waiting'),
-    errors: [...errors].sort((a, b) => total(b) - total(a)).map((name) => name.slice(ERROR_PREFIX.length)),
+    errors: [...errors].sort((a, b) => total(b) - total(a)).map((name) => parseMetric(name).labels.error!),
     growth,
     outlook: worstOutlookWarnings(results.map(({ metrics }) => metrics)),
   };
@@ -127,9 +127,7 @@ function isStuck(result: ProbeResult): boolean {
   return requests === 0 || (failed > 0 && !('errors' in metrics));
 }
 
-function isError(name: string): boolean {
-  return name.startsWith(ERROR_PREFIX);
-}
+const isError = (name: string): boolean => isOfFamily(name, 'errors: *');
 
 function requestsOf({ metrics, samples }: ProbeResult): Pick<Health, 'requests' | 'failed' | 'unanswered'> {
   const value = (name: string): number | undefined => metrics[name]?.value;

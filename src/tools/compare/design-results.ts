@@ -5,6 +5,7 @@ import { type Assertion, failureOf } from '../../run/judging/assertions.js';
 import { type Conclusion, conclusionOf, costsOf, type Pair } from '../../run/judging/conclusion.js';
 import { harmMetricsOf, harmOf, isDecisive, LATENCIES, withHarmTotals } from '../../run/judging/harm.js';
 import { type Estimate, estimateOf } from '../../run/measuring/bounds.js';
+import { drillMetricName, parseMetric } from '../../run/measuring/metric-key.js';
 import { GOALS, hasLowerBound } from '../../run/measuring/metrics.js';
 import type { VariantRuns } from '../../run/study/study.js';
 import type { Design } from './designs.js';
@@ -76,7 +77,7 @@ export function sideBySide(outcomes: readonly DesignRuns[], { metrics: chosen = 
   const shared = LATENCIES.filter((metric) => runs.every(({ metrics }) => metric in metrics));
   // The other latencies of a workload that did not finish are those of its beginning.
   const latencies = [...GOALS.filter((goal) => hasLowerBound(runs, goal)), ...(chosen.length > 0 ? chosen : shared)];
-  const ofDrills = drills.flatMap(({ name }) => OF_DRILLS.map((metric) => `drill.${name}.${metric}`));
+  const ofDrills = drills.flatMap(({ name }) => OF_DRILLS.map((metric) => drillMetricName(name, metric)));
   const asserted = assertions.filter((each) => failureOf(each) === undefined).map(({ metric }) => metric);
   const [member] = outcomes.map(({ design }) => design.scenario.cluster.members[0]!.name).sort();
   const others = chosen.length > 0 ? [] : [...asserted, ...LATENCIES, ...OTHERS, `database_in_use_${member}`];
@@ -101,9 +102,11 @@ export function sideBySide(outcomes: readonly DesignRuns[], { metrics: chosen = 
       const difference = pairs.find((row) => row.metric === metric && row.value === name && row.baseline === names[0]);
       return { ...estimateOf(own, { metric, unit }), difference };
     });
-    const isWanted = metric === metrics[0] || chosen.includes(metric) || metric.endsWith('.no_writes');
+    const { drill: failure, family } = parseMetric(metric);
+    const isWanted =
+      metric === metrics[0] || chosen.includes(metric) || (failure !== undefined && family === 'no_writes');
     if (!isWanted && values.every((value) => !value?.mean && !value?.isLowerBound)) return [];
-    return [{ metric, unit, failure: /^drill\.([^.]+)\./.exec(metric)?.[1], values }];
+    return [{ metric, unit, failure, values }];
   });
   return { outcomes, lines, pairs, conclusion, costs, assertions };
 }

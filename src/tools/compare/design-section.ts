@@ -9,6 +9,7 @@ import type { RankFigureSpec } from '../../report/rank-figure.js';
 import { drills } from '../../run/drills/index.js';
 import { isSignificant } from '../../run/index.js';
 import { harmOf, isCertain, isDecisive, isIncomparable, rankOf } from '../../run/judging/harm.js';
+import { isOfFamily, parseMetric } from '../../run/measuring/metric-key.js';
 import { ESTIMATED_DISKS } from '../../scenario/disks.js';
 import { kubernetesRelease } from '../../scenario/kubernetes-release.js';
 import { capital, eitherOf, listed, sentences } from '../../words/list.js';
@@ -25,8 +26,8 @@ function drillOf({ failure }: Line) {
 
 /** Without the drill: `Time to full recovery`. */
 function titleOf({ metric, unit, failure }: Line): string {
-  if (metric.endsWith('.failed_requests')) return 'Failed requests';
-  return metricWords(failure === undefined ? metric : metric.split('.').at(-1)!, unit).title;
+  if (failure !== undefined && isOfFamily(metric, 'failed_requests')) return 'Failed requests';
+  return metricWords(failure === undefined ? metric : parseMetric(metric).quantity, unit).title;
 }
 
 function valueText(value: DesignEstimate | undefined, unit: string): string {

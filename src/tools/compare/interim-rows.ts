@@ -4,6 +4,7 @@ import { boundText } from '../../report/numbers.js';
 import type { CellResult } from '../../run/index.js';
 import { LATENCIES } from '../../run/judging/harm.js';
 import { estimateOf } from '../../run/measuring/bounds.js';
+import { isOfDrill, isOfFamily, parseMetric } from '../../run/measuring/metric-key.js';
 import type { RunResult } from '../../run/result.js';
 import type { SweepAxis } from '../../scenario/index.js';
 import { counted } from '../../words/number.js';
@@ -32,12 +33,12 @@ export class InterimRows {
     const names = Object.keys(run.metrics);
     const metric =
       [...this.wanted, ...LATENCIES].find((name) => names.includes(name)) ??
-      names.find((name) => name.endsWith('no_writes'));
+      names.find((name) => isOfFamily(name, 'no_writes'));
     if (metric === undefined) return undefined;
     const { unit } = run.metrics[metric]!;
     const estimate = estimateOf(runs, { metric, unit });
     const value = boundText(estimate) + amountText(estimate.mean, unit);
-    return `${row}: ${metricPhrase(metric.replace(/^drill\.[^.]+\./, ''))} ${value}, from ${counted(estimate.n, 'run')}`;
+    return `${row}: ${metricPhrase(isOfDrill(metric) ? parseMetric(metric).quantity : metric)} ${value}, from ${counted(estimate.n, 'run')}`;
   }
 }
 

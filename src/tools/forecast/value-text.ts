@@ -195,15 +195,16 @@ function wholeTable(baseline: string, cell: ValueCase): string {
   });
   const head = ['', ...shown.map(({ name, row }) => `${name} (${row.unit})`), 'correct predictions'];
   // Only forecasters have verdicts and moves.
+  const ofForecasters = ['forecast_moves', 'forecast_moves_failed'];
   const first = shown.map(({ metric, row }) =>
-    metric.startsWith('forecast_') ? '' : significant(row.baselineMean, 3),
+    ofForecasters.includes(metric) ? '' : significant(row.baselineMean, 3),
   );
   const rows = cell.outcomes.map(({ policy, rows, right }) => [
     policy,
     ...shown.map(({ metric }) => {
       const row = rows.get(metric);
       if (row === undefined) return '-';
-      return metric.startsWith('forecast_') && !isForecaster(policy) ? '' : meanAndDifference(row);
+      return ofForecasters.includes(metric) && !isForecaster(policy) ? '' : meanAndDifference(row);
     }),
     right === undefined ? '' : `${(100 * right).toFixed(0)} %`,
   ]);

@@ -1,5 +1,6 @@
 import { ETCD_ERRORS } from '../../model/api/index.js';
 import { confidenceInterval, mean } from '../../run/index.js';
+import { isOfDrill, labelValues } from '../../run/measuring/metric-key.js';
 import {
   type Adjustable,
   type Adjustment,
@@ -97,14 +98,10 @@ export async function findBottleneck(
 
 function reliefsFor(of: Adjustable, { worst }: VariantResult): readonly Relief[] {
   const metrics = { ...worst.untilStopped, ...worst.metrics };
-  const names = Object.keys(metrics);
-  const hasFaults = of.scenario.faults.length > 0 || names.some((name) => name.startsWith('drill.'));
-  const isRefused = (name: string): boolean => name.includes(ETCD_ERRORS.noSpace.text) || name.endsWith(' no-space');
+  const hasFaults = of.scenario.faults.length > 0 || Object.keys(metrics).some(isOfDrill);
+  const isFull = startsOverQuota(of.scenario) || labelValues(metrics, 'cause').includes('no-space');
   const signs: Signs = {
-    errors: [
-      ...(startsOverQuota(of.scenario) || names.some(isRefused) ? [ETCD_ERRORS.noSpace.text] : []),
-      ...(`errors: ${ETCD_ERRORS.requestTooLarge.text}` in metrics ? [ETCD_ERRORS.requestTooLarge.text] : []),
-    ],
+    errors: [...labelValues(metrics, 'error'), ...(isFull ? [ETCD_ERRORS.noSpace.text] : [])],
     losesLeader: !hasFaults && Boolean(metrics['leader_changes']?.value),
     isOutOfMemory: Boolean(metrics['out_of_memory_kills']?.value),
   };

@@ -2,6 +2,7 @@ import { amountText, metricPhrase } from '../../explain/report/metric-words.js';
 import { boundText } from '../../report/numbers.js';
 import { drills } from '../../run/drills/index.js';
 import { failureOf } from '../../run/judging/assertions.js';
+import { parseMetric } from '../../run/measuring/metric-key.js';
 import { countText } from '../../words/number.js';
 import type { Point, SearchRange } from './range.js';
 import { type AssertionReading, STOPPED, type VariantResult } from './trials.js';
@@ -51,7 +52,7 @@ export function pointText({ text }: Point): string {
 /** `API call latency (p99)`, `time without writes (leader crash)`. */
 export function metricText({ assertion }: AssertionReading): string {
   const drill = drills.find(({ name }) => name === failureOf(assertion));
-  return drill ? metricPhrase(assertion.metric.split('.').at(-1)!, [drill.title]) : metricPhrase(assertion.metric);
+  return drill ? metricPhrase(parseMetric(assertion.metric).quantity, [drill.title]) : metricPhrase(assertion.metric);
 }
 
 /** `< 1 s` */

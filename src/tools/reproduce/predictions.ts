@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { percentText } from '../../report/accuracy.js';
 import { median } from '../../run/sweep/statistics.js';
 import type { MetricVerdict } from '../../run/verify/agreement.js';
-import { isOfStream, MILESTONES, unitOf } from '../../run/verify/observed.js';
+import { isOfStream, MILESTONES, TIMES_TO_LEADER, unitOf } from '../../run/verify/observed.js';
 import { RAW_MEASUREMENTS } from './measurements.js';
 
 /* The scores of trials that were predicted first, or held out. They are read, never computed again, so no correction of the model improves them. */
@@ -43,8 +43,8 @@ function questionOf({ question, scenario }: Prediction, metric: string): Questio
   // Even a healthy watch has some lag, so only the counts show whether anything happened.
   if (isOfStream(metric)) return unitOf(metric) === 'count' ? 'streams' : undefined;
   if (MILESTONES.includes(metric)) return 'start-up';
-  if (metric.includes('_latency_')) return 'latency';
-  if (metric === 'no_writes' || metric.startsWith('time_to_leader')) return 'outage';
+  if (unitOf(metric) === 'ms') return 'latency';
+  if (metric === 'no_writes' || TIMES_TO_LEADER.includes(metric)) return 'outage';
   return metric === 'errors' || metric === 'unanswered' ? 'errors' : undefined;
 }
 

@@ -2,6 +2,7 @@ import { sum } from 'd3-array';
 import { boundText, significant } from '../../report/numbers.js';
 import { type Colors, renderTable } from '../../report/table.js';
 import { requestCount } from '../../run/measuring/meters/traffic.js';
+import { parseMetric } from '../../run/measuring/metric-key.js';
 import { declarationOf, headlinesOf, STATISTICS } from '../../run/measuring/metrics.js';
 import type { MemberSummary, RunResult } from '../../run/result.js';
 import { readableUnit } from '../../words/number.js';
@@ -37,8 +38,8 @@ function legend(metrics: readonly string[]): readonly string[] {
 export function metricsText({ metrics }: RunResult, names: readonly string[], color: Colors): string {
   const statisticsOf = (quantity: string) => STATISTICS.map((statistic) => `${quantity}_${statistic}`);
   const sampled = names
-    .filter((name) => name.endsWith('_mean'))
-    .map((name) => name.slice(0, -'_mean'.length))
+    .map(parseMetric)
+    .flatMap(({ quantity, statistic }) => (statistic === 'mean' ? quantity : []))
     .filter((quantity) => statisticsOf(quantity).every((name) => names.includes(name)));
   const distributions = sampled.map((quantity) => [
     quantity,

@@ -1,6 +1,7 @@
 import { max, sum } from 'd3-array';
 import { type Absence, absencesOf } from '../../measuring/component-shifts.js';
 import { leadershipsOf } from '../../measuring/leaderships.js';
+import { isOfFamily } from '../../measuring/metric-key.js';
 import { streamHarmsOf } from '../harm.js';
 import { requestsIn, slowIn, usualBin } from './slices.js';
 import { atLeast, LATENCY_LIMITS_US, lengthOf, overlapOf, type RunSummary, type Slice, type Span } from './summary.js';
@@ -53,7 +54,10 @@ const KINDS = {
   },
   'not-ready': { amount: (run) => metric(run, 'nodes_not_ready') },
   'lost-leases': {
-    amount: (run) => sum(Object.entries(run.metrics), ([name, value]) => (name.startsWith('leases_lost') ? value : 0)),
+    amount: (run) =>
+      sum(Object.entries(run.metrics), ([name, value]) =>
+        isOfFamily(name, 'leases_lost', 'leases_lost_*') ? value : 0,
+      ),
   },
   'overdue-leases': { amount: (run) => streamHarmsOf(run.metrics).overdue_leases },
   outage: { amount: (run, { window }) => longestIn(run.stalls, window), least: MIN_OUTAGE_US },

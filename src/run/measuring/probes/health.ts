@@ -1,9 +1,6 @@
 import { median } from '../../sweep/statistics.js';
 import type { Probe } from './probe.js';
 
-/** What the names of the samples that count errors begin with. The error's text follows. */
-export const ERROR_PREFIX = 'error: ';
-
 const LONG_WAIT_US = 1_000_000;
 
 /** A median of fewer requests may be chance. */
@@ -13,7 +10,7 @@ const MIN_PER_QUARTER = 20;
  * Whether a cluster keeps its leader and serves its clients while the workload runs. Leadership transfers do not count.
  *
  * One value each: `watched` and `leaderless` in s; `lost`: leaders that stepped down, `noQuorum` of them for lack of a quorum. Of the
- * requests to etcd: `succeeded`, and a count for each error; `sentLate` and `endedLate` in the second half of the run; `waiting` at its
+ * requests to etcd: `succeeded`, and `errors: *` as in a run; `sentLate` and `endedLate` in the second half of the run; `waiting` at its
  * end, for a second or more. `quarters` is the median latency in each quarter of the run, in ms, or empty if there are too few requests.
  */
 export const health: Probe = (observations) => {
@@ -55,7 +52,7 @@ export const health: Probe = (observations) => {
     const quarters: number[][] = [[], [], [], []];
     for (const { sentUs, atUs, error } of ended) {
       if (atUs <= startUs) continue;
-      if (error !== undefined) errors[ERROR_PREFIX + error] = [(errors[ERROR_PREFIX + error]?.[0] ?? 0) + 1];
+      if (error !== undefined) errors[`errors: ${error}`] = [(errors[`errors: ${error}`]?.[0] ?? 0) + 1];
       else quarters[Math.ceil((4 * (atUs - startUs)) / (endUs - startUs)) - 1]!.push((atUs - sentUs) / 1000);
     }
     const halfUs = (startUs + endUs) / 2;

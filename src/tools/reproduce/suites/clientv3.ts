@@ -1,8 +1,10 @@
 import { groupBy } from '../../../engine/index.js';
 import type { Operation } from '../../../model/client/index.js';
 import { Observations } from '../../../model/observations.js';
+import { isOfFamily, parseMetric } from '../../../run/measuring/metric-key.js';
 import { runScenario } from '../../../run/run.js';
 import { mean, median, quantile } from '../../../run/sweep/statistics.js';
+import { LEASE_COUNTS } from '../../../run/verify/observed.js';
 import type { ResolvedScenario } from '../../../scenario/index.js';
 import { measurements, RAW_MEASUREMENTS, yamlData } from '../measurements.js';
 import { average } from '../results.js';
@@ -42,9 +44,9 @@ function simulate(scenario: ResolvedScenario, replication: number): RunMetrics {
   });
   const { startUs, result } = runScenario(scenario, { replication, document: {}, version: '', observations });
   const ofStreams = Object.entries(result.metrics).flatMap(([name, { value }]) => {
-    const watch = /^watch_event_latency_(.+)_max$/.exec(name)?.[1];
-    if (watch !== undefined) return [[`${watch}_late_s`, value / 1000]];
-    return name.startsWith('leases_') ? [[name, value]] : [];
+    const { family, labels, statistic } = parseMetric(name);
+    if (family === 'watch_event_latency_*' && statistic === 'max') return [[`${labels.subject}_late_s`, value / 1000]];
+    return isOfFamily(name, ...LEASE_COUNTS) ? [[name, value]] : [];
   });
   const own = calls.filter(({ invokedUs }) => invokedUs >= startUs);
   return { ...Object.fromEntries(ofStreams), ...callMetrics(own, scenario, startUs) };
@@ -77,7 +79,7 @@ function figureOf({ metric: name, trials, ...cell }: Row, runs: Runs): Measureme
   const values = trials.split(' ').map(Number);
   const unit = name.endsWith('_s') ? 's' : 'count';
   const common = { name, cell, unit, absolute: true };
-  if (name.startsWith('leases_') && cell.situation !== RACE) {
+  if (isOfFamily(name, ...LEASE_COUNTS) && cell.situation !== RACE) {
     return { ...common, measured: mean(values), simulated: average(runs, name), tolerance: LEASES };
   }
   const measured = median(values);

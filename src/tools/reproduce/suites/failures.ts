@@ -1,3 +1,4 @@
+import { isOfFamily, parseMetric } from '../../../run/measuring/metric-key.js';
 import { median } from '../../../run/sweep/statistics.js';
 import { measurements, RAW_MEASUREMENTS } from '../measurements.js';
 import { type Metric, medianOfFew, shareOfRuns } from '../results.js';
@@ -117,11 +118,10 @@ const CASES = FAULTS.map(({ setup, fault, title, faults, seconds }) => {
 
 /** The sum of a metric that is reported by verb, without the GETs. */
 const withoutGets =
-  (metric: string): Metric =>
+  (family: string): Metric =>
   (run: RunMetrics): number =>
     Object.entries(run).reduce(
-      (sum, [name, count]) =>
-        name.startsWith(`${metric}: `) && !name.startsWith(`${metric}: get`) ? sum + count : sum,
+      (sum, [name, count]) => (isOfFamily(name, family) && parseMetric(name).labels.verb !== 'get' ? sum + count : sum),
       0,
     );
 
@@ -147,14 +147,14 @@ const ROWS: readonly {
     name: 'failed calls',
     unit: 'count',
     column: 'failed',
-    metric: withoutGets('user_calls_failed'),
+    metric: withoutGets('user_calls_failed: *'),
     accepted: ACCEPTED.calls,
   },
   {
     name: 'calls over 1 s',
     unit: 'count',
     column: 'over_1s',
-    metric: withoutGets('user_calls_over_1s'),
+    metric: withoutGets('user_calls_over_1s: *'),
     accepted: ACCEPTED.calls,
   },
   { name: 'unanswered calls', unit: 'count', column: 'unanswered', metric: unanswered, accepted: ACCEPTED.calls },

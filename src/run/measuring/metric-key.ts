@@ -1,0 +1,45 @@
+import { declarationOf, type LabelName, STATISTICS } from './metrics.js';
+
+/**
+ * A metric's identity as data. Users type names, and results and journals store them; `parseMetric` alone reads them.
+ *
+ * `latency_reads_p99` has the family `latency_*`, the subject `reads`, the quantity `latency_reads` and the statistic `p99`.
+ */
+export interface MetricKey {
+  /** The name of its declaration; without one, the quantity. */
+  readonly family: string;
+  readonly labels: Readonly<Partial<Record<LabelName, string>>>;
+  /** The name without statistic and drill. */
+  readonly quantity: string;
+  readonly statistic: (typeof STATISTICS)[number] | undefined;
+  /** The failure under which `etcdsim drill` measured it. */
+  readonly drill: string | undefined;
+}
+
+export const drillMetricName = (drill: string, quantity: string): string => `drill.${drill}.${quantity}`;
+
+export function parseMetric(name: string): MetricKey {
+  const [, drill, own = ''] = /^drill\.([^.]*)\.?(.*)/s.exec(name) ?? [];
+  if (drill !== undefined) return { family: own, labels: {}, quantity: own, statistic: undefined, drill };
+  const declared = declarationOf(name);
+  const statistic = declared && !declared.sampled ? undefined : STATISTICS.find((each) => name.endsWith(`_${each}`));
+  const quantity = statistic === undefined ? name : name.slice(0, -statistic.length - 1);
+  if (!declared?.name.includes('*')) return { family: quantity, labels: {}, quantity, statistic, drill };
+  const { name: family, labels = ['subject'] } = declared;
+  const pattern = family.replaceAll('*', '.*').replace('.*', labels.map((label) => `(?<${label}>.*)`).join(' '));
+  return { family, labels: { ...new RegExp(`^${pattern}$`, 's').exec(quantity)?.groups }, quantity, statistic, drill };
+}
+
+export const isOfFamily = (name: string, ...families: readonly string[]): boolean =>
+  families.includes(parseMetric(name).family);
+
+export const isOfDrill = (name: string): boolean => parseMetric(name).drill !== undefined;
+
+/** The values of a label in all metrics of a run. */
+export function labelValues(metrics: Readonly<Record<string, unknown>>, label: LabelName): readonly string[] {
+  return Object.keys(metrics).flatMap((name) => parseMetric(name).labels[label] ?? []);
+}
+
+/** The faults that a run never injected, such as `faults[0] (crash at 2 s)`. */
+export const faultsNotInjected = (metrics: Readonly<Record<string, unknown>>): readonly string[] =>
+  labelValues(metrics, 'fault');

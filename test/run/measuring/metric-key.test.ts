@@ -1,0 +1,19 @@
+import { expect, test } from 'vitest';
+import { faultsNotInjected, parseMetric } from '../../../src/run/measuring/metric-key.js';
+
+test.each([
+  ['put_latency_p99', { family: 'put_latency', statistic: 'p99' }],
+  ['latency_my_reads_max', { family: 'latency_*', labels: { subject: 'my_reads' }, statistic: 'max' }],
+  ['leases_lost_max', { family: 'leases_lost_*', labels: { subject: 'max' }, statistic: undefined }],
+  ['errors: etcdserver: no leader', { family: 'errors: *', labels: { error: 'etcdserver: no leader' } }],
+  ['api_calls_failed: update no-space', { labels: { verb: 'update', cause: 'no-space' } }],
+  ['drill.leader-dies.no_writes', { family: 'no_writes', drill: 'leader-dies' }],
+  ['of_a_plug_in_mean', { family: 'of_a_plug_in', statistic: 'mean', drill: undefined }],
+])('parses %s', (name, key) => {
+  expect(parseMetric(name)).toMatchObject(key);
+});
+
+test('lists the faults that were not injected', () => {
+  const metrics = { errors: 1, 'errors: not_injected: x': 1, 'not_injected: faults[1] (crash at 2 s)': 1 };
+  expect(faultsNotInjected(metrics)).toEqual(['faults[1] (crash at 2 s)']);
+});
