@@ -21,7 +21,7 @@ export {
   type SweepOptions,
   type SweepOutput,
 } from './sweep/sweep.js';
-export { type Observer, type Question, type SimulationTask, simulate } from './tasks/simulate.js';
+export { type Collector, type Observer, type SimulationTask, simulate } from './tasks/simulate.js';
 export { answerOrder, runThread } from './tasks/thread.js';
 export { UntraceableError } from './tla/tla-trace.js';
 export { numbered } from './tla/trace-line.js';

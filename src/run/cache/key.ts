@@ -13,7 +13,7 @@ export interface CacheKey {
   readonly model?: Input | undefined;
   readonly replication: number;
   /** What is observed, as plain data. It is part of the key, so it must differ whenever the result would. */
-  readonly question: unknown;
+  readonly collector: unknown;
   readonly plugIns?: PlugInIdentity & { readonly choices: Choices };
 }
 
@@ -21,7 +21,7 @@ export interface CacheKey {
 const READ_FILES = [...SHIPPED_CHOICES.workloads, ...SHIPPED_CHOICES.balancers].map(({ name }) => name);
 
 /** The cache key: 64 hexadecimal digits. Undefined if the result must not be cached. */
-export function keyOf({ scenario, model, replication, question, plugIns }: CacheKey): string | undefined {
+export function keyOf({ scenario, model, replication, collector, plugIns }: CacheKey): string | undefined {
   if (plugIns !== undefined && (plugIns.unknown.length > 0 || plugIns.prints)) return undefined;
   try {
     const parts = [
@@ -31,7 +31,7 @@ export function keyOf({ scenario, model, replication, question, plugIns }: Cache
       // The simulator gives the same results with every V8, but a plug-in's Math.pow does not.
       plugIns && process.versions.v8,
       replication,
-      question,
+      collector,
     ];
     return createHash('sha256').update(JSON.stringify(parts, exactly)).digest('hex');
   } catch {

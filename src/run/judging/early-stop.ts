@@ -1,10 +1,10 @@
 import { optionValues } from '../../engine/index.js';
 import { workloads } from '../../model/workload/index.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
-import { metricsQuestion, type ProbedRun } from '../measuring/probes/index.js';
+import { metricsCollector, type ProbedRun } from '../measuring/probes/index.js';
 import type { MetricValue } from '../result.js';
 import type { RunOutput, RunSoFar } from '../run.js';
-import type { Question } from '../tasks/simulate.js';
+import type { Collector } from '../tasks/simulate.js';
 import { type Assertion, readAmount } from './assertions.js';
 
 /** A run at a fixed rate has at most this multiple of the samples that it would have if every second were like its busiest so far. */
@@ -17,9 +17,9 @@ const MARGIN = 2;
  * A count or a maximum can only grow. A mean or a quantile is bounded by letting all later samples be 0. That takes a limit on
  * their number, which only a fixed request rate gives.
  */
-export function untilFailedQuestion(assertions: readonly Assertion[]): Question<ProbedRun> {
+export function untilFailedCollector(assertions: readonly Assertion[]): Collector<ProbedRun> {
   const bounded = assertions.filter(({ comparison }) => !comparison.startsWith('>'));
-  if (bounded.length === 0) return metricsQuestion(undefined);
+  if (bounded.length === 0) return metricsCollector(undefined);
   return {
     about: ['until failed', bounded.map(({ metric, comparison, limit }) => [metric, comparison, limit])],
     observe(_, scenario) {

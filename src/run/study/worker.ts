@@ -1,11 +1,11 @@
 import type { ResolvedScenario } from '../../scenario/config.js';
 import type { Baseline } from '../drills/baseline.js';
-import { baselineQuestion, failureQuestion, type InjectedFailure, type Seen } from '../drills/question.js';
+import { baselineCollector, failureCollector, type InjectedFailure, type Seen } from '../drills/collectors.js';
 import type { Assertion } from '../judging/assertions.js';
-import { untilFailedQuestion } from '../judging/early-stop.js';
+import { untilFailedCollector } from '../judging/early-stop.js';
 import type { RunSummary } from '../judging/experiments/summary.js';
-import { metricsQuestion, type ProbedRun, type ProbeName } from '../measuring/probes/index.js';
-import { type Question, type SimulationTask, simulate } from '../tasks/simulate.js';
+import { metricsCollector, type ProbedRun, type ProbeName } from '../measuring/probes/index.js';
+import { type Collector, type SimulationTask, simulate } from '../tasks/simulate.js';
 import { pooled } from '../tasks/task.js';
 
 /** What a verdict needs of a run. */
@@ -34,16 +34,16 @@ export interface StudyTask extends SimulationTask {
 
 export interface Order extends StudyTask {
   readonly index: number;
-  readonly question: keyof Answers;
+  readonly collector: keyof Answers;
 }
 
 /** Keeps a run that was stopped out of the cache. */
 class TooManyEvents extends Error {}
 
-const QUESTIONS: { readonly [Name in keyof Answers]: (task: StudyTask) => Question<Answers[Name]> } = {
-  metrics: ({ probe, untilFailed }) => (untilFailed ? untilFailedQuestion(untilFailed) : metricsQuestion(probe)),
-  baseline: () => baselineQuestion,
-  failure: ({ failure }) => failureQuestion(failure!),
+const COLLECTORS: { readonly [Name in keyof Answers]: (task: StudyTask) => Collector<Answers[Name]> } = {
+  metrics: ({ probe, untilFailed }) => (untilFailed ? untilFailedCollector(untilFailed) : metricsCollector(probe)),
+  baseline: () => baselineCollector,
+  failure: ({ failure }) => failureCollector(failure!),
   summary: ({ summary }) => ({
     about: ['summary'],
     observe: (_, scenario) => (output) => {
@@ -57,9 +57,9 @@ const QUESTIONS: { readonly [Name in keyof Answers]: (task: StudyTask) => Questi
 
 export default pooled<Order, { readonly index: number; readonly answer: unknown }>(
   async (order, watchdog) => {
-    const { index, question } = order;
+    const { index, collector } = order;
     try {
-      return { index, answer: await simulate<unknown>(order, QUESTIONS[question](order), watchdog) };
+      return { index, answer: await simulate<unknown>(order, COLLECTORS[collector](order), watchdog) };
     } catch (error) {
       if (error instanceof TooManyEvents) return { index, answer: undefined };
       throw error;

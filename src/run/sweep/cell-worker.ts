@@ -1,4 +1,4 @@
-import { metricsQuestion } from '../measuring/probes/index.js';
+import { metricsCollector } from '../measuring/probes/index.js';
 import { simulate } from '../tasks/simulate.js';
 import { pooled } from '../tasks/task.js';
 import type { CellResult, CellTask } from './cell.js';
@@ -7,7 +7,7 @@ import type { CellResult, CellTask } from './cell.js';
 export default pooled<CellTask, CellResult>(
   async (task, watchdog) => {
     const { index, cell, replication } = task;
-    return { index, cell, replication, ...(await simulate(task, metricsQuestion(task.probe), watchdog)) };
+    return { index, cell, replication, ...(await simulate(task, metricsCollector(task.probe), watchdog)) };
   },
   ({ cell, replication }) =>
     [...Object.entries(cell).map(([path, value]) => `${path}=${value}`), `replication ${replication}`].join(', '),

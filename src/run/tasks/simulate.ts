@@ -53,7 +53,7 @@ export type Observer<Answer> = (
 ) => ((output: RunOutput) => Answer) & Pick<RunOptions, 'isOver'>;
 
 /** What to observe in a run. */
-export interface Question<Answer> {
+export interface Collector<Answer> {
   /** Plain data that differs whenever `observe` would answer differently: a name, and what it depends on besides the run. */
   readonly about: readonly [name: string, ...details: unknown[]];
   readonly observe: Observer<Answer>;
@@ -66,15 +66,15 @@ export interface Question<Answer> {
  */
 export async function simulate<Answer>(
   task: SimulationTask,
-  question: Question<Answer>,
+  collector: Collector<Answer>,
   watchdog: Watchdog | undefined,
 ): Promise<Answer> {
   const memo = memoFor(task);
   const plugIns = await plugInsOf(task, memo, watchdog);
   const read = scenarioOf(task, memo, plugIns);
   const { code, choices, identity } = plugIns;
-  if (task.plugIns.length === 0) return await answerOf(task, read, question, new PlugInUse([], watchdog));
-  return await memoize(task.cache, { ...asked(task, read, question), plugIns: { ...identity, choices } }, async () => {
+  if (task.plugIns.length === 0) return await answerOf(task, read, collector, new PlugInUse([], watchdog));
+  return await memoize(task.cache, { ...asked(task, read, collector), plugIns: { ...identity, choices } }, async () => {
     // The run that finds the warm-up must not leave its state to this one.
     if (read.scenario.warmUp === 'auto' && !read.hasWarmUp) {
       await code.forOneRun(watchdog, (own) =>
@@ -82,28 +82,28 @@ export async function simulate<Answer>(
       );
       read.hasWarmUp = true;
     }
-    return code.forOneRun(watchdog, (own) => computed(task, read, question, new PlugInUse(own, watchdog)));
+    return code.forOneRun(watchdog, (own) => computed(task, read, collector, new PlugInUse(own, watchdog)));
   });
 }
 
 /** Answers a question about a scenario without plug-ins that has been read already. */
-export function answerFrom<Answer>(task: SimulationTask, read: ReadScenario, question: Question<Answer>): Answer {
-  return answerOf(task, { ...read, model: modelOf(read.scenario) }, question);
+export function answerFrom<Answer>(task: SimulationTask, read: ReadScenario, collector: Collector<Answer>): Answer {
+  return answerOf(task, { ...read, model: modelOf(read.scenario) }, collector);
 }
 
-function answerOf<Answer>(task: SimulationTask, read: Prepared, question: Question<Answer>, use?: PlugInUse): Answer {
-  return memoize(task.cache, asked(task, read, question), () => computed(task, read, question, use));
+function answerOf<Answer>(task: SimulationTask, read: Prepared, collector: Collector<Answer>, use?: PlugInUse): Answer {
+  return memoize(task.cache, asked(task, read, collector), () => computed(task, read, collector, use));
 }
 
-function asked(task: SimulationTask, { scenario, model }: Prepared, { about }: Question<unknown>): CacheKey {
+function asked(task: SimulationTask, { scenario, model }: Prepared, { about }: Collector<unknown>): CacheKey {
   const { replication, version = '', scrape, tla = false } = task;
-  return { scenario, model: model?.input, replication, question: [about, version, scrape, tla] };
+  return { scenario, model: model?.input, replication, collector: [about, version, scrape, tla] };
 }
 
 function computed<Answer>(
   task: SimulationTask,
   read: Prepared,
-  { observe }: Question<Answer>,
+  { observe }: Collector<Answer>,
   use?: PlugInUse,
 ): Answer {
   watchMemory();

@@ -1,17 +1,17 @@
 import type { RoleEvent } from '../../model/etcd/index.js';
 import { type RequestRecord, recordOf } from '../../report/request-table.js';
 import { leadershipsOf } from '../../run/measuring/leaderships.js';
-import { answerFrom, type Observer, type Question } from '../../run/tasks/simulate.js';
+import { answerFrom, type Collector, type Observer } from '../../run/tasks/simulate.js';
 import { numbered } from '../../run/tla/trace-line.js';
 import { withTrace } from '../../run/trace-file.js';
 import type { ReadScenario, RunAnswer, RunOrder } from './run-order.js';
 
 /** Runs a scenario without plug-ins, on this thread. */
 export async function answerTo(order: RunOrder, { scenario, document }: ReadScenario): Promise<RunAnswer> {
-  return answerFrom(order, { scenario: withTrace(scenario, order.folder), document }, await questionOf(order));
+  return answerFrom(order, { scenario: withTrace(scenario, order.folder), document }, await collectorOf(order));
 }
 
-export async function questionOf(order: RunOrder): Promise<Question<Promise<RunAnswer>>> {
+export async function collectorOf(order: RunOrder): Promise<Collector<Promise<RunAnswer>>> {
   // A report also tells the scenario's name and description.
   const report = order.report && [order.text, order.fileName, order.set];
   return { about: ['run', order.requests, report], observe: await observer(order) };

@@ -9,7 +9,7 @@ import { emptyFolder } from '../../empty-folder.js';
 function key(text: string, asked = {}, folder = 'scenarios') {
   const parsed = parseScenario(text, 'a.yaml', { sweep: 'ignored' });
   if (!parsed.ok) throw new InvalidScenario(parsed.errors);
-  return keyOf({ scenario: withTrace(parsed.scenario, folder), replication: 0, question: 'figures', ...asked });
+  return keyOf({ scenario: withTrace(parsed.scenario, folder), replication: 0, collector: 'figures', ...asked });
 }
 
 const TEXT = `name: a
@@ -50,7 +50,7 @@ describe('the key of a run', () => {
       key(TEXT),
       ...changes.map(([from, to]) => key(TEXT.replace(from, to))),
       key(TEXT, { replication: 1 }),
-      ...questions.map((question) => key(TEXT, { question })),
+      ...questions.map((collector) => key(TEXT, { collector })),
     ];
     expect(new Set(keys).size).toBe(keys.length);
   });
@@ -64,7 +64,7 @@ describe('the key of a run', () => {
         const parsed = parseScenario(`${TEXT}cluster: { variant: ${variant} }`, 'a.yaml', { choices });
         if (!parsed.ok) throw new InvalidScenario(parsed.errors);
         const plugIns = { inputs: [], unknown: [], prints: false, choices };
-        return keyOf({ scenario: parsed.scenario, replication: 0, question: 'figures', plugIns });
+        return keyOf({ scenario: parsed.scenario, replication: 0, collector: 'figures', plugIns });
       },
     );
     expect(same).toBe(one);
@@ -72,7 +72,7 @@ describe('the key of a run', () => {
   });
 
   test('is missing if something cannot be compared', () => {
-    expect(key(TEXT, { question: () => 1 })).toBeUndefined();
+    expect(key(TEXT, { collector: () => 1 })).toBeUndefined();
   });
 
   test('exists for every scenario that ships', () => {

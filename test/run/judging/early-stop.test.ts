@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type Assertion, readAssertion } from '../../../src/run/judging/assertions.js';
-import { untilFailedQuestion } from '../../../src/run/judging/early-stop.js';
+import { untilFailedCollector } from '../../../src/run/judging/early-stop.js';
 import { Sample } from '../../../src/run/measuring/sample.js';
 import { simulate } from '../../../src/run/tasks/simulate.js';
 
@@ -16,7 +16,7 @@ stop: { after: 12s }
 function run(...texts: readonly string[]) {
   const assertions = texts.map((text) => readAssertion(text, { failures: [] }) as Assertion);
   const task = { text: PUTS, fileName: 'puts.yaml', set: [], plugIns: [], replication: 0 };
-  return simulate(task, untilFailedQuestion(assertions), undefined);
+  return simulate(task, untilFailedCollector(assertions), undefined);
 }
 
 describe('a run that ends once it has failed', () => {

@@ -1,5 +1,5 @@
 import type { MetricValue } from '../../result.js';
-import type { Question } from '../../tasks/simulate.js';
+import type { Collector } from '../../tasks/simulate.js';
 import { disruptions } from './disruptions.js';
 import { health } from './health.js';
 import { latencies } from './latencies.js';
@@ -28,7 +28,7 @@ export interface ProbedRun {
   readonly untilStopped?: ProbedRun['metrics'];
 }
 
-export function metricsQuestion(probe: ProbeName | undefined): Question<ProbedRun> {
+export function metricsCollector(probe: ProbeName | undefined): Collector<ProbedRun> {
   return {
     about: ['figures', probe],
     observe(observations) {

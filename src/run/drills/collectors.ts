@@ -3,7 +3,7 @@ import { outlookOf } from '../judging/outlook.js';
 import { exactValues } from '../measuring/bounds.js';
 import { isOfFamily } from '../measuring/metric-key.js';
 import type { RunOutput } from '../run.js';
-import type { Observer, Question } from '../tasks/simulate.js';
+import type { Collector, Observer } from '../tasks/simulate.js';
 import { type Baseline, baselineOf } from './baseline.js';
 import { type Course, courseOf } from './course.js';
 import { type Impact, impactOf } from './impact.js';
@@ -27,7 +27,7 @@ export interface Seen {
 }
 
 /** What is usual in a run without a failure. */
-export const baselineQuestion: Question<Baseline> = {
+export const baselineCollector: Collector<Baseline> = {
   about: ['usual'],
   observe(observations, { cluster, workload }) {
     const log = new RequestLog(observations, workload.kind);
@@ -40,7 +40,7 @@ export const baselineQuestion: Question<Baseline> = {
 };
 
 /** What users see of a failure. The run ends when more of it would show nothing new. */
-export function failureQuestion(failure: InjectedFailure): Question<Seen> {
+export function failureCollector(failure: InjectedFailure): Collector<Seen> {
   const { earliestEnd, baseline } = failure;
   const observe: Observer<Seen> = (observations, { workload }) => {
     const log = new RequestLog(observations, workload.kind);
