@@ -72,7 +72,7 @@ export function countsOf({ counts }: Cache): Readonly<Record<keyof typeof COUNTE
  *
  * @param compute returns plain data, or a promise of it
  */
-export function memoize<Answer>(cache: Cache | undefined, asked: CacheKey, compute: () => Answer): Answer {
+export function memoize<Result>(cache: Cache | undefined, asked: CacheKey, compute: () => Result): Result {
   if (cache === undefined) return compute();
   const count = (counter: number): number => Atomics.add(cache.counts, counter, 1);
   const key = keyOf(asked);
@@ -80,8 +80,8 @@ export function memoize<Answer>(cache: Cache | undefined, asked: CacheKey, compu
   if (entry !== undefined) {
     count(COUNTERS.runs);
     count(COUNTERS.cached);
-    const { answer, wasPromised } = entry.value as Kept;
-    return (wasPromised ? Promise.resolve(answer) : answer) as Answer;
+    const { result, wasPromised } = entry.value as Kept;
+    return (wasPromised ? Promise.resolve(result) : result) as Result;
   }
   const keep = (kept: Kept): unknown => {
     count(COUNTERS.runs);
@@ -90,15 +90,15 @@ export function memoize<Answer>(cache: Cache | undefined, asked: CacheKey, compu
     } catch {
       count(COUNTERS.unsaved);
     }
-    return kept.answer;
+    return kept.result;
   };
-  const answer = compute();
-  if (answer instanceof Promise) return answer.then((later) => keep({ answer: later, wasPromised: true })) as Answer;
-  return keep({ answer, wasPromised: false }) as Answer;
+  const result = compute();
+  if (result instanceof Promise) return result.then((later) => keep({ result: later, wasPromised: true })) as Result;
+  return keep({ result, wasPromised: false }) as Result;
 }
 
 interface Kept {
-  readonly answer: unknown;
+  readonly result: unknown;
   readonly wasPromised: boolean;
 }
 

@@ -15,7 +15,7 @@ export interface KnownRun {
 }
 
 /** What a study can ask of a run, and the answers. */
-export interface Answers {
+export interface Collected {
   readonly metrics: ProbedRun;
   readonly baseline: Baseline;
   readonly failure: Seen;
@@ -34,13 +34,13 @@ export interface StudyTask extends SimulationTask {
 
 export interface Order extends StudyTask {
   readonly index: number;
-  readonly collector: keyof Answers;
+  readonly collector: keyof Collected;
 }
 
 /** Keeps a run that was stopped out of the cache. */
 class TooManyEvents extends Error {}
 
-const COLLECTORS: { readonly [Name in keyof Answers]: (task: StudyTask) => Collector<Answers[Name]> } = {
+const COLLECTORS: { readonly [Name in keyof Collected]: (task: StudyTask) => Collector<Collected[Name]> } = {
   metrics: ({ probe, untilFailed }) => (untilFailed ? untilFailedCollector(untilFailed) : metricsCollector(probe)),
   baseline: () => baselineCollector,
   failure: ({ failure }) => failureCollector(failure!),
@@ -55,13 +55,13 @@ const COLLECTORS: { readonly [Name in keyof Answers]: (task: StudyTask) => Colle
   }),
 };
 
-export default pooled<Order, { readonly index: number; readonly answer: unknown }>(
+export default pooled<Order, { readonly index: number; readonly result: unknown }>(
   async (order, watchdog) => {
     const { index, collector } = order;
     try {
-      return { index, answer: await simulate<unknown>(order, COLLECTORS[collector](order), watchdog) };
+      return { index, result: await simulate<unknown>(order, COLLECTORS[collector](order), watchdog) };
     } catch (error) {
-      if (error instanceof TooManyEvents) return { index, answer: undefined };
+      if (error instanceof TooManyEvents) return { index, result: undefined };
       throw error;
     }
   },

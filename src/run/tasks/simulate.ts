@@ -47,16 +47,16 @@ interface ReadScenario {
 }
 
 /** Subscribes to what happens in a run before it begins. @returns makes the answer when the run is over, and may end it early */
-export type Observer<Answer> = (
+export type Observer<Result> = (
   observations: Observations,
   scenario: ResolvedScenario,
-) => ((output: RunOutput) => Answer) & Pick<RunOptions, 'isOver'>;
+) => ((output: RunOutput) => Result) & Pick<RunOptions, 'isOver'>;
 
 /** What to observe in a run. */
-export interface Collector<Answer> {
+export interface Collector<Result> {
   /** Plain data that differs whenever `observe` would answer differently: a name, and what it depends on besides the run. */
   readonly about: readonly [name: string, ...details: unknown[]];
-  readonly observe: Observer<Answer>;
+  readonly observe: Observer<Result>;
 }
 
 /**
@@ -64,11 +64,11 @@ export interface Collector<Answer> {
  *
  * @throws PlugInError, InvalidScenario, BadTrace, InputChanged, and what `runScenario` throws
  */
-export async function simulate<Answer>(
+export async function simulate<Result>(
   task: SimulationTask,
-  collector: Collector<Answer>,
+  collector: Collector<Result>,
   watchdog: Watchdog | undefined,
-): Promise<Answer> {
+): Promise<Result> {
   const memo = memoFor(task);
   const plugIns = await plugInsOf(task, memo, watchdog);
   const read = scenarioOf(task, memo, plugIns);
@@ -87,11 +87,11 @@ export async function simulate<Answer>(
 }
 
 /** Answers a question about a scenario without plug-ins that has been read already. */
-export function answerFrom<Answer>(task: SimulationTask, read: ReadScenario, collector: Collector<Answer>): Answer {
+export function answerFrom<Result>(task: SimulationTask, read: ReadScenario, collector: Collector<Result>): Result {
   return answerOf(task, { ...read, model: modelOf(read.scenario) }, collector);
 }
 
-function answerOf<Answer>(task: SimulationTask, read: Prepared, collector: Collector<Answer>, use?: PlugInUse): Answer {
+function answerOf<Result>(task: SimulationTask, read: Prepared, collector: Collector<Result>, use?: PlugInUse): Result {
   return memoize(task.cache, asked(task, read, collector), () => computed(task, read, collector, use));
 }
 
@@ -100,16 +100,16 @@ function asked(task: SimulationTask, { scenario, model }: Prepared, { about }: C
   return { scenario, model: model?.input, replication, collector: [about, version, scrape, tla] };
 }
 
-function computed<Answer>(
+function computed<Result>(
   task: SimulationTask,
   read: Prepared,
-  { observe }: Collector<Answer>,
+  { observe }: Collector<Result>,
   use?: PlugInUse,
-): Answer {
+): Result {
   watchMemory();
   const observations = new Observations();
-  const answer = observe(observations, read.scenario);
-  return answer(runScenario(read.scenario, { ...optionsOf(task, read, use), observations, isOver: answer.isOver }));
+  const result = observe(observations, read.scenario);
+  return result(runScenario(read.scenario, { ...optionsOf(task, read, use), observations, isOver: result.isOver }));
 }
 
 function optionsOf(task: SimulationTask, { document, model }: Prepared, plugIns: PlugInUse | undefined): RunOptions {

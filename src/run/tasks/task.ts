@@ -47,9 +47,9 @@ export function pooled<Task, Result extends object>(
 }
 
 /** @throws the error that a task has reported */
-export function succeeded<Result extends object>(answer: Result | TaskFailure): Result {
-  if (!('failure' in answer)) return answer;
-  const { message, ...rest } = answer.failure as TaskFailure['failure'];
+export function succeeded<Result extends object>(result: Result | TaskFailure): Result {
+  if (!('failure' in result)) return result;
+  const { message, ...rest } = result.failure as TaskFailure['failure'];
   throw Object.assign(new Error(message), rest);
 }
 

@@ -18,20 +18,20 @@ interface ThreadData<Order> {
  * @param order plain data
  * @throws PlugInError if there is no answer because of a plug-in
  */
-export async function runThread<Answer>(file: URL, order: object, plugIns: SupervisedPlugIns): Promise<Answer> {
+export async function runThread<Result>(file: URL, order: object, plugIns: SupervisedPlugIns): Promise<Result> {
   const watchdog = plugIns.files.length === 0 ? undefined : new Watchdog();
   const data: ThreadData<object> = { order, watchdog: watchdog?.memory };
   const worker = new Worker(compiled(file), {
     workerData: data,
     ...(watchdog && { resourceLimits: limitsForPlugIns() }),
   });
-  const answer = new Promise<Answer>((resolve, reject) => {
+  const result = new Promise<Result>((resolve, reject) => {
     worker.once('message', resolve);
     worker.once('error', reject);
     worker.once('exit', (code) => reject(new Error(`the worker exited with code: ${code}`)));
   });
   try {
-    return await (watchdog === undefined ? answer : supervise(answer, watchdog, plugIns));
+    return await (watchdog === undefined ? result : supervise(result, watchdog, plugIns));
   } catch (error) {
     throw isThreadOutOfMemory(error) ? new OutOfMemory().suspecting(plugIns.files) : error;
   } finally {
@@ -40,12 +40,12 @@ export async function runThread<Answer>(file: URL, order: object, plugIns: Super
 }
 
 /** Does the work of a thread that `runThread` has started. */
-export function answerOrder<Order, Answer>(
-  work: (order: Order, watchdog: Watchdog | undefined) => Promise<Answer>,
+export function answerOrder<Order, Result>(
+  work: (order: Order, watchdog: Watchdog | undefined) => Promise<Result>,
 ): void {
   const { order, watchdog } = workerData as ThreadData<Order>;
   watchMemory();
-  void work(order, watchdog && new Watchdog(watchdog)).then((answer) => parentPort?.postMessage(answer));
+  void work(order, watchdog && new Watchdog(watchdog)).then((result) => parentPort?.postMessage(result));
 }
 
 /**

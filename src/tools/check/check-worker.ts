@@ -5,11 +5,11 @@ import { exploreBatches } from '../../run/check/explore.js';
 import { counterexampleOf } from '../../run/check/search.js';
 import { withPlugInFiles } from '../../run/check/with-plug-ins.js';
 import { answerOrder, PlugInCode, PlugInError, type Watchdog } from '../../run/index.js';
-import type { CheckAnswers, CheckOrder, SearchShare } from './check-in-worker.js';
+import type { CheckOrder, CheckResults, SearchShare } from './check-in-worker.js';
 import { checkFreshPolicies } from './contract/suite.js';
 import { mutantNamed, replaySchedule } from './index.js';
 
-async function answer(order: CheckOrder, watchdog: Watchdog | undefined): Promise<CheckAnswers[CheckOrder['kind']]> {
+async function answer(order: CheckOrder, watchdog: Watchdog | undefined): Promise<CheckResults[CheckOrder['kind']]> {
   switch (order.kind) {
     case 'search':
       return search(order, watchdog);
@@ -34,7 +34,7 @@ async function answer(order: CheckOrder, watchdog: Watchdog | undefined): Promis
 async function search(
   { order, ...share }: SearchShare,
   watchdog: Watchdog | undefined,
-): Promise<CheckAnswers['search']> {
+): Promise<CheckResults['search']> {
   const { budget, timeMs } = order;
   const steering = new Steering(share.steering);
   const queue = new BatchQueue(budget, share.queue, share.thread);

@@ -4,21 +4,21 @@ import { leadershipsOf } from '../../run/measuring/leaderships.js';
 import { answerFrom, type Collector, type Observer } from '../../run/tasks/simulate.js';
 import { numbered } from '../../run/tla/trace-line.js';
 import { withTrace } from '../../run/trace-file.js';
-import type { ReadScenario, RunAnswer, RunOrder } from './run-order.js';
+import type { CollectedRun, ReadScenario, RunOrder } from './run-order.js';
 
 /** Runs a scenario without plug-ins, on this thread. */
-export async function answerTo(order: RunOrder, { scenario, document }: ReadScenario): Promise<RunAnswer> {
+export async function answerTo(order: RunOrder, { scenario, document }: ReadScenario): Promise<CollectedRun> {
   return answerFrom(order, { scenario: withTrace(scenario, order.folder), document }, await collectorOf(order));
 }
 
-export async function collectorOf(order: RunOrder): Promise<Collector<Promise<RunAnswer>>> {
+export async function collectorOf(order: RunOrder): Promise<Collector<Promise<CollectedRun>>> {
   // A report also tells the scenario's name and description.
   const report = order.report && [order.text, order.fileName, order.set];
   return { about: ['run', order.requests, report], observe: await observer(order) };
 }
 
 /** Sees what the command prints and writes. */
-async function observer(order: RunOrder): Promise<Observer<Promise<RunAnswer>>> {
+async function observer(order: RunOrder): Promise<Observer<Promise<CollectedRun>>> {
   const recorder = order.report ? await import('./report.js') : undefined;
   return (observations, settings) => {
     const recording = recorder?.startRecording(settings, observations);

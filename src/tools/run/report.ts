@@ -5,7 +5,7 @@ import { verdictOf } from '../../explain/verdict/verdict.js';
 import type { Observations } from '../../model/observations.js';
 import type { RunOutput } from '../../run/run.js';
 import type { ResolvedScenario } from '../../scenario/index.js';
-import type { ReportedAnswer } from './run-order.js';
+import type { ReportedRun } from './run-order.js';
 
 /** A run that takes longer is embedded as a recording, so that its report opens at once. */
 const LONG_MS = 10_000;
@@ -17,7 +17,7 @@ export function startRecording(settings: ResolvedScenario, observations: Observa
   const startedMs = Date.now();
   return {
     /** @returns what the report says and shows of the run, before any experiment */
-    async finish(output: RunOutput): Promise<ReportedAnswer> {
+    async finish(output: RunOutput): Promise<ReportedRun> {
       const tookMs = Date.now() - startedMs;
       const run = { settings, result: output.result, summary: output.summary!, recording: recorder.finish(output) };
       const section = runSection(run, verdictOf(run));

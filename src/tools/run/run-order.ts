@@ -15,28 +15,28 @@ export interface RunOrder extends SimulationTask {
   readonly requests: boolean;
 }
 
-export interface RunAnswer {
+export interface CollectedRun {
   readonly result: RunResult;
   readonly summary: RunSummary;
   /** Undefined unless asked for. */
   readonly scraped: ScrapedMetrics | undefined;
-  readonly tla: TlaAnswer | undefined;
+  readonly tla: CollectedTrace | undefined;
   /** Undefined unless asked for. */
   readonly requests: readonly RequestRecord[] | undefined;
   /** Requests per second, and who led. */
   readonly figure: RunFigureSpec;
   /** Undefined unless asked for. */
-  readonly report: ReportedAnswer | undefined;
+  readonly report: ReportedRun | undefined;
 }
 
 /** What a report needs of the run. */
-export interface ReportedAnswer {
+export interface ReportedRun {
   readonly section: ReportSection;
   /** Undefined for a short run, which the page repeats at once. */
   readonly recorded: Omit<RecordedRun, 'result'> | undefined;
 }
 
-export interface TlaAnswer {
+export interface CollectedTrace {
   readonly lines: readonly string[];
   /** Set if the trace ends before the run. */
   readonly end: { readonly atUs: number; readonly reason: string } | undefined;
