@@ -6,8 +6,8 @@
 import * as library from './library.js';
 import { balancers } from './model/client/index.js';
 import * as run from './run/index.js';
+import { watchMemory } from './run/jobs/memory.js';
 import { supervise } from './run/plug-ins/supervise.js';
-import { watchMemory } from './run/tasks/memory.js';
 import {
   type Choices,
   type Parsed as ParsedScenario,

@@ -1,7 +1,7 @@
 import { type Drill, type Drilled, planDrill } from '../run/drills/index.js';
+import type { SimulationJob } from '../run/jobs/simulate.js';
 import { failureOf } from '../run/judging/assertions.js';
 import type { VariantRuns } from '../run/study/study.js';
-import type { SimulationTask } from '../run/tasks/simulate.js';
 import type { RepeatableRun, Scope } from './assertions.js';
 
 /** A drill checks the assertions on the failures that it injects. */
@@ -20,14 +20,14 @@ export function drillScope(failures: readonly Drill[], scenario: Drilled): Scope
 }
 
 /** The runs of a variant as assertions see them: as it is, and under each failure. */
-export function runsToJudge(task: Omit<SimulationTask, 'replication'>, { runs, drills }: VariantRuns): RepeatableRun[] {
+export function runsToJudge(job: Omit<SimulationJob, 'replication'>, { runs, drills }: VariantRuns): RepeatableRun[] {
   return runs.flatMap(({ replication, metrics }) => [
-    { name: `replication ${replication}`, metrics, task: { ...task, replication } },
+    { name: `replication ${replication}`, metrics, job: { ...job, replication } },
     ...(drills?.rows ?? []).map(({ plan: { drill, set } }) => ({
       name: `${drill}, replication ${replication}`,
       failure: drill,
       metrics,
-      task: { ...task, set, replication },
+      job: { ...job, set, replication },
     })),
   ]);
 }

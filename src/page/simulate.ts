@@ -21,7 +21,7 @@ import type { ScenarioError } from '../scenario/error.js';
 import type { Setting } from '../scenario/settings.js';
 
 /** A request for a run. */
-export interface RunOrder {
+export interface RunJob {
   /** The scenario as YAML. */
   readonly text: string;
   readonly set?: readonly Setting[];
@@ -48,7 +48,7 @@ export type RunAnswer =
     };
 
 /** Runs a scenario from its text. The figures are the same in a browser as in Node. */
-export function simulate(order: RunOrder): RunAnswer {
+export function simulate(order: RunJob): RunAnswer {
   const prepared = prepare(order);
   if (prepared.kind === 'invalid') return prepared;
   const { settings, play } = prepared;
@@ -61,7 +61,7 @@ export function simulate(order: RunOrder): RunAnswer {
 }
 
 /** The experiments on a run that the page shows. */
-export interface ExperimentsOrder extends Omit<RunOrder, 'record'> {
+export interface ExperimentsOrder extends Omit<RunJob, 'record'> {
   readonly summary: RunSummary;
   /** In events. */
   readonly budget: number;
@@ -83,7 +83,7 @@ export function experiment({ summary, budget, ...order }: ExperimentsOrder): Exp
   return { kind: 'found', findings };
 }
 
-function prepare({ text, set = [], version, files = {}, plugIns = [] }: Omit<RunOrder, 'record'>) {
+function prepare({ text, set = [], version, files = {}, plugIns = [] }: Omit<RunJob, 'record'>) {
   const parsed = readScenario(text, { set });
   if (!parsed.ok) return { kind: 'invalid', errors: parsed.errors } as const;
   const { document } = parsed;

@@ -1,6 +1,6 @@
 import { KnownRuns, keyOf, relabelled, type WantedRun } from './known-runs.js';
 import { content } from './report/content.js';
-import type { ExperimentsOrder, ReplayOrder, RunOrder } from './simulate.js';
+import type { ExperimentsOrder, ReplayOrder, RunJob } from './simulate.js';
 import type { WorkerAnswer, WorkerOrder } from './worker.js';
 import SimulationWorker from './worker.js?worker&inline';
 
@@ -14,7 +14,7 @@ export const knownRuns = new KnownRuns();
 
 type Order =
   | WantedRun
-  | Pick<RunOrder, 'text' | 'set' | 'replication' | 'record'>
+  | Pick<RunJob, 'text' | 'set' | 'replication' | 'record'>
   | Omit<ReplayOrder, 'version'>
   | Pick<ExperimentsOrder, 'text' | 'replication' | 'summary' | 'budget'>;
 

@@ -7,7 +7,7 @@ import {
   experiment,
   type ReplayOrder,
   type RunAnswer,
-  type RunOrder,
+  type RunJob,
   replay,
   simulate,
 } from './simulate.js';
@@ -16,7 +16,7 @@ import {
 export type WorkerAnswer = RunAnswer | ExperimentsAnswer | { readonly kind: 'failed'; readonly message: string };
 
 /** A request to the worker, with the plug-ins of the report. They are loaded once. */
-export type WorkerOrder = (Omit<RunOrder, 'plugIns'> | Omit<ExperimentsOrder, 'plugIns'> | ReplayOrder) & {
+export type WorkerOrder = (Omit<RunJob, 'plugIns'> | Omit<ExperimentsOrder, 'plugIns'> | ReplayOrder) & {
   readonly plugIns: readonly EmbeddedPlugIn[];
 };
 

@@ -1,4 +1,6 @@
 export { commandCache } from './cache/cache.js';
+export { type Collector, type Observer, type SimulationJob, simulate } from './jobs/simulate.js';
+export { answerOrder, runThread } from './jobs/thread.js';
 export { type MetricDescription, memberMetrics } from './measuring/member-metrics.js';
 export type { ProbeName, ProbeSamples } from './measuring/probes/index.js';
 export * from './plug-ins/index.js';
@@ -21,8 +23,6 @@ export {
   type SweepOptions,
   type SweepOutput,
 } from './sweep/sweep.js';
-export { type Collector, type Observer, type SimulationTask, simulate } from './tasks/simulate.js';
-export { answerOrder, runThread } from './tasks/thread.js';
 export { UntraceableError } from './tla/tla-trace.js';
 export { numbered } from './tla/trace-line.js';
 export { BadTrace, readTrace, withTrace } from './trace-file.js';

@@ -12,7 +12,7 @@ import { shrinkSchedule } from './shrink.js';
 import { withoutPlugIns } from './with-plug-ins.js';
 
 /** A search as plain data, which can be passed to threads. */
-export interface SearchOrder {
+export interface SearchPlan {
   readonly budget: Budget;
   /** How long to search at most, in real time. */
   readonly timeMs?: number | undefined;

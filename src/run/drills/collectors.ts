@@ -1,9 +1,9 @@
+import type { Collector, Observer } from '../jobs/simulate.js';
 import { streamHarmsOf } from '../judging/harm.js';
 import { outlookOf } from '../judging/outlook.js';
 import { exactValues } from '../measuring/bounds.js';
 import { isOfFamily } from '../measuring/metric-key.js';
 import type { RunOutput } from '../run.js';
-import type { Collector, Observer } from '../tasks/simulate.js';
 import { type Baseline, baselineOf } from './baseline.js';
 import { type Course, courseOf } from './course.js';
 import { type Impact, impactOf } from './impact.js';

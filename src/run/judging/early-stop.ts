@@ -1,10 +1,10 @@
 import { optionValues } from '../../engine/index.js';
 import { workloads } from '../../model/workload/index.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
+import type { Collector } from '../jobs/simulate.js';
 import { metricsCollector, type ProbedRun } from '../measuring/probes/index.js';
 import type { MetricValue } from '../result.js';
 import type { RunOutput, RunSoFar } from '../run.js';
-import type { Collector } from '../tasks/simulate.js';
 import { type Assertion, readAmount } from './assertions.js';
 
 /** A run at a fixed rate has at most this multiple of the samples that it would have if every second were like its busiest so far. */

@@ -1,4 +1,4 @@
-import { answerOrder } from '../tasks/thread.js';
+import { answerOrder } from '../jobs/thread.js';
 import { PlugInCode } from './load.js';
 
 /** The thread that `inspectPlugIns` starts. */

@@ -1,4 +1,4 @@
-import { runThread } from '../tasks/thread.js';
+import { runThread } from '../jobs/thread.js';
 import { type Inspection, PlugInCode } from './load.js';
 import type { PlugInDescription } from './plug-in.js';
 

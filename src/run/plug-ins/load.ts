@@ -3,7 +3,7 @@ import { invariants } from '../../checking/invariants/index.js';
 import { SHIPPED_CHOICES } from '../../scenario/index.js';
 import { shellWord } from '../../words/shell.js';
 import type { PlugInIdentity } from '../cache/identity.js';
-import { liveHeapRatio, OutOfMemory } from '../tasks/memory.js';
+import { liveHeapRatio, OutOfMemory } from '../jobs/memory.js';
 import type { Evaluation } from './modules/evaluation.js';
 import type { ModuleFile } from './modules/module-file.js';
 import type { ModuleGraph } from './modules/module-graph.js';

@@ -1,20 +1,20 @@
 import { optionValues } from '../../engine/index.js';
 import type { DecisionName, Variant, VariantMember } from '../../model/etcd/variant.js';
 import type { VariantChoice } from '../../scenario/config.js';
-import { runThread } from '../tasks/thread.js';
+import { runThread } from '../jobs/thread.js';
 
 /** With these, a variant decides which members can elect a leader and commit. */
 const ABOUT_QUORUMS = ['isElectionQuorum', 'isCommitQuorum'] as const;
 
-export interface QuorumsOrder {
+export interface QuorumsJob {
   readonly files: readonly string[];
   readonly variant: VariantChoice;
   readonly voters: readonly string[];
 }
 
 /** `decisionAgainstMajorities` in another thread, since a variant's code may never return. @throws PlugInError */
-export function inspectQuorums(order: QuorumsOrder, patienceMs?: number): Promise<DecisionName | undefined> {
-  return runThread(new URL('./quorums-worker.js', import.meta.url), order, { files: order.files, patienceMs });
+export function inspectQuorums(job: QuorumsJob, patienceMs?: number): Promise<DecisionName | undefined> {
+  return runThread(new URL('./quorums-worker.js', import.meta.url), job, { files: job.files, patienceMs });
 }
 
 /**

@@ -1,9 +1,9 @@
-import { answerOrder } from '../tasks/thread.js';
+import { answerOrder } from '../jobs/thread.js';
 import { PlugInCode } from './load.js';
-import { decisionAgainstMajorities, type QuorumsOrder } from './majority-quorums.js';
+import { decisionAgainstMajorities, type QuorumsJob } from './majority-quorums.js';
 
 /** The thread that `inspectQuorums` starts. */
-answerOrder(({ files, variant, voters }: QuorumsOrder, watchdog) =>
+answerOrder(({ files, variant, voters }: QuorumsJob, watchdog) =>
   new PlugInCode(files).forOneRun(watchdog, (loaded) =>
     loaded
       .flatMap(({ kind, object }) =>

@@ -1,5 +1,5 @@
-import { openPool } from '../tasks/pool.js';
-import type { PoolOptions, WorkerPool } from '../tasks/task.js';
+import { openPool } from '../jobs/executor.js';
+import type { PoolOptions, WorkerPool } from '../jobs/job.js';
 import type { CellResult, CellTask } from './cell.js';
 
 export type CellPool = WorkerPool<CellTask, CellResult>;

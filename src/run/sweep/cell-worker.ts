@@ -1,6 +1,6 @@
+import { pooled } from '../jobs/job.js';
+import { simulate } from '../jobs/simulate.js';
 import { metricsCollector } from '../measuring/probes/index.js';
-import { simulate } from '../tasks/simulate.js';
-import { pooled } from '../tasks/task.js';
 import type { CellResult, CellTask } from './cell.js';
 
 /** Runs one replication of one cell. Its place in the sweep is no part of the answer, so another sweep finds it too. */

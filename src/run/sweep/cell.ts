@@ -1,9 +1,9 @@
+import type { SimulationJob } from '../jobs/simulate.js';
 import type { ProbeName, ProbeSamples } from '../measuring/probes/index.js';
 import type { MetricValue } from '../result.js';
-import type { SimulationTask } from '../tasks/simulate.js';
 
 /** One replication of one cell to be run. */
-export interface CellTask extends SimulationTask {
+export interface CellTask extends SimulationJob {
   readonly index: number;
   /** The values of the axes by path. */
   readonly cell: Readonly<Record<string, string>>;

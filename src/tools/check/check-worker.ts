@@ -5,11 +5,11 @@ import { exploreBatches } from '../../run/check/explore.js';
 import { counterexampleOf } from '../../run/check/search.js';
 import { withPlugInFiles } from '../../run/check/with-plug-ins.js';
 import { answerOrder, PlugInCode, PlugInError, type Watchdog } from '../../run/index.js';
-import type { CheckOrder, CheckResults, SearchShare } from './check-in-worker.js';
+import type { CheckJob, CheckResults, SearchShare } from './check-in-worker.js';
 import { checkFreshPolicies } from './contract/suite.js';
 import { mutantNamed, replaySchedule } from './index.js';
 
-async function answer(order: CheckOrder, watchdog: Watchdog | undefined): Promise<CheckResults[CheckOrder['kind']]> {
+async function answer(order: CheckJob, watchdog: Watchdog | undefined): Promise<CheckResults[CheckJob['kind']]> {
   switch (order.kind) {
     case 'search':
       return search(order, watchdog);

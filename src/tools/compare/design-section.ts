@@ -176,9 +176,9 @@ export function designsReport(results: SideBySide): ReportOfCommand {
   const opened = new Map<string, number>();
   const open = (i: number, failure: string | undefined): number => {
     const { design, drills: output } = outcomes[i]!;
-    const set = output?.rows.find(({ plan }) => plan.drill === failure)?.plan.set ?? design.task.set;
+    const set = output?.rows.find(({ plan }) => plan.drill === failure)?.plan.set ?? design.job.set;
     const key = `${i} ${failure}`;
-    if (!opened.has(key)) opened.set(key, content.add(design.task.text, set));
+    if (!opened.has(key)) opened.set(key, content.add(design.job.text, set));
     return opened.get(key)!;
   };
   const rows = lines.flatMap((line, at): readonly SectionRow[] => {

@@ -1,7 +1,7 @@
 import { UsageError } from '../../cli/failure.js';
-import { type ScenarioSource, taskOf, type ValidScenario } from '../../cli/scenario-file.js';
+import { jobOf, type ScenarioSource, type ValidScenario } from '../../cli/scenario-file.js';
 import { plainAxes, settingOf } from '../../explain/report/axis-words.js';
-import type { SimulationTask } from '../../run/index.js';
+import type { SimulationJob } from '../../run/index.js';
 import type { Document } from '../../scenario/change.js';
 import { cellsOf, InvalidScenario, parseScenario, type ResolvedScenario } from '../../scenario/index.js';
 import { optionAt } from '../../scenario/option-at.js';
@@ -17,7 +17,7 @@ export interface Loaded {
 export interface Design extends Loaded {
   /** Unique among those that are compared. */
   readonly name: string;
-  readonly task: Omit<SimulationTask, 'replication'>;
+  readonly job: Omit<SimulationJob, 'replication'>;
   readonly scenario: ResolvedScenario;
   readonly document: Document;
 }
@@ -53,9 +53,9 @@ export function designsOf(loaded: readonly Loaded[]): readonly Design[] {
     const { sweep } = valid.scenario;
     const axes = plainAxes(sweep.axes).filter(({ values }) => values.length > 1);
     return cellsOf(sweep).map((cell): Design => {
-      const task = taskOf(source, valid, cell);
-      const parsed = parseScenario(task.text, task.fileName, {
-        set: task.set,
+      const job = jobOf(source, valid, cell);
+      const parsed = parseScenario(job.text, job.fileName, {
+        set: job.set,
         choices: valid.choices,
         sweep: 'ignored',
       });
@@ -65,7 +65,7 @@ export function designsOf(loaded: readonly Loaded[]): readonly Design[] {
         source,
         valid,
         name: [...(loaded.length > 1 ? [names[i]!] : []), ...settings].join(', '),
-        task,
+        job,
         scenario: parsed.scenario,
         document: parsed.document as Document,
       };

@@ -7,7 +7,7 @@ import { settingsOf } from '../../cli/options.js';
 import { version } from '../../cli/package-info.js';
 import { filesFor } from '../../cli/report-file.js';
 import { Destination } from '../../cli/results.js';
-import { loadScenario, readScenario, taskOf } from '../../cli/scenario-file.js';
+import { jobOf, loadScenario, readScenario } from '../../cli/scenario-file.js';
 import { interruption, type Session } from '../../cli/session.js';
 import { withStudy } from '../../cli/study.js';
 import { sectionsText } from '../../explain/report/section-text.js';
@@ -32,20 +32,20 @@ export default async function drill(
   await checkJunit(options);
   const { replications, jobs } = options;
   const failures = options.failures === undefined ? drills : drillsNamed(options.failures);
-  const task = taskOf(source, valid);
-  const variant = { ...task, choices: valid.choices };
+  const job = jobOf(source, valid);
+  const variant = { ...job, choices: valid.choices };
   await checkRates(options.failureRate ?? [], valid, failures);
   const assertions = await assertionsOf(valid, options, drillScope(failures, drilled(variant)));
   const [runs] = await withStudy(
-    { jobs, plugIns: task.plugIns, signal: interruption(session), counting: 'runs' },
+    { jobs, plugIns: job.plugIns, signal: interruption(session), counting: 'runs' },
     (study) =>
       study.run([variant], { replications: firstReplications(replications), drills: failures, onlyDrills: true }),
   );
   const output = runs!.drills!;
   const rows = output.rows.map(summaryOf);
-  const own = drillReport(task.text, output);
+  const own = drillReport(job.text, output);
   const { report, files } = withDowntime(own, [{ name: valid.scenario.name, drills: output }], options);
-  const outcomes = [await checkAssertions(valid.scenario.name, assertions, runsToJudge(task, runs!), options)];
+  const outcomes = [await checkAssertions(valid.scenario.name, assertions, runsToJudge(job, runs!), options)];
   await destination.deliver({
     files: () => ({
       ...files,

@@ -7,9 +7,9 @@ import { COUNTERS } from '../../model/forecast/features.js';
 import type { Episode, EpisodeSetting } from '../../run/forecast/episode.js';
 import { planSessions } from '../../run/forecast/plan.js';
 import type { SessionResult, WindowRow } from '../../run/forecast/session.js';
-import { openThreads } from '../../run/tasks/thread-pool.js';
+import { openThreads } from '../../run/jobs/thread-pool.js';
 import { columnOf } from './samples.js';
-import type { SessionTask } from './session-worker.js';
+import type { SessionJob } from './session-worker.js';
 
 interface DataSetOptions {
   readonly setting: EpisodeSetting;
@@ -35,7 +35,7 @@ export async function makeDataSet({ setting, seed, ...options }: DataSetOptions)
   const sessions = planSessions(setting, options.episodes ?? setting.episodes, seed);
   const threads = Math.min(options.jobs ?? availableParallelism(), sessions.length);
   const worker = new URL('./session-worker.js', import.meta.url);
-  const pool = openThreads<SessionTask, SessionResult>(worker, { threads });
+  const pool = openThreads<SessionJob, SessionResult>(worker, { threads });
   const progress = await startProgress('sessions');
   const tasks = sessions.map((session) => ({ setting, text: scenario, fileName: source.shownAs, session, seed }));
   const results: SessionResult[] = [];

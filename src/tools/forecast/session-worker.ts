@@ -2,11 +2,11 @@ import { invariant } from '../../engine/index.js';
 import type { EpisodeSetting } from '../../run/forecast/episode.js';
 import type { RecordingSession } from '../../run/forecast/plan.js';
 import { runSession, type SessionResult } from '../../run/forecast/session.js';
-import { pooled } from '../../run/tasks/task.js';
+import { pooled } from '../../run/jobs/job.js';
 import { parseScenario } from '../../scenario/index.js';
 
 /** Everything that a thread needs to run one session of episodes: plain data. */
-export interface SessionTask {
+export interface SessionJob {
   readonly setting: EpisodeSetting;
   /** The scenario's text. */
   readonly text: string;
@@ -17,7 +17,7 @@ export interface SessionTask {
 
 /** Runs one session. */
 export default pooled(
-  async ({ setting, text, fileName, session, seed }: SessionTask): Promise<SessionResult> => {
+  async ({ setting, text, fileName, session, seed }: SessionJob): Promise<SessionResult> => {
     const parsed = parseScenario(text, fileName, {});
     invariant(parsed.ok, 'a session needs a valid scenario', { fileName });
     return runSession(parsed.scenario, setting, session, seed);

@@ -5,7 +5,7 @@ import { verdictOf } from '../../explain/verdict/verdict.js';
 import type { Observations } from '../../model/observations.js';
 import type { RunOutput } from '../../run/run.js';
 import type { ResolvedScenario } from '../../scenario/index.js';
-import type { ReportedRun } from './run-order.js';
+import type { ReportedRun } from './run-job.js';
 
 /** A run that takes longer is embedded as a recording, so that its report opens at once. */
 const LONG_MS = 10_000;

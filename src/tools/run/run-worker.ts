@@ -1,6 +1,6 @@
 import { answerOrder, simulate } from '../../run/index.js';
 import { collectorOf } from './answer.js';
-import type { CollectedRun, RunOrder } from './run-order.js';
+import type { CollectedRun, RunJob } from './run-job.js';
 
 /** The thread for scenarios with plug-ins, which may never return. */
-answerOrder<RunOrder, CollectedRun>(async (order, watchdog) => simulate(order, await collectorOf(order), watchdog));
+answerOrder<RunJob, CollectedRun>(async (job, watchdog) => simulate(job, await collectorOf(job), watchdog));

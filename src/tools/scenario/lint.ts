@@ -20,7 +20,7 @@ export const lintCommand = (session: Session) =>
           const source = readScenario(file);
           const { plugIns, scenario, warnings } = await loadScenario(source, { own: { runPlugIns } });
           const { sweepSizeWarning } = await import('../../run/sweep/plan.js');
-          const { heapLimitBytes } = await import('../../run/tasks/memory.js');
+          const { heapLimitBytes } = await import('../../run/jobs/memory.js');
           const warning = sweepSizeWarning(scenario.sweep, scenario.sweep, heapLimitBytes());
           if (warning !== undefined) printStderr(`warning: ${source.shownAs}: ${warning}`);
           printStderr(

@@ -1,11 +1,11 @@
+import { pooled } from '../../run/jobs/job.js';
+import { type SimulationJob, simulate } from '../../run/jobs/simulate.js';
 import type { RunResult } from '../../run/result.js';
-import { type SimulationTask, simulate } from '../../run/tasks/simulate.js';
-import { pooled } from '../../run/tasks/task.js';
 import { type Allowance, withOverhead } from '../../run/verify/allowance.js';
 import { type Moment, momentsOf, type Values, valuesOf } from '../../run/verify/observed.js';
 import { observe, simulatedBaseline } from '../../run/verify/simulated.js';
 
-export interface SimulationOrder extends SimulationTask {
+export interface VerifyJob extends SimulationJob {
   /** The length of each of the `moments`; undefined if they are not wanted. */
   readonly stepUs: number | undefined;
   readonly allowance: Allowance;
@@ -20,16 +20,16 @@ export interface Simulated {
   readonly endUs: number;
 }
 
-export default pooled<SimulationOrder, Simulated>(
-  ({ stepUs, allowance, ...task }, watchdog) =>
+export default pooled<VerifyJob, Simulated>(
+  ({ stepUs, allowance, ...job }, watchdog) =>
     simulate(
-      task,
+      job,
       {
         about: ['verify', stepUs, allowance],
         observe(observations, scenario) {
           const seen = observe(observations, scenario);
           return (output) => {
-            const { replication } = task;
+            const { replication } = job;
             const observed = withOverhead(seen(output), allowance);
             return {
               replication,

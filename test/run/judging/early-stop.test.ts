@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { simulate } from '../../../src/run/jobs/simulate.js';
 import { type Assertion, readAssertion } from '../../../src/run/judging/assertions.js';
 import { untilFailedCollector } from '../../../src/run/judging/early-stop.js';
 import { Sample } from '../../../src/run/measuring/sample.js';
-import { simulate } from '../../../src/run/tasks/simulate.js';
 
 const PUTS = `
 name: puts

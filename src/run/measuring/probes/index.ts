@@ -1,5 +1,5 @@
+import type { Collector } from '../../jobs/simulate.js';
 import type { MetricValue } from '../../result.js';
-import type { Collector } from '../../tasks/simulate.js';
 import { disruptions } from './disruptions.js';
 import { health } from './health.js';
 import { latencies } from './latencies.js';

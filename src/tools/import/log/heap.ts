@@ -1,6 +1,6 @@
 import { getHeapStatistics } from 'node:v8';
 import { UsageError } from '../../../cli/failure.js';
-import { heapLimitBytes, liveHeapRatio } from '../../../run/tasks/memory.js';
+import { heapLimitBytes, liveHeapRatio } from '../../../run/jobs/memory.js';
 
 /** V8 loses the rest to fragmentation. */
 const USABLE = 0.85;

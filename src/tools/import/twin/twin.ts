@@ -2,7 +2,7 @@ import { sum } from 'd3-array';
 import type { Request } from '../../../model/api/index.js';
 import type { Observations } from '../../../model/observations.js';
 import { metricsPage } from '../../../report/open-metrics.js';
-import { commandCache, type RunOutput, type SimulationTask, simulate } from '../../../run/index.js';
+import { commandCache, type RunOutput, type SimulationJob, simulate } from '../../../run/index.js';
 import type { Setting } from '../../../scenario/settings.js';
 import type { ImportedCluster } from '../imported.js';
 
@@ -35,7 +35,7 @@ export function runTwin(
   );
   const seconds = Math.round(Math.min(Math.max(ENOUGH_REQUESTS / perSec, MIN_SEC), MAX_SEC));
   const set = [{ path: 'stop.after', value: `${seconds}s` }, ...(replay ? [NO_FAULTS] : []), ...changes];
-  const task: SimulationTask = {
+  const task: SimulationJob = {
     text,
     fileName: 'the imported cluster',
     set,

@@ -3,7 +3,7 @@ import { readlinkSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { TrialFailed, until } from './clock.js';
 import type { LinkChange, MemberPlacement, RealNetwork, Topology } from './links.js';
-import type { SwitchOrder } from './packet-switch.js';
+import type { SwitchCommand } from './packet-switch.js';
 import { addressOf, bypassOf, DIRECT_SUBNET, HARNESS, MAC, PEER_SUBNET, UNDERLAY, VXLAN_PORT } from './packets.js';
 import { type CommandLine, type Processes, signalAndWait } from './processes.js';
 
@@ -131,11 +131,11 @@ export class Namespaces implements RealNetwork {
     await this.processes.run([...(inside ? enter(inside) : []), 'ip', '-batch', '-'], `${commands.join('\n')}\n`);
   }
 
-  private tell(order: SwitchOrder): void {
+  private tell(order: SwitchCommand): void {
     this.switch.send(order, () => {});
   }
 
-  private ask(order: SwitchOrder): Promise<unknown> {
+  private ask(order: SwitchCommand): Promise<unknown> {
     return new Promise((resolve, reject) => {
       const ended = (): void => reject(new TrialFailed('the packet switch has ended'));
       this.switch.once('exit', ended).once('message', (answer) => {

@@ -8,7 +8,7 @@ import { DIRECT_SUBNET, HARNESS, redirect, UNDERLAY, VXLAN_PORT } from './packet
  * netem, and a user may not load it; this needs only VXLAN, which brings each packet here in a UDP datagram.
  */
 
-export type SwitchOrder =
+export type SwitchCommand =
   | { readonly kind: 'start'; readonly topology: Topology }
   | { readonly kind: 'begin'; readonly id: number; readonly change: LinkChange }
   | { readonly kind: 'end'; readonly id: number }
@@ -44,7 +44,7 @@ function start({ members, programHosts }: Topology): void {
 }
 
 process.on('disconnect', () => process.exit());
-process.on('message', (order: SwitchOrder) => {
+process.on('message', (order: SwitchCommand) => {
   if (order.kind === 'start') {
     links = new Links(order.topology);
     start(order.topology);

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { TrialFailed } from './clock.js';
 import { UNSHARE } from './namespaces.js';
 import { cleanEnvironment, findProgram } from './processes.js';
-import type { Trial, TrialOrder } from './trial.js';
+import type { Trial, TrialOptions } from './trial.js';
 import type { TrialMessage, TrialStart } from './trial-process.js';
 
 export function temporaryFolder(): string {
@@ -22,7 +22,7 @@ const GRACE_MS = 5000;
  * @throws TrialFailed; an `AbortError` if the signal ended it
  */
 export async function startTrial(
-  order: TrialOrder,
+  order: TrialOptions,
   { signal, begins }: { readonly signal: AbortSignal; readonly begins: () => void },
 ): Promise<Trial> {
   signal.throwIfAborted();

@@ -1,12 +1,12 @@
 import { type CommandLine, Processes } from './processes.js';
-import { runTrial, type Trial, type TrialOrder } from './trial.js';
+import { runTrial, type Trial, type TrialOptions } from './trial.js';
 
 /*
  * The process in which a trial runs. When its parent disconnects, for whatever reason, it kills the servers and deletes their data.
  */
 
 export interface TrialStart {
-  readonly order: TrialOrder;
+  readonly order: TrialOptions;
   /** Starts each server. */
   readonly prefix: CommandLine;
 }

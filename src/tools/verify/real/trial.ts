@@ -16,7 +16,7 @@ import type { WorkloadRecord } from './workload.js';
 export type NetworkKind = 'namespaces' | 'loopback';
 
 /** One run of a scenario on real servers. Plain data, which is sent to another process. */
-export interface TrialOrder {
+export interface TrialOptions {
   readonly scenario: ResolvedScenario;
   /** The simulated replication whose random operations and arrivals it has. */
   readonly replication: number;
@@ -52,7 +52,7 @@ export interface Trial extends WorkloadRecord {
  * @param begins is called when the workload does
  * @throws TrialFailed
  */
-export async function runTrial(order: TrialOrder, processes: Processes, begins: () => void): Promise<Trial> {
+export async function runTrial(order: TrialOptions, processes: Processes, begins: () => void): Promise<Trial> {
   const { scenario, kubernetes, keepsFiles } = order;
   const seed = `${scenario.seed}/${order.replication}`;
   const topology = { ...topologyOf(scenario), seed };

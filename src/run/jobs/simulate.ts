@@ -17,8 +17,7 @@ import { withTraceInput } from '../trace-file.js';
 import { watchMemory } from './memory.js';
 
 /** One run of a scenario. Plain data, which is sent to threads. */
-export interface SimulationTask
-  extends Pick<RunOptions, 'replication' | 'scrape' | 'tla' | 'summary' | 'availability'> {
+export interface SimulationJob extends Pick<RunOptions, 'replication' | 'scrape' | 'tla' | 'summary' | 'availability'> {
   /** The scenario's file. */
   readonly text: string;
   readonly fileName: string;
@@ -65,55 +64,50 @@ export interface Collector<Result> {
  * @throws PlugInError, InvalidScenario, BadTrace, InputChanged, and what `runScenario` throws
  */
 export async function simulate<Result>(
-  task: SimulationTask,
+  job: SimulationJob,
   collector: Collector<Result>,
   watchdog: Watchdog | undefined,
 ): Promise<Result> {
-  const memo = memoFor(task);
-  const plugIns = await plugInsOf(task, memo, watchdog);
-  const read = scenarioOf(task, memo, plugIns);
+  const memo = memoFor(job);
+  const plugIns = await plugInsOf(job, memo, watchdog);
+  const read = scenarioOf(job, memo, plugIns);
   const { code, choices, identity } = plugIns;
-  if (task.plugIns.length === 0) return await answerOf(task, read, collector, new PlugInUse([], watchdog));
-  return await memoize(task.cache, { ...asked(task, read, collector), plugIns: { ...identity, choices } }, async () => {
+  if (job.plugIns.length === 0) return await answerOf(job, read, collector, new PlugInUse([], watchdog));
+  return await memoize(job.cache, { ...asked(job, read, collector), plugIns: { ...identity, choices } }, async () => {
     // The run that finds the warm-up must not leave its state to this one.
     if (read.scenario.warmUp === 'auto' && !read.hasWarmUp) {
       await code.forOneRun(watchdog, (own) =>
-        findWarmUp(read.scenario, optionsOf(task, read, new PlugInUse(own, watchdog))),
+        findWarmUp(read.scenario, optionsOf(job, read, new PlugInUse(own, watchdog))),
       );
       read.hasWarmUp = true;
     }
-    return code.forOneRun(watchdog, (own) => computed(task, read, collector, new PlugInUse(own, watchdog)));
+    return code.forOneRun(watchdog, (own) => computed(job, read, collector, new PlugInUse(own, watchdog)));
   });
 }
 
 /** Answers a question about a scenario without plug-ins that has been read already. */
-export function answerFrom<Result>(task: SimulationTask, read: ReadScenario, collector: Collector<Result>): Result {
-  return answerOf(task, { ...read, model: modelOf(read.scenario) }, collector);
+export function answerFrom<Result>(job: SimulationJob, read: ReadScenario, collector: Collector<Result>): Result {
+  return answerOf(job, { ...read, model: modelOf(read.scenario) }, collector);
 }
 
-function answerOf<Result>(task: SimulationTask, read: Prepared, collector: Collector<Result>, use?: PlugInUse): Result {
-  return memoize(task.cache, asked(task, read, collector), () => computed(task, read, collector, use));
+function answerOf<Result>(job: SimulationJob, read: Prepared, collector: Collector<Result>, use?: PlugInUse): Result {
+  return memoize(job.cache, asked(job, read, collector), () => computed(job, read, collector, use));
 }
 
-function asked(task: SimulationTask, { scenario, model }: Prepared, { about }: Collector<unknown>): CacheKey {
-  const { replication, version = '', scrape, tla = false } = task;
+function asked(job: SimulationJob, { scenario, model }: Prepared, { about }: Collector<unknown>): CacheKey {
+  const { replication, version = '', scrape, tla = false } = job;
   return { scenario, model: model?.input, replication, collector: [about, version, scrape, tla] };
 }
 
-function computed<Result>(
-  task: SimulationTask,
-  read: Prepared,
-  { observe }: Collector<Result>,
-  use?: PlugInUse,
-): Result {
+function computed<Result>(job: SimulationJob, read: Prepared, { observe }: Collector<Result>, use?: PlugInUse): Result {
   watchMemory();
   const observations = new Observations();
   const result = observe(observations, read.scenario);
-  return result(runScenario(read.scenario, { ...optionsOf(task, read, use), observations, isOver: result.isOver }));
+  return result(runScenario(read.scenario, { ...optionsOf(job, read, use), observations, isOver: result.isOver }));
 }
 
-function optionsOf(task: SimulationTask, { document, model }: Prepared, plugIns: PlugInUse | undefined): RunOptions {
-  const { replication, version = '', scrape, tla = false, summary, availability } = task;
+function optionsOf(job: SimulationJob, { document, model }: Prepared, plugIns: PlugInUse | undefined): RunOptions {
+  const { replication, version = '', scrape, tla = false, summary, availability } = job;
   const asked = { scrape, tla, summary, availability };
   return { replication, document, version, ...asked, modelNamed: model?.load, ...(plugIns && { plugIns }) };
 }
@@ -142,25 +136,25 @@ interface Memo {
 let latest: Memo | undefined;
 
 /** No other pool, and no task without one, gets what was read: the files may have changed by then. */
-function memoFor({ pool, plugIns }: SimulationTask): Memo {
+function memoFor({ pool, plugIns }: SimulationJob): Memo {
   const files = plugIns.join('\0');
   if (pool === undefined) return { pool, files };
   if (latest?.pool !== pool || latest.files !== files) latest = { pool, files };
   return latest;
 }
 
-async function plugInsOf(task: SimulationTask, memo: Memo, watchdog: Watchdog | undefined): Promise<PreparedPlugIns> {
+async function plugInsOf(job: SimulationJob, memo: Memo, watchdog: Watchdog | undefined): Promise<PreparedPlugIns> {
   if (memo.plugIns === undefined) {
-    const code = new PlugInCode(task.plugIns);
+    const code = new PlugInCode(job.plugIns);
     const { described, identity } = await code.inspect(watchdog);
-    checkUnchanged(identity.inputs, task.inputs ?? []);
+    checkUnchanged(identity.inputs, job.inputs ?? []);
     memo.plugIns = { code, identity, choices: choicesWith(described) };
   }
   return memo.plugIns;
 }
 
-function scenarioOf(task: SimulationTask, memo: Memo, { choices }: PreparedPlugIns): Prepared {
-  const { text, fileName, set, folder, faults } = task;
+function scenarioOf(job: SimulationJob, memo: Memo, { choices }: PreparedPlugIns): Prepared {
+  const { text, fileName, set, folder, faults } = job;
   const key = JSON.stringify([text, fileName, set, folder, faults]);
   if (memo.scenario?.key !== key) {
     // A large sweep was validated value by value, so this combination may still be invalid.
@@ -168,7 +162,7 @@ function scenarioOf(task: SimulationTask, memo: Memo, { choices }: PreparedPlugI
     if (!parsed.ok) throw new InvalidScenario(parsed.errors);
     const { scenario, inputs } = withTraceInput(faults ? withFaults(parsed.scenario, faults) : parsed.scenario, folder);
     const model = modelOf(scenario);
-    checkUnchanged(model === undefined ? inputs : [...inputs, model.input], task.inputs ?? []);
+    checkUnchanged(model === undefined ? inputs : [...inputs, model.input], job.inputs ?? []);
     memo.scenario = { key, prepared: { document: parsed.document, scenario, model } };
   }
   return memo.scenario.prepared;

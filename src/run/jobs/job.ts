@@ -17,7 +17,7 @@ export interface TaskFailure {
  *
  * @param watchdog is told about the progress, and may end the task with an error; default: the task's own
  */
-export type Work<Task, Result> = (task: Task, watchdog?: Watchdog) => Promise<Result | TaskFailure>;
+export type Work<Task, Result> = (job: Task, watchdog?: Watchdog) => Promise<Result | TaskFailure>;
 
 /** A task needs more time than the calling thread can spend on it. */
 export class TookTooLong extends Error {
@@ -30,16 +30,16 @@ export class TookTooLong extends Error {
  * @param title of a task, for errors: `client.balancer=random, replication 2`
  */
 export function pooled<Task, Result extends object>(
-  work: (task: Task, watchdog: Watchdog | undefined) => Promise<Result>,
-  title: (task: Task) => string,
+  work: (job: Task, watchdog: Watchdog | undefined) => Promise<Result>,
+  title: (job: Task) => string,
 ): Work<Task, Result> {
-  return async (task, watchdog) => {
-    const { watchdog: memory } = task as Pooled<Task>;
+  return async (job, watchdog) => {
+    const { watchdog: memory } = job as Pooled<Task>;
     try {
-      return await work(task, watchdog ?? (memory && new Watchdog(memory)));
+      return await work(job, watchdog ?? (memory && new Watchdog(memory)));
     } catch (error) {
       if (!(error instanceof Error) || error instanceof TookTooLong) throw error;
-      const where = `in ${title(task)}`;
+      const where = `in ${title(job)}`;
       const { name, message, stack } = error;
       return { failure: { name, message: `${message}\n  ${where}`, stack: `${stack}\n    ${where}` } };
     }
@@ -55,7 +55,7 @@ export function succeeded<Result extends object>(result: Result | TaskFailure): 
 
 export interface WorkerPool<Task, Result> {
   /** Runs tasks, `threads` at a time. */
-  runAll(tasks: readonly Task[], onResult: (result: Result) => void): Promise<void>;
+  runAll(jobs: readonly Task[], onResult: (result: Result) => void): Promise<void>;
   close(): Promise<void>;
 }
 

@@ -2,8 +2,8 @@ import { fileURLToPath } from 'node:url';
 import { Piscina } from 'piscina';
 import { supervise } from '../plug-ins/supervise.js';
 import { Watchdog } from '../plug-ins/watchdog.js';
+import { type Pooled, type PoolOptions, succeeded, type TaskFailure, type WorkerPool } from './job.js';
 import { checkHeap, isThreadOutOfMemory, limitsForPlugIns, OutOfMemory } from './memory.js';
-import { type Pooled, type PoolOptions, succeeded, type TaskFailure, type WorkerPool } from './task.js';
 import { compiled } from './thread.js';
 
 /** Starts threads for the tasks of a pool. @param url the module that does the work */
@@ -24,16 +24,16 @@ export function openThreads<Task, Result extends object>(
   const withThread = semaphore(lanes);
   let isClosed = false;
   return {
-    async runAll(tasks, onResult) {
+    async runAll(jobs, onResult) {
       let next = 0;
       let failed = false;
       const lane = async (watchdog?: Watchdog): Promise<void> => {
-        while (next < tasks.length && !failed) {
+        while (next < jobs.length && !failed) {
           // A prefetch can outlive its command.
           if (isClosed) throw new Error('the pool is closed');
-          const task = tasks[next++]!;
-          const order = watchdog === undefined ? task : { ...task, watchdog: watchdog.memory };
-          onResult(succeeded(await pool.run(order, signal && { signal })));
+          const job = jobs[next++]!;
+          const sent = watchdog === undefined ? job : { ...job, watchdog: watchdog.memory };
+          onResult(succeeded(await pool.run(sent, signal && { signal })));
           // The results pile up in this thread.
           checkHeap();
         }
@@ -47,7 +47,7 @@ export function openThreads<Task, Result extends object>(
         });
       };
       try {
-        await Promise.all(tasks.slice(0, lanes).map(() => withThread(plugIns.length > 0 ? watchedLane : lane)));
+        await Promise.all(jobs.slice(0, lanes).map(() => withThread(plugIns.length > 0 ? watchedLane : lane)));
       } catch (error) {
         throw isThreadOutOfMemory(error) ? new OutOfMemory().suspecting(plugIns) : error;
       }

@@ -6,7 +6,7 @@ import { isThreadOutOfMemory, limitsForPlugIns, OutOfMemory, watchMemory } from 
 
 /** A thread's `workerData`. */
 interface ThreadData<Order> {
-  readonly order: Order;
+  readonly job: Order;
   /** Memory for the signs of life; undefined without plug-ins. */
   readonly watchdog: SharedArrayBuffer | undefined;
 }
@@ -15,12 +15,12 @@ interface ThreadData<Order> {
  * Starts a thread for one order, and ends it when it has answered.
  *
  * @param file the thread's module, which calls `answerOrder`
- * @param order plain data
+ * @param job plain data
  * @throws PlugInError if there is no answer because of a plug-in
  */
-export async function runThread<Result>(file: URL, order: object, plugIns: SupervisedPlugIns): Promise<Result> {
+export async function runThread<Result>(file: URL, job: object, plugIns: SupervisedPlugIns): Promise<Result> {
   const watchdog = plugIns.files.length === 0 ? undefined : new Watchdog();
-  const data: ThreadData<object> = { order, watchdog: watchdog?.memory };
+  const data: ThreadData<object> = { job, watchdog: watchdog?.memory };
   const worker = new Worker(compiled(file), {
     workerData: data,
     ...(watchdog && { resourceLimits: limitsForPlugIns() }),
@@ -41,11 +41,11 @@ export async function runThread<Result>(file: URL, order: object, plugIns: Super
 
 /** Does the work of a thread that `runThread` has started. */
 export function answerOrder<Order, Result>(
-  work: (order: Order, watchdog: Watchdog | undefined) => Promise<Result>,
+  work: (job: Order, watchdog: Watchdog | undefined) => Promise<Result>,
 ): void {
-  const { order, watchdog } = workerData as ThreadData<Order>;
+  const { job, watchdog } = workerData as ThreadData<Order>;
   watchMemory();
-  void work(order, watchdog && new Watchdog(watchdog)).then((result) => parentPort?.postMessage(result));
+  void work(job, watchdog && new Watchdog(watchdog)).then((result) => parentPort?.postMessage(result));
 }
 
 /**

@@ -5,8 +5,8 @@ import type { Assertion } from '../judging/assertions.js';
 import { untilFailedCollector } from '../judging/early-stop.js';
 import type { RunSummary } from '../judging/experiments/summary.js';
 import { metricsCollector, type ProbedRun, type ProbeName } from '../measuring/probes/index.js';
-import { type Collector, type SimulationTask, simulate } from '../tasks/simulate.js';
-import { pooled } from '../tasks/task.js';
+import { pooled } from './job.js';
+import { type Collector, type SimulationJob, simulate } from './simulate.js';
 
 /** What a verdict needs of a run. */
 export interface KnownRun {
@@ -23,7 +23,7 @@ export interface Collected {
   readonly summary: KnownRun | undefined;
 }
 
-export interface StudyTask extends SimulationTask {
+export interface CollectorInput extends SimulationJob {
   /** What an error says about the run, besides its replication. */
   readonly title?: string | undefined;
   readonly probe?: ProbeName | undefined;
@@ -32,7 +32,7 @@ export interface StudyTask extends SimulationTask {
   readonly untilFailed?: readonly Assertion[] | undefined;
 }
 
-export interface Order extends StudyTask {
+export interface Order extends CollectorInput {
   readonly index: number;
   readonly collector: keyof Collected;
 }
@@ -40,7 +40,7 @@ export interface Order extends StudyTask {
 /** Keeps a run that was stopped out of the cache. */
 class TooManyEvents extends Error {}
 
-const COLLECTORS: { readonly [Name in keyof Collected]: (task: StudyTask) => Collector<Collected[Name]> } = {
+const COLLECTORS: { readonly [Name in keyof Collected]: (job: CollectorInput) => Collector<Collected[Name]> } = {
   metrics: ({ probe, untilFailed }) => (untilFailed ? untilFailedCollector(untilFailed) : metricsCollector(probe)),
   baseline: () => baselineCollector,
   failure: ({ failure }) => failureCollector(failure!),
@@ -56,10 +56,10 @@ const COLLECTORS: { readonly [Name in keyof Collected]: (task: StudyTask) => Col
 };
 
 export default pooled<Order, { readonly index: number; readonly result: unknown }>(
-  async (order, watchdog) => {
-    const { index, collector } = order;
+  async (job, watchdog) => {
+    const { index, collector } = job;
     try {
-      return { index, result: await simulate<unknown>(order, COLLECTORS[collector](order), watchdog) };
+      return { index, result: await simulate<unknown>(job, COLLECTORS[collector](job), watchdog) };
     } catch (error) {
       if (error instanceof TooManyEvents) return { index, result: undefined };
       throw error;

@@ -2,8 +2,8 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import type { CellResult, CellTask } from '../../../src/run/index.js';
 import { type CellPool, openCellPool } from '../../../src/run/index.js';
+import { openPool, type WorkerModule } from '../../../src/run/jobs/executor.js';
 import runCell from '../../../src/run/sweep/cell-worker.js';
-import { openPool, type WorkerModule } from '../../../src/run/tasks/pool.js';
 
 /* Threads run what was built: npm test builds first. */
 

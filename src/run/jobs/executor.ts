@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { commandCache, countsOf } from '../cache/cache.js';
 import { Watchdog } from '../plug-ins/index.js';
-import { type PoolOptions, succeeded, TookTooLong, type Work, type WorkerPool } from './task.js';
+import { type PoolOptions, succeeded, TookTooLong, type Work, type WorkerPool } from './job.js';
 
 /** A module whose default export does the work. */
 export interface WorkerModule<Task, Result> {
@@ -37,18 +37,18 @@ export async function openPool<Task, Result extends object>(
   const hits = (): number => (cache === undefined ? 0 : countsOf(cache).cached);
 
   /** Runs tasks until the rest is much work. @returns their number */
-  const runHere = async (tasks: readonly Task[], onResult: (result: Result) => void): Promise<number> => {
+  const runHere = async (jobs: readonly Task[], onResult: (result: Result) => void): Promise<number> => {
     const { default: run } = await worker.load();
-    for (const [done, task] of tasks.entries()) {
+    for (const [done, job] of jobs.entries()) {
       // Lets Node handle signals, and flush pending output.
       await new Promise((resume) => setImmediate(resume));
       signal?.throwIfAborted();
       const slower = spentMs < WARM_UP_MS ? SLOWER_AT_FIRST : 1;
       // A task that exceeds its share of the budget already justifies starting the workers.
-      const patience = new Patience(Math.min(MAX_TASK_MS, (slower * leftMs) / (tasks.length - done)));
+      const patience = new Patience(Math.min(MAX_TASK_MS, (slower * leftMs) / (jobs.length - done)));
       const hitsBefore = hits();
       try {
-        onResult(succeeded(await run(task, isAlone ? undefined : patience)));
+        onResult(succeeded(await run(job, isAlone ? undefined : patience)));
       } catch (error) {
         if (!(error instanceof TookTooLong)) throw error;
         leftMs = 0;
@@ -60,18 +60,18 @@ export async function openPool<Task, Result extends object>(
       spentMs += usedMs;
       const optimisedMs = usedMs / slower;
       leftMs -= optimisedMs;
-      if (leftMs < optimisedMs * (tasks.length - done - 1)) {
+      if (leftMs < optimisedMs * (jobs.length - done - 1)) {
         leftMs = 0;
         return done + 1;
       }
     }
-    return tasks.length;
+    return jobs.length;
   };
 
   return {
     async runAll(given, onResult) {
-      const tasks = given.map((task) => ({ ...task, cache, pool: id }));
-      const rest = leftMs > 0 ? tasks.slice(await runHere(tasks, onResult)) : tasks;
+      const jobs = given.map((job) => ({ ...job, cache, pool: id }));
+      const rest = leftMs > 0 ? jobs.slice(await runHere(jobs, onResult)) : jobs;
       if (rest.length === 0) return;
       if (pool === undefined) {
         pool = (await import('./thread-pool.js')).openThreads<Task, Result>(worker.url, options);

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { pooled, succeeded, TookTooLong } from '../../../src/run/tasks/task.js';
+import { pooled, succeeded, TookTooLong } from '../../../src/run/jobs/job.js';
 
 const failing = (error: Error) =>
   pooled<{ readonly seed: number }, object>(

@@ -2,13 +2,13 @@ import type { RecordedRun } from '../../explain/report/content.js';
 import type { ReportSection } from '../../explain/report/section.js';
 import type { RequestRecord } from '../../report/request-table.js';
 import type { RunFigureSpec } from '../../report/run-figure.js';
-import type { ScrapedMetrics, SimulationTask } from '../../run/index.js';
+import type { ScrapedMetrics, SimulationJob } from '../../run/index.js';
 import type { RunSummary } from '../../run/judging/experiments/summary.js';
 import type { RunResult } from '../../run/result.js';
 import type { ResolvedScenario } from '../../scenario/index.js';
 
 /** The outputs that the command needs from a run. */
-export interface RunOrder extends SimulationTask {
+export interface RunJob extends SimulationJob {
   /** Whether a report is wanted. */
   readonly report: boolean;
   /** Whether every single request is wanted. */
