@@ -3,7 +3,6 @@
 // suite) and the table in docs/internals/parameters.md. Without names it runs the five suites of that table, in about 25 CPU minutes.
 
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { stringify } from 'csv-stringify/sync';
@@ -11,7 +10,7 @@ import { parseDocument } from 'yaml';
 import { version } from '../dist/cli/package-info.js';
 import { optionValues } from '../dist/engine/index.js';
 import { openCache, setCommandCache } from '../dist/run/cache/cache.js';
-import { openCellPool } from '../dist/run/index.js';
+import { Executor } from '../dist/run/jobs/executor.js';
 import { CLIENT } from '../dist/scenario/client.js';
 import { CPU_COSTS } from '../dist/scenario/cluster.js';
 import { DISK_PROFILES } from '../dist/scenario/disks.js';
@@ -128,7 +127,7 @@ function write(lines) {
 
 // Many parameters leave a suite's scenarios as they are. Those runs are cached, and so are those of an interrupted call.
 setCommandCache(openCache());
-const pool = await openCellPool({ threads: availableParallelism() });
+const pool = new Executor();
 const lines = [];
 for (const suite of chosen) {
   const base = await run(suite);

@@ -29,7 +29,7 @@ const withSlashes = (path: string): string => path.replaceAll('\\', '/');
 /**
  * Makes the URLs in a module valid in dist/program/.
  *
- * A file that a thread runs, `new URL('./cell-worker.js', import.meta.url)`, gets a bundle of its own. All other URLs start from
+ * A file that a thread runs, `new URL('./run-worker.js', import.meta.url)`, gets a bundle of its own. All other URLs start from
  * where tsc puts the module, as if it were not bundled.
  *
  * @returns undefined if the module is not in src/, or has no such URL

@@ -15,6 +15,15 @@ const WITHOUT_BAR: ProgressBar = { update() {}, printStderr, preview() {}, stop(
 /** Interim results are held back for this long, since the final ones may be there by then. */
 const PREVIEW_DELAY_MS = 500;
 
+/** Shows a progress bar while the work goes on. */
+export async function withProgress<Result>(
+  what: string,
+  work: (progress: ProgressBar) => Promise<Result>,
+): Promise<Result> {
+  const progress = await startProgress(what);
+  return work(progress).finally(progress.stop);
+}
+
 /** @param what the unit: `runs` */
 export async function startProgress(what: string): Promise<ProgressBar> {
   if (process.stderr.isTTY !== true) return WITHOUT_BAR;
@@ -34,7 +43,7 @@ export async function startProgress(what: string): Promise<ProgressBar> {
   });
   let shown: { readonly done: number; readonly total: number } | undefined;
   let isStopped = false;
-  const sayAbove = (text: string): void => {
+  const printAbove = (text: string): void => {
     if (isStopped) return;
     bar.stop();
     printStderr(text);
@@ -42,7 +51,7 @@ export async function startProgress(what: string): Promise<ProgressBar> {
   };
   let heldBack: string[] | undefined = [];
   setTimeout(() => {
-    heldBack?.forEach(sayAbove);
+    heldBack?.forEach(printAbove);
     heldBack = undefined;
   }, PREVIEW_DELAY_MS).unref();
   return {
@@ -53,9 +62,9 @@ export async function startProgress(what: string): Promise<ProgressBar> {
       bar.setTotal(total);
       bar.update(done);
     },
-    printStderr: sayAbove,
+    printStderr: printAbove,
     preview(text) {
-      if (heldBack === undefined) sayAbove(text);
+      if (heldBack === undefined) printAbove(text);
       else heldBack.push(text);
     },
     stop() {

@@ -1,6 +1,7 @@
-import { availableParallelism } from 'node:os';
+import { type ExecutorOptions, withExecutor } from '../run/jobs/executor.js';
+import type { JobKind } from '../run/jobs/job.js';
 import { Study } from '../run/study/study.js';
-import { type ProgressBar, startProgress } from './progress.js';
+import { type ProgressBar, withProgress } from './progress.js';
 
 interface Options {
   /** Worker threads; default: one per core. */
@@ -12,16 +13,31 @@ interface Options {
 }
 
 /** Does a command's work with one study, and ends its threads afterwards. */
-export async function withStudy<Result>(
-  { jobs = availableParallelism(), plugIns, signal, counting }: Options,
+export function withStudy<Result>(
+  { jobs, plugIns, signal, counting }: Options,
   work: (study: Study, progress: ProgressBar) => Promise<Result>,
 ): Promise<Result> {
-  const progress = await startProgress(counting);
-  const study = await Study.open({ threads: jobs, plugIns, signal, onRun: progress.update });
-  try {
-    return await work(study, progress);
-  } finally {
-    progress.stop();
-    await study.close();
-  }
+  return withProgress(counting, (progress) => {
+    const study = Study.open({ threads: jobs, plugIns, signal, onRun: progress.update });
+    return work(study, progress).finally(() => study.close());
+  });
+}
+
+/** Runs jobs that do not depend on each other, with a progress bar. @returns in the order of the jobs */
+export async function runJobs<Job, Result>(
+  kind: JobKind<Job, Result>,
+  jobs: readonly Job[],
+  options: ExecutorOptions & Pick<Options, 'counting'>,
+): Promise<readonly Result[]> {
+  const results: Result[] = [];
+  let done = 0;
+  await withProgress(options.counting, ({ update }) =>
+    withExecutor(options, (executor) =>
+      executor.runAll(kind, jobs, (result, index) => {
+        results[index] = result;
+        update(++done, jobs.length);
+      }),
+    ),
+  );
+  return results;
 }

@@ -1,6 +1,5 @@
 export { commandCache } from './cache/cache.js';
 export { type Collector, type Observer, type SimulationJob, simulate } from './jobs/simulate.js';
-export { answerOrder, runThread } from './jobs/thread.js';
 export { type MetricDescription, memberMetrics } from './measuring/member-metrics.js';
 export type { ProbeName, ProbeSamples } from './measuring/probes/index.js';
 export * from './plug-ins/index.js';
@@ -8,8 +7,7 @@ export * from './result.js';
 export { type RunOptions, type RunOutput, runScenario } from './run.js';
 export type { ScrapedMetrics } from './scrapes/scrape-record.js';
 export type { ScrapeOptions } from './scrapes/scraping.js';
-export type { CellResult, CellTask } from './sweep/cell.js';
-export { type CellPool, openCellPool } from './sweep/cell-pool.js';
+export type { CellResult } from './sweep/cell.js';
 export { errorForAll, isSignificant, readTogether, withError } from './sweep/many-comparisons.js';
 export { type Comparison, leastValues, pairedDifferences } from './sweep/paired-differences.js';
 export { type PlannedRun, plannedRuns } from './sweep/planned-runs.js';

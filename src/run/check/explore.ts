@@ -1,6 +1,6 @@
 import type { CheckLevel, Violation } from '../../checking/index.js';
 import { Stream } from '../../engine/index.js';
-import { type Batch, BatchQueue, budgetOf } from './batches.js';
+import { type Batch, type Budget, batchesOf, budgetOf } from './batches.js';
 import { drawCluster } from './core/random-walk.js';
 import { runRandomWalk } from './core/run.js';
 import type { CoreSettings, CoreStep } from './core/schedule.js';
@@ -17,7 +17,6 @@ export interface ExploreOptions extends Pick<CheckRunOptions, 'mutant'> {
   readonly constraints?: ScheduleConstraints;
   /** Checked before each run; true ends the search. */
   readonly stop?: (() => boolean) | undefined;
-  readonly progress?: (runs: number) => void;
 }
 
 export interface FailedSchedule {
@@ -55,34 +54,51 @@ export interface Exploration extends Readonly<Omit<Tally, 'batch' | 'coverage'>>
 
 /** Runs random schedules of both levels in this thread, until one violates a property. */
 export async function explore(options: ExploreOptions & Parameters<typeof budgetOf>[0]): Promise<Exploration> {
-  return combined(await exploreBatches(new BatchQueue(budgetOf(options)), options));
+  const search = new Search();
+  for (const batch of search.batches(budgetOf(options), options.stop)) search.add(await runBatch(batch, options));
+  return search.finish();
 }
 
-/** Does one thread's share of a search. Each run depends only on the seed, its level and its number. */
-export async function exploreBatches(queue: BatchQueue, options: ExploreOptions): Promise<readonly Tally[]> {
-  const certain = emptyTally(-1);
-  /** These do not count if another thread finds a violation in an earlier batch. */
-  const tentative: Tally[] = [];
-  for (let batch = queue.next(); batch !== undefined && !options.stop?.(); batch = queue.next()) {
-    const tally = await runBatch(batch, { ...options, stop: () => queue.isOvertaken || options.stop?.() === true });
-    if (tally.found !== undefined) queue.close(batch.number + 1);
-    tentative.push(tally);
-    while (tentative[0]!.batch < queue.firstOpen) add(certain, tentative.shift()!);
-    options.progress?.(queue.runsDone);
+/** Hands out batches, and adds up their tallies in order, up to the first violation. So the number of threads does not matter. */
+export class Search {
+  /** Of both levels. */
+  runsDone = 0;
+  private readonly sum = emptyTally(0);
+  /** Tallies that wait for that of an earlier batch, which may have a violation. */
+  private readonly waiting = new Map<number, Tally>();
+  private next = 0;
+  private hasFound = false;
+
+  *batches(budget: Budget, stop?: () => boolean): Generator<Batch> {
+    for (const batch of batchesOf(budget)) {
+      if (this.hasFound || stop?.()) return;
+      yield batch;
+    }
   }
-  return [certain, ...tentative];
+
+  add(tally: Tally): void {
+    this.runsDone += tally.coverage.core.runs + tally.coverage.members.runs + tally.abandonedRuns;
+    this.hasFound ||= tally.found !== undefined;
+    this.waiting.set(tally.batch, tally);
+    while (this.waiting.has(this.next)) this.count(this.next++);
+  }
+
+  finish(): Exploration {
+    // After an interrupt, some batches are missing.
+    for (const batch of [...this.waiting.keys()].sort((a, b) => a - b)) this.count(batch);
+    const { batch: _batch, coverage, ...rest } = this.sum;
+    const levels = { core: summaryOf(coverage.core), members: summaryOf(coverage.members) };
+    return { ...rest, runs: rest.found?.run ?? levels.members.runs, levels };
+  }
+
+  private count(batch: number): void {
+    if (this.sum.found === undefined) add(this.sum, this.waiting.get(batch)!);
+    this.waiting.delete(batch);
+  }
 }
 
-/** The result of all threads, up to the first violation. */
-export function combined(tallies: readonly Tally[]): Exploration {
-  const sum = emptyTally(0);
-  for (const tally of tallies.toSorted((a, b) => a.batch - b.batch)) if (sum.found === undefined) add(sum, tally);
-  const { batch: _batch, coverage, ...rest } = sum;
-  const levels = { core: summaryOf(coverage.core), members: summaryOf(coverage.members) };
-  return { ...rest, runs: sum.found?.run ?? levels.members.runs, levels };
-}
-
-async function runBatch({ number, level, first, last }: Batch, options: ExploreOptions): Promise<Tally> {
+/** Each run depends only on the seed, its level and its number. */
+export async function runBatch({ number, level, first, last }: Batch, options: ExploreOptions): Promise<Tally> {
   const { seed, constraints = {}, stop, mutant, withPlugIns = withoutPlugIns } = options;
   const tally = emptyTally(number);
   const fixed = coreSettingsOf(constraints);
@@ -117,7 +133,7 @@ function coreSettingsOf({ settings = {} }: ScheduleConstraints): Partial<CoreSet
   return Object.fromEntries(Object.entries(settings).filter(([name]) => shared.includes(name)));
 }
 
-function emptyTally(batch: number): Tally {
+export function emptyTally(batch: number): Tally {
   const coverage = { core: noCoverage(), members: noCoverage() };
   return { batch, coverage, found: undefined, known: {}, abandonedRuns: 0 };
 }

@@ -6,8 +6,11 @@ export type WithPlugIns = <Result>(run: (plugIns: CheckRunOptions['plugIns']) =>
 
 export const withoutPlugIns: WithPlugIns = async (run) => run(undefined);
 
-export function withPlugInFiles(files: readonly string[], watchdog: Watchdog | undefined): WithPlugIns {
+export function withPlugInFiles(
+  files: readonly string[],
+  watchdog: Watchdog | undefined,
+  code = new PlugInCode(files),
+): WithPlugIns {
   if (files.length === 0) return withoutPlugIns;
-  const code = new PlugInCode(files);
   return (run) => code.forOneRun(watchdog, (plugIns) => run(() => new PlugInUse(plugIns, watchdog)));
 }

@@ -1,109 +1,181 @@
 import { randomUUID } from 'node:crypto';
-import { commandCache, countsOf } from '../cache/cache.js';
-import { Watchdog } from '../plug-ins/index.js';
-import { type PoolOptions, succeeded, TookTooLong, type Work, type WorkerPool } from './job.js';
+import { setMaxListeners } from 'node:events';
+import { existsSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { fileURLToPath } from 'node:url';
+import type { Piscina } from 'piscina';
+import { type Cache, commandCache, countsOf } from '../cache/cache.js';
+import { supervise } from '../plug-ins/supervise.js';
+import { Watchdog } from '../plug-ins/watchdog.js';
+import { InlineBudget, THREAD_COST_MS } from './inline-budget.js';
+import { type JobContext, type JobKind, type JobReply, unwrap } from './job.js';
+import { checkHeap, isThreadOutOfMemory, OutOfMemory, threadLimits } from './memory.js';
 
-/** A module whose default export does the work. */
-export interface WorkerModule<Task, Result> {
-  readonly url: URL;
-  readonly load: () => Promise<{ readonly default: Work<Task, Result> }>;
+export interface ExecutorOptions {
+  /** How many jobs run at a time; default: one per core. */
+  readonly threads?: number | undefined;
+  /** The files that the jobs load. A plug-in may never return, so such jobs always run in other threads. */
+  readonly plugIns?: readonly string[];
+  /** After this time without a heartbeat, a plug-in counts as hung. */
+  readonly patienceMs?: number | undefined;
+  /** Ends the jobs that are running, with an `AbortError`. */
+  readonly signal?: AbortSignal | undefined;
+  /** Default: that of the running command. */
+  readonly cache?: Cache | undefined;
+  /** How much work is not worth starting threads, as CPU time. */
+  readonly inlineMs?: number;
+  /** Called when threads have been started. From then on, calls of `runAll` may overlap. */
+  readonly onThreads?: () => void;
 }
 
-/** What a thread costs, as CPU time in ms: it has to load the simulator, and V8 has to find out again what is worth optimising. */
-const LITTLE_WORK_MS = 5000;
-/** How long V8 takes to optimise the calling thread's code, as CPU time in ms. Until then, tasks take several times as long as later. */
-const WARM_UP_MS = 3000;
-const SLOWER_AT_FIRST = 4;
-/** The calling thread does not react to signals for this long at most, as CPU time in ms. */
-const MAX_TASK_MS = 600;
+type OnResult<Result> = (result: Result, index: number) => void;
 
-/**
- * Does little work in the calling thread, and starts others when there is more.
- *
- * With plug-ins, which may never return, tasks always run in other threads, so that they can be ended.
- */
-export async function openPool<Task, Result extends object>(
-  worker: WorkerModule<Task, Result>,
-  options: PoolOptions,
-): Promise<WorkerPool<Task, Result>> {
-  const { threads, plugIns = [], signal, cache = commandCache(), littleWorkMs = LITTLE_WORK_MS } = options;
-  const isAlone = threads <= 1 && signal === undefined;
-  /** How much more work is little, as CPU time in ms of optimised code. One other thread would be no faster than this one. */
-  let leftMs = plugIns.length > 0 ? 0 : threads <= 1 ? Number.POSITIVE_INFINITY : littleWorkMs;
-  let spentMs = 0;
-  const id = randomUUID();
-  let pool: WorkerPool<Task, Result> | undefined;
+/** Runs the jobs of every command: short work in the calling thread, and the rest in one pool of threads. */
+export class Executor {
+  readonly threads: number;
+  private readonly options: ExecutorOptions;
+  private readonly context: JobContext;
+  private readonly budget: InlineBudget;
+  private pool: Promise<Piscina> | undefined = undefined;
+  private isClosed = false;
 
-  const hits = (): number => (cache === undefined ? 0 : countsOf(cache).cached);
+  constructor(options: ExecutorOptions = {}) {
+    const {
+      threads = availableParallelism(),
+      plugIns = [],
+      cache = commandCache(),
+      inlineMs = THREAD_COST_MS,
+    } = options;
+    this.threads = Math.max(1, threads);
+    this.options = options;
+    this.context = { cache, executorId: randomUUID() };
+    // One other thread would be no faster than this one.
+    this.budget = new InlineBudget(plugIns.length > 0 ? 0 : threads <= 1 ? Number.POSITIVE_INFINITY : inlineMs);
+  }
 
-  /** Runs tasks until the rest is much work. @returns their number */
-  const runHere = async (jobs: readonly Task[], onResult: (result: Result) => void): Promise<number> => {
-    const { default: run } = await worker.load();
-    for (const [done, job] of jobs.entries()) {
+  async run<Job, Result>(kind: JobKind<Job, Result>, job: Job): Promise<Result> {
+    const results: Result[] = [];
+    await this.runAll(kind, [job], (result) => results.push(result));
+    return results[0]!;
+  }
+
+  /**
+   * Starts jobs in their order, and passes on their results as they come. The first error ends it.
+   *
+   * @param jobs a generator is asked for a job when a thread is free, so it may be endless, or depend on the results so far
+   */
+  async runAll<Job, Result>(
+    kind: JobKind<Job, Result>,
+    jobs: Iterable<Job>,
+    onResult: OnResult<Result>,
+  ): Promise<void> {
+    const done = Array.isArray(jobs) ? await this.runInline(kind, jobs, onResult) : 0;
+    // All loops share the generator, and one that throws closes it.
+    const rest = entriesFrom(jobs, done);
+    const feedThread = async (): Promise<void> => {
+      for (const [index, job] of rest) {
+        onResult(unwrap(await this.runInThread(kind, job), kind.title?.(job)), index);
+        // The results pile up in this thread.
+        checkHeap();
+      }
+    };
+    await Promise.all(Array.from({ length: this.threads }, feedThread));
+  }
+
+  async close(): Promise<void> {
+    this.isClosed = true;
+    await (await this.pool)?.destroy();
+  }
+
+  /** Runs jobs in this thread until the budget is spent. @returns their number */
+  private async runInline<Job, Result>(
+    { load, title }: JobKind<Job, Result>,
+    jobs: readonly Job[],
+    onResult: OnResult<Result>,
+  ): Promise<number> {
+    const { budget, context } = this;
+    const { signal } = this.options;
+    const mayBlock = this.threads === 1 && signal === undefined;
+    const hits = (): number => (context.cache === undefined ? 0 : countsOf(context.cache).cached);
+    for (const [index, job] of jobs.entries()) {
+      if (load === undefined || budget.isSpent) return index;
+      const { default: handle } = await load();
       // Lets Node handle signals, and flush pending output.
       await new Promise((resume) => setImmediate(resume));
       signal?.throwIfAborted();
-      const slower = spentMs < WARM_UP_MS ? SLOWER_AT_FIRST : 1;
-      // A task that exceeds its share of the budget already justifies starting the workers.
-      const patience = new Patience(Math.min(MAX_TASK_MS, (slower * leftMs) / (jobs.length - done)));
+      const limit = budget.startJob(jobs.length - index);
       const hitsBefore = hits();
-      try {
-        onResult(succeeded(await run(job, isAlone ? undefined : patience)));
-      } catch (error) {
-        if (!(error instanceof TookTooLong)) throw error;
-        leftMs = 0;
-        return done;
-      }
+      const reply = await handle({ ...context, job, watchdog: mayBlock ? undefined : limit });
       // A cached run says nothing about how long the others take.
-      if (hits() > hitsBefore) continue;
-      const { usedMs } = patience;
-      spentMs += usedMs;
-      const optimisedMs = usedMs / slower;
-      leftMs -= optimisedMs;
-      if (leftMs < optimisedMs * (jobs.length - done - 1)) {
-        leftMs = 0;
-        return done + 1;
-      }
+      if (hits() === hitsBefore) budget.charge(limit, jobs.length - index - 1);
+      if (limit.isExceeded) return index;
+      onResult(unwrap(reply, title?.(job)), index);
     }
     return jobs.length;
-  };
+  }
 
-  return {
-    async runAll(given, onResult) {
-      const jobs = given.map((job) => ({ ...job, cache, pool: id }));
-      const rest = leftMs > 0 ? jobs.slice(await runHere(jobs, onResult)) : jobs;
-      if (rest.length === 0) return;
-      if (pool === undefined) {
-        pool = (await import('./thread-pool.js')).openThreads<Task, Result>(worker.url, options);
-        options.onThreads?.();
-      }
-      await pool.runAll(rest, onResult);
-    },
-    close: async () => pool?.close(),
-  };
+  private async runInThread<Job, Result>({ url }: JobKind<Job, Result>, job: Job): Promise<JobReply<Result>> {
+    const { plugIns: files = [], patienceMs, signal = null } = this.options;
+    // A prefetch can outlive its command.
+    if (this.isClosed) throw new Error('the executor is closed');
+    this.pool ??= this.startThreads();
+    const watchdog = files.length === 0 ? undefined : new Watchdog();
+    const message = { ...this.context, job, watchdog: watchdog?.memory };
+    const reply = (await this.pool).run(message, { filename: bundleOf(url), signal });
+    try {
+      return await (watchdog ? supervise(reply, watchdog, { files, patienceMs, isQueued: true }) : reply);
+    } catch (error) {
+      throw isThreadOutOfMemory(error) ? new OutOfMemory().suspecting(files) : error;
+    }
+  }
+
+  private async startThreads(): Promise<Piscina> {
+    const { plugIns = [], signal, onThreads } = this.options;
+    const { Piscina } = await import('piscina');
+    const resourceLimits = threadLimits(plugIns.length > 0);
+    const pool = new Piscina({
+      minThreads: this.threads,
+      maxThreads: this.threads,
+      resourceLimits,
+      stricterFIFO: true,
+    });
+    // Threads may still fail after the pool has given up their jobs. A job's own error reaches its promise.
+    pool.on('error', () => {});
+    // Each job in the pool listens to it.
+    if (signal !== undefined) setMaxListeners(0, signal);
+    onThreads?.();
+    return pool;
+  }
 }
 
-/** The pulse of a task in the calling thread, which ends the task after a while. */
-class Patience extends Watchdog {
-  private readonly limitMs: number;
-  private readonly startedMs = performance.now();
-  private readonly before = process.cpuUsage();
+/** Does some work with one executor, and ends its threads afterwards. */
+export function withExecutor<Result>(
+  options: ExecutorOptions,
+  work: (executor: Executor) => Promise<Result>,
+): Promise<Result> {
+  const executor = new Executor(options);
+  return work(executor).finally(() => executor.close());
+}
 
-  /** @param limitMs CPU time */
-  constructor(limitMs: number) {
-    super();
-    this.limitMs = limitMs;
-  }
+/** Runs a single job with an executor of its own. */
+export function runJob<Job, Result>(kind: JobKind<Job, Result>, job: Job, options: ExecutorOptions): Promise<Result> {
+  return withExecutor({ ...options, threads: 1 }, (executor) => executor.run(kind, job));
+}
 
-  /** CPU time since the task has begun. */
-  get usedMs(): number {
-    const { user, system } = process.cpuUsage(this.before);
-    return (user + system) / 1000;
+function* entriesFrom<Job>(jobs: Iterable<Job>, first: number): Generator<[index: number, job: Job]> {
+  let index = 0;
+  for (const job of jobs) {
+    if (index >= first) yield [index, job];
+    index++;
   }
+}
 
-  override beat(nowUs: number): void {
-    super.beat(nowUs);
-    // The time of day is cheaper to ask for.
-    if (performance.now() - this.startedMs > this.limitMs && this.usedMs > this.limitMs) throw new TookTooLong();
-  }
+/**
+ * Finds the bundle of a worker's module: see config/vite.program.config.ts. Threads cannot load TypeScript, and take four times as long
+ * to load hundreds of single modules.
+ */
+function bundleOf(module: URL): string {
+  const [root, path = ''] = module.href.split(/\/(?:src|dist)\/(?!.*\/(?:src|dist)\/)/);
+  const bundle = new URL(`${root}/dist/program/${path.replaceAll('/', '-').replace(/js$/, 'cjs')}`);
+  return fileURLToPath(existsSync(bundle) ? bundle : module);
 }

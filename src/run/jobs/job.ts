@@ -1,74 +1,62 @@
 import type { Cache } from '../cache/cache.js';
 import { Watchdog } from '../plug-ins/watchdog.js';
+import { watchMemory } from './memory.js';
 
-/** A task as a pool sends it to a worker: plain data. */
-export type Pooled<Task> = Task & {
-  /** Memory in which the task shows that it still makes progress. */
-  readonly watchdog?: SharedArrayBuffer;
-};
-
-/** What a task answers if it fails: an error would lose its name between threads. */
-export interface TaskFailure {
-  readonly failure: Readonly<Pick<Error, 'name' | 'message' | 'stack'>>;
+/** What an executor gives to each of its jobs. */
+export interface JobContext {
+  /** Is told about the job's progress, and may end it with an error. */
+  readonly watchdog?: Watchdog | undefined;
+  readonly cache?: Cache | undefined;
+  /** Files may change between executors, so a thread reads them again for each. */
+  readonly executorId?: string | undefined;
 }
 
-/**
- * Does a task, in a worker thread or in the calling one.
- *
- * @param watchdog is told about the progress, and may end the task with an error; default: the task's own
- */
-export type Work<Task, Result> = (job: Task, watchdog?: Watchdog) => Promise<Result | TaskFailure>;
-
-/** A task needs more time than the calling thread can spend on it. */
-export class TookTooLong extends Error {
-  override readonly name = 'TookTooLong';
+/** A job on its way to a handler. Another thread gets only the memory of the watchdog. */
+export interface JobMessage<Job> extends Omit<JobContext, 'watchdog'> {
+  readonly job: Job;
+  readonly watchdog?: Watchdog | SharedArrayBuffer | undefined;
 }
 
-/**
- * Makes the default export of a module that a pool uses.
- *
- * @param title of a task, for errors: `client.balancer=random, replication 2`
- */
-export function pooled<Task, Result extends object>(
-  work: (job: Task, watchdog: Watchdog | undefined) => Promise<Result>,
-  title: (job: Task) => string,
-): Work<Task, Result> {
-  return async (job, watchdog) => {
-    const { watchdog: memory } = job as Pooled<Task>;
+/** An error would lose its name and its fields between threads, so they travel beside it. */
+export type JobReply<Result> = { readonly result: Result } | { readonly error: Error; readonly fields: object };
+
+export type JobHandler<Job, Result> = (message: JobMessage<Job>) => Promise<JobReply<Result>>;
+
+/** A kind of job. Jobs and their results are plain data. */
+export interface JobKind<Job, Result> {
+  /** The module whose default export is the handler. */
+  readonly url: URL;
+  /** Imports that module. Without it, jobs never run in the calling thread. */
+  readonly load?: () => Promise<{ readonly default: JobHandler<Job, Result> }>;
+  /** Says in an error which job has failed: `client.balancer=random, replication 2`. */
+  readonly title?: (job: Job) => string;
+}
+
+/** Makes the default export of a worker's module. */
+export function jobHandler<Job, Result>(
+  work: (job: Job, context: JobContext) => Promise<Result>,
+): JobHandler<Job, Result> {
+  return async ({ job, watchdog: given, ...context }) => {
+    const watchdog = given instanceof SharedArrayBuffer ? new Watchdog(given) : given;
+    watchMemory();
     try {
-      return await work(job, watchdog ?? (memory && new Watchdog(memory)));
+      // The first heartbeat shows that the job has left the queue.
+      if (watchdog !== given) watchdog?.beat(0);
+      return { result: await work(job, { ...context, watchdog }) };
     } catch (error) {
-      if (!(error instanceof Error) || error instanceof TookTooLong) throw error;
-      const where = `in ${title(job)}`;
-      const { name, message, stack } = error;
-      return { failure: { name, message: `${message}\n  ${where}`, stack: `${stack}\n    ${where}` } };
+      if (!(error instanceof Error)) throw error;
+      const plain = Object.entries(error).filter(([, value]) => Object(value) !== value);
+      return { error, fields: { ...Object.fromEntries(plain), name: error.name } };
     }
   };
 }
 
-/** @throws the error that a task has reported */
-export function succeeded<Result extends object>(result: Result | TaskFailure): Result {
-  if (!('failure' in result)) return result;
-  const { message, ...rest } = result.failure as TaskFailure['failure'];
-  throw Object.assign(new Error(message), rest);
-}
-
-export interface WorkerPool<Task, Result> {
-  /** Runs tasks, `threads` at a time. */
-  runAll(jobs: readonly Task[], onResult: (result: Result) => void): Promise<void>;
-  close(): Promise<void>;
-}
-
-export interface PoolOptions {
-  /** 1 or fewer: the calling thread, unless a task must be ended. */
-  readonly threads: number;
-  readonly plugIns?: readonly string[];
-  /** Ends the tasks that are running; `runAll` then throws an `AbortError`. */
-  readonly signal?: AbortSignal | undefined;
-  /** Where the answers of tasks may be cached; default: that of the command which is running. */
-  readonly cache?: Cache | undefined;
-  /** For how much work threads are not worth their start, as CPU time in ms. */
-  readonly littleWorkMs?: number;
-  /** Called when the threads have been started. From then on, calls of `runAll` may overlap. */
-  readonly onThreads?: () => void;
+/** @throws the error of a job that has failed, with the job's title */
+export function unwrap<Result>(reply: JobReply<Result>, title: string | undefined): Result {
+  if ('result' in reply) return reply.result;
+  const { error, fields } = reply;
+  if (title === undefined) throw Object.assign(error, fields);
+  throw Object.assign(new Error(`${error.message}\n  in ${title}`), fields, {
+    stack: `${error.stack}\n    in ${title}`,
+  });
 }

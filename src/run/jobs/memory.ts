@@ -159,12 +159,10 @@ function flagValue(name: string): number {
 
 const STARTED_WITH = process.env['NODE_OPTIONS'];
 
-/**
- * Prepares V8 for a thread with plug-ins, whose code may fill the heap without returning to the simulator. Node then ends the thread.
- *
- * @returns the thread's limits
- */
-export function limitsForPlugIns(): ResourceLimits {
+/** The limits of a new thread. Plug-ins may fill its heap without returning to the simulator, so V8 is prepared for Node to end it. */
+export function threadLimits(hasPlugIns: boolean): ResourceLimits {
+  // From Node 24 on, the default is four times as much, and no faster.
+  if (!hasPlugIns) return { maxYoungGenerationSizeMb: 48 };
   // With unrolled loops, V8 13 and 14 may never act on the request to end the thread.
   if (/^1[34]\./.test(process.versions.v8)) setFlagsFromString('--no-turboshaft-loop-unrolling');
   // Node gives a thread 16 MB more while it ends. If more than that survives in the young generation, the whole process aborts.

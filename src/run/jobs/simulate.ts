@@ -6,15 +6,16 @@ import {
   type ResolvedScenario,
   type Setting,
 } from '../../scenario/index.js';
-import { type Cache, memoize } from '../cache/cache.js';
+import { memoize } from '../cache/cache.js';
 import { checkUnchanged, type Input, type PlugInIdentity } from '../cache/identity.js';
 import type { CacheKey } from '../cache/key.js';
 import { modelOf, type ScenarioModel } from '../forecast/models.js';
 import { withFaults } from '../judging/experiments/experiment-runner.js';
+import type { WarmUp } from '../measuring/warm-up.js';
 import { choicesWith, PlugInCode, PlugInUse, type Watchdog } from '../plug-ins/index.js';
 import { findWarmUp, type RunOptions, type RunOutput, runScenario } from '../run.js';
 import { withTraceInput } from '../trace-file.js';
-import { watchMemory } from './memory.js';
+import type { JobContext } from './job.js';
 
 /** One run of a scenario. Plain data, which is sent to threads. */
 export interface SimulationJob extends Pick<RunOptions, 'replication' | 'scrape' | 'tla' | 'summary' | 'availability'> {
@@ -31,21 +32,11 @@ export interface SimulationJob extends Pick<RunOptions, 'replication' | 'scrape'
   readonly plugIns: readonly string[];
   /** For the result's manifest, if it is needed. */
   readonly version?: string;
-  /** Where the answer may be cached. */
-  readonly cache?: Cache | undefined;
-  /** Identifies the pool that runs it. A thread reads files again for each pool. */
-  readonly pool?: string | undefined;
   /** What its files have to contain, if a journal has recorded that. */
   readonly inputs?: readonly Input[] | undefined;
 }
 
-/** A scenario as it was read, with its recording. */
-interface ReadScenario {
-  readonly scenario: ResolvedScenario;
-  readonly document: unknown;
-}
-
-/** Subscribes to what happens in a run before it begins. @returns makes the answer when the run is over, and may end it early */
+/** Subscribes to what happens in a run before it begins. @returns makes the result when the run is over, and may end it early */
 export type Observer<Result> = (
   observations: Observations,
   scenario: ResolvedScenario,
@@ -53,57 +44,49 @@ export type Observer<Result> = (
 
 /** What to observe in a run. */
 export interface Collector<Result> {
-  /** Plain data that differs whenever `observe` would answer differently: a name, and what it depends on besides the run. */
+  /** Plain data that differs whenever `observe` would give another result: a name, and what it depends on besides the run. */
   readonly about: readonly [name: string, ...details: unknown[]];
   readonly observe: Observer<Result>;
 }
 
 /**
- * Loads a task's plug-ins, reads its scenario and runs it, unless the answer is cached. Whatever is simulated on a thread goes this way.
+ * Loads a job's plug-ins, reads its scenario and runs it, unless the result is cached.
  *
  * @throws PlugInError, InvalidScenario, BadTrace, InputChanged, and what `runScenario` throws
  */
 export async function simulate<Result>(
   job: SimulationJob,
-  collector: Collector<Result>,
-  watchdog: Watchdog | undefined,
+  { about, observe }: Collector<Result>,
+  { watchdog, cache, executorId }: JobContext = {},
 ): Promise<Result> {
-  const memo = memoFor(job);
+  const memo = memoFor(job, executorId);
   const plugIns = await plugInsOf(job, memo, watchdog);
-  const read = scenarioOf(job, memo, plugIns);
+  const prepared = scenarioOf(job, memo, plugIns);
+  const { scenario, model } = prepared;
   const { code, choices, identity } = plugIns;
-  if (job.plugIns.length === 0) return await answerOf(job, read, collector, new PlugInUse([], watchdog));
-  return await memoize(job.cache, { ...asked(job, read, collector), plugIns: { ...identity, choices } }, async () => {
-    // The run that finds the warm-up must not leave its state to this one.
-    if (read.scenario.warmUp === 'auto' && !read.hasWarmUp) {
-      await code.forOneRun(watchdog, (own) =>
-        findWarmUp(read.scenario, optionsOf(job, read, new PlugInUse(own, watchdog))),
-      );
-      read.hasWarmUp = true;
-    }
-    return code.forOneRun(watchdog, (own) => computed(job, read, collector, new PlugInUse(own, watchdog)));
-  });
-}
-
-/** Answers a question about a scenario without plug-ins that has been read already. */
-export function answerFrom<Result>(job: SimulationJob, read: ReadScenario, collector: Collector<Result>): Result {
-  return answerOf(job, { ...read, model: modelOf(read.scenario) }, collector);
-}
-
-function answerOf<Result>(job: SimulationJob, read: Prepared, collector: Collector<Result>, use?: PlugInUse): Result {
-  return memoize(job.cache, asked(job, read, collector), () => computed(job, read, collector, use));
-}
-
-function asked(job: SimulationJob, { scenario, model }: Prepared, { about }: Collector<unknown>): CacheKey {
   const { replication, version = '', scrape, tla = false } = job;
-  return { scenario, model: model?.input, replication, collector: [about, version, scrape, tla] };
-}
-
-function computed<Result>(job: SimulationJob, read: Prepared, { observe }: Collector<Result>, use?: PlugInUse): Result {
-  watchMemory();
-  const observations = new Observations();
-  const result = observe(observations, read.scenario);
-  return result(runScenario(read.scenario, { ...optionsOf(job, read, use), observations, isOver: result.isOver }));
+  const hasPlugIns = job.plugIns.length > 0;
+  const key: CacheKey = {
+    scenario,
+    model: model?.input,
+    replication,
+    collector: [about, version, scrape, tla],
+    ...(hasPlugIns && { plugIns: { ...identity, choices } }),
+  };
+  const withOptions = <Value>(run: (options: RunOptions) => Value): Promise<Value> =>
+    code.forOneRun(watchdog, (own) =>
+      run(optionsOf(job, prepared, (hasPlugIns || watchdog) && new PlugInUse(own, watchdog))),
+    );
+  return memoize(cache, key, async () => {
+    // The run that finds the warm-up must not leave its plug-ins' state to this one.
+    if (hasPlugIns && scenario.warmUp === 'auto')
+      prepared.warmUp ??= await withOptions((options) => findWarmUp(scenario, options));
+    return withOptions((options) => {
+      const observations = new Observations();
+      const collect = observe(observations, scenario);
+      return collect(runScenario(scenario, { ...options, observations, isOver: collect.isOver }));
+    });
+  });
 }
 
 function optionsOf(job: SimulationJob, { document, model }: Prepared, plugIns: PlugInUse | undefined): RunOptions {
@@ -113,9 +96,11 @@ function optionsOf(job: SimulationJob, { document, model }: Prepared, plugIns: P
 }
 
 /** A scenario with all files that it names. */
-interface Prepared extends ReadScenario {
+interface Prepared {
+  readonly scenario: ResolvedScenario;
+  readonly document: unknown;
   readonly model: ScenarioModel | undefined;
-  hasWarmUp?: boolean;
+  warmUp?: WarmUp;
 }
 
 interface PreparedPlugIns {
@@ -124,9 +109,9 @@ interface PreparedPlugIns {
   readonly choices: Choices;
 }
 
-/** What this thread has read for the tasks of one pool. Reading takes as long as a short run. */
+/** What this thread has read for the jobs of one executor. Reading takes as long as a short run. */
 interface Memo {
-  readonly pool: string | undefined;
+  readonly executorId: string | undefined;
   readonly files: string;
   plugIns?: PreparedPlugIns;
   /** The latest one, for its next replication. */
@@ -135,11 +120,11 @@ interface Memo {
 
 let latest: Memo | undefined;
 
-/** No other pool, and no task without one, gets what was read: the files may have changed by then. */
-function memoFor({ pool, plugIns }: SimulationJob): Memo {
+/** No other executor, and no job without one, gets what was read: the files may have changed by then. */
+function memoFor({ plugIns }: SimulationJob, executorId: string | undefined): Memo {
   const files = plugIns.join('\0');
-  if (pool === undefined) return { pool, files };
-  if (latest?.pool !== pool || latest.files !== files) latest = { pool, files };
+  if (executorId === undefined) return { executorId, files };
+  if (latest?.executorId !== executorId || latest.files !== files) latest = { executorId, files };
   return latest;
 }
 

@@ -5,7 +5,7 @@ import type { Assertion } from '../judging/assertions.js';
 import { untilFailedCollector } from '../judging/early-stop.js';
 import type { RunSummary } from '../judging/experiments/summary.js';
 import { metricsCollector, type ProbedRun, type ProbeName } from '../measuring/probes/index.js';
-import { pooled } from './job.js';
+import { jobHandler } from './job.js';
 import { type Collector, type SimulationJob, simulate } from './simulate.js';
 
 /** What a verdict needs of a run. */
@@ -14,12 +14,12 @@ export interface KnownRun {
   readonly summary: RunSummary;
 }
 
-/** What a study can ask of a run, and the answers. */
+/** The result of each collector. A job names one, since threads cannot send functions to each other. */
 export interface Collected {
   readonly metrics: ProbedRun;
   readonly baseline: Baseline;
   readonly failure: Seen;
-  /** Undefined if the run has more events than its task's `summary` allows. */
+  /** Undefined if the run has more events than its job's `summary` allows. */
   readonly summary: KnownRun | undefined;
 }
 
@@ -32,8 +32,7 @@ export interface CollectorInput extends SimulationJob {
   readonly untilFailed?: readonly Assertion[] | undefined;
 }
 
-export interface Order extends CollectorInput {
-  readonly index: number;
+export interface CollectingJob extends CollectorInput {
   readonly collector: keyof Collected;
 }
 
@@ -55,15 +54,11 @@ const COLLECTORS: { readonly [Name in keyof Collected]: (job: CollectorInput) =>
   }),
 };
 
-export default pooled<Order, { readonly index: number; readonly result: unknown }>(
-  async (job, watchdog) => {
-    const { index, collector } = job;
-    try {
-      return { index, result: await simulate<unknown>(job, COLLECTORS[collector](job), watchdog) };
-    } catch (error) {
-      if (error instanceof TooManyEvents) return { index, result: undefined };
-      throw error;
-    }
-  },
-  ({ title = 'the run', replication }) => `${title}, replication ${replication}`,
-);
+export default jobHandler(async (job: CollectingJob, context) => {
+  try {
+    return await simulate<Collected[keyof Collected]>(job, COLLECTORS[job.collector](job), context);
+  } catch (error) {
+    if (error instanceof TooManyEvents) return undefined;
+    throw error;
+  }
+});

@@ -1,5 +1,5 @@
-import { answerOrder } from '../jobs/thread.js';
+import { jobHandler } from '../jobs/job.js';
 import { PlugInCode } from './load.js';
 
 /** The thread that `inspectPlugIns` starts. */
-answerOrder(({ files }: { readonly files: readonly string[] }, watchdog) => new PlugInCode(files).inspect(watchdog));
+export default jobHandler((files: readonly string[], { watchdog }) => new PlugInCode(files).inspect(watchdog));

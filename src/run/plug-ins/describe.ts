@@ -1,4 +1,4 @@
-import { runThread } from '../jobs/thread.js';
+import { runJob } from '../jobs/executor.js';
 import { type Inspection, PlugInCode } from './load.js';
 import type { PlugInDescription } from './plug-in.js';
 
@@ -17,5 +17,5 @@ export async function describePlugIns(
 /** The same, with the identity of their code. */
 export async function inspectPlugIns(files: readonly string[], patienceMs?: number): Promise<Inspection> {
   if (files.length === 0) return new PlugInCode(files).inspect(undefined);
-  return runThread(new URL('./describe-worker.js', import.meta.url), { files }, { files, patienceMs });
+  return runJob({ url: new URL('./describe-worker.js', import.meta.url) }, files, { plugIns: files, patienceMs });
 }

@@ -1,7 +1,7 @@
 import { optionValues } from '../../engine/index.js';
 import type { DecisionName, Variant, VariantMember } from '../../model/etcd/variant.js';
 import type { VariantChoice } from '../../scenario/config.js';
-import { runThread } from '../jobs/thread.js';
+import { runJob } from '../jobs/executor.js';
 
 /** With these, a variant decides which members can elect a leader and commit. */
 const ABOUT_QUORUMS = ['isElectionQuorum', 'isCommitQuorum'] as const;
@@ -14,7 +14,7 @@ export interface QuorumsJob {
 
 /** `decisionAgainstMajorities` in another thread, since a variant's code may never return. @throws PlugInError */
 export function inspectQuorums(job: QuorumsJob, patienceMs?: number): Promise<DecisionName | undefined> {
-  return runThread(new URL('./quorums-worker.js', import.meta.url), job, { files: job.files, patienceMs });
+  return runJob({ url: new URL('./quorums-worker.js', import.meta.url) }, job, { plugIns: job.files, patienceMs });
 }
 
 /**

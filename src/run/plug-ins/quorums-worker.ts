@@ -1,9 +1,9 @@
-import { answerOrder } from '../jobs/thread.js';
+import { jobHandler } from '../jobs/job.js';
 import { PlugInCode } from './load.js';
 import { decisionAgainstMajorities, type QuorumsJob } from './majority-quorums.js';
 
 /** The thread that `inspectQuorums` starts. */
-answerOrder(({ files, variant, voters }: QuorumsJob, watchdog) =>
+export default jobHandler(({ files, variant, voters }: QuorumsJob, { watchdog }) =>
   new PlugInCode(files).forOneRun(watchdog, (loaded) =>
     loaded
       .flatMap(({ kind, object }) =>

@@ -12,6 +12,8 @@ export interface SupervisedPlugIns {
   /** In the order in which that thread loads them. */
   readonly files: readonly string[];
   readonly patienceMs?: number | undefined;
+  /** The work may wait for a thread, so its time counts from the first heartbeat. */
+  readonly isQueued?: boolean;
 }
 
 /**
@@ -25,7 +27,7 @@ export interface SupervisedPlugIns {
 export async function supervise<T>(
   work: Promise<T>,
   watchdog: Watchdog,
-  { files, patienceMs = PATIENCE_MS }: SupervisedPlugIns,
+  { files, patienceMs = PATIENCE_MS, isQueued }: SupervisedPlugIns,
 ): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const stuck = new Promise<never>((_resolve, reject) => {
@@ -34,6 +36,7 @@ export async function supervise<T>(
     let cpuBefore = cpuMs();
     timer = setInterval(() => {
       const now = watchdog.beats;
+      if (isQueued && now === 0) return;
       stillMs = now === beats ? stillMs + POLL_INTERVAL_MS : 0;
       beats = now;
       if (stillMs === 0) cpuBefore = cpuMs();

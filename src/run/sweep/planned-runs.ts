@@ -1,11 +1,11 @@
 import { cellsOf, type SweepConfig } from '../../scenario/index.js';
-import type { CellResult, CellTask } from './cell.js';
+import type { CellResult } from './cell.js';
 import { checkSweepSize, type Plan } from './plan.js';
 import type { Precision } from './precision.js';
 import { replicationsWanted } from './replicate-until.js';
 
 /** One replication of one cell. */
-export type PlannedRun = Pick<CellTask, 'index' | 'cell' | 'replication'>;
+export type PlannedRun = Pick<CellResult, 'index' | 'cell' | 'replication'>;
 
 /**
  * The runs that a sweep, or one of its parts, consists of, in order.

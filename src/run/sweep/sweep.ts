@@ -1,10 +1,12 @@
 import { InvalidScenario, parseScenario, type Setting, type SweepAxis } from '../../scenario/index.js';
 import type { Cache } from '../cache/cache.js';
 import type { Input } from '../cache/identity.js';
+import { Executor } from '../jobs/executor.js';
+import { SIMULATIONS } from '../jobs/simulations.js';
+import type { ProbedRun } from '../measuring/probes/index.js';
 import { choicesWith, describePlugIns } from '../plug-ins/index.js';
 import type { SweepRow } from '../result.js';
 import type { CellResult } from './cell.js';
-import { type CellPool, openCellPool } from './cell-pool.js';
 import { type PlannedRun, plannedRuns } from './planned-runs.js';
 import type { Precision } from './precision.js';
 import { MAX_REPLICATIONS } from './replicate-until.js';
@@ -23,12 +25,13 @@ export interface SweepOptions {
   readonly until?: readonly Precision[] | undefined;
   /** Worker threads; with 1, the default, and no signal, everything runs in the calling one. */
   readonly jobs?: number;
-  /** Runs only every `of`-th task, starting with the `index`-th (1-based). With `until`, every `of`-th cell. */
+  /** Runs only every `of`-th run, starting with the `index`-th (1-based). With `until`, every `of`-th cell. */
   readonly shard?: { readonly index: number; readonly of: number } | undefined;
   /** Results of an earlier, interrupted sweep of the same scenario. They are not computed again. */
   readonly completed?: readonly CellResult[];
   /** Called as results come in, in any order. */
   readonly onCell?: (result: CellResult, done: number, total: number) => void;
+  readonly onProgress?: (done: number, total: number) => void;
   /** Aborts the sweep at once. Results that were finished by then have been passed to `onCell`. */
   readonly signal?: AbortSignal | undefined;
   /** Absolute paths of the files with the plug-ins that the scenario may name. */
@@ -39,8 +42,8 @@ export interface SweepOptions {
   readonly inputs?: readonly Input[] | undefined;
   /** The cache; default: that of the running command. */
   readonly cache?: Cache | undefined;
-  /** A pool that several sweeps share. It stays open, and brings its own threads, signal and cache. */
-  readonly sharedPool?: CellPool | undefined;
+  /** An executor that several sweeps share. It stays open, and brings its own threads, signal and cache. */
+  readonly sharedPool?: Executor | undefined;
 }
 
 export interface SweepOutput {
@@ -57,7 +60,7 @@ export interface SweepOutput {
  * @throws InvalidScenario; an `AbortError` if the signal ended it
  */
 export async function runSweep(options: SweepOptions): Promise<SweepOutput> {
-  const { text, fileName, set = [], axes: vary, where, jobs = 1, shard, onCell, signal, plugIns = [] } = options;
+  const { text, fileName, set = [], axes: vary, where, shard, onCell, signal, plugIns = [] } = options;
   const choices = choicesWith(await describePlugIns(plugIns));
   const parsed = parseScenario(text, fileName, { set, vary, where, choices });
   if (!parsed.ok) throw new InvalidScenario(parsed.errors);
@@ -65,24 +68,31 @@ export async function runSweep(options: SweepOptions): Promise<SweepOutput> {
   const { until, folder, cache } = options;
   const replications = options.replications ?? (until ? MAX_REPLICATIONS : scenario.sweep.replications);
   const results = new Map((options.completed ?? []).map((result) => [result.index, result]));
-  const common = { text, fileName, folder, plugIns, inputs: options.inputs };
+  const common = { text, fileName, folder, plugIns, inputs: options.inputs, collector: 'metrics' } as const;
   const planned = () => plannedRuns(scenario.sweep, { replications, until, shard }, results);
   let runs = planned();
   const isOpen = ({ index }: PlannedRun): boolean => !results.has(index);
-  const threads = Math.min(jobs, runs.filter(isOpen).length);
-  const pool = options.sharedPool ?? (await openCellPool({ threads, plugIns, signal, cache }));
+  const threads = Math.min(options.jobs ?? 1, runs.filter(isOpen).length);
+  const executor = options.sharedPool ?? new Executor({ threads, plugIns, signal, cache });
   try {
     // With `until`, the results decide whether others are needed.
     for (let open = runs.filter(isOpen); open.length > 0; open = runs.filter(isOpen)) {
-      const tasks = open.map((run) => ({ ...run, ...common, set: [...set, ...settingsOf(run)] }));
-      await pool.runAll(tasks, (result) => {
+      const jobs = open.map(({ cell, replication }) => ({
+        ...common,
+        replication,
+        set: [...set, ...settingsOf(cell)],
+        title: titleOf(cell),
+      }));
+      await executor.runAll(SIMULATIONS, jobs, (collected, i) => {
+        const result = { ...open[i]!, ...(collected as ProbedRun) };
         results.set(result.index, result);
         onCell?.(result, results.size, runs.length);
+        options.onProgress?.(results.size, runs.length);
       });
       if (until !== undefined) runs = planned();
     }
   } finally {
-    if (pool !== options.sharedPool) await pool.close();
+    if (executor !== options.sharedPool) await executor.close();
   }
   const cells = runs.map(({ index }) => results.get(index)!);
   let rows: readonly SweepRow[] | undefined;
@@ -95,6 +105,12 @@ export async function runSweep(options: SweepOptions): Promise<SweepOutput> {
   };
 }
 
-function settingsOf({ cell }: PlannedRun): readonly Setting[] {
+function settingsOf(cell: CellResult['cell']): readonly Setting[] {
   return Object.entries(cell).map(([path, value]) => ({ path, value, flag: `--vary ${path}` }));
+}
+
+function titleOf(cell: CellResult['cell']): string {
+  return Object.entries(cell)
+    .map(([path, value]) => `${path}=${value}`)
+    .join(', ');
 }

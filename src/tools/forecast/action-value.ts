@@ -3,14 +3,16 @@ import { UsageError } from '../../cli/failure.js';
 import { manifestJson } from '../../cli/manifest.js';
 import { settingsOf } from '../../cli/options.js';
 import { printText } from '../../cli/output.js';
+import { withProgress } from '../../cli/progress.js';
 import { filesFor, ReportFile } from '../../cli/report-file.js';
 import { OutFolder } from '../../cli/results.js';
 import { loadScenario, readScenario } from '../../cli/scenario-file.js';
 import { interruption, type Session } from '../../cli/session.js';
-import { sweepManifest, wholeSweep } from '../../cli/whole-sweep.js';
+import { prepareSweep, sweepManifest } from '../../cli/whole-sweep.js';
 import { differenceCsv } from '../../report/difference-text.js';
 import { figureSvg } from '../../report/figure.js';
 import { pairedDifferences, readTogether } from '../../run/index.js';
+import { runSweep } from '../../run/sweep/sweep.js';
 import type { SweepAxis } from '../../scenario/config.js';
 import type { valueCommand } from './command-value.js';
 import { policyLabel, regimeOf, trafficOf } from './labels.js';
@@ -41,11 +43,10 @@ export default async function value(
   }
   const replications = options.replications ?? scenario.sweep.replications;
   checkComparable(scenario.name, scenario.sweep.axes, replications);
-  const { cells, rows: figures } = await wholeSweep(source, valid, {
-    replications,
-    jobs: options.jobs,
-    signal: interruption(session),
-  });
+  const sweep = { ...(await prepareSweep(source, valid, options.jobs)), replications, signal: interruption(session) };
+  const { cells, rows: figures } = await withProgress(`runs of ${scenario.name}`, ({ update }) =>
+    runSweep({ ...sweep, onProgress: update }),
+  );
   const comparison = { axis: AXIS, baseline, metrics: Object.keys({ ...COSTS, ...BESIDE }) };
   const rows = readTogether(pairedDifferences(scenario.name, cells, comparison));
   const right = figures

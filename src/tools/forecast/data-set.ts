@@ -1,15 +1,20 @@
 import { availableParallelism } from 'node:os';
 import { stringify } from 'csv-stringify/sync';
 import { sum } from 'd3-array';
-import { startProgress } from '../../cli/progress.js';
 import { readScenario } from '../../cli/scenario-file.js';
+import { runJobs } from '../../cli/study.js';
 import { COUNTERS } from '../../model/forecast/features.js';
 import type { Episode, EpisodeSetting } from '../../run/forecast/episode.js';
 import { planSessions } from '../../run/forecast/plan.js';
 import type { SessionResult, WindowRow } from '../../run/forecast/session.js';
-import { openThreads } from '../../run/jobs/thread-pool.js';
+import type { JobKind } from '../../run/jobs/job.js';
 import { columnOf } from './samples.js';
 import type { SessionJob } from './session-worker.js';
+
+const SESSIONS: JobKind<SessionJob, SessionResult> = {
+  url: new URL('./session-worker.js', import.meta.url),
+  title: ({ session }) => `session ${session.number}`,
+};
 
 interface DataSetOptions {
   readonly setting: EpisodeSetting;
@@ -34,20 +39,8 @@ export async function makeDataSet({ setting, seed, ...options }: DataSetOptions)
   const scenario = source.text;
   const sessions = planSessions(setting, options.episodes ?? setting.episodes, seed);
   const threads = Math.min(options.jobs ?? availableParallelism(), sessions.length);
-  const worker = new URL('./session-worker.js', import.meta.url);
-  const pool = openThreads<SessionJob, SessionResult>(worker, { threads });
-  const progress = await startProgress('sessions');
-  const tasks = sessions.map((session) => ({ setting, text: scenario, fileName: source.shownAs, session, seed }));
-  const results: SessionResult[] = [];
-  const keep = (result: SessionResult): void => {
-    results.push(result);
-    progress.update(results.length, sessions.length);
-  };
-  await pool.runAll(tasks, keep).finally(async () => {
-    progress.stop();
-    await pool.close();
-  });
-  results.sort((a, b) => a.session - b.session);
+  const jobs = sessions.map((session) => ({ setting, text: scenario, fileName: source.shownAs, session, seed }));
+  const results = await runJobs(SESSIONS, jobs, { threads, counting: 'sessions' });
 
   const windows: Row[] = [];
   const episodes: Row[] = [];

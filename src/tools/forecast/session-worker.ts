@@ -2,7 +2,7 @@ import { invariant } from '../../engine/index.js';
 import type { EpisodeSetting } from '../../run/forecast/episode.js';
 import type { RecordingSession } from '../../run/forecast/plan.js';
 import { runSession, type SessionResult } from '../../run/forecast/session.js';
-import { pooled } from '../../run/jobs/job.js';
+import { jobHandler } from '../../run/jobs/job.js';
 import { parseScenario } from '../../scenario/index.js';
 
 /** Everything that a thread needs to run one session of episodes: plain data. */
@@ -16,11 +16,8 @@ export interface SessionJob {
 }
 
 /** Runs one session. */
-export default pooled(
-  async ({ setting, text, fileName, session, seed }: SessionJob): Promise<SessionResult> => {
-    const parsed = parseScenario(text, fileName, {});
-    invariant(parsed.ok, 'a session needs a valid scenario', { fileName });
-    return runSession(parsed.scenario, setting, session, seed);
-  },
-  ({ session }) => `session ${session.number}`,
-);
+export default jobHandler(async ({ setting, text, fileName, session, seed }: SessionJob): Promise<SessionResult> => {
+  const parsed = parseScenario(text, fileName, {});
+  invariant(parsed.ok, 'a session needs a valid scenario', { fileName });
+  return runSession(parsed.scenario, setting, session, seed);
+});

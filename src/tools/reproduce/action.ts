@@ -1,4 +1,3 @@
-import { availableParallelism } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { OutputFormat } from '../../cli/arguments.js';
 import type { OptionsOf } from '../../cli/command.js';
@@ -6,13 +5,13 @@ import { EXIT, UsageError } from '../../cli/failure.js';
 import { checkFolder } from '../../cli/out-files.js';
 import { printStderr } from '../../cli/output.js';
 import { version } from '../../cli/package-info.js';
-import { startProgress } from '../../cli/progress.js';
+import { type ProgressBar, withProgress } from '../../cli/progress.js';
 import { ReportFile } from '../../cli/report-file.js';
 import { OutFolder, printResults } from '../../cli/results.js';
 import type { Session } from '../../cli/session.js';
 import { nearest } from '../../engine/index.js';
 import { renderTable } from '../../report/table.js';
-import { withCellPool } from '../../run/sweep/cell-pool.js';
+import { withExecutor } from '../../run/jobs/executor.js';
 import type { reproduceCommand } from './command.js';
 import { reproduceCsv, suiteFiles } from './files.js';
 import { type AnySuite, runSuite, type SuiteOutcome, suites } from './index.js';
@@ -36,15 +35,14 @@ export default async function reproduce(
 
   const results: SuiteOutcome[] = [];
   const reference = options.reference === undefined ? undefined : resolve(options.reference);
-  await withCellPool(options.jobs ?? availableParallelism(), async (pool) => {
+  const { jobs, replications } = options;
+  await withExecutor({ threads: jobs }, async (pool) => {
     for (const suite of chosen) {
-      const { update: onProgress, stop } = await startProgress(`runs of ${suite.name}`);
-      results.push(
-        await runSuite(suite, { reference, pool, replications: options.replications, onProgress }).finally(stop),
-      );
+      const run = ({ update }: ProgressBar) => runSuite(suite, { reference, pool, replications, onProgress: update });
+      results.push(await withProgress(`runs of ${suite.name}`, run));
     }
   });
-  const about = { version: version(), replications: options.replications };
+  const about = { version: version(), replications };
   const files = Object.assign({}, ...results.map((result) => suiteFiles(result, about)));
   await out.write(files);
   if (out.folder !== undefined) {

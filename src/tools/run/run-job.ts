@@ -5,7 +5,6 @@ import type { RunFigureSpec } from '../../report/run-figure.js';
 import type { ScrapedMetrics, SimulationJob } from '../../run/index.js';
 import type { RunSummary } from '../../run/judging/experiments/summary.js';
 import type { RunResult } from '../../run/result.js';
-import type { ResolvedScenario } from '../../scenario/index.js';
 
 /** The outputs that the command needs from a run. */
 export interface RunJob extends SimulationJob {
@@ -40,10 +39,4 @@ export interface CollectedTrace {
   readonly lines: readonly string[];
   /** Set if the trace ends before the run. */
   readonly end: { readonly atUs: number; readonly reason: string } | undefined;
-}
-
-/** A scenario without errors, as read from its file. */
-export interface ReadScenario {
-  readonly scenario: ResolvedScenario;
-  readonly document: unknown;
 }

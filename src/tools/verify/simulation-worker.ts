@@ -1,4 +1,4 @@
-import { pooled } from '../../run/jobs/job.js';
+import { jobHandler } from '../../run/jobs/job.js';
 import { type SimulationJob, simulate } from '../../run/jobs/simulate.js';
 import type { RunResult } from '../../run/result.js';
 import { type Allowance, withOverhead } from '../../run/verify/allowance.js';
@@ -20,28 +20,26 @@ export interface Simulated {
   readonly endUs: number;
 }
 
-export default pooled<VerifyJob, Simulated>(
-  ({ stepUs, allowance, ...job }, watchdog) =>
-    simulate(
-      job,
-      {
-        about: ['verify', stepUs, allowance],
-        observe(observations, scenario) {
-          const seen = observe(observations, scenario);
-          return (output) => {
-            const { replication } = job;
-            const observed = withOverhead(seen(output), allowance);
-            return {
-              replication,
-              values: valuesOf(observed, simulatedBaseline(scenario, replication, allowance)),
-              moments: stepUs === undefined ? [] : momentsOf(observed, stepUs),
-              timeline: output.result.timeline,
-              endUs: observed.endUs,
-            };
+export default jobHandler<VerifyJob, Simulated>(({ stepUs, allowance, ...job }, context) =>
+  simulate(
+    job,
+    {
+      about: ['verify', stepUs, allowance],
+      observe(observations, scenario) {
+        const seen = observe(observations, scenario);
+        return (output) => {
+          const { replication } = job;
+          const observed = withOverhead(seen(output), allowance);
+          return {
+            replication,
+            values: valuesOf(observed, simulatedBaseline(scenario, replication, allowance)),
+            moments: stepUs === undefined ? [] : momentsOf(observed, stepUs),
+            timeline: output.result.timeline,
+            endUs: observed.endUs,
           };
-        },
+        };
       },
-      watchdog,
-    ),
-  ({ replication }) => `replication ${replication}`,
+    },
+    context,
+  ),
 );

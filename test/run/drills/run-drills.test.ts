@@ -9,7 +9,7 @@ cluster: { members: 3, leader: m1, disk: ssd }
 workload: { kind: open-loop, operations: { put: 1, lget: 1 }, rate: 60/s }
 `;
 async function run(failures: readonly string[], text = TEXT, replications = 2) {
-  const study = await Study.open({ threads: 1 });
+  const study = Study.open({ threads: 1 });
   const plan = { replications: firstReplications(replications), drills: drillsNamed(failures), onlyDrills: true };
   const [runs] = await study.run([{ text, fileName: 'test.yaml', set: [], plugIns: [] }], plan);
   await study.close();

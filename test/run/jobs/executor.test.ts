@@ -1,84 +1,87 @@
 // @module-tag long
-import { afterEach, describe, expect, test } from 'vitest';
-import type { CellResult, CellTask } from '../../../src/run/index.js';
-import { type CellPool, openCellPool } from '../../../src/run/index.js';
-import { openPool, type WorkerModule } from '../../../src/run/jobs/executor.js';
-import runCell from '../../../src/run/sweep/cell-worker.js';
+import { describe, expect, test } from 'vitest';
+import { type ExecutorOptions, withExecutor } from '../../../src/run/jobs/executor.js';
+import { SIMULATIONS } from '../../../src/run/jobs/simulations.js';
+import handle, { type CollectingJob } from '../../../src/run/jobs/worker.js';
 
 /* Threads run what was built: npm test builds first. */
 
-const cell = (index: number, count = 20): CellTask => ({
-  index,
-  cell: {},
-  replication: index,
+const puts = (replication: number, count: number | string = 20): CollectingJob => ({
+  collector: 'metrics',
+  replication,
   text: `name: puts\nworkload: { kind: sequential, operations: put, count: ${count} }\nstop: { after: 10h }\n`,
   fileName: 'puts.yaml',
   set: [],
   plugIns: [],
 });
-const CELLS = Array.from({ length: 6 }, (_, i) => cell(i));
+const JOBS = Array.from({ length: 6 }, (_, i) => puts(i));
 
-let pool: CellPool | undefined;
-afterEach(() => pool?.close());
-
-async function runAll(tasks: readonly CellTask[], options: Parameters<typeof openCellPool>[0]): Promise<CellResult[]> {
-  pool = await openCellPool(options);
-  const results: CellResult[] = [];
-  await pool.runAll(tasks, (result) => results.push(result));
-  return results.sort((a, b) => a.index - b.index);
+async function runAll(jobs: Iterable<CollectingJob>, options: ExecutorOptions, onResult = () => {}) {
+  const results: unknown[] = [];
+  await withExecutor(options, (executor) =>
+    executor.runAll(SIMULATIONS, jobs, (result, index) => {
+      results[index] = result;
+      onResult();
+    }),
+  );
+  return results;
 }
 
-describe('a pool', () => {
+describe('an executor', () => {
   const { signal } = new AbortController();
 
   test('gives the same results in the calling thread, in others, and in both', async () => {
-    const here = await runAll(CELLS, { threads: 1 });
-    expect(here.map(({ metrics }) => metrics['operations']!.value)).toEqual(CELLS.map(() => 20));
-    expect(await runAll(CELLS, { threads: 2, signal, littleWorkMs: 0 })).toEqual(here);
-    // After the first task, the rest is more than nothing.
-    expect(await runAll(CELLS, { threads: 2, signal, littleWorkMs: 0.001 })).toEqual(here);
-    expect(await runAll(CELLS, { threads: 2, signal, littleWorkMs: 1e9 })).toEqual(here);
+    const here = await runAll(JOBS, { threads: 1 });
+    expect(here).toMatchObject(JOBS.map(() => ({ metrics: { operations: { value: 20 } } })));
+    for (const inlineMs of [0, 0.001, 1e9]) expect(await runAll(JOBS, { threads: 2, signal, inlineMs })).toEqual(here);
   });
 
   test.each([
-    ['starts threads when the tasks of several calls add up to much work', 2, [0]],
-    ['does short tasks itself, however many, if it may use only one thread', 1, [0, 1, 2, 3, 4, 5]],
+    ['starts threads when the jobs of several calls add up to much work', 2, [0]],
+    ['does short jobs itself, however many, if it may use only one thread', 1, [0, 1, 2, 3, 4, 5]],
   ])('%s', async (_what, threads, expected) => {
     const here: number[] = [];
-    const cells: WorkerModule<CellTask, CellResult> = {
-      url: new URL('../../../src/run/sweep/cell-worker.js', import.meta.url),
-      load: async () => ({
-        default(task) {
-          here.push(task.index);
-          // Without the pulse, which ends a task that is slow on this machine.
-          return runCell(task);
-        },
-      }),
+    const recording: typeof handle = ({ job }) => {
+      here.push(job.replication);
+      // Without the watchdog, which ends a job that is slow on this machine.
+      return handle({ job });
     };
-    pool = await openPool(cells, { threads, signal, littleWorkMs: 0.001 });
-    const done: number[] = [];
-    for (const task of CELLS) await pool.runAll([task], ({ index }) => done.push(index));
-    expect(done).toEqual(CELLS.map(({ index }) => index));
+    const kind = { ...SIMULATIONS, load: async () => ({ default: recording }) };
+    await withExecutor({ threads, signal, inlineMs: 0.001 }, async (executor) => {
+      for (const job of JOBS) expect(await executor.run(kind, job)).toHaveProperty('metrics');
+    });
     expect(here).toEqual(expected);
   });
 
-  test('gives a long task to another thread, so that the calling one reacts to signals', async () => {
-    const abort = new AbortController();
-    const long = runAll([cell(0, 10_000_000)], { threads: 2, signal: abort.signal });
-    // This thread has time for a timer, although the task would take minutes.
-    setTimeout(() => abort.abort(), 1000);
+  test('takes a job from a generator only when a thread is free', async () => {
+    let done = 0;
+    function* jobs() {
+      for (let i = 0; done < 3; i++) yield puts(i);
+    }
+    expect(await runAll(jobs(), { threads: 2 }, () => done++)).toHaveLength(4);
+  });
+
+  test.each([1, 2])('reports an error with its name and its job, with %i threads', async (threads) => {
+    await expect(runAll([puts(7, 'many')], { threads, inlineMs: 0 })).rejects.toMatchObject({
+      name: 'InvalidScenario',
+      message: expect.stringMatching(/many.*\n {2}in the run, replication 7$/s),
+      stack: expect.stringMatching(/scenarioOf.*\n {4}in the run, replication 7$/s),
+    });
+  });
+
+  test('gives a long job to another thread, so that the calling one reacts to signals', async () => {
+    const long = runAll([puts(0, 10_000_000)], { threads: 2, signal: AbortSignal.timeout(1000) });
     await expect(long).rejects.toMatchObject({ name: 'AbortError' });
   });
 
-  test('stops between two tasks of the calling thread', async () => {
+  test('stops between two jobs of the calling thread', async () => {
     const abort = new AbortController();
-    const done: number[] = [];
-    pool = await openCellPool({ threads: 2, signal: abort.signal, littleWorkMs: 1e9 });
-    const all = pool.runAll(CELLS, ({ index }) => {
-      done.push(index);
+    let done = 0;
+    const all = runAll(JOBS, { threads: 2, signal: abort.signal, inlineMs: 1e9 }, () => {
+      done++;
       abort.abort();
     });
     await expect(all).rejects.toMatchObject({ name: 'AbortError' });
-    expect(done).toEqual([0]);
+    expect(done).toBe(1);
   });
 });

@@ -15,7 +15,7 @@ afterEach(() => study.close());
 afterEach(() => vi.restoreAllMocks());
 
 async function startThreads(): Promise<void> {
-  study = await Study.open({ threads: 2, littleWorkMs: 0 });
+  study = Study.open({ threads: 2, inlineMs: 0 });
   await study.ask('metrics', [puts(1)]);
 }
 
@@ -51,7 +51,7 @@ describe('a prefetched run', () => {
   test('is not made while the calling thread does the work', async () => {
     // A pool whose tasks take no CPU time stays in this thread.
     vi.spyOn(process, 'cpuUsage').mockReturnValue({ user: 0, system: 0 });
-    study = await Study.open({ threads: 2 });
+    study = Study.open({ threads: 2 });
     let hasBegun = false;
     study.prefetch(async () => (hasBegun = true));
     await study.ask('metrics', [puts(1)]);

@@ -20,7 +20,7 @@ const TABLE = process.env['ADVICE_TABLE'];
 describe('advice for generated clusters', () => {
   let study: Study;
   beforeAll(async () => {
-    study = await Study.open({ threads: CLUSTERS > 1 ? 2 : 1 });
+    study = Study.open({ threads: CLUSTERS > 1 ? 2 : 1 });
   });
   afterAll(() => study.close());
 

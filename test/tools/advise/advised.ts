@@ -13,7 +13,7 @@ import { resolved } from '../../run/scenarios.js';
 export function sharedRunner(): () => Runner {
   let study: Study;
   beforeAll(async () => {
-    study = await Study.open({ threads: 1 });
+    study = Study.open({ threads: 1 });
   });
   afterAll(() => study.close());
   return () => new Runner(study, { fileName: 'a', folder: undefined, plugIns: [] });

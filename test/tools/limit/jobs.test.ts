@@ -7,7 +7,7 @@ afterEach(() => vi.restoreAllMocks());
 
 test('limit prints the same with any number of threads, also where the first replication misleads the prefetch', async () => {
   const { open } = Study;
-  vi.spyOn(Study, 'open').mockImplementation((options) => open({ ...options, littleWorkMs: 0 }));
+  vi.spyOn(Study, 'open').mockImplementation((options) => open({ ...options, inlineMs: 0 }));
   const search = ['--vary', 'network.members.egress.jitter=0ms..15ms', '--expect', 'put_latency_max < 65ms'];
   const flags = ['--set', 'workload.count=6', '--precision', '5%', '--replications', '5', '--format', 'json'];
   const limit = (jobs: string) => invoke('limit', 'hello', ...search, ...flags, '--jobs', jobs);

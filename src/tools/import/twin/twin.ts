@@ -41,9 +41,8 @@ export function runTwin(
     set,
     plugIns: [],
     replication: 0,
-    cache: commandCache(),
   };
-  return simulate(task, { about: ['twin'], observe }, undefined);
+  return simulate(task, { about: ['twin'], observe }, { cache: commandCache() });
 }
 
 /** As gRPC calls them. */
