@@ -100,8 +100,13 @@ function reliefsFor(of: Adjustable, { worst }: VariantResult): readonly Relief[]
   const metrics = { ...worst.untilStopped, ...worst.metrics };
   const hasFaults = of.scenario.faults.length > 0 || Object.keys(metrics).some(isOfDrill);
   const isFull = startsOverQuota(of.scenario) || labelValues(metrics, 'cause').includes('no-space');
+  // A timeout does not say which resource is used up.
+  const refusals = [ETCD_ERRORS.noSpace.text, ETCD_ERRORS.requestTooLarge.text];
   const signs: Signs = {
-    errors: [...labelValues(metrics, 'error'), ...(isFull ? [ETCD_ERRORS.noSpace.text] : [])],
+    errors: [
+      ...labelValues(metrics, 'error').filter((text) => refusals.includes(text)),
+      ...(isFull ? [ETCD_ERRORS.noSpace.text] : []),
+    ],
     losesLeader: !hasFaults && Boolean(metrics['leader_changes']?.value),
     isOutOfMemory: Boolean(metrics['out_of_memory_kills']?.value),
   };
