@@ -94,7 +94,7 @@ export class StreamWriter {
   /** Call it every `LINK_HEARTBEAT_US`. */
   beat(): void {
     if (this.isStalled) this.write(LINK_HEARTBEAT, MESSAGE_BYTES);
-    else this.end?.watchdog(LINK_HEARTBEAT, MESSAGE_BYTES);
+    else this.end?.pulse(LINK_HEARTBEAT, MESSAGE_BYTES);
   }
 
   /** What is in the socket may still arrive. What waits for it is lost. */

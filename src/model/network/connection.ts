@@ -97,7 +97,7 @@ export class End implements ConnectionEnd<unknown, unknown>, Socket, Receiver {
     return true;
   }
 
-  watchdog(message: unknown, sizeBytes: number): void {
+  pulse(message: unknown, sizeBytes: number): void {
     const { path, back } = this.direction;
     if (this.open && this.peer.open && path.clean && back.passable && !this.packetSender?.busy)
       this.peer.receive(message);

@@ -110,7 +110,7 @@ export interface ConnectionEnd<Outgoing, Incoming> {
    *
    * Model: the heartbeats that keep an idle stream between members open take no time and no bandwidth while nothing can be lost.
    */
-  watchdog(message: Outgoing, sizeBytes: number): void;
+  pulse(message: Outgoing, sizeBytes: number): void;
   /**
    * gRPC measures a connection with a ping whenever data arrives and no ping is in flight. If one is lost, it holds up the messages
    * behind it and narrows the window. Source: grpc-go, internal/transport/bdp_estimator.go.

@@ -33,7 +33,7 @@ interface GuardOptions {
  * Runs the code of one plug-in with access only to what it may use.
  *
  * Every error becomes a PlugInError with the file, the rule and the virtual time. While the plug-in runs, traps guard the machine's
- * clock, random numbers and timers, and the pulse informs other threads.
+ * clock, random numbers and timers, and the watchdog informs other threads.
  */
 export class Guard {
   private readonly options: GuardOptions;
