@@ -1,3 +1,4 @@
+import { inCurrentForm } from '../compat/scenario.js';
 import { checkEndpoints, checkKeepalive } from './check-client.js';
 import { checkCluster } from './check-cluster.js';
 import { type AssertionProblem, checkContext, type FileProblem } from './check-context.js';
@@ -8,7 +9,6 @@ import { checkSpares } from './check-spares.js';
 import { checkUpgrades } from './check-upgrades.js';
 import { checkWarmUp, checkWorkload } from './check-workload.js';
 import { type Choices, SHIPPED_CHOICES } from './choices.js';
-import { inCurrentForm } from './earlier-form.js';
 import { type Problem, problemOf } from './issues.js';
 import { withPatchesApart } from './releases.js';
 import { readSections, type ScenarioFile } from './schema.js';

@@ -1,8 +1,8 @@
+import { inCurrentForm } from '../compat/scenario.js';
 import { checkMemory } from './check-memory.js';
 import { checkData } from './checks.js';
 import type { ResolvedScenario } from './config.js';
 import { readDocument } from './document.js';
-import { inCurrentForm } from './earlier-form.js';
 import type { ScenarioError } from './error.js';
 import { withFullPaths } from './find-path.js';
 import { type Problem, toError } from './issues.js';

@@ -1,12 +1,12 @@
 import { fitting, list, number, object, type Shape, type Shaped, text, words } from '../../checking/history/shape.js';
 import { violationText } from '../../checking/index.js';
 import { type Mutant, mutants } from '../../checking/mutants/index.js';
+import { fromFirstFormat } from '../../compat/counterexample.js';
 import { Observations } from '../../model/observations.js';
 import { jsonProblem } from '../../words/json-problem.js';
 import { type CoreStep, coreScheduleShape } from './core/schedule.js';
 import { type DiagramEvent, type DiagramRow, diagramRows } from './diagram-rows.js';
 import { callRows, stepRows } from './diagram-steps.js';
-import { fromFirstFormat } from './earlier-counterexample.js';
 import { type AnySchedule, describeSteps, isCore, runAtItsLevel } from './levels.js';
 import { memberNames, scheduleShape } from './members/schedule.js';
 import type { CheckRunOptions } from './subject.js';

@@ -1,4 +1,5 @@
 import type { CheckLevel, Invariant } from '../../checking/invariants/invariant.js';
+import { areTexts, inCurrentForm } from '../../compat/plug-in.js';
 import { declarationProblem, type OptionDeclarations, type Phrase } from '../../engine/index.js';
 import type { PickerPolicy } from '../../model/client/index.js';
 import type { DecisionName, Variant } from '../../model/etcd/variant.js';
@@ -6,7 +7,6 @@ import type { Fault } from '../../model/faults/index.js';
 import type { Workload } from '../../model/workload/index.js';
 import { type Choices, SHIPPED_CHOICES } from '../../scenario/index.js';
 import { describe } from './arguments.js';
-import { areTexts, inCurrentForm } from './earlier/plug-in.js';
 import { selectionProblem } from './guarded-invariant.js';
 import { decisionsOf, decisionsProblem } from './guarded-variant.js';
 import { PlugInError, ruleAgainst } from './rules.js';

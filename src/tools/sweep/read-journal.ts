@@ -2,8 +2,8 @@ import { createReadStream } from 'node:fs';
 import { count, fitting, isObject, list, object, text } from '../../checking/history/shape.js';
 import { UsageError } from '../../cli/failure.js';
 import { isLater } from '../../cli/manifest.js';
+import { fromFirstFormat } from '../../compat/journal.js';
 import type { CellResult } from '../../run/index.js';
-import { fromFirstFormat } from './earlier-journal.js';
 import { type SweepIdentity, sweepId } from './identity.js';
 import type { ScenarioCopy } from './scenario-copy.js';
 

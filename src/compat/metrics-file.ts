@@ -1,4 +1,4 @@
-import type { ScrapedMetrics, ScrapedSeries } from '../../run/scrapes/scrape-record.js';
+import type { ScrapedMetrics, ScrapedSeries } from '../run/scrapes/scrape-record.js';
 
 /**
  * In 123462c4, `--metrics` named a file for the members' metrics, as `--openmetrics` does today. No figure is called like that.

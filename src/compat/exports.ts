@@ -1,19 +1,12 @@
 /* Names that only programs of the first release use. They keep working: see docs/reference/compatibility.md. */
 
-export {
-  /** @deprecated */ balancerNames,
-  /** @deprecated */ checkShippedBalancer,
-  /** @deprecated */ type Parsed,
-  /** @deprecated */ SweepAborted,
-  /** @deprecated */ watchPulse,
-} from './earlier-library.js';
 export type {
   /** @deprecated */ BalancerConfig,
   /** @deprecated */ ClientConfig,
-} from './model/client/index.js';
+} from '../model/client/index.js';
 export type {
   /** @deprecated */ FaultConfig,
-} from './model/faults/index.js';
+} from '../model/faults/index.js';
 export {
   /** @deprecated */ BadTrace,
   /** @deprecated */ type CellResult,
@@ -34,10 +27,10 @@ export {
   /** @deprecated */ UntraceableError,
   /** @deprecated */ Watchdog as Pulse,
   /** @deprecated */ withTrace,
-} from './run/index.js';
+} from '../run/index.js';
 export {
   /** @deprecated */ PATIENCE_MS,
-} from './run/plug-ins/supervise.js';
+} from '../run/plug-ins/supervise.js';
 export type {
   /** @deprecated */ BarFigureSpec,
   /** @deprecated */ DifferenceRow,
@@ -46,11 +39,18 @@ export type {
   /** @deprecated */ LeastRow,
   /** @deprecated */ ReproduceRow,
   /** @deprecated */ SuiteResult,
-} from './run/result.js';
+} from '../run/result.js';
 export {
   /** @deprecated */ formatScenarioError,
   /** @deprecated */ type ResolvedScenario,
-} from './scenario/index.js';
+} from '../scenario/index.js';
 export type {
   /** @deprecated */ RuleVerdict,
-} from './tools/check/contract/suite.js';
+} from '../tools/check/contract/suite.js';
+export {
+  /** @deprecated */ balancerNames,
+  /** @deprecated */ checkShippedBalancer,
+  /** @deprecated */ type Parsed,
+  /** @deprecated */ SweepAborted,
+  /** @deprecated */ watchPulse,
+} from './library.js';

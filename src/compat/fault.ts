@@ -1,8 +1,8 @@
-import type { DisturbedSettings } from '../../../engine/index.js';
-import type { MemberCondition } from '../../../model/etcd/condition.js';
-import type { Member } from '../../../model/etcd/index.js';
-import type { FaultEnv } from '../../../model/faults/index.js';
-import type { NetworkApi } from '../../../model/network/index.js';
+import type { DisturbedSettings } from '../engine/index.js';
+import type { MemberCondition } from '../model/etcd/condition.js';
+import type { Member } from '../model/etcd/index.js';
+import type { FaultEnv } from '../model/faults/index.js';
+import type { NetworkApi } from '../model/network/index.js';
 
 /** What happens to the messages that a member sends. */
 interface EarlierDisturbance {

@@ -1,5 +1,5 @@
-import type { CellResult } from '../../run/index.js';
-import type { SweepIdentity } from './identity.js';
+import type { CellResult } from '../run/index.js';
+import type { SweepIdentity } from '../tools/sweep/identity.js';
 
 type Line = Readonly<Record<string, unknown>>;
 

@@ -1,8 +1,8 @@
-import { type OptionDeclarations, valueName } from '../../../engine/index.js';
-import type { PickerPolicy, PolicyEnv } from '../../../model/client/index.js';
-import type { Variant } from '../../../model/etcd/variant.js';
-import { type Fault, isFaultEffect } from '../../../model/faults/index.js';
-import type { Workload } from '../../../model/workload/index.js';
+import { type OptionDeclarations, valueName } from '../engine/index.js';
+import type { PickerPolicy, PolicyEnv } from '../model/client/index.js';
+import type { Variant } from '../model/etcd/variant.js';
+import { type Fault, isFaultEffect } from '../model/faults/index.js';
+import type { Workload } from '../model/workload/index.js';
 import { withEarlierMethods } from './fault.js';
 import { withCurrentEvents } from './invariant.js';
 

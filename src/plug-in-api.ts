@@ -1,10 +1,10 @@
-import type { OptionDeclarations, OptionValues } from '../../../engine/index.js';
-import type { PickerPolicy as CurrentPolicy } from '../../../model/client/index.js';
-import type { Member } from '../../../model/etcd/index.js';
-import type { Fault as CurrentFault, FaultEffect, FaultEnv } from '../../../model/faults/index.js';
-import type { NetworkApi } from '../../../model/network/index.js';
-import type { Workload as CurrentWorkload, WorkloadEnv } from '../../../model/workload/index.js';
-import type { EarlierMember, EarlierNetwork } from './fault.js';
+import type { EarlierMember, EarlierNetwork } from './compat/fault.js';
+import type { OptionDeclarations, OptionValues } from './engine/index.js';
+import type { PickerPolicy as CurrentPolicy } from './model/client/index.js';
+import type { Member } from './model/etcd/index.js';
+import type { Fault as CurrentFault, FaultEffect, FaultEnv } from './model/faults/index.js';
+import type { NetworkApi } from './model/network/index.js';
+import type { Workload as CurrentWorkload, WorkloadEnv } from './model/workload/index.js';
 
 /*
  * The types of plug-ins as the library exports them. They accept what people wrote for 123462c4 too: options that are texts, and faults

@@ -1,4 +1,4 @@
-import type { Choices } from './choices.js';
+import type { Choices } from '../scenario/choices.js';
 
 type Data = Readonly<Record<string, unknown>>;
 

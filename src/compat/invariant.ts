@@ -1,6 +1,6 @@
-import type { ClusterView } from '../../../checking/invariants/cluster-view.js';
-import type { Invariant, InvariantCheck, InvariantEvent } from '../../../checking/invariants/invariant.js';
-import type { Entry } from '../../../model/raft/types.js';
+import type { ClusterView } from '../checking/invariants/cluster-view.js';
+import type { Invariant, InvariantCheck, InvariantEvent } from '../checking/invariants/invariant.js';
+import type { Entry } from '../model/raft/types.js';
 
 /** What 123462c4 called its events, by today's names. Events without a name here were called the same, or did not exist. */
 const EARLIER_NAMES = {

@@ -1,4 +1,4 @@
-import { faults } from '../../model/faults/index.js';
+import { faults } from '../model/faults/index.js';
 
 type Data = Readonly<Record<string, unknown>>;
 
