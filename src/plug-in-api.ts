@@ -1,15 +1,14 @@
 import type { EarlierMember, EarlierNetwork } from './compat/fault.js';
+import { injectorName, type Strike, withEarlierNames, withStrike } from './compat/strike.js';
 import type { OptionDeclarations, OptionValues } from './engine/index.js';
 import type { PickerPolicy as CurrentPolicy } from './model/client/index.js';
 import type { Member } from './model/etcd/index.js';
 import type { Fault as CurrentFault, FaultEffect, FaultEnv } from './model/faults/index.js';
+import { faults as builtInFaults } from './model/faults/index.js';
 import type { NetworkApi } from './model/network/index.js';
 import type { Workload as CurrentWorkload, WorkloadEnv } from './model/workload/index.js';
 
-/*
- * The types of plug-ins as the library exports them. They accept what people wrote for 123462c4 too: options that are texts, and faults
- * that tell a member to pause.
- */
+/* What plug-ins are written with. The types accept the forms of earlier releases too. */
 
 /** What each option means. Its value comes as the scenario has it. */
 type Texts = Readonly<Record<string, string>>;
@@ -22,16 +21,20 @@ export interface PickerPolicy<
   readonly options?: Declared | Texts;
 }
 
-interface OwnFault<Declared extends OptionDeclarations> extends Omit<CurrentFault<Declared>, 'effect' | 'peerOf'> {
+/** A fault of your own. */
+export interface FaultDefinition<Declared extends OptionDeclarations = OptionDeclarations>
+  extends Omit<CurrentFault<Declared>, 'effect' | 'peerOf'> {
   /** What it does to its target; default: `unknown`. */
   readonly effect?: FaultEffect;
   /** @deprecated It has no effect. Declare `effect` instead. */
   disablesMember?(options: OptionValues<Declared>): boolean;
 }
 
+/** A fault as up to 1.0.0. Write new ones with `fault`, or as a `FaultDefinition`. */
 export interface Fault<Declared extends OptionDeclarations = OptionDeclarations>
-  extends Omit<OwnFault<Declared>, 'options' | 'strike'> {
+  extends Omit<FaultDefinition<Declared>, 'options' | 'inject'> {
   readonly options?: Declared | Texts;
+  /** @deprecated Use `inject`. */
   strike(
     env: FaultEnv & { readonly network: NetworkApi & EarlierNetwork },
     target: Member & EarlierMember,
@@ -54,12 +57,22 @@ export function balancer<
   return of;
 }
 
-/** The same for a fault. */
-export function fault<const Declared extends OptionDeclarations>(of: OwnFault<Declared>): Fault<Declared> {
-  return of;
+/** The same for a fault, which also gets `strike` as another name of `inject`. */
+export function fault<const Declared extends OptionDeclarations>(
+  of: FaultDefinition<Declared> & Partial<Strike<Declared>>,
+): FaultDefinition<Declared> & Fault<Declared>;
+/** @deprecated Rename `strike` to `inject`. */
+export function fault<const Declared extends OptionDeclarations>(
+  of: Omit<FaultDefinition<Declared>, 'inject'> & Strike<Declared>,
+): Fault<Declared>;
+export function fault(of: object): object {
+  return injectorName(of) === 'inject' ? withStrike(of as FaultDefinition) : of;
 }
 
 /** The same for a workload. */
 export function workload<const Declared extends OptionDeclarations>(of: CurrentWorkload<Declared>): Workload<Declared> {
   return of as Workload<Declared>;
 }
+
+/** The faults that ship, with their options. */
+export const faults: readonly ReturnType<typeof withEarlierNames>[] = builtInFaults.map(withEarlierNames);

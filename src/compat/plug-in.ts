@@ -5,6 +5,7 @@ import { type Fault, isFaultEffect } from '../model/faults/index.js';
 import type { Workload } from '../model/workload/index.js';
 import { withEarlierMethods } from './fault.js';
 import { withCurrentEvents } from './invariant.js';
+import { type EarlierFault, withInject, withStrike } from './strike.js';
 
 type Values = Readonly<Record<string, unknown>>;
 
@@ -66,20 +67,20 @@ function currentBalancer(policy: PickerPolicy): PickerPolicy {
   };
 }
 
-function currentFault(fault: Fault): Fault {
+function currentFault(fault: Fault | EarlierFault): Fault & EarlierFault {
   const texts = Texts.of(fault.options);
   // Before faults declared their effect, these names were free for a plug-in's own use.
-  const { peerOf: _, isClusterWide, ...own } = fault;
-  return {
+  const { peerOf: _, isClusterWide, inject, ...own } = withInject(fault);
+  return withStrike<Fault>({
     ...own,
     effect: isFaultEffect(fault.effect) ? fault.effect : 'unknown',
     ...(isClusterWide === true && { isClusterWide }),
     ...(texts && { options: texts.declared }),
-    strike(env, target, options) {
+    inject(env, target, options) {
       const seen = withEarlierMethods(env);
-      return fault.strike(seen, target, texts === undefined ? options : texts.written(options));
+      return inject(seen, target, texts === undefined ? options : texts.written(options));
     },
-  };
+  });
 }
 
 /** Workloads declared no options, and took whatever the scenario had under `options`. */

@@ -18,7 +18,7 @@ describe('observations', () => {
     observations.subscribe('roles', (event) => roles.push(event));
     const cluster = TestCluster.settled({ observations });
     roles.length = 0;
-    const heal = cluster.strike('partition', cluster.member('m1'));
+    const heal = cluster.inject('partition', cluster.member('m1'));
     cluster.runFor(5_000_000);
     heal();
     cluster.runFor(2_000_000);
@@ -57,7 +57,7 @@ describe('observations', () => {
     observations.subscribe('messages', (event) => events.push(event));
     const cluster = TestCluster.settled({ observations, delay: '2ms' });
     const client = cluster.client('m1');
-    const heal = cluster.strike('message-loss', cluster.member('m1'), { ratio: 0.2 });
+    const heal = cluster.inject('message-loss', cluster.member('m1'), { ratio: 0.2 });
     for (let i = 0; i < 20; i++) cluster.send(client, put(`key${i}`));
     cluster.runFor(3_000_000);
     heal();

@@ -82,11 +82,11 @@ describe('the cluster, moving', { tags: 'chromium' }, () => {
     await leader.click();
     await page.getByRole('button', { name: 'Kill it' }).click();
     await page.getByRole('button', { name: new RegExp(`^${name}: killed`) }).waitFor();
-    // The cursor stands at the fault, which strikes at the next time that reads well.
-    const struck = await nowOf(page);
-    expect(struck).toBeGreaterThanOrEqual(middle);
-    expect(struck).toBeCloseTo(middle, 1);
-    expect(struck * 100).toBeCloseTo(Math.round(struck * 100), 6);
+    // The cursor stands at the fault, which is injected at the next time that reads well.
+    const injected = await nowOf(page);
+    expect(injected).toBeGreaterThanOrEqual(middle);
+    expect(injected).toBeCloseTo(middle, 1);
+    expect(injected * 100).toBeCloseTo(Math.round(injected * 100), 6);
     await page.keyboard.press('End');
     expect(termIn(await leader.getAttribute('aria-label'))).toBeGreaterThan(termIn(ended));
 

@@ -55,7 +55,7 @@ export type OptionType =
       readonly type: 'member';
       /** `leader`, `follower`, `follower-2`, ... are allowed as well. */
       readonly roles?: true;
-      /** It must not be the member that the fault strikes. */
+      /** It must not be the member that the fault is injected into. */
       readonly otherThanTarget?: true;
     }
   | { readonly type: 'file'; readonly holds: FileContent }

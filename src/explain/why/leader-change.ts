@@ -52,7 +52,7 @@ export function leaderChange(
   const why = new Silences(recording).causeOf(silence) ?? `it heard nothing from ${leader}`;
   const silentSinceUs = campaign!.atUs - silentUs;
   const injection = faultSpans(moments).findLast(
-    (fault) => fault.fromUs <= campaign!.atUs && why === wordsOfFault(fault).struck,
+    (fault) => fault.fromUs <= campaign!.atUs && why === wordsOfFault(fault).past,
   );
   return {
     title: `${member} leads because ${why}.`,

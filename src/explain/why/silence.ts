@@ -40,7 +40,7 @@ export class Silences {
     if (stallUs !== undefined) return `one write to ${leader}'s disk took ${durationText(stallUs)}`;
     const fromUs = atUs - silentUs;
     const fault = this.faultOf(leader, fromUs, atUs) ?? this.faultOf(member, fromUs, atUs);
-    if (fault !== undefined) return wordsOfFault(fault).struck;
+    if (fault !== undefined) return wordsOfFault(fault).past;
     const number = this.recording.members.indexOf(leader);
     if (ROLES[valueAt(this.recording.states[number]!.role, atUs)] === 'down') return `${leader} was down`;
     return undefined;

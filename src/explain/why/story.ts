@@ -64,7 +64,7 @@ class Teller {
         const number = this.recording.members.indexOf(moment.member);
         const isLeader = moment.effect !== 'leader-transfer' && this.roleAt(number, moment.atUs - 1) === 'leader';
         if (!isLeader) return momentText(moment);
-        const text = wordsOfFault(moment).strikes;
+        const text = wordsOfFault(moment).present;
         const { member } = moment;
         // `m1, the leader, is killed.`; other sentences end with it: `The disk of m1 becomes slow. m1 leads.`
         if (text.startsWith(`${member} `)) return `${member}, the leader, ${text.slice(member.length + 1)}.`;

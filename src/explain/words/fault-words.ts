@@ -14,8 +14,8 @@ const OTHERS: Readonly<Partial<Record<FaultEffect, string>>> = {
 export function wordsOfFault({ fault, member, effect = 'unknown', peer }: NamedFault): Required<FaultWords> {
   const words: FaultWords = faults.find(({ name }) => name === fault)?.words ?? {
     noun: `"${fault}" on {target}`,
-    strikes: `"${fault}" is injected into {target}`,
-    struck: `"${fault}" was injected into {target}`,
+    present: `"${fault}" is injected into {target}`,
+    past: `"${fault}" was injected into {target}`,
     lasted: `"${fault}" acted on {target}`,
     ends: `"${fault}" on {target} is over`,
     mark: fault,
@@ -24,6 +24,6 @@ export function wordsOfFault({ fault, member, effect = 'unknown', peer }: NamedF
   const others = peer ?? OTHERS[effect] ?? 'others';
   const filled = (text: string): string =>
     text.replace(/\{(target|others)\}/g, (_, key) => (key === 'target' ? member : others));
-  const entries = Object.entries({ lasted: words.struck, ...words }).map(([key, text]) => [key, filled(text)]);
+  const entries = Object.entries({ lasted: words.past, ...words }).map(([key, text]) => [key, filled(text)]);
   return Object.fromEntries(entries);
 }

@@ -24,7 +24,7 @@ const MILESTONES: Readonly<Record<string, string>> = {
 export function momentText(moment: Moment): string | undefined {
   switch (moment.kind) {
     case 'fault-struck':
-      return sentence(wordsOfFault(moment).strikes, moment.member);
+      return sentence(wordsOfFault(moment).present, moment.member);
     case 'fault-ended':
       return sentence(wordsOfFault(moment).ends, moment.member);
     case 'fault-missed':

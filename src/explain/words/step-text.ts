@@ -65,9 +65,9 @@ function faultText({ action, target, forMs, lasting, options }: FaultStep): stri
   const who = WHO[target] ?? target;
   const fault = faults.find(({ name }) => name === action);
   const effect = fault && effectOf(fault, optionValues(fault.options ?? {}, lasting ? {} : options));
-  const { strikes } = wordsOfFault({ fault: action, member: who, effect: effect ?? 'unknown' });
+  const { present } = wordsOfFault({ fault: action, member: who, effect: effect ?? 'unknown' });
   const length = lasting ? ' permanently' : forMs > 0 ? ` for ${seconds(forMs)}` : '';
-  return `${capital(strikes)}${length}.`;
+  return `${capital(present)}${length}.`;
 }
 
 function seconds(ms: number): string {

@@ -28,20 +28,20 @@ export function stageTook(stage: string, tookUs: number, usualUs: number): strin
   return usualUs < 500 ? `${took}. Normally there is no such wait.` : `${took} instead of ${durationText(usualUs)}.`;
 }
 
-export function waitedWhile(stage: string, struck: NamedFault): string {
-  return `${stage} In that time, ${wordsOfFault(struck).lasted}.`;
+export function waitedWhile(stage: string, fault: NamedFault): string {
+  return `${stage} In that time, ${wordsOfFault(fault).lasted}.`;
 }
 
 export function foundNoMember(): string {
   return 'The client found no member that it could ask.';
 }
 
-export function neverReached(member: string, struck: NamedFault | undefined): string {
-  return `It never reached ${member}${struck === undefined ? '' : `: ${wordsOfFault(struck).lasted}`}.`;
+export function neverReached(member: string, fault: NamedFault | undefined): string {
+  return `It never reached ${member}${fault === undefined ? '' : `: ${wordsOfFault(fault).lasted}`}.`;
 }
 
-export function oldConnection(struck: NamedFault): string {
-  return `It never reached ${struck.member}: its connection was from before ${wordsOfFault(struck).struck}.`;
+export function oldConnection(fault: NamedFault): string {
+  return `It never reached ${fault.member}: its connection was from before ${wordsOfFault(fault).past}.`;
 }
 
 export function neverBegun(member: string): string {
@@ -58,8 +58,8 @@ export function wasCutOff(member: string, isRead: boolean): string {
   return `${member} was partitioned from its peers, so it could not ${could}.`;
 }
 
-export function stoppedBefore(struck: NamedFault): string {
-  return `${wordsOfFault(struck).struck} before it could respond.`;
+export function stoppedBefore(fault: NamedFault): string {
+  return `${wordsOfFault(fault).past} before it could respond.`;
 }
 
 export function waitedForMajority(member: string, missing: number, all: number): string {

@@ -24,13 +24,13 @@ export const changeEndpoints = fault({
   isClusterWide: true,
   words: {
     noun: 'the change of endpoints',
-    strikes: 'the API servers get new endpoints, one by one',
-    struck: 'the API servers got new endpoints',
+    present: 'the API servers get new endpoints, one by one',
+    past: 'the API servers got new endpoints',
     ends: 'all API servers have the new endpoints',
     mark: 'new endpoints',
     endMark: 'endpoints changed',
   },
-  strike({ simulator, members, apiservers = [], finished, refused }, target, { endpoints, pauseUs }) {
+  inject({ simulator, members, apiservers = [], finished, refused }, target, { endpoints, pauseUs }) {
     const listed =
       endpoints === undefined
         ? members.filter(({ id }) => target.voters.includes(id))

@@ -20,14 +20,14 @@ export const changeMembers = fault({
   effect: 'interrupted',
   words: {
     noun: "{target}'s membership change",
-    strikes: 'the list of members is changed: {target} joins or leaves',
-    struck: '{target} joined or left the cluster',
+    present: 'the list of members is changed: {target} joins or leaves',
+    past: '{target} joined or left the cluster',
     lasted: 'the list of members was changed for {target}',
     ends: 'the change of {target} is reversed',
     mark: 'joins or leaves',
     endMark: 'as before',
   },
-  strike(env, target, options) {
+  inject(env, target, options) {
     const asked = receiver(env, options.through);
     if (asked === undefined) return undefined;
     if (options.change === 'replace') {

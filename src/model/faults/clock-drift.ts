@@ -12,12 +12,12 @@ export const clockDrift = fault({
   effect: 'indirect',
   words: {
     noun: "{target}'s clock drift",
-    strikes: "{target}'s clock begins to run at the wrong speed",
-    struck: "{target}'s clock began to run at the wrong speed",
+    present: "{target}'s clock begins to run at the wrong speed",
+    past: "{target}'s clock began to run at the wrong speed",
     lasted: "{target}'s clock ran at the wrong speed",
     ends: "{target}'s clock runs at the right speed again",
     mark: 'has a wrong clock',
     endMark: 'has a right clock',
   },
-  strike: (_env, target, { rate }) => target.disturb({ clockRate: rate }),
+  inject: (_env, target, { rate }) => target.disturb({ clockRate: rate }),
 });

@@ -34,14 +34,14 @@ export const clockJump = fault({
   effect: 'indirect',
   words: {
     noun: "{target}'s clock jump",
-    strikes: "{target}'s wall clock jumps",
-    struck: "{target}'s wall clock jumped",
+    present: "{target}'s wall clock jumps",
+    past: "{target}'s wall clock jumped",
     lasted: "{target}'s wall clock was wrong",
     ends: "{target}'s wall clock is right again",
     mark: 'has a wrong date',
     endMark: 'has the right date',
   },
-  strike(_env, target, { byUs, direction, certificatesValidUs }) {
+  inject(_env, target, { byUs, direction, certificatesValidUs }) {
     const validUs = certificatesValidUs ?? (direction === 'forward' ? YEAR_US : DAY_US);
     return target.disturb({ distrustsCertificates: byUs >= validUs });
   },

@@ -11,13 +11,13 @@ export const compact = fault({
   isClusterWide: true,
   words: {
     noun: 'the compaction',
-    strikes: 'the members begin to compact their databases',
-    struck: 'the databases were compacted',
+    present: 'the members begin to compact their databases',
+    past: 'the databases were compacted',
     ends: '{target} has compacted its database',
     mark: 'compaction',
     endMark: 'compacted',
   },
-  strike({ finished = () => {} }, target) {
+  inject({ finished = () => {} }, target) {
     target.maintenance?.compact(finished);
     return undefined;
   },

@@ -9,12 +9,12 @@ export const crash = fault({
   effect: 'down',
   words: {
     noun: "{target}'s crash",
-    strikes: '{target} is killed',
-    struck: '{target} was killed',
+    present: '{target} is killed',
+    past: '{target} was killed',
     lasted: '{target} was down',
     ends: '{target} is started again',
     mark: 'killed',
     endMark: 'is back',
   },
-  strike: (_env, target) => target.disturb({ isDown: true }),
+  inject: (_env, target) => target.disturb({ isDown: true }),
 });

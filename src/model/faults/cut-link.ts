@@ -22,14 +22,14 @@ export const cutLink = fault({
   effect: 'no-link',
   words: {
     noun: 'the broken link between {target} and {others}',
-    strikes: '{target} loses its link to {others}',
-    struck: '{target} lost its link to {others}',
+    present: '{target} loses its link to {others}',
+    past: '{target} lost its link to {others}',
     lasted: '{target} had no link to {others}',
     ends: '{target} reaches {others} again',
     mark: 'loses a link',
     endMark: 'has its link',
   },
-  strike({ members, network }, target, options) {
+  inject({ members, network }, target, options) {
     const peer = peerOf(members, target, options);
     if (peer === target) return undefined;
     return cutLinks(network, target.address.host, [peer.address.host], options.direction);

@@ -12,13 +12,13 @@ export const defragmentAll = fault({
   isClusterWide: true,
   words: {
     noun: 'the defragmentation of all members',
-    strikes: 'all members defragment their databases one by one, beginning with {target}',
-    struck: 'the databases were defragmented one by one',
+    present: 'all members defragment their databases one by one, beginning with {target}',
+    past: 'the databases were defragmented one by one',
     ends: 'all databases have been defragmented',
     mark: 'defragmentation',
     endMark: 'defragmented',
   },
-  strike({ members, finished }, target) {
+  inject({ members, finished }, target) {
     const first = members.indexOf(target);
     const defragmentEach = function* (): Process {
       for (const { maintenance } of [...members.slice(first), ...members.slice(0, first)]) {

@@ -11,13 +11,13 @@ export const defragment = fault({
   effect: 'interrupted',
   words: {
     noun: "{target}'s defragmentation",
-    strikes: '{target} begins to defragment its database',
-    struck: '{target} defragmented its database',
+    present: '{target} begins to defragment its database',
+    past: '{target} defragmented its database',
     ends: '{target} has defragmented its database',
     mark: 'defragments',
     endMark: 'answers again',
   },
-  strike({ finished = () => {} }, target) {
+  inject({ finished = () => {} }, target) {
     target.maintenance?.defragment(finished);
     return undefined;
   },

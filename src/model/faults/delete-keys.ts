@@ -12,13 +12,13 @@ export const deleteKeys = fault({
   isClusterWide: true,
   words: {
     noun: 'the range delete',
-    strikes: 'an operator deletes many keys',
-    struck: 'many keys were deleted',
+    present: 'an operator deletes many keys',
+    past: 'many keys were deleted',
     ends: 'the keys are deleted',
     mark: 'keys deleted',
     endMark: 'keys gone',
   },
-  strike({ finished = () => {} }, target, { prefix }) {
+  inject({ finished = () => {} }, target, { prefix }) {
     target.maintenance?.deleteKeys(prefix, finished);
     return undefined;
   },

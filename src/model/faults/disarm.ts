@@ -11,13 +11,13 @@ export const disarm = fault({
   isClusterWide: true,
   words: {
     noun: 'the disarming of the NOSPACE alarm',
-    strikes: 'an operator disarms the NOSPACE alarm',
-    struck: 'the NOSPACE alarm was disarmed',
+    present: 'an operator disarms the NOSPACE alarm',
+    past: 'the NOSPACE alarm was disarmed',
     ends: 'writes are allowed again',
     mark: 'alarm cleared',
     endMark: 'writes allowed',
   },
-  strike({ finished = () => {} }, target) {
+  inject({ finished = () => {} }, target) {
     target.maintenance?.disarm(finished);
     return undefined;
   },

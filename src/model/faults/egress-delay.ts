@@ -14,12 +14,12 @@ export const egressDelay = fault({
   effect: 'delayed',
   words: {
     noun: "{target}'s egress delay",
-    strikes: 'everything that {target} sends takes longer',
-    struck: "{target}'s messages began to take longer",
+    present: 'everything that {target} sends takes longer',
+    past: "{target}'s messages began to take longer",
     lasted: "{target}'s messages were delayed",
     ends: "{target}'s messages are as fast as before",
     mark: 'delayed',
     endMark: 'is fast again',
   },
-  strike: ({ network }, target, options) => network.disturbEgress(target.address.host, options),
+  inject: ({ network }, target, options) => network.disturbEgress(target.address.host, options),
 });

@@ -8,12 +8,12 @@ export const failingDisk = fault({
   effect: 'down',
   words: {
     noun: "{target}'s disk failure",
-    strikes: "{target}'s disk fails, so {target} stops",
-    struck: "{target}'s disk failed",
+    present: "{target}'s disk fails, so {target} stops",
+    past: "{target}'s disk failed",
     lasted: '{target} was down',
     ends: "{target}'s disk works again",
     mark: 'has no disk',
     endMark: 'is back',
   },
-  strike: (_env, target) => target.disturb({ diskFails: true }),
+  inject: (_env, target) => target.disturb({ diskFails: true }),
 });

@@ -26,14 +26,14 @@ export const addLearner = fault({
   effect: 'indirect',
   words: {
     noun: 'the addition of learner {target}',
-    strikes: '{target} is added as a learner',
-    struck: '{target} was added as a learner',
+    present: '{target} is added as a learner',
+    past: '{target} was added as a learner',
     lasted: '{target} joined as a learner',
     ends: '{target} has all data',
     mark: 'is added',
     endMark: 'has all data',
   },
-  strike(env, target, { promote }) {
+  inject(env, target, { promote }) {
     const hasLeader = (): boolean => leaderOf(env.members) !== undefined;
     const add = (): void => {
       const refusal = refusedLearner(leaderOf(env.members)!, target.id);
@@ -60,13 +60,13 @@ export const promoteLearner = fault({
   effect: 'indirect',
   words: {
     noun: "{target}'s promotion",
-    strikes: 'an operator wants to promote {target}',
-    struck: 'an operator asked to promote {target}',
+    present: 'an operator wants to promote {target}',
+    past: 'an operator asked to promote {target}',
     ends: '{target} is promoted',
     mark: 'is to vote',
     endMark: 'is promoted',
   },
-  strike(env, target) {
+  inject(env, target) {
     const refusal = promotion(env, target);
     if (refusal !== undefined) env.refused?.(refusal);
     else env.finished?.();

@@ -12,13 +12,13 @@ export const messageDuplication = fault({
   effect: 'indirect',
   words: {
     noun: "{target}'s message duplication",
-    strikes: "some of {target}'s messages begin to arrive twice",
-    struck: "some of {target}'s messages began to arrive twice",
+    present: "some of {target}'s messages begin to arrive twice",
+    past: "some of {target}'s messages began to arrive twice",
     lasted: "some of {target}'s messages arrived twice",
     ends: "{target}'s messages no longer arrive twice",
     mark: 'repeats itself',
     endMark: 'is normal again',
   },
-  strike: (_env, target, { ratio, delayUs }) =>
+  inject: (_env, target, { ratio, delayUs }) =>
     target.disturb({ messageCopyRatio: ratio, messageCopyDelayUs: delayUs }),
 });

@@ -10,12 +10,12 @@ export const messageLoss = fault({
   effect: 'degraded',
   words: {
     noun: "{target}'s message loss",
-    strikes: "some of {target}'s messages begin to get lost",
-    struck: "some of {target}'s messages began to get lost",
+    present: "some of {target}'s messages begin to get lost",
+    past: "some of {target}'s messages began to get lost",
     lasted: "some of {target}'s messages were lost",
     ends: "{target}'s messages all arrive again",
     mark: 'loses messages',
     endMark: 'loses none',
   },
-  strike: (_env, target, { ratio }) => target.disturb({ messageLossRatio: ratio }),
+  inject: (_env, target, { ratio }) => target.disturb({ messageLossRatio: ratio }),
 });

@@ -12,13 +12,13 @@ export const messageReordering = fault({
   effect: 'degraded',
   words: {
     noun: "{target}'s message reordering",
-    strikes: "some of {target}'s messages begin to arrive late",
-    struck: "some of {target}'s messages began to arrive late",
+    present: "some of {target}'s messages begin to arrive late",
+    past: "some of {target}'s messages began to arrive late",
     lasted: "some of {target}'s messages arrived late",
     ends: "{target}'s messages arrive in order again",
     mark: 'is out of order',
     endMark: 'is in order',
   },
-  strike: (_env, target, { ratio, delayUs }) =>
+  inject: (_env, target, { ratio, delayUs }) =>
     target.disturb({ messageLateRatio: ratio, messageLateDelayUs: delayUs }),
 });

@@ -11,14 +11,14 @@ export const moveLeader = fault({
   effect: 'leader-transfer',
   words: {
     noun: 'the leadership transfer to {target}',
-    strikes: '{target} is asked to take over as leader',
-    struck: '{target} was asked to take over as leader',
+    present: '{target} is asked to take over as leader',
+    past: '{target} was asked to take over as leader',
     lasted: '{target} took over as leader',
     ends: '{target} has taken over',
     mark: 'is to lead',
     endMark: 'leads',
   },
-  strike(env, target) {
+  inject(env, target) {
     env.members.find((member) => member.role === 'leader')?.transferLeadership(target.id);
     return undefined;
   },

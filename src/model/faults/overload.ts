@@ -31,13 +31,13 @@ export const overload = fault({
   effect: 'degraded',
   words: {
     noun: "{target}'s read overload",
-    strikes: 'a flood of large reads reaches {target}',
-    struck: 'a flood of large reads reached {target}',
+    present: 'a flood of large reads reaches {target}',
+    past: 'a flood of large reads reached {target}',
     lasted: '{target} was flooded with large reads',
     ends: 'the flood of reads at {target} is over',
     mark: 'overloaded',
     endMark: 'has time again',
   },
-  strike: (env, target, { clients, connections = clients, inFlight, valueSizeBytes }) =>
+  inject: (env, target, { clients, connections = clients, inFlight, valueSizeBytes }) =>
     env.overload?.(target, { clients, connections, inFlight, valueBytes: valueSizeBytes }),
 });

@@ -10,12 +10,12 @@ export const packetLoss = fault({
   effect: 'degraded',
   words: {
     noun: "{target}'s packet loss",
-    strikes: "{target}'s network begins to lose packets",
-    struck: "{target}'s network began to lose packets",
+    present: "{target}'s network begins to lose packets",
+    past: "{target}'s network began to lose packets",
     lasted: "{target}'s network lost packets",
     ends: "{target}'s network loses no more packets",
     mark: 'loses packets',
     endMark: 'loses none',
   },
-  strike: ({ network }, target, { ratio }) => network.disturbEgress(target.address.host, { lossRatio: ratio }),
+  inject: ({ network }, target, { ratio }) => network.disturbEgress(target.address.host, { lossRatio: ratio }),
 });

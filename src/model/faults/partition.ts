@@ -21,13 +21,13 @@ export const partition = fault({
   effect: ({ from }) => EFFECTS[from],
   words: {
     noun: "{target}'s partition from {others}",
-    strikes: '{target} is partitioned from {others}',
-    struck: '{target} was partitioned from {others}',
+    present: '{target} is partitioned from {others}',
+    past: '{target} was partitioned from {others}',
     ends: '{target} is connected again',
     mark: 'cut off',
     endMark: 'is back',
   },
-  strike({ members, clientHosts, network }, target, { from, direction }) {
+  inject({ members, clientHosts, network }, target, { from, direction }) {
     const peers = members.filter((member) => member !== target).map(({ address }) => address.host);
     const others = [...(from === 'clients' ? [] : peers), ...(from === 'peers' ? [] : clientHosts)];
     return cutLinks(network, target.address.host, others, direction);

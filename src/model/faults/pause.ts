@@ -10,11 +10,11 @@ export const pause = fault({
   effect: 'frozen',
   words: {
     noun: "{target}'s hang",
-    strikes: '{target} hangs',
-    struck: '{target} hung',
+    present: '{target} hangs',
+    past: '{target} hung',
     ends: '{target} runs again',
     mark: 'hangs',
     endMark: 'goes on',
   },
-  strike: (_env, target) => target.disturb({ isPaused: true }),
+  inject: (_env, target) => target.disturb({ isPaused: true }),
 });

@@ -19,14 +19,14 @@ export const powerOff = fault({
   isZoneWide: ({ zone }) => zone,
   words: {
     noun: "{target}'s power loss",
-    strikes: "{target}'s machine loses power",
-    struck: "{target}'s machine lost power",
+    present: "{target}'s machine loses power",
+    past: "{target}'s machine lost power",
     lasted: "{target}'s machine was off",
     ends: "{target}'s machine is switched on again",
     mark: 'loses power',
     endMark: 'is back',
   },
-  strike({ network, switchOff, keptRecords = () => 0 }, target, { zone }) {
+  inject({ network, switchOff, keptRecords = () => 0 }, target, { zone }) {
     const switchNetworkOn = network.cutPower(target.address.host);
     const switchMemberOn = target.tearWrite(keptRecords);
     const switchOthersOn = switchOff?.(target, zone ? 'zone' : 'machine');

@@ -12,13 +12,13 @@ export const replaceMember = fault({
   effect: 'interrupted',
   words: {
     noun: "{target}'s replacement",
-    strikes: '{target} is replaced by an empty member',
-    struck: '{target} was replaced by an empty member',
+    present: '{target} is replaced by an empty member',
+    past: '{target} was replaced by an empty member',
     ends: 'the new {target} has all data',
     mark: 'is replaced',
     endMark: 'has all data',
   },
-  strike(env, target) {
+  inject(env, target) {
     spawn(replace(env, target), env.finished);
     return undefined;
   },

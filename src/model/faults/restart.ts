@@ -14,13 +14,13 @@ export const restartMember = fault({
   effect: 'interrupted',
   words: {
     noun: "{target}'s restart",
-    strikes: '{target} is restarted',
-    struck: '{target} was restarted',
+    present: '{target} is restarted',
+    past: '{target} was restarted',
     ends: '{target} works again',
     mark: 'restarts',
     endMark: 'is back',
   },
-  strike(env, target, flags) {
+  inject(env, target, flags) {
     spawn(restart(env, target, flags), env.finished);
     return undefined;
   },

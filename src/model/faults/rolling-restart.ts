@@ -20,13 +20,13 @@ export const rollingRestart = fault({
   isClusterWide: true,
   words: {
     noun: 'the rolling restart',
-    strikes: 'all members are restarted one by one, beginning with {target}',
-    struck: 'the members were restarted one by one',
+    present: 'all members are restarted one by one, beginning with {target}',
+    past: 'the members were restarted one by one',
     ends: 'all members have been restarted',
     mark: 'restarts',
     endMark: 'restarted',
   },
-  strike(env, target, { pauseUs, ...flags }) {
+  inject(env, target, { pauseUs, ...flags }) {
     const { members, simulator } = env;
     const first = members.indexOf(target);
     const restartAll = function* (): Process {

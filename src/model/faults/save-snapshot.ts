@@ -16,13 +16,13 @@ export const saveSnapshot = fault({
   effect: 'indirect',
   words: {
     noun: "{target}'s snapshot backup",
-    strikes: "a backup of {target}'s database begins",
-    struck: "{target}'s database was backed up",
+    present: "a backup of {target}'s database begins",
+    past: "{target}'s database was backed up",
     ends: "the backup of {target}'s database is done",
     mark: 'is saved',
     endMark: 'backup done',
   },
-  strike({ network, members, clientHosts, finished, refused }, target) {
+  inject({ network, members, clientHosts, finished, refused }, target) {
     const on = clientHosts[0] ?? members.find((member) => member !== target)?.address.host ?? target.address.host;
     save(network, { member: target, on }, (error) => (error === undefined ? finished?.() : refused?.(error)));
     return undefined;

@@ -10,14 +10,14 @@ interface FaultSchedule {
   readonly publish: ((event: FaultEvent) => void) | undefined;
 }
 
-/** Schedules the strikes and ends of all faults. Their times count from now. */
+/** Schedules the injections and ends of all faults. Their times count from now. */
 export function scheduleFaults(configs: readonly FaultConfig[], { env, faultNamed, publish }: FaultSchedule): void {
   const { simulator } = env;
   for (const [index, { action, target, atUs, everyUs, forUs, options: written }] of configs.entries()) {
     const fault = faultNamed(action);
     const options = optionValues(fault.options ?? {}, written);
-    const strike = (): void => {
-      if (everyUs > 0) simulator.schedule(everyUs, strike, undefined);
+    const inject = (): void => {
+      if (everyUs > 0) simulator.schedule(everyUs, inject, undefined);
       const aimedAt = resolveTarget(env, target);
       if (aimedAt === undefined) {
         publish?.({ atUs: simulator.nowUs, kind: 'fault-missed', fault: action, index, target });
@@ -26,8 +26,8 @@ export function scheduleFaults(configs: readonly FaultConfig[], { env, faultName
       const zone = (fault.isZoneWide?.(options) && env.zoneMembers?.(aimedAt.name)) || [aimedAt.name];
       for (const member of env.members) if (zone.includes(member.name)) injectInto(member);
     };
-    const injectInto = (struck: Member): void => {
-      const injection = injectionOf(fault, { index, members: env.members, target: struck, options });
+    const injectInto = (member: Member): void => {
+      const injection = injectionOf(fault, { index, members: env.members, target: member, options });
       const announce = (kind: 'fault-struck' | 'fault-ended'): void =>
         publish?.({ atUs: simulator.nowUs, kind, ...injection });
       announce('fault-struck');
@@ -36,7 +36,7 @@ export function scheduleFaults(configs: readonly FaultConfig[], { env, faultName
         publish?.({ atUs: simulator.nowUs, kind: 'operation-refused', ...injection, error });
       const upgraded = (version: string): void =>
         publish?.({ atUs: simulator.nowUs, kind: 'cluster-upgraded', version });
-      const end = fault.strike({ ...env, finished, refused, upgraded }, struck, options);
+      const end = fault.inject({ ...env, finished, refused, upgraded }, member, options);
       if (end === undefined || forUs === 0) return;
       const endAndAnnounce = (): void => {
         announce('fault-ended');
@@ -44,7 +44,7 @@ export function scheduleFaults(configs: readonly FaultConfig[], { env, faultName
       };
       simulator.schedule(forUs, endAndAnnounce, undefined);
     };
-    simulator.schedule(atUs, strike, undefined);
+    simulator.schedule(atUs, inject, undefined);
   }
 }
 

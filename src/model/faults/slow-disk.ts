@@ -13,12 +13,12 @@ export const slowDisk = fault({
   effect: 'degraded',
   words: {
     noun: "{target}'s slow disk",
-    strikes: "{target}'s disk becomes slow",
-    struck: "{target}'s disk became slow",
+    present: "{target}'s disk becomes slow",
+    past: "{target}'s disk became slow",
     lasted: "{target}'s disk was slow",
     ends: "{target}'s disk is as fast as before",
     mark: 'writes slowly',
     endMark: 'is fast again',
   },
-  strike: (_env, target, { factor, extraUs }) => target.disturb({ fsyncFactor: factor, fsyncExtraUs: extraUs }),
+  inject: (_env, target, { factor, extraUs }) => target.disturb({ fsyncFactor: factor, fsyncExtraUs: extraUs }),
 });

@@ -10,12 +10,12 @@ export const stop = fault({
   effect: 'down',
   words: {
     noun: "{target}'s shutdown",
-    strikes: '{target} is told to shut down',
-    struck: '{target} was shut down',
+    present: '{target} is told to shut down',
+    past: '{target} was shut down',
     lasted: '{target} was stopped',
     ends: '{target} is started again',
     mark: 'shuts down',
     endMark: 'is back',
   },
-  strike: (_env, target) => target.disturb({ isShutDown: true }),
+  inject: (_env, target) => target.disturb({ isShutDown: true }),
 });

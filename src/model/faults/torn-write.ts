@@ -10,14 +10,14 @@ export const tornWrite = fault({
   effect: 'down',
   words: {
     noun: "{target}'s torn write",
-    strikes: '{target} loses power in the middle of a write',
-    struck: '{target} lost power in the middle of a write',
+    present: '{target} loses power in the middle of a write',
+    past: '{target} lost power in the middle of a write',
     lasted: '{target} was down',
     ends: '{target} is started again',
     mark: 'loses power',
     endMark: 'is back',
   },
-  strike(env, target) {
+  inject(env, target) {
     const draws = env.simulator.streams.stream(`faults/torn-write/${target.name}`);
     // etcd removes an incomplete record when it opens its WAL, and keeps those before it.
     return target.tearWrite((records) => draws.below(records + 1));

@@ -29,7 +29,7 @@ const offered = computed(() => {
   const leads = state !== undefined && ROLES[valueAt(state.role, nowUs.value)] === 'leader';
   return INTERVENTIONS.filter(({ action }) => !leads || action !== 'move-leader');
 });
-const struck = computed(() => {
+const activeFaults = computed(() => {
   const { settings, recording } = session.run.value!;
   return faultsOn(name.value, settings.faults, recording);
 });
@@ -74,9 +74,9 @@ async function undo(fault: InjectedFault): Promise<void> {
         <option v-for="each in DURATIONS" :key="each" :value="each">{{ each === 0 ? 'the rest of the run' : `${each} s` }}</option>
       </select>
     </label>
-    <template v-if="struck.length > 0">
+    <template v-if="activeFaults.length > 0">
       <hr>
-      <button v-for="fault in struck" :key="fault.number" type="button" @click="undo(fault)">
+      <button v-for="fault in activeFaults" :key="fault.number" type="button" @click="undo(fault)">
         Undo: {{ fault.text }} at {{ ((fault.atUs - session.run.value!.recording.startUs) / 1e6).toFixed(2) }} s
       </button>
     </template>

@@ -59,14 +59,14 @@ function whatHappens(run: JudgedRun, verdict: Verdict): Verdict | undefined {
   // Any other verdict reports worse damage than a late start, and takes precedence.
   const isStart = verdict.figure?.metric === 'total' && totalS !== undefined;
   if (succession === undefined || !isStart) return undefined;
-  const { struck, winner, injectedUs, electedUs } = succession;
+  const { faultText, winner, injectedUs, electedUs } = succession;
   const failed = run.result.metrics['errors']?.value ?? 0;
   const failures =
     failed === 0 ? 'Requests only wait' : failed === 1 ? 'One request failed' : `${failed} requests failed`;
   return {
     answer: `${winner} takes over after ${durationText(electedUs - injectedUs)}.`,
     reason:
-      `${capital(struck)} at ${clockText(injectedUs - run.recording.startUs)}. ` +
+      `${capital(faultText)} at ${clockText(injectedUs - run.recording.startUs)}. ` +
       `${failures}, and the control plane is up after ${durationText(totalS * 1e6)}.`,
     figure: NEW_LEADER,
   };
@@ -89,7 +89,7 @@ function howLong(run: JudgedRun, verdict: Verdict): Verdict | undefined {
 interface Succession {
   readonly lost: string;
   /** `m1 was killed` */
-  readonly struck: string;
+  readonly faultText: string;
   readonly winner: string;
   readonly injectedUs: number;
   /** When the first member asked for votes. */
@@ -109,7 +109,7 @@ function successionIn({ recording }: JudgedRun): Succession | undefined {
   const { winner, fromUs: askedUs, toUs: electedUs } = election;
   return {
     lost: leader.member,
-    struck: wordsOfFault(injection).struck,
+    faultText: wordsOfFault(injection).past,
     winner,
     injectedUs: injection.atUs,
     askedUs,

@@ -11,7 +11,7 @@ export interface Drill {
   readonly noun: string;
   /** For the command's help. */
   readonly summary: string;
-  /** @param scenario without faults; `cluster.leader` names the member that leads when the failure strikes */
+  /** @param scenario without faults; `cluster.leader` names the member that leads when the failure is injected */
   plan(scenario: DrilledScenario): Injection | NoSense;
 }
 

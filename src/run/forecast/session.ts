@@ -76,7 +76,7 @@ export function runSession(
     background.rates = episode;
     const target = targetOf(cluster, episode);
     const before = { ...overload.record };
-    const undo = strike(cluster, overload, target, episode, setting);
+    const undo = inject(cluster, overload, target, episode, setting);
     const { scrapeIntervalS } = setting;
     const firstS = (Math.floor(episode.startS / scrapeIntervalS) + 1) * scrapeIntervalS;
     for (let timeS = firstS; timeS < episode.endS; timeS += scrapeIntervalS) {
@@ -134,7 +134,7 @@ function targetOf({ leader, members }: Cluster, { regime }: Episode): Member {
 }
 
 /** Injects the episode's fault. @returns a function that ends it */
-function strike(
+function inject(
   cluster: Cluster,
   overload: OverloadTool,
   target: Member,
@@ -143,16 +143,16 @@ function strike(
 ): () => void {
   const { simulator, members } = cluster;
   const undos: (() => void)[] = [];
-  if (delayMs > 0) undos.push(egressDelay.strike(cluster, target, { delayUs: delayMs * 1000, jitterUs: 0 })!);
+  if (delayMs > 0) undos.push(egressDelay.inject(cluster, target, { delayUs: delayMs * 1000, jitterUs: 0 })!);
   if (clients > 0) undos.push(overload.start(target.name, { clients, connections, inFlight, count: readsPerClient }));
-  if (regime === 'slow-disk') undos.push(slowDisk.strike(cluster, target, { factor: 1, extraUs: SLOW_DISK_US })!);
-  if (regime === 'lossy-link') undos.push(packetLoss.strike(cluster, target, { ratio: LOSS_RATIO })!);
+  if (regime === 'slow-disk') undos.push(slowDisk.inject(cluster, target, { factor: 1, extraUs: SLOW_DISK_US })!);
+  if (regime === 'lossy-link') undos.push(packetLoss.inject(cluster, target, { ratio: LOSS_RATIO })!);
   if (regime === 'moving-leader') {
     let moving = true;
     const move = (): void => {
       if (!moving) return;
       const next = members[(members.indexOf(cluster.leader ?? target) + 1) % members.length]!;
-      moveLeader.strike(cluster, next, {});
+      moveLeader.inject(cluster, next, {});
       simulator.schedule(MOVE_EVERY_S * 1e6, move, undefined);
     };
     simulator.schedule(MOVE_EVERY_S * 1e6, move, undefined);

@@ -19,12 +19,12 @@ import { simulatorView } from './guarded-workload.js';
 export function guardedFault(fault: Fault, guard: Guard): Fault {
   return {
     ...fault,
-    strike(env, target, options) {
+    inject(env, target, options) {
       const seen = { ...env, simulator: simulatorView(env.simulator, guard), network: networkView(env.network, guard) };
-      const undo: unknown = guard.run('strike', () => fault.strike(seen, target, options));
+      const undo: unknown = guard.run('inject', () => fault.inject(seen, target, options));
       if (undo === undefined) return undefined;
       if (typeof undo === 'function') return () => guard.run('undo', () => undo());
-      return guard.broken('value', `strike returned ${describe(undo)}, expected a function that undoes it, or nothing`);
+      return guard.broken('value', `inject returned ${describe(undo)}, expected a function that undoes it, or nothing`);
     },
   };
 }

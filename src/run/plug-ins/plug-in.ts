@@ -1,9 +1,9 @@
 import type { CheckLevel, Invariant } from '../../checking/invariants/invariant.js';
 import { areTexts, inCurrentForm } from '../../compat/plug-in.js';
+import { type EarlierFault, injectorName } from '../../compat/strike.js';
 import { declarationProblem, type OptionDeclarations, type Phrase } from '../../engine/index.js';
 import type { PickerPolicy } from '../../model/client/index.js';
 import type { DecisionName, Variant } from '../../model/etcd/variant.js';
-import type { Fault } from '../../model/faults/index.js';
 import type { Workload } from '../../model/workload/index.js';
 import { type Choices, SHIPPED_CHOICES } from '../../scenario/index.js';
 import { describe } from './arguments.js';
@@ -15,7 +15,7 @@ import { PlugInError, ruleAgainst } from './rules.js';
 export type PlugIn =
   | { readonly kind: 'balancer'; readonly file: string; readonly object: PickerPolicy }
   | { readonly kind: 'workload'; readonly file: string; readonly object: Workload }
-  | { readonly kind: 'fault'; readonly file: string; readonly object: Fault }
+  | { readonly kind: 'fault'; readonly file: string; readonly object: EarlierFault }
   | { readonly kind: 'invariant'; readonly file: string; readonly object: Invariant }
   | { readonly kind: 'variant'; readonly file: string; readonly object: Variant };
 
@@ -41,8 +41,6 @@ export interface PlugInDescription {
 type MemberType = 'name' | 'text' | 'phrase' | 'function' | 'object';
 
 interface Shape {
-  /** The member that identifies the kind. */
-  readonly mark: string;
   readonly members: Readonly<Record<string, MemberType | `${MemberType}?`>>;
   /** The members that hold the plug-in's name and summary. */
   readonly name: string;
@@ -51,7 +49,6 @@ interface Shape {
 
 const SHAPES: Readonly<Record<PlugInKind, Shape>> = {
   balancer: {
-    mark: 'newPicker',
     name: 'name',
     summary: 'summary',
     members: {
@@ -67,7 +64,6 @@ const SHAPES: Readonly<Record<PlugInKind, Shape>> = {
     },
   },
   fault: {
-    mark: 'strike',
     name: 'name',
     summary: 'summary',
     members: {
@@ -75,30 +71,36 @@ const SHAPES: Readonly<Record<PlugInKind, Shape>> = {
       summary: 'text',
       phrase: 'phrase?',
       explanation: 'text?',
-      strike: 'function',
+      inject: 'function',
       options: 'object?',
     },
   },
   invariant: {
-    mark: 'property',
     name: 'property',
     summary: 'meaning',
     members: { property: 'text', meaning: 'text', start: 'function' },
   },
   workload: {
-    mark: 'kind',
     name: 'kind',
     summary: 'summary',
     members: { kind: 'text', summary: 'text', phrase: 'phrase?', start: 'function', options: 'object?' },
   },
   variant: {
-    mark: 'decisions',
     name: 'name',
     summary: 'summary',
     members: { name: 'name', summary: 'text', decisions: 'object', remember: 'function?', options: 'object?' },
   },
 };
-const KINDS = Object.keys(SHAPES) as readonly PlugInKind[];
+
+/** The members that identify a kind. The first that an object has counts. */
+const MARKS = Object.entries<PlugInKind>({
+  newPicker: 'balancer',
+  strike: 'fault',
+  property: 'invariant',
+  kind: 'workload',
+  decisions: 'variant',
+  inject: 'fault',
+});
 
 const FITS: Readonly<Record<MemberType, (value: unknown) => boolean>> = {
   name: (value) => typeof value === 'string' && /^[a-z0-9]+([.-][a-z0-9]+)*$/.test(value),
@@ -119,7 +121,8 @@ const WORDS: Readonly<Record<MemberType, string>> = {
 export function shapeProblem(kind: PlugInKind, candidate: unknown): string | undefined {
   if (!FITS.object(candidate)) return `is ${describe(candidate)}, expected an object`;
   const object = candidate as Readonly<Record<string, unknown>>;
-  for (const [member, wanted] of Object.entries(SHAPES[kind].members)) {
+  for (const [name, wanted] of Object.entries(SHAPES[kind].members)) {
+    const member = name === 'inject' ? injectorName(object) : name;
     const type = wanted.replace('?', '') as MemberType;
     const value = object[member];
     if (value === undefined && wanted.endsWith('?')) continue;
@@ -140,7 +143,7 @@ export function shapeProblem(kind: PlugInKind, candidate: unknown): string | und
 export function recognise(file: string, object: unknown, code = codeOf(object)): PlugIn {
   const kind = kindOf(object);
   if (kind === undefined) {
-    const marks = KINDS.map((each) => `${SHAPES[each].mark} (${each})`).join(', ');
+    const marks = MARKS.flatMap(([mark, of]) => (mark in SHAPES[of].members ? `${mark} (${of})` : [])).join(', ');
     throw new PlugInError(file, 'P1', `exports ${describe(object)}, expected an object with one of ${marks}`);
   }
   const problem = shapeProblem(kind, object);
@@ -172,7 +175,7 @@ function exportsOf(module: object): readonly unknown[] {
 }
 
 function kindOf(object: unknown): PlugInKind | undefined {
-  return FITS.object(object) ? KINDS.find((kind) => SHAPES[kind].mark in (object as object)) : undefined;
+  return FITS.object(object) ? MARKS.find(([mark]) => mark in (object as object))?.[1] : undefined;
 }
 
 export function description(plugIn: PlugIn): PlugInDescription {

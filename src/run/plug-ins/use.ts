@@ -1,4 +1,5 @@
 import type { Invariant } from '../../checking/invariants/invariant.js';
+import { type EarlierFault, withInject, withStrike } from '../../compat/strike.js';
 import { invariant, optionValues, type Simulator } from '../../engine/index.js';
 import type { PickerPolicy } from '../../model/client/index.js';
 import type { MemberOverrides } from '../../model/etcd/index.js';
@@ -54,9 +55,9 @@ export class PlugInUse {
     return found && guardedWorkload(found.object, found.guard);
   }
 
-  fault(name: string): Fault | undefined {
+  fault(name: string): (Fault & EarlierFault) | undefined {
     const found = this.of('fault').find((each) => each.name === name);
-    return found && guardedFault(found.object, found.guard);
+    return found && withStrike(guardedFault(withInject(found.object), found.guard));
   }
 
   /** How the members behave that run this variant, and which decisions it replaces. */

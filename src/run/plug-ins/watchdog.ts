@@ -17,7 +17,7 @@ const BALANCERS_DO = [
 const DOINGS = [
   ...BALANCERS_DO,
   ...(['loading', 'start', 'a handler', 'CPU work', 'a dial', 'a response', 'a watch', 'the end'] as const),
-  ...(['strike', 'undo', 'before', 'after'] as const),
+  ...(['inject', 'undo', 'before', 'after'] as const),
   "a member's remember",
   ...DECISION_NAMES,
 ] as const;

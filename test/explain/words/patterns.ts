@@ -25,7 +25,7 @@ type Examples<Module> = {
     : never]: readonly (Module[Name] extends (...args: infer Args) => string ? Readonly<Args> : never)[];
 };
 
-const STRUCK = { fault: 'pause', member: 'm1' };
+const FAULT = { fault: 'pause', member: 'm1' };
 
 const WHYS: Examples<typeof why> = {
   title: [
@@ -42,11 +42,11 @@ const WHYS: Examples<typeof why> = {
     ['passing it on to m1', S, 0],
     ["waiting for m1's CPU", S, 5000],
   ],
-  waitedWhile: [['Executing it at m1 took 1 s.', STRUCK]],
+  waitedWhile: [['Executing it at m1 took 1 s.', FAULT]],
   foundNoMember: [[]],
   neverReached: [
     ['m1', undefined],
-    ['m1', STRUCK],
+    ['m1', FAULT],
   ],
   oldConnection: [[{ fault: 'power-off', member: 'm1' }]],
   neverBegun: [['m1']],
@@ -58,7 +58,7 @@ const WHYS: Examples<typeof why> = {
     ['m1', true],
     ['m1', false],
   ],
-  stoppedBefore: [[STRUCK]],
+  stoppedBefore: [[FAULT]],
   waitedForMajority: [
     ['m1', 1, 2],
     ['m1', 4, 7],

@@ -82,7 +82,7 @@ describe('a member that dies', () => {
     const writes = [0, 1, 2].map((i) => cluster.send(client, put(`k${i}`)));
     cluster.runFor(1000);
     // A follower, so that the others answer at once.
-    cluster.strike('crash', cluster.member('m3'));
+    cluster.inject('crash', cluster.member('m3'));
     cluster.runFor(SECOND_US);
     expect(reads.map(({ outcome }) => outcome?.kind)).toEqual(['range', 'range', 'range']);
     const failed = writes.filter(({ outcome }) => outcome?.kind === 'error');
@@ -100,7 +100,7 @@ describe('a member that dies', () => {
     const streams = [0, 1, 2].map(() => cluster.send(client, { ...get('a'), streamed: true }));
     const grants = [0, 1, 2].map(() => cluster.send(client, { kind: 'lease-grant', ttlSec: 60 }));
     cluster.runFor(1000);
-    cluster.strike('crash', cluster.member('m3'));
+    cluster.inject('crash', cluster.member('m3'));
     cluster.runFor(SECOND_US);
     for (const sent of [txns, streams]) expect(sent.filter(({ outcome }) => outcome?.kind === 'error')).toHaveLength(1);
     expect(grants.map(({ outcome }) => outcome?.kind)).toEqual(['lease', 'lease', 'lease']);
@@ -110,7 +110,7 @@ describe('a member that dies', () => {
     const cluster = TestCluster.settled();
     const client = cluster.client();
     cluster.runFor(SECOND_US);
-    const restart = cluster.strike('crash', cluster.member('m3'));
+    const restart = cluster.inject('crash', cluster.member('m3'));
     cluster.runFor(100_000);
     restart();
     cluster.runFor(3 * SECOND_US);
@@ -150,7 +150,7 @@ describe('deadlines', () => {
   test('the deadline of a call overrides the client’s; a call without any waits', () => {
     const cluster = TestCluster.settled({ client: { 'request-timeout': '2s' } });
     const client = cluster.client('m1');
-    cluster.strike('pause', cluster.member('m1'));
+    cluster.inject('pause', cluster.member('m1'));
     const calls = [
       cluster.send(client, get('a')),
       cluster.send(client, get('a'), 500_000),
@@ -163,7 +163,7 @@ describe('deadlines', () => {
   test('a deadline covers all retries of a call, and the caller gets one answer', () => {
     const cluster = TestCluster.settled();
     const client = cluster.client('m1');
-    for (const name of ['m2', 'm3']) cluster.strike('crash', cluster.member(name));
+    for (const name of ['m2', 'm3']) cluster.inject('crash', cluster.member(name));
     const before = cluster.operations.length;
     const read = cluster.call(client, get('a'), 20 * SECOND_US);
     expect(read.outcome).toMatchObject({ code: 'DeadlineExceeded' });
@@ -185,7 +185,7 @@ describe('keepalive', () => {
     const call = cluster.send(etcd, get('a'));
     cluster.runFor(100_000);
     expect(call.outcome?.kind).toBe('range');
-    cluster.strike('partition', cluster.member('m3'), { from: 'clients' });
+    cluster.inject('partition', cluster.member('m3'), { from: 'clients' });
     const held = cluster.send(etcd, put('a'));
     cluster.runFor(40 * SECOND_US);
     expect(held.outcome).toMatchObject({ code: 'Unavailable', text: 'transport is closing' });
@@ -196,7 +196,7 @@ describe('keepalive', () => {
   test('detects a stopped member, although its kernel still answers', () => {
     const cluster = TestCluster.settled({ client, balancer: 'round-robin' });
     const etcd = cluster.client();
-    const resume = cluster.strike('pause', cluster.member('m3'));
+    const resume = cluster.inject('pause', cluster.member('m3'));
     const calls = [0, 1, 2].map(() => cluster.send(etcd, { kind: 'status' }));
     cluster.runFor(40 * SECOND_US);
     // The stopped one's call was moved on to another, and none is sent there since: its connection cannot come up.
@@ -213,7 +213,7 @@ describe('keepalive', () => {
   test('without keepalive, a client waits for ever', () => {
     const cluster = TestCluster.settled();
     const etcd = cluster.client('m3');
-    cluster.strike('pause', cluster.member('m3'));
+    cluster.inject('pause', cluster.member('m3'));
     const held = cluster.send(etcd, put('a'));
     cluster.runFor(300 * SECOND_US);
     expect(held.outcome).toBeUndefined();
@@ -227,7 +227,7 @@ describe('keepalive', () => {
     const writes = countingWrites(network, 'client1');
     cluster.runFor(100 * SECOND_US);
     expect(writes()).toBe(0);
-    cluster.strike('pause', cluster.member('m3'));
+    cluster.inject('pause', cluster.member('m3'));
     const held = cluster.send(etcd, put('a'));
     cluster.runFor(20 * SECOND_US);
     expect(held.outcome).toMatchObject({ text: 'transport is closing' });
@@ -238,7 +238,7 @@ describe('keepalive', () => {
 test('a closed client ends all waiting calls, and accepts no more', () => {
   const cluster = TestCluster.settled();
   const client = cluster.client('m1');
-  cluster.strike('pause', cluster.member('m1'));
+  cluster.inject('pause', cluster.member('m1'));
   const held = cluster.send(client, put('a'));
   client.close();
   const late = cluster.send(client, put('b'));

@@ -52,7 +52,7 @@ describe('a hedged read', () => {
 
   test('goes to another member after the delay, and the first copy is cancelled', () => {
     const { cluster, ask, ends } = pinnedToM3();
-    cluster.strike('pause', cluster.member('m3'));
+    cluster.inject('pause', cluster.member('m3'));
     const { from, tookUs, copies } = ask();
     expect([from, copies, Math.floor(tookUs / DELAY_US)]).toEqual(['m1', 2, 1]);
     expect(ends.at(-1)).toMatchObject({ endpoint: 'm3', outcome: { code: 'Canceled' } });
@@ -60,19 +60,19 @@ describe('a hedged read', () => {
 
   test.each([2, 3, 5])('is sent at most %i times, all under one deadline', (attempts) => {
     const { cluster, ask } = pinnedToM3({ attempts });
-    for (const member of cluster.members) cluster.strike('pause', member);
+    for (const member of cluster.members) cluster.inject('pause', member);
     expect(ask()).toEqual({ from: 'DeadlineExceeded', tookUs: 1_000_000, copies: attempts });
   });
 
   test('sends no copy after its deadline', () => {
     const { cluster, ask } = pinnedToM3();
-    cluster.strike('pause', cluster.member('m3'));
+    cluster.inject('pause', cluster.member('m3'));
     expect(ask(get('k'), 40_000)).toMatchObject({ from: 'DeadlineExceeded', copies: 1 });
   });
 
   test('does not wait for the delay after Unavailable', () => {
     const { cluster, ask } = pinnedToM3();
-    cluster.strike('pause', cluster.member('m3'));
+    cluster.inject('pause', cluster.member('m3'));
     cluster.cluster.simulator.schedule(5000, () => cluster.member('m3').crash(), undefined);
     const { from, tookUs } = ask();
     expect([from, tookUs < DELAY_US]).toEqual(['m2', true]);
@@ -81,7 +81,7 @@ describe('a hedged read', () => {
 
 test('a write is never hedged', () => {
   const { cluster, ask } = pinnedToM3();
-  cluster.strike('pause', cluster.member('m3'));
+  cluster.inject('pause', cluster.member('m3'));
   expect(ask(put('k'))).toMatchObject({ from: 'DeadlineExceeded', copies: 1 });
 });
 
@@ -94,7 +94,7 @@ test.each(balancers.map(({ name }) => name).filter((name) => !WITHOUT_SECOND_MEM
     const cluster = TestCluster.settled({ members: 3, delay: '1ms', client: { hedging: { delay: '50ms' } } });
     const client = cluster.client({ name, options: {} });
     cluster.runFor(100_000);
-    cluster.strike('pause', cluster.member('m3'));
+    cluster.inject('pause', cluster.member('m3'));
     const reads = Array.from({ length: 12 }, () => cluster.send(client, get('k')));
     cluster.runFor(2 * DELAY_US);
     expect(reads.map(({ outcome }) => outcome?.kind)).toEqual(reads.map(() => 'range'));

@@ -71,7 +71,7 @@ describe('round robin', () => {
     const cluster = TestCluster.settled();
     const client = cluster.client();
     cluster.runFor(SECOND_US);
-    cluster.strike('crash', cluster.member('m2'));
+    cluster.inject('crash', cluster.member('m2'));
     cluster.runFor(1000);
     expect(new Set(answerers(cluster, client, 6))).toEqual(new Set(['m1', 'm3']));
   });
@@ -99,7 +99,7 @@ describe('fixed', () => {
   test('waits for its member instead of using another one', () => {
     const cluster = TestCluster.settled();
     const client = cluster.client('m3');
-    const restart = cluster.strike('crash', cluster.member('m3'));
+    const restart = cluster.inject('crash', cluster.member('m3'));
     cluster.runFor(SECOND_US);
     const held = cluster.send(client, { kind: 'status' });
     cluster.runFor(5 * SECOND_US);
@@ -147,7 +147,7 @@ describe('pick leader', () => {
     const cluster = TestCluster.settled(setting);
     const client = cluster.client();
     cluster.runFor(SECOND_US);
-    cluster.strike('crash', cluster.leader!);
+    cluster.inject('crash', cluster.leader!);
     cluster.runFor(1000);
     expect(new Set(answerers(cluster, client, 6))).toEqual(new Set(['m2', 'm3']));
   });
@@ -194,7 +194,7 @@ describe('a custom policy', () => {
     });
     cluster.runFor(SECOND_US);
     expect(sizes).toEqual([1, 2, 3]);
-    const restart = cluster.strike('crash', cluster.member('m1'));
+    const restart = cluster.inject('crash', cluster.member('m1'));
     cluster.runFor(10_000);
     restart();
     cluster.runFor(3 * SECOND_US);

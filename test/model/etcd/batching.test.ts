@@ -117,7 +117,7 @@ describe('ReadIndex', () => {
     const cluster = TestCluster.settled({ version: '3.4' });
     const client = cluster.client('m2');
     cluster.call(client, put('a'));
-    cluster.strike('crash', cluster.leader!);
+    cluster.inject('crash', cluster.leader!);
     cluster.runUntil(() => cluster.member('m2').leader === undefined);
     const read = cluster.send(client, get('a'));
     cluster.runUntil(() => cluster.leader !== undefined);
@@ -128,7 +128,7 @@ describe('ReadIndex', () => {
   test('a read whose question is lost ends after 5 s + 2 election timeouts, and is counted as slow', () => {
     const cluster = TestCluster.settled({ raft: { 'check-quorum': false }, client: { retry: { attempts: 1 } } });
     const client = cluster.client('m1');
-    cluster.strike('partition', cluster.member('m1'));
+    cluster.inject('partition', cluster.member('m1'));
     const read = cluster.call(client, get('a'));
     expect(read.outcome).toMatchObject({ code: 'Unavailable', text: 'etcdserver: request timed out' });
     expect(read.tookUs).toBe(7 * SECOND_US);
@@ -157,7 +157,7 @@ describe('overload', () => {
     cluster.send(client, put('a'));
     // Two fsyncs of 100 µs, then a millisecond of applying.
     cluster.runFor(600);
-    const resume = cluster.strike('pause', cluster.member('m1'));
+    const resume = cluster.inject('pause', cluster.member('m1'));
     cluster.runFor(300_000);
     resume();
     cluster.runFor(SECOND_US);

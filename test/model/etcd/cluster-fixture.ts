@@ -158,13 +158,13 @@ export class TestCluster {
     return true;
   }
 
-  /** Strikes a member with a fault; options are as in a scenario. @returns how to undo it */
-  strike(action: string, target: Member, options: Section = {}): () => void {
+  /** Injects a fault into a member; options are as in a scenario. @returns how to undo it */
+  inject(action: string, target: Member, options: Section = {}): () => void {
     const { simulator, network, members, clientHosts } = this.cluster;
     const fault = faults.find(({ name }) => name === action);
     if (fault === undefined) throw new Error(`no fault ${action}`);
     const values = optionValues(fault.options ?? {}, options);
-    return fault.strike({ simulator, network, members, clientHosts }, target, values) ?? (() => {});
+    return fault.inject({ simulator, network, members, clientHosts }, target, values) ?? (() => {});
   }
 
   /** All members that run have applied the same index, and one leads. */

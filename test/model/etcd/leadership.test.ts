@@ -18,10 +18,10 @@ describe.each([1, 3, 5, 7])('a cluster of %i', (members) => {
     const cluster = TestCluster.settled({ members });
     const client = cluster.client('m1');
     const minority = Math.ceil(members / 2) - 1;
-    for (const member of cluster.members.slice(1, 1 + minority)) cluster.strike('crash', member);
+    for (const member of cluster.members.slice(1, 1 + minority)) cluster.inject('crash', member);
     expect(cluster.call(client, put('a')).outcome.kind).toBe('put');
     if (members === 1) return;
-    cluster.strike('crash', cluster.members[minority + 1]!);
+    cluster.inject('crash', cluster.members[minority + 1]!);
     cluster.runFor(3 * SECOND_US);
     expect(cluster.leader).toBeUndefined();
     expect(cluster.call(client, put('b'), SECOND_US).outcome).toMatchObject({ code: 'DeadlineExceeded' });
@@ -36,7 +36,7 @@ describe('when the leader is killed', () => {
       const cluster = TestCluster.settled({ seed, delay: '1ms' });
       const term = cluster.leader!.term;
       const killedUs = cluster.nowUs;
-      cluster.strike('crash', cluster.leader!);
+      cluster.inject('crash', cluster.leader!);
       expect(cluster.runUntil(() => cluster.leader !== undefined)).toBe(true);
       expect(cluster.leader!.term).toBeGreaterThan(term);
       const { atUs } = cluster.reigns[cluster.reigns.length - 1]!;
@@ -58,7 +58,7 @@ describe('when the leader is killed', () => {
     const lost = cluster.send(client, put('a'));
     // The call reaches m2 at once; its MsgProp is on the way.
     cluster.runFor(1000);
-    cluster.strike('crash', cluster.leader!);
+    cluster.inject('crash', cluster.leader!);
     cluster.runFor(10 * SECOND_US);
     expect(lost.outcome).toMatchObject({ kind: 'error', code: 'Unavailable' });
     expect(lost.endUs - lost.startUs).toBe(7 * SECOND_US + 5000);
@@ -73,7 +73,7 @@ describe('when the leader is killed', () => {
       const cluster = TestCluster.settled({ seed, delay: '5ms' });
       const lost = cluster.send(cluster.client('m2'), put('a'));
       cluster.runFor(1000);
-      cluster.strike('crash', cluster.leader!, {});
+      cluster.inject('crash', cluster.leader!, {});
       cluster.runFor(10 * SECOND_US);
       const { outcome } = lost;
       if (outcome?.kind !== 'error') throw new Error('the write was not lost');
@@ -90,7 +90,7 @@ describe('when the leader is killed', () => {
   test('a write that comes while nobody leads waits for the next leader', () => {
     const cluster = TestCluster.settled({ delay: '1ms' });
     const client = cluster.client('m2');
-    cluster.strike('crash', cluster.leader!);
+    cluster.inject('crash', cluster.leader!);
     cluster.runUntil(() => cluster.member('m2').leader === undefined);
     const write = cluster.send(client, put('a'));
     expect(cluster.runUntil(() => cluster.leader !== undefined)).toBe(true);
@@ -104,7 +104,7 @@ describe('when the leader is killed', () => {
     cluster.call(client, put('a'));
     const read = cluster.send(client, get('a'));
     cluster.runFor(1000);
-    cluster.strike('crash', cluster.leader!);
+    cluster.inject('crash', cluster.leader!);
     cluster.runFor(4 * SECOND_US);
     expect(textOf(read.outcome)).toBe('a');
     expect(cluster.member('m2').metrics.failedReadIndexes.value).toBe(1);
@@ -116,7 +116,7 @@ describe('long delays', () => {
   test('a standing leader survives 600 ms each way, and serves', () => {
     const cluster = TestCluster.settled({ delay: '1ms' });
     const { term } = cluster.leader!;
-    for (const member of cluster.members) cluster.strike('egress-delay', member, { delay: '600ms' });
+    for (const member of cluster.members) cluster.inject('egress-delay', member, { delay: '600ms' });
     cluster.runFor(20 * SECOND_US);
     expect(cluster.leader).toMatchObject({ name: 'm1', term });
     expect(cluster.call(cluster.client('m1'), put('a')).outcome.kind).toBe('put');
@@ -129,9 +129,9 @@ describe('long delays', () => {
     'after its death at %i ms a new one stands: %s (votes come too late once 2 D is the election timeout)',
     (ms, stands) => {
       const cluster = TestCluster.settled({ delay: '1ms', version: '3.4' });
-      for (const member of cluster.members) cluster.strike('egress-delay', member, { delay: `${ms}ms` });
+      for (const member of cluster.members) cluster.inject('egress-delay', member, { delay: `${ms}ms` });
       cluster.runFor(5 * SECOND_US);
-      cluster.strike('crash', cluster.leader!);
+      cluster.inject('crash', cluster.leader!);
       cluster.runFor(20 * SECOND_US);
       let ledUs = 0;
       for (let i = 0; i < 100; i++) {
@@ -159,7 +159,7 @@ describe('partitions', () => {
   test('a leader cut off from the others steps down within two election timeouts, and no term has two leaders', () => {
     const cluster = TestCluster.settled({ members: 5 });
     const old = cluster.leader!;
-    const heal = cluster.strike('partition', old);
+    const heal = cluster.inject('partition', old);
     expect(cluster.runUntil(() => old.role !== 'leader', 5 * SECOND_US)).toBe(true);
     expect(cluster.runUntil(() => cluster.leader !== undefined)).toBe(true);
     expect(cluster.leader!.name).not.toBe(old.name);
@@ -173,7 +173,7 @@ describe('partitions', () => {
     const cluster = TestCluster.settled();
     const old = cluster.leader!;
     const [atOld, atOther] = [cluster.client('m1'), cluster.client('m2')];
-    const heal = cluster.strike('partition', old);
+    const heal = cluster.inject('partition', old);
     const stray = cluster.send(atOld, put('a', 'stray'));
     const read = cluster.send(atOld, get('a'), 5 * SECOND_US);
     cluster.runUntil(() => cluster.leader !== undefined && cluster.leader !== old);
@@ -190,7 +190,7 @@ describe('partitions', () => {
     const cluster = TestCluster.settled({ raft: { 'check-quorum': false } });
     const old = cluster.leader!;
     const client = cluster.client('m1');
-    cluster.strike('partition', old);
+    cluster.inject('partition', old);
     const stray = cluster.send(client, put('a'));
     cluster.runFor(6 * SECOND_US);
     expect(cluster.members.filter(({ role }) => role === 'leader')).toHaveLength(2);
@@ -206,7 +206,7 @@ describe('partitions', () => {
       const cluster = TestCluster.settled({ version });
       const { term } = cluster.leader!;
       const follower = cluster.member('m3');
-      const heal = cluster.strike('partition', follower);
+      const heal = cluster.inject('partition', follower);
       cluster.runFor(10 * SECOND_US);
       expect(follower.term > term).toBe(disrupted);
       heal();
@@ -219,11 +219,11 @@ describe('partitions', () => {
   test('one that hears the leader and cannot speak changes nothing; one that cannot hear it does', () => {
     const cluster = TestCluster.settled({ version: '3.4' });
     const { term } = cluster.leader!;
-    const undo = cluster.strike('partition', cluster.member('m3'), { direction: 'out' });
+    const undo = cluster.inject('partition', cluster.member('m3'), { direction: 'out' });
     cluster.runFor(5 * SECOND_US);
     expect(cluster.leader!.term).toBe(term);
     undo();
-    cluster.strike('partition', cluster.member('m3'), { direction: 'in' });
+    cluster.inject('partition', cluster.member('m3'), { direction: 'in' });
     cluster.runFor(10 * SECOND_US);
     expect(cluster.member('m3').term).toBeGreaterThan(term);
   });
@@ -234,7 +234,7 @@ describe('pauses (SIGSTOP)', () => {
     const cluster = TestCluster.settled();
     const { term } = cluster.leader!;
     const [there, elsewhere] = [cluster.client('m3'), cluster.client('m1')];
-    const resume = cluster.strike('pause', cluster.member('m3'));
+    const resume = cluster.inject('pause', cluster.member('m3'));
     const held = cluster.send(there, serializableGet('a'));
     for (let i = 0; i < 10; i++) expect(cluster.call(elsewhere, put('a', `${i}`)).outcome.kind).toBe('put');
     cluster.runFor(5 * SECOND_US);
@@ -249,7 +249,7 @@ describe('pauses (SIGSTOP)', () => {
   test('a stopped leader is replaced, and follows when it comes back', () => {
     const cluster = TestCluster.settled();
     const old = cluster.leader!;
-    const resume = cluster.strike('pause', old);
+    const resume = cluster.inject('pause', old);
     expect(cluster.runUntil(() => cluster.leader !== old && cluster.leader !== undefined, 3 * SECOND_US)).toBe(true);
     expect(old.role).toBe('leader');
     const client = cluster.client('m2');
@@ -263,7 +263,7 @@ describe('pauses (SIGSTOP)', () => {
   test('a pause shorter than the election timeout is a late heartbeat, which is counted', () => {
     const cluster = TestCluster.settled();
     const { term, metrics } = cluster.leader!;
-    const resume = cluster.strike('pause', cluster.leader!);
+    const resume = cluster.inject('pause', cluster.leader!);
     cluster.runFor(600_000);
     expect(metrics.heartbeatSendFailures.value).toBe(0);
     resume();
@@ -291,7 +291,7 @@ describe('clocks and disks', () => {
     ] as const) {
       const cluster = TestCluster.settled({ version });
       const { term } = cluster.leader!;
-      cluster.strike('clock-drift', cluster.member('m3'), { rate: 25 });
+      cluster.inject('clock-drift', cluster.member('m3'), { rate: 25 });
       cluster.runFor(30 * SECOND_US);
       expect([version, Math.max(...cluster.members.map((member) => member.term)) > term]).toEqual([version, disrupted]);
     }
@@ -305,14 +305,14 @@ describe('clocks and disks', () => {
       return cluster.call(client, put('a')).tookUs;
     };
     const usual = write();
-    const undo = cluster.strike('slow-disk', cluster.member('m3'), { extra: '50ms' });
+    const undo = cluster.inject('slow-disk', cluster.member('m3'), { extra: '50ms' });
     expect(write()).toBe(usual);
     undo();
-    const undoLeader = cluster.strike('slow-disk', cluster.member('m1'), { extra: '50ms' });
+    const undoLeader = cluster.inject('slow-disk', cluster.member('m1'), { extra: '50ms' });
     // The followers make the majority without it, but it is not told before its own write has ended.
     expect(write() - usual).toBeGreaterThan(40_000);
     undoLeader();
-    for (const name of ['m2', 'm3']) cluster.strike('slow-disk', cluster.member(name), { extra: '50ms' });
+    for (const name of ['m2', 'm3']) cluster.inject('slow-disk', cluster.member(name), { extra: '50ms' });
     expect(write() - usual).toBeGreaterThanOrEqual(50_000);
   });
 });
@@ -338,7 +338,7 @@ describe('MoveLeader', () => {
   test('to one that cannot take over: the call ends with its deadline, the leader stays', () => {
     const cluster = TestCluster.settled();
     const client = cluster.client('m1');
-    cluster.strike('crash', cluster.member('m3'));
+    cluster.inject('crash', cluster.member('m3'));
     expect(cluster.call(client, { kind: 'move-leader', target: 'm3' }, 3 * SECOND_US).outcome.kind).toBe('error');
     expect(cluster.leader!.name).toBe('m1');
     expect(cluster.call(client, put('a')).outcome.kind).toBe('put');
@@ -349,9 +349,9 @@ test.each(SEEDS)('no term ever has two leaders, whatever happens to the network 
   const cluster = TestCluster.settled({ seed, members: 5, version: '3.4' });
   const draws = cluster.cluster.simulator.streams.stream('test/schedule');
   for (let i = 0; i < 20; i++) {
-    // The first strikes the leader for certain, and long enough.
+    // The first targets the leader for certain, and long enough.
     const victim = i === 0 ? cluster.leader! : cluster.members[draws.below(5)]!;
-    const undo = cluster.strike(draws.below(2) === 0 ? 'partition' : 'pause', victim);
+    const undo = cluster.inject(draws.below(2) === 0 ? 'partition' : 'pause', victim);
     cluster.runFor(i === 0 ? 5 * SECOND_US : draws.below(4 * SECOND_US));
     undo();
     cluster.runFor(draws.below(2 * SECOND_US));

@@ -129,7 +129,7 @@ describe('a change of leader', () => {
     const cluster = TestCluster.settled();
     leased(cluster, 5);
     cluster.runFor(4 * SECOND_US);
-    cluster.strike('crash', cluster.leader!);
+    cluster.inject('crash', cluster.leader!);
     cluster.runUntil(() => cluster.leader !== undefined);
     const electedUs = cluster.nowUs;
     cluster.runFor(5 * SECOND_US);
@@ -143,7 +143,7 @@ describe('a change of leader', () => {
   test('does not make a keep-alive say that the lease is gone: it waits for the new leader', () => {
     const cluster = TestCluster.settled({ delay: '1ms' });
     const { leaseId, client } = leased(cluster, 10, 'm2');
-    cluster.strike('crash', cluster.leader!);
+    cluster.inject('crash', cluster.leader!);
     const early = cluster.send(client, { kind: 'lease-keep-alive', leaseId });
     cluster.runUntil(() => cluster.member('m2').leader === undefined);
     const during = cluster.send(client, { kind: 'lease-keep-alive', leaseId });
@@ -155,7 +155,7 @@ describe('a change of leader', () => {
   test('while there is no leader for long, a keep-alive ends with an error, not with a lost lease', () => {
     const cluster = TestCluster.settled({ client: { retry: { attempts: 1 } } });
     const { leaseId, client } = leased(cluster, 10, 'm2');
-    for (const name of ['m1', 'm3']) cluster.strike('crash', cluster.member(name));
+    for (const name of ['m1', 'm3']) cluster.inject('crash', cluster.member(name));
     cluster.runUntil(() => cluster.member('m2').leader === undefined);
     expect(cluster.call(client, { kind: 'lease-keep-alive', leaseId }).outcome).toMatchObject({
       kind: 'error',

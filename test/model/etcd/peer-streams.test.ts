@@ -25,7 +25,7 @@ function returnSec({ version = '3.5', action = 'partition', options, sec, valueB
     clients[1].request(put('k', 'v', valueBytes), done, 1e6);
     test.runFor(100_000);
   };
-  const heal = test.strike(action, test.member('m2'), options);
+  const heal = test.inject(action, test.member('m2'), options);
   for (let i = 0; i < 10 * sec; i++) write();
   heal();
   endUs = test.nowUs;
@@ -88,7 +88,7 @@ describe('a leader that wakes up', () => {
   it('forwards the writes that it has held, however long the messages of its peers take to read', () => {
     const test = TestCluster.settled({ delay: '2.5ms', costs: { receiveUs: 50 } });
     const client = test.client('m1');
-    const wake = test.strike('pause', test.member('m1'));
+    const wake = test.inject('pause', test.member('m1'));
     const writes = [1, 2, 3].map((i) => test.send(client, put(`k${i}`)));
     test.runFor(20e6);
     wake();

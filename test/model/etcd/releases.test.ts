@@ -50,7 +50,7 @@ describe('etcd 3.6', () => {
     const raft = { 'snapshot-catchup-entries': 50 };
     const cluster = TestCluster.settled({ version: '3.6', raft });
     const client = cluster.client('m1');
-    const restart = cluster.strike('crash', cluster.member('m3'));
+    const restart = cluster.inject('crash', cluster.member('m3'));
     for (let i = 0; i < 400; i++) cluster.call(client, put(`k${i}`));
     restart();
     cluster.runFor(5_000_000);
@@ -89,7 +89,7 @@ it('only 3.5.16 to 3.5.18 let writes wait for seconds during a compaction with s
     const prefill = { size: '100MB', keys: 1000, history: 200_000 };
     const cluster = TestCluster.settled({ members: 1, cluster: { patch, prefill }, costs: { compactUs: 20 } });
     const client = cluster.client('m1');
-    cluster.strike('compact', cluster.member('m1'));
+    cluster.inject('compact', cluster.member('m1'));
     const writes = Array.from({ length: 800 }, () => {
       cluster.runFor(5000);
       return cluster.send(client, put('k'));

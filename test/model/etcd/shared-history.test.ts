@@ -25,7 +25,7 @@ test.each(CASES)('a member keeps no old versions alive in a $fault, and shares a
   writeAndCompact();
   expect(histories().size).toBe(1);
 
-  const end = cluster.strike(fault, cluster.member('m3'));
+  const end = cluster.inject(fault, cluster.member('m3'));
   for (let i = 0; i < 4; i++) writeAndCompact();
   expect(store!.snapshot().history.compactRevision).toBe(store!.revision);
 

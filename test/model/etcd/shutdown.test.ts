@@ -11,7 +11,7 @@ function stopped(setting: Setting, { isWatched }: { readonly isWatched: boolean 
     client.watch({ key: 'k' }, { events: (events) => seen.push(...events.map(({ kv }) => kv.value.text)) });
   test.runFor(100_000);
   const signalUs = test.nowUs;
-  const start = test.strike('stop', member);
+  const start = test.inject('stop', member);
   const secUntil = (holds: () => boolean): number =>
     test.runUntil(holds) ? (test.nowUs - signalUs) / 1e6 : Number.NaN;
   return { test, member, client, seen, start, secUntil };
@@ -43,7 +43,7 @@ describe('a graceful shutdown', () => {
   it('finishes the calls in flight', () => {
     const test = TestCluster.settled({ delay: '50ms' });
     const write = test.send(test.client('m1'), put('k'));
-    test.strike('stop', test.member('m1'));
+    test.inject('stop', test.member('m1'));
     test.runUntil(() => !test.member('m1').up);
     expect(write.outcome?.kind).toBe('put');
   });
@@ -73,7 +73,7 @@ describe('a write to a member without a leader', () => {
   function write(setting: Setting) {
     const test = TestCluster.settled(setting);
     const client = test.client('m3');
-    const ends = ['m1', 'm2'].map((name) => test.strike('crash', test.member(name)));
+    const ends = ['m1', 'm2'].map((name) => test.inject('crash', test.member(name)));
     test.runUntil(() => test.member('m3').leader === undefined);
     const pending = test.send(client, put('k'));
     test.runFor(17e6);

@@ -96,7 +96,7 @@ test('a client creates its watches one after another, also when it comes back', 
     return (cluster.nowUs - startUs) / SECOND_US;
   };
   expect(creationS()).toBeCloseTo(3, 1);
-  const start = cluster.strike('crash', cluster.member('m1'));
+  const start = cluster.inject('crash', cluster.member('m1'));
   start();
   // The connection takes two round trips. Measured with etcd 3.4.23: 60 watches take 7.0 s, and 6.7 s when they resume.
   expect(creationS()).toBeGreaterThan(3);
@@ -125,7 +125,7 @@ test('a watch stays at its member, and at another one after that one died, from 
   const [home] = watchedAt();
   const writer = cluster.client(home === 'm2' ? 'm3' : 'm2');
   writeMany(cluster, writer, 5);
-  cluster.strike('crash', cluster.member(home!));
+  cluster.inject('crash', cluster.member(home!));
   cluster.runFor(3 * SECOND_US);
   expect(watchedAt()).not.toContain(home);
   expect(watchedAt()).toHaveLength(1);
@@ -143,7 +143,7 @@ test('a watch that requires a leader ends after three election timeouts without 
   const { seen } = record(client);
   watch();
   cluster.runFor(10_000);
-  const heal = cluster.strike('partition', cluster.member('m3'));
+  const heal = cluster.inject('partition', cluster.member('m3'));
   cluster.runFor(3 * SECOND_US);
   expect(lost).toBe(0);
   cluster.runFor(3 * SECOND_US);
@@ -165,7 +165,7 @@ test('a follower cut off from its peers sends no events, and all of them when it
   const client = cluster.client('m1');
   const { revisions } = record(cluster.client('m3'));
   cluster.runFor(10_000);
-  const heal = cluster.strike('partition', cluster.member('m3'));
+  const heal = cluster.inject('partition', cluster.member('m3'));
   writeMany(cluster, client, 10);
   cluster.runFor(SECOND_US);
   expect(revisions()).toEqual([]);
@@ -179,7 +179,7 @@ test('a follower that catches up by a snapshot still tells its watchers every ev
   const client = cluster.client('m1');
   const { revisions } = record(cluster.client('m3'));
   cluster.runFor(10_000);
-  const heal = cluster.strike('partition', cluster.member('m3'));
+  const heal = cluster.inject('partition', cluster.member('m3'));
   writeMany(cluster, client, 100);
   cluster.runFor(10 * SECOND_US);
   heal();
@@ -238,7 +238,7 @@ describe.each(SEEDS)('whatever dies (seed %i)', (seed) => {
       // The first kills one that certainly has watchers.
       const watched = cluster.members.find(({ metrics }) => metrics.watchers.value > 0)!;
       const victim = i === 0 ? watched : cluster.members[draws.below(3)]!;
-      const undo = cluster.strike(i === 0 ? 'crash' : ['crash', 'pause'][draws.below(2)]!, victim);
+      const undo = cluster.inject(i === 0 ? 'crash' : ['crash', 'pause'][draws.below(2)]!, victim);
       cluster.runFor(draws.below(3 * SECOND_US));
       undo();
       cluster.runFor(draws.below(2 * SECOND_US));

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { type Fault, parseScenario, runScenario } from '../../../src/index.js';
+import { type FaultDefinition, parseScenario, runScenario } from '../../../src/index.js';
 import type { FaultEvent } from '../../../src/model/faults/index.js';
 import { Observations } from '../../../src/model/observations.js';
 
-function eventsOf(faults: string, plugIns: readonly Fault[] = []): readonly FaultEvent[] {
+function eventsOf(faults: string, plugIns: readonly FaultDefinition[] = []): readonly FaultEvent[] {
   const text = `{ name: s, cluster: { leader: m1 }, workload: { kind: idle }, stop: { after: 1s }, faults: ${faults} }`;
   const observations = new Observations();
   const events: FaultEvent[] = [];
@@ -33,6 +33,6 @@ test.each([
   [undefined, 'unknown'],
   ['whatever an earlier plug-in kept there', 'unknown'],
 ])('a plug-in with the effect %s is published as %s', (effect, published) => {
-  const own = { name: 'own', summary: 'does nothing', effect, strike: () => undefined } as Fault;
+  const own = { name: 'own', summary: 'does nothing', effect, inject: () => undefined } as FaultDefinition;
   expect(eventsOf('[{ at: 100ms, action: own, target: m2 }]', [own])).toMatchObject([{ index: 0, effect: published }]);
 });

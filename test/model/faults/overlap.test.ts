@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { Streams } from '../../../src/engine/index.js';
 import { SEEDS, Sometimes } from '../../seeds.js';
 import { TestCluster } from '../etcd/cluster-fixture.js';
-import { randomSchedule, SCHEDULE_US, stateOf, stateUnder, strikeAll } from './schedules.js';
+import { injectAll, randomSchedule, SCHEDULE_US, stateOf, stateUnder } from './schedules.js';
 
 /** Per seed. 10,000 take some minutes: ETCDSIM_TEST_SCHEDULES=10000 npx vitest run test/model/faults/overlap.test.ts */
 const SCHEDULES = Number(process.env['ETCDSIM_TEST_SCHEDULES'] ?? 60);
@@ -13,7 +13,7 @@ test.each(SEEDS)('the worse of two overlapping faults applies, and no effect rem
   const sometimes = new Sometimes(
     'two of a kind overlapped',
     'a member restarted while disturbed',
-    'a leader was struck',
+    'a leader was a target',
   );
   const draws = new Streams(String(seed)).stream('test/schedules');
   for (let i = 0; i < SCHEDULES; i++) {
@@ -21,23 +21,23 @@ test.each(SEEDS)('the worse of two overlapping faults applies, and no effect rem
     const quiet = stateOf(cluster);
     const schedule = randomSchedule(draws);
     const said = `schedule ${i}: ${JSON.stringify(schedule)}`;
-    const strikes = strikeAll(cluster, schedule);
+    const injections = injectAll(cluster, schedule);
     const untilUs = cluster.nowUs + SCHEDULE_US;
     while (cluster.nowUs < untilUs) {
       cluster.runFor(POLL_INTERVAL_US);
-      expect(stateOf(cluster), said).toEqual(stateUnder(strikes, cluster, quiet));
-      const kinds = [...strikes].map(({ action, target }) => `${action} ${target.name}`);
+      expect(stateOf(cluster), said).toEqual(stateUnder(injections, cluster, quiet));
+      const kinds = [...injections].map(({ action, target }) => `${action} ${target.name}`);
       sometimes.saw('two of a kind overlapped', new Set(kinds).size < kinds.length);
       sometimes.saw(
         'a member restarted while disturbed',
-        [...strikes].some(({ target }) => target.up && target.incarnations.length > 1),
+        [...injections].some(({ target }) => target.up && target.incarnations.length > 1),
       );
       sometimes.saw(
-        'a leader was struck',
-        [...strikes].some(({ target }) => target.role === 'leader'),
+        'a leader was a target',
+        [...injections].some(({ target }) => target.role === 'leader'),
       );
     }
-    expect(strikes.size, said).toBe(0);
+    expect(injections.size, said).toBe(0);
     cluster.runFor(POLL_INTERVAL_US);
     expect(stateOf(cluster), said).toEqual(quiet);
     expect(

@@ -3,10 +3,10 @@ import type { Member } from '../../../src/model/etcd/index.js';
 import { type Fault, type FaultConfig, faults, scheduleFaults } from '../../../src/model/faults/index.js';
 import type { TestCluster } from '../etcd/cluster-fixture.js';
 
-/** A schedule's last strike, and its longest fault. */
-const LAST_STRIKE_US = 3_000_000;
+/** A schedule's last injection, and its longest fault. */
+const LAST_INJECTION_US = 3_000_000;
 const MAX_US = 2_000_000;
-export const SCHEDULE_US = LAST_STRIKE_US + MAX_US + 1;
+export const SCHEDULE_US = LAST_INJECTION_US + MAX_US + 1;
 
 /** These do not end, or need a load that nobody runs here. */
 const OTHERS = ['stop', 'change-members', 'overload'];
@@ -35,7 +35,7 @@ export function randomSchedule(draws: Stream): FaultConfig[] {
     const options = Object.entries(OPTIONS[action] ?? {}).map(([name, values]) => [name, draws.pickFrom(values)]);
     return {
       action,
-      atUs: draws.below(LAST_STRIKE_US),
+      atUs: draws.below(LAST_INJECTION_US),
       everyUs: draws.below(4) === 0 ? 200_000 + draws.below(1_000_000) : 0,
       forUs: 1 + draws.below(MAX_US),
       target: draws.pickFrom(['m1', 'm2', 'm2', 'leader', 'follower']),
@@ -52,25 +52,25 @@ export interface Injection {
 }
 
 /**
- * Lets a schedule's faults strike from now on; repeated ones stop at `LAST_STRIKE_US`.
+ * Injects a schedule's faults from now on; repeated ones stop at `LAST_INJECTION_US`.
  *
- * @returns the strikes that last now, in the order of their beginnings
+ * @returns the injections that last now, in the order of their beginnings
  */
-export function strikeAll({ cluster }: TestCluster, schedule: readonly FaultConfig[]): ReadonlySet<Injection> {
+export function injectAll({ cluster }: TestCluster, schedule: readonly FaultConfig[]): ReadonlySet<Injection> {
   const { simulator, network, members, clientHosts } = cluster;
-  const untilUs = simulator.nowUs + LAST_STRIKE_US;
+  const untilUs = simulator.nowUs + LAST_INJECTION_US;
   const active = new Set<Injection>();
   const watched = (name: string): Fault => {
     const fault = reversibleFaults.find((each) => each.name === name)!;
     return {
       ...fault,
-      strike(env, target, options) {
-        const end = simulator.nowUs > untilUs ? undefined : fault.strike(env, target, options);
+      inject(env, target, options) {
+        const end = simulator.nowUs > untilUs ? undefined : fault.inject(env, target, options);
         if (end === undefined) return undefined;
-        const strike = { action: name, target, options };
-        active.add(strike);
+        const injection = { action: name, target, options };
+        active.add(injection);
         return () => {
-          active.delete(strike);
+          active.delete(injection);
           end();
         };
       },
@@ -97,21 +97,21 @@ export function stateOf({ cluster }: TestCluster) {
 }
 
 /**
- * What the state of a cluster must be while these strikes last, from nothing but their list: of two values the worse.
+ * What the state of a cluster must be while these injections last, from nothing but their list: of two values the worse.
  *
  * @param quiet the state without faults
  */
-export function stateUnder(strikes: ReadonlySet<Injection>, test: TestCluster, quiet: ReturnType<typeof stateOf>) {
+export function stateUnder(injections: ReadonlySet<Injection>, test: TestCluster, quiet: ReturnType<typeof stateOf>) {
   const { members, clientHosts } = test.cluster;
   const hosts = hostsOf(test.cluster);
   const onMember = (member: Member, ...actions: string[]): Injection[] =>
-    [...strikes].filter(({ target, action }) => target === member && actions.includes(action));
+    [...injections].filter(({ target, action }) => target === member && actions.includes(action));
   const worst = (member: Member, action: string, option: string, otherwise: number): number => {
     const values = onMember(member, action).map(({ options }) => options[option] as number);
     return values.length === 0 ? otherwise : Math.max(...values);
   };
   const blocked = new Set<string>();
-  for (const { action, target, options } of strikes) {
+  for (const { action, target, options } of injections) {
     const { host } = target.address;
     const peers = members.map(({ address }) => address.host).filter((other) => other !== host);
     const others = { peers, clients: clientHosts, all: [...peers, ...clientHosts] }[String(options['from'])];

@@ -38,7 +38,7 @@ test('compaction continues after an error, and another apiserver takes over', ()
   cluster.runFor(25 * SECOND_US);
   const before = cluster.leader!.store!.compactRevision;
   expect(before).toBeGreaterThan(0);
-  cluster.strike('crash', cluster.member('m2'));
+  cluster.inject('crash', cluster.member('m2'));
   for (let i = 0; i < 5; i++) cluster.call(writer, put('a'));
   cluster.runFor(40 * SECOND_US);
   expect(cluster.leader!.store!.compactRevision).toBeGreaterThan(before + 5);

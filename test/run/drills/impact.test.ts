@@ -3,7 +3,7 @@ import { impactOf } from '../../../src/run/drills/impact.js';
 import type { SeenRequest } from '../../../src/run/drills/request-log.js';
 import { inOrder, sentAt, steadily, USUAL } from './requests.js';
 
-/** The failure strikes at 1 s, and the run ends at 12 s. */
+/** The failure is injected at 1 s, and the run ends at 12 s. */
 const impact = (requests: readonly SeenRequest[], electedUs: readonly number[] = []) =>
   impactOf({ requests: inOrder(requests), electedUs, injectionUs: 1_000_000, endUs: 12_000_000 }, USUAL);
 

@@ -212,7 +212,7 @@ describe('etcdsim lint', () => {
     const folder = emptyFolder();
     const trace = join(folder, 'it-ran');
     const side = `import { writeFileSync } from 'node:fs'; writeFileSync(${JSON.stringify(trace)}, '');`;
-    const fault = "export default { name: 'own', summary: 'x', strike() {} };";
+    const fault = "export default { name: 'own', summary: 'x', inject() {} };";
     writeFileSync(join(folder, 'own.mjs'), `${side} ${fault}`);
     const scenario = join(folder, 'own.yaml');
     writeFileSync(
@@ -269,7 +269,7 @@ describe('plug-ins of the command line', () => {
     expect(timeline).toContainEqual({ timeMs: 1000, text: 'flapping m1' });
   });
 
-  it('strike at the scenario’s time, if it has one', async () => {
+  it('are injected at the scenario’s time, if it has one', async () => {
     const faults = 'faults=[{at: 20ms, action: flapping, target: m3}]';
     const flags = ['--fault', `${ROOT}examples/flapping-fault.js`, '--set', faults, '--format', 'json'];
     const { stdout } = await invoke('run', ...SHORT, ...flags);

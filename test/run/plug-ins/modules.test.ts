@@ -11,7 +11,7 @@ import { execFileSync } from '../../processes.js';
 type Files = Readonly<Record<string, string>>;
 
 /** A fault whose summary shows a value. */
-const showing = (value: string): string => `{ name: 'shows', summary: JSON.stringify([${value}]), strike() {} }`;
+const showing = (value: string): string => `{ name: 'shows', summary: JSON.stringify([${value}]), inject() {} }`;
 const main = (code: string, value = ''): Files => ({ 'main.mjs': `${code}\nexport default ${showing(value)};` });
 
 const COUNTER = 'export let n = 0; export const next = () => ++n;';

@@ -211,8 +211,8 @@ describe('an error names the bad file and its problem', () => {
     ["disturbEgress('m1', '5ms')", /argument 2: expected an object/],
     ["block('m1', target)", /argument 2: expected a host's name, as in .*, found an object/],
   ])('a fault that calls the network with something else: %s', async (call, message) => {
-    const strike = new Function('env', 'target', `return env.network.${call};`) as Fault['strike'];
-    const plugIn = recognise('far.js', { name: 'far', summary: 'x', strike });
+    const inject = new Function('env', 'target', `return env.network.${call};`) as Fault['inject'];
+    const plugIn = recognise('far.js', { name: 'far', summary: 'x', inject });
     const parsed = parseScenario(
       `${SCENARIO.replace('sticky', 'random')}faults: [{ at: 1ms, action: far, target: m1 }]`,
       'test.yaml',

@@ -51,7 +51,7 @@ async function run(file: string) {
 const workload = (start: string) => `export default { kind: 'own', summary: 'x', start(env) { ${start} } };`;
 const client = (act: string) => workload(`const client = env.programs[0].newClient('c'); ${act}`);
 const later = (act: string) => workload(`env.simulator.schedule(1000, () => { ${act} }, undefined);`);
-const fault = (strike: string) => `export default { name: 'own', summary: 'x', strike(env, target) { ${strike} } };`;
+const fault = (inject: string) => `export default { name: 'own', summary: 'x', inject(env, target) { ${inject} } };`;
 const invariant = (start: string) => `export default { property: 'Own', meaning: 'x', start(view) { ${start} } };`;
 
 /** For each rule one or more plug-ins that break it. */
@@ -64,7 +64,7 @@ const BREAKERS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'throws while it loads': "throw new Error('no'); export default {};",
     'a workload without a summary': "export default { kind: 'own', start() {} };",
     'the name of a workload that ships': "export default { kind: 'open-loop', summary: 'x', start() {} };",
-    'the name of a fault that ships': "export default { name: 'crash', summary: 'x', strike() {} };",
+    'the name of a fault that ships': "export default { name: 'crash', summary: 'x', inject() {} };",
     'the name of a balancer that ships': "export default { name: 'random', summary: 'x', newPicker: () => ({}) };",
     'the name of an invariant that ships': "export default { property: 'Log Matching', meaning: 'x', start() {} };",
   },

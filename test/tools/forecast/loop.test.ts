@@ -33,7 +33,7 @@ function run(options: string, more: Readonly<Record<string, string>> = {}) {
 
 describe('the oracle', () => {
   const calm = run('model: oracle', { faults: '[]' });
-  const struck = run('model: oracle');
+  const delayed = run('model: oracle');
 
   test('leaves a leader that nothing ails, and sends everything there', () => {
     expect(calm.value('forecast_moves')).toBe(0);
@@ -42,21 +42,21 @@ describe('the oracle', () => {
   });
 
   test('moves leadership off a delayed one within an interval, once, and calls follow', () => {
-    expect(struck.value('forecast_moves')).toBe(1);
-    expect(struck.value('leader_changes')).toBe(1);
-    const moved = struck.times.find(({ text }) =>
+    expect(delayed.value('forecast_moves')).toBe(1);
+    expect(delayed.value('leader_changes')).toBe(1);
+    const moved = delayed.times.find(({ text }) =>
       text.startsWith('forecast: m1 is in trouble, leadership goes to m2'),
     )!;
     expect(moved.timeMs).toBeGreaterThanOrEqual(10_000);
     expect(moved.timeMs).toBeLessThan(16_000);
-    expect(struck.value('request_share_m2')).toBeGreaterThan(0.6);
-    expect(struck.value('forecast_right')).toBe(1);
+    expect(delayed.value('request_share_m2')).toBeGreaterThan(0.6);
+    expect(delayed.value('forecast_right')).toBe(1);
   });
 
   test('writes fare better than with the leader left in its delay', () => {
     const left = run('model: oracle, cooldown: 1h, hysteresis: 1000');
     expect(left.value('forecast_moves')).toBe(0);
-    expect(struck.value('put_latency_mean')).toBeLessThan(left.value('put_latency_mean') / 2);
+    expect(delayed.value('put_latency_mean')).toBeLessThan(left.value('put_latency_mean') / 2);
   });
 
   test('does nothing about a follower', () => {

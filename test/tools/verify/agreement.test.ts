@@ -85,8 +85,8 @@ describe('with eight skewed metrics', () => {
 });
 
 it('times each new leader from the last fault before it', () => {
-  const times = (strikesSec: readonly number[], electedSec: readonly number[]) => {
-    const [injectionsUs, electedUs] = [strikesSec, electedSec].map((all) => all.map((sec) => 1e6 * sec));
+  const times = (injectionsSec: readonly number[], electedSec: readonly number[]) => {
+    const [injectionsUs, electedUs] = [injectionsSec, electedSec].map((all) => all.map((sec) => 1e6 * sec));
     const values = valuesOf(
       { requests: [], injectionsUs: injectionsUs!, electedUs: electedUs!, endUs: 60e6 },
       undefined,

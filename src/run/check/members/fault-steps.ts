@@ -28,7 +28,7 @@ export class FaultSteps {
 
   schedule(step: FaultStep): void {
     this.steps.push(step);
-    this.whenDue(step, (subject) => this.strike(step, subject));
+    this.whenDue(step, (subject) => this.aim(step, subject));
   }
 
   /** Calls `action` at the time of a step, or after its event, unless everything is healed by then. */
@@ -45,9 +45,9 @@ export class FaultSteps {
     if (event.kind === 'became-leader') this.lastLeader = this.named(event.member);
     for (const waiting of this.waiting) {
       if (waiting.left === 0 || waiting.step.after!.step !== event.kind || --waiting.left > 0) continue;
-      // The fault must not strike while the member handles the event.
-      const strike = (): void => waiting.take(this.named(event.member));
-      this.cluster.simulator.schedule(waiting.step.atMs * 1000, strike, undefined);
+      // The fault must not be injected while the member handles the event.
+      const inject = (): void => waiting.take(this.named(event.member));
+      this.cluster.simulator.schedule(waiting.step.atMs * 1000, inject, undefined);
     }
   }
 
@@ -62,7 +62,7 @@ export class FaultSteps {
     return this.held.has(member);
   }
 
-  private strike(step: FaultStep, subject: Member | undefined): void {
+  private aim(step: FaultStep, subject: Member | undefined): void {
     const targets = step.target === 'all' ? this.cluster.members : [this.resolve(step, subject)];
     for (const target of targets) if (target !== undefined) this.inject(step, target);
   }
@@ -78,7 +78,7 @@ export class FaultSteps {
       simulator.streams.stream(`check/disk/${target.name}`).below(records + 1);
     const injection = injectionOf(fault, { index: this.steps.indexOf(step), members, target, options });
     this.tell('fault-struck', injection);
-    const undo = fault.strike({ simulator, network, members, clientHosts, keptRecords }, target, options);
+    const undo = fault.inject({ simulator, network, members, clientHosts, keptRecords }, target, options);
     if (lasting) this.held.add(target);
     // A change of membership lasts unless the step says how long.
     if (undo === undefined || lasting || (action === 'change-members' && forMs === 0)) return;

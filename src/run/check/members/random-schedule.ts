@@ -132,7 +132,7 @@ function drawCondition(draws: Stream, { runMs }: RunShape, action: string): Faul
   return { kind: 'fault', atMs, action, target, forMs, options: drawOptions(draws, action) };
 }
 
-/** Most strike a member by its part in the protocol. Some wait for an event, and some strike together with the one before. */
+/** Most target a member by its part in the protocol. Some wait for an event, and some are injected together with the one before. */
 function drawDisruptions(draws: Stream, shape: RunShape, kinds: readonly string[]): FaultStep[] {
   const { runMs, timeoutMs } = shape;
   const members = times(shape.voters + shape.spares, (i): Target => `m${i + 1}`);

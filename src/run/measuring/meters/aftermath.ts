@@ -16,7 +16,7 @@ interface Injected {
  */
 class Aftermath implements Meter {
   private readonly run: MeasuredRun;
-  private struck: Injected | undefined = undefined;
+  private injection: Injected | undefined = undefined;
   private readonly quorum: Quorum;
   private readonly times: Readonly<Record<'candidate' | 'leader' | 'known' | 'success', Stopwatch>>;
   private terms: number | undefined = undefined;
@@ -44,7 +44,7 @@ class Aftermath implements Meter {
   }
 
   private inject(nowUs: number): void {
-    this.struck = { timeUs: nowUs, term: Math.max(...this.run.cluster.members.map(({ term }) => term)) };
+    this.injection = { timeUs: nowUs, term: Math.max(...this.run.cluster.members.map(({ term }) => term)) };
     for (const time of Object.values(this.times)) time.reset().start();
     this.terms = undefined;
     this.operations.succeeded = 0;
@@ -53,19 +53,19 @@ class Aftermath implements Meter {
   }
 
   private heard(event: RoleEvent): void {
-    const { struck } = this;
-    if (struck === undefined) return;
+    const { injection } = this;
+    if (injection === undefined) return;
     if (event.kind === 'stepped-down') this.stepDowns++;
     if (event.kind === 'campaigned') this.times.candidate.stop();
-    if (event.kind === 'became-leader' && event.term > struck.term) {
+    if (event.kind === 'became-leader' && event.term > injection.term) {
       this.times.leader.stop();
-      this.terms ??= event.term - struck.term;
+      this.terms ??= event.term - injection.term;
     }
     if (this.isKnown()) this.times.known.stop();
   }
 
   private finished({ invokedUs, outcome }: Operation): void {
-    if (this.struck === undefined || invokedUs < this.struck.timeUs) return;
+    if (this.injection === undefined || invokedUs < this.injection.timeUs) return;
     if (outcome.kind === 'error') {
       this.operations.failed++;
       return;
@@ -76,8 +76,8 @@ class Aftermath implements Meter {
 
   /** Reports nothing if no fault was injected, and leaves out an election that is not needed. */
   report({ record, unanswered, inFlight }: MeterResult): void {
-    const { struck } = this;
-    if (struck === undefined) return;
+    const { injection } = this;
+    if (injection === undefined) return;
     const { success, ...election } = this.times;
     if (this.terms !== undefined) record('after_fault_terms_to_leader', 'count', this.terms);
     else if (!this.quorum.isLost(this.run)) {
@@ -86,14 +86,14 @@ class Aftermath implements Meter {
     record('after_fault_step_downs', 'count', this.stepDowns);
     record('after_fault_successes', 'count', this.operations.succeeded);
     const { failed } = this.operations;
-    const open = unanswered.filter(({ kind, sinceUs }) => kind.counter === 'unanswered' && sinceUs >= struck.timeUs);
+    const open = unanswered.filter(({ kind, sinceUs }) => kind.counter === 'unanswered' && sinceUs >= injection.timeUs);
     record('after_fault_errors', 'count', failed, { withUnanswered: failed + open.length });
     if (success.isRunning && failed + inFlight.length === 0) success.reset();
   }
 
   private isKnown(): boolean {
     const running = this.run.cluster.members.filter(({ up }) => up);
-    const leader = running.find(({ role, term }) => role === 'leader' && term > this.struck!.term);
+    const leader = running.find(({ role, term }) => role === 'leader' && term > this.injection!.term);
     return leader !== undefined && running.every((member) => member.leader === leader.name);
   }
 }

@@ -73,7 +73,7 @@ function run(scenario: ResolvedScenario, replication: number, troubles: readonly
   simulator.run(simulator.nowUs + BEFORE_S * 1e6);
   const leader = cluster.leader!;
   if (troubles.includes('delay')) {
-    for (const member of members) egressDelay.strike(cluster, member, { delayUs: DELAY_US, jitterUs: 0 });
+    for (const member of members) egressDelay.inject(cluster, member, { delayUs: DELAY_US, jitterUs: 0 });
   }
   if (troubles.includes('overload')) tool.start(leader.name, LOAD);
   running = true;

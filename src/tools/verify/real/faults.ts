@@ -136,14 +136,14 @@ async function restart({ cluster, note }: Scene, member: RealMember, { version: 
   await until('the log', async () => Number((await member.ask('Status')).raftAppliedIndex) >= committed, PATIENCE);
 }
 
-/** Injects one fault of a scenario on time, until the process ends. @param struck is called at each injection */
-export async function inject(scene: Scene, fault: FaultConfig, startUs: number, struck: () => void): Promise<void> {
+/** Injects one fault of a scenario on time, until the process ends. @param onInjected is called at each injection */
+export async function inject(scene: Scene, fault: FaultConfig, startUs: number, onInjected: () => void): Promise<void> {
   const { action, target, atUs, everyUs, forUs, options } = fault;
   const { cluster, note } = scene;
   const inject = async (dueUs: number): Promise<void> => {
     const member = resolveTarget(cluster, target);
     if (member === undefined) return note(`${action}: there is no ${target}`);
-    struck();
+    onInjected();
     note(`${action}: ${member.name}`);
     const effect = REAL_FAULTS.get(action)!(scene, member, options);
     if (typeof effect !== 'function') {

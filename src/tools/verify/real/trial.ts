@@ -75,12 +75,12 @@ export async function runTrial(order: TrialOptions, processes: Processes, begins
   const notes = [{ atUs: startUs, text: `start: ${cluster.leader?.name ?? 'nobody'} leads` }];
   const scene = { cluster, topology, workload, note: (text: string) => void notes.push({ atUs: nowUs(), text }) };
   const injectionsUs: number[] = [];
-  const struck = (): void => void injectionsUs.push(nowUs() - startUs);
+  const onInjected = (): void => void injectionsUs.push(nowUs() - startUs);
   const never = (): Promise<never> => new Promise(() => {});
   await Promise.race([
     sleepUntil(startUs + scenario.stop.afterUs),
     workload.run(startUs).then(() => scenario.stop.whenDone || never()),
-    ...scenario.faults.map((fault) => inject(scene, fault, startUs, struck).then(never)),
+    ...scenario.faults.map((fault) => inject(scene, fault, startUs, onInjected).then(never)),
   ]);
   const endUs = nowUs() - startUs;
   const record = workload.end();

@@ -10,8 +10,8 @@ interface Noted {
   readonly atS: number;
 }
 
-/** A settled cluster, m1 leading, on which these faults strike; times count from now. */
-function struck(configs: readonly Partial<FaultConfig>[], setting: Setting = {}) {
+/** A settled cluster, m1 leading, with these faults; times count from now. */
+function withFaults(configs: readonly Partial<FaultConfig>[], setting: Setting = {}) {
   const test = TestCluster.settled(setting);
   const { simulator, network, members, clientHosts } = test.cluster;
   const startUs = test.nowUs;
@@ -35,7 +35,7 @@ describe('two faults that overlap', () => {
       forUs: forS * SECOND_US,
       options: { delay },
     });
-    const { test, runTo } = struck([delayed(1, 4, '50ms'), delayed(2, 2, '20ms'), delayed(3, 4, '10ms')], {
+    const { test, runTo } = withFaults([delayed(1, 4, '50ms'), delayed(2, 2, '20ms'), delayed(3, 4, '10ms')], {
       delay: '3ms',
     });
     const { network } = test.cluster;
@@ -58,7 +58,7 @@ describe('two faults that overlap', () => {
   });
 
   test('a crashed member starts again when the last fault that keeps it down ends, even if that is a failing disk', () => {
-    const { test, runTo } = struck([
+    const { test, runTo } = withFaults([
       { action: 'crash', atUs: SECOND_US, forUs: 2 * SECOND_US },
       { action: 'torn-write', atUs: 2 * SECOND_US, forUs: 3 * SECOND_US },
       { action: 'failing-disk', atUs: 4 * SECOND_US, forUs: 3 * SECOND_US },
@@ -78,7 +78,7 @@ describe('two faults that overlap', () => {
       atUs: atS * SECOND_US,
       forUs: forS * SECOND_US,
     });
-    const { test, runTo } = struck([change(1, 6, 'remove'), change(3, 6, 'remove'), change(5, 6, 'add')]);
+    const { test, runTo } = withFaults([change(1, 6, 'remove'), change(3, 6, 'remove'), change(5, 6, 'add')]);
     const ins = [0.5, 2, 4, 6, 8, 10, 12].map((second) => {
       runTo(second);
       return test.leader!.voters.includes(3 as never);
@@ -88,7 +88,7 @@ describe('two faults that overlap', () => {
 });
 
 test('a member that an operator has stopped stays down when a crash ends', () => {
-  const { test, runTo } = struck([{ action: 'crash', target: 'm3', atUs: SECOND_US, forUs: SECOND_US }]);
+  const { test, runTo } = withFaults([{ action: 'crash', target: 'm3', atUs: SECOND_US, forUs: SECOND_US }]);
   test.member('m3').crash();
   runTo(3);
   expect(test.member('m3').up).toBe(false);
@@ -100,7 +100,7 @@ describe('a member that restarts while disturbed', () => {
   const crash = { action: 'crash', target: 'm1', atUs: SECOND_US, forUs: SECOND_US };
 
   test('still has a slow disk', () => {
-    const { test, runTo } = struck([{ action: 'slow-disk', options: { extra: '50ms' } }, crash], { members: 1 });
+    const { test, runTo } = withFaults([{ action: 'slow-disk', options: { extra: '50ms' } }, crash], { members: 1 });
     runTo(5);
     const client = test.client('m1');
     expect(test.call(client, put('a')).tookUs).toBeGreaterThan(50_000);
@@ -108,7 +108,7 @@ describe('a member that restarts while disturbed', () => {
   });
 
   test('is still paused, and answers once the pause ends', () => {
-    const { test, runTo } = struck([{ action: 'pause', forUs: 6 * SECOND_US }, crash], { members: 1 });
+    const { test, runTo } = withFaults([{ action: 'pause', forUs: 6 * SECOND_US }, crash], { members: 1 });
     const client = test.cluster.programs[0]!.newClient('c');
     runTo(3);
     const read = test.send(client, get('a'), 60 * SECOND_US);
@@ -119,7 +119,10 @@ describe('a member that restarts while disturbed', () => {
   });
 
   test('still loses its messages', () => {
-    const { test, runTo } = struck([{ action: 'message-loss', options: { ratio: 1 }, forUs: 20 * SECOND_US }, crash]);
+    const { test, runTo } = withFaults([
+      { action: 'message-loss', options: { ratio: 1 }, forUs: 20 * SECOND_US },
+      crash,
+    ]);
     runTo(15);
     // It hears of the leader, but its answers get lost, so it can neither lead nor vote.
     expect(test.leader!.name).not.toBe('m1');
@@ -132,7 +135,7 @@ describe('a member without power', () => {
   /** A write that is sent a moment after the fault, or before it: how long the client waits for its end, in seconds. */
   const waitsS = (action: string, sentS: number, keepalive = '0s'): number => {
     const setting = { client: { 'keepalive-time': keepalive }, fsync: '100ms' };
-    const { test, runTo } = struck([{ action, target: 'm2', atUs: SECOND_US }], setting);
+    const { test, runTo } = withFaults([{ action, target: 'm2', atUs: SECOND_US }], setting);
     const client = test.client('m2');
     runTo(sentS);
     const write = test.send(client, put('a'), 0);
@@ -151,15 +154,15 @@ describe('a member without power', () => {
 describe('a repeated fault', () => {
   test('never ends if it lasts longer than its interval', () => {
     const repeated = { everyUs: SECOND_US, forUs: 1.5 * SECOND_US, action: 'slow-disk', options: { factor: 7 } };
-    const { test, runTo } = struck([repeated]);
+    const { test, runTo } = withFaults([repeated]);
     for (let second = 0.1; second < 6; second += 0.2) {
       runTo(second);
       expect(test.member('m1').condition.fsyncFactor).toBe(7);
     }
   });
 
-  test('strikes the present leader each time, and ends on the member that it struck', () => {
-    const { test, notes, runTo } = struck(
+  test('targets the present leader each time, and ends on the member that it was injected into', () => {
+    const { test, notes, runTo } = withFaults(
       [{ action: 'crash', target: 'leader', everyUs: 10 * SECOND_US, forUs: 12 * SECOND_US }],
       { members: 5 },
     );
