@@ -29,7 +29,7 @@ test('an interrupted sweep keeps what is done, and --resume goes on from there',
 
 test('an interrupted run ends with 130 and writes nothing', async () => {
   const out = join(emptyFolder(), 'run');
-  // The doubt about the jitter is said when the run is about to begin.
+  // The warning about the jitter is said when the run is about to begin.
   const set = ['workload.count=50000', 'stop.after=5h', 'network.members.egress.jitter=20ms'];
   const { child, ended } = start(['run', 'hello', ...set.flatMap((setting) => ['--set', setting]), '--out', out]);
   await once(child.stderr, 'data');

@@ -69,7 +69,7 @@ describe('what is fine', () => {
   });
 });
 
-describe('what is doubtful', () => {
+describe('warnings', () => {
   test.each([
     ['network: { members: { egress: { delay: 5ms, jitter: 10ms } } }\n', 'network.members.egress.jitter'],
     ['faults: [{ at: 2m, action: crash, target: m1 }]\nstop: { after: 1m }\n', 'faults[0].at'],

@@ -8,7 +8,7 @@ const FOLDER = new URL('../../scenarios/', import.meta.url);
 const SHIPPED = readdirSync(FOLDER, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.yaml'));
 
 describe('the scenarios that ship', () => {
-  test.each(SHIPPED)('%s is fine, without a doubt, and named like its file', (file) => {
+  test.each(SHIPPED)('%s is fine, without a warning, and named like its file', (file) => {
     const parsed = parseScenario(readFileSync(new URL(file, FOLDER)), file);
     expect(parsed.ok ? [] : parsed.errors).toEqual([]);
     expect(parsed.ok && parsed.warnings).toEqual([]);
