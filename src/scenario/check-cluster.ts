@@ -33,7 +33,7 @@ export function checkCluster(context: CheckContext): void {
   if (variant !== undefined) checkChoice(context, 'variant', variant, ['cluster', 'variant']);
   checkPrefill(context);
   checkCpuNeighbours(context, members);
-  if (context.isBroken('cluster.raft')) return;
+  if (context.isInvalid('cluster.raft')) return;
   const seen = new Set<string>();
   for (const [i, member] of members.entries()) {
     const check: RaftCheck = {
@@ -52,9 +52,9 @@ export function checkCluster(context: CheckContext): void {
   }
 }
 
-function checkPrefill({ file, isBroken, add }: CheckContext): void {
+function checkPrefill({ file, isInvalid, add }: CheckContext): void {
   const { prefill: written, version = DEFAULT_VERSION, raft } = file.cluster ?? {};
-  if (written === undefined || isBroken('cluster.prefill')) return;
+  if (written === undefined || isInvalid('cluster.prefill')) return;
   const isUsual = written === 'kubernetes';
   const path = isUsual ? ['cluster', 'prefill'] : ['cluster', 'prefill', 'size'];
   const { workload } = file;
@@ -82,9 +82,9 @@ function checkPrefill({ file, isBroken, add }: CheckContext): void {
 }
 
 /** A quota belongs to one member alone. */
-function checkCpuNeighbours({ file, data, isBroken, add }: CheckContext, members: readonly MemberFile[]): void {
+function checkCpuNeighbours({ file, data, isInvalid, add }: CheckContext, members: readonly MemberFile[]): void {
   const { cpu = {}, sharedCores } = file.cluster ?? {};
-  if (isBroken('cluster.cpu')) return;
+  if (isInvalid('cluster.cpu')) return;
   const [own, all]: KeyPath[] = [
     ['cluster', 'members'],
     ['cluster', 'cpu', 'neighbours'],

@@ -48,8 +48,8 @@ const HINT = 'give it a "for", or set allow-quorum-loss: true if that is intende
 
 /** Complains if a quorum is lost for good: every later request would fail, which is rarely the question. */
 export function checkQuorum(context: CheckContext): void {
-  const { file, members, add, isBroken } = context;
-  if (members === undefined || isBroken('allow-quorum-loss') || file.allowQuorumLoss) return;
+  const { file, members, add, isInvalid } = context;
+  if (members === undefined || isInvalid('allow-quorum-loss') || file.allowQuorumLoss) return;
   const names = members.filter(({ spare }) => !spare).map((member) => member.name);
   const majority = Math.floor(names.length / 2) + 1;
   const lost = new Set<string>();
@@ -63,7 +63,7 @@ export function checkQuorum(context: CheckContext): void {
     const expected = `${majority} of ${names.length} members that reach each other`;
     add({ path, message: `unreachable quorum: expected ${expected}, found ${Math.max(0, reachable())} ${why}`, hint });
   };
-  if (!isBroken('network') && reachable() < majority) {
+  if (!isInvalid('network') && reachable() < majority) {
     complain(pathOfLoss(context, names), 'with 100 % packet loss', 'lower the loss');
     return;
   }

@@ -53,8 +53,8 @@ interface ZoneUse {
 }
 
 function checkZones(context: CheckContext): void {
-  const { file, hosts, members, add, isBroken } = context;
-  if (isBroken('network.zones')) return;
+  const { file, hosts, members, add, isInvalid } = context;
+  if (isInvalid('network.zones')) return;
   const zones = file.network?.zones;
   const rtt = zones?.rtt ?? {};
   const uses = (zones?.spread ?? []).map((zone, i): ZoneUse => ({ zone, path: ['network', 'zones', 'spread', i] }));
@@ -85,8 +85,8 @@ function checkZones(context: CheckContext): void {
 }
 
 /** With one RTT for all, any name is a zone. */
-function checkEvenZones({ add, isBroken }: CheckContext, uses: readonly ZoneUse[]): void {
-  if (uses.length > 0 || isBroken('cluster.members') || isBroken('network.hosts')) return;
+function checkEvenZones({ add, isInvalid }: CheckContext, uses: readonly ZoneUse[]): void {
+  if (uses.length > 0 || isInvalid('cluster.members') || isInvalid('network.hosts')) return;
   const message = 'expected hosts in zones, found none: this RTT would apply to nothing';
   add({ path: ['network', 'zones', 'rtt'], message, hint: 'write spread: [a, b, c] beside it' });
 }

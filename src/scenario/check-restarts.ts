@@ -15,8 +15,8 @@ import { resolveRaft } from './resolve.js';
  * Where that depends on who has a role at the time, the run refuses them.
  */
 export function checkRestarts(context: CheckContext): void {
-  const { file, members, isBroken, add } = context;
-  if (members === undefined || isBroken('cluster.raft') || isBroken('cluster.version')) return;
+  const { file, members, isInvalid, add } = context;
+  if (members === undefined || isInvalid('cluster.raft') || isInvalid('cluster.version')) return;
   const { version = DEFAULT_VERSION, raft } = file.cluster ?? {};
   /** The settings that each member may have by now. */
   const possible = new Map(members.map((each) => [each.name, [resolveRaft(each.version ?? version, raft, each.raft)]]));

@@ -3,8 +3,8 @@ import type { CheckContext } from './check-context.js';
 import { DEFAULT_VERSION } from './cluster.js';
 
 /** Reports the upgrades that etcd would refuse. Cases that depend on the run are refused at run time. */
-export function checkUpgrades({ file, members, isBroken, add }: CheckContext): void {
-  if (members === undefined || isBroken('cluster.version')) return;
+export function checkUpgrades({ file, members, isInvalid, add }: CheckContext): void {
+  if (members === undefined || isInvalid('cluster.version')) return;
   const { version: ofAll = DEFAULT_VERSION } = file.cluster ?? {};
   const versions = new Map(members.filter(({ spare }) => !spare).map(({ name, version = ofAll }) => [name, version]));
   const upgrades = (file.faults ?? [])

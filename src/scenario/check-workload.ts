@@ -47,8 +47,11 @@ function checkElection({ add }: CheckContext, election: LeaderElectionConfig): v
   });
 }
 
-function checkApiserverNumbers({ file, add, isBroken }: CheckContext, values: Readonly<Record<string, unknown>>): void {
-  if (isBroken('cluster.apiservers')) return;
+function checkApiserverNumbers(
+  { file, add, isInvalid }: CheckContext,
+  values: Readonly<Record<string, unknown>>,
+): void {
+  if (isInvalid('cluster.apiservers')) return;
   const { users, leaseHolders, starts } = values as OptionValues<typeof KUBERNETES_OPTIONS>;
   const apiservers = file.cluster?.apiservers ?? 1;
   const check = (path: readonly string[], number = 1): void => {
@@ -65,10 +68,10 @@ function checkApiserverNumbers({ file, add, isBroken }: CheckContext, values: Re
 }
 
 function checkEnd(
-  { file, add, isBroken }: CheckContext,
+  { file, add, isInvalid }: CheckContext,
   { isEndless, hasCount }: { readonly isEndless: boolean; readonly hasCount: boolean },
 ): void {
-  if (isBroken('stop.after') || isBroken('stop.when-done') || file.stop?.afterUs !== undefined) return;
+  if (isInvalid('stop.after') || isInvalid('stop.when-done') || file.stop?.afterUs !== undefined) return;
   const hint = 'write stop: {after: 60s}';
   if (file.stop?.whenDone === false) {
     const message = 'expected stop.after where when-done is false, found nothing: the run would never end';
@@ -80,8 +83,8 @@ function checkEnd(
 }
 
 /** @param sizeBytes undefined if the workload has no such option */
-function checkValueSize({ file, add, isBroken }: CheckContext, sizeBytes: unknown): void {
-  if (typeof sizeBytes !== 'number' || isBroken('cluster.raft')) return;
+function checkValueSize({ file, add, isInvalid }: CheckContext, sizeBytes: unknown): void {
+  if (typeof sizeBytes !== 'number' || isInvalid('cluster.raft')) return;
   const limit = resolveRaft(DEFAULT_VERSION, file.cluster?.raft).maxRequestBytes;
   if (sizeBytes <= limit) return;
   const message = `a value of ${sizeBytes} bytes exceeds max-request-bytes (${limit}): every write will be rejected`;
@@ -89,13 +92,13 @@ function checkValueSize({ file, add, isBroken }: CheckContext, sizeBytes: unknow
 }
 
 /** A warm-up makes sense where a workload goes on in the same way until the run ends. */
-export function checkWarmUp({ file, choices, add, isBroken }: CheckContext): void {
+export function checkWarmUp({ file, choices, add, isInvalid }: CheckContext): void {
   const { warmUp, workload, stop, faults = [] } = file as typeof file & { readonly warmUp?: number | 'auto' };
-  if (warmUp === undefined || isBroken('warm-up')) return;
+  if (warmUp === undefined || isInvalid('warm-up')) return;
   const complain = (message: string, hint: string) => add({ path: ['warm-up'], message, hint });
   const found = choices.workloads.find(({ name }) => name === workload?.kind);
   const { options: declared = {}, isEndless, prepare } = found ?? {};
-  if (found !== undefined && !isBroken('workload') && optionProblems(declared, workload!.options ?? {}).length === 0) {
+  if (found !== undefined && !isInvalid('workload') && optionProblems(declared, workload!.options ?? {}).length === 0) {
     const goesOn = isEndless?.(optionValues(declared, workload!.options ?? {})) ?? false;
     if (!goesOn) {
       const hint = 'count' in declared ? 'leave out count, and write stop: {after: 60s}' : 'leave out the warm-up';

@@ -95,7 +95,7 @@ export class Guard {
    * @param rule the broken rule, or an error whose rule depends on the kind of plug-in
    * @param cause has the plug-in's line in its stack; default: the present stack
    */
-  broken(rule: RuleId | Mistake, text: string, cause: unknown = new Error()): never {
+  fail(rule: RuleId | Mistake, text: string, cause: unknown = new Error()): never {
     const { file, isBalancer, nowUs } = this.options;
     const place = [sourceLineOf(cause) ?? [], `at ${nowUs() / 1000} ms`].flat().join(', ');
     throw new PlugInError(file, ruleAgainst(rule, isBalancer), `${text} (${place})`);
@@ -107,7 +107,7 @@ export class Guard {
       const passed = takes.map((argument, i) => {
         const value = argument(given[i], this);
         if (!(value instanceof Misfit)) return value;
-        return this.broken('value', `${name}(), argument ${i + 1}: ${value.problem}`);
+        return this.fail('value', `${name}(), argument ${i + 1}: ${value.problem}`);
       });
       const result = (inner[name] as (...passed: readonly unknown[]) => unknown)(...passed);
       return gives === undefined ? result : gives(result as never);
@@ -116,7 +116,7 @@ export class Guard {
 
   private step(): void {
     if (!this.options.isBalancer || this.depth === 0 || ++this.steps <= MAX_STEPS) return;
-    this.broken('endless', `${this.doing} did not return within ${MAX_STEPS} steps`);
+    this.fail('endless', `${this.doing} did not return within ${MAX_STEPS} steps`);
   }
 
   private count(doing: Doing): void {
@@ -126,12 +126,12 @@ export class Guard {
       this.callsAtOnce = 0;
     }
     if (++this.callsAtOnce <= MAX_CALLS_AT_ONCE) return;
-    this.broken('endless', `${doing} was called ${MAX_CALLS_AT_ONCE} times at one instant`);
+    this.fail('endless', `${doing} was called ${MAX_CALLS_AT_ONCE} times at one instant`);
   }
 
   private checkBuiltIns(doing: Doing): void {
     const changed = restoreBuiltIns();
-    if (changed !== undefined) this.broken('tampers', `${doing} changed ${changed}`);
+    if (changed !== undefined) this.fail('tampers', `${doing} changed ${changed}`);
     this.done.add(doing);
   }
 
@@ -139,9 +139,9 @@ export class Guard {
     this.checkBuiltIns(doing);
     // A violated invariant is not an error of the plug-in, and the errors of other plug-ins have been reported already.
     if (error instanceof PlugInError || (error instanceof Error && error.name === 'ViolationError')) return error;
-    if (error instanceof OutOfBounds) this.broken('machine', `${doing} used ${error.message}`, error);
+    if (error instanceof OutOfBounds) this.fail('machine', `${doing} used ${error.message}`, error);
     const { name, message } = error instanceof Error ? error : { name: 'thrown', message: describe(error) };
-    return this.broken(WRITES.test(message) ? 'tampers' : 'throws', `${doing} threw ${name}: ${message}`, error);
+    return this.fail(WRITES.test(message) ? 'tampers' : 'throws', `${doing} threw ${name}: ${message}`, error);
   }
 }
 

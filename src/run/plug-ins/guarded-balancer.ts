@@ -50,7 +50,7 @@ export function guardedBalancer(policy: PickerPolicy, guard: Guard, witness: Wit
         });
         const memory = guard.run('remember', () => policy.remember!(control, viewOf(env), shared)) as ChannelMemory;
         if (memory !== undefined && (typeof memory !== 'object' || memory === null)) {
-          guard.broken('value', `remember returned ${describe(memory)}, expected an object`);
+          guard.fail('value', `remember returned ${describe(memory)}, expected an object`);
         }
         return {
           inner: memory,
@@ -67,7 +67,7 @@ export function guardedBalancer(policy: PickerPolicy, guard: Guard, witness: Wit
       const seen = subconnections.all(ready) as ReadySubconnections;
       const picker = guard.run('newPicker', () => policy.newPicker(seen, viewOf(env), shared, inner));
       if (typeof picker?.pick !== 'function') {
-        guard.broken('value', `newPicker returned ${describe(picker)}, expected an object with a pick`);
+        guard.fail('value', `newPicker returned ${describe(picker)}, expected an object with a pick`);
       }
       return {
         pick(call) {
@@ -111,23 +111,23 @@ function checked(
     case 'complete': {
       const chosen = result.subconnection;
       if (typeof chosen !== 'object' || chosen === null) {
-        guard.broken('value', `pick returned ${describe(chosen)} as a subconnection`);
+        guard.fail('value', `pick returned ${describe(chosen)} as a subconnection`);
       }
       const subconnection = behind.get(chosen);
       if (subconnection === undefined || !ready.includes(subconnection)) {
-        guard.broken('B3', `pick returned ${String(chosen.endpoint)}, which is not among the ready`);
+        guard.fail('B3', `pick returned ${String(chosen.endpoint)}, which is not among the ready`);
       }
       if (subconnection.state === 'READY') return { kind: 'complete', subconnection };
-      return guard.broken('B3', `pick returned ${subconnection.endpoint}, which is ${subconnection.state}`);
+      return guard.fail('B3', `pick returned ${subconnection.endpoint}, which is ${subconnection.state}`);
     }
     case 'queue':
       return result;
     case 'transient-failure':
     case 'drop':
       if (typeof result.error?.text === 'string' && typeof result.error?.code === 'string') return result;
-      return guard.broken('value', `pick returned ${result.kind} without an error that has a code and a text`);
+      return guard.fail('value', `pick returned ${result.kind} without an error that has a code and a text`);
     default:
-      return guard.broken('value', `pick returned ${describe(result)}, expected a result of a known kind`);
+      return guard.fail('value', `pick returned ${describe(result)}, expected a result of a known kind`);
   }
 }
 
@@ -141,7 +141,7 @@ function envView(env: PolicyEnv, guard: Guard, witness: Witness): PolicyEnv {
   const timer: Argument = (value, runner) => {
     const run = runs('a timer')(value, runner);
     if (run instanceof Misfit) return run;
-    if (++timers > MAX_TIMERS) guard.broken('B13', `${timers} timers are pending`);
+    if (++timers > MAX_TIMERS) guard.fail('B13', `${timers} timers are pending`);
     return () => {
       timers--;
       (run as () => void)();
@@ -164,6 +164,6 @@ function envView(env: PolicyEnv, guard: Guard, witness: Witness): PolicyEnv {
 function endpointOf({ endpoints }: PolicyEnv, guard: Guard): Argument {
   return (value) => {
     if (endpoints.includes(value as string)) return value;
-    return guard.broken('B11', `named ${describe(value)}, which is not one of its endpoints`);
+    return guard.fail('B11', `named ${describe(value)}, which is not one of its endpoints`);
   };
 }

@@ -24,7 +24,7 @@ export function guardedFault(fault: Fault, guard: Guard): Fault {
       const undo: unknown = guard.run('inject', () => fault.inject(seen, target, options));
       if (undo === undefined) return undefined;
       if (typeof undo === 'function') return () => guard.run('undo', () => undo());
-      return guard.broken('value', `inject returned ${describe(undo)}, expected a function that undoes it, or nothing`);
+      return guard.fail('value', `inject returned ${describe(undo)}, expected a function that undoes it, or nothing`);
     },
   };
 }

@@ -56,7 +56,7 @@ export function guardedInvariant(invariant: Invariant, guard: Guard): Invariant 
       const check = guard.run('start', () => invariant.start(view));
       const moments = (['before', 'after'] as const).filter((moment) => check?.[moment] !== undefined);
       if (moments.length === 0) {
-        guard.broken('value', `start returned ${describe(check)}, expected an object with before or after`);
+        guard.fail('value', `start returned ${describe(check)}, expected an object with before or after`);
       }
       return Object.fromEntries(moments.map((moment) => [moment, judging(check, moment, guard)]));
     },
@@ -64,11 +64,11 @@ export function guardedInvariant(invariant: Invariant, guard: Guard): Invariant 
 }
 
 function judging(check: InvariantCheck, moment: keyof InvariantCheck, guard: Guard): InvariantCheck[typeof moment] {
-  if (typeof check[moment] !== 'function') guard.broken('value', `${moment} is ${describe(check[moment])}`);
+  if (typeof check[moment] !== 'function') guard.fail('value', `${moment} is ${describe(check[moment])}`);
   return (event) => {
     const found: unknown = guard.run(moment, () => check[moment]!(event));
     if (found === undefined || typeof found === 'string') return found;
-    return guard.broken(
+    return guard.fail(
       'value',
       `${moment} returned ${describe(found)}, expected a string that describes the violation, or nothing`,
     );

@@ -34,7 +34,7 @@ export function guardedVariant(variant: Variant, guard: Guard): Variant {
       // The plug-in's mistake is reported here, so a rejection must not end the process as well.
       if (answer instanceof Promise) answer.catch(() => {});
       const found = answer instanceof Promise ? 'a Promise' : describe(answer);
-      return guard.broken('value', `${name} returned ${found} on ${member.name}, expected ${expected}`);
+      return guard.fail('value', `${name} returned ${found} on ${member.name}, expected ${expected}`);
     };
   return {
     ...variant,

@@ -36,8 +36,7 @@ export function guardedWorkload(workload: Workload, guard: Guard): Workload {
         done: { takes: [] },
       });
       const given: unknown = guard.run('start', () => workload.start(seen, options));
-      if (given instanceof Promise)
-        guard.broken('value', 'start returned a Promise; virtual time does not wait for it');
+      if (given instanceof Promise) guard.fail('value', 'start returned a Promise; virtual time does not wait for it');
     },
   };
 }

@@ -188,7 +188,7 @@ describe('an error names the bad file and its problem', () => {
     ['clock.js', 'B9'],
   ])('%s, as a balancer', async (name, rule) => {
     const { verdicts } = await checkBalancerFile(`${BAD}${name}`, { randomPlans: 0 }, PATIENCE_MS);
-    expect(verdicts.filter(({ status }) => status === 'broken').map((verdict) => verdict.rule)).toEqual([rule]);
+    expect(verdicts.filter(({ result }) => result === 'failed').map((verdict) => verdict.rule)).toEqual([rule]);
   });
 
   it('a pick that never returns', async () => {

@@ -194,7 +194,7 @@ it('a balancer whose timer repeats at one instant is stopped', async () => {
     "export default { name: 'own', summary: 'x', shared(env) { const again = () => env.after(0, again); again(); }, newPicker: (ready) => ({ pick: () => ({ kind: 'complete', subconnection: ready[0] }) }) };",
   );
   const { verdicts } = await checkBalancerFile(file, { randomPlans: 0 });
-  const broken = verdicts.filter(({ status }) => status === 'broken');
+  const broken = verdicts.filter(({ result }) => result === 'failed');
   expect(broken.map(({ rule }) => rule)).toEqual(['B5']);
   expect(broken[0]!.text).toMatch(/a timer was called 1000000 times at one instant/);
 }, 60_000);

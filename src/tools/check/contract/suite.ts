@@ -10,9 +10,11 @@ export const RULE_IDS = (Object.keys(RULES) as RuleId[]).filter((rule) => rule.s
 export interface RuleVerdict {
   readonly rule: RuleId;
   readonly says: string;
-  /** `exempt`: the policy lists it as a rule that it does not keep. `untried`: another rule was broken first. */
+  /** `exempt`: the policy lists it as a rule that it does not keep. `skipped`: another rule failed first. */
+  readonly result: 'passed' | 'failed' | 'exempt' | 'skipped';
+  /** @deprecated Use `result`. */
   readonly status: 'kept' | 'broken' | 'exempt' | 'untried';
-  /** How it was broken, or why it is exempt. */
+  /** How it failed, or why it is exempt. */
   readonly text: string;
 }
 
@@ -142,8 +144,9 @@ function randomPlans(seed: string, count: number): Plan[] {
 function verdicts(violation: RuleViolation | undefined, exempt: Readonly<Record<string, string>>): RuleVerdict[] {
   return RULE_IDS.map((rule): RuleVerdict => {
     const says = RULES[rule];
-    if (violation?.rule === rule) return { rule, says, status: 'broken', text: violation.text };
-    if (Object.hasOwn(exempt, rule)) return { rule, says, status: 'exempt', text: exempt[rule]! };
-    return { rule, says, status: violation === undefined ? 'kept' : 'untried', text: '' };
+    if (violation?.rule === rule) return { rule, says, status: 'broken', text: violation.text, result: 'failed' };
+    if (Object.hasOwn(exempt, rule)) return { rule, says, status: 'exempt', text: exempt[rule]!, result: 'exempt' };
+    if (violation !== undefined) return { rule, says, status: 'untried', text: '', result: 'skipped' };
+    return { rule, says, status: 'kept', text: '', result: 'passed' };
   });
 }

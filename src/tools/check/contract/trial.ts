@@ -99,7 +99,7 @@ export function runTrial({ policy, options, plan, seed, watchdog }: TrialOptions
     traffic.judge();
     for (const [endpoint, count] of asked) {
       if (count > endUs / 1e6 + 5) {
-        guard.broken('B12', `${endpoint} was polled ${count} times in ${endUs / 1e6} s`);
+        guard.fail('B12', `${endpoint} was polled ${count} times in ${endUs / 1e6} s`);
       }
     }
     return { violation: undefined, picks: picks.join(' ') };
@@ -151,10 +151,10 @@ class Traffic {
   judge(): void {
     const [open] = this.calmOpen;
     if (open !== undefined) {
-      this.guard.broken('B7', 'a call sent 30 s after the last fault has no response after a second');
+      this.guard.fail('B7', 'a call sent 30 s after the last fault has no response after a second');
     }
     const gone = this.watched.find((key) => !this.members.isWatched(key));
-    if (gone !== undefined) this.guard.broken('B14', `no member has a watch of the key "${gone}"`);
+    if (gone !== undefined) this.guard.fail('B14', `no member has a watch of the key "${gone}"`);
   }
 
   private call(client: EtcdClient): void {
@@ -172,11 +172,11 @@ class Traffic {
         return;
       }
       if (calm) {
-        this.guard.broken('B7', `${outcome.text} for a call sent 30 s after the last fault`);
+        this.guard.fail('B7', `${outcome.text} for a call sent 30 s after the last fault`);
       }
       const never = outcome.code === 'DeadlineExceeded' && !this.members.arrived.has(key);
       if (never && this.members.someWellSince(startUs)) {
-        this.guard.broken('B6', `a call sent at ${startUs / 1000} ms reached no member`);
+        this.guard.fail('B6', `a call sent at ${startUs / 1000} ms reached no member`);
       }
     });
   }

@@ -206,7 +206,7 @@ const BREAKERS: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
 describe.each(RULE_IDS)('rule %s bites', (rule) => {
   it.each(Object.entries(BREAKERS[rule]!))('%s', (_name, policy) => {
     const verdicts = checkPolicy(policy, { randomPlans: 0 });
-    const found = verdicts.filter(({ status }) => status === 'broken');
+    const found = verdicts.filter(({ result }) => result === 'failed');
     expect(found.map((verdict) => verdict.rule)).toEqual([rule]);
     expect(found[0]!.text).not.toBe('');
   });
@@ -219,7 +219,7 @@ describe('an exception', () => {
       exceptions: { B6: 'a test', B7: 'a test', B14: 'a test' },
     });
     const verdicts = checkPolicy(queueing, { randomPlans: 0 });
-    expect(verdicts.filter(({ status }) => status !== 'kept').map(({ rule, text }) => [rule, text])).toEqual([
+    expect(verdicts.filter(({ result }) => result !== 'passed').map(({ rule, text }) => [rule, text])).toEqual([
       ['B6', 'a test'],
       ['B7', 'a test'],
       ['B14', 'a test'],
