@@ -27,15 +27,15 @@ else {
 
 const isReady = computed(() => {
   if (showsReport.value) return !content?.isOneRun;
-  // A piece sets the mark itself.
-  if (place.value.kind === 'piece') return false;
+  // An embed sets the mark itself.
+  if (place.value.kind === 'embed') return false;
   const needsRun = isPlayground(place.value) || place.value.kind === 'lesson' || place.value.kind === 'puzzle';
   return !needsRun || session.run.value !== undefined;
 });
 </script>
 
 <template>
-  <template v-if="!showsStory && place.kind !== 'piece'">
+  <template v-if="!showsStory && place.kind !== 'embed'">
     <SiteHeader />
     <SharePanel />
   </template>
@@ -44,7 +44,7 @@ const isReady = computed(() => {
     <StoryView v-if="showsStory" />
     <ReportSections v-else-if="showsReport" />
     <PlaygroundView v-else-if="isPlayground(place)" />
-    <EmbedView v-else-if="place.kind === 'piece'" :address="place.address" />
+    <EmbedView v-else-if="place.kind === 'embed'" :address="place.address" />
     <AccuracyView v-else-if="place.kind === 'accuracy'" />
     <LessonView v-else-if="place.kind === 'lesson'" :name="place.name" :step="place.stop" />
     <PuzzleView v-else-if="place.kind === 'puzzle'" :name="place.name" />

@@ -23,7 +23,7 @@ describe('the first seconds', { tags: 'chromium' }, () => {
   test.each([
     ['the playground', '', [QUESTION, SENTENCE]],
     ['a story', '#/story/ask/leader-dies', [QUESTION, SENTENCE, 'Leave']],
-    ['an embed', '#/piece/requests/leader-dies', [QUESTION, SENTENCE, 'Open in etcdsim']],
+    ['an embed at its address of 1.0.0', '#/piece/requests/leader-dies', [QUESTION, SENTENCE, 'Open in etcdsim']],
     ['a lesson', '#/lessons/election/1', [election.title, election.summary]],
     ['the story of a lesson', '#/story/lessons/election/1', [election.title, election.summary, 'Leave']],
   ])('%s says what it is simulating, above the notice', async (_, hash, texts) => {
@@ -55,7 +55,7 @@ describe('the first seconds', { tags: 'chromium' }, () => {
   });
 
   test('an embed names its bands and its slowest request', async () => {
-    const { page } = await open(browser, { hash: '#/piece/requests/leader-dies', viewport: PHONE });
+    const { page } = await open(browser, { hash: '#/embed/requests/leader-dies', viewport: PHONE });
     const names = await page.getByRole('list', { name: 'legend' }).getByRole('listitem').allInnerTexts();
     expect(names).toEqual(['fault active', 'no leader']);
     await page.getByText(/^max \d/).waitFor();

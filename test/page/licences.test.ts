@@ -40,7 +40,7 @@ describe('the licences', { tags: 'chromium' }, () => {
   });
 
   test('open from an embed', async () => {
-    await expectReachable((await open(browser, { hash: '#/piece/requests/leader-dies' })).page);
+    await expectReachable((await open(browser, { hash: '#/embed/requests/leader-dies' })).page);
   });
 
   test.each([true, false])('open from a report; scripts enabled: %s', async (javaScriptEnabled) => {

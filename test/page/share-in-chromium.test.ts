@@ -91,7 +91,7 @@ describe('sharing in Chromium', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('the code of a piece works in a sandbox of another page, and a wrong address says what is right', async () => {
+  test('the code of an embed works in a sandbox of another page, and a wrong address says what is right', async () => {
     const { page, troubles } = await open(browser, { hash: '#/scenario/hello' });
     await page.getByRole('button', { name: 'Share' }).click();
     await page.getByText('Embed in a wiki').click();
@@ -100,12 +100,12 @@ describe('sharing in Chromium', { tags: 'chromium' }, () => {
     const wiki = join(emptyFolder(), 'wiki.html');
     await writeFile(wiki, code.replace('<iframe', '<iframe sandbox="allow-scripts allow-same-origin"'));
     await page.goto(String(pathToFileURL(wiki)));
-    const piece = page.frameLocator('iframe');
-    const before = String(await piece.locator('strong').textContent());
-    expect(await piece.getByRole('spinbutton').count()).toBe(1);
-    await distance(piece).press('PageUp');
-    await piece.locator('strong').filter({ hasNotText: before }).waitFor();
-    await piece
+    const embed = page.frameLocator('iframe');
+    const before = String(await embed.locator('strong').textContent());
+    expect(await embed.getByRole('spinbutton').count()).toBe(1);
+    await distance(embed).press('PageUp');
+    await embed.locator('strong').filter({ hasNotText: before }).waitFor();
+    await embed
       .locator('[data-theme=dark]')
       .getByRole('slider', { name: /^Request latency/ })
       .waitFor();
@@ -117,7 +117,7 @@ describe('sharing in Chromium', { tags: 'chromium' }, () => {
       ['cluster/nobody', 'No question or scenario is called "nobody"'],
       ['cluster/2abc', 'This link is damaged'],
     ] as const) {
-      await page.goto(`${pathToFileURL(PLAYGROUND)}#/piece/${address}`);
+      await page.goto(`${pathToFileURL(PLAYGROUND)}#/embed/${address}`);
       await page.getByText(words).waitFor();
     }
     expect(troubles).toEqual([]);

@@ -29,16 +29,16 @@ test('only an address of the web is taken for a copy of the page', () => {
   }
 });
 
-describe('a piece', () => {
+describe('an embed', () => {
   test('is read from the address that was written for it, and from one that was typed', () => {
-    const piece = { shows: 'errors', source: '2a-_b', drag: 'faults[0].at', theme: 'dark' } as const;
-    expect(embedAt(addressOf(piece))).toEqual(piece);
-    expect(embedAt('errors/2a-_b?theme=dark&drag=faults[0].at')).toEqual(piece);
+    const embed = { shows: 'errors', source: '2a-_b', drag: 'faults[0].at', theme: 'dark' } as const;
+    expect(embedAt(addressOf(embed))).toEqual(embed);
+    expect(embedAt('errors/2a-_b?theme=dark&drag=faults[0].at')).toEqual(embed);
     expect(addressOf(embedAt('cluster/hello?theme=pink'))).toBe('cluster/hello');
   });
 
   test('has code in which a question stays text', () => {
-    const code = embedCode('https://example.org/#/piece/a/b?drag=c&theme=dark', {
+    const code = embedCode('https://example.org/#/embed/a/b?drag=c&theme=dark', {
       title: 'Is "<1 s" enough?',
       heightPx: 9,
     });

@@ -18,7 +18,7 @@ const left = computed(() => (Math.min(nowS.value, props.scene.endS) / props.scen
 
 function placeOf(event: MouseEvent): ChartPoint {
   const box = (event.currentTarget as HTMLElement).getBoundingClientRect();
-  // A piece on a slide is enlarged.
+  // An embed on a slide is enlarged.
   const zoom = box.width / props.scene.width;
   return { x: (event.clientX - box.left) / zoom, y: (event.clientY - box.top) / zoom };
 }

@@ -62,7 +62,7 @@ watchEffect(() => {
 </script>
 
 <template>
-  <article class="piece" :data-ready="problem || run ? '' : undefined">
+  <article class="embed" :data-ready="problem || run ? '' : undefined">
     <h1 v-if="problem" class="problem">{{ problem }}</h1>
     <template v-else-if="valid">
       <p v-if="askedQuestion" class="question">{{ askedQuestion }}</p>
@@ -88,7 +88,7 @@ watchEffect(() => {
 
 <style scoped>
 /* It fills its frame, and everything in it grows with the frame, from a phone to a slide. */
-.piece {
+.embed {
   position: fixed;
   inset: 0 0 var(--notice-height);
   display: flex;
@@ -104,7 +104,7 @@ watchEffect(() => {
   font-weight: 600;
   overflow-wrap: anywhere;
 }
-.piece :deep(h1) {
+.embed :deep(h1) {
   max-width: none;
   font-size: 1em;
   font-weight: 400;

@@ -14,7 +14,7 @@ export interface Embed {
 
 export const CLUSTER = 'cluster';
 
-/** @param address what follows `#/piece/`: `requests/leader-dies?drag=distance` */
+/** @param address what follows `#/embed/`: `requests/leader-dies?drag=distance` */
 export function embedAt(address: string): Embed {
   const [path = '', query] = address.split('?');
   const [shows = '', source = ''] = path.split('/');
@@ -33,7 +33,7 @@ export function addressOf({ shows, source, drag, theme }: Embed): string {
   return `${shows}/${source}${query && `?${query}`}`;
 }
 
-/** The HTML that shows a piece. @param title says what it is to those who cannot see it */
+/** The HTML that shows an embed. @param title says what it is to those who cannot see it */
 export function embedCode(
   url: string,
   { title, heightPx }: { readonly title: string; readonly heightPx: number },

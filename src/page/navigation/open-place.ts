@@ -28,7 +28,7 @@ export function followAddress(): void {
   watch([session.run, session.pinned, session.isRunning, player.isPlaying, panel], writeAddress);
 }
 
-/** What a piece is about: a question, a scenario that ships, or a packed run. Undefined if it is none of them. */
+/** What an embed is about: a question, a scenario that ships, or a packed run. Undefined if it is none of them. */
 export function placeOfSource(source: string): Place | undefined {
   if (QUESTIONS.some(({ name }) => name === source)) return { kind: 'question', name: source };
   if (SHIPPED.has(source)) return { kind: 'scenario', name: source };
@@ -36,7 +36,7 @@ export function placeOfSource(source: string): Place | undefined {
 }
 
 async function open(wanted: Place): Promise<void> {
-  const next = wanted.kind === 'piece' ? placeOfSource(embedAt(wanted.address).source) : wanted;
+  const next = wanted.kind === 'embed' ? placeOfSource(embedAt(wanted.address).source) : wanted;
   if (wanted.kind === 'run' && wanted.packed === written) return;
   // A lesson shows runs of its own, so the way back from it has to open the address again.
   written = '';
@@ -50,7 +50,7 @@ async function open(wanted: Place): Promise<void> {
     if (!(error instanceof BadLink)) throw error;
     notice.value = error.message;
     // An embed must not fall back to the default run, which would be mistaken for the requested one.
-    if (wanted.kind === 'piece') session.run.value = undefined;
+    if (wanted.kind === 'embed') session.run.value = undefined;
     else await openNamed({ kind: 'question', name: undefined });
   } finally {
     openings--;

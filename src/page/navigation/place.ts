@@ -11,8 +11,8 @@ export type Place =
   | { readonly kind: 'lessons' }
   | { readonly kind: 'lesson'; readonly name: string; readonly stop: number }
   | { readonly kind: 'puzzle'; readonly name: string }
-  /** A part of the page for an iframe; `piece/piece.ts` reads the rest of its address. */
-  | { readonly kind: 'piece'; readonly address: string }
+  /** A part of the page for an iframe; `embed/embed.ts` reads the rest of its address. */
+  | { readonly kind: 'embed'; readonly address: string }
   | { readonly kind: 'accuracy' };
 
 function placeOf(hash: string): Place {
@@ -26,8 +26,9 @@ function placeOf(hash: string): Place {
       return name === '' ? { kind } : { kind: 'lesson', name, stop: Math.max(1, Math.trunc(Number(more)) || 1) };
     case 'puzzles':
       return name === '' ? { kind: 'lessons' } : { kind: 'puzzle', name };
-    case 'piece':
-      return { kind, address: hash.replace(/^#\/?piece\/?/, '') };
+    case 'embed':
+    case 'piece': // Its name up to 1.0.0.
+      return { kind: 'embed', address: hash.replace(/^#\/?\w+\/?/, '') };
     case 'accuracy':
       return { kind };
     default:
@@ -41,8 +42,8 @@ export function hashOf(place: Place): string {
       return place.name === undefined ? '#/' : `#/ask/${place.name}`;
     case 'run':
       return `#/run/${place.packed}`;
-    case 'piece':
-      return `#/piece/${place.address}`;
+    case 'embed':
+      return `#/embed/${place.address}`;
     case 'scenario':
       return `#/scenario/${place.name}`;
     case 'lesson':

@@ -44,7 +44,7 @@ onBeforeUnmount(clear);
     <template v-if="isLong">This scenario takes a while to simulate.</template>
     <template v-else>The simulation was stopped before its end.</template>
     <button v-if="isLong" type="button" @click="stop">Stop</button>
-    <a v-else-if="place.kind !== 'piece'" href="#/">Back to the first question</a>
+    <a v-else-if="place.kind !== 'embed'" href="#/">Back to the first question</a>
   </p>
 </template>
 

@@ -45,7 +45,7 @@ const url = computed(() => {
     drag: isThere ? drag.value : undefined,
     theme: theme.value,
   };
-  return `${pageAddress.value}${hashOf({ kind: 'piece', address: addressOf(embed) })}`;
+  return `${pageAddress.value}${hashOf({ kind: 'embed', address: addressOf(embed) })}`;
 });
 const code = computed(() =>
   embedCode(url.value, {
@@ -56,7 +56,7 @@ const code = computed(() =>
 </script>
 
 <template>
-  <div class="embed">
+  <div class="embed-form">
     <label for="embed-shows">Show</label>
     <select id="embed-shows" v-model="shows">
       <option :value="CLUSTER">The cluster</option>
@@ -83,7 +83,7 @@ const code = computed(() =>
 </template>
 
 <style scoped>
-.embed {
+.embed-form {
   display: grid;
   grid-template-columns: 72px minmax(0, 1fr);
   gap: 8px 16px;
