@@ -1,5 +1,9 @@
-/* Names that only programs of the first release use. They keep working: see docs/reference/compatibility.md. */
+/* Names that only programs of earlier releases use. They keep working: see docs/reference/compatibility.md. */
 
+// Up to 0.3.0, this named what an invariant gets, which has since come to include messages.
+export type {
+  /** @deprecated Use `InvariantEvent`. */ InvariantEvent as MemberEvent,
+} from '../checking/invariants/invariant.js';
 export type {
   /** @deprecated */ BalancerConfig,
   /** @deprecated */ ClientConfig,

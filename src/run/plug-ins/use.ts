@@ -22,6 +22,13 @@ import type { Watchdog } from './watchdog.js';
 /** Virtual time between two heartbeats, µs. */
 const BEAT_US = 100_000;
 
+interface LoadedVariant {
+  overrides: MemberOverrides;
+  /** @deprecated Use `overrides`. */
+  conduct: MemberOverrides;
+  decisions: readonly DecisionName[];
+}
+
 /** The plug-ins of one run, each in a guard. */
 export class PlugInUse {
   private readonly plugIns: readonly (PlugIn & { readonly name: string; readonly guard: Guard })[];
@@ -61,12 +68,13 @@ export class PlugInUse {
   }
 
   /** How the members behave that run this variant, and which decisions it replaces. */
-  variant({ name, options }: VariantChoice): { overrides: MemberOverrides; decisions: readonly DecisionName[] } {
+  variant({ name, options }: VariantChoice): LoadedVariant {
     const found = this.of('variant').find((each) => each.name === name);
     invariant(found !== undefined, 'a scenario must name a variant that is loaded', { name });
     const { object, guard } = found;
     const values = Object.freeze(optionValues(object.options ?? {}, options));
-    return { overrides: overridesOf(guardedVariant(object, guard), values), decisions: decisionsOf(object) };
+    const overrides = overridesOf(guardedVariant(object, guard), values);
+    return { overrides, conduct: overrides, decisions: decisionsOf(object) };
   }
 
   /** The run's virtual time. */
