@@ -21,8 +21,10 @@ const STRICT = [
 ];
 
 const projects = RELEASES.map((release) => ({ release, project: projectOf(release) }));
+const withOldNames = [projectOf('27cf6716'), projectOf('8ffd0e43')];
 afterAll(() => {
-  for (const { project } of projects) rmSync(project, { recursive: true, force: true });
+  for (const project of [...projects.map((each) => each.project), ...withOldNames])
+    rmSync(project, { recursive: true, force: true });
 });
 
 function node(cwd: string, ...args: readonly string[]) {
@@ -40,8 +42,10 @@ test('programs in TypeScript compile and run', { timeout: 300_000 }, () => {
   const target = ['--target', 'es2022', '--lib', 'es2022', '--module', 'nodenext'];
   // All at once, since most of the time goes into reading the types.
   const programs = projects.map(({ project }) => join(project, 'program.ts'));
+  programs.push(...withOldNames.map((project) => join(project, 'old-names.mts')));
   expect(node(projects[0]!.project, TSC, ...STRICT, ...target, ...programs)).toEqual({ status: 0, printed: '' });
   for (const { release, project } of projects) {
     expect(node(project, 'program.js'), release).toEqual({ status: 0, printed: textOf(release, 'program.ts.out') });
   }
+  for (const project of withOldNames) expect(node(project, 'old-names.mjs')).toEqual({ status: 0, printed: '' });
 });
