@@ -108,7 +108,7 @@ describe('the import check', () => {
     ['src/cli/report-file.ts', `import { save } from '../page/share/save.js';`],
     ['src/gadgets/one.ts', ``],
     ['src/tools/sweep/text.ts', `import { fromFirstFormat } from '../../compat/journal.js';`],
-    ['src/explain/recording/table.ts', `import hello from '../../../scenarios/hello.yaml?raw';`],
+    ['src/run/recording/table.ts', `import hello from '../../../scenarios/hello.yaml?raw';`],
     ['src/page/app.vue', `<script setup lang="ts">\nimport { run } from '../tools/run/command.js';\n</script>`],
   ])('refuses in %s: %s', (path, text) => {
     expect(found(path, text)).toBe(1);

@@ -1,8 +1,8 @@
 import { computed, ref, shallowRef } from 'vue';
 import { readScenario } from '../explain/read-scenario.js';
-import type { Recording } from '../explain/recording/recording.js';
 import { applyEdits, type Edit } from '../explain/sentence/edit.js';
 import { withValidSweep } from '../explain/sentence/mend.js';
+import type { Recording } from '../run/recording/recording.js';
 import type { ScenarioError } from '../scenario/index.js';
 import type { FinishedRun, PlayableScenario } from './known-runs.js';
 import type { ReplayedSchedule } from './simulate.js';

@@ -1,6 +1,4 @@
 import { readScenario } from '../explain/read-scenario.js';
-import { Recorder } from '../explain/recording/recorder.js';
-import type { Recording } from '../explain/recording/recording.js';
 import { readModel } from '../model/forecast/read-model.js';
 import { Observations } from '../model/observations.js';
 import { type Counterexample, mutantNamed } from '../run/check/counterexample.js';
@@ -13,6 +11,8 @@ import { type Findings, investigate } from '../run/judging/experiments/findings.
 import { NO_SUMMARY, type RunSummary } from '../run/judging/experiments/summary.js';
 import type { PlugIn } from '../run/plug-ins/plug-in.js';
 import { PlugInUse } from '../run/plug-ins/use.js';
+import { Recorder } from '../run/recording/recorder.js';
+import type { Recording } from '../run/recording/recording.js';
 import type { RunResult } from '../run/result.js';
 import { type RunOptions, runScenario } from '../run/run.js';
 import { traceRecords, withRecording } from '../run/trace-records.js';

@@ -1,5 +1,5 @@
-import type { Recording } from '../../src/explain/recording/recording.js';
 import { type RunAnswer, simulate } from '../../src/page/simulate.js';
+import type { Recording } from '../../src/run/recording/recording.js';
 
 /** A run of a scenario that must be valid, with its recording. */
 export function recorded(text: string, settings: Readonly<Record<string, string>> = {}) {

@@ -1,5 +1,5 @@
+import type { Recording } from '../../run/recording/recording.js';
 import { fromBase64Url, toBase64Url } from './base64-url.js';
-import type { Recording } from './recording.js';
 import { thinnedRecording } from './thinned.js';
 
 /** Takes the place of a column in the part that is written as JSON. */

@@ -1,5 +1,5 @@
-import type { MemberStates, Recording, RequestColumn, Steps } from './recording.js';
-import type { Columns } from './table.js';
+import type { MemberStates, Recording, RequestColumn, Steps } from '../../run/recording/recording.js';
+import type { Columns } from '../../run/recording/table.js';
 
 /** Messages are kept for this long before and after whatever happens to the cluster, µs. */
 const AROUND_US = 3_000_000;

@@ -3,9 +3,9 @@ import { type Findings, goalOf } from '../../run/judging/experiments/findings.js
 import { TOO_THIN } from '../../run/judging/judgement.js';
 import { outlookWarnings } from '../../run/judging/outlook.js';
 import { GOALS } from '../../run/measuring/metrics.js';
+import type { Recording } from '../../run/recording/recording.js';
 import type { RunResult } from '../../run/result.js';
 import { capital, sentences } from '../../words/list.js';
-import type { Recording } from '../recording/recording.js';
 import type { SummarizedRun, Verdict } from './answer.js';
 import { calmVerdict, goalVerdict } from './calm.js';
 import { causeText } from './cause.js';

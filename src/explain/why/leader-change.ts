@@ -1,5 +1,5 @@
+import type { Recording } from '../../run/recording/recording.js';
 import { durationText } from '../../words/duration.js';
-import type { Recording } from '../recording/recording.js';
 import { wordsOfFault } from '../words/fault-words.js';
 import { faultSpans } from './fault-spans.js';
 import { Silences } from './silence.js';

@@ -1,12 +1,12 @@
 import { sum } from 'd3-array';
+import { valueAt } from '../../run/recording/lookup.js';
+import { type Recording, ROLES } from '../../run/recording/recording.js';
+import { type Stage, type StageName, stagesOf } from '../../run/recording/stages.js';
 import { sentences } from '../../words/list.js';
-import { valueAt } from '../recording/lookup.js';
-import { type Recording, ROLES } from '../recording/recording.js';
 import * as say from '../words/why-words.js';
 import { silencedAt } from './blocked-writes.js';
 import { whyLong, whyUnanswered } from './held-up.js';
 import { isThroughLeader, type Route } from './routes.js';
-import { type Stage, type StageName, stagesOf } from './stages.js';
 
 /** One line of a waterfall. */
 interface StageRow extends Stage {

@@ -1,5 +1,5 @@
-import { valueAt } from '../recording/lookup.js';
-import { type Recording, ROLES } from '../recording/recording.js';
+import { valueAt } from '../../run/recording/lookup.js';
+import { type Recording, ROLES } from '../../run/recording/recording.js';
 
 /** All successful calls of one kind that took the same way: through the leader, or through a follower. */
 export interface Route {

@@ -1,7 +1,7 @@
 import { disablesMember } from '../../model/faults/index.js';
+import { valueAt } from '../../run/recording/lookup.js';
+import { type Recording, ROLES } from '../../run/recording/recording.js';
 import { durationText } from '../../words/duration.js';
-import { valueAt } from '../recording/lookup.js';
-import { type Recording, ROLES } from '../recording/recording.js';
 import { wordsOfFault } from '../words/fault-words.js';
 import { type FaultSpan, faultSpans } from './fault-spans.js';
 

@@ -1,8 +1,8 @@
+import { lastUntil, valueAt } from '../../run/recording/lookup.js';
+import { type Moment, type Recording, ROLES, type Role } from '../../run/recording/recording.js';
 import { durationText } from '../../words/duration.js';
 import { capital } from '../../words/list.js';
 import { counted } from '../../words/number.js';
-import { lastUntil, valueAt } from '../recording/lookup.js';
-import { type Moment, type Recording, ROLES, type Role } from '../recording/recording.js';
 import { wordsOfFault } from '../words/fault-words.js';
 import { campaignText, momentText } from '../words/moment-text.js';
 import { firstRefusalUs, stuckWritesOf } from './blocked-writes.js';

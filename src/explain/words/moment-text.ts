@@ -1,8 +1,8 @@
 import type { Injection } from '../../model/faults/index.js';
 import { leaseLostNote } from '../../model/workload/notes.js';
+import type { Moment } from '../../run/recording/recording.js';
 import { durationText } from '../../words/duration.js';
 import { capital } from '../../words/list.js';
-import type { Moment } from '../recording/recording.js';
 import { wordsOfFault } from './fault-words.js';
 
 /** What a control plane reaches while it starts. Texts of other workloads are shown as they are. */

@@ -1,7 +1,7 @@
 import { line } from '@observablehq/plot';
 import { sum } from 'd3-array';
-import type { Recording } from '../../explain/recording/recording.js';
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
+import type { Recording } from '../../run/recording/recording.js';
 import { memberColor } from '../member-color.js';
 import type { Chart } from './chart.js';
 import { stretchFinder } from './rate-chart.js';

@@ -1,5 +1,5 @@
 import { sum } from 'd3-array';
-import type { Recording } from '../../explain/recording/recording.js';
+import type { Recording } from '../../run/recording/recording.js';
 import type { Chart } from './chart.js';
 import { rateText, stackedBars, stretchFinder } from './rate-chart.js';
 import { barWidthS, errorRates, totalRates } from './request-rates.js';

@@ -1,5 +1,5 @@
-import { valueAt } from '../../explain/recording/lookup.js';
-import { type Recording, ROLES } from '../../explain/recording/recording.js';
+import { valueAt } from '../../run/recording/lookup.js';
+import { type Recording, ROLES } from '../../run/recording/recording.js';
 import { type Stretch, secondsAt } from './time.js';
 
 export interface LedStretch extends Stretch {

@@ -1,5 +1,5 @@
 import { dot, ruleX, text } from '@observablehq/plot';
-import type { Recording } from '../../explain/recording/recording.js';
+import type { Recording } from '../../run/recording/recording.js';
 import type { Chart } from './chart.js';
 import { secondsAt } from './time.js';
 

@@ -1,6 +1,6 @@
 import { line, type Markish, type RenderFunction, text } from '@observablehq/plot';
 import { sum } from 'd3-array';
-import type { Recording } from '../../explain/recording/recording.js';
+import type { Recording } from '../../run/recording/recording.js';
 import { durationText, millisecondsText } from '../../words/duration.js';
 import { memberColor } from '../member-color.js';
 import type { Chart, Scene } from './chart.js';

@@ -1,4 +1,4 @@
-import type { Recording } from '../../explain/recording/recording.js';
+import type { Recording } from '../../run/recording/recording.js';
 import { lengthS, secondsAt } from './time.js';
 
 /** The plot area in pixels, and the values at its ends. */

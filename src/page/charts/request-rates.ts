@@ -1,5 +1,5 @@
 import { sum } from 'd3-array';
-import type { Recording } from '../../explain/recording/recording.js';
+import type { Recording } from '../../run/recording/recording.js';
 import { lengthS, secondsAt } from './time.js';
 
 const WIDTHS_S = [0.001, 0.01, 0.1, 0.2, 0.5, 1, 2, 5, 10, 30, 60, 300, 600, 3600];

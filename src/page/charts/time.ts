@@ -1,5 +1,5 @@
-import type { Recording } from '../../explain/recording/recording.js';
 import { faultSpans } from '../../explain/why/fault-spans.js';
+import type { Recording } from '../../run/recording/recording.js';
 
 /** Seconds since the workload started, as people see them. */
 export function secondsAt({ startUs }: Pick<Recording, 'startUs'>, atUs: number): number {

@@ -1,7 +1,7 @@
-import { valueAt } from '../../explain/recording/lookup.js';
-import { type Recording, ROLES } from '../../explain/recording/recording.js';
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import type { HostConfig } from '../../model/network/types.js';
+import { valueAt } from '../../run/recording/lookup.js';
+import { type Recording, ROLES } from '../../run/recording/recording.js';
 import { median } from '../../run/sweep/statistics.js';
 
 /** Why requests of one kind usually take as long as they do. */

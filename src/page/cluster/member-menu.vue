@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, nextTick, ref } from 'vue';
-import { valueAt } from '../../explain/recording/lookup.js';
-import { ROLES } from '../../explain/recording/recording.js';
+import { valueAt } from '../../run/recording/lookup.js';
+import { ROLES } from '../../run/recording/recording.js';
 import { player } from '../player.js';
 import { session } from '../session.js';
 import {

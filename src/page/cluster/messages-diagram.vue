@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, onBeforeUnmount, onMounted, ref, watch } from 'vue';
-import type { Role } from '../../explain/recording/recording.js';
 import { MEMBER_LINES } from '../../report/colors.js';
+import type { Role } from '../../run/recording/recording.js';
 import { memberColor, memberTextColor } from '../member-color.js';
 import { player } from '../player.js';
 import { session } from '../session.js';

@@ -1,6 +1,6 @@
-import { valueAt } from '../../explain/recording/lookup.js';
-import type { Moment, Recording, RequestColumn } from '../../explain/recording/recording.js';
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
+import { valueAt } from '../../run/recording/lookup.js';
+import type { Moment, Recording, RequestColumn } from '../../run/recording/recording.js';
 
 /** Finds moments by what happens in them. All of them lie after the start of the workload. */
 

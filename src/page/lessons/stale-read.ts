@@ -1,5 +1,5 @@
-import { valueAt } from '../../explain/recording/lookup.js';
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
+import { valueAt } from '../../run/recording/lookup.js';
 import { counted, countWord } from '../../words/number.js';
 import { type ScenarioLesson, yesOrNo } from './lesson.js';
 import { afterInjection, answeringUs, firstMoment, firstRequest, injectedUs, type SeenRequest } from './moments.js';

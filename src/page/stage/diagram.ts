@@ -1,6 +1,6 @@
-import { lastUntil } from '../../explain/recording/lookup.js';
-import { type Recording, ROLES, type Role } from '../../explain/recording/recording.js';
 import { momentMark } from '../../explain/words/moment-text.js';
+import { lastUntil } from '../../run/recording/lookup.js';
+import { type Recording, ROLES, type Role } from '../../run/recording/recording.js';
 import type { Way, WayPoint, Ways } from './ways.js';
 
 /** A space-time diagram (Lamport 1978) of a stretch of a run: time to the right, one line per member and apiserver. */

@@ -1,5 +1,5 @@
-import { lastUntil } from '../../explain/recording/lookup.js';
-import type { Recording } from '../../explain/recording/recording.js';
+import { lastUntil } from '../../run/recording/lookup.js';
+import type { Recording } from '../../run/recording/recording.js';
 
 /** A stretch of time in which members ask for votes. */
 export interface Election {

@@ -1,6 +1,6 @@
-import { lastUntil } from '../../explain/recording/lookup.js';
-import type { Recording } from '../../explain/recording/recording.js';
-import { type FoundMessage, MessageSearch } from '../../explain/why/message-search.js';
+import { lastUntil } from '../../run/recording/lookup.js';
+import { type FoundMessage, MessageSearch } from '../../run/recording/message-search.js';
+import type { Recording } from '../../run/recording/recording.js';
 import type { Way } from './ways.js';
 
 /** A request with all messages that it caused, until its response. */

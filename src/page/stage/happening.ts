@@ -1,7 +1,7 @@
-import { lastUntil } from '../../explain/recording/lookup.js';
-import type { Recording } from '../../explain/recording/recording.js';
 import type { NarratedEvent } from '../../explain/why/story.js';
 import { minorMomentText } from '../../explain/words/moment-text.js';
+import { lastUntil } from '../../run/recording/lookup.js';
+import type { Recording } from '../../run/recording/recording.js';
 import { messageWords } from './message-words.js';
 import type { Way, Ways } from './ways.js';
 

@@ -1,9 +1,9 @@
 import { parseDocument } from 'yaml';
-import type { Recording } from '../../explain/recording/recording.js';
 import type { Edit } from '../../explain/sentence/edit.js';
 import { faultSpans } from '../../explain/why/fault-spans.js';
 import { wordsOfFault } from '../../explain/words/fault-words.js';
 import type { FaultConfig } from '../../model/faults/index.js';
+import type { Recording } from '../../run/recording/recording.js';
 import { exactDuration } from '../../words/duration.js';
 
 /** Something that a person can do to a member while the cluster runs. */

@@ -1,4 +1,4 @@
-import type { Recording } from '../../explain/recording/recording.js';
+import type { Recording } from '../../run/recording/recording.js';
 
 /** What a Raft message between members is about. */
 export type MessageKind = 'vote' | 'entries' | 'heartbeat' | 'client' | 'other';

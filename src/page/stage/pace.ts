@@ -1,4 +1,4 @@
-import type { Recording } from '../../explain/recording/recording.js';
+import type { Recording } from '../../run/recording/recording.js';
 import type { Election } from './elections.js';
 
 /** Simulated seconds per second of watching. */

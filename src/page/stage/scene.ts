@@ -1,8 +1,8 @@
-import { lastUntil, Spans, valueAt } from '../../explain/recording/lookup.js';
-import { type Recording, ROLES, type Role } from '../../explain/recording/recording.js';
 import { faultSpans } from '../../explain/why/fault-spans.js';
 import { wordsOfFault } from '../../explain/words/fault-words.js';
 import type { FaultEffect } from '../../model/faults/index.js';
+import { lastUntil, Spans, valueAt } from '../../run/recording/lookup.js';
+import { type Recording, ROLES, type Role } from '../../run/recording/recording.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import type { Way, Ways } from './ways.js';
 

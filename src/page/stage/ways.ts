@@ -1,5 +1,5 @@
-import { Spans } from '../../explain/recording/lookup.js';
-import type { Recording } from '../../explain/recording/recording.js';
+import { Spans } from '../../run/recording/lookup.js';
+import type { Recording } from '../../run/recording/recording.js';
 import { type MessageKind, messageWords } from './message-words.js';
 
 export interface WayPoint {

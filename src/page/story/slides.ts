@@ -1,6 +1,6 @@
-import { valueAt } from '../../explain/recording/lookup.js';
-import { type Recording, ROLES } from '../../explain/recording/recording.js';
 import type { NarratedEvent } from '../../explain/why/story.js';
+import { valueAt } from '../../run/recording/lookup.js';
+import { type Recording, ROLES } from '../../run/recording/recording.js';
 
 /** A moment of a run with its sentence. */
 export interface Slide {

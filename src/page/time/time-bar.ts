@@ -1,6 +1,6 @@
-import type { Moment, Recording } from '../../explain/recording/recording.js';
 import { momentMark } from '../../explain/words/moment-text.js';
 import { faults } from '../../model/faults/index.js';
+import type { Moment, Recording } from '../../run/recording/recording.js';
 
 /** An event that the time bar names. */
 export interface TimeMark {

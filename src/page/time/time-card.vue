@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed, onBeforeUnmount, onMounted, ref, watch } from 'vue';
-import { lastUntil } from '../../explain/recording/lookup.js';
+import { lastUntil } from '../../run/recording/lookup.js';
 import { memberColor, memberTextColor } from '../member-color.js';
 import { headingForUs, player } from '../player.js';
 import { session } from '../session.js';

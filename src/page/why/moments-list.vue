@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue';
-import { lastUntil } from '../../explain/recording/lookup.js';
+import { lastUntil } from '../../run/recording/lookup.js';
 import { unbroken } from '../../words/number.js';
 import { player } from '../player.js';
 import { session } from '../session.js';

@@ -1,8 +1,8 @@
 import { packForReport } from '../../explain/recording/packed.js';
-import { Recorder } from '../../explain/recording/recorder.js';
 import { runSection } from '../../explain/report/run-section.js';
 import { verdictOf } from '../../explain/verdict/verdict.js';
 import type { Observations } from '../../model/observations.js';
+import { Recorder } from '../../run/recording/recorder.js';
 import type { RunOutput } from '../../run/run.js';
 import type { ResolvedScenario } from '../../scenario/index.js';
 import type { ReportedRun } from './run-job.js';

@@ -1,9 +1,9 @@
 // @module-tag long
 import { expect, test } from 'vitest';
 import { packRecording, unpackRecording } from '../../../src/explain/recording/packed.js';
-import type { Recording } from '../../../src/explain/recording/recording.js';
 import { thinnedRecording } from '../../../src/explain/recording/thinned.js';
 import { requestRates } from '../../../src/page/charts/request-rates.js';
+import type { Recording } from '../../../src/run/recording/recording.js';
 import { recorded } from '../../page/recorded.js';
 
 const CRASH = `

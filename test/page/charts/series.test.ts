@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import type { Recording } from '../../../src/explain/recording/recording.js';
 import { cpuBusy, diskBusy } from '../../../src/page/charts/busy-chart.js';
 import { leaderless, leaderships } from '../../../src/page/charts/leadership.js';
 import { latencyLines, latencyQuantile, visibleRequests } from '../../../src/page/charts/request-dots.js';
@@ -8,6 +7,7 @@ import { errorRates, requestRates, totalRates } from '../../../src/page/charts/r
 import { faultStretches, lengthS, secondsAt } from '../../../src/page/charts/time.js';
 import { usualWays } from '../../../src/page/charts/usual-steps.js';
 import { simulate } from '../../../src/page/simulate.js';
+import type { Recording } from '../../../src/run/recording/recording.js';
 
 function played(text: string) {
   const answer = simulate({ text, replication: 0, version: 'test', record: true });

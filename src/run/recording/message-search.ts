@@ -1,5 +1,5 @@
-import { lastUntil } from '../recording/lookup.js';
-import type { Recording } from '../recording/recording.js';
+import { lastUntil } from './lookup.js';
+import type { Recording } from './recording.js';
 
 /** A Raft message of the recording. Members are given by their places. */
 export interface FoundMessage {

@@ -1,14 +1,14 @@
 // @module-tag long
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { Recording } from '../../../src/explain/recording/recording.js';
 import { requestStory } from '../../../src/explain/why/request-story.js';
 import { routesOf, slowestRequest } from '../../../src/explain/why/routes.js';
-import { stagesOf } from '../../../src/explain/why/stages.js';
+import type { Recording } from '../../../src/run/recording/recording.js';
+import { stagesOf } from '../../../src/run/recording/stages.js';
+import { SHIPPED } from '../../explain/sentence/shipped.js';
 import { randomSettings, SMALL } from '../../page/random-runs.js';
 import { recorded } from '../../page/recorded.js';
 import { SEEDS } from '../../seeds.js';
-import { SHIPPED } from '../sentence/shipped.js';
 
 /** Requests whose stages leave gaps, run backwards, or do not add up to the time that the client waited. */
 function brokenRows(recording: Recording): readonly number[] {

@@ -1,6 +1,6 @@
-import { lastUntil, valueAt } from '../recording/lookup.js';
-import { type Recording, ROLES, type Steps } from '../recording/recording.js';
+import { lastUntil, valueAt } from './lookup.js';
 import { MessageSearch } from './message-search.js';
+import { type Recording, ROLES, type Steps } from './recording.js';
 
 /** The parts of a request's life, in the order in which a write goes through them. */
 export type StageName =

@@ -1,7 +1,7 @@
 import type { Outcome, RequestEvent } from '../../model/api/index.js';
 import type { DiskEvent, MessageEvent, RoleEvent, StepEvent } from '../../model/etcd/index.js';
 import type { Observations } from '../../model/observations.js';
-import { requestKindOf } from '../../run/judging/experiments/summarizer.js';
+import { requestKindOf } from '../judging/experiments/summarizer.js';
 import {
   DISK_COLUMNS,
   type DiskColumn,
