@@ -1,18 +1,17 @@
 import type { CheckLevel, Violation } from '../../checking/index.js';
 import { Stream } from '../../engine/index.js';
 import { type Batch, type Budget, batchesOf, budgetOf } from './batches.js';
-import { drawCluster } from './core/random-walk.js';
+import { type CoreSearch, drawCluster } from './core/random-cluster.js';
 import { runRandomWalk } from './core/run.js';
-import type { CoreSettings, CoreStep } from './core/schedule.js';
+import type { CoreStep } from './core/schedule.js';
 import { addCoverage, addRun, type Coverage, type CoverageSummary, noCoverage, summaryOf } from './coverage.js';
 import { type AnySchedule, isCore, LEVELS } from './levels.js';
 import { drawSchedule, type ScheduleConstraints } from './members/random-schedule.js';
 import { runSchedule } from './members/run.js';
-import type { CheckRunOptions, KnownViolation } from './subject.js';
-import { type WithPlugIns, withoutPlugIns } from './with-plug-ins.js';
+import { type RunSetup, runOnce } from './run-once.js';
+import type { KnownViolation } from './subject.js';
 
-export interface ExploreOptions extends Pick<CheckRunOptions, 'mutant'> {
-  readonly withPlugIns?: WithPlugIns | undefined;
+export interface ExploreOptions extends RunSetup, CoreSearch {
   readonly seed: string;
   readonly constraints?: ScheduleConstraints;
   /** Checked before each run; true ends the search. */
@@ -99,14 +98,13 @@ export class Search {
 
 /** Each run depends only on the seed, its level and its number. */
 export async function runBatch({ number, level, first, last }: Batch, options: ExploreOptions): Promise<Tally> {
-  const { seed, constraints = {}, stop, mutant, withPlugIns = withoutPlugIns } = options;
+  const { seed, constraints = {}, stop } = options;
   const tally = emptyTally(number);
-  const fixed = coreSettingsOf(constraints);
   for (let run = first; run <= last && tally.found === undefined && !stop?.(); run++) {
     const draws = new Stream(`${seed}/${level}/${run}`);
-    const schedule = level === 'core' ? drawCluster(draws, fixed) : drawSchedule(draws, constraints);
-    const { violation, known, needsClock, coverage, events } = await withPlugIns((plugIns) =>
-      isCore(schedule) ? runRandomWalk(schedule, { mutant, plugIns }) : runSchedule(schedule, { mutant, plugIns }),
+    const schedule = level === 'core' ? drawCluster(draws, options) : drawSchedule(draws, constraints);
+    const { violation, known, needsClock, coverage, events } = await runOnce(options, (own) =>
+      isCore(schedule) ? runRandomWalk(schedule, own) : runSchedule(schedule, own),
     );
     if (needsClock) tally.abandonedRuns++;
     else addRun(tally.coverage[level], coverage, events);
@@ -117,20 +115,11 @@ export async function runBatch({ number, level, first, last }: Batch, options: E
 }
 
 /** Repeats a random walk to record its steps. */
-async function withSteps(
-  schedule: AnySchedule,
-  { mutant, withPlugIns = withoutPlugIns }: ExploreOptions,
-): Promise<AnySchedule> {
+async function withSteps(schedule: AnySchedule, setup: RunSetup): Promise<AnySchedule> {
   if (!isCore(schedule)) return schedule;
   const steps: CoreStep[] = [];
-  await withPlugIns((plugIns) => runRandomWalk(schedule, { mutant, plugIns, onStep: (step) => steps.push(step) }));
+  await runOnce(setup, (own) => runRandomWalk(schedule, { ...own, onStep: (step) => steps.push(step) }));
   return { ...schedule, steps };
-}
-
-/** Delays and timeouts mean nothing to the core, which tries every timing. */
-function coreSettingsOf({ settings = {} }: ScheduleConstraints): Partial<CoreSettings> {
-  const shared = ['voters', 'spares', 'names', 'variant', 'preVote', 'checkQuorum', 'maxInflight', 'maxMessageBytes'];
-  return Object.fromEntries(Object.entries(settings).filter(([name]) => shared.includes(name)));
 }
 
 export function emptyTally(batch: number): Tally {

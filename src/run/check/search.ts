@@ -1,4 +1,5 @@
 import type { Budget } from './batches.js';
+import type { CoreSearch } from './core/random-cluster.js';
 import {
   type Counterexample,
   type CounterexampleOrigin,
@@ -8,11 +9,11 @@ import {
 } from './counterexample.js';
 import type { Exploration, ExploreOptions, FailedSchedule } from './explore.js';
 import type { ScheduleConstraints } from './members/random-schedule.js';
+import { runOnce } from './run-once.js';
 import { shrinkSchedule } from './shrink.js';
-import { withoutPlugIns } from './with-plug-ins.js';
 
 /** A search as plain data, which can be passed to threads. */
-export interface SearchPlan {
+export interface SearchPlan extends CoreSearch {
   readonly budget: Budget;
   /** How long to search at most, in real time. */
   readonly timeMs?: number | undefined;
@@ -38,8 +39,7 @@ export async function counterexampleOf(
   found: FailedSchedule,
   options: Omit<ExploreOptions, 'seed'> & CounterexampleOrigin,
 ): Promise<Shrunk> {
-  const { mutant, withPlugIns = withoutPlugIns } = options;
   const schedule = await shrinkSchedule(found, options);
-  const replayed = await withPlugIns((plugIns) => replaySchedule(schedule, { mutant, plugIns }));
+  const replayed = await runOnce(options, (own) => replaySchedule(schedule, own));
   return { counterexample: newCounterexample(schedule, replayed.violation ?? found.violation, options), replayed };
 }

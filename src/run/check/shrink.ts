@@ -1,9 +1,10 @@
-import type { CoreSchedule, CoreSettings, CoreStep } from './core/schedule.js';
+import type { CoreSchedule, CoreStep } from './core/schedule.js';
+import { simplerCores } from './core/simpler.js';
 import type { ExploreOptions, FailedSchedule } from './explore.js';
 import { type AnySchedule, isCore, runAtItsLevel } from './levels.js';
 import { fitted } from './members/random-schedule.js';
 import { type CheckSettings, PLAIN_SETTINGS, type Schedule } from './members/schedule.js';
-import { withoutPlugIns } from './with-plug-ins.js';
+import { runOnce } from './run-once.js';
 
 /** How many events, or steps of the core, all attempts together may take: a few seconds. */
 const MAX_EVENTS = 1_500_000;
@@ -23,7 +24,7 @@ export async function shrinkSchedule(
   { schedule, violation: { property } }: FailedSchedule,
   options: Omit<ExploreOptions, 'seed'>,
 ): Promise<AnySchedule> {
-  const { mutant, constraints, stop, withPlugIns = withoutPlugIns } = options;
+  const { constraints, stop } = options;
   const kept = (['voters', 'preVote', 'checkQuorum'] as const).filter((name) => name in (constraints?.settings ?? {}));
   let current = schedule;
   let left = MAX_EVENTS;
@@ -31,8 +32,8 @@ export async function shrinkSchedule(
     if (left <= 0 || stop?.() || kept.some((name) => candidate.settings[name] !== schedule.settings[name]))
       return false;
     const steps: CoreStep[] = [];
-    const run = await withPlugIns((plugIns) =>
-      runAtItsLevel(candidate, { mutant, plugIns, onStep: (step) => steps.push(step) }),
+    const run = await runOnce(options, (own) =>
+      runAtItsLevel(candidate, { ...own, onStep: (step) => steps.push(step) }),
     );
     left -= run.events + EVENTS_PER_ATTEMPT;
     if (run.violation?.property !== property) return false;
@@ -64,28 +65,6 @@ async function removeSteps(current: () => AnySchedule, attempt: Attempt): Promis
       const from = Math.max(0, end - size);
       await attempt({ ...current(), steps: current().steps.toSpliced(from, end - from) } as AnySchedule);
     }
-  }
-}
-
-function* simplerCores(current: () => CoreSchedule): Generator<CoreSchedule> {
-  const withSettings = (settings: Partial<CoreSettings>): CoreSchedule => ({
-    ...current(),
-    settings: { ...current().settings, ...settings },
-  });
-  if (current().healsWithout !== undefined) yield { ...current(), healsWithout: 0 };
-  yield withSettings({ spares: 0, learners: 0 });
-  for (const name of ['asyncWrites', 'preVote', 'checkQuorum']) yield withSettings({ [name]: false });
-  for (const name of ['maxInflight', 'maxMessageBytes'] as const) yield withSettings({ [name]: PLAIN_SETTINGS[name] });
-  for (const voters of [3, 4]) if (voters < current().settings.voters) yield withSettings({ voters });
-  // A whole election or round of replication may be needless, though no part of it is.
-  for (let size = 2; size <= 12 && current().steps.length < 80; size++) {
-    for (let from = 0; from + size < current().steps.length; from++)
-      yield { ...current(), steps: current().steps.toSpliced(from, size) };
-  }
-  // One timeout may replace many ticks.
-  for (let i = 0; i < current().steps.length; i++) {
-    const { steps } = current();
-    if (steps[i]!.action === 'tick') yield { ...current(), steps: steps.with(i, { ...steps[i]!, action: 'campaign' }) };
   }
 }
 

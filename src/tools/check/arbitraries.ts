@@ -1,6 +1,6 @@
 import type { Arbitrary } from 'fast-check';
 import { Stream } from '../../engine/index.js';
-import { drawCluster } from '../../run/check/core/random-walk.js';
+import { drawCluster } from '../../run/check/core/random-cluster.js';
 import { runRandomWalk } from '../../run/check/core/run.js';
 import type { CoreSchedule, CoreSettings, CoreStep } from '../../run/check/core/schedule.js';
 import { type AnySchedule, describeSteps } from '../../run/check/levels.js';
@@ -21,7 +21,7 @@ export function coreSchedules(
   settings: Partial<Omit<CoreSettings, 'variant'>> = {},
 ): Arbitrary<CoreSchedule> {
   return arbitraryOf(fc, (draws) => {
-    const schedule = drawCluster(draws, settings);
+    const schedule = drawCluster(draws, {}, settings);
     const steps: CoreStep[] = [];
     runRandomWalk(schedule, { onStep: (step) => steps.push(step) });
     return { ...schedule, steps };

@@ -1,33 +1,9 @@
-import type { Stream } from '../../../engine/index.js';
 import { type MessageType, NONE } from '../../../model/raft/types.js';
 import type { CoreCluster, Envelope } from './cluster.js';
 import type { CoreNode } from './node.js';
-import type { CoreSchedule, CoreSettings, MembershipChange } from './schedule.js';
+import type { MembershipChange } from './schedule.js';
 
 export const MOVES_PER_RUN = 1000;
-
-/** Draws a cluster. Its steps are drawn while it runs, since they depend on the messages that it sends. */
-export function drawCluster(draws: Stream, fixed: Partial<CoreSettings>): CoreSchedule {
-  const spares = fixed.spares ?? draws.pickFrom([0, 0, 0, 1, 2]);
-  const settings: CoreSettings = {
-    voters: draws.pickFrom([3, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5, 2, 1]),
-    spares,
-    learners: draws.below(spares + 1),
-    electionTicks: 3,
-    preVote: draws.chance(1 / 3),
-    checkQuorum: draws.chance(1 / 3),
-    asyncWrites: draws.chance(1 / 3),
-    maxInflight: draws.pickFrom([1, 2, 64]),
-    maxMessageBytes: draws.pickFrom([1, 1, 40, 1_048_576]),
-    ...fixed,
-  };
-  const schedule = { level: 'core', seed: draws.below(1e9), settings, steps: [] } as const;
-  if (!draws.chance(0.25)) return schedule;
-  return {
-    ...schedule,
-    healsWithout: settings.voters >= 3 && draws.chance(0.5) ? 1 + draws.below(settings.voters) : 0,
-  };
-}
 
 type Move = (walk: RandomWalk) => void;
 

@@ -1,0 +1,25 @@
+import { PLAIN_SETTINGS } from '../members/schedule.js';
+import type { CoreSchedule, CoreSettings } from './schedule.js';
+
+/** Candidates for shrinking. Each is made from the schedule that is current when its turn comes. */
+export function* simplerCores(current: () => CoreSchedule): Generator<CoreSchedule> {
+  const withSettings = (settings: Partial<CoreSettings>): CoreSchedule => ({
+    ...current(),
+    settings: { ...current().settings, ...settings },
+  });
+  if (current().healsWithout !== undefined) yield { ...current(), healsWithout: 0 };
+  yield withSettings({ spares: 0, learners: 0 });
+  for (const name of ['asyncWrites', 'preVote', 'checkQuorum']) yield withSettings({ [name]: false });
+  for (const name of ['maxInflight', 'maxMessageBytes'] as const) yield withSettings({ [name]: PLAIN_SETTINGS[name] });
+  for (const voters of [3, 4]) if (voters < current().settings.voters) yield withSettings({ voters });
+  // A whole election or round of replication may be needless, though no part of it is.
+  for (let size = 2; size <= 12 && current().steps.length < 80; size++) {
+    for (let from = 0; from + size < current().steps.length; from++)
+      yield { ...current(), steps: current().steps.toSpliced(from, size) };
+  }
+  // One timeout may replace many ticks.
+  for (let i = 0; i < current().steps.length; i++) {
+    const { steps } = current();
+    if (steps[i]!.action === 'tick') yield { ...current(), steps: steps.with(i, { ...steps[i]!, action: 'campaign' }) };
+  }
+}
