@@ -65,3 +65,83 @@ property('an outage that is reported as ended has the same length in a longer ru
     expect(added).toBeLessThan(sum(later, ([fromSec, toSec]) => toSec - fromSec) + 1e-6);
   },
 });
+
+const steady = (perSec: number) => ({ kind: 'open-loop', operations: 'put', rate: `${perSec}/s`, arrivals: 'even' });
+const PATIENT = { leader: 'm1', raft: { 'election-timeout': '20s' } };
+const harmless = (atSec: number) => [{ at: `${atSec}s`, action: 'clock-drift', rate: 1.001, target: 'm3' }];
+const between = (min: number, max: number) => fc.integer({ min, max });
+
+property('an outage counts whole, wherever the warm-up ends', {
+  of: fc.record({ forSec: between(1, 6), warmUpSec: between(1, 10) }),
+  cases: 3,
+  examples: [{ forSec: 3, warmUpSec: 9 }],
+  sometimes: ['it ended in the warm-up'],
+  async holds({ forSec, warmUpSec }, bench, saw) {
+    const faults = ['m2', 'm3'].map((target) => ({ at: '2s', action: 'pause', target, for: `${forSec}s` }));
+    const scenario = { name: 'warm', cluster: PATIENT, workload: steady(20), faults, stop: { after: '12s' } };
+    const { metrics } = await bench.run({ ...scenario, 'warm-up': `${warmUpSec}s` });
+    saw('it ended in the warm-up', warmUpSec > 2 + forSec);
+    expect(Math.abs(metrics['no_writes']!.value - forSec)).toBeLessThan(0.1);
+  },
+});
+
+property('stalls of the disks count the same with and without an unrelated fault', {
+  of: fc.record({ seed: fc.nat(), stallMs: between(1500, 4500), perSec: between(10, 40), atSec: between(0, 20) }),
+  cases: 4,
+  sometimes: ['the disks stalled'],
+  async holds({ seed, stallMs, perSec, atSec }, bench, saw) {
+    const disk = { fsync: '1ms', 'slow-phases': { fsync: `${stallMs}ms`, between: '6s', lasting: '100ms' } };
+    const cluster = { ...PATIENT, 'shared-disk': true, disk };
+    for (const faults of [[], harmless(atSec)]) {
+      const { metrics, requests } = await bench.run({
+        name: 'stalls',
+        seed,
+        cluster,
+        workload: steady(perSec),
+        faults,
+        stop: { after: '25s' },
+      });
+      const successes = requests.flatMap((row) =>
+        row['error'] === '' ? (Number(row['issued_ms']) + Number(row['latency_ms'])) / 1000 : [],
+      );
+      const gaps = pairs([0, ...successes.sort((a, b) => a - b), 25], (from, to) => to - from);
+      saw(
+        'the disks stalled',
+        gaps.some((sec) => sec > SURE_SEC),
+      );
+      // A gap begins up to one arrival before a write waits.
+      const { value } = metrics['no_writes']!;
+      expect(value).toBeGreaterThanOrEqual(sum(gaps, (sec) => (sec > SURE_SEC ? sec - 1 / perSec : 0)));
+      expect(value).toBeLessThan(sum(gaps, (sec) => (sec > 1 ? sec : 0)) + 0.001);
+    }
+  },
+});
+
+property('a slow but working cluster has no outage', {
+  of: fc.record({
+    delayMs: between(300, 800),
+    workload: fc.constantFrom(
+      { kind: 'sequential', operations: 'put', count: 0 },
+      { kind: 'sequential', operations: { put: 1, sget: 3 }, count: 0 },
+      steady(0.5),
+    ),
+    atSec: between(0, 50),
+  }),
+  cases: 4,
+  sometimes: ['writes took over 2 s'],
+  async holds({ delayMs, workload, atSec }, bench, saw) {
+    const network = { members: { egress: { delay: `${delayMs}ms` } } };
+    for (const faults of [[], harmless(atSec)]) {
+      const { metrics } = await bench.run({
+        name: 'slow',
+        cluster: PATIENT,
+        network,
+        workload,
+        faults,
+        stop: { after: '60s' },
+      });
+      saw('writes took over 2 s', metrics['put_latency_median']!.value > 2000);
+      expect(metrics['no_writes']!.value).toBe(0);
+    }
+  },
+});

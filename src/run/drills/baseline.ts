@@ -1,5 +1,6 @@
 import { groupBy } from '../../engine/index.js';
 import { Sample } from '../measuring/sample.js';
+import { LatencySampler, type UsualLatency } from '../measuring/usual-latency.js';
 import type { RunResult } from '../result.js';
 import type { SeenRequest } from './request-log.js';
 
@@ -12,6 +13,8 @@ export interface Baseline {
   readonly waiting: Waiting | undefined;
   /** What takes longer is unusual, µs, by kind of request. */
   readonly limitsUs: Readonly<Record<string, number>>;
+  /** What tells an outage from a slow cluster. */
+  readonly usual: UsualLatency;
   readonly failedRatio: number;
   /** Size of the leader's database file at the end of the run; undefined if it is almost empty. */
   readonly databaseBytes?: number | undefined;
@@ -39,7 +42,10 @@ export function baselineOf(requests: readonly SeenRequest[]): Baseline {
   const answered = requests.filter(({ outcome }) => outcome === 'succeeded');
   const limits = [...groupBy(answered, ({ kind }) => kind)].map(([kind, own]) => [kind, limitUs(own)]);
   const failed = requests.filter(({ outcome }) => outcome === 'failed').length;
+  const sampler = new LatencySampler();
+  for (const request of requests) sampler.add(request);
   return {
+    usual: sampler.usual(),
     waiting: waitingOf(requests),
     limitsUs: Object.fromEntries(limits),
     failedRatio: requests.length === 0 ? 0 : failed / requests.length,

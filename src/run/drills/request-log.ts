@@ -2,14 +2,10 @@ import { groupBy } from '../../engine/index.js';
 import type { Request } from '../../model/api/index.js';
 import type { Observations } from '../../model/observations.js';
 import { isUnanswered, kindOf } from '../measuring/unanswered.js';
-import type { Attempt } from '../measuring/write-outages.js';
+import type { SeenRequest } from '../measuring/usual-latency.js';
 import { median } from '../sweep/statistics.js';
 
-/** A request as its caller saw it. */
-export interface SeenRequest extends Attempt {
-  /** Requests of one kind take about as long as each other. */
-  readonly kind: string;
-}
+export type { SeenRequest };
 
 type OpenRequest = Omit<SeenRequest, 'endedUs' | 'outcome'>;
 type OpenRequests = Map<number, OpenRequest>;

@@ -1,25 +1,16 @@
 import { min, pairs } from 'd3-array';
+import { LatencySampler, type SeenRequest, type UsualLatency } from './usual-latency.js';
 
 /*
  * The definition of `no_writes`, for runs, drills and real clusters: see docs/reference/conclusions.md.
  *
  * Time without writes is the part of a gap between two successful writes in which requests were waiting or failing. It counts from 0.2 s on
- * if a leader was elected, a member came back or ten requests failed in the gap, and otherwise from 1 s more than the slowest write before
- * the first fault.
+ * if a leader was elected, a member came back or ten requests failed in the gap, and otherwise from 1 s more than the usual latency.
  */
 
 export interface Span {
   readonly fromUs: number;
   readonly endUs: number;
-}
-
-/** A request as its caller saw it. */
-export interface Attempt {
-  readonly isWrite: boolean;
-  readonly sentUs: number;
-  /** When it was answered or had failed; the end of the run if neither had happened by then. */
-  readonly endedUs: number;
-  readonly outcome: 'succeeded' | 'failed' | 'unanswered';
 }
 
 /** What has disturbed a cluster. It may grow during a run. */
@@ -37,8 +28,8 @@ interface Ending {
   readonly endUs: number;
   /** Whether the run is known to end without a working leader. */
   readonly isLeaderless?: boolean | undefined;
-  /** How long a request takes at most in a run without the faults. It is asked only if this run does not show that. */
-  readonly usualUs: () => number;
+  /** From a run without the faults. It is asked only if too few requests precede the first fault. */
+  readonly usualWithoutFaults: () => UsualLatency;
 }
 
 type Circumstances = Disturbances & Ending;
@@ -78,7 +69,7 @@ class Gaps {
   /** How long the last successful request took. */
   lastTookUs = 0;
   private readonly closed: Gap[] = [];
-  private readonly held: Attempt[] = [];
+  private readonly held: SeenRequest[] = [];
   private successUs: number;
   private overtakenUs = Number.NEGATIVE_INFINITY;
 
@@ -86,7 +77,7 @@ class Gaps {
     this.successUs = fromUs;
   }
 
-  add(request: Attempt, isBeforeFaults: boolean): void {
+  add(request: SeenRequest, isBeforeFaults: boolean): void {
     const { sentUs, endedUs, outcome } = request;
     if (outcome === 'failed' || endedUs - sentUs >= MIN_OUTAGE_US) this.held.push(request);
     if (isBeforeFaults && outcome !== 'failed') {
@@ -101,14 +92,14 @@ class Gaps {
   }
 
   /** Each gap with the requests that were held up in it, in the order of their sending. The last gap lasts until the end. */
-  until(endUs: number): readonly HeldGap[] {
+  until({ endUs, usualUs }: { readonly endUs: number; readonly usualUs: number }): readonly HeldGap[] {
     const all = this.held.toSorted((a, b) => a.sentUs - b.sentUs);
     let first = 0;
     return [...this.closed, this.gapUntil(endUs)].map((gap) => {
       // What was already overdue at the last success is no sign of this gap.
-      const sinceUs = Math.max(gap.overtakenUs, gap.fromUs - this.before.slowestUs - MIN_OUTAGE_US);
+      const sinceUs = Math.max(gap.overtakenUs, gap.fromUs - usualUs - MIN_OUTAGE_US);
       while (first < all.length && all[first]!.sentUs < sinceUs) first++;
-      const held: Attempt[] = [];
+      const held: SeenRequest[] = [];
       for (let i = first; i < all.length && all[i]!.sentUs < gap.endUs; i++) {
         if (all[i]!.endedUs > gap.fromUs) held.push(all[i]!);
       }
@@ -122,7 +113,7 @@ class Gaps {
 }
 
 interface HeldGap extends Span {
-  readonly held: readonly Attempt[];
+  readonly held: readonly SeenRequest[];
 }
 
 /** Finds the times without writes. */
@@ -132,6 +123,7 @@ export class WriteOutages {
   private readonly writes: Gaps;
   /** A caller that waits for a read sends no write. So a time in which no request of any kind succeeds counts too. */
   private readonly requests: Gaps;
+  private readonly beforeFaults = new LatencySampler();
 
   constructor(fromUs: number, disturbances: Disturbances) {
     this.disturbances = disturbances;
@@ -140,8 +132,9 @@ export class WriteOutages {
   }
 
   /** To be called in the order in which requests end. */
-  add(request: Attempt): void {
+  add(request: SeenRequest): void {
     const isBeforeFaults = request.endedUs <= (this.disturbances.injectionUs ?? request.endedUs);
+    if (isBeforeFaults) this.beforeFaults.add(request);
     this.hasWrites ||= request.isWrite;
     if (request.isWrite) this.writes.add(request, isBeforeFaults);
     this.requests.add(request, isBeforeFaults);
@@ -151,16 +144,20 @@ export class WriteOutages {
     const run = { ...this.disturbances, ...ending };
     const { endUs, injectionUs = Number.POSITIVE_INFINITY, isLeaderless = false } = run;
     const hasFaults = injectionUs <= endUs;
-    const [writes, requests] = [this.writes, this.requests].map((own) => {
+    const usual = this.beforeFaults.usual();
+    const [writes, requests] = (['writes', 'requests'] as const).map((of) => {
+      const [own, usualUs] = [this[of], usual[of]];
       const { count, slowestUs } = own.before;
       const isTooLong = (us: number): boolean =>
         us >= PATIENCE.mostUs ||
-        (us >= slowestUs + PATIENCE.moreUs && (count >= MANY || !hasFaults || us >= run.usualUs() + PATIENCE.moreUs));
-      const gaps = own.until(endUs);
+        (us >= usualUs + PATIENCE.moreUs &&
+          (count >= MANY || !hasFaults || us >= run.usualWithoutFaults()[of] + PATIENCE.moreUs));
+      const gaps = own.until({ endUs, usualUs });
       const outages = gaps.map((gap) => outagesIn(gap, run, isTooLong));
       // A slow cluster ends every run with requests that wait. Those are no beginning of an outage.
       const stalledUs = Math.max(slowestUs, 2 * own.lastTookUs) + MIN_OUTAGE_US;
-      const isStalled = ({ outcome, sentUs }: Attempt): boolean => outcome === 'failed' || endUs - sentUs >= stalledUs;
+      const isStalled = ({ outcome, sentUs }: SeenRequest): boolean =>
+        outcome === 'failed' || endUs - sentUs >= stalledUs;
       return {
         gaps,
         spans: outages.flat(),
