@@ -1,4 +1,5 @@
 import { groupBy } from '../engine/index.js';
+import { balancerOptionIn, balancersWith, choosesBalancer } from './balancer-options.js';
 import { SHIPPED_CHOICES } from './choices.js';
 import { readDocument } from './document.js';
 import { allOptions } from './option-at.js';
@@ -67,11 +68,11 @@ export function likelyPaths(unknown: KeyPath, data: unknown): readonly string[] 
 
 /**
  * The path for which a flag has only the end, as tables print it: `delay`, `balancer`, `raft.pre-vote`. An axis of the scenario comes
- * first. A path that is whole, unknown or ambiguous stays as it is.
+ * first, and an option of any balancer last. A path that is whole, unknown or ambiguous stays as it is.
  *
  * @param input the scenario's text
  */
-export function fullPath(short: string, input: string | Uint8Array): string {
+export function fullPath(short: string, input: string | Uint8Array, choices = SHIPPED_CHOICES): string {
   const [section] = parsePath(short) ?? [];
   if (section === undefined || Object.hasOwn(SCENARIO.of, section)) return short;
   const reading = readDocument(input, '');
@@ -79,13 +80,19 @@ export function fullPath(short: string, input: string | Uint8Array): string {
   const fits = (path: string): boolean => path.endsWith(`.${short}`);
   const axes = Object.keys(valueAt(data, ['sweep', 'axes']) ?? {}).filter(fits);
   const found = axes.length > 0 ? axes : usualOf(pathsOf(short, data).filter((path) => fits(formatPath(path))));
+  if (found.length === 0 && section === 'balancer') return `client.${short}`;
+  if (found.length === 0 && balancersWith(String(section), choices).size > 0) return `client.balancer.${short}`;
   return found.length === 1 ? found[0]! : short;
 }
 
-/** Settings or axes with their full paths. */
+/** Settings or axes with their full paths. A balancer's option with a short name comes after the choice of the balancer. */
 export function withFullPaths<Flag extends { readonly path: string }>(
   flags: readonly Flag[] | undefined,
   input: string | Uint8Array,
+  choices = SHIPPED_CHOICES,
 ): readonly Flag[] {
-  return (flags ?? []).map((flag) => ({ ...flag, path: fullPath(flag.path, input) }));
+  const full = (flags ?? []).map((flag) => ({ ...flag, path: fullPath(flag.path, input, choices) }));
+  const chooser = full.findLastIndex(({ path }) => choosesBalancer(path));
+  const early = full.filter(({ path }, i) => i < chooser && path !== flags![i]!.path && balancerOptionIn(path));
+  return [...full.filter((flag) => !early.includes(flag)), ...early];
 }

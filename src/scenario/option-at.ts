@@ -6,6 +6,7 @@ import {
   quantityOf,
   readValue,
 } from '../engine/index.js';
+import { balancerIn, balancerOptionIn, balancersWith } from './balancer-options.js';
 import { type Choices, SHIPPED_CHOICES } from './choices.js';
 import { readYamlValue } from './document.js';
 import { formatPath, type KeyPath, type PathSegment, parsePath, valueAt, withValueAt } from './path.js';
@@ -28,6 +29,9 @@ interface MissingOption {
 
 /** Looks up the option at a path of a scenario. @param data the scenario as written */
 export function optionAt(data: unknown, path: KeyPath, choices: Choices): FoundOption | MissingOption {
+  const ofBalancer = balancerOptionAt(data, path, choices);
+  if (ofBalancer)
+    return { type: ofBalancer, written: valueAt(data, path) ?? ofBalancer.default, optional: ofBalancer.optional };
   let here: FoundOption = { type: SCENARIO, written: data };
   for (const [i, segment] of path.entries()) {
     const parent: Written = { of: containerOf(here.type, here.written) ?? here.type, written: here.written, choices };
@@ -39,6 +43,14 @@ export function optionAt(data: unknown, path: KeyPath, choices: Choices): FoundO
     here = { type: option, written: valueAt(here.written, [segment]) ?? otherwise, optional };
   }
   return here;
+}
+
+/** As the scenario's balancer declares it, or else another one, which an axis may choose. */
+function balancerOptionAt(data: unknown, path: KeyPath, choices: Choices): OptionDeclaration | undefined {
+  const option = balancerOptionIn(path);
+  if (option === undefined || option !== path.at(-1)) return undefined;
+  const declared = balancersWith(option, choices);
+  return declared.get(balancerIn(data)) ?? [...declared.values()][0];
 }
 
 /** An option and its place. */
@@ -120,6 +132,8 @@ export function quantitiesIn(
 ): readonly PlacedQuantity[] {
   const path = parsePath(text) ?? [];
   const read = readYamlValue(written, path);
+  const ofBalancer = balancerOptionAt(document, path, choices);
+  if (ofBalancer && 'value' in read) return quantitiesAt({ of: ofBalancer, written: read.value, choices }, []);
   const changed = 'problem' in read ? read : withValueAt(document, path, read.value);
   return 'problem' in changed ? [] : quantitiesAt({ of: SCENARIO, written: changed.data, choices }, path);
 }

@@ -1,6 +1,8 @@
 import { inCurrentForm } from '../compat/scenario.js';
+import { choosesBalancer, foreignOption, withoutForeignOptions } from './balancer-options.js';
 import { checkMemory } from './check-memory.js';
 import { checkData } from './checks.js';
+import { SHIPPED_CHOICES } from './choices.js';
 import type { ResolvedScenario } from './config.js';
 import { readDocument } from './document.js';
 import type { ScenarioError } from './error.js';
@@ -38,17 +40,13 @@ export function parseScenario(input: string | Uint8Array, fileName: string, opti
   const reading = readDocument(input, fileName);
   if (!reading.ok) return reading;
   const { document } = reading;
-  const {
-    data,
-    settings,
-    errors,
-    warnings: ofSettings,
-  } = applySettings(document.data, withFullPaths(options.set, input));
+  const set = withFullPaths(options.set, input, options.choices);
+  const vary = withFullPaths(options.vary, input, options.choices);
+  const { data, settings, errors, warnings: ofSettings } = applyFlags(document.data, { ...options, set, vary });
   const { file, problems: all } = checkData(data, options);
   const problems = all.slice(0, MAX_PROBLEMS);
   const placed = (problem: Problem) => toError(problem, placeOf(problem, document, settings));
   errors.push(...problems.filter(({ isWarning }) => !isWarning).map(placed));
-  const vary = withFullPaths(options.vary, input);
   const seed = file?.seed ?? '1';
   const {
     errors: ofSweep,
@@ -56,7 +54,7 @@ export function parseScenario(input: string | Uint8Array, fileName: string, opti
     ...sweep
   } = options.sweep === 'ignored'
     ? NO_SWEEP
-    : readSweep({ document, data, settings, problems, seed }, { ...options, vary });
+    : readSweep({ document, data, settings, problems, seed, set }, { ...options, vary });
   errors.push(...ofSweep);
   if (errors.length > 0 || file === undefined) return { ok: false, errors: inOrder(errors) };
   const scenario = resolve(file, sweep);
@@ -67,6 +65,21 @@ export function parseScenario(input: string | Uint8Array, fileName: string, opti
     document: data,
     warnings: inOrder([...ofSettings, ...ofCells, ...warnings.map(placed)]),
   };
+}
+
+/** An option that the balancer does not have is left out, if a flag or an axis chooses the balancer. Otherwise it is an error. */
+function applyFlags(original: unknown, { set = [], vary = [], choices = SHIPPED_CHOICES }: ParseOptions) {
+  const { data, settings, errors, warnings } = applySettings(original, set);
+  const ownAxes = Object.keys(valueAt(data, ['sweep', 'axes']) ?? {});
+  const isVaried = vary.some(({ path }) => choosesBalancer(path));
+  const isChosen = [...ownAxes, ...set.map(({ path }) => path)].some(choosesBalancer);
+  for (const { path, flag } of isVaried ? [] : settings) {
+    const { message, hint } = foreignOption(path, data, choices) ?? {};
+    if (message !== undefined)
+      (isChosen ? warnings : errors).push({ place: { kind: 'flag', flag }, path: '', message, hint });
+  }
+  const paths = settings.map(({ path }) => path);
+  return { data: withoutForeignOptions(data, paths, choices), settings, errors, warnings };
 }
 
 const NO_SWEEP: SweepReading = { axes: [], errors: [] };

@@ -1,3 +1,4 @@
+import { BALANCER, balancerIn, balancerOptionIn } from './balancer-options.js';
 import type { SweepAxis } from './config.js';
 import { readYamlValue, type ScenarioDocument } from './document.js';
 import type { ErrorPlace, ScenarioError } from './error.js';
@@ -79,6 +80,10 @@ function withMapAbove(
   data: unknown,
   path: KeyPath,
 ): { readonly opened: unknown; readonly replaced?: { readonly at: KeyPath; readonly word: unknown } } {
+  if (balancerOptionIn(path) !== undefined && valueAt(data, BALANCER) === undefined) {
+    const named = withValueAt(data, BALANCER, { name: balancerIn(data) });
+    if ('data' in named) return { opened: named.data };
+  }
   const length = path.findIndex(
     (key, i) => typeof key === 'string' && typeof valueAt(data, path.slice(0, i)) === 'string',
   );
@@ -129,10 +134,15 @@ export function conflictsBetween(set: readonly Setting[]): readonly ScenarioErro
 /** Warnings about settings that have no effect, since an axis of the sweep gives other values. */
 export function conflictsWithAxes(set: readonly Setting[], axes: readonly SweepAxis[]): readonly ScenarioError[] {
   return set.flatMap(asGiven).flatMap((setting) => {
-    const axis = axes.find(({ path }) => {
-      const varied = parsePath(path) ?? [];
-      return startsWith(setting.path, varied) || inside(setting, varied) !== undefined;
-    });
+    const own = axes.find(({ path }) => path === formatPath(setting.path));
+    // Beside an axis of balancers, the setting has become an axis itself.
+    if (balancerOptionIn(setting.path) !== undefined && own?.values.length === 1) return [];
+    const axis =
+      own ??
+      axes.find(({ path }) => {
+        const varied = parsePath(path) ?? [];
+        return startsWith(setting.path, varied) || inside(setting, varied) !== undefined;
+      });
     if (axis === undefined) return [];
     if (!startsWith(setting.path, parsePath(axis.path)!)) {
       const problem = `has no effect on ${axis.path}, which the sweep varies`;

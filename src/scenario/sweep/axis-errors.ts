@@ -1,4 +1,6 @@
+import { balancerOptionIn, choosesBalancer, withoutForeignOptions } from '../balancer-options.js';
 import { type Checks, checkData } from '../checks.js';
+import { SHIPPED_CHOICES } from '../choices.js';
 import type { ScenarioError } from '../error.js';
 import { type Problem, toError } from '../issues.js';
 import { formatPath, parsePath, startsWith } from '../path.js';
@@ -29,7 +31,9 @@ export function cellProblems(
   const warnings: ScenarioError[] = [];
   const known = new Set(before.map(identity));
   for (const cell of cells) {
-    for (const problem of checkData(withCell(data, cell), checks).problems) {
+    const paths = cell.map(({ axis }) => axis.path);
+    const own = withoutForeignOptions(withCell(data, cell), paths, checks.choices ?? SHIPPED_CHOICES);
+    for (const problem of checkData(own, checks).problems) {
       if ((problem.isWarning && !problem.isCorrected) || known.has(identity(problem))) continue;
       known.add(identity(problem));
       const found = problem.isWarning ? warnings : errors;
@@ -70,6 +74,7 @@ function ownErrors(axis: Axis, data: unknown): readonly ScenarioError[] {
 function overlaps(axis: Axis, others: readonly Axis[]): readonly ScenarioError[] {
   const path = parsePath(axis.path);
   const other = others.find((each) => {
+    if (choosesBalancer(each.path) && balancerOptionIn(axis.path) !== undefined) return false;
     const its = parsePath(each.path);
     return path && its && (startsWith(path, its) || startsWith(its, path));
   });

@@ -6,9 +6,10 @@ import type { ErrorPlace, ScenarioError } from '../error.js';
 import type { Problem } from '../issues.js';
 import { optionAt } from '../option-at.js';
 import { parsePath, valueAt } from '../path.js';
-import { type AppliedSetting, placeOf } from '../settings.js';
+import { type AppliedSetting, placeOf, type Setting } from '../settings.js';
 import { writtenAxes } from './axes.js';
 import { cellProblems, validAxes, withCell } from './axis-errors.js';
+import { arrangeBalancerAxes } from './balancer-axes.js';
 import { type AxisCell, combinations, freeGroups } from './cells.js';
 import { BadCondition, type Condition, readCondition } from './condition.js';
 import { withValues } from './values.js';
@@ -29,6 +30,7 @@ interface ReadScenario {
   readonly settings: readonly AppliedSetting[];
   readonly problems: readonly Problem[];
   readonly seed: string;
+  readonly set: readonly Setting[];
 }
 
 export interface SweepReading extends Omit<SweepConfig, 'replications'> {
@@ -52,10 +54,11 @@ export function readSweep(scenario: ReadScenario, options: SweepOptions): SweepR
     samplesPlace: place('sweep', 'samples'),
     seed,
   });
-  const { valid, errors: own } = validAxes(axes, data);
+  const arranged = arrangeBalancerAxes(axes, { ...scenario, choices });
+  const { valid, errors: own } = validAxes(arranged.axes, data);
   const groups = freeGroups(valid);
   const count = groups.reduce((product, group) => product * group.length, 1);
-  const plain = { axes: configOf(groups), errors: [...errors, ...own] };
+  const plain = { axes: configOf(groups), errors: [...errors, ...arranged.errors, ...own] };
   if (count > MAX_CELLS) {
     const message = `expected at most ${MAX_CELLS} cells, found ${count}`;
     const hint = 'use larger steps, or draw samples: ranges without a step, and sweep.samples';

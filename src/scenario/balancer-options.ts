@@ -1,0 +1,47 @@
+import type { OptionDeclaration } from '../engine/index.js';
+import { listed } from '../words/list.js';
+import type { Choices } from './choices.js';
+import { CLIENT } from './client.js';
+import { type KeyPath, parsePath, startsWith, valueAt, withoutValueAt } from './path.js';
+
+/* Where flags or axes choose the balancer, an option that they set applies to the balancers that have it. */
+
+export const BALANCER: KeyPath = ['client', 'balancer'];
+
+export const choosesBalancer = (path: string): boolean => path === 'client.balancer' || path === 'client.balancer.name';
+
+/** `poll-interval` for `client.balancer.poll-interval`; undefined for a path that is no option of a balancer. */
+export function balancerOptionIn(path: KeyPath | string): string | undefined {
+  const keys = typeof path === 'string' ? (parsePath(path) ?? []) : path;
+  const option = startsWith(keys, BALANCER) ? keys[BALANCER.length] : undefined;
+  return typeof option === 'string' && option !== 'name' ? option : undefined;
+}
+
+/** The balancers that have an option, each with its declaration. */
+export function balancersWith(option: string, { balancers }: Choices): ReadonlyMap<string, OptionDeclaration> {
+  return new Map(
+    balancers.flatMap(({ name, options = {} }) => (Object.hasOwn(options, option) ? [[name, options[option]!]] : [])),
+  );
+}
+
+export function balancerIn(data: unknown): string {
+  const written = valueAt(data, BALANCER);
+  return String(typeof written === 'string' ? written : (valueAt(written, ['name']) ?? CLIENT.balancer.default));
+}
+
+/** Says so if a path is an option of other balancers than the scenario's. */
+export function foreignOption(path: KeyPath | string, data: unknown, choices: Choices) {
+  const option = balancerOptionIn(path);
+  if (option === undefined) return undefined;
+  const [chosen, owners] = [balancerIn(data), [...balancersWith(option, choices).keys()]];
+  if (owners.length === 0 || owners.includes(chosen) || !choices.balancers.some(({ name }) => name === chosen))
+    return undefined;
+  return { option, message: `${chosen} has no option ${option}`, hint: `it applies only to ${listed(owners)}` };
+}
+
+/** Removes those options at `paths` that belong to other balancers. */
+export function withoutForeignOptions(data: unknown, paths: readonly (KeyPath | string)[], choices: Choices): unknown {
+  return paths
+    .flatMap((path) => foreignOption(path, data, choices) ?? [])
+    .reduce((rest, { option }) => withoutValueAt(rest, [...BALANCER, option]), data);
+}

@@ -1,0 +1,60 @@
+import { BALANCER, balancerOptionIn, choosesBalancer, foreignOption } from '../balancer-options.js';
+import type { Choices } from '../choices.js';
+import type { ScenarioError } from '../error.js';
+import { valueAt } from '../path.js';
+import type { Setting } from '../settings.js';
+import { withCell } from './axis-errors.js';
+import type { Axis } from './values.js';
+
+interface Swept {
+  readonly data: unknown;
+  readonly set: readonly Setting[];
+  readonly choices: Choices;
+}
+
+/**
+ * Puts the axes of balancers' options after the axis of balancers, whose values would replace them. For the same reason, a setting of
+ * such an option becomes an axis with one value. An axis that applies to no balancer is an error.
+ */
+export function arrangeBalancerAxes(given: readonly Axis[], { data, set, choices }: Swept) {
+  const chooser = given.find(({ path }) => choosesBalancer(path));
+  const scenarios = chooser?.values.map((value) => withCell(data, [{ axis: chooser, value }])) ?? [data];
+  const problemOf = (path: string): Pick<ScenarioError, 'message' | 'hint'> | undefined => {
+    const option = balancerOptionIn(path);
+    if (option === undefined) return undefined;
+    const foreign = scenarios.flatMap((each) => foreignOption(path, each, choices) ?? []);
+    if (foreign.length === scenarios.length)
+      return {
+        message: `expected a balancer with the option ${option} in the sweep, found none`,
+        hint: foreign[0]?.hint,
+      };
+    const isSetTwice =
+      chooser?.path === 'client.balancer' &&
+      scenarios.some((each) => valueAt(each, [...BALANCER, option]) !== undefined);
+    return isSetTwice
+      ? {
+          message: `expected independent axes, but a value of ${chooser.path} sets ${option} too`,
+          hint: 'leave it out there',
+        }
+      : undefined;
+  };
+  const errors = given.flatMap(({ path, place }): readonly ScenarioError[] => {
+    const problem = problemOf(path);
+    return problem === undefined ? [] : [{ place, path, ...problem }];
+  });
+  const axes = given.filter(({ path }) => !errors.some((error) => error.path === path));
+  if (chooser === undefined) return { axes, errors };
+  const early = axes.slice(0, axes.indexOf(chooser)).filter(({ path }) => balancerOptionIn(path));
+  const constant = [...new Map(set.map((setting) => [setting.path, setting])).values()]
+    .filter(({ path }) => balancerOptionIn(path) && !problemOf(path) && !given.some((axis) => axis.path === path))
+    .map(asAxis);
+  const arranged = axes
+    .filter((axis) => !early.includes(axis))
+    .flatMap((axis) => (axis === chooser ? [axis, ...constant, ...early] : axis));
+  return { axes: arranged, errors };
+}
+
+function asAxis({ path, value, flag = `--set ${path}` }: Setting): Axis {
+  const place = { kind: 'flag', flag } as const;
+  return { path, place, values: [{ text: value, place }], isSampled: false, isLogarithmic: false };
+}
