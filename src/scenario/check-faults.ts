@@ -15,14 +15,14 @@ export function checkFaults(context: CheckContext): void {
 
 function checkFault(context: CheckContext, fault: FaultFile, path: KeyPath): void {
   const { members, choices, file, add } = context;
-  const { atUs, everyUs, action, target, forUs, options } = fault;
+  const { at, everyUs, action, target, forUs, options } = fault;
   const known = namesOf(choices.faults);
   const isKnown = checkName(context, { path: [...path, 'action'], name: action, what: 'fault', known });
   if (members) {
     const targets = ['leader', 'follower', ...members.map((member) => member.name)];
     checkName(context, { path: [...path, 'target'], name: target, what: 'member', known: targets });
   }
-  if (atUs === undefined && everyUs === undefined) {
+  if (at === undefined && everyUs === undefined) {
     const message = 'missing; expected the time at which it is injected, such as at: 2s';
     add({ path: [...path, 'at'], message, hint: 'at counts from the start of the workload' });
   }
@@ -37,10 +37,10 @@ function checkFault(context: CheckContext, fault: FaultFile, path: KeyPath): voi
     add({ path: [...path, 'target'], message: 'expected a member other than the leader', hint: whyNotLeader });
   }
   const end = file.stop?.afterUs;
-  const first = atUs ?? everyUs;
+  const first = at?.maxUs ?? everyUs;
   if (end !== undefined && first !== undefined && first >= end) {
-    const message = 'would be injected after the end of the run';
-    add({ path: [...path, atUs === undefined ? 'every' : 'at'], message, hint: 'see stop.after', isWarning: true });
+    const message = `${at !== undefined && at.minUs < end ? 'may' : 'would'} be injected after the end of the run`;
+    add({ path: [...path, at === undefined ? 'every' : 'at'], message, hint: 'see stop.after', isWarning: true });
   }
 }
 
@@ -85,7 +85,7 @@ export function checkQuorum(context: CheckContext): void {
 /** Faults that disable a member until the end of the run, in injection order. */
 function lastingFaults({ file, choices }: CheckContext): readonly { readonly fault: FaultFile; readonly i: number }[] {
   const end = file.stop?.afterUs ?? Number.POSITIVE_INFINITY;
-  const start = (fault: FaultFile) => fault.atUs ?? fault.everyUs ?? 0;
+  const start = (fault: FaultFile) => fault.at?.minUs ?? fault.everyUs ?? 0;
   return (file.faults ?? [])
     .flatMap((fault, i) => (fault === undefined ? [] : [{ fault, i }]))
     .filter(({ fault }) => {

@@ -14,7 +14,7 @@ export function checkUpgrades({ file, members, isInvalid, add }: CheckContext): 
       const restarts = fault?.action === 'restart' || fault?.action === 'rolling-restart';
       return fault === undefined || version === undefined || !restarts ? [] : [{ ...fault, i, version }];
     })
-    .sort((a, b) => (a.atUs ?? a.everyUs ?? 0) - (b.atUs ?? b.everyUs ?? 0));
+    .sort((a, b) => (a.at?.minUs ?? a.everyUs ?? 0) - (b.at?.minUs ?? b.everyUs ?? 0));
   for (const { action, target, version, i } of upgrades) {
     const present = clusterVersionOf([...versions.values()]);
     const refusal = refusedRelease(version, present);

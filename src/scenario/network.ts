@@ -113,7 +113,7 @@ export const NETWORK = {
   hosts: keyOf({
     type: 'names',
     of: map('a host', { ...INTERFACE, zone: name('one of zones.rtt', { optional: 'none' }) }),
-  })('individual hosts by name; they override members and clients', { optional: 'none' }),
+  })('individual hosts by name, such as m1 or client1; they override members and clients', { optional: 'none' }),
   links: keyOf({ type: 'list', of: LINK })('one-way delay and loss from one host to another, on top of their egress', {
     optional: 'none',
   }),

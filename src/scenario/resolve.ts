@@ -30,7 +30,7 @@ export function resolve(file: ScenarioFile, sweep: Omit<SweepConfig, 'replicatio
     network: resolveNetwork(file.network, cluster, file.cluster.members),
     client: resolveClient(file),
     workload: file.workload,
-    faults: file.faults.map(resolveFault),
+    faults: resolveFaults(file.faults),
     stop: { whenDone: file.stop.whenDone, afterUs: file.stop.afterUs ?? DEFAULT_STOP_US },
     warmUp: file.warmUp,
     ...(wantsRecovery && { measure: ['recovery'] as const }),
@@ -148,6 +148,13 @@ function resolveClient({ client, cluster, workload }: ScenarioFile): ClientConfi
   };
 }
 
-function resolveFault({ atUs, everyUs = 0, forUs = 0, ...fault }: FaultFile): FaultConfig {
-  return { ...fault, atUs: atUs ?? everyUs, everyUs, forUs };
+function resolveFaults(faults: readonly FaultFile[]): readonly FaultConfig[] {
+  let streams = 0;
+  return faults.map(({ at, everyUs = 0, forUs = 0, ...fault }) => ({
+    ...fault,
+    atUs: at?.minUs ?? everyUs,
+    everyUs,
+    forUs,
+    ...(at !== undefined && at.maxUs > at.minUs && { drawnAt: { ...at, stream: `faults/${streams++}/at` } }),
+  }));
 }

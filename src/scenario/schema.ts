@@ -8,12 +8,26 @@ import {
 import { SHIPPED_CHOICES } from './choices.js';
 import { CLIENT, choiceOf } from './client.js';
 import { CLUSTER } from './cluster.js';
-import { duration, flag, keyOf, map, name, positiveDuration } from './declare.js';
+import { derived, duration, flag, keyOf, map, name, positiveDuration } from './declare.js';
 import { NETWORK } from './network.js';
 import { SWEEP } from './sweep/declaration.js';
 
+const UNIFORM = map('drawn for each replication, and the same in all cells of a sweep', {
+  min: duration('the earliest time'),
+  max: duration('the latest time'),
+});
+
+const FAULT_TIME = derived(
+  { type: 'any-of', of: [{ type: 'duration' }, { type: 'map', of: { uniform: UNIFORM } }] },
+  (at, complain): { readonly minUs: number; readonly maxUs: number } => {
+    if (typeof at === 'number') return { minUs: at, maxUs: at };
+    if (at.uniform.maxUs < at.uniform.minUs) complain(['uniform', 'max'], 'max not below min');
+    return at.uniform;
+  },
+);
+
 const FAULT = {
-  at: duration('when it is injected, counted from the start of the workload', {
+  at: keyOf(FAULT_TIME)('when it is injected, counted from the start of the workload', {
     optional: 'after one interval of `every`',
   }),
   every: positiveDuration('repeats it at this interval', { optional: 'only once' }),

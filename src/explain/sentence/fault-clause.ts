@@ -30,7 +30,7 @@ function faultClause(described: Described, i: number, before: FaultConfig | unde
   const fault = described.settings.faults[i]!;
   const { faults } = described.choices;
   const id = `faults[${i}]`;
-  const { action, atUs, everyUs, forUs, options } = fault;
+  const { action, atUs, drawnAt, everyUs, forUs, options } = fault;
   const declared: Fault = faults.find(({ name }) => name === action) ?? { name: action, summary: '' };
   const time = (key: string, label: string, us: number, minUs: number): Control =>
     durationControl({
@@ -42,10 +42,18 @@ function faultClause(described: Described, i: number, before: FaultConfig | unde
       edit: (value) => [{ path: `${id}.${key}`, value }],
     });
   const others = byHeading(faults, FAULT_GROUPS).map((other) => otherFault(described, fault, i, other));
-  const start = time('at', 'when it is injected', atUs, 0);
+  const start =
+    drawnAt === undefined
+      ? startParts(time('at', 'when it is injected', atUs, 0), atUs, before?.drawnAt ? undefined : before?.atUs)
+      : [
+          'between ',
+          time('at.uniform.min', 'earliest injection', drawnAt.minUs, 0),
+          ' and ',
+          time('at.uniform.max', 'latest injection', drawnAt.maxUs, drawnAt.minUs),
+        ];
   const repeats = everyUs === 0 ? [] : [' and every ', time('every', 'repeat interval', everyUs, 1e5), ' from then on'];
   return [
-    ...startParts(start, atUs, before?.atUs),
+    ...start,
     ...repeats,
     declared.isOperation && !isOperation(described, before) ? ' an operator ' : ' ',
     ...phraseParts(declared, contextOf(described, { id, options, others, target: targetOf(described, fault, i) })),

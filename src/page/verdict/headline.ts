@@ -4,6 +4,7 @@ import { differenceVerdict } from '../../explain/verdict/difference.js';
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { wordsOfFault } from '../../explain/words/fault-words.js';
 import { disablesMember } from '../../model/faults/index.js';
+import { withDrawnTimes } from '../../scenario/fault-times.js';
 import { clockText, durationText } from '../../words/duration.js';
 import { capital } from '../../words/list.js';
 import { ASKED_DELAY_US } from '../lessons/questions.js';
@@ -38,8 +39,9 @@ export function headlineOf(run: JudgedRun, verdict: Verdict, pinned?: JudgedRun)
 }
 
 /** The sentence says that something fails, so the reader should know if the run never got there. */
-function withLateFault({ settings, recording }: JudgedRun, verdict: Verdict): Verdict {
-  const lateUs = settings.faults.map(({ atUs }) => atUs).filter((atUs) => atUs > recording.endUs - recording.startUs);
+function withLateFault({ settings, recording, result }: JudgedRun, verdict: Verdict): Verdict {
+  const { faults } = withDrawnTimes(settings, result.manifest.replication);
+  const lateUs = faults.map(({ atUs }) => atUs).filter((atUs) => atUs > recording.endUs - recording.startUs);
   if (lateUs.length === 0) return verdict;
   const late = `The run ended before the fault at ${clockText(Math.min(...lateUs))}.`;
   return { ...verdict, reason: `${verdict.reason} ${late}`.trim() };

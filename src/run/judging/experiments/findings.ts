@@ -1,4 +1,5 @@
 import type { ResolvedScenario } from '../../../scenario/config.js';
+import { withDrawnTimes } from '../../../scenario/fault-times.js';
 import { confidenceInterval } from '../../sweep/statistics.js';
 import { type Origin, originOf } from './causes.js';
 import {
@@ -109,7 +110,8 @@ export function* investigate(
   run: RunSummary,
   { replication, budget }: { readonly replication: number; readonly budget: number },
 ): Investigation<Findings> {
-  const dueUs = (fault: number): number => scenario.faults[fault]!.atUs;
+  const drawn = withDrawnTimes(scenario, replication);
+  const dueUs = (fault: number): number => drawn.faults[fault]!.atUs;
   const isAimedAtRole = (fault: number): boolean =>
     scenario.cluster.members.every(({ name }) => name !== scenario.faults[fault]!.target);
   const faults = [...scenario.faults.keys()].sort((a, b) => dueUs(a) - dueUs(b));

@@ -1,0 +1,20 @@
+import { Streams, sampler } from '../engine/index.js';
+import type { FaultConfig } from '../model/faults/config.js';
+import type { ResolvedScenario } from './config.js';
+
+/** The scenario with the times that its faults have in one replication. They depend on nothing else but the seed. */
+export function withDrawnTimes(scenario: ResolvedScenario, replication: number): ResolvedScenario {
+  if (!scenario.faults.some(({ drawnAt }) => drawnAt)) return scenario;
+  const streams = new Streams(`${scenario.seed}/${replication}`);
+  const faults = scenario.faults.map((fault) => {
+    if (fault.drawnAt === undefined) return fault;
+    const { stream, ...range } = fault.drawnAt;
+    return { ...fault, atUs: sampler({ kind: 'uniform', ...range }, streams.stream(stream))() };
+  });
+  return { ...scenario, faults };
+}
+
+/** When a fault is due, in any replication: `2 s`, `10 s to 15 s`. */
+export function dueText({ atUs, drawnAt }: FaultConfig, timeText: (us: number) => string): string {
+  return drawnAt === undefined ? timeText(atUs) : `${timeText(drawnAt.minUs)} to ${timeText(drawnAt.maxUs)}`;
+}
