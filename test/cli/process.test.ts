@@ -87,7 +87,7 @@ test('an internal error ends with 3, and its stack names the places in the sourc
   );
   expect({ exitCode, stdout }).toEqual({ exitCode: 3, stdout: '' });
   expect(stderr).toMatch(/^internal error: TypeError: a bug\n/);
-  const [, line] = /at run \(src\/run\/run\.ts:(\d+):\d+\)/.exec(stderr)!;
+  const [, line] = /at run\w* \(src\/run\/run\.ts:(\d+):\d+\)/.exec(stderr)!;
   const source = readFileSync(new URL('../../src/run/run.ts', import.meta.url), 'utf8').split('\n');
   expect(source[Number(line) - 1]).toMatch(/simulator\.run\(|settle\(/);
   expect(stderr).not.toContain('dist/program/simulator');
