@@ -1,3 +1,4 @@
+import { unbreakablePieces } from '../words/lines.js';
 import { cleanText } from './clean-text.js';
 import { COLORS } from './colors.js';
 
@@ -101,7 +102,7 @@ interface Room {
 /** Breaks a text into lines for an SVG, which cannot do it itself. */
 export function wrapText(text: string, { width, ...look }: Room): string[] {
   const lines: string[] = [];
-  for (const word of text.split(/\s+/)) {
+  for (const word of unbreakablePieces(text.replace(/\s+/g, ' '))) {
     const longer = `${lines.at(-1) ?? ''} ${word}`.trim();
     if (lines.length > 0 && textWidth(longer, look) <= width) lines[lines.length - 1] = longer;
     else lines.push(word);

@@ -9,10 +9,16 @@ export function widthOf(text: string): number {
   return text.replace(COLOR_CODE, '').length;
 }
 
+/** A space, unless it is between a number and its unit. */
+const BREAK = /(?<!\d) | (?!(?:[mµu]?s|min|h|[kMGT]B|[KMGT]iB)\b|%)/;
+
+/** The pieces of a text between which a line may end. */
+export const unbreakablePieces = (text: string): readonly string[] => text.split(BREAK);
+
 /** Breaks a text at its spaces. A word that is longer than a line stays whole. */
 export function linesOf(text: string, columns: number): readonly string[] {
   const lines: string[] = [];
-  for (const word of text.split(' ')) {
+  for (const word of unbreakablePieces(text)) {
     const longer = `${lines.at(-1)} ${word}`;
     if (lines.length > 0 && widthOf(longer) <= columns) lines[lines.length - 1] = longer;
     else lines.push(word);
@@ -23,7 +29,7 @@ export function linesOf(text: string, columns: number): readonly string[] {
 /** A line that is a command to paste, perhaps after a label such as `replay:`. */
 const COMMAND = /^\s*(?:\w+: )?(?:etcdsim|etcdctl|npx) (?:.* )?--?\w/;
 /** With the spaces before it. */
-const WORD = / *[^ ]+/g;
+const WORD = new RegExp(` *(?:(?!${BREAK.source}).)+`, 'gs');
 const SHELL_WORD = / *(?:'[^']*'|"[^"]*"|[^ ])+/g;
 const INDENT = '  ';
 
