@@ -24,7 +24,10 @@ export async function startUpConclusion() {
 /** The start-up times of a control plane, measured and simulated. */
 export async function startUpTable() {
   const [{ startUp }, { startUpCells }] = await Promise.all([accuracy(), startUps()]);
-  const compared = ['round robin', 'pick leader', 'time saved'].flatMap((name) => [`${name}, measured`, 'simulated']);
+  const compared = ['round robin', 'pick leader', 'times as fast'].flatMap((name) => [
+    `${name}, measured`,
+    'simulated',
+  ]);
   return markdownTable(
     ['release', 'one-way delay', ...compared, 'role'],
     startUp.flatMap(({ release, times }) =>

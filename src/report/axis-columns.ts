@@ -40,6 +40,13 @@ export function axisColumns(swept: SweptAxes): readonly AxisColumn[] {
   });
 }
 
+/** A cell as its columns have it: `{ delay_ms: 15, balancer: 'round-robin' }`. */
+export type AxisValues = Readonly<Record<string, ColumnValue>>;
+
+export function axisValues(columns: readonly AxisColumn[], cell: Cell): AxisValues {
+  return Object.fromEntries(columns.map(({ name, valueIn }) => [name, valueIn(cell)]));
+}
+
 interface Unnamed extends Pick<AxisColumn, 'type'> {
   /** Path of the axis. */
   readonly axis: string;

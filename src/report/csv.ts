@@ -1,5 +1,5 @@
 import { stringify } from 'csv-stringify/sync';
-import type { RunResult, SweepRow } from '../run/result.js';
+import type { Ratios, RunResult, SweepRow } from '../run/result.js';
 import type { AxisColumn } from './axis-columns.js';
 import { axesOf, type Cell } from './cells.js';
 import { cleanText } from './clean-text.js';
@@ -64,42 +64,46 @@ export function cellColumns<Row extends { readonly cell: Cell }>(rows: readonly 
   return Object.fromEntries(axesOf(rows).map((axis) => [axis, ({ cell }: Row) => cell[axis] ?? '']));
 }
 
-/** The summary of a sweep, with one row per cell and metric. */
-export function sweepCsv(rows: Iterable<SweepRow>, axes: readonly AxisColumn[]): Iterable<string> {
-  const own = [
-    'metric',
-    'unit',
-    'mean',
-    'ci_low',
-    'ci_high',
-    'n',
-    'median',
-    'p25',
-    'p75',
-    'lower_bound',
-    'unfinished',
-    'missing',
-  ];
-  return csvPieces({ columns: [...axes, ...own.map((name) => ({ name }))], rows: summaryRows(rows, axes) });
-}
+export const RATIO_COLUMNS: Columns<Ratios> = Object.assign(
+  {},
+  ...(['ratio', 'speedup'] as const).map(
+    (name): Columns<Ratios> => ({
+      // An axis may be called `ratio`.
+      [name === 'ratio' ? 'ratio_to_baseline' : name]: (row) => row[name]?.value,
+      [`${name}_ci_low`]: (row) => row[name]?.ciLow,
+      [`${name}_ci_high`]: (row) => row[name]?.ciHigh,
+      [`${name}_bound`]: (row) => row[name]?.bound,
+    }),
+  ),
+);
 
-function* summaryRows(rows: Iterable<SweepRow>, axes: readonly AxisColumn[]): Iterable<readonly ColumnValue[]> {
-  for (const { cell, metric, unit, mean, ciLow, ciHigh, n, median, p25, p75, ...rest } of rows) {
-    const censoring = [rest.isLowerBound ?? false, rest.unfinished ?? 0, rest.missing ?? 0];
-    yield [
-      ...axes.map(({ valueIn }) => valueIn(cell)),
-      metric,
-      unit,
-      mean,
-      ciLow,
-      ciHigh,
-      n,
-      median,
-      p25,
-      p75,
-      ...censoring,
-    ];
+const SUMMARY_COLUMNS: Columns<SweepRow> = {
+  metric: (row) => row.metric,
+  unit: (row) => row.unit,
+  mean: (row) => row.mean,
+  ci_low: (row) => row.ciLow,
+  ci_high: (row) => row.ciHigh,
+  n: (row) => row.n,
+  median: (row) => row.median,
+  p25: (row) => row.p25,
+  p75: (row) => row.p75,
+  lower_bound: (row) => row.isLowerBound ?? false,
+  unfinished: (row) => row.unfinished ?? 0,
+  missing: (row) => row.missing ?? 0,
+  not_injected: (row) => row.notInjected ?? 0,
+};
+
+/** The summary of a sweep, with one row per cell and metric. @param rows can be read twice */
+export function sweepCsv(rows: Iterable<SweepRow>, axes: readonly AxisColumn[]): Iterable<string> {
+  const [first] = rows;
+  const own = Object.entries<Columns<SweepRow>[string]>({
+    ...SUMMARY_COLUMNS,
+    ...(first?.baseline && { baseline: () => first.baseline, ...RATIO_COLUMNS }),
+  });
+  function* values(): Iterable<readonly ColumnValue[]> {
+    for (const row of rows) yield [...axes.map(({ valueIn }) => valueIn(row.cell)), ...own.map(([, of]) => of(row))];
   }
+  return csvPieces({ columns: [...axes, ...own.map(([name]) => ({ name }))], rows: values() });
 }
 
 export function runCsv(result: RunResult): string {

@@ -3,9 +3,10 @@ import { isIncomparable } from '../run/judging/harm.js';
 import type { DifferenceRow } from '../run/result.js';
 import { isSignificant } from '../run/sweep/many-comparisons.js';
 import { published } from '../run/sweep/statistics.js';
+import type { AxisValues } from './axis-columns.js';
 import { readableLabel, readableLabels, shortNames } from './cells.js';
-import { cellColumns, csvOf } from './csv.js';
-import { boundText, significant } from './numbers.js';
+import { type Columns, cellColumns, csvOf, RATIO_COLUMNS } from './csv.js';
+import { boundText, STAR_NOTE, significant, starOf } from './numbers.js';
 import { type Colors, renderTable } from './table.js';
 
 /** The axis of a comparison, and the value that the others are compared with. */
@@ -38,12 +39,17 @@ export function differenceText(
     const units = metrics.map((metric) => `${metric} (${cell.find((row) => row.metric === metric)!.unit})`);
     const first = metrics
       .map((metric) => cell.find((row) => row.metric === metric)!)
-      .map((row) => boundText({ isLowerBound: row.isBaselineLowerBound }) + significant(row.baselineMean));
+      .map(
+        (row) =>
+          boundText({ isLowerBound: row.isBaselineLowerBound }) +
+          significant(row.baselineMean) +
+          starOf({ notInjected: row.baselineNotInjected }),
+      );
     const [base, ...labels] = readableLabels([baseline, ...values]);
     const body = values.map((value, i) => [
       labels[i]!,
       'difference',
-      ...metrics.map((metric) => shown(of(value, metric))),
+      ...metrics.map((metric) => shown(of(value, metric)) + starOf(of(value, metric) ?? {})),
     ]);
     const table = {
       head: [axis, '', ...units],
@@ -52,7 +58,7 @@ export function differenceText(
     };
     parts.push(`${color.bold(label)}\n${renderTable(table, color)}\n`);
   }
-  const unknown = rows.some(isIncomparable) ? '"?": cannot be compared, since runs did not finish. ' : '';
+  const unknown = rows.some(isIncomparable) ? `"?": cannot be compared, since ${whyIncomparable(rows)}. ` : '';
   const runs = rows.reduce((most, { n }) => Math.max(most, n), 0);
   parts.push(
     color.dim(
@@ -60,7 +66,17 @@ export function differenceText(
         `with confidence intervals. "=": no significant difference. ${unknown}${HOW_CERTAIN}`,
     ),
   );
+  if (rows.some(hasMissedFault)) parts.push(color.dim(STAR_NOTE));
   return `${parts.join('\n')}\n`;
+}
+
+export const hasMissedFault = (row: DifferenceRow): boolean =>
+  (row.notInjected ?? row.baselineNotInjected) !== undefined;
+
+/** `runs did not finish` */
+export function whyIncomparable(rows: readonly DifferenceRow[]): string {
+  const reasons = rows.filter(isIncomparable).map((row) => (row.hasUnequalFaults ? 'meet the same faults' : 'finish'));
+  return `runs did not ${[...new Set(reasons)].sort().join(' or ')}`;
 }
 
 /** What stands before a difference in which one side is a lower bound. */
@@ -79,8 +95,13 @@ function shown(row: DifferenceRow | undefined): string {
   return `${isSignificant(row) ? '' : '= '}${sign}${significant(row.difference, 3)}${interval}`;
 }
 
-export function differenceCsv(rows: readonly DifferenceRow[], { axis, baseline }: ComparedWith): string {
-  return csvOf(rows, {
+/** With its cell as the files of a sweep have it. */
+export interface PublishedDifference extends DifferenceRow {
+  readonly axes?: AxisValues;
+}
+
+export function differenceCsv(rows: readonly PublishedDifference[], { axis, baseline }: ComparedWith): string {
+  const columns: Columns<PublishedDifference> = {
     scenario: ({ scenario }) => scenario,
     ...cellColumns(rows),
     [axis]: ({ value }) => value,
@@ -96,5 +117,11 @@ export function differenceCsv(rows: readonly DifferenceRow[], { axis, baseline }
     shown: isSignificant,
     lower_bound: ({ isLowerBound = false }) => isLowerBound,
     baseline_lower_bound: ({ isBaselineLowerBound = false }) => isBaselineLowerBound,
-  });
+    not_injected: ({ notInjected = 0 }) => notInjected,
+    baseline_not_injected: ({ baselineNotInjected = 0 }) => baselineNotInjected,
+    ...RATIO_COLUMNS,
+  };
+  const names = rows.flatMap(({ axes = {} }) => Object.keys(axes)).filter((name) => !(name in columns));
+  const typed = names.map((name) => [name, ({ axes }: PublishedDifference) => axes?.[name]]);
+  return csvOf(rows, { ...columns, ...Object.fromEntries(typed) });
 }

@@ -1,4 +1,3 @@
-import { scaleLinear } from 'd3-scale';
 import { area, line } from 'd3-shape';
 import type { FigureSeries, FigureSpec } from '../run/result.js';
 import { CARD, px, SOFT, textAt, textWidth, wrapText } from './figure-frame.js';
@@ -17,6 +16,7 @@ import {
 } from './plot-frame.js';
 import { colorsByName, counterpart, sourceOf } from './series-names.js';
 import { xAxis } from './x-axis.js';
+import { bandOf, yAxis } from './y-axis.js';
 
 type Point = FigureSeries['points'][number];
 type Scale = (value: number) => number;
@@ -38,8 +38,6 @@ export function lineFigureSvg(figure: FigureSpec, width = WIDTH): string {
   const { title, aside, xLabel, xUnit, yLabel, series, threshold, isLogarithmic = false } = figure;
   const points = series.flatMap((each) => each.points.filter(isFinitePoint));
   const xs = points.map(([x]) => x);
-  const [lowest, highest] = limitsOf(points);
-  const ys = points.flatMap((point) => bandOf(point).map((value) => Math.min(highest, Math.max(lowest, value))));
   const colors = colorsByName(series);
   const named = series.filter((each) => counterpart(each, series) === undefined && each.points.some(isFinitePoint));
   const widest = named.reduce((most, { name }) => Math.max(most, textWidth(name, NAME)), 0);
@@ -63,12 +61,10 @@ export function lineFigureSvg(figure: FigureSpec, width = WIDTH): string {
       ...sourceKeys(series),
     ],
   };
-  const scaled = scaleLinear()
-    .domain(extent([...ys, threshold?.value ?? 0]))
-    .nice(5);
-  const yTexts = tickTexts(scaled.ticks(5).map(scaled.tickFormat(5)), isBrief ? unit : '');
+  const vertical = yAxis(points, { ...figure, count: 5, steps: 5, reach: 2 });
+  const yTexts = tickTexts(vertical.texts, isBrief ? unit : '');
   const frame = plotArea(heading, { ticks: yTexts, beside: areBeside ? widest + 16 : 12 });
-  const y = scaled.range([frame.bottom, frame.top]);
+  const y = vertical.scale([frame.bottom, frame.top]);
   const count = width < WIDTH ? 5 : 8;
   const { x, ticks } = xAxis(xs, {
     range: [frame.left, frame.right],
@@ -87,12 +83,12 @@ export function lineFigureSvg(figure: FigureSpec, width = WIDTH): string {
       area: frame,
       x: ticks,
       below: notes.length === 0 ? 0 : notes.length * TICK_LINE + 8,
-      y: y.ticks(5).map((value, i) => ({ at: y(value), text: yTexts[i]! })),
+      y: vertical.ticks.map((value, i) => ({ at: y(value), text: yTexts[i]! })),
     },
     [
       ...(threshold === undefined ? [] : [thresholdLine(threshold.label, y(threshold.value), frame)]),
       ...linesFirst.map((each) => drawSeries(each, colors.get(each.name)!, { x, y, frame })),
-      ...series.flatMap((each) => boundArrows(each, colors.get(each.name)!, { x, y })),
+      ...series.flatMap((each) => pointMarks(each, colors.get(each.name)!, { x, y })),
       ...notes.map((text, i) => textAt(edgeOf(width), notesTop + i * TICK_LINE, text, { color: SOFT })),
       ...(areBeside ? namesBeside(named, { colors, y, left: frame.right + 16, unit }) : []),
     ],
@@ -171,28 +167,6 @@ export function isFinitePoint([x, y]: Point): boolean {
   return Number.isFinite(x) && Number.isFinite(y);
 }
 
-/** The range of a vertical axis: it contains 0, and is never empty. */
-export function extent(values: readonly number[]): [number, number] {
-  const low = values.reduce((least, value) => Math.min(least, value), 0);
-  const high = values.reduce((most, value) => Math.max(most, value), 0);
-  return high > low ? [low, high] : [low, low + 1];
-}
-
-/**
- * How far the vertical axis may go. The interval of a few runs may reach below 0, where a time or a number never is, and so far up that
- * the lines would lie flat.
- */
-export function limitsOf(points: readonly Point[]): readonly [least: number, most: number] {
-  const highest = points.reduce((most, [, y]) => Math.max(most, y), 0);
-  const isPositive = highest > 0 && points.every(([, y]) => y >= 0);
-  return isPositive ? [0, 2 * highest] : [Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY];
-}
-
-/** The ends of a point's interval; the value itself if it has none. */
-export function bandOf([, value, low = value, high = value]: Point): readonly [low: number, high: number] {
-  return Number.isFinite(low) && Number.isFinite(high) ? [low, high] : [value, value];
-}
-
 interface Scales {
   readonly x: Scale;
   readonly y: Scale;
@@ -225,18 +199,22 @@ function drawSeries(series: FigureSeries, color: string, { x, y, frame }: Scales
   return `${leaves ? cut(shade, frame) : shade}<path d="${path(points) ?? ''}" fill="none" stroke="${color}" stroke-width="2.6" stroke-linejoin="round"/>${marks.join('')}`;
 }
 
-/** An arrow upwards from each point that is a lower bound. */
-export function boundArrows(
-  { points, bounds = [] }: FigureSeries,
+/** An arrow upwards from each point that is a lower bound, and an asterisk beside each that is starred. */
+export function pointMarks(
+  { points, bounds = [], starred = [] }: FigureSeries,
   color: string,
   { x, y }: Omit<Scales, 'frame'>,
 ): readonly string[] {
-  return points
+  const stars = points
+    .filter(([at]) => starred.includes(at))
+    .map(([at, value]) => textAt(x(at) + 3, y(value) - 1, '*', { size: 18, bold: true, color }));
+  const arrows = points
     .filter(([at]) => bounds.includes(at))
     .map(
       ([at, value]) =>
         `<path d="M${px(x(at))},${px(y(value))}v-14m-4,5l4,-5l4,5" fill="none" stroke="${color}" stroke-width="1.8"/>`,
     );
+  return [...arrows, ...stars];
 }
 
 /** Shows only what lies in an area: a nested drawing ends at its edges. */

@@ -1,17 +1,19 @@
-import { scaleLinear } from 'd3-scale';
 import { area, line } from 'd3-shape';
 import type { FigureSeries, FigureSpec } from '../run/result.js';
 import { sentences } from '../words/list.js';
 import { CARD, GRID, INK, px, SOFT, textAt, textWidth } from './figure-frame.js';
-import { bandOf, boundArrows, extent, isFinitePoint, limitsOf } from './line-figure.js';
+import { isFinitePoint, pointMarks } from './line-figure.js';
 import { type PlotArea, type Tick, tickTexts, unitOf, WIDTH } from './plot-frame.js';
 import { colorsByName } from './series-names.js';
 import { OWN_SCALES, pageSheet, paperSheet, type Sheet, sharesScale, wrapLabel, wrapTitle } from './sheet.js';
 import { xAxis } from './x-axis.js';
+import { bandOf, yAxis } from './y-axis.js';
 
 /** Small multiples: more lines than one figure can hold, in panels with the same axes. */
 export interface PanelFigureSpec extends Omit<FigureSpec, 'series'> {
   readonly panels: readonly LinePanel[];
+  /** One vertical scale for all panels, even if some then lie flat. */
+  readonly isShared?: boolean;
 }
 
 export interface LinePanel {
@@ -82,19 +84,12 @@ function pointsOf({ series, others = [] }: LinePanel): readonly Point[] {
   return [...series, ...others].flatMap(({ points }) => points.filter(isFinitePoint));
 }
 
-function hasOneScale({ panels }: PanelFigureSpec): boolean {
-  return sharesScale(panels.map((panel) => pointsOf(panel).reduce((most, [, y]) => Math.max(most, y), 0)));
-}
-
-function verticalScale(points: readonly Point[], ticks: number) {
-  const [lowest, highest] = limitsOf(points);
-  // Panels are low, so wide intervals are cut off sooner than in a figure of one.
-  const top = 0.7 * highest;
-  const ys = points.flatMap((point) => bandOf(point).map((value) => Math.min(top, Math.max(lowest, value))));
-  return scaleLinear()
-    .domain(extent(ys))
-    .nice(2 * ticks)
-    .clamp(true);
+function hasOneScale({ panels, isShared, isYLogarithmic }: PanelFigureSpec): boolean {
+  return (
+    isShared ||
+    isYLogarithmic ||
+    sharesScale(panels.map((panel) => pointsOf(panel).reduce((most, [, y]) => Math.max(most, y), 0)))
+  );
 }
 
 interface Layout {
@@ -109,14 +104,22 @@ function draw(figure: PanelFigureSpec, sheet: Sheet, layout: Layout, keys: reado
   const widthFrom = (start: number): number => (sheet.right - start + GAP) / columns - GAP;
   const height = Math.min(190, Math.max(100, 0.6 * widthFrom(sheet.left)));
   // In a paper, the name of the vertical axis stands at the left.
-  const yLines = isPaper ? wrapLabel(yLabel, Math.ceil(panels.length / columns) * (height + 24)) : [];
+  const yLines = isPaper
+    ? wrapLabel(
+        figure.isYLogarithmic ? `${yLabel}, log scale` : yLabel,
+        Math.ceil(panels.length / columns) * (height + 24),
+      )
+    : [];
   const left = sheet.left + (isPaper ? yLines.length * LINE + 4 : 0);
   const width = widthFrom(left);
   const count = width > 300 ? 5 : 3;
   const all = panels.flatMap(pointsOf);
   const isShared = hasOneScale(figure);
-  const scales = panels.map((panel) => verticalScale(isShared ? all : pointsOf(panel), count));
-  const yTexts = scales.map((y) => tickTexts(y.ticks(count).map(y.tickFormat(count)), isPaper ? '' : unitOf(yLabel)));
+  // Panels are low, so wide intervals are cut off sooner than in a figure of one.
+  const scales = panels.map((panel) =>
+    yAxis(isShared ? all : pointsOf(panel), { ...figure, count, steps: 2 * count, reach: 1.4 }),
+  );
+  const yTexts = scales.map((y) => tickTexts(y.texts, isPaper ? '' : unitOf(yLabel)));
   const ticksWidth = Math.max(...yTexts.flat().map((text) => textWidth(text, { size: 12 }))) + 6;
   const xs = all.map(([x]) => x);
   const looks = looksOf(figure);
@@ -133,7 +136,8 @@ function draw(figure: PanelFigureSpec, sheet: Sheet, layout: Layout, keys: reado
       // In a paper, marks and whiskers keep clear of the vertical axis.
       const range = [frame.left + (isPaper ? 10 : 0), frame.right] as const;
       const { x, ticks } = xAxis(xs, { range, isLogarithmic, count, mostOwn: count + 3, unit: isPaper ? '' : xUnit });
-      const y = scales[i]!.range([bottom, top]);
+      const place = scales[i]!.scale([bottom, top]);
+      const y = (value: number): number => Math.min(bottom, Math.max(top, place(value)));
       const above = top - 14 - (titles[i]!.length - 1) * LINE;
       const small = { size: 12, color: soft };
       parts.push(
@@ -142,7 +146,7 @@ function draw(figure: PanelFigureSpec, sheet: Sheet, layout: Layout, keys: reado
             ? textAt(from + (width + ticksWidth - 12) / 2, above + k * LINE + 4, text, { anchor: 'middle' })
             : textAt(from, above + k * LINE, text, { bold: true }),
         ),
-        ...y.ticks(count).map((value, k) => {
+        ...scales[i]!.ticks.map((value, k) => {
           const grid = `<path d="M${px(frame.left)},${px(y(value))}H${px(frame.right)}" stroke="${GRID}"/>`;
           return grid + textAt(frame.left - 6, y(value) + 4, yTexts[i]![k]!, { ...small, anchor: 'end' });
         }),
@@ -214,7 +218,7 @@ function panelParts({ series, others = [] }: LinePanel, { x, y, looks, isPaper }
       ...(isMarked ? points.map(([at, value]) => markAt(x(at), y(value), look)) : []),
     ].join('');
   });
-  return [...behind, ...own, ...series.flatMap((each) => boundArrows(each, looks.get(each.name)!.color, { x, y }))];
+  return [...behind, ...own, ...series.flatMap((each) => pointMarks(each, looks.get(each.name)!.color, { x, y }))];
 }
 
 function strokeOf(path: string, { color, number }: Look, isPaper: boolean): string {

@@ -14,6 +14,8 @@ export interface RankFigureSpec {
   readonly rows: readonly string[];
   /** The same rows under different conditions, or with different metrics. */
   readonly panels: readonly RankPanel[];
+  /** One scale for all panels, even if some bars then vanish. */
+  readonly isShared?: boolean;
   readonly note?: string | undefined;
 }
 
@@ -28,6 +30,8 @@ export interface RankPanel {
   readonly isRange?: boolean;
   /** The rows whose values are lower bounds. */
   readonly bounds?: readonly number[];
+  /** The rows whose runs never met a fault. */
+  readonly starred?: readonly number[];
   /** The rows that stand out, since they are the best. */
   readonly best?: readonly number[];
 }
@@ -45,8 +49,8 @@ export function rankPaperSvg(figure: RankFigureSpec): string {
   return draw(figure, paperSheet({ note: noteOf(figure) }, isWide ? 2 : 1), isWide ? 4 : 1);
 }
 
-function noteOf({ panels, note }: RankFigureSpec): string {
-  const isMixed = panels.every(({ label }) => label === panels[0]!.label) && !hasOneScale(panels);
+function noteOf({ panels, note, isShared }: RankFigureSpec): string {
+  const isMixed = !isShared && panels.every(({ label }) => label === panels[0]!.label) && !hasOneScale(panels);
   return sentences(isMixed ? OWN_SCALES : '', note);
 }
 
@@ -64,7 +68,7 @@ function reachOf(panel: RankPanel): number {
   return panel.isRange ? furthest : Math.min(furthest, 1.5 * highestOf(panel) || furthest);
 }
 
-function draw({ rows, panels }: RankFigureSpec, sheet: Sheet, mostColumns: number): string {
+function draw({ rows, panels, isShared }: RankFigureSpec, sheet: Sheet, mostColumns: number): string {
   const { left, right } = sheet;
   const names = rows.map((name) => wrapText(name, { width: 0.42 * (right - left), size: 13 }));
   const namesWidth = Math.max(...names.flat().map((line) => textWidth(line))) + 8;
@@ -74,7 +78,7 @@ function draw({ rows, panels }: RankFigureSpec, sheet: Sheet, mostColumns: numbe
   // Four panels are two and two, not three and one.
   const columns = Math.ceil(panels.length / Math.ceil(panels.length / mostColumns));
   const width = (right - left - namesWidth + GAP) / columns - GAP;
-  const shared = hasOneScale(panels) ? Math.max(...panels.map(reachOf)) : undefined;
+  const shared = isShared || hasOneScale(panels) ? Math.max(...panels.map(reachOf)) : undefined;
   const parts: string[] = [];
   let top = sheet.top;
   for (let first = 0; first < panels.length; first += columns) {
@@ -114,7 +118,7 @@ interface Place {
 }
 
 function panelParts(
-  { values, label, best = [], bounds = [] }: RankPanel,
+  { values, label, best = [], bounds = [], starred = [] }: RankPanel,
   place: Place,
   { isPaper, soft }: Sheet,
 ): string[] {
@@ -123,9 +127,10 @@ function panelParts(
   const isRoomy = width > 300;
   const texts = values.map((each, row) => {
     const isLowerBound = bounds.includes(row);
+    const star = starred.includes(row) ? '*' : '';
     return each === undefined || (isPaper && !isLowerBound)
-      ? ''
-      : `${boundText({ isLowerBound })}${significant(each[0], 3)}${isRoomy ? unit : ''}`;
+      ? star
+      : `${boundText({ isLowerBound })}${significant(each[0], 3)}${isRoomy ? unit : ''}${star}`;
   });
   const tickWidth = textWidth(countText(reach));
   const end = from + width - Math.max(14, tickWidth / 2 + 4, ...texts.map((text) => textWidth(text, { size: 12 }) + 6));

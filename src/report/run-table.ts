@@ -1,4 +1,5 @@
 import { groupBy } from '../engine/index.js';
+import { missedFaultsOf } from '../run/measuring/bounds.js';
 import type { CellResult } from '../run/sweep/cell.js';
 import type { AxisColumn } from './axis-columns.js';
 import type { Column, ColumnValue, Table } from './columns.js';
@@ -19,6 +20,7 @@ const OWN_COLUMNS: readonly Column[] = [
   { name: 'unit', type: 'text' },
   { name: 'value', type: 'number' },
   { name: 'lower_bound', type: 'flag' },
+  { name: 'not_injected', type: 'flag' },
 ];
 
 /**
@@ -44,7 +46,15 @@ function* rowsOf({ cells, axes, metrics }: SweptRuns): Iterable<readonly ColumnV
         const unit = units.get(metric)!;
         const value = run.metrics[metric]?.value ?? (unit === 'count' ? 0 : undefined);
         if (value !== undefined)
-          yield [...cell, run.replication, metric, unit, value, run.metrics[metric]?.isLowerBound ?? false];
+          yield [
+            ...cell,
+            run.replication,
+            metric,
+            unit,
+            value,
+            run.metrics[metric]?.isLowerBound ?? false,
+            missedFaultsOf(run, metric).length > 0,
+          ];
       }
     }
   }

@@ -30,7 +30,10 @@ export function xAxis(values: readonly number[], { range, isLogarithmic, count, 
   const scale = scaleLinear([place(low), place(high)], range);
   const x = (value: number): number => scale(place(value));
   const rounds = isLogarithmic ? powersBetween(low, high) : scale.ticks(count);
-  const wanted = own.length <= mostOwn ? own : rounds.length < 2 ? [low, high] : rounds;
+  // Points that are spaced by factors, such as 0.316, make poor ticks.
+  const areRound =
+    !isLogarithmic || own.every((value) => Number.isInteger(value) || Number(value.toPrecision(2)) === value);
+  const wanted = own.length <= mostOwn && areRound ? own : rounds.length < 2 ? [low, high] : rounds;
   const texts = tickTexts(
     wanted.map((value) => String(Number(value.toPrecision(6)))),
     unit,
@@ -55,13 +58,16 @@ function widestGap(sorted: readonly number[]): number {
   return max(pairs(sorted, (a, b) => b - a))! / (high - low);
 }
 
+/** 1, 2, 5, 10, 20, ... */
+export const ROUND_NUMBERS: readonly number[] = Array.from({ length: 41 }, (_, i) =>
+  [1, 2, 5].map((digit) => Number(`${digit}e${i - 20}`)),
+).flat();
+
 /** Powers of ten; where there are few, also their doubles and halves. */
-function powersBetween(low: number, high: number): readonly number[] {
-  const rounds = (digits: readonly number[]): readonly number[] =>
-    Array.from({ length: 41 }, (_, i) => digits.map((digit) => Number(`${digit}e${i - 20}`)))
-      .flat()
-      .filter((value) => value >= low && value <= high);
-  return rounds([1]).length > 2 ? rounds([1]) : rounds([1, 2, 5]);
+export function powersBetween(low: number, high: number): readonly number[] {
+  const rounds = ROUND_NUMBERS.filter((value) => value >= low && value <= high);
+  const powers = rounds.filter((value) => value.toExponential().startsWith('1'));
+  return powers.length > 2 ? powers : rounds;
 }
 
 /** Leaves out ticks that would run into a neighbour. The last one stays, since it has the unit, and so does the first if it can. */

@@ -27,15 +27,15 @@ describe('the table of single runs', () => {
   const table = [...rows];
 
   test('has one row per run and metric; a count that another run of the cell reports is 0', () => {
-    const names = ['delay', 'seed', 'replication', 'metric', 'unit', 'value', 'lower_bound'];
+    const names = ['delay', 'seed', 'replication', 'metric', 'unit', 'value', 'lower_bound', 'not_injected'];
     expect(columns.map(({ name }) => name)).toEqual(names);
     expect(table).toEqual([
-      ['0ms', 'x', 0, 'errors', 'count', 3, false],
-      ['0ms', 'x', 0, 'latency', 'ms', 1.5, false],
-      ['0ms', 'x', 1, 'errors', 'count', 0, false],
-      ['0ms', 'x', 1, 'latency', 'ms', 2, false],
-      ['9ms', 'x', 0, 'gap', 'ms', 7, false],
-      ['9ms', 'x', 1, 'latency', 'ms', 4, false],
+      ['0ms', 'x', 0, 'errors', 'count', 3, false, false],
+      ['0ms', 'x', 0, 'latency', 'ms', 1.5, false, false],
+      ['0ms', 'x', 1, 'errors', 'count', 0, false, false],
+      ['0ms', 'x', 1, 'latency', 'ms', 2, false, false],
+      ['9ms', 'x', 0, 'gap', 'ms', 7, false, false],
+      ['9ms', 'x', 1, 'latency', 'ms', 4, false, false],
     ]);
   });
 

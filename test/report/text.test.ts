@@ -24,7 +24,7 @@ function sweepRow(balancer: string, delay: string, mean: number, metric = 'total
 test('a sweep of two axes: the last one stands side by side, details are left to the other formats', () => {
   const rows = [sweepRow('rr', '0ms', 26), sweepRow('pl', '0ms', 25), sweepRow('rr', '0ms', 1, 'x_p95')];
   const text = sweepText(rows, PLAIN);
-  expect(text).toMatch(/balancer: +delay +rr +pl/);
+  expect(text).toMatch(/metric +delay +rr +pl/);
   expect(text).toMatch(/total \(s\) +0ms +26\.00 ± 0\.50 +25\.00 ± 0\.50/);
   expect(text).not.toContain('x_p95');
 });

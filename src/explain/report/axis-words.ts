@@ -1,13 +1,12 @@
-import { readableLabels, shortNames } from '../../report/cells.js';
+import { type Cell, readableLabels, shortNames } from '../../report/cells.js';
+import { BALANCER_AXIS, DELAY_AXIS } from '../../run/sweep/baseline.js';
 import type { Choices } from '../../scenario/choices.js';
 import type { ResolvedScenario, SweepAxis } from '../../scenario/config.js';
 import { kubernetesRelease } from '../../scenario/kubernetes-release.js';
 import { parseScenario } from '../../scenario/parse.js';
 import type { Setting } from '../../scenario/settings.js';
 import { readQuantities } from '../../scenario/sweep/quantity.js';
-import { capital, eitherOf, listed } from '../../words/list.js';
-import { countWord } from '../../words/number.js';
-import { numberText } from '../sentence/number-control.js';
+import { capital, eitherOf, listed, sentences } from '../../words/list.js';
 import { type Sentence, sentenceOf } from '../sentence/sentence.js';
 import type { QuestionPart } from './section.js';
 
@@ -50,21 +49,15 @@ export interface WordedValue {
   readonly label: string;
   /** Undefined for a value that is not a number. */
   readonly number: number | undefined;
-  /** Whether the label says what it counts: `3 members`. */
-  readonly hasNoun?: boolean;
 }
 
-export const DISTANCE = 'network.members.egress.delay';
 const CLIENT_DELAY = 'network.clients.egress.delay';
 
 /** Names of the axes that most sweeps have; the others are called by their paths. */
 const NAMES: Readonly<Record<string, Pick<WordedAxis, 'name' | 'quantity'>>> = {
-  [DISTANCE]: { name: 'one-way delay', quantity: 'one-way delay' },
+  [DELAY_AXIS]: { name: 'one-way delay', quantity: 'one-way delay' },
   [CLIENT_DELAY]: { name: 'client one-way delay', quantity: 'client one-way delay' },
-  'client.balancer': { name: 'balancer', quantity: 'balancer' },
   'cluster.members': { name: 'members', quantity: 'number of members' },
-  faults: { name: 'fault', quantity: 'fault' },
-  workload: { name: 'workload', quantity: 'workload' },
 };
 
 /** A comparison of only these balancers uses their names in prose: `pick leader`. */
@@ -88,63 +81,25 @@ export function labelOf({ values }: WordedAxis, value: string | undefined): stri
   return values.find((each) => each.value === value)?.label ?? value ?? '';
 }
 
-function hasNoun({ values }: WordedAxis, value: string | undefined): boolean {
-  return values.find((each) => each.value === value)?.hasNoun === true;
-}
-
-/** Whether a value is the empty list of faults. */
-export function isNoFault({ path }: WordedAxis, value: string | undefined): boolean {
-  return path === 'faults' && value?.trim() === '[]';
-}
-
-/** Matches YAML's numbers and booleans, which mean nothing without their key. */
-const NEEDS_KEY = /^(-?\.?\d|true$|false$)/;
-
-/** A value that can be read without its axis: `10 ms one-way delay`, `100 clients`, `pre-vote true`, `ssd`. */
+/** A value that can be read without its axis: `poll-interval = 1 s`. Only delays and balancers are prose. */
 export function settingOf(axis: WordedAxis, value: string | undefined): string {
   const label = labelOf(axis, value);
-  if (isNoFault(axis, value)) return 'no fault';
-  if (hasNoun(axis, value) || /^\d+ members?\b/.test(label)) return label;
-  if (['client.endpoints', 'workload.events'].includes(axis.path)) return `${axis.name} ${label}`;
-  if (/^[\d,]+$/.test(label) && axis.name.endsWith('s')) {
-    return `${label} ${label === '1' ? axis.name.slice(0, -1) : axis.name}`;
-  }
-  if (axis.path === DISTANCE) return `${label} ${axis.name}`;
-  return NEEDS_KEY.test(label) ? `${axis.name} ${label}` : label;
+  if (axis.path === BALANCER_AXIS) return label;
+  if (axis.path === DELAY_AXIS) return `${label} ${axis.name}`;
+  const isCompound = /^[[{]/.test(value ?? '') && label.includes(' ');
+  return `${axis.name} = ${isCompound ? `(${label})` : label}`;
 }
 
-/** A value as the subject of a sentence, in the singular. */
-interface Subject {
-  /** `a cluster of five`, `ssd`. */
-  readonly text: string;
-  /** Whether the text is a name from the scenario, which keeps its case. */
-  readonly isName: boolean;
-}
-
-export function subjectOf(axis: WordedAxis, value: string): Subject {
-  const phrase = phraseOf(axis, value);
-  return { text: phrase ?? labelOf(axis, value), isName: phrase === undefined };
-}
-
-/** A subject as the first words of a sentence. */
-export function startOf({ text, isName }: Subject): string {
-  return isName ? text : capital(text);
-}
-
-/** Undefined for a value whose name can stand alone. */
-function phraseOf(axis: WordedAxis, value: string): string | undefined {
-  const label = labelOf(axis, value);
-  if (axis.path === 'client.balancer' && axis.values.every((each) => BALANCERS.has(each.value))) return label;
-  if (axis.path === 'cluster.members' && /^\d+$/.test(value)) return `a cluster of ${countWord(Number(value))}`;
-  if (axis.path === DISTANCE) return `a one-way delay of ${label}`;
-  if (axis.path === 'faults') return isNoFault(axis, value) ? 'the run without a fault' : `the run with "${label}"`;
-  if (axis.path === 'cluster.members' && /^\d/.test(label)) return `a cluster of ${label}`;
-  if (hasNoun(axis, value) || value.startsWith('[')) return `the run with ${settingOf(axis, value)}`;
-  if (axis.path.endsWith('version')) return `version ${label}`;
-  if (NEEDS_KEY.test(label)) return `setting ${axis.name} to ${label}`;
-  if (value === '{}') return `the default ${axis.name} configuration`;
-  const isMap = value.startsWith('{') && !/^\{ ?name:/.test(value);
-  return isMap ? `the configuration with ${listed(label.split(', '))}` : undefined;
+/** Where in a sweep a cell is: `at 15 ms one-way delay with members = 5`, `with no added delay`. */
+export function placeOf(axes: readonly WordedAxis[], cell: Cell): string {
+  const delay = axes.find(({ path }) => path === DELAY_AXIS);
+  const isDelayed = delay !== undefined && Number.parseFloat(cell[DELAY_AXIS]!) !== 0;
+  const settings = axes.filter((axis) => axis !== delay).map((axis) => settingOf(axis, cell[axis.path]));
+  if (delay && !isDelayed) settings.unshift('no added delay');
+  return sentences(
+    isDelayed ? `at ${settingOf(delay, cell[DELAY_AXIS])}` : '',
+    settings.length > 0 ? `with ${listed(settings)}` : '',
+  );
 }
 
 /** The axes as tables name them: `delay`, `round-robin`. */
@@ -152,7 +107,9 @@ export function plainAxes(axes: readonly SweepAxis[]): readonly WordedAxis[] {
   const short = shortNames(axes.map(({ path }) => path));
   return axes.map((axis, i) => {
     const { path, isLogarithmic = false } = axis;
-    return { path, name: short[i]!, quantity: short[i]!, isLogarithmic, ...plainValues(axis) };
+    // The key of an item, such as a fault's `at`, says too little without its list.
+    const name = /[^.]+\]\.[^.]+$/.exec(path)?.[0] ?? short[i]!;
+    return { path, name, quantity: name, isLogarithmic, ...plainValues(axis) };
   });
 }
 
@@ -163,39 +120,24 @@ export function wordsOf(scenario: VariedScenario): {
 } {
   const { axes } = scenario;
   const first = sentenceWith(scenario, {})!;
-  const short = shortNames(axes.map(({ path }) => path));
   const changed = new Map<number, Control[]>();
   const unsaid: WordedAxis[] = [];
-  const worded = axes.map(({ path, values, isLogarithmic = false }, axis): WordedAxis => {
-    const names = { ...(NAMES[path] ?? { name: short[axis]!, quantity: short[axis]! }), isLogarithmic };
-    const controls = (values.length > MAX_WORDED ? [] : values).map((value) => {
+  const worded = plainAxes(axes).map((axis) => inProse(axis, scenario));
+  for (const axis of worded) {
+    const { path, values } = axis;
+    const controls = (values.length > MAX_WORDED ? [] : values).map(({ value }) => {
       const sentence = sentenceWith(scenario, { [path]: value });
       return sentence && differing(first, sentence);
     });
     const at = new Set(controls.flatMap((found) => (found === undefined ? [] : [...found.keys()])));
     const [place] = at;
-    if (place === undefined || at.size > 1 || controls.includes(undefined)) {
-      const plain = { path, ...names, ...plainValues({ path, values }) };
-      unsaid.push(plain);
-      return plain;
-    }
-    const own = controls.map((found) => found!.get(place) ?? (first[place] as Control));
-    changed.set(place, own);
-    const unit = commonUnit(own);
-    // Beside a chart, the names that people typed are shorter than the sentence's words, and cannot be confused.
-    const isWorded = unit !== undefined || values.every((value) => BALANCERS.has(scenario.aliases?.[value] ?? value));
-    if (!isWorded) return { path, ...names, ...plainValues({ path, values }) };
-    return {
-      path,
-      ...names,
-      unit: unit ?? '',
-      values: values.map((value, i) => {
-        const { text, input: its } = own[i]!;
-        if (its.kind !== 'number' || unit === undefined) return { value, label: text, number: undefined };
-        return { value, label: text, number: its.value, hasNoun: text.startsWith(`${numberText(its.value, unit)} `) };
-      }),
-    };
-  });
+    if (place === undefined || at.size > 1 || controls.includes(undefined)) unsaid.push(axis);
+    else
+      changed.set(
+        place,
+        controls.map((found) => found!.get(place) ?? (first[place] as Control)),
+      );
+  }
   const sentence = first.flatMap((part, place): readonly QuestionPart[] => {
     if (typeof part === 'string') return [part];
     const controls = changed.get(place);
@@ -207,6 +149,12 @@ export function wordsOf(scenario: VariedScenario): {
     i === unsaid.length - 1 ? '.' : ';',
   ]);
   return { question: [...sentence, ...rest], axes: worded };
+}
+
+function inProse(axis: WordedAxis, { aliases }: VariedScenario): WordedAxis {
+  const names = axis.values.map(({ value }) => aliases?.[value] ?? value);
+  if (!names.every((name) => BALANCERS.has(name))) return { ...axis, ...NAMES[axis.path] };
+  return { ...axis, values: axis.values.map((each, i) => ({ ...each, label: names[i]!.replace('-', ' ') })) };
 }
 
 /** The sentence of the first cell, or with other values; undefined if there is no such cell. */
@@ -223,7 +171,7 @@ function sentenceWith(
   const parsed = parseScenario(text, 'scenario.yaml', { set: all, ...(choices && { choices }) });
   if (!parsed.ok && Object.keys(changed).length > 0) return undefined;
   if (!parsed.ok) throw new Error(`a scenario that has run must parse: ${parsed.errors[0]?.message}`);
-  const variedDelay = [DISTANCE, CLIENT_DELAY].find((delay) => axes.some(({ path }) => path === delay));
+  const variedDelay = [DELAY_AXIS, CLIENT_DELAY].find((delay) => axes.some(({ path }) => path === delay));
   return sentenceOf(parsed.scenario satisfies ResolvedScenario, { variedDelay });
 }
 

@@ -22,14 +22,8 @@ export interface ComparisonWords extends MetricWords {
   readonly baseline: string;
   /** A value as the subject of a sentence: `pick leader`. */
   readonly subject: (value: string) => string;
-  /** The same, as the first words of a sentence. */
-  readonly subjectAtStart: (value: string) => string;
   /** Where a row was measured: `at 15 ms`; empty if there is only one place. */
   readonly place: (row: DifferenceRow) => string;
-  /** The place without a preposition: `15 ms`. */
-  readonly setting: (row: DifferenceRow) => string;
-  /** The place as a number, for rows along an axis of numbers. */
-  readonly distance: (row: DifferenceRow) => number | undefined;
 }
 
 type Effect = 'better' | 'worse' | 'none';
@@ -94,13 +88,13 @@ export function pairAnswer(rows: readonly DifferenceRow[], words: ComparisonWord
   const against = `versus ${meansText(told.map(baselineOf), words.unit)} for ${words.subject(words.baseline)}`;
   const where = told.length === 1 && rows.length > 1 ? ` ${words.place(told[0]!)}` : '';
   const exception =
-    better.length > 0 && worse.length > 0 ? `But ${placesText(worse, words)} it ${effectText(worse, words)}.` : '';
+    better.length > 0 && worse.length > 0 ? `But ${placesText(worse, words)}, it ${effectText(worse, words)}.` : '';
   return {
     answer: sentences(
       `${words.title}${where}: ${words.subject(rows[0]!.value)} ${effectText(told, words)}, with ${meansText(told, words.unit)} ${against}.`,
       smallText(rows, words),
     ),
-    reason: sentences(exception || elsewhereText(told, none, words), caveatText(rows)),
+    reason: sentences(exception || elsewhereText(none, words), caveatText(rows)),
   };
 }
 
@@ -122,12 +116,8 @@ export function smallText(
 }
 
 /** Where there is no difference. */
-function elsewhereText(told: readonly DifferenceRow[], none: readonly DifferenceRow[], words: ComparisonWords): string {
-  if (none.length === 0) return '';
-  const distances = (some: readonly DifferenceRow[]) => some.map((row) => words.distance(row) ?? Number.NaN);
-  const same = `${placesText(none, words)} there is no significant difference`;
-  if (!(Math.max(...distances(none)) < Math.min(...distances(told)))) return `${capital(same)}.`;
-  return `That holds from ${words.setting(told[0]!)} upwards; ${same}.`;
+function elsewhereText(none: readonly DifferenceRow[], words: ComparisonWords): string {
+  return none.length === 0 ? '' : `${capital(placesText(none, words))}, there is no significant difference.`;
 }
 
 /** Maximum number of values to list, and maximum length of an answer. */
@@ -161,7 +151,7 @@ export function rankingAnswer(rows: readonly DifferenceRow[], words: ComparisonW
   const best = meansText(rows.map(baselineOf), words.unit);
   return {
     answer: sentences(
-      `${words.title}: ${isNamed ? named : `${counts} share first place`}, with ${best}.`,
+      `${words.title}: ${isNamed ? named : `${counts} values ${verbs}`}, with ${best}.`,
       smallText(rows, words),
     ),
     reason: sentences(
@@ -179,19 +169,17 @@ function behindText(behind: readonly (readonly DifferenceRow[])[], words: Compar
   const worst = behind.at(-1);
   if (worst === undefined) return '';
   const isInShares = hasShares(behind.flat(), words);
-  const amount = (rows: readonly DifferenceRow[]): string => {
+  const clause = (rows: readonly DifferenceRow[]): string => {
     const worse = those(rows, 'worse');
-    if (!isInShares) return meansText(worse, words.unit);
-    return `${worse.length < rows.length && !largest(worse).isLowerBound ? `up to ${sharesText([largest(worse)])}` : sharesText(worse)} slower`;
+    if (!isInShares) return `has ${meansText(worse, words.unit)}`;
+    return worse.length < rows.length && !largest(worse).isLowerBound
+      ? speedText([largest(worse)], 'up to ')
+      : speedText(worse);
   };
-  const verb = isInShares ? 'is' : 'has';
   if (behind.length > MAX_NAMED) {
-    const others = `${capital(countWord(behind.length))} others ${isInShares ? 'are' : 'have'} ${amount(behind.flat())}`;
-    return `${others}; the ${isInShares ? 'slowest' : 'worst'} is ${words.subject(worst[0]!.value)}.`;
+    return `Each of ${countWord(behind.length)} others ${clause(behind.flat())}; the ${isInShares ? 'slowest' : 'worst'} is ${words.subject(worst[0]!.value)}.`;
   }
-  const [first, second] = behind as readonly [readonly DifferenceRow[], (readonly DifferenceRow[])?];
-  const more = second === undefined ? '' : `, and ${words.subject(second[0]!.value)} ${verb} ${amount(second)}`;
-  return `${words.subjectAtStart(first[0]!.value)} ${verb} ${amount(first)}${more}.`;
+  return `By comparison, ${behind.map((rows) => `${words.subject(rows[0]!.value)} ${clause(rows)}`).join(', and ')}.`;
 }
 
 /** Names the cell in which another value beats the best one by the largest margin. */
@@ -211,10 +199,9 @@ function runsOf(rows: readonly DifferenceRow[]): number {
   return rows.reduce((most, { n }) => Math.max(most, n), 0);
 }
 
-/** `is 14 to 19 % faster`, `does worse`. @param rows with the same effect */
+/** `takes 14 to 19 % less time`, `does worse`. @param rows with the same effect */
 function effectText(rows: readonly DifferenceRow[], words: ComparisonWords): string {
-  if (!hasShares(rows, words)) return `does ${effectOf(rows[0]!)}`;
-  return `is ${sharesText(rows)} ${effectOf(rows[0]!) === 'better' ? 'faster' : 'slower'}`;
+  return hasShares(rows, words) ? speedText(rows) : `does ${effectOf(rows[0]!)}`;
 }
 
 /** Whether to give percentages: not for a baseline of 0, and not for counts. */
@@ -222,14 +209,18 @@ function hasShares(rows: readonly DifferenceRow[], { isSpeed }: MetricWords): bo
   return isSpeed && rows.every((row) => row.baselineMean > 0 && row.mean > 0);
 }
 
-/** `14 to 19 %`; above a factor of 2, `11 times`. */
-function sharesText(rows: readonly DifferenceRow[]): string {
-  const bound = rows.some((row) => row.isLowerBound || row.isBaselineLowerBound) ? 'at least ' : '';
-  const factors = endsOf(rows.map(({ mean, baselineMean }) => Math.max(mean / baselineMean, baselineMean / mean)));
-  if (factors[1] >= MIN_FACTOR) return `${bound}${[...new Set(factors.map(factorText))].join(' to ')} times`;
-  const shares = rows.map((row) => Math.max(1, Math.round(shareOf(row) * 100)));
-  const [least, most] = endsOf(shares).map(countText);
-  return least === most ? `${bound}${most} %` : `${bound}${least} to ${most} %`;
+/** `takes 14 to 19 % less time`; above a factor of 2, and for a throughput, `is 11 times as fast`. @param rows with the same effect */
+function speedText(rows: readonly DifferenceRow[], qualifier = ''): string {
+  const bound = rows.some((row) => row.isLowerBound || row.isBaselineLowerBound) ? 'at least ' : qualifier;
+  const range = (values: readonly number[], text: (value: number) => string): string =>
+    bound + [...new Set(endsOf(values).map(text))].join(' to ');
+  const isFaster = effectOf(rows[0]!) === 'better';
+  const factors = rows.map(({ mean, baselineMean }) => Math.max(mean / baselineMean, baselineMean / mean));
+  if (isMoreBetter(rows[0]!.metric) || factors.some((factor) => factor >= MIN_FACTOR)) {
+    const times = range(factors, (factor) => (factor < MIN_FACTOR ? factor.toFixed(2) : factorText(factor)));
+    return isFaster ? `is ${times} times as fast` : `takes ${times} times as long`;
+  }
+  return `takes ${range(rows.map(shareOf), (share) => countText(Math.max(1, 100 * share)))} % ${isFaster ? 'less' : 'more'} time`;
 }
 
 /** The size of a difference as a share of what it is compared with. */

@@ -1,88 +1,169 @@
 import { groupBy } from '../../engine/index.js';
 import type { PaperFigure } from '../../report/figure.js';
+import type { HeatMapSpec } from '../../report/heat-map.js';
+import { STAR_NOTE } from '../../report/numbers.js';
 import type { LinePanel } from '../../report/panel-figure.js';
 import type { RankFigureSpec, RankPanel } from '../../report/rank-figure.js';
-import { SERIES_COLORS } from '../../report/series-names.js';
 import { isSpreadByFactors } from '../../report/x-axis.js';
+import { missedFaultsOf } from '../../run/measuring/bounds.js';
 import type { FigureSeries } from '../../run/result.js';
 import { sentences } from '../../words/list.js';
 import { countText } from '../../words/number.js';
 import { axisTitle, labelOf, settingOf, type WordedAxis } from './axis-words.js';
-import { alongOf, type Grid, type GridCell, gridCells, leadersOf, unfinishedText } from './grid.js';
-import { boundsOf, dotsOf, mostTellingAxis, numberOf } from './scatter.js';
+import { type AxisRoles, axisRoles, type FigureLayout, MAX_LINES, METRIC } from './figure-layout.js';
+import { alongOf, type Grid, type GridCell, leadersOf } from './grid.js';
+import { dotsOf, marksOf, mostTellingAxis, numberOf } from './scatter.js';
 
-/** What a figure shows: `Request latency`, and for its axis `Request latency (ms)`. */
-export interface Shown {
+/** What a figure shows. */
+export interface Plotted {
+  /** `Request latency`, and for its axis `Request latency (ms)`. */
   readonly title: string;
   readonly label: string;
+  readonly values: readonly GridCell[];
+  readonly layout: FigureLayout;
+  /** Ratios lie around 1, and none of them is the best. */
+  readonly areRatios?: boolean;
+  readonly note: string;
 }
 
-/** Maximum number of distinguishable lines. More go into panels. */
-const MAX_LINES = SERIES_COLORS.length;
 /** Maximum number of panels. A note says how many are omitted. */
 const MAX_PANELS = 36;
 const MAX_ROWS = 60;
 
-/** Every cell of a sweep: lines along an axis of numbers, or else bars. Undefined for a single cell. */
-export function gridFigure(grid: Grid, shown: Shown): PaperFigure | undefined {
-  const [figure, unfinished] = [plainFigure(grid, shown), unfinishedText(grid)];
-  return figure && unfinished !== '' ? { ...figure, note: sentences(figure.note, unfinished) } : figure;
+/** Every cell of a sweep: lines along an axis of numbers, a heat map, or else bars. Undefined for a single cell. */
+export function gridFigure(grid: Grid, plotted: Plotted): PaperFigure | undefined {
+  const { values: all, layout } = plotted;
+  if (all.length < 2) return undefined;
+  const values = layout.log?.includes('y') ? all.filter(({ interval }) => interval.mean > 0) : all;
+  const roles = axisRoles(grid.axes, layout, grid.compared?.path);
+  const draw = roles.x === undefined ? bars : layout.heatMap ? heatMap : lines;
+  const figure = draw(grid, { ...plotted, values }, roles);
+  const note = sentences(
+    figure.note,
+    values.length < all.length ? 'A log scale cannot show values of 0, so they are left out.' : '',
+    values.some(({ interval }) => interval.notInjected) ? STAR_NOTE : '',
+    plotted.note,
+  );
+  return note === '' ? figure : { ...figure, note };
 }
 
-function plainFigure(grid: Grid, { title, label }: Shown): PaperFigure | undefined {
+function lines(grid: Grid, { title, label, values, layout, areRatios }: Plotted, roles: AxisRoles): PaperFigure {
   const { axes, compared } = grid;
-  const all = gridCells(grid);
-  if (all.length < 2) return undefined;
-  const along = alongOf(axes, compared);
-  if (along === undefined) return { title, ...bars(grid, all, label) };
-  const others = axes.filter((axis) => axis !== along && axis.values.length > 1);
+  const { log } = layout;
+  const along = roles.x!;
+  const means = values.map(({ interval }) => interval.mean);
   const frameOf = (axis: WordedAxis) => ({
     title,
     aside: `by ${axis.quantity}`,
     xLabel: axisTitle(axis),
     xUnit: axis.unit,
     yLabel: label,
-    isLogarithmic: axis.isLogarithmic || isSpreadByFactors(axis.values.flatMap(({ number }) => number ?? [])),
+    isLogarithmic:
+      log?.includes('x') ??
+      (axis.isLogarithmic || isSpreadByFactors(axis.values.flatMap(({ number }) => number ?? []))),
+    isYLogarithmic: log?.includes('y') ?? (axis.isLogarithmic === true && isSpreadByFactors(means)),
+    yOrigin: areRatios ? 1 : 0,
+    isShared: layout.panels !== undefined,
   });
-  const lines = [...groupBy(all, nameBy(others))];
+  const colored = roles.series ? [roles.series] : [];
   // Samples differ in all axes at once, so they are drawn as dots.
-  if (lines.length > 1 && lines.every(([, own]) => own.length === 1)) {
-    const telling = mostTellingAxis(
-      axes.filter((axis) => axis !== compared),
-      all,
-    )!;
-    const series = dotsOf(telling, all, (cell) => nameBy(compared === undefined ? [] : [compared])({ cell }));
-    if (series.length <= MAX_LINES) return { ...frameOf(telling), series };
-    const panels = series.map((each) => ({ title: each.name, series: [{ ...each, name: '' }] }));
+  if (values.length > 1 && groupBy(values, nameBy([...colored, ...roles.panels])).size === values.length) {
+    const keyed = layout.series ? colored : axes.filter((axis) => axis === compared);
+    const telling =
+      (layout.x || log
+        ? undefined
+        : mostTellingAxis(
+            axes.filter((axis) => !keyed.includes(axis)),
+            values,
+          )) ?? along;
+    const dots = (own: readonly GridCell[]) => dotsOf(telling, own, (cell) => nameBy(keyed)({ cell }));
+    const series = dots(values);
+    if (series.length <= MAX_LINES && !layout.panels) return { ...frameOf(telling), series };
+    const panels = layout.panels
+      ? [...groupBy(values, nameBy(axes.filter(({ path }) => path === layout.panels)))].map(([title, own]) => ({
+          title,
+          series: dots(own),
+        }))
+      : series.map((each) => ({ title: each.name, series: [{ ...each, name: '' }] }));
     return { ...frameOf(telling), ...limited(panels) };
   }
-  if (lines.length > MAX_LINES) return { ...frameOf(along), ...limited(panelsOf(all, { along, others, compared })) };
+  const seriesOf = (cells: readonly GridCell[]) =>
+    [...groupBy(cells, nameBy(colored))].flatMap(([name, own]) => [
+      lineOf(along, name, own),
+      ...measuredOf(grid, along, [name, own]),
+    ]);
+  if (roles.panels.length === 0 || values.length === 0) return { ...frameOf(along), series: seriesOf(values) };
+  const panels: readonly LinePanel[] = [...groupBy(values, nameBy(roles.panels))].map(([title, own]) => ({
+    title,
+    series: seriesOf(own),
+  }));
+  return { ...frameOf(along), ...limited(roles.series || panels.length > MAX_PANELS ? panels : withRivals(panels)) };
+}
+
+function heatMap(_grid: Grid, { title, label, values, layout }: Plotted, roles: AxisRoles): HeatMapSpec {
+  const tileAxis = (axis: WordedAxis) => {
+    const isNumeric = alongOf([axis], undefined) !== undefined;
+    const sorted = isNumeric ? axis.values.toSorted((a, b) => a.number! - b.number!) : axis.values;
+    return {
+      label: axisTitle(axis) + (isNumeric && axis.unit ? ` (${axis.unit})` : ''),
+      ticks: sorted.map((each) => (isNumeric ? String(each.number) : each.label)),
+      indexOf: (cell: GridCell['cell']) => sorted.findIndex(({ value }) => value === cell[axis.path]),
+    };
+  };
+  const [x, y] = [tileAxis(roles.x!), tileAxis(roles.series!)];
+  const { panels: maps, note } = limited(
+    [...groupBy(values, nameBy(roles.panels))].map(([title, own]) => ({
+      title,
+      tiles: own.map(({ cell, interval }) => ({ ...interval, column: x.indexOf(cell), row: y.indexOf(cell) })),
+    })),
+  );
   return {
-    ...frameOf(along),
-    series: lines.flatMap(([name, own]) => [lineOf(along, name, own), ...measuredOf(grid, along, [name, own])]),
+    title,
+    label,
+    x,
+    y,
+    maps: maps.length > 0 ? maps : [{ title: '', tiles: [] }],
+    note,
+    isLogarithmic: layout.log?.includes('y') === true,
+  };
+}
+
+/** The requests that each member received during the first replication of each cell, all on one scale. */
+export function timeFigure({ axes, cells, metric }: Grid): PaperFigure | undefined {
+  const titleOf = nameBy(axes.filter(({ values }) => values.length > 1));
+  const runs = cells.filter(({ requestRates }) => requestRates !== undefined);
+  const isStarred = (run: (typeof runs)[number]): boolean => missedFaultsOf(run, metric).length > 0;
+  const { panels, note } = limited(
+    runs.map((run): LinePanel => {
+      const { stepSec, members } = run.requestRates!;
+      const series = Object.entries(members).map(([name, rates]) => ({
+        name,
+        points: rates.map((rate, i) => [(i + 1) * stepSec, rate] as const),
+      }));
+      return { title: titleOf(run) + (isStarred(run) ? '*' : ''), series };
+    }),
+  );
+  if (panels.length === 0) return undefined;
+  const title = 'Requests per second';
+  return {
+    title,
+    aside: 'by member, over time',
+    xLabel: 'Time',
+    xUnit: 's',
+    yLabel: title,
+    panels,
+    isShared: true,
+    note: sentences(note, runs.some(isStarred) ? STAR_NOTE : ''),
   };
 }
 
 function nameBy(axes: readonly WordedAxis[]): (found: Pick<GridCell, 'cell'>) => string {
-  return ({ cell }) => axes.map((axis) => settingOf(axis, cell[axis.path])).join(', ');
+  return ({ cell }) =>
+    axes.map((axis) => (axis.path === METRIC ? labelOf : settingOf)(axis, cell[axis.path])).join(', ');
 }
 
-interface Roles {
-  readonly along: WordedAxis;
-  readonly others: readonly WordedAxis[];
-  readonly compared: WordedAxis | undefined;
-}
-
-/** The compared values are the lines of each panel. If they are too many, each gets a panel, with its rivals behind it. */
-function panelsOf(all: readonly GridCell[], { along, others, compared }: Roles): readonly LinePanel[] {
-  const colored = [compared, ...others].find((axis) => axis !== undefined && axis.values.length <= MAX_LINES);
-  const panels = [...groupBy(all, nameBy(others.filter((axis) => axis !== colored)))].map(([title, own]) => ({
-    title,
-    series: [...groupBy(own, nameBy(colored === undefined ? [] : [colored]))].map(([name, line]) =>
-      lineOf(along, name, line),
-    ),
-  }));
-  if (colored !== undefined || panels.length > MAX_PANELS) return panels;
+/** Each panel of a single line has the others behind it. */
+function withRivals(panels: readonly LinePanel[]): readonly LinePanel[] {
   return panels.map((panel) => ({
     ...panel,
     others: panels.flatMap((other) => (other === panel ? [] : other.series)),
@@ -102,7 +183,7 @@ function lineOf(along: WordedAxis, name: string, own: readonly GridCell[]): Figu
   const points = own.map(
     ({ cell, interval: { mean, ciLow, ciHigh } }) => [numberOf(along, cell[along.path]), mean, ciLow, ciHigh] as const,
   );
-  return { name, points: points.sort(([a], [b]) => a - b), ...boundsOf(along, own) };
+  return { name, points: points.sort(([a], [b]) => a - b), ...marksOf(along, own) };
 }
 
 /** The measurements beside a line: rings, and dots for those that were held out. */
@@ -121,15 +202,17 @@ function measuredOf(
 }
 
 /** One bar per compared value, and one panel per combination of the other axes. */
-function bars(grid: Grid, all: readonly GridCell[], label: string): Omit<RankFigureSpec, 'title'> {
-  const { compared } = grid;
-  const varied = grid.axes.filter(({ values }) => values.length > 1);
-  const rowOf =
-    compared === undefined ? nameBy(varied) : ({ cell }: GridCell) => labelOf(compared, cell[compared.path]);
+function bars(grid: Grid, { title, label, values: all, layout, areRatios }: Plotted, roles: AxisRoles): RankFigureSpec {
+  const { series } = roles;
+  // Samples have no axis to compare, so each is a row.
+  const areSamples = grid.compared === undefined && !layout.series && !layout.panels;
+  const rowOf = areSamples
+    ? nameBy(grid.axes.filter(({ values }) => values.length > 1))
+    : ({ cell }: GridCell) => (series ? labelOf(series, cell[series.path]) : '');
   const every = [...new Set(all.map(rowOf))];
   const rows = every.slice(0, MAX_ROWS);
-  const leaders = leadersOf(grid, all);
-  const groups = groupBy(all, nameBy(compared === undefined ? [] : varied.filter((axis) => axis !== compared)));
+  const leaders = leadersOf(grid, areRatios || series !== grid.compared ? [] : all);
+  const groups = groupBy(all, nameBy(areSamples ? [] : roles.panels));
   const { panels, note } = limited(
     [...groups].map(([title, own]): RankPanel => {
       const found = rows.map((row) => own.find((each) => rowOf(each) === row));
@@ -141,6 +224,7 @@ function bars(grid: Grid, all: readonly GridCell[], label: string): Omit<RankFig
         label,
         best: best.length === rows.length ? [] : best,
         bounds: found.flatMap((each, row) => (each?.interval.isLowerBound ? row : [])),
+        starred: found.flatMap((each, row) => (each?.interval.notInjected ? row : [])),
         values: found.map((each) => each && [each.interval.mean, each.interval.ciLow, each.interval.ciHigh]),
       };
     }),
@@ -148,7 +232,9 @@ function bars(grid: Grid, all: readonly GridCell[], label: string): Omit<RankFig
   return {
     rows,
     panels,
-    aside: compared && `by ${compared.quantity}`,
+    title,
+    isShared: layout.panels !== undefined,
+    aside: series && !areSamples ? `by ${series.quantity}` : undefined,
     note: every.length > rows.length ? leftOutText(rows.length, every.length, 'values') : note,
   };
 }

@@ -1,6 +1,6 @@
 import { significant } from '../../report/numbers.js';
 import type { Assertion } from '../../run/judging/assertions.js';
-import { harmOf, isMoreBetter } from '../../run/judging/harm.js';
+import { isMoreBetter, isSpeed } from '../../run/judging/harm.js';
 import { parseMetric } from '../../run/measuring/metric-key.js';
 import { declarationOf } from '../../run/measuring/metrics.js';
 import { countText, readableUnit } from '../../words/number.js';
@@ -9,7 +9,7 @@ import { countText, readableUnit } from '../../words/number.js';
 export interface MetricWords {
   /** The title of its chart. */
   readonly title: string;
-  /** For a lower and for a higher value, after an amount: `14 % faster`. */
+  /** For a lower and for a higher value, after an amount: `15 ms faster`. */
   readonly lower: string;
   readonly higher: string;
   /** Whether the better of two is the faster one. */
@@ -77,16 +77,15 @@ const STATISTICS: Readonly<Record<string, string>> = {
 
 export function metricWords(metric: string, unit: string): MetricWords {
   const title = titleOf(metric);
-  if (unit === '1/s' && isMoreBetter(metric)) return { title, lower: 'slower', higher: 'faster', isSpeed: true };
-  if (unit !== 's' && unit !== 'ms') {
-    return { title, lower: unit === 'count' ? 'fewer' : 'less', higher: 'more', isSpeed: false };
-  }
-  const isSpeed = metric !== 'longest_gap' && harmOf(metric) === 'latency';
-  return {
+  const words = (lower: string, higher: string): MetricWords => ({
     title,
-    isSpeed,
-    ...(isSpeed ? { lower: 'faster', higher: 'slower' } : { lower: 'shorter', higher: 'longer' }),
-  };
+    lower,
+    higher,
+    isSpeed: isSpeed(metric, unit),
+  });
+  if (isSpeed(metric, unit)) return isMoreBetter(metric) ? words('slower', 'faster') : words('faster', 'slower');
+  if (unit === 's' || unit === 'ms') return words('shorter', 'longer');
+  return words(unit === 'count' ? 'fewer' : 'less', 'more');
 }
 
 /** A metric inside a sentence: `write latency (p99)`. @param more further details for the brackets */

@@ -5,7 +5,7 @@ import type { WordedAxis } from './axis-words.js';
 /** A value of the metric, and the cell that it belongs to. */
 interface Valued {
   readonly cell: Readonly<Record<string, string>>;
-  readonly interval: { readonly mean: number; readonly isLowerBound?: true };
+  readonly interval: { readonly mean: number; readonly isLowerBound?: true; readonly notInjected?: number };
 }
 
 /**
@@ -31,18 +31,18 @@ export function dotsOf(
   return [...groupBy(cells, ({ cell }) => nameOf(cell))].map(([name, own]) => ({
     name,
     hasDots: true,
-    ...boundsOf(along, own),
+    ...marksOf(along, own),
     points: own
       .map(({ cell, interval }) => [numberOf(along, cell[along.path]), interval.mean] as const)
       .sort(([a], [b]) => a - b),
   }));
 }
 
-export function boundsOf(along: WordedAxis, cells: readonly Valued[]): Pick<FigureSeries, 'bounds'> {
-  const bounds = cells.flatMap(({ cell, interval }) =>
-    interval.isLowerBound ? numberOf(along, cell[along.path]) : [],
-  );
-  return bounds.length === 0 ? {} : { bounds };
+export function marksOf(along: WordedAxis, cells: readonly Valued[]): Pick<FigureSeries, 'bounds' | 'starred'> {
+  const where = (mark: keyof Valued['interval']) =>
+    cells.flatMap(({ cell, interval }) => (interval[mark] ? numberOf(along, cell[along.path]) : []));
+  const [bounds, starred] = [where('isLowerBound'), where('notInjected')];
+  return { ...(bounds.length > 0 && { bounds }), ...(starred.length > 0 && { starred }) };
 }
 
 export function numberOf({ values }: WordedAxis, value: string | undefined): number {

@@ -1,5 +1,6 @@
 import { answerLines, type Colors, renderTable, terminalLines } from '../../report/table.js';
 import { sentences } from '../../words/list.js';
+import type { RatioView } from './ratios.js';
 import type { ReportSection, SectionCell, SectionTable } from './section.js';
 
 /** Articles for a terminal, without their figures. The first one has the conclusion, so it comes last, and ends with its answer. */
@@ -32,4 +33,8 @@ function tableText({ head, rows }: SectionTable, color: Colors): string {
     cells.map((cell) => (cells.length === 1 ? color.bold(textOf(cell)) : textOf(cell))),
   );
   return renderTable({ head: head.map(textOf), rows: body, right }, color);
+}
+
+export function ratioText({ title, note, ...table }: RatioView, color: Colors): string {
+  return `${color.bold(title)}\n${renderTable(table, color)}\n\n${color.dim(note)}\n`;
 }

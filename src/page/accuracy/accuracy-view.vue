@@ -48,7 +48,7 @@ const docs = __DOCS__;
         <thead>
           <tr>
             <th rowspan="2" scope="col">one-way delay</th>
-            <th v-for="name in ['round robin', 'pick leader', 'time saved']" :key="name" colspan="2" scope="colgroup">
+            <th v-for="name in ['round robin', 'pick leader', 'times as fast']" :key="name" colspan="2" scope="colgroup">
               {{ name }}
             </th>
             <th rowspan="2" scope="col">role</th>

@@ -1,6 +1,6 @@
 import type { OptionType } from '../../engine/index.js';
 import { knownChoices } from '../../explain/read-scenario.js';
-import { DISTANCE } from '../../explain/report/axis-words.js';
+import { DELAY_AXIS } from '../../run/sweep/baseline.js';
 import { allOptions } from '../../scenario/option-at.js';
 import { formatPath, valueAt } from '../../scenario/path.js';
 import { QuantityWriter, readQuantities } from '../../scenario/sweep/quantity.js';
@@ -47,9 +47,9 @@ function endsAround(written: unknown): Ends | undefined {
 export function numbersOf(data: unknown): readonly SweptNumber[] {
   const others = allOptions(data, knownChoices()).flatMap(({ path, type, written }) => {
     const kind = numberType(type);
-    if (kind === undefined || path[0] === 'sweep' || formatPath(path) === DISTANCE) return [];
+    if (kind === undefined || path[0] === 'sweep' || formatPath(path) === DELAY_AXIS) return [];
     const ends = (kind === 'ratio' ? undefined : endsAround(written)) ?? ENDS[kind]!;
     return { path: formatPath(path), isWritten: valueAt(data, path) !== undefined, ends };
   });
-  return [{ path: DISTANCE, isWritten: true, ends: ['0ms', '60ms'] }, ...others];
+  return [{ path: DELAY_AXIS, isWritten: true, ends: ['0ms', '60ms'] }, ...others];
 }

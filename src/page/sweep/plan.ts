@@ -1,8 +1,9 @@
 import { knownChoices, readScenario } from '../../explain/read-scenario.js';
-import type { SweptScenario } from '../../explain/report/sweep-report.js';
+import type { SweptScenario } from '../../explain/report/swept-scenario.js';
 import { axisColumns } from '../../report/axis-columns.js';
 import { sweepCsv } from '../../report/csv.js';
 import { withHarmTotals } from '../../run/judging/harm.js';
+import { findBaseline, type SweepBaseline } from '../../run/sweep/baseline.js';
 import type { CellResult } from '../../run/sweep/cell.js';
 import { type PlannedRun, plannedRuns } from '../../run/sweep/planned-runs.js';
 import { summaries } from '../../run/sweep/summaries.js';
@@ -33,6 +34,8 @@ export interface SweepPlan {
   readonly document: unknown;
   /** The first replication of every cell comes first, so that the whole curve is there early. */
   readonly runs: readonly PlannedRun[];
+  /** The first of two balancers, unless one is round robin, which is the baseline by default. */
+  readonly baseline: SweepBaseline | undefined;
   /** The options with which `etcdsim sweep` makes the same runs. */
   readonly options: string;
 }
@@ -63,11 +66,15 @@ export function planOf({ text, data }: PlayableScenario, form: SweepForm): Sweep
   if (!parsed.ok) return { problem: errorText(parsed.errors[0]!) };
   const short = (full: string): string =>
     [full.replace(/.*\./, '')].find((end) => fullPath(end, text) === full) ?? full;
+  const { scenario, document } = parsed;
+  const compared = scenario.sweep.axes.find(({ path, values }) => path === 'client.balancer' && values.length > 1);
+  const baseline =
+    compared && !findBaseline([compared]) ? { axis: compared.path, value: compared.values[0]! } : undefined;
   const words = [
     ...set.flatMap((each) => ['--set', `${each.path}=${each.value}`]),
     ...vary.flatMap((axis) => ['--vary', `${short(axis.path)}=${axis.values}`]),
+    ...(baseline ? ['--baseline', `balancer=${form.balancers[0]}`] : []),
   ];
-  const { scenario, document } = parsed;
   const runs = plannedRuns(scenario.sweep, { replications }).sort((a, b) => a.replication - b.replication);
   return {
     text,
@@ -75,6 +82,7 @@ export function planOf({ text, data }: PlayableScenario, form: SweepForm): Sweep
     scenario,
     document,
     runs,
+    baseline,
     options: `${words.map(shellWord).join(' ')} --replications ${replications}`,
   };
 }
@@ -83,16 +91,29 @@ export const isOfBalancer = (path: string): boolean => path.startsWith('client.b
 
 /** What the answer and the chart are made of. @param metric default: the one that the command would choose */
 export function sweptOf(
-  { text, set, scenario }: SweepPlan,
+  { text, set, scenario, baseline }: SweepPlan,
   cells: readonly CellResult[],
   metric?: string,
 ): SweptScenario {
   const { name, sweep } = scenario;
-  return { name, text, set, axes: sweep.axes, choices: knownChoices(), cells: withHarmTotals(cells), metric };
+  return {
+    name,
+    text,
+    set,
+    axes: sweep.axes,
+    choices: knownChoices(),
+    cells: withHarmTotals(cells),
+    metric,
+    axis: baseline?.axis,
+    baseline: baseline?.value,
+  };
 }
 
 /** The command's `sweep.csv`. */
-export function csvOf({ scenario, document }: SweepPlan, cells: readonly CellResult[]): string {
+export function csvOf(
+  { scenario, document, baseline = findBaseline(scenario.sweep.axes) }: SweepPlan,
+  cells: readonly CellResult[],
+): string {
   const columns = axisColumns({ axes: scenario.sweep.axes, document, choices: knownChoices() });
-  return [...sweepCsv([...summaries(cells)], columns)].join('');
+  return [...sweepCsv([...summaries(cells, { baseline })], columns)].join('');
 }

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, onDeactivated, onUnmounted, ref, shallowRef, watch } from 'vue';
-import { sweepAnswer, sweepFigure } from '../../explain/report/sweep-report.js';
+import { sweepAnswer } from '../../explain/report/sweep-answer.js';
+import { sweepFigure, sweepRatios } from '../../explain/report/sweep-report.js';
 import { figureSvg } from '../../report/figure.js';
 import { NARROW } from '../../report/plot-frame.js';
 import { unbroken } from '../../words/number.js';
@@ -58,8 +59,10 @@ const swept = computed(() => {
   if (cells.value.length === 0) return undefined;
   return sweptOf(sweep.value!.plan, cells.value, metrics.value.includes(metric.value) ? metric.value : keyMetric.value);
 });
+const ratios = computed(() => swept.value && sweepRatios(swept.value));
+const showsRatios = ref(false);
 const chart = computed(() => {
-  const figure = swept.value && sweepFigure(swept.value);
+  const figure = (showsRatios.value && ratios.value?.figure()) || (swept.value && sweepFigure(swept.value));
   return figure && figureSvg(figure, innerWidth <= 500 ? NARROW : undefined);
 });
 /** A part of the runs supports no conclusion. */
@@ -106,6 +109,21 @@ const saveScenario = (): void => saveFile(`${name.value}.yaml`, plan.value!.text
       <p role="status">
         <template v-if="answer"><strong>{{ unbroken(answer.answer) }}</strong> {{ unbroken(answer.reason) }}</template>
       </p>
+      <template v-if="ratios && isDone">
+        <table>
+          <caption>{{ ratios.title }}</caption>
+          <thead>
+            <tr><th v-for="text in ratios.head" :key="text" scope="col">{{ text }}</th></tr>
+          </thead>
+          <tbody>
+            <tr v-for="(row, i) in ratios.rows" :key="i"><td v-for="(text, k) in row" :key="k">{{ text }}</td></tr>
+          </tbody>
+        </table>
+        <div class="row">
+          <span class="method">{{ unbroken(ratios.note) }}</span>
+          <button type="button" @click="showsRatios = !showsRatios">{{ showsRatios ? 'Plot the values' : 'Plot the ratios' }}</button>
+        </div>
+      </template>
     </div>
   </section>
 </template>
@@ -155,7 +173,8 @@ button:disabled {
   opacity: 0.45;
   cursor: default;
 }
-.progress {
+.progress,
+.method {
   flex: 1;
   font-size: 13px;
   color: var(--soft);
@@ -180,6 +199,27 @@ figure :deep(svg) {
   width: 100%;
   height: auto;
   max-height: 410px;
+}
+table {
+  width: 100%;
+  margin: 12px 0 8px;
+  border-collapse: collapse;
+  font-size: 14px;
+  font-variant-numeric: tabular-nums;
+}
+caption,
+th,
+td {
+  padding: 3px 8px 3px 0;
+  border-bottom: 1px solid var(--line);
+  text-align: left;
+}
+caption {
+  font-weight: 600;
+}
+th {
+  font-weight: 400;
+  color: var(--soft);
 }
 .empty {
   display: grid;

@@ -27,6 +27,8 @@ export interface CollectorInput extends SimulationJob {
   /** What an error says about the run, besides its replication. */
   readonly title?: string | undefined;
   readonly probe?: ProbeName | undefined;
+  /** For `metrics`. The cache has the `requestRates` in any case, so that all commands share their runs. */
+  readonly keepsRates?: boolean | undefined;
   readonly failure?: InjectedFailure;
   /** For `metrics` without a probe: the run is stopped when it has failed one of these. */
   readonly untilFailed?: readonly Assertion[] | undefined;
@@ -56,7 +58,10 @@ const COLLECTORS: { readonly [Name in keyof Collected]: (job: CollectorInput) =>
 
 export default jobHandler(async (job: CollectingJob, context) => {
   try {
-    return await simulate<Collected[keyof Collected]>(job, COLLECTORS[job.collector](job), context);
+    const result = await simulate<Collected[keyof Collected]>(job, COLLECTORS[job.collector](job), context);
+    if (job.collector !== 'metrics' || job.keepsRates) return result;
+    const { requestRates: _, ...rest } = result as ProbedRun;
+    return rest;
   } catch (error) {
     if (error instanceof TooManyEvents) return undefined;
     throw error;

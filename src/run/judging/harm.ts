@@ -58,6 +58,12 @@ export function isMoreBetter(metric: string): boolean {
   return MORE_IS_BETTER.some((pattern) => matches(pattern, metric));
 }
 
+/** Whether the better of two values is the faster one: a latency, the duration of a workload, or a throughput. */
+export function isSpeed(metric: string, unit: string): boolean {
+  if (unit === '1/s') return isMoreBetter(metric);
+  return (unit === 's' || unit === 'ms') && metric !== 'longest_gap' && harmOf(metric) === 'latency';
+}
+
 /** The most general first. They decide between designs that do not differ in a worse harm. */
 export const LATENCIES: readonly string[] = [
   ...['total', 'rollout', 'api_latency_mean', 'wait_mean', 'benchmark_average', 'api_latency_p99', 'wait_p99'],
@@ -89,9 +95,9 @@ export function isDecisive(row: DifferenceRow): boolean {
   return !isOpen(row) && isCertain(row) && isMaterial(row.metric, row.mean, row.baselineMean);
 }
 
-/** Whether a lower bound keeps two values from being compared: it loses only if it is decisively the higher one already. */
+/** Whether a missed fault or a lower bound keeps two values from being compared. A bound loses only if it is decisively the higher one already. */
 export function isIncomparable(row: DifferenceRow): boolean {
-  return (row.isLowerBound ?? row.isBaselineLowerBound ?? false) && !isDecisive(row);
+  return (row.hasUnequalFaults ?? row.isLowerBound ?? row.isBaselineLowerBound ?? false) && !isDecisive(row);
 }
 
 /** Whether the higher of two values is at least one and a half times the lower, which is mentioned even if it is not significant. */

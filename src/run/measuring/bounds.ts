@@ -1,5 +1,6 @@
 import type { Censoring, MetricValue, RunResult } from '../result.js';
 import { confidenceInterval, type Interval } from '../sweep/statistics.js';
+import { faultsNotInjected, isOfDrill } from './metric-key.js';
 
 type Numbers = Readonly<Record<string, number>>;
 
@@ -35,6 +36,16 @@ export function valuesOf(runs: Runs, { metric, unit }: Named): number[] {
   return runs.flatMap(({ metrics }) => metrics[metric]?.value ?? (unit === 'count' ? 0 : []));
 }
 
+/** Each metric of a run has the same. */
+const missedByRun = new WeakMap<RunResult['metrics'], readonly string[]>();
+
+/** The faults that a run never met. A drill's metric comes from another run, which waits for its failure. */
+export function missedFaultsOf({ metrics }: Runs[number], metric: string): readonly string[] {
+  if (!missedByRun.has(metrics)) missedByRun.set(metrics, faultsNotInjected(metrics));
+  const missed = missedByRun.get(metrics)!;
+  return missed.length > 0 && isOfDrill(metric) ? [] : missed;
+}
+
 /** A mean that accounts for every run. The interval of a lower bound has no width. */
 export interface Estimate extends Interval, Censoring {}
 
@@ -43,7 +54,12 @@ export function estimateOf(runs: Runs, named: Named): Estimate {
   const interval = confidenceInterval(valuesOf(runs, named));
   const { mean, n } = interval;
   const bounds = runs.map(({ metrics }) => metrics[named.metric]).filter((each) => each?.isLowerBound);
-  const all = { ...interval, ...(n < runs.length && { missing: runs.length - n }) };
+  const missed = runs.map((run) => missedFaultsOf(run, named.metric)).filter((faults) => faults.length > 0);
+  const all = {
+    ...interval,
+    ...(n < runs.length && { missing: runs.length - n }),
+    ...(missed.length > 0 && { notInjected: missed.length, missedFaults: [...new Set(missed.flat())] }),
+  };
   if (bounds.length === 0) return all;
   const isThin = bounds.every((each) => each!.isThin);
   return {

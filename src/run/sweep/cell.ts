@@ -1,4 +1,5 @@
 import type { ProbeSamples } from '../measuring/probes/index.js';
+import type { RequestRates } from '../measuring/request-rates.js';
 import type { MetricValue } from '../result.js';
 
 /** The result of one replication of one cell. Plain data, which is sent between threads and written to files. */
@@ -10,4 +11,6 @@ export interface CellResult {
   readonly metrics: Readonly<Record<string, MetricValue>>;
   /** What the job's probe observed. */
   readonly samples?: ProbeSamples;
+  /** For a figure over time. */
+  readonly requestRates?: RequestRates;
 }

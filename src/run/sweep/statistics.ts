@@ -50,11 +50,11 @@ export function confidenceInterval(values: readonly number[], error = ERROR): In
   return { mean: centre, ciLow: centre - half, ciHigh: centre + half, n };
 }
 
-/** The interval for readers of the results: a single value has none, and neither has a lower bound. */
+/** The interval for readers of the results: a single value has none, nor has a lower bound, or a difference under unequal faults. */
 export function published<
-  Of extends Omit<Interval, 'mean'> & Pick<DifferenceRow, 'isLowerBound' | 'isBaselineLowerBound'>,
+  Of extends Omit<Interval, 'mean'> & Pick<DifferenceRow, 'isLowerBound' | 'isBaselineLowerBound' | 'hasUnequalFaults'>,
 >(interval: Of): Of {
-  return interval.n > 1 && !interval.isLowerBound && !interval.isBaselineLowerBound
+  return interval.n > 1 && !interval.isLowerBound && !interval.isBaselineLowerBound && !interval.hasUnequalFaults
     ? interval
     : { ...interval, ciLow: Number.NaN, ciHigh: Number.NaN };
 }

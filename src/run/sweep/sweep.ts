@@ -6,6 +6,7 @@ import { SIMULATIONS } from '../jobs/simulations.js';
 import type { ProbedRun } from '../measuring/probes/index.js';
 import { choicesWith, describePlugIns } from '../plug-ins/index.js';
 import type { SweepRow } from '../result.js';
+import { findBaseline } from './baseline.js';
 import type { CellResult } from './cell.js';
 import { type PlannedRun, plannedRuns } from './planned-runs.js';
 import type { Precision } from './precision.js';
@@ -23,6 +24,10 @@ export interface SweepOptions {
   readonly replications?: number | undefined;
   /** Replicates each cell until its metrics have this precision, `replications` times at most. */
   readonly until?: readonly Precision[] | undefined;
+  /** What the rows' ratios refer to: see `findBaseline`. */
+  readonly baseline?: string | undefined;
+  /** Whether the first replication of each cell keeps its `requestRates`. */
+  readonly keepsRates?: boolean;
   /** Worker threads; with 1, the default, and no signal, everything runs in the calling one. */
   readonly jobs?: number;
   /** Runs only every `of`-th run, starting with the `index`-th (1-based). With `until`, every `of`-th cell. */
@@ -65,6 +70,7 @@ export async function runSweep(options: SweepOptions): Promise<SweepOutput> {
   const parsed = parseScenario(text, fileName, { set, vary, where, choices });
   if (!parsed.ok) throw new InvalidScenario(parsed.errors);
   const { scenario } = parsed;
+  const baseline = findBaseline(scenario.sweep.axes, options.baseline, 'baseline');
   const { until, folder, cache } = options;
   const replications = options.replications ?? (until ? MAX_REPLICATIONS : scenario.sweep.replications);
   const results = new Map((options.completed ?? []).map((result) => [result.index, result]));
@@ -81,6 +87,7 @@ export async function runSweep(options: SweepOptions): Promise<SweepOutput> {
         ...common,
         replication,
         set: [...set, ...settingsOf(cell)],
+        keepsRates: options.keepsRates && replication === 0,
         title: titleOf(cell),
       }));
       await executor.runAll(SIMULATIONS, jobs, (collected, i) => {
@@ -98,7 +105,7 @@ export async function runSweep(options: SweepOptions): Promise<SweepOutput> {
   let rows: readonly SweepRow[] | undefined;
   return {
     get rows() {
-      rows ??= [...summaries(cells)];
+      rows ??= [...summaries(cells, { baseline })];
       return rows;
     },
     cells,

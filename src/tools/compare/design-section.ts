@@ -4,7 +4,7 @@ import { amountText, metricWords, yardstickOf } from '../../explain/report/metri
 import { RunList } from '../../explain/report/run-list.js';
 import type { ReportSection, SectionCell, SectionRow } from '../../explain/report/section.js';
 import { boundSign } from '../../report/difference-text.js';
-import { boundText, censoringText, finishingHint } from '../../report/numbers.js';
+import { boundText, censoringText, finishingHint, ratioTexts, STAR_NOTE, starOf } from '../../report/numbers.js';
 import type { RankFigureSpec } from '../../report/rank-figure.js';
 import { drills } from '../../run/drills/index.js';
 import { isSignificant } from '../../run/index.js';
@@ -17,7 +17,7 @@ import type { DesignEstimate, Line, SideBySide } from './design-results.js';
 import { differingSettings } from './designs.js';
 
 function namesOf({ outcomes }: SideBySide): readonly string[] {
-  return outcomes.map(({ design }) => design.name);
+  return outcomes.map(({ design }) => design.label);
 }
 
 function drillOf({ failure }: Line) {
@@ -31,7 +31,7 @@ function titleOf({ metric, unit, failure }: Line): string {
 }
 
 function valueText(value: DesignEstimate | undefined, unit: string): string {
-  return value === undefined ? '-' : boundText(value) + amountText(value.mean, unit);
+  return value === undefined ? '-' : boundText(value) + amountText(value.mean, unit) + starOf(value);
 }
 
 function differenceText(value: DesignEstimate | undefined, unit: string): string {
@@ -93,7 +93,7 @@ function designsAnswer(results: SideBySide): DifferenceHeadline {
     reason: sentences(
       ...uncertain.map((line) => `${comparisonText(line, results)}, but that may be chance: try more replications.`),
       ...contrary.map((line) => `It is a trade-off. ${told(line)}`),
-      ...[...new Set([...named, ...price])].map((line) => unfinishedText(line, results)),
+      ...new Set([...named, ...price].map((line) => unfinishedText(line, results))),
       finishingHint(
         [...named, ...price].flatMap(({ failure, values }) => (failure ? [] : values.flatMap((value) => value ?? []))),
       ),
@@ -127,9 +127,22 @@ function evenText({ outcomes }: SideBySide): string {
     : `${even} members tolerate no more failures than ${even - 1}, and more of them can fail.`;
 }
 
+function starNote({ lines }: SideBySide): string {
+  return lines.some(({ values }) => values.some((value) => value?.notInjected)) ? STAR_NOTE : '';
+}
+
+/** The ratios in the first metric of normal operation. */
+function ratioNote(results: SideBySide): string {
+  const [line] = linesOf(results).price;
+  const ratios = line?.values.map((value) => value?.difference?.ratio) ?? [];
+  const names = namesOf(results);
+  const texts = ratioTexts(ratios).flatMap((text, i) => (ratios[i] ? `${text} with ${names[i]}` : []));
+  return line && texts.length > 0 ? `${titleOf(line)}, as a ratio to ${names[0]}: ${listed(texts)}.` : '';
+}
+
 function notesOf({ outcomes }: SideBySide): readonly string[] {
   const { length } = outcomes[0]!.runs;
-  const baseline = outcomes[0]!.design.name;
+  const baseline = outcomes[0]!.design.label;
   const written = JSON.stringify(outcomes.map(({ design }) => design.document['cluster']));
   const estimated = ESTIMATED_DISKS.filter((disk) => new RegExp(`"(disk|type)":"${disk}"`).test(written));
   const hasOtherEtcd = outcomes.some(
@@ -138,8 +151,8 @@ function notesOf({ outcomes }: SideBySide): readonly string[] {
   const releases = new Set(outcomes.flatMap(({ design }) => kubernetesRelease(design.scenario) ?? []));
   const ofDrills = outcomes.flatMap(({ design, drills: output }) => [
     ...(output?.drilled.notes ?? []),
-    ...(output?.rows ?? []).flatMap(({ note }) => (note ? `With ${design.name}: ${note}` : [])),
-    ...(output?.leftOut ?? []).map(({ title, whyNot }) => `Left out for ${design.name}: ${title}, since ${whyNot}.`),
+    ...(output?.rows ?? []).flatMap(({ note }) => (note ? `With ${design.label}: ${note}` : [])),
+    ...(output?.leftOut ?? []).map(({ title, whyNot }) => `Left out for ${design.label}: ${title}, since ${whyNot}.`),
   ]);
   return [
     length === 1
@@ -162,10 +175,11 @@ export function designsFigure(results: SideBySide): RankFigureSpec {
       title: `${capital(drillOf(line)?.title ?? 'normal operation')}: ${titleOf(line).replace(/^[A-Z](?=[a-z])/, (first) => first.toLowerCase())}`,
       label: ['count', 'ratio'].includes(line.unit) ? titleOf(line) : `${titleOf(line)} (${line.unit})`,
       values: line.values.map((value) => value && ([value.mean, value.ciLow, value.ciHigh] as const)),
+      starred: line.values.flatMap((value, row) => (value?.notInjected ? row : [])),
       bounds: line.values.flatMap((value, row) => (value?.isLowerBound ? row : [])),
     }),
   );
-  return { title: 'Side by side', rows: namesOf(results), panels };
+  return { title: 'Side by side', rows: namesOf(results), panels, note: starNote(results) };
 }
 
 /** The answer with normal operation and the drills, and what differs between the designs. */
@@ -200,7 +214,7 @@ export function designsReport(results: SideBySide): ReportOfCommand {
         head: ['normal operation', ...names.flatMap((name, i) => (i === 0 ? name : [name, 'difference']))],
         rows,
       },
-      notes: notesOf(results),
+      notes: [ratioNote(results), ...notesOf(results), starNote(results)].filter((note) => note !== ''),
     },
     {
       question: ['What differs between them?'],

@@ -1,7 +1,9 @@
 import { UsageError } from '../../cli/failure.js';
 import { jobOf, type ScenarioSource, type ValidScenario } from '../../cli/scenario-file.js';
-import { plainAxes, settingOf } from '../../explain/report/axis-words.js';
+import { labelOf, plainAxes, settingOf, type WordedAxis } from '../../explain/report/axis-words.js';
+import { type Cell, shortNames } from '../../report/cells.js';
 import type { SimulationJob } from '../../run/index.js';
+import { DELAY_AXIS } from '../../run/sweep/baseline.js';
 import type { Document } from '../../scenario/change.js';
 import { cellsOf, InvalidScenario, parseScenario, type ResolvedScenario } from '../../scenario/index.js';
 import { optionAt } from '../../scenario/option-at.js';
@@ -15,8 +17,11 @@ export interface Loaded {
 
 /** A scenario, or one cell of its sweep, that is compared as a whole. */
 export interface Design extends Loaded {
-  /** Unique among those that are compared. */
+  /** Unique among those that are compared. Scripts find it in JSON and CSV, and give it to `--baseline`: `3 members`. */
   readonly name: string;
+  /** In sentences and charts: `members = 3`. */
+  readonly label: string;
+  readonly cell: Cell;
   readonly job: Omit<SimulationJob, 'replication'>;
   readonly scenario: ResolvedScenario;
   readonly document: Document;
@@ -52,6 +57,8 @@ export function designsOf(loaded: readonly Loaded[]): readonly Design[] {
   return loaded.flatMap(({ source, valid }, i) => {
     const { sweep } = valid.scenario;
     const axes = plainAxes(sweep.axes).filter(({ values }) => values.length > 1);
+    const paths = sweep.axes.map(({ path }) => path);
+    const keys = new Map(shortNames(paths).map((key, at) => [paths[at], key]));
     return cellsOf(sweep).map((cell): Design => {
       const job = jobOf(source, valid, cell);
       const parsed = parseScenario(job.text, job.fileName, {
@@ -60,17 +67,30 @@ export function designsOf(loaded: readonly Loaded[]): readonly Design[] {
         sweep: 'ignored',
       });
       if (!parsed.ok) throw new InvalidScenario(parsed.errors);
-      const settings = axes.map((axis) => settingOf(axis, cell[axis.path]));
+      const scenario = loaded.length > 1 ? [names[i]!] : [];
       return {
         source,
         valid,
-        name: [...(loaded.length > 1 ? [names[i]!] : []), ...settings].join(', '),
+        cell,
+        name: [...scenario, ...axes.map((axis) => nameOf(axis, keys.get(axis.path)!, cell))].join(', '),
+        label: [...scenario, ...axes.map((axis) => settingOf(axis, cell[axis.path]))].join(', '),
         job,
         scenario: parsed.scenario,
         document: parsed.document as Document,
       };
     });
   });
+}
+
+/** A value in the name of a design. Scripts rely on these forms. */
+function nameOf(axis: WordedAxis, key: string, cell: Cell): string {
+  const label = labelOf(axis, cell[axis.path]);
+  if (axis.path === 'faults' && label === 'none') return 'no fault';
+  if (/^\d+ members?\b/.test(label)) return label;
+  if (['client.endpoints', 'workload.events'].includes(axis.path)) return `${key} ${label}`;
+  if (/^[\d,]+$/.test(label) && key.endsWith('s')) return `${label} ${label === '1' ? key.slice(0, -1) : key}`;
+  if (axis.path === DELAY_AXIS) return `${label} ${key}`;
+  return /^(-?\.?\d|true$|false$)/.test(label) ? `${key} ${label}` : label;
 }
 
 /** A copy of a file often keeps its `name`. Then the files' names tell them apart. */

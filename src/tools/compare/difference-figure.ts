@@ -2,7 +2,7 @@ import { scaleLinear } from 'd3-scale';
 import { groupBy } from '../../engine/index.js';
 import { readableLabels } from '../../report/cells.js';
 import { COLORS } from '../../report/colors.js';
-import { boundSign, cellLabel } from '../../report/difference-text.js';
+import { boundSign, cellLabel, hasMissedFault, whyIncomparable } from '../../report/difference-text.js';
 import { GRID, INK, lineAt, px, SOFT, svgDocument, textAt, textWidth } from '../../report/figure-frame.js';
 import { isIncomparable } from '../../run/judging/harm.js';
 import type { DifferenceRow } from '../../run/result.js';
@@ -24,7 +24,9 @@ const EDGE = 20;
 export function differenceFigure(rows: readonly DifferenceRow[], title: string): string {
   const all = groupBy(rows, cellLabel);
   const cells = new Map(
-    [...all].filter(([, own]) => own.some((row) => row.ciLow !== 0 || row.ciHigh !== 0 || isIncomparable(row))),
+    [...all].filter(([, own]) =>
+      own.some((row) => row.ciLow !== 0 || row.ciHigh !== 0 || isIncomparable(row) || hasMissedFault(row)),
+    ),
   );
   if (cells.size === 0) return withoutDifference(title);
   const values = [...new Set(rows.map(({ value }) => value))];
@@ -101,7 +103,7 @@ function panel(
     const row = cell.find((each) => each.value === value);
     if (row === undefined) return name;
     const color = !isSignificant(row) ? NONE : row.difference < 0 ? LESS : MORE;
-    if (isIncomparable(row)) return name + textAt(left + 4, y + 4, 'runs did not finish', { size: 12, color: SOFT });
+    if (isIncomparable(row)) return name + textAt(left + 4, y + 4, whyIncomparable([row]), { size: 12, color: SOFT });
     if (boundSign(row) !== '')
       return name + textAt(x(row.difference), y + 4, boundSign(row).trim(), { anchor: 'middle', bold: true, color });
     return (
@@ -111,7 +113,10 @@ function panel(
   });
   const [scenario, ...rest] = label.split(', ');
   return (
-    textAt(left, top + 14, scenario!, { size: 11, color: SOFT }) +
+    textAt(left, top + 14, scenario + (cell.some(hasMissedFault) ? ' (a fault was not injected)' : ''), {
+      size: 11,
+      color: SOFT,
+    }) +
     textAt(left, top + 29, rest.join(', '), { size: 12, bold: true }) +
     ticks.join('') +
     body.join('')

@@ -1,10 +1,12 @@
 import { readableLabels } from '../../report/cells.js';
 import { COLORS } from '../../report/colors.js';
-import { boundSign, cellLabel } from '../../report/difference-text.js';
+import { boundSign, cellLabel, hasMissedFault, whyIncomparable } from '../../report/difference-text.js';
 import { CARD, FILL, GRID, INK, px, SOFT, svgDocument, textAt, textWidth } from '../../report/figure-frame.js';
+import { STAR_NOTE } from '../../report/numbers.js';
 import { isIncomparable } from '../../run/judging/harm.js';
 import type { DifferenceRow } from '../../run/result.js';
 import { isSignificant } from '../../run/sweep/many-comparisons.js';
+import { sentences } from '../../words/list.js';
 
 const BOX = { width: 46, height: 17, gap: 26 } as const;
 const HEAD = { size: 10, turn: -35 } as const;
@@ -32,7 +34,11 @@ const WORDS =
  */
 export function differenceMap(rows: readonly DifferenceRow[], title: string): string {
   const family = familyOf([...new Set(rows.map(({ scenario }) => scenario))]);
-  const words = `${WORDS}${rows.some(isIncomparable) ? ' "?": runs did not finish.' : ''}`;
+  const words = sentences(
+    WORDS,
+    rows.some(isIncomparable) ? `"?": ${whyIncomparable(rows)}.` : '',
+    rows.some(hasMissedFault) ? STAR_NOTE : '',
+  );
   let y = TOP;
   let width = 2 * EDGE + Math.max(textWidth(title, { size: 17, bold: true }), textWidth(words, { size: 12 }));
   const blocks: string[] = [];
@@ -114,7 +120,11 @@ function box(row: DifferenceRow, x: number, y: number): string {
       : '=';
   return (
     `<rect x="${px(x + 0.5)}" y="${px(y + 0.5)}" width="${BOX.width - 1}" height="${BOX.height - 1}" fill="${fill}"${opacity}/>` +
-    textAt(x + BOX.width / 2, y + 12.5, text, { anchor: 'middle', size: 10.5, color })
+    textAt(x + BOX.width / 2, y + 12.5, hasMissedFault(row) ? `${text}*` : text, {
+      anchor: 'middle',
+      size: 10.5,
+      color,
+    })
   );
 }
 

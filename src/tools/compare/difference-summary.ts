@@ -1,5 +1,5 @@
 import { readableLabel } from '../../report/cells.js';
-import { type ComparedWith, cellLabel, HOW_CERTAIN } from '../../report/difference-text.js';
+import { type ComparedWith, cellLabel, HOW_CERTAIN, hasMissedFault } from '../../report/difference-text.js';
 import { markdownTable, markdownText } from '../../report/markdown.js';
 import { boundText, significant } from '../../report/numbers.js';
 import type { DifferenceRow, LeastRow } from '../../run/result.js';
@@ -19,11 +19,15 @@ export function differenceSummary(
 ): string {
   const runs = Math.max(0, ...rows.map(({ n }) => n));
   const base = markdownText(readableLabel(baseline));
+  const missed = [...new Set(rows.filter(hasMissedFault).map(cellLabel))];
   return [
     `# ${markdownText(axis)}: which is better where`,
     '',
     `Differences from ${base}, over ${runs} paired runs with common random numbers. Lower is better in every column.`,
     `A difference is significant if its confidence interval excludes 0. ${HOW_CERTAIN}`,
+    ...(missed.length === 0
+      ? []
+      : [`Runs that never met a fault are left out of both tables, in: ${markdownText(missed.join('; '))}.`]),
     '',
     '## How often better, how often worse',
     '',
@@ -53,7 +57,9 @@ function scoreTable(rows: readonly DifferenceRow[]): string[] {
   const head = metrics.map((metric) => `${markdownText(metric)} (${of(values[0]!, metric).length} cells)`);
   const body = values.map((value) => {
     const counts = metrics.map((metric) => {
-      const shown = of(value, metric).filter((row) => isSignificant(row) && row.difference !== 0);
+      const shown = of(value, metric).filter(
+        (row) => isSignificant(row) && !hasMissedFault(row) && row.difference !== 0,
+      );
       const better = shown.filter(({ difference }) => difference < 0).length;
       return `${better} / ${shown.length - better}`;
     });

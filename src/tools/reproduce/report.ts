@@ -1,7 +1,8 @@
 import type { ReportOfCommand } from '../../explain/report/document.js';
 import { RunList } from '../../explain/report/run-list.js';
 import type { SectionRow } from '../../explain/report/section.js';
-import { type SweptScenario, sweepReport } from '../../explain/report/sweep-report.js';
+import { sweepReport } from '../../explain/report/sweep-report.js';
+import type { SweptScenario } from '../../explain/report/swept-scenario.js';
 import {
   agreementByRole,
   agreementText,

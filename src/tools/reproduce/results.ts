@@ -1,4 +1,5 @@
 import type { CellResult } from '../../run/sweep/cell.js';
+import { ratioOfMeans } from '../../run/sweep/ratio.js';
 import { confidenceInterval, type Interval, mean, median, published, quantile } from '../../run/sweep/statistics.js';
 import type { Cell, RunMetrics, Runs } from './runs.js';
 
@@ -74,12 +75,14 @@ export const medianOfFew = estimate((values) => {
 export const shareOfRuns = (runs: Runs, metric: Metric, holds: (value: number) => boolean) =>
   estimate((values) => shareInterval(values.filter(holds).length, values.length))(runs, metric);
 
-/** The mean ratio of two cells' runs with the same random numbers. */
+/** The ratio of two cells' means, as a sweep gives it. */
 export const pairedRatio =
   (runs: Runs, metric: Metric, over: Cell, under: Cell): Estimate =>
   (results) => {
     const below = results.values(runs, metric, under);
-    return published(confidenceInterval(results.values(runs, metric, over).map((value, i) => value / below[i]!)));
+    const above = results.values(runs, metric, over);
+    const { ciLow = Number.NaN, ciHigh = Number.NaN } = ratioOfMeans(above.map((value, i) => [value, below[i]!])) ?? {};
+    return { mean: mean(above) / mean(below), ciLow, ciHigh, n: above.length };
   };
 
 /** A value without an interval around it. */

@@ -2,7 +2,9 @@ import type { DifferenceHeadline } from '../../explain/report/difference-answer.
 import { amountText } from '../../explain/report/metric-words.js';
 import { percentText } from '../../report/accuracy.js';
 import { type Colors, terminalLines } from '../../report/table.js';
-import type { ReproduceRow } from '../../run/result.js';
+import type { Ratio, ReproduceRow } from '../../run/result.js';
+import type { CellResult } from '../../run/sweep/cell.js';
+import { compareRuns } from '../../run/sweep/paired-runs.js';
 import { capital, listed, sentences } from '../../words/list.js';
 import { countWord } from '../../words/number.js';
 import { BALANCER, DELAY } from './runs.js';
@@ -15,6 +17,8 @@ export interface StartUpTimes {
   readonly delayMs: number;
   readonly roundRobin: ReproduceRow;
   readonly pickLeader: ReproduceRow;
+  /** Of pick leader, as simulated; undefined without the single runs. */
+  readonly speedup?: Ratio | undefined;
 }
 
 export interface StartUpTable extends StartUp {
@@ -22,7 +26,11 @@ export interface StartUpTable extends StartUp {
   readonly times: readonly StartUpTimes[];
 }
 
-export function startUpTable(startUp: StartUp, rows: readonly ReproduceRow[]): StartUpTable {
+export function startUpTable(
+  startUp: StartUp,
+  rows: readonly ReproduceRow[],
+  runs: readonly CellResult[] = [],
+): StartUpTable {
   const own = rows.filter(({ name }) => name === startUp.rows);
   const times = own
     .filter(({ cell }) => cell[BALANCER] === startUp.pickLeader)
@@ -30,8 +38,15 @@ export function startUpTable(startUp: StartUp, rows: readonly ReproduceRow[]): S
       delayMs: Number.parseFloat(pickLeader.cell[DELAY]!),
       roundRobin: own.find((row) => row !== pickLeader && row.cell[DELAY] === pickLeader.cell[DELAY])!,
       pickLeader,
+      speedup: speedupOf(pickLeader, runs),
     }));
   return { ...startUp, times: times.sort((a, b) => a.delayMs - b.delayMs) };
+}
+
+function speedupOf({ cell: own }: ReproduceRow, runs: readonly CellResult[]): Ratio | undefined {
+  const runsWith = (balancer: string | undefined) =>
+    runs.filter(({ cell }) => cell[DELAY] === own[DELAY] && cell[BALANCER] === balancer);
+  return compareRuns(runsWith(own[BALANCER]), runsWith('round-robin'), { metric: 'total', unit: 's' })?.speedup;
 }
 
 /** Sorts by Kubernetes release, descending. */
@@ -47,30 +62,36 @@ function savedPercent({ roundRobin, pickLeader }: StartUpTimes, side: Side): num
   return Math.round(100 * (1 - pickLeader[side] / roundRobin[side]));
 }
 
-/** Round robin, pick leader and the time saved, each measured and simulated. */
+/** Round robin, pick leader and the speed-up, each measured and simulated. */
 export function startUpCells(times: StartUpTimes): readonly string[] {
   const seconds = (row: ReproduceRow): readonly string[] => SIDES.map((side) => `${row[side].toFixed(1)} s`);
-  const saved = SIDES.map((side) => `${savedPercent(times, side)} %`);
-  return [...seconds(times.roundRobin), ...seconds(times.pickLeader), ...saved];
+  const [measured, simulated] = SIDES.map((side) => (times.roundRobin[side] / times.pickLeader[side]).toFixed(2));
+  return [...seconds(times.roundRobin), ...seconds(times.pickLeader), measured!, simulated!];
 }
 
-const [FIRST, COLUMN, GAP] = [13, 10, '  '];
+const [FIRST, COLUMN, INTERVAL, GAP] = [13, 10, 11, ' '];
+
+function intervalText({ speedup }: StartUpTimes): string {
+  return speedup && !Number.isNaN(speedup.ciLow) ? `${speedup.ciLow.toFixed(2)}–${speedup.ciHigh.toFixed(2)}` : '-';
+}
 
 /** The times of all releases in one table. Ends without a newline. */
 export function startUpText(tables: readonly StartUpTable[], color: Colors): string {
   const line = (first: string, cells: readonly string[], last = ''): string => {
     const columns = cells.map((cell, i) => (i % 2 === 0 ? GAP : '') + cell.padStart(COLUMN));
-    return `${first.padStart(FIRST)}${columns.join('')}${GAP}${last}`.trimEnd();
+    return `${first.padStart(FIRST)}${columns.join('')}  ${last}`.trimEnd();
   };
-  const groups = ['round robin', 'pick leader', 'time saved'].map((name) => GAP + name.padStart(2 * COLUMN));
+  const groups = ['round robin', 'pick leader', 'times as fast'].map((name) => GAP + name.padStart(2 * COLUMN));
   return [
     color.bold('How long does a Kubernetes control plane take to start if each etcd member delays what it sends?'),
     '',
     color.bold(' '.repeat(FIRST) + groups.join('')),
-    color.bold(line('one-way delay', [...SIDES, ...SIDES, ...SIDES], 'role')),
+    color.bold(line('one-way delay', [...SIDES, ...SIDES, ...SIDES], `${'95 % CI'.padEnd(INTERVAL)}role`)),
     ...tables.flatMap(({ release, source, times }) => [
       `${release} (${source})`,
-      ...times.map((each) => line(`${each.delayMs} ms`, startUpCells(each), each.pickLeader.role)),
+      ...times.map((each) =>
+        line(`${each.delayMs} ms`, startUpCells(each), intervalText(each).padEnd(INTERVAL) + each.pickLeader.role),
+      ),
     ]),
   ].join('\n');
 }
@@ -90,10 +111,10 @@ export function conclusion(tables: readonly StartUpTable[]): string {
   if (!wins.every((win) => win !== undefined)) return NO_WIN;
   const saved = wins.map((win, i) => {
     const [measured, simulated] = SIDES.map((side) => savedPercent(win, side));
-    return `${simulated} % for ${tables[i]!.release} (measured: ${measured} %)`;
+    return `${simulated} % less time for ${tables[i]!.release} (measured: ${measured} %)`;
   });
   const delays = listed([...new Set(wins.map(({ delayMs }) => `${delayMs} ms`))]);
-  return `With a one-way delay of ${delays}, pick leader cuts the start-up time by ${listed(saved)}.`;
+  return `At ${delays} one-way delay, pick leader takes ${listed(saved)}.`;
 }
 
 /** The headline of one release's report. */
@@ -102,10 +123,10 @@ export function startUpAnswer(table: StartUpTable): DifferenceHeadline {
   if (win === undefined) return { answer: NO_WIN, reason: '' };
   const [roundRobin, pickLeader] = [win.roundRobin, win.pickLeader].map(({ simulated }) => amountText(simulated, 's'));
   return {
-    answer: `Pick leader cuts the start-up time by up to ${savedPercent(win, 'simulated')} %.`,
+    answer: `With pick leader, a start takes up to ${savedPercent(win, 'simulated')} % less time.`,
     reason: sentences(
       `With a one-way delay of ${win.delayMs} ms, it takes ${pickLeader} instead of ${roundRobin}.`,
-      `A real control plane gained ${savedPercent(win, 'measured')} %.`,
+      `A real control plane took ${savedPercent(win, 'measured')} % less.`,
       heldOutText([table]),
     ),
   };

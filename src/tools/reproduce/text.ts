@@ -20,7 +20,7 @@ export function isAboutStartUp(suites: readonly SuiteOutcome[]): boolean {
  */
 export function reproduceText(suites: readonly SuiteOutcome[], color: Colors, { all = false } = {}): string {
   const tables = isAboutStartUp(suites)
-    ? suites.map(({ startUp, rows }) => startUpTable(startUp!, rows)).sort(newestFirst)
+    ? suites.map(({ startUp, rows, swept }) => startUpTable(startUp!, rows, swept?.cells)).sort(newestFirst)
     : [];
   const details = suites.map((suite) => (all ? everyRow(suite, color) : rowsThatAreOff(suite, color)));
   const parts =

@@ -17,6 +17,7 @@ import { missingRuns, missingText } from './missing-runs.js';
 import { joined, readParts } from './parts.js';
 import { publish, RESULTS } from './publish.js';
 import { fromCopy } from './scenario-copy.js';
+import { checkDrawable, resolveView } from './view.js';
 
 export default async function merge(
   session: Session,
@@ -37,6 +38,7 @@ export default async function merge(
   checkMetricNames(options.metrics, valid.described.length > 0);
   const results = joined(parts);
   const { sweep } = valid.scenario;
+  const view = resolveView(sweep.axes, options);
   const plan = { replications: identity.replications, until: identity.until?.map(readPrecision) };
   const runsOf = (shard?: { readonly index: number; readonly of: number }) =>
     plannedRuns(sweep, { ...plan, shard }, results);
@@ -65,7 +67,8 @@ export default async function merge(
     printStderr(`warning: ${problem}`);
   }
   const cells = runsOf().flatMap(({ index }) => results.get(index) ?? []);
-  const about = { source, valid, files: copy.files, identity, missing: found.missing };
+  checkDrawable(cells, view);
+  const about = { view, source, valid, files: copy.files, identity, missing: found.missing };
   const journal =
     out.folder === undefined
       ? undefined

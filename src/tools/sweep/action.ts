@@ -27,6 +27,7 @@ import { buildText, type SweepIdentity, uncheckedText } from './identity.js';
 import type { SweepJournal } from './journal.js';
 import { completing, publish, RESULTS } from './publish.js';
 import { copyOf, fingerprints, originOf } from './scenario-copy.js';
+import { resolveView } from './view.js';
 
 type Options = OptionsOf<typeof sweepCommand>;
 
@@ -47,6 +48,7 @@ export default async function sweep(session: Session, name: string, options: Opt
   await checkJunit(options);
   const planned = await planSweep(readScenario(name), options);
   const { source, valid, copy } = planned;
+  const view = resolveView(valid.scenario.sweep.axes, options);
   const assertions = await assertionsOf(valid, options);
   const journal = out.folder ? await openJournal(out.folder, planned) : undefined;
   const otherBuild = journal?.ofOtherBuild;
@@ -63,7 +65,7 @@ export default async function sweep(session: Session, name: string, options: Opt
     const outcomes = [
       await checkAssertions(valid.scenario.name, assertions, repeatableRuns(source, valid, cells), options),
     ];
-    await publish(cells, { source, valid, files: copy.files, ...writing, report, options, kept: outcomes });
+    await publish(cells, { source, valid, files: copy.files, ...writing, view, report, options, kept: outcomes });
     await conclude(session, outcomes, options);
   } finally {
     await journal?.close();
@@ -134,8 +136,9 @@ async function runCells(
   try {
     if (!journal?.ofOtherBuild) await out.begin();
     const sweep = { ...(await prepareSweep(source, valid, options.jobs)), ...plan, inputs: identity.origin?.inputs };
+    const keepsRates = (options.out ?? options.report) !== undefined;
     const { cells } = await withProgress(`runs of ${valid.scenario.name}`, ({ update }) =>
-      runSweep({ ...sweep, completed: journal?.completed ?? [], signal, onCell, onProgress: update }),
+      runSweep({ ...sweep, keepsRates, completed: journal?.completed ?? [], signal, onCell, onProgress: update }),
     );
     return cells;
   } catch (error) {

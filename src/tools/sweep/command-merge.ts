@@ -2,14 +2,23 @@ import { newCommand } from '../../cli/command.js';
 import { metricsOption } from '../../cli/metric-choice.js';
 import { formatOption, outOption } from '../../cli/options.js';
 import { reportOption } from '../../cli/report-file.js';
+import { baselineOption, heatMapOption, logOption, panelsOption, seriesOption, xOption } from './view-options.js';
 
 /** `etcdsim merge DIR...`: joins the parts of a sweep. */
 export const mergeCommand = () =>
   newCommand('merge')
-    .description('Merges the shards of a sweep (--shard) into the same files as an unsharded sweep writes.')
+    .description(
+      'Merges the shards of a sweep (--shard) into the same files as an unsharded sweep writes, or draws a finished sweep again.',
+    )
     .argument('<folders...>', 'the --out folders of the shards, or a folder that contains them (example: shards)')
     .addOption(outOption('the files of the whole sweep'))
     .addOption(metricsOption('the key metrics'))
+    .addOption(baselineOption())
+    .addOption(xOption())
+    .addOption(seriesOption())
+    .addOption(panelsOption())
+    .addOption(logOption())
+    .addOption(heatMapOption())
     .addOption(formatOption())
     .addOption(reportOption('a summary, a chart and a table whose values open as runs'))
     .option('--partial', 'merges even if runs are missing; default: lists them and exits with code 1')
@@ -22,5 +31,6 @@ docs/guides/experiments.md shows how to run the shards with Slurm, Kubernetes, G
 Examples:
   etcdsim merge shards --out results
   etcdsim merge shards/shard-3 shards/shard-4 --partial
+  etcdsim merge results --out results --panels balancer --log y
 `,
     );

@@ -20,6 +20,7 @@ import {
   workloadOption,
 } from '../../cli/options.js';
 import { reportOption } from '../../cli/report-file.js';
+import { baselineOption, heatMapOption, logOption, panelsOption, seriesOption, xOption } from './view-options.js';
 
 /** `etcdsim sweep SCENARIO`: runs every combination of the axes' values, with several replications. */
 export const sweepCommand = () =>
@@ -46,9 +47,17 @@ export const sweepCommand = () =>
     .addOption(faultOption())
     .addOption(invariantOption())
     .addOption(metricsOption('the key metrics'))
+    .addOption(baselineOption())
+    .addOption(xOption())
+    .addOption(seriesOption())
+    .addOption(panelsOption())
+    .addOption(logOption())
+    .addOption(heatMapOption())
     .addOption(formatOption())
     .addOption(
-      outOption('sweep.json, .csv and .svg, paper.svg, and the individual runs (runs.csv, .parquet, cells.jsonl)'),
+      outOption(
+        'sweep.json, .csv and .svg, paper.svg, ratio.svg and ratio-paper.svg, and the individual runs (runs.csv, .parquet, cells.jsonl)',
+      ),
     )
     .addOption(expectOption())
     .addOption(junitOption())
@@ -64,6 +73,7 @@ export const sweepCommand = () =>
       `
 Examples:
   etcdsim sweep hello --vary network.members.egress.delay=0ms,15ms,30ms --replications 3
+  etcdsim sweep thesis-init-time --vary members=3,5 --baseline members=3 --out sizes
   etcdsim sweep balancers-init --until 'total: 1%'
   etcdsim sweep apiserver-init-time --jobs 4 --out results/init
   etcdsim sweep apiserver-init-time --jobs 4 --out results/init --resume

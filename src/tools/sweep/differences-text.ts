@@ -1,8 +1,9 @@
 import { groupBy } from '../../engine/index.js';
 import { metricWords } from '../../explain/report/metric-words.js';
-import type { SweptScenario } from '../../explain/report/sweep-report.js';
+import type { SweptScenario } from '../../explain/report/swept-scenario.js';
 import { readableLabels, shortNames, valuesOf } from '../../report/cells.js';
-import { decimalsFor, significant } from '../../report/numbers.js';
+import { hasMissedFault } from '../../report/difference-text.js';
+import { columnDecimals } from '../../report/numbers.js';
 import type { Focus } from '../../report/sweep-focus.js';
 import { type Colors, renderTable } from '../../report/table.js';
 import { isIncomparable } from '../../run/judging/harm.js';
@@ -27,7 +28,7 @@ export function differencesText({ name, cells }: SweptScenario, { metric, ranked
   if (rows.every(({ n }) => n < 2) || rows.every(isIncomparable)) return '';
   const others = Object.keys(rows[0]!.cell).filter((path) => path !== axis);
   const labelOf = labelsOf(cells);
-  const title = `${metric} compared with ${labelOf(axis, baseline)}, the best`;
+  const title = `${metric} compared with ${labelOf(axis, baseline)}${rows.every(hasMissedFault) ? '' : ', the best'}`;
   const [own, ...names] = shortNames([axis, ...others]);
   const table =
     rows.length > MAX_LINES
@@ -40,7 +41,7 @@ export function differencesText({ name, cells }: SweptScenario, { metric, ranked
           rows: rows.map((row) => [
             labelOf(axis, row.value),
             ...others.map((path) => labelOf(path, row.cell[path]!)),
-            differenceWords(row),
+            differenceWords(row, rows) + (hasMissedFault(row) ? '*' : ''),
           ]),
         };
   return `${renderTable({ ...table, right: [] }, color)}\n\n${color.dim(noteFor(rows))}\n`;
@@ -60,20 +61,28 @@ function noteFor({ length }: readonly DifferenceRow[]): string {
     : `${pairs},\nadjusted for making ${length} comparisons at once (false discovery rate: 5 %)`;
 }
 
-/** `15 ms slower (± 1)` */
-export function differenceWords(row: DifferenceRow): string {
+/** `15 ms slower (± 1)` @param column the rows that share its unit and its precision */
+export function differenceWords(row: DifferenceRow, column: readonly DifferenceRow[] = [row]): string {
   if (isIncomparable(row)) return 'cannot be compared';
   if (!isSignificant(row)) return 'no significant difference';
   const { lower, higher } = metricWords(row.metric, row.unit);
-  const { unit: name, size } = readableUnit(row.unit, Math.abs(row.difference));
+  const shown = column.filter(isSignificant);
+  const { unit: name, size } = readableUnit(row.unit, Math.max(...shown.map(({ difference }) => Math.abs(difference))));
+  const decimals = columnDecimals(
+    shown.map(({ difference, ciLow, ciHigh, n }) => ({
+      mean: difference / size,
+      ciLow: ciLow / size,
+      ciHigh: ciHigh / size,
+      n,
+    })),
+  );
   const half = (row.ciHigh - row.ciLow) / 2 / size;
   const unit = name === 'count' || name === 'ratio' ? '' : name === '1/s' ? '/s' : ` ${name}`;
   const word = row.difference < 0 ? lower : higher;
   const amount = Math.abs(row.difference) / size;
-  if (row.isLowerBound || row.isBaselineLowerBound) return `over ${significant(amount, 3)}${unit} ${word}`;
+  if (row.isLowerBound || row.isBaselineLowerBound) return `over ${amount.toFixed(decimals)}${unit} ${word}`;
   // Equal differences may differ by rounding errors.
-  if (half <= 1e-9 * amount) return `${significant(amount, 3)}${unit} ${word}`;
-  const decimals = decimalsFor(half, 1);
+  if (half <= 1e-9 * amount) return `${amount.toFixed(decimals)}${unit} ${word}`;
   return `${amount.toFixed(decimals)}${unit} ${word} (± ${half.toFixed(decimals)})`;
 }
 

@@ -11,19 +11,26 @@ import type { ReportFile } from '../../cli/report-file.js';
 import { type OutFolder, printResults } from '../../cli/results.js';
 import type { ScenarioSource, ValidScenario } from '../../cli/scenario-file.js';
 import { sweptScenario } from '../../cli/whole-sweep.js';
-import type { SweptScenario } from '../../explain/report/sweep-report.js';
+import { ratioText } from '../../explain/report/section-text.js';
+import { sweepAnswer } from '../../explain/report/sweep-answer.js';
+import { baselineIn, sweepFigure, sweepRatios, sweepReport } from '../../explain/report/sweep-report.js';
+import type { SweptScenario } from '../../explain/report/swept-scenario.js';
 import type { AxisColumn } from '../../report/axis-columns.js';
+import { axisColumns, axisValues } from '../../report/axis-columns.js';
+import { firstVarying } from '../../report/sweep-focus.js';
 import type { Colors } from '../../report/table.js';
 import type { CellResult } from '../../run/index.js';
 import type { SweepRow } from '../../run/result.js';
+import { summaries } from '../../run/sweep/summaries.js';
 import type { SweepIdentity } from './identity.js';
 import type { SweepJournal } from './journal.js';
 import type { ScenarioCopy } from './scenario-copy.js';
+import { drawnMetrics, type SweepView } from './view.js';
 
 /** The files that `publish` writes into the folder. */
 export const RESULTS = [
   ...['sweep.json', 'sweep.csv', 'sweep.svg', 'paper.svg', 'runs.csv', 'runs.parquet'],
-  ...['manifest.json', 'machine.json'],
+  ...['ratio.svg', 'ratio-paper.svg', 'manifest.json', 'machine.json'],
 ];
 
 interface Publication {
@@ -31,6 +38,7 @@ interface Publication {
   readonly valid: ValidScenario;
   /** What the report needs besides the scenario. */
   readonly files: ScenarioCopy['files'];
+  readonly view: SweepView;
   readonly identity: SweepIdentity;
   /** The number of runs that are not there; default: 0. */
   readonly missing?: number;
@@ -45,42 +53,48 @@ interface Publication {
 /** Writes the results of a finished sweep into its folder and its report, and prints them. */
 export async function publish(
   cells: readonly CellResult[],
-  { source, valid, files, identity, missing = 0, journal, out, report, options, kept = [] }: Publication,
+  { source, valid, files, view, identity, missing = 0, journal, out, report, options, kept = [] }: Publication,
 ): Promise<void> {
-  const { summaries } = await import('../../run/index.js');
   const measured = new Set(cells.flatMap(({ metrics }) => Object.keys(metrics)));
   const names = options.metrics && chosenMetrics([...measured].sort(), options.metrics);
-  const shown = { [Symbol.iterator]: () => summaries(cells, names) };
-  const [{ axisColumns }, { sweepCsv }, { jsonPieces }] = await Promise.all([
-    import('../../report/axis-columns.js'),
+  const [{ sweepCsv }, { jsonPieces }] = await Promise.all([
     import('../../report/csv.js'),
     import('../../report/json.js'),
   ]);
-  const axes = () => axisColumns({ ...valid, axes: valid.scenario.sweep.axes });
+  const axes = axisColumns({ ...valid, axes: valid.scenario.sweep.axes });
   const assertions = kept.flatMap(({ outcomes }) =>
     outcomes.flatMap((each) => ('skipped' in each ? [] : each.assertion)),
   );
-  const swept = { ...sweptScenario(source, valid, cells, names?.[0]), assertions };
+  const viewed = {
+    ...sweptScenario(source, valid, cells, names && firstVarying(cells, names, options.metrics)),
+    ...view,
+  };
+  const swept = { ...viewed, metrics: drawnMetrics(viewed, names), assertions };
+  const shown = {
+    *[Symbol.iterator]() {
+      for (const row of summaries(cells, { names, baseline: baselineIn(swept) }))
+        yield { ...row, axes: axisValues(axes, row.cell) };
+    },
+  };
   if (out.folder !== undefined) {
     const { origin: _, ...manifest } = identity;
     await out.write({
       'sweep.json': jsonPieces(shown),
-      'sweep.csv': sweepCsv(shown, axes()),
+      'sweep.csv': sweepCsv(shown, axes),
       ...(cells.length > 0 && (await figuresOf(swept))),
-      ...(await runFiles(cells, { valid, axes: axes(), metrics: names, version: identity.version })),
+      ...(await runFiles(cells, { valid, axes: axes, metrics: names, version: identity.version })),
       'manifest.json': manifestJson('sweep', missing === 0 ? manifest : { ...manifest, missing }),
     });
   }
   if (journal) await journal.finish(cells, { isWhole: missing === 0 });
   if (report !== undefined && cells.length > 0) {
-    const { sweepReport } = await import('../../explain/report/sweep-report.js');
     await report.write(withAssertions({ ...sweepReport(swept), ...files }, kept));
   }
-  if (identity.until !== undefined) await sayShortfalls(cells, identity.until);
+  if (identity.until !== undefined) await warnOfShortfalls(cells, identity.until);
   if (report?.isPrinted) return;
   await printResults(options.format, {
     data: shown,
-    csv: () => [...sweepCsv(shown, axes())].join(''),
+    csv: () => [...sweepCsv(shown, axes)].join(''),
     text: options.format === 'table' ? await textOf(swept, shown, names !== undefined) : () => '',
   });
 }
@@ -98,34 +112,35 @@ export function completing(folder: string): Publication['out'] {
 
 /** The answer, the table of the most important figures, and how the cells differ from the best. */
 async function textOf(swept: SweptScenario, rows: Iterable<SweepRow>, all: boolean) {
-  const [{ sweepText }, { differencesText }, { sweepAnswer }, { answerLines }] = await Promise.all([
+  const [{ sweepText }, { differencesText }, { answerLines }] = await Promise.all([
     import('./text.js'),
     import('./differences-text.js'),
-    import('../../explain/report/sweep-report.js'),
     import('../../report/table.js'),
   ]);
   return (color: Colors): string => {
     if (swept.cells.length === 0) return sweepText(rows, color);
     const { focus, ...answer } = sweepAnswer(swept);
+    const ratios = sweepRatios(swept);
     const parts = [
       swept.axes.length === 0 ? '' : `${answerLines(answer, color)}\n`,
       sweepText(rows, color, { all, first: [focus.metric, ...focus.alsoDifferent] }),
       differencesText(swept, focus, color),
+      ratios ? ratioText(ratios, color) : '',
     ];
     return parts.filter((text) => text !== '').join('\n');
   };
 }
 
 async function figuresOf(swept: SweptScenario): Promise<Readonly<Record<string, string>>> {
-  const [{ sweepFigure }, { figureSvg, paperSvg }] = await Promise.all([
-    import('../../explain/report/sweep-report.js'),
-    import('../../report/figure.js'),
-  ]);
-  const figure = sweepFigure(swept);
-  return figure ? { 'sweep.svg': figureSvg(figure), 'paper.svg': paperSvg(figure) } : {};
+  const { figureSvg, paperSvg } = await import('../../report/figure.js');
+  const [figure, ratios] = [sweepFigure(swept), sweepRatios(swept)?.figure()];
+  return {
+    ...(figure && { 'sweep.svg': figureSvg(figure), 'paper.svg': paperSvg(figure) }),
+    ...(ratios && { 'ratio.svg': figureSvg(ratios), 'ratio-paper.svg': paperSvg(ratios) }),
+  };
 }
 
-async function sayShortfalls(cells: readonly CellResult[], until: readonly string[]): Promise<void> {
+async function warnOfShortfalls(cells: readonly CellResult[], until: readonly string[]): Promise<void> {
   const [{ readPrecision, shortfalls }, { shortfallText }] = await Promise.all([
     import('../../run/index.js'),
     import('./text.js'),

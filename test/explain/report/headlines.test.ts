@@ -1,9 +1,9 @@
 // @module-tag long
 import { describe, expect, test } from 'vitest';
-import { sweepAnswer } from '../../../src/explain/report/sweep-report.js';
+import { sweepAnswer } from '../../../src/explain/report/sweep-answer.js';
 import { type Assertion, readAssertion } from '../../../src/run/judging/assertions.js';
 import { invoke } from '../../cli/invoke.js';
-import { DISK, madeUpSweep } from './made-up-sweep.js';
+import { BALANCER, DELAY, DISK, madeUpSweep } from './made-up-sweep.js';
 
 const NODES = 'workload.nodes';
 const asserted = (...texts: readonly string[]) =>
@@ -27,7 +27,7 @@ describe('a sweep with assertions', () => {
 
   test('leads with where they pass, is about their metric, and names a full database', () => {
     const { answer, reason, focus } = answerTo(nodes, ([count]) => (Number(count) > 5000 ? 6000 : 20));
-    expect(answer).toBe('api_latency_p99 < 1s passes up to 5000 nodes (not at 10000 nodes).');
+    expect(answer).toBe('api_latency_p99 < 1s passes up to nodes = 5000 (not at nodes = 10000).');
     expect(reason).toContain('Wherever it fails, the database is over its quota from the start.');
     expect(focus.metric).toBe('api_latency_p99');
   });
@@ -37,7 +37,7 @@ describe('a sweep with assertions', () => {
     [() => 2000, 'in none of the 4 cells.'],
     [
       ([count]: readonly string[]) => (count === '5000' ? 2000 : 20),
-      'only at 1000 nodes, 10000 nodes and 20000 nodes.',
+      'only at nodes = 1000, nodes = 10000 and nodes = 20000.',
     ],
   ])('claims no more than the cells show: %#', (p99, where) => {
     expect(answerTo(nodes, p99).answer).toBe(`api_latency_p99 < 1s passes ${where}`);
@@ -46,17 +46,19 @@ describe('a sweep with assertions', () => {
   test('has a limit for each value of another axis', () => {
     const axes = { [NODES]: ['10', '20', '30'], [DISK]: ['ssd', 'slow'] };
     const { answer } = answerTo(axes, ([count, disk]) => (disk === 'slow' ? 40 : 1) * Number(count));
-    expect(answer).toContain('passes everywhere with ssd; up to 20 nodes (not at 30 nodes) with slow.');
+    expect(answer).toContain(
+      'passes everywhere with disk = ssd; up to nodes = 20 (not at nodes = 30) with disk = slow.',
+    );
   });
 });
 
 test.each([
   [4.5, "The difference is small: 1.3 ms, against Kubernetes' SLO of 1 s."],
-  [450, 'versus 450 ms for gp3.'],
+  [450, 'versus 450 ms for disk = gp3.'],
 ])('a large ratio is called a small difference only if it is one: %d ms', (ms, ending) => {
   const sweep = madeUpSweep({ [DISK]: ['gp3', 'ssd'] }, ([disk]) => ({ api_latency_mean: disk === 'ssd' ? 3.2 : ms }));
   const { answer } = sweepAnswer(sweep);
-  expect([answer.startsWith('API call latency: ssd is'), answer.endsWith(ending)], answer).toEqual([true, true]);
+  expect([answer.startsWith('API call latency: disk = ssd'), answer.endsWith(ending)], answer).toEqual([true, true]);
 });
 
 test('a cell that starts over its quota is warned of', async () => {
@@ -69,4 +71,44 @@ test('a cell that starts over its quota is warned of', async () => {
     ...flags,
   );
   expect(stderr).toContain('warning: with cluster.raft.quota-backend-bytes=20MB, the database is full from the start');
+});
+
+describe('the subject of a headline', () => {
+  const axes = {
+    [DELAY]: ['0ms', '30ms'],
+    [BALANCER]: ['round-robin', 'pick-leader'],
+    'cluster.members': ['3', '5', '7'],
+  };
+  const sweep = madeUpSweep(axes, ([delay, balancer, members]) => ({
+    wait_mean: Number.parseFloat(delay!) + balancer!.length + Number(members),
+  }));
+
+  test('is the axis that was typed, and those of the file are named', () => {
+    const { answer, reason } = sweepAnswer({ ...sweep, typed: ['cluster.members'] });
+    expect(answer).toBe('Request latency: members = 3 is the fastest, with 14 to 44 ms.');
+    expect(reason).toContain("Kept from the file's sweep: one-way delay (2 values) and balancer (2 values).");
+  });
+
+  test('is the delay if only that was typed', () => {
+    expect(sweepAnswer({ ...sweep, typed: [DELAY] }).answer).toBe(
+      'Request latency: 14 to 18 ms with no added delay, 44 to 48 ms at 30 ms one-way delay.',
+    );
+  });
+
+  test.each(['put_latency', 'operations,put_latency_mean'])(
+    'is a metric that varies: --metrics %s',
+    async (metrics) => {
+      const { stdout } = await invoke(
+        'sweep',
+        'hello',
+        '--vary',
+        'balancer=random,pick-leader',
+        '--metrics',
+        metrics,
+        '--jobs',
+        '1',
+      );
+      expect(stdout).toMatch(/^Write latency: pick-leader takes \d+ % less time/);
+    },
+  );
 });

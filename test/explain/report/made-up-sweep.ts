@@ -1,4 +1,4 @@
-import type { SweptScenario } from '../../../src/explain/report/sweep-report.js';
+import type { SweptScenario } from '../../../src/explain/report/swept-scenario.js';
 import type { CellResult } from '../../../src/run/index.js';
 import { declarationOf } from '../../../src/run/measuring/metrics.js';
 

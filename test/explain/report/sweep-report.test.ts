@@ -1,6 +1,7 @@
 // @module-tag long
 import { describe, expect, test } from 'vitest';
-import { sweepAnswer, sweepFigure, sweepReport } from '../../../src/explain/report/sweep-report.js';
+import { sweepAnswer } from '../../../src/explain/report/sweep-answer.js';
+import { sweepFigure, sweepReport } from '../../../src/explain/report/sweep-report.js';
 import { figureSvg, type PaperFigure, paperSvg } from '../../../src/report/figure.js';
 import { BALANCER, DELAY, DISK, madeUpSweep } from './made-up-sweep.js';
 
@@ -62,20 +63,22 @@ describe('the answer and the table of a sweep', () => {
     const [{ answer, reason, table }] = sweepReport(disks(names)).sections as [
       ReturnType<typeof sweepReport>['sections'][0],
     ];
-    expect(answer).toBe('Request latency: ssd is the fastest, with 10 ms.');
-    expect(reason).toContain('gp3 is 10 % slower, and gp2 is 75 % slower.');
+    expect(answer).toBe('Request latency: disk = ssd is the fastest, with 10 ms.');
+    expect(reason).toContain('disk = gp3 takes 10 % more time, and disk = gp2 takes 75 % more time.');
     expect(table!.rows[names.indexOf('gp2')]!.cells.at(-1)).toBe('+75 %');
   });
 
   test('compare with a baseline that was asked for', () => {
     expect(sweepAnswer({ ...disks(['ssd', 'gp3', 'gp2']), baseline: 'gp3' }).answer).toContain(
-      'ssd is 9 % faster, with 10 ms versus 11 ms for gp3.',
+      'ssd takes 9 % less time, with 10 ms versus 11 ms for disk = gp3.',
     );
   });
 
   test('know that more requests per second are better', () => {
     const sweep = madeUpSweep({ [DISK]: ['gp3', 'ssd'] }, ([disk]) => ({ throughput: 1100 / TIMES[disk!]! }));
-    expect(sweepAnswer(sweep).answer).toBe('Throughput: ssd is 10 % faster, with 110/s versus 100/s for gp3.');
+    expect(sweepAnswer(sweep).answer).toBe(
+      'Throughput: disk = ssd is 1.10 times as fast, with 110/s versus 100/s for disk = gp3.',
+    );
   });
 
   test('put a difference in parentheses that is not significant', () => {
@@ -99,9 +102,9 @@ describe('the answer and the table of a sweep', () => {
     const asked = question.map((part) => (typeof part === 'string' ? part : part.setting)).join('');
     expect(asked).toContain('have 0 to 30 ms one-way delay, and requests are routed by round robin or pick leader.');
     expect(answer).toBe(
-      'Request latency: pick leader is 25 % faster, with 46 to 91 ms versus 61 to 121 ms for round robin.',
+      'Request latency: pick leader takes 25 % less time, with 46 to 91 ms versus 61 to 121 ms for round robin.',
     );
-    expect(reason).toMatch(/^That holds from 15\sms one-way delay upwards; with no added delay/);
+    expect(reason).toBe('With no added delay, there is no significant difference.');
     expect(table!.head).toEqual(['one-way delay', 'round robin', 'pick leader', 'difference']);
   });
 
@@ -114,11 +117,11 @@ describe('the answer and the table of a sweep', () => {
     );
   });
 
-  test('call a map of settings a configuration', () => {
+  test('put a map of settings in parentheses', () => {
     const [quick, usual] = ['{ heartbeat-interval: 50ms, election-timeout: 500ms }', '{}'] as const;
     const sweep = madeUpSweep({ 'cluster.raft': [usual, quick] }, ([raft]) => ({ wait_mean: raft === quick ? 5 : 10 }));
     expect(sweepAnswer(sweep).answer).toMatch(
-      /the configuration with heartbeat-interval 50ms and election-timeout 500ms is 50 % faster, .* for the default raft configuration/,
+      /raft = \(heartbeat-interval 50ms, election-timeout 500ms\) takes 50 % less time, .* for raft = default/,
     );
   });
 });
@@ -140,6 +143,7 @@ describe('the picture of a sweep', () => {
   }
 
   function valuesIn(figure: PaperFigure): readonly number[] {
+    if ('maps' in figure) return figure.maps.flatMap(({ tiles }) => tiles.map(({ mean }) => mean));
     if ('rows' in figure) return figure.panels.flatMap(({ values }) => values.flatMap((each) => each?.[0] ?? []));
     const series = 'panels' in figure ? figure.panels.flatMap((panel) => panel.series) : figure.series;
     return series.flatMap(({ points }) => points.map(([, y]) => y));

@@ -1,4 +1,4 @@
-import type { SweptScenario } from '../../../src/explain/report/sweep-report.js';
+import type { SweptScenario } from '../../../src/explain/report/swept-scenario.js';
 import type { Impact } from '../../../src/run/drills/index.js';
 import { summaryOf } from '../../../src/tools/drill/summary.js';
 import { drillVerdict } from '../../../src/tools/drill/verdict.js';

@@ -1,4 +1,4 @@
-import { sweepAnswer } from '../../../src/explain/report/sweep-report.js';
+import { sweepAnswer } from '../../../src/explain/report/sweep-answer.js';
 import { comparisonText } from '../../../src/explain/verdict/alternatives.js';
 import { differenceText } from '../../../src/explain/verdict/difference.js';
 import { rangeText } from '../../../src/explain/verdict/range.js';

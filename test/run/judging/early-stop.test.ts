@@ -40,7 +40,8 @@ describe('a run that ends once it has failed', () => {
   it.each(['wait_median < 100ms', 'wait_mean < 200ms', 'errors < 1000', 'leader_changes <= 1', 'operations > 1000'])(
     'goes on while the rest could make up for it, or nothing is known: %s',
     async (assertion) => {
-      expect(await run(assertion)).toEqual(await run());
+      const { metrics, untilStopped } = await run(assertion);
+      expect([metrics, untilStopped]).toEqual([(await run()).metrics, undefined]);
     },
   );
 });

@@ -54,13 +54,16 @@ describe('compare, for designs', () => {
   });
 
   test.each([
-    ['cluster.members=3,5', /3 members +5 members/],
-    ['cluster.members=[{name: m1, zone: a}],[{name: m1, zone: a},{name: m2, zone: b},m3]', /1 member +3 members/],
-    ['client.endpoints=[m1, m2],[m3]', /endpoints m1, m2 +endpoints m3/],
+    ['cluster.members=3,5', /members = 3 +members = 5/],
+    [
+      'cluster.members=[{name: m1, zone: a}],[{name: m1, zone: a},{name: m2, zone: b},m3]',
+      /\(1 member\) +members = \(3 members\)/,
+    ],
+    ['client.endpoints=[m1, m2],[m3]', /endpoints = \(m1, m2\) +endpoints = m3/],
   ])('takes the cells of %s as designs, and labels none with YAML', async (vary, labels) => {
     const { stdout } = await compare({ 'a.yaml': BOTH['a.yaml'] }, '--vary', vary);
     expect(stdout).toMatch(labels);
-    expect(stdout).not.toMatch(/[[\]{}]/);
+    expect(stdout).not.toMatch(/[{}]|\[\D/);
   });
 
   test.each([

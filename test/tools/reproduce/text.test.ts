@@ -88,7 +88,7 @@ describe('the results that ship', () => {
     expect(widest(text)).toBeLessThanOrEqual(100);
     // The start-up times were held out, not predicted before they were measured.
     expect(text).toMatch(/^out-of-sample check +trials .*\nstart-up time /m);
-    expect(text).toMatch(/pick leader cuts the start-up time by 2\d %/);
-    expect(text).toMatch(/^ +45 ms +94\.5 s +9\d\.\d s +67\.9 s +6\d\.\d s +28 % +\d+ % +validation$/m);
+    expect(text).toMatch(/pick leader takes 2\d % less time/);
+    expect(text).toMatch(/^ +45 ms +94\.5 s +9\d\.\d s +67\.9 s +6\d\.\d s +1\.39 +1\.\d\d +- +validation$/m);
   });
 });

@@ -36,8 +36,8 @@ const textOf = (sweep: ReturnType<typeof swept>): string => differencesText(swee
 test('a sweep says in words how its cells differ from the best, though runs vary much more than cells', () => {
   const text = textOf(swept({ 'pick-leader': -15, random: 0, 'grpc-1.0': 3 }));
   expect(text).toMatch(/^balancer +delay +wait_mean compared with pick-leader, the best\n/);
-  expect(text).toMatch(/round-robin +0ms +15\.0 ms slower \(± 0\.\d\)\n/);
-  expect(text).toMatch(/grpc-1\.0 +10ms +18 ms slower\n/);
+  expect(text).toMatch(/round-robin +0ms +14\.97 ms slower \(± 0\.\d\d\)\n/);
+  expect(text).toMatch(/grpc-1\.0 +10ms +18\.00 ms slower\n/);
   expect(textOf(swept({ random: 0.01 }))).toMatch(/random +10ms +no significant difference\n/);
 });
 

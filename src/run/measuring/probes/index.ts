@@ -1,5 +1,6 @@
 import type { Collector } from '../../jobs/simulate.js';
 import type { MetricValue } from '../../result.js';
+import { type RequestRates, requestRatesOf } from '../request-rates.js';
 import { disruptions } from './disruptions.js';
 import { health } from './health.js';
 import { latencies } from './latencies.js';
@@ -24,6 +25,7 @@ export type ProbeName = keyof typeof probes;
 export interface ProbedRun {
   readonly metrics: Readonly<Record<string, MetricValue>>;
   readonly samples?: ProbeSamples;
+  readonly requestRates?: RequestRates;
   /** Set if the run was stopped because it had failed: the metrics of the part that ran. `metrics` has only those that failed. */
   readonly untilStopped?: ProbedRun['metrics'];
 }
@@ -33,7 +35,11 @@ export function metricsCollector(probe: ProbeName | undefined): Collector<Probed
     about: ['figures', probe],
     observe(observations) {
       const observed = probe && probes[probe](observations);
-      return (output) => ({ metrics: output.result.metrics, ...(observed && { samples: observed(output) }) });
+      return (output) => ({
+        metrics: output.result.metrics,
+        requestRates: requestRatesOf(output.result.series),
+        ...(observed && { samples: observed(output) }),
+      });
     },
   };
 }

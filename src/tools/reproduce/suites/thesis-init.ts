@@ -61,7 +61,7 @@ function finding(results: Results): string {
   });
   const [least, most] = [Math.min(...saved), Math.max(...saved)];
   if (least <= 0) return 'How long a control plane takes to start';
-  return `A control plane starts ${least === most ? least : `${least} to ${most}`} % faster with pick leader`;
+  return `With pick leader, a control plane takes ${least === most ? least : `${least} to ${most}`} % less time to start`;
 }
 
 /**

@@ -1,0 +1,127 @@
+import { SERIES_COLORS } from '../../report/series-names.js';
+import { BALANCER_AXIS, DELAY_AXIS, findAxis, optionError } from '../../run/sweep/baseline.js';
+import type { SweepAxis } from '../../scenario/config.js';
+import { plainAxes, type WordedAxis } from './axis-words.js';
+import { alongOf } from './grid.js';
+
+/** For `x`: the requests of each member during a run. */
+export const TIME = 'time';
+/** For `series` and `panels`: the chosen metrics, as if they were the values of an axis. */
+export const METRIC = 'metric';
+/** Maximum number of distinguishable lines. More go into panels. */
+export const MAX_LINES = SERIES_COLORS.length;
+
+/** How the user wants a sweep to be drawn. Axes are named by their paths. */
+export interface FigureLayout {
+  readonly x?: string | undefined;
+  readonly series?: string | undefined;
+  readonly panels?: string | undefined;
+  /** Default: x, if its values are spread by factors, and y too if the axis was given with `scale=log`. */
+  readonly log?: 'x' | 'y' | 'xy' | 'none' | undefined;
+  readonly heatMap?: boolean | undefined;
+}
+
+/** The role of each axis that varies. */
+export interface AxisRoles {
+  /** Undefined: bars. */
+  readonly x: WordedAxis | undefined;
+  /** The lines or bars of a panel, or the rows of a heat map. */
+  readonly series: WordedAxis | undefined;
+  readonly panels: readonly WordedAxis[];
+}
+
+/**
+ * By default, x is the longest axis of numbers, the series are the balancers or else the compared values, and the rest are panels.
+ *
+ * @param compared the path of the axis that the headline is about
+ */
+export function axisRoles(axes: readonly WordedAxis[], layout: FigureLayout, compared?: string): AxisRoles {
+  const varied = axes.filter(({ values }) => values.length > 1);
+  const at = (path: string | undefined, among = varied) => among.find((axis) => axis.path === path);
+  const free = varied.filter(({ path }) => ![layout.x, layout.series, layout.panels].includes(path));
+  // Of equally long axes, the delay comes first, and the compared one last.
+  const rank = ({ path }: WordedAxis): number => Number(path === compared) - Number(path === DELAY_AXIS);
+  const x =
+    at(layout.x) ??
+    alongOf(
+      free.toSorted((a, b) => rank(a) - rank(b)),
+      undefined,
+    );
+  const rest = free.filter((axis) => axis !== x);
+  const preferred = layout.heatMap
+    ? [alongOf(rest, undefined)]
+    : [at(BALANCER_AXIS, rest), at(compared, rest), ...rest];
+  const hasLines = x !== undefined && !layout.heatMap;
+  const series = at(layout.series) ?? preferred.find((axis) => axis && (!hasLines || axis.values.length <= MAX_LINES));
+  return { x, series, panels: varied.filter((axis) => axis !== x && axis !== series) };
+}
+
+/**
+ * Checks the options of a figure against a sweep, before it runs.
+ *
+ * @param given with the ends of paths
+ * @throws InvalidScenario
+ */
+export function resolveLayout(axes: readonly SweepAxis[], given: FigureLayout): FigureLayout {
+  const taken = new Set<string>();
+  const pathOf = (role: 'x' | 'series' | 'panels', special: string): string | undefined => {
+    const name = given[role];
+    if (name === undefined) return undefined;
+    const flag = `--${role} ${name}`;
+    const path = name === special ? name : findAxis(axes, name, flag).path;
+    if (taken.has(path))
+      throw optionError(
+        flag,
+        `expected an axis without a role, found ${path} twice`,
+        'give --x, --series and --panels different axes',
+      );
+    taken.add(path);
+    return path;
+  };
+  const { log, heatMap } = given;
+  const layout = {
+    x: pathOf('x', TIME),
+    series: pathOf('series', METRIC),
+    panels: pathOf('panels', METRIC),
+    log,
+    heatMap,
+  };
+  if (layout.x !== TIME) checkRoles(axisRoles(plainAxes(axes), layout), layout);
+  else if (layout.series || layout.panels === METRIC || heatMap || (log ?? 'none') !== 'none') {
+    throw optionError(
+      '--x time',
+      'expected no other choice of series or scales',
+      'it draws one line per member, and one panel per cell',
+    );
+  }
+  return layout;
+}
+
+function checkRoles({ x, series }: AxisRoles, { log = 'none', heatMap, series: chosen }: FigureLayout): void {
+  if (x && !alongOf([x], undefined))
+    throw optionError(`--x ${x.name}`, 'expected an axis of numbers', `try --series ${x.name}`);
+  if (heatMap) {
+    if (x && series) return;
+    throw optionError(
+      '--heat-map',
+      'expected two axes of numbers',
+      'add one with --vary, or name the rows with --series',
+    );
+  }
+  if (x && chosen && series && series.values.length > MAX_LINES) {
+    throw optionError(
+      `--series ${series.name}`,
+      `expected at most ${MAX_LINES} values, found ${series.values.length}`,
+      `try --panels ${series.name}, or --heat-map`,
+    );
+  }
+  if (log !== 'none' && !x)
+    throw optionError(`--log ${log}`, 'expected an axis of numbers to draw lines along', 'bars always start at 0');
+  const zero = log.includes('x') ? x?.values.find(({ number }) => number! <= 0) : undefined;
+  if (zero)
+    throw optionError(
+      `--log ${log}`,
+      `expected values of ${x!.name} above 0, found ${zero.value}`,
+      'start the axis above 0, or use --log y',
+    );
+}

@@ -1,0 +1,78 @@
+import { type Focus, focusOf, type Swept } from '../../report/sweep-focus.js';
+import type { Assertion } from '../../run/judging/assertions.js';
+import type { CellResult } from '../../run/sweep/cell.js';
+import { readableUnit } from '../../words/number.js';
+import { assertedMetric } from './assertion-answer.js';
+import { releaseOf, type VariedScenario, type WordedAxis, wordsOf } from './axis-words.js';
+import type { FigureLayout } from './figure-layout.js';
+import { alongOf, type Grid, unitOf } from './grid.js';
+import type { ReportSection } from './section.js';
+
+export interface SweptScenario
+  extends VariedScenario,
+    Pick<Grid, 'measured' | 'isHeldOut'>,
+    Pick<Swept, 'metric' | 'axis' | 'typed'> {
+  /** Where the measurements are from. */
+  readonly source?: string | undefined;
+  readonly name: string;
+  readonly cells: readonly CellResult[];
+  /** The value of `axis` that ratios refer to, and that the best one is compared with; default: round robin, and all others. */
+  readonly baseline?: string | undefined;
+  /** How often the interval of a difference may miss; default: as `errorForAll` says for those of the report. */
+  readonly error?: number | undefined;
+  /** Those that its runs are judged by. The answer then leads with where they pass. */
+  readonly assertions?: readonly Assertion[];
+  readonly layout?: FigureLayout;
+  /** For a layout that draws several metrics. They have the same unit. */
+  readonly metrics?: readonly string[] | undefined;
+  /** Further paragraphs. */
+  readonly notes?: readonly string[];
+}
+
+interface Study {
+  readonly question: ReportSection['question'];
+  readonly focus: Focus;
+  readonly grid: Grid;
+}
+
+/** Text, figures and report of a sweep all begin with the same work. */
+const studies = new WeakMap<SweptScenario, Study>();
+
+export function studyOf(swept: SweptScenario): Study {
+  if (!studies.has(swept)) {
+    const { question, axes } = wordsOf(swept);
+    const focus = focusOf({ ...swept, metric: swept.metric ?? assertedMetric(swept) });
+    studies.set(swept, { question, focus, grid: gridOf(swept, axes, focus) });
+  }
+  return studies.get(swept)!;
+}
+
+function gridOf(swept: SweptScenario, axes: readonly WordedAxis[], { metric, compared, ranked }: Focus): Grid {
+  // A single axis may look like numbers and have none, as `1s` beside `1MB`.
+  const path = compared ?? (alongOf(axes, undefined) === undefined ? ranked?.axis : undefined);
+  const { measured, isHeldOut } = swept;
+  const cells = inReadableUnit(swept.cells, metric);
+  const found = axes.find((axis) => axis.path === path);
+  return {
+    scenario: swept,
+    axes,
+    cells,
+    metric,
+    compared: found,
+    best: ranked?.best,
+    measured,
+    isHeldOut,
+    release: releaseOf(swept),
+  };
+}
+
+/** The same runs, with `metric` in kB, MB or GB if it is a size. */
+export function inReadableUnit(cells: readonly CellResult[], metric: string): readonly CellResult[] {
+  const largest = cells.reduce((most, { metrics }) => Math.max(most, Math.abs(metrics[metric]?.value ?? 0)), 0);
+  const { unit, size } = readableUnit(unitOf({ cells, metric }), largest);
+  if (size === 1) return cells;
+  return cells.map((run) => {
+    const own = run.metrics[metric];
+    return own ? { ...run, metrics: { ...run.metrics, [metric]: { ...own, unit, value: own.value / size } } } : run;
+  });
+}

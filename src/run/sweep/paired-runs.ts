@@ -1,0 +1,81 @@
+import { isMoreBetter, isSpeed } from '../judging/harm.js';
+import { missedFaultsOf } from '../measuring/bounds.js';
+import type { DifferenceRow, Ratio } from '../result.js';
+import type { CellResult } from './cell.js';
+import { ratioOfMeans } from './ratio.js';
+import { confidenceInterval, mean } from './statistics.js';
+
+/** How one cell differs from another in one metric. */
+export type PairedComparison = Omit<DifferenceRow, 'scenario' | 'cell' | 'value'>;
+
+interface ComparedMetric extends Pick<DifferenceRow, 'metric' | 'unit'> {
+  /** How often the interval of the difference may miss; default: 5 %. */
+  readonly error?: number | undefined;
+}
+
+/**
+ * Compares the runs of two cells. Replication r of both had the same random numbers, so they are taken pair by pair. A count that a run
+ * does not report is 0; other metrics count where both runs have them.
+ *
+ * @returns undefined if there is no pair
+ */
+export function compareRuns(
+  runs: readonly CellResult[],
+  baseline: readonly CellResult[],
+  { metric, unit, error }: ComparedMetric,
+): PairedComparison | undefined {
+  const valueIn = ({ metrics }: CellResult) => metrics[metric]?.value ?? (unit === 'count' ? 0 : undefined);
+  const partners = new Map(baseline.map((run) => [run.replication, run]));
+  const pairs: (readonly [own: number, base: number])[] = [];
+  let hasUnequalFaults = false;
+  for (const run of runs) {
+    const partner = partners.get(run.replication);
+    if (partner === undefined) continue;
+    hasUnequalFaults ||= missedFaultsOf(run, metric).join() !== missedFaultsOf(partner, metric).join();
+    const [own, base] = [valueIn(run), valueIn(partner)];
+    if (own !== undefined && base !== undefined) pairs.push([own, base]);
+  }
+  if (pairs.length === 0) return undefined;
+
+  const [own, base] = [sideOf(runs, metric), sideOf(baseline, metric)];
+  const { mean: difference, ...interval } = confidenceInterval(
+    pairs.map(([x, y]) => x - y),
+    error,
+  );
+  const ratio = hasUnequalFaults ? undefined : withBound(ratioOfMeans(pairs), own, base);
+  const inverse = () => withBound(ratioOfMeans(pairs.map(([x, y]) => [y, x])), base, own);
+  const speedup = ratio && isSpeed(metric, unit) && (isMoreBetter(metric) ? ratio : inverse());
+  return {
+    metric,
+    unit,
+    mean: mean(pairs.map(([x]) => x)),
+    baselineMean: mean(pairs.map(([, y]) => y)),
+    difference,
+    ...interval,
+    ...(own.isLowerBound && { isLowerBound: true }),
+    ...(base.isLowerBound && { isBaselineLowerBound: true }),
+    ...(own.notInjected > 0 && { notInjected: own.notInjected }),
+    ...(base.notInjected > 0 && { baselineNotInjected: base.notInjected }),
+    ...(hasUnequalFaults && { hasUnequalFaults }),
+    ...(ratio && { ratio }),
+    ...(speedup && { speedup }),
+  };
+}
+
+interface Side {
+  readonly isLowerBound: boolean;
+  readonly notInjected: number;
+}
+
+function sideOf(runs: readonly CellResult[], metric: string): Side {
+  return {
+    isLowerBound: runs.some(({ metrics }) => metrics[metric]?.isLowerBound),
+    notInjected: runs.filter((run) => missedFaultsOf(run, metric).length > 0).length,
+  };
+}
+
+function withBound(ratio: Ratio | undefined, numerator: Side, denominator: Side): Ratio | undefined {
+  if (ratio === undefined || (numerator.isLowerBound && denominator.isLowerBound)) return undefined;
+  if (!numerator.isLowerBound && !denominator.isLowerBound) return ratio;
+  return { ...ratio, ciLow: Number.NaN, ciHigh: Number.NaN, bound: numerator.isLowerBound ? 'lower' : 'upper' };
+}

@@ -1,0 +1,38 @@
+import { Option } from '@commander-js/extra-typings';
+
+/* How `sweep` and `merge` show results. None of these options changes what runs. */
+
+export const baselineOption = () =>
+  new Option(
+    '--baseline <axis=value>',
+    "gives each cell's ratio to the cell with this value, with a confidence interval; default: round robin, in a sweep over balancers (example: --baseline delay=0ms)",
+  );
+
+export const xOption = () =>
+  new Option(
+    '--x <axis>',
+    'the x axis of the figures, or "time" for the requests of each member during a run; default: the longest axis of numbers (example: --x delay)',
+  );
+
+export const seriesOption = () =>
+  new Option(
+    '--series <axis>',
+    'one line or bar per value, or per "metric" of --metrics; default: the balancers, or the compared axis (example: --series members)',
+  );
+
+export const panelsOption = () =>
+  new Option(
+    '--panels <axis>',
+    'one panel per value, or per "metric", all on one scale; default: every further axis (example: --panels balancer)',
+  );
+
+export const logOption = () =>
+  new Option('--log <scales>', 'log scales; default: where values are spread by factors').choices([
+    'x',
+    'y',
+    'xy',
+    'none',
+  ] as const);
+
+export const heatMapOption = () =>
+  new Option('--heat-map', 'draws two axes of numbers as a heat map, with --series as its rows; default: lines');

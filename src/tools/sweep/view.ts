@@ -1,0 +1,60 @@
+import { requireBeside } from '../../cli/command.js';
+import { UsageError } from '../../cli/failure.js';
+import { printStderr } from '../../cli/output.js';
+import { type FigureLayout, MAX_LINES, METRIC, resolveLayout, TIME } from '../../explain/report/figure-layout.js';
+import { unitOf } from '../../explain/report/grid.js';
+import type { SweptScenario } from '../../explain/report/swept-scenario.js';
+import { findBaseline } from '../../run/sweep/baseline.js';
+import type { CellResult } from '../../run/sweep/cell.js';
+import type { SweepAxis } from '../../scenario/config.js';
+
+interface ViewOptions extends FigureLayout {
+  readonly baseline?: string;
+  readonly metrics?: readonly string[];
+  readonly out?: string;
+  readonly report?: unknown;
+}
+
+/** How the results of a sweep are to be shown. */
+export type SweepView = Pick<SweptScenario, 'axis' | 'baseline' | 'layout'>;
+
+const FIGURE_FLAGS = { x: '--x', series: '--series', panels: '--panels', log: '--log', heatMap: '--heat-map' } as const;
+
+/** Checks the options against the axes, before anything runs or is written. @throws UsageError, InvalidScenario */
+export function resolveView(axes: readonly SweepAxis[], options: ViewOptions): SweepView {
+  const layout = resolveLayout(axes, options);
+  for (const [name, flag] of Object.entries(FIGURE_FLAGS)) {
+    const value = layout[name as keyof FigureLayout];
+    requireBeside(flag, value !== undefined, '--out or --report', (options.out ?? options.report) !== undefined);
+    requireBeside(`${flag} ${METRIC}`, value === METRIC, '--metrics', options.metrics !== undefined);
+  }
+  const baseline = options.baseline === undefined ? undefined : findBaseline(axes, options.baseline);
+  return { layout, axis: baseline?.axis, baseline: baseline?.value };
+}
+
+/** @throws UsageError if stored runs lack what the figure needs */
+export function checkDrawable(cells: readonly CellResult[], { layout }: SweepView): void {
+  if (layout?.x === TIME && !cells.some(({ requestRates }) => requestRates)) {
+    throw new UsageError(
+      '--x time: expected runs with their requests over time, found none',
+      'only the first replication of a cell has them, and none from etcdsim 1.0.0 or before: run the sweep again',
+    );
+  }
+}
+
+/** The metrics that fit on one scale with the headline's. Warns of the others, if the figure was to show them. */
+export function drawnMetrics(
+  { cells, metric, layout = {} }: SweptScenario,
+  names: readonly string[] = [],
+): readonly string[] {
+  if (metric === undefined || ![layout.series, layout.panels].includes(METRIC)) return [];
+  const unit = unitOf({ cells, metric });
+  const alike = names.filter((name) => unitOf({ cells, metric: name }) === unit);
+  const drawn = layout.series === METRIC ? alike.slice(0, MAX_LINES) : alike;
+  const left = names.filter((name) => !drawn.includes(name));
+  if (left.length > 0)
+    printStderr(
+      `warning: the figure leaves out ${left.join(', ')}: it has one unit (${unit}), and at most ${MAX_LINES} series`,
+    );
+  return drawn;
+}

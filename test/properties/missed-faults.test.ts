@@ -1,0 +1,45 @@
+// @module-tag long
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { expect } from 'vitest';
+import { emptyFolder } from '../cli/invoke.js';
+import { property } from './property.js';
+
+/* A write takes three to five one-way delays. So 20 of them are done within 0.3 s at 1 ms, and need over 3 s at 50 ms. */
+
+property('a cell that ends before its fault is marked everywhere, and is never the best', {
+  of: fc.record({
+    action: fc.constantFrom('crash', 'pause', 'power-off'),
+    atMs: fc.integer({ min: 1000, max: 2000 }),
+    delays: fc.shuffledSubarray(['1ms', '50ms', '90ms'], { minLength: 3 }),
+    metric: fc.constantFrom('no_writes', 'wait_mean', 'errors'),
+    replications: fc.constantFrom('1', '2'),
+  }),
+  cases: 2,
+  sometimes: ['the others are compared'],
+  async holds({ action, atMs, delays, metric, replications }, bench, saw) {
+    const faults = [{ at: `${atMs}ms`, action, target: 'leader', for: '3s' }];
+    const file = bench.save({ name: 'late', workload: { kind: 'sequential', operations: 'put', count: 20 }, faults });
+    const args = [file, '--vary', `delay=${delays}`, '--metrics', metric, '--replications', replications];
+    const out = emptyFolder();
+    const read = (name: string) => readFileSync(join(out, name), 'utf8');
+    const { stdout } = await bench.etcdsim('sweep', ...args, '--baseline', '50ms', '--out', out);
+    expect(stdout.replace(/\s+/g, ' ')).toContain('never met faults[0]');
+    expect(stdout).not.toMatch(/1ms, the best|: 1 ms one-way delay (is|does|takes|seems)/);
+    for (const name of ['sweep.svg', 'paper.svg']) expect(read(name)).toContain('>*<');
+    for (const { axes, notInjected, ratio } of JSON.parse(read('sweep.json'))) {
+      if (axes.delay_ms === 1) expect([notInjected, ratio]).toEqual([Number(replications), undefined]);
+      else expect(notInjected).toBeUndefined();
+    }
+    // As designs, and along the axis.
+    for (const baseline of ['50ms', 'delay=50ms']) {
+      const compared = await bench.etcdsim('compare', ...args, '--baseline', baseline, '--format', 'json');
+      for (const { axes, hasUnequalFaults = false, best } of JSON.parse(compared.stdout)) {
+        expect(hasUnequalFaults).toBe(axes.delay_ms === 1);
+        expect(best).not.toBe('1 ms delay');
+        saw('the others are compared', !hasUnequalFaults);
+      }
+    }
+  },
+});

@@ -1,0 +1,71 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parse } from 'csv-parse/sync';
+import { describe, expect, test } from 'vitest';
+import { runSweep } from '../../../src/index.js';
+import { emptyFolder, invoke } from '../../cli/invoke.js';
+
+const words = (text: string) => text.split(' ');
+const PUTS = words(
+  'hello --set workload.operations=put --set workload.count=30 --replications 3 --jobs 1 --metrics put_latency_mean',
+);
+const AXES = words('--vary delay=50ms,100ms --vary balancer=pick-leader,round-robin');
+const rowsOf = async (...args: string[]) =>
+  parse<Record<string, string>>((await invoke(...args, '--format', 'csv')).stdout, { columns: true });
+
+describe('ratios to a baseline', () => {
+  test('refer to round robin without being asked for: 13 one-way delays in three writes, against 9', async () => {
+    const [first] = await rowsOf('sweep', ...PUTS, ...AXES);
+    expect(first).toMatchObject({ balancer: 'pick-leader', baseline: 'client.balancer=round-robin' });
+    expect(Number(first!['speedup'])).toBeCloseTo(13 / 9, 1);
+  });
+
+  test.each(['delay=50ms', 'network.members.egress.delay=0.05s'])(
+    'are the same in sweep and compare, in the same columns: %s',
+    async (baseline) => {
+      const args = [...PUTS, ...AXES, '--baseline', baseline];
+      const [swept, compared] = [await rowsOf('sweep', ...args), await rowsOf('compare', ...args)];
+      const columns = (row: Record<string, string>) =>
+        words('delay_ms balancer ratio_to_baseline ratio_ci_low ratio_ci_high').map((name) => row[name]);
+      expect(compared.map(columns)).toEqual(swept.slice(2).map(columns));
+      expect(Number(compared[0]!['ratio_to_baseline'])).toBeCloseTo(2, 1);
+    },
+  );
+
+  test('are in the rows of the library', async () => {
+    const text = 'name: a\nworkload: { kind: sequential, operations: put, count: 3 }';
+    const { rows } = await runSweep(text, { vary: { 'workload.count': [3, 12] }, baseline: 'count=3', jobs: 1 });
+    expect(rows.filter(({ metric }) => metric === 'operations').map(({ ratio }) => ratio?.value)).toEqual([1, 4]);
+  });
+});
+
+test.each([
+  ['--baseline balancer=round-robbin', 'did you mean round-robin?'],
+  ['--baseline members=3', 'this sweep varies'],
+  ['--x balancer', 'expected an axis of numbers'],
+  ['--x delay --panels delay', 'twice'],
+  ['--heat-map', 'expected two axes of numbers'],
+  ['--x time --log y', 'one line per member'],
+  ['--vary jitter=0ms,1ms,2ms --log x', 'above 0, found 0ms'],
+])('sweep refuses %s before it writes anything', async (flags, message) => {
+  const out = join(emptyFolder(), 'out');
+  const { exitCode, stderr } = await invoke('sweep', ...PUTS, ...AXES, ...words(flags), '--out', out);
+  expect([exitCode, stderr, existsSync(out)]).toEqual([2, expect.stringContaining(message), false]);
+});
+
+test('merge draws a finished folder as sweep would have', { tags: 'long' }, async () => {
+  const [plain, direct] = [emptyFolder(), emptyFolder()];
+  const figures = (folder: string) =>
+    ['paper.svg', 'ratio.svg'].map((name) => readFileSync(join(folder, name), 'utf8'));
+  await invoke('sweep', ...PUTS, ...AXES, '--out', plain);
+  for (const flags of ['--x time', '--panels balancer --log xy --baseline 50ms', '--heat-map --series balancer'].map(
+    words,
+  )) {
+    const before = figures(plain);
+    await invoke('sweep', ...PUTS, ...AXES, ...flags, '--out', direct);
+    await invoke('merge', plain, '--metrics', 'put_latency_mean', ...flags, '--out', plain);
+    expect(figures(plain)).toEqual(figures(direct));
+    expect(figures(plain)).not.toEqual(before);
+    expect(figures(plain).join()).not.toMatch(/NaN|undefined|Infinity/);
+  }
+});
