@@ -9,8 +9,9 @@ export const leaderAppendOnly: Invariant = {
   start(view) {
     return {
       before(event) {
-        const { leads, log } = view.member(event.member);
-        if (leads === undefined) return undefined;
+        const { leads, log, durableTerm } = view.member(event.member);
+        // Until its term is stored, the disk is still busy with the writes of a follower.
+        if (leads === undefined || durableTerm < leads) return undefined;
         const who = (): string => `${event.member}, leader of term ${leads},`;
         if (event.kind === 'snapshot-stored') {
           return `${who()} replaces its log by a snapshot at index ${event.index}`;

@@ -16,8 +16,13 @@ export const leaderCompleteness: Invariant = {
         const term = committed.termAt(index);
         const { log } = view.member(event.member);
         // A leader of an older term may only now report that it was elected.
-        if (term > event.term || log.holds(index, term)) return undefined;
-        const instead = log.lastIndex < index ? `ends at ${log.lastIndex}` : `has term ${log.termAt(index)} there`;
+        if (term > event.term) return undefined;
+        const { unstored = [] } = event;
+        const isInMemory = unstored.length > 0 && unstored[0]!.index <= index;
+        const ownTerm = isInMemory ? unstored.find((entry) => entry.index === index)?.term : log.termAt(index);
+        if (isInMemory ? ownTerm === term : log.holds(index, term)) return undefined;
+        const lastIndex = unstored.at(-1)?.index ?? log.lastIndex;
+        const instead = lastIndex < index ? `ends at ${lastIndex}` : `has term ${ownTerm} there`;
         return `${event.member} leads term ${event.term} without index ${index} of term ${term}, which is committed: its log ${instead}`;
       },
     };

@@ -1,7 +1,7 @@
 import type { ChangeCause, MemberEvent } from '../../../model/etcd/index.js';
 import type { WalWrite } from '../../../model/etcd/unsynced-writes.js';
 import type { Raft } from '../../../model/raft/raft.js';
-import { type ConfState, type MemberId, NONE, type RaftState } from '../../../model/raft/types.js';
+import { type ConfState, type Entry, type MemberId, NONE, type RaftState } from '../../../model/raft/types.js';
 
 /** Where the events of a core's run go. */
 export interface CoreObserver {
@@ -75,7 +75,7 @@ export class CoreReporter {
     if (term !== oldTerm || state !== oldState) {
       if (oldState === 'StateLeader')
         observer.publish({ kind: 'stepped-down', atUs, member, term, cause: this.cause() });
-      if (state === 'StateLeader') observer.publish({ kind: 'became-leader', atUs, member, term });
+      if (state === 'StateLeader') observer.publish({ kind: 'became-leader', atUs, member, term, ...this.unstored() });
       else if (state !== 'StateFollower') {
         observer.publish({
           kind: 'campaigned',
@@ -88,6 +88,15 @@ export class CoreReporter {
       }
     }
     if (lead !== oldLead) observer.publish({ kind: 'leader-changed', atUs, member, term, leader: this.nameOf(lead) });
+  }
+
+  /** The entries with which a leader was elected, and whose writes Raft has not seen complete. */
+  private unstored(): { unstored: readonly Entry[] } | undefined {
+    const { config, log, term } = this.raft;
+    if (!config.asyncStorageWrites) return undefined;
+    const { entries } = log.unstable;
+    const all = entries.slice(entries.offset, entries.end, Number.POSITIVE_INFINITY);
+    return { unstored: all.filter((entry) => entry.term < term) };
   }
 
   private cause(): ChangeCause {
