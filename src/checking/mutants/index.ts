@@ -1,3 +1,4 @@
+import { bookkeepingMutants } from './bookkeeping.js';
 import { electionMutants } from './elections.js';
 import { equivalentMutants } from './equivalent.js';
 import { membershipMutants } from './membership.js';
@@ -11,6 +12,7 @@ export type { ClientMutation, Mutant } from './mutant.js';
 export const mutants: readonly Mutant[] = [
   ...electionMutants,
   ...replicationMutants,
+  ...bookkeepingMutants,
   ...membershipMutants,
   ...serviceMutants,
   ...equivalentMutants,

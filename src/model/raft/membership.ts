@@ -8,12 +8,11 @@ import { isVoter } from './quorum/joint.js';
 import type { Raft } from './raft.js';
 import { broadcastAppend } from './replication.js';
 import { describeConfiguration, toConfState } from './tracker/configuration.js';
-import { Inflights } from './tracker/inflights.js';
 import { type ConfChangeV2, type ConfState, type Entry, NONE } from './types.js';
 
 export function changeContext(raft: Raft): ChangeContext {
   const { maxInflightMsgs, maxInflightBytes } = raft.config;
-  const newInflights = () => new Inflights(maxInflightMsgs, zeroIsUnlimited(maxInflightBytes));
+  const newInflights = () => raft.rules.newInflights(maxInflightMsgs, zeroIsUnlimited(maxInflightBytes));
   return { lastIndex: raft.log.lastIndex(), newInflights };
 }
 

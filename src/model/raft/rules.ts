@@ -1,6 +1,7 @@
 import type { MemberState } from './member-state.js';
 import type { VoteResult } from './quorum/majority.js';
 import { isJoint } from './tracker/configuration.js';
+import { Inflights } from './tracker/inflights.js';
 import type { Progress } from './tracker/progress.js';
 import { type ConfChangeV2, type MemberId, type Message, NONE, type Snapshot } from './types.js';
 
@@ -108,6 +109,14 @@ export const etcdRules = Object.freeze({
   /** Whether a vote or an acknowledgement waits until what it promises is stored. */
   waitsForStorage(_member: MemberState, _response: Message): boolean {
     return true;
+  },
+  /** Whether storage still has the entries of a write that began in `term`. After a change of term, a later write may replace them. */
+  trustsStoredWrite(member: MemberState, term: number): boolean {
+    return term === member.term;
+  },
+  /** The window that limits what is in flight to one peer. */
+  newInflights(maxMessages: number, maxBytes: number): Inflights {
+    return new Inflights(maxMessages, maxBytes);
   },
 
   // Membership, transfer, reads.

@@ -46,7 +46,7 @@ export type StoredWrite = Pick<Message, 'term' | 'index' | 'logTerm' | 'snapshot
 /** Entries stored in an earlier term may be overwritten by a write still under way, so they do not count. */
 export function handleStored(raft: Raft, { term, index, logTerm, snapshot }: StoredWrite): void {
   const { unstable } = raft.log;
-  if (index !== 0 && term === raft.term) unstable.stableTo(index, logTerm);
+  if (index !== 0 && raft.rules.trustsStoredWrite(raft, term)) unstable.stableTo(index, logTerm);
   else if (index !== 0) {
     raft.info?.(
       `[term: ${raft.term}] ignored entry appends from a MsgStorageAppendResp message with lower term [term: ${term}]`,

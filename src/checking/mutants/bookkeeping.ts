@@ -1,0 +1,26 @@
+import { Inflights } from '../../model/raft/tracker/inflights.js';
+import { type Mutant, withRules } from './mutant.js';
+
+class LeakyInflights extends Inflights {
+  override reset(): void {
+    const { bytes } = this;
+    super.reset();
+    this.bytes = bytes;
+  }
+}
+
+/** Bugs in how Raft keeps track of writes and messages in flight. They need settings that etcd does not use. */
+export const bookkeepingMutants: readonly Mutant[] = [
+  {
+    name: 'async-write-aba',
+    source: 'etcd-io/raft, newStorageAppendRespMsg: a write of an earlier term may have been overwritten since',
+    property: 'State Machine Safety',
+    overrides: withRules({ trustsStoredWrite: () => true }),
+  },
+  {
+    name: 'inflight-bytes-leak',
+    source: 'etcd-io/raft commit e419ba5: a reset of the in-flight window also resets its bytes',
+    property: 'Every Member Catches Up',
+    overrides: withRules({ newInflights: (maxMessages, maxBytes) => new LeakyInflights(maxMessages, maxBytes) }),
+  },
+];
