@@ -33,6 +33,7 @@ const EXPLAIN_THEMSELVES: ReadonlySet<string> = new Set([
   'InputChanged',
   'OutOfMemory',
   'PlugInError',
+  'RaftProgramError',
   'BadModel',
   'BadDataSet',
   'NoTrainer',

@@ -5,6 +5,7 @@ import { fromFirstFormat } from '../../compat/counterexample.js';
 import { Observations } from '../../model/observations.js';
 import { jsonProblem } from '../../words/json-problem.js';
 import { type CoreStep, coreScheduleShape } from './core/schedule.js';
+import { coreSettingFacts } from './core/settings.js';
 import { type DiagramEvent, type DiagramRow, diagramRows } from './diagram-rows.js';
 import { callRows, stepRows } from './diagram-steps.js';
 import { type AnySchedule, describeSteps, isCore, runAtItsLevel } from './levels.js';
@@ -134,10 +135,12 @@ function clusterFacts(schedule: AnySchedule): readonly (string | false)[] {
     spares > learners && `${spares - learners} spare`,
     `pre-vote ${preVote}`,
     `check-quorum ${checkQuorum}`,
-    isCore(schedule)
-      ? schedule.settings.asyncWrites && 'asynchronous writes'
-      : `election-timeout ${schedule.settings.tickMs * electionTicks}ms`,
-    maxMessageBytes === 1 && 'one entry per MsgApp',
+    ...(isCore(schedule)
+      ? coreSettingFacts(schedule.settings)
+      : [
+          `election-timeout ${schedule.settings.tickMs * electionTicks}ms`,
+          maxMessageBytes === 1 && 'one entry per MsgApp',
+        ]),
   ];
 }
 

@@ -1,15 +1,23 @@
+import { CallLog } from './core/comparison/call-log.js';
+import type { RaftLibrary } from './core/comparison/compare.js';
 import type { CheckedRun, CheckRunOptions } from './subject.js';
 import { type WithPlugIns, withoutPlugIns } from './with-plug-ins.js';
 
 /** What all runs of a search share. */
 export interface RunSetup extends Pick<CheckRunOptions, 'mutant'> {
   readonly withPlugIns?: WithPlugIns | undefined;
+  /** Only for runs of the core. */
+  readonly library?: RaftLibrary | undefined;
 }
 
-/** Makes one run, with fresh plug-ins. */
-export function runOnce<Result extends Pick<CheckedRun, 'violation'>>(
-  { mutant, withPlugIns = withoutPlugIns }: RunSetup,
+/** Makes one run, with fresh plug-ins. A difference from the library comes before any other violation. */
+export async function runOnce<Result extends Pick<CheckedRun, 'violation'>>(
+  { mutant, library, withPlugIns = withoutPlugIns }: RunSetup,
   run: (options: CheckRunOptions) => Result,
 ): Promise<Result> {
-  return withPlugIns((plugIns) => run({ mutant, plugIns }));
+  if (library === undefined) return withPlugIns((plugIns) => run({ mutant, plugIns }));
+  const callLog = new CallLog();
+  const result = await withPlugIns((plugIns) => run({ plugIns, callLog }));
+  const { difference } = await library.compare(callLog);
+  return { ...result, violation: difference ?? result.violation };
 }

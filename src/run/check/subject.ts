@@ -12,6 +12,7 @@ import { hasOwnQuorums, invariantsFor, isCheckedAt } from '../../checking/proper
 import type { MemberOverrides } from '../../model/etcd/index.js';
 import type { Observations } from '../../model/observations.js';
 import type { PlugInUse } from '../plug-ins/index.js';
+import type { CallLog } from './core/comparison/call-log.js';
 import type { CoreStep } from './core/schedule.js';
 import type { CoverageMeter } from './coverage.js';
 import type { CheckSettings } from './members/schedule.js';
@@ -23,6 +24,8 @@ export interface CheckRunOptions {
   readonly only?: string | undefined;
   /** Creates the user's own invariants, balancers and variant for each run. */
   readonly plugIns?: (() => PlugInUse) | undefined;
+  /** Records the calls that the core makes to Raft. */
+  readonly callLog?: CallLog | undefined;
   /** Hears of each step that the core takes before it heals. */
   readonly onStep?: (step: CoreStep) => void;
 }

@@ -1,12 +1,15 @@
 import type { PickerPolicy } from '../../model/client/index.js';
+import type { RaftLibrary } from '../../run/check/core/comparison/compare.js';
 import { runBatch } from '../../run/check/explore.js';
 import { counterexampleOf, type SearchPlan } from '../../run/check/search.js';
 import { withPlugInFiles } from '../../run/check/with-plug-ins.js';
 import { PlugInCode, PlugInError } from '../../run/index.js';
 import { jobHandler } from '../../run/jobs/job.js';
 import type { CheckJob, CheckResults } from './check-in-worker.js';
+import { replayAndConfirm } from './confirm.js';
 import { checkFreshPolicies } from './contract/suite.js';
-import { mutantNamed, replaySchedule } from './index.js';
+import { mutantNamed } from './index.js';
+import { withRaftProgram } from './raft-program.js';
 
 /** A thread serves one executor, so all its jobs have the same plug-ins. Their files are read once. */
 let code: PlugInCode | undefined;
@@ -18,14 +21,17 @@ export default jobHandler(async (job: CheckJob, { watchdog }): Promise<CheckResu
   };
   switch (job.kind) {
     case 'batch':
-      return runBatch(job.batch, optionsOf(job.plan));
+      return withLibrary(job.plan, (library) => runBatch(job.batch, { ...optionsOf(job.plan), library }));
     case 'counterexample':
-      return counterexampleOf(job.found, { ...optionsOf(job.plan), stop: () => !job.shrinks });
-    case 'replay': {
-      const { schedule, mutant, plugIns = [] } = job.counterexample;
-      const withPlugIns = withPlugInFiles(plugIns, watchdog);
-      return withPlugIns((own) => replaySchedule(schedule, { mutant: mutantNamed(mutant), plugIns: own }));
-    }
+      return withLibrary(job.plan, (library) =>
+        counterexampleOf(job.found, { ...optionsOf(job.plan), library, stop: () => !job.shrinks }),
+      );
+    case 'replay':
+      return replayAndConfirm(
+        job.counterexample,
+        job.raft,
+        withPlugInFiles(job.counterexample.plugIns ?? [], watchdog),
+      );
     case 'balancer': {
       const balancer = new PlugInCode([job.file]);
       const withPolicy = <Result>(use: (policy: PickerPolicy) => Result): Promise<Result> =>
@@ -38,3 +44,7 @@ export default jobHandler(async (job: CheckJob, { watchdog }): Promise<CheckResu
     }
   }
 });
+
+function withLibrary<Result>({ raft }: SearchPlan, use: (library?: RaftLibrary) => Promise<Result>): Promise<Result> {
+  return raft === undefined ? use() : withRaftProgram(raft, use);
+}

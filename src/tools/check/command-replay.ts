@@ -15,6 +15,10 @@ export const replayCommand = () =>
       '--fixed',
       'runs it as a regression test: on the present code, without its mutant, and with exit code 0 if nothing is violated',
     )
+    .option(
+      '--raft <program>',
+      'confirms a counterexample of the Raft core on the real etcd-io/raft, in the program built from driver/raft (example: --raft ./etcdsim-raft)',
+    )
     .option('--out <folder>', 'also writes the counterexample, its diagrams and its ShiViz log to this folder')
     .addOption(reportOption('the violation, explained and replayable'))
     .addHelpText(

@@ -24,6 +24,7 @@ export async function writeCounterexample(
 }
 
 /** The last line is the command that replays the counterexample. */
-export function counterexampleText(counterexample: Counterexample, path: string): string {
-  return `${counterexampleLines(counterexample).join('\n')}\nreplay: etcdsim replay ${shellWord(path)}\n`;
+export function counterexampleText(counterexample: Counterexample, path: string, raft?: string): string {
+  const words = [path, ...(raft === undefined ? [] : ['--raft', raft])];
+  return `${counterexampleLines(counterexample).join('\n')}\nreplay: etcdsim replay ${words.map(shellWord).join(' ')}\n`;
 }

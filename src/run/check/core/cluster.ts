@@ -5,7 +5,9 @@ import { etcdRules } from '../../../model/raft/rules.js';
 import type { ConfChangeV2, Entry, MemberId, Message, ReadState } from '../../../model/raft/types.js';
 import { CoverageMeter } from '../coverage.js';
 import { memberNames } from '../members/schedule.js';
+import type { CallLog } from './comparison/call-log.js';
 import { CoreNode, type NodeEnv } from './node.js';
+import type { PrecautionName } from './precautions.js';
 import type { CoreAction, CoreSchedule, CoreSettings, CoreStep, MembershipChange } from './schedule.js';
 
 /** More than any run without a livelock needs. */
@@ -35,6 +37,7 @@ interface Read {
 export interface CoreClusterParts {
   readonly monitor: SafetyMonitor;
   readonly overrides: MemberOverrides | undefined;
+  readonly callLog: CallLog | undefined;
   readonly onEvent: ((event: MemberEvent) => void) | undefined;
   readonly onMessage: ((event: MessageEvent) => void) | undefined;
   /** Hears of each step before it is taken. */
@@ -47,6 +50,7 @@ export class CoreCluster implements NodeEnv {
   readonly names: readonly string[];
   readonly overrides: MemberOverrides | undefined;
   readonly streams: Streams;
+  readonly callLog: CallLog | undefined;
   readonly nodes: readonly CoreNode[];
   /** All messages so far. */
   readonly sent: Envelope[] = [];
@@ -66,6 +70,8 @@ export class CoreCluster implements NodeEnv {
     this.settings = settings;
     this.parts = parts;
     this.overrides = parts.overrides;
+    this.callLog = parts.callLog;
+    if (this.callLog !== undefined) this.callLog.cluster = this;
     this.names = memberNames(settings);
     this.streams = new Streams(`check/${seed}`);
     const ids = this.names.map((_, i) => (i + 1) as MemberId);
@@ -97,7 +103,7 @@ export class CoreCluster implements NodeEnv {
       arrivedUs: atUs,
     });
     envelope.isReceived = true;
-    if (message.type !== 'MsgReadIndex' || takesReads(node)) node.decisions.step(node.raw, message);
+    if (message.type !== 'MsgReadIndex' || this.takesReads(node)) node.decisions.step(node.raw, message);
     node.settle();
     if (message.type !== 'MsgSnap') return;
     sender.raw.reportSnapshot(node.id, 'finish');
@@ -107,7 +113,8 @@ export class CoreCluster implements NodeEnv {
   change(node: CoreNode, change: MembershipChange): void {
     this.nowMs++;
     this.parts.onStep?.({ atMs: this.nowMs, action: 'change', member: node.id, change });
-    node.raw.proposeConfChange(confChangeOf(change));
+    const isPlain = change.members.length === 0 && this.takes('plain-empty-change');
+    node.raw.proposeConfChange(confChangeOf(isPlain ? { ...change, transition: 'auto' } : change));
     node.settle();
   }
 
@@ -131,7 +138,7 @@ export class CoreCluster implements NodeEnv {
         raw.propose(this.nowMs, PROPOSAL_BYTES);
         break;
       case 'read':
-        if (takesReads(node)) raw.readIndex({ atLeast: this.highestApplied, beganMs: this.nowMs } satisfies Read);
+        if (this.takesReads(node)) raw.readIndex({ atLeast: this.highestApplied, beganMs: this.nowMs } satisfies Read);
         break;
       case 'transfer':
         raw.transferLeader((peer ?? node).id);
@@ -150,6 +157,12 @@ export class CoreCluster implements NodeEnv {
       case 'write':
         node.writeNext();
         break;
+      case 'stall-acks':
+        node.areAcksStalled = true;
+        break;
+      case 'ack':
+        node.deliverAcks();
+        break;
       case 'stall-apply':
         node.isApplyStalled = true;
         break;
@@ -158,6 +171,7 @@ export class CoreCluster implements NodeEnv {
         break;
       case 'resume':
         node.isDiskStalled = false;
+        node.areAcksStalled = false;
         node.isApplyStalled = false;
         break;
       case 'crash':
@@ -166,6 +180,10 @@ export class CoreCluster implements NodeEnv {
         break;
     }
     node.settle();
+  }
+
+  takes(precaution: PrecautionName): boolean {
+    return !this.settings.without?.includes(precaution);
   }
 
   violation(property: string, node: CoreNode | undefined, text: string): ViolationError {
@@ -233,6 +251,15 @@ export class CoreCluster implements NodeEnv {
     this.needsClock = true;
   }
 
+  /** With a single voter, a leader answers at once, whatever it has committed and whoever that voter is. */
+  private takesReads(node: CoreNode): boolean {
+    const { raft } = node.raw;
+    if (raft.state !== 'StateLeader' || !raft.tracker.isSingleton) return true;
+    const mayOutstayVote = this.settings.stepDownOnRemoval === false;
+    if (mayOutstayVote && node.leadsWithoutVote && this.takes('hold-removed-leader-reads')) return false;
+    return etcdRules.mayAnswerReads(raft) || !this.takes('hold-single-voter-reads');
+  }
+
   private stepOf({ id, sender, message: { type, to }, sentMs }: Envelope): CoreStep {
     let nth = 0;
     for (let i = id - 2; i >= 0 && this.sent[i]!.sentMs === sentMs; i--) {
@@ -241,14 +268,6 @@ export class CoreCluster implements NodeEnv {
     }
     return { atMs: this.nowMs, action: 'receive', member: to, peer: sender.id, message: { type, sentMs, nth } };
   }
-}
-
-/**
- * Raft lets a single voter answer before it has committed in its term, although a restart may have lost its commit index. So the
- * application has to hold such reads back, as `ReadIndexLoop` does.
- */
-function takesReads({ raw: { raft } }: CoreNode): boolean {
-  return raft.state !== 'StateLeader' || !raft.tracker.isSingleton || etcdRules.mayAnswerReads(raft);
 }
 
 const TRANSITIONS = {
@@ -264,5 +283,5 @@ const CHANGE_TYPES = {
 
 function confChangeOf({ transition, members }: MembershipChange): ConfChangeV2 {
   const changes = members.map(({ member, becomes }) => ({ type: CHANGE_TYPES[becomes], nodeId: member as MemberId }));
-  return { transition: TRANSITIONS[changes.length === 0 ? 'auto' : transition], changes };
+  return { transition: TRANSITIONS[transition], changes };
 }

@@ -31,7 +31,7 @@ export function heal(cluster: CoreCluster, down: CoreNode | undefined): void {
   };
   cluster.isHealing = true;
   for (const node of running) {
-    if (node.isDiskStalled || node.isApplyStalled) cluster.act('resume', node);
+    if (node.isDiskStalled || node.areAcksStalled || node.isApplyStalled) cluster.act('resume', node);
     // The transport reports the snapshots that it has lost.
     for (const peer of running) {
       if (node.raw.raft.tracker.progress(peer.id)?.state === 'StateSnapshot') cluster.act('unreachable', node, peer);
@@ -42,6 +42,7 @@ export function heal(cluster: CoreCluster, down: CoreNode | undefined): void {
   for (let tick = 0; tick < MAX_ELECTIONS * (settings.electionTicks + MEAN_JITTER); tick++) {
     for (const node of running) cluster.act('tick', node);
     deliverAll();
+    for (const node of running) if (mustStop(cluster, node)) cluster.act('crash', node);
     members = membersAmong(running);
     if (cluster.needsClock || (tick % 16 === 15 && !canRecover())) return;
     const leader = members.find(({ role }) => role === 'leader');
@@ -51,14 +52,16 @@ export function heal(cluster: CoreCluster, down: CoreNode | undefined): void {
     )
       continue;
     const isJoint = leader.confState.votersOutgoing.length > 0;
-    if (isJoint && !leader.confState.autoLeave) cluster.change(leader, { transition: 'auto', members: [] });
+    const mayLeave = cluster.takes('leave-joint-first') || cluster.lastReadMs > healedMs;
+    if (isJoint && mayLeave && !leader.confState.autoLeave) cluster.change(leader, { transition: 'auto', members: [] });
     unserved = members[healedMs % members.length]!;
+    const proposer = settings.disableProposalForwarding ? leader : unserved;
     if (cluster.lastWriteMs <= healedMs || cluster.lastReadMs <= healedMs || isJoint) {
-      cluster.act('propose', unserved);
+      cluster.act('propose', proposer);
       cluster.act('read', unserved);
     } else if (counts.configurations === changesBefore && settings.variant === undefined) {
       // It changes nothing. A variant may refuse it.
-      cluster.change(unserved, { transition: 'auto', members: [{ member: leader.id, becomes: 'voter' }] });
+      cluster.change(proposer, { transition: 'auto', members: [{ member: leader.id, becomes: 'voter' }] });
     } else {
       counts.recoveries++;
       return;
@@ -66,6 +69,12 @@ export function heal(cluster: CoreCluster, down: CoreNode | undefined): void {
     deliverAll();
   }
   if (canRecover()) throw failure(cluster, members, unserved);
+}
+
+/** etcd leaves StepDownOnRemoval off, and ends the process of a removed member. */
+function mustStop(cluster: CoreCluster, node: CoreNode): boolean {
+  if (cluster.settings.stepDownOnRemoval !== false || !cluster.takes('stop-removed-leader')) return false;
+  return node.leadsWithoutVote && node.decisions.heedsRemoval();
 }
 
 /** Those in the newest configuration that any of them knows. */
@@ -87,6 +96,10 @@ function failure(cluster: CoreCluster, nodes: readonly CoreNode[], unserved: Cor
   const [violation] = judgeLiveness({ endUs: cluster.nowUs, healedUs: 0, members, openOperations: [] }, 0);
   if (violation !== undefined) return new ViolationError(violation);
   const joint = nodes.find(({ confState }) => confState.votersOutgoing.length > 0);
+  if (joint !== undefined && !cluster.takes('leave-joint-first') && cluster.lastReadMs < cluster.lastWriteMs) {
+    const text = `${joint.name} commits writes in its joint configuration, but never answers a read`;
+    return cluster.violation('Every Client Gets Through', joint, text);
+  }
   if (joint !== undefined)
     return cluster.violation('A Change Ends', joint, `${joint.name} is still in a joint configuration`);
   const text = `writes, reads or membership changes through ${unserved?.name} never complete, though there is a quorum`;

@@ -22,8 +22,11 @@ import {
   type Ready,
   type Snapshot,
 } from '../../../model/raft/types.js';
+import type { CallLog } from './comparison/call-log.js';
+import type { PrecautionName } from './precautions.js';
 import { type CoreObserver, CoreReporter } from './reporter.js';
 import type { CoreSettings } from './schedule.js';
+import { raftConfigOf } from './settings.js';
 
 /** Variants give election timeouts as a time. */
 const TICK_US = 100_000;
@@ -33,6 +36,8 @@ export interface NodeEnv extends CoreObserver {
   readonly settings: CoreSettings;
   readonly overrides: MemberOverrides | undefined;
   readonly streams: Streams;
+  readonly callLog: CallLog | undefined;
+  takes(precaution: PrecautionName): boolean;
   electionTimeout(id: MemberId): number;
   send(from: CoreNode, message: Message): void;
   applied(node: CoreNode, entry: Entry): void;
@@ -56,6 +61,8 @@ export class CoreNode {
   readonly name: string;
   isDiskStalled = false;
   isApplyStalled = false;
+  /** With asynchronous writes: whether the disk's responses to this member wait, while those to its peers go out. */
+  areAcksStalled = false;
   appliedIndex = 0;
   // Set by `start`.
   raw!: RawNode;
@@ -69,6 +76,7 @@ export class CoreNode {
   private syncedCommit = 0;
   private writes: Task[] = [];
   private applies: Task[] = [];
+  private acks: Message[] = [];
   /** With synchronous writes: whether a Ready is being handled. */
   private isBusy = false;
 
@@ -92,24 +100,26 @@ export class CoreNode {
     return this.raw.commitIndex;
   }
 
+  get pendingWrites(): number {
+    return this.writes.length;
+  }
+
+  /** Whether it leads, although it has been removed or made a learner. */
+  get leadsWithoutVote(): boolean {
+    return this.role === 'leader' && this.raw.raft.tracker.progress(this.id)?.isLearner !== false;
+  }
+
   start(isRestart: boolean): void {
     const { env, id, name, storage } = this;
     const { settings } = env;
     const { rules, decisions = etcdDecisions } = env.overrides?.() ?? {};
     const snapshot = storage.snapshot();
     const config = defaultRaftConfig(id, storage, {
-      electionTick: settings.electionTicks,
+      ...raftConfigOf({ stepDownOnRemoval: decisions.heedsRemoval(), ...settings }),
       applied: snapshot.index,
-      asyncStorageWrites: settings.asyncWrites,
-      maxSizePerMsg: settings.maxMessageBytes,
-      maxCommittedSizePerReady: settings.maxMessageBytes,
-      maxInflightMsgs: settings.maxInflight,
-      checkQuorum: settings.checkQuorum,
-      preVote: settings.preVote,
-      stepDownOnRemoval: decisions.heedsRemoval(),
       drawElectionTimeout: () => ticksOf(decisions.electionTimeoutUs(env.electionTimeout(id) * TICK_US), TICK_US),
     });
-    const raw = new RawNode(config, { rules });
+    const raw = env.callLog?.startNode(config, storage) ?? new RawNode(config, { rules });
     this.raw = raw;
     this.decisions = decisions;
     this.reporter = new CoreReporter(env, raw.raft);
@@ -154,6 +164,7 @@ export class CoreNode {
     this.storage.setHardState({ term: hardState.term, vote: hardState.vote, commit });
     this.writes = [];
     this.applies = [];
+    this.acks = [];
     this.isBusy = false;
     env.publish({ kind: 'crashed', atUs: env.nowUs, member: this.name });
     this.start(true);
@@ -164,6 +175,7 @@ export class CoreNode {
     for (;;) {
       this.reporter.turned();
       if (!this.isBusy && this.raw.hasReady()) this.take(this.raw.ready());
+      else if (this.acks.length > 0 && !this.areAcksStalled) this.deliverAcks();
       else if (this.writes.length > 0 && !this.isDiskStalled) this.writeNext();
       else if (this.applies.length > 0 && !this.isApplyStalled) this.applyNext();
       else return;
@@ -175,6 +187,10 @@ export class CoreNode {
     if (task === undefined) return;
     this.store(task);
     this.written(task);
+  }
+
+  deliverAcks(): void {
+    this.send(this.acks.splice(0));
   }
 
   applyNext(): void {
@@ -190,6 +206,7 @@ export class CoreNode {
     if (index <= storage.snapshot().index || index > this.raw.appliedIndex || this.writes.length > 0) return;
     storage.createSnapshot(index, { confState });
     storage.compact(index);
+    this.env.callLog?.record({ id: this.id, name: 'Compact', argument: { index, confState } });
   }
 
   private take(ready: Ready): void {
@@ -211,7 +228,6 @@ export class CoreNode {
   }
 
   private takeAsynchronous(messages: readonly Message[]): void {
-    // Raft lets a candidate ask before its term is stored. It could then win, lose power, and lead the same term a second time.
     let voteRequests = NO_MESSAGES;
     for (const message of messages) {
       const { type, term, vote, commit, snapshot, entries } = message;
@@ -236,7 +252,7 @@ export class CoreNode {
           committed: entries,
           responses,
         });
-      } else if (type === 'MsgVote') voteRequests = [...voteRequests, message];
+      } else if (type === 'MsgVote' && this.env.takes('store-term-first')) voteRequests = [...voteRequests, message];
       else this.dispatch(message);
     }
   }
@@ -246,6 +262,7 @@ export class CoreNode {
     wal.add(task);
     if (task.mustSync) wal.synced();
     wal.complete(task);
+    this.env.callLog?.record({ id: this.id, name: 'Store', argument: task });
     if (task.mustSync || task.snapshot !== undefined) this.syncedCommit = this.storage.initialState().hardState.commit;
   }
 
@@ -256,7 +273,10 @@ export class CoreNode {
       this.env.publish({ kind: 'snapshot-applied', atUs: this.env.nowUs, member: this.name, index: snapshot.index });
       this.reporter.configured(snapshot.index, snapshot.confState);
     }
-    this.send(task.responses);
+    for (const response of task.responses) {
+      if (this.areAcksStalled && response.to === this.id) this.acks.push(response);
+      else this.dispatch(response);
+    }
     if (task.committed.length > 0) this.applies.push(task);
     else if (this.isBusy) this.advance();
   }
@@ -275,8 +295,8 @@ export class CoreNode {
     else this.env.send(this, message.type === 'MsgSnap' ? this.withCurrentState(message) : message);
   }
 
-  /** As etcd does: a member that was added since the last snapshot would not find itself in that one. */
   private withCurrentState(message: Message): Message {
+    if (!this.env.takes('send-current-snapshot')) return message;
     const { appliedIndex: index, appliedTerm: term, confState } = this;
     if (message.snapshot === undefined || index <= message.snapshot.index) return message;
     return { ...message, snapshot: { index, term, confState, data: undefined, dataBytes: 0 } };
@@ -290,18 +310,18 @@ export class CoreNode {
 
   private apply(entry: Entry): void {
     const { index, term, confChange } = entry;
-    // A snapshot has overtaken the entry, and raft already has the configuration of that snapshot.
-    if (index < this.raw.raft.log.firstIndex()) return;
+    const { env } = this;
+    if (index < (env.takes('skip-overtaken-entries') ? this.raw.raft.log.firstIndex() : this.storage.firstIndex()))
+      return;
     this.appliedIndex = index;
     this.appliedTerm = term;
-    this.env.applied(this, entry);
-    if (confChange === undefined || !leavesVoters(confChange, this.confState)) return;
+    env.applied(this, entry);
+    if (confChange === undefined || (env.takes('keep-one-voter') && !leavesVoters(confChange, this.confState))) return;
     this.confState = this.raw.applyConfChange(confChange);
     this.reporter.configured(index, this.confState);
   }
 }
 
-/** The application has to refuse a change that removes all voters. */
 function leavesVoters({ changes }: ConfChangeV2, { voters }: ConfState): boolean {
   const left = new Set(voters);
   for (const { type, nodeId } of changes) {

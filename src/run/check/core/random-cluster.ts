@@ -1,20 +1,33 @@
 import type { Stream } from '../../../engine/index.js';
 import type { ScheduleConstraints } from '../members/random-schedule.js';
+import { PRECAUTION_NAMES, type PrecautionName } from './precautions.js';
 import type { CoreSchedule, CoreSettings } from './schedule.js';
 
 /** What a user has chosen for the runs of the core. */
 export interface CoreSearch {
   readonly constraints?: ScheduleConstraints;
+  /** The program that runs the real library, with which every run is compared. */
+  readonly raft?: string | undefined;
+  /** The precautions that are off. */
+  readonly without?: readonly PrecautionName[] | undefined;
 }
+
+export const COMPARED_ONLY_ONE_IN = 5;
+
+/** They give up a guarantee, so only a comparison with the library draws them. */
+type UnsafeSettings = Required<Pick<CoreSettings, 'leaseReads' | 'disableConfChangeValidation' | 'without'>>;
+/** Every run draws all others, except for those that only a user can give. */
+type DrawnSettings = Required<Omit<CoreSettings, keyof UnsafeSettings | 'names' | 'variant'>>;
 
 /** Draws a cluster. Its steps are drawn while it runs, since they depend on the messages that it sends. */
 export function drawCluster(
   draws: Stream,
-  { constraints = {} }: CoreSearch,
+  { constraints = {}, raft, without = [] }: CoreSearch,
   fixed = coreSettingsOf(constraints),
 ): CoreSchedule {
   const spares = fixed.spares ?? draws.pickFrom([0, 0, 0, 1, 2]);
-  const settings: CoreSettings = {
+  const maxMessageBytes = draws.pickFrom([1, 1, 40, 1_048_576]);
+  const settings: DrawnSettings = {
     voters: draws.pickFrom([3, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5, 2, 1]),
     spares,
     learners: draws.below(spares + 1),
@@ -23,14 +36,31 @@ export function drawCluster(
     checkQuorum: draws.chance(1 / 3),
     asyncWrites: draws.chance(1 / 3),
     maxInflight: draws.pickFrom([1, 2, 64]),
-    maxMessageBytes: draws.pickFrom([1, 1, 40, 1_048_576]),
+    maxMessageBytes,
+    maxInflightBytes: draws.pickFrom([0, 0, maxMessageBytes, maxMessageBytes + 15]),
+    maxApplyingBytes: draws.pickFrom([0, 0, 1, 30, 1_048_576]),
+    maxUncommittedBytes: draws.pickFrom([0, 0, 0, 0, 1, 24]),
+    heartbeatTicks: draws.pickFrom([1, 1, 1, 2]),
+    disableProposalForwarding: draws.chance(1 / 6),
+    stepDownOnRemoval: draws.chance(1 / 2),
+    ...(without.length > 0 && { without }),
     ...fixed,
   };
   const schedule = { level: 'core', seed: draws.below(1e9), settings, steps: [] } as const;
+  if (raft !== undefined && schedule.seed % COMPARED_ONLY_ONE_IN === 0)
+    return { ...schedule, settings: { ...settings, ...drawUnsafe(draws, settings) }, isOnlyCompared: true };
   if (!draws.chance(0.25)) return schedule;
   return {
     ...schedule,
     healsWithout: settings.voters >= 3 && draws.chance(0.5) ? 1 + draws.below(settings.voters) : 0,
+  };
+}
+
+function drawUnsafe(draws: Stream, { checkQuorum, without = [] }: CoreSettings): UnsafeSettings {
+  return {
+    leaseReads: checkQuorum && draws.chance(2 / 3),
+    disableConfChangeValidation: draws.chance(1 / 3),
+    without: PRECAUTION_NAMES.filter((name) => draws.chance(1 / 2) || without.includes(name)),
   };
 }
 

@@ -26,7 +26,7 @@ export function runRandomWalk(schedule: CoreSchedule, options: CheckRunOptions =
 }
 
 function run(schedule: CoreSchedule, options: CheckRunOptions, drive: (cluster: CoreCluster) => void): CheckedRun {
-  const { observations, onStep } = options;
+  const { observations, onStep, callLog } = options;
   const subject = new Subject(schedule.settings, 'core', options);
   const { monitor, overrides } = subject;
   const publishMessage = observations?.publisher('messages');
@@ -37,6 +37,7 @@ function run(schedule: CoreSchedule, options: CheckRunOptions, drive: (cluster: 
   const cluster: CoreCluster = new CoreCluster(schedule, {
     monitor,
     overrides,
+    callLog,
     onEvent: observations && publisherTo(observations),
     onMessage: publishMessage !== undefined || monitor.needsMessages ? onMessage : undefined,
     onStep: onStep && ((step) => cluster.isHealing || onStep(step)),
@@ -56,7 +57,14 @@ function run(schedule: CoreSchedule, options: CheckRunOptions, drive: (cluster: 
     violation = subject.violationOf(error, cluster.nowUs);
   }
   const { coverage, needsClock, nowMs: events, nowUs: endUs } = cluster;
-  return { violation: needsClock ? undefined : violation, needsClock, coverage, events, startUs: 0, endUs };
+  return {
+    violation: needsClock || schedule.isOnlyCompared ? undefined : violation,
+    needsClock,
+    coverage,
+    events,
+    startUs: 0,
+    endUs,
+  };
 }
 
 function take(cluster: CoreCluster, step: CoreStep, takenMs: ReadonlyMap<number, number>): void {

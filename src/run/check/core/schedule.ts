@@ -12,6 +12,7 @@ import {
 } from '../../../checking/history/shape.js';
 import { listed } from '../../../words/list.js';
 import { memberNames } from '../members/schedule.js';
+import { PRECAUTION_NAMES } from './precautions.js';
 
 const settingsShape = object({
   /** The members m1, m2, ... that are voters at the start. */
@@ -24,8 +25,21 @@ const settingsShape = object({
   checkQuorum: flag,
   asyncWrites: flag,
   maxInflight: whole(1, 1e6),
-  /** The size limit of a MsgApp, and of the entries to apply at once. With 1, that is one entry. */
+  /** The size limit of a MsgApp. With 1, that is one entry. */
   maxMessageBytes: whole(1, 1e9),
+  /** The size limit of the entries that are being applied. With 0, the default, it is `maxMessageBytes`. */
+  'maxApplyingBytes?': whole(0, 1e9),
+  /** With 0, the default, these two set no limit. */
+  'maxInflightBytes?': whole(0, 1e9),
+  'maxUncommittedBytes?': whole(0, 1e9),
+  'heartbeatTicks?': whole(1, 999),
+  'disableProposalForwarding?': flag,
+  /** Default: true. etcd has false. */
+  'stepDownOnRemoval?': flag,
+  /** These three give up a guarantee. */
+  'leaseReads?': flag,
+  'disableConfChangeValidation?': flag,
+  'without?': list(words(PRECAUTION_NAMES)),
   'names?': list(text),
   'variant?': object({ name: text, options: fitting<Readonly<Record<string, unknown>>>('an object', isObject) }),
 });
@@ -45,6 +59,8 @@ const ACTIONS = {
   compact: 'takes a snapshot and compacts its log',
   'stall-disk': 'has a disk stall',
   write: 'completes one write',
+  'stall-acks': 'stops hearing of its completed writes',
+  ack: 'hears of its completed writes',
   'stall-apply': 'stops applying entries',
   apply: 'applies one batch',
   resume: 'is no longer stalled',
@@ -82,6 +98,8 @@ export const coreScheduleShape = object({
   steps: list(stepShape),
   /** If present, all messages arrive after the last step, and the cluster must recover while this member stays down (0: none). */
   'healsWithout?': whole(0, 11),
+  /** If true, a violation only ends the run. Nothing counts but a difference from the library. */
+  'isOnlyCompared?': flag,
 });
 export type CoreSchedule = Shaped<typeof coreScheduleShape>;
 

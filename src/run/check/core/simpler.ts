@@ -1,5 +1,5 @@
-import { PLAIN_SETTINGS } from '../members/schedule.js';
 import type { CoreSchedule, CoreSettings } from './schedule.js';
+import { TUNINGS } from './settings.js';
 
 /** Candidates for shrinking. Each is made from the schedule that is current when its turn comes. */
 export function* simplerCores(current: () => CoreSchedule): Generator<CoreSchedule> {
@@ -9,8 +9,10 @@ export function* simplerCores(current: () => CoreSchedule): Generator<CoreSchedu
   });
   if (current().healsWithout !== undefined) yield { ...current(), healsWithout: 0 };
   yield withSettings({ spares: 0, learners: 0 });
-  for (const name of ['asyncWrites', 'preVote', 'checkQuorum']) yield withSettings({ [name]: false });
-  for (const name of ['maxInflight', 'maxMessageBytes'] as const) yield withSettings({ [name]: PLAIN_SETTINGS[name] });
+  for (const name of ['preVote', 'checkQuorum']) yield withSettings({ [name]: false });
+  for (const [name, [plain]] of Object.entries(TUNINGS)) yield withSettings({ [name]: plain });
+  for (const name of current().settings.without ?? [])
+    yield withSettings({ without: current().settings.without!.filter((other) => other !== name) });
   for (const voters of [3, 4]) if (voters < current().settings.voters) yield withSettings({ voters });
   // A whole election or round of replication may be needless, though no part of it is.
   for (let size = 2; size <= 12 && current().steps.length < 80; size++) {

@@ -1,0 +1,92 @@
+/** Translates between values and sequences of 32-bit integers, which are much cheaper to write and to compare than JSON. */
+export interface Codec<Value> {
+  write(words: number[], value: Value): void;
+  /** @returns plain data, to show to people */
+  read(words: WordReader): unknown;
+}
+
+export class MalformedAnswer extends Error {}
+
+export class WordReader {
+  private position = 0;
+  private readonly words: ArrayLike<number>;
+
+  constructor(words: ArrayLike<number>) {
+    this.words = words;
+  }
+
+  /** @param limit if given, the word must be at least 0, and less than this */
+  next(limit?: number): number {
+    const word = this.words[this.position++];
+    if (word === undefined || (limit !== undefined && (word < 0 || word >= limit))) throw new MalformedAnswer();
+    return word;
+  }
+
+  nextLength(): number {
+    return this.next(this.words.length);
+  }
+}
+
+export const nothing: Codec<unknown> = { write() {}, read: () => undefined };
+
+export const integer: Codec<number> = {
+  write: (words, value) => words.push(value),
+  read: (words) => words.next(),
+};
+
+export const boolean: Codec<boolean> = {
+  write: (words, value) => words.push(value ? 1 : 0),
+  read: (words) => words.next(2) === 1,
+};
+
+export const string: Codec<string> = {
+  write: (words, value) => words.push(value.length, ...Array.from(value, (character) => character.charCodeAt(0))),
+  read: (words) => Array.from({ length: words.nextLength() }, () => String.fromCharCode(words.next())).join(''),
+};
+
+/** A changed library may have more values than these. */
+export function enumOf<const Name extends string>(names: readonly Name[]): Codec<Name> {
+  return {
+    write: (words, name) => words.push(names.indexOf(name)),
+    read(words) {
+      const word = words.next();
+      return names[word] ?? word;
+    },
+  };
+}
+
+export function optional<Value>(codec: Codec<Value>): Codec<Value | undefined> {
+  return {
+    write(words, value) {
+      words.push(value === undefined ? 0 : 1);
+      if (value !== undefined) codec.write(words, value);
+    },
+    read: (words) => (boolean.read(words) ? codec.read(words) : undefined),
+  };
+}
+
+export function listOf<Value>(codec: Codec<Value>): Codec<readonly Value[]> {
+  return {
+    write(words, values) {
+      words.push(values.length);
+      for (let i = 0; i < values.length; i++) codec.write(words, values[i]!);
+    },
+    read: (words) => Array.from({ length: words.nextLength() }, () => codec.read(words)),
+  };
+}
+
+/** The fields follow each other in the given order. */
+export function struct<Value>(fields: { readonly [Name in keyof Value]-?: Codec<Value[Name]> }): Codec<Value> {
+  const names = Object.keys(fields) as (keyof Value)[];
+  const codecs: Codec<unknown>[] = Object.values(fields);
+  return {
+    write(words, value) {
+      for (let i = 0; i < names.length; i++) codecs[i]!.write(words, value[names[i]!]);
+    },
+    read: (words) => Object.fromEntries(names.map((name, i) => [name, codecs[i]!.read(words)])),
+  };
+}
+
+export function converted<Value, Written>(codec: Codec<Written>, convert: (value: Value) => Written): Codec<Value> {
+  return { write: (words, value) => codec.write(words, convert(value)), read: codec.read };
+}

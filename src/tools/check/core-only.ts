@@ -1,0 +1,62 @@
+import { UsageError } from '../../cli/failure.js';
+import { nearest } from '../../engine/index.js';
+import { PRECAUTION_NAMES, type PrecautionName } from '../../run/check/core/precautions.js';
+import { COMPARED_ONLY_ONE_IN, type CoreSearch } from '../../run/check/core/random-cluster.js';
+import { whyNotCore } from '../../run/check/left-out.js';
+import type { SearchPlan } from '../../run/check/search.js';
+import { withRaftProgram } from './raft-program.js';
+import type { SearchSpace } from './search-space.js';
+
+/** What `--raft` and `--without` ask for. With either, only the Raft core runs. */
+export interface CoreOnlySearch extends Pick<CoreSearch, 'raft' | 'without'> {
+  readonly flag: string;
+  /** For the output. */
+  readonly notes: readonly string[];
+}
+
+/** @param others the options that cannot be combined with these, by name */
+export async function readCoreOnly(
+  { raft, without = [] }: { readonly raft: string | undefined; readonly without: readonly string[] | undefined },
+  others: Readonly<Record<string, unknown>>,
+): Promise<CoreOnlySearch | undefined> {
+  if (raft === undefined && without.length === 0) return undefined;
+  const flag = raft === undefined ? '--without' : '--raft';
+  const other = Object.keys(others).find((name) => others[name]);
+  if (other !== undefined) {
+    const hint = other === 'runs' ? 'use --core-runs' : undefined;
+    throw new UsageError(`${flag}: expected no --${other} beside it, since it runs only etcd's Raft core`, hint);
+  }
+  const precautions = [...new Set(without)].map(precautionNamed);
+  const notes = precautions.map((name) => `without the precaution ${name}`);
+  if (raft !== undefined) {
+    notes.push(
+      `every call was compared with ${await withRaftProgram(raft, async ({ title }) => title)}`,
+      `about one run in ${COMPARED_ONLY_ONE_IN} draws settings that give up a guarantee, and is only compared`,
+    );
+  }
+  return { flag, raft, without: precautions, notes };
+}
+
+function precautionNamed(name: string): PrecautionName {
+  const known = PRECAUTION_NAMES.find((each) => each === name);
+  if (known !== undefined) return known;
+  const close = nearest(name, PRECAUTION_NAMES);
+  const hint = close === undefined ? `expected one of ${PRECAUTION_NAMES.join(', ')}` : `did you mean ${close}?`;
+  throw new UsageError(`--without ${name}: no such precaution`, hint);
+}
+
+export function coreOnlyPlan(
+  plan: SearchPlan,
+  space: SearchSpace,
+  { flag, raft, without }: CoreOnlySearch,
+): SearchPlan {
+  if (raft !== undefined && space.variant !== undefined) {
+    throw new UsageError(
+      `--raft: expected no variant beside it, found ${space.variant.name}`,
+      'the library has no variants; add --variant etcd',
+    );
+  }
+  const reason = whyNotCore(space.constraints, space.described);
+  if (reason !== undefined) throw new UsageError(`${flag}: needs the Raft core, but ${reason}`);
+  return { ...plan, raft, without, budget: { ...plan.budget, members: 0 } };
+}
