@@ -37,7 +37,14 @@ function unknownKey(path: KeyPath, data: unknown, known: readonly string[]): Pro
 function mismatch(path: KeyPath, data: unknown, expected: string, hint?: string): Problem {
   const value = valueAt(data, path);
   if (value === undefined) return { path, message: `missing; expected ${expected}`, hint };
-  return { path, message: `expected ${expected}, found ${describe(value)}`, hint };
+  return { path, message: `expected ${expected}, found ${describe(value)}`, hint: drawnTimeHint(path, value) ?? hint };
+}
+
+/** A range is the syntax of an axis. */
+function drawnTimeHint(path: KeyPath, value: unknown): string | undefined {
+  if (path[0] !== 'faults' || path.at(-1) !== 'at' || typeof value !== 'string') return undefined;
+  const [, min, max] = /^([\w.]{1,20}?)\.\.([\w.]{1,20})$/.exec(value) ?? [];
+  return max && `to draw it for each replication, write { uniform: { min: ${min}, max: ${max} } }`;
 }
 
 function describe(value: unknown): string {

@@ -54,3 +54,7 @@ test('a fault that comes too late is named by its range', () => {
 test('a range that ends before it begins is refused', () => {
   expect(() => run({ 'faults[0].at.uniform.max': '0.5s' })).toThrow('max not below min');
 });
+
+test('the range of an axis gets the right form as its hint', () => {
+  expect(() => run({ 'faults[0].at': '1.5s..2s' })).toThrow('{ uniform: { min: 1.5s, max: 2s } }');
+});
