@@ -1,6 +1,6 @@
 import { Option } from '@commander-js/extra-typings';
 import { type Precision, readPrecision } from '../run/sweep/precision.js';
-import { namesRecovery } from '../scenario/on-request.js';
+import { requestedBy } from '../scenario/on-request.js';
 import type { Setting } from '../scenario/settings.js';
 import { collectAxis, collectSetting, FORMATS, positiveCount } from './arguments.js';
 import type { OwnFiles } from './scenario-file.js';
@@ -101,6 +101,7 @@ export function settingsOf(options: {
   readonly seed?: string | undefined;
   readonly balancer?: string | undefined;
   readonly variant?: string | undefined;
+  readonly breakdown?: boolean | undefined;
   readonly samples?: number | undefined;
   readonly metrics?: readonly string[] | undefined;
   readonly expect?: readonly string[] | undefined;
@@ -112,7 +113,8 @@ export function settingsOf(options: {
   if (balancer !== undefined) settings.push({ path: 'client.balancer', value: balancer, flag: '--balancer' });
   if (variant !== undefined) settings.push({ path: 'cluster.variant', value: variant, flag: '--variant' });
   if (samples !== undefined) settings.push({ path: 'sweep.samples', value: String(samples), flag: '--samples' });
-  if ([...metrics, ...expect].some(namesRecovery)) settings.push({ path: 'measure', value: '[recovery]' });
+  const measure = requestedBy([...metrics, ...expect, ...(options.breakdown ? ['breakdown'] : [])]);
+  if (measure.length > 0) settings.push({ path: 'measure', value: `[${measure.join(', ')}]` });
   return [...settings, ...set.filter(isOption)];
 }
 

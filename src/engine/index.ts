@@ -25,7 +25,17 @@ export {
   valueName,
 } from './options/values.js';
 export { partitionPoint, partitionPointOf } from './partition-point.js';
-export { all, type Process, type Start, sleep, spawn, wait } from './process.js';
+export {
+  all,
+  currentContext,
+  inContext,
+  type Process,
+  replaceContext,
+  type Start,
+  sleep,
+  spawn,
+  wait,
+} from './process.js';
 export { Program } from './program.js';
 export type { WakeUp } from './run-queue.js';
 export { type Handler, NO_TIMER, Simulator, setPeriodicCheck, type Timer } from './simulator.js';

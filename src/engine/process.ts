@@ -76,7 +76,30 @@ export function all<R>(processes: readonly Process<R>[]): Process<R[]> {
 
 /** Starts a process. `finished` receives its return value. */
 export function spawn<R>(process: Process<R>, finished?: (result: R) => void): void {
-  new Run(process, finished).goOn(undefined);
+  (context === undefined ? new Run(process, finished) : new RunInContext(process, finished)).goOn(undefined);
+}
+
+let context: object | undefined;
+
+/**
+ * The context of the running process, which follows causality. A process inherits it from the one that spawns or wakes it, and keeps
+ * its own while it waits for anything else, such as a timer. Undefined unless `inContext` has begun one.
+ */
+export const currentContext = (): object | undefined => context;
+
+/** Replaces the context of the running process, if it has one. */
+export function replaceContext(next: object | undefined): void {
+  if (context !== undefined) context = next ?? context;
+}
+
+export function inContext(own: object | undefined, run: () => void): void {
+  const outer = context;
+  context = own;
+  try {
+    run();
+  } finally {
+    context = outer;
+  }
 }
 
 /** A process that has been started. */
@@ -118,4 +141,15 @@ class Run<R> {
       this.answer = answer;
     } else this.goOn(answer);
   };
+}
+
+class RunInContext<R> extends Run<R> {
+  private context: object | undefined = undefined;
+
+  override goOn(answer: unknown): void {
+    inContext(context ?? this.context, () => {
+      super.goOn(answer);
+      this.context = context;
+    });
+  }
 }

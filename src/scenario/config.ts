@@ -12,6 +12,7 @@ import type { Prefill } from '../model/etcd/database/prefill.js';
 import type { FaultConfig } from '../model/faults/config.js';
 import type { HostConfig, NetworkConfig } from '../model/network/types.js';
 import type { WorkloadConfig } from '../model/workload/config.js';
+import type { Requested } from './on-request.js';
 
 /** A scenario with all defaults and without units. */
 export interface ResolvedScenario {
@@ -27,8 +28,8 @@ export interface ResolvedScenario {
   readonly stop: StopConfig;
   /** The time at the beginning, in µs, that is not measured; `auto` until the workload is steady; undefined: there is none. */
   readonly warmUp?: number | 'auto' | undefined;
-  /** The metrics that take a further run, and are wanted. */
-  readonly measure?: readonly 'recovery'[] | undefined;
+  /** The metrics that take extra work, and are wanted. */
+  readonly measure?: readonly Requested[] | undefined;
   readonly sweep: SweepConfig;
   /** What every run has to keep, as written. */
   readonly expect?: readonly string[] | undefined;

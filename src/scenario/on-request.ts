@@ -1,4 +1,17 @@
-/** Whether a metric's name or an assertion asks for `recovery`, which is computed only then. */
-export function namesRecovery(text: string): boolean {
-  return /^\s*recovery\b/.test(text);
+import type { WorkloadConfig } from '../model/workload/config.js';
+
+/** What a run measures only if it is asked to. */
+export const ON_REQUEST = ['recovery', 'breakdown'] as const;
+export type Requested = (typeof ON_REQUEST)[number];
+
+const NAMED_BY: Readonly<Record<Requested, RegExp>> = { recovery: /^\s*recovery\b/, breakdown: /^\s*breakdown/ };
+
+/** What assertions and the patterns of `--metrics` ask for. */
+export function requestedBy(texts: readonly string[]): readonly Requested[] {
+  return ON_REQUEST.filter((each) => texts.some((text) => NAMED_BY[each].test(text)));
+}
+
+/** Only such a workload has a breakdown. */
+export function startsControlPlane({ kind, options }: WorkloadConfig): boolean {
+  return kind === 'kube-apiserver-init' || (kind === 'kubernetes' && options['starts'] === true);
 }

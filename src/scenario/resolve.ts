@@ -12,7 +12,7 @@ import { USUALLY_FREE, usualObjects } from '../model/workload/kubernetes/usual-o
 import { type ClusterFile, CPU, type MemberFile, RAFT, type RaftFile } from './cluster.js';
 import type { ClusterConfig, MemberSetting, ResolvedScenario, SweepConfig } from './config.js';
 import { COSTS_BY_VERSION, RAFT_BY_VERSION } from './etcd-defaults.js';
-import { namesRecovery } from './on-request.js';
+import { requestedBy } from './on-request.js';
 import { resolveNetwork } from './resolve-network.js';
 import type { FaultFile, ScenarioFile } from './schema.js';
 
@@ -21,7 +21,7 @@ const DEFAULT_STOP_US = 600_000_000;
 /** @param sweep its axes, with their values as written */
 export function resolve(file: ScenarioFile, sweep: Omit<SweepConfig, 'replications'> = { axes: [] }): ResolvedScenario {
   const cluster = resolveCluster(file.cluster, file.workload);
-  const wantsRecovery = [...(file.measure ?? []), ...(file.expect ?? [])].some(namesRecovery);
+  const measure = requestedBy([...(file.measure ?? []), ...(file.expect ?? [])]);
   return {
     name: file.name,
     description: file.description ?? '',
@@ -33,7 +33,7 @@ export function resolve(file: ScenarioFile, sweep: Omit<SweepConfig, 'replicatio
     faults: resolveFaults(file.faults),
     stop: { whenDone: file.stop.whenDone, afterUs: file.stop.afterUs ?? DEFAULT_STOP_US },
     warmUp: file.warmUp,
-    ...(wantsRecovery && { measure: ['recovery'] as const }),
+    ...(measure.length > 0 && { measure }),
     sweep: { ...sweep, replications: file.sweep.replications },
     ...(file.expect && { expect: file.expect }),
   };

@@ -10,6 +10,7 @@ import { CLIENT, choiceOf } from './client.js';
 import { CLUSTER } from './cluster.js';
 import { derived, duration, flag, keyOf, map, name, positiveDuration } from './declare.js';
 import { NETWORK } from './network.js';
+import { ON_REQUEST } from './on-request.js';
 import { SWEEP } from './sweep/declaration.js';
 
 const UNIFORM = map('drawn for each replication, and the same in all cells of a sweep', {
@@ -76,8 +77,8 @@ const SECTIONS = {
     },
     { default: {} },
   ),
-  measure: keyOf({ type: 'list', of: { type: 'one-of', words: ['recovery'] } })(
-    'metrics that take a second run, and so are computed only on request; naming one in an assertion or in --metrics is enough',
+  measure: keyOf({ type: 'list', of: { type: 'one-of', words: ON_REQUEST } })(
+    'metrics that take extra work, and so are computed only on request; naming one in an assertion or in --metrics is enough',
     { optional: 'none' },
   ),
   expect: keyOf({ type: 'list', of: { type: 'text' }, maxLength: 100 })(

@@ -64,10 +64,16 @@ export function applySetting(data: unknown, { path: text, value }: Setting) {
   if ('problem' in read)
     return { problem: `expected a value, found "${value}": ${read.problem}`, hint: 'quote it if it is text' };
   const { opened, replaced } = withMapAbove(data, path);
-  const applied = withValueAt(opened, path, read.value);
+  const applied = withValueAt(opened, path, text === 'measure' ? withRequested(data, read.value) : read.value);
   return 'problem' in applied
     ? { ...applied, hint: 'etcdsim schema prints every path' }
     : { ...applied, path, replaced };
+}
+
+/** What a flag asks to measure is added to what the scenario does. An empty list removes all. */
+function withRequested(data: unknown, more: unknown): unknown {
+  const before = valueAt(data, ['measure']);
+  return Array.isArray(before) && Array.isArray(more) && more.length > 0 ? [...new Set([...before, ...more])] : more;
 }
 
 /**

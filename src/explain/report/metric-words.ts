@@ -4,6 +4,7 @@ import { isMoreBetter, isSpeed } from '../../run/judging/harm.js';
 import { parseMetric } from '../../run/measuring/metric-key.js';
 import { declarationOf } from '../../run/measuring/metrics.js';
 import { countText, readableUnit } from '../../words/number.js';
+import { BREAKDOWN_TITLES } from '../why/breakdown.js';
 
 /** How reports talk about a metric of a run. */
 export interface MetricWords {
@@ -19,6 +20,7 @@ export interface MetricWords {
 /** By the names of the declarations. The others are called as their help calls them. */
 const TITLES: Readonly<Record<string, string>> = {
   total: 'Start-up time',
+  ...BREAKDOWN_TITLES,
   wait: 'Request latency',
   put_latency: 'Write latency',
   lget_latency: 'Linearizable read latency',

@@ -6,6 +6,7 @@ import { declarationOf, headlinesOf } from '../../run/measuring/metrics.js';
 import type { RunResult } from '../../run/result.js';
 import { plainText, sentenceOf } from '../sentence/sentence.js';
 import type { JudgedRun, Verdict } from '../verdict/verdict.js';
+import { BREAKDOWN_HEADING, breakdownRows } from '../why/breakdown.js';
 import type { ReportSection, SectionRow } from './section.js';
 
 /** One run as an article: its verdict, its requests over time and its most important metrics. */
@@ -27,6 +28,16 @@ export function runSection(
         .join(' · '),
     ],
   };
+}
+
+/** Where the time of a start-up goes; nothing if the run has not measured that. */
+export function breakdownSections({ metrics }: RunResult): readonly ReportSection[] {
+  const rows = breakdownRows(metrics);
+  if (rows.length === 0) return [];
+  const panel = { title: '', label: 'Time (s)', values: rows.map(({ seconds }) => [seconds] as const) };
+  const figure = { title: 'Critical path', rows: rows.map(({ title }) => title), panels: [panel] };
+  const table = { head: ['', 'time', 'share'], rows: rows.map(({ title, texts }) => ({ cells: [title, ...texts] })) };
+  return [{ question: [BREAKDOWN_HEADING], answer: '', reason: '', figure, table, notes: [] }];
 }
 
 const MAX_EVENTS = 12;

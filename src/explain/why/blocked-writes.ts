@@ -1,9 +1,9 @@
 import { min } from 'd3-array';
 import { disablesMember } from '../../model/faults/index.js';
+import { type FaultSpan, faultSpans } from '../../run/recording/fault-spans.js';
 import { lastUntil, valueAt } from '../../run/recording/lookup.js';
 import { type Recording, ROLES } from '../../run/recording/recording.js';
 import { countWord } from '../../words/number.js';
-import { type FaultSpan, faultSpans } from './fault-spans.js';
 
 /** What etcd answers to writes while its alarm NOSPACE is raised. */
 export const NO_SPACE = /database space exceeded/;

@@ -1,11 +1,11 @@
 import { groupBy } from '../../engine/index.js';
 import { disablesMember } from '../../model/faults/index.js';
+import { type FaultSpan, faultSpans } from '../../run/recording/fault-spans.js';
 import { lastUntil, valueAt } from '../../run/recording/lookup.js';
 import type { Recording } from '../../run/recording/recording.js';
 import type { Stage } from '../../run/recording/stages.js';
 import * as say from '../words/why-words.js';
 import { silencedAt, votersAt } from './blocked-writes.js';
-import { type FaultSpan, faultSpans } from './fault-spans.js';
 
 /** Upper bound on a normal response time, µs. Events this close to the client's timeout are ignored. */
 const LATE_US = 1_000_000;

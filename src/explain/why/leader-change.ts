@@ -1,7 +1,7 @@
+import { faultSpans } from '../../run/recording/fault-spans.js';
 import type { Recording } from '../../run/recording/recording.js';
 import { durationText } from '../../words/duration.js';
 import { wordsOfFault } from '../words/fault-words.js';
-import { faultSpans } from './fault-spans.js';
 import { Silences } from './silence.js';
 import type { NarratedEvent } from './story.js';
 

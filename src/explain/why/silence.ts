@@ -1,9 +1,9 @@
 import { disablesMember } from '../../model/faults/index.js';
+import { type FaultSpan, faultSpans } from '../../run/recording/fault-spans.js';
 import { valueAt } from '../../run/recording/lookup.js';
 import { type Recording, ROLES } from '../../run/recording/recording.js';
 import { durationText } from '../../words/duration.js';
 import { wordsOfFault } from '../words/fault-words.js';
-import { type FaultSpan, faultSpans } from './fault-spans.js';
 
 /** A member that heard nothing from its leader. */
 export interface Silence {

@@ -13,6 +13,7 @@ interface Journey {
   /** Counts messages from 1 on. */
   readonly id: number;
   readonly by: MemberId;
+  writtenUs: number | undefined;
   arrivedUs: number | undefined;
   /** The messages that are in flight on the same connection. */
   carrier: Set<Message> | undefined;
@@ -38,7 +39,7 @@ export class MessageLog {
   /** @param by the member that sends it; a forwarded message still names its first sender */
   sent(message: Message, by: MemberId): void {
     const id = this.nextId++;
-    this.journeys.set(message, { id, by, arrivedUs: undefined, carrier: undefined });
+    this.journeys.set(message, { id, by, writtenUs: undefined, arrivedUs: undefined, carrier: undefined });
     const atUs = this.parts.clock.nowUs;
     const to = this.nameOf(message.to);
     this.parts.publish({ atUs, member: this.nameOf(by), id, message, kind: 'message-sent', to });
@@ -67,6 +68,11 @@ export class MessageLog {
     this.journeys.get(message)!.carrier = carrier;
   }
 
+  /** Its sender has encoded the message, and writes it to a stream. */
+  written(message: Message): void {
+    this.journeys.get(message)!.writtenUs ??= this.parts.clock.nowUs;
+  }
+
   /** The message has reached the other member's process. */
   arrived(message: Message): void {
     const journey = this.journeys.get(message)!;
@@ -77,10 +83,10 @@ export class MessageLog {
 
   /** The other member's raft processes the message. */
   received(message: Message): void {
-    const { id, by, arrivedUs = this.parts.clock.nowUs } = this.journeys.get(message)!;
+    const { id, by, writtenUs, arrivedUs = this.parts.clock.nowUs } = this.journeys.get(message)!;
     const atUs = this.parts.clock.nowUs;
     const [member, from] = [this.nameOf(message.to), this.nameOf(by)];
-    this.parts.publish({ atUs, member, id, message, kind: 'message-received', from, arrivedUs });
+    this.parts.publish({ atUs, member, id, message, kind: 'message-received', from, writtenUs, arrivedUs });
   }
 
   /** A connection broke, and lost what it had not delivered. After an orderly close, the rest may still arrive. */

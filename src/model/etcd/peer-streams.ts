@@ -119,6 +119,7 @@ export class StreamWriter {
   private readonly write = (frame: StreamFrame, bytes: number): void => {
     const { end } = this;
     if (end === undefined) return;
+    if (frame.kind === 'raft') this.link.parts.messageLog?.written(frame.message);
     if (this.blocked.length > 0 || this.isFull(end)) {
       if (this.blocked.push({ frame, bytes }) === 1) this.waitForRoom(this.link.parts.simulator.nowUs + IO_TIMEOUT_US);
       return;

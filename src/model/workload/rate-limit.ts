@@ -15,6 +15,8 @@ export const CONTROLLER_LIMIT: RateLimit = { intervalUs: 50_000, burst: 30 };
 export class RateLimitClock {
   /** When a request last found the whole burst available. */
   lastFullUs = 0;
+  /** The context of that request's process. */
+  lastFullContext: object | undefined = undefined;
   private readonly limit: RateLimit;
   private nextUs = Number.NEGATIVE_INFINITY;
 

@@ -1,12 +1,15 @@
-import { type Process, type Simulator, wait } from '../../engine/index.js';
+import { currentContext, type Process, type Simulator, wait } from '../../engine/index.js';
 
 /** An event that happens once. Whoever waits for it continues at that moment, or at once if it has happened already. */
 export class Signal {
   fired = false;
+  /** That of the process that fired it, for a process that polls `fired`. */
+  context: object | undefined = undefined;
   private waiting: (() => void)[] = [];
 
   readonly fire = (): void => {
     this.fired = true;
+    this.context ??= currentContext();
     const waiting = this.waiting;
     this.waiting = [];
     for (const proceed of waiting) proceed();

@@ -11,6 +11,7 @@ import { charts } from './charts.js';
 import { EXPERIMENTS } from './experiments.js';
 import { measuredWith } from './measured.js';
 import SaveMenu from './save-menu.vue';
+import StartBreakdown from './start-breakdown.vue';
 import { lengthS } from './time.js';
 import UsualSteps from './usual-steps.vue';
 
@@ -90,6 +91,7 @@ function limitOf(chart: Chart): number {
       </div>
     </section>
     <BandLegend class="legend" :runs="panels" />
+    <StartBreakdown v-if="!isCompared" />
     <UsualSteps v-if="!isCompared" />
     <p v-for="{ text, source } in measured" :key="text" class="measured">
       On a real cluster it took <b>{{ text }}</b> ({{ source }}).

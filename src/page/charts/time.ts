@@ -1,4 +1,4 @@
-import { faultSpans } from '../../explain/why/fault-spans.js';
+import { faultSpans } from '../../run/recording/fault-spans.js';
 import type { Recording } from '../../run/recording/recording.js';
 
 /** Seconds since the workload started, as people see them. */

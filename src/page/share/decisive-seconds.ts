@@ -1,8 +1,8 @@
 import { greatest } from 'd3-array';
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
-import { faultSpans } from '../../explain/why/fault-spans.js';
 import type { NarratedEvent } from '../../explain/why/story.js';
 import { lengthOf } from '../../run/judging/experiments/summary.js';
+import { faultSpans } from '../../run/recording/fault-spans.js';
 import { decisiveVoteUs, electionsOf } from '../stage/elections.js';
 
 /** The part of a run that decides its answer. */

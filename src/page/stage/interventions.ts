@@ -1,8 +1,8 @@
 import { parseDocument } from 'yaml';
 import type { Edit } from '../../explain/sentence/edit.js';
-import { faultSpans } from '../../explain/why/fault-spans.js';
 import { wordsOfFault } from '../../explain/words/fault-words.js';
 import type { FaultConfig } from '../../model/faults/index.js';
+import { faultSpans } from '../../run/recording/fault-spans.js';
 import type { Recording } from '../../run/recording/recording.js';
 import { exactDuration } from '../../words/duration.js';
 

@@ -1,6 +1,6 @@
-import { faultSpans } from '../../explain/why/fault-spans.js';
 import { wordsOfFault } from '../../explain/words/fault-words.js';
 import type { FaultEffect } from '../../model/faults/index.js';
+import { faultSpans } from '../../run/recording/fault-spans.js';
 import { lastUntil, Spans, valueAt } from '../../run/recording/lookup.js';
 import { type Recording, ROLES, type Role } from '../../run/recording/recording.js';
 import type { ResolvedScenario } from '../../scenario/config.js';

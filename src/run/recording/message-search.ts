@@ -7,11 +7,13 @@ export interface FoundMessage {
   readonly to: number;
   readonly sentUs: number;
   /** NaN if it never arrived. */
+  readonly writtenUs: number;
+  readonly arrivedUs: number;
   readonly processedUs: number;
 }
 
 interface Wanted {
-  readonly type: string;
+  readonly type?: string;
   readonly from?: number;
   readonly to?: number;
   /** Sent at this time or later. */
@@ -32,16 +34,17 @@ export class MessageSearch {
   /**
    * The first that was sent.
    *
-   * @param wanted `covers`: it brings this log entry; `reaches`: it confirms all entries up to this one
+   * @param wanted `covers`: it brings this log entry; `reaches`: it confirms all entries up to this one; `commits`: it says that this one is committed
    */
-  first(wanted: Wanted & { readonly covers?: number; readonly reaches?: number }): FoundMessage | undefined {
-    const { sentUs, index, entries, reject } = this.messages.columns;
-    const { covers, reaches } = wanted;
+  first(wanted: Wanted & Partial<Record<'covers' | 'reaches' | 'commits', number>>): FoundMessage | undefined {
+    const { sentUs, index, entries, commit, reject } = this.messages.columns;
+    const { covers, reaches, commits } = wanted;
     const begin = lastUntil(sentUs, wanted.sinceUs - 1) + 1;
     for (let row = begin; row < Math.min(sentUs.length, begin + MAX_MESSAGES); row++) {
       if (!this.fits(row, wanted) || reject[row] === 1) continue;
       if (covers !== undefined && !(index[row]! < covers && covers <= index[row]! + entries[row]!)) continue;
       if (reaches !== undefined && index[row]! < reaches) continue;
+      if (commits !== undefined && commit[row]! < commits) continue;
       return this.found(row);
     }
     return undefined;
@@ -62,14 +65,21 @@ export class MessageSearch {
   private fits(row: number, { type, from, to }: Wanted): boolean {
     const { columns, types } = this.messages;
     return (
-      types[columns.type[row]!] === type &&
+      (type === undefined || types[columns.type[row]!] === type) &&
       (from === undefined || columns.from[row] === from) &&
       (to === undefined || columns.to[row] === to)
     );
   }
 
   private found(row: number): FoundMessage {
-    const { from, to, sentUs, processedUs } = this.messages.columns;
-    return { from: from[row]!, to: to[row]!, sentUs: sentUs[row]!, processedUs: processedUs[row]! };
+    const { from, to, sentUs, writtenUs, arrivedUs, processedUs } = this.messages.columns;
+    return {
+      from: from[row]!,
+      to: to[row]!,
+      sentUs: sentUs[row]!,
+      writtenUs: writtenUs[row]!,
+      arrivedUs: arrivedUs[row]!,
+      processedUs: processedUs[row]!,
+    };
   }
 }

@@ -193,6 +193,7 @@ export class Recorder {
     const row = id - 1;
     const { columns } = messages;
     if (event.kind === 'message-received') {
+      columns.writtenUs[row] = event.writtenUs ?? columns.sentUs[row]!;
       columns.arrivedUs[row] = event.arrivedUs;
       columns.processedUs[row] = atUs;
     } else {

@@ -88,6 +88,8 @@ export interface RequestTable {
 
 export const MESSAGE_COLUMNS = [
   'sentUs',
+  /** When it left its sender's process. */
+  'writtenUs',
   /** When it reached the other member's process. */
   'arrivedUs',
   /** When the other member processed it. */

@@ -1,5 +1,5 @@
 import { lastUntil, valueAt } from './lookup.js';
-import { MessageSearch } from './message-search.js';
+import { type FoundMessage, MessageSearch } from './message-search.js';
 import { type Recording, ROLES, type Steps } from './recording.js';
 
 /** The parts of a request's life, in the order in which a write goes through them. */
@@ -37,6 +37,8 @@ export interface Stage {
   readonly toUs: number;
   /** The place of the member that works, or that a message goes to; undefined: the client. */
   readonly member: number | undefined;
+  /** The Raft message that it waits for, if it is known. */
+  readonly message?: FoundMessage;
 }
 
 const LEADER = ROLES.indexOf('leader');
@@ -73,12 +75,17 @@ class Stages {
   }
 
   /** Adds a stage that ends at `toUs`. One that did not happen (NaN), or took no time, is left out. */
-  until(toUs: number | undefined, name: StageName, member: number | undefined): void {
+  until(toUs: number | undefined, name: StageName, member: number | undefined, message?: FoundMessage): void {
     // What happens to a write after its client has given up is no part of the wait.
     const limitedUs = Math.min(toUs ?? Number.NaN, this.endUs);
     if (!(limitedUs > this.nowUs)) return;
-    this.list.push({ name, fromUs: this.nowUs, toUs: limitedUs, member });
+    this.list.push({ name, fromUs: this.nowUs, toUs: limitedUs, member, ...(message && { message }) });
     this.nowUs = limitedUs;
+  }
+
+  /** Adds a stage that ends when the receiver of a message processes it. */
+  via(message: FoundMessage | undefined, name: StageName): void {
+    this.until(message?.processedUs, name, message?.to, message);
   }
 }
 
@@ -93,7 +100,7 @@ function followWrite(recording: Recording, row: number, stages: Stages): void {
   const forwarded = isLeader ? undefined : search.first({ type: 'MsgProp', from: member, sinceUs: fromUs });
   const asked = isLeader ? member : forwarded?.to;
   if (asked === undefined) return;
-  stages.until(forwarded?.processedUs, 'forward', asked);
+  stages.via(forwarded, 'forward');
   if (Number.isNaN(entry)) return;
   const knownUs = reachedUs(states[member]!.committed, entry, fromUs);
   const leader = valueAt(states[member]!.leader, knownUs, asked);
@@ -102,24 +109,24 @@ function followWrite(recording: Recording, row: number, stages: Stages): void {
   const committedUs = reachedUs(states[leader]!.committed, entry, stages.nowUs);
   const copy = lastCopy(search, { recording, leader, entry, fromUs: stages.nowUs, committedUs });
   const ownDiskUs = reachedUs(states[leader]!.stored, entry, stages.nowUs);
-  if (copy !== undefined && !(ownDiskUs <= committedUs && ownDiskUs > copy.confirmedUs)) {
-    stages.until(copy.sentUs, 'prepare', leader);
-    stages.until(copy.processedUs, 'copy', copy.follower);
-    stages.until(copy.storedUs, 'disk', copy.follower);
-    stages.until(copy.confirmedUs, 'confirm', leader);
+  if (copy !== undefined && !(ownDiskUs <= committedUs && ownDiskUs > copy.confirmed.processedUs)) {
+    stages.until(copy.sent.sentUs, 'prepare', leader);
+    stages.via(copy.sent, 'copy');
+    stages.until(copy.storedUs, 'disk', copy.sent.to);
+    stages.via(copy.confirmed, 'confirm');
   } else if (ownDiskUs <= committedUs) {
     stages.until(ownDiskUs, 'disk', leader);
   }
   stages.until(committedUs, 'commit', leader);
-  if (leader !== member) stages.until(knownUs, 'tell', member);
+  if (leader === member) return;
+  const told = search.first({ from: leader, to: member, sinceUs: stages.nowUs, commits: entry });
+  stages.until(knownUs, 'tell', member, told);
 }
 
 interface Copy {
-  readonly follower: number;
-  readonly sentUs: number;
-  readonly processedUs: number;
+  readonly sent: FoundMessage;
   readonly storedUs: number;
-  readonly confirmedUs: number;
+  readonly confirmed: FoundMessage;
 }
 
 /** The copy whose confirmation made the majority: the last one that arrived before the leader counted the write. */
@@ -148,9 +155,8 @@ function lastCopy(
       reaches: entry,
     });
     if (answer === undefined || !(answer.processedUs <= committedUs)) continue;
-    if (last !== undefined && last.confirmedUs >= answer.processedUs) continue;
-    const { sentUs, processedUs } = sent;
-    last = { follower, sentUs, processedUs, storedUs, confirmedUs: answer.processedUs };
+    if (last !== undefined && last.confirmed.processedUs >= answer.processedUs) continue;
+    last = { sent, storedUs, confirmed: answer };
   }
   return last;
 }
@@ -186,14 +192,14 @@ function followRead(recording: Recording, row: number, stages: Stages): void {
       untilUs: confirmed.sentUs,
     });
   stages.until(question?.sentUs ?? asked?.sentUs, 'round', member);
-  stages.until(question?.processedUs, 'forward', leader);
+  stages.via(question, 'forward');
   if (asked !== undefined && confirmed !== undefined) {
     stages.until(asked.sentUs, 'prepare', leader);
-    stages.until(asked.processedUs, 'ask', confirmed.from);
-    stages.until(confirmed.processedUs, 'confirm', leader);
+    stages.via(asked, 'ask');
+    stages.via(confirmed, 'confirm');
   }
   stages.until(told?.sentUs, 'commit', leader);
-  stages.until(told?.processedUs, 'tell', member);
+  stages.via(told, 'tell');
 }
 
 /** When the value that holds at this time began. */

@@ -1,4 +1,5 @@
 import { sum } from 'd3-array';
+import { BREAKDOWN_HEADING, breakdownRows } from '../../explain/why/breakdown.js';
 import { boundText, significant } from '../../report/numbers.js';
 import { type Colors, renderTable } from '../../report/table.js';
 import { requestCount } from '../../run/measuring/meters/traffic.js';
@@ -27,6 +28,13 @@ export function runText(result: RunResult, setup: string, color: Colors): string
   const notes = [...legend(headlines), ...(left > 0 ? [more] : [])];
   if (notes.length > 0) parts.push(notes.map((note) => color.dim(note)).join('\n'));
   return `${parts.join('\n\n')}\n`;
+}
+
+/** Where the time of a start-up goes. */
+export function breakdownText({ metrics }: RunResult, color: Colors): string {
+  const rows = breakdownRows(metrics).map(({ title, texts }) => [title, ...texts]);
+  const total = ['Total', `${metrics['total']!.value.toFixed(2)} s`, '100 %'];
+  return renderTable({ head: [BREAKDOWN_HEADING, 'time', 'share'], rows: [...rows, total], right: [1, 2] }, color);
 }
 
 function legend(metrics: readonly string[]): readonly string[] {

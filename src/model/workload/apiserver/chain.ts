@@ -1,4 +1,4 @@
-import { all, invariant, type Process, sleep, spawn } from '../../../engine/index.js';
+import { all, currentContext, invariant, type Process, replaceContext, sleep, spawn } from '../../../engine/index.js';
 import type { KeyValue } from '../../api/index.js';
 import type { RateLimitClock } from '../rate-limit.js';
 import { Signal } from '../signal.js';
@@ -116,7 +116,9 @@ export class Chain {
         if (periodUs === 0) continue;
         yield* sleep(simulator, Math.max(startUs + periodUs - simulator.nowUs, 0));
       } else {
-        if (this.program.milestone(until).fired) return;
+        const { fired, context } = this.program.milestone(until);
+        if (fired && tickUs >= 0) replaceContext(context);
+        if (fired) return;
         // Source: wait.PollImmediateUntil.
         if (tickUs < 0) tickUs = simulator.nowUs;
         tickUs += (Math.floor((simulator.nowUs - tickUs) / periodUs) + 1) * periodUs;
@@ -302,7 +304,12 @@ export class Chain {
     if (limit !== undefined) {
       const { nowUs } = machine.simulator;
       const delayUs = limit.take(nowUs) - nowUs;
-      if (delayUs > 0) yield* sleep(machine.simulator, delayUs);
+      // The time of a token depends only on when the bucket was last full, however fast the calls since then were.
+      if (limit.lastFullUs === nowUs) limit.lastFullContext = currentContext();
+      if (delayUs > 0) {
+        replaceContext(limit.lastFullContext);
+        yield* sleep(machine.simulator, delayUs);
+      }
     }
     yield* this.serve('controllerServer');
   }

@@ -1,4 +1,4 @@
-import { all, type Process, sleep, spawn } from '../../../engine/index.js';
+import { all, type Process, replaceContext, sleep, spawn } from '../../../engine/index.js';
 import { Signal } from '../signal.js';
 import type { Apiserver } from './apiserver.js';
 import { RecordedProgram } from './recorded-program.js';
@@ -208,7 +208,9 @@ export function recordedApiserver(
 function* awaitCaches(apiserver: Apiserver): Process {
   const { awaitsCaches, recording } = apiserver.release;
   while (awaitsCaches && apiserver.isUp) {
-    if (recording.clients.every((client) => !hasCache(client) || apiserver.cache(client).isReady)) return;
+    const unfilled = recording.clients.find((client) => hasCache(client) && !apiserver.cache(client).isReady);
+    if (unfilled === undefined) return;
     yield* sleep(apiserver.machine.simulator, TIMERS_US.readinessPoll);
+    replaceContext(apiserver.cache(unfilled).readyContext);
   }
 }

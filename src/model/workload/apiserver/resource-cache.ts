@@ -1,4 +1,4 @@
-import { type Process, type Simulator, sleep, spawn, wait } from '../../../engine/index.js';
+import { currentContext, type Process, type Simulator, sleep, spawn, wait } from '../../../engine/index.js';
 import type { KeyValue, WatchEvent } from '../../api/index.js';
 import type { EtcdClient } from '../../client/index.js';
 import { CachedObjects } from './cached-objects.js';
@@ -11,6 +11,8 @@ export class ResourceCache {
   listedRevision = 0;
   /** Whether it has been filled, and follows etcd. */
   isReady = false;
+  /** That of the process that filled it. */
+  readyContext: object | undefined = undefined;
   unreadySinceUs: number;
   /** For each watch of a client, the function that closes it. */
   readonly watchers = new Set<() => void>();
@@ -54,6 +56,7 @@ export class ResourceCache {
   /** The cache has everything up to `revision`, and a watch brings the rest. */
   becomeReady(revision: number): void {
     this.isReady = true;
+    this.readyContext = currentContext();
     this.listedRevision = revision;
     this.moveTo(revision);
   }

@@ -6,7 +6,7 @@ import type { RequestKind } from '../../../model/workload/index.js';
 import { isUpkeep } from '../../drills/request-log.js';
 import { type Availability, Quorum } from '../../measuring/availability.js';
 import { exactValues, lowerBounds } from '../../measuring/bounds.js';
-import type { MeasuredRun, MeterResult } from '../../measuring/meters/index.js';
+import type { MeasuredRun, MeterResult } from '../../measuring/meters/meter.js';
 import { requestCount } from '../../measuring/meters/traffic.js';
 import { Sample } from '../../measuring/sample.js';
 import type { RunResult } from '../../result.js';

@@ -1,5 +1,6 @@
 import { acknowledgedWrites } from './acknowledged-writes.js';
 import { aftermath } from './aftermath.js';
+import { breakdown } from './breakdown.js';
 import { cpuUse } from './cpu-use.js';
 import { databases } from './databases.js';
 import { fsyncs } from './fsyncs.js';
@@ -27,6 +28,7 @@ export const meters: readonly ((run: MeasuredRun) => Meter)[] = [
   aftermath,
   timeWithoutWrites,
   recovery,
+  breakdown,
   operationTimes,
   databases,
   fsyncs,

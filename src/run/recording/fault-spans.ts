@@ -1,6 +1,6 @@
 import type { Injection } from '../../model/faults/index.js';
-import type { SummaryMoment } from '../../run/judging/experiments/summary.js';
-import type { Moment } from '../../run/recording/recording.js';
+import type { SummaryMoment } from '../judging/experiments/summary.js';
+import type { Moment } from './recording.js';
 
 /** One injection of a fault, and how long it lasted. */
 export interface FaultSpan extends Injection {

@@ -1,0 +1,83 @@
+// @module-tag long
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { sum } from 'd3-array';
+import { beforeAll, expect, test } from 'vitest';
+import { parseScenario, runScenario, type Settings } from '../../../../src/index.js';
+import { emptyFolder, invoke } from '../../../cli/invoke.js';
+
+const TEXT = readFileSync(new URL('../../../../scenarios/control-plane-start.yaml', import.meta.url), 'utf8');
+const PARTS = ['client', 'forwarding', 'replication', 'disk', 'cpu', 'waiting', 'control_plane'] as const;
+type Seconds = Readonly<Record<(typeof PARTS)[number] | 'total', number>>;
+
+const metricsOf = (set: Settings) => runScenario(parseScenario(TEXT, { set })).result.metrics;
+
+/** Also checks that the parts add up. */
+function partsOf(set: Settings): Seconds {
+  const metrics = metricsOf({ ...set, measure: '[breakdown]' });
+  const parts = Object.fromEntries(PARTS.map((part) => [part, metrics[`breakdown_${part}`]!.value]));
+  const total = metrics['total']!.value;
+  expect(sum(Object.values(parts))).toBeCloseTo(total, 6);
+  expect(Math.min(...Object.values(parts))).toBeGreaterThanOrEqual(0);
+  return { ...parts, total } as Seconds;
+}
+
+let roundRobin: Seconds;
+beforeAll(() => {
+  roundRobin = partsOf({});
+});
+
+/** How much of the difference between two totals lies in one part. */
+const shareOf = (part: keyof Seconds, one: Seconds, other = roundRobin): number =>
+  (one[part] - other[part]) / (one.total - other.total);
+
+test('pick leader forwards nothing, and that is most of what it saves', () => {
+  const pickLeader = partsOf({ balancer: 'pick-leader' });
+  expect(pickLeader.forwarding).toBeLessThan(0.02 * pickLeader.total);
+  expect(Math.abs(shareOf('forwarding', pickLeader) - 1)).toBeLessThan(0.2);
+});
+
+test('the parts on the network predict what twice the delay costs', () => {
+  const { client, forwarding, replication, total } = roundRobin;
+  expect(Math.abs((partsOf({ delay: '60ms' }).total - total) / (client + forwarding + replication) - 1)).toBeLessThan(
+    0.15,
+  );
+});
+
+test.each<[keyof Seconds, Settings, Settings?]>([
+  ['client', { 'network.clients.egress.delay': '30ms' }],
+  ['control_plane', { 'local-steps': '10s' }],
+  ['waiting', { faults: '[{at: 10s, action: pause, target: m2, for: 5s}]' }],
+  ['waiting', { faults: '[{at: 0s, action: crash, target: m1, for: 5s}]' }, { members: 1, delay: '0ms' }],
+  ['waiting', { faults: '[{at: 10s, action: defragment, target: m1}]', 'cluster.prefill': '{size: 1GiB, keys: 1000}' }],
+  ['disk', { 'cluster.disk': '{fsync: 20ms}' }, { delay: '0ms' }],
+  ['cpu', { 'cluster.cpu.speed': 0.1 }, { delay: '0ms' }],
+])('%s gets the time that %j adds', (part, set, both = undefined) => {
+  expect(Math.abs(shareOf(part, partsOf({ ...set, ...both }), both && partsOf(both)) - 1)).toBeLessThan(0.2);
+});
+
+test('a single member neither forwards nor replicates, in a restart of the API server too', () => {
+  const { forwarding, replication, client, total } = partsOf({ members: 1, 'workload.restart': true });
+  expect([forwarding, replication]).toEqual([0, 0]);
+  expect(client).toBeGreaterThan(total / 2);
+});
+
+test('measuring it changes no other metric', () => {
+  const [plain, measured] = [metricsOf({ delay: '1ms' }), metricsOf({ delay: '1ms', measure: '[breakdown]' })];
+  expect(measured).toMatchObject(plain);
+  expect(Object.keys(measured).length - Object.keys(plain).length).toBe(PARTS.length);
+});
+
+test('run prints it on request, and its report always has it', async () => {
+  const start = ['run', 'control-plane-start', '--set', 'delay=0ms'];
+  expect((await invoke(...start, '--breakdown')).stdout).toMatch(/^Forwarding by a follower +0\.\d\d s/m);
+  const report = join(emptyFolder(), 'start.html');
+  expect((await invoke(...start, '--report', report, '--format', 'json')).stdout).not.toContain('breakdown');
+  expect(readFileSync(report, 'utf8')).toContain('Forwarding by a follower</th>');
+});
+
+test('there is none without a start-up that has ended', async () => {
+  expect((await invoke('run', 'hello', '--breakdown')).exitCode).toBe(2);
+  const cut = await invoke('run', 'control-plane-start', '--set', 'stop.after=1s', '--expect', 'breakdown_disk < 1s');
+  expect(cut).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('no breakdown') });
+});
