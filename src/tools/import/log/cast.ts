@@ -31,10 +31,15 @@ export function castOf(
   );
   const nameOf = (member: MeasuredMember, i: number): string => {
     const own = known[i]!.find((name) => known.every((names, j) => i === j || !names.includes(name)));
-    return isAnonymous ? member.name : (own ?? (member.logs.length > 0 ? 'this member' : 'a third member'));
+    return isAnonymous ? member.name : (own ?? (member.logs.length > 0 ? 'this member' : 'an unnamed member'));
   };
+  // A twin may assume a member that no source shows. A diagnosis does not.
+  const isSeen = (member: MeasuredMember, i: number): boolean =>
+    logs.length === 0 || known[i]!.length + member.logs.length > 0;
   const cast = new Map<string, Actor>(
-    members.map((member, i) => [member.name, { name: nameOf(member, i), member, logs: member.logs }]),
+    members.flatMap((member, i) =>
+      isSeen(member, i) ? [[member.name, { name: nameOf(member, i), member, logs: member.logs }]] : [],
+    ),
   );
   for (const log of logs.filter((each) => !members.some((member) => member.logs.includes(each)))) {
     const name = isAnonymous ? 'another member' : log.isPrefixed ? log.origin : `the member in ${log.source}`;

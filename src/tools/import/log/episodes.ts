@@ -7,6 +7,7 @@ export interface Episode {
   readonly kind:
     | ('disk-stall' | 'stall' | 'defragmentation' | 'stop' | 'exit' | 'removed' | 'down' | 'cut-off' | 'silent')
     | ('no-space' | 'corrupt' | 'certificate' | 'lookup' | 'mismatch' | 'clock' | 'large-lists')
+    | ('join-failed' | 'slow-snapshot')
     | ('late' | 'closed' | 'isolated' | 'link' | 'replaced' | 'client');
   /** Undefined if unknown, or if it concerns all. */
   readonly member: string | undefined;
@@ -203,6 +204,13 @@ export function noticesIn(events: Events): readonly Episode[] {
     ...alarms,
     ...(['certificate', 'lookup', 'mismatch'] as const).flatMap((kind) => each(kind, events.of(kind), () => undefined)),
     ...clocks,
+    // A member asks its peers in turn, so one that runs afterwards has got its answer.
+    ...each(
+      'join-failed',
+      events.of('join-failed').filter(({ member, atSec }) => !firstIn(events.by(member, 'leader', 'serving'), atSec)),
+      ({ member }) => member,
+    ),
+    ...each('slow-snapshot', events.of('slow-snapshot').slice(-1), ({ member }) => member),
     ...each('client', events.of('client'), ({ address }) => address),
     ...(largest !== undefined && largest.bytes >= LARGE_BYTES
       ? [episodeOf('large-lists', largest.member, [largest], true)]

@@ -31,8 +31,9 @@ export function originBelow(line: string): string | undefined {
   return / logs .*?(?<!\S)(?:pod\/)?(\S*etcd\S+)/.exec(line)?.[1] ?? '';
 }
 
-/** Whether a line is a shell's prompt with a command. */
+/** Whether a line is a shell's prompt: with a command, or alone, as at the end of a paste. */
 export const isPrompt = (line: string): boolean =>
+  /^(?:\(\S+\) )?(?:\S*[@:~/]\S*(?: \S+)? ?|\[.*\]|\w*sh-[\d.]+)(?:[$#]|(?<!\d ?)%) *$/.test(line) ||
   /^(?:\S*|\[.*\])[$#%] +(?:sudo |\w+=\S+ )*(?:etcdctl|kubectl|oc|journalctl|docker|crictl|talosctl|curl|cat|tail|grep)\b/.test(
     line,
   );

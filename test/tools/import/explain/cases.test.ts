@@ -48,6 +48,10 @@ describe('what people paste', () => {
     ['diverged-revisions.txt', /data differ: .* revision 6811250 [\w ]+ at 192.0.2.13\..* 1\. Copy every.* hashkv/],
     ['both-alarms.txt', /Likely cause: .*\(CORRUPT\), so reads may be wrong.* 1\. Copy(?!.*(?:disarm|compact|defrag))/],
     ['corruption.log', /^(?!.*does not know).* Likely cause: the members' data differ.* 1\. Copy every/],
+    ['join-fails.log', /Likely cause: node-2 could not reach 192.0.2.10:2380 to join(?!.*sender)/],
+    ['warning-then-stop.log', /Inconclusive.* shut down.* right after "the flux capacitor is gone(?!.*sender)/],
+    ['slow-snapshot.log', /a snapshot of 81 MB for 90 s.* slow link/],
+    ['two-members.log', /What happened at b2\w+: no log/],
     ['scrapes-3.7 --for 60s', /m3 takes 900 ms for a Put/],
   ])('%s', async ([files, words]) => {
     const printed = (await explained(files)).stdout.replace(/\s+/g, ' ');
@@ -101,3 +105,15 @@ describe('what people paste', () => {
     expect(written.faults).toMatchObject(Array(4).fill({ action: 'slow-disk', target: 'x' }));
   });
 });
+
+it.for(['root@cp-1:~# ', '[core@cp-1 ~]$', 'sh-5.1#', 'me@laptop ~ %'])(
+  'a last line %j is a prompt, not an unknown line',
+  async (prompt) => {
+    const file = join(emptyFolder(), 'paste.txt');
+    const outputWith = async (end: string) => {
+      writeFileSync(file, textOf('status-and-health.txt') + end);
+      return (await invoke('import', file, '--explain')).stdout;
+    };
+    expect(await outputWith(`${prompt}\n`)).toBe(await outputWith(''));
+  },
+);
