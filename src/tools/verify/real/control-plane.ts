@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { RealApiClient } from './api-client.js';
 import { nowUs, TrialFailed, until } from './clock.js';
-import { type CommandLine, freePorts, hasEnded, type Processes } from './processes.js';
+import { type CommandLine, freePorts, hasEnded, type Processes, signalAndWait } from './processes.js';
 
 export const COMPONENTS = ['kube-controller-manager', 'kube-scheduler'] as const;
 export type Component = (typeof COMPONENTS)[number];
@@ -123,6 +123,12 @@ export class ControlPlane {
       tell();
       setTimeout(() => own.get(program) === child && !processes.isStopped && this.start(machine, program), RESTART_MS);
     });
+  }
+
+  async killApiserver(machine: number): Promise<void> {
+    const child = this.running[machine]!.get('kube-apiserver')!;
+    this.running[machine]!.delete('kube-apiserver');
+    await signalAndWait(child, 'SIGKILL');
   }
 
   /** Kills the processes of a machine. @returns starts them again */

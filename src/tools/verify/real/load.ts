@@ -17,6 +17,7 @@ import { GoDriver, type RealClient } from './go-driver.js';
 import { nodeClient } from './node-client.js';
 import { prefill } from './prefill.js';
 import type { RealRequest, RealWorkload, WorkloadRecord } from './workload.js';
+import { endpointsOf } from './workload.js';
 
 type Operation = { -readonly [Key in keyof RecordedOperation]: RecordedOperation[Key] };
 type Balancer = ClientConfig['balancer'];
@@ -104,8 +105,9 @@ export class RealLoad implements RealWorkload {
   private env(): WorkloadEnv {
     const { cluster, scenario, simulator } = this;
     const programs = Array.from({ length: scenario.cluster.apiservers }, (_, i) => {
-      const known = scenario.cluster.topology === 'stacked' ? [cluster.members[i]!] : cluster.members;
-      const addresses = new Map(known.map(({ name }) => [name, cluster.parts.network.clientAddress(name, i)]));
+      const addresses = new Map(
+        endpointsOf(scenario, i).map((name) => [name, cluster.parts.network.clientAddress(name, i)]),
+      );
       const program: Pick<ClientProgram, 'endpoints' | 'newClient'> = {
         endpoints: [...addresses.keys()],
         newClient: (name, balancer = scenario.client.balancer, { isObserver = false } = {}) => {

@@ -9,6 +9,7 @@ import { nowUs, until } from './clock.js';
 import { COMPONENTS, ControlPlane, type KubernetesPrograms, type ProcessEvent } from './control-plane.js';
 import type { RealCluster } from './etcd-cluster.js';
 import type { RealWorkload, WorkloadRecord } from './workload.js';
+import { endpointsOf } from './workload.js';
 
 const TITLES = { 'kube-controller-manager': 'controller manager', 'kube-scheduler': 'scheduler' } as const;
 const LEASE_METRICS = { 'kube-controller-manager': 'kcm_lease', 'kube-scheduler': 'scheduler_lease' } as const;
@@ -56,6 +57,7 @@ export class RealKubernetes implements RealWorkload {
       onEvent: (event) => this.heard(event),
     });
     this.plane = plane;
+    if (this.isRestart) await this.start(0).then(() => sleep(CALM_MS));
     if (options === undefined) return;
     const first = (options.leaseHolders ?? 1) - 1;
     await this.start(first);
@@ -69,7 +71,7 @@ export class RealKubernetes implements RealWorkload {
 
   async run(startUs: number): Promise<void> {
     this.startUs = startUs;
-    await (this.load === undefined ? this.start(0) : this.load.run(startUs));
+    await (this.load?.run(startUs) ?? (this.isRestart ? this.restart() : this.start(0)));
   }
 
   switchOff(apiserver: number): () => void {
@@ -109,12 +111,29 @@ export class RealKubernetes implements RealWorkload {
     this.reached('total');
   }
 
+  private get isRestart(): boolean {
+    return this.scenario.workload.options['restart'] === true;
+  }
+
+  /** Kills the API servers, and starts them again. The other components go on. */
+  private async restart(): Promise<void> {
+    const plane = this.plane!;
+    this.reachedUs.clear();
+    const ready = plane.machines.map(async (each) => {
+      await plane.killApiserver(each);
+      await plane.startApiserver(each, () => this.reached('serving'));
+    });
+    await Promise.all(ready);
+    this.reached('readyz');
+    this.reached('total');
+  }
+
   private etcdServers(apiserver: number): readonly string[] {
-    const { topology } = this.scenario.cluster;
-    const { members, parts } = this.cluster;
-    const only = topology === 'stacked' ? members[apiserver]!.name : this.scenario.client.balancer.options['to'];
-    const known = members.filter(({ name }) => only === undefined || name === only);
-    return known.map(({ name }) => `http://${parts.network.clientAddress(name, apiserver)}`);
+    const known = endpointsOf(this.scenario, apiserver);
+    const fixed = known.find((name) => name === this.scenario.client.balancer.options['to']);
+    return (fixed ? [fixed] : known).map(
+      (name) => `http://${this.cluster.parts.network.clientAddress(name, apiserver)}`,
+    );
   }
 
   /** With several API servers, the last one counts. */
@@ -128,7 +147,7 @@ export class RealKubernetes implements RealWorkload {
     if (line !== undefined && /successfully acquired lease/i.test(line)) {
       this.holders.set(program, machine);
       this.components.push({ ...event, kind: 'component-began' });
-      if (!this.reachedUs.has(LEASE_METRICS[program])) this.reached(LEASE_METRICS[program]);
+      if (!this.isRestart && !this.reachedUs.has(LEASE_METRICS[program])) this.reached(LEASE_METRICS[program]);
     } else if (line !== undefined && /failed to renew lease/i.test(line)) {
       this.components.push({ ...event, kind: 'component-lost-lease' });
     } else if (line === undefined && this.holders.get(program) === machine) {

@@ -1,6 +1,7 @@
 import type { RecordedOperation } from '../../../checking/history/index.js';
 import type { ComponentEvent } from '../../../model/workload/events.js';
 import type { Reported } from '../../../run/verify/observed.js';
+import type { ResolvedScenario } from '../../../scenario/index.js';
 
 /** A request to a real server. Times count from the start of the workload. */
 export interface RealRequest {
@@ -37,4 +38,10 @@ export interface RealWorkload {
   /** Kills what runs on the machine of an API server. @returns starts it again */
   switchOff?(apiserver: number): () => void;
   end(): WorkloadRecord;
+}
+
+/** The names of the members that a client program connects to. @param program its number, from 0 */
+export function endpointsOf({ client, cluster }: ResolvedScenario, program: number): readonly string[] {
+  const names = cluster.members.map(({ name }) => name);
+  return client.endpoints ?? (cluster.topology === 'stacked' ? [names[program]!] : names);
 }
