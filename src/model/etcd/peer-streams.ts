@@ -29,7 +29,7 @@ const REDIAL_US = 100_000;
  * Model: keepalive probes between members are 15 s apart, as in builds with Go 1.23 and later (since etcd 3.5.19). Earlier builds
  * of 3.5 wait 30 s, so they give up a silent stream after 300 s instead of 165 s.
  */
-const KEEPALIVE = { idleUs: 30_000_000, intervalUs: 15_000_000, probes: 9 };
+export const KEEPALIVE = { idleUs: 30_000_000, intervalUs: 15_000_000, probes: 9 };
 
 /**
  * The sending side of a stream. It writes to the connection that the peer's reader has opened last.
