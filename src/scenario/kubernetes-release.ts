@@ -2,8 +2,30 @@ import { readValue } from '../engine/index.js';
 import { SHIPPED_CHOICES } from './choices.js';
 import type { ResolvedScenario } from './config.js';
 
-/** Such as `Kubernetes 1.20`; undefined for a workload that has no release. Start-up times differ by release, so results name it. */
-export function kubernetesRelease({ workload }: ResolvedScenario): string | undefined {
+/** Such as `1.20`; undefined for a workload that has no release. */
+export function kubernetesVersion({ workload }: ResolvedScenario): string | undefined {
   const declared = SHIPPED_CHOICES.workloads.find(({ name }) => name === workload.kind)?.options?.['version'];
-  return declared && `Kubernetes ${readValue(declared, workload.options['version'] ?? declared.default).value}`;
+  return declared && `${readValue(declared, workload.options['version'] ?? declared.default).value}`;
+}
+
+/** Such as `Kubernetes 1.20`. Start-up times differ by release, so results name it. */
+export function kubernetesRelease(scenario: ResolvedScenario): string | undefined {
+  const version = kubernetesVersion(scenario);
+  return version && `Kubernetes ${version}`;
+}
+
+/** The measured release whose recording a release uses. */
+export function measuredVersion(version: string): string {
+  const recordings = Object.keys(MEASURED_DELAYS_US);
+  return recordings.findLast((each) => each <= version) ?? version;
+}
+
+/** The releases that were measured, each with the largest one-way delay of a real start. docs/reference/accuracy.md has the trials. */
+export const MEASURED_DELAYS_US: Readonly<Record<string, number>> = { '1.20': 45_000, '1.34': 120_000 };
+
+/** `Kubernetes 1.36 (derived from 1.34)` */
+export function releaseWithOrigin(scenario: ResolvedScenario): string | undefined {
+  const version = kubernetesVersion(scenario);
+  if (version === undefined || measuredVersion(version) === version) return kubernetesRelease(scenario);
+  return `Kubernetes ${version} (derived from ${measuredVersion(version)})`;
 }

@@ -9,6 +9,7 @@ import { pairedDifferences } from '../../run/sweep/paired-differences.js';
 import { capital, listed, sentences } from '../../words/list.js';
 import { assertionAnswer } from './assertion-answer.js';
 import { placeOf, settingOf, type WordedAxis } from './axis-words.js';
+import { kubernetesNotes } from './cell-notes.js';
 import { courseAnswer, endsText, isFlat } from './course-answer.js';
 import {
   baselineOf,
@@ -49,6 +50,7 @@ function answerOf(grid: Grid, swept: SweptScenario, focus: Focus): DifferenceHea
       unfinishedText(grid),
       hint,
       worseText(grid, swept, focus),
+      kubernetesNotes(grid),
       keptText(keptAxes(grid, swept)),
     ),
   };

@@ -3,6 +3,7 @@ import { roundTripUs } from '../../scenario/resolve-network.js';
 import { durationText } from '../../words/duration.js';
 import { capital, listed, sentences } from '../../words/list.js';
 import { counted, countText, percentText, roughSize } from '../../words/number.js';
+import { extrapolationNote, kubeadmNote } from '../start-notes.js';
 import { NO_SPACE } from '../why/blocked-writes.js';
 import type { SummarizedRun } from './answer.js';
 import { secondsText } from './observed.js';
@@ -13,8 +14,8 @@ const STORM = { times: 5, least: 10_000 };
 /** Requests per second from which the serial parts of a member limit it, however many cores it has. */
 const HEAVY_LOAD = 10_000;
 
-/** Where a run has left the range in which the model is accurate. */
-export function caveatText({ summary: { metrics, members } }: SummarizedRun): string {
+/** Where a run has left the range in which the model is accurate, or a start is too slow for kubeadm. */
+export function caveatText({ settings, summary: { metrics, bounds, members } }: SummarizedRun): string {
   const slow = metrics['slow_watch_streams'];
   const isSaturated = members.some(({ saturatedUs }) => saturatedUs > 0) || (metrics['throughput'] ?? 0) >= HEAVY_LOAD;
   return sentences(
@@ -22,6 +23,9 @@ export function caveatText({ summary: { metrics, members } }: SummarizedRun): st
       ? ''
       : `Not modelled: ${counted(slow, 'watch stream')} fell behind, which in real etcd can delay writes by a second.`,
     isSaturated ? 'Caveat: under such a load, real throughput can differ by a factor of two.' : '',
+    ...[kubeadmNote(settings, metrics['readyz'] ?? bounds?.['readyz']), extrapolationNote(settings)].map(
+      (note) => note && `Note: ${note}.`,
+    ),
   );
 }
 

@@ -11,7 +11,7 @@ import { isSignificant } from '../../run/index.js';
 import { harmOf, isCertain, isDecisive, isIncomparable, rankOf } from '../../run/judging/harm.js';
 import { isOfFamily, parseMetric } from '../../run/measuring/metric-key.js';
 import { ESTIMATED_DISKS } from '../../scenario/disks.js';
-import { kubernetesRelease } from '../../scenario/kubernetes-release.js';
+import { releaseWithOrigin } from '../../scenario/kubernetes-release.js';
 import { capital, eitherOf, listed, sentences } from '../../words/list.js';
 import type { DesignEstimate, Line, SideBySide } from './design-results.js';
 import { differingSettings } from './designs.js';
@@ -148,7 +148,7 @@ function notesOf({ outcomes }: SideBySide): readonly string[] {
   const hasOtherEtcd = outcomes.some(
     ({ design }) => (design.scenario.workload.options['events'] ?? 'shared') !== 'shared',
   );
-  const releases = new Set(outcomes.flatMap(({ design }) => kubernetesRelease(design.scenario) ?? []));
+  const releases = new Set(outcomes.flatMap(({ design }) => releaseWithOrigin(design.scenario) ?? []));
   const ofDrills = outcomes.flatMap(({ design, drills: output }) => [
     ...(output?.drilled.notes ?? []),
     ...(output?.rows ?? []).flatMap(({ note }) => (note ? `With ${design.label}: ${note}` : [])),

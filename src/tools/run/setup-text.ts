@@ -1,7 +1,7 @@
 import { extent } from 'd3-array';
 import { placementText } from '../../explain/words/placement.js';
 import { departureFromEtcd, type ResolvedScenario } from '../../scenario/index.js';
-import { kubernetesRelease } from '../../scenario/kubernetes-release.js';
+import { releaseWithOrigin } from '../../scenario/kubernetes-release.js';
 import { roundTripUs } from '../../scenario/resolve-network.js';
 import { durationText } from '../../words/duration.js';
 
@@ -22,7 +22,7 @@ export function setupText(scenario: ResolvedScenario): string {
     `${members.length} ${members.length === 1 ? 'member' : 'members'}`,
     ...(delays.length > 0 ? delays : ['no added delay']),
     `balancer ${client.balancer.name}`,
-    ...[kubernetesRelease(scenario) ?? []].flat(),
+    ...[releaseWithOrigin(scenario) ?? []].flat(),
     ...(departure === undefined ? [] : [`with ${departure} (not etcd)`]),
   ].join(', ');
   return `${setup}\n${placementText(scenario)}`.trimEnd();

@@ -1,0 +1,37 @@
+import { max } from 'd3-array';
+import { optionValues } from '../engine/index.js';
+import { kubeApiserverInit } from '../model/workload/kube-apiserver-init/index.js';
+import type { ResolvedScenario } from '../scenario/config.js';
+import { kubernetesVersion, MEASURED_DELAYS_US, measuredVersion } from '../scenario/kubernetes-release.js';
+import { roundTripUs } from '../scenario/resolve-network.js';
+import { durationText } from '../words/duration.js';
+
+/* What a start-up time does not say by itself. Each note is a clause, or empty. */
+
+/** Source: cmd/kubeadm/app/constants (ControlPlaneComponentHealthCheckTimeout). */
+const KUBEADM_WAIT_SEC = 240;
+
+/** @param readySec the metric `readyz`, which may be a lower bound */
+export function kubeadmNote({ workload }: ResolvedScenario, readySec = 0): string {
+  if (workload.kind !== kubeApiserverInit.kind) return '';
+  const { localStepsUs, restart } = optionValues(kubeApiserverInit.options!, workload.options);
+  if (readySec - (restart ? 0 : localStepsUs / 1e6) <= KUBEADM_WAIT_SEC) return '';
+  return 'the API server is not ready within the four minutes that kubeadm waits (a limit from its source, not measured)';
+}
+
+export function extrapolationNote(scenario: ResolvedScenario): string {
+  const { cluster, network, workload } = scenario;
+  if (workload.kind !== kubeApiserverInit.kind) return '';
+  const rttsUs = cluster.members.flatMap((member) =>
+    network.hosts.map(({ name }) => (name === member.name ? 0 : roundTripUs(network, name, member.name))),
+  );
+  const measuredUs = MEASURED_DELAYS_US[measuredVersion(kubernetesVersion(scenario)!)]!;
+  if (max(rttsUs)! / 2 <= measuredUs) return '';
+  return `the result is extrapolated: real starts were measured up to ${durationText(measuredUs)} one-way delay`;
+}
+
+export function originNote(scenario: ResolvedScenario): string {
+  const version = kubernetesVersion(scenario);
+  if (version === undefined || measuredVersion(version) === version) return '';
+  return `the model of Kubernetes ${version} is derived from that of ${measuredVersion(version)}, which was measured`;
+}

@@ -1,0 +1,54 @@
+import { expect, test } from 'vitest';
+import { sweepAnswer } from '../../src/explain/report/sweep-answer.js';
+import { extrapolationNote, kubeadmNote, originNote } from '../../src/explain/start-notes.js';
+import { invoke } from '../cli/invoke.js';
+import { resolved } from '../run/scenarios.js';
+import { BALANCER, DELAY, madeUpSweep } from './report/made-up-sweep.js';
+
+const START = 'name: start\nworkload: { kind: kube-apiserver-init, version: "1.34" }';
+
+test("kubeadm's four minutes begin when the API server starts", () => {
+  const isLate = (readySec: number, set = {}) => kubeadmNote(resolved(START, set), readySec) !== '';
+  expect([isLate(239), isLate(241), isLate(241, { 'workload.local-steps': '10s' })]).toEqual([false, true, false]);
+});
+
+test.each([
+  [{ [DELAY]: '120ms' }, false],
+  [{ [DELAY]: '250ms' }, true],
+  [{ [DELAY]: '60ms', 'workload.version': '1.20' }, true],
+  [{ 'network.zones': '{ rtt: 500ms, spread: [a, b, c] }' }, true],
+])('a start with %j is beyond the measured delays: %s', (set, isBeyond) => {
+  expect(extrapolationNote(resolved(START, set)) !== '').toBe(isBeyond);
+});
+
+test('releases after 1.34 are derived from it', () => {
+  const derived = ['1.20', '1.34', '1.35', '1.36', '1.37'].filter((version) =>
+    originNote(resolved(START, { 'workload.version': version })).includes('1.34'),
+  );
+  expect(derived).toEqual(['1.35', '1.36', '1.37']);
+});
+
+test('a sweep names the cells that are too slow for kubeadm', () => {
+  const sweep = madeUpSweep(
+    { [DELAY]: ['100ms', '200ms', '400ms'], [BALANCER]: ['round-robin', 'pick-leader'] },
+    ([delay, balancer]) => {
+      const readyz = Number.parseFloat(delay!) * (balancer === 'round-robin' ? 1.5 : 1.1);
+      return { readyz, total: 2 * readyz };
+    },
+  );
+  expect(sweepAnswer({ ...sweep, text: START }).reason).toContain(
+    'At 200 ms one-way delay with round robin and at 400 ms one-way delay, the API server is not ready',
+  );
+});
+
+test('run says so without failing, also if the start has not ended', { tags: 'long' }, async () => {
+  const { stdout, exitCode } = await invoke(
+    'run',
+    'control-plane-start',
+    '--set',
+    'delay=250ms',
+    '--set',
+    'stop.after=250s',
+  );
+  expect([exitCode, stdout]).toEqual([0, expect.stringMatching(/derived from 1\.34.*kubeadm waits.*extrapolated/s)]);
+});
