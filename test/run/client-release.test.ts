@@ -99,10 +99,10 @@ stop: { after: 3m }`;
     expect(valuesOf(START, { faults: '[{ at: 15s, action: power-off, target: m3 }]' }, 'total')[0]).toBeLessThan(150);
   });
 
-  test('serves sooner in 1.37, which does not wait two RTTs for each of over 60 clients', () => {
+  test('waits for the connections of its clients in 1.37 as in 1.36', () => {
     const serving = (version: string) =>
       valuesOf(START, { 'workload.version': version, 'stop.after': '5s' }, 'serving')[0]!;
-    expect(serving('1.36') - serving('1.37')).toBeGreaterThan(60 * 0.03);
+    expect(serving('1.37')).toBeCloseTo(serving('1.36'), 0);
   });
 
   test('keeps its leases through a stall that is well below the renew deadline', () => {

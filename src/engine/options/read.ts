@@ -116,8 +116,15 @@ function readFlag(value: unknown): ParsedValue<boolean> {
 function readWord(value: unknown, words: readonly string[]): ParsedValue<string> {
   const said = typeof value === 'number' ? (words.find((word) => Number(word) === value) ?? String(value)) : value;
   if (typeof said === 'string' && words.includes(said)) return { ok: true, value: said };
-  // Of releases that are spelled equally alike, the newest is the best guess.
-  const close = typeof said === 'string' ? nearest(said, /^v?\d/.test(said) ? words.toReversed() : words) : undefined;
+  // Of releases that are spelled equally alike, the closest in number is the best guess.
+  const gapTo = (word: string): number => Math.abs(Number(word) - Number.parseFloat(String(said).replace(/^v/, '')));
+  const close =
+    typeof said === 'string'
+      ? nearest(
+          said,
+          words.toSorted((a, b) => gapTo(a) - gapTo(b) || 0),
+        )
+      : undefined;
   return {
     ok: false,
     expected: words.length === 1 ? `"${words[0]}"` : `one of ${words.join(', ')}`,

@@ -8,8 +8,6 @@ export interface ClientRelease {
   readonly retriesAtLearners: boolean;
   /** Whether it uses gRPC's round robin, which starts at any endpoint with equal odds, and not its own. */
   readonly startsUniformly: boolean;
-  /** Whether an API server that creates a client waits for its connection. Source: pull request 21942; Kubernetes 139381. */
-  readonly blocksOnCreation: boolean;
 }
 
 /** @param version `3.6` @param patch default: the newest */
@@ -19,7 +17,6 @@ export function clientRelease(version: string, patch = Number.POSITIVE_INFINITY)
     learnerCode: minor < 6 ? 'Unavailable' : 'FailedPrecondition',
     retriesAtLearners: minor >= 6 || patch >= (minor === 4 ? 32 : 14),
     startsUniformly: minor >= 5 || patch >= 28,
-    blocksOnCreation: minor < 7,
   };
 }
 

@@ -166,7 +166,8 @@ function dutiesOf(apiserver: Apiserver, { members, compactionIntervalUs }: Const
       const periodUs = meanUs(TIMER_RANGES.databaseSize);
       for (let i = 0; i < members; i++) {
         if (release.asksForFeatures) timers.push({ periodUs, start: () => spawn(apiserver.status(client)) });
-        timers.push({ periodUs, start: () => spawn(watchDatabaseSize(apiserver, client)) });
+        if (release.pollsDatabaseSize)
+          timers.push({ periodUs, start: () => spawn(watchDatabaseSize(apiserver, client)) });
       }
     }
     return { fillCache: hasCache(client) ? () => fillCache(client) : undefined, timers };

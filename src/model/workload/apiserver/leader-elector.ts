@@ -68,7 +68,8 @@ export class LeaderElector {
 
   constructor(parts: LeaderElectorParts) {
     const { machine, election } = parts;
-    this.leaseUs = election.leaderElectLeaseDurationUs;
+    // The lease records whole seconds. Source: LeaderElectionRecord.LeaseDurationSeconds.
+    this.leaseUs = Math.floor(election.leaderElectLeaseDurationUs / 1e6) * 1e6;
     this.renewDeadlineUs = election.leaderElectRenewDeadlineUs;
     this.retryUs = election.leaderElectRetryPeriodUs;
     this.parts = parts;

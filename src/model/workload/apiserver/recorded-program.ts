@@ -28,10 +28,16 @@ export class RecordedProgram implements ChainOwner {
   }
 
   /** Does the steps of one chain. What they start goes on after their end. */
-  run(name: string): Process {
+  *run(name: string): Process {
     const chain = this.parts.steps.chains[name];
     invariant(chain !== undefined, 'a chain that was not recorded', { name });
-    return new Chain(this, name, chain).run();
+    yield* new Chain(this, name, chain).run();
+    this.ended(name).fire();
+  }
+
+  /** Fires when a chain has done its last step. */
+  ended(chain: string): Signal {
+    return this.milestone(`end of ${chain}`);
   }
 
   /** Begins to react to objects, those included that came before. */

@@ -19,6 +19,10 @@ export interface Release {
   /** What the programs do when they start, and the apiserver's etcd clients. */
   readonly recording: RecordedStart;
   readonly cpu: typeof CPU;
+  /** The post-start hooks that end the process if they take too long, each with its chain in the recording. */
+  readonly hookDeadlines: readonly { readonly chain: string; readonly limitUs: number; readonly failure: string }[];
+  /** Whether it polls the members for the size of their database. Source: storagebackend/factory/etcd3.go (startDBSizeMonitorPerEndpoint). */
+  readonly pollsDatabaseSize: boolean;
   /**
    * The etcd clients of the health checks, which are opened beside the others. Source: storagebackend/factory/etcd3.go
    * (newETCD3Check).
@@ -94,12 +98,19 @@ export interface Release {
   readonly tracksPodsOfJobs: boolean;
 }
 
+/** Source: pkg/registry/core/rest/storage_core.go (legacyProvider.PostStartHook). It is assumed for 1.20. */
+const REPAIR = { limitUs: 60_000_000, failure: "it cannot check the services' addresses and ports in time" };
+/** Source: pkg/registry/flowcontrol/rest/storage_flowcontrol.go (ensureAPFBootstrapConfiguration). */
+const FLOW_CONTROL = { limitUs: 300_000_000, failure: 'it cannot set up API Priority and Fairness in time' };
+
 /** Measured on etcd 3.4.23. */
 export const KUBERNETES_1_20: Release = {
   name: '1.20',
   client: { version: '3.4', patch: 13 },
   recording: recorded120 as unknown as RecordedStart,
   cpu: CPU,
+  hookDeadlines: [{ chain: 'bootstrap', ...REPAIR }],
+  pollsDatabaseSize: true,
   healthClients: ['health'],
   healthDialUs: 1_000_000,
   healthCheckUs: 0,
@@ -136,6 +147,11 @@ const KUBERNETES_1_34: Release = {
   client: { version: '3.6' },
   recording: recorded134 as unknown as RecordedStart,
   cpu: CPU_1_34,
+  hookDeadlines: [
+    { chain: 'node-ports', ...REPAIR },
+    { chain: 'flow-control', ...FLOW_CONTROL },
+  ],
+  pollsDatabaseSize: true,
   healthClients: ['health', 'health.ready'],
   healthDialUs: 0,
   healthCheckUs: 1_000_000,
@@ -179,11 +195,19 @@ const KUBERNETES_1_36: Release = {
 export const KUBERNETES_RELEASES = {
   '1.20': KUBERNETES_1_20,
   '1.34': KUBERNETES_1_34,
+  // Model: from Kubernetes 1.35 on, informers begin with a consistent read (WatchListClient). That is left out, so a start has a few
+  // reads too few.
   '1.35': { ...KUBERNETES_1_34, name: '1.35' },
   '1.36': KUBERNETES_1_36,
   // Model: Kubernetes 1.37 was not measured. It is 1.36 with RangeStream and clientv3 3.7, as in the source shortly before the release.
   // Resources and controllers that are new in 1.37 are missing, so its start has a few requests too few.
-  '1.37': { ...KUBERNETES_1_36, name: '1.37', client: { version: '3.7' }, streamsLists: true },
+  '1.37': {
+    ...KUBERNETES_1_36,
+    name: '1.37',
+    client: { version: '3.7' },
+    streamsLists: true,
+    pollsDatabaseSize: false,
+  },
 } satisfies Readonly<Record<string, Release>>;
 
 /** Their names, oldest first. */

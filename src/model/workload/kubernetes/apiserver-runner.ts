@@ -1,7 +1,8 @@
 import { type Process, sleep, spawn, wait } from '../../../engine/index.js';
 import { Apiserver, type ApiserverParts } from '../apiserver/apiserver.js';
-import { type Construction, construct, recordedApiserver } from '../apiserver/construction.js';
+import type { Construction } from '../apiserver/construction.js';
 import { Restarts } from '../apiserver/restarts.js';
+import { startApiserver } from '../apiserver/start.js';
 import type { ApiserverPool } from './apiserver-pool.js';
 import type { ApiserverRecord } from './apiserver-record.js';
 
@@ -13,13 +14,13 @@ import type { ApiserverRecord } from './apiserver-record.js';
 const LIVENESS = { periodUs: 10_000_000, failures: 8 } as const;
 /** A pod's default grace period. An apiserver waits up to 60 s for open watches, so it is killed at the end of this. */
 const GRACE_US = 30_000_000;
-/** An apiserver exits if its first check of the services' addresses takes longer. Source: pkg/registry/core/rest/storage_core.go. */
-const HOOKS_US = 60_000_000;
+/** The last of 24 start-up probes. They fail until all hooks have run. Source: cmd/kubeadm/app/util/staticpod/utils.go (StartupProbe). */
+const STARTUP_PROBE_US = 240_000_000;
 /** How often an operator asks whether a restarted apiserver is ready. */
 const POLL_US = 500_000;
 
 interface ApiserverRunnerParts {
-  readonly settings: Omit<ApiserverParts, 'program' | 'dialTimedOut'>;
+  readonly settings: Omit<ApiserverParts, 'program' | 'onFatal'>;
   readonly construction: Construction;
   readonly pool: ApiserverPool;
   readonly record: ApiserverRecord;
@@ -77,22 +78,22 @@ export class ApiserverRunner {
   private readonly start = (boots: number): void => {
     if (boots !== this.boots) return;
     const { settings, pool } = this.parts;
+    const onFatal = (reason: string): void => this.exit(apiserver, `exits: ${reason}`);
     const apiserver: Apiserver = new Apiserver({
       ...settings,
       program: settings.env.newClientProgram!(settings.index),
-      dialTimedOut: () => this.exit(apiserver, 'exits: it cannot connect to etcd'),
+      onFatal,
     });
     pool.put(apiserver);
-    spawn(this.boot(apiserver));
+    spawn(startApiserver(apiserver, { ...this.parts.construction, onFatal }));
+    spawn(this.probeStartup(apiserver));
   };
 
-  private *boot(apiserver: Apiserver): Process {
-    yield* construct(apiserver, this.parts.construction);
-    apiserver.listening.fire();
-    spawn(recordedApiserver(apiserver).run('hooks'));
-    if (yield* apiserver.hooksDone.waitAtMost(apiserver.machine.simulator, HOOKS_US))
+  private *probeStartup(apiserver: Apiserver): Process {
+    if (!this.parts.isStaticPod) return;
+    if (yield* apiserver.hooksDone.waitAtMost(apiserver.machine.simulator, STARTUP_PROBE_US))
       yield* this.probeLiveness(apiserver);
-    else this.exit(apiserver, 'exits: its post-start hooks get no response from etcd');
+    else if (apiserver.isUp) yield* this.terminate(apiserver, 'has failed its start-up probe: the kubelet stops it');
   }
 
   private *probeLiveness(apiserver: Apiserver): Process {

@@ -1,0 +1,29 @@
+import { type Process, spawn } from '../../../engine/index.js';
+import type { Apiserver } from './apiserver.js';
+import { type Construction, construct, recordedApiserver } from './construction.js';
+
+interface ApiserverStart extends Construction {
+  /** Receives the latencies of the hooks' reads, µs. */
+  readonly observe?: (metric: string, latencyUs: number) => void;
+  /** Ends the process, unless it has ended already. */
+  readonly onFatal: (reason: string) => void;
+}
+
+/**
+ * Starts an apiserver's process, in every workload. It gives up if one of its etcd clients does not connect in time (`Apiserver.dial`), or
+ * if one of the `hookDeadlines` of its release passes. The longest hook, which creates the roles, may take as long as it needs.
+ *
+ * Model: a post-start hook repeats a failed request until it succeeds. In Kubernetes, the hooks for roles and priority classes begin
+ * again instead, and end the process if an attempt fails after their first 30 s.
+ */
+export function* startApiserver(apiserver: Apiserver, { observe, onFatal, ...construction }: ApiserverStart): Process {
+  yield* construct(apiserver, construction);
+  apiserver.listening.fire();
+  const program = recordedApiserver(apiserver, observe);
+  for (const { chain, limitUs, failure } of apiserver.release.hookDeadlines) {
+    spawn(program.ended(chain).waitAtMost(apiserver.machine.simulator, limitUs), (isInTime) => {
+      if (!isInTime) onFatal(failure);
+    });
+  }
+  yield* program.run('hooks');
+}
