@@ -10,6 +10,7 @@ import { OutFolder } from '../../cli/results.js';
 import type { Session } from '../../cli/session.js';
 import { programFingerprint } from '../../run/cache/fingerprints.js';
 import { plannedRuns, readPrecision } from '../../run/index.js';
+import { balancerOptionIn } from '../../scenario/balancer-options.js';
 import type { mergeCommand } from './command-merge.js';
 import { buildText, uncheckedText } from './identity.js';
 import { JOURNAL, SweepJournal } from './journal.js';
@@ -34,7 +35,13 @@ export default async function merge(
       `warning: these shards were made by etcdsim ${identity.version}; version ${version()} may draw them differently`,
     );
   }
-  const { source, valid } = await fromCopy(copy);
+  const { source, valid: parsed } = await fromCopy(copy);
+  // Up to 1.0.0, a --set of a balancer's option did not become an axis.
+  const axes = parsed.scenario.sweep.axes.filter(
+    ({ path, values }) =>
+      values.length > 1 || !balancerOptionIn(path) || identity.axes.some((axis) => axis.path === path),
+  );
+  const valid = { ...parsed, scenario: { ...parsed.scenario, sweep: { ...parsed.scenario.sweep, axes } } };
   checkMetricNames(options.metrics, valid.described.length > 0);
   const results = joined(parts);
   const { sweep } = valid.scenario;
