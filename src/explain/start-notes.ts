@@ -19,13 +19,19 @@ export function kubeadmNote({ workload }: ResolvedScenario, readySec = 0): strin
   return 'the API server is not ready within the four minutes that kubeadm waits (a limit from its source, not measured)';
 }
 
+/** The largest one-way delay at which such a start was measured; undefined for other workloads. */
+export function measuredStartDelayUs(scenario: ResolvedScenario): number | undefined {
+  if (scenario.workload.kind !== kubeApiserverInit.kind) return undefined;
+  return MEASURED_DELAYS_US[measuredVersion(kubernetesVersion(scenario)!)];
+}
+
 export function extrapolationNote(scenario: ResolvedScenario): string {
-  const { cluster, network, workload } = scenario;
-  if (workload.kind !== kubeApiserverInit.kind) return '';
+  const { cluster, network } = scenario;
+  const measuredUs = measuredStartDelayUs(scenario);
+  if (measuredUs === undefined) return '';
   const rttsUs = cluster.members.flatMap((member) =>
     network.hosts.map(({ name }) => (name === member.name ? 0 : roundTripUs(network, name, member.name))),
   );
-  const measuredUs = MEASURED_DELAYS_US[measuredVersion(kubernetesVersion(scenario)!)]!;
   if (max(rttsUs)! / 2 <= measuredUs) return '';
   return `the result is extrapolated: real starts were measured up to ${durationText(measuredUs)} one-way delay`;
 }

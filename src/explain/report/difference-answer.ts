@@ -117,7 +117,12 @@ export function smallText(
 
 /** Where there is no difference. */
 function elsewhereText(none: readonly DifferenceRow[], words: ComparisonWords): string {
-  return none.length === 0 ? '' : `${capital(placesText(none, words))}, there is no significant difference.`;
+  return none.length === 0 ? '' : `${capital(placesText(none, words))}, there is ${noDifferenceText(none)}.`;
+}
+
+/** @param rows without an effect: their differences are uncertain, or too small to matter */
+export function noDifferenceText(rows: readonly DifferenceRow[]): string {
+  return `no ${rows.some(isSignificant) ? 'material' : 'significant'} difference`;
 }
 
 /** Maximum number of values to list, and maximum length of an answer. */

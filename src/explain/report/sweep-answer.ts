@@ -17,6 +17,7 @@ import {
   type DifferenceHeadline,
   isAnyDifferent,
   meansText,
+  noDifferenceText,
   pairAnswer,
   placesText,
   rankingAnswer,
@@ -159,7 +160,7 @@ function metricAnswer(grid: Grid, swept: SweptScenario, focus: Focus): Differenc
   const where = rows.length < all.length ? ' where it can be compared' : '';
   return qualified(
     courseAnswer({ ...grid, axes: others, cells }, false, yardstick),
-    `Changing ${compared.path === BALANCER_AXIS ? 'the balancer' : compared.name} makes no significant difference${where}.`,
+    `Changing ${compared.path === BALANCER_AXIS ? 'the balancer' : compared.name} makes ${noDifferenceText(rows)}${where}.`,
   );
 }
 

@@ -1,4 +1,5 @@
 import { optionValues } from '../../engine/index.js';
+import { measuredStartDelayUs } from '../../explain/start-notes.js';
 import { OPTIONS as KUBERNETES } from '../../model/workload/kubernetes/options.js';
 import type { Replication } from '../../run/study/study.js';
 import type { ResolvedScenario } from '../../scenario/index.js';
@@ -7,7 +8,7 @@ import { durationText } from '../../words/duration.js';
 import { listed } from '../../words/list.js';
 import { countText, roughSize } from '../../words/number.js';
 
-/** The most that any cluster in measurements/ had. */
+/** The most that any cluster in measurements/ had, except for the RTT of a start. */
 const MEASURED = { nodes: 100, podsPerSec: 2, databaseBytes: 520e6, rttUs: 100_000 };
 
 /**
@@ -54,7 +55,7 @@ function beyondMeasured(scenario: ResolvedScenario, run: Replication): readonly 
     [nodes, MEASURED.nodes, countText, 'nodes'],
     [podsPerSec, MEASURED.podsPerSec, String, 'pods per second'],
     [Math.max(...sizes), MEASURED.databaseBytes, roughSize, 'of database'],
-    [Math.max(...rtts), MEASURED.rttUs, durationText, 'RTT'],
+    [Math.max(...rtts), Math.max(MEASURED.rttUs, 2 * (measuredStartDelayUs(scenario) ?? 0)), durationText, 'RTT'],
   ];
   return all
     .filter(([value, measured]) => value > measured)

@@ -1,6 +1,8 @@
 // @module-tag long
+
 import { describe, expect, test } from 'vitest';
 import { sweepAnswer } from '../../../src/explain/report/sweep-answer.js';
+import { firstVarying } from '../../../src/report/sweep-focus.js';
 import { type Assertion, readAssertion } from '../../../src/run/judging/assertions.js';
 import { invoke } from '../../cli/invoke.js';
 import { BALANCER, DELAY, DISK, madeUpSweep } from './made-up-sweep.js';
@@ -111,4 +113,13 @@ describe('the subject of a headline', () => {
       expect(stdout).toMatch(/^Write latency: pick-leader takes \d+ % less time/);
     },
   );
+});
+
+test('of the metrics that a wildcard stands for, the headline has the one that varies most', () => {
+  const { cells } = madeUpSweep({ [DISK]: ['ssd', 'gp3'] }, ([disk]) => ({
+    breakdown_cpu: disk === 'ssd' ? 1 : 1.1,
+    breakdown_disk: disk === 'ssd' ? 1 : 9,
+  }));
+  const names = ['breakdown_cpu', 'breakdown_disk'];
+  expect([firstVarying(cells, names, ['breakdown_*']), firstVarying(cells, names, names)]).toEqual(names.toReversed());
 });
