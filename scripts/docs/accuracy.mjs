@@ -18,7 +18,19 @@ export async function accuracyChart() {
 /** Whether round robin or pick leader starts a control plane sooner. */
 export async function startUpConclusion() {
   const [{ startUp }, { conclusion, heldOutText }] = await Promise.all([accuracy(), startUps()]);
-  return `**${conclusion(startUp)}** ${heldOutText(startUp)}`;
+  const newest = startUp.slice(0, 1);
+  return `**${conclusion(newest)}** ${heldOutText(newest)}`;
+}
+
+/** The README's summary of the table of predictions. */
+export async function predictionScore() {
+  const { rows } = (await import('../../dist/tools/reproduce/predictions.js')).questionTable();
+  const scores = rows
+    .slice(0, 4)
+    .map(
+      ([question, trials, agreed, , , error]) => `**${agreed} of ${trials}** on ${question} (median error ${error})`,
+    );
+  return `Of the trials on real servers that were predicted first or held out, the simulation agreed with ${new Intl.ListFormat('en-GB').format(scores)}.`;
 }
 
 /** The start-up times of a control plane, measured and simulated. */

@@ -4,7 +4,7 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { recordPerLine } from '../record-per-line.mjs';
 
@@ -25,6 +25,20 @@ const quorums = (sizes) =>
   last(
     `check --set cluster.members=5 --set 'cluster.variant={name: ${VARIANTS}/flexible-quorums.js, ${sizes}}' --seed 1`,
   );
+const BOTH = '--vary balancer=round-robin,pick-leader';
+/** A sweep of the guide on the thesis. By default, it shows its ratios. */
+const drawn = (sweep, picture, paragraphs = [-2, -1]) => ({
+  command: `sweep ${sweep} --out ${dirname(picture)}`,
+  picture,
+  paragraphs,
+  isSlow: true,
+});
+const inTime = (balancer) => ({
+  ...last(
+    `limit control-plane-start --set workload.version=1.34 --set balancer=${balancer} --vary delay=100ms..300ms --expect 'readyz < 4m' --precision 1%`,
+  ),
+  lines: 2,
+});
 
 /**
  * `paragraphs` are those of stdout that the docs show, as the arguments of `slice`; default: all. `lines` cuts them short.
@@ -42,11 +56,32 @@ export const TRANSCRIPTS = {
   drill: { command: 'drill mine.yaml --failures leader-dies,leader-paused,slow-disk --replications 3' },
   delays: {
     command:
-      'sweep control-plane-start --vary delay=0ms,15ms,45ms --vary balancer=round-robin,pick-leader --metrics total --out delays',
-    paragraphs: [1, 2],
+      'sweep control-plane-start --set workload.version=1.34 --vary delay=0ms,15ms,45ms --vary balancer=round-robin,pick-leader --metrics total --out delays',
+    paragraphs: [-2, -1],
     isSlow: true,
     picture: 'delays/sweep.svg',
   },
+  sizes: drawn(
+    'thesis-init-time --vary members=3,5,7 --baseline balancer=round-robin --series members',
+    'sizes/ratio-paper.svg',
+  ),
+  requests: drawn('thesis-init-time --vary delay=15ms --x time', 'requests/paper.svg', [0, 1]),
+  regions: drawn(`examples/regions.yaml --vary leader=m1,m2,m3 ${BOTH} --replications 3`, 'regions/paper.svg'),
+  polls: drawn(
+    'examples/leader-change.yaml --vary poll-interval=1s,5s,30s --baseline poll-interval=1s --replications 10',
+    'polls/paper.svg',
+  ),
+  breakdown: drawn(
+    "thesis-init-time --vary delay=45ms --metrics 'breakdown_*' --series metric --panels balancer",
+    'breakdown/paper.svg',
+    [1, 2],
+  ),
+  sticky: drawn(
+    `thesis-init-time --vary delay=30ms --vary leader=m1,m2 ${BOTH},./examples/sticky-balancer.js`,
+    'sticky/paper.svg',
+  ),
+  'kubeadm-round-robin': inTime('round-robin'),
+  'kubeadm-pick-leader': inTime('pick-leader'),
   check: last('check --seed 1'),
   'figure-8': {
     command: 'check --mutant commits-older-terms',
@@ -90,7 +125,7 @@ export const TRANSCRIPTS = {
 export function prepare(folder) {
   cpSync(join(ROOT, 'examples/tutorial.yaml'), join(folder, 'mine.yaml'));
   cpSync(join(ROOT, VARIANTS, 'ranked-timeouts.js'), join(folder, 'mine.mjs'));
-  cpSync(join(ROOT, VARIANTS), join(folder, VARIANTS), { recursive: true });
+  cpSync(join(ROOT, 'examples'), join(folder, 'examples'), { recursive: true });
 }
 
 export const storedOutput = (name) => readFileSync(join(ROOT, `results/transcripts/${name}.txt`), 'utf8');
