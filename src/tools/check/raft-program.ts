@@ -76,9 +76,10 @@ class RaftProgram implements RaftLibrary {
   }
 
   async compare(log: CallLog): Promise<LibraryVerdict> {
-    const batch = new Int32Array(1 + log.calls.length);
-    batch[0] = log.calls.length;
-    batch.set(log.calls, 1);
+    const calls = log.calls.written;
+    const batch = new Int32Array(1 + calls.length);
+    batch[0] = calls.length;
+    batch.set(calls, 1);
     this.child.stdin.write(new Uint8Array(batch.buffer));
     try {
       const words = (await this.read(4)).readUInt32LE();

@@ -10,13 +10,13 @@ import type {
   Ready,
   StepError,
 } from '../../../../model/raft/types.js';
-import { type Codec, string } from './codec.js';
+import { type Codec, string, WordWriter } from './codec.js';
 import { type ArgumentOf, CALLS, type CallName, callName, PANICKED, RETURNED, status } from './protocol.js';
 
 /** The calls that one run makes to the port of Raft, and the port's answers, both encoded. */
 export class CallLog {
-  readonly calls: number[] = [];
-  readonly answers: number[] = [];
+  readonly calls = new WordWriter();
+  readonly answers = new WordWriter();
   /** When each call was made. */
   readonly timesUs: number[] = [];
   /** Set by the cluster that makes the calls. */

@@ -1,17 +1,37 @@
 /** Translates between values and sequences of 32-bit integers, which are much cheaper to write and to compare than JSON. */
 export interface Codec<Value> {
-  write(words: number[], value: Value): void;
+  write(words: WordWriter, value: Value): void;
   /** @returns plain data, to show to people */
   read(words: WordReader): unknown;
 }
 
 export class MalformedAnswer extends Error {}
 
+export class WordWriter {
+  private buffer = new Int32Array(1 << 14);
+  private length = 0;
+
+  get written(): Int32Array {
+    return this.buffer.subarray(0, this.length);
+  }
+
+  push(word: number): void {
+    if (this.length === this.buffer.length) this.grow();
+    this.buffer[this.length++] = word;
+  }
+
+  private grow(): void {
+    const { buffer } = this;
+    this.buffer = new Int32Array(4 * buffer.length);
+    this.buffer.set(buffer);
+  }
+}
+
 export class WordReader {
   private position = 0;
-  private readonly words: ArrayLike<number>;
+  private readonly words: Int32Array;
 
-  constructor(words: ArrayLike<number>) {
+  constructor(words: Int32Array) {
     this.words = words;
   }
 
@@ -40,7 +60,10 @@ export const boolean: Codec<boolean> = {
 };
 
 export const string: Codec<string> = {
-  write: (words, value) => words.push(value.length, ...Array.from(value, (character) => character.charCodeAt(0))),
+  write(words, value) {
+    words.push(value.length);
+    for (let i = 0; i < value.length; i++) words.push(value.charCodeAt(i));
+  },
   read: (words) => Array.from({ length: words.nextLength() }, () => String.fromCharCode(words.next())).join(''),
 };
 

@@ -21,8 +21,12 @@ export interface RaftLibrary {
 
 /** @throws MalformedAnswer */
 export function compareAnswers({ calls, answers, timesUs, cluster }: CallLog, real: Int32Array): LibraryVerdict {
-  if (real.length === answers.length && answers.every((word, i) => word === real[i])) return {};
-  const [requests, ours, theirs] = [new WordReader(calls), new WordReader(answers), new WordReader(real)];
+  if (areEqual(answers.written, real)) return {};
+  const [requests, ours, theirs] = [
+    new WordReader(calls.written),
+    new WordReader(answers.written),
+    new WordReader(real),
+  ];
   for (const atUs of timesUs) {
     const name = callName.read(requests) as CallName;
     const member = cluster.names[requests.next() - 1]!;
@@ -36,6 +40,11 @@ export function compareAnswers({ calls, answers, timesUs, cluster }: CallLog, re
   }
   // There are more answers than calls.
   throw new MalformedAnswer();
+}
+
+function areEqual(a: Int32Array, b: Int32Array): boolean {
+  for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false;
+  return a.length === b.length;
 }
 
 function readAnswer(
