@@ -255,8 +255,7 @@ export class CoreCluster implements NodeEnv {
   private takesReads(node: CoreNode): boolean {
     const { raft } = node.raw;
     if (raft.state !== 'StateLeader' || !raft.tracker.isSingleton) return true;
-    const mayOutstayVote = this.settings.stepDownOnRemoval === false;
-    if (mayOutstayVote && node.leadsWithoutVote && this.takes('hold-removed-leader-reads')) return false;
+    if (node.isRemovedLeader && this.takes('hold-removed-leader-reads')) return false;
     return etcdRules.mayAnswerReads(raft) || !this.takes('hold-single-voter-reads');
   }
 

@@ -20,7 +20,8 @@ export function heal(cluster: CoreCluster, down: CoreNode | undefined): void {
   const { counts } = cluster.coverage;
   const changesBefore = counts.configurations;
   // Without both, no leader learns that a removed member has raised the term of one of its followers.
-  const isGuaranteed = (): boolean => settings.preVote || settings.checkQuorum || counts.configurations === 0;
+  const isGuaranteed = (): boolean =>
+    settings.preVote || settings.checkQuorum || counts.configurations === 0 || cluster.nodes.length === 1;
   const canRecover = (): boolean => isGuaranteed() && someoneCanWin(running.map(electorOf), settings.preVote);
   let next = sent.length;
   const deliverAll = (): void => {
@@ -73,8 +74,7 @@ export function heal(cluster: CoreCluster, down: CoreNode | undefined): void {
 
 /** etcd leaves StepDownOnRemoval off, and ends the process of a removed member. */
 function mustStop(cluster: CoreCluster, node: CoreNode): boolean {
-  if (cluster.settings.stepDownOnRemoval !== false || !cluster.takes('stop-removed-leader')) return false;
-  return node.leadsWithoutVote && node.decisions.heedsRemoval();
+  return node.isRemovedLeader && cluster.takes('stop-removed-leader') && node.decisions.heedsRemoval();
 }
 
 /** Those in the newest configuration that any of them knows. */

@@ -10,6 +10,7 @@ import { UnsyncedWrites, type WalWrite } from '../../../model/etcd/unsynced-writ
 import { defaultRaftConfig } from '../../../model/raft/config.js';
 import { MemoryStorage } from '../../../model/raft/memory-storage.js';
 import { NO_ENTRIES, NO_MESSAGES } from '../../../model/raft/message.js';
+import { isVoter } from '../../../model/raft/quorum/joint.js';
 import { RawNode } from '../../../model/raft/raw-node.js';
 import {
   type ConfChangeV2,
@@ -73,6 +74,8 @@ export class CoreNode {
   private readonly env: NodeEnv;
   private storage = new MemoryStorage();
   private appliedTerm = 0;
+  /** When it last applied a membership change as a voter, without StepDownOnRemoval. */
+  private changedInTerm = 0;
   private syncedCommit = 0;
   private writes: Task[] = [];
   private applies: Task[] = [];
@@ -100,13 +103,13 @@ export class CoreNode {
     return this.raw.commitIndex;
   }
 
-  get pendingWrites(): number {
-    return this.writes.length;
+  /** Whether it still leads after it has applied its own removal or demotion, as it does with etcd's settings. */
+  get isRemovedLeader(): boolean {
+    return this.role === 'leader' && this.term === this.changedInTerm && !this.isVoter;
   }
 
-  /** Whether it leads, although it has been removed or made a learner. */
-  get leadsWithoutVote(): boolean {
-    return this.role === 'leader' && this.raw.raft.tracker.progress(this.id)?.isLearner !== false;
+  private get isVoter(): boolean {
+    return isVoter(this.raw.raft.tracker.configuration.voters, this.id);
   }
 
   start(isRestart: boolean): void {
@@ -317,6 +320,7 @@ export class CoreNode {
     this.appliedTerm = term;
     env.applied(this, entry);
     if (confChange === undefined || (env.takes('keep-one-voter') && !leavesVoters(confChange, this.confState))) return;
+    if (this.isVoter && env.settings.stepDownOnRemoval === false) this.changedInTerm = this.term;
     this.confState = this.raw.applyConfChange(confChange);
     this.reporter.configured(index, this.confState);
   }

@@ -19,7 +19,7 @@ export const PRECAUTIONS = {
     fault: 'a stale read after a restart',
   },
   'hold-removed-leader-reads': {
-    measure: 'gives no reads to a leader if another member is the only voter',
+    measure: 'gives no reads to a removed leader if only one voter is left',
     fault: 'a stale read',
   },
   'stop-removed-leader': {

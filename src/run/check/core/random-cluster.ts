@@ -49,7 +49,8 @@ export function drawCluster(
   const schedule = { level: 'core', seed: draws.below(1e9), settings, steps: [] } as const;
   if (raft !== undefined && schedule.seed % COMPARED_ONLY_ONE_IN === 0)
     return { ...schedule, settings: { ...settings, ...drawUnsafe(draws, settings) }, isOnlyCompared: true };
-  if (!draws.chance(0.25)) return schedule;
+  // A single voter heals in a few steps.
+  if (!draws.chance(0.25) && settings.voters > 1) return schedule;
   return {
     ...schedule,
     healsWithout: settings.voters >= 3 && draws.chance(0.5) ? 1 + draws.below(settings.voters) : 0,

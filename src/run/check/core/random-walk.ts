@@ -1,52 +1,27 @@
-import { type MessageType, NONE } from '../../../model/raft/types.js';
+import { type Message, type MessageType, NONE } from '../../../model/raft/types.js';
 import type { CoreCluster, Envelope } from './cluster.js';
 import type { CoreNode } from './node.js';
 import type { MembershipChange } from './schedule.js';
 
 export const MOVES_PER_RUN = 1000;
 
-type Move = (walk: RandomWalk) => void;
+/** Each run draws one weight for each move. */
+type Moves = readonly (readonly [weights: readonly number[], (walk: RandomWalk) => void])[];
+/** The same for what can happen right after an event at a member, where most races are. Weights are chances out of 8. */
+type Reactions = readonly (readonly [
+  Trigger,
+  weights: readonly number[],
+  (walk: RandomWalk, node: CoreNode) => void,
+])[];
+/** `progressed`: it has won an election, or is the first to apply an entry. `overwriting`: a leader is about to replace entries in its log. */
+type Trigger = 'timing-out' | 'elected' | 'progressed' | 'committed' | 'overwriting' | 'restarted';
 
-/**
- * What can happen next, after the weights from which each run draws one. Most moves are off in most runs, so that they do not
- * suppress each other's effects. Source: Groce et al., "Swarm testing", ISSTA 2012.
- */
-const MOVES: readonly (readonly [weights: readonly number[], Move])[] = [
-  // The network.
-  [[20, 40, 80], (walk) => walk.deliver(walk.inFlight.shift())],
-  [[0, 0, 8], (walk) => walk.deliver(walk.takeFrom(walk.inFlight))],
-  [[0, 2, 8], (walk) => walk.takeFrom(walk.inFlight)],
-  [[0, 0, 4], (walk) => walk.delay(walk.takeFrom(walk.inFlight))],
-  [[0, 0, 4], (walk) => walk.delay(walk.inFlight[0])],
-  [[1, 3], (walk) => walk.deliver(walk.takeFrom(walk.delayed))],
-  [[0, 1, 3], (walk) => walk.partition()],
-  [[0, 0, 1], (walk) => walk.isolate(walk.leader())],
-  [[0, 0, 1], (walk) => walk.cluster.act('unreachable', walk.leader(), walk.anyone())],
-  // Time.
-  [[0, 1, 2, 5], (walk) => walk.cluster.act('campaign', walk.anyone())],
-  [[2, 8], (walk) => walk.timeOut(walk.anyone())],
-  [[0, 2, 8], (walk) => walk.cluster.act('tick', walk.leader())],
-  [[0, 0, 8], (walk) => walk.cluster.act('tick', walk.anyone())],
-  [[0, 0, 3], (walk) => walk.cluster.act('forget-leader', walk.anyone())],
-  // Clients and operators.
-  [[0, 2, 8], (walk) => walk.cluster.act('propose', walk.mostlyLeader())],
-  [[0, 0, 4], (walk) => walk.cluster.act('read', walk.mostlyLeader())],
-  [[0, 0, 1], (walk) => walk.cluster.act('transfer', walk.mostlyLeader(), walk.anyone())],
-  [[0, 0, 0, 1, 4], (walk) => walk.changeMembers()],
-  // Storage.
-  [[0, 0, 4], (walk) => walk.cluster.act('compact', walk.anyone())],
-  [[0, 0, 4], (walk) => walk.stallDisk(walk.anyone())],
-  [[0, 0, 0, 2], (walk) => walk.stallApply(walk.anyone())],
-  [[0, 0, 1], (walk) => walk.cluster.act(walk.below(2) === 0 ? 'crash' : 'power-loss', walk.anyone())],
-];
-
-/** The same for what can happen right after a member has won an election or committed, where most races are. Weights are out of 8. */
-const REACTIONS: readonly (readonly [weights: readonly number[], (walk: RandomWalk, node: CoreNode) => void])[] = [
-  [[0, 0, 4], (walk, node) => walk.isolate(node)],
-  [[0, 0, 2], (walk) => walk.partition()],
-  [[0, 0, 0, 2], (walk, node) => walk.cluster.act('power-loss', node)],
-  [[0, 0, 6], (walk) => walk.cluster.act('read', walk.leader())],
-];
+/** What can happen in one kind of run. */
+export interface WalkProfile {
+  readonly moves: Moves;
+  readonly reactions: Reactions;
+  readonly begin?: (walk: RandomWalk) => void;
+}
 
 /** Some runs hold back copies of all messages of one of these types. */
 const ECHOED: readonly MessageType[] = [
@@ -64,23 +39,27 @@ export class RandomWalk {
   readonly cluster: CoreCluster;
   readonly inFlight: Envelope[] = [];
   readonly delayed: Envelope[] = [];
+  /** A member that both sides of a partition reach. */
+  bridge: CoreNode | undefined = undefined;
   /** One bit per id: the members on one side of a partition. */
   private side = 0;
   /** Of a xorshift generator. A stream would take as long for a draw as Raft takes for a message. */
   private state: number;
-  private readonly reactions: readonly number[];
+  private reactions: readonly (readonly [Trigger, chance: number, Reactions[number][2]])[] = [];
 
   constructor(cluster: CoreCluster, seed: number) {
     this.cluster = cluster;
     this.state = Math.imul(seed + 1, 0x9e3779b1);
-    this.reactions = REACTIONS.map(([weights]) => this.oneOf(weights));
   }
 
-  run(): void {
+  run(profile: WalkProfile): void {
     const { cluster, inFlight } = this;
-    const moves: Move[] = [];
-    for (const [weights, move] of MOVES) for (let left = this.oneOf(weights); left > 0; left--) moves.push(move);
+    this.reactions = profile.reactions.map(([trigger, weights, react]) => [trigger, this.oneOf(weights), react]);
+    const moves: Moves[number][1][] = [];
+    for (const [weights, move] of profile.moves)
+      for (let left = this.oneOf(weights); left > 0; left--) moves.push(move);
     const echoed = this.below(2) === 0 ? this.oneOf(ECHOED) : undefined;
+    profile.begin?.(this);
     let seen = 0;
     for (let i = 0; i < MOVES_PER_RUN && !cluster.needsClock; i++) {
       this.oneOf(moves)(this);
@@ -120,6 +99,10 @@ export class RandomWalk {
     return this.below(4) === 0 ? this.anyone() : this.leader();
   }
 
+  mostlyLagging(): CoreNode {
+    return (this.below(4) > 0 && this.cluster.nodes.find(({ isApplyStalled }) => isApplyStalled)) || this.anyone();
+  }
+
   takeFrom(envelopes: Envelope[]): Envelope | undefined {
     return envelopes.length === 0 ? undefined : envelopes.splice(this.below(envelopes.length), 1)[0];
   }
@@ -127,19 +110,33 @@ export class RandomWalk {
   deliver(envelope: Envelope | undefined): void {
     if (envelope === undefined || this.areApart(envelope.sender.id, envelope.message.to)) return;
     const { cluster } = this;
-    const progress = cluster.coverage.counts.leaders + cluster.highestApplied;
+    const node = cluster.nodes[envelope.message.to - 1] ?? envelope.sender;
+    const { highestApplied } = cluster;
+    const { leaders } = cluster.coverage.counts;
+    const { commitIndex } = node;
+    if (conflicts(envelope.message, node)) this.react('overwriting', node);
     cluster.deliver(envelope);
-    if (cluster.coverage.counts.leaders + cluster.highestApplied === progress) return;
-    for (let i = 0; i < REACTIONS.length; i++) {
-      if (this.below(8) < this.reactions[i]!) REACTIONS[i]![1](this, cluster.nodes[envelope.message.to - 1]!);
-    }
+    const isElected = cluster.coverage.counts.leaders > leaders;
+    if (node.commitIndex > commitIndex) this.react('committed', node);
+    if (isElected) this.react('elected', node);
+    if (isElected || cluster.highestApplied > highestApplied) this.react('progressed', node);
   }
 
   /** As with real timers: a member campaigns if all is quiet and it has no leader within reach. */
   timeOut(node: CoreNode): void {
-    const { lead } = node.raw;
-    const hasLeader = lead !== NONE && !this.areApart(node.id, lead) && this.cluster.nodes[lead - 1]?.role === 'leader';
-    if (!hasLeader && this.inFlight.length === 0) this.cluster.act('campaign', node);
+    if (this.hasLeader(node) || this.inFlight.length > 0) return;
+    this.react('timing-out', node);
+    this.cluster.act('campaign', node);
+  }
+
+  /** What other timers have done when one member times out: stale leaders have sent heartbeats, and leases have ended. */
+  expireTimers(): void {
+    const { cluster } = this;
+    for (const node of cluster.nodes) {
+      if (node.role === 'leader' && cluster.nodes.some(({ term }) => term > node.term)) cluster.act('tick', node);
+      else if (cluster.settings.checkQuorum && node.raw.lead !== NONE && !this.hasLeader(node))
+        cluster.act('forget-leader', node);
+    }
   }
 
   delay(envelope: Envelope | undefined): void {
@@ -151,12 +148,20 @@ export class RandomWalk {
     for (const { id } of this.cluster.nodes) if (this.below(3) === 0) this.side |= 1 << id;
   }
 
+  reconnect(): void {
+    this.side = 0;
+  }
+
   isolate({ id }: CoreNode): void {
     this.side = 1 << id;
   }
 
-  stallDisk(node: CoreNode): void {
+  catchUp(node: CoreNode): void {
     if (node.isDiskStalled) this.cluster.act(this.below(2) === 0 ? 'write' : 'resume', node);
+  }
+
+  stallDisk(node: CoreNode): void {
+    if (node.isDiskStalled) this.catchUp(node);
     else if (this.below(4) === 0) this.cluster.act('stall-disk', node);
   }
 
@@ -165,23 +170,65 @@ export class RandomWalk {
     else if (this.below(2) === 0) this.cluster.act('stall-apply', node);
   }
 
-  changeMembers(): void {
+  /** A stalled disk recovers, or takes its machine down. */
+  endStall(node: CoreNode, { losesPower }: { readonly losesPower: boolean }): void {
+    if (!node.isDiskStalled) return;
+    if (losesPower) this.cluster.act('power-loss', node);
+    this.cluster.act('resume', node);
+    if (node === this.bridge) this.cluster.act('stall-acks', node);
+    if (losesPower) this.react('restarted', node);
+  }
+
+  /** A leader compacts its log, and gives up on what it has sent to stalled members. So they get snapshots. */
+  outrun(leader: CoreNode): void {
+    this.cluster.act('compact', leader);
+    for (const node of this.cluster.nodes)
+      if (node.isApplyStalled || node.isDiskStalled) this.cluster.act('unreachable', leader, node);
+  }
+
+  /** One follower at a time stops applying, so that the others go on without it. */
+  lagBehind(node: CoreNode): void {
+    const lagging = this.cluster.nodes.find(({ isApplyStalled }) => isApplyStalled);
+    if (lagging !== undefined && this.below(2) === 0) this.cluster.act('resume', lagging);
+    else if (lagging === undefined && node.role !== 'leader') this.cluster.act('stall-apply', node);
+  }
+
+  /** @param options.keptVoters the first so many members are not removed */
+  changeMembers({ keptVoters = 0 } = {}): void {
     const node = this.mostlyLeader();
     const { voters, votersOutgoing } = node.confState;
     const count = this.oneOf(votersOutgoing.length > 0 ? [0, 0, 1] : [0, 1, 1, 1, 1, 1, 2, 2, 3]);
     const members = Array.from({ length: count }, (): MembershipChange['members'][number] => {
       const { id } = this.anyone();
+      if (id <= keptVoters) return { member: id, becomes: 'voter' };
       const usual = voters.includes(id) ? 'removed' : 'voter';
       return { member: id, becomes: this.oneOf([usual, usual, usual, 'voter', 'learner', 'removed']) };
     });
     this.cluster.change(node, { transition: this.oneOf(['auto', 'auto', 'auto', 'joint', 'explicit']), members });
   }
 
+  private react(trigger: Trigger, node: CoreNode): void {
+    for (const [own, chance, react] of this.reactions) if (own === trigger && this.below(8) < chance) react(this, node);
+  }
+
+  private hasLeader({ id, raw: { lead } }: CoreNode): boolean {
+    const leader = lead === NONE ? undefined : this.cluster.nodes[lead - 1];
+    return leader?.role === 'leader' && !leader.isRemovedLeader && !this.areApart(id, lead);
+  }
+
   private areApart(a: number, b: number): boolean {
+    if (a === this.bridge?.id || b === this.bridge?.id) return false;
     return (((this.side >> a) ^ (this.side >> b)) & 1) === 1;
   }
 
   private oneOf<const Item>(items: readonly Item[]): Item {
     return items[this.below(items.length)]!;
   }
+}
+
+/** Whether a message has entries in place of which the member has others. */
+function conflicts({ type, entries }: Message, { raw }: CoreNode): boolean {
+  return (
+    type === 'MsgApp' && entries.some(({ index, term }) => index <= raw.lastIndex && !raw.raft.log.matches(index, term))
+  );
 }

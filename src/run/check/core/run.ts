@@ -4,6 +4,7 @@ import type { Observations } from '../../../model/observations.js';
 import { type CheckedRun, type CheckRunOptions, Subject } from '../subject.js';
 import { CoreCluster, type Envelope } from './cluster.js';
 import { heal } from './healing.js';
+import { drawProfile } from './profiles.js';
 import { RandomWalk } from './random-walk.js';
 import type { CoreSchedule, CoreStep } from './schedule.js';
 
@@ -22,7 +23,10 @@ export function runCoreSchedule(schedule: CoreSchedule, options: CheckRunOptions
 
 /** Takes the random steps of the schedule's seed instead. `onStep` hears of them. */
 export function runRandomWalk(schedule: CoreSchedule, options: CheckRunOptions = {}): CheckedRun {
-  return run(schedule, options, (cluster) => new RandomWalk(cluster, schedule.seed).run());
+  return run(schedule, options, (cluster) => {
+    const walk = new RandomWalk(cluster, schedule.seed);
+    walk.run(drawProfile(walk));
+  });
 }
 
 function run(schedule: CoreSchedule, options: CheckRunOptions, drive: (cluster: CoreCluster) => void): CheckedRun {

@@ -1,0 +1,125 @@
+import type { RandomWalk, WalkProfile } from './random-walk.js';
+
+/**
+ * Everything can happen, but most moves are off in most runs, so that they do not suppress each other's effects.
+ * Source: Groce et al., "Swarm testing", ISSTA 2012.
+ */
+const ANYTHING: WalkProfile = {
+  moves: [
+    // The network.
+    [[20, 40, 80], (walk) => walk.deliver(walk.inFlight.shift())],
+    [[0, 0, 8], (walk) => walk.deliver(walk.takeFrom(walk.inFlight))],
+    [[0, 2, 8], (walk) => walk.takeFrom(walk.inFlight)],
+    [[0, 0, 4], (walk) => walk.delay(walk.takeFrom(walk.inFlight))],
+    [[0, 0, 4], (walk) => walk.delay(walk.inFlight[0])],
+    [[1, 3], (walk) => walk.deliver(walk.takeFrom(walk.delayed))],
+    [[0, 1, 3], (walk) => walk.partition()],
+    [[0, 0, 1], (walk) => walk.isolate(walk.leader())],
+    [[0, 0, 1], (walk) => walk.cluster.act('unreachable', walk.leader(), walk.anyone())],
+    // Time.
+    [[0, 1, 2, 5], (walk) => walk.cluster.act('campaign', walk.anyone())],
+    [[2, 8], (walk) => walk.timeOut(walk.anyone())],
+    [[0, 2, 8], (walk) => walk.cluster.act('tick', walk.leader())],
+    [[0, 0, 8], (walk) => walk.cluster.act('tick', walk.anyone())],
+    [[0, 0, 3], (walk) => walk.cluster.act('forget-leader', walk.anyone())],
+    // Clients and operators.
+    [[0, 2, 8], (walk) => walk.cluster.act('propose', walk.mostlyLeader())],
+    [[0, 0, 4], (walk) => walk.cluster.act('read', walk.mostlyLeader())],
+    [[0, 0, 1], (walk) => walk.cluster.act('transfer', walk.mostlyLeader(), walk.anyone())],
+    [[0, 0, 0, 1, 4], (walk) => walk.changeMembers()],
+    // Storage.
+    [[0, 0, 4], (walk) => walk.cluster.act('compact', walk.anyone())],
+    [[0, 0, 4], (walk) => walk.stallDisk(walk.anyone())],
+    [[0, 0, 0, 2], (walk) => walk.stallApply(walk.anyone())],
+    [[0, 0, 1], (walk) => walk.cluster.act(walk.below(2) === 0 ? 'crash' : 'power-loss', walk.anyone())],
+  ],
+  reactions: [
+    ['progressed', [0, 0, 4], (walk, node) => walk.isolate(node)],
+    ['progressed', [0, 0, 2], (walk) => walk.partition()],
+    ['progressed', [0, 0, 0, 2], (walk, node) => walk.cluster.act('power-loss', node)],
+    ['progressed', [0, 0, 6], (walk) => walk.cluster.act('read', walk.leader())],
+  ],
+};
+
+/** Short terms on a good network, and stalls that last longer than a term. Asynchronous writes then outlive the state that they were made for. */
+const SHORT_TERMS: WalkProfile['moves'] = [
+  [[60], (walk) => walk.deliver(walk.inFlight.shift())],
+  [[0, 10], (walk) => walk.deliver(walk.takeFrom(walk.inFlight))],
+  [[1], (walk) => walk.deliver(walk.takeFrom(walk.delayed))],
+  [[1], (walk) => walk.isolate(walk.leader())],
+  [[30], (walk) => walk.timeOut(walk.anyone())],
+  [[1], (walk) => walk.cluster.act('tick', walk.leader())],
+  [[0, 0, 2], (walk) => walk.cluster.act('propose', walk.leader())],
+  [[0, 0, 0, 1], (walk) => walk.cluster.act('read', walk.leader())],
+  [[0, 0, 0, 0, 0, 1], (walk) => walk.changeMembers()],
+  [[0, 0, 1], (walk) => walk.cluster.act('compact', walk.anyone())],
+  [[0, 0, 2], (walk) => walk.cluster.act('write', walk.anyone())],
+  [[4], (walk) => walk.endStall(walk.anyone(), { losesPower: false })],
+];
+
+/** Rival leaders replace each other's entries at a member that all of them reach, and that hears late of its own writes. */
+const SLOW_FOLLOWER: WalkProfile = {
+  begin(walk) {
+    const { nodes, settings } = walk.cluster;
+    // If there is a learner, it is one, since its log decides no election.
+    walk.bridge = nodes.slice(0, settings.voters + settings.learners).at(-1)!;
+    walk.cluster.act('stall-acks', walk.bridge);
+  },
+  moves: SHORT_TERMS,
+  reactions: [
+    ['timing-out', [8], (walk) => walk.expireTimers()],
+    ['elected', [5, 6], (walk, node) => walk.isolate(node)],
+    ['elected', [0, 4], (walk, node) => walk.cluster.act('propose', node)],
+    ['overwriting', [4], (walk, node) => node === walk.bridge && walk.cluster.act('stall-disk', node)],
+    ['committed', [7], (walk, node) => node === walk.bridge && walk.cluster.act('ack', node)],
+  ],
+};
+
+/** Members campaign and lead with a stalled disk, which often ends in a loss of power. */
+const SLOW_LEADERS: WalkProfile = {
+  moves: [...SHORT_TERMS, [[3, 6], (walk) => walk.endStall(walk.leader(), { losesPower: true })]],
+  reactions: [
+    ['timing-out', [8], (walk) => walk.expireTimers()],
+    ['timing-out', [2, 6], (walk, node) => walk.cluster.act('stall-disk', node)],
+    ['elected', [6], (walk) => walk.partition()],
+    ['elected', [7], (walk, node) => walk.cluster.act('propose', node)],
+    ['restarted', [7], (walk) => walk.reconnect()],
+    ['restarted', [7], (walk, node) => walk.cluster.act('campaign', node)],
+  ],
+};
+
+/** Many membership changes on a good network, while members lag in storing and applying them. */
+const CHANGING_MEMBERS: WalkProfile = {
+  moves: [
+    [[60], (walk) => walk.deliver(walk.inFlight.shift())],
+    [[0, 1, 2], (walk) => walk.partition()],
+    [[8], (walk) => walk.timeOut(walk.anyone())],
+    [[0, 1, 2], (walk) => walk.cluster.act('campaign', walk.mostlyLagging())],
+    [[3], (walk) => walk.cluster.act('tick', walk.leader())],
+    [[0, 2], (walk) => walk.cluster.act('propose', walk.leader())],
+    [[0, 4, 8], (walk) => walk.cluster.act('read', walk.leader())],
+    [[0, 6], (walk) => walk.changeMembers()],
+    [[4], (walk) => walk.changeMembers({ keptVoters: 3 })],
+    [[2, 8, 8], (walk) => walk.cluster.act('compact', walk.mostlyLeader())],
+    [[4], (walk) => walk.cluster.act('unreachable', walk.leader(), walk.anyone())],
+    [[8], (walk) => walk.catchUp(walk.anyone())],
+    [[0, 2], (walk) => walk.stallApply(walk.anyone())],
+    [[2], (walk) => walk.lagBehind(walk.anyone())],
+    [[0, 2], (walk) => walk.cluster.act('power-loss', walk.anyone())],
+  ],
+  reactions: [
+    ['timing-out', [0, 3], (walk, node) => walk.cluster.act('stall-disk', node)],
+    ['progressed', [0, 4, 4], (walk, node) => walk.outrun(node)],
+  ],
+};
+
+export function drawProfile(walk: RandomWalk): WalkProfile {
+  const { asyncWrites, voters, learners } = walk.cluster.settings;
+  // With one or two voters, the network can do little.
+  if (walk.below(voters < 3 ? 2 : asyncWrites ? 5 : 12) === 0) return CHANGING_MEMBERS;
+  if (!asyncWrites || voters < 3) return ANYTHING;
+  // Rivals need a quorum without one of them and without the slow follower.
+  const hasRoomForRivals = learners > 0 || voters >= 5;
+  if (hasRoomForRivals && walk.below(4) > 0) return SLOW_FOLLOWER;
+  return walk.below(3) === 0 ? SLOW_LEADERS : ANYTHING;
+}
