@@ -106,9 +106,11 @@ export type CoreSchedule = Shaped<typeof coreScheduleShape>;
 /** Such as `12 ms` and `m2 receives MsgVote from m1 (sent at 9 ms)`. */
 export function coreStepTexts({ settings, steps, healsWithout }: CoreSchedule): { when: string; what: string }[] {
   const names = memberNames(settings);
+  const keepsTransition = ({ change }: CoreStep): boolean | undefined =>
+    change?.members.length === 0 && change.transition !== 'auto' && settings.without?.includes('plain-empty-change');
   const texts = steps.map((step) => ({
     when: `${step.atMs} ms`,
-    what: `${names[step.member - 1]} ${actionText(step, names)}`,
+    what: `${names[step.member - 1]} ${actionText(step, names)}${keepsTransition(step) ? ', with a joint transition' : ''}`,
   }));
   if (healsWithout === undefined) return texts;
   const down = healsWithout === 0 ? '' : `${names[healsWithout - 1]} goes down for good, and `;

@@ -1,4 +1,4 @@
-import type { CoreSchedule, CoreSettings } from './schedule.js';
+import type { CoreSchedule, CoreSettings, MembershipChange } from './schedule.js';
 import { TUNINGS } from './settings.js';
 
 /** Candidates for shrinking. Each is made from the schedule that is current when its turn comes. */
@@ -7,6 +7,8 @@ export function* simplerCores(current: () => CoreSchedule): Generator<CoreSchedu
     ...current(),
     settings: { ...current().settings, ...settings },
   });
+  const { healsWithout: _healsWithout, ...unhealed } = current();
+  yield unhealed;
   if (current().healsWithout !== undefined) yield { ...current(), healsWithout: 0 };
   yield withSettings({ spares: 0, learners: 0 });
   for (const name of ['preVote', 'checkQuorum']) yield withSettings({ [name]: false });
@@ -19,9 +21,22 @@ export function* simplerCores(current: () => CoreSchedule): Generator<CoreSchedu
     for (let from = 0; from + size < current().steps.length; from++)
       yield { ...current(), steps: current().steps.toSpliced(from, size) };
   }
+  for (let i = 0; i < current().steps.length; i++) {
+    const { steps } = current();
+    for (const change of simplerChanges(steps[i]!.change)) {
+      if (current().steps === steps) yield { ...current(), steps: steps.with(i, { ...steps[i]!, change }) };
+    }
+  }
   // One timeout may replace many ticks.
   for (let i = 0; i < current().steps.length; i++) {
     const { steps } = current();
     if (steps[i]!.action === 'tick') yield { ...current(), steps: steps.with(i, { ...steps[i]!, action: 'campaign' }) };
   }
+}
+
+function simplerChanges(change: MembershipChange | undefined): MembershipChange[] {
+  if (change === undefined) return [];
+  const { members } = change;
+  const shorter = members.length < 2 ? [] : members.map((_, i) => ({ ...change, members: members.toSpliced(i, 1) }));
+  return [...shorter, { ...change, transition: 'auto' }];
 }
