@@ -33,6 +33,7 @@ const BROKEN_CLAIMS: Readonly<Record<string, string>> = {
   'snapshot-to-an-inactive-peer': 'has not been heard of lately gets no snapshot',
   'applies-before-storing': 'handed out once they are stored, not before',
   'answers-before-storing': 'leave with the answer of the storage thread only',
+  'async-write-aba': 'a write answered in a later term is made good by the next one',
   // Membership, transfer, reads.
   'membership-change-of-2015': 'takes no configuration change before it has applied what it came with',
   'second-change-while-one-is-pending': 'bars the next until it is applied',
