@@ -85,6 +85,11 @@ export interface RaftSettings {
   readonly watchProgressNotifyIntervalUs: number;
 }
 
+/** etcd's ReqTimeout: 5 s for queue, computation and disk, and two election timeouts. */
+export function requestTimeoutUs(settings: Pick<RaftSettings, 'electionTimeoutUs'>): number {
+  return 5_000_000 + 2 * settings.electionTimeoutUs;
+}
+
 /** --auto-compaction-mode and --auto-compaction-retention: how much history to keep. */
 export type AutoCompaction =
   | { readonly mode: 'periodic'; readonly periodUs: number }

@@ -9,7 +9,7 @@ import {
 } from '../api/index.js';
 import type { RawNode } from '../raft/raw-node.js';
 import { type MemberId, NONE } from '../raft/types.js';
-import type { RaftSettings } from './config.js';
+import { requestTimeoutUs } from './config.js';
 import type { ProcessContext } from './context.js';
 import type { Peers } from './peers.js';
 import { ETCD_RELEASES, patchOf } from './release.js';
@@ -211,9 +211,4 @@ export class Proposals {
     if (submitted) this.parts.metrics.proposalsPending.value--;
     return done;
   }
-}
-
-/** etcd's ReqTimeout: 5 s for queue, computation and disk, and two election timeouts. */
-export function requestTimeoutUs(settings: RaftSettings): number {
-  return 5_000_000 + 2 * settings.electionTimeoutUs;
 }

@@ -3,8 +3,8 @@ import { type ErrorResponse, ETCD_ERRORS } from '../api/index.js';
 import type { RawNode } from '../raft/raw-node.js';
 import { etcdRules } from '../raft/rules.js';
 import type { ReadState } from '../raft/types.js';
+import { requestTimeoutUs } from './config.js';
 import type { ProcessContext } from './context.js';
-import { requestTimeoutUs } from './proposals.js';
 
 /** Called when the read may be served from the store, or with the error that ends it. */
 export type ReadDone = (error: ErrorResponse | undefined) => void;

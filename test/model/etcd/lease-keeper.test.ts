@@ -39,11 +39,13 @@ describe('the lease keeper', () => {
     expect(proposed).toEqual([REVOKE]);
   });
 
-  test('revokes nothing if it does not, and looks again after 3 s', () => {
+  test('revokes nothing if it does not, and looks again after the request timeout of 7 s', () => {
     const { simulator, proposed, asked } = keeper();
     simulator.run(10.6 * SECOND_US);
     asked[0]!(false);
-    simulator.run(13.7 * SECOND_US);
+    simulator.run(16.9 * SECOND_US);
+    expect(asked).toHaveLength(1);
+    simulator.run(17.7 * SECOND_US);
     expect([asked.length, proposed]).toEqual([2, []]);
   });
 

@@ -1,4 +1,5 @@
 import { type ErrorResponse, ETCD_ERRORS } from '../../api/index.js';
+import { requestTimeoutUs } from '../config.js';
 
 export interface LessorConfig {
   /** --election-timeout, µs. The shortest lease is one and a half times as long. */
@@ -35,8 +36,6 @@ interface Lease {
 const NEVER = Number.POSITIVE_INFINITY;
 const STOPPED = { expiryUs: NEVER, checkUs: NEVER, checkpointUs: NEVER };
 const SECOND_US = 1_000_000;
-/** When the revoke of an expired lease is proposed again. etcd: expiredLeaseRetryInterval. */
-const RETRY_US = 3 * SECOND_US;
 /** etcd revokes at most 1,000 leases per second, and looks for expired ones twice a second. */
 const REVOKES_PER_SEC = 1000;
 const REVOKES_PER_CHECK = REVOKES_PER_SEC / 2;
@@ -139,11 +138,14 @@ export class Lessor {
     for (const lease of this.leases.values()) Object.assign(lease, STOPPED);
   }
 
-  /** Leases to revoke, the longest due first; none unless this is the primary. A lease is returned again after 3 s. */
+  /**
+   * Leases to revoke, the longest due first; none unless this is the primary. A lease is returned again after the request timeout.
+   * Source: etcd etcdserver/server.go (ExpiredLeasesRetryInterval).
+   */
   expiredLeases(nowUs: number, limit = REVOKES_PER_CHECK): number[] {
     if (nowUs < this.nextCheckUs) return [];
     const due = this.due('checkUs', nowUs).slice(0, limit);
-    for (const lease of due) lease.checkUs = nowUs + RETRY_US;
+    for (const lease of due) lease.checkUs = nowUs + requestTimeoutUs(this.config);
     this.nextCheckUs = this.earliest('checkUs');
     return due.map(({ leaseId }) => leaseId);
   }

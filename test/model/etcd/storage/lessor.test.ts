@@ -39,14 +39,14 @@ describe('expiry', () => {
     expect(follower.remainingUs(1, 100 * SEC)).toBe(Number.POSITIVE_INFINITY);
   });
 
-  it('is named again every 3 s until the revoke is applied', () => {
+  it('is named again after each request timeout until the revoke is applied', () => {
     const lessor = primary();
     lessor.grant(1, 10, 0);
     expect(lessor.expiredLeases(10 * SEC)).toEqual([1]);
-    expect(lessor.expiredLeases(12.5 * SEC)).toEqual([]);
-    expect(lessor.expiredLeases(13 * SEC)).toEqual([1]);
+    expect(lessor.expiredLeases(16.5 * SEC)).toEqual([]);
+    expect(lessor.expiredLeases(17 * SEC)).toEqual([1]);
     lessor.revoke(1);
-    expect(lessor.expiredLeases(16 * SEC)).toEqual([]);
+    expect(lessor.expiredLeases(24 * SEC)).toEqual([]);
   });
 
   it('names the longest due first, and no more than asked for', () => {
