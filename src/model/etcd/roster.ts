@@ -1,9 +1,9 @@
 import type { RawNode } from '../raft/raw-node.js';
-import type { ConfState, MemberId, Message } from '../raft/types.js';
+import type { ConfState, Entry, MemberId, Message } from '../raft/types.js';
 import type { ProcessContext } from './context.js';
 
 /** A removed member keeps running for this long, to tell the others. etcd: stopWithDelay. */
-const EXIT_DELAY_US = 1_000_000;
+export const EXIT_DELAY_US = 1_000_000;
 
 export interface RosterParts extends Pick<ProcessContext, 'simulator' | 'program' | 'decisions' | 'self' | 'publish'> {
   readonly confState: ConfState;
@@ -20,6 +20,8 @@ export class Roster {
   confState!: ConfState;
   private members: ReadonlySet<MemberId> = new Set();
   private readonly everMembers = new Set<MemberId>();
+  /** By member: the term of the entry that removed it. */
+  private readonly removalTerms = new Map<MemberId, number>();
   private readonly parts: RosterParts;
   private readonly onExitDelay = (): void => {
     // It may have been added again by now.
@@ -40,26 +42,29 @@ export class Roster {
     for (const id of this.members) this.everMembers.add(id);
   }
 
-  /** The entry at `index` changed the configuration. If it removed this member, the process ends soon. */
-  change(index: number, confState: ConfState): void {
+  /** This entry changed the configuration. If it removed this member, the process ends soon. */
+  change({ index, term }: Pick<Entry, 'index' | 'term'>, confState: ConfState): void {
     const { simulator, decisions, replaysTo } = this.parts;
     const wasMember = this.includesSelf;
-    const { standing } = this;
+    const { standing, members } = this;
     this.replace(confState);
+    for (const id of members) if (!this.members.has(id)) this.removalTerms.set(id, term);
     if (index > replaysTo) this.tellIfChanged(standing);
     const isRemoved = wasMember && !this.includesSelf && index > replaysTo;
     if (isRemoved && decisions.heedsRemoval()) simulator.schedule(EXIT_DELAY_US, this.onExitDelay, undefined);
   }
 
   /**
-   * Whether this message is the campaign of a removed member, which is to be ignored.
+   * Whether this message is the campaign or the heartbeat of a removed member, which is to be refused. A removed leader does not step
+   * down: it leads until it is refused, or until its process ends. Source: etcd etcdserver/server.go (Process).
    *
-   * Model: a removed member can be added again with the same id, which etcd never allows. For this reason, a removed
-   * member's vote request is ignored only if its log is not newer than the receiver's.
+   * Model: a removed member can be added again with the same id, which etcd never allows. For this reason, its vote request is refused
+   * only if its log is not newer than the receiver's, and its heartbeat only in the term of its removal. etcd refuses all its messages.
    */
-  ignores({ type, from, index, logTerm }: Message, { raft: { log } }: RawNode): boolean {
-    if (type !== 'MsgVote' && type !== 'MsgPreVote') return false;
-    if (!this.everMembers.has(from) || this.members.has(from) || !this.parts.decisions.heedsRemoval()) return false;
+  ignores({ type, from, term, index, logTerm }: Message, { raft: { log } }: RawNode): boolean {
+    if (type !== 'MsgVote' && type !== 'MsgPreVote' && type !== 'MsgHeartbeat') return false;
+    if (this.members.has(from) || !this.everMembers.has(from) || !this.parts.decisions.heedsRemoval()) return false;
+    if (type === 'MsgHeartbeat') return term === this.removalTerms.get(from);
     const lastTerm = log.lastTerm();
     return logTerm < lastTerm || (logTerm === lastTerm && index <= log.lastIndex());
   }
