@@ -31,6 +31,7 @@ const MEANINGS = {
   hashed: 'A write was applied, after which the store has this hash.',
   'lease-checkpointed': 'The log recorded how many seconds a lease has left; 0 stands for all of them.',
   'expired-leases-restarted': 'A leader restarts these leases, although their revocation may be in flight.',
+  'lease-renewed': 'A leader has renewed a lease; with `ttlSec` 0, it does not know the lease.',
   'leases-expired-in-pause': 'A leader has woken from a pause, and revokes these leases without asking a quorum.',
   'lease-started': 'A new leader restarted a lease with `givenSec` of its `ttlSec` left.',
 

@@ -24,6 +24,7 @@ const NEW: readonly InvariantEvent['kind'][] = [
   'message-sent',
   'message-received',
   'message-dropped',
+  'lease-renewed',
   'leases-expired-in-pause',
   'expired-leases-restarted',
 ];

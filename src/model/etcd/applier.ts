@@ -282,7 +282,8 @@ export class Applier {
       case 'lease-checkpoint': {
         const { leaseId, remainingTtlSec } = command;
         lessor.checkpoint(command, simulator.nowUs);
-        this.receivers.reporter?.publish({ kind: 'lease-checkpointed', leaseId, remainingSec: remainingTtlSec });
+        if (lessor.has(leaseId))
+          this.receivers.reporter?.publish({ kind: 'lease-checkpointed', leaseId, remainingSec: remainingTtlSec });
         return { kind: 'lease', header: header(), leaseId, ttlSec: remainingTtlSec };
       }
       case 'lease-revoke': {

@@ -102,6 +102,7 @@ export class CallHandler {
         return;
       }
       case 'lease-time-to-live': {
+        // Model: a follower answers LeaseTimeToLive itself, and knows only whether the lease exists. etcd asks the leader for the time.
         const { leaseId } = request;
         const remainingUs = lessor.remainingUs(leaseId, simulator.nowUs);
         const ttlSec = remainingUs === undefined ? -1 : Math.floor(remainingUs / 1e6);

@@ -25,6 +25,7 @@ const EVENT_KINDS = Object.keys({
   hashed: true,
   'lease-checkpointed': true,
   'lease-started': true,
+  'lease-renewed': true,
   'leases-expired-in-pause': true,
   'expired-leases-restarted': true,
   'message-sent': true,
