@@ -98,7 +98,7 @@ class SeenKeys {
 }
 
 /** The state after an operation with a response; undefined if the response does not fit. */
-function stepKnown(state: EtcdState, op: EtcdOperation, mode: RevisionMode): EtcdState | undefined {
+export function stepKnown(state: EtcdState, op: EtcdOperation, mode: RevisionMode): EtcdState | undefined {
   const { request, response } = op;
   invariant(response !== undefined, 'an operation without an answer has nothing to fit');
   const expected = state.revision + (op.isReadOnly ? 0 : 1);
@@ -120,7 +120,12 @@ function stepKnown(state: EtcdState, op: EtcdOperation, mode: RevisionMode): Etc
   return mode.hasRevisions && revisionOf(response) !== next.revision ? undefined : next;
 }
 
-function stepUnknown(state: EtcdState, { request }: EtcdOperation, mode: RevisionMode): EtcdState {
+/** The state after a request, whatever its response. */
+export function stepUnknown(
+  state: EtcdState,
+  { request }: Pick<EtcdOperation, 'request'>,
+  mode: RevisionMode,
+): EtcdState {
   const draft = new Draft(state, mode);
   if (request.kind === 'lease-revoke') draft.revoke(request.leaseId);
   else if (request.kind !== 'txn') draft.run(request);

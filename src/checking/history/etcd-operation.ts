@@ -76,7 +76,8 @@ export function isStale(request: Request): boolean {
   if (request.kind === 'range') return request.serializable === true;
   if (request.kind !== 'txn' || !isReadOnlyTxn(request)) return false;
   const reads = [...request.success, ...request.failure];
-  return reads.length > 0 && reads.every((read) => read.kind === 'range' && read.serializable === true);
+  // etcd: a transaction with nothing but comparisons is serializable too (IsTxnSerializable).
+  return reads.every((read) => read.kind === 'range' && read.serializable === true);
 }
 
 export function isKeyRequest(request: Request): request is KeyRequest {

@@ -1,7 +1,8 @@
 import type { KeyValue, Outcome, Request, TxnOperation } from '../../model/api/index.js';
+import type { KeyRange } from './etcd-operation.js';
 
 /** A request in one line, such as `put a = "x"`, `range a..b` or `txn if mod(a) = 3: put a = "y"`. */
-export function describeRequest(request: Request): string {
+export function describeRequest(request: Request, describeOperation = describeBriefly): string {
   switch (request.kind) {
     case 'range':
     case 'put':
@@ -15,7 +16,7 @@ export function describeRequest(request: Request): string {
       const [success, failure] = [request.success, request.failure].map((each) =>
         each.map(describeOperation).join(', '),
       );
-      return `txn ${condition}${success}${failure === '' ? '' : ` else ${failure}`}`;
+      return `txn ${condition}${success || 'nothing'}${failure === '' ? '' : ` else ${failure}`}`;
     }
     case 'lease-grant':
       return `lease-grant ${request.ttlSec} s`;
@@ -59,11 +60,30 @@ function describeShown(outcome: Outcome): string {
   }
 }
 
-function describeOperation(operation: TxnOperation): string {
+/** The same with every option: `range a..b (limit 1, serializable)`. */
+export function describeInFull(request: Request): string {
+  if (request.kind === 'lease-grant' && request.leaseId)
+    return `${describeRequest(request)} (leaseId ${request.leaseId})`;
+  return describeRequest(request, (operation) => `${describeBriefly(operation)}${describeOptions(operation)}`);
+}
+
+/** What a request or a watch sets besides its keys and its value, in parentheses; empty if nothing. */
+export function describeOptions(request: object): string {
+  const options = Object.entries(request)
+    .filter(([name, value]) => value && !['kind', 'key', 'rangeEnd', 'value'].includes(name))
+    .map(([name, value]) => (value === true ? name : `${name} ${value}`));
+  return options.length === 0 ? '' : ` (${options.join(', ')})`;
+}
+
+/** `a` or `a..b`. */
+export function describeRange({ key, rangeEnd }: KeyRange): string {
+  return (rangeEnd ? [key, rangeEnd] : [key]).map((each) => JSON.stringify(each).slice(1, -1)).join('..');
+}
+
+function describeBriefly(operation: TxnOperation): string {
   const { kind, key } = operation;
   if (operation.kind === 'put') return `put ${key} = ${quote(operation.value.text)}`;
-  const until = operation.rangeEnd ? `..${JSON.stringify(operation.rangeEnd).slice(1, -1)}` : '';
-  return `${kind} ${JSON.stringify(key).slice(1, -1)}${until}`;
+  return `${kind} ${describeRange(operation)}`;
 }
 
 const MAX_KEYS = 3;

@@ -12,6 +12,7 @@ const range = closed({
   'countOnly?': flag,
   'keysOnly?': flag,
   'serializable?': flag,
+  'streamed?': flag,
 });
 const put = closed({ key: text, value, 'leaseId?': count, 'previousKv?': flag });
 const deleteRange = closed({ key: text, 'rangeEnd?': text, 'previousKv?': flag });

@@ -1,4 +1,5 @@
 import type { Violation } from '../invariants/index.js';
+import { countOccasions, type Occasions } from '../occasions.js';
 import { isStale } from './etcd-operation.js';
 import { describeRequest } from './etcd-words.js';
 import { addTo } from './lists.js';
@@ -20,6 +21,7 @@ export interface MemberRestart {
 export function judgeSessions(
   records: readonly RecordedOperation[],
   restarts: readonly MemberRestart[] = [],
+  occasions: Occasions = {},
 ): Violation[] {
   const sessions = new Map<string, Answered[]>();
   for (const { client, request, invokedUs, returnedUs, outcome } of records) {
@@ -27,6 +29,7 @@ export function judgeSessions(
     const { member, revision } = outcome.header;
     if (revision > 0) addTo(sessions, client, { request, invokedUs, returnedUs, member, revision });
   }
+  for (const { length } of sessions.values()) countOccasions(occasions, 'Monotone Session', length - 1);
   return [...sessions.keys()].sort().flatMap((client) => judgeSession(client, sessions.get(client)!, restarts));
 }
 

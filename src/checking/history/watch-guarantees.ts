@@ -23,6 +23,7 @@ export interface RecordedWatch {
   readonly rangeEnd?: string;
   /** 0 or absent to start when the watch is created. */
   readonly startRevision?: number;
+  readonly previousKv?: boolean;
   readonly observations: readonly WatchObservation[];
 }
 
@@ -77,7 +78,10 @@ class WatchJudge {
       for (const event of observation.kind === 'events' ? observation.events : []) {
         const other = this.known.add(event);
         if (other === undefined) continue;
-        this.blame('Watch Reliable', `${describe(event)}, but ${describe(other)} at the same revision elsewhere`);
+        this.blame(
+          'Watch Reliable',
+          `${describeEvent(event)}, but ${describeEvent(other)} at the same revision elsewhere`,
+        );
       }
     }
   }
@@ -116,7 +120,7 @@ class WatchJudge {
   private bookmarked(revision: number): void {
     const missed = this.missedUpTo(revision);
     if (missed !== undefined) {
-      this.blame('Watch Bookmarkable', `progress to revision ${revision} is notified before ${describe(missed)}`);
+      this.blame('Watch Bookmarkable', `progress to revision ${revision} is notified before ${describeEvent(missed)}`);
     }
     this.bookmark = Math.max(this.bookmark, revision);
     this.sawAllTo(revision);
@@ -141,16 +145,16 @@ class WatchJudge {
   private startRevision(event: WatchEvent): void {
     const { modRevision, key } = event.kv;
     if (this.bookmark >= modRevision) {
-      this.blame('Watch Bookmarkable', `${describe(event)} comes after progress to revision ${this.bookmark}`);
+      this.blame('Watch Bookmarkable', `${describeEvent(event)} comes after progress to revision ${this.bookmark}`);
     } else if (this.seenTo !== undefined && modRevision <= this.seenTo) {
       this.blame(
         'Watch Ordered',
-        `${describe(event)} is from before revision ${this.seenTo + 1}, where the watch starts`,
+        `${describeEvent(event)} is from before revision ${this.seenTo + 1}, where the watch starts`,
       );
     }
     const missed = this.missedUpTo(modRevision - 1);
     if (missed !== undefined) {
-      this.blame('Watch Reliable', `${describe(missed)} is left out before revision ${modRevision}`);
+      this.blame('Watch Reliable', `${describeEvent(missed)} is left out before revision ${modRevision}`);
     }
     this.sawAllTo(modRevision - 1);
     this.lastRevision = modRevision;
@@ -161,9 +165,9 @@ class WatchJudge {
   private continueRevision(event: WatchEvent): void {
     const { modRevision, key } = event.kv;
     if (modRevision < this.lastRevision) {
-      this.blame('Watch Ordered', `${describe(event)} comes after revision ${this.lastRevision}`);
+      this.blame('Watch Ordered', `${describeEvent(event)} comes after revision ${this.lastRevision}`);
     } else if (this.lastKeys.has(key)) {
-      this.blame('Watch Unique', `${describe(event)} comes twice`);
+      this.blame('Watch Unique', `${describeEvent(event)} comes twice`);
     } else {
       this.lastKeys.add(key);
       this.checkKey(event);
@@ -171,13 +175,13 @@ class WatchJudge {
   }
 
   private checkKey(event: WatchEvent): void {
-    if (!coversKey(event.kv.key, this.watch)) this.blame('Watch Reliable', `${describe(event)} was not asked for`);
+    if (!coversKey(event.kv.key, this.watch)) this.blame('Watch Reliable', `${describeEvent(event)} was not asked for`);
   }
 
   private endRevision(): void {
     const lacking = this.known.at(this.lastRevision, this.watch).find(({ kv }) => !this.lastKeys.has(kv.key));
     if (lacking !== undefined) {
-      this.blame('Watch Atomic', `revision ${this.lastRevision} comes without ${describe(lacking)}`);
+      this.blame('Watch Atomic', `revision ${this.lastRevision} comes without ${describeEvent(lacking)}`);
     }
     this.sawAllTo(this.lastRevision);
   }
@@ -233,6 +237,6 @@ function isSame(a: WatchEvent, b: WatchEvent): boolean {
   return isSameVersion && a.kv.value.text === b.kv.value.text;
 }
 
-function describe({ type, kv }: WatchEvent): string {
+export function describeEvent({ type, kv }: WatchEvent): string {
   return `${type} ${kv.key} of revision ${kv.modRevision}`;
 }

@@ -1,0 +1,71 @@
+import type { RecordedOperation } from '../history/recorded-operation.js';
+import { milliseconds, type Violation } from '../invariants/index.js';
+import { countOccasions, type Occasions } from '../occasions.js';
+import type { ReplayedEntry, ReplayedLog } from './replayed-log.js';
+
+/** A lease that ended, or was said to have ended, before its time. */
+export interface EarlyEnd {
+  readonly violation: Violation;
+  readonly leaseId: number;
+  /** The grant or renewal whose response was not true. */
+  readonly operation: RecordedOperation;
+  /** Undefined if a renewal was refused although the lease existed. */
+  readonly revocation: ReplayedEntry | undefined;
+}
+
+/**
+ * Judges whether every lease lived for its TTL from the start of each acknowledged grant and renewal, unless a client revoked it, and
+ * whether it could be renewed from its grant on.
+ *
+ * An id that was granted twice is not judged, since neither responses nor revocations say which lease they mean. Nor is the time after
+ * a renewal if the lease has a checkpoint: one that is in flight outlasts the renewal, and the next leader starts from it.
+ */
+export function judgeLeaseLives(
+  records: readonly RecordedOperation[],
+  log: ReplayedLog,
+  occasions: Occasions,
+): EarlyEnd[] {
+  const found: EarlyEnd[] = [];
+  /** When a client learned of each lease. */
+  const grantedUs = new Map<number, number>();
+  const requested = new Set<object>(records.map(({ request }) => request));
+  for (const operation of records) {
+    const { client, request, outcome, invokedUs, returnedUs = 0 } = operation;
+    const isGrant = request.kind === 'lease-grant';
+    if (outcome?.kind !== 'lease' || !(isGrant || request.kind === 'lease-keep-alive')) continue;
+    const { leaseId, ttlSec, header } = outcome;
+    const own = entriesOfLease(log, leaseId);
+    if (own.filter(({ command }) => command.kind === 'lease-grant').length !== 1) continue;
+    if (isGrant) grantedUs.set(leaseId, returnedUs);
+    const report = (text: string, revocation?: ReplayedEntry): void => {
+      const atUs = Math.max(returnedUs, revocation?.atUs ?? 0);
+      found.push({
+        violation: { property: 'Lease Lives Its Time', atUs, member: header.member, text },
+        leaseId,
+        operation,
+        revocation,
+      });
+    };
+    const end = own.find(({ command }) => command.kind === 'lease-revoke');
+    if (ttlSec <= 0) {
+      const exists = (grantedUs.get(leaseId) ?? invokedUs) < invokedUs && (end === undefined || end.atUs > returnedUs);
+      if (exists) report(`${client} is told that lease ${leaseId} is gone, though it was not revoked`);
+    } else if (isGrant || !own.some(({ command }) => command.kind === 'lease-checkpoint')) {
+      countOccasions(occasions, 'Lease Lives Its Time');
+      if (end === undefined || requested.has(end.command)) continue;
+      const earlyUs = invokedUs + ttlSec * 1e6 - end.atUs;
+      if (earlyUs <= 0) continue;
+      report(
+        `lease ${leaseId} expires ${milliseconds(earlyUs)} early: ${client} got ${ttlSec} s for it at ${milliseconds(invokedUs)}`,
+        end,
+      );
+    }
+  }
+  return found;
+}
+
+function entriesOfLease({ entries }: ReplayedLog, leaseId: number): ReplayedEntry[] {
+  return entries.filter(
+    ({ command, error }) => error === undefined && 'leaseId' in command && command.leaseId === leaseId,
+  );
+}

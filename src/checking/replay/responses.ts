@@ -1,0 +1,175 @@
+import { ETCD_ERRORS, isMutation, type Outcome, type Request, type TxnOperation } from '../../model/api/index.js';
+import { stepKnown } from '../history/etcd-model.js';
+import { coversKey, isKeyRequest, isStale, type KeyResponse, type Part, partsOf } from '../history/etcd-operation.js';
+import { describeInFull, describeOutcome } from '../history/etcd-words.js';
+import { countWhile } from '../history/lists.js';
+import { certaintyOf, type RecordedOperation } from '../history/recorded-operation.js';
+import type { Violation } from '../invariants/index.js';
+import { countOccasions, type Occasions } from '../occasions.js';
+import { type ReplayedLog, type ReplayedState, refusalOf, WITH_REVISIONS } from './replayed-log.js';
+
+type Ended = RecordedOperation & { readonly returnedUs: number; readonly outcome: Outcome };
+
+export interface WrongResponse {
+  readonly violation: Violation;
+  readonly operation: RecordedOperation;
+  /** Whether it is a read that would have been right earlier. */
+  readonly isOutdated: boolean;
+}
+
+/** These errors say something about the state, as a response does. */
+const STATE_ERRORS = [
+  ETCD_ERRORS.compacted,
+  ETCD_ERRORS.futureRevision,
+  ETCD_ERRORS.leaseNotFound,
+  ETCD_ERRORS.leaseExists,
+].map(({ text }) => text);
+
+/**
+ * Judges whether the order of the log linearizes a history, errors included.
+ *
+ * A write must get the result of its entry. A linearizable read must show a state that is no older than what any operation that had returned
+ * before it began has shown. It is placed at the first such state, which leaves the most room for later ones. Other reads may show any past state.
+ *
+ * @param records in the order in which they returned
+ */
+export function judgeResponses(
+  records: readonly RecordedOperation[],
+  log: ReplayedLog,
+  occasions: Occasions,
+): WrongResponse[] {
+  const found: WrongResponse[] = [];
+  /** The operations that showed a newer state than all before them, with its position in `log.states`. */
+  const newest: { readonly operation: Ended; readonly position: number }[] = [];
+  for (const operation of records as readonly Ended[]) {
+    const { request, outcome, invokedUs, returnedUs } = operation;
+    const isWrite = isMutation(request);
+    const isLinearizable = isWrite || (isKeyRequest(request) && !isStale(request));
+    const property = isLinearizable ? 'Linearizability' : 'Serializable Reads';
+    const report = (reason: string, newer?: Ended): void => {
+      const text = `${reason}: ${[...(newer ? [newer] : []), operation].map(describeCall).join('; ')}`;
+      found.push({
+        violation: { property, atUs: returnedUs, member: '', text },
+        operation,
+        isOutdated: newer !== undefined,
+      });
+    };
+    const problem = isWrite ? admissionProblem(operation, log) : undefined;
+    if (problem !== undefined) report(problem);
+    if (outcome.kind === 'error' && !STATE_ERRORS.includes(outcome.text)) continue;
+    if (isLinearizable || isStale(request)) countOccasions(occasions, property);
+    const before = isLinearizable
+      ? newest[countWhile(newest, (each) => each.operation.returnedUs < invokedUs) - 1]
+      : undefined;
+    const position = isWrite ? placeWrite(operation, log) : placeRead(operation, log, before?.position ?? 0);
+    if (position !== undefined) {
+      if (isLinearizable && position > (newest.at(-1)?.position ?? 0)) newest.push({ operation, position });
+    } else if (!isWrite && placeRead(operation, log, 0) !== undefined) {
+      report('the second operation began after the first had returned, but shows an older state', before!.operation);
+    } else report(whyWrong(operation, log));
+  }
+  return found;
+}
+
+/** What is wrong with whether, or how often, a write got into the log. */
+function admissionProblem(operation: Ended, { entries }: ReplayedLog): string | undefined {
+  const { request, outcome } = operation;
+  // clientv3 repeats these.
+  if (request.kind === 'lease-grant' || request.kind === 'lease-revoke') return undefined;
+  const own = entries.filter(({ command }) => command === request);
+  if (own.length > 1) return `this write is in the log ${own.length} times`;
+  if (certaintyOf(operation) === 'did-not-happen' && own.some(({ error }) => error === undefined)) {
+    return 'this write was refused, but by the log it succeeds';
+  }
+  if (request.kind === 'txn' && [request.success, request.failure].some(writesKeyTwice)) {
+    return own.length > 0 ? 'this transaction writes a key twice, but was accepted' : undefined;
+  }
+  return outcome.kind === 'error' && outcome.text === ETCD_ERRORS.duplicateKey.text
+    ? 'this write has no duplicate key'
+    : undefined;
+}
+
+function writesKeyTwice(branch: readonly TxnOperation[]): boolean {
+  return branch.some(
+    (put, i) =>
+      put.kind === 'put' && branch.some((other, j) => i !== j && other.kind !== 'range' && coversKey(put.key, other)),
+  );
+}
+
+/** The position of the state after the write's entry. Requests reach the log by reference, except for grants. */
+function placeWrite(operation: Ended, log: ReplayedLog): number | undefined {
+  const { request, outcome, invokedUs, returnedUs } = operation;
+  const { entries, states } = log;
+  const grantedId =
+    request.kind === 'lease-grant' && (request.leaseId || (outcome.kind === 'lease' && outcome.leaseId));
+  for (let i = appliedBy(log, invokedUs - 1), end = appliedBy(log, returnedUs); i < end; i++) {
+    const { command, error } = entries[i]!;
+    if (command.kind === 'lease-grant' ? command.leaseId !== grantedId : command !== request) continue;
+    if (error === undefined ? fits(operation, states[i]!, states[i + 1]!) : isError(outcome, error.text)) return i + 1;
+  }
+  return undefined;
+}
+
+/** The position of the first state, from `from` on, that the read may have seen. */
+function placeRead(operation: Ended, log: ReplayedLog, from: number): number | undefined {
+  const { request, outcome, returnedUs } = operation;
+  for (let i = from, last = appliedBy(log, returnedUs); i <= last; i++) {
+    const state = log.states[i]!;
+    const error = readError(request, state);
+    if (error === undefined ? fits(operation, state, state) : isError(outcome, error)) return i;
+  }
+  return undefined;
+}
+
+function readError(request: Request, state: ReplayedState): string | undefined {
+  return request.kind === 'range' || request.kind === 'txn' ? refusalOf(request, state)?.text : undefined;
+}
+
+function appliedBy({ entries }: ReplayedLog, timeUs: number): number {
+  return countWhile(entries, ({ atUs }) => atUs <= timeUs);
+}
+
+function isError(outcome: Outcome, text: string): boolean {
+  return outcome.kind === 'error' && outcome.text === text;
+}
+
+/** Whether this is the response to a request that succeeds between these states. */
+function fits(record: Ended, before: ReplayedState, after: ReplayedState): boolean {
+  const { request, outcome } = record;
+  if (outcome.kind === 'error' || outcome.header.revision !== after.store.revision) return false;
+  if (isKeyRequest(request)) {
+    const response = outcome as KeyResponse;
+    const op = { request, response, record, isReadOnly: before.store === after.store };
+    return stepKnown(before.store, op, WITH_REVISIONS) !== undefined && partsOf(request, response).every(obeysOptions);
+  }
+  if (outcome.kind !== 'lease') return true;
+  if (request.kind === 'lease-grant') return outcome.ttlSec >= request.ttlSec && after.leases.includes(outcome.leaseId);
+  return request.kind !== 'lease-time-to-live' || outcome.ttlSec < 0 || after.leases.includes(request.leaseId);
+}
+
+/** Whether a response says that more keys follow if they do, and has nothing that was not asked for. */
+function obeysOptions({ operation, answer }: Part): boolean {
+  if (operation.kind !== 'range') {
+    return (
+      operation.previousKv ||
+      (answer?.kind === 'put' ? !answer.previous : answer?.kind === 'delete-range' && answer.previous.length === 0)
+    );
+  }
+  if (answer?.kind !== 'range' || (operation.keysOnly && answer.kvs.some(({ value }) => value.text !== '')))
+    return false;
+  return answer.more === (!operation.countOnly && answer.kvs.length < answer.count);
+}
+
+function whyWrong({ request, outcome }: Ended, { entries, states }: ReplayedLog): string {
+  const shown = states.find(({ store }) => outcome.kind !== 'error' && store.revision === outcome.header.revision);
+  const error = isMutation(request)
+    ? entries.find(({ command }) => command === request)?.error?.text
+    : shown && readError(request, shown);
+  return error === undefined
+    ? 'the committed log does not give this response'
+    : `this request must fail with "${error}"`;
+}
+
+function describeCall({ client, request, outcome }: Ended): string {
+  return `${client}: ${describeInFull(request)} -> ${describeOutcome(outcome)}`;
+}

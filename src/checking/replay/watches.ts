@@ -1,0 +1,96 @@
+import type { KeyValue, WatchEvent } from '../../model/api/index.js';
+import { coversKey } from '../history/etcd-operation.js';
+import { describeEvent, judgeWatches, type RecordedWatch } from '../history/watch-guarantees.js';
+import type { Violation } from '../invariants/index.js';
+import { countOccasions, type Occasions } from '../occasions.js';
+import type { ReplayedLog } from './replayed-log.js';
+
+/**
+ * Judges watches against all events that ever happened. Besides the guarantees of `judgeWatches`: each event is one of the log, with the
+ * right previous value, and only a compaction of a revision that the watch still needs may cancel it.
+ */
+export function judgeWatchesByLog(
+  watches: readonly RecordedWatch[],
+  log: ReplayedLog,
+  occasions: Occasions,
+): Violation[] {
+  return [...judgeWatches(watches, log.events), ...watches.flatMap((watch) => judgeWatch(watch, log, occasions))];
+}
+
+function judgeWatch(watch: RecordedWatch, log: ReplayedLog, occasions: Occasions): Violation[] {
+  const { client, name, observations } = watch;
+  const found: Violation[] = [];
+  const own = log.events.filter(({ kv }) => coversKey(kv.key, watch));
+  let resumedFrom: number | undefined;
+  for (const seen of observations) {
+    const blame = (property: string, text: string): void => {
+      found.push({ property, atUs: seen.atUs, member: client, text: `watch ${name} of ${client}: ${text}` });
+    };
+    if (seen.kind === 'progress') countOccasions(occasions, 'Watch Bookmarkable');
+    if (seen.kind === 'resumed') resumedFrom = seen.fromRevision;
+    if (seen.kind === 'canceled' && coversKey(watch.key, watch)) {
+      const isCompacted = log.states.some(({ compactRevision }) => compactRevision === seen.compactRevision);
+      const next = nextRevisionOf(watch);
+      if (!isCompacted || next >= seen.compactRevision) {
+        blame(
+          'Watch Resumable',
+          `is canceled for a compaction at revision ${seen.compactRevision}, which has not removed revision ${next}`,
+        );
+      }
+    }
+    if (seen.kind !== 'events') continue;
+    if (resumedFrom !== undefined) {
+      countOccasions(occasions, 'Watch Resumable');
+      const due = own.find(({ kv }) => kv.modRevision >= resumedFrom!);
+      if (due !== undefined && due.kv.modRevision !== seen.events[0]?.kv.modRevision)
+        blame('Watch Resumable', `does not resume with ${describeEvent(due)}`);
+      resumedFrom = undefined;
+    }
+    for (const property of ['Watch Ordered', 'Watch Unique', 'Watch Reliable'])
+      countOccasions(occasions, property, seen.events.length);
+    for (const event of seen.events) {
+      const ofRevision = own.filter(({ kv }) => kv.modRevision === event.kv.modRevision);
+      if (ofRevision.length > 1) countOccasions(occasions, 'Watch Atomic');
+      const real = ofRevision.find(({ type, kv }) => type === event.type && isSame(kv, event.kv));
+      if (real === undefined) blame('Watch Reliable', `${describeEvent(event)} is not as in the log`);
+      else if (!isSame(event.previous, watch.previousKv ? real.previous : undefined) && !hasLostPrevious(event, log)) {
+        blame('Watch Reliable', `${describeEvent(event)} has the wrong previous value`);
+      }
+    }
+  }
+  return found;
+}
+
+/** etcd leaves out a previous value that was compacted. */
+function hasLostPrevious({ kv, previous }: WatchEvent, { states }: ReplayedLog): boolean {
+  return previous === undefined && states.some(({ compactRevision }) => compactRevision === kv.modRevision);
+}
+
+function isSame(a: KeyValue | undefined, b: KeyValue | undefined): boolean {
+  if (a === undefined || b === undefined) return a === b;
+  return (
+    a.key === b.key &&
+    a.value.text === b.value.text &&
+    a.createRevision === b.createRevision &&
+    a.modRevision === b.modRevision &&
+    a.version === b.version &&
+    a.leaseId === b.leaseId
+  );
+}
+
+/** The first revision that a watch has not seen; 0 if it starts at its creation, and that is still to come. */
+function nextRevisionOf({ startRevision = 0, observations }: RecordedWatch): number {
+  let next = startRevision;
+  for (const seen of observations) {
+    if (seen.kind === 'created') next ||= seen.revision + 1;
+    if (seen.kind === 'progress') next = Math.max(next, seen.revision + 1);
+    if (seen.kind === 'events') next = Math.max(next, (seen.events.at(-1)?.kv.modRevision ?? 0) + 1);
+  }
+  return next;
+}
+
+/** The revision of the last event up to `revision` that a watch is still owed. */
+export function owedRevision(watch: RecordedWatch, { events }: ReplayedLog, revision: number): number | undefined {
+  const last = events.findLast(({ kv }) => kv.modRevision <= revision && coversKey(kv.key, watch))?.kv.modRevision;
+  return last !== undefined && last >= nextRevisionOf(watch) ? last : undefined;
+}
