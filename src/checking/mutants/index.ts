@@ -4,6 +4,7 @@ import { equivalentMutants } from './equivalent.js';
 import { membershipMutants } from './membership.js';
 import type { Mutant } from './mutant.js';
 import { replicationMutants } from './replication.js';
+import { serverMutants } from './server.js';
 import { serviceMutants } from './service.js';
 
 export type { ClientMutation, Mutant } from './mutant.js';
@@ -15,5 +16,6 @@ export const mutants: readonly Mutant[] = [
   ...bookkeepingMutants,
   ...membershipMutants,
   ...serviceMutants,
+  ...serverMutants,
   ...equivalentMutants,
 ];

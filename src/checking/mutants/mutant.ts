@@ -1,4 +1,6 @@
 import { etcdDecisions, type MemberDecisions, type MemberOverrides } from '../../model/etcd/index.js';
+import type { PatchingOverrides } from '../../model/etcd/member.js';
+import type { MemberProcess } from '../../model/etcd/member-process.js';
 import type { VariantDecisions } from '../../model/etcd/variant.js';
 import { overridesOf } from '../../model/etcd/variant-overrides.js';
 import { etcdRules, type RaftRules } from '../../model/raft/rules.js';
@@ -37,4 +39,20 @@ export function withRules(rules: Partial<RaftRules>): MemberOverrides {
 /** Replaces some of a member's decisions. `decisions` is called for each process. */
 export function withDecisions(decisions: () => Partial<MemberDecisions>): MemberOverrides {
   return () => ({ decisions: { ...etcdDecisions, ...decisions() } });
+}
+
+type Parts = MemberProcess['parts'];
+
+/** Replaces one method of a part of each process. `replace` gets the original. */
+export function withMethod<Part extends Exclude<keyof Parts, 'reporter'>, Name extends keyof Parts[Part]>(
+  part: Part,
+  name: Name,
+  replace: (original: Parts[Part][Name], process: MemberProcess) => Parts[Part][Name],
+): PatchingOverrides {
+  return () => ({
+    patch(process) {
+      const owner: Parts[Part] = process.parts[part];
+      owner[name] = replace((owner[name] as () => void).bind(owner) as Parts[Part][Name], process);
+    },
+  });
 }

@@ -1,5 +1,6 @@
 import type { MemberState } from '../../model/raft/member-state.js';
 import { majorityIndex } from '../../model/raft/quorum/majority.js';
+import { normalEntry } from '../../model/raft/replication.js';
 import type { MemberId } from '../../model/raft/types.js';
 import { type Mutant, withDecisions, withRules, withVariant } from './mutant.js';
 
@@ -42,6 +43,19 @@ export const replicationMutants: readonly Mutant[] = [
     source: 'Raft paper §5.4.2, figure 8',
     property: 'Leader Completeness',
     overrides: withRules({ mayCommit: () => true }),
+  },
+  {
+    name: 'leader-withdraws-an-entry',
+    source: 'Raft paper §5.3: after a rejection, the follower changes its log, never the leader',
+    property: 'Leader Append-Only',
+    overrides: withDecisions(() => ({
+      step: (raw, message) => {
+        raw.step(message);
+        const isRejected = raw.state === 'StateLeader' && message.type === 'MsgAppResp' && message.reject;
+        if (isRejected && raw.lastIndex > raw.commitIndex)
+          raw.raft.log.unstable.truncateAndAppend([normalEntry(raw.term, raw.lastIndex, undefined, 0)], 0);
+      },
+    })),
   },
   {
     name: 'commits-on-a-rejection',

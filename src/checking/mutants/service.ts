@@ -1,7 +1,7 @@
 import type { WatchResponse } from '../../model/api/index.js';
 import { type Mutant, withDecisions, withRules, withVariant } from './mutant.js';
 
-/** Well below the TTL of idle leases in a check, which is six seconds. */
+/** Well below the longest TTL in a check. */
 export const CHECKPOINT_US = 1_100_000;
 
 /** Bugs in reads, leases and watches, and in a client's choice of a member. */
@@ -62,7 +62,7 @@ export const serviceMutants: readonly Mutant[] = [
   },
   {
     name: 'watch-loses-events',
-    source: 'etcd issue 15220 and others: events between two batches lost',
+    source: 'etcd API guarantees, reliable: a watch leaves out no event',
     property: 'Watch Reliable',
     overrides: withDecisions(() => everyThird((response) => (response.kind === 'watch-events' ? [] : [response]))),
   },
