@@ -3,7 +3,14 @@ import { expect, test } from 'vitest';
 import { checkedProperties } from '../../src/checking/properties.js';
 
 test('the properties that check names are those that its judges can report', () => {
-  const folders = ['checking', 'checking/history', 'checking/invariants', 'run/check', 'run/check/members'];
+  const folders = [
+    'checking',
+    'checking/history',
+    'checking/invariants',
+    'checking/replay',
+    'run/check',
+    'run/check/members',
+  ];
   const code = folders.flatMap((folder) => {
     const url = new URL(`../../src/${folder}/`, import.meta.url);
     return readdirSync(url).flatMap((file) => (file.endsWith('.ts') ? [readFileSync(new URL(file, url), 'utf8')] : []));

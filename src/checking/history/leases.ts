@@ -3,37 +3,27 @@ import { coversKey, isKeyRequest, isStale, type KeyRange, type KeyResponse, part
 import { certaintyOf, type RecordedOperation } from './recorded-operation.js';
 
 interface LeaseJudgeOptions {
-  /** How long the keys of a lease may outlive it: until the lessor looks, and until the revocation is committed. */
-  readonly graceUs: number;
-  /** When members became leaders. Each new leader restarts the time of every lease. */
-  readonly leaderChangesUs?: readonly number[];
   /** The tolerated error of clocks, as a share of the TTL. */
   readonly driftRatio?: number;
-  /** Whether the early end of this lease has a known cause, and is not to be reported. */
-  readonly excuses?: (leaseId: number, violation: Violation) => boolean;
+  /** The leases to judge; default: all. */
+  readonly leaseIds?: readonly number[];
 }
 
 interface Lease {
   readonly ttlUs: number;
   /** The start of the last answered grant or renewal: the member's clock started no earlier. */
   renewedUs: number;
-  /** The end of the last renewal that may have happened: the clock started no later. Infinity if a response is missing. */
-  renewedBeforeUs: number;
   /** Whether a client revoked it or may have done so. Such a lease is not judged. */
   isRevoked: boolean;
 }
 
 /**
- * Judges whether leased keys lived as long as they should, and no longer.
+ * Judges from the responses alone whether a leased key was gone before the TTL had passed since the start of the last answered renewal.
  *
- * Too early: a key is gone before the TTL has passed since the start of the last answered renewal. Too late: a linearizable
- * read still shows a key when the TTL and the grace period have passed since the end of the last renewal or election.
  * Source: etcd API guarantees, "Lease"; etcd server lease/lessor.go.
- *
- * Model: leases are checked only with keys that were written once and not touched by anything else.
  */
-export function judgeLeases(records: readonly RecordedOperation[], options: LeaseJudgeOptions): Violation[] {
-  const { graceUs, leaderChangesUs = [], driftRatio = 0 } = options;
+export function judgeLeases(records: readonly RecordedOperation[], options: LeaseJudgeOptions = {}): Violation[] {
+  const { driftRatio = 0, leaseIds } = options;
   const leases = collectLeases(records);
   const found: Violation[] = [];
   const keys = leasedKeys(records);
@@ -41,29 +31,14 @@ export function judgeLeases(records: readonly RecordedOperation[], options: Leas
     if (request.kind !== 'range' || request.revision || request.limit || request.countOnly) continue;
     if (isStale(request) || outcome?.kind !== 'range' || returnedUs === undefined) continue;
     const shown = new Set(outcome.kvs.map(({ key }) => key));
-    const blame = (property: string, text: string): Violation => ({
-      property,
-      atUs: returnedUs,
-      member: outcome.header.member,
-      text,
-    });
     for (const [key, { leaseId, putReturnedUs }] of keys) {
       const lease = leases.get(leaseId);
       if (lease === undefined || lease.isRevoked || !coversKey(key, request)) continue;
-      if (!shown.has(key)) {
-        const livesToUs = lease.renewedUs + lease.ttlUs * (1 - driftRatio);
-        if (invokedUs <= putReturnedUs || returnedUs >= livesToUs) continue;
-        const early = milliseconds(livesToUs - returnedUs);
-        const violation = blame('Lease Lives Its Time', `${key} is gone ${early} before lease ${leaseId} may end`);
-        if (!options.excuses?.(leaseId, violation)) found.push(violation);
-      } else {
-        const lastElectionUs = Math.max(0, ...leaderChangesUs.filter((atUs) => atUs <= invokedUs));
-        const startUs = Math.max(lease.renewedBeforeUs, lastElectionUs);
-        const goneByUs = startUs + lease.ttlUs * (1 + driftRatio) + graceUs;
-        if (invokedUs <= goneByUs) continue;
-        const late = milliseconds(invokedUs - goneByUs);
-        found.push(blame('Lease Ends', `${key} is still there ${late} after lease ${leaseId} must have ended`));
-      }
+      if (shown.has(key) || leaseIds?.includes(leaseId) === false) continue;
+      const livesToUs = lease.renewedUs + lease.ttlUs * (1 - driftRatio);
+      if (invokedUs <= putReturnedUs || returnedUs >= livesToUs) continue;
+      const text = `${key} is gone ${milliseconds(livesToUs - returnedUs)} before lease ${leaseId} may end`;
+      found.push({ property: 'Lease Lives Its Time', atUs: returnedUs, member: outcome.header.member, text });
     }
   }
   return found;
@@ -76,10 +51,10 @@ function collectLeases(records: readonly RecordedOperation[]): Map<number, Lease
     const { leaseId, ttlSec } = outcome;
     // If an id was granted twice, the responses do not show which of the two leases they are about.
     const isRevoked = leases.has(leaseId);
-    leases.set(leaseId, { ttlUs: ttlSec * 1_000_000, renewedUs: invokedUs, renewedBeforeUs: 0, isRevoked });
+    leases.set(leaseId, { ttlUs: ttlSec * 1_000_000, renewedUs: invokedUs, isRevoked });
   }
   for (const record of records) {
-    const { request, outcome, invokedUs, returnedUs = Number.POSITIVE_INFINITY } = record;
+    const { request, outcome, invokedUs } = record;
     if (request.kind === 'lease-revoke') {
       const lease = leases.get(request.leaseId);
       if (lease !== undefined && certaintyOf(record) !== 'did-not-happen') lease.isRevoked = true;
@@ -90,11 +65,8 @@ function collectLeases(records: readonly RecordedOperation[]): Map<number, Lease
     const id = isGrant ? (outcome?.kind === 'lease' ? outcome.leaseId : undefined) : request.leaseId;
     const lease = id === undefined ? undefined : leases.get(id);
     if (lease === undefined) continue;
-    const certainty = certaintyOf(record);
-    if (certainty === 'unknown') lease.renewedBeforeUs = Number.POSITIVE_INFINITY;
-    if (certainty !== 'answered' || outcome?.kind !== 'lease' || outcome.ttlSec <= 0) continue;
+    if (outcome?.kind !== 'lease' || outcome.ttlSec <= 0) continue;
     lease.renewedUs = Math.max(lease.renewedUs, invokedUs);
-    lease.renewedBeforeUs = Math.max(lease.renewedBeforeUs, returnedUs);
   }
   return leases;
 }

@@ -1,4 +1,4 @@
-import type { Invariant } from './invariant.js';
+import type { CountingCheck, Invariant } from './invariant.js';
 import { describeVoters, disjointQuorum, haveSameVoters } from './quorum.js';
 
 /** Source: Raft paper §6; Ongaro's thesis §4.1 and §4.3. */
@@ -7,9 +7,10 @@ export const configIntersection: Invariant = {
   meaning: 'every quorum of a configuration meets every quorum of the next, and members agree on both',
   events: ['configured'],
   levels: ['core', 'members'],
-  start(view) {
+  start(view): CountingCheck {
     let checked = 0;
     return {
+      isOccasion: () => view.configs.length > 1,
       after(event) {
         if (event.kind !== 'configured') return undefined;
         const { configs } = view;

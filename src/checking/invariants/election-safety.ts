@@ -1,4 +1,4 @@
-import { type Invariant, milliseconds } from './invariant.js';
+import { type CountingCheck, type Invariant, milliseconds } from './invariant.js';
 
 /** Source: Raft paper §5.2, figure 3. */
 export const electionSafety: Invariant = {
@@ -6,9 +6,10 @@ export const electionSafety: Invariant = {
   meaning: 'at most one leader can be elected in a given term',
   events: ['became-leader'],
   levels: ['core', 'members'],
-  start() {
+  start(): CountingCheck {
     const leaders = new Map<number, { readonly member: string; readonly atUs: number }>();
     return {
+      isOccasion: () => leaders.size > 0,
       after(event) {
         if (event.kind !== 'became-leader') return undefined;
         const { term, member, atUs } = event;

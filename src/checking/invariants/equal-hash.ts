@@ -1,13 +1,14 @@
-import type { Invariant } from './invariant.js';
+import type { CountingCheck, Invariant } from './invariant.js';
 
 /** Source: etcd's HashKV and its corruption check. */
 export const equalHash: Invariant = {
   property: 'Equal Hash',
   meaning: 'members at the same revision hold the same keys and values',
   events: ['hashed'],
-  start() {
+  start(): CountingCheck {
     const hashes = new Map<number, { readonly hash: number; readonly member: string }>();
     return {
+      isOccasion: (event) => event.kind === 'hashed' && hashes.has(event.revision),
       after(event) {
         if (event.kind !== 'hashed') return undefined;
         const { revision, hash, member } = event;

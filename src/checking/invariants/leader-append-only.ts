@@ -1,4 +1,4 @@
-import type { Invariant } from './invariant.js';
+import type { CountingCheck, Invariant } from './invariant.js';
 
 /** Source: Raft paper §5.3, figure 3. */
 export const leaderAppendOnly: Invariant = {
@@ -6,8 +6,9 @@ export const leaderAppendOnly: Invariant = {
   meaning: 'a leader never overwrites or deletes entries in its log',
   events: ['entries-stored', 'snapshot-stored'],
   levels: ['core', 'members'],
-  start(view) {
+  start(view): CountingCheck {
     return {
+      isOccasion: ({ member }) => view.member(member).leads !== undefined,
       before(event) {
         const { leads, log, durableTerm } = view.member(event.member);
         // Until its term is stored, the disk is still busy with the writes of a follower.

@@ -1,4 +1,4 @@
-import type { Invariant } from './invariant.js';
+import type { CountingCheck, Invariant } from './invariant.js';
 
 /** Source: Raft paper §5.2; figure 2, persistent state `votedFor`. */
 export const oneVotePerTerm: Invariant = {
@@ -6,9 +6,10 @@ export const oneVotePerTerm: Invariant = {
   meaning: 'a member gives one durable vote in a term',
   events: ['vote-stored'],
   levels: ['core', 'members'],
-  start() {
+  start(): CountingCheck {
     const votes = new Map<string, { readonly term: number; readonly candidate: string | undefined }>();
     return {
+      isOccasion: ({ member }) => votes.get(member)?.candidate !== undefined,
       after(event) {
         if (event.kind !== 'vote-stored') return undefined;
         const { member, term, candidate } = event;

@@ -1,5 +1,5 @@
 import { invariants } from '../../checking/invariants/index.js';
-import { type Counterexample, departuresOf } from '../../run/check/counterexample.js';
+import { type Counterexample, departuresOf, describeCluster } from '../../run/check/counterexample.js';
 import { isCore } from '../../run/check/levels.js';
 import { capital } from '../../words/list.js';
 import { stepTexts } from '../words/step-text.js';
@@ -28,7 +28,7 @@ const HARMS: Readonly<Record<string, string>> = {
 };
 
 /** A violated property in words: which one, by what, and the steps that lead there. */
-export function violationSection({ violation, schedule, mutant }: Counterexample): ReportSection {
+export function violationSection({ violation, schedule, mutant, keyEvents = [] }: Counterexample): ReportSection {
   const { voters, spares } = schedule.settings;
   const members = `${voters} ${voters === 1 ? 'member' : 'members'}${spares > 0 ? ` and ${spares} to spare` : ''}`;
   const harm = HARMS[violation.property];
@@ -57,9 +57,11 @@ export function violationSection({ violation, schedule, mutant }: Counterexample
       rows: steps.map(({ when, what }) => ({ cells: [when, { text: what, look: 'text' }] })),
     },
     notes: [
+      `Settings: ${describeCluster(schedule)}.`,
+      ...(keyEvents.length === 0 ? [] : [`Key events, from the start of the run: ${keyEvents.join('; ')}.`]),
       isCore(schedule)
         ? 'The Raft core has no clock: each step counts as 1 ms. A message that nobody receives is lost.'
-        : 'Times are relative to the election of the first leader.',
+        : 'The times of the steps are relative to the election of the first leader.',
     ],
   };
 }

@@ -2,12 +2,14 @@ import { optionValues } from '../../engine/index.js';
 import { effectOf, faults } from '../../model/faults/index.js';
 import { coreStepTexts } from '../../run/check/core/schedule.js';
 import { type AnySchedule, isCore } from '../../run/check/levels.js';
+import { describeCalls } from '../../run/check/members/call.js';
 import type { ClientOperation, ClientStep, FaultStep, Step } from '../../run/check/members/schedule.js';
 import { withNames } from '../../run/check/members/schedule.js';
 import { capital } from '../../words/list.js';
 import { wordsOfFault } from './fault-words.js';
 
 const CALLS: Readonly<Record<ClientOperation, string>> = {
+  calls: 'calls {calls}',
   put: 'writes {key}',
   get: 'reads {key}',
   delete: 'deletes {key}',
@@ -57,8 +59,8 @@ export function stepText(step: Step): { readonly when: string; readonly what: st
   return { when, what: step.kind === 'client' ? clientText(step) : faultText(step) };
 }
 
-function clientText({ client, ask, key }: ClientStep): string {
-  return `client${client + 1} ${CALLS[ask].replace('{key}', `k${key}`)}.`;
+function clientText({ client, ask, key, calls = [] }: ClientStep): string {
+  return `client${client + 1} ${CALLS[ask].replace('{key}', `k${key}`).replace('{calls}', () => describeCalls(calls))}.`;
 }
 
 function faultText({ action, target, forMs, lasting, options }: FaultStep): string {

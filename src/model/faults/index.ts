@@ -37,8 +37,8 @@ export { effectOf, type Fault, type FaultEnv, type FaultWords } from './fault.js
 export { injectionOf, scheduleFaults } from './schedule.js';
 export { OVERLOAD_OPTIONS };
 
-/** All faults of this program. To add one, write its file and add it here. */
-export const faults: readonly BuiltInFault[] = [
+/** To add a fault, write its file and add it here. */
+const ALL = [
   crash,
   tornWrite,
   pause,
@@ -70,4 +70,7 @@ export const faults: readonly BuiltInFault[] = [
   addLearner,
   promoteLearner,
   changeEndpoints,
-];
+] as const;
+
+export const faults: readonly BuiltInFault[] = ALL;
+export type FaultName = (typeof ALL)[number]['name'];

@@ -2,7 +2,7 @@
 import { computed, watch } from 'vue';
 import { violationSection } from '../../explain/report/violation-section.js';
 import { stepTexts } from '../../explain/words/step-text.js';
-import type { Counterexample } from '../../run/check/counterexample.js';
+import { type Counterexample, describeCluster } from '../../run/check/counterexample.js';
 import { player } from '../player.js';
 import { session } from '../session.js';
 
@@ -22,12 +22,19 @@ watch(session.run, seekViolation, { immediate: true, flush: 'post' });
     <p class="answer">
       <strong>{{ section.answer }}</strong> <span>{{ section.reason }}</span>
     </p>
+    <p><small>{{ describeCluster(counterexample.schedule) }}</small></p>
     <button class="plain" type="button" @click="seekViolation">Show the violation</button>
     <details>
       <summary>The steps that lead there</summary>
       <ol>
         <li v-for="({ when, what }, i) in steps" :key="i"><small>{{ when }}</small> {{ what }}</li>
       </ol>
+    </details>
+    <details v-if="counterexample.keyEvents?.length" open>
+      <summary>Key events</summary>
+      <ul>
+        <li v-for="(event, i) in counterexample.keyEvents" :key="i">{{ event }}</li>
+      </ul>
     </details>
   </section>
 </template>
@@ -43,7 +50,11 @@ summary {
   color: var(--soft);
   cursor: pointer;
 }
-ol {
+ul {
+  columns: 24em;
+}
+ol,
+ul {
   list-style: none;
   padding: 8px 0 0;
 }

@@ -11,14 +11,14 @@ const DEFAULT_RUNS = 800;
 /** Each run loads its plug-ins again, which takes longer than a run of the core. */
 const PLUG_IN_DISCOUNT = 5;
 
-/** @param runs of complete members. Unless it is given, the core gets as many runs as take about the same time. */
+/** @param runs of complete members. Unless it is given, the core gets as many runs as take about the same time; with 0, its default. */
 export function budgetOf(
   given: { readonly runs?: number | undefined; readonly coreRuns?: number | undefined },
   hasPlugIns = false,
 ): Budget {
   const { runs = DEFAULT_RUNS } = given;
   const ratio = BATCH_RUNS.core / BATCH_RUNS.members / (hasPlugIns ? PLUG_IN_DISCOUNT : 1);
-  return { core: given.coreRuns ?? Math.ceil(runs * ratio), members: runs };
+  return { core: given.coreRuns ?? Math.ceil((runs || DEFAULT_RUNS) * ratio), members: runs };
 }
 
 /** Consecutive runs of one level, counted from 1. */
@@ -29,13 +29,18 @@ export interface Batch {
   readonly last: number;
 }
 
-/** The batches of a search, in an order that does not depend on the number of threads. */
-export function* batchesOf(budget: Budget): Generator<Batch> {
+/**
+ * The batches of a search, in an order that does not depend on the number of threads.
+ *
+ * @param isTimed whether the search may end at any time, so that the levels take turns from the start
+ */
+export function* batchesOf(budget: Budget, isTimed: boolean): Generator<Batch> {
   const done = { core: 0, members: 0 };
   let number = 0;
+  const batchesPerRound = isTimed ? 1 : BATCHES_PER_ROUND;
   while (LEVELS.some((level) => done[level] < budget[level])) {
     for (const level of LEVELS) {
-      for (let i = 0; i < BATCHES_PER_ROUND && done[level] < budget[level]; i++) {
+      for (let i = 0; i < batchesPerRound && done[level] < budget[level]; i++) {
         const first = done[level] + 1;
         done[level] = Math.min(done[level] + BATCH_RUNS[level], budget[level]);
         yield { number: number++, level, first, last: done[level] };

@@ -6,15 +6,16 @@ import { Observations } from '../../model/observations.js';
 import { jsonProblem } from '../../words/json-problem.js';
 import { type CoreStep, coreScheduleShape } from './core/schedule.js';
 import { coreSettingFacts } from './core/settings.js';
+import { keyEventTexts } from './diagram-folding.js';
 import { type DiagramEvent, type DiagramRow, diagramRows } from './diagram-rows.js';
 import { callRows, stepRows } from './diagram-steps.js';
 import { type AnySchedule, describeSteps, isCore, runAtItsLevel } from './levels.js';
-import { memberNames, scheduleShape } from './members/schedule.js';
-import type { CheckRunOptions } from './subject.js';
+import { memberNames, memberSettingFacts, scheduleShape } from './members/schedule.js';
+import type { CheckRunOptions, KnownViolation } from './subject.js';
 
-export const FORMAT = 'etcdsim-counterexample-3';
-/** It has only schedules of complete members. */
-const SECOND_FORMAT = 'etcdsim-counterexample-2';
+export const FORMAT = 'etcdsim-counterexample-4';
+/** Later formats have only added to these. */
+const COMPATIBLE_FORMATS = ['etcdsim-counterexample-3', 'etcdsim-counterexample-2'] as const;
 const FIRST_FORMAT = 'etcdsim-counterexample-1';
 
 const anyScheduleShape: Shape<AnySchedule> = (value, path) =>
@@ -22,7 +23,7 @@ const anyScheduleShape: Shape<AnySchedule> = (value, path) =>
 
 /** The content of a counterexample file: everything that the run needs, and its result. */
 const counterexampleShape = object({
-  format: words([FORMAT, SECOND_FORMAT]),
+  format: words([FORMAT, ...COMPATIBLE_FORMATS]),
   /** The version of etcdsim. Another version may run differently. */
   version: text,
   'mutant?': fitting<string>('the name of a mutant', (name) => mutantNamed(String(name)) !== undefined),
@@ -32,6 +33,8 @@ const counterexampleShape = object({
   'variant?': object({ file: text, fingerprint: text }),
   /** The steps of the schedule in words. */
   steps: list(text),
+  /** What they set off before the violation, such as elections and snapshots, in words. */
+  'keyEvents?': list(text),
   schedule: anyScheduleShape,
   violation: object({ property: text, atUs: number, member: text, text }),
 });
@@ -46,7 +49,7 @@ export interface CounterexampleOrigin {
 
 export function newCounterexample(
   schedule: AnySchedule,
-  violation: Counterexample['violation'],
+  { violation, trace }: Pick<Counterexample, 'violation'> & Pick<ReplayedRun, 'trace'>,
   { version, mutant, plugIns = [], variant }: CounterexampleOrigin,
 ): Counterexample {
   return {
@@ -56,6 +59,7 @@ export function newCounterexample(
     ...(plugIns.length === 0 ? {} : { plugIns }),
     ...(variant && { variant }),
     steps: describeSteps(schedule),
+    keyEvents: keyEventTexts(trace),
     schedule,
     violation,
   };
@@ -81,14 +85,14 @@ export function readCounterexample(content: string): Counterexample | string {
 
 export interface ReplayedRun {
   readonly violation: Counterexample['violation'] | undefined;
+  readonly known: KnownViolation | undefined;
   readonly trace: readonly DiagramRow[];
   readonly needsClock: boolean;
   /** The names of the clients that have made calls, and of the members. */
   readonly members: readonly string[];
+  /** The settings in words. */
+  readonly cluster: string;
 }
-
-/** A core that does not recover repeats itself, so its diagram has only this many steps of the healing. */
-const HEALING_STEPS = 100;
 
 /** Runs a schedule once more and records its events. */
 export function replaySchedule(schedule: AnySchedule, options: CheckRunOptions = {}): ReplayedRun {
@@ -102,32 +106,40 @@ export function replaySchedule(schedule: AnySchedule, options: CheckRunOptions =
   const { violation, history, needsClock = false } = run;
   const names = memberNames(schedule.settings);
   // A history is judged at the end of the run, but what follows its violation explains nothing.
-  const untilUs = Math.min(
-    violation?.atUs ?? run.endUs,
-    isCore(schedule) ? (steps.length + HEALING_STEPS) * 1000 : run.endUs,
-  );
+  const untilUs = violation?.atUs ?? run.endUs;
   const shown = [...stepRows(steps, names), ...events, ...(history ? callRows(history) : [])]
     .filter(({ atUs }) => atUs <= untilUs)
     .sort((a, b) => a.atUs - b.atUs);
   const trace = diagramRows(shown, { isCore: isCore(schedule) });
   const clients = new Set(trace.map(({ member }) => member).filter((name) => name !== '' && !names.includes(name)));
-  return { violation, needsClock, trace, members: [...[...clients].sort(), ...names] };
+  return {
+    violation,
+    known: run.known,
+    needsClock,
+    trace,
+    cluster: describeCluster(schedule),
+    members: [...[...clients].sort(), ...names],
+  };
 }
 
-/** The violation, the cluster and the steps. */
-export function counterexampleLines({ violation, mutant, steps, schedule }: Counterexample): string[] {
+/** The violation, the cluster, the steps and what they set off. */
+export function counterexampleLines({ violation, mutant, steps, keyEvents = [], schedule }: Counterexample): string[] {
   const [headline, ...text] = violationText(violation).split('\n');
   const changes = [...(mutant === undefined ? [] : [`mutant ${mutant}`]), ...departuresOf(schedule)];
   return [
     `${headline}${changes.length === 0 ? '' : ` (${changes.join(', ')})`}`,
     ...text,
-    `${clusterFacts(schedule).filter(Boolean).join(', ')}; ${steps.length} ${steps.length === 1 ? 'step' : 'steps'}:`,
+    `${describeCluster(schedule)}; ${steps.length} ${steps.length === 1 ? 'step' : 'steps'}:`,
     ...steps.map((step) => `  ${step}`),
+    ...(keyEvents.length === 0
+      ? []
+      : ['key events, from the start of the run:', ...keyEvents.map((event) => `  ${event}`)]),
   ];
 }
 
-function clusterFacts(schedule: AnySchedule): readonly (string | false)[] {
-  const { voters, spares, preVote, checkQuorum, electionTicks, maxMessageBytes } = schedule.settings;
+/** Its size, and every setting that differs from the plain ones. Shrinking has kept only those that the violation needs. */
+export function describeCluster(schedule: AnySchedule): string {
+  const { voters, spares, preVote, checkQuorum } = schedule.settings;
   const learners = isCore(schedule) ? schedule.settings.learners : 0;
   return [
     `${voters} ${isCore(schedule) ? 'Raft core' : 'member'}${voters === 1 ? '' : 's'}`,
@@ -135,13 +147,10 @@ function clusterFacts(schedule: AnySchedule): readonly (string | false)[] {
     spares > learners && `${spares - learners} spare`,
     `pre-vote ${preVote}`,
     `check-quorum ${checkQuorum}`,
-    ...(isCore(schedule)
-      ? coreSettingFacts(schedule.settings)
-      : [
-          `election-timeout ${schedule.settings.tickMs * electionTicks}ms`,
-          maxMessageBytes === 1 && 'one entry per MsgApp',
-        ]),
-  ];
+    ...(isCore(schedule) ? coreSettingFacts(schedule.settings) : memberSettingFacts(schedule.settings)),
+  ]
+    .filter(Boolean)
+    .join(', ');
 }
 
 export function mutantNamed(name: string | undefined): Mutant | undefined {

@@ -1,3 +1,5 @@
+import type { SafetyMonitor } from '../../checking/index.js';
+import { countOccasions, type Occasions } from '../../checking/occasions.js';
 import type { Member, MemberEvent } from '../../model/etcd/index.js';
 import { kindOf } from '../../model/raft/confchange/conf-change.js';
 
@@ -26,6 +28,7 @@ type MemberState = Pick<Member, 'role' | 'term' | 'commitIndex'>;
 /** Collects what one run reaches. */
 export class CoverageMeter {
   readonly counts = { ...NOTHING };
+  readonly occasions: Occasions = {};
   readonly faults: string[] = [];
   /** See `protocolState`. */
   readonly states: number[] = [];
@@ -35,6 +38,17 @@ export class CoverageMeter {
   /** The index of the newest configuration. The first one has index 0 or 1. */
   private configured = 1;
   private readonly lastIndexes = new Map<string, number>();
+
+  /** Adds the occasions of the properties that both levels have. Call it at the end of the run. */
+  finish(monitor: SafetyMonitor): void {
+    const { occasions, counts } = this;
+    monitor.addOccasionsTo(occasions);
+    occasions['Linearizability'] ??= counts.reads;
+    for (const property of ['No Panic', 'No Livelock']) countOccasions(occasions, property);
+    for (const property of ['A Leader Stands', 'Every Member Catches Up', 'Every Client Gets Through'])
+      countOccasions(occasions, property, counts.recoveries);
+    countOccasions(occasions, 'A Change Ends', counts.recoveries * counts.jointConfigurations);
+  }
 
   heard(event: MemberEvent, members: readonly MemberState[]): void {
     const { counts } = this;
@@ -111,16 +125,21 @@ export interface Coverage {
   readonly states: Set<number>;
   /** How often each situation came about, and in how many runs. */
   readonly reached: readonly { readonly name: Situation; total: number; runs: number }[];
+  readonly occasions: Occasions;
   /** The number of runs with each fault. */
   readonly faults: Map<string, number>;
 }
 
 export function noCoverage(): Coverage {
   const reached = NAMES.map((name) => ({ name, total: 0, runs: 0 }));
-  return { runs: 0, events: 0, highestTerm: 0, states: new Set(), reached, faults: new Map() };
+  return { runs: 0, events: 0, highestTerm: 0, states: new Set(), reached, occasions: {}, faults: new Map() };
 }
 
-export function addRun(sum: Coverage, { counts, highestTerm, faults, states }: CoverageMeter, events: number): void {
+export function addRun(
+  sum: Coverage,
+  { counts, highestTerm, faults, states, occasions }: CoverageMeter,
+  events: number,
+): void {
   sum.runs++;
   sum.events += events;
   sum.highestTerm = Math.max(sum.highestTerm, highestTerm);
@@ -129,6 +148,7 @@ export function addRun(sum: Coverage, { counts, highestTerm, faults, states }: C
     if (counts[row.name] > 0) row.runs++;
   }
   for (const fault of new Set(faults)) sum.faults.set(fault, (sum.faults.get(fault) ?? 0) + 1);
+  for (const property in occasions) countOccasions(sum.occasions, property, occasions[property]);
   for (const state of states) sum.states.add(state);
 }
 
@@ -141,6 +161,7 @@ export function addCoverage(sum: Coverage, more: Coverage): void {
     row.runs += more.reached[i]!.runs;
   });
   for (const [fault, runs] of more.faults) sum.faults.set(fault, (sum.faults.get(fault) ?? 0) + runs);
+  for (const property in more.occasions) countOccasions(sum.occasions, property, more.occasions[property]);
   for (const state of more.states) sum.states.add(state);
 }
 

@@ -1,3 +1,4 @@
+import { describeVoters } from '../../checking/invariants/quorum.js';
 import type {
   ChangeCause,
   DropReason,
@@ -6,6 +7,7 @@ import type {
   MessageEvent,
   RoleChange,
 } from '../../model/etcd/index.js';
+import type { Proposal } from '../../model/etcd/proposals.js';
 import type { FaultEvent } from '../../model/faults/index.js';
 import type { Message } from '../../model/raft/types.js';
 import { faultText } from '../measuring/timeline.js';
@@ -36,6 +38,8 @@ export interface DiagramRow {
   readonly kind: 'send' | 'receive' | 'step' | 'fault';
   readonly text: string;
   readonly look?: Look;
+  /** `key`: a fault, or an event that a quiet cluster does not have. `call`: what a client or the schedule does or sees. */
+  readonly rank?: 'key' | 'call';
   /** For a `receive`, the number of its `send`. */
   readonly sentBy?: number;
   /** For a `send`, the recipient, and why the message was lost. */
@@ -57,6 +61,7 @@ export function diagramRows(trace: readonly DiagramEvent[], { isCore }: { readon
   const sends = new Map<number, Mutable<DiagramRow>>();
   /** By member: its last stored vote, which is stored again with each new commit index. */
   const votes = new Map<string, string>();
+  const keyEvents = new KeyEvents();
   const add = (row: Omit<DiagramRow, 'number'>): Mutable<DiagramRow> => {
     const numbered = { number: rows.length, ...row };
     rows.push(numbered);
@@ -64,16 +69,21 @@ export function diagramRows(trace: readonly DiagramEvent[], { isCore }: { readon
   };
   for (const event of trace) {
     const { atUs } = event;
-    if (isCore && atUs === 0) continue;
+    if (isCore && atUs === 0) {
+      if (event.kind === 'configured') keyEvents.textOf(event);
+      continue;
+    }
     switch (event.kind) {
       case 'note': {
         const { member, text, from, isFault } = event;
-        if (from === undefined) add({ atUs, member, kind: isFault ? 'fault' : 'step', text });
+        if (from === undefined)
+          add({ atUs, member, kind: isFault ? 'fault' : 'step', text, rank: isFault ? 'key' : 'call' });
         else
           add({
             atUs,
             member,
             kind: 'receive',
+            rank: 'call',
             text,
             sentBy: add({ atUs, member: from, kind: 'send', text, to: member }).number,
           });
@@ -104,7 +114,13 @@ export function diagramRows(trace: readonly DiagramEvent[], { isCore }: { readon
       case 'operation-refused':
       case 'cluster-upgraded':
       case 'all-healed':
-        add({ atUs, member: 'member' in event ? event.member : '', kind: 'fault', text: faultText(event) });
+        add({
+          atUs,
+          member: 'member' in event ? event.member : '',
+          kind: 'fault',
+          text: faultText(event),
+          rank: 'key',
+        });
         break;
       default: {
         const { member, kind } = event;
@@ -116,13 +132,58 @@ export function diagramRows(trace: readonly DiagramEvent[], { isCore }: { readon
         const last = rows.at(-1);
         const namesTerm = kind === 'campaigned' || kind === 'vote-stored';
         if (namesTerm && last?.member === member && last.text === `term ${event.term}`) rows.pop();
-        const text = stepText(event);
+        const news = keyEvents.textOf(event);
+        const text = news ?? stepText(event);
         const look = LOOKS[kind];
-        if (text !== undefined) add({ atUs, member, kind: 'step', text, ...(look && { look }) });
+        if (text !== undefined)
+          add({ atUs, member, kind: 'step', text, ...(look && { look }), ...(news !== undefined && { rank: 'key' }) });
       }
     }
   }
   return rows;
+}
+
+/** Picks the events that a quiet cluster does not have. One that all members repeat counts once. */
+class KeyEvents {
+  private readonly lastIndexes = new Map<string, number>();
+  private appliedIndex = 0;
+  private configuredIndex = 0;
+  private voters: string | undefined = undefined;
+
+  textOf(event: MemberEvent): string | undefined {
+    switch (event.kind) {
+      case 'became-leader':
+      case 'stepped-down':
+      case 'started':
+        return stepText(event);
+      case 'database-full':
+        return 'has reached its quota';
+      case 'snapshot-stored':
+        this.lastIndexes.set(event.member, event.index);
+        return `installs a snapshot at ${event.index}/${event.term}`;
+      case 'entries-stored': {
+        const overwrites = event.entries[0]!.index <= (this.lastIndexes.get(event.member) ?? 0);
+        this.lastIndexes.set(event.member, event.entries.at(-1)!.index);
+        return overwrites ? `overwrites entries ${stepText(event)}` : undefined;
+      }
+      case 'configured': {
+        const voters = describeVoters(event.config);
+        this.voters ??= voters;
+        if (event.index <= this.configuredIndex || voters === this.voters) return undefined;
+        [this.configuredIndex, this.voters] = [event.index, voters];
+        return `changes the voters to ${voters}`;
+      }
+      case 'applied': {
+        if (event.entry.index <= this.appliedIndex) return undefined;
+        this.appliedIndex = event.entry.index;
+        const command = (event.entry.data as Partial<Proposal> | undefined)?.command;
+        if (command?.kind === 'compact') return `applies a compaction at revision ${command.revision}`;
+        return command?.kind === 'lease-revoke' ? `applies the revocation of lease ${command.leaseId}` : undefined;
+      }
+      default:
+        return undefined;
+    }
+  }
 }
 
 const LOOKS: Readonly<Partial<Record<(RoleChange | MemberStep)['kind'], Look>>> = {
@@ -169,12 +230,12 @@ function stepText(event: MemberEvent): string | undefined {
       return `commits ${event.index}/${event.entryTerm}`;
     case 'configured':
       return event.index === 0 ? undefined : `voters at ${event.index}: ${event.config.voters.join(' ')}`;
-    case 'snapshot-stored':
-      return `snapshot ${event.index}/${event.term} on disk`;
     case 'crashed':
       return 'crashes';
     case 'started':
       return event.isRestart ? `restarts in term ${event.term}` : undefined;
+    case 'lease-renewed':
+      return event.ttlSec > 0 ? `renews lease ${event.leaseId}` : undefined;
     case 'acknowledged':
       return `acknowledges ${event.index}/${event.term}`;
     default:

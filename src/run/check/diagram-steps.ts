@@ -1,4 +1,5 @@
-import { describeOutcome, describeRequest } from '../../checking/history/etcd-words.js';
+import { describeInFull, describeOptions, describeOutcome, describeRange } from '../../checking/history/etcd-words.js';
+import type { RecordedWatch, WatchObservation } from '../../checking/index.js';
 import { actionText, type CoreAction, type CoreStep } from './core/schedule.js';
 import type { DiagramNote } from './diagram-rows.js';
 import type { CheckedRun } from './subject.js';
@@ -23,7 +24,7 @@ export function stepRows(steps: readonly CoreStep[], names: readonly string[]): 
 /** The calls of the clients, their responses, and the events of their watches. */
 export function callRows({ operations, watches }: NonNullable<CheckedRun['history']>): DiagramNote[] {
   const calls = operations.flatMap(({ client: member, request, outcome, invokedUs, returnedUs }): DiagramNote[] => {
-    const call = { kind: 'note', atUs: invokedUs, member, text: describeRequest(request) } as const;
+    const call = { kind: 'note', atUs: invokedUs, member, text: describeInFull(request) } as const;
     if (outcome === undefined || returnedUs === undefined) return [call];
     const text = `${request.kind} -> ${outcome.kind === 'error' ? outcome.code : describeOutcome(outcome)}`;
     return [
@@ -31,12 +32,30 @@ export function callRows({ operations, watches }: NonNullable<CheckedRun['histor
       { ...call, atUs: returnedUs, text, from: outcome.kind === 'error' ? undefined : outcome.header.member },
     ];
   });
-  const seen = watches.flatMap(({ client: member, name, observations }) =>
-    observations.map((each): DiagramNote => {
-      const what =
-        each.kind === 'events' ? each.events.map(({ kv }) => `${kv.key} @${kv.modRevision}`).join(', ') : each.kind;
-      return { kind: 'note', atUs: each.atUs, member, text: `watch ${name}: ${what}` };
-    }),
+  const seen = watches.flatMap((watch) =>
+    watch.observations.map(
+      (each): DiagramNote => ({
+        kind: 'note',
+        atUs: each.atUs,
+        member: watch.client,
+        text: `watch ${watch.name}: ${observationText(watch, each)}`,
+      }),
+    ),
   );
   return [...calls, ...seen];
+}
+
+function observationText(watch: RecordedWatch, seen: WatchObservation): string {
+  switch (seen.kind) {
+    case 'created':
+      return `created on ${describeRange(watch)}${describeOptions({ startRevision: watch.startRevision })}`;
+    case 'events':
+      return seen.events.map(({ type, kv }) => `${type} ${kv.key} @${kv.modRevision}`).join(', ');
+    case 'progress':
+      return `progress to revision ${seen.revision}`;
+    case 'resumed':
+      return `resumed from revision ${seen.fromRevision}`;
+    case 'canceled':
+      return `canceled, compacted at ${seen.compactRevision}`;
+  }
 }

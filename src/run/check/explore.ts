@@ -68,9 +68,10 @@ export class Search {
   private next = 0;
   private hasFound = false;
 
+  /** @param stop ends the search early, but not before each level has had a batch */
   *batches(budget: Budget, stop?: () => boolean): Generator<Batch> {
-    for (const batch of batchesOf(budget)) {
-      if (this.hasFound || stop?.()) return;
+    for (const batch of batchesOf(budget, stop !== undefined)) {
+      if (this.hasFound || (batch.first > 1 && stop?.())) return;
       yield batch;
     }
   }

@@ -1,4 +1,4 @@
-import { isCheckedAt } from '../../checking/properties.js';
+import { checkedProperties, isCheckedAt, type Properties } from '../../checking/properties.js';
 import type { PlugInDescription } from '../plug-ins/index.js';
 import type { Exploration } from './explore.js';
 import { LEVEL_NAMES, LEVELS } from './levels.js';
@@ -33,4 +33,47 @@ export function omissions(
     ...(abandonedRuns === 0 ? [] : [`${abandonedRuns} runs of the Raft core, in which the variant needed a clock`]),
     ...invariants,
   ];
+}
+
+/** How often a property could have failed, at both levels together. */
+function occasionsOf({ levels }: Pick<Exploration, 'levels'>, property: string): number {
+  return LEVELS.reduce((sum, level) => sum + (levels[level].occasions[property] ?? 0), 0);
+}
+
+/** Why a search without a violation is no pass: it has run nothing, or not one of the user's invariants. */
+export function whyNoPass(
+  explored: Exploration,
+  constraints: ScheduleConstraints,
+  plugIns: readonly PlugInDescription[],
+): string | undefined {
+  const used = LEVELS.filter((level) => explored.levels[level].runs > 0);
+  const leftOut = omissions(explored, constraints, plugIns)
+    .map((text) => `; left out: ${text}`)
+    .join('');
+  if (used.length === 0) return `no schedule was run, so nothing was checked${leftOut}`;
+  const idle = plugIns.find(({ kind, name }) => kind === 'invariant' && occasionsOf(explored, name) === 0);
+  if (idle === undefined) return undefined;
+  const reason = used.some((level) => isCheckedAt(level, idle))
+    ? 'none of its events happened'
+    : `none of its levels ran${leftOut}`;
+  return `the invariant ${idle.name} was never checked: ${reason}`;
+}
+
+/** The properties that a search has checked, and the names of those that had no occasion to fail. */
+export function claimsOf(
+  explored: Exploration,
+  plugIns: readonly PlugInDescription[],
+): { readonly properties: Properties; readonly neverJudged: readonly string[] } {
+  const own = plugIns.filter(({ kind }) => kind === 'invariant').map(({ name }) => name);
+  const all = Object.entries({
+    ...checkedProperties(plugIns.flatMap(({ decisions }) => decisions ?? [])),
+    'your invariants': own,
+  });
+  const isJudged = (name: string): boolean => occasionsOf(explored, name) > 0;
+  return {
+    properties: Object.fromEntries(
+      all.filter(([, names]) => names.some(isJudged)).map(([about, names]) => [about, names.filter(isJudged)]),
+    ),
+    neverJudged: all.flatMap(([, names]) => names.filter((name) => !isJudged(name))),
+  };
 }

@@ -41,5 +41,12 @@ export async function counterexampleOf(
 ): Promise<Shrunk> {
   const schedule = await shrinkSchedule(found, options);
   const replayed = await runOnce(options, (own) => replaySchedule(schedule, own));
-  return { counterexample: newCounterexample(schedule, replayed.violation ?? found.violation, options), replayed };
+  return {
+    counterexample: newCounterexample(
+      schedule,
+      { ...replayed, violation: replayed.violation ?? found.violation },
+      options,
+    ),
+    replayed,
+  };
 }

@@ -1,7 +1,9 @@
+import { isObject } from '../../checking/history/shape.js';
 import type { CoreSchedule, CoreStep } from './core/schedule.js';
 import { simplerCores } from './core/simpler.js';
 import type { ExploreOptions, FailedSchedule } from './explore.js';
 import { type AnySchedule, isCore, runAtItsLevel } from './levels.js';
+import { callShape } from './members/call.js';
 import { fitted } from './members/random-schedule.js';
 import { type CheckSettings, PLAIN_SETTINGS, type Schedule } from './members/schedule.js';
 import { runOnce } from './run-once.js';
@@ -75,6 +77,13 @@ function* simplerMembers(current: () => Schedule): Generator<Schedule> {
   };
   const { voters: _voters, tickMs: _tickMs, electionTicks: _electionTicks, ...plain } = PLAIN_SETTINGS;
   for (const [name, value] of Object.entries(plain)) yield changed({ [name]: value });
+  for (const name of ['release', 'progressNotifyMs', 'leaseCheckpointMs', 'quotaBytes', 'backendBatchLimit'] as const) {
+    const { [name]: _dropped, ...settings } = current().settings;
+    yield { ...current(), settings };
+  }
+  const { awaitsLeases: _awaitsLeases, ...shorter } = current();
+  yield shorter;
+  for (const i of current().steps.keys()) yield* simplerCalls(current, i);
   for (const voters of [3, 4, 5]) if (voters < current().settings.voters) yield changed({ voters });
   const lastMs = Math.max(0, ...current().steps.map(({ atMs }) => atMs));
   for (const runMs of [500, 1000, 1500, 3000]) if (runMs > lastMs && runMs < current().runMs) yield changed({}, runMs);
@@ -87,4 +96,36 @@ function* simplerMembers(current: () => Schedule): Generator<Schedule> {
       };
     }
   }
+}
+
+/** Leaves out one call of a step, one part of a transaction or one option at a time. */
+function* simplerCalls(current: () => Schedule, i: number): Generator<Schedule> {
+  for (let failed = 0; ; ) {
+    const step = current().steps[i]!;
+    if (step.kind !== 'client' || step.calls === undefined) return;
+    const { patient, ...impatient } = step;
+    const valid = withOnePartLess(step.calls).filter(
+      (calls) => calls.length > 0 && calls.every((call) => callShape(call, '').length === 0),
+    );
+    const simpler = [...(patient === undefined ? [] : [impatient]), ...valid.map((calls) => ({ ...step, calls }))][
+      failed
+    ];
+    if (simpler === undefined) return;
+    yield { ...current(), steps: current().steps.with(i, simpler) };
+    if (current().steps[i] === step) failed++;
+  }
+}
+
+function withOnePartLess<Value>(value: Value): Value[] {
+  if (Array.isArray(value)) {
+    return value.flatMap((part, i) => [
+      value.toSpliced(i, 1),
+      ...withOnePartLess(part).map((less) => value.with(i, less)),
+    ]) as Value[];
+  }
+  if (!isObject(value)) return [];
+  return Object.keys(value).flatMap((name) => {
+    const { [name]: part, ...rest } = value;
+    return [rest, ...withOnePartLess(part).map((less) => ({ ...value, [name]: less }))];
+  }) as Value[];
 }

@@ -20,7 +20,7 @@ import type { CheckSettings } from './members/schedule.js';
 export interface CheckRunOptions {
   readonly mutant?: Mutant | undefined;
   readonly observations?: Observations;
-  /** The one invariant to check, so that no other ends the run first. Default: all. */
+  /** The one property to check, so that no other ends the run first. Default: all. */
   readonly only?: string | undefined;
   /** Creates the user's own invariants, balancers and variant for each run. */
   readonly plugIns?: (() => PlugInUse) | undefined;

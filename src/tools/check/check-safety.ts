@@ -6,7 +6,7 @@ import type { Variant } from '../../model/etcd/variant.js';
 import { budgetOf } from '../../run/check/batches.js';
 import { type Counterexample, counterexampleLines } from '../../run/check/counterexample.js';
 import { type Exploration, explore } from '../../run/check/explore.js';
-import { omissions, whyNotCore } from '../../run/check/left-out.js';
+import { claimsOf, omissions, whyNoPass, whyNotCore } from '../../run/check/left-out.js';
 import { type AnySchedule, isCore, runAtItsLevel } from '../../run/check/levels.js';
 import { type CheckSettings, PLAIN_SETTINGS, settingsShape } from '../../run/check/members/schedule.js';
 import { counterexampleOf } from '../../run/check/search.js';
@@ -35,6 +35,8 @@ export interface SafetyOptions extends SafetySubject {
 /** What a search without a violation has explored, and what it has left out. */
 export interface SafetyReport extends Pick<Exploration, 'levels'> {
   readonly leftOut: readonly string[];
+  /** The properties that had no occasion to fail. */
+  readonly neverJudged: readonly string[];
 }
 
 /** A violation with the shrunk schedule that leads to it. The message has the steps in words. */
@@ -50,7 +52,7 @@ export class CounterexampleError extends ViolationError {
 /**
  * Searches for a violation as `etcdsim check` does, in the calling thread.
  *
- * @throws CounterexampleError if it finds one; PlugInError; TypeError for bad options
+ * @throws CounterexampleError if it finds one; PlugInError; TypeError for bad options, and if nothing ran or an invariant never did
  */
 export async function checkSafety(options: SafetyOptions = {}): Promise<SafetyReport> {
   const { plugIns, described, chosen } = prepared(options);
@@ -65,7 +67,10 @@ export async function checkSafety(options: SafetyOptions = {}): Promise<SafetyRe
   const explored = await explore(search);
   if (explored.found !== undefined)
     throw new CounterexampleError((await counterexampleOf(explored.found, search)).counterexample);
-  return { levels: explored.levels, leftOut: omissions(explored, constraints, described) };
+  const reason = whyNoPass(explored, constraints, described);
+  if (reason !== undefined) throw new TypeError(reason);
+  const { neverJudged } = claimsOf(explored, described);
+  return { levels: explored.levels, neverJudged, leftOut: omissions(explored, constraints, described) };
 }
 
 /**

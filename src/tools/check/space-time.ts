@@ -1,12 +1,15 @@
 import { COLORS, colorOfMember, MEMBER_LINES } from '../../report/colors.js';
-import { escapeXml, textWidth } from '../../report/figure-frame.js';
+import { escapeXml, textWidth, wrapText } from '../../report/figure-frame.js';
+import { overviewOf, withoutIdleStretches } from '../../run/check/diagram-folding.js';
 import type { DiagramRow, Look } from '../../run/check/diagram-rows.js';
 import type { ReplayedRun } from './index.js';
 
-/** Only the end of a long run is drawn. */
-const MAX_EVENTS = 400;
 const ROW = 18;
-const TOP = 74;
+/** The height of the mark for rows that are left out. */
+const FOLD = 8;
+const TEXT_WIDTH = 1000;
+/** Longer labels are cut, and shown whole as a tooltip. */
+const MAX_LABEL = 56;
 const LEFT = 90;
 const MIN_COLUMN = 120;
 const FONT_SIZE = 11;
@@ -23,58 +26,109 @@ const LOOKS = { runs: 'follower', leads: 'leader', down: 'down' } as const satis
 >;
 
 const LEGEND = [
-  'Time runs down, one row per event. A thick line: the member leads. A dotted line: it is down.',
+  'Time runs down, one row per event. A thick line: the member leads. A dotted line: it is down. A grey band: events are left out.',
   'Arrows: messages and responses in the colour of their sender. A red cross: the message was lost. A dashed stub: it did not arrive before the end.',
 ];
 
 /**
  * A space-time diagram (Lamport 1978): one vertical line per member, and one arrow per message.
  *
- * The rows are events, not milliseconds, since events that are close in time would overlap.
+ * The rows are events, not milliseconds, since events that are close in time would overlap. The first screen has the violation and the
+ * events that lead to it; the messages between them follow.
  */
-export function spaceTimeSvg({ trace, members, violation }: ReplayedRun): string {
-  const shown = trace.slice(-MAX_EVENTS);
-  const firstNumber = trace.length - shown.length;
-  const received = receivedOf(shown);
+export function spaceTimeSvg(run: ReplayedRun): string {
+  const { trace, members, violation, cluster } = run;
+  const parts: string[] = [];
+  let [width, height] = [TEXT_WIDTH + 16, 4];
+  const write = (text: string, color: string, { size = FONT_SIZE, bold = false } = {}): void => {
+    for (const line of wrapText(text, { width: TEXT_WIDTH, size, bold })) {
+      height += size + 5;
+      parts.push(textAt(8, height, line, color, `font-size="${size}"${bold ? ' font-weight="bold"' : ''}`));
+    }
+  };
+  const addPanel = (rows: readonly DiagramRow[]): void => {
+    const panel = drawPanel(run, rows, height + 44);
+    parts.push(...panel.parts);
+    [width, height] = [Math.max(width, panel.right), panel.bottom + 6];
+  };
+  if (violation !== undefined) {
+    write(`violated: ${violation.property} at ${clock(violation)}`, TROUBLE, { size: 15, bold: true });
+    write(violation.text, TROUBLE, { size: 13 });
+  }
+  write(cluster, INK, { size: 13 });
+  const [overview, details] = [overviewOf(trace), withoutIdleStretches(trace)];
+  const isShort = details.length <= 1.5 * overview.length;
+  addPanel(isShort ? details : overview);
+  for (const text of LEGEND) write(text, SOFT);
+  if (!isShort) {
+    height += 24;
+    write('The same run with its messages', INK, { size: 15, bold: true });
+    addPanel(details);
+  }
+  return [
+    `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height + 12}" font-family="sans-serif" font-size="${FONT_SIZE}">`,
+    `<defs>${members.map((member, i) => arrowHead(member, colorOfMember(i).light)).join('')}</defs>`,
+    '<rect width="100%" height="100%" fill="white"/>',
+    ...parts,
+    '</svg>',
+    '',
+  ].join('\n');
+}
+
+/** Draws some rows of a run, the first at `top`. */
+function drawPanel(
+  { trace, members }: ReplayedRun,
+  shown: readonly DiagramRow[],
+  top: number,
+): { parts: string[]; right: number; bottom: number } {
+  const ys = new Map<number | undefined, number>();
+  const folds: number[] = [];
+  let bottom = top;
+  for (const [i, { number, sentBy }] of shown.entries()) {
+    const skipped = number - (shown[i - 1]?.number ?? -1) - 1;
+    if (skipped > (sentBy === number - 1 ? 1 : 0)) {
+      folds.push(bottom - ROW / 2 + 2);
+      bottom += FOLD;
+    }
+    ys.set(number, bottom);
+    bottom += ROW;
+  }
+  const received = receivedOf(trace);
   const lefts = [LEFT];
   for (const [i, name] of members.entries()) {
-    const own = shown.filter(({ member, kind }) => kind !== 'receive' && (member || members[0]) === name);
+    const own = shown.filter(({ member, sentBy }) => !ys.has(sentBy) && (member || members[0]) === name);
     lefts.push(
-      lefts[i]! + Math.ceil(Math.max(MIN_COLUMN, ...own.map(({ text }) => textWidth(text, { size: FONT_SIZE }) + 24))),
+      lefts[i]! +
+        Math.ceil(
+          Math.max(
+            MIN_COLUMN,
+            ...own.map(({ text, rank }) => textWidth(shortened(text), { size: FONT_SIZE, bold: rank === 'key' }) + 24),
+          ),
+        ),
     );
   }
   const x = (member: string): number => lefts[Math.max(0, members.indexOf(member))]!;
-  const y = (number: number): number => TOP + (number - firstNumber) * ROW;
+  /** A row that is left out is where the next one is. */
+  const y = (number: number): number =>
+    ys.get(number) ?? ys.get(shown.find((row) => row.number > number)?.number) ?? bottom;
   const colorOf = (member: string): string => colorOfMember(Math.max(0, members.indexOf(member))).light;
-  const bottom = y(trace.length);
-  const height = bottom + (violation === undefined ? 20 : 60);
-  const verdict = violation === undefined ? [] : [`violated: ${violation.property}`, violation.text];
-  const width = Math.max(lefts.at(-1)!, ...[...LEGEND, ...verdict].map((text) => 20 + textWidth(text, { size: 13 })));
+  const right = lefts.at(-1)!;
   // Later elements cover earlier ones.
   const arrows: string[] = [];
   const dots: string[] = [];
   const labels: string[] = [];
-  for (const row of shown) draw(row);
-  return [
-    `<svg xmlns="http://www.w3.org/2000/svg" width="${Math.ceil(width)}" height="${height}" font-family="sans-serif" font-size="${FONT_SIZE}">`,
-    `<defs>${members.map((member) => arrowHead(member, colorOf(member))).join('')}</defs>`,
-    '<rect width="100%" height="100%" fill="white"/>',
-    ...LEGEND.map((text, i) => textAt(8, 16 + 15 * i, text, SOFT)),
-    ...members.flatMap(memberLine),
-    ...arrows,
-    ...dots,
-    ...labels,
-    ...verdict.map((text, i) => textAt(8, bottom + 24 + 20 * i, text, TROUBLE, 'font-size="13"')),
-    '</svg>',
-    '',
-  ].join('\n');
+  for (const [i, row] of shown.entries()) draw(row, shown[i - 1]);
+  const bands = folds.map(
+    (at) => `<rect x="8" y="${at}" width="${right - 16}" height="${FOLD - 4}" fill="${COLORS.fill.light}"/>`,
+  );
+  return { parts: [...bands, ...members.flatMap(memberLine), ...arrows, ...dots, ...labels], right, bottom };
 
   function memberLine(member: string): string[] {
     const parts = [
-      textAt(x(member), TOP - 20, member, colorOf(member), 'text-anchor="middle" font-size="13" font-weight="bold"'),
+      textAt(x(member), top - 20, member, colorOf(member), 'text-anchor="middle" font-size="13" font-weight="bold"'),
     ];
     let look: Look = 'runs';
-    let from = TOP - 14;
+    let from = top - 14;
     const drawTo = (to: number): void => {
       if (to <= from) return;
       const { width: thickness, dashes } = MEMBER_LINES[LOOKS[look]];
@@ -84,7 +138,7 @@ export function spaceTimeSvg({ trace, members, violation }: ReplayedRun): string
       );
       from = to;
     };
-    // Events before the part that is shown have changed the look, too.
+    // Events that are left out have changed the look, too.
     for (const event of trace) {
       if (event.member !== member || event.look === undefined) continue;
       drawTo(y(event.number));
@@ -94,17 +148,18 @@ export function spaceTimeSvg({ trace, members, violation }: ReplayedRun): string
     return parts;
   }
 
-  function draw(row: DiagramRow): void {
+  function draw(row: DiagramRow, before: DiagramRow | undefined): void {
     const { kind, member, text, sentBy = -1, to = '', lost, number } = row;
     const [atX, atY] = [x(member), y(number)];
     const dot = (radius: number, color: string): void => {
       dots.push(`<circle cx="${atX}" cy="${atY}" r="${radius}" fill="${color}"/>`);
     };
     const label = (color: string): void => {
-      labels.push(textAt(atX + 8, atY + 4, text, color, 'paint-order="stroke" stroke="white" stroke-width="3"'));
+      const look = `paint-order="stroke" stroke="white" stroke-width="3"${row.rank === 'key' ? ' font-weight="bold"' : ''}`;
+      const short = textAt(atX + 8, atY + 4, shortened(text), color, look);
+      labels.push(text.length > MAX_LABEL ? `<g><title>${escapeXml(text)}</title>${short}</g>` : short);
     };
-    const before = trace[number - 1];
-    if (number === firstNumber || clock(row) !== clock(before!)) labels.push(textAt(8, atY + 4, clock(row), SOFT));
+    if (before === undefined || clock(row) !== clock(before)) labels.push(textAt(8, atY + 4, clock(row), SOFT));
     if (kind === 'step') {
       dot(4, colorOf(member));
       label(INK);
@@ -122,18 +177,22 @@ export function spaceTimeSvg({ trace, members, violation }: ReplayedRun): string
       arrows.push(lineAt(atX, atY, end, atY, `stroke="${lost === undefined ? SOFT : TROUBLE}" stroke-dasharray="3 2"`));
       if (lost !== undefined) labels.push(textAt(atX - 16, atY + 4, '×', TROUBLE, 'font-weight="bold"'));
     } else {
-      if (sentBy < firstNumber) {
-        dot(3, SOFT);
-        label(SOFT);
-      } else {
-        const sender = trace[sentBy]!.member;
-        dot(3, colorOf(sender));
-        const opacity = number - sentBy > LONG_ARROW_ROWS ? 0.25 : 0.6;
-        const look = `stroke="${colorOf(sender)}" stroke-opacity="${opacity}" marker-end="url(#${escapeXml(sender)})"`;
-        arrows.push(lineAt(x(sender), y(sentBy), atX, atY, look));
+      const sender = trace[sentBy]!.member;
+      dot(3, colorOf(sender));
+      const opacity = number - sentBy > LONG_ARROW_ROWS ? 0.25 : 0.6;
+      const look = `stroke="${colorOf(sender)}" stroke-opacity="${opacity}" marker-end="url(#${escapeXml(sender)})"`;
+      if (ys.has(sentBy)) arrows.push(lineAt(x(sender), y(sentBy), atX, atY, look));
+      else {
+        // The arrow runs below its label.
+        arrows.push(lineAt(x(sender), atY + 8, atX, atY + 8, look));
+        label(INK);
       }
     }
   }
+}
+
+function shortened(text: string): string {
+  return text.length > MAX_LABEL ? `${text.slice(0, MAX_LABEL - 1)}…` : text;
 }
 
 function arrowHead(id: string, color: string): string {
@@ -148,7 +207,7 @@ function lineAt(x1: number, y1: number, x2: number, y2: number, look: string): s
   return `<line x1="${x1}" y1="${y1}" x2="${x2}" y2="${y2}" ${look}/>`;
 }
 
-function clock({ atUs }: DiagramRow): string {
+function clock({ atUs }: Pick<DiagramRow, 'atUs'>): string {
   return `${(atUs / 1000).toFixed(1)} ms`;
 }
 
@@ -159,14 +218,18 @@ function receivedOf(rows: readonly DiagramRow[]): ReadonlySet<number | undefined
 
 /** The same run as a Mermaid sequence diagram. */
 export function mermaidText({ trace, members, violation }: ReplayedRun): string {
-  const shown = trace.slice(-MAX_EVENTS);
-  const received = receivedOf(shown);
+  const shown = withoutIdleStretches(trace);
+  const received = receivedOf(trace);
   const everybody = `${members[0]},${members.at(-1)}`;
   const plain = (text: string): string => text.replace(/[;#:]/g, ' ');
-  const lines = shown.flatMap(({ kind, member, text, sentBy, to, lost, number }) => {
+  const lineOf = ({ kind, member, text, sentBy, to, lost, number }: DiagramRow): string | [] => {
     if (kind === 'receive') return `${trace[sentBy!]!.member}->>${member}: ${plain(text)}`;
     if (kind !== 'send') return `Note over ${member || everybody}: ${plain(text)}`;
     return received.has(number) ? [] : `${member}${lost === undefined ? '-)' : '-x'}${to}: ${plain(text)}`;
+  };
+  const lines = shown.flatMap((row, i) => {
+    const skipped = row.number - (shown[i - 1]?.number ?? -1) - 1;
+    return [skipped > 0 ? `Note over ${everybody}: ${skipped} more` : [], lineOf(row)].flat();
   });
   if (violation !== undefined) {
     lines.push(`Note over ${everybody}: violated ${plain(violation.property)} - ${plain(violation.text)}`);

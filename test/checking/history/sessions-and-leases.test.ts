@@ -54,7 +54,7 @@ describe('leases', () => {
   const range = (atSec: number, kvs: readonly KeyValue[]): RecordedOperation =>
     call(atSec, { kind: 'range', key: 'a' }, { kind: 'range', header: header(2), kvs, count: kvs.length, more: false });
   const judge = (...records: RecordedOperation[]): string[] =>
-    judgeLeases([grant, put, ...records], { graceUs: 2 * SECOND, leaderChangesUs: [] }).map(({ text }) => text);
+    judgeLeases([grant, put, ...records]).map(({ text }) => text);
 
   it('live their time after the last renewal', () => {
     expect(judge(range(5, [kv]), range(10, []))).toEqual([]);
@@ -63,23 +63,10 @@ describe('leases', () => {
     expect(judge(keepAlive(8), range(18, []))).toEqual([]);
   });
 
-  it('end in bounded time', () => {
-    expect(judge(range(12, [kv]))).toEqual([]);
-    expect(judge(range(13, [kv]))).toEqual(['a is still there 999.000 ms after lease 7 must have ended']);
-    expect(judge(keepAlive(8), range(13, [kv]))).toEqual([]);
-    const options = { graceUs: 2 * SECOND, leaderChangesUs: [6 * SECOND] };
-    expect(judgeLeases([grant, put, range(13, [kv])], options)).toEqual([]);
-    expect(judgeLeases([grant, put, range(19, [kv])], options)).toHaveLength(1);
-  });
-
-  it('are not judged where a client may have ended them, renewed them or touched the key', () => {
+  it('are not judged where a client may have ended them or touched the key', () => {
     const revoke = call(2, { kind: 'lease-revoke', leaseId: 7 }, ETCD_ERRORS.timeout);
     expect(judge(revoke, range(5, []))).toEqual([]);
     const remove = call(2, { kind: 'delete-range', key: 'a' }, ETCD_ERRORS.timeout);
     expect(judge(remove, range(5, []))).toEqual([]);
-    const renewal = call(9, { kind: 'lease-keep-alive', leaseId: 7 }, ETCD_ERRORS.timeout);
-    expect(judge(renewal, range(30, [kv]))).toEqual([]);
-    const again = call(9, { kind: 'put', key: 'a', value }, { kind: 'put', header: header(3) });
-    expect(judge(again, range(30, [kv]))).toEqual([]);
   });
 });

@@ -28,8 +28,17 @@ describe('an invariant', () => {
   });
 
   test('is left out of the core unless it names that level, and the report says so', async () => {
-    const { leftOut } = await checkSafety({ invariants: [noMessages], runs: 0, coreRuns: 5 });
+    const invariants = [{ ...noMessages, start: () => ({ after: () => undefined }) }];
+    const { leftOut } = await checkSafety({ invariants, runs: 1, coreRuns: 5 });
     expect(leftOut).toEqual([expect.stringContaining('No Messages on the Raft core')]);
+  });
+
+  test('that never ran is no pass', async () => {
+    await expect(checkSafety({ invariants: [noMessages], runs: 0, coreRuns: 5 })).rejects.toThrow(
+      'none of its levels ran',
+    );
+    const invariants = [{ ...noMessages, events: ['out-of-memory'] as const }];
+    await expect(checkSafety({ invariants, runs: 1 })).rejects.toThrow('none of its events happened');
   });
 
   test.each([{ events: ['raft-queued'] }, { events: [] }, { levels: 'core' }])('is refused with %j', async (more) => {
@@ -41,7 +50,7 @@ describe('an invariant', () => {
 
 describe('a variant', () => {
   test('that is unsafe gives a counterexample, which passes without it', async () => {
-    const { violation, counterexample } = await checkSafety({ variant: anyVote }).catch((error) => error);
+    const { violation, counterexample } = await checkSafety({ variant: anyVote, runs: 0 }).catch((error) => error);
     expect(violation.property).toBe('Leader Completeness');
     expect(() => checkSchedule(counterexample.schedule, { variant: anyVote })).toThrow(violation.text);
     expect(() => checkSchedule(counterexample.schedule)).not.toThrow();
@@ -53,15 +62,15 @@ describe('a variant', () => {
     );
     const details = fc.check(isSafe, { seed: 1 });
     expect(details.counterexample![0].steps.length).toBeLessThan(30);
-    expect(fc.defaultReportMessage(details)).toMatch(/ms m\d receives MsgVote from m\d/);
+    expect(fc.defaultReportMessage(details)).toMatch(/ms m\d reaches its election timeout/);
   });
 
   test.each([
     { holdsLease: () => true },
     { grantsVote: ({ clockUs }: { clockUs: number }, { etcd }: { etcd: boolean }) => etcd || clockUs === 0 },
   ])('that relies on a clock raises no false alarm in the core', async (decisions) => {
-    const { leftOut } = await checkSafety({ variant: { ...anyVote, decisions }, runs: 0, coreRuns: 50 });
-    expect(leftOut).toEqual([expect.stringMatching(/Raft core.* a clock/)]);
+    const search = checkSafety({ variant: { ...anyVote, decisions }, runs: 0, coreRuns: 50 });
+    expect(await search.then(({ leftOut }) => leftOut.join(), String)).toMatch(/Raft core.* a clock/);
   });
 });
 
@@ -97,4 +106,10 @@ describe('members that never sync their WAL', () => {
 test('members that take writes but answer no linearizable read are not live', async () => {
   const mute = { name: 'mute', summary: 'confirms no read', decisions: { isReadQuorum: () => false } };
   await expect(checkSafety({ variant: mute, runs: 3, coreRuns: 0 })).rejects.toThrow('no linearizable read answered');
+});
+
+test('a search of the core alone does not claim the properties of watches', async () => {
+  const { neverJudged } = await checkSafety({ runs: 0, coreRuns: 20 });
+  expect(neverJudged).toContain('Watch Atomic');
+  expect(neverJudged).not.toContain('Log Matching');
 });

@@ -19,11 +19,15 @@ test('a pass names what was never reached, and what was left out', async () => {
   const { stdout, exitCode } = await typed('etcdsim check leader-crash --runs 1 --seed 1', emptyFolder());
   expect(exitCode).toBe(0);
   expect(stdout).toMatch(/^never reached: .*membership changes/m);
+  expect(stdout.replace(/\s+/g, ' ')).toMatch(/for lack of an occasion to fail: .*A Change Ends/);
   expect(stdout).toMatch(/^left out: the Raft core, since/m);
 });
 
-test('a budget in time ends a search that has no other', async () => {
-  expect(await typed('etcdsim check --time 1s --seed 1 --jobs 1', emptyFolder())).toMatchObject({ exitCode: 0 });
+test('a budget in time ends a search that has no other, after both levels have run', async () => {
+  expect(await typed('etcdsim check --time 1s --seed 1 --jobs 1', emptyFolder())).toMatchObject({
+    exitCode: 0,
+    stdout: expect.stringMatching(/of complete members and \d+ runs of the Raft core/),
+  });
 });
 
 test('figure 8 replays, and passes as a regression test once it is fixed', async () => {
@@ -48,6 +52,12 @@ test('the diagram of a stale read has the calls, under the names of the steps an
   }
 });
 
-test.each(['--core-runs -1', '--time 5', '--time 1s --history a.log'])('check %s is refused', async (args) => {
+test.each([
+  '--runs 0 --core-runs 0',
+  'leader-crash --runs 0',
+  '--core-runs -1',
+  '--time 5',
+  '--time 1s --history a.log',
+])('check %s is refused', async (args) => {
   expect(await typed(`etcdsim check ${args}`, emptyFolder())).toMatchObject({ exitCode: 2, stdout: '' });
 });

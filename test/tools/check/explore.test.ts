@@ -1,6 +1,8 @@
 // @module-tag long
+
 import { describe, expect, it } from 'vitest';
 import { mutants } from '../../../src/checking/mutants/index.js';
+import { counterexampleLines } from '../../../src/run/check/counterexample.js';
 import { explore } from '../../../src/run/check/explore.js';
 import { counterexampleOf } from '../../../src/run/check/search.js';
 import { mutantNamed, readCounterexample, replaySchedule } from '../../../src/tools/check/index.js';
@@ -62,6 +64,16 @@ describe('seeded bugs', () => {
     for (const run of runs) expect(run.violation).toEqual(violation);
     for (const draw of [spaceTimeSvg, mermaidText, shivizLog]) expect(draw(runs[0]!)).toBe(draw(runs[1]!));
     expect(spaceTimeSvg(runs[0]!)).toContain(`violated: ${violation!.property}`);
+  });
+
+  it('that need a snapshot name its setting, and show it on the first screen of the diagram', async () => {
+    const mutant = mutantNamed('watch-skips-a-snapshot');
+    const { found } = await explore({ seed: '1', mutant, coreRuns: 0 });
+    const { counterexample, replayed } = await counterexampleOf(found!, { version: 'test', mutant });
+    expect(counterexampleLines(counterexample).join(' ')).toMatch(/snapshot-count \d.* installs a snapshot/);
+    const labels = [...spaceTimeSvg(replayed).matchAll(/<text x="\d+" y="(\d+)"[^>]*>([^<]*)/g)];
+    const firstScreen = labels.flatMap(([, y, text]) => (Number(y) < 850 ? text : []));
+    expect(firstScreen.join()).toMatch(/violated: Watch Reliable.*installs a snapshot.*watch w/);
   });
 
   it('do not include the equivalent changes, which are never reported', async () => {

@@ -61,6 +61,7 @@ function run(schedule: CoreSchedule, options: CheckRunOptions, drive: (cluster: 
     violation = subject.violationOf(error, cluster.nowUs);
   }
   const { coverage, needsClock, nowMs: events, nowUs: endUs } = cluster;
+  if (!schedule.isOnlyCompared) coverage.finish(monitor);
   return {
     violation: needsClock || schedule.isOnlyCompared ? undefined : violation,
     needsClock,

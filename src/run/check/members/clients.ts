@@ -1,12 +1,16 @@
 import type { RecordedOperation, RecordedWatch, WatchObservation } from '../../../checking/index.js';
+import type { ReplayedLog } from '../../../checking/replay/replayed-log.js';
 import type { Simulator } from '../../../engine/index.js';
 import type { Outcome, PutRequest, Request } from '../../../model/api/index.js';
 import type { EtcdClient } from '../../../model/client/index.js';
+import type { Cluster } from '../../cluster.js';
+import { type CallTemplate, fillIn, type PlaceholderName, type WatchCall } from './call.js';
+import { VALUE_BYTES } from './grammar.js';
 import type { ClientOperation, ClientStep } from './schedule.js';
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
-const VALUE_BYTES = 8;
+const FIRST_LEASE_ID = 1001;
 /** A lease is kept alive for this many TTLs. Its key is read for as many more. */
 const LEASE_TTLS = 2;
 const PUT_GET_ROUNDS = 5;
@@ -16,68 +20,103 @@ const ALL_KEYS = { key: 'k', rangeEnd: 'l' };
 /** The clients of one run. They record every call and watch. */
 export class CheckClients {
   readonly operations: RecordedOperation[] = [];
-  readonly watches: (RecordedWatch & { readonly observations: WatchObservation[] })[] = [];
+  readonly watches: RecordedWatch[] = [];
+  /** The watches that have not ended, oldest first. */
+  readonly openWatches = new Map<RecordedWatch, { cancel(): void }>();
   /** When the last key with a lease is read for the last time. */
   busyUntilUs = 0;
+  /** Once this is set, the remaining calls of a step are dropped. */
+  isOver = false;
+  /** How many calls had no deadline. */
+  patientCalls = 0;
   readonly open = new Set<RecordedOperation>();
   private readonly simulator: Simulator;
+  private readonly members: Cluster['members'];
   private readonly clients: readonly EtcdClient[];
-  /** By key: the revision of the last acknowledged put. */
-  private readonly written = new Map<string, number>();
+  private readonly log: ReplayedLog;
+  /** By key: the last acknowledged put. */
+  private readonly written = new Map<string, { readonly revision: number; readonly text: string }>();
+  private readonly granted: number[] = [];
+  private leasedKey = 'k0';
   private values = 0;
   private leases = 0;
   private newestRevision = 1;
 
-  constructor(simulator: Simulator, clients: readonly EtcdClient[]) {
+  constructor({ simulator, members, programs }: Cluster, log: ReplayedLog) {
     this.simulator = simulator;
-    this.clients = clients;
+    this.members = members;
+    this.clients = programs.map((program) => program.newClient('c'));
+    this.log = log;
   }
 
   /** @param leftUs how long the steps of the schedule go on */
-  perform({ client: index, ask, key }: ClientStep, leftUs: number): void {
-    const client = this.clients[index]!;
-    if (ask === 'watch') this.watch(client, 0);
-    else if (ask === 'rewatch') this.watch(client, 2);
-    else if (ask === 'lease') this.lease(client);
+  perform(step: ClientStep, leftUs: number): void {
+    const { ask, key, calls = [] } = step;
+    const client = this.clients[step.client]!;
+    if (ask === 'lease') this.lease(client);
     else if (ask === 'session') this.lease(client, leftUs);
     else if (ask === 'put-get') this.putAndGet(client, `k${key}`, PUT_GET_ROUNDS);
-    else this.call(client, this.requestFor(ask, `k${key}`));
+    else this.callInTurn(step, ask === 'calls' ? calls : [shorthands(`k${key}`)[ask]]);
   }
 
-  private requestFor(
-    ask: Exclude<ClientOperation, 'watch' | 'rewatch' | 'lease' | 'session' | 'put-get'>,
-    key: string,
-  ): Request {
-    switch (ask) {
-      case 'put':
-        return this.put(key);
-      case 'get':
-        return { kind: 'range', key };
-      case 'stale-get':
-        return { kind: 'range', key, serializable: true };
-      case 'get-all':
-        return { kind: 'range', ...ALL_KEYS };
-      case 'delete':
-        return { kind: 'delete-range', key };
-      case 'create':
-      case 'update':
-        return {
-          kind: 'txn',
-          compares: [{ key, target: 'mod', result: '=', operand: ask === 'create' ? 0 : (this.written.get(key) ?? 0) }],
-          success: [this.put(key)],
-          failure: [{ kind: 'range', key }],
-        };
-      case 'compact':
-        return { kind: 'compact', revision: Math.max(1, this.newestRevision - 1) };
-      case 'idle-lease':
-        return { kind: 'lease-grant', leaseId: 1000 + ++this.leases, ttlSec: IDLE_TTL_SEC };
+  private callInTurn(step: ClientStep, [template, ...rest]: readonly CallTemplate[]): void {
+    if (template === undefined) return;
+    const client = this.clients[step.client]!;
+    const call = fillIn(template, (name) => this.lookUp(name, `k${step.key}`));
+    const next = (): void => {
+      if (!this.isOver) this.callInTurn(step, rest);
+    };
+    switch (call.kind) {
+      case 'watch-create':
+        this.watch(client, call);
+        break;
+      case 'watch-cancel':
+        this.cancel([...this.openWatches.keys()].find((watch) => watch.client === this.nameOf(client)));
+        break;
+      case 'watch-progress':
+        client.requestProgress();
+        break;
+      default: {
+        const timeoutUs = step.patient && call.kind === 'put' ? 0 : client.timeoutUs;
+        if (timeoutUs === 0) this.patientCalls++;
+        client.request(call, this.record(client, call, next), timeoutUs);
+        return;
+      }
+    }
+    next();
+  }
+
+  private lookUp(name: PlaceholderName, key: string): number | string {
+    switch (name) {
+      case 'current':
+        return this.newestRevision;
+      case 'compacted':
+        return this.log.state.compactRevision;
+      case 'deleted':
+        return this.log.events.findLast(({ type }) => type === 'delete')?.kv.modRevision ?? 0;
+      case 'written':
+        return this.written.get(key)?.revision ?? 0;
+      case 'newLease':
+        return FIRST_LEASE_ID + this.leases++;
+      case 'lease':
+        return this.granted.at(-1) ?? 0;
+      case 'olderLease':
+        return this.granted.at(-2) ?? 0;
+      case 'leasedKey':
+        return this.leasedKey;
+      case 'newValue':
+        return `v${++this.values}`;
+      case 'value':
+        return this.written.get(key)?.text ?? '';
+      case 'follower':
+        return (this.members.find(({ role }) => role === 'follower') ?? this.members[0]!).name;
     }
   }
 
   /** Repeats a call until it succeeds, then passes its revision to `done`. */
   insist(index: number, ask: 'put' | 'get', done: (revision: number) => void): void {
     const again = (): void =>
-      this.call(this.clients[index]!, this.requestFor(ask, 'k0'), (outcome) => {
+      this.call(this.clients[index]!, ask === 'put' ? this.put('k0') : { kind: 'range', key: 'k0' }, (outcome) => {
         if (outcome.kind === 'error') this.simulator.schedule(100_000, again, undefined);
         else done(outcome.header.revision);
       });
@@ -98,39 +137,60 @@ export class CheckClients {
   }
 
   private call(client: EtcdClient, request: Request, done?: (outcome: Outcome) => void): void {
+    client.request(request, this.record(client, request, done));
+  }
+
+  /** Records the start of a call. @returns the function that records its end */
+  private record(client: EtcdClient, request: Request, done?: (outcome: Outcome) => void): (outcome: Outcome) => void {
     const recorded: Mutable<RecordedOperation> = {
       client: this.nameOf(client),
       request,
       invokedUs: this.simulator.nowUs,
     };
     this.open.add(recorded);
-    client.request(request, (outcome) => {
+    return (outcome) => {
       this.open.delete(recorded);
       recorded.returnedUs = this.simulator.nowUs;
       recorded.outcome = outcome;
       this.operations.push(recorded);
       if (outcome.kind !== 'error') this.newestRevision = Math.max(this.newestRevision, outcome.header.revision);
-      if (request.kind === 'put' && outcome.kind === 'put') this.written.set(request.key, outcome.header.revision);
+      if (request.kind === 'lease-grant' && outcome.kind === 'lease') this.granted.push(outcome.leaseId);
+      if (request.kind === 'put' && outcome.kind === 'put') {
+        this.written.set(request.key, { revision: outcome.header.revision, text: request.value.text });
+        if (request.leaseId) this.leasedKey = request.key;
+      }
       done?.(outcome);
-    });
+    };
   }
 
-  private watch(client: EtcdClient, startRevision: number): void {
+  private watch(client: EtcdClient, { kind: _kind, ...options }: WatchCall): void {
+    const { watches, openWatches } = this;
     const observations: WatchObservation[] = [];
-    const name = `w${this.watches.length + 1}`;
-    this.watches.push({ client: this.nameOf(client), name, ...ALL_KEYS, startRevision, observations });
+    const watch = { client: this.nameOf(client), name: `w${watches.length + 1}`, ...options, observations };
+    watches.push(watch);
     const at = (): { readonly atUs: number } => ({ atUs: this.simulator.nowUs });
-    client.watch(
-      { ...ALL_KEYS, startRevision },
-      {
-        created: (revision) => {
-          if (observations.length === 0) observations.push({ kind: 'created', ...at(), revision });
-        },
-        events: (events, revision) => observations.push({ kind: 'events', ...at(), revision, events }),
-        progress: (revision) => observations.push({ kind: 'progress', ...at(), revision }),
-        canceled: (compactRevision) => observations.push({ kind: 'canceled', ...at(), compactRevision }),
+    const handle = client.watch(options, {
+      requested: (fromRevision) => {
+        if (observations.length > 0) observations.push({ kind: 'resumed', ...at(), fromRevision });
       },
-    );
+      created: (revision) => {
+        if (observations.length === 0) observations.push({ kind: 'created', ...at(), revision });
+      },
+      events: (events, revision) => observations.push({ kind: 'events', ...at(), revision, events }),
+      progress: (revision) => observations.push({ kind: 'progress', ...at(), revision }),
+      canceled: (compactRevision) => {
+        observations.push({ kind: 'canceled', ...at(), compactRevision });
+        openWatches.delete(watch);
+      },
+      leaderLost: () => openWatches.delete(watch),
+    });
+    openWatches.set(watch, handle);
+  }
+
+  private cancel(watch: RecordedWatch | undefined): void {
+    if (watch === undefined) return;
+    this.openWatches.get(watch)!.cancel();
+    this.openWatches.delete(watch);
   }
 
   private putAndGet(client: EtcdClient, key: string, rounds: number): void {
@@ -142,7 +202,7 @@ export class CheckClients {
 
   /** @param renewsUs if given, the lease is renewed for so long and one more TTL, and its end is not awaited */
   private lease(client: EtcdClient, renewsUs?: number): void {
-    const leaseId = 1000 + ++this.leases;
+    const leaseId = FIRST_LEASE_ID + this.leases++;
     const key = `lease${this.leases}`;
     this.call(client, { kind: 'lease-grant', leaseId, ttlSec: 1 }, (outcome) => {
       if (outcome.kind !== 'lease') return;
@@ -162,4 +222,31 @@ export class CheckClients {
       }
     });
   }
+}
+
+/** The operations that stand for one call. */
+function shorthands(
+  key: string,
+): Record<Exclude<ClientOperation, 'calls' | 'lease' | 'session' | 'put-get'>, CallTemplate> {
+  const put = { kind: 'put', key, value: { text: '$newValue', sizeBytes: VALUE_BYTES } } as const;
+  const get = { kind: 'range', key } as const;
+  const putIfModified = (operand: 0 | '$written'): CallTemplate => ({
+    kind: 'txn',
+    compares: [{ key, target: 'mod', result: '=', operand }],
+    success: [put],
+    failure: [get],
+  });
+  return {
+    put,
+    get,
+    'stale-get': { ...get, serializable: true },
+    'get-all': { kind: 'range', ...ALL_KEYS },
+    delete: { kind: 'delete-range', key },
+    create: putIfModified(0),
+    update: putIfModified('$written'),
+    watch: { kind: 'watch-create', ...ALL_KEYS },
+    rewatch: { kind: 'watch-create', ...ALL_KEYS, startRevision: 2 },
+    compact: { kind: 'compact', revision: '$current-1' },
+    'idle-lease': { kind: 'lease-grant', leaseId: '$newLease', ttlSec: IDLE_TTL_SEC },
+  };
 }

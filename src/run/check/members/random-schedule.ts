@@ -1,11 +1,14 @@
 import type { Stream } from '../../../engine/index.js';
+import { ETCD_RELEASES } from '../../../model/etcd/index.js';
+import type { FaultName } from '../../../model/faults/index.js';
+import { Grammar } from './grammar.js';
 import {
   type CheckSettings,
-  type ClientOperation,
   type ClientStep,
   type FaultStep,
+  hasFault,
   MOMENTS,
-  OPERATIONS,
+  PLAIN_SETTINGS,
   ROLES,
   type Schedule,
   type Step,
@@ -26,7 +29,7 @@ type Choices = Readonly<Record<string, readonly (string | number)[]>>;
 type Faults = Readonly<Record<string, { readonly weight: number; readonly options?: Choices }>>;
 
 /** These take a member away. They follow one another, so that the cluster can react to each. */
-const DISRUPTIONS: Faults = {
+const DISRUPTIONS = {
   crash: { weight: 3 },
   'power-off': { weight: 2 },
   'torn-write': { weight: 2 },
@@ -39,25 +42,49 @@ const DISRUPTIONS: Faults = {
   'cut-link': { weight: 2, options: { direction: ['both', 'in', 'out'] } },
   'move-leader': { weight: 3 },
   'change-members': { weight: 3, options: { change: ['remove', 'add', 'remove', 'replace'] } },
-};
+  stop: { weight: 1 },
+  restart: { weight: 1 },
+} satisfies Faults;
+
+/** An operator does these at any time, whatever else goes on. */
+const MAINTENANCE = {
+  defragment: { weight: 3 },
+  'defragment-all': { weight: 1 },
+  compact: { weight: 3 },
+  'delete-keys': { weight: 1, options: { prefix: ['k', 'k0'] } },
+  'save-snapshot': { weight: 1 },
+  disarm: { weight: 1 },
+  'rolling-restart': { weight: 1, options: { pause: ['0s', '300ms'] } },
+  'add-learner': { weight: 1 },
+  'promote-learner': { weight: 2 },
+} satisfies Faults;
 
 /** These widen the races that a disruption starts, and last for much of a run. */
-const CONDITIONS: Faults = {
+const CONDITIONS = {
   'message-loss': { weight: 1, options: { ratio: [0.1, 0.3, 0.6] } },
   'message-duplication': { weight: 2, options: { ratio: [0.2, 0.5, 1], delay: ['50ms', '300ms', '1s'] } },
   'message-reordering': { weight: 2, options: { ratio: [0.2, 0.5], delay: ['50ms', '300ms', '1500ms'] } },
   'slow-disk': { weight: 2, options: { extra: ['20ms', '200ms', '800ms'] } },
   'clock-drift': { weight: 1, options: { rate: [0.25, 0.5, 1.2, 2] } },
   'egress-delay': { weight: 1, options: { delay: ['50ms', '300ms'] } },
-};
+  'packet-loss': { weight: 1, options: { ratio: [0.05, 0.2] } },
+} satisfies Faults;
 
-const ACTIONS: Faults = { ...DISRUPTIONS, ...CONDITIONS };
+const DRAWN = { ...DISRUPTIONS, ...MAINTENANCE, ...CONDITIONS };
+const ACTIONS: Faults = DRAWN;
+
+/** Why the other faults are not drawn. A new fault does not compile until it is in one of these tables. */
+export const UNCHECKED_FAULTS: Readonly<Record<Exclude<FaultName, keyof typeof DRAWN>, string>> = {
+  'clock-jump': 'it affects only TLS',
+  overload: 'it needs the load generator of a scenario',
+  'change-endpoints': 'it needs API servers',
+  'replace-member': "the model gives the empty member its predecessor's id",
+};
 
 export const CHECKED_FAULTS: readonly string[] = Object.keys(ACTIONS);
 
-/** These last for the rest of the run, and cost as much as many other operations. */
-const LONG_LIVED: readonly ClientOperation[] = ['watch', 'rewatch', 'lease', 'session', 'idle-lease'];
-const MAX_LONG_LIVED = 4;
+/** A session lasts for the rest of the run, and costs as much as many other operations. */
+const MAX_SESSIONS = 2;
 
 /**
  * A random schedule of complete members. It knows nothing of any bug.
@@ -75,42 +102,75 @@ export function drawSchedule(
   };
   const disruptions = kinds(DISRUPTIONS, 1 + draws.below(3));
   const conditions = kinds(CONDITIONS, draws.below(3) + Number(disruptions.length === 0));
-  const spares = disruptions.includes('change-members') ? draws.below(3) : 0;
-  const settings = { ...drawSettings(draws), spares, ...fixed };
+  const maintenance = kinds(MAINTENANCE, disruptions.length === 0 ? 1 : draws.pickFrom([0, 0, 1, 2]));
+  if (maintenance.includes('promote-learner') && actions.includes('add-learner')) maintenance.push('add-learner');
+  const spares = disruptions.includes('change-members') ? draws.below(3) : Number(maintenance.includes('add-learner'));
+  const settings = { ...drawSettings(draws, maintenance), spares, ...fixed };
   const timeoutMs = settings.tickMs * settings.electionTicks;
-  const runMs = Math.min(draws.pickFrom([1000, 2000, 3000]) + 4 * timeoutMs, 600_000);
+  const runMs = Math.min(draws.pickFrom([500, 1500, 2500]) + 4 * timeoutMs, 600_000);
   const shape = { ...settings, runMs, timeoutMs };
   const faults = [
     ...(actions.includes('clock-drift') && draws.chance(0.4) ? drawClocks(draws, shape) : []),
     ...conditions.map((action) => drawCondition(draws, shape, action)),
     ...drawDisruptions(draws, shape, disruptions),
+    ...[...new Set(maintenance)].flatMap((action) => drawMaintenance(draws, shape, action)),
   ];
   const steps = [...faults, ...drawCalls(draws, shape, faults)];
-  return { seed: 1 + draws.below(1e9), settings, runMs, steps: fitted(steps, settings, runMs) };
+  return {
+    seed: 1 + draws.below(1e9),
+    settings,
+    runMs,
+    ...(draws.chance(0.1) && { awaitsLeases: true }),
+    steps: fitted(steps, settings, runMs),
+  };
 }
 
 type RunShape = CheckSettings & { readonly runMs: number; readonly timeoutMs: number };
 
-function drawSettings(draws: Stream): Omit<CheckSettings, 'spares'> {
+/** Only the user sets these. Lease-based reads give up linearizability. */
+type UndrawnSetting = 'names' | 'variant' | 'leaseReads';
+type DrawnSettings = Omit<CheckSettings, UndrawnSetting | 'spares'>;
+
+/** Only what etcd can set: it always has CheckQuorum, fixed limits on messages, and five ticks or more per election timeout. */
+function drawSettings(draws: Stream, maintenance: readonly string[]): DrawnSettings {
+  const sometimes = <const Value>(ratio: number, values: readonly Value[]): Value | undefined =>
+    draws.chance(ratio) ? draws.pickFrom(values) : undefined;
   const delayMs = draws.pickFrom([0, 1, 10, 10]);
-  return {
+  const drawn = {
     voters: draws.pickFrom([3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 4, 2, 1, 1, 7]),
     clients: draws.pickFrom([1, 2, 3, 3]),
     tickMs: 100,
-    electionTicks: draws.pickFrom([3, 3, 3, 5, 10]),
+    electionTicks: draws.pickFrom([5, 5, 5, 5, 5, 5, 5, 10]),
     preVote: draws.chance(0.5),
-    checkQuorum: draws.chance(0.7),
+    checkQuorum: true,
     snapshotCount: draws.pickFrom([10_000, 10_000, 10_000, 3, 8]),
     catchUpEntries: draws.pickFrom([1, 4]),
-    maxInflight: draws.pickFrom([512, 2]),
-    maxMessageBytes: draws.pickFrom([1_048_576, 1_048_576, 1]),
+    maxInflight: PLAIN_SETTINGS.maxInflight,
+    maxMessageBytes: PLAIN_SETTINGS.maxMessageBytes,
     delayMs,
     jitterMs: Math.min(delayMs, draws.pickFrom([0, 0, 1, 8])),
     fsyncMs: draws.pickFrom([1, 1, 1, 20, 60]),
     balancer: draws.pickFrom(['round-robin', 'round-robin', 'random', 'random', 'pick-first']),
     requestTimeoutMs: draws.pickFrom([800, 2000]),
-    ...(draws.chance(0.3) && { release: draws.pickFrom(['3.5', '3.6', '3.7'] as const) }),
-  };
+    release: sometimes(0.4, ['3.5', '3.6', '3.7']),
+    progressNotifyMs: sometimes(0.4, [100, 500]),
+    leaseCheckpointMs: sometimes(0.2, [1000]),
+    quotaBytes: sometimes(maintenance.includes('disarm') ? 1 : 0, [26_000, 60_000]),
+    backendBatchLimit: sometimes(0.1, [1, 3]),
+  } satisfies { [Name in keyof Required<DrawnSettings>]: DrawnSettings[Name] };
+  return Object.fromEntries(Object.entries(drawn).filter(([, value]) => value !== undefined)) as DrawnSettings;
+}
+
+function drawMaintenance(draws: Stream, { runMs, voters }: RunShape, action: string): FaultStep[] {
+  const isLong = action === 'add-learner' || action === 'rolling-restart';
+  return times(isLong ? 1 : 1 + draws.below(4), () => ({
+    kind: 'fault',
+    atMs: draws.below(isLong ? runMs >> 1 : runMs),
+    action,
+    target: action.endsWith('-learner') ? `m${voters + 1}` : draws.pickFrom<Target>(['leader', 'follower', 'laggard']),
+    forMs: 0,
+    options: drawOptions(draws, action),
+  }));
 }
 
 /** Drift hides no other bug, so many runs can have it. Every member has a rate of its own, since only differences matter. */
@@ -178,14 +238,27 @@ function split(step: FaultStep, members: readonly Target[]): FaultStep[] {
 }
 
 /** Bursts of concurrent calls on few keys, most of them around a fault or right after an election. */
-function drawCalls(draws: Stream, { runMs, clients }: RunShape, faults: readonly FaultStep[]): ClientStep[] {
-  const kinds = (Object.keys(OPERATIONS) as ClientOperation[])
-    .filter((kind) => kind === 'put' || draws.chance(kind === 'get' ? 0.8 : 0.4))
-    .flatMap((kind) => times(OPERATIONS[kind], () => kind));
+function drawCalls(
+  draws: Stream,
+  { runMs, clients, release = '3.5' }: RunShape,
+  faults: readonly FaultStep[],
+): ClientStep[] {
+  const { streamsRanges } = ETCD_RELEASES[release];
+  const grammar = new Grammar(draws, { streamsRanges, movesLeader: hasFault(faults, 'move-leader') });
+  const patience = draws.chance(0.05) && { patient: true };
+  const loopRatio = draws.pickFrom([0, 0, 0.15]);
   const edgesMs = faults.flatMap(({ after, atMs, forMs }) => (after === undefined ? [atMs, atMs + forMs] : []));
-  const keys = 1 + draws.below(3);
-  const steps: ClientStep[] = [];
-  let longLived = 0;
+  // These leases are there before the first fault.
+  const steps = times(
+    draws.chance(0.6) ? 1 + draws.below(MAX_SESSIONS) : 0,
+    (): ClientStep => ({
+      kind: 'client',
+      atMs: draws.below(100),
+      client: draws.below(clients),
+      ask: draws.pickFrom(['session', 'session', 'idle-lease']),
+      key: 0,
+    }),
+  );
   for (let bursts = draws.pickFrom([4, 8, 12]); bursts > 0; bursts--) {
     const gapMs = draws.pickFrom([3, 20, 60, 200]);
     const isAtEdge = edgesMs.length > 0 && draws.chance(0.5);
@@ -198,17 +271,13 @@ function drawCalls(draws: Stream, { runMs, clients }: RunShape, faults: readonly
       : isAtEdge
         ? Math.max(0, draws.pickFrom(edgesMs) - draws.below(2 * gapMs))
         : draws.below(runMs);
-    for (let calls = 2 + draws.below(12); calls > 0; calls--) {
-      const ask = draws.pickFrom(kinds);
-      if (LONG_LIVED.includes(ask) && ++longLived > MAX_LONG_LIVED) continue;
-      // A session is of use only if faults happen during it.
-      steps.push({
-        kind: 'client',
-        ...(ask === 'session' ? { atMs: atMs % 100 } : { atMs, ...(after && { after }) }),
-        client: draws.below(clients),
-        ask,
-        key: draws.below(keys),
-      });
+    for (let calls = 2 + draws.below(10); calls > 0; calls--) {
+      const step = { kind: 'client', atMs, ...(after && { after }), client: draws.below(clients) } as const;
+      steps.push(
+        draws.chance(loopRatio)
+          ? { ...step, ask: 'put-get', key: 0 }
+          : { ...step, ask: 'calls', ...grammar.sequence(), ...patience },
+      );
       atMs += draws.below(gapMs);
     }
   }
@@ -223,15 +292,23 @@ function times<Item>(count: number, item: (i: number) => Item): Item[] {
 export function fitted(steps: readonly Step[], { clients, voters, spares }: CheckSettings, runMs: number): Step[] {
   const members = voters + spares;
   // After a removal, a lasting fault could leave no quorum.
-  const changes = steps.some((step) => step.kind === 'fault' && step.action === 'change-members');
+  const changes = hasFault(steps, 'change-members', 'add-learner');
   let lastingLeft = voters >= 3 && !changes ? 1 : 0;
-  const isPossible = (step: Step): boolean =>
-    step.kind === 'client' || Number(/^m(\d+)$/.exec(String(step.options['peer']))?.[1] ?? 0) <= members;
+  // A call without a deadline may wait for ever at a member that is not part of the cluster.
+  const allComeBack = !changes && spares === 0 && !steps.some((step) => step.kind === 'fault' && step.lasting);
+  // A learner joins with an empty disk, so nothing else may have started it.
+  const mayAddLearner = spares > 0 && !hasFault(steps, 'change-members', 'restart', 'rolling-restart');
+  const isPossible = (step: Step): boolean => {
+    if (step.kind === 'client') return true;
+    if (step.action.endsWith('-learner')) return mayAddLearner;
+    return Number(/^m(\d+)$/.exec(String(step.options['peer']))?.[1] ?? 0) <= members;
+  };
   return steps
     .filter(isPossible)
     .map((step): Step => {
       const atMs = step.after !== undefined ? step.atMs : step.atMs % runMs;
-      if (step.kind === 'client') return { ...step, atMs, client: step.client % clients };
+      if (step.kind === 'client')
+        return { ...step, atMs, client: step.client % clients, ...(step.patient && { patient: allComeBack }) };
       const number = /^m(\d+)$/.exec(step.target)?.[1];
       const target: Target = number === undefined ? step.target : `m${((Number(number) - 1) % members) + 1}`;
       const { lasting, ...healing } = step;

@@ -1,46 +1,34 @@
 import { isStale } from '../../../checking/history/etcd-operation.js';
-import {
-  acknowledgedEvents,
-  certaintyOf,
-  judgeEtcdHistory,
-  judgeLeases,
-  judgeLiveness,
-  judgeSessions,
-  judgeWatches,
-  type MemberRestart,
-  type Violation,
-  ViolationError,
-} from '../../../checking/index.js';
-import type { Member, MemberEvent } from '../../../model/etcd/index.js';
+import { judgeLiveness, type Violation, ViolationError } from '../../../checking/index.js';
+import { countOccasions } from '../../../checking/occasions.js';
+import { owedRevision } from '../../../checking/replay/watches.js';
+import { requestTimeoutUs } from '../../../model/etcd/config.js';
+import { etcdDecisions, type Member, type MemberEvent, type MemberOverrides } from '../../../model/etcd/index.js';
 import type { FaultEvent } from '../../../model/faults/index.js';
 import { Observations } from '../../../model/observations.js';
 import type { MemberId } from '../../../model/raft/types.js';
 import { Cluster, policyNamed } from '../../cluster.js';
 import { CoverageMeter } from '../coverage.js';
 import { someoneCanWin } from '../electable.js';
-import { type CheckedRun, type CheckRunOptions, type KnownViolation, Subject } from '../subject.js';
+import { type CheckedRun, type CheckRunOptions, Subject } from '../subject.js';
 import { CheckClients } from './clients.js';
 import { FaultSteps } from './fault-steps.js';
+import { HistoryJudge } from './history-judge.js';
 import { mutatedPolicy } from './mutated-policy.js';
 import { checkScenario } from './scenario.js';
-import { type Schedule, withNames } from './schedule.js';
+import { hasFault, memberNames, type Schedule, withNames } from './schedule.js';
 
 /** How long a cluster without faults may take to recover. */
 const QUIET_US = 30_000_000;
 /** After 15 s, its keepalive time and timeout, a client notices that its connection is dead and renews its watch. */
 const WATCH_QUIET_US = 60_000_000;
+/** A balancer that draws may pick members outside the cluster many times in a row, but not for so long. */
+const BAD_LUCK_US = 150_000_000;
 /** How long the members have to elect the first leader. */
 const START_US = 20_000_000;
 const POLL_INTERVAL_US = 100_000;
-/** The lessor looks every half second, and again three seconds later. The rest is for an election. */
-const LEASE_GRACE_US = 6_000_000;
-/** The events after which etcd may end a lease early. */
-const EARLY_ENDS = {
-  'leases-expired-in-pause': 'a deposed leader wakes from a pause and revokes leases that were renewed elsewhere',
-  'expired-leases-restarted': 'after a refused membership change, a leader renews a lease that it is revoking',
-} as const;
-/** Configurations to try for each history. A history that needs more passes. */
-const SEARCH_LIMIT = 3_000;
+/** The lessor looks every half second. The rest is for its revocation to be applied. */
+const LEASE_GRACE_US = 2_000_000;
 /** More events than any run without a livelock needs. */
 const MAX_EVENTS = 400_000;
 
@@ -61,22 +49,22 @@ class CheckRun {
   private readonly clients: CheckClients;
   private readonly faults: FaultSteps;
   private readonly publishFault: ((event: FaultEvent) => void) | undefined;
-  private readonly restarts: MemberRestart[] = [];
-  private readonly leaderChangesUs: number[] = [];
+  private readonly history: HistoryJudge;
+  private readonly only: string | undefined;
+  /** When the time of any lease last started. */
+  private leasesStartedUs = 0;
   private started = false;
   private startUs = 0;
   private healedUs = 0;
   /** The newest revision that a client was told of after everything was healed. */
   private lastRevision = 0;
 
-  /** The leases that etcd too may end early, and why. */
-  private readonly excusedLeases = new Map<number, string>();
-  private known: KnownViolation | undefined = undefined;
-
   constructor(schedule: Schedule, options: CheckRunOptions) {
     const { mutant, observations = new Observations() } = options;
     const { settings, seed } = schedule;
     this.schedule = schedule;
+    this.only = options.only;
+    this.history = new HistoryJudge(memberNames(settings));
     this.subject = new Subject(settings, 'members', options);
     const { monitor, overrides, plugIns } = this.subject;
     monitor.listenTo(observations);
@@ -85,14 +73,13 @@ class CheckRun {
     const client = mutant?.client;
     this.cluster = new Cluster(checkScenario(settings), `check/${seed}`, {
       observations,
-      overrides,
+      overrides: withCheckpoints(overrides, settings.leaseCheckpointMs),
       policyNamed: client ? mutatedPolicy(client) : (name) => plugIns?.balancer(name) ?? policyNamed(name),
       initialVoters: Array.from({ length: settings.voters }, (_, i) => (i + 1) as MemberId),
     });
-    const { simulator, programs } = this.cluster;
+    const { simulator } = this.cluster;
     plugIns?.beatWith(simulator);
-    const clients = programs.map((program) => program.newClient('c'));
-    this.clients = new CheckClients(simulator, clients);
+    this.clients = new CheckClients(this.cluster, this.history.log);
     this.publishFault = observations.publisher('faults');
     this.faults = new FaultSteps(this.cluster, (kind, injection) => {
       this.coverage.faults.push(injection.fault);
@@ -115,15 +102,19 @@ class CheckRun {
       ({ request, outcome }) => outcome?.kind === 'range' && !isStale(request),
     ).length;
     const { eventCount: events, nowUs: endUs } = cluster.simulator;
-    const { known, startUs } = this;
+    const {
+      startUs,
+      history: { known },
+    } = this;
+    coverage.finish(this.subject.monitor);
     return { violation, known, coverage, events, startUs, endUs, history: { operations, watches: clients.watches } };
   }
 
   private readonly heard = (event: MemberEvent): void => {
     this.coverage.heard(event, this.cluster.members);
-    if (event.kind === 'started' && event.isRestart) this.restarts.push(event);
-    if (event.kind === 'became-leader') this.leaderChangesUs.push(event.atUs);
-    if ('leaseIds' in event) for (const id of event.leaseIds) this.excusedLeases.set(id, EARLY_ENDS[event.kind]);
+    this.history.heard(event);
+    if (event.kind === 'lease-started' || event.kind === 'lease-renewed' || event.kind === 'stepped-down')
+      this.leasesStartedUs = event.atUs;
     if (this.started) this.faults.heard(event);
   };
 
@@ -131,7 +122,8 @@ class CheckRun {
   private live(): void {
     const { schedule, cluster, clients, faults } = this;
     const { simulator, members } = cluster;
-    for (const member of members) member.start();
+    const initial = hasFault(schedule.steps, 'add-learner') ? members.slice(0, schedule.settings.voters) : members;
+    for (const member of initial) member.start();
     while (simulator.nowUs < START_US && !isSettled(cluster, schedule.settings.voters)) {
       simulator.run(simulator.nowUs + POLL_INTERVAL_US);
     }
@@ -145,53 +137,67 @@ class CheckRun {
     this.runUntil(clients.busyUntilUs);
     this.publishFault?.({ atUs: simulator.nowUs, kind: 'all-healed' });
     faults.heal();
+    clients.isOver = true;
+    if (schedule.settings.quotaBytes !== undefined)
+      for (const member of members) member.disturb({ ignoresQuota: true });
     this.healedUs = simulator.nowUs;
     this.waitUntil(() => this.hasRecovered());
   }
 
   private judge(): Violation | undefined {
-    const { clients, restarts, leaderChangesUs, healedUs } = this;
+    const { clients, history, coverage, only } = this;
     const [left, voters] = [this.required().length, this.voters().length];
     const isAlive = left === voters || (!this.subject.needsAllVoters && 2 * left > voters);
-    const unserved = isAlive ? this.serveEveryClient() : [];
+    const unserved = isAlive ? this.serveEveryClient() : new Set<number>();
     const judgesLiveness = isAlive && this.canHaveLeader();
-    const { operations, watches } = clients;
-    const { verdict, explanation } = judgeEtcdHistory(operations, { limit: SEARCH_LIMIT });
-    if (verdict === 'linearizable') this.coverage.counts.histories++;
-    if (explanation !== undefined && !this.isDoubtful(explanation.property)) {
-      const { property, reason, operations: blamed } = explanation;
-      const last = blamed.reduce((latest, { returned }) => Math.max(latest, returned), 0);
-      const words = blamed.map(({ client, asked, answer }) => `${client}: ${asked} -> ${answer}`).join('; ');
-      return { property, atUs: last, member: '', text: `${reason}: ${words}` };
-    }
-    const leaseOptions = {
-      graceUs: LEASE_GRACE_US,
-      leaderChangesUs: [...leaderChangesUs, healedUs],
-      driftRatio: 0.01,
-      excuses: (leaseId: number, violation: Violation): boolean => {
-        const cause = this.excusedLeases.get(leaseId);
-        if (cause === undefined) return false;
-        this.known ??= { ...violation, cause };
-        return true;
-      },
-    };
-    const [violation] = [
-      ...judgeSessions(operations, restarts),
-      ...judgeWatches(watches, acknowledgedEvents(operations)),
-      ...judgeLeases(operations, leaseOptions),
-      ...(judgesLiveness ? this.judgeLiveness() : []),
-    ];
-    const first = violation ?? (judgesLiveness ? (this.judgeService(unserved) ?? this.judgeReads()) : undefined);
-    if (judgesLiveness && first === undefined) this.coverage.counts.recoveries++;
-    return first;
+    const isWanted = (violation?: Violation): boolean =>
+      violation !== undefined && violation.property === (only ?? violation.property);
+    const ofLiveness = judgesLiveness
+      ? (this.judgeLiveness().find(isWanted) ?? this.judgeService(unserved) ?? this.judgeLeaseEnds())
+      : undefined;
+    const first =
+      [...history.judge(clients, coverage.occasions), ofLiveness].find(isWanted) ??
+      (judgesLiveness ? [this.judgeReads()].find(isWanted) : undefined);
+    if (history.isLinearizable) coverage.counts.histories++;
+    if (!judgesLiveness || first !== undefined) return first;
+    coverage.counts.recoveries++;
+    countOccasions(coverage.occasions, 'Every Member Is Back', coverage.counts.restarts);
+    countOccasions(coverage.occasions, 'Every Operation Ends', clients.patientCalls);
+    return undefined;
+  }
+
+  /** Waits until all leases have expired. Each may need its TTL, a new leader's extension, and a second attempt at its revocation. */
+  private judgeLeaseEnds(): Violation | undefined {
+    if (!this.schedule.awaitsLeases) return undefined;
+    const { log } = this.history;
+    const { simulator, members } = this.cluster;
+    const { raft } = members[0]!.config;
+    const { leases } = log.state;
+    const ttlsUs = log.entries.flatMap(({ command }) => (command.kind === 'lease-grant' ? command.ttlSec * 1e6 : []));
+    const longestUs =
+      Math.max(1e6 + 1.5 * raft.electionTimeoutUs, ...ttlsUs) +
+      raft.electionTimeoutUs +
+      requestTimeoutUs(raft) +
+      LEASE_GRACE_US;
+    this.leasesStartedUs = simulator.nowUs;
+    const isOverdue = (): boolean => simulator.nowUs > this.leasesStartedUs + longestUs;
+    const remaining = (): readonly number[] => leases.filter((id) => log.state.leases.includes(id));
+    this.waitUntil(() => remaining().length === 0 || isOverdue(), longestUs + QUIET_US);
+    countOccasions(this.coverage.occasions, 'Lease Ends', leases.length - remaining().length);
+    if (remaining().length === 0 || !isOverdue() || !this.hasRecovered()) return undefined;
+    const text = `lease ${remaining()[0]} is still there ${longestUs / 1e6} s after the last renewal or election`;
+    return { property: 'Lease Ends', atUs: simulator.nowUs, member: '', text };
   }
 
   /** Waits until a write of each client is acknowledged and has reached all watches. @returns the clients without one */
-  private serveEveryClient(): readonly number[] {
+  private serveEveryClient(): ReadonlySet<number> {
     const waiting = this.insist('put');
     this.waitUntil(() => waiting.size === 0 && this.hasRecovered() && !this.required().some(({ isJoint }) => isJoint));
-    if (this.areAllRequired()) this.waitUntil(() => this.areWatchesUpToDate(), WATCH_QUIET_US);
-    return [...waiting];
+    // A rolling restart may still be going on.
+    const wasRecovered = this.hasRecovered();
+    if (this.areAllRequired())
+      this.waitUntil(() => this.owedRevision() === undefined && (!wasRecovered || this.hasRecovered()), WATCH_QUIET_US);
+    return waiting;
   }
 
   /** Lets each client repeat a call until it succeeds. @returns those that are still trying, at any time */
@@ -205,11 +211,6 @@ class CheckRun {
       });
     }
     return waiting;
-  }
-
-  /** Writes without a response may have happened in an order other than the one that such a read is compared with. */
-  private isDoubtful(property: string): boolean {
-    return property === 'Serializable Reads' && this.clients.operations.some((each) => certaintyOf(each) === 'unknown');
   }
 
   private judgeLiveness(): Violation[] {
@@ -226,16 +227,22 @@ class CheckRun {
     return this.judgeClients(waiting, 'linearizable read answered');
   }
 
-  private judgeClients([unserved]: Iterable<number>, awaited: string): Violation | undefined {
-    // pick-first is known to stay with a member that it reaches, even if that member was removed or is cut off.
-    const isPinned = this.schedule.settings.balancer === 'pick-first' && !this.areAllRequired();
-    if (unserved === undefined || isPinned) return undefined;
+  private judgeClients(waiting: ReadonlySet<number>, awaited: string): Violation | undefined {
+    const { nowUs: atUs } = this.cluster.simulator;
+    const { balancer } = this.schedule.settings;
+    if (!this.areAllRequired()) {
+      // pick-first is known to stay with a member that it reaches, even if that member was removed or is cut off.
+      if (balancer === 'pick-first') return undefined;
+      if (balancer !== 'round-robin') this.waitUntil(() => waiting.size === 0, BAD_LUCK_US);
+    }
+    const [unserved] = waiting;
+    if (unserved === undefined) return undefined;
     const name = `client${unserved + 1}`;
     const text = `${name} has had no ${awaited} in ${QUIET_US / 1e6} s, though there is a quorum`;
-    return { property: 'Every Client Gets Through', atUs: this.cluster.simulator.nowUs, member: name, text };
+    return { property: 'Every Client Gets Through', atUs, member: name, text };
   }
 
-  private judgeService(unserved: readonly number[]): Violation | undefined {
+  private judgeService(unserved: ReadonlySet<number>): Violation | undefined {
     const ofClients = this.judgeClients(unserved, 'write acknowledged');
     if (ofClients !== undefined) return ofClients;
     const atUs = this.cluster.simulator.nowUs;
@@ -245,17 +252,17 @@ class CheckRun {
       return { property: 'A Change Ends', atUs, member: joint.name, text };
     }
     // A watch on a member that was removed or is cut off gets no events. This is so in etcd, too.
-    if (this.areWatchesUpToDate() || !this.areAllRequired()) return undefined;
-    const text = `a watch has not seen revision ${this.lastRevision} in ${WATCH_QUIET_US / 1e6} s`;
+    const owed = this.owedRevision();
+    if (owed === undefined || !this.areAllRequired()) return undefined;
+    const text = `a watch has not seen revision ${owed} in ${WATCH_QUIET_US / 1e6} s`;
     return { property: 'Watch Reliable', atUs, member: '', text };
   }
 
-  private areWatchesUpToDate(): boolean {
-    return this.clients.watches.every(({ observations }) => {
-      const last = observations.at(-1);
-      if (last === undefined || last.kind === 'canceled') return last !== undefined;
-      return (last.kind === 'resumed' ? last.fromRevision : last.revision) >= this.lastRevision;
-    });
+  /** A revision that some watch has yet to see. */
+  private owedRevision(): number | undefined {
+    return [...this.clients.openWatches.keys()]
+      .map((watch) => owedRevision(watch, this.history.log, this.lastRevision))
+      .find(Boolean);
   }
 
   private waitUntil(done: () => boolean, quietUs = QUIET_US): void {
@@ -267,6 +274,7 @@ class CheckRun {
       for (const member of members) {
         if (!member.up && needed.has(member.id) && !this.faults.holds(member)) member.start();
       }
+      if (this.history.log.state.alarms.length > 0) this.cluster.leader?.maintenance?.disarm(() => {});
       this.runUntil(simulator.nowUs + POLL_INTERVAL_US);
     }
   }
@@ -299,7 +307,7 @@ class CheckRun {
   /** False if changes of membership have left no member that can win an election. */
   private canHaveLeader(): boolean {
     const { steps, settings } = this.schedule;
-    if (!steps.some((step) => step.kind === 'fault' && step.action === 'change-members')) return true;
+    if (!hasFault(steps, 'change-members')) return true;
     // Without both, no leader learns that a removed member has raised the term of one of its followers.
     if (!settings.preVote && !settings.checkQuorum) return false;
     if (this.required().some(({ role }) => role === 'leader')) return true;
@@ -322,4 +330,15 @@ class CheckRun {
 function isSettled({ leader, members }: Cluster, voters: number): boolean {
   if (leader === undefined || leader.commitIndex === 0) return false;
   return members.slice(0, voters).every((member) => member.leader === leader.name);
+}
+
+function withCheckpoints(
+  overrides: MemberOverrides | undefined,
+  intervalMs: number | undefined,
+): MemberOverrides | undefined {
+  if (intervalMs === undefined) return overrides;
+  return () => {
+    const own = overrides?.();
+    return { ...own, decisions: { ...(own?.decisions ?? etcdDecisions), leaseCheckpointUs: intervalMs * 1000 } };
+  };
 }

@@ -1,8 +1,22 @@
+import type { RaftSettings } from '../../../model/etcd/config.js';
 import { NETEM_OFF } from '../../../model/network/types.js';
 import type { ResolvedScenario } from '../../../scenario/config.js';
 import { resolve } from '../../../scenario/resolve.js';
 import { readSections } from '../../../scenario/schema.js';
 import { type CheckSettings, memberNames } from './schedule.js';
+
+/** The settings of a member that no schedule changes. */
+type FixedSetting =
+  // These imitate LogCabin: etcd cannot set them.
+  | 'electionTimer'
+  | 'electionTimeoutMaxUs'
+  | 'blockingWrites'
+  // The sizes of requests vary instead.
+  | 'maxRequestBytes'
+  // The limit of a batch varies instead.
+  | 'backendBatchIntervalUs'
+  // It proposes the same compactions as clients do.
+  | 'autoCompaction';
 
 /** The cluster that the settings of a schedule describe. */
 export function checkScenario(settings: CheckSettings): ResolvedScenario {
@@ -11,21 +25,25 @@ export function checkScenario(settings: CheckSettings): ResolvedScenario {
   const pattern = cluster.members[0]!;
   const delayUs = settings.delayMs * 1000;
   const egress = { ...NETEM_OFF, delayUs, jitterUs: Math.min(delayUs, settings.jitterMs * 1000) };
+  const raft: Required<Omit<RaftSettings, FixedSetting>> = {
+    heartbeatIntervalUs: settings.tickMs * 1000,
+    electionTimeoutUs: settings.tickMs * settings.electionTicks * 1000,
+    preVote: settings.preVote,
+    checkQuorum: settings.checkQuorum,
+    readOnlyOption: settings.leaseReads ? ('lease-based' as const) : undefined,
+    snapshotCount: settings.snapshotCount,
+    snapshotCatchupEntries: settings.catchUpEntries,
+    maxInflightMsgs: settings.maxInflight,
+    maxSizePerMsgBytes: settings.maxMessageBytes,
+    watchProgressNotifyIntervalUs:
+      (settings.progressNotifyMs ?? 0) * 1000 || pattern.raft.watchProgressNotifyIntervalUs,
+    quotaBackendBytes: settings.quotaBytes ?? pattern.raft.quotaBackendBytes,
+    backendBatchLimit: settings.backendBatchLimit ?? pattern.raft.backendBatchLimit,
+  };
   const members = memberNames(settings).map((name, i) => ({
     ...(cluster.members[i] ?? pattern),
     name,
-    raft: {
-      ...pattern.raft,
-      heartbeatIntervalUs: settings.tickMs * 1000,
-      electionTimeoutUs: settings.tickMs * settings.electionTicks * 1000,
-      preVote: settings.preVote,
-      checkQuorum: settings.checkQuorum,
-      readOnlyOption: settings.leaseReads ? ('lease-based' as const) : undefined,
-      snapshotCount: settings.snapshotCount,
-      snapshotCatchupEntries: settings.catchUpEntries,
-      maxInflightMsgs: settings.maxInflight,
-      maxSizePerMsgBytes: settings.maxMessageBytes,
-    },
+    raft: { ...pattern.raft, ...raft },
     disk: {
       syncUs: 0,
       kernelUs: 0,

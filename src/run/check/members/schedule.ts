@@ -11,6 +11,8 @@ import {
   whole,
   words,
 } from '../../../checking/history/shape.js';
+import type { FaultName } from '../../../model/faults/index.js';
+import { callShape, describeCalls } from './call.js';
 
 const ms = whole(0, 600_000);
 
@@ -41,6 +43,11 @@ export const settingsShape = object({
   'names?': list(text),
   /** The newest patch of this release runs; default: 3.5.15, whose leader always asks a quorum before it revokes leases. */
   'release?': words(['3.5', '3.6', '3.7']),
+  /** etcd's flags for progress notifications, lease checkpoints, the quota and the backend's batches; default: as in etcd. */
+  'progressNotifyMs?': whole(1, 600_000),
+  'leaseCheckpointMs?': whole(1, 600_000),
+  'quotaBytes?': whole(1, 1e12),
+  'backendBatchLimit?': whole(1, 1e9),
   /** Whether reads are lease-based. */
   'leaseReads?': flag,
   'variant?': object({ name: text, options: fitting<Readonly<Record<string, unknown>>>('an object', isObject) }),
@@ -67,6 +74,44 @@ export const PLAIN_SETTINGS: CheckSettings = {
   requestTimeoutMs: 2000,
 };
 
+/** How a setting is described if it is not the plain one. The others are always named. */
+const SETTING_TEXTS: Readonly<
+  Record<
+    Exclude<
+      keyof CheckSettings,
+      'voters' | 'spares' | 'preVote' | 'checkQuorum' | 'electionTicks' | 'names' | 'variant' | 'leaseReads'
+    >,
+    string
+  >
+> = {
+  release: 'etcd {}',
+  tickMs: 'heartbeat-interval {}ms',
+  snapshotCount: 'snapshot-count {}',
+  catchUpEntries: 'snapshot-catchup-entries {}',
+  maxInflight: 'MaxInflightMsgs {}',
+  maxMessageBytes: 'MaxSizePerMsg {}',
+  progressNotifyMs: 'watch-progress-notify-interval {}ms',
+  leaseCheckpointMs: 'lease checkpoints every {}ms',
+  quotaBytes: 'quota-backend-bytes {}',
+  backendBatchLimit: 'backend-batch-limit {}',
+  delayMs: 'one-way delay {}ms',
+  jitterMs: 'jitter {}ms',
+  fsyncMs: 'fsync {}ms',
+  clients: '{} clients',
+  balancer: 'balancer {}',
+  requestTimeoutMs: 'request timeout {}ms',
+};
+
+export function memberSettingFacts(settings: CheckSettings): string[] {
+  const changed = (Object.keys(SETTING_TEXTS) as (keyof typeof SETTING_TEXTS)[]).filter(
+    (name) => settings[name] !== PLAIN_SETTINGS[name],
+  );
+  return [
+    `election-timeout ${settings.tickMs * settings.electionTicks}ms`,
+    ...changed.map((name) => SETTING_TEXTS[name].replace('{}', () => String(settings[name]))),
+  ];
+}
+
 export function memberNames({
   voters,
   spares,
@@ -75,35 +120,37 @@ export function memberNames({
   return Array.from({ length: voters + spares }, (_, i) => names[i] ?? `m${i + 1}`);
 }
 
-/** What a client can do, with its weight in random schedules. */
-export const OPERATIONS = {
-  put: 7,
-  get: 10,
-  delete: 2,
+/** What a client can do. Random schedules use `calls`, `session`, `idle-lease` and `put-get`; the others are for written and stored ones. */
+const OPERATIONS = [
+  /** Makes the step's `calls`, each as soon as the one before has returned. */
+  'calls',
+  'put',
+  'get',
+  'delete',
   /** A serializable read. */
-  'stale-get': 1,
+  'stale-get',
   /** A range over all keys. */
-  'get-all': 2,
+  'get-all',
   /** A transaction that puts a key if it does not exist. */
-  create: 2,
+  'create',
   /** A transaction that puts a key if it has not changed since any client last wrote it. */
-  update: 2,
+  'update',
   /** A watch on all keys from now on. */
-  watch: 1,
+  'watch',
   /** A watch on all keys from revision 2 on. */
-  rewatch: 1,
+  'rewatch',
   /** Compacts all but the newest revision that was seen. */
-  compact: 1,
+  'compact',
   /** Grants a short lease, puts a key with it, keeps it alive for a while, and reads the key until after its end. */
-  lease: 1,
+  'lease',
   /** The same, but keeps the lease alive until after the faults. */
-  session: 3,
+  'session',
   /** Puts a key and gets it, several times in a row and without a pause. */
-  'put-get': 2,
+  'put-get',
   /** Grants a lease of some seconds and does not use it. */
-  'idle-lease': 1,
-};
-export type ClientOperation = keyof typeof OPERATIONS;
+  'idle-lease',
+] as const;
+export type ClientOperation = (typeof OPERATIONS)[number];
 
 /** Events that a step can wait for. */
 export const MOMENTS = [
@@ -127,9 +174,12 @@ const clientStep = object({
   ...when,
   /** The number of the client, from 0. */
   client: whole(0, 10),
-  ask: words(Object.keys(OPERATIONS) as ClientOperation[]),
+  ask: words(OPERATIONS),
   /** The number of the key, from 0. */
   key: whole(0, 100),
+  'calls?': list(callShape),
+  /** Whether its puts have no deadline, so that the member has to end them. */
+  'patient?': flag,
 });
 export type ClientStep = { readonly kind: 'client' } & Shaped<typeof clientStep>;
 
@@ -163,6 +213,8 @@ export const scheduleShape = object({
   settings: settingsShape,
   /** How long steps and faults go on before everything is healed. */
   runMs: ms,
+  /** Whether the run goes on until every lease has expired. */
+  'awaitsLeases?': flag,
   steps: list(oneOf({ client: clientStep, fault: faultStep })),
 });
 export type Schedule = Shaped<typeof scheduleShape>;
@@ -180,9 +232,16 @@ export function withNames<Of extends Step>(step: Of, { names = [] }: CheckSettin
 export function describeStep(step: Step): string {
   const { after } = step;
   const time = after === undefined ? `${step.atMs} ms` : `${step.atMs} ms after ${after.step} ${after.count}:`;
-  if (step.kind === 'client') return `${time} client${step.client + 1} ${step.ask} k${step.key}`;
+  if (step.kind === 'client') {
+    const { client, ask, key, calls = [], patient } = step;
+    return `${time} client${client + 1} ${ask === 'calls' ? describeCalls(calls) : `${ask} k${key}`}${patient ? ' without a deadline' : ''}`;
+  }
   const { action, target, forMs, options, lasting } = step;
   const how = Object.entries(options).map(([name, value]) => ` ${name}=${value}`);
   const length = lasting ? ' permanently' : forMs > 0 ? ` for ${forMs} ms` : '';
   return `${time} ${action} ${target}${how.join('')}${length}`;
+}
+
+export function hasFault(steps: readonly Step[], ...actions: readonly FaultName[]): boolean {
+  return steps.some((step) => step.kind === 'fault' && actions.includes(step.action as FaultName));
 }

@@ -1,0 +1,94 @@
+import {
+  acknowledgedEvents,
+  judgeEtcdHistory,
+  judgeLeases,
+  judgeSessions,
+  judgeWatches,
+  type MemberRestart,
+  type RecordedOperation,
+  type Violation,
+} from '../../../checking/index.js';
+import type { Occasions } from '../../../checking/occasions.js';
+import { judgeLeaseLives } from '../../../checking/replay/leases.js';
+import { ReplayedLog } from '../../../checking/replay/replayed-log.js';
+import { judgeResponses } from '../../../checking/replay/responses.js';
+import { judgeWatchesByLog } from '../../../checking/replay/watches.js';
+import type { MemberEvent } from '../../../model/etcd/index.js';
+import type { KnownViolation } from '../subject.js';
+import type { CheckClients } from './clients.js';
+import { KnownCauses } from './known-behaviour.js';
+
+/** Configurations to try in the search for a contradiction among the responses alone. */
+const SEARCH_LIMIT = 3_000;
+
+/**
+ * Judges what the clients of one run saw.
+ *
+ * The committed log decides. If the responses also contradict each other, that is reported first, since a user of etcd could see it.
+ */
+export class HistoryJudge {
+  readonly log = new ReplayedLog();
+  /** The first violation that real etcd has too. */
+  known: KnownViolation | undefined = undefined;
+  isLinearizable = false;
+  private readonly causes: KnownCauses;
+  private readonly restarts: MemberRestart[] = [];
+
+  constructor(members: readonly string[]) {
+    this.causes = new KnownCauses(members);
+  }
+
+  heard(event: MemberEvent): void {
+    if (event.kind === 'applied') this.log.add(event.entry, event.atUs);
+    if (event.kind === 'started' && event.isRestart) this.restarts.push(event);
+    this.causes.heard(event);
+  }
+
+  judge({ operations: all, open, watches }: CheckClients, occasions: Occasions): Violation[] {
+    const { log, causes } = this;
+    const wrong = judgeResponses(all, log, occasions);
+    this.isLinearizable = wrong.length === 0;
+    const excused = wrong.filter((each) => this.excuse(each.violation, causes.ofResponse(each)));
+    const operations = all.filter((each) => !excused.some(({ operation }) => operation === each));
+    const ofResponses = wrong.filter((each) => !excused.includes(each)).map(({ violation }) => violation);
+    const ofWatches = judgeWatchesByLog(watches, log, occasions);
+    const earlyEnds = judgeLeaseLives([...all, ...open], log, occasions).filter(
+      (each) => !this.excuse(each.violation, causes.ofEarlyEnd(each)),
+    );
+    return [
+      ...(ofResponses.length > 0
+        ? this.contradictionAmong(operations).filter(({ property }) =>
+            ofResponses.some((each) => each.property === property),
+          )
+        : []),
+      ...judgeSessions(operations, this.restarts, occasions),
+      ...(ofWatches.length > 0 ? judgeWatches(watches, acknowledgedEvents(operations)) : []),
+      ...(earlyEnds.length > 0
+        ? judgeLeases(operations, { driftRatio: 0.01, leaseIds: earlyEnds.map(({ leaseId }) => leaseId) })
+        : []),
+      ...ofResponses,
+      ...ofWatches,
+      ...earlyEnds.map(({ violation }) => violation),
+    ];
+  }
+
+  private excuse(violation: Violation, cause: string | undefined): boolean {
+    if (cause !== undefined) this.known ??= { ...violation, cause };
+    return cause !== undefined;
+  }
+
+  private contradictionAmong(operations: readonly RecordedOperation[]): Violation[] {
+    const requested = new Set<object>(operations.map(({ request }) => request));
+    const ofOthers = this.log.entries.flatMap(({ command: request }): RecordedOperation[] =>
+      requested.has(request) || request.kind === 'alarm' || request.kind === 'lease-checkpoint'
+        ? []
+        : [{ client: 'operator', request, invokedUs: 0 }],
+    );
+    const { explanation } = judgeEtcdHistory([...operations, ...ofOthers], { limit: SEARCH_LIMIT });
+    if (explanation === undefined) return [];
+    const { property, reason, operations: blamed } = explanation;
+    const atUs = blamed.reduce((latest, { returned }) => Math.max(latest, returned), 0);
+    const words = blamed.map(({ client, asked, answer }) => `${client}: ${asked} -> ${answer}`).join('; ');
+    return [{ property, atUs, member: '', text: `${reason}: ${words}` }];
+  }
+}
