@@ -54,7 +54,7 @@ describe('the examples', () => {
   });
 });
 
-test('a lease that is renewed during its revocation, after a refused membership change, is known behaviour', async () => {
+test('a lease that is renewed during its revocation, after a dropped membership change, is known behaviour', async () => {
   const schedule: Schedule = {
     seed: 760273962,
     settings: {
@@ -98,7 +98,7 @@ test('a lease that is renewed during its revocation, after a refused membership 
     undefined,
   )((plugIns) => runSchedule(schedule, { plugIns }));
   expect(violation).toBeUndefined();
-  expect(known).toMatchObject({ property: 'Lease Lives Its Time', cause: expect.stringContaining('refused') });
+  expect(known).toMatchObject({ property: 'Lease Lives Its Time', cause: expect.stringContaining('drops') });
 });
 
 const STALE = "export default { name: 'mine', summary: 'reads locally', decisions: { readsLocally: () => true } };\n";
