@@ -32,7 +32,8 @@ const MEANINGS = {
   'lease-checkpointed': 'The log recorded how many seconds a lease has left; 0 stands for all of them.',
   'expired-leases-restarted': 'A leader restarts these leases, although their revocation may be in flight.',
   'lease-renewed': 'A leader has renewed a lease; with `ttlSec` 0, it does not know the lease.',
-  'leases-expired-in-pause': 'A leader has woken from a pause, and revokes these leases without asking a quorum.',
+  'leases-expired-in-pause':
+    'A leader has woken from a pause, or was deposed during a write, and revokes these leases without asking a quorum.',
   'lease-started': 'A new leader restarted a lease with `givenSec` of its `ttlSec` left.',
 
   'message-sent': 'The member sent the message, or tried to.',

@@ -34,6 +34,11 @@ export class LeadershipCheck {
     return patchOf(config) >= ETCD_RELEASES[config.version].confirmsIfStalledSince && decisions.confirmsLeadership();
   }
 
+  /** Whether a recent tick hides that raft has stepped down. The lessor learns that only once the current write has ended. */
+  get isMisledByTick(): boolean {
+    return this.trustsTicks && this.hasTicked() && this.parts.raft.state !== 'StateLeader';
+  }
+
   /** Calls `done` with whether the member leads, at once unless there is a reason to ask the others. */
   confirm(done: (leads: boolean) => void, hasTicked = this.hasTicked()): void {
     if (!this.isDoubtful(hasTicked)) {

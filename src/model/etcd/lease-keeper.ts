@@ -28,7 +28,7 @@ const WAKING = {
 export interface LeaseKeeperParts
   extends Pick<ProcessContext, 'simulator' | 'program' | 'metrics' | 'config' | 'publish'> {
   readonly lessor: Lessor;
-  readonly leadershipCheck: Pick<LeadershipCheck, 'confirm' | 'trustsTicks'>;
+  readonly leadershipCheck: Pick<LeadershipCheck, 'confirm' | 'trustsTicks' | 'isMisledByTick'>;
   readonly proposals: Pick<Proposals, 'propose'>;
 }
 
@@ -69,7 +69,7 @@ export class LeaseKeeper {
     const { simulator, config, leadershipCheck, publish } = this.parts;
     const race = wasPaused ? simulator.streams.stream(`etcd/${config.name}/waking`) : undefined;
     const hasTicked = race && race.uniform() < WAKING.tickFirstRatio;
-    const isMisled = hasTicked === true && leadershipCheck.trustsTicks;
+    const isMisled = wasPaused ? hasTicked && leadershipCheck.trustsTicks : leadershipCheck.isMisledByTick;
     const isOvertaken = race !== undefined && race.uniform() < WAKING.overtakenRatio;
     const first = Math.min(expired.length, MAX_PENDING_REVOKES);
     const prompt = isOvertaken ? race.below(first) : first;

@@ -18,7 +18,7 @@ function keeper(checkpointIntervalUs = 0) {
   const part = new LeaseKeeper({
     ...context,
     lessor,
-    leadershipCheck: { confirm: (done) => asked.push(done), trustsTicks: true },
+    leadershipCheck: { confirm: (done) => asked.push(done), trustsTicks: true, isMisledByTick: false },
     proposals: { propose: (command) => proposed.push(command) },
   });
   part.start();

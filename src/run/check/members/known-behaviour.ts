@@ -6,7 +6,8 @@ import { EXIT_DELAY_US } from '../../../model/etcd/roster.js';
 
 /** The ways in which real etcd was seen to break its guarantees. */
 export const KNOWN_CAUSES = {
-  pausedLeader: 'a deposed leader wakes from a pause and revokes leases that were renewed elsewhere',
+  pausedLeader:
+    'a deposed leader wakes from a pause, or waits for its disk, and revokes leases that were renewed elsewhere',
   deposedLeader: 'a deposed leader answers renewals until it steps down, and its successor does not know of them',
   droppedChange: 'after Raft drops a second membership change, a leader renews a lease that it is revoking',
   removedLeader: 'a leader that was removed from a cluster of two answers reads alone until it exits',
