@@ -6,6 +6,7 @@ import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const TENSORFLOW = fileURLToPath(new URL('../training/node_modules/@tensorflow/tfjs', import.meta.url));
+const GO_MODULES = ['../driver', '../driver/raft'].map((path) => fileURLToPath(new URL(path, import.meta.url)));
 
 /** Looks for the libraries that the notebooks use. Importing them would take seconds. */
 const HAS_LIBRARIES = `
@@ -34,8 +35,9 @@ export const OPTIONAL_PROGRAMS = {
   git: { commands: ['git'], debian: ['git'], isUsedByNpm: true },
   go: {
     commands: ['go'],
-    debian: ['golang-go', 'golang-etcd-server-dev'],
-    find: (commands) => (existsSync('/usr/share/gocode/src/go.etcd.io/etcd') ? findAll(commands) : undefined),
+    // Debian's is too old.
+    debian: [],
+    find: (commands) => (GO_MODULES.every(hasDependencies) ? findAll(commands) : undefined),
   },
   jupyter: {
     commands: ['python3'],
@@ -69,6 +71,12 @@ export function pathOf(name) {
 
 export function missingPrograms() {
   return Object.keys(OPTIONAL_PROGRAMS).filter((name) => pathOf(name) === undefined);
+}
+
+/** Whether Go is new enough for a module, and has what it requires. Tests download nothing. */
+function hasDependencies(cwd) {
+  const env = { ...process.env, GOPROXY: 'off' };
+  return spawnSync('go', ['mod', 'download'], { cwd, env, timeout: 60_000 }).status === 0;
 }
 
 /** The path of the first command, if all are installed. */

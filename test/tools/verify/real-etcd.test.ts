@@ -5,6 +5,7 @@ import { parse } from 'csv-parse/sync';
 import { describe, expect, it } from 'vitest';
 import { until } from '../../../src/tools/verify/real/clock.js';
 import { emptyFolder } from '../../cli/invoke.js';
+import { buildGoProgram } from '../../go-programs.js';
 import { execFileSync, spawn } from '../../processes.js';
 
 /* These tests assert what happened, never how fast: on a busy machine a trial is inconclusive, which is exit code 1. */
@@ -178,11 +179,10 @@ describe('a real control plane', { tags: ['etcd', 'kubernetes'], retry: 1, timeo
 });
 
 it("Go's clientv3 carries out every operation, retries, resumes watches and loses leases", {
-  tags: ['bash', 'etcd', 'go'],
+  tags: ['etcd', 'go'],
   timeout: 600_000,
 }, async () => {
-  const driver = join(emptyFolder(), 'driver');
-  execFileSync('sh', [fileURLToPath(new URL('../../../driver/build-on-debian.sh', import.meta.url)), driver]);
+  const driver = buildGoProgram('driver', emptyFolder());
   const calls = { rate: '3/s', arrivals: 'even', prefix: '/k/', to: 'm2' };
   const streams = {
     updates: { operation: 'update', keys: 5, ...calls },
