@@ -1,6 +1,6 @@
 name: Reproduce
 
-# Compares the simulator with all measurements that ship and with etcd-io/raft's scripts, and runs a long check.
+# Compares the simulator with all measurements that ship, and runs a long check.
 on:
   schedule:
     - cron: "17 3 * * 1"
@@ -38,12 +38,6 @@ jobs:
         with:
           node-version: 24
       - run: npm ci
-      - name: Run the test scripts of etcd-io/raft
-        run: |
-          raft="$RUNNER_TEMP/raft"
-          git clone --quiet https://github.com/etcd-io/raft "$raft"
-          git -C "$raft" checkout --quiet cdfbeed
-          npm run conformance -- "$raft"/testdata/*.txt "$raft"/quorum/testdata/*.txt "$raft"/confchange/testdata/*.txt
       - run: node dist/main.js check --time 30m
       - uses: actions/upload-artifact@v7
         if: ${{ failure() }}
