@@ -1,0 +1,59 @@
+// How many of the mechanical changes to Raft that survive `etcdsim check` the comparison with etcd-io/raft catches.
+//
+//   npm ci --prefix scripts/mutation
+//   node scripts/mutation/compared.mjs ./etcdsim-raft
+
+import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { build } from 'vite';
+import { MUTATIONS } from './method.mjs';
+import { sample } from './sample.mjs';
+
+const RUNS = 300;
+
+/** Runs in a process of its own. */
+const SEARCH = `
+  const [, folder, raft] = process.argv;
+  const search = (library) => require(folder + '/explore.cjs').explore({ seed: '${MUTATIONS.seed}', runs: 0, coreRuns: ${RUNS}, raft, library });
+  require(folder + '/raft-program.cjs').withRaftProgram(raft, search).then(({ found }) =>
+    console.log(found ? found.violation.property + ' in run ' + found.run : 'survived'),
+  );
+`;
+
+async function bundleWith({ file, code }) {
+  const outDir = resolve('node_modules/.cache/mutated-compared');
+  const input = ['src/run/check/explore.ts', 'src/tools/check/raft-program.ts'];
+  const output = { format: 'cjs', entryFileNames: '[name].cjs', chunkFileNames: '[name].cjs' };
+  await build({
+    configFile: false,
+    logLevel: 'silent',
+    plugins: [
+      { name: 'mutated', enforce: 'pre', load: (id) => (id.endsWith(`/src/model/${file}`) ? code : undefined) },
+    ],
+    build: { ssr: true, outDir, minify: false, rolldownOptions: { input, output } },
+  });
+  return outDir;
+}
+
+if (process.argv.length !== 3) {
+  console.error('error: expected the program built from driver/raft');
+  process.exit(2);
+}
+const raft = resolve(process.argv[2]);
+process.chdir(fileURLToPath(new URL('../..', import.meta.url)));
+const journal = readFileSync('results/check-power/mutations.jsonl', 'utf8')
+  .trim()
+  .split('\n')
+  .map((line) => JSON.parse(line));
+const ids = journal.filter(({ file, result }) => file.startsWith('raft/') && result === 'survived').map(({ id }) => id);
+const survivors = (await sample(Number.POSITIVE_INFINITY, MUTATIONS.seed)).drawn.filter(({ id }) => ids.includes(id));
+let caught = 0;
+for (const mutation of survivors) {
+  const args = ['-e', SEARCH, await bundleWith(mutation), raft];
+  const result = execFileSync(process.execPath, args, { encoding: 'utf8', timeout: 300_000 }).trim();
+  if (result.startsWith('Same as')) caught++;
+  console.log(`${mutation.id} ${mutation.file}:${mutation.line} ${result}`);
+}
+console.log(`${caught} of ${survivors.length} differ from the library within ${RUNS} runs`);
