@@ -36,7 +36,7 @@ import {
 import { distanceFigure } from './docs/distance-figure.mjs';
 import { exampleFile } from './docs/examples.mjs';
 import { importFormatsTable } from './docs/import-formats.mjs';
-import { invariantsTable } from './docs/invariants.mjs';
+import { invariantsTable, precautionsTable } from './docs/invariants.mjs';
 import { metricsTable } from './docs/metrics.mjs';
 import { observationsTable } from './docs/observations.mjs';
 import {
@@ -68,6 +68,7 @@ export const BLOCKS = {
   'wrong-simulations': wrongSimulationTable,
   'role-list': roleList,
   'invariants-table': invariantsTable,
+  'precautions-table': precautionsTable,
   'check-power-table': checkPowerTable,
   'example-safety-test': exampleFile('safety.test.mjs'),
   'suite-table': suiteTable,

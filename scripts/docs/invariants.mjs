@@ -1,4 +1,4 @@
-// The invariants that `etcdsim check` evaluates at every event. Reads the compiled code in dist/.
+// The invariants that `etcdsim check` evaluates at every event, and the precautions that it takes. Reads the compiled code in dist/.
 
 import { markdownTable } from './results.mjs';
 
@@ -7,5 +7,13 @@ export async function invariantsTable() {
   return markdownTable(
     ['property', 'meaning'],
     invariants.map(({ property, meaning }) => [property, meaning]),
+  );
+}
+
+export async function precautionsTable() {
+  const { PRECAUTIONS } = await import(new URL('../../dist/run/check/core/precautions.js', import.meta.url).href);
+  return markdownTable(
+    ['name', 'the driver', 'without it'],
+    Object.entries(PRECAUTIONS).map(([name, { measure, fault }]) => [`\`${name}\``, measure, fault]),
   );
 }

@@ -1,0 +1,63 @@
+// Reproduces a finding of docs/studies/found-in-etcd.md on real members of etcd, which it starts on 127.0.0.1.
+//
+//   node scripts/findings.mjs NAME [--etcd PROGRAM] [--trials N]
+//
+// Most are races, so it tries until the fault shows. With --trials, it makes exactly so many. The exit code is 0 if it has shown.
+
+import { resolve } from 'node:path';
+import { parseArgs } from 'node:util';
+import { loopbackCluster } from '../dist/tools/verify/real/loopback-cluster.js';
+import { findProgram, isExecutable, Processes } from '../dist/tools/verify/real/processes.js';
+import { temporaryFolder } from '../dist/tools/verify/real/start-trial.js';
+import { FINDINGS } from './findings/trials.mjs';
+
+const MAX_TRIALS = 60;
+
+function readArguments() {
+  const options = { etcd: { type: 'string' }, trials: { type: 'string' } };
+  const { values, positionals } = parseArgs({ options, allowPositionals: true });
+  const name = positionals.join(' ');
+  if (!Object.hasOwn(FINDINGS, name))
+    throw new Error(`no finding "${name}"; expected ${Object.keys(FINDINGS).join(', ')}`);
+  if (!/^[1-9]\d*$/.test(values.trials ?? '1'))
+    throw new Error(`--trials ${values.trials}: expected a whole number, 1 or more`);
+  const etcd = values.etcd === undefined ? findProgram('etcd') : resolve(values.etcd);
+  if (etcd === undefined || !isExecutable(etcd))
+    throw new Error(`${values.etcd ?? 'etcd'}: no such program\nhint: name one with --etcd`);
+  return { finding: FINDINGS[name], etcd, trials: values.trials && Number(values.trials) };
+}
+
+/** @throws Error if the members do not start */
+async function runTrial({ cluster: settings, flags = [], run }, etcd) {
+  const processes = new Processes(temporaryFolder());
+  const interrupt = () => processes.stop().then(() => process.exit(130));
+  process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
+  let cluster;
+  try {
+    cluster = await loopbackCluster(processes, { cluster: settings }, () => [etcd, ...flags]);
+    const { leader, members, parts } = cluster;
+    const { etcdserver: release } = await (await fetch(`${members[0].url}/version`)).json();
+    const followers = members.filter((member) => member !== leader);
+    const outcome = run({ cluster, leader, followers, network: parts.network });
+    return { release, ...(await outcome.catch(({ message }) => ({ text: `inconclusive: ${message}` }))) };
+  } finally {
+    cluster?.parts.network.close();
+    await processes.stop();
+    process.off('SIGINT', interrupt).off('SIGTERM', interrupt);
+  }
+}
+
+try {
+  const { finding, etcd, trials } = readArguments();
+  let [done, shown] = [0, 0];
+  while (trials === undefined ? shown === 0 && done < MAX_TRIALS : done < trials) {
+    const { release, text, isFault } = await runTrial(finding, etcd);
+    console.log(`trial ${++done}, etcd ${release}: ${text}`);
+    if (isFault) shown++;
+  }
+  console.log(`reproduced in ${shown} of ${done} trials`);
+  process.exit(shown > 0 ? 0 : 1);
+} catch ({ message }) {
+  console.error(`error: ${message}`);
+  process.exit(2);
+}

@@ -1,0 +1,109 @@
+// One trial of each finding. `cluster` is as in a scenario, and what it leaves out has etcd's defaults.
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '../../dist/tools/verify/real/clock.js';
+import { call, Lease } from './gateway.mjs';
+
+export const FINDINGS = {
+  'removed-leader': {
+    cluster: { members: 2, raft: { 'heartbeat-interval': '30ms', 'election-timeout': '300ms' } },
+    flags: ['--strict-reconfig-check=false'],
+    run: readAtRemovedLeader,
+  },
+  'two-changes': { cluster: { members: 3 }, run: renewDuringTwoChanges },
+  'cut-off-leader': { cluster: { members: 3 }, run: renewAtCutOffLeader },
+  'paused-leader': { cluster: { members: 3 }, run: renewWhileLeaderIsPaused },
+};
+
+const POLLING = { patienceMs: 5000, everyMs: 10 };
+
+async function readAtRemovedLeader({ cluster, leader, followers: [other], network }) {
+  const key = btoa('key');
+  await call(leader, 'kv/put', { key, value: btoa('old') });
+  // The other member would tell the leader to stop. The delays leave time to prevent that, and postpone the leader's loss of quorum.
+  delay(network, leader, 30);
+  delay(network, other, 150);
+  await call(leader, 'cluster/member/remove', { ID: leader.id });
+  block(network, other, leader);
+  await until('a successor', () => cluster.leader === other, { ...POLLING, patienceMs: 1000 });
+  const written = await call(other, 'kv/put', { key, value: btoa('new') });
+  const read = await call(leader, 'kv/range', { key }, 500).catch(() => undefined);
+  if (read === undefined) return { text: 'the removed leader no longer answers' };
+  const value = atob(read.kvs[0].value);
+  const text = `after "new" was written at revision ${written.header.revision}, a linearizable read returns "${value}"`;
+  return { text, isFault: value === 'old' };
+}
+
+async function renewDuringTwoChanges({ cluster, leader, followers: [updated], network }) {
+  const lease = await new Lease(1, 3).grant(leader);
+  await lease.renew(leader);
+  // The leader looks for expired leases every 500 ms, so it proposes the revocation while the changes are in flight.
+  for (const member of cluster.members) delay(network, member, 350);
+  const { term } = leader.role;
+  await sleep(Math.max(0, lease.promisedUntilMs - performance.now() - 100));
+  const update = { ID: updated.id, peerURLs: [`http://${network.placeOf(updated.name).peerAddress}`] };
+  await Promise.any([1, 2].map(() => call(leader, 'cluster/member/update', update)));
+  await sleep(30);
+  if (!(await lease.renew(leader))) return { text: 'the renewal was refused' };
+  const outcome = await watchUntilPromised(lease, leader);
+  if (cluster.leader?.role.term !== term) throw new Error('there was an election');
+  return outcome;
+}
+
+async function renewAtCutOffLeader({ cluster, leader, followers, network }) {
+  const lease = await new Lease(1, 3).grant(leader);
+  // Responses that are in flight at the cut postpone the leader's loss of quorum.
+  const delays = followers.map((follower) => delay(network, follower, 700));
+  await sleep(1000);
+  for (const end of delays) end();
+  for (const follower of followers) {
+    block(network, leader, follower);
+    block(network, follower, leader);
+  }
+  const renewAtOldLeader = async () => {
+    while (await lease.renew(leader, 1000)) await sleep(40);
+  };
+  const renewAtSuccessor = () => followers.includes(cluster.leader) && lease.renew(cluster.leader);
+  await Promise.all([renewAtOldLeader(), until('a renewal by a successor', renewAtSuccessor, POLLING)]);
+  return watchUntilPromised(lease, cluster.leader);
+}
+
+async function renewWhileLeaderIsPaused({ cluster, leader, followers }) {
+  const leases = await Promise.all(Array.from({ length: 40 }, (_, i) => new Lease(i + 1, 5).grant(leader)));
+  const resume = leader.pause();
+  const wakesMs = performance.now() + 6000;
+  await until('a successor', () => followers.includes(cluster.leader), POLLING);
+  const successor = cluster.leader;
+  const renewUntil = async (endMs) => {
+    while (performance.now() < endMs)
+      await Promise.all([sleep(1000), ...leases.map((lease) => lease.renew(successor))]);
+  };
+  await renewUntil(wakesMs);
+  resume();
+  // Its first revocations may be lost with its term. The others wait until those time out, after 7 s.
+  for (let second = 0; second < 10; second++) {
+    await renewUntil(performance.now() + 500);
+    const lost = (await Promise.all(leases.map((lease) => lease.earlyMs(successor)))).filter(Boolean).length;
+    if (lost > 0) return { text: `${lost} of ${leases.length} renewed leases are revoked early`, isFault: true };
+  }
+  return { text: 'no lease is revoked early' };
+}
+
+async function watchUntilPromised(lease, member) {
+  while (performance.now() < lease.promisedUntilMs) {
+    const earlyMs = await lease.earlyMs(member);
+    if (earlyMs > 0)
+      return { text: `a lease that was renewed for ${lease.ttlSec} s is revoked ${earlyMs} ms early`, isFault: true };
+    await sleep(25);
+  }
+  return { text: 'the lease has lived its time' };
+}
+
+/** @returns ends the delay */
+function delay(network, member, oneWayMs) {
+  return network.change({ kind: 'egress', host: member.name, changes: { delayUs: 1000 * oneWayMs } });
+}
+
+function block(network, from, to) {
+  network.change({ kind: 'block', from: from.name, to: to.name });
+}
