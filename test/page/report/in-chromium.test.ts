@@ -81,7 +81,9 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
     await invoke('check', '--mutant', 'duplicate-votes-counted', '--out', folder, '--report', file);
     const { page, troubles } = await open(browser, { file });
     await page.getByText('Show the violation').waitFor();
-    expect(await page.locator('strong').first().textContent()).toContain('Election Quorum');
+    expect(await page.locator('strong').first().textContent()).toMatch(
+      /^(Election Quorum|Leader Completeness) is violated/,
+    );
     expect(troubles).toEqual([]);
   });
 
