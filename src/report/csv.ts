@@ -90,15 +90,17 @@ const SUMMARY_COLUMNS: Columns<SweepRow> = {
   lower_bound: (row) => row.isLowerBound ?? false,
   unfinished: (row) => row.unfinished ?? 0,
   missing: (row) => row.missing ?? 0,
-  not_injected: (row) => row.notInjected ?? 0,
 };
 
-/** The summary of a sweep, with one row per cell and metric. @param rows can be read twice */
+/** The summary of a sweep, with one row per cell and metric. @param rows can be read more than once */
 export function sweepCsv(rows: Iterable<SweepRow>, axes: readonly AxisColumn[]): Iterable<string> {
   const [first] = rows;
+  let hasMissedFault = false;
+  for (const { notInjected } of rows) hasMissedFault ||= notInjected !== undefined;
   const own = Object.entries<Columns<SweepRow>[string]>({
     ...SUMMARY_COLUMNS,
     ...(first?.baseline && { baseline: () => first.baseline, ...RATIO_COLUMNS }),
+    ...(hasMissedFault && { not_injected: (row) => row.notInjected ?? 0 }),
   });
   function* values(): Iterable<readonly ColumnValue[]> {
     for (const row of rows) yield [...axes.map(({ valueIn }) => valueIn(row.cell)), ...own.map(([, of]) => of(row))];

@@ -217,7 +217,7 @@ describe('sweep', () => {
     const csv = (await invoke(...SWEEP, '--format', 'csv', '--jobs', '1')).stdout;
     const [head, first] = csv.split('\n');
     expect(head).toBe(
-      'balancer,delay_ms,metric,unit,mean,ci_low,ci_high,n,median,p25,p75,lower_bound,unfinished,missing,not_injected,baseline,ratio_to_baseline,ratio_ci_low,ratio_ci_high,ratio_bound,speedup,speedup_ci_low,speedup_ci_high,speedup_bound',
+      'balancer,delay_ms,metric,unit,mean,ci_low,ci_high,n,median,p25,p75,lower_bound,unfinished,missing,baseline,ratio_to_baseline,ratio_ci_low,ratio_ci_high,ratio_bound,speedup,speedup_ci_low,speedup_ci_high,speedup_bound',
     );
     expect(first).toMatch(/^round-robin,0,acknowledged_writes,count,/);
   });
@@ -227,7 +227,7 @@ describe('sweep', () => {
     const [row] = JSON.parse((await invoke(...one, '--format', 'json')).stdout);
     expect(row).toMatchObject({ n: 1, ciLow: null, ciHigh: null });
     const [, line] = (await invoke(...one, '--format', 'csv')).stdout.split('\n');
-    expect(line).toMatch(/^wait_mean,ms,[\d.]+,,,1,[\d.]+,[\d.]+,[\d.]+,false,0,0,0$/);
+    expect(line).toMatch(/^wait_mean,ms,[\d.]+,,,1,[\d.]+,[\d.]+,[\d.]+,false,0,0$/);
     const compared = [...one, '--vary', 'client.balancer=random,nearest', '--format', 'json'].with(0, 'compare');
     const [difference] = JSON.parse((await invoke(...compared)).stdout);
     expect(difference).toMatchObject({ n: 1, ciLow: null, ciHigh: null });

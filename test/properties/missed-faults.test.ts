@@ -28,6 +28,7 @@ property('a cell that ends before its fault is marked everywhere, and is never t
     expect(stdout.replace(/\s+/g, ' ')).toContain('never met faults[0]');
     expect(stdout).not.toMatch(/1ms, the best|: 1 ms one-way delay (is|does|takes|seems)/);
     for (const name of ['sweep.svg', 'paper.svg']) expect(read(name)).toContain('>*<');
+    expect(read('sweep.csv')).toMatch(new RegExp(`,not_injected$.*^1,[^\\n]*,${replications}$`, 'ms'));
     for (const { axes, notInjected, ratio } of JSON.parse(read('sweep.json'))) {
       if (axes.delay_ms === 1) expect([notInjected, ratio]).toEqual([Number(replications), undefined]);
       else expect(notInjected).toBeUndefined();

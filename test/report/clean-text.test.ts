@@ -38,7 +38,7 @@ describe('text of others', () => {
     };
     const axes = [{ name: '-x', type: 'text', valueIn: () => '+1' } as const];
     expect([...sweepCsv([{ cell: {}, ...row }], axes)]).toEqual([
-      `'-x,metric,unit,mean,ci_low,ci_high,n,median,p25,p75,lower_bound,unfinished,missing,not_injected\n'+1,'=cmd(),'@x,-1.5,-2,-1,2,-1.5,-1.7,-1,false,0,0,0\n`,
+      `'-x,metric,unit,mean,ci_low,ci_high,n,median,p25,p75,lower_bound,unfinished,missing\n'+1,'=cmd(),'@x,-1.5,-2,-1,2,-1.5,-1.7,-1,false,0,0\n`,
     ]);
     const metrics = { '-2+3': { unit: 'ms', value: -1 } };
     expect(runCsv({ metrics } as unknown as RunResult).split('\n')[1]).toBe("'-2+3,ms,-1,false");
