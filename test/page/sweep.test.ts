@@ -45,6 +45,13 @@ describe('a sweep in Chromium', { tags: ['chromium', 'bash'] }, () => {
     expect(await card.locator('circle').count()).toBe(10);
     const { y, height } = (await card.boundingBox())!;
     expect(y + height).toBeLessThanOrEqual(800);
+    await press('Show the ratios');
+    expect(
+      await card
+        .getByRole('table', { name: /speed-up/i })
+        .getByRole('row')
+        .count(),
+    ).toBe(6);
 
     const cwd = emptyFolder();
     for (const button of ['CSV', 'Save the scenario']) {

@@ -59,7 +59,7 @@ const swept = computed(() => {
   if (cells.value.length === 0) return undefined;
   return sweptOf(sweep.value!.plan, cells.value, metrics.value.includes(metric.value) ? metric.value : keyMetric.value);
 });
-const ratios = computed(() => swept.value && sweepRatios(swept.value));
+const ratios = computed(() => (isDone.value ? sweepRatios(swept.value!) : undefined));
 const showsRatios = ref(false);
 const chart = computed(() => {
   const figure = (showsRatios.value && ratios.value?.figure()) || (swept.value && sweepFigure(swept.value));
@@ -99,6 +99,9 @@ const saveScenario = (): void => saveFile(`${name.value}.yaml`, plan.value!.text
         <div class="row">
           <CopyButton class="plain" :text="() => command" what="the command">Copy</CopyButton>
           <button class="plain" type="button" @click="saveScenario">Save the scenario</button>
+          <button v-if="ratios" class="plain" type="button" @click="showsRatios = !showsRatios">
+            {{ showsRatios ? 'Show the values' : 'Show the ratios' }}
+          </button>
         </div>
       </template>
     </form>
@@ -109,7 +112,7 @@ const saveScenario = (): void => saveFile(`${name.value}.yaml`, plan.value!.text
       <p role="status">
         <template v-if="answer"><strong>{{ unbroken(answer.answer) }}</strong> {{ unbroken(answer.reason) }}</template>
       </p>
-      <template v-if="ratios && isDone">
+      <template v-if="ratios && showsRatios">
         <table>
           <caption>{{ ratios.title }}</caption>
           <thead>
@@ -119,10 +122,7 @@ const saveScenario = (): void => saveFile(`${name.value}.yaml`, plan.value!.text
             <tr v-for="(row, i) in ratios.rows" :key="i"><td v-for="(text, k) in row" :key="k">{{ text }}</td></tr>
           </tbody>
         </table>
-        <div class="row">
-          <span class="method">{{ unbroken(ratios.note) }}</span>
-          <button type="button" @click="showsRatios = !showsRatios">{{ showsRatios ? 'Plot the values' : 'Plot the ratios' }}</button>
-        </div>
+        <p class="method">{{ unbroken(ratios.note) }}</p>
       </template>
     </div>
   </section>
