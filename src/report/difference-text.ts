@@ -6,6 +6,7 @@ import { published } from '../run/sweep/statistics.js';
 import type { AxisValues } from './axis-columns.js';
 import { readableLabel, readableLabels, shortNames } from './cells.js';
 import { type Columns, cellColumns, csvOf, RATIO_COLUMNS } from './csv.js';
+import { hasMissedFault, whyIncomparable } from './incomparable.js';
 import { boundText, STAR_NOTE, significant, starOf } from './numbers.js';
 import { type Colors, renderTable } from './table.js';
 
@@ -68,15 +69,6 @@ export function differenceText(
   );
   if (rows.some(hasMissedFault)) parts.push(color.dim(STAR_NOTE));
   return `${parts.join('\n')}\n`;
-}
-
-export const hasMissedFault = (row: DifferenceRow): boolean =>
-  (row.notInjected ?? row.baselineNotInjected) !== undefined;
-
-/** `runs did not finish` */
-export function whyIncomparable(rows: readonly DifferenceRow[]): string {
-  const reasons = rows.filter(isIncomparable).map((row) => (row.hasUnequalFaults ? 'meet the same faults' : 'finish'));
-  return `runs did not ${[...new Set(reasons)].sort().join(' or ')}`;
 }
 
 /** What stands before a difference in which one side is a lower bound. */

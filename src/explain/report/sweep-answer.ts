@@ -1,4 +1,4 @@
-import { hasMissedFault, whyIncomparable } from '../../report/difference-text.js';
+import { hasMissedFault, whyIncomparable } from '../../report/incomparable.js';
 import { finishingHint } from '../../report/numbers.js';
 import type { Focus } from '../../report/sweep-focus.js';
 import { isIncomparable } from '../../run/judging/harm.js';

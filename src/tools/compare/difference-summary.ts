@@ -1,5 +1,6 @@
 import { readableLabel } from '../../report/cells.js';
-import { type ComparedWith, cellLabel, HOW_CERTAIN, hasMissedFault } from '../../report/difference-text.js';
+import { type ComparedWith, cellLabel, HOW_CERTAIN } from '../../report/difference-text.js';
+import { hasMissedFault } from '../../report/incomparable.js';
 import { markdownTable, markdownText } from '../../report/markdown.js';
 import { boundText, significant } from '../../report/numbers.js';
 import type { DifferenceRow, LeastRow } from '../../run/result.js';

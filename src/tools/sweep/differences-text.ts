@@ -2,7 +2,7 @@ import { groupBy } from '../../engine/index.js';
 import { metricWords } from '../../explain/report/metric-words.js';
 import type { SweptScenario } from '../../explain/report/swept-scenario.js';
 import { readableLabels, shortNames, valuesOf } from '../../report/cells.js';
-import { hasMissedFault } from '../../report/difference-text.js';
+import { hasMissedFault } from '../../report/incomparable.js';
 import { columnDecimals } from '../../report/numbers.js';
 import type { Focus } from '../../report/sweep-focus.js';
 import { type Colors, renderTable } from '../../report/table.js';

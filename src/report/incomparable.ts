@@ -1,0 +1,11 @@
+import { isIncomparable } from '../run/judging/harm.js';
+import type { DifferenceRow } from '../run/result.js';
+
+export const hasMissedFault = (row: DifferenceRow): boolean =>
+  (row.notInjected ?? row.baselineNotInjected) !== undefined;
+
+/** `runs did not finish` */
+export function whyIncomparable(rows: readonly DifferenceRow[]): string {
+  const reasons = rows.filter(isIncomparable).map((row) => (row.hasUnequalFaults ? 'meet the same faults' : 'finish'));
+  return `runs did not ${[...new Set(reasons)].sort().join(' or ')}`;
+}
