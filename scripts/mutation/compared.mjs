@@ -3,7 +3,7 @@
 //   npm ci --prefix scripts/mutation
 //   node scripts/mutation/compared.mjs ./etcdsim-raft
 
-import { execFileSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -52,7 +52,9 @@ const survivors = (await sample(Number.POSITIVE_INFINITY, MUTATIONS.seed)).drawn
 let caught = 0;
 for (const mutation of survivors) {
   const args = ['-e', SEARCH, await bundleWith(mutation), raft];
-  const result = execFileSync(process.execPath, args, { encoding: 'utf8', timeout: 300_000 }).trim();
+  const { status, signal, stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8', timeout: 300_000 });
+  if (signal === 'SIGINT') process.exit(130);
+  const result = status === 0 ? stdout.trim() : `crashed: ${/^\w*Error.*/m.exec(stderr)?.[0] ?? 'endless loop'}`;
   if (result.startsWith('Same as')) caught++;
   console.log(`${mutation.id} ${mutation.file}:${mutation.line} ${result}`);
 }
