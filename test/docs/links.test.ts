@@ -18,7 +18,8 @@ const FILES = [
   ...readdirSync('.'),
   ...FOLDERS.flatMap((folder) => readdirSync(folder, { recursive: true }).map((name) => `${folder}/${name}`)),
 ].filter(
-  (path) => /\.(md|ts|vue|mjs|js|yaml|json|sh)$/.test(path) && !/^test\/(released\/.*\/|docs\/links)/.test(path),
+  (path) =>
+    /\.(md|ts|vue|mjs|js|yaml|json|sh)$/.test(path) && !/node_modules|^test\/(released\/.*\/|docs\/links)/.test(path),
 );
 
 const withoutCode = (text: string) => text.replace(/^```.*?^```/gms, '');
