@@ -92,7 +92,8 @@ describe('--report', () => {
     const file = join(folder, 'bug.html');
     await invoke('check', '--mutant', 'duplicate-votes-counted', '--out', folder, '--report', file);
     const { content, section } = read(file);
-    expect(section).toContain('Election Quorum is violated');
+    const { violation } = JSON.parse(readFileSync(join(folder, 'duplicate-votes-counted.json'), 'utf8'));
+    expect(section).toContain(`${violation.property} is violated`);
     const again = join(folder, 'again.html');
     await invoke('replay', join(folder, 'duplicate-votes-counted.json'), '--report', again);
     expect(read(again).content).toEqual(content);
