@@ -14,24 +14,23 @@ export type {
 export {
   /** @deprecated */ BadTrace,
   /** @deprecated */ type CellResult,
-  /** @deprecated */ type Comparison,
   /** @deprecated */ choicesWith,
   /** @deprecated */ describePlugIns,
   /** @deprecated */ description,
-  /** @deprecated */ leastValues,
   /** @deprecated */ loadPlugIns,
-  /** @deprecated */ type MetricDescription,
-  /** @deprecated */ memberMetrics,
   /** @deprecated */ numbered,
   /** @deprecated */ type PlugInDescription,
   /** @deprecated */ type PlugInKind,
   /** @deprecated */ PlugInUse,
-  /** @deprecated */ pairedDifferences,
   /** @deprecated */ readTrace,
   /** @deprecated */ UntraceableError,
   /** @deprecated */ Watchdog as Pulse,
   /** @deprecated */ withTrace,
 } from '../run/index.js';
+export {
+  /** @deprecated */ type MetricDescription,
+  /** @deprecated */ memberMetrics,
+} from '../run/measuring/member-metrics.js';
 export {
   /** @deprecated */ PATIENCE_MS,
 } from '../run/plug-ins/supervise.js';
@@ -44,6 +43,11 @@ export type {
   /** @deprecated */ ReproduceRow,
   /** @deprecated */ SuiteResult,
 } from '../run/result.js';
+export {
+  /** @deprecated */ type Comparison,
+  /** @deprecated */ leastValues,
+  /** @deprecated */ pairedDifferences,
+} from '../run/sweep/paired-differences.js';
 export {
   /** @deprecated */ formatScenarioError,
   /** @deprecated */ type ResolvedScenario,

@@ -4,6 +4,7 @@ import { balancers } from '../model/client/index.js';
 import * as run from '../run/index.js';
 import { watchMemory } from '../run/jobs/memory.js';
 import { supervise } from '../run/plug-ins/supervise.js';
+import type { SweepOptions } from '../run/sweep/sweep.js';
 import {
   type Choices,
   type Parsed as ParsedScenario,
@@ -61,7 +62,7 @@ export function runResolved(scenario: ResolvedScenario, options: EarlierRunOptio
   return run.runScenario(scenario, options);
 }
 
-export type EarlierSweepOptions = Omit<run.SweepOptions, 'where' | 'until' | 'cache'> & { readonly version?: string };
+export type EarlierSweepOptions = Omit<SweepOptions, 'where' | 'until' | 'cache'> & { readonly version?: string };
 
 /** Thrown by a sweep that its signal ended. */
 export class SweepAborted extends Error {

@@ -2,8 +2,9 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { runSweep } from '../../src/library.js';
-import { plannedRuns, readPrecision } from '../../src/run/index.js';
+import { readPrecision } from '../../src/run/index.js';
 import { sweepSizeWarning } from '../../src/run/sweep/plan.js';
+import { plannedRuns } from '../../src/run/sweep/planned-runs.js';
 import { emptyFolder, invoke } from './invoke.js';
 
 const SMALL = 'name: a\nworkload: { kind: sequential, operations: put, count: 1 }\n';

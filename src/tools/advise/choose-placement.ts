@@ -1,4 +1,5 @@
-import { mean, selectLowest } from '../../run/index.js';
+import { mean } from '../../run/index.js';
+import { selectLowest } from '../../run/sweep/selection.js';
 import { changed, type Document } from '../../scenario/change.js';
 import type { Change, SlowLeader } from './advice.js';
 import { endpointChoices } from './endpoints.js';

@@ -1,6 +1,7 @@
-import { confidenceInterval, mean, selectLowest } from '../../run/index.js';
+import { confidenceInterval, mean } from '../../run/index.js';
 import { supportedBy } from '../../run/release-limits.js';
 import { MAX_ELECTION_MS } from '../../run/resources.js';
+import { selectLowest } from '../../run/sweep/selection.js';
 import type { Document } from '../../scenario/change.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import type { Change, Goal, TimeoutsRow } from './advice.js';

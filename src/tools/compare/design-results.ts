@@ -1,6 +1,6 @@
 import { groupBy } from '../../engine/index.js';
 import { drills } from '../../run/drills/index.js';
-import { pairedDifferences, readTogether } from '../../run/index.js';
+import { readTogether } from '../../run/index.js';
 import { type Assertion, failureOf } from '../../run/judging/assertions.js';
 import { type Conclusion, conclusionOf, costsOf, type Pair } from '../../run/judging/conclusion.js';
 import { harmMetricsOf, harmOf, isDecisive, LATENCIES, withHarmTotals } from '../../run/judging/harm.js';
@@ -8,6 +8,7 @@ import { type Estimate, estimateOf } from '../../run/measuring/bounds.js';
 import { drillMetricName, parseMetric } from '../../run/measuring/metric-key.js';
 import { GOALS, hasLowerBound } from '../../run/measuring/metrics.js';
 import type { VariantRuns } from '../../run/study/study.js';
+import { pairedDifferences } from '../../run/sweep/paired-differences.js';
 import type { Design } from './designs.js';
 
 /** The axis of the results, whose values are the names of the designs. */

@@ -5,7 +5,7 @@ import { loadScenario, readScenario, shippedScenarios } from '../../cli/scenario
 import type { Session } from '../../cli/session.js';
 import { describeOptions, type OptionDescription } from '../../engine/index.js';
 import { renderTable } from '../../report/table.js';
-import { memberMetrics } from '../../run/index.js';
+import { memberMetrics } from '../../run/measuring/member-metrics.js';
 import { RUN_METRICS, STATISTICS } from '../../run/measuring/metrics.js';
 import { SHIPPED_CHOICES } from '../../scenario/index.js';
 import type { Listable, listCommand } from './command-list.js';

@@ -1,5 +1,6 @@
 import { basename, dirname, join } from 'node:path';
-import type { CellResult, PlannedRun } from '../../run/index.js';
+import type { CellResult } from '../../run/index.js';
+import type { PlannedRun } from '../../run/sweep/planned-runs.js';
 import { shellWord } from '../../words/shell.js';
 import type { Part } from './parts.js';
 

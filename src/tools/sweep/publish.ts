@@ -17,10 +17,13 @@ import { baselineIn, sweepFigure, sweepRatios, sweepReport } from '../../explain
 import type { SweptScenario } from '../../explain/report/swept-scenario.js';
 import type { AxisColumn } from '../../report/axis-columns.js';
 import { axisColumns, axisValues } from '../../report/axis-columns.js';
+import { jsonPieces } from '../../report/json.js';
 import { firstVarying } from '../../report/sweep-focus.js';
 import type { Colors } from '../../report/table.js';
 import type { CellResult } from '../../run/index.js';
 import type { SweepRow } from '../../run/result.js';
+import { readPrecision } from '../../run/sweep/precision.js';
+import { shortfalls } from '../../run/sweep/replicate-until.js';
 import { summaries } from '../../run/sweep/summaries.js';
 import type { SweepIdentity } from './identity.js';
 import type { SweepJournal } from './journal.js';
@@ -57,10 +60,6 @@ export async function publish(
 ): Promise<void> {
   const measured = new Set(cells.flatMap(({ metrics }) => Object.keys(metrics)));
   const names = options.metrics && chosenMetrics([...measured].sort(), options.metrics);
-  const [{ sweepCsv }, { jsonPieces }] = await Promise.all([
-    import('../../report/csv.js'),
-    import('../../report/json.js'),
-  ]);
   const axes = axisColumns({ ...valid, axes: valid.scenario.sweep.axes });
   const assertions = kept.flatMap(({ outcomes }) =>
     outcomes.flatMap((each) => ('skipped' in each ? [] : each.assertion)),
@@ -76,11 +75,12 @@ export async function publish(
         yield { ...row, axes: axisValues(axes, row.cell) };
     },
   };
+  const csv = async () => (await import('../../report/csv.js')).sweepCsv(shown, axes);
   if (out.folder !== undefined) {
     const { origin: _, ...manifest } = identity;
     await out.write({
       'sweep.json': jsonPieces(shown),
-      'sweep.csv': sweepCsv(shown, axes),
+      'sweep.csv': await csv(),
       ...(cells.length > 0 && (await figuresOf(swept))),
       ...(await runFiles(cells, { valid, axes: axes, metrics: names, version: identity.version })),
       'manifest.json': manifestJson('sweep', missing === 0 ? manifest : { ...manifest, missing }),
@@ -94,7 +94,7 @@ export async function publish(
   if (report?.isPrinted) return;
   await printResults(options.format, {
     data: shown,
-    csv: () => [...sweepCsv(shown, axes)].join(''),
+    csv: async () => [...(await csv())].join(''),
     text: options.format === 'table' ? await textOf(swept, shown, names !== undefined) : () => '',
   });
 }
@@ -141,10 +141,7 @@ async function figuresOf(swept: SweptScenario): Promise<Readonly<Record<string, 
 }
 
 async function warnOfShortfalls(cells: readonly CellResult[], until: readonly string[]): Promise<void> {
-  const [{ readPrecision, shortfalls }, { shortfallText }] = await Promise.all([
-    import('../../run/index.js'),
-    import('./text.js'),
-  ]);
+  const { shortfallText } = await import('./text.js');
   const precisions = until.map(readPrecision);
   const unknown = precisions.filter(({ metric }) => cells.every(({ metrics }) => !(metric in metrics)));
   for (const { metric } of unknown) printStderr(`warning: --until ${metric}: not measured in this scenario`);

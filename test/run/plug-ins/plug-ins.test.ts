@@ -13,9 +13,9 @@ import {
   loadPlugIns,
   PlugInUse,
   runScenario,
-  runSweep,
 } from '../../../src/run/index.js';
 import { recognise } from '../../../src/run/plug-ins/index.js';
+import { runSweep } from '../../../src/run/sweep/sweep.js';
 import { parseScenario } from '../../../src/scenario/index.js';
 import { checkBalancerFile } from '../../../src/tools/check/check-balancer.js';
 import { contractOf } from '../../tools/check/contract/contract.js';

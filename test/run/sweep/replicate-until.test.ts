@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { type Stream, Streams } from '../../../src/engine/index.js';
-import { type CellResult, confidenceInterval, readPrecision, runSweep, shortfalls } from '../../../src/run/index.js';
-import { FIRST_REPLICATIONS, replicationsWanted } from '../../../src/run/sweep/replicate-until.js';
+import { type CellResult, confidenceInterval, readPrecision } from '../../../src/run/index.js';
+import { FIRST_REPLICATIONS, replicationsWanted, shortfalls } from '../../../src/run/sweep/replicate-until.js';
+import { runSweep } from '../../../src/run/sweep/sweep.js';
 import { PUTS } from '../scenarios.js';
 
 function result(replication: number, value: number, unit = 's'): CellResult {

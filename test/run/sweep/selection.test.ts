@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Streams } from '../../../src/engine/index.js';
-import { type SelectionOptions, selectLowest, type Wanted } from '../../../src/run/index.js';
+import { type SelectionOptions, selectLowest, type Wanted } from '../../../src/run/sweep/selection.js';
 
 /** Alternatives with these means. All share the noise of a replication, and have some of their own. */
 function noisy(means: readonly number[], { seed = '1', shared = 10, own = 1 } = {}) {

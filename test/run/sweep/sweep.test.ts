@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { type CellResult, runSweep } from '../../../src/run/index.js';
+import type { CellResult } from '../../../src/run/index.js';
 import { summaries } from '../../../src/run/sweep/summaries.js';
+import { runSweep } from '../../../src/run/sweep/sweep.js';
 import { cellsOf, InvalidScenario } from '../../../src/scenario/index.js';
 import { PUTS } from '../scenarios.js';
 

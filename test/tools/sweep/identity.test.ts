@@ -3,7 +3,7 @@ import { appendFileSync, cpSync, readFileSync, symlinkSync, writeFileSync } from
 import { join, resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { fileInput } from '../../../src/run/cache/identity.js';
-import { runSweep } from '../../../src/run/index.js';
+import { runSweep } from '../../../src/run/sweep/sweep.js';
 import { contentOf, emptyFolder, invoke, invokeBuilt, type Outcome } from '../../cli/invoke.js';
 import { writeFiles } from '../../files.js';
 import { spawnSync } from '../../processes.js';
