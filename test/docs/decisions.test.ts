@@ -15,20 +15,20 @@ const SMALL = `${SHORT} --set workload.nodes=20`;
 const EXPECTED: readonly (readonly [smaller: string, conclusion: RegExp])[] = [
   [
     `two-members-down ${SMALL} --replications 1`,
-    /two members for 20 s: 2\d[.\d]* s with 3 members and [012][.\d]* s with 5 members/,
+    /two members for 20 s: 2\d[.\d]* s with members = 3 and [012][.\d]* s with members = 5/,
   ],
   [
     `--jobs 1 --goal latency --set 'workload={kind: open-loop, operations: put, rate: 20/s}'`,
     /Name only m1 and m2 in --etcd-servers\..* Warning: witness can win any election/,
   ],
-  [`${SMALL} --replications 2`, /API call latency: .* with gp3, .* with io2 and .* with nvme/],
+  [`${SMALL} --replications 2`, /API call latency: .* with disk = gp3, .* with disk = io2 and .* with disk = nvme/],
   [
     `${SHORT} --set stop.after=12s --set workload.pods=2/s --set cluster.raft.quota-backend-bytes=40MB --replications 1 --precision 100% --expect 'api_calls_failed = 0'`,
     /passes up to 1\d\d nodes and fails at \d{3}\. The bottleneck is the storage quota/,
   ],
   [
     `${SMALL} --replications 1`,
-    /Requests to etcd .* with events shared, .* with events elsewhere and .* with events only/,
+    /Requests to etcd .* with events = shared, .* with events = elsewhere and .* with events = only/,
   ],
   [`${SMALL} --set stop.after=10s --replications 5`, /pick leader takes \d+ % less time/],
 ];
