@@ -90,7 +90,7 @@ export function settingOf(axis: WordedAxis, value: string | undefined): string {
   return `${axis.name} = ${isCompound ? `(${label})` : label}`;
 }
 
-/** Where in a sweep a cell is: `at 15 ms one-way delay with members = 5`, `with no added delay`. */
+/** Describes a cell by its axis values: `at 15 ms one-way delay with members = 5`, `with no added delay`. */
 export function placeOf(axes: readonly WordedAxis[], cell: Cell): string {
   const delay = axes.find(({ path }) => path === DELAY_AXIS);
   const isDelayed = delay !== undefined && Number.parseFloat(cell[DELAY_AXIS]!) !== 0;
