@@ -57,7 +57,7 @@ export class RealKubernetes implements RealWorkload {
       onEvent: (event) => this.heard(event),
     });
     this.plane = plane;
-    if (this.isRestart) await this.start(0).then(() => sleep(CALM_MS));
+    if (this.isRestart) await this.startWithoutDelays();
     if (options === undefined) return;
     const first = (options.leaseHolders ?? 1) - 1;
     await this.start(first);
@@ -109,6 +109,16 @@ export class RealKubernetes implements RealWorkload {
     this.reached('default_service_accounts');
     await until('the scheduler to get its lease', () => this.holders.has(COMPONENTS[1]), START);
     this.reached('total');
+  }
+
+  /** The first start before a restart is not measured, and would take minutes far from etcd. */
+  private async startWithoutDelays(): Promise<void> {
+    const { members, parts } = this.cluster;
+    const changes = { delayUs: 0, jitterUs: 0 };
+    const restores = members.map(({ name }) => parts.network.change({ kind: 'egress', host: name, changes }));
+    await this.start(0);
+    for (const restore of restores) restore();
+    await sleep(CALM_MS);
   }
 
   private get isRestart(): boolean {
