@@ -53,3 +53,27 @@ stop: { after: ${Math.ceil(40 + 1.2 * aloneSec)}s }`);
     );
   },
 );
+
+const startWith = (fault: string, seed = 1) =>
+  run(`seed: ${seed}
+cluster: { members: 3, leader: m1, version: "3.5" }
+network: { members: { egress: { delay: 10ms } } }
+workload: { kind: kube-apiserver-init, version: "1.34" }
+faults: [{ ${fault} }]
+stop: { after: 10m }`);
+
+test('after a failed write, the hook for roles reads them all again, which real starts took 62 s for', () => {
+  const totals = [1, 2, 3, 4, 5].map(
+    (seed) => startWith('at: 8s, action: partition, target: m3, for: 15s', seed).metrics['total']!.value,
+  );
+  expect(Math.abs(Math.max(...totals) / 62.15 - 1)).toBeLessThan(0.1);
+});
+
+test('a controller manager exits if it cannot create an account, and the next one waits for its lease', () => {
+  const { timeline, metrics } = startWith('at: 19s, action: crash, target: m1, for: 5s');
+  const exits = timeline.filter(({ text }) => text.startsWith('the controller manager'));
+  expect(exits.map(({ text }) => text)).toEqual([
+    expect.stringContaining("cannot create a controller's service account"),
+  ]);
+  expect(metrics['total']!.value).toBeGreaterThan(exits[0]!.timeMs / 1000 + 15);
+});

@@ -13,7 +13,8 @@ import {
 import type { ApiFailure, ApiVerb } from '../events.js';
 import { Signal } from '../signal.js';
 import { retryAfterUs } from './api-watch.js';
-import type { Apiserver, WrittenObject } from './apiserver.js';
+import type { Apiserver } from './apiserver.js';
+import type { WrittenObject } from './conditional-writes.js';
 import { keyOf, resourceOf } from './resource-keys.js';
 import { API_TIMEOUT_US, WRITE_TIMEOUT_US } from './timing.js';
 

@@ -2,8 +2,11 @@ import { all, currentContext, invariant, type Process, replaceContext, sleep, sp
 import type { KeyValue } from '../../api/index.js';
 import type { RateLimitClock } from '../rate-limit.js';
 import { Signal } from '../signal.js';
-import type { Apiserver, WrittenObject } from './apiserver.js';
+import type { Apiserver } from './apiserver.js';
+import type { WrittenObject } from './conditional-writes.js';
+import { ERROR_HANDLING } from './error-handling.js';
 import { follow } from './follower.js';
+import { Passes } from './passes.js';
 import type { ProcessCpu } from './process-cpu.js';
 import {
   type ChainSteps,
@@ -43,6 +46,8 @@ export interface ProgramParts {
   /** Ends when the program holds this lease. Only components have one. */
   readonly elect?: (lease: Lease) => Process;
   readonly observe?: (metric: string, latencyUs: number) => void;
+  /** Ends the process. Without it, every failed request is retried. */
+  readonly exit?: (reason: string) => void;
 }
 
 /** Carries out the steps of one chain: each request waits for the one before, with work in between. */
@@ -57,6 +62,7 @@ export class Chain {
   private readonly seen: Map<string, KeyValue | undefined>;
   /** The next request follows a pause, so there is no work before it. */
   private isRested = true;
+  private passes: Passes | undefined = undefined;
 
   constructor(program: ChainOwner, name: string, chain: ChainSteps, seen = new Map<string, KeyValue | undefined>()) {
     this.program = program;
@@ -65,8 +71,12 @@ export class Chain {
     this.seen = seen;
   }
 
-  run(): Process {
-    return this.all(this.chain.steps);
+  *run(): Process {
+    const { waits, onError, steps } = this.chain;
+    const { machine, exit } = this.program.parts;
+    if (waits !== undefined) yield* this.sleep(waits);
+    this.passes = onError && exit && new Passes(ERROR_HANDLING[onError], machine.simulator, exit);
+    yield* this.passes?.run(() => this.all(steps)) ?? this.all(steps);
   }
 
   private *all(steps: readonly RecordedStep[]): Process {
@@ -74,13 +84,13 @@ export class Chain {
   }
 
   private *group(group: Group): Process {
-    const { as, thinks, given, unless, where, repeat, order, workers, steps } = group;
+    const { as, thinks, onError, given, unless, where, repeat, order, workers, steps } = group;
     if (where !== undefined && !this.program.parts.conditions[where]) return;
     if (given !== undefined && this.seen.get(given) === undefined) return;
     if (unless !== undefined && this.seen.get(unless) !== undefined) return;
     if (as !== undefined) {
       const { as: _, ...same } = group;
-      const chain = { ...this.chain, ...(thinks && { thinks }), steps: [same] };
+      const chain = { ...this.chain, ...(thinks && { thinks }), ...(onError && { onError }), steps: [same] };
       yield* new Chain(this.program, as, chain, this.seen).run();
     } else if (workers !== undefined) yield* this.inParallel(this.ordered(group), workers);
     else if (repeat !== undefined) yield* this.repeated(group, repeat);
@@ -174,8 +184,10 @@ export class Chain {
       case 'await':
         yield* program.milestone(what).wait();
         break;
-      default:
-        yield* this.request(verb!, what, more);
+      default: {
+        const requests = this.request(verb!, what, more);
+        yield* this.passes?.step(requests) ?? requests;
+      }
     }
   }
 
@@ -199,10 +211,10 @@ export class Chain {
     else yield* this.think();
     switch (verb) {
       case 'get':
-        yield* this.read(resource, name, key);
+        yield* this.read(verb, resource, name, key);
         break;
       case 'list':
-        yield* this.timed(apiserver.answerList(resource, Number(first ?? 0)));
+        yield* this.timed(apiserver.answerList(resource, Number(first ?? 0), undefined, this.passes?.begin(verb)));
         break;
       case 'watch':
         apiserver.watch(resource, yield* apiserver.list(resource, Number(first)));
@@ -222,7 +234,7 @@ export class Chain {
         yield* this.create(resource, object());
         break;
       case 'ensure':
-        if ((yield* this.read(resource, name, key)) !== undefined) break;
+        if ((yield* this.read(verb, resource, name, key)) !== undefined) break;
         yield* this.think();
         if (second === 'in-namespace') {
           yield* this.timed(apiserver.get('namespaces', name.split('/')[0]!));
@@ -231,7 +243,12 @@ export class Chain {
         yield* this.create(resource, object());
         break;
       case 'update':
-        yield* apiserver.update(resource, object(), yield* this.latest(resource, name, key));
+        yield* apiserver.update(
+          resource,
+          object(),
+          yield* this.latest(resource, name, key),
+          this.passes?.begin('write'),
+        );
         break;
       case 'write':
         if (this.seen.get(key) === undefined) yield* apiserver.create(resource, object());
@@ -250,8 +267,8 @@ export class Chain {
     }
   }
 
-  private *read(resource: string, name: string, key: string): Process<KeyValue | undefined> {
-    const present = yield* this.timed(this.program.parts.apiserver.get(resource, name));
+  private *read(verb: 'get' | 'ensure', resource: string, name: string, key: string): Process<KeyValue | undefined> {
+    const present = yield* this.timed(this.program.parts.apiserver.get(resource, name, this.passes?.begin(verb)));
     this.seen.set(key, present);
     return present;
   }
@@ -269,7 +286,7 @@ export class Chain {
 
   private *create(resource: string, object: WrittenObject): Process {
     if (this.chain.creates !== undefined) yield* this.work(this.chain.creates);
-    yield* this.program.parts.apiserver.create(resource, object);
+    yield* this.program.parts.apiserver.create(resource, object, this.passes?.begin('write'));
   }
 
   private *timed<T>(read: Process<T>): Process<T> {
@@ -278,10 +295,15 @@ export class Chain {
     if (name === undefined || observe === undefined) return yield* read;
     const { nowUs: startUs, openRequests } = apiserver;
     const ticket = openRequests.sent({ name, counter: undefined, latencies: [name], errors: [], caller: apiserver });
-    const answer = yield* read;
-    openRequests.ended(ticket, true);
-    observe(name, apiserver.nowUs - startUs);
-    return answer;
+    try {
+      const answer = yield* read;
+      openRequests.ended(ticket, true);
+      observe(name, apiserver.nowUs - startUs);
+      return answer;
+    } catch (error) {
+      openRequests.ended(ticket, false);
+      throw error;
+    }
   }
 
   private *sleep(timer: string): Process {

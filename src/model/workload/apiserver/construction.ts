@@ -1,6 +1,7 @@
 import { all, type Process, replaceContext, sleep, spawn } from '../../../engine/index.js';
 import { Signal } from '../signal.js';
 import type { Apiserver } from './apiserver.js';
+import type { ProgramParts } from './chain.js';
 import { RecordedProgram } from './recorded-program.js';
 import { COMPACTOR_CLIENT, resourceOf } from './resource-keys.js';
 import { CACHE_LIST_LIMIT, COUNT_AFTER_LIST_US, TIMER_RANGES, TIMERS_US } from './timing.js';
@@ -188,10 +189,10 @@ function* watchDatabaseSize(apiserver: Apiserver, client: string): Process {
   }
 }
 
-/** What the apiserver does by itself once it is constructed. @param observe receives latencies, µs */
+/** What the apiserver does by itself once it is constructed. */
 export function recordedApiserver(
   apiserver: Apiserver,
-  observe?: (metric: string, latencyUs: number) => void,
+  start: Pick<ProgramParts, 'observe' | 'exit'> = {},
 ): RecordedProgram {
   const { machine, release, isLoopback } = apiserver;
   const program = new RecordedProgram({
@@ -199,7 +200,7 @@ export function recordedApiserver(
     apiserver,
     machine,
     conditions: { elected: true, published: !isLoopback },
-    ...(observe && { observe }),
+    ...start,
   });
   program.milestone('hooks').whenFired(() => spawn(awaitCaches(apiserver), apiserver.hooksDone.fire));
   return program;

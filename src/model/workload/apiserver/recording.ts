@@ -1,3 +1,5 @@
+import type { ERROR_HANDLING } from './error-handling.js';
+
 /*
  * What the programs of a control plane do by themselves, as it was recorded: which request follows which, and what is done in
  * between. `recorded/` has one file per release that was measured, and its README explains the steps. `Chain` carries them out.
@@ -11,6 +13,7 @@ export interface Group {
   /** These steps are another chain's, with work and random numbers of its own. */
   readonly as?: string;
   readonly thinks?: string;
+  readonly onError?: keyof typeof ERROR_HANDLING;
   /** Only if this object existed when the chain read it or found it in the cache, or if it did not. */
   readonly given?: string;
   readonly unless?: string;
@@ -37,6 +40,10 @@ export interface ChainSteps {
   readonly creates?: string;
   /** The metric for the latency of each read. */
   readonly observes?: string;
+  /** The timer that it waits for first. */
+  readonly waits?: string;
+  /** Without it, every failed request is retried. */
+  readonly onError?: keyof typeof ERROR_HANDLING;
   readonly steps: readonly RecordedStep[];
 }
 

@@ -1,3 +1,4 @@
+import { REPAIR_FAILURE } from './error-handling.js';
 import added136 from './recorded/added-1.36.json' with { type: 'json' };
 import recorded120 from './recorded/kubernetes-1.20.json' with { type: 'json' };
 import recorded134 from './recorded/kubernetes-1.34.json' with { type: 'json' };
@@ -98,8 +99,8 @@ export interface Release {
   readonly tracksPodsOfJobs: boolean;
 }
 
-/** Source: pkg/registry/core/rest/storage_core.go (legacyProvider.PostStartHook). It is assumed for 1.20. */
-const REPAIR = { limitUs: 60_000_000, failure: "it cannot check the services' addresses and ports in time" };
+/** Source: pkg/registry/core/rest/storage_core.go (legacyProvider.PostStartHook). */
+const REPAIR = { limitUs: 60_000_000, failure: `${REPAIR_FAILURE} in time` };
 /** Source: pkg/registry/flowcontrol/rest/storage_flowcontrol.go (ensureAPFBootstrapConfiguration). */
 const FLOW_CONTROL = { limitUs: 300_000_000, failure: 'it cannot set up API Priority and Fairness in time' };
 
@@ -109,7 +110,7 @@ export const KUBERNETES_1_20: Release = {
   client: { version: '3.4', patch: 13 },
   recording: recorded120 as unknown as RecordedStart,
   cpu: CPU,
-  hookDeadlines: [{ chain: 'bootstrap', ...REPAIR }],
+  hookDeadlines: [],
   pollsDatabaseSize: true,
   healthClients: ['health'],
   healthDialUs: 1_000_000,

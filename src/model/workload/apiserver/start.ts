@@ -10,16 +10,14 @@ interface ApiserverStart extends Construction {
 }
 
 /**
- * Starts an apiserver's process, in every workload. It gives up if one of its etcd clients does not connect in time (`Apiserver.dial`), or
- * if one of the `hookDeadlines` of its release passes. The longest hook, which creates the roles, may take as long as it needs.
- *
- * Model: a post-start hook repeats a failed request until it succeeds. In Kubernetes, the hooks for roles and priority classes begin
- * again instead, and end the process if an attempt fails after their first 30 s.
+ * Starts an apiserver's process, in every workload. It gives up if one of its etcd clients does not connect in time (`Apiserver.dial`),
+ * if one of the `hookDeadlines` of its release passes, or if a hook's `ERROR_HANDLING` says so. As long as no request fails, the longest
+ * hook, which creates the roles, may take as long as it needs.
  */
 export function* startApiserver(apiserver: Apiserver, { observe, onFatal, ...construction }: ApiserverStart): Process {
   yield* construct(apiserver, construction);
   apiserver.listening.fire();
-  const program = recordedApiserver(apiserver, observe);
+  const program = recordedApiserver(apiserver, { exit: onFatal, ...(observe && { observe }) });
   for (const { chain, limitUs, failure } of apiserver.release.hookDeadlines) {
     spawn(program.ended(chain).waitAtMost(apiserver.machine.simulator, limitUs), (isInTime) => {
       if (!isInTime) onFatal(failure);

@@ -34,7 +34,8 @@ interface ComponentParts {
 /**
  * The controller manager or the scheduler of a control plane that starts.
  *
- * A process that loses its lease ends. The next one has to wait until that lease has expired, and then begins from the beginning.
+ * A process ends if it loses its lease, or if a request fails that it cannot do without. The next one has to wait until that lease has
+ * expired, and then begins from the beginning.
  */
 export class StartingComponent {
   /** Each fires when the first process has come that far. */
@@ -71,6 +72,7 @@ export class StartingComponent {
       machine,
       conditions: { elected: leaderElection, published: true },
       elect: (lease) => this.elect(machine, lease),
+      exit: (reason) => this.exit(machine, reason),
       ...(name === 'controller-manager' && { limit: new RateLimitClock(CONTROLLER_LIMIT) }),
     });
     for (const [milestone, signal] of Object.entries(this.reached)) program.milestone(milestone).whenFired(signal.fire);
@@ -104,6 +106,7 @@ export class StartingComponent {
     const lost = new Signal();
     this.leader = { component: `kube-${name}`, machine, lost };
     yield* elector.hold();
+    if (!machine.isUp && !this.isHandedOver) return;
     this.leader = undefined;
     if (this.isHandedOver) {
       lost.fire();
@@ -111,8 +114,20 @@ export class StartingComponent {
     }
     env.note(leaseLostNote(name.replace('-', ' ')));
     yield* elector.release();
+    yield* this.restart(machine);
+  }
+
+  private exit(machine: ProcessCpu, reason: string): void {
+    if (!machine.isUp) return;
+    this.parts.env.note(`the ${this.parts.name.replace('-', ' ')} exits: ${reason}`);
+    if (this.isHandedOver) this.leader?.lost.fire();
+    this.leader = undefined;
+    spawn(this.restart(machine));
+  }
+
+  private *restart(machine: ProcessCpu): Process {
     machine.stop();
-    yield* sleep(env.simulator, RESTART_US);
+    yield* sleep(machine.simulator, RESTART_US);
     if (this.isHandedOver) return;
     this.machine = this.newMachine();
     this.start();

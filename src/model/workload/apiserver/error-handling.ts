@@ -1,0 +1,69 @@
+import { TIMERS_US } from './timing.js';
+
+/** Ends a step of a chain whose request is not retried. */
+export class RequestFailed extends Error {}
+
+/**
+ * - `finish-pass`: the chain goes on with its next step, and starts over when it has done the last.
+ * - `start-over`: it leaves out the remaining steps.
+ * - `exit`: the process ends.
+ */
+export type ErrorReaction = 'finish-pass' | 'start-over' | 'exit';
+
+/** `ensure` is the read with which a step of that name begins, and `write` any create or update. */
+export type FallibleRequest = 'get' | 'list' | 'ensure' | 'write';
+
+/** What a chain of a starting program does when a request fails. It retries those that are not listed. */
+export interface ErrorHandling {
+  readonly reactions: Readonly<Partial<Record<FallibleRequest, ErrorReaction>>>;
+  /** Why the process exits. */
+  readonly failure: string;
+  /**
+   * The pause before the chain starts over, µs; undefined if it gives up. Both times count from the start of the first pass.
+   */
+  readonly pauseUs?: (pass: { readonly beganUs: number; readonly endedUs: number }) => number | undefined;
+}
+
+/** What remains of a hook's 30 s when its first pass begins, after one tick. */
+const POLL_LIMIT_US = 30_000_000 - TIMERS_US.hookPoll;
+
+/**
+ * The limit interrupts no pass, and is followed by one last pass.
+ *
+ * Source: apimachinery/pkg/util/wait (Poll, waitForWithContext).
+ */
+const poll: ErrorHandling['pauseUs'] = ({ beganUs, endedUs }) => {
+  if (beganUs >= POLL_LIMIT_US) return undefined;
+  return endedUs >= POLL_LIMIT_US ? 0 : TIMERS_US.hookPoll - (endedUs % TIMERS_US.hookPoll);
+};
+
+export const REPAIR_FAILURE = "it cannot check the services' addresses and ports";
+
+/** By the names that the recordings use. */
+export const ERROR_HANDLING = {
+  /** Source: pkg/registry/rbac/rest/storage_rbac.go (EnsureRBACPolicy). */
+  roles: {
+    reactions: { get: 'start-over', list: 'start-over', ensure: 'finish-pass', write: 'finish-pass' },
+    failure: 'it cannot create the roles',
+    pauseUs: poll,
+  },
+  /** Source: pkg/registry/scheduling/rest/storage_scheduling.go (AddSystemPriorityClasses). */
+  'priority-classes': {
+    reactions: { ensure: 'start-over', write: 'exit' },
+    failure: 'it cannot create the priority classes',
+    pauseUs: poll,
+  },
+  /** Source: pkg/controlplane/controller.go (Controller.Start), v1.20. */
+  'single-repair': { reactions: { list: 'exit', write: 'exit' }, failure: REPAIR_FAILURE },
+  /** The next pass comes after the hook's deadline. Source: pkg/registry/core/service/portallocator/controller (Repair.RunUntil). */
+  'periodic-repair': {
+    reactions: { list: 'start-over', write: 'start-over' },
+    failure: REPAIR_FAILURE,
+    pauseUs: () => TIMERS_US.rangeCheck,
+  },
+  /** Source: controller-manager/pkg/clientbuilder/client_builder_dynamic.go (ClientOrDie). */
+  'service-accounts': {
+    reactions: { ensure: 'exit', write: 'exit' },
+    failure: "it cannot create a controller's service account",
+  },
+} as const satisfies Readonly<Record<string, ErrorHandling>>;
