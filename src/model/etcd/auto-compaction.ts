@@ -3,8 +3,9 @@ import { ETCD_ERRORS, type Outcome } from '../api/index.js';
 import type { AutoCompaction } from './config.js';
 import type { ProcessContext } from './context.js';
 import type { Proposals } from './proposals.js';
+import { ETCD_RELEASES } from './release.js';
 
-export interface AutoCompactionParts extends Pick<ProcessContext, 'simulator' | 'program'> {
+export interface AutoCompactionParts extends Pick<ProcessContext, 'simulator' | 'program' | 'config'> {
   readonly store: { readonly revision: number };
   readonly proposals: Pick<Proposals, 'propose'>;
   readonly leadership: { readonly leads: boolean };
@@ -61,13 +62,16 @@ export function startAutoCompaction(config: AutoCompaction | undefined, parts: A
     const revisions: number[] = [];
     let compactedUs = simulator.nowUs;
     let waitUs = periodUs;
+    let compacted = 0;
     for (;;) {
       revisions.push(store.revision);
       if (revisions.length > looks) revisions.shift();
       yield* pause(lookUs);
       if (!leadership.leads || simulator.nowUs - compactedUs < waitUs) continue;
+      const revision = revisions[0]!;
+      if (revision === compacted && ETCD_RELEASES[parts.config.version].skipsIdleCompactions) continue;
       waitUs = intervalUs;
-      if (yield* compact(revisions[0]!)) compactedUs = simulator.nowUs;
+      if (yield* compact(revision)) [compacted, compactedUs] = [revision, simulator.nowUs];
     }
   };
   const keepRevisions = function* (kept: number): Process {

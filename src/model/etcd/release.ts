@@ -14,6 +14,8 @@ export interface EtcdRelease {
   readonly appliesBeforeRenewingSince: number;
   /** With FastLeaseKeepAlive, it does so only if it does not know the lease. Source: pull request 20589. */
   readonly renewsKnownLeasesAtOnce: boolean;
+  /** Whether a periodic compaction waits until it has a new revision. Source: v3compactor/periodic.go (lastRevision). */
+  readonly skipsIdleCompactions: boolean;
   /**
    * Since when a leader asks a quorum whether it still leads before it revokes or renews leases, and since when it does so only
    * after its own clock has stalled. Source: pull requests 17425, 17465 and 18439, 18440; etcdserver/server.go (ensureLeadership).
@@ -60,6 +62,7 @@ const V3_4: EtcdRelease = {
   countsWalBytesTwice: true,
   appliesBeforeRenewingSince: 20,
   renewsKnownLeasesAtOnce: false,
+  skipsIdleCompactions: false,
   confirmsSince: 31,
   confirmsIfStalledSince: 34,
   storesMembers: false,
@@ -88,6 +91,7 @@ const V3_5: EtcdRelease = {
 const V3_6: EtcdRelease = {
   ...V3_5,
   patch: 14,
+  skipsIdleCompactions: true,
   countsWalBytesTwice: false,
   appliesBeforeRenewingSince: 0,
   confirmsSince: 0,

@@ -1,5 +1,6 @@
 import { type Process, type Simulator, sleep, spawn, wait } from '../../engine/index.js';
 import type { Outcome, RangeResponse, Request } from '../api/index.js';
+import { CLIENT_ERRORS } from '../api/index.js';
 import type { EtcdClient } from '../client/index.js';
 import type { WorkloadEnv } from './workload.js';
 
@@ -58,8 +59,11 @@ const WATCH_DELAY_US = 1_000_000;
 
 /** Reads the revision of the last compaction, and watches it from then on. */
 export function* watchCompactions(simulator: Simulator, client: EtcdClient): Process {
-  yield* sleep(simulator, WATCH_DELAY_US);
-  const answer = yield* wait<Outcome>((done) => client.request({ kind: 'range', key: KEY }, done));
-  const startRevision = answer.kind === 'range' ? answer.header.revision : 0;
-  client.watch({ key: KEY, startRevision }, { events: () => {} });
+  let answer: Outcome;
+  do {
+    yield* sleep(simulator, WATCH_DELAY_US);
+    answer = yield* wait<Outcome>((done) => client.request({ kind: 'range', key: KEY }, done));
+    if (answer === CLIENT_ERRORS.canceled) return;
+  } while (answer.kind !== 'range');
+  client.watch({ key: KEY, startRevision: answer.header.revision }, { events: () => {} });
 }

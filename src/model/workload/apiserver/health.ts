@@ -1,6 +1,9 @@
-import type { Process, Simulator } from '../../../engine/index.js';
+import { type Process, type Simulator, sleep } from '../../../engine/index.js';
 import type { Outcome, Request } from '../../api/index.js';
+import { onPath } from '../critical-path.js';
 import type { Release } from './release.js';
+import type { Tally } from './tally.js';
+import { TIMERS_US } from './timing.js';
 
 /** Source: apiserver/pkg/storage/storagebackend/config.go (DefaultHealthcheckTimeout, DefaultReadinessTimeout). */
 const TIMEOUT_US = 2_000_000;
@@ -11,8 +14,8 @@ interface HealthParts {
   readonly release: Release;
   /** Sends a request once. */
   readonly send: (client: string, request: Request, timeoutUs: number) => Process<Outcome>;
-  /** Sends a request until it succeeds. */
-  readonly insist: (client: string, request: Request) => Process<unknown>;
+  /** Counts the polls of a start. */
+  readonly tally: Tally;
 }
 
 /**
@@ -44,7 +47,8 @@ export class Health {
 
   /** Polls /livez until it succeeds. */
   *awaitLive(client = this.parts.release.healthClients[0]!): Process {
-    if (this.mayAsk(client)) yield* this.parts.insist(client, READ);
+    const { simulator, tally } = this.parts;
+    while (!(yield* this.check(client, tally))) yield* onPath('back-off', sleep(simulator, TIMERS_US.readinessPoll));
   }
 
   /** Polls /readyz until it succeeds. */
@@ -52,11 +56,13 @@ export class Health {
     for (const client of this.parts.release.healthClients) yield* this.awaitLive(client);
   }
 
-  private *check(client: string): Process<boolean> {
+  private *check(client: string, tally?: Tally): Process<boolean> {
     if (!this.mayAsk(client)) return !this.failing.has(client);
+    if (tally) tally.health++;
     const isHealthy = (yield* this.parts.send(client, READ, TIMEOUT_US)).kind !== 'error';
     if (isHealthy) this.failing.delete(client);
     else this.failing.add(client);
+    if (tally && !isHealthy) tally.errors++;
     return isHealthy;
   }
 

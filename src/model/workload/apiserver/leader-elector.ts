@@ -120,15 +120,17 @@ export class LeaderElector {
     return new ApiClient({ simulator: machine.simulator, caller, record, machine, apiserver });
   }
 
-  /** Tries again once per retry period. Ticks that pass during a try are skipped. Source: wait.PollImmediateUntil. */
+  /** Tries again at the ticks of the retry period. Source: LeaderElector.renew. */
   private *renew(): Process<boolean> {
     const { simulator } = this.client;
-    const startUs = simulator.nowUs;
-    const deadlineUs = startUs + this.renewDeadlineUs;
+    const deadlineUs = simulator.nowUs + this.renewDeadlineUs;
+    let firstTickUs: number | undefined;
     for (;;) {
+      const triedUs = simulator.nowUs;
       if (yield* this.acquireOrRenew(deadlineUs)) return true;
-      const ticks = Math.floor((simulator.nowUs - startUs) / this.retryUs) + 1;
-      const nextUs = startUs + ticks * this.retryUs;
+      const sinceUs = this.client.apiserver.release.ticksDuringRenewals ? triedUs : simulator.nowUs;
+      firstTickUs ??= sinceUs;
+      const nextUs = sinceUs + this.retryUs - ((sinceUs - firstTickUs) % this.retryUs);
       yield* sleep(simulator, Math.max(Math.min(nextUs, deadlineUs) - simulator.nowUs, 0));
       if (simulator.nowUs >= deadlineUs) return false;
     }

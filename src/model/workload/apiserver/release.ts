@@ -80,6 +80,11 @@ export interface Release {
   /** Whether leaders renew their lease without reading it first. Source: client-go/tools/leaderelection/leaderelection.go. */
   readonly renewsWithoutGet: boolean;
   /**
+   * Whether the retry period runs while a leader tries to renew, so that a slow try is repeated at once (wait.PollUntilContextTimeout).
+   * Before, it began after the first try, and ticks during a try were dropped (wait.PollImmediateUntil).
+   */
+  readonly ticksDuringRenewals: boolean;
+  /**
    * How long a leader waits for one call about its lease, as a share of its renew deadline. If that is half, one call
    * that hangs does not cost the lease. Source: client-go/tools/leaderelection/resourcelock/interface.go (NewFromKubeconfig);
    * before, cmd/kube-controller-manager/app/options/options.go.
@@ -133,6 +138,7 @@ export const KUBERNETES_1_20: Release = {
   // The source has 4 % here too, but the measured nodes had none.
   leaseJitterRatio: 0,
   renewsWithoutGet: false,
+  ticksDuringRenewals: false,
   leaseCallRatio: 1,
   deletesPodsAtOnce: false,
   kubeletLimit: { perSec: 5, burst: 10 },
@@ -173,6 +179,7 @@ const KUBERNETES_1_34: Release = {
   deletesFromCache: true,
   leaseJitterRatio: 0.04,
   renewsWithoutGet: true,
+  ticksDuringRenewals: true,
   leaseCallRatio: 0.5,
   deletesPodsAtOnce: true,
   kubeletLimit: { perSec: 50, burst: 100 },
