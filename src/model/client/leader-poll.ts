@@ -1,5 +1,6 @@
 import type { PolicyEnv } from './policy.js';
 
+/** As etcdctl's --command-timeout. */
 const STATUS_TIMEOUT_US = 5_000_000;
 
 export const POLL_INTERVAL = {

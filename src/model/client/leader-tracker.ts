@@ -1,6 +1,7 @@
 import type { StatusCode } from '../api/index.js';
 import type { CallEnd, PolicyEnv } from './policy.js';
 
+/** Assumed: no released client tracks the leader. */
 const STATUS_TIMEOUT_US = 2_000_000;
 /** Members are not asked more often than this, however many responses invalidate the hint. */
 export const MIN_INTERVAL_US = 1_000_000;

@@ -33,13 +33,15 @@ interface KeptLease<Call> {
   isReleased: boolean;
 }
 
-/** How often clientv3 sends the renewals that are due, and how long it waits before it replaces a stream. */
+/** How often clientv3 sends the renewals that are due, and how long it waits before it replaces a stream. Source: lease.go (retryConnWait). */
 const SEND_INTERVAL_US = 500_000;
-/** How often it looks for leases to give up. */
+/** How often it looks for leases to give up. Source: lease.go (deadlineLoop). */
 const DEADLINE_INTERVAL_US = 1_000_000;
 /**
  * Model: a client gives a lease up if its first renewal is not answered in 5 s, as clientv3 does without a `DialTimeout`. With one, it
  * waits that long and a second more.
+ *
+ * Source: lease.go (firstKeepAliveTimeout).
  */
 const FIRST_DEADLINE_US = 5_000_000;
 

@@ -2,6 +2,7 @@ import type { Stream } from '../../engine/index.js';
 import { DOUBTFUL, type LeaderHint, MIN_INTERVAL_US, type TrackerSettings } from './leader-tracker.js';
 import type { CallEnd, PolicyEnv } from './policy.js';
 
+/** As etcdctl's --command-timeout. */
 const STATUS_TIMEOUT_US = 5_000_000;
 /** The refresh time is randomly longer by up to this share, so that clients do not all ask at the same time. */
 const REFRESH_JITTER = 0.1;

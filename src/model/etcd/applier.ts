@@ -71,7 +71,7 @@ export interface CommittedBatch {
   applied: boolean;
 }
 
-/** etcd logs and counts an apply (or a read) that took longer. */
+/** etcd logs and counts an apply (or a read) that took longer. Source: embed (DefaultWarningApplyDuration). */
 export const SLOW_APPLY_US = 100_000;
 /** An index of this many keys adds nothing to `CpuCosts.applyUs`. */
 const CACHED_KEYS = 1024;

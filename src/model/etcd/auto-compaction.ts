@@ -12,8 +12,12 @@ export interface AutoCompactionParts extends Pick<ProcessContext, 'simulator' | 
 }
 
 const HOUR_US = 3_600_000_000;
-/** etcd records the revision ten times per compaction. After a failed compaction it waits as long before the next try. */
+/**
+ * etcd records the revision ten times per compaction. After a failed compaction it waits as long before the next try.
+ * Source: v3compactor (retryDivisor).
+ */
 const LOOKS_PER_COMPACTION = 10;
+/** Source: v3compactor (revInterval). */
 const REVISION_INTERVAL_US = 300_000_000;
 const COMMAND_BYTES = 10;
 

@@ -3,7 +3,7 @@ import type { LeadershipCheck } from './leadership-check.js';
 import type { Command, Proposals } from './proposals.js';
 import type { Lessor } from './storage/index.js';
 
-/** How often etcd's lessor looks for expired leases, and its server for leases to revoke. */
+/** How often etcd's lessor looks for expired leases, and its server for leases to revoke. Source: lease/lessor.go (runLoop). */
 const CHECK_US = 500_000;
 const COMMAND_BYTES = 10;
 /** Of the leases that one look has found. etcd: maxPendingRevokes. */

@@ -14,7 +14,10 @@ const COLLECTION_US = 120_000_000;
 /** Smaller responses are not counted. */
 export const LARGE_RESPONSE_BYTES = 16 * 1024;
 
-/** A kubelet's wait before each restart: none at first, then doubling. It starts over after ten minutes without an exit. */
+/**
+ * A kubelet's wait before each restart: none at first, then doubling. It starts over after ten minutes without an exit.
+ * Source: pkg/kubelet/kubelet.go (initialCrashLoopBackOff, MaxCrashLoopBackOff).
+ */
 const RESTART = { atOnceUs: 1_000_000, firstUs: 10_000_000, mostUs: 300_000_000, forgetsAfterUs: 600_000_000 };
 
 interface MemoryParts extends Pick<ProcessContext, 'simulator' | 'config' | 'metrics' | 'file' | 'storage'> {

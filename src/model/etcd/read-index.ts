@@ -17,7 +17,7 @@ export interface ReadIndexParts
   readonly driver: { kick(): void };
 }
 
-/** When a round without a response asks again: in 3.5, and in 3.4 since 3.4.20. */
+/** When a round without a response asks again: in 3.5, and in 3.4 since 3.4.20. Source: v3_server.go (readIndexRetryTime). */
 const RETRY_US = 500_000;
 
 interface Round {

@@ -37,6 +37,7 @@ export function distrusts(
   return (config.tls?.[peer] ?? 0) > 0 && disturbances.current.distrustsCertificates;
 }
 
+/** Source: rafthttp (proberInterval). */
 const PROBE_EVERY_US = 4_000_000;
 
 /**

@@ -11,7 +11,7 @@ export type WalWrite = Pick<Ready, 'snapshot' | 'hardState' | 'entries'>;
  * etcd encodes a write into a buffer of its process, entries first. Only a sync hands that buffer to the kernel, and waits for the disk.
  * Source: etcd server/storage/wal/wal.go (Save, sync, SaveSnapshot).
  *
- * Model: a write of nothing but a commit index is never lost. In etcd it can be, but the database then still has what was applied. A
+ * Model: a write of nothing but a commit index is never lost. In etcd it can be, along with the database's last batch. A
  * snapshot is durable as soon as it is written.
  */
 export class UnsyncedWrites {

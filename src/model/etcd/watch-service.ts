@@ -3,7 +3,7 @@ import type { ResponseHeader, WatchRequest, WatchResponse } from '../api/index.j
 import type { ProcessContext } from './context.js';
 import { type MvccStore, WatchHub } from './storage/index.js';
 
-/** How often etcd looks for watchers that start in the past. */
+/** How often etcd looks for watchers that start in the past. Source: storage/mvcc (watchResyncPeriod). */
 const SYNC_US = 100_000;
 /** etcd: minWatchProgressInterval. */
 const MIN_PROGRESS_INTERVAL_US = 100_000;

@@ -5,6 +5,7 @@ import { ETCD_RELEASES, patchOf } from '../release.js';
 
 /** How many versions etcd looks at before it lets others at the database, and for how long. Source: storage/mvcc. */
 const BATCH = 1000;
+/** Source: storage/mvcc (defaultCompactionSleepInterval). */
 const PAUSE_US = 10_000;
 
 export interface CompactorParts extends Pick<ProcessContext, 'simulator' | 'program' | 'config' | 'metrics' | 'file'> {

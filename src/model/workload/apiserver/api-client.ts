@@ -77,6 +77,8 @@ const RETRY_US = 2_000_000;
  *
  * Model: a user's call to an apiserver without power fails after 5 s, the connect timeout of a usual load balancer. One that
  * tries another apiserver then would turn these failed calls into slow ones.
+ *
+ * Source: apimachinery/pkg/util/net/http.go (readIdleTimeoutSeconds, pingTimeoutSeconds).
  */
 const SILENCE_US = { connecting: 5_000_000, connected: 45_000_000 } as const;
 

@@ -19,7 +19,7 @@ interface ApiWatchParts {
   readonly pauseUs?: number;
 }
 
-/** Source: client-go/tools/cache/reflector.go. Each pause is up to twice as long, at random. */
+/** Each pause is up to twice as long, at random. Source: client-go/tools/cache/reflector.go (backoffManager). */
 const BACKOFF = { firstUs: 800_000, maxUs: 30_000_000, resetUs: 120_000_000 } as const;
 /** How often client-go repeats a request whose response has Retry-After. Source: client-go/rest/request.go. */
 export const MAX_RETRIES = 10;

@@ -1,7 +1,7 @@
 import type { ClientProgram, EtcdClient } from '../../client/index.js';
 import type { Release } from './release.js';
 
-/** Source: apiserver/pkg/storage/storagebackend/factory/etcd3.go. */
+/** Source: apiserver/pkg/storage/storagebackend/factory/etcd3.go (keepaliveTime, keepaliveTimeout). */
 export const ETCD_KEEPALIVE = { keepaliveTimeUs: 30_000_000, keepaliveTimeoutUs: 10_000_000 } as const;
 
 /** An etcd client with the settings of an apiserver. A scenario's own keepalive stands for a patched one. */

@@ -17,7 +17,7 @@ export type PriorityLevel = keyof typeof LEVELS;
 /** --max-requests-inflight plus --max-mutating-requests-inflight. Source: apiserver/pkg/server/config.go. */
 export const DEFAULT_SEATS = 600;
 
-/** Source: apiserver/pkg/util/flowcontrol/apf_controller.go. */
+/** Source: apiserver/pkg/util/flowcontrol/apf_controller.go (borrowingAdjustmentPeriod). */
 const BORROWING = { periodUs: 10_000_000, smoothing: 0.977 } as const;
 /** One call takes at most this share of its level's nominal seats. Source: as above. */
 const WIDEST_RATIO = 0.15;

@@ -30,8 +30,9 @@ export const ELECTION_OPTIONS = {
 
 export type LeaderElectionConfig = OptionValues<typeof ELECTION_OPTIONS>;
 
-/** A component that waits for the lease waits up to this much longer between two tries. */
+/** A component that waits for the lease waits up to this much longer between two tries. Source: leaderelection (JitterFactor). */
 export const RETRY_JITTER_RATIO = 1.2;
+/** Source: resourcelock/interface.go (NewFromKubeconfig). */
 const MIN_CALL_US = 1_000_000;
 
 interface LeaseState {

@@ -13,7 +13,7 @@ export interface Listing {
   readonly revision?: number;
 }
 
-/** After a member has refused RangeStream, it is not tried for this long. Source: apiserver/pkg/storage/feature. */
+/** After a member has refused RangeStream, it is not tried for this long. Source: apiserver/pkg/storage/feature (rangeStreamRecheckInterval). */
 const RECHECK_US = 600_000_000;
 
 /** How an apiserver lists in etcd: page by page, or with RangeStream. Source: apiserver/pkg/storage/etcd3 (store.go, watcher.go). */

@@ -32,7 +32,7 @@ interface ReflectorParts {
 
 /**
  * A watch is retried without a pause for 30 s after its first error. After a minute without errors, the 30 s begin again.
- * Source: client-go/tools/cache/retry_with_deadline.go; apiserver/pkg/storage/cacher/cacher.go.
+ * Source: client-go/tools/cache/retry_with_deadline.go; apiserver/pkg/storage/cacher/cacher.go (MaxInternalErrorRetryDuration).
  */
 const RETRY_US = 30_000_000;
 const FORGET_US = 60_000_000;

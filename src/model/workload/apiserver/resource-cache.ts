@@ -105,7 +105,10 @@ export class ResourceCache {
   }
 }
 
-/** Time between two requests for progress, and how long a list waits for the cache. Source: cacher/progress, watch_cache.go. */
+/**
+ * Time between two requests for progress, and how long a list waits for the cache.
+ * Source: cacher/progress (progressRequestPeriod), watch_cache.go (blockTimeout).
+ */
 const PROGRESS_US = 100_000;
 const BLOCK_TIMEOUT_US = 3_000_000;
 /**

@@ -109,23 +109,26 @@ export const BURSTS = {
 
 /** Timers. Where Kubernetes 1.20 defines a constant, its value is used. */
 export const TIMERS_US = {
-  /** The hooks of RBAC and of the priority classes begin by polling, once per second. */
+  /** The hooks of RBAC and of the priority classes begin by polling, once per second. Source: EnsureRBACPolicy, AddSystemPriorityClasses. */
   hookPoll: 1_000_000,
+  /** Source: pkg/controlplane/controller.go (RunKubernetesService). */
   readinessPoll: 100_000,
+  /** This and the next are those of the script that started the measured control planes. */
   starterPoll: 100_000,
   accountPoll: 200_000,
-  /** Between two checks of the kubernetes service's endpoints. */
+  /** Between two checks of the kubernetes service's endpoints. Source: pkg/controlplane (DefaultEndpointReconcilerInterval). */
   kubernetesService: 10_000_000,
-  /** Between two checks of the namespaces, and of flow control. */
+  /** Between two checks of the namespaces, and of flow control. Source: SystemNamespacesInterval, ensureAPFBootstrapConfiguration. */
   bootstrapCheck: 60_000_000,
   /** Between two checks of the ranges of addresses and ports. Source: pkg/controlplane/controller.go (ServiceClusterIPInterval). */
   rangeCheck: 180_000_000,
+  /** Source: pkg/controller/cronjob (Controller.Run). */
   cronJobs: 10_000_000,
-  /** How long a create waits for its namespace to appear in the cache. Source: namespace/lifecycle/admission.go. */
+  /** How long a create waits for its namespace to appear in the cache. Source: namespace/lifecycle/admission.go (missingNamespaceWait). */
   missingNamespace: 50_000,
-  /** How long the quotas of a namespace are cached. */
+  /** How long the quotas of a namespace are cached. Source: resourcequota/resource_access.go (liveTTL). */
   quota: 30_000_000,
-  /** How long new events share a lease. */
+  /** How long new events share a lease. Source: etcd3/lease_manager.go (defaultLeaseReuseDurationSeconds). */
   eventLease: 60_000_000,
   /** Discovery before the controllers start: rate-limited requests that the apiserver answers without etcd. */
   discovery: 455_000,
@@ -157,7 +160,7 @@ export const TIMER_RANGES = {
 
 /** The deadline of an API call in the apiserver. Source: apiserver/pkg/server/config.go (RequestTimeout). */
 export const API_TIMEOUT_US = 60_000_000;
-/** The same for create, update and delete. Source: apiserver/pkg/endpoints/handlers/rest.go. */
+/** The same for create, update and delete. Source: apiserver/pkg/endpoints/handlers/rest.go (requestTimeoutUpperBound). */
 export const WRITE_TIMEOUT_US = 34_000_000;
 /** An apiserver exits if a new client does not connect in this time. Source: storagebackend/factory/etcd3.go (dialTimeout). */
 export const DIAL_TIMEOUT_US = 20_000_000;

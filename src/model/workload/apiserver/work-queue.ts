@@ -46,7 +46,10 @@ export class WorkQueue {
   }
 }
 
-/** An object that could not be synchronised comes back after 5 ms, and after twice as long each further time. */
+/**
+ * An object that could not be synchronised comes back after 5 ms, and after twice as long each further time.
+ * Source: client-go/util/workqueue (DefaultTypedControllerRateLimiter).
+ */
 const REQUEUE = { firstUs: 5_000, maxUs: 1_000_000_000 } as const;
 
 /**

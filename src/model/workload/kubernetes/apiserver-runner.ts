@@ -12,7 +12,10 @@ import type { ApiserverRecord } from './apiserver-record.js';
  * Model: the kubelet's readiness probe of an apiserver is left out, since nothing waits for it. It sends two reads per second to etcd.
  */
 const LIVENESS = { periodUs: 10_000_000, failures: 8 } as const;
-/** A pod's default grace period. An apiserver waits up to 60 s for open watches, so it is killed at the end of this. */
+/**
+ * A pod's default grace period. An apiserver waits up to 60 s for open watches, so it is killed at the end of this.
+ * Source: core/v1 (DefaultTerminationGracePeriodSeconds).
+ */
 const GRACE_US = 30_000_000;
 /** The last of 24 start-up probes. They fail until all hooks have run. Source: cmd/kubeadm/app/util/staticpod/utils.go (StartupProbe). */
 const STARTUP_PROBE_US = 240_000_000;

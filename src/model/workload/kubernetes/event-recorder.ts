@@ -48,6 +48,7 @@ export class EventRecorder {
       const valueBytes = EVENT_BYTES[reason];
       const isRepeated = correlated.kind === 'repeat';
       const written = isRepeated ? { name: correlated.name, valueBytes } : { name, namespace, valueBytes };
+      // Model: an event is sent once. client-go retries it every 10 s, up to 12 times, if it cannot reach the API server.
       yield* this.client.call((call) => call.recordEvent(this.resource, written, isRepeated));
     }
   }
@@ -55,9 +56,15 @@ export class EventRecorder {
 
 /** A recorder remembers this many objects. */
 const REMEMBERED_OBJECTS = 4096;
-/** From the tenth event of one reason on, events are combined into one. After ten quiet minutes, counting begins again. */
+/**
+ * From the tenth event of one reason on, events are combined into one. After ten quiet minutes, counting begins again.
+ * Source: events_cache.go (defaultAggregateMaxEvents, defaultAggregateIntervalInSeconds).
+ */
 const SIMILAR = { events: 10, quietUs: 600_000_000 } as const;
-/** A source may send this many events about an object at once, and then one more every five minutes. */
+/**
+ * A source may send this many events about an object at once, and then one more every five minutes.
+ * Source: events_cache.go (defaultSpamBurst, defaultSpamQPS).
+ */
 const BUDGET = { burst: 25, refillUs: 300_000_000 } as const;
 
 interface Similar {
