@@ -1,6 +1,7 @@
 import { violated } from '../../engine/index.js';
 import { type ChangeContext, enterJoint, leaveJoint, type Membership, simple } from './confchange/changer.js';
 import { kindOf, leavesAutomatically } from './confchange/conf-change.js';
+import { restore } from './confchange/restore.js';
 import { zeroIsUnlimited } from './config.js';
 import { becomeFollower } from './elections.js';
 import type { RaftLog } from './log.js';
@@ -23,9 +24,18 @@ export function changeContext(raft: Raft): ChangeContext {
  */
 export function applyConfChange(raft: Raft, change: ConfChangeV2): ConfState {
   const from = { configuration: raft.tracker.configuration, progress: raft.tracker.byId };
+  return installMembership(raft, changedOrThrow(raft, from, change));
+}
+
+/** What a change makes of a configuration other than the one in force. The node stays as it is. */
+export function confStateAfter(raft: Raft, before: ConfState, change: ConfChangeV2): ConfState {
+  return toConfState(changedOrThrow(raft, restore(before, changeContext(raft)), change).configuration);
+}
+
+function changedOrThrow(raft: Raft, from: Membership, change: ConfChangeV2): Membership {
   const to = changed(from, changeContext(raft), change);
   if (typeof to === 'string') violated(`a configuration change cannot be applied: ${to}`, raft.facts());
-  return installMembership(raft, to);
+  return to;
 }
 
 function changed(from: Membership, context: ChangeContext, change: ConfChangeV2): Membership | string {
