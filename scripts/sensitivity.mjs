@@ -86,7 +86,7 @@ const PARAMETERS = [
 
 async function run(suite, change, factor) {
   const { rows } = await runSuite(suite, {
-    pool,
+    executor,
     change(text) {
       const document = parseDocument(text);
       change?.(document, factor);
@@ -127,7 +127,7 @@ function write(lines) {
 
 // Many parameters leave a suite's scenarios as they are. Those runs are cached, and so are those of an interrupted call.
 setCommandCache(openCache());
-const pool = new Executor();
+const executor = new Executor();
 const lines = [];
 for (const suite of chosen) {
   const base = await run(suite);
@@ -142,5 +142,5 @@ for (const suite of chosen) {
   // After each suite, so that an interrupted run leaves what it has.
   write(lines);
 }
-await pool.close();
+await executor.close();
 await writePages();

@@ -20,6 +20,8 @@ const DOINGS = [
   ...(['inject', 'undo', 'before', 'after'] as const),
   "a member's remember",
   ...DECISION_NAMES,
+  // The released name of `inject`.
+  'strike',
 ] as const;
 
 export type Doing = (typeof DOINGS)[number];

@@ -36,9 +36,10 @@ export default async function reproduce(
   const results: SuiteOutcome[] = [];
   const reference = options.reference === undefined ? undefined : resolve(options.reference);
   const { jobs, replications } = options;
-  await withExecutor({ threads: jobs }, async (pool) => {
+  await withExecutor({ threads: jobs }, async (executor) => {
     for (const suite of chosen) {
-      const run = ({ update }: ProgressBar) => runSuite(suite, { reference, pool, replications, onProgress: update });
+      const run = ({ update }: ProgressBar) =>
+        runSuite(suite, { reference, executor, replications, onProgress: update });
       results.push(await withProgress(`runs of ${suite.name}`, run));
     }
   });

@@ -1,5 +1,5 @@
 import assert from 'node:assert';
-import { checkShippedBalancer, type Fault, fault, faults, invariant, Pulse, parseScenario, runScenario } from 'etcdsim';
+import { checkShippedBalancer, type Fault, fault, faults, invariant, Pulse, parseScenario, runScenario, type SuiteOptions } from 'etcdsim';
 
 const crash = faults.find(({ name }) => name === 'crash')!;
 assert(crash.words.strikes && crash.words.struck);
@@ -19,3 +19,7 @@ assert(scenario.plugIns.every((each) => each.kind === 'fault' && each.object.str
 assert.deepEqual(runScenario(scenario).result.members.map(({ role }) => role === 'down'), [false, false, true]);
 assert(checkShippedBalancer('round-robin', { randomPlans: 0, pulse: new Pulse() }).some(({ status }) => status === 'kept'));
 invariant({ property: 'P', meaning: 'm', start: () => ({ after: (event) => (event.kind === 'message-sent' ? event.to : undefined) }) });
+const pulse = new Pulse();
+pulse.begin({ file: 0, doing: 'strike' }, 0);
+assert(pulse.busy?.doing === 'strike');
+export const options: SuiteOptions = { pool: { runAll: async (tasks) => void tasks.length, close: async () => {} } };
