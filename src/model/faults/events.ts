@@ -19,7 +19,7 @@ export type FaultEvent = { readonly atUs: number } & (
   /** No member was in the target's role; there was no leader, for example. */
   | { readonly kind: 'fault-missed'; readonly fault: string; readonly index: number; readonly target: string }
   /** A member, or the whole cluster, refuses what an operator wants. `error` is etcd's own. */
-  | ({ readonly kind: 'operation-refused'; readonly error: string } & Injection)
+  | ({ readonly kind: 'operation-refused'; readonly error: string; readonly step?: string } & Injection)
   /** All members have a newer release, so the cluster has it too. */
   | { readonly kind: 'cluster-upgraded'; readonly version: string }
   /** All reversible faults have ended. */

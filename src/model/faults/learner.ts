@@ -85,7 +85,7 @@ function* join(env: FaultEnv, member: Member, isPromoted: boolean): Process {
   member.start();
   if (isPromoted) {
     let refusal = promotion(env, member);
-    if (refusal !== undefined) env.refused?.(refusal);
+    if (refusal !== undefined) env.refused?.(refusal, 'promote-learner');
     for (; refusal !== undefined; refusal = promotion(env, member)) yield* sleep(simulator, RETRY_US);
     yield* until(simulator, () => member.voters.includes(member.id));
   }

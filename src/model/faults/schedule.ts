@@ -32,8 +32,8 @@ export function scheduleFaults(configs: readonly FaultConfig[], { env, faultName
         publish?.({ atUs: simulator.nowUs, kind, ...injection });
       announce('fault-struck');
       const finished = (): void => announce('fault-ended');
-      const refused = (error: string): void =>
-        publish?.({ atUs: simulator.nowUs, kind: 'operation-refused', ...injection, error });
+      const refused = (error: string, step?: string): void =>
+        publish?.({ atUs: simulator.nowUs, kind: 'operation-refused', ...injection, error, ...(step && { step }) });
       const upgraded = (version: string): void =>
         publish?.({ atUs: simulator.nowUs, kind: 'cluster-upgraded', version });
       const end = fault.inject({ ...env, finished, refused, upgraded }, member, options);

@@ -43,7 +43,7 @@ export function faultText(event: FaultEvent): string {
     case 'fault-missed':
       return `${event.fault}: no ${event.target} to inject it into`;
     case 'operation-refused':
-      return `${event.fault} ${event.member} is refused: ${event.error}`;
+      return `${event.step ?? event.fault} ${event.member} is refused: ${event.error}`;
     case 'cluster-upgraded':
       return `all members have ${event.version}: the cluster is upgraded`;
     case 'all-healed':
