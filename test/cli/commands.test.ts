@@ -128,6 +128,7 @@ describe('bad arguments', () => {
     ],
     [['run', 'hello', '--seed', '1.5'], /error: --seed: .*expected a whole number/],
     [['run', 'hello', '--balancer', 'pick-leder'], /error: --balancer: .*\nhint: did you mean pick-leader\?/],
+    [['run', 'hello', '--metrics', 'etcd_network_snapshot_send_success'], /member's \/metrics\nhint: .*--openmetrics/],
     [['run', 'hello', '--metrics', 'put_latncy_mean'], /unknown metric\nhint: did you mean put_latency_mean\?/],
     [['compare', 'hello'], /hello: expected several values of client\.balancer.*\nhint: add --vary client\.balancer=/],
     [['sweep', 'hello', '--jobs', '0'], /whole number from 1 to 1,000,000/],
