@@ -107,6 +107,8 @@ const FORMS: readonly (readonly [RegExp, program?: 'etcd' | 'other'])[] = [
 /** The packages of etcd's server, as zap names the caller. */
 const CALLER =
   /^(?:etcdmain|embed|etcdserver|rafthttp|membership|wal|snap|mvcc|backend|schema|storage|lease|apply|txn|v3rpc|etcdhttp|api|auth|version|netutil|osutil|fileutil|traceutil|(?:raft|bbolt)(?:\/v3)?(?:@\S+)?|v3@\S+)\//;
+/** An API server logs a trace only of a slow call, though not as a warning. */
+const SLOW_TRACE = /\bTrace\[\d+\]: .*\(total time: /;
 /** What etcd's client library writes, or returns to the program that logs it. */
 const OF_CLIENT = /retrying of unary invoker|grpc: addrConn|Server\.Dial|etcdserver: |etcd-endpoints:|:2379\b/;
 /** Words of a warning, for lines that have no level. */
@@ -149,9 +151,11 @@ function entryIn(line: string): Entry {
 function entryOf(prefix: string, fields: LogLine['fields'], form?: LogLine['program']): Entry {
   const [message, caller] = [String(fields['msg']), String(fields['caller'] ?? 'etcdserver/')];
   const { origin, time } = prefixOf(prefix);
-  const level = LEVELS[String(fields['level'] ?? fields['lvl']).toLowerCase()] ?? 'info';
+  const isTrace = SLOW_TRACE.test(message);
+  const level = isTrace ? 'warn' : (LEVELS[String(fields['level'] ?? fields['lvl']).toLowerCase()] ?? 'info');
   const program = form ?? (CALLER.test(caller) || level === 'fatal' ? 'etcd' : 'other');
   const isClient =
+    isTrace ||
     /retry_interceptor/.test(caller) ||
     (String(fields['environment-variable'] ?? message).includes('ETCDCTL_') && form !== 'none') ||
     fields['logger'] === 'etcd-client' ||
