@@ -12,7 +12,7 @@ const SHIPPED = import.meta.glob<string>('../../models/*-xgboost.json', {
 export const ORACLE = 'oracle';
 
 export function loadModel(name: string): Classifier {
-  const text = SHIPPED[`../../../models/${name}.json`];
+  const text = SHIPPED[`../../models/${name}.json`];
   if (text === undefined) throw new BadModel(`the playground does not have the model "${name}"; the command line does`);
   return readModel(text, `${name}.json`);
 }

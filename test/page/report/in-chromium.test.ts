@@ -123,12 +123,13 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
     expect(await heard()).toContain(JSON.stringify(result.metrics));
   });
 
-  test('gives the figures of Node, byte for byte, in ten scenarios', async () => {
+  test('gives the figures of Node, byte for byte, in ten scenarios and with the forecaster', async () => {
     const file = join(emptyFolder(), 'ten.html');
     const scenarios = TEN.map((name) =>
       readFileSync(new URL(`../../../scenarios/${name}.yaml`, import.meta.url), 'utf8'),
     );
-    const runs = scenarios.map((_, scenario) => ({ scenario, set: [] }));
+    const forecasting = { scenario: 0, set: [{ path: 'client.balancer', value: 'pick-leader-forecast' }] };
+    const runs = [...scenarios.map((_, scenario) => ({ scenario, set: [] })), forecasting];
     const content = { version: '1.2.3', scenarios, runs, files: {}, plugIns: [], isOneRun: false };
     writeFileSync(file, reportDocument(readFileSync(PLAYGROUND, 'utf8'), { title: 'ten', sections: [], content }));
     const page = await (await browser.newContext()).newPage();
