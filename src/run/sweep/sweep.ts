@@ -48,7 +48,7 @@ export interface SweepOptions {
   /** The cache; default: that of the running command. */
   readonly cache?: Cache | undefined;
   /** An executor that several sweeps share. It stays open, and brings its own threads, signal and cache. */
-  readonly sharedPool?: Executor | undefined;
+  readonly sharedExecutor?: Executor | undefined;
 }
 
 export interface SweepOutput {
@@ -79,7 +79,7 @@ export async function runSweep(options: SweepOptions): Promise<SweepOutput> {
   let runs = planned();
   const isOpen = ({ index }: PlannedRun): boolean => !results.has(index);
   const threads = Math.min(options.jobs ?? 1, runs.filter(isOpen).length);
-  const executor = options.sharedPool ?? new Executor({ threads, plugIns, signal, cache });
+  const executor = options.sharedExecutor ?? new Executor({ threads, plugIns, signal, cache });
   try {
     // With `until`, the results decide whether others are needed.
     for (let open = runs.filter(isOpen); open.length > 0; open = runs.filter(isOpen)) {
@@ -99,7 +99,7 @@ export async function runSweep(options: SweepOptions): Promise<SweepOutput> {
       if (until !== undefined) runs = planned();
     }
   } finally {
-    if (executor !== options.sharedPool) await executor.close();
+    if (executor !== options.sharedExecutor) await executor.close();
   }
   const cells = runs.map(({ index }) => results.get(index)!);
   let rows: readonly SweepRow[] | undefined;
