@@ -16,7 +16,7 @@ const SHIPPED = fileURLToPath(new URL('../../../models/', import.meta.url));
 export const ORACLE = 'oracle';
 
 /** Names of the models in `models/`, sorted. */
-function shippedModels(): string[] {
+export function shippedModels(): string[] {
   if (!existsSync(SHIPPED)) return [];
   return readdirSync(SHIPPED)
     .filter((file) => file.endsWith('.json'))
