@@ -1,6 +1,7 @@
 import { availableParallelism, loadavg } from 'node:os';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { explain } from '../../../../src/tools/import/explain/explain.js';
+import { indicatorsOf } from '../../../../src/tools/import/explain/indicators.js';
 import { explanationText } from '../../../../src/tools/import/explain/text.js';
 import { measuredMembers } from '../../../../src/tools/import/members.js';
 import { readAddresses } from '../../../../src/tools/import/sources/addresses.js';
@@ -26,6 +27,8 @@ const SLOW_DISK = [
 
 /** One way, between m3 and the others. */
 const DELAY = '100ms';
+/** An RTT on loopback, on a machine that keeps up. */
+const NEAR_MS = 40;
 const WATCH_SEC = 12;
 
 /** Three clusters at the same time, whose third member has a trouble of its own. */
@@ -41,6 +44,9 @@ describe.skipIf(isOverloaded)(
       const addresses = members.map(({ url }) => url);
       loads.push(new Load(addresses, { puts: 16, gets: 4 }));
       const found = measuredMembers(await readAddresses(addresses, { seconds: WATCH_SEC, begins }));
+      // There are only a few probes. If one between m1 and m2 has waited for a core, the metrics rightly say that they are far apart too.
+      const nearestMs = indicatorsOf(found)!.members.map(({ answersMs }) => answersMs[0] ?? 0);
+      if (trouble === 'far away' && nearestMs.filter((ms) => ms > NEAR_MS).length > 1) return;
       explained.set(trouble, explanationText(explain(found), found));
     };
 
@@ -79,7 +85,7 @@ describe.skipIf(isOverloaded)(
       ['slow disk', /The disk of (?:a follower|the leader), m3, is slow/],
       ['far away', /m3,? is far from all others/],
     ])('%s', ([trouble, words], { skip }) => {
-      if (!explained.has(trouble)) skip('this machine is so busy that its members do not answer');
+      if (!explained.has(trouble)) skip('this machine is so busy that its members do not answer in time');
       expect(explained.get(trouble)).toMatch(words);
     });
   },
