@@ -13,17 +13,18 @@ const DONE: Outcome = { kind: 'compact', header: { member: 'm1', revision: 1, ra
 /** Compactions of a store whose revision is the number of `unitUs` that have passed. */
 function compactions(
   config: AutoCompaction,
-  { unitUs, hours, answer = () => DONE, leads = () => true }: Setting,
+  { unitUs, hours, answer = () => DONE, leads = () => true, version = '3.5', newest = Infinity }: Setting,
 ): (readonly [at: number, revision: number])[] {
   const simulator = new Simulator('1');
   const asked: [number, number][] = [];
   const now = (): number => Math.round(simulator.nowUs / unitUs);
   startAutoCompaction(config, {
     simulator,
+    config: { version } as never,
     program: new Program(new Cpu(simulator, 1)),
     store: {
       get revision() {
-        return now();
+        return Math.min(now(), newest);
       },
     },
     leadership: {
@@ -46,6 +47,9 @@ function compactions(
 interface Setting {
   readonly unitUs: number;
   readonly hours: number;
+  readonly version?: string;
+  /** The revision at which writes end. */
+  readonly newest?: number;
   readonly answer?: (now: number) => Outcome;
   readonly leads?: (now: number) => boolean;
 }
@@ -108,4 +112,15 @@ test('all members forget the same, and say so', () => {
   expect(compacted[0]).toBeLessThan(cluster.leader!.store!.revision - 50);
   const old = cluster.call(client, { kind: 'range', key: 'a', revision: 5 });
   expect(old.outcome).toEqual(ETCD_ERRORS.compacted);
+});
+
+test.each([
+  ['3.5', 4],
+  ['3.6', 1],
+])('an idle cluster of etcd %s compacts its last revision %i times', (version, times) => {
+  const asked = compactions(
+    { mode: 'periodic', periodUs: HOUR_US },
+    { unitUs: MINUTE_US, hours: 5.5, newest: 30, version },
+  );
+  expect(asked.filter(([, revision]) => revision === 30)).toHaveLength(times);
 });

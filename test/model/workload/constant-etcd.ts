@@ -71,16 +71,18 @@ export function runOnConstantEtcd<Declared extends OptionDeclarations>(
   const notes: string[] = [];
   const endings: (() => void)[] = [];
   let done = false;
-  const programs = Array.from({ length: options.apiservers ?? 1 }, (_, i) => ({
-    name: `apiserver${i + 1}`,
-    program: new Program(cpu),
-    endpoints: ['m1', 'm2', 'm3'],
-    config: {},
-    newClient: (name: string) => etcd.newClient(`apiserver${i + 1}/${name}`),
-  }));
+  const newClientProgram = (i: number) =>
+    ({
+      name: `apiserver${i + 1}`,
+      program: new Program(cpu),
+      endpoints: ['m1', 'm2', 'm3'],
+      config: {},
+      newClient: (name: string) => etcd.newClient(`apiserver${i + 1}/${name}`),
+    }) as unknown as WorkloadEnv['programs'][number];
   const env: WorkloadEnv = {
     simulator,
-    programs: programs as unknown as WorkloadEnv['programs'],
+    programs: Array.from({ length: options.apiservers ?? 1 }, (_, i) => newClientProgram(i)),
+    newClientProgram,
     ...(options.recording && { recording: options.recording }),
     newProgram: () => new Program(cpu),
     openRequests: { sent: () => 0, ended: () => {} },

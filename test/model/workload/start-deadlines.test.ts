@@ -36,7 +36,7 @@ test.each([
 });
 
 test.each([0, 10, 45, 90, 200])(
-  'both workloads take as long for a restart at %i ms, within 10 %% or 1 s',
+  'both workloads take as long for a restart at %i ms, within a tenth or 1 s',
   (delayMs) => {
     const cluster = `cluster: { members: 3, leader: m1 }\nnetwork: { members: { egress: { delay: ${delayMs}ms } } }`;
     const aloneSec = run(`${cluster}\nworkload: { kind: kube-apiserver-init, version: "1.34", restart: true }`).metrics[
@@ -54,19 +54,20 @@ stop: { after: ${Math.ceil(40 + 1.2 * aloneSec)}s }`);
   },
 );
 
-const startWith = (fault: string, seed = 1) =>
-  run(`seed: ${seed}
+const startWith = (fault: string) =>
+  run(`
 cluster: { members: 3, leader: m1, version: "3.5" }
 network: { members: { egress: { delay: 10ms } } }
 workload: { kind: kube-apiserver-init, version: "1.34" }
 faults: [{ ${fault} }]
 stop: { after: 10m }`);
 
-test('after a failed write, the hook for roles reads them all again, which real starts took 62 s for', () => {
-  const totals = [1, 2, 3, 4, 5].map(
-    (seed) => startWith('at: 8s, action: partition, target: m3, for: 15s', seed).metrics['total']!.value,
-  );
-  expect(Math.abs(Math.max(...totals) / 62.15 - 1)).toBeLessThan(0.1);
+test('if a partition fails a write, the hook reads all roles again: real starts took 62 s', () => {
+  // It is chance whether a write or a read reaches the member first, and the client retries a read.
+  const starts = [5, 6, 7, 8].map((sec) => startWith(`at: ${sec}s, action: partition, target: m3, for: 15s`).metrics);
+  const repeated = starts.filter((metrics) => metrics['requests_get']!.value > 400);
+  expect(repeated).not.toEqual([]);
+  for (const metrics of repeated) expect(Math.abs(metrics['total']!.value / 62.15 - 1)).toBeLessThan(0.1);
 });
 
 test('a controller manager exits if it cannot create an account, and the next one waits for its lease', () => {
