@@ -13,7 +13,7 @@ test("kubeadm's four minutes begin when the API server starts", () => {
 });
 
 test.each([
-  [{ [DELAY]: '120ms' }, false],
+  [{ [DELAY]: '200ms' }, false],
   [{ [DELAY]: '250ms' }, true],
   [{ [DELAY]: '60ms', 'workload.version': '1.20' }, true],
   [{ 'network.zones': '{ rtt: 500ms, spread: [a, b, c] }' }, true],
