@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { stringify } from 'csv-stringify/sync';
 import { version } from '../dist/cli/package-info.js';
 import { classify } from '../dist/model/forecast/classifier.js';
+import { isDelayed } from '../dist/model/forecast/features.js';
 import { loadModel, shippedModels } from '../dist/run/forecast/models.js';
 import { runScenario } from '../dist/run/run.js';
 import { InvalidScenario, parseScenario } from '../dist/scenario/index.js';
@@ -59,7 +60,7 @@ function windowsOf({ delay, workload }, { seed, faults = [], stopSec }) {
   return windows;
 }
 
-const isAlarm = (model, features) => [1, 3].includes(classify(model, features));
+const isAlarm = (model, features) => isDelayed(classify(model, features));
 
 function healthyWindows(setting) {
   const { totalSec, runSec } = METHOD.healthy;

@@ -166,3 +166,17 @@ export function hedgingTable() {
     }),
   );
 }
+
+/** By model and workload: the longest time until each delay was noticed, and the false transfers per hour. */
+export function forecastDetectionTable() {
+  const rows = readCsv('detection/detection.csv');
+  const [models, workloads] = ['model', 'workload'].map((column) => [...new Set(rows.map((row) => row[column]))]);
+  const cell = (model, workload) => {
+    const own = rows.filter((row) => row.model === model && row.workload === workload);
+    return `${own.map((row) => row.longest_detection_s || '–').join(' / ')} (${own[0].false_transfers_per_hour})`;
+  };
+  return markdownTable(
+    ['model', ...workloads],
+    models.map((model) => [`\`${model}\``, ...workloads.map((workload) => cell(model, workload))]),
+  );
+}

@@ -29,6 +29,17 @@ export function caveatText({ settings, summary: { metrics, bounds, members } }: 
   );
 }
 
+/** Empty unless a forecast was wrong. */
+export function wrongForecastsText({ summary: { metrics } }: SummarizedRun): string {
+  const { forecast_right: right = 1, forecast_missed: missed = 0, forecast_false_alarms: falseAlarms = 0 } = metrics;
+  if (right === 1) return '';
+  const mistakes = [
+    ...(missed > 0 ? [`${countText(missed)} missed the leader's delay`] : []),
+    ...(falseAlarms > 0 ? [`${countText(falseAlarms)} reported a delay that was not injected`] : []),
+  ];
+  return `${percentText(1 - right)} of the forecasts were wrong${mistakes.length > 0 ? `: ${listed(mistakes)}` : ''}.`;
+}
+
 /** What a run shows whatever its faults are: a full quota, a retry storm. */
 export function limitsText({ settings, summary }: SummarizedRun): string {
   const { errors, moments, members, routes } = summary;

@@ -10,7 +10,7 @@ import type { SummarizedRun, Verdict } from './answer.js';
 import { calmVerdict, goalVerdict } from './calm.js';
 import { causeText } from './cause.js';
 import { observationsOf } from './observed.js';
-import { caveatText, limitsText, strainText } from './signs.js';
+import { caveatText, limitsText, strainText, wrongForecastsText } from './signs.js';
 
 export type { Verdict, VerdictMetric } from './answer.js';
 
@@ -39,6 +39,7 @@ export function verdictOf(run: SummarizedRun, findings?: Findings): Verdict {
       isCutShort(run) ? 'The run ended at stop.after.' : '',
       summary.isThin ? `${capital(TOO_THIN)}.` : '',
       limitsText(run),
+      wrongForecastsText(run),
       hasFaults || damages.length === 0 ? '' : sentences('No fault was injected.', strainText(run)),
       ...outlookWarnings(
         Object.fromEntries(Object.entries(summary.metrics).map(([name, value]) => [name, { value }])),
@@ -54,10 +55,14 @@ function isCutShort({ summary }: SummarizedRun): boolean {
   return GOALS.some((goal) => summary.bounds?.[goal] !== undefined);
 }
 
-/** Whether there were faults or damage, or the result needs a caveat. */
+/** Whether there were faults, damage or wrong forecasts, or the result needs a caveat. */
 export function isEventful(run: SummarizedRun): boolean {
   return (
-    isCutShort(run) || run.settings.faults.length > 0 || damagesOf(run.summary).length > 0 || caveatText(run) !== ''
+    isCutShort(run) ||
+    run.settings.faults.length > 0 ||
+    damagesOf(run.summary).length > 0 ||
+    caveatText(run) !== '' ||
+    wrongForecastsText(run) !== ''
   );
 }
 

@@ -16,6 +16,10 @@ export const STATES = ['idle', 'delay', 'overload', 'both'] as const;
 /** 0 idle, 1 network delay, 2 overload, 3 both. */
 export type LeaderCondition = 0 | 1 | 2 | 3;
 
+export function isDelayed(state: LeaderCondition): boolean {
+  return state === 1 || state === 3;
+}
+
 /** One answered scrape. */
 export interface CounterScrape {
   /** When the scrape was sent, µs. */

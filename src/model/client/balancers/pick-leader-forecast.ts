@@ -8,7 +8,7 @@ export const FORECASTER_OPTIONS = {
   model: {
     type: 'file',
     holds: 'classifier',
-    default: 'recorded-xgboost',
+    default: 'thesis-xgboost',
     help: 'the classifier: a built-in one, a file.json, or oracle, which knows the true state',
   },
   'scrape-interval': { type: 'duration', above: '0s', default: '5s', help: 'interval between scrapes' },

@@ -1,11 +1,10 @@
-import type { LeaderCondition } from '../../../model/forecast/features.js';
+import { isDelayed, type LeaderCondition } from '../../../model/forecast/features.js';
 import { CLIENT_BYTES, SLOW_APPLIES, type Thresholds } from '../../../model/forecast/threshold-rule.js';
 import type { LabelledWindow } from '../samples.js';
 
 /** Finds the thresholds with the fewest errors on the samples, each halfway between two neighbouring values. */
 export function fitThresholds(samples: readonly LabelledWindow[]): Thresholds {
   const isLoaded = (state: LeaderCondition): boolean => state >= 2;
-  const isDelayed = (state: LeaderCondition): boolean => state === 1 || state === 3;
   const quiet = samples.filter(({ state }) => !isLoaded(state));
   const busy = samples.filter(({ state }) => isLoaded(state));
   return {
