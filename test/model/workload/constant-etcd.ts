@@ -81,7 +81,7 @@ export function runOnConstantEtcd<Declared extends OptionDeclarations>(
     }) as unknown as WorkloadEnv['programs'][number];
   const env: WorkloadEnv = {
     simulator,
-    programs: Array.from({ length: options.apiservers ?? 1 }, (_, i) => newClientProgram(i)),
+    programs: Array.from({ length: options.apiservers ?? 1 }, (_, i) => newClientProgram(i)) as never,
     newClientProgram,
     ...(options.recording && { recording: options.recording }),
     newProgram: () => new Program(cpu),
