@@ -7,11 +7,12 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { build } from 'vite';
+import { bundleWith } from './bundle.mjs';
 import { MUTATIONS } from './method.mjs';
 import { sample } from './sample.mjs';
 
 const RUNS = 300;
+const BUNDLE = { name: 'compared', input: ['src/run/check/explore.ts', 'src/tools/check/raft-program.ts'] };
 
 /** Runs in a process of its own. */
 const SEARCH = `
@@ -21,21 +22,6 @@ const SEARCH = `
     console.log(found ? found.violation.property + ' in run ' + found.run : 'survived'),
   );
 `;
-
-async function bundleWith({ file, code }) {
-  const outDir = resolve('node_modules/.cache/mutated-compared');
-  const input = ['src/run/check/explore.ts', 'src/tools/check/raft-program.ts'];
-  const output = { format: 'cjs', entryFileNames: '[name].cjs', chunkFileNames: '[name].cjs' };
-  await build({
-    configFile: false,
-    logLevel: 'silent',
-    plugins: [
-      { name: 'mutated', enforce: 'pre', load: (id) => (id.endsWith(`/src/model/${file}`) ? code : undefined) },
-    ],
-    build: { ssr: true, outDir, minify: false, rolldownOptions: { input, output } },
-  });
-  return outDir;
-}
 
 if (process.argv.length !== 3) {
   console.error('error: expected the program built from driver/raft');
@@ -51,7 +37,7 @@ const ids = journal.filter(({ file, result }) => file.startsWith('raft/') && res
 const survivors = (await sample(Number.POSITIVE_INFINITY, MUTATIONS.seed)).drawn.filter(({ id }) => ids.includes(id));
 let caught = 0;
 for (const mutation of survivors) {
-  const args = ['-e', SEARCH, await bundleWith(mutation), raft];
+  const args = ['-e', SEARCH, await bundleWith(mutation, BUNDLE), raft];
   const { status, signal, stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8', timeout: 300_000 });
   if (signal === 'SIGINT') process.exit(130);
   const result = status === 0 ? stdout.trim() : `crashed: ${/^\w*Error.*/m.exec(stderr)?.[0] ?? 'endless loop'}`;

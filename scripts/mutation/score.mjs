@@ -8,9 +8,8 @@
 
 import { spawnSync } from 'node:child_process';
 import { appendFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { build } from 'vite';
+import { bundleWith } from './bundle.mjs';
 import { MUTATIONS } from './method.mjs';
 import { sample } from './sample.mjs';
 
@@ -25,23 +24,6 @@ const SEARCH = `
     console.log(JSON.stringify({ level: found?.level, run: found?.run, property: found?.violation.property })),
   );
 `;
-
-async function bundleWith({ file, code, half }) {
-  const outDir = resolve(`node_modules/.cache/mutated-${half}`);
-  const mutated = {
-    name: 'mutated',
-    enforce: 'pre',
-    load: (id) => (id.endsWith(`/src/model/${file}`) ? code : undefined),
-  };
-  const output = { format: 'cjs', topLevelVar: false, entryFileNames: 'explore.cjs', chunkFileNames: '[name].cjs' };
-  await build({
-    configFile: false,
-    logLevel: 'silent',
-    plugins: [mutated],
-    build: { ssr: 'src/run/check/explore.ts', outDir, minify: false, rolldownOptions: { output } },
-  });
-  return `${outDir}/explore.cjs`;
-}
 
 function search(bundle) {
   // The limit on CPU time ends a loop that never returns, however busy the machine is.
@@ -68,7 +50,8 @@ const { population, drawn } = await sample(MUTATIONS.size, MUTATIONS.seed);
 const left = drawn.filter((each) => each.half === (half ?? each.half) && !journal.includes(`"${each.id}"`));
 console.log(`${drawn.length} of ${population} possible changes; ${left.length} to run`);
 for (const [i, mutation] of left.entries()) {
-  const { code: _code, ...row } = { ...mutation, ...search(await bundleWith(mutation)) };
+  const folder = await bundleWith(mutation, { name: mutation.half, input: ['src/run/check/explore.ts'] });
+  const { code: _code, ...row } = { ...mutation, ...search(`${folder}/explore.cjs`) };
   appendFileSync(JOURNAL, `${JSON.stringify(row)}\n`);
   console.log(`${i + 1}/${left.length} ${row.id} ${row.result}`);
 }

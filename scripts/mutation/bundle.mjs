@@ -1,0 +1,21 @@
+import { resolve } from 'node:path';
+import { build } from 'vite';
+
+/**
+ * Bundles source files with one file of the model replaced by its mutation.
+ *
+ * @param name of the bundle; scripts that run at the same time need different ones
+ * @returns the folder, which has a `.cjs` file for each input
+ */
+export async function bundleWith({ file, code }, { name, input }) {
+  const outDir = resolve(`node_modules/.cache/mutated-${name}`);
+  const load = (id) => (id.endsWith(`/src/model/${file}`) ? code : undefined);
+  const output = { format: 'cjs', topLevelVar: false, entryFileNames: '[name].cjs', chunkFileNames: '[name].cjs' };
+  await build({
+    configFile: false,
+    logLevel: 'silent',
+    plugins: [{ name: 'mutated', enforce: 'pre', load }],
+    build: { ssr: true, outDir, minify: false, rolldownOptions: { input, output } },
+  });
+  return outDir;
+}
