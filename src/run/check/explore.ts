@@ -1,5 +1,6 @@
 import type { CheckLevel, Violation } from '../../checking/index.js';
 import { Stream } from '../../engine/index.js';
+import type { DecisionName } from '../../model/etcd/variant.js';
 import { type Batch, type Budget, batchesOf, budgetOf } from './batches.js';
 import { type CoreSearch, drawCluster } from './core/random-cluster.js';
 import { runRandomWalk } from './core/run.js';
@@ -43,6 +44,8 @@ export interface Tally {
   readonly known: Record<string, KnownBehaviour>;
   /** Runs of the core that do not count, because the variant needed a clock. */
   abandonedRuns: number;
+  /** The decisions of the variant that the other runs have called. */
+  readonly calledDecisions: Set<DecisionName>;
 }
 
 export interface Exploration extends Readonly<Omit<Tally, 'batch' | 'coverage'>> {
@@ -104,11 +107,14 @@ export async function runBatch({ number, level, first, last }: Batch, options: E
   for (let run = first; run <= last && tally.found === undefined && !stop?.(); run++) {
     const draws = new Stream(`${seed}/${level}/${run}`);
     const schedule = level === 'core' ? drawCluster(draws, options) : drawSchedule(draws, constraints);
-    const { violation, known, needsClock, coverage, events } = await runOnce(options, (own) =>
+    const { violation, known, needsClock, calledDecisions, coverage, events } = await runOnce(options, (own) =>
       isCore(schedule) ? runRandomWalk(schedule, own) : runSchedule(schedule, own),
     );
     if (needsClock) tally.abandonedRuns++;
-    else addRun(tally.coverage[level], coverage, events);
+    else {
+      addRun(tally.coverage[level], coverage, events);
+      for (const name of calledDecisions ?? []) tally.calledDecisions.add(name);
+    }
     if (known !== undefined) addKnown(tally, { ...known, run, runs: 1 });
     if (violation !== undefined) tally.found = { level, run, schedule: await withSteps(schedule, options), violation };
   }
@@ -125,14 +131,15 @@ async function withSteps(schedule: AnySchedule, setup: RunSetup): Promise<AnySch
 
 export function emptyTally(batch: number): Tally {
   const coverage = { core: noCoverage(), members: noCoverage() };
-  return { batch, coverage, found: undefined, known: {}, abandonedRuns: 0 };
+  return { batch, coverage, found: undefined, known: {}, abandonedRuns: 0, calledDecisions: new Set() };
 }
 
-function add(sum: Tally, { coverage, found, known, abandonedRuns }: Tally): void {
+function add(sum: Tally, { coverage, found, known, abandonedRuns, calledDecisions }: Tally): void {
   for (const level of LEVELS) addCoverage(sum.coverage[level], coverage[level]);
   sum.found = found;
   for (const behaviour of Object.values(known)) addKnown(sum, behaviour);
   sum.abandonedRuns += abandonedRuns;
+  for (const name of calledDecisions) sum.calledDecisions.add(name);
 }
 
 function addKnown({ known }: Tally, more: KnownBehaviour): void {

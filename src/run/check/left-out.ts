@@ -18,7 +18,7 @@ export function whyNotCore(
 
 /** What a search has left out, and why. */
 export function omissions(
-  { levels, abandonedRuns }: Exploration,
+  { levels, abandonedRuns, calledDecisions, found }: Exploration,
   constraints: ScheduleConstraints,
   plugIns: readonly PlugInDescription[],
 ): string[] {
@@ -28,10 +28,14 @@ export function omissions(
       .filter((each) => each.kind === 'invariant' && !isCheckedAt(level, each))
       .map(({ name }) => `${name} on the ${LEVEL_NAMES[level]}, since its levels do not include "${level}"`),
   );
+  // A violation ends the search early, and claims nothing about the rest of the variant.
+  const replaced = found === undefined ? plugIns.flatMap(({ decisions }) => decisions ?? []) : [];
+  const uncalled = replaced.filter((name) => !calledDecisions.has(name));
   return [
     ...(reason === undefined ? [] : [`the Raft core, since ${reason}`]),
     ...(abandonedRuns === 0 ? [] : [`${abandonedRuns} runs of the Raft core, in which the variant needed a clock`]),
     ...invariants,
+    ...uncalled.map((name) => `the variant's decision ${name}, since no completed run called it`),
   ];
 }
 

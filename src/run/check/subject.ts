@@ -10,6 +10,7 @@ import {
 import type { Mutant } from '../../checking/mutants/index.js';
 import { hasOwnQuorums, invariantsFor, isCheckedAt } from '../../checking/properties.js';
 import type { MemberOverrides } from '../../model/etcd/index.js';
+import type { DecisionName } from '../../model/etcd/variant.js';
 import type { Observations } from '../../model/observations.js';
 import type { PlugInUse } from '../plug-ins/index.js';
 import type { CallLog } from './core/comparison/call-log.js';
@@ -41,6 +42,8 @@ export interface CheckedRun {
   readonly known?: KnownViolation | undefined;
   /** Whether the run was abandoned, because its variant needs a clock and its level has none. */
   readonly needsClock?: boolean;
+  /** The decisions of the variant that the run has called. */
+  readonly calledDecisions?: ReadonlySet<DecisionName> | undefined;
   readonly coverage: CoverageMeter;
   /** The number of events in the simulator, or of steps of the core. */
   readonly events: number;

@@ -22,12 +22,17 @@ const EXPECTED: Readonly<
   nothing: (answer) => (answer instanceof Promise ? 'nothing: virtual time does not wait for it' : undefined),
 };
 
-/** Wraps a variant so that its code runs in a `Guard`, and checks every answer. */
-export function guardedVariant(variant: Variant, guard: Guard): Variant {
+/**
+ * Wraps a variant so that its code runs in a `Guard`, and checks every answer.
+ *
+ * @param called collects the names of the decisions that are called
+ */
+export function guardedVariant(variant: Variant, guard: Guard, called: Set<DecisionName>): Variant {
   const decisions = variant.decisions as Readonly<Record<string, Decision>>;
   const guarded =
     (name: DecisionName): Decision =>
     (member, question) => {
+      called.add(name);
       const answer = guard.run(name, () => decisions[name]!(member, question));
       const expected = EXPECTED[DECISIONS[name]](answer, member);
       if (expected === undefined) return answer;

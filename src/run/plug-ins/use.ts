@@ -31,6 +31,8 @@ interface LoadedVariant {
 
 /** The plug-ins of one run, each in a guard. */
 export class PlugInUse {
+  /** The decisions of the variant that this run has called so far. */
+  readonly calledDecisions = new Set<DecisionName>();
   private readonly plugIns: readonly (PlugIn & { readonly name: string; readonly guard: Guard })[];
   private readonly watchdog: Watchdog | undefined;
   /** All clients share one object per policy. */
@@ -73,7 +75,7 @@ export class PlugInUse {
     invariant(found !== undefined, 'a scenario must name a variant that is loaded', { name });
     const { object, guard } = found;
     const values = Object.freeze(optionValues(object.options ?? {}, options));
-    const overrides = overridesOf(guardedVariant(object, guard), values);
+    const overrides = overridesOf(guardedVariant(object, guard, this.calledDecisions), values);
     return { overrides, conduct: overrides, decisions: decisionsOf(object) };
   }
 

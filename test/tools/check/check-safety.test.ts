@@ -56,6 +56,19 @@ describe('a variant', () => {
     expect(() => checkSchedule(counterexample.schedule)).not.toThrow();
   });
 
+  test.each([
+    { runs: 1, coreRuns: 0 },
+    { runs: 0, coreRuns: 5 },
+  ])('has the decisions that were never called listed as left out, with %j', async (budget) => {
+    // Nobody asks a single member for its vote.
+    const { leftOut } = await checkSafety({
+      variant: { ...anyVote, decisions: { ...anyVote.decisions, mayCampaign: () => true } },
+      settings: { voters: 1, spares: 0 },
+      ...budget,
+    });
+    expect(leftOut).toEqual([expect.stringContaining('decision grantsVote')]);
+  });
+
   test('fails under fast-check, which prints the shrunk steps in words', { tags: 'long' }, () => {
     const isSafe = fc.property(coreSchedules(fc, settings), (schedule) =>
       checkSchedule(schedule, { variant: anyVote }),

@@ -65,6 +65,7 @@ function run(schedule: CoreSchedule, options: CheckRunOptions, drive: (cluster: 
   return {
     violation: needsClock || schedule.isOnlyCompared ? undefined : violation,
     needsClock,
+    calledDecisions: subject.plugIns?.calledDecisions,
     coverage,
     events,
     startUs: 0,

@@ -102,12 +102,17 @@ class CheckRun {
       ({ request, outcome }) => outcome?.kind === 'range' && !isStale(request),
     ).length;
     const { eventCount: events, nowUs: endUs } = cluster.simulator;
-    const {
-      startUs,
-      history: { known },
-    } = this;
     coverage.finish(this.subject.monitor);
-    return { violation, known, coverage, events, startUs, endUs, history: { operations, watches: clients.watches } };
+    return {
+      violation,
+      known: this.history.known,
+      calledDecisions: this.subject.plugIns?.calledDecisions,
+      coverage,
+      events,
+      startUs: this.startUs,
+      endUs,
+      history: { operations, watches: clients.watches },
+    };
   }
 
   private readonly heard = (event: MemberEvent): void => {
