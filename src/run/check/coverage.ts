@@ -50,7 +50,7 @@ export class CoverageMeter {
     countOccasions(occasions, 'A Change Ends', counts.recoveries * counts.jointConfigurations);
   }
 
-  heard(event: MemberEvent, members: readonly MemberState[]): void {
+  observe(event: MemberEvent, members: readonly MemberState[]): void {
     const { counts } = this;
     switch (event.kind) {
       case 'entries-stored': {

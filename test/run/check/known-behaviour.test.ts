@@ -47,7 +47,7 @@ test('an expired lease that is restarted is excused only in the middle of a term
       ...appliedTerms.map((each) => ({ kind: 'applied', entry: { term: each } })),
       { kind: 'expired-leases-restarted', leaseIds: [7] },
     ];
-    for (const event of events) causes.heard({ member: 'm1', atUs: 1, ...event } as MemberEvent);
+    for (const event of events) causes.observe({ member: 'm1', atUs: 1, ...event } as MemberEvent);
     const operation = { request: { kind: 'lease-keep-alive', leaseId }, invokedUs: 2, returnedUs: 3 };
     return causes.ofEarlyEnd({ leaseId, operation, revocation: { member, term, atUs: 4 } } as EarlyEnd);
   };

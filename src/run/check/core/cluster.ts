@@ -195,7 +195,7 @@ export class CoreCluster implements NodeEnv {
   publish(event: MemberEvent): void {
     this.parts.onEvent?.(event);
     this.parts.monitor.observe(event);
-    if (this.nowMs > 0) this.coverage.heard(event, this.nodes);
+    if (this.nowMs > 0) this.coverage.observe(event, this.nodes);
   }
 
   /** Until the cluster heals, steps decide who times out. A draw would only make the removal of a step change all later ones. */

@@ -41,7 +41,7 @@ export class FaultSteps {
   }
 
   /** Takes the steps that have waited for this event. */
-  heard(event: MemberEvent): void {
+  observe(event: MemberEvent): void {
     if (event.kind === 'became-leader') this.lastLeader = this.named(event.member);
     for (const waiting of this.waiting) {
       if (waiting.left === 0 || waiting.step.after!.step !== event.kind || --waiting.left > 0) continue;

@@ -38,10 +38,10 @@ export class HistoryJudge {
     this.causes = new KnownCauses(members);
   }
 
-  heard(event: MemberEvent): void {
+  observe(event: MemberEvent): void {
     if (event.kind === 'applied') this.log.add(event.entry, event.atUs);
     if (event.kind === 'started' && event.isRestart) this.restarts.push(event);
-    this.causes.heard(event);
+    this.causes.observe(event);
   }
 
   judge({ operations: all, open, watches }: CheckClients, occasions: Occasions): Violation[] {

@@ -40,7 +40,7 @@ export class KnownCauses {
     this.names = names;
   }
 
-  heard(event: MemberEvent): void {
+  observe(event: MemberEvent): void {
     const { member, atUs } = event;
     switch (event.kind) {
       case 'became-leader':

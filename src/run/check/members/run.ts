@@ -68,8 +68,8 @@ class CheckRun {
     this.subject = new Subject(settings, 'members', options);
     const { monitor, overrides, plugIns } = this.subject;
     monitor.listenTo(observations);
-    observations.subscribe('roles', this.heard);
-    observations.subscribe('steps', this.heard);
+    observations.subscribe('roles', this.observe);
+    observations.subscribe('steps', this.observe);
     const client = mutant?.client;
     this.cluster = new Cluster(checkScenario(settings), `check/${seed}`, {
       observations,
@@ -115,12 +115,12 @@ class CheckRun {
     };
   }
 
-  private readonly heard = (event: MemberEvent): void => {
-    this.coverage.heard(event, this.cluster.members);
-    this.history.heard(event);
+  private readonly observe = (event: MemberEvent): void => {
+    this.coverage.observe(event, this.cluster.members);
+    this.history.observe(event);
     if (event.kind === 'lease-started' || event.kind === 'lease-renewed' || event.kind === 'stepped-down')
       this.leasesStartedUs = event.atUs;
-    if (this.started) this.faults.heard(event);
+    if (this.started) this.faults.observe(event);
   };
 
   /** Runs the steps of the schedule, heals everything and waits until the cluster has recovered. */
