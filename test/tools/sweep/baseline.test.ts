@@ -53,6 +53,16 @@ test.each([
   expect([exitCode, stderr, existsSync(out)]).toEqual([2, expect.stringContaining(message), false]);
 });
 
+test.each([
+  ['--baseline 50ms', 'use --axis network.members.egress.delay'],
+  ['--axis delay --baseline balancer=round-robin', 'use --axis client.balancer'],
+  ['--baseline dely=50ms', 'network.members.egress.delay'],
+  ['--baseline round-robbin', 'did you mean round-robin?'],
+])('compare refuses %s, and says what may be meant', async (flags, message) => {
+  const { exitCode, stderr } = await invoke('compare', ...PUTS, ...AXES, ...words(flags));
+  expect([exitCode, stderr]).toEqual([2, expect.stringContaining(message)]);
+});
+
 test('merge draws a finished folder as sweep would have', { tags: 'long' }, async () => {
   const [plain, direct] = [emptyFolder(), emptyFolder()];
   const figures = (folder: string) =>
