@@ -2,9 +2,9 @@ import { LRUCache } from 'lru-cache';
 import { type NamedOptions, optionValues, type WrittenOptions } from '../engine/index.js';
 import { NO_SUMMARY } from '../run/judging/experiments/summary.js';
 import { type ResolvedScenario, SHIPPED_CHOICES } from '../scenario/index.js';
-import type { RunAnswer } from './simulate.js';
+import type { RunReply } from './simulate.js';
 
-export type FinishedRun = Extract<RunAnswer, { kind: 'ran' }>;
+export type FinishedRun = Extract<RunReply, { kind: 'ran' }>;
 
 /** A scenario without errors. */
 export interface PlayableScenario {

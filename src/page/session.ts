@@ -39,8 +39,8 @@ let before: PlayedRun | undefined;
 const past: string[] = [];
 /** A scenario that is to be pinned as soon as its run is there. */
 const toPin = shallowRef<PlayableScenario>();
-/** Counts the orders, so that each knows whether it is still the newest. */
-let orders = 0;
+/** Counts the jobs, so that each knows whether it is still the newest. */
+let jobs = 0;
 
 /** Undefined if the text has an error. */
 export function validScenario(written: string): PlayableScenario | undefined {
@@ -113,11 +113,11 @@ export const session = {
     if (scenario === undefined) return;
     // A schedule of `check` has no figures to compare with.
     if (!continues) before = run.value?.schedule === undefined ? run.value : undefined;
-    const order = ++orders;
+    const job = ++jobs;
     isRunning.value = true;
     if (toPin.value !== undefined) await played(toPin.value);
-    const ran = order === orders ? await played(scenario) : undefined;
-    if (order === orders) isRunning.value = false;
+    const ran = job === jobs ? await played(scenario) : undefined;
+    if (job === jobs) isRunning.value = false;
     // While a number is dragged, intermediate results are shown too.
     if (ran === undefined) return;
     previous.value = before;
@@ -135,11 +135,11 @@ export const session = {
   /** Shows a run of `check`, which has no scenario that could be changed. */
   async replay(schedule: ReplayedSchedule): Promise<void> {
     session.letGo();
-    orders++;
+    jobs++;
     text.value = '';
     isRunning.value = true;
     const answer = await thread.run({ counterexample: schedule });
-    // A newer order has replaced this one.
+    // A newer job has replaced this one.
     if (answer === undefined) return;
     isRunning.value = false;
     if (answer.kind === 'failed') failure.value = answer.message;
@@ -165,7 +165,7 @@ export const session = {
 
   /** Ends the run in progress. The page keeps showing the one before. */
   stop(): void {
-    orders++;
+    jobs++;
     toPin.value = undefined;
     isRunning.value = false;
     thread.stop();

@@ -21,7 +21,7 @@ import type { ScenarioError } from '../scenario/error.js';
 import type { Setting } from '../scenario/settings.js';
 
 /** A request for a run. */
-export interface RunJob {
+export interface ScenarioJob {
   /** The scenario as YAML. */
   readonly text: string;
   readonly set?: readonly Setting[];
@@ -34,56 +34,56 @@ export interface RunJob {
   readonly plugIns?: readonly PlugIn[];
 }
 
-export type RunAnswer =
+export type RunReply =
   | { readonly kind: 'invalid'; readonly errors: readonly ScenarioError[] }
   | {
       readonly kind: 'ran';
       readonly result: RunResult;
       readonly settings: ResolvedScenario;
       readonly events: number;
-      /** Undefined unless it was ordered. */
+      /** Undefined unless it was asked for. */
       readonly recording: Recording | undefined;
-      /** Empty unless a recording was ordered. */
+      /** Empty unless a recording was asked for. */
       readonly summary: RunSummary;
     };
 
 /** Runs a scenario from its text. The figures are the same in a browser as in Node. */
-export function simulate(order: RunJob): RunAnswer {
-  const prepared = prepare(order);
+export function simulate(job: ScenarioJob): RunReply {
+  const prepared = prepare(job);
   if (prepared.kind === 'invalid') return prepared;
   const { settings, play } = prepared;
   const observations = new Observations();
   const names = settings.cluster.members.map(({ name }) => name);
-  const recorder = order.record ? new Recorder(observations, names) : undefined;
-  const output = play(settings, { replication: order.replication, observations, summary: recorder && {} });
+  const recorder = job.record ? new Recorder(observations, names) : undefined;
+  const output = play(settings, { replication: job.replication, observations, summary: recorder && {} });
   const { result, events, summary = NO_SUMMARY } = output;
   return { kind: 'ran', result, settings, events, summary, recording: recorder?.finish(output) };
 }
 
 /** The experiments on a run that the page shows. */
-export interface ExperimentsOrder extends Omit<RunJob, 'record'> {
+export interface ExperimentsJob extends Omit<ScenarioJob, 'record'> {
   readonly summary: RunSummary;
   /** In events. */
   readonly budget: number;
 }
 
-export type ExperimentsAnswer =
-  | Extract<RunAnswer, { kind: 'invalid' }>
+export type ExperimentsReply =
+  | Extract<RunReply, { kind: 'invalid' }>
   | { readonly kind: 'found'; readonly findings: Findings };
 
-export function experiment({ summary, budget, ...order }: ExperimentsOrder): ExperimentsAnswer {
-  const prepared = prepare(order);
+export function experiment({ summary, budget, ...job }: ExperimentsJob): ExperimentsReply {
+  const prepared = prepare(job);
   if (prepared.kind === 'invalid') return prepared;
   const { settings, play } = prepared;
   const findings = runInvestigation(
-    investigate(settings, summary, { replication: order.replication, budget }),
+    investigate(settings, summary, { replication: job.replication, budget }),
     ({ faults, replication, mostEvents }) =>
       play(withFaults(settings, faults), { replication, summary: { mostEvents } }).summary,
   );
   return { kind: 'found', findings };
 }
 
-function prepare({ text, set = [], version, files = {}, plugIns = [] }: Omit<RunJob, 'record'>) {
+function prepare({ text, set = [], version, files = {}, plugIns = [] }: Omit<ScenarioJob, 'record'>) {
   const parsed = readScenario(text, { set });
   if (!parsed.ok) return { kind: 'invalid', errors: parsed.errors } as const;
   const { document } = parsed;
@@ -105,13 +105,13 @@ function prepare({ text, set = [], version, files = {}, plugIns = [] }: Omit<Run
 export type ReplayedSchedule = Pick<Counterexample, 'schedule' | 'mutant'> & Pick<CheckRunOptions, 'only'>;
 
 /** A request to replay a counterexample. */
-export interface ReplayOrder {
+export interface ReplayJob {
   readonly counterexample: ReplayedSchedule;
   readonly version: string;
 }
 
 /** Runs a schedule again, up to the violation if there is one. */
-export function replay({ counterexample, version }: ReplayOrder): RunAnswer {
+export function replay({ counterexample, version }: ReplayJob): RunReply {
   const { schedule, mutant, only } = counterexample;
   const settings = checkScenario({ ...PLAIN_SETTINGS, ...schedule.settings });
   const observations = new Observations();

@@ -1,7 +1,7 @@
 import { KnownRuns, keyOf, relabelled, type WantedRun } from './known-runs.js';
 import { content } from './report/content.js';
-import type { ExperimentsOrder, ReplayOrder, RunJob } from './simulate.js';
-import type { WorkerAnswer, WorkerOrder } from './worker.js';
+import type { ExperimentsJob, ReplayJob, ScenarioJob } from './simulate.js';
+import type { WorkerJob, WorkerReply } from './worker.js';
 import SimulationWorker from './worker.js?worker&inline';
 
 /** A superseded run may finish if it needs at most this long, which is the cost of restarting the worker. */
@@ -12,48 +12,48 @@ const MIN_MS = 300;
 /** What all threads have computed. */
 export const knownRuns = new KnownRuns();
 
-type Order =
+type Job =
   | WantedRun
-  | Pick<RunJob, 'text' | 'set' | 'replication' | 'record'>
-  | Omit<ReplayOrder, 'version'>
-  | Pick<ExperimentsOrder, 'text' | 'replication' | 'summary' | 'budget'>;
+  | Pick<ScenarioJob, 'text' | 'set' | 'replication' | 'record'>
+  | Omit<ReplayJob, 'version'>
+  | Pick<ExperimentsJob, 'text' | 'replication' | 'summary' | 'budget'>;
 
-interface Task {
-  readonly order: Order;
-  readonly answer: (answer: WorkerAnswer | undefined) => void;
+interface PendingJob {
+  readonly job: Job;
+  readonly reply: (reply: WorkerReply | undefined) => void;
 }
 
 /**
  * Runs scenarios one after the other on a thread of its own, so that the page never waits for them.
  *
- * Only the newest order counts: it replaces one that waits, and ends one in progress unless that is nearly done. No run is
+ * Only the newest job counts: it replaces one that waits, and ends one in progress unless that is nearly done. No run is
  * computed twice: one that is known is answered at once, and one that is in progress goes on for whoever asks again.
  */
 export class SimulationThread {
   private worker: Worker | undefined;
-  private present: (Task & { readonly sinceMs: number }) | undefined;
-  private waiting: Task | undefined;
+  private present: (PendingJob & { readonly sinceMs: number }) | undefined;
+  private waiting: PendingJob | undefined;
   private giveUp: ReturnType<typeof setTimeout> | undefined;
   /** How long the last run took, or at least took before it was ended. */
   private lastMs = 0;
 
-  /** @returns the answer, or undefined if a newer order or `stop` came first */
-  run(order: Order): Promise<WorkerAnswer | undefined> {
-    this.waiting?.answer(undefined);
+  /** @returns the reply, or undefined if a newer job or `stop` came first */
+  run(job: Job): Promise<WorkerReply | undefined> {
+    this.waiting?.reply(undefined);
     this.waiting = undefined;
-    return new Promise((answer) => {
+    return new Promise((reply) => {
       const { present } = this;
-      const known = 'scenario' in order ? knownRuns.find(order) : undefined;
-      if (present !== undefined && (known !== undefined || isSame(order, present.order))) {
-        // Its answer would come after the newer one.
-        present.answer(undefined);
+      const known = 'scenario' in job ? knownRuns.find(job) : undefined;
+      if (present !== undefined && (known !== undefined || isSame(job, present.job))) {
+        // Its reply would come after the newer one.
+        present.reply(undefined);
       }
-      if (known !== undefined) answer(known);
-      else if (present !== undefined && isSame(order, present.order)) {
-        this.present = { ...present, order, answer };
+      if (known !== undefined) reply(known);
+      else if (present !== undefined && isSame(job, present.job)) {
+        this.present = { ...present, job, reply };
         this.stopWaiting();
         return;
-      } else this.waiting = { order, answer };
+      } else this.waiting = { job, reply };
       if (present === undefined) this.begin();
       else this.giveUp ??= setTimeout(() => this.abandon(), this.graceMs(present.sinceMs));
     });
@@ -61,7 +61,7 @@ export class SimulationThread {
 
   /** Ends the run in progress at once, and forgets the one that waits. */
   stop(): void {
-    this.waiting?.answer(undefined);
+    this.waiting?.reply(undefined);
     this.waiting = undefined;
     if (this.present !== undefined) this.abandon();
   }
@@ -85,45 +85,45 @@ export class SimulationThread {
     this.giveUp = undefined;
   }
 
-  private end(answer: WorkerAnswer | undefined): void {
+  private end(reply: WorkerReply | undefined): void {
     this.stopWaiting();
     const ended = this.present;
     this.present = undefined;
     this.begin();
     if (ended === undefined) return;
-    if (answer?.kind === 'ran' && 'scenario' in ended.order) {
-      knownRuns.keep(ended.order, answer);
-      ended.answer(relabelled(answer, ended.order.scenario));
-    } else ended.answer(answer);
+    if (reply?.kind === 'ran' && 'scenario' in ended.job) {
+      knownRuns.keep(ended.job, reply);
+      ended.reply(relabelled(reply, ended.job.scenario));
+    } else ended.reply(reply);
   }
 
   private begin(): void {
-    const task = this.waiting;
-    if (task === undefined) return;
+    const pending = this.waiting;
+    if (pending === undefined) return;
     this.waiting = undefined;
-    this.present = { ...task, sinceMs: performance.now() };
+    this.present = { ...pending, sinceMs: performance.now() };
     this.worker ??= this.start();
     const { files, plugIns = [] } = content ?? {};
-    const { order } = task;
+    const { job } = pending;
     const what =
-      'scenario' in order ? { text: order.scenario.text, replication: order.replication, record: order.record } : order;
-    this.worker.postMessage({ ...what, version: __VERSION__, files, plugIns } satisfies WorkerOrder);
+      'scenario' in job ? { text: job.scenario.text, replication: job.replication, record: job.record } : job;
+    this.worker.postMessage({ ...what, version: __VERSION__, files, plugIns } satisfies WorkerJob);
   }
 
   private start(): Worker {
     const worker = new SimulationWorker();
-    const answer = (data: WorkerAnswer): void => {
+    const reply = (data: WorkerReply): void => {
       // The last word of a thread that has been ended.
       if (worker !== this.worker) return;
       if (this.present !== undefined) this.lastMs = performance.now() - this.present.sinceMs;
       this.end(data);
     };
-    worker.onmessage = ({ data }: MessageEvent<WorkerAnswer>) => answer(data);
-    worker.onerror = ({ message }) => answer({ kind: 'failed', message });
+    worker.onmessage = ({ data }: MessageEvent<WorkerReply>) => reply(data);
+    worker.onerror = ({ message }) => reply({ kind: 'failed', message });
     return worker;
   }
 }
 
-function isSame(one: Order, other: Order): boolean {
+function isSame(one: Job, other: Job): boolean {
   return 'scenario' in one && 'scenario' in other && one.record === other.record && keyOf(one) === keyOf(other);
 }

@@ -2,39 +2,39 @@ import { type EmbeddedPlugIn, loadEmbeddedPlugIn } from '../explain/plug-in-modu
 import { knowPlugIns } from '../explain/read-scenario.js';
 import { description, type PlugIn } from '../run/plug-ins/plug-in.js';
 import {
-  type ExperimentsAnswer,
-  type ExperimentsOrder,
+  type ExperimentsJob,
+  type ExperimentsReply,
   experiment,
-  type ReplayOrder,
-  type RunAnswer,
-  type RunJob,
+  type ReplayJob,
+  type RunReply,
   replay,
+  type ScenarioJob,
   simulate,
 } from './simulate.js';
 
-/** An answer, or what went wrong inside the simulator. */
-export type WorkerAnswer = RunAnswer | ExperimentsAnswer | { readonly kind: 'failed'; readonly message: string };
+/** A reply, or what went wrong inside the simulator. */
+export type WorkerReply = RunReply | ExperimentsReply | { readonly kind: 'failed'; readonly message: string };
 
 /** A request to the worker, with the plug-ins of the report. They are loaded once. */
-export type WorkerOrder = (Omit<RunJob, 'plugIns'> | Omit<ExperimentsOrder, 'plugIns'> | ReplayOrder) & {
+export type WorkerJob = (Omit<ScenarioJob, 'plugIns'> | Omit<ExperimentsJob, 'plugIns'> | ReplayJob) & {
   readonly plugIns: readonly EmbeddedPlugIn[];
 };
 
 let plugIns: readonly PlugIn[] | undefined;
 
-self.onmessage = async ({ data }: MessageEvent<WorkerOrder>): Promise<void> => {
-  let answer: WorkerAnswer;
+self.onmessage = async ({ data }: MessageEvent<WorkerJob>): Promise<void> => {
+  let reply: WorkerReply;
   try {
     if (plugIns === undefined) {
       plugIns = await Promise.all(data.plugIns.map(loadEmbeddedPlugIn));
       knowPlugIns(plugIns.map(description));
     }
-    if ('counterexample' in data) answer = replay(data);
-    else answer = 'budget' in data ? experiment({ ...data, plugIns }) : simulate({ ...data, plugIns });
+    if ('counterexample' in data) reply = replay(data);
+    else reply = 'budget' in data ? experiment({ ...data, plugIns }) : simulate({ ...data, plugIns });
   } catch (error) {
-    answer = { kind: 'failed', message: error instanceof Error ? error.message : String(error) };
+    reply = { kind: 'failed', message: error instanceof Error ? error.message : String(error) };
   }
-  self.postMessage(answer, { transfer: [...buffersIn(answer)] });
+  self.postMessage(reply, { transfer: [...buffersIn(reply)] });
 };
 
 /** Memory that is handed over instead of being copied. */

@@ -6,10 +6,10 @@ import { isFound, LESSONS } from '../../src/page/lessons/index.js';
 import { type Lesson, stepsOf } from '../../src/page/lessons/lesson.js';
 import { QUESTIONS } from '../../src/page/lessons/questions.js';
 import { missingWrites, staleRead } from '../../src/page/lessons/stale-read.js';
-import { type ReplayedSchedule, type RunAnswer, replay, simulate } from '../../src/page/simulate.js';
+import { type ReplayedSchedule, type RunReply, replay, simulate } from '../../src/page/simulate.js';
 import { electionsOf } from '../../src/page/stage/elections.js';
 
-function judged(answer: RunAnswer): JudgedRun {
+function judged(answer: RunReply): JudgedRun {
   if (answer.kind !== 'ran')
     throw new Error(answer.errors.map(({ path, message }) => `${path}: ${message}`).join('\n'));
   return { ...answer, recording: answer.recording! };

@@ -3,7 +3,7 @@ import type { SweptScenario } from '../../explain/report/swept-scenario.js';
 import { axisColumns } from '../../report/axis-columns.js';
 import { sweepCsv } from '../../report/csv.js';
 import { withHarmTotals } from '../../run/judging/harm.js';
-import { findBaseline, type SweepBaseline } from '../../run/sweep/baseline.js';
+import { BALANCER_AXIS, findBaseline, type SweepBaseline } from '../../run/sweep/baseline.js';
 import type { CellResult } from '../../run/sweep/cell.js';
 import { type PlannedRun, plannedRuns } from '../../run/sweep/planned-runs.js';
 import { summaries } from '../../run/sweep/summaries.js';
@@ -59,7 +59,7 @@ export function planOf({ text, data }: PlayableScenario, form: SweepForm): Sweep
   );
   const vary = [
     { path, values: [ends.join('..'), `points=${points}`] },
-    ...(isOfBalancer(path) ? [] : [{ path: 'client.balancer', values: balancers }]),
+    ...(isOfBalancer(path) ? [] : [{ path: BALANCER_AXIS, values: balancers }]),
   ];
   const set = valueAt(data, ['sweep']) === undefined ? [] : [{ path: 'sweep', value: '{}' }];
   const parsed = readScenario(text, { set, vary, sweep: undefined });
@@ -67,7 +67,7 @@ export function planOf({ text, data }: PlayableScenario, form: SweepForm): Sweep
   const short = (full: string): string =>
     [full.replace(/.*\./, '')].find((end) => fullPath(end, text) === full) ?? full;
   const { scenario, document } = parsed;
-  const compared = scenario.sweep.axes.find(({ path, values }) => path === 'client.balancer' && values.length > 1);
+  const compared = scenario.sweep.axes.find(({ path, values }) => path === BALANCER_AXIS && values.length > 1);
   const baseline =
     compared && !findBaseline([compared]) ? { axis: compared.path, value: compared.values[0]! } : undefined;
   const words = [
