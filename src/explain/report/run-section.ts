@@ -9,7 +9,7 @@ import type { JudgedRun, Verdict } from '../verdict/verdict.js';
 import { BREAKDOWN_HEADING, breakdownRows } from '../why/breakdown.js';
 import type { ReportSection, SectionRow } from './section.js';
 
-/** One run as an article: its verdict, its requests over time and its most important metrics. */
+/** One run as a section of a report: its verdict, its requests over time and its most important metrics. */
 export function runSection(
   { settings, result, recording }: Omit<JudgedRun, 'summary'>,
   { answer, reason, cause }: Verdict,

@@ -3,7 +3,7 @@ import { sentences } from '../../words/list.js';
 import type { RatioView } from './ratios.js';
 import type { ReportSection, SectionCell, SectionTable } from './section.js';
 
-/** Articles for a terminal, without their figures. The first one has the conclusion, so it comes last, and ends with its answer. */
+/** Sections for a terminal, without their figures. The first one has the conclusion, so it comes last, and ends with its answer. */
 export function sectionsText([first, ...others]: readonly ReportSection[], color: Colors): string {
   const answerOf = ({ answer, reason, cause }: ReportSection): string =>
     answer === '' ? '' : answerLines({ answer, reason: sentences(reason, cause) }, color);

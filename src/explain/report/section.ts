@@ -43,7 +43,7 @@ interface StyledCell {
   readonly run?: number;
 }
 
-/** Articles as HTML, one below the other. Whatever their texts contain, they stay texts. */
+/** Sections as HTML, one below the other. Whatever their texts contain, they stay texts. */
 export function sectionsHtml(sections: readonly ReportSection[], { version, runs }: ReportContent): string {
   // Without its run, a value is plain text.
   const isOpen = runs.length > 0;

@@ -25,11 +25,11 @@ import {
 } from './difference-answer.js';
 import { alongOf, type Grid, gridCells, unfinishedText, unitText, wordsOfMetric } from './grid.js';
 import { metricPhrase, metricWords, yardstickOf } from './metric-words.js';
-import { type SweptScenario, studyOf } from './swept-scenario.js';
+import { analysisOf, type SweptScenario } from './swept-scenario.js';
 
 /** The answer alone, for a terminal. */
 export function sweepAnswer(swept: SweptScenario): DifferenceHeadline & { readonly focus: Focus } {
-  const { grid, focus } = studyOf(swept);
+  const { grid, focus } = analysisOf(swept);
   return { ...answerOf(grid, swept, focus), focus };
 }
 

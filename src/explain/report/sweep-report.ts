@@ -13,7 +13,7 @@ import { type RatioView, ratioView } from './ratios.js';
 import { RunList } from './run-list.js';
 import type { ReportSection } from './section.js';
 import { differencesTo, sweepAnswer } from './sweep-answer.js';
-import { inReadableUnit, type SweptScenario, studyOf } from './swept-scenario.js';
+import { analysisOf, inReadableUnit, type SweptScenario } from './swept-scenario.js';
 
 /** Each sweep as a question, its answer, a figure and a table whose values open as runs. */
 export function sweepReport(...sweeps: readonly SweptScenario[]): ReportOfCommand {
@@ -27,7 +27,7 @@ export function sweepReport(...sweeps: readonly SweptScenario[]): ReportOfComman
 
 /** The figure alone, for those who need no report: with thousands of cells, the rest takes long. */
 export function sweepFigure(swept: SweptScenario): PaperFigure | undefined {
-  const { grid } = studyOf(swept);
+  const { grid } = analysisOf(swept);
   const { layout = {}, metrics = [] } = swept;
   if (layout.x === TIME) return timeFigure(grid);
   // Missed faults have an asterisk instead.
@@ -63,7 +63,7 @@ export function baselineIn({ axes, axis, baseline }: SweptScenario): SweepBaseli
 
 /** The headline metric against a baseline; undefined without one. */
 export function sweepRatios(swept: SweptScenario, baseline = baselineIn(swept)): RatioView | undefined {
-  return baseline && ratioView(studyOf(swept).grid, baseline, swept.layout ?? {});
+  return baseline && ratioView(analysisOf(swept).grid, baseline, swept.layout ?? {});
 }
 
 function ratioSection(swept: SweptScenario, isNamed: boolean): readonly ReportSection[] {
@@ -88,7 +88,7 @@ function bracketed(unit: string): string {
 }
 
 function sweepSection(swept: SweptScenario, runs: RunList): ReportSection {
-  const { question, grid, focus } = studyOf(swept);
+  const { question, grid, focus } = analysisOf(swept);
   const { cells, source } = swept;
   const figure = sweepFigure(swept);
   const replications = new Set(cells.map(({ replication }) => replication)).size;

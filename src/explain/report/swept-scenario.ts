@@ -29,22 +29,22 @@ export interface SweptScenario
   readonly notes?: readonly string[];
 }
 
-interface Study {
+interface SweepAnalysis {
   readonly question: ReportSection['question'];
   readonly focus: Focus;
   readonly grid: Grid;
 }
 
 /** Text, figures and report of a sweep all begin with the same work. */
-const studies = new WeakMap<SweptScenario, Study>();
+const analyses = new WeakMap<SweptScenario, SweepAnalysis>();
 
-export function studyOf(swept: SweptScenario): Study {
-  if (!studies.has(swept)) {
+export function analysisOf(swept: SweptScenario): SweepAnalysis {
+  if (!analyses.has(swept)) {
     const { question, axes } = wordsOf(swept);
     const focus = focusOf({ ...swept, metric: swept.metric ?? assertedMetric(swept) });
-    studies.set(swept, { question, focus, grid: gridOf(swept, axes, focus) });
+    analyses.set(swept, { question, focus, grid: gridOf(swept, axes, focus) });
   }
-  return studies.get(swept)!;
+  return analyses.get(swept)!;
 }
 
 function gridOf(swept: SweptScenario, axes: readonly WordedAxis[], { metric, compared, ranked }: Focus): Grid {

@@ -127,14 +127,14 @@ function otherFault(described: Described, fault: FaultConfig, i: number, other: 
     ...(target === fault.target ? [] : [{ path: `${at}.target`, value: target }]),
     ...Object.entries(options).map(([option, value]) => ({ path: `${at}.${option}`, value })),
   ];
-  return { heading: headingOf(other), text, explanation: explained(other), isChosen, edits: isChosen ? [] : edits };
+  return { heading: headingOf(other), text, explanation: explanationOf(other), isChosen, edits: isChosen ? [] : edits };
 }
 
 function headingOf({ name, isOperation }: Fault): string {
   return headingIn(FAULT_GROUPS, name) ?? (isOperation ? OPERATIONS : 'Something else fails');
 }
 
-function explained({ explanation, summary }: Fault): string {
+function explanationOf({ explanation, summary }: Fault): string {
   return explanation ?? summary.replaceAll('`', '');
 }
 
@@ -157,7 +157,7 @@ export function newFaults(described: Described): readonly MenuChoice[] {
     return {
       heading: headingOf(fault),
       text: phraseText(fault, contextOf(described, words)),
-      explanation: explained(fault),
+      explanation: explanationOf(fault),
       isChosen: false,
       edits,
     };

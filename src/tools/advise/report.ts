@@ -17,7 +17,7 @@ import { frequency, stallsSection, timeoutsSection, timeoutsText, withLeaderCras
 import type { Checked } from './variant.js';
 
 /**
- * The advice as articles, for the terminal and for `--report`. The first has the conclusion and the warnings.
+ * The advice as sections, for the terminal and for `--report`. The first has the conclusion and the warnings.
  *
  * @param given the scenario as it is
  */

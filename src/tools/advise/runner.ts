@@ -34,12 +34,12 @@ export class Runner {
 
   /** The same with the metrics of the runs. */
   async results(trials: readonly ProbeRun[]): Promise<readonly ProbeResult[]> {
-    const tasks = trials.map(({ document, ...trial }) => ({
+    const jobs = trials.map(({ document, ...trial }) => ({
       ...this.origin,
       ...trial,
       text: JSON.stringify(document),
       set: [],
     }));
-    return (await this.study.ask('metrics', tasks)).map(({ metrics, samples = {} }) => ({ metrics, samples }));
+    return (await this.study.ask('metrics', jobs)).map(({ metrics, samples = {} }) => ({ metrics, samples }));
   }
 }

@@ -47,7 +47,7 @@ export function reproduceReport(results: readonly SuiteOutcome[]): ReportOfComma
   };
 }
 
-/** One article per suite. Those on start-up times lead with the time that pick leader saves. */
+/** One section per suite. Those on start-up times lead with the time that pick leader saves. */
 function questionsReport(results: readonly SuiteOutcome[]): ReportOfCommand {
   const tables = results.map(({ startUp, rows }) => startUp && startUpTable(startUp, rows));
   const { content, sections: plain } = sweepReport(...results.map(({ swept }, i) => withStartUp(swept!, tables[i])));

@@ -82,7 +82,7 @@ export async function publish(
       'sweep.json': jsonPieces(shown),
       'sweep.csv': await csv(),
       ...(cells.length > 0 && (await figuresOf(swept))),
-      ...(await runFiles(cells, { valid, axes: axes, metrics: names, version: identity.version })),
+      ...(await runFiles(cells, { valid, axes, metrics: names, version: identity.version })),
       'manifest.json': manifestJson('sweep', missing === 0 ? manifest : { ...manifest, missing }),
     });
   }

@@ -10,7 +10,7 @@ import { silences } from './silences.js';
 
 export type { Probe, ProbeSamples } from './probe.js';
 
-/** All probes. A task names the one that it needs, since threads cannot send functions to each other. */
+/** All probes. A job names the one that it needs, since threads cannot send functions to each other. */
 export const probes = {
   disruptions,
   health,
