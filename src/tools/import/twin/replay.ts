@@ -17,7 +17,7 @@ export async function runReplay({ text, replay }: ImportedCluster): Promise<Repl
   const leaderChanges: number[] = [];
   while (leaderChanges.length < SEEDS && !leaderChanges.includes(replay!.leaderChanges)) {
     const set = [{ path: 'seed', value: String(leaderChanges.length + 1) }];
-    const task = { text, fileName: 'the imported cluster', set, plugIns: [], replication: 0, cache: commandCache() };
+    const task = { text, fileName: 'the imported cluster', set, plugIns: [], replication: 0 };
     const { count } = await simulate(
       task,
       {
@@ -26,7 +26,7 @@ export async function runReplay({ text, replay }: ImportedCluster): Promise<Repl
           () =>
           ({ result }) => ({ count: result.metrics['leader_changes']!.value }),
       },
-      undefined,
+      { cache: commandCache() },
     );
     leaderChanges.push(count);
   }
