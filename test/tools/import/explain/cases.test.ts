@@ -51,7 +51,7 @@ describe('what people paste', () => {
     ['join-fails.log', /Likely cause: node-2 could not reach 192.0.2.10:2380 to join(?!.*sender)/],
     ['warning-then-stop.log', /Inconclusive.* shut down.* right after "the flux capacitor is gone(?!.*sender)/],
     ['slow-snapshot.log', /a snapshot of 81 MB for 90 s.* slow link/],
-    ['k3s-traces.log', /Inconclusive.*GuaranteedUpdate etcd3/],
+    ['k3s-traces.log', /Inconclusive.*was slow: .*GuaranteedUpdate etcd3/],
     ['two-members.log', /What happened at b2\w+: no log/],
     ['scrapes-3.7 --for 60s', /m3 takes 900 ms for a Put/],
   ])('%s', async ([files, words]) => {
