@@ -71,7 +71,9 @@ export function ratioView(
     note: sentences(
       shown.some(({ paired }) => paired && paired.n > 1)
         ? "Ratios of means over paired runs, each with its 95 % confidence interval (Fieller's method)."
-        : 'A single pair of runs gives no confidence interval.',
+        : shown.some(({ paired }) => paired)
+          ? 'A single pair of runs gives no confidence interval.'
+          : '',
       shown.some(({ interval }) => interval.notInjected) ? STAR_NOTE : '',
       others.length > MAX_ROWS
         ? `These are the first ${MAX_ROWS} of ${countText(others.length)} cells; the CSV has all.`
