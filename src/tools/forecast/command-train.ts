@@ -3,7 +3,8 @@ import { Option } from '@commander-js/extra-typings';
 import { newCommand } from '../../cli/command.js';
 import { UsageError } from '../../cli/failure.js';
 import { PACKAGE_ROOT } from '../../cli/package-info.js';
-import { MODEL_KINDS } from './training/train.js';
+
+export const MODEL_KINDS = ['xgboost', 'ann', 'threshold-rule', 'nearest-neighbour'] as const;
 
 /** `etcdsim forecast train`: makes a model file and its card from a data set. */
 export const trainCommand = () =>

@@ -1,5 +1,5 @@
 import type { RoleEvent } from '../../model/etcd/index.js';
-import { type RequestRecord, recordOf } from '../../report/request-table.js';
+import type { RequestRecord } from '../../report/request-table.js';
 import { jobHandler } from '../../run/jobs/job.js';
 import { type Observer, simulate } from '../../run/jobs/simulate.js';
 import { leadershipsOf } from '../../run/measuring/leaderships.js';
@@ -15,14 +15,15 @@ export default jobHandler(async (job: RunJob, context): Promise<CollectedRun> =>
 /** Sees what the command prints and writes. */
 async function observer(job: RunJob): Promise<Observer<Promise<CollectedRun>>> {
   const recorder = job.report ? await import('./report.js') : undefined;
+  const table = job.requests ? await import('../../report/request-table.js') : undefined;
   return (observations, settings) => {
     const recording = recorder?.startRecording(settings, observations);
     const roles: RoleEvent[] = [];
     observations.subscribe('roles', (event) => roles.push(event));
     const requests: RequestRecord[] | undefined = job.requests ? [] : undefined;
-    if (requests !== undefined) {
+    if (requests && table) {
       observations.subscribe('clients', (event) => {
-        if (event.kind === 'operation-ended') requests.push(recordOf(event.operation, event.sentTo));
+        if (event.kind === 'operation-ended') requests.push(table.recordOf(event.operation, event.sentTo));
       });
     }
     return async (output) => {

@@ -4,9 +4,8 @@ import type { RateLimitClock } from '../rate-limit.js';
 import { Signal } from '../signal.js';
 import type { Apiserver } from './apiserver.js';
 import type { WrittenObject } from './conditional-writes.js';
-import { ERROR_HANDLING } from './error-handling.js';
+import { ERROR_HANDLING, Passes } from './error-handling.js';
 import { follow } from './follower.js';
-import { Passes } from './passes.js';
 import type { ProcessCpu } from './process-cpu.js';
 import {
   type ChainSteps,

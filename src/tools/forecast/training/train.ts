@@ -1,9 +1,9 @@
 import { MODEL_FORMAT } from '../../../model/forecast/classifier.js';
 import { COUNTERS } from '../../../model/forecast/features.js';
+import type { MODEL_KINDS } from '../command-train.js';
 import type { LabelledWindow } from '../samples.js';
 import type { Predict } from './predictions.js';
 
-export const MODEL_KINDS = ['xgboost', 'ann', 'threshold-rule', 'nearest-neighbour'] as const;
 type ModelKind = (typeof MODEL_KINDS)[number];
 
 interface Trained {

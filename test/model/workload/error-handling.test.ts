@@ -3,9 +3,9 @@ import { Simulator, sleep, spawn } from '../../../src/engine/index.js';
 import {
   ERROR_HANDLING,
   type FallibleRequest,
+  Passes,
   RequestFailed,
 } from '../../../src/model/workload/apiserver/error-handling.js';
-import { Passes } from '../../../src/model/workload/apiserver/passes.js';
 
 /** A pass has two steps of 5.1 s, and the first one fails so many times. @returns what happened at which second */
 function timeline(name: keyof typeof ERROR_HANDLING, request: FallibleRequest, failures: number) {
