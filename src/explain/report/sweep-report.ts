@@ -57,12 +57,18 @@ export function sweepFigure(swept: SweptScenario): PaperFigure | undefined {
 }
 
 /** The baseline that was asked for, or else round robin among balancers. */
-export function baselineIn({ axes, axis, baseline }: SweptScenario): SweepBaseline | undefined {
+export function baselineIn({
+  axes,
+  axis,
+  defaultBaseline,
+  baseline = defaultBaseline,
+}: SweptScenario): SweepBaseline | undefined {
   return axis === undefined || baseline === undefined ? findBaseline(axes) : { axis, value: baseline };
 }
 
 /** The headline metric against a baseline; undefined without one. */
-export function sweepRatios(swept: SweptScenario, baseline = baselineIn(swept)): RatioView | undefined {
+export function sweepRatios(swept: SweptScenario): RatioView | undefined {
+  const baseline = baselineIn(swept);
   return baseline && ratioView(analysisOf(swept).grid, baseline, swept.layout ?? {});
 }
 

@@ -18,6 +18,8 @@ export interface SweptScenario
   readonly cells: readonly CellResult[];
   /** The value of `axis` that ratios refer to, and that the best one is compared with; default: round robin, and all others. */
   readonly baseline?: string | undefined;
+  /** Without a `baseline`, ratios are against this value of `axis`, and the answer still ranks all values. */
+  readonly defaultBaseline?: string;
   /** How often the interval of a difference may miss; default: as `errorForAll` says for those of the report. */
   readonly error?: number | undefined;
   /** Those that its runs are judged by. The answer then leads with where they pass. */
