@@ -1,5 +1,6 @@
 // How many bugs `etcdsim check` finds, from results/check-power/.
 
+import { mutants } from '../../dist/checking/mutants/index.js';
 import { readFileSync } from 'node:fs';
 import { markdownTable } from './results.mjs';
 
@@ -25,6 +26,9 @@ export function checkPowerTable() {
     return [name, own.length, ...counts].map(String);
   });
   const missed = new Set(seeded.filter(({ run }) => run === undefined).map(({ mutant }) => `\`${mutant}\``));
-  const table = markdownTable(['changes', 'number', 'crashed', 'found', 'harmless', 'missed'], rows);
+  const equivalents = mutants.filter(({ equivalent }) => equivalent).length;
+  const table = `${markdownTable(['changes', 'number', 'crashed', 'found', 'harmless', 'missed'], rows)}
+
+\`etcdsim list mutants\` also has ${equivalents} equivalent changes, which must never be reported.`;
   return missed.size === 0 ? table : `${table}\n\nMissed with some seed: ${[...missed].join(', ')}.`;
 }
