@@ -24,13 +24,16 @@ function simulatedStartTime(text: string): string {
 }
 
 /** The serious faults that axe finds. */
-async function faults(page: Page): Promise<string[]> {
+async function faults(page: Page, runOnly?: string[]): Promise<string[]> {
   await page.evaluate(axe.source);
-  const { violations } = await page.evaluate(() =>
-    (globalThis as unknown as { axe: typeof axe }).axe.run({
-      // It reads the texts of a drawing without the spaces between them, and so misses them in the name.
-      rules: { 'label-content-name-mismatch': { enabled: false } },
-    }),
+  const { violations } = await page.evaluate(
+    (runOnly) =>
+      (globalThis as unknown as { axe: typeof axe }).axe.run({
+        ...(runOnly && { runOnly }),
+        // It reads the texts of a drawing without the spaces between them, and so misses them in the name.
+        rules: { 'label-content-name-mismatch': { enabled: false } },
+      }),
+    runOnly,
   );
   return violations
     .filter(({ impact }) => impact === 'serious' || impact === 'critical')
@@ -119,7 +122,9 @@ describe('a visit', { tags: 'chromium' }, () => {
 
   test.each(['light', 'dark'] as const)('has no serious fault of accessibility in %s colours', async (colorScheme) => {
     const { page } = await open(browser, { colorScheme, reducedMotion: 'reduce' });
-    expect(await faults(page)).toEqual([]);
+    // The other rules do not depend on colours.
+    const rules = colorScheme === 'dark' ? ['color-contrast', 'link-in-text-block'] : undefined;
+    expect(await faults(page, rules)).toEqual([]);
     for (const [hash, shown] of [
       ['#/lessons', 'An election'],
       ['#/lessons/election/2', 'still there'],
@@ -127,7 +132,7 @@ describe('a visit', { tags: 'chromium' }, () => {
     ] as const) {
       await page.goto(`${page.url().split('#')[0]}${hash}`);
       await page.locator('main').getByText(shown).first().waitFor();
-      expect([hash, await faults(page)]).toEqual([hash, []]);
+      expect([hash, await faults(page, rules)]).toEqual([hash, []]);
     }
   });
 });

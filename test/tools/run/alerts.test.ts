@@ -39,7 +39,8 @@ describe("etcd's published alerts, in a real Prometheus", { tags: 'prometheus' }
     for (const [day, file] of SCENARIOS.entries()) {
       const out = join(folder, `${file}.om`);
       const start = new Date((FIRST_DAY_SEC + 2 * day * DAY_SEC) * 1000).toISOString();
-      const options = ['--openmetrics', out, '--scrape-interval', '30s', '--start-time', start];
+      // With JSON, no experiments are run for a verdict.
+      const options = ['--format', 'json', '--openmetrics', out, '--scrape-interval', '30s', '--start-time', start];
       // The whole day takes a while. None of the rules looks further back than this.
       const short = file === 'quiet-day.yaml' ? ['--set', 'stop.after=4h'] : [];
       const { exitCode, stderr } = await invoke('run', `scenarios/alerts/${file}`, ...options, ...short);
