@@ -47,17 +47,22 @@ function windowsOf({ delay, workload }, { seed, faults = [], stopSec }) {
   };
   const parsed = parseScenario(JSON.stringify(document), document.name);
   if (!parsed.ok) throw new InvalidScenario(parsed.errors);
-  const windows = [];
-  const probabilities = (features) => {
-    windows.push(features);
-    return [1, 0, 0, 0];
+  // A run with faults may be followed by one without, as its baseline. Each asks for the model once.
+  const runs = [];
+  const modelNamed = () => {
+    const windows = [];
+    runs.push(windows);
+    const probabilities = (features) => {
+      windows.push(features);
+      return [1, 0, 0, 0];
+    };
+    return { name: 'recorder', probabilities };
   };
-  const modelNamed = () => ({ name: 'recorder', probabilities });
   const { metrics } = runScenario(parsed.scenario, { replication: 0, document, version: version(), modelNamed }).result;
   if (metrics.forecast_scrapes_failed.value + metrics.leader_changes.value > 0) {
     throw new Error(`a window is missing, so the times of the others are unknown: ${JSON.stringify(document)}`);
   }
-  return windows;
+  return runs[0];
 }
 
 const isAlarm = (model, features) => isDelayed(classify(model, features));
