@@ -39,9 +39,9 @@ export type OptionsOf<NewCommand extends () => { opts(): unknown }> = ReturnType
  *
  * @param load a module whose default export carries out the command
  */
-export function loaded<Given extends unknown[]>(
+export function loaded<Args extends unknown[]>(
   session: Session,
-  load: () => Promise<{ default(session: Session, ...given: Given): Promise<void> }>,
-): (...given: Given) => Promise<void> {
-  return async (...given) => (await load()).default(session, ...given);
+  load: () => Promise<{ default(session: Session, ...args: Args): Promise<void> }>,
+): (...args: Args) => Promise<void> {
+  return async (...args) => (await load()).default(session, ...args);
 }

@@ -12,7 +12,7 @@ import { UsageError } from './failure.js';
 import { printStderr } from './output.js';
 import type { ValidScenario } from './scenario-file.js';
 
-/** The drill that measures the failover after each kind of failure. */
+/** The drill (a run with a standard failure injected) that measures the failover after each kind of failure. */
 const DRILLS = { member: 'leader-dies', zone: 'zone-gone' } as const;
 /** Maximum number of members and zones, since every combination of failures is enumerated. */
 const MAX_COMPONENTS = 18;
@@ -69,33 +69,38 @@ interface WithDowntime {
   readonly files: Readonly<Record<string, string>>;
 }
 
-/** With rates, lets a report conclude with the minutes without writes per year. JSON and CSV have no place for them, so they go to stderr then. */
+/**
+ * With `--failure-rate`, adds the expected minutes without writes per year to a report. JSON and CSV output has no place for
+ * them, so with those formats they go to stderr.
+ */
 export function withDowntime(
   report: ReportOfCommand,
   designs: readonly Drilled[],
   { failureRate: rates, format }: { readonly failureRate?: readonly FailureRate[]; readonly format: string },
 ): WithDowntime {
   if (rates === undefined) return { report, files: {} };
-  const all = designs.map(({ name, drills: { drilled, rows } }) => {
+  const downtimes = designs.map(({ name, drills: { drilled, rows } }) => {
     const impacts = (kind: FailureRate['kind']) =>
       rows.find(({ plan }) => plan.drill === DRILLS[kind])!.seen.map(({ impact }) => impact);
     if (impacts(rates[0]!.kind).some(({ withoutWritesSec }) => withoutWritesSec === undefined))
       throw new UsageError(`--failure-rate: expected a workload that writes, but ${name} only reads`);
     return { name, ...downtimeOf(drilled.scenario, rates, impacts) };
   });
-  const text = (minutes: number): string => significant(Number(minutes.toPrecision(2)), 2);
-  const row = (name: string, of: (downtime: Downtime) => number | undefined) =>
-    all.some(of) ? { cells: [name, ...all.map((each) => text(of(each) ?? 0))] } : [];
-  const given = rates.map(
+  const minutesText = (minutes: number): string => significant(Number(minutes.toPrecision(2)), 2);
+  const row = (name: string, minutesOf: (downtime: Downtime) => number | undefined) =>
+    downtimes.some(minutesOf) ? { cells: [name, ...downtimes.map((each) => minutesText(minutesOf(each) ?? 0))] } : [];
+  const rateTexts = rates.map(
     ({ kind, perYear, repairSec }) => `each ${kind} fails ${perYear} times per year, for ${spanText(repairSec)}`,
   );
-  const totals = all.map(({ name, total }) => `${text(total)} min${all.length > 1 ? ` with ${name}` : ''}`);
+  const totals = downtimes.map(
+    ({ name, total }) => `${minutesText(total)} min${downtimes.length > 1 ? ` with ${name}` : ''}`,
+  );
   const section: ReportSection = {
     question: ['How many minutes per year are there no writes?'],
     answer: `Time without writes per year: ${listed(totals)}.`,
-    reason: `With your rates: ${given.join('; ')}.`,
+    reason: `With your rates: ${rateTexts.join('; ')}.`,
     table: {
-      head: ['minutes per year', ...all.map(({ name }) => name)],
+      head: ['minutes per year', ...downtimes.map(({ name }) => name)],
       rows: [
         ...rates.flatMap(({ kind }) => [
           row(`failover after the loss of a ${kind}`, ({ failover }) => failover[kind]),
@@ -110,6 +115,6 @@ export function withDowntime(
   if (format !== 'table') printStderr(`${section.answer} ${section.reason}`);
   return {
     report: { ...report, sections: [section, ...report.sections] },
-    files: { 'downtime.json': toJson({ rates, minutesPerYear: all }) },
+    files: { 'downtime.json': toJson({ rates, minutesPerYear: downtimes }) },
   };
 }

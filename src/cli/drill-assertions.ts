@@ -4,7 +4,7 @@ import { failureOf } from '../run/judging/assertions.js';
 import type { VariantRuns } from '../run/study/study.js';
 import type { RepeatableRun, Scope } from './assertions.js';
 
-/** A drill checks the assertions on the failures that it injects. */
+/** Which assertions these drills can check. A drill runs the scenario with one standard failure, such as `leader-dies`. */
 export function drillScope(failures: readonly Drill[], scenario: Drilled): Scope {
   return (assertion) => {
     const name = failureOf(assertion);
@@ -19,7 +19,7 @@ export function drillScope(failures: readonly Drill[], scenario: Drilled): Scope
   };
 }
 
-/** The runs of a variant as assertions see them: as it is, and under each failure. */
+/** The runs to check assertions on: for each replication, the scenario as it is, and one run per drill. */
 export function runsToJudge(job: Omit<SimulationJob, 'replication'>, { runs, drills }: VariantRuns): RepeatableRun[] {
   return runs.flatMap(({ replication, metrics }) => [
     { name: `replication ${replication}`, metrics, job: { ...job, replication } },

@@ -24,8 +24,8 @@ export class UsageError extends Error {
   }
 }
 
-/** Errors of files that a scenario or a command names, also from other threads: their message suffices. */
-const EXPLAIN_THEMSELVES: ReadonlySet<string> = new Set([
+/** Errors that need no stack trace. They are matched by name, since one from a worker thread has lost its class. */
+const INPUT_ERROR_NAMES: ReadonlySet<string> = new Set([
   'BadTrace',
   'InvalidScenario',
   'BadPrecision',
@@ -51,7 +51,7 @@ export function explain(error: unknown): { readonly text: string; readonly exitC
     const hint = error.hint === undefined ? '' : `\nhint: ${error.hint}`;
     return { text: `error: ${error.message}${hint}\n`, exitCode: EXIT.badInput };
   }
-  if (error instanceof Error && EXPLAIN_THEMSELVES.has(error.name)) {
+  if (error instanceof Error && INPUT_ERROR_NAMES.has(error.name)) {
     return { text: `error: ${error.message}\n`, exitCode: EXIT.badInput };
   }
   if (error instanceof Error && error.name === 'AbortError') {
@@ -61,8 +61,8 @@ export function explain(error: unknown): { readonly text: string; readonly exitC
   if (error instanceof Error && error.name === 'ViolationError') {
     return { text: `${error.message}\n`, exitCode: EXIT.checkFailed };
   }
-  const known = error instanceof Error ? fileProblem(error) : undefined;
-  if (known !== undefined) return { text: `error: ${known}\n`, exitCode: EXIT.badInput };
+  const fileMessage = error instanceof Error ? fileProblem(error) : undefined;
+  if (fileMessage !== undefined) return { text: `error: ${fileMessage}\n`, exitCode: EXIT.badInput };
   const stack = error instanceof Error ? stackInSource(error) : String(error);
   const text = `internal error: ${stack}\nPlease report it with the command and the scenario.\n`;
   return { text, exitCode: EXIT.ourBug };
@@ -90,17 +90,17 @@ function fileProblem(error: NodeJS.ErrnoException): string | undefined {
   return words === undefined || error.path === undefined ? undefined : `${error.path}: ${words}`;
 }
 
-/** The stack of an error, with places in the source code where it has places in the bundled program. */
+/** The stack trace of an error, with positions in the bundle mapped back to the source files. */
 function stackInSource({ stack, message }: Error): string {
   const maps = new Map<string, SourceMap | undefined>();
   return (stack ?? message).replace(/(\/[^\s():]+\.cjs):(\d+):(\d+)/g, (place, file: string, line, column) => {
-    if (!maps.has(file)) maps.set(file, mapOf(file));
+    if (!maps.has(file)) maps.set(file, sourceMapOf(file));
     const origin = maps.get(file)?.findOrigin(Number(line), Number(column));
     if (origin === undefined || !('fileName' in origin)) return place;
     return `${relative(PACKAGE_ROOT, resolve(dirname(file), origin.fileName))}:${origin.lineNumber}:${origin.columnNumber}`;
   });
 }
 
-function mapOf(file: string): SourceMap | undefined {
+function sourceMapOf(file: string): SourceMap | undefined {
   return existsSync(`${file}.map`) ? new SourceMap(JSON.parse(readFileSync(`${file}.map`, 'utf8'))) : undefined;
 }

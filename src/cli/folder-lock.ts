@@ -26,19 +26,20 @@ const held = new Set<string>();
  */
 export async function lockFolder(folder: string, { patienceMs = PATIENCE_MS } = {}): Promise<() => Promise<void>> {
   const path = join(folder, FILE);
-  const own = JSON.stringify({ pid: process.pid, host: hostname(), namespace: pidNamespace() });
+  const ownLock = JSON.stringify({ pid: process.pid, host: hostname(), namespace: pidNamespace() });
   for (;;) {
-    if (held.has(path)) throw inUse(folder, path, own);
+    if (held.has(path)) throw inUse(folder, path, ownLock);
     try {
-      await writeFile(path, own, { flag: 'wx' });
+      await writeFile(path, ownLock, { flag: 'wx' });
       return hold(path);
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
     }
-    const other = await readFile(path, 'utf8').catch(() => undefined);
-    if (other === undefined) continue;
-    if (mayBeAlive(other) && (await isRenewed(path, other, patienceMs))) throw inUse(folder, path, other);
-    await removeStale(path, other);
+    const existingLock = await readFile(path, 'utf8').catch(() => undefined);
+    if (existingLock === undefined) continue;
+    if (mayBeAlive(existingLock) && (await isRenewed(path, existingLock, patienceMs)))
+      throw inUse(folder, path, existingLock);
+    await removeStale(path, existingLock);
   }
 }
 
@@ -56,24 +57,24 @@ function hold(path: string): () => Promise<void> {
 
 /** Watches a lock until its time changes. Clocks of different machines are not compared. */
 async function isRenewed(path: string, content: string, patienceMs: number): Promise<boolean> {
-  const first = await timeOf(path);
+  const first = await mtimeOf(path);
   for (let waitedMs = 0; waitedMs < patienceMs; waitedMs += HEARTBEAT_MS / 4) {
     if (waitedMs === 3 * HEARTBEAT_MS) {
-      const { pid, host } = read(content);
+      const { pid, host } = parseLock(content);
       printStderr(
         `waiting for ${patienceMs / 1000} s, in case process ${pid} on ${host} still writes to ${dirname(path)}`,
       );
     }
     await new Promise((resume) => setTimeout(resume, HEARTBEAT_MS / 4));
-    const now = await timeOf(path);
+    const now = await mtimeOf(path);
     if (now === undefined) return false;
     if (now !== first) return true;
   }
   return false;
 }
 
-/** Opens the file, since network drives only then ask for its present time. */
-async function timeOf(path: string): Promise<number | undefined> {
+/** Opens the file, since network drives only then refresh its cached attributes. */
+async function mtimeOf(path: string): Promise<number | undefined> {
   const file = await open(path).catch(() => undefined);
   if (file === undefined) return undefined;
   try {
@@ -83,7 +84,7 @@ async function timeOf(path: string): Promise<number | undefined> {
   }
 }
 
-/** If another process has taken over the lock since it was read, that process gets it back. */
+/** Deletes a stale lock. If another process has replaced it since `content` was read, that new lock is put back. */
 async function removeStale(path: string, content: string): Promise<void> {
   const aside = `${path}.${process.pid}`;
   try {
@@ -97,7 +98,7 @@ async function removeStale(path: string, content: string): Promise<void> {
 
 /** Whether a lock needs to be watched. @returns false if its process is surely dead */
 function mayBeAlive(content: string): boolean {
-  const { pid, host, namespace } = read(content);
+  const { pid, host, namespace } = parseLock(content);
   // A process on another machine, or in another container, cannot be looked up from here.
   if (host !== hostname() || namespace !== pidNamespace()) return host !== undefined;
   if (pid === undefined || pid === process.pid) return false;
@@ -124,7 +125,7 @@ function pidNamespace(): string | undefined {
 }
 
 /** A process that died while it wrote its lock leaves an empty one. */
-function read(content: string): { readonly pid?: number; readonly host?: string; readonly namespace?: string } {
+function parseLock(content: string): { readonly pid?: number; readonly host?: string; readonly namespace?: string } {
   try {
     return JSON.parse(content);
   } catch {
@@ -133,7 +134,7 @@ function read(content: string): { readonly pid?: number; readonly host?: string;
 }
 
 function inUse(folder: string, path: string, content: string): UsageError {
-  const { pid, host } = read(content);
+  const { pid, host } = parseLock(content);
   return new UsageError(
     `--out ${folder}: another etcdsim writes to it (process ${pid} on ${host})`,
     `wait for it, or choose another folder; if that process is gone, delete ${path}`,

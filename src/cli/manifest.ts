@@ -3,8 +3,8 @@ import { toJson } from '../report/json.js';
 import { commit, version } from './package-info.js';
 import { hideSecrets } from './secrets.js';
 
-/** The number of each format in which commands write results into a folder. docs/reference/compatibility.md lists all formats. */
-const NUMBERS = {
+/** The version of each format in which commands write results into a folder. docs/reference/compatibility.md lists all formats. */
+const FORMAT_VERSIONS = {
   run: 2,
   sweep: 4,
   comparison: 2,
@@ -19,7 +19,7 @@ const NUMBERS = {
   verification: 1,
 };
 
-type Kind = keyof typeof NUMBERS;
+type Kind = keyof typeof FORMAT_VERSIONS;
 
 /** Says what a folder holds: its format, and all that it takes to make it again. It is the same on every machine. */
 export function manifestJson(kind: Kind, content: object): string {
@@ -28,14 +28,14 @@ export function manifestJson(kind: Kind, content: object): string {
 
 /** Whether a later version wrote a file, in a format that this one does not know. */
 export function isLater(kind: Kind, format: unknown): boolean {
-  return Number(/\d+$/.exec(String(format))?.[0]) > NUMBERS[kind];
+  return Number(/\d+$/.exec(String(format))?.[0]) > FORMAT_VERSIONS[kind];
 }
 
 export function withFormat<Content extends object>(
   kind: Kind,
   content: Content,
 ): { readonly format: string } & Content {
-  return { format: `etcdsim-${kind}-${NUMBERS[kind]}`, ...content };
+  return { format: `etcdsim-${kind}-${FORMAT_VERSIONS[kind]}`, ...content };
 }
 
 /** The content of `machine.json`: all that depends on the machine and the time, which the other files leave out. */

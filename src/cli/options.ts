@@ -14,8 +14,8 @@ export const setOption = () =>
     'overrides one scenario value, given with its unit; repeatable (example: --set network.members.egress.delay=30ms, a one-way delay)',
   ).argParser(collectSetting);
 
-export const seedOption = (standard = "the scenario's, else 1") =>
-  new Option('--seed <seed>', `a whole number or a word; default: ${standard} (example: --seed 7)`);
+export const seedOption = (defaultText = "the scenario's, else 1") =>
+  new Option('--seed <seed>', `a whole number or a word; default: ${defaultText} (example: --seed 7)`);
 
 export const balancerOption = () =>
   new Option(
@@ -95,7 +95,10 @@ export const jobsOption = () =>
     positiveCount,
   );
 
-/** The settings of `--set` and of the flags that are short for one. What sets a part of another setting comes after it. */
+/**
+ * The settings of `--set` and of its shorthand flags. Options of a balancer or variant come last, since choosing one
+ * replaces its options.
+ */
 export function settingsOf(options: {
   readonly set?: readonly Setting[] | undefined;
   readonly seed?: string | undefined;
@@ -107,15 +110,16 @@ export function settingsOf(options: {
   readonly expect?: readonly string[] | undefined;
 }): readonly Setting[] {
   const { set = [], seed, balancer, variant, samples, metrics = [], expect = [] } = options;
-  const isOption = ({ path }: Setting) => path.startsWith('client.balancer.') || path.startsWith('cluster.variant.');
-  const settings = set.filter((setting) => !isOption(setting));
+  const isChoiceOption = ({ path }: Setting) =>
+    path.startsWith('client.balancer.') || path.startsWith('cluster.variant.');
+  const settings = set.filter((setting) => !isChoiceOption(setting));
   if (seed !== undefined) settings.push({ path: 'seed', value: seed, flag: '--seed' });
   if (balancer !== undefined) settings.push({ path: 'client.balancer', value: balancer, flag: '--balancer' });
   if (variant !== undefined) settings.push({ path: 'cluster.variant', value: variant, flag: '--variant' });
   if (samples !== undefined) settings.push({ path: 'sweep.samples', value: String(samples), flag: '--samples' });
   const measure = requestedBy([...metrics, ...expect, ...(options.breakdown ? ['breakdown'] : [])]);
   if (measure.length > 0) settings.push({ path: 'measure', value: `[${measure.join(', ')}]` });
-  return [...settings, ...set.filter(isOption)];
+  return [...settings, ...set.filter(isChoiceOption)];
 }
 
 export const expectOption = (example = 'put_latency_p99 < 100ms') =>

@@ -10,7 +10,7 @@ export type FileContent = string | Uint8Array | Iterable<string>;
 /** Interval for polling a named pipe for a reader. */
 const POLL_INTERVAL_MS = 20;
 /** Delay before warning that the pipe has no reader. */
-const PATIENCE_MS = 2000;
+const WARN_AFTER_MS = 2000;
 
 /** Writes into a pipe or device that has a path. A reader that closes it early is not an error. */
 export async function writeInto(path: string, isPipe: boolean, content: FileContent): Promise<void> {
@@ -34,9 +34,9 @@ export async function writeToDescriptor(descriptor: number, path: string, conten
   // Node writes to these two itself, in the order of the calls.
   if (descriptor === 1) return sendAll(process.stdout, content);
   if (descriptor === 2) return sendAll(process.stderr, content);
-  const kind = fstatSync(descriptor);
-  if (kind.isSocket()) return sendAll(silent(new Socket({ fd: descriptor, writable: true })), content);
-  if (!kind.isFile()) return writeInto(path, kind.isFIFO(), content);
+  const stats = fstatSync(descriptor);
+  if (stats.isSocket()) return sendAll(silent(new Socket({ fd: descriptor, writable: true })), content);
+  if (!stats.isFile()) return writeInto(path, stats.isFIFO(), content);
   const { createWriteStream } = await import('node:fs');
   return sendAll(silent(createWriteStream('', { fd: descriptor, autoClose: false })), content);
 }
@@ -52,7 +52,7 @@ async function openPipe(path: string): Promise<Socket> {
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'ENXIO') throw error;
     }
-    if (waitedMs === PATIENCE_MS) printStderr(`${path}: waiting for a reader on this pipe`);
+    if (waitedMs === WARN_AFTER_MS) printStderr(`${path}: waiting for a reader on this pipe`);
     await new Promise((resume) => setTimeout(resume, POLL_INTERVAL_MS));
   }
 }

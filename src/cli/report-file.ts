@@ -36,16 +36,19 @@ export class ReportFile {
   }
 
   /**
-   * @param besides another option that prints instead of the results
+   * @param otherStdoutFlag another option that prints instead of the results
    * @returns undefined without the option
    * @throws UsageError if the file cannot be written; before any work is done
    */
-  static async at({ report: path, out }: OutputOptions, besides?: string) {
+  static async at({ report: path, out }: OutputOptions, otherStdoutFlag?: string) {
     if (path === undefined) return undefined;
     if (path !== '-') await checkOutFile('--report', path, out);
     const file = new ReportFile(path, path === '-' || (await isStdout(path)));
-    if (file.isPrinted && besides !== undefined) {
-      throw new UsageError(`--report ${path} and ${besides}: expected only one of them`, 'name a file for the other');
+    if (file.isPrinted && otherStdoutFlag !== undefined) {
+      throw new UsageError(
+        `--report ${path} and ${otherStdoutFlag}: expected only one of them`,
+        'name a file for the other',
+      );
     }
     return file;
   }
@@ -78,7 +81,7 @@ export class ReportFile {
   }
 }
 
-/** The page as `npm run page` builds it, which is part of the package. */
+/** The playground, as `npm run page` builds it. A report is this page with the results embedded. */
 export const PAGE_PATH = join(PACKAGE_ROOT, 'dist/playground/index.html');
 
 export async function builtPage(): Promise<string> {
@@ -130,17 +133,20 @@ const { stripTypeScriptTypes: typeStripper } = module as { stripTypeScriptTypes?
 /** The text of a module in JavaScript; undefined if it imports something or cannot be translated. */
 function plainModule(file: string): string | undefined {
   const written = readFileSync(file, 'utf8');
-  const source = (/\.[cm]?ts$/.test(file) ? typeStripper?.(written) : written)?.replace(FROM_ETCDSIM, withoutTyping);
+  const source = (/\.[cm]?ts$/.test(file) ? typeStripper?.(written) : written)?.replace(
+    FROM_ETCDSIM,
+    inlineIdentityHelpers,
+  );
   return source === undefined || IMPORTS.test(source) ? undefined : source;
 }
 
 const FROM_ETCDSIM = /^import\s*\{([\w\s,]+)\}\s*from\s*['"]etcdsim['"]/m;
-/** These functions return what they get. They only tell TypeScript its types. */
-const TYPING: readonly string[] = ['balancer', 'fault', 'invariant', 'workload'];
+/** Exports of etcdsim that only serve type inference. They return their argument, so an import of them can be inlined. */
+const IDENTITY_HELPERS: readonly string[] = ['balancer', 'fault', 'invariant', 'workload'];
 
-function withoutTyping(imported: string, list: string): string {
+function inlineIdentityHelpers(importStatement: string, list: string): string {
   const names = list.match(/\w+/g) ?? [];
-  if (!names.every((name) => TYPING.includes(name))) return imported;
+  if (!names.every((name) => IDENTITY_HELPERS.includes(name))) return importStatement;
   return `const ${names.map((name) => `${name} = (of) => of`).join(', ')}`;
 }
 

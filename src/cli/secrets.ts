@@ -8,7 +8,7 @@ export interface HiddenArguments {
   revealed(value: string): string;
 }
 
-/** With a scheme, even a mistyped one; or without: `bob:password@host`, `host:2379/metrics?token=1`. */
+/** Matches a URL: with a scheme, even a mistyped one; or without: `bob:password@host`, `host:2379/metrics?token=1`. */
 const ADDRESS =
   /^(?:\s*[a-z][a-z\d+.-]*:\/\/|https?[:/]\/|[^\s:/\\=]*:(?![/\\])\S*@[\w[]|[\w.-]+(?::\d+(?:\/[^\s?#]*)?|\.[a-z\d]+\/[^\s?#]*)[?#]\S)/i;
 
@@ -17,22 +17,22 @@ const ADDRESS =
  * that sends a request asks for them again.
  */
 export function hideSecrets(given: readonly string[]): HiddenArguments {
-  const typed = new Map<string, string>();
+  const originals = new Map<string, string>();
   const hide = (value: string): string => {
     if (!/[@?#]|:\//.test(value) || existsSync(value)) return value;
     const isAddress = ADDRESS.test(value);
-    const first = isAddress ? hiddenAddress(value.trim()) : withoutSecrets(value);
-    if (first === value.trim() || first === value) return value;
+    const redacted = isAddress ? hiddenAddress(value.trim()) : withoutSecrets(value);
+    if (redacted === value.trim() || redacted === value) return value;
     // URLs that differ only in their secrets have to stay different.
-    let hidden = first;
-    for (let i = 2; (typed.get(hidden) ?? value) !== value; i++) hidden = first.replace(HIDDEN, `${HIDDEN}${i}`);
-    typed.set(hidden, value);
-    return hidden;
+    let unique = redacted;
+    for (let i = 2; (originals.get(unique) ?? value) !== value; i++) unique = redacted.replace(HIDDEN, `${HIDDEN}${i}`);
+    originals.set(unique, value);
+    return unique;
   };
   const args = given.map((argument) => {
     // `--flag=value`, and `path=value` after `--set`.
     const [, flag = '', path = '', value = ''] = /^(--[\w-]+=)?([\w.[\]-]+=(?=\w+:\/\/))?(.*)$/s.exec(argument)!;
     return flag + path + hide(value);
   });
-  return { args, revealed: (value) => typed.get(value) ?? value };
+  return { args, revealed: (value) => originals.get(value) ?? value };
 }

@@ -18,16 +18,16 @@ export function interruption(session: Session): AbortSignal {
 }
 
 /**
- * Asks a command to shut down gracefully at the first Ctrl-C (or SIGTERM); the second ends it. For the others, signals end
+ * Asks a command to shut down gracefully at the first Ctrl-C (or SIGTERM); the second ends it. Without this call, signals end
  * the process as usual, however busy it is.
  */
 export function onInterrupt(stop: () => void): void {
-  let ask: (() => void) | undefined = stop;
+  let pendingStop: (() => void) | undefined = stop;
   const interrupt = () => {
-    if (ask === undefined) process.exit(EXIT.interrupted);
-    const first = ask;
-    ask = undefined;
-    first();
+    if (pendingStop === undefined) process.exit(EXIT.interrupted);
+    const stopNow = pendingStop;
+    pendingStop = undefined;
+    stopNow();
   };
   process.on('SIGINT', interrupt);
   process.on('SIGTERM', interrupt);

@@ -12,7 +12,7 @@ interface Options {
   readonly counting: string;
 }
 
-/** Does a command's work with one study, and ends its threads afterwards. */
+/** Does a command's work with a `Study`, which runs simulations on worker threads, and ends the threads afterwards. */
 export function withStudy<Result>(
   { jobs, plugIns, signal, counting }: Options,
   work: (study: Study, progress: ProgressBar) => Promise<Result>,

@@ -1,7 +1,7 @@
 import { parse } from 'csv-parse/sync';
 
 export interface Row {
-  /** Of the file; the first is 1. */
+  /** Its line number in the file, from 1. */
   readonly line: number;
   readonly cells: readonly string[];
 }
@@ -20,10 +20,10 @@ export interface Table {
  */
 export function* tablesIn(text: string): Generator<Table> {
   // Excel's line that names the separator.
-  const [first = '', named] = /^"?sep=(.)"?\n/i.exec(text) ?? [];
+  const [sepLine = '', declaredSeparator] = /^"?sep=(.)"?\n/i.exec(text) ?? [];
   for (const separator of [';', '\t', ',', '|', ' ']) {
-    if (!text.includes(separator) || (named !== undefined && separator !== named)) continue;
-    const rows = rowsBetween(text.slice(first.length), separator, first === '' ? 1 : 2);
+    if (!text.includes(separator) || (declaredSeparator !== undefined && separator !== declaredSeparator)) continue;
+    const rows = parseRows(text.slice(sepLine.length), separator, sepLine === '' ? 1 : 2);
     if (rows.length > 0) yield { rows, separator };
   }
 }
@@ -33,7 +33,7 @@ interface Parsed {
   readonly info: { readonly lines: number };
 }
 
-function rowsBetween(text: string, separator: string, firstLine: number): readonly Row[] {
+function parseRows(text: string, separator: string, firstLine: number): readonly Row[] {
   let parsed: readonly Parsed[];
   try {
     // Blanks align columns, so several of them are one separator.
@@ -47,11 +47,11 @@ function rowsBetween(text: string, separator: string, firstLine: number): readon
     return [];
   }
   const rows = parsed
-    .map(({ record, info }) => ({ line: firstLine - 1 + info.lines, cells: record.map(plain) }))
+    .map(({ record, info }) => ({ line: firstLine - 1 + info.lines, cells: record.map(normalizeCell) }))
     .filter(
       ({ cells: [cell = '', ...others] }) => !cell.startsWith('#') && [cell, ...others].some((each) => each !== ''),
     );
-  const margin = rows.reduce(
+  const emptyLeftColumns = rows.reduce(
     (least, { cells }) =>
       Math.min(
         least,
@@ -59,9 +59,9 @@ function rowsBetween(text: string, separator: string, firstLine: number): readon
       ),
     1e9,
   );
-  if (margin === 0) return rows;
-  return rows.map(({ line, cells }) => ({ line, cells: cells.slice(margin) }));
+  if (emptyLeftColumns === 0) return rows;
+  return rows.map(({ line, cells }) => ({ line, cells: cells.slice(emptyLeftColumns) }));
 }
 
-/** With usual characters for the full-width ones of East Asian keyboards, and for no-break spaces. */
-const plain = (cell: string): string => (/^[!-~]*$/.test(cell) ? cell : cell.normalize('NFKC').trim());
+/** Replaces full-width characters and no-break spaces by their ASCII forms. */
+const normalizeCell = (cell: string): string => (/^[!-~]*$/.test(cell) ? cell : cell.normalize('NFKC').trim());

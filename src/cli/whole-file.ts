@@ -33,11 +33,12 @@ export async function naming<T>(path: string, work: Promise<T>): Promise<T> {
 async function write(path: string, content: FileContent): Promise<void> {
   const target = await realTarget(path);
   const descriptor = ownDescriptor(target);
-  const before = await statOrNothing(target);
-  if (descriptor === undefined && (before === undefined || before.isFile())) return replace(target, before, content);
+  const existing = await statOrNothing(target);
+  if (descriptor === undefined && (existing === undefined || existing.isFile()))
+    return replace(target, existing, content);
   const { writeInto, writeToDescriptor } = await import('./out-stream.js');
   if (descriptor !== undefined) await writeToDescriptor(descriptor, target, content);
-  else await writeInto(target, before!.isFIFO(), content);
+  else await writeInto(target, existing!.isFIFO(), content);
 }
 
 /** Linux's limit on nested symlinks. */
@@ -64,30 +65,30 @@ async function isLink(path: string): Promise<boolean> {
   return (await orNothing(lstat(path)))?.isSymbolicLink() ?? false;
 }
 
-/** @param target without links. @returns the number of an open file of this process */
+/** The file descriptor of this process that a path such as /dev/fd/63 names, if any. @param target with links resolved */
 export function ownDescriptor(target: string): number | undefined {
   const [, owner, number] = /^\/(?:dev|proc\/(\d+)(?:\/task\/\d+)?)\/fd\/(\d+)$/.exec(target) ?? [];
   const isOwn = owner === undefined || owner === String(process.pid);
   return number !== undefined && isOwn ? Number(number) : undefined;
 }
 
-/** @param before the file as it is, if there is one */
-async function replace(path: string, before: Stats | undefined, content: FileContent): Promise<void> {
+/** @param existing the file as it is, if there is one */
+async function replace(path: string, existing: Stats | undefined, content: FileContent): Promise<void> {
   // A rename could replace a read-only file, which would bypass its protection.
-  if (before !== undefined) await access(path, constants.W_OK);
+  if (existing !== undefined) await access(path, constants.W_OK);
   const temporary = join(dirname(path), `.etcdsim-${randomBytes(6).toString('hex')}.tmp`);
-  const done = removeAtExit(temporary);
+  const cancelCleanup = removeAtExit(temporary);
   try {
     try {
-      await create(temporary, before, content);
+      await create(temporary, existing, content);
       await rename(temporary, path);
     } catch (error) {
-      if (before === undefined || !CANNOT_REPLACE.has((error as NodeJS.ErrnoException).code ?? '')) throw error;
+      if (existing === undefined || !CANNOT_REPLACE.has((error as NodeJS.ErrnoException).code ?? '')) throw error;
       await overwrite(path, existsSync(temporary) ? createReadStream(temporary) : content);
     }
   } finally {
     await rm(temporary, { force: true });
-    done();
+    cancelCleanup();
   }
 }
 
@@ -98,14 +99,14 @@ async function replace(path: string, before: Stats | undefined, content: FileCon
 const CANNOT_REPLACE: ReadonlySet<string> = new Set(['EACCES', 'EPERM', 'EBUSY', 'EXDEV', 'EROFS']);
 
 /** Writes a new file, which then has the mode and the owner of another. */
-async function create(path: string, like: Stats | undefined, content: FileContent): Promise<void> {
-  const file = await open(path, 'wx', like === undefined ? 0o666 : 0o600);
+async function create(path: string, original: Stats | undefined, content: FileContent): Promise<void> {
+  const file = await open(path, 'wx', original === undefined ? 0o666 : 0o600);
   try {
     await writeFile(file, content);
-    if (like === undefined) return;
+    if (original === undefined) return;
     const { uid, gid } = await file.stat();
-    if (uid !== like.uid || gid !== like.gid) await file.chown(like.uid, like.gid);
-    await file.chmod(like.mode & 0o7777);
+    if (uid !== original.uid || gid !== original.gid) await file.chown(original.uid, original.gid);
+    await file.chmod(original.mode & 0o7777);
   } finally {
     await file.close();
   }
@@ -127,18 +128,18 @@ const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 /** Deletes a file if the process ends before the returned function is called. */
 function removeAtExit(path: string): () => void {
   const remove = () => rmSync(path, { force: true });
-  const end = (signal: NodeJS.Signals) => {
+  const onSignal = (signal: NodeJS.Signals) => {
     // Without this listener, the signal ends the process as usual. If the command has one, that decides.
     if (process.listenerCount(signal) > 1) return;
     remove();
-    process.off(signal, end);
+    process.off(signal, onSignal);
     process.kill(process.pid, signal);
   };
   process.on('exit', remove);
-  for (const signal of SIGNALS) process.on(signal, end);
+  for (const signal of SIGNALS) process.on(signal, onSignal);
   return () => {
     process.off('exit', remove);
-    for (const signal of SIGNALS) process.off(signal, end);
+    for (const signal of SIGNALS) process.off(signal, onSignal);
   };
 }
 
