@@ -11,7 +11,7 @@ export function knowPlugIns(described: readonly PlugInDescription[]): void {
 
 export const knownChoices = (): Choices => choices;
 
-/** Reads a scenario on the page. */
+/** Parses a scenario in the playground, with the plug-ins of `knowPlugIns`. */
 export function readScenario(text: string, options: Omit<ParseOptions, 'choices'> = {}): Parsed {
   return parseScenario(text, 'scenario.yaml', { sweep: 'ignored', ...options, choices });
 }

@@ -6,7 +6,7 @@ import { kubernetesVersion, MEASURED_DELAYS_US, measuredVersion } from '../scena
 import { roundTripUs } from '../scenario/resolve-network.js';
 import { durationText } from '../words/duration.js';
 
-/* What a start-up time does not say by itself. Each note is a clause, or empty. */
+/* Caveats on the simulated start-up time of a Kubernetes control plane. Each note is a clause, or empty. */
 
 /** Source: cmd/kubeadm/app/constants (ControlPlaneComponentHealthCheckTimeout). */
 const KUBEADM_WAIT_SEC = 240;
@@ -15,7 +15,8 @@ const KUBEADM_WAIT_SEC = 240;
 export function kubeadmNote({ workload }: ResolvedScenario, readySec = 0): string {
   if (workload.kind !== kubeApiserverInit.kind) return '';
   const { localStepsUs, restart } = optionValues(kubeApiserverInit.options!, workload.options);
-  if (readySec - (restart ? 0 : localStepsUs / 1e6) <= KUBEADM_WAIT_SEC) return '';
+  const waitedSec = readySec - (restart ? 0 : localStepsUs / 1e6);
+  if (waitedSec <= KUBEADM_WAIT_SEC) return '';
   return 'the API server is not ready within the four minutes that kubeadm waits (a limit from its source, not measured)';
 }
 

@@ -3,7 +3,7 @@ import { fromBase64Url, toBase64Url } from './base64-url.js';
 import { thinnedRecording } from './thinned.js';
 
 /** Takes the place of a column in the part that is written as JSON. */
-interface ColumnMark {
+interface ColumnPlaceholder {
   readonly rows: number;
 }
 
@@ -19,7 +19,7 @@ export async function packForReport(recording: Recording): Promise<string> {
   return packed;
 }
 
-/** A recording as text, a tenth of its size or less. The same in Node and in browsers. */
+/** A recording as JSON followed by its numeric columns, deflated and in base64url. The same in Node and in browsers. */
 export async function packRecording(recording: Recording): Promise<string> {
   const columns = new ByteWriter();
   const rest = JSON.stringify(recording, (_, value: unknown) => {
@@ -29,15 +29,15 @@ export async function packRecording(recording: Recording): Promise<string> {
   });
   const all = new ByteWriter();
   const head = new TextEncoder().encode(rest);
-  all.addCount(head.length);
+  all.addVarint(head.length);
   all.addAll(head);
   all.addAll(columns.finished());
-  return toBase64Url(await through(new CompressionStream('deflate-raw'), all.finished()));
+  return toBase64Url(await pipeBytes(new CompressionStream('deflate-raw'), all.finished()));
 }
 
 export async function unpackRecording(text: string): Promise<Recording> {
-  const reader = new ByteReader(await through(new DecompressionStream('deflate-raw'), fromBase64Url(text)));
-  const head = new TextDecoder().decode(reader.take(reader.count()));
+  const reader = new ByteReader(await pipeBytes(new DecompressionStream('deflate-raw'), fromBase64Url(text)));
+  const head = new TextDecoder().decode(reader.take(reader.readVarint()));
   const rest = JSON.parse(head) as unknown;
   return withColumns(rest, reader) as Recording;
 }
@@ -50,9 +50,9 @@ function isTable(value: unknown): value is Table {
 
 /** Times of one row are close to each other, so each is written as the difference to the last one that is known. */
 function writeTable(writer: ByteWriter, table: Table): void {
-  const latest = new Latest();
+  const latest = new LatestTimes();
   for (const [name, column] of Object.entries(table)) {
-    writeColumn(writer, column, latest.before(name));
+    writeColumn(writer, column, latest.referencesFor(name));
     latest.add(name, column);
   }
 }
@@ -61,28 +61,28 @@ function withColumns(value: unknown, reader: ByteReader): unknown {
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return value.map((each) => withColumns(each, reader));
   const entries = Object.entries(value);
-  if (!isMark(entries[0]?.[1]))
+  if (!isPlaceholder(entries[0]?.[1]))
     return Object.fromEntries(entries.map(([name, each]) => [name, withColumns(each, reader)]));
-  const latest = new Latest();
+  const latest = new LatestTimes();
   return Object.fromEntries(
-    entries.map(([name, { rows }]: [string, ColumnMark]) => {
-      const column = readColumn(reader, rows, latest.before(name));
+    entries.map(([name, { rows }]: [string, ColumnPlaceholder]) => {
+      const column = readColumn(reader, rows, latest.referencesFor(name));
       latest.add(name, column);
       return [name, column];
     }),
   );
 }
 
-function isMark(value: unknown): value is ColumnMark {
+function isPlaceholder(value: unknown): value is ColumnPlaceholder {
   return typeof value === 'object' && value !== null && 'rows' in value;
 }
 
 /** The last time that is known for each row of a table. */
-class Latest {
+class LatestTimes {
   private times: Float64Array | undefined;
 
   /** The reference values for delta-encoding this column. */
-  before(name: string): Float64Array | undefined {
+  referencesFor(name: string): Float64Array | undefined {
     return isTime(name) ? this.times : undefined;
   }
 
@@ -97,14 +97,15 @@ function isTime(name: string): boolean {
   return name.endsWith('Us');
 }
 
-async function through(stream: CompressionStream | DecompressionStream, bytes: Uint8Array<ArrayBuffer>) {
-  const answer = new Response(new Blob([bytes]).stream().pipeThrough(stream));
-  return new Uint8Array(await answer.arrayBuffer());
+async function pipeBytes(stream: CompressionStream | DecompressionStream, bytes: Uint8Array<ArrayBuffer>) {
+  const response = new Response(new Blob([bytes]).stream().pipeThrough(stream));
+  return new Uint8Array(await response.arrayBuffer());
 }
 
 /** A series of numbers as few bytes. Whole numbers and NaN keep their value exactly; so does everything else, with more bytes. */
 
-const UNKNOWN = 0;
+/** Stands for NaN in a delta-encoded column. */
+const NAN_CODE = 0;
 
 /** Bytes that grow as numbers are added. */
 class ByteWriter {
@@ -112,7 +113,7 @@ class ByteWriter {
   private length = 0;
 
   /** @param value a whole number from 0 to 2^53; small ones take one byte */
-  addCount(value: number): void {
+  addVarint(value: number): void {
     if (this.length + 8 > this.bytes.length) this.grow(8);
     let rest = value;
     while (rest >= 128) {
@@ -141,70 +142,70 @@ class ByteWriter {
 
 class ByteReader {
   private readonly bytes: Uint8Array;
-  private place = 0;
+  private offset = 0;
 
   constructor(bytes: Uint8Array) {
     this.bytes = bytes;
   }
 
-  count(): number {
+  readVarint(): number {
     let value = 0;
     for (let scale = 1; ; scale *= 128) {
-      const byte = this.bytes[this.place++]!;
+      const byte = this.bytes[this.offset++]!;
       value += (byte % 128) * scale;
       if (byte < 128) return value;
     }
   }
 
   take(length: number): Uint8Array<ArrayBuffer> {
-    this.place += length;
-    return this.bytes.slice(this.place - length, this.place);
+    this.offset += length;
+    return this.bytes.slice(this.offset - length, this.offset);
   }
 }
 
 /**
  * Writes a column as differences: each value to the one above it, or to a value that is known for its row.
  *
- * @param beside one value per row that is close to the column's; NaN: unknown. Without it, the value above counts.
+ * @param references one value per row that is close to the column's; NaN: unknown. Without it, the value above counts.
  */
-function writeColumn(writer: ByteWriter, values: Float64Array, beside?: Float64Array): void {
+function writeColumn(writer: ByteWriter, values: Float64Array, references?: Float64Array): void {
   const isWhole = values.every((value) => Number.isNaN(value) || Number.isSafeInteger(value));
-  writer.addCount(isWhole ? 1 : 0);
+  writer.addVarint(isWhole ? 1 : 0);
   if (!isWhole) {
     writer.addAll(new Uint8Array(values.buffer, values.byteOffset, values.byteLength));
     return;
   }
-  let above = 0;
+  let previous = 0;
   for (let row = 0; row < values.length; row++) {
     const value = values[row]!;
     if (Number.isNaN(value)) {
-      writer.addCount(UNKNOWN);
+      writer.addVarint(NAN_CODE);
       continue;
     }
-    const difference = value - near(beside, row, above);
-    // 1, 2, 3, 4... stand for 0, -1, 1, -2...
-    writer.addCount(difference >= 0 ? 2 * difference + 1 : -2 * difference);
-    above = value;
+    const difference = value - deltaBase(references, row, previous);
+    // Zigzag encoding: 1, 2, 3, 4... stand for 0, -1, 1, -2...
+    writer.addVarint(difference >= 0 ? 2 * difference + 1 : -2 * difference);
+    previous = value;
   }
 }
 
-function readColumn(reader: ByteReader, length: number, beside?: Float64Array): Float64Array {
-  if (reader.count() === 0) return new Float64Array(reader.take(8 * length).buffer);
+function readColumn(reader: ByteReader, length: number, references?: Float64Array): Float64Array {
+  if (reader.readVarint() === 0) return new Float64Array(reader.take(8 * length).buffer);
   const values = new Float64Array(length);
-  let above = 0;
+  let previous = 0;
   for (let row = 0; row < length; row++) {
-    const code = reader.count();
-    if (code === UNKNOWN) {
+    const code = reader.readVarint();
+    if (code === NAN_CODE) {
       values[row] = Number.NaN;
       continue;
     }
-    above = near(beside, row, above) + (code % 2 === 1 ? (code - 1) / 2 : -code / 2);
-    values[row] = above;
+    previous = deltaBase(references, row, previous) + (code % 2 === 1 ? (code - 1) / 2 : -code / 2);
+    values[row] = previous;
   }
   return values;
 }
 
-function near(beside: Float64Array | undefined, row: number, above: number): number {
-  const known = beside?.[row];
-  return known === undefined || Number.isNaN(known) ? above : known;
+function deltaBase(references: Float64Array | undefined, row: number, previous: number): number {
+  const known = references?.[row];
+  return known === undefined || Number.isNaN(known) ? previous : known;
 }

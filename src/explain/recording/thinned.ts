@@ -3,9 +3,9 @@ import type { Columns } from '../../run/recording/table.js';
 
 /** Messages are kept for this long before and after whatever happens to the cluster, µs. */
 const AROUND_US = 3_000_000;
-/** Log indexes and CPU change this often at most. */
+/** Log indexes and CPU usage are downsampled to about this many points. */
 const MAX_STEPS = 10_000;
-const STEADY = ['stored', 'committed', 'applied', 'cpu'] as const;
+const DOWNSAMPLED_FIELDS = ['stored', 'committed', 'applied', 'cpu'] as const;
 
 /**
  * A recording with less in it, for runs that are too long to be kept whole.
@@ -28,19 +28,19 @@ export function thinnedRecording(recording: Recording, factor: number): Recordin
     ...recording,
     isThinned: true,
     states: states.map((state): MemberStates => {
-      const steady = STEADY.map((field) => [field, thinnedSteps(state[field], stepUs)] as const);
+      const steady = DOWNSAMPLED_FIELDS.map((field) => [field, thinnedSteps(state[field], stepUs)] as const);
       return { ...state, ...Object.fromEntries(steady), timerEnd: timerDuring(state.timerEnd, isEventful) };
     }),
     requests: {
       ...requests,
       eachStandsFor: factor,
-      columns: rowsOf(requests.columns, (row) => isSampled(row, factor) || error[row] !== -1 || row === slowest),
+      columns: filterRows(requests.columns, (row) => isSampled(row, factor) || error[row] !== -1 || row === slowest),
     },
     messages: {
       ...messages,
-      columns: rowsOf(messages.columns, (row) => isEventful(messages.columns.sentUs[row]!)),
+      columns: filterRows(messages.columns, (row) => isEventful(messages.columns.sentUs[row]!)),
     },
-    disks: rowsOf(disks, (row) => isEventful(disks.endedUs[row]!)),
+    disks: filterRows(disks, (row) => isEventful(disks.endedUs[row]!)),
   };
 }
 
@@ -82,23 +82,23 @@ function slowestOf({ issuedUs, endedUs }: Columns<RequestColumn>): number {
 }
 
 /** Keeps a step only if the last one that was kept is old enough; and the last of all. */
-function thinnedSteps(steps: Steps, leastUs: number): Steps {
+function thinnedSteps(steps: Steps, minGapUs: number): Steps {
   let lastUs = Number.NEGATIVE_INFINITY;
-  return rowsOf(steps, (row) => {
+  return filterRows(steps, (row) => {
     const atUs = steps.atUs[row]!;
-    if (atUs - lastUs < leastUs && row < steps.atUs.length - 1) return false;
+    if (atUs - lastUs < minGapUs && row < steps.atUs.length - 1) return false;
     lastUs = atUs;
     return true;
   });
 }
 
-/** An old value would show a timer that runs out, so between the spans there is none. */
+/** Election deadlines within the eventful spans. Elsewhere they are 0 (no timer), since a stale one would seem to expire. */
 function timerDuring({ atUs, values }: Steps, isEventful: (atUs: number) => boolean): Steps {
   const kept = values.map((value, row) => (isEventful(atUs[row]!) ? value : 0));
-  return rowsOf({ atUs, values: kept }, (row) => kept[row] !== kept[row - 1]);
+  return filterRows({ atUs, values: kept }, (row) => kept[row] !== kept[row - 1]);
 }
 
-function rowsOf<Name extends string>(table: Columns<Name>, isKept: (row: number) => boolean): Columns<Name> {
+function filterRows<Name extends string>(table: Columns<Name>, isKept: (row: number) => boolean): Columns<Name> {
   const entries = Object.entries<Float64Array>(table);
   const rows = Uint32Array.from(entries[0]![1].keys()).filter(isKept);
   return Object.fromEntries(

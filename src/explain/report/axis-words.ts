@@ -23,9 +23,10 @@ export interface VariedScenario {
   readonly aliases?: Readonly<Record<string, string>> | undefined;
 }
 
-/** Each value's sentence takes a few milliseconds, and a longer axis consists of numbers that need no words. */
+/** Longer axes are not looked up in the scenario's sentence, since that takes a few milliseconds per value. */
 const MAX_WORDED = 50;
 
+/** A word of the scenario's sentence (its description in English) that stands for a setting. */
 type Control = Exclude<Sentence[number], string>;
 
 /** An axis in the words of the scenario's sentence. */
@@ -119,34 +120,35 @@ export function wordsOf(scenario: VariedScenario): {
   readonly axes: readonly WordedAxis[];
 } {
   const { axes } = scenario;
-  const first = sentenceWith(scenario, {})!;
-  const changed = new Map<number, Control[]>();
-  const unsaid: WordedAxis[] = [];
+  const baseSentence = sentenceWith(scenario, {})!;
+  const controlsByIndex = new Map<number, Control[]>();
+  const unmentionedAxes: WordedAxis[] = [];
   const worded = plainAxes(axes).map((axis) => inProse(axis, scenario));
   for (const axis of worded) {
     const { path, values } = axis;
     const controls = (values.length > MAX_WORDED ? [] : values).map(({ value }) => {
       const sentence = sentenceWith(scenario, { [path]: value });
-      return sentence && differing(first, sentence);
+      return sentence && changedControls(baseSentence, sentence);
     });
-    const at = new Set(controls.flatMap((found) => (found === undefined ? [] : [...found.keys()])));
-    const [place] = at;
-    if (place === undefined || at.size > 1 || controls.includes(undefined)) unsaid.push(axis);
+    const changedIndexes = new Set(controls.flatMap((found) => (found === undefined ? [] : [...found.keys()])));
+    // An axis fits into the sentence only if its values change exactly one control.
+    const [index] = changedIndexes;
+    if (index === undefined || changedIndexes.size > 1 || controls.includes(undefined)) unmentionedAxes.push(axis);
     else
-      changed.set(
-        place,
-        controls.map((found) => found!.get(place) ?? (first[place] as Control)),
+      controlsByIndex.set(
+        index,
+        controls.map((found) => found!.get(index) ?? (baseSentence[index] as Control)),
       );
   }
-  const sentence = first.flatMap((part, place): readonly QuestionPart[] => {
+  const sentence = baseSentence.flatMap((part, index): readonly QuestionPart[] => {
     if (typeof part === 'string') return [part];
-    const controls = changed.get(place);
+    const controls = controlsByIndex.get(index);
     return controls === undefined ? [part.text] : [{ setting: rangeOf(controls) }];
   });
-  const rest = unsaid.flatMap(({ name, values }, i): readonly QuestionPart[] => [
+  const rest = unmentionedAxes.flatMap(({ name, values }, i): readonly QuestionPart[] => [
     `${i === 0 ? ' Compared:' : ''} ${name} `,
     { setting: namedOrCounted(values.map(({ label }) => label)) },
-    i === unsaid.length - 1 ? '.' : ';',
+    i === unmentionedAxes.length - 1 ? '.' : ';',
   ]);
   return { question: [...sentence, ...rest], axes: worded };
 }
@@ -176,7 +178,7 @@ function sentenceWith(
 }
 
 /** The controls with another text, by their place; undefined if the sentences are built differently. */
-function differing(first: Sentence, other: Sentence): ReadonlyMap<number, Control> | undefined {
+function changedControls(first: Sentence, other: Sentence): ReadonlyMap<number, Control> | undefined {
   const found = new Map<number, Control>();
   if (first.length !== other.length) return undefined;
   for (const [place, part] of other.entries()) {
@@ -220,16 +222,17 @@ function plainValues(axis: SweepAxis): Pick<WordedAxis, 'values' | 'unit'> {
   const labels = readableLabels(values);
   const parts = values.map((value) => (axis.path.endsWith('version') ? null : NUMBER.exec(value)));
   const quantities = readQuantities(values);
-  const sizes = parts.map((part, i) => (quantities?.[i]?.value ?? 0) / Number(part?.[1] ?? 1));
-  const largest = sizes.reduce((most, size, i) => (size > (sizes[most] || 0) ? i : most), 0);
+  const unitSizes = parts.map((part, i) => (quantities?.[i]?.value ?? 0) / Number(part?.[1] ?? 1));
+  const largestUnitIndex = unitSizes.reduce((most, size, i) => (size > (unitSizes[most] || 0) ? i : most), 0);
   return {
-    unit: parts[largest]?.[2] ?? '',
+    unit: parts[largestUnitIndex]?.[2] ?? '',
     values: values.map((value, i) => {
       const [, digits, unit] = parts[i] ?? [];
       if (digits === undefined) return { value, label: labels[i]!.replace(/^"(.*)"$/, '$1'), number: undefined };
       // `30 ms`, but `20/s`
       const gap = unit === '' || unit?.startsWith('/') ? '' : ' ';
-      const number = quantities === undefined ? Number(digits) : quantities[i]!.value / (sizes[largest] || 1);
+      const number =
+        quantities === undefined ? Number(digits) : quantities[i]!.value / (unitSizes[largestUnitIndex] || 1);
       return { value, label: `${digits}${gap}${unit}`, number: Number(number.toPrecision(12)) };
     }),
   };

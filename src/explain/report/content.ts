@@ -10,7 +10,7 @@ export const CONTENT_ID = 'etcdsim-report';
 /** The element that holds the part that reads without scripts. */
 export const REPORT_ID = 'report';
 
-/** What a report contains besides the page: everything needed to reproduce its runs. */
+/** What a report contains besides the playground's code: everything needed to reproduce its runs. */
 export interface ReportContent {
   /** The version of etcdsim that made it. */
   readonly version: string;
@@ -29,11 +29,11 @@ export interface ReportContent {
 export type ReportedRun = ScenarioRun | { readonly counterexample: Counterexample };
 
 export interface ScenarioRun {
-  /** Place in `scenarios`. */
+  /** Index into `scenarios`. */
   readonly scenario: number;
   /** What differs from that scenario. */
   readonly set: readonly Setting[];
-  /** What the experiments on it have shown, so that the page says the same at once. */
+  /** Which faults caused its damage, so that the playground need not run those experiments again. */
   readonly findings?: Findings | undefined;
   /** The recording of a long run, which is simulated again only on request. */
   readonly recorded?: RecordedRun | undefined;

@@ -34,7 +34,7 @@ function effectOf({ difference, mean, baselineMean, ciLow, ciHigh, metric }: Dif
   return difference > 0 === isMoreBetter(metric) ? 'better' : 'worse';
 }
 
-function those(rows: readonly DifferenceRow[], effect: Effect): readonly DifferenceRow[] {
+function rowsWith(rows: readonly DifferenceRow[], effect: Effect): readonly DifferenceRow[] {
   return rows.filter((row) => effectOf(row) === effect);
 }
 
@@ -83,15 +83,15 @@ export function samenessAnswer(rows: readonly DifferenceRow[], words: Comparison
  * @param rows differences of the better value to the other one; some are significant
  */
 export function pairAnswer(rows: readonly DifferenceRow[], words: ComparisonWords): DifferenceHeadline {
-  const [better, worse, none] = [those(rows, 'better'), those(rows, 'worse'), those(rows, 'none')];
-  const told = better.length > 0 ? better : worse;
-  const against = `versus ${meansText(told.map(baselineOf), words.unit)} for ${words.subject(words.baseline)}`;
-  const where = told.length === 1 && rows.length > 1 ? ` ${words.place(told[0]!)}` : '';
+  const [better, worse, none] = [rowsWith(rows, 'better'), rowsWith(rows, 'worse'), rowsWith(rows, 'none')];
+  const headlineRows = better.length > 0 ? better : worse;
+  const against = `versus ${meansText(headlineRows.map(baselineOf), words.unit)} for ${words.subject(words.baseline)}`;
+  const where = headlineRows.length === 1 && rows.length > 1 ? ` ${words.place(headlineRows[0]!)}` : '';
   const exception =
     better.length > 0 && worse.length > 0 ? `But ${placesText(worse, words)}, it ${effectText(worse, words)}.` : '';
   return {
     answer: sentences(
-      `${words.title}${where}: ${words.subject(rows[0]!.value)} ${effectText(told, words)}, with ${meansText(told, words.unit)} ${against}.`,
+      `${words.title}${where}: ${words.subject(rows[0]!.value)} ${effectText(headlineRows, words)}, with ${meansText(headlineRows, words.unit)} ${against}.`,
       smallText(rows, words),
     ),
     reason: sentences(exception || elsewhereText(none, words), caveatText(rows)),
@@ -102,13 +102,13 @@ export function pairAnswer(rows: readonly DifferenceRow[], words: ComparisonWord
 const LARGE_RATIO = 0.1;
 const SMALL_SHARE = 0.02;
 
-/** Says that a large ratio is a small difference. */
+/** A caveat for a difference that is large in percent, but small beside the yardstick (an SLO or an asserted limit). */
 export function smallText(
   rows: readonly Pick<DifferenceRow, 'mean' | 'baselineMean' | 'difference'>[],
   { yardstick, unit }: Pick<ComparisonWords, 'yardstick' | 'unit'>,
 ): string {
-  if (yardstick === undefined || rows.every((row) => shareOf(row) < LARGE_RATIO)) return '';
-  const [, most] = endsOf(rows.map(({ difference }) => Math.abs(difference)));
+  if (yardstick === undefined || rows.every((row) => relativeDifference(row) < LARGE_RATIO)) return '';
+  const [, most] = extentOf(rows.map(({ difference }) => Math.abs(difference)));
   const isBelow = rows.every((row) => Math.max(row.mean, row.baselineMean) < yardstick.value);
   if (most > SMALL_SHARE * yardstick.value || !isBelow) return '';
   const amount = `${rows.length > 1 ? 'at most ' : ''}${significant(most, 2)}${unit}`;
@@ -127,7 +127,7 @@ export function noDifferenceText(rows: readonly DifferenceRow[]): string {
 
 /** Maximum number of values to list, and maximum length of an answer. */
 const MAX_NAMED = 2;
-const MAX_LETTERS = 60;
+const MAX_ANSWER_LENGTH = 60;
 
 /**
  * Says which of three or more values is the best, and how far the others are behind.
@@ -136,33 +136,35 @@ const MAX_LETTERS = 60;
  */
 export function rankingAnswer(rows: readonly DifferenceRow[], words: ComparisonWords): DifferenceHeadline {
   const { baseline, subject, isSpeed } = words;
-  const values = [...groupBy(rows, ({ value }) => value).values()];
-  const behind = values.filter((own) => those(own, 'worse').length > 0).sort((a, b) => gapOf(a) - gapOf(b));
-  const rest = values.filter((own) => !behind.includes(own));
+  const rowsByValue = [...groupBy(rows, ({ value }) => value).values()];
+  const behind = rowsByValue
+    .filter((valueRows) => rowsWith(valueRows, 'worse').length > 0)
+    .sort((a, b) => meanShortfall(a) - meanShortfall(b));
+  const rest = rowsByValue.filter((valueRows) => !behind.includes(valueRows));
   // With few runs, even a large difference may not be significant.
-  const unsure = rest.filter((own) => mayDiffer(own, FAR_SHARE)).map((own) => own[0]!.value);
-  const equals = [baseline, ...rest.map((own) => own[0]!.value).filter((value) => !unsure.includes(value))];
-  const beaten = those(rows, 'better');
-  const sure = isSpeed ? ['is the fastest', 'are the fastest'] : ['does best', 'do best'];
-  const likely = isSpeed
+  const unsure = rest.filter((valueRows) => mayDiffer(valueRows, FAR_SHARE)).map((valueRows) => valueRows[0]!.value);
+  const tied = [baseline, ...rest.map((valueRows) => valueRows[0]!.value).filter((value) => !unsure.includes(value))];
+  const exceptions = rowsWith(rows, 'better');
+  const sureVerbs = isSpeed ? ['is the fastest', 'are the fastest'] : ['does best', 'do best'];
+  const hedgedVerbs = isSpeed
     ? ['seems to be the fastest', 'seem to be the fastest']
     : ['seems to do best', 'seem to do best'];
-  const [verb, verbs] = unsure.length === 0 ? sure : likely;
-  const overall = beaten.length > 0 ? ' overall' : '';
-  const names = listed(equals.map(subject));
-  const named = `${names} ${equals.length === 1 ? verb : verbs}${overall}`;
-  const isNamed = equals.length === 1 || named.length <= MAX_LETTERS;
-  const counts = `${countWord(equals.length)} of the ${countWord(values.length + 1)}`;
+  const [singularVerb, pluralVerb] = unsure.length === 0 ? sureVerbs : hedgedVerbs;
+  const overall = exceptions.length > 0 ? ' overall' : '';
+  const names = listed(tied.map(subject));
+  const named = `${names} ${tied.length === 1 ? singularVerb : pluralVerb}${overall}`;
+  const isNamed = tied.length === 1 || named.length <= MAX_ANSWER_LENGTH;
+  const counts = `${countWord(tied.length)} of the ${countWord(rowsByValue.length + 1)}`;
   const best = meansText(rows.map(baselineOf), words.unit);
   return {
     answer: sentences(
-      `${words.title}: ${isNamed ? named : `${counts} values ${verbs}`}, with ${best}.`,
+      `${words.title}: ${isNamed ? named : `${counts} values ${pluralVerb}`}, with ${best}.`,
       smallText(rows, words),
     ),
     reason: sentences(
-      isNamed ? '' : `There is no significant difference between ${listed(equals.map(subject))}.`,
+      isNamed ? '' : `There is no significant difference between ${listed(tied.map(subject))}.`,
       behindText(behind, words),
-      exceptionText(beaten, words),
+      exceptionText(exceptions, words),
       unsure.length === 0 ? '' : `For ${listed(unsure.map(subject))}, ${tooFewText(rows)}.`,
       caveatText(rows),
     ),
@@ -173,16 +175,16 @@ export function rankingAnswer(rows: readonly DifferenceRow[], words: ComparisonW
 function behindText(behind: readonly (readonly DifferenceRow[])[], words: ComparisonWords): string {
   const worst = behind.at(-1);
   if (worst === undefined) return '';
-  const isInShares = hasShares(behind.flat(), words);
+  const usesPercentages = canUsePercentages(behind.flat(), words);
   const clause = (rows: readonly DifferenceRow[]): string => {
-    const worse = those(rows, 'worse');
-    if (!isInShares) return `has ${meansText(worse, words.unit)}`;
+    const worse = rowsWith(rows, 'worse');
+    if (!usesPercentages) return `has ${meansText(worse, words.unit)}`;
     return worse.length < rows.length && !largest(worse).isLowerBound
       ? speedText([largest(worse)], 'up to ')
       : speedText(worse);
   };
   if (behind.length > MAX_NAMED) {
-    return `Each of ${countWord(behind.length)} others ${clause(behind.flat())}; the ${isInShares ? 'slowest' : 'worst'} is ${words.subject(worst[0]!.value)}.`;
+    return `Each of ${countWord(behind.length)} others ${clause(behind.flat())}; the ${usesPercentages ? 'slowest' : 'worst'} is ${words.subject(worst[0]!.value)}.`;
   }
   return `By comparison, ${behind.map((rows) => `${words.subject(rows[0]!.value)} ${clause(rows)}`).join(', and ')}.`;
 }
@@ -206,11 +208,11 @@ function runsOf(rows: readonly DifferenceRow[]): number {
 
 /** `takes 14 to 19 % less time`, `does worse`. @param rows with the same effect */
 function effectText(rows: readonly DifferenceRow[], words: ComparisonWords): string {
-  return hasShares(rows, words) ? speedText(rows) : `does ${effectOf(rows[0]!)}`;
+  return canUsePercentages(rows, words) ? speedText(rows) : `does ${effectOf(rows[0]!)}`;
 }
 
 /** Whether to give percentages: not for a baseline of 0, and not for counts. */
-function hasShares(rows: readonly DifferenceRow[], { isSpeed }: MetricWords): boolean {
+function canUsePercentages(rows: readonly DifferenceRow[], { isSpeed }: MetricWords): boolean {
   return isSpeed && rows.every((row) => row.baselineMean > 0 && row.mean > 0);
 }
 
@@ -218,36 +220,36 @@ function hasShares(rows: readonly DifferenceRow[], { isSpeed }: MetricWords): bo
 function speedText(rows: readonly DifferenceRow[], qualifier = ''): string {
   const bound = rows.some((row) => row.isLowerBound || row.isBaselineLowerBound) ? 'at least ' : qualifier;
   const range = (values: readonly number[], text: (value: number) => string): string =>
-    bound + [...new Set(endsOf(values).map(text))].join(' to ');
+    bound + [...new Set(extentOf(values).map(text))].join(' to ');
   const isFaster = effectOf(rows[0]!) === 'better';
   const factors = rows.map(({ mean, baselineMean }) => Math.max(mean / baselineMean, baselineMean / mean));
   if (isMoreBetter(rows[0]!.metric) || factors.some((factor) => factor >= MIN_FACTOR)) {
     const times = range(factors, (factor) => (factor < MIN_FACTOR ? factor.toFixed(2) : factorText(factor)));
     return isFaster ? `is ${times} times as fast` : `takes ${times} times as long`;
   }
-  return `takes ${range(rows.map(shareOf), (share) => countText(Math.max(1, 100 * share)))} % ${isFaster ? 'less' : 'more'} time`;
+  return `takes ${range(rows.map(relativeDifference), (share) => countText(Math.max(1, 100 * share)))} % ${isFaster ? 'less' : 'more'} time`;
 }
 
 /** The size of a difference as a share of what it is compared with. */
-function shareOf({ difference, baselineMean }: Pick<DifferenceRow, 'difference' | 'baselineMean'>): number {
+function relativeDifference({ difference, baselineMean }: Pick<DifferenceRow, 'difference' | 'baselineMean'>): number {
   return Math.abs(baselineMean === 0 ? difference : difference / baselineMean);
 }
 
-function gapOf(rows: readonly DifferenceRow[]): number {
-  return mean(rows.map((row) => (effectOf(row) === 'worse' ? shareOf(row) : 0)));
+function meanShortfall(rows: readonly DifferenceRow[]): number {
+  return mean(rows.map((row) => (effectOf(row) === 'worse' ? relativeDifference(row) : 0)));
 }
 
 function largest(rows: readonly DifferenceRow[]): DifferenceRow {
-  return rows.reduce((a, b) => (shareOf(b) > shareOf(a) ? b : a));
+  return rows.reduce((a, b) => (relativeDifference(b) > relativeDifference(a) ? b : a));
 }
 
-function endsOf(values: readonly number[]): readonly [number, number] {
+function extentOf(values: readonly number[]): readonly [number, number] {
   return [values.reduce((a, b) => Math.min(a, b)), values.reduce((a, b) => Math.max(a, b))];
 }
 
 /** `9.30 to 16.5 ms`. @param unit what follows a value */
 export function rangeText(values: readonly number[], unit: string): string {
-  const [least, most] = endsOf(values).map((value) => (value < 1000 ? significant(value, 3) : countText(value)));
+  const [least, most] = extentOf(values).map((value) => (value < 1000 ? significant(value, 3) : countText(value)));
   return least === most ? `${most}${unit}` : `${least} to ${most}${unit}`;
 }
 

@@ -19,17 +19,17 @@ export interface ReportOfCommand extends Omit<Report, 'content'> {
   readonly missing?: readonly string[];
 }
 
-const APP = '<div id="app"></div>';
+const APP_ELEMENT = '<div id="app"></div>';
 
-/** Puts a report into the page. @param page the built page */
+/** A report as one HTML file. @param page the playground's HTML, in which it is embedded */
 export function reportDocument(page: string, { title, sections, content }: Report): string {
   const [beforeTitle, afterTitle] = cutAt(page, '<title>etcdsim</title>', page.indexOf('<title>'));
-  const [before, after] = cutAt(afterTitle, APP, afterTitle.lastIndexOf(APP));
+  const [before, after] = cutAt(afterTitle, APP_ELEMENT, afterTitle.lastIndexOf(APP_ELEMENT));
   return [
     `${beforeTitle}<title>${escapeXml(title)}</title>${before}`,
     sectionsHtml(sections, content),
     `<script type="application/json" id="${CONTENT_ID}">${scriptJson(content)}</script>`,
-    `${APP}${after}`,
+    `${APP_ELEMENT}${after}`,
   ].join('\n');
 }
 
@@ -38,7 +38,7 @@ function scriptJson(data: unknown): string {
   return JSON.stringify(data).replace(/</g, '\\u003c');
 }
 
-function cutAt(text: string, mark: string, place: number): readonly [string, string] {
-  if (place < 0 || !text.startsWith(mark, place)) throw new Error(`the built page lacks ${mark}`);
-  return [text.slice(0, place), text.slice(place + mark.length)];
+function cutAt(text: string, mark: string, offset: number): readonly [string, string] {
+  if (offset < 0 || !text.startsWith(mark, offset)) throw new Error(`the built page lacks ${mark}`);
+  return [text.slice(0, offset), text.slice(offset + mark.length)];
 }

@@ -2,7 +2,7 @@ import { SERIES_COLORS } from '../../report/series-names.js';
 import { BALANCER_AXIS, DELAY_AXIS, findAxis, optionError } from '../../run/sweep/baseline.js';
 import type { SweepAxis } from '../../scenario/config.js';
 import { plainAxes, type WordedAxis } from './axis-words.js';
-import { alongOf } from './grid.js';
+import { longestNumericAxis } from './grid.js';
 
 /** For `x`: the requests of each member during a run. */
 export const TIME = 'time';
@@ -37,38 +37,39 @@ export interface AxisRoles {
  */
 export function axisRoles(axes: readonly WordedAxis[], layout: FigureLayout, compared?: string): AxisRoles {
   const varied = axes.filter(({ values }) => values.length > 1);
-  const at = (path: string | undefined, among = varied) => among.find((axis) => axis.path === path);
-  const free = varied.filter(({ path }) => ![layout.x, layout.series, layout.panels].includes(path));
+  const axisAt = (path: string | undefined, among = varied) => among.find((axis) => axis.path === path);
+  const unassigned = varied.filter(({ path }) => ![layout.x, layout.series, layout.panels].includes(path));
   // Of equally long axes, the delay comes first, and the compared one last.
   const rank = ({ path }: WordedAxis): number => Number(path === compared) - Number(path === DELAY_AXIS);
   const x =
-    at(layout.x) ??
-    alongOf(
-      free.toSorted((a, b) => rank(a) - rank(b)),
+    axisAt(layout.x) ??
+    longestNumericAxis(
+      unassigned.toSorted((a, b) => rank(a) - rank(b)),
       undefined,
     );
-  const rest = free.filter((axis) => axis !== x);
+  const rest = unassigned.filter((axis) => axis !== x);
   const preferred = layout.heatMap
-    ? [alongOf(rest, undefined)]
-    : [at(BALANCER_AXIS, rest), at(compared, rest), ...rest];
+    ? [longestNumericAxis(rest, undefined)]
+    : [axisAt(BALANCER_AXIS, rest), axisAt(compared, rest), ...rest];
   const hasLines = x !== undefined && !layout.heatMap;
-  const series = at(layout.series) ?? preferred.find((axis) => axis && (!hasLines || axis.values.length <= MAX_LINES));
+  const series =
+    axisAt(layout.series) ?? preferred.find((axis) => axis && (!hasLines || axis.values.length <= MAX_LINES));
   return { x, series, panels: varied.filter((axis) => axis !== x && axis !== series) };
 }
 
 /**
  * Checks the options of a figure against a sweep, before it runs.
  *
- * @param given with the ends of paths
+ * @param given may name an axis by the end of its path, such as `delay`
  * @throws InvalidScenario
  */
 export function resolveLayout(axes: readonly SweepAxis[], given: FigureLayout): FigureLayout {
   const taken = new Set<string>();
-  const pathOf = (role: 'x' | 'series' | 'panels', special: string): string | undefined => {
+  const pathOf = (role: 'x' | 'series' | 'panels', keyword: string): string | undefined => {
     const name = given[role];
     if (name === undefined) return undefined;
     const flag = `--${role} ${name}`;
-    const path = name === special ? name : findAxis(axes, name, flag).path;
+    const path = name === keyword ? name : findAxis(axes, name, flag).path;
     if (taken.has(path))
       throw optionError(
         flag,
@@ -98,7 +99,7 @@ export function resolveLayout(axes: readonly SweepAxis[], given: FigureLayout): 
 }
 
 function checkRoles({ x, series }: AxisRoles, { log = 'none', heatMap, series: chosen }: FigureLayout): void {
-  if (x && !alongOf([x], undefined))
+  if (x && !longestNumericAxis([x], undefined))
     throw optionError(`--x ${x.name}`, 'expected an axis of numbers', `try --series ${x.name}`);
   if (heatMap) {
     if (x && series) return;
@@ -117,11 +118,11 @@ function checkRoles({ x, series }: AxisRoles, { log = 'none', heatMap, series: c
   }
   if (log !== 'none' && !x)
     throw optionError(`--log ${log}`, 'expected an axis of numbers to draw lines along', 'bars always start at 0');
-  const zero = log.includes('x') ? x?.values.find(({ number }) => number! <= 0) : undefined;
-  if (zero)
+  const nonPositive = log.includes('x') ? x?.values.find(({ number }) => number! <= 0) : undefined;
+  if (nonPositive)
     throw optionError(
       `--log ${log}`,
-      `expected values of ${x!.name} above 0, found ${zero.value}`,
+      `expected values of ${x!.name} above 0, found ${nonPositive.value}`,
       'start the axis above 0, or use --log y',
     );
 }

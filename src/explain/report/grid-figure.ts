@@ -11,7 +11,7 @@ import { sentences } from '../../words/list.js';
 import { countText } from '../../words/number.js';
 import { axisTitle, labelOf, settingOf, type WordedAxis } from './axis-words.js';
 import { type AxisRoles, axisRoles, type FigureLayout, MAX_LINES, METRIC } from './figure-layout.js';
-import { alongOf, type Grid, type GridCell, leadersOf } from './grid.js';
+import { bestCellsOf, type Grid, type GridCell, longestNumericAxis } from './grid.js';
 import { dotsOf, marksOf, mostTellingAxis, numberOf } from './scatter.js';
 
 /** What a figure shows. */
@@ -65,44 +65,49 @@ function lines(grid: Grid, { title, label, values, layout, areRatios }: Plotted,
     yOrigin: areRatios ? 1 : 0,
     isShared: layout.panels !== undefined,
   });
-  const colored = roles.series ? [roles.series] : [];
+  const seriesAxes = roles.series ? [roles.series] : [];
   // Samples differ in all axes at once, so they are drawn as dots.
-  if (values.length > 1 && groupBy(values, nameBy([...colored, ...roles.panels])).size === values.length) {
-    const keyed = layout.series ? colored : axes.filter((axis) => axis === compared);
-    const telling =
+  const isScatter =
+    values.length > 1 && groupBy(values, nameBy([...seriesAxes, ...roles.panels])).size === values.length;
+  if (isScatter) {
+    const legendAxes = layout.series ? seriesAxes : axes.filter((axis) => axis === compared);
+    const scatterAxis =
       (layout.x || log
         ? undefined
         : mostTellingAxis(
-            axes.filter((axis) => !keyed.includes(axis)),
+            axes.filter((axis) => !legendAxes.includes(axis)),
             values,
           )) ?? along;
-    const dots = (own: readonly GridCell[]) => dotsOf(telling, own, (cell) => nameBy(keyed)({ cell }));
+    const dots = (group: readonly GridCell[]) => dotsOf(scatterAxis, group, (cell) => nameBy(legendAxes)({ cell }));
     const series = dots(values);
-    if (series.length <= MAX_LINES && !layout.panels) return { ...frameOf(telling), series };
+    if (series.length <= MAX_LINES && !layout.panels) return { ...frameOf(scatterAxis), series };
     const panels = layout.panels
-      ? [...groupBy(values, nameBy(axes.filter(({ path }) => path === layout.panels)))].map(([title, own]) => ({
+      ? [...groupBy(values, nameBy(axes.filter(({ path }) => path === layout.panels)))].map(([title, group]) => ({
           title,
-          series: dots(own),
+          series: dots(group),
         }))
       : series.map((each) => ({ title: each.name, series: [{ ...each, name: '' }] }));
-    return { ...frameOf(telling), ...limited(panels) };
+    return { ...frameOf(scatterAxis), ...limitPanels(panels) };
   }
   const seriesOf = (cells: readonly GridCell[]) =>
-    [...groupBy(cells, nameBy(colored))].flatMap(([name, own]) => [
-      lineOf(along, name, own),
-      ...measuredOf(grid, along, [name, own]),
+    [...groupBy(cells, nameBy(seriesAxes))].flatMap(([name, group]) => [
+      lineOf(along, name, group),
+      ...measuredOf(grid, along, [name, group]),
     ]);
   if (roles.panels.length === 0 || values.length === 0) return { ...frameOf(along), series: seriesOf(values) };
-  const panels: readonly LinePanel[] = [...groupBy(values, nameBy(roles.panels))].map(([title, own]) => ({
+  const panels: readonly LinePanel[] = [...groupBy(values, nameBy(roles.panels))].map(([title, group]) => ({
     title,
-    series: seriesOf(own),
+    series: seriesOf(group),
   }));
-  return { ...frameOf(along), ...limited(roles.series || panels.length > MAX_PANELS ? panels : withRivals(panels)) };
+  return {
+    ...frameOf(along),
+    ...limitPanels(roles.series || panels.length > MAX_PANELS ? panels : withOtherLinesBehind(panels)),
+  };
 }
 
 function heatMap(_grid: Grid, { title, label, values, layout }: Plotted, roles: AxisRoles): HeatMapSpec {
   const tileAxis = (axis: WordedAxis) => {
-    const isNumeric = alongOf([axis], undefined) !== undefined;
+    const isNumeric = longestNumericAxis([axis], undefined) !== undefined;
     const sorted = isNumeric ? axis.values.toSorted((a, b) => a.number! - b.number!) : axis.values;
     return {
       label: axisTitle(axis) + (isNumeric && axis.unit ? ` (${axis.unit})` : ''),
@@ -111,10 +116,10 @@ function heatMap(_grid: Grid, { title, label, values, layout }: Plotted, roles: 
     };
   };
   const [x, y] = [tileAxis(roles.x!), tileAxis(roles.series!)];
-  const { panels: maps, note } = limited(
-    [...groupBy(values, nameBy(roles.panels))].map(([title, own]) => ({
+  const { panels: maps, note } = limitPanels(
+    [...groupBy(values, nameBy(roles.panels))].map(([title, group]) => ({
       title,
-      tiles: own.map(({ cell, interval }) => ({ ...interval, column: x.indexOf(cell), row: y.indexOf(cell) })),
+      tiles: group.map(({ cell, interval }) => ({ ...interval, column: x.indexOf(cell), row: y.indexOf(cell) })),
     })),
   );
   return {
@@ -133,7 +138,7 @@ export function timeFigure({ axes, cells, metric }: Grid): PaperFigure | undefin
   const titleOf = nameBy(axes.filter(({ values }) => values.length > 1));
   const runs = cells.filter(({ requestRates }) => requestRates !== undefined);
   const isStarred = (run: (typeof runs)[number]): boolean => missedFaultsOf(run, metric).length > 0;
-  const { panels, note } = limited(
+  const { panels, note } = limitPanels(
     runs.map((run): LinePanel => {
       const { stepSec, members } = run.requestRates!;
       const series = Object.entries(members).map(([name, rates]) => ({
@@ -163,14 +168,14 @@ function nameBy(axes: readonly WordedAxis[]): (found: Pick<GridCell, 'cell'>) =>
 }
 
 /** Each panel of a single line has the others behind it. */
-function withRivals(panels: readonly LinePanel[]): readonly LinePanel[] {
+function withOtherLinesBehind(panels: readonly LinePanel[]): readonly LinePanel[] {
   return panels.map((panel) => ({
     ...panel,
     others: panels.flatMap((other) => (other === panel ? [] : other.series)),
   }));
 }
 
-function limited<Panel>(panels: readonly Panel[]): { readonly panels: readonly Panel[]; readonly note?: string } {
+function limitPanels<Panel>(panels: readonly Panel[]): { readonly panels: readonly Panel[]; readonly note?: string } {
   if (panels.length <= MAX_PANELS) return { panels };
   return { panels: panels.slice(0, MAX_PANELS), note: leftOutText(MAX_PANELS, panels.length, 'panels') };
 }
@@ -179,20 +184,20 @@ function leftOutText(shown: number, all: number, what: string): string {
   return `These are the first ${shown} of ${countText(all)} ${what}. The tables have all values.`;
 }
 
-function lineOf(along: WordedAxis, name: string, own: readonly GridCell[]): FigureSeries {
-  const points = own.map(
+function lineOf(along: WordedAxis, name: string, group: readonly GridCell[]): FigureSeries {
+  const points = group.map(
     ({ cell, interval: { mean, ciLow, ciHigh } }) => [numberOf(along, cell[along.path]), mean, ciLow, ciHigh] as const,
   );
-  return { name, points: points.sort(([a], [b]) => a - b), ...marksOf(along, own) };
+  return { name, points: points.sort(([a], [b]) => a - b), ...marksOf(along, group) };
 }
 
 /** The measurements beside a line: rings, and dots for those that were held out. */
 function measuredOf(
   { isHeldOut }: Grid,
   along: WordedAxis,
-  [name, own]: readonly [string, readonly GridCell[]],
+  [name, group]: readonly [string, readonly GridCell[]],
 ): readonly FigureSeries[] {
-  const measured = own.filter((each) => each.measured !== undefined);
+  const measured = group.filter((each) => each.measured !== undefined);
   return [...groupBy(measured, ({ cell }) => isHeldOut?.(cell) === true)].map(([hasDots, cells]) => ({
     name: `${name}, ${hasDots ? 'measured and held out' : 'measured'}`,
     points: cells.map(({ cell, measured }) => [numberOf(along, cell[along.path]), measured!] as const),
@@ -209,15 +214,15 @@ function bars(grid: Grid, { title, label, values: all, layout, areRatios }: Plot
   const rowOf = areSamples
     ? nameBy(grid.axes.filter(({ values }) => values.length > 1))
     : ({ cell }: GridCell) => (series ? labelOf(series, cell[series.path]) : '');
-  const every = [...new Set(all.map(rowOf))];
-  const rows = every.slice(0, MAX_ROWS);
-  const leaders = leadersOf(grid, areRatios || series !== grid.compared ? [] : all);
+  const allRows = [...new Set(all.map(rowOf))];
+  const rows = allRows.slice(0, MAX_ROWS);
+  const bestCells = bestCellsOf(grid, areRatios || series !== grid.compared ? [] : all);
   const groups = groupBy(all, nameBy(areSamples ? [] : roles.panels));
-  const { panels, note } = limited(
-    [...groups].map(([title, own]): RankPanel => {
-      const found = rows.map((row) => own.find((each) => rowOf(each) === row));
+  const { panels, note } = limitPanels(
+    [...groups].map(([title, group]): RankPanel => {
+      const found = rows.map((row) => group.find((each) => rowOf(each) === row));
       const best = found.flatMap((each, row) =>
-        each !== undefined && leaders.get(each)?.interval.mean === each.interval.mean ? [row] : [],
+        each !== undefined && bestCells.get(each)?.interval.mean === each.interval.mean ? [row] : [],
       );
       return {
         title,
@@ -235,6 +240,6 @@ function bars(grid: Grid, { title, label, values: all, layout, areRatios }: Plot
     title,
     isShared: layout.panels !== undefined,
     aside: series && !areSamples ? `by ${series.quantity}` : undefined,
-    note: every.length > rows.length ? leftOutText(rows.length, every.length, 'values') : note,
+    note: allRows.length > rows.length ? leftOutText(rows.length, allRows.length, 'values') : note,
   };
 }

@@ -17,7 +17,7 @@ export interface MetricWords {
   readonly isSpeed: boolean;
 }
 
-/** By the names of the declarations. The others are called as their help calls them. */
+/** Titles by metric family. A metric that is not listed goes by its help text. */
 const TITLES: Readonly<Record<string, string>> = {
   total: 'Start-up time',
   ...BREAKDOWN_TITLES,

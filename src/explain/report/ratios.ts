@@ -28,18 +28,18 @@ interface ComparedCell extends GridCell {
 
 const MAX_ROWS = 60;
 
-/** @returns undefined if only the baseline has run */
+/** Compares each cell with the one that has the baseline's value instead. @returns undefined if only the baseline has run */
 export function ratioView(
   grid: Grid,
   { axis: path, value }: SweepBaseline,
   layout: FigureLayout,
 ): RatioView | undefined {
   const cells = gridCells(grid);
-  const named = { metric: grid.metric, unit: unitOf(grid) };
-  const runsOf = new Map(cells.map(({ cell, runs }) => [JSON.stringify(cell), runs]));
+  const metricAndUnit = { metric: grid.metric, unit: unitOf(grid) };
+  const runsByCell = new Map(cells.map(({ cell, runs }) => [JSON.stringify(cell), runs]));
   const all = cells.map((each): ComparedCell => {
-    const baseline = runsOf.get(JSON.stringify({ ...each.cell, [path]: value })) ?? [];
-    return { ...each, paired: compareRuns(each.runs, baseline, named) };
+    const baseline = runsByCell.get(JSON.stringify({ ...each.cell, [path]: value })) ?? [];
+    return { ...each, paired: compareRuns(each.runs, baseline, metricAndUnit) };
   });
   const others = all.filter(({ cell }) => cell[path] !== value);
   if (others.length === 0) return undefined;
@@ -82,9 +82,10 @@ export function ratioView(
     figure() {
       // As a line or a bar, the baseline shows where 1 is. As a panel, it would show nothing.
       const drawn = axisRoles(axes, layout, grid.compared?.path).panels.includes(axis) ? others : all;
-      const values = drawn.flatMap((each) => plotted(each, each.paired?.[isSpeed ? 'speedup' : 'ratio']));
-      const left = drawn.length - values.length;
-      const note = left === 0 ? '' : `Left out: ${counted(left, 'cell')} without a ratio, or with only an upper bound.`;
+      const values = drawn.flatMap((each) => ratioAsCell(each, each.paired?.[isSpeed ? 'speedup' : 'ratio']));
+      const omitted = drawn.length - values.length;
+      const note =
+        omitted === 0 ? '' : `Left out: ${counted(omitted, 'cell')} without a ratio, or with only an upper bound.`;
       if (values.every(({ cell }) => cell[path] === value)) return undefined;
       return gridFigure(grid, { title, label: capital(quantity), values, layout, areRatios: true, note });
     },
@@ -98,7 +99,7 @@ function whyNoRatio(paired: PairedComparison | undefined): string {
   return paired.ratio ? '' : 'the baseline may be 0';
 }
 
-function plotted(
+function ratioAsCell(
   { cell, runs, interval: { n, notInjected } }: GridCell,
   ratio: Ratio | undefined,
 ): readonly GridCell[] {

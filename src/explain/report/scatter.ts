@@ -3,7 +3,7 @@ import type { FigureSeries } from '../../run/result.js';
 import type { WordedAxis } from './axis-words.js';
 
 /** A value of the metric, and the cell that it belongs to. */
-interface Valued {
+interface CellValue {
   readonly cell: Readonly<Record<string, string>>;
   readonly interval: { readonly mean: number; readonly isLowerBound?: true; readonly notInjected?: number };
 }
@@ -13,10 +13,10 @@ interface Valued {
  *
  * Samples differ in all axes at once, so a figure along any other one would only show a cloud.
  */
-export function mostTellingAxis(axes: readonly WordedAxis[], cells: readonly Valued[]): WordedAxis | undefined {
-  const results = ranks(cells.map(({ interval }) => interval.mean));
+export function mostTellingAxis(axes: readonly WordedAxis[], cells: readonly CellValue[]): WordedAxis | undefined {
+  const metricRanks = ranks(cells.map(({ interval }) => interval.mean));
   const strength = (axis: WordedAxis): number =>
-    Math.abs(correlation(ranks(cells.map(({ cell }) => numberOf(axis, cell[axis.path]))), results));
+    Math.abs(rankCorrelation(ranks(cells.map(({ cell }) => numberOf(axis, cell[axis.path]))), metricRanks));
   const numeric = axes.filter(({ values }) => values.length > 1 && values.every(({ number }) => number !== undefined));
   const [first, ...others] = numeric.map((axis) => ({ axis, strength: strength(axis) }));
   return first && others.reduce((best, each) => (each.strength > best.strength ? each : best), first).axis;
@@ -25,8 +25,8 @@ export function mostTellingAxis(axes: readonly WordedAxis[], cells: readonly Val
 /** One dot per cell, in the colour of the value that is compared. */
 export function dotsOf(
   along: WordedAxis,
-  cells: readonly Valued[],
-  nameOf: (cell: Valued['cell']) => string,
+  cells: readonly CellValue[],
+  nameOf: (cell: CellValue['cell']) => string,
 ): readonly FigureSeries[] {
   return [...groupBy(cells, ({ cell }) => nameOf(cell))].map(([name, own]) => ({
     name,
@@ -38,8 +38,9 @@ export function dotsOf(
   }));
 }
 
-export function marksOf(along: WordedAxis, cells: readonly Valued[]): Pick<FigureSeries, 'bounds' | 'starred'> {
-  const where = (mark: keyof Valued['interval']) =>
+/** The x values of the points that get a mark: an arrow for a lower bound, an asterisk if a fault was never injected. */
+export function marksOf(along: WordedAxis, cells: readonly CellValue[]): Pick<FigureSeries, 'bounds' | 'starred'> {
+  const where = (mark: keyof CellValue['interval']) =>
     cells.flatMap(({ cell, interval }) => (interval[mark] ? numberOf(along, cell[along.path]) : []));
   const [bounds, starred] = [where('isLowerBound'), where('notInjected')];
   return { ...(bounds.length > 0 && { bounds }), ...(starred.length > 0 && { starred }) };
@@ -55,14 +56,15 @@ function ranks(values: readonly number[]): readonly number[] {
   return values.map((value) => (sorted.indexOf(value) + sorted.lastIndexOf(value)) / 2);
 }
 
-function correlation(a: readonly number[], b: readonly number[]): number {
+/** Spearman's coefficient of two lists of ranks, which count from 0. */
+function rankCorrelation(a: readonly number[], b: readonly number[]): number {
   const centre = (a.length - 1) / 2;
-  let [both, squaresOfA, squaresOfB] = [0, 0, 0];
+  let [sumOfProducts, squaresOfA, squaresOfB] = [0, 0, 0];
   for (const [i, value] of a.entries()) {
     const [x, y] = [value - centre, b[i]! - centre];
-    both += x * y;
+    sumOfProducts += x * y;
     squaresOfA += x * x;
     squaresOfB += y * y;
   }
-  return squaresOfA === 0 || squaresOfB === 0 ? 0 : both / Math.sqrt(squaresOfA * squaresOfB);
+  return squaresOfA === 0 || squaresOfB === 0 ? 0 : sumOfProducts / Math.sqrt(squaresOfA * squaresOfB);
 }

@@ -4,7 +4,7 @@ import { NARROW } from '../../report/plot-frame.js';
 import { unbroken } from '../../words/number.js';
 import { REPORT_ID, type ReportContent } from './content.js';
 
-/** The part of a report that reads without scripts: a question, the answer, a figure and a table. */
+/** The part of a report that is readable without JavaScript: a question, the answer, a figure and a table. */
 export interface ReportSection {
   readonly question: readonly QuestionPart[];
   /** Short enough for the largest type on the page. */
@@ -43,13 +43,13 @@ interface StyledCell {
   readonly run?: number;
 }
 
-/** Sections as HTML, one below the other. Whatever their texts contain, they stay texts. */
+/** Sections as HTML, one below the other. All their text is escaped. */
 export function sectionsHtml(sections: readonly ReportSection[], { version, runs }: ReportContent): string {
   // Without its run, a value is plain text.
-  const isOpen = runs.length > 0;
+  const canOpenRuns = runs.length > 0;
   return [
     `<article id="${REPORT_ID}">`,
-    ...sections.map((section, i) => sectionHtml(section, i === 0 ? 'h1' : 'h2', isOpen)),
+    ...sections.map((section, i) => sectionHtml(section, i === 0 ? 'h1' : 'h2', canOpenRuns)),
     `<p class="note">Made by etcdsim ${escapeXml(version)}.</p>`,
     '</article>',
   ].join('\n');
@@ -61,15 +61,15 @@ function opensRun({ cells }: SectionRow): boolean {
   return cells.some((cell) => typeof cell === 'object' && cell.run !== undefined);
 }
 
-function sectionHtml(section: ReportSection, heading: 'h1' | 'h2', isOpen: boolean): string {
+function sectionHtml(section: ReportSection, heading: 'h1' | 'h2', canOpenRuns: boolean): string {
   const { question, answer, reason, cause, figure, table, commands = [], notes } = section;
   const words = question.map((part) =>
     typeof part === 'string' ? escapeXml(part) : `<b>${escapeXml(part.setting)}</b>`,
   );
-  const beside = [
-    ...(table === undefined ? [] : [tableHtml(table, isOpen)]),
+  const cardParts = [
+    ...(table === undefined ? [] : [tableHtml(table, canOpenRuns)]),
     ...commands.map((line) => `<p class="command"><code>${escapeXml(line)}</code></p>`),
-    ...[...notes, ...(isOpen && table?.rows.some(opensRun) ? [HOW_TO_OPEN] : [])].map(
+    ...[...notes, ...(canOpenRuns && table?.rows.some(opensRun) ? [HOW_TO_OPEN] : [])].map(
       (note) => `<p class="note">${escapeXml(unbroken(note))}</p>`,
     ),
   ];
@@ -83,7 +83,7 @@ function sectionHtml(section: ReportSection, heading: 'h1' | 'h2', isOpen: boole
     ...(cause === undefined ? [] : [`<p class="answer"><span>${escapeXml(cause)}</span></p>`]),
     '<div class="beside">',
     ...(figure === undefined ? [] : [figureHtml(figure)]),
-    `<section class="card">${beside.join('\n')}</section>`,
+    `<section class="card">${cardParts.join('\n')}</section>`,
     '</div>',
   ].join('\n');
 }
@@ -95,13 +95,14 @@ function figureHtml(figure: Figure): string {
 }
 
 /** A table with this many columns stands below its figure. On a phone, each of its rows becomes a block. */
-const WIDE = 5;
+const WIDE_COLUMNS = 5;
 
-function tableHtml({ head, rows }: SectionTable, isOpen: boolean): string {
+function tableHtml({ head, rows }: SectionTable, canOpenRuns: boolean): string {
   const columns = head.map(styled);
   const heads = columns.map(({ text, look }) => `<th scope="col"${classes(look, look)}>${escapeXml(text)}</th>`);
   const cellHtml = ({ text, look, run }: StyledCell, i: number): string => {
-    const content = run === undefined || !isOpen ? escapeXml(text) : `<a href="#run=${run}">${escapeXml(text)}</a>`;
+    const content =
+      run === undefined || !canOpenRuns ? escapeXml(text) : `<a href="#run=${run}">${escapeXml(text)}</a>`;
     if (i === 0) return `<th scope="row"${classes(look)}>${content}</th>`;
     return `<td${classes(look, columns[i]?.look)} data-label="${escapeXml(columns[i]?.text ?? '')}">${content}</td>`;
   };
@@ -110,7 +111,7 @@ function tableHtml({ head, rows }: SectionTable, isOpen: boolean): string {
       ? `<tr><th scope="rowgroup" class="strong" colspan="${head.length}">${escapeXml(cells[0])}</th></tr>`
       : `<tr>${cells.map(styled).map(cellHtml).join('')}</tr>`,
   );
-  const isWide = columns.filter(({ look }) => look !== 'soft').length >= WIDE;
+  const isWide = columns.filter(({ look }) => look !== 'soft').length >= WIDE_COLUMNS;
   return `<table${isWide ? ' class="wide"' : ''}><thead><tr>${heads.join('')}</tr></thead><tbody>${body.join('\n')}</tbody></table>`;
 }
 

@@ -23,11 +23,11 @@ import {
   rankingAnswer,
   samenessAnswer,
 } from './difference-answer.js';
-import { alongOf, type Grid, gridCells, unfinishedText, unitText, wordsOfMetric } from './grid.js';
+import { type Grid, gridCells, longestNumericAxis, unfinishedText, unitText, wordsOfMetric } from './grid.js';
 import { metricPhrase, metricWords, yardstickOf } from './metric-words.js';
 import { analysisOf, type SweptScenario } from './swept-scenario.js';
 
-/** The answer alone, for a terminal. */
+/** The conclusion of a sweep in a few sentences, without figure and table. */
 export function sweepAnswer(swept: SweptScenario): DifferenceHeadline & { readonly focus: Focus } {
   const { grid, focus } = analysisOf(swept);
   return { ...answerOf(grid, swept, focus), focus };
@@ -52,7 +52,7 @@ function answerOf(grid: Grid, swept: SweptScenario, focus: Focus): DifferenceHea
       hint,
       worseText(grid, swept, focus),
       kubernetesNotes(grid),
-      keptText(keptAxes(grid, swept)),
+      keptText(axesKeptFromFile(grid, swept)),
     ),
   };
   const asserted = assertionAnswer(grid, swept.assertions ?? []);
@@ -61,7 +61,7 @@ function answerOf(grid: Grid, swept: SweptScenario, focus: Focus): DifferenceHea
 }
 
 /** The file's axes that vary beside those of the command line. */
-function keptAxes({ axes }: Grid, { typed = [] }: SweptScenario): readonly WordedAxis[] {
+function axesKeptFromFile({ axes }: Grid, { typed = [] }: SweptScenario): readonly WordedAxis[] {
   const varied = axes.filter(({ values }) => values.length > 1);
   const kept = varied.filter(({ path }) => !typed.includes(path));
   return kept.length < varied.length ? kept : [];
@@ -75,11 +75,11 @@ function keptText(kept: readonly WordedAxis[]): string {
 /** If the command line varies only the delay, the comparison along the file's axis comes second. */
 function leadWithDelay(headline: DifferenceHeadline, grid: Grid, swept: SweptScenario): DifferenceHeadline {
   const delay = grid.axes.find(({ path }) => path === DELAY_AXIS && swept.typed?.includes(path));
-  if (!delay || swept.axis || !keptAxes(grid, swept).includes(grid.compared!)) return headline;
+  if (!delay || swept.axis || !axesKeptFromFile(grid, swept).includes(grid.compared!)) return headline;
   return { answer: endsText(grid, delay), reason: sentences(headline.answer, headline.reason) };
 }
 
-/** What users would feel more than the metric that the answer is about. */
+/** Says so if a more severe kind of harm than the headline metric differs too. */
 function worseText(grid: Grid, swept: SweptScenario, { worse }: Focus): string {
   if (worse === undefined) return '';
   const { metric, isCertain } = worse;
@@ -88,8 +88,8 @@ function worseText(grid: Grid, swept: SweptScenario, { worse }: Focus): string {
   return `${metricWords(metric, '').title} may differ too, but not significantly: ${meansText(means, unitText(grid, metric))}.`;
 }
 
-/** What the best value loses in other harms. */
-function costsText(grid: Grid, { costs }: Focus, { subject, place }: ComparisonWords): string {
+/** Names the other metrics in which the best value does worse. */
+function tradeOffsText(grid: Grid, { costs }: Focus, { subject, place }: ComparisonWords): string {
   const each = costs.map((row) => {
     const unit = unitText(grid, row.metric);
     const values = `${meansText([baselineOf(row)], unit)} versus ${meansText([row], unit)} for ${subject(row.value)} ${place(row)}`;
@@ -98,16 +98,17 @@ function costsText(grid: Grid, { costs }: Focus, { subject, place }: ComparisonW
   return costs.length === 0 ? '' : `But ${subject(grid.best!)} does worse in ${listed(each)}.`;
 }
 
-function incomparableText(open: readonly DifferenceRow[], words: ComparisonWords): string {
-  if (open.length === 0) return '';
-  const values = [...new Set([words.baseline, ...open.map(({ value }) => value)])];
-  const places = placesText([...new Map(open.map((row) => [words.place(row), row])).values()], words);
+function incomparableText(incomparable: readonly DifferenceRow[], words: ComparisonWords): string {
+  if (incomparable.length === 0) return '';
+  const values = [...new Set([words.baseline, ...incomparable.map(({ value }) => value)])];
+  const places = placesText([...new Map(incomparable.map((row) => [words.place(row), row])).values()], words);
   const who = values.length > 3 ? `${values.length} values` : listed(values.map(words.subject));
   return places === ''
-    ? `Since ${whyIncomparable(open)}, ${who} cannot be compared.`
+    ? `Since ${whyIncomparable(incomparable)}, ${who} cannot be compared.`
     : `${capital(places)}, ${who} cannot be compared.`;
 }
 
+/** The headline: the best value against its rival, else a ranking of all, else the trend along an axis or "no difference". */
 function metricAnswer(grid: Grid, swept: SweptScenario, focus: Focus): DifferenceHeadline {
   const { compared, best } = grid;
   const yardstick = yardstickOf(grid.metric, swept.assertions);
@@ -117,49 +118,49 @@ function metricAnswer(grid: Grid, swept: SweptScenario, focus: Focus): Differenc
     return withError(rows, swept.error ?? errorForAll(rows));
   };
   const values = compared.values.map(({ value }) => value);
-  const all = against(best);
+  const allRows = against(best);
   // Where neither side met a fault, the runs do not answer the question, so those rows count only if there are no others.
-  const isAnyExercised = !all.every(hasMissedFault);
-  const counts = (row: DifferenceRow): boolean => !isIncomparable(row) && !(isAnyExercised && hasMissedFault(row));
-  const rows = all.filter(counts);
-  const plain = comparisonWords(grid, compared);
-  const [place, otherPlace] = new Set(rows.map(plain.place));
-  const title = place && otherPlace === undefined ? `${plain.title} ${place}` : plain.title;
-  const wordsFor = (baseline: string): ComparisonWords => ({ ...plain, title, baseline, yardstick });
+  const isAnyExercised = !allRows.every(hasMissedFault);
+  const isUsable = (row: DifferenceRow): boolean => !isIncomparable(row) && !(isAnyExercised && hasMissedFault(row));
+  const rows = allRows.filter(isUsable);
+  const baseWords = comparisonWords(grid, compared);
+  const [place, otherPlace] = new Set(rows.map(baseWords.place));
+  const title = place && otherPlace === undefined ? `${baseWords.title} ${place}` : baseWords.title;
+  const wordsFor = (baseline: string): ComparisonWords => ({ ...baseWords, title, baseline, yardstick });
   const words = wordsFor(best);
-  if (rows.length === 0 && all.length > 0) {
+  if (rows.length === 0 && allRows.length > 0) {
     const range = meansText(
       gridCells(grid).map(({ interval }) => interval),
       words.unit,
     );
     return { answer: `${words.title}: ${range}, which cannot be compared.`, reason: '' };
   }
-  const qualified = ({ answer, reason }: DifferenceHeadline, more = ''): DifferenceHeadline => ({
+  const withCaveats = ({ answer, reason }: DifferenceHeadline, more = ''): DifferenceHeadline => ({
     answer,
-    reason: sentences(reason, more, incomparableText(all.filter(isIncomparable), words)),
+    reason: sentences(reason, more, incomparableText(allRows.filter(isIncomparable), words)),
   });
-  const costs = costsText(grid, focus, words);
-  const other = values.length === 2 ? values.find((value) => value !== best) : swept.baseline;
-  if (other !== undefined && other !== best) {
-    const pair = against(other).filter((row) => row.value === best && counts(row));
-    if (isAnyDifferent(pair)) return qualified(pairAnswer(pair, wordsFor(other)), costs);
+  const tradeOffs = tradeOffsText(grid, focus, words);
+  const rival = values.length === 2 ? values.find((value) => value !== best) : swept.baseline;
+  if (rival !== undefined && rival !== best) {
+    const pair = against(rival).filter((row) => row.value === best && isUsable(row));
+    if (isAnyDifferent(pair)) return withCaveats(pairAnswer(pair, wordsFor(rival)), tradeOffs);
   }
-  if (isAnyDifferent(rows)) return qualified(rankingAnswer(rows, words), costs);
-  const others = grid.axes.filter((axis) => axis !== compared && axis.values.length > 1);
-  const same = qualified(
+  if (isAnyDifferent(rows)) return withCaveats(rankingAnswer(rows, words), tradeOffs);
+  const otherAxes = grid.axes.filter((axis) => axis !== compared && axis.values.length > 1);
+  const noDifference = withCaveats(
     samenessAnswer(
       rows,
-      keptAxes(grid, swept).length > 0 ? { ...words, title: `${title}, by ${compared.name}` } : words,
+      axesKeptFromFile(grid, swept).length > 0 ? { ...words, title: `${title}, by ${compared.name}` } : words,
     ),
   );
-  if (others.length !== 1 || alongOf(others, undefined) === undefined) return same;
+  if (otherAxes.length !== 1 || longestNumericAxis(otherAxes, undefined) === undefined) return noDifference;
   // Lead with the axis that has an effect, unless it only comes from the file.
-  if (keptAxes(grid, swept).includes(others[0]!)) return same;
+  if (axesKeptFromFile(grid, swept).includes(otherAxes[0]!)) return noDifference;
   const cells = grid.cells.filter(({ cell }) => cell[compared.path] === best);
-  if (isFlat(gridCells({ ...grid, cells }))) return same;
-  const where = rows.length < all.length ? ' where it can be compared' : '';
-  return qualified(
-    courseAnswer({ ...grid, axes: others, cells }, false, yardstick),
+  if (isFlat(gridCells({ ...grid, cells }))) return noDifference;
+  const where = rows.length < allRows.length ? ' where it can be compared' : '';
+  return withCaveats(
+    courseAnswer({ ...grid, axes: otherAxes, cells }, false, yardstick),
     `Changing ${compared.path === BALANCER_AXIS ? 'the balancer' : compared.name} makes ${noDifferenceText(rows)}${where}.`,
   );
 }

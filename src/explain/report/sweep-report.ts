@@ -37,16 +37,16 @@ export function sweepFigure(swept: SweptScenario): PaperFigure | undefined {
   );
   if (metrics.length > 1 && [layout.series, layout.panels].includes(METRIC)) {
     // All metrics keep their own unit.
-    const whole = { ...grid, cells: swept.cells };
-    const unit = unitOf(whole);
+    const unscaledGrid = { ...grid, cells: swept.cells };
+    const unit = unitOf(unscaledGrid);
     const labels = metrics.map((value) => ({ value, label: metricPhrase(value), number: undefined }));
     const axis = { path: METRIC, name: METRIC, quantity: METRIC, unit: '', values: labels };
     const values = metrics.flatMap((metric) =>
-      gridCells({ ...whole, metric }).map((each) => ({ ...each, cell: { ...each.cell, [METRIC]: metric } })),
+      gridCells({ ...unscaledGrid, metric }).map((each) => ({ ...each, cell: { ...each.cell, [METRIC]: metric } })),
     );
     const title = unit === 's' || unit === 'ms' ? 'Time' : 'Mean';
     return gridFigure(
-      { ...whole, axes: [...grid.axes, axis] },
+      { ...unscaledGrid, axes: [...grid.axes, axis] },
       { title, label: title + bracketed(unit), values, layout, note },
     );
   }
@@ -102,13 +102,13 @@ function sweepSection(swept: SweptScenario, runs: RunList): ReportSection {
     { ...grid, error: swept.error ?? errorForAll(differencesTo(grid.best, grid)) },
     runs,
   );
-  const chance = hasInsignificant ? 'Differences in parentheses are not significant.' : '';
+  const significanceNote = hasInsignificant ? 'Differences in parentheses are not significant.' : '';
   const notes = [
     replications > 1
       ? sentences(
           `Simulated values are means of ${replications} runs.`,
           swept.layout?.x === TIME ? 'The chart shows the first of them.' : intervalsText(grid, figure),
-          chance,
+          significanceNote,
         )
       : 'Each value comes from one run.',
     ...(focus.alsoDifferent.length === 0 ? [] : [alsoDifferentText(grid, focus)]),
@@ -120,7 +120,7 @@ function sweepSection(swept: SweptScenario, runs: RunList): ReportSection {
 }
 
 /** An interval narrower than this share of the highest value is invisible in the chart. */
-const THIN = 0.02;
+const INVISIBLE_SHARE = 0.02;
 
 function intervalsText(grid: Grid, figure: PaperFigure | undefined): string {
   if (
@@ -131,7 +131,7 @@ function intervalsText(grid: Grid, figure: PaperFigure | undefined): string {
     return '';
   const intervals = gridCells(grid).map(({ interval }) => interval);
   const highest = intervals.reduce((most, each) => Math.max(most, each.mean), 0);
-  if (intervals.every(({ ciLow, ciHigh }) => ciHigh - ciLow <= THIN * highest)) {
+  if (intervals.every(({ ciLow, ciHigh }) => ciHigh - ciLow <= INVISIBLE_SHARE * highest)) {
     return 'Their 95 % confidence intervals are too narrow to see.';
   }
   return `The ${'series' in figure ? 'bands' : 'whiskers'} show their 95 % confidence intervals.`;
@@ -141,12 +141,12 @@ const MAX_OTHERS = 5;
 
 function alsoDifferentText(grid: Grid, { alsoDifferent }: Focus): string {
   const others = alsoDifferent.slice(0, MAX_OTHERS).map((metric) => {
-    const own = { ...grid, metric, cells: inReadableUnit(grid.cells, metric) };
-    const means = gridCells(own).map(({ interval }) => interval);
-    return metricPhrase(metric, [meansText(means, unitText(own, metric))]);
+    const metricGrid = { ...grid, metric, cells: inReadableUnit(grid.cells, metric) };
+    const means = gridCells(metricGrid).map(({ interval }) => interval);
+    return metricPhrase(metric, [meansText(means, unitText(metricGrid, metric))]);
   });
-  const left = alsoDifferent.length - others.length;
-  const all = listed(left === 0 ? others : [...others, `${left} more`]);
+  const omitted = alsoDifferent.length - others.length;
+  const all = listed(omitted === 0 ? others : [...others, `${omitted} more`]);
   const first = alsoDifferent[0]!;
   return `Other metrics that differ: ${all}. For a report on ${metricPhrase(first)}, add --metrics ${first}.`;
 }

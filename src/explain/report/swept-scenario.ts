@@ -5,9 +5,10 @@ import { readableUnit } from '../../words/number.js';
 import { assertedMetric } from './assertion-answer.js';
 import { releaseOf, type VariedScenario, type WordedAxis, wordsOf } from './axis-words.js';
 import type { FigureLayout } from './figure-layout.js';
-import { alongOf, type Grid, unitOf } from './grid.js';
+import { type Grid, longestNumericAxis, unitOf } from './grid.js';
 import type { ReportSection } from './section.js';
 
+/** A finished sweep, with the choices of how to report it. */
 export interface SweptScenario
   extends VariedScenario,
     Pick<Grid, 'measured' | 'isHeldOut'>,
@@ -20,7 +21,7 @@ export interface SweptScenario
   readonly baseline?: string | undefined;
   /** Without a `baseline`, ratios are against this value of `axis`, and the answer still ranks all values. */
   readonly defaultBaseline?: string;
-  /** How often the interval of a difference may miss; default: as `errorForAll` says for those of the report. */
+  /** The significance level for differences; default: adjusted for multiple comparisons by `errorForAll`. */
   readonly error?: number | undefined;
   /** Those that its runs are judged by. The answer then leads with where they pass. */
   readonly assertions?: readonly Assertion[];
@@ -37,7 +38,7 @@ interface SweepAnalysis {
   readonly grid: Grid;
 }
 
-/** Text, figures and report of a sweep all begin with the same work. */
+/** A cache, since the text, the figures and the report of a sweep all need the same analysis. */
 const analyses = new WeakMap<SweptScenario, SweepAnalysis>();
 
 export function analysisOf(swept: SweptScenario): SweepAnalysis {
@@ -51,7 +52,7 @@ export function analysisOf(swept: SweptScenario): SweepAnalysis {
 
 function gridOf(swept: SweptScenario, axes: readonly WordedAxis[], { metric, compared, ranked }: Focus): Grid {
   // A single axis may look like numbers and have none, as `1s` beside `1MB`.
-  const path = compared ?? (alongOf(axes, undefined) === undefined ? ranked?.axis : undefined);
+  const path = compared ?? (longestNumericAxis(axes, undefined) === undefined ? ranked?.axis : undefined);
   const { measured, isHeldOut } = swept;
   const cells = inReadableUnit(swept.cells, metric);
   const found = axes.find((axis) => axis.path === path);

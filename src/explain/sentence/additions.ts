@@ -5,18 +5,18 @@ import type { Edit } from './edit.js';
 import { endsOfFaults, newFaults } from './fault-clause.js';
 import { oneRegionChoice, regionsEdits } from './zones-clause.js';
 
-/** What else the scenario could have. */
+/** The playground's menu of what can be added to a scenario, each choice with the edits that add it. */
 export function additionsTo(described: Described): readonly MenuChoice[] {
   const { settings } = described;
   const egress = distancePath(described);
   const delayUs = distanceUs(described);
-  const isFar = settings.network.hosts.some(({ zone }) => zone !== undefined);
-  const isNew = (path: string): boolean => writtenAt(described, path) === undefined;
+  const hasZones = settings.network.hosts.some(({ zone }) => zone !== undefined);
+  const isUnset = (path: string): boolean => writtenAt(described, path) === undefined;
   const network: readonly Addition[] = [
     {
       text: 'there is jitter',
       explanation: 'the one-way delay varies from packet to packet',
-      isPossible: isNew(`${egress}.jitter`) && isNew(`${egress}.profile`) && !isFar,
+      isPossible: isUnset(`${egress}.jitter`) && isUnset(`${egress}.profile`) && !hasZones,
       edits: [
         ...(delayUs === 0 ? [{ path: `${egress}.delay`, value: '10ms' }] : []),
         { path: `${egress}.jitter`, value: writtenTime(Math.max(1000, Math.round(delayUs / 5000) * 1000)) },
@@ -25,18 +25,18 @@ export function additionsTo(described: Described): readonly MenuChoice[] {
     {
       text: 'there is packet loss',
       explanation: '1% of the packets are lost, and TCP retransmits them',
-      isPossible: isNew('network.members.egress.loss'),
+      isPossible: isUnset('network.members.egress.loss'),
       edits: [{ path: 'network.members.egress.loss', value: '1%' }],
     },
     ...oneRegionChoice(described).map((choice) => ({
       ...choice,
       text: `the members are ${choice.text}`,
-      isPossible: isNew('network.zones'),
+      isPossible: isUnset('network.zones'),
     })),
     {
       text: 'the members are in different regions',
       explanation: 'on both coasts of the USA and in Ireland',
-      isPossible: isNew('network.zones'),
+      isPossible: isUnset('network.zones'),
       edits: regionsEdits(described),
     },
   ];
@@ -51,19 +51,19 @@ export function additionsTo(described: Described): readonly MenuChoice[] {
       text: 'their databases have a typical size',
       explanation: 'with the pods and events that a cluster of this size has',
       isPossible:
-        isNew('cluster.prefill') && settings.workload.kind === 'kubernetes' && !settings.workload.options['starts'],
+        isUnset('cluster.prefill') && settings.workload.kind === 'kubernetes' && !settings.workload.options['starts'],
       edits: [{ path: 'cluster.prefill', value: 'kubernetes' }],
     },
     {
       text: 'their databases are large',
       explanation: '1.5 GB, which takes a while to read or to defragment',
-      isPossible: isNew('cluster.prefill'),
+      isPossible: isUnset('cluster.prefill'),
       edits: [{ path: 'cluster.prefill', value: { size: '1.5GB', keys: 500_000 } }],
     },
     {
       text: 'they have a long election timeout',
       explanation: '5 s, with a heartbeat interval of 500 ms',
-      isPossible: isNew('cluster.raft'),
+      isPossible: isUnset('cluster.raft'),
       edits: [
         { path: 'cluster.raft.heartbeat-interval', value: '500ms' },
         { path: 'cluster.raft.election-timeout', value: '5s' },
@@ -74,16 +74,16 @@ export function additionsTo(described: Described): readonly MenuChoice[] {
     {
       text: 'they time out after 5\u00a0s',
       explanation: 'without a request timeout, they wait forever',
-      isPossible: settings.client.requestTimeoutUs === 0 && isNew('workload.timeout'),
+      isPossible: settings.client.requestTimeoutUs === 0 && isUnset('workload.timeout'),
       edits: [{ path: 'client.request-timeout', value: '5s' }],
     },
   ];
   return [
     ...newFaults(described),
     ...endsOfFaults(described),
-    ...under('The network, for the whole run', network),
-    ...under('The members', members),
-    ...under('The clients', clients),
+    ...menuSection('The network, for the whole run', network),
+    ...menuSection('The members', members),
+    ...menuSection('The clients', clients),
   ];
 }
 
@@ -94,7 +94,7 @@ interface Addition {
   readonly edits: readonly Edit[];
 }
 
-function under(heading: string, additions: readonly Addition[]): readonly MenuChoice[] {
+function menuSection(heading: string, additions: readonly Addition[]): readonly MenuChoice[] {
   return additions.flatMap(({ isPossible, ...choice }) =>
     isPossible ? [{ ...choice, heading, isChosen: false }] : [],
   );

@@ -19,7 +19,7 @@ export function balancerClause(described: Described): readonly SentencePart[] {
   return ['requests are routed ', ...phraseParts(declared, contextOf(described, balancer, others))];
 }
 
-/** Balancers, each with its own words. */
+/** The menu of balancers, each described by the phrase that it declares. */
 export function balancerChoices(described: Described, balancers = described.choices.balancers): readonly MenuChoice[] {
   const { balancer } = described.settings.client;
   return byHeading(balancers, BALANCER_GROUPS).map((choice) => {

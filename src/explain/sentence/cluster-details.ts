@@ -51,7 +51,7 @@ function timeouts(described: Described): Details {
     us: heartbeatIntervalUs,
     minUs: 10e3,
     maxUs: 5e6,
-    edit: (value) => timeoutEdits(raft, { heartbeatUs: timeOf(value), electionUs: electionTimeoutUs }),
+    edit: (value) => timeoutEdits(raft, { heartbeatUs: durationUsOf(value), electionUs: electionTimeoutUs }),
   });
   const election = durationControl({
     id: TIMEOUTS[1],
@@ -59,24 +59,24 @@ function timeouts(described: Described): Details {
     us: electionTimeoutUs,
     minUs: 50e3,
     maxUs: 50e6,
-    edit: (value) => timeoutEdits(raft, { heartbeatUs: heartbeatIntervalUs, electionUs: timeOf(value) }, true),
+    edit: (value) => timeoutEdits(raft, { heartbeatUs: heartbeatIntervalUs, electionUs: durationUsOf(value) }, true),
   });
-  const back = removal(
+  const reset = removal(
     RAFT,
     [...TIMEOUTS, `${RAFT}.election-timeout-max`].map((path) => ({ path })),
   );
-  return [['the heartbeat interval is ', heartbeat, ' and the election timeout is ', election, back]];
+  return [['the heartbeat interval is ', heartbeat, ' and the election timeout is ', election, reset]];
 }
 
-/** Both timeouts, of which the other one follows where etcd would refuse the two together. */
+/** Sets both timeouts. The one that the user did not edit is adjusted if etcd would reject the pair. */
 function timeoutEdits(
   { electionTimer, electionTimeoutMaxUs }: RaftSettings,
   { heartbeatUs, electionUs }: { readonly heartbeatUs: number; readonly electionUs: number },
-  isElectionMeant = false,
+  isElectionEdited = false,
 ): readonly Edit[] {
-  const least = electionTimer === 'ticks' ? 5 : 2;
-  const heartbeat = isElectionMeant ? Math.min(heartbeatUs, Math.floor(electionUs / least)) : heartbeatUs;
-  const election = Math.max(electionUs, heartbeat * least);
+  const minHeartbeats = electionTimer === 'ticks' ? 5 : 2;
+  const heartbeat = isElectionEdited ? Math.min(heartbeatUs, Math.floor(electionUs / minHeartbeats)) : heartbeatUs;
+  const election = Math.max(electionUs, heartbeat * minHeartbeats);
   const isAboveLongest = electionTimer !== 'ticks' && election > electionTimeoutMaxUs;
   return [
     { path: TIMEOUTS[0], value: writtenTime(heartbeat) },
@@ -85,7 +85,7 @@ function timeoutEdits(
   ];
 }
 
-function timeOf(written: unknown): number {
+function durationUsOf(written: unknown): number {
   return Number(readValue({ type: 'duration' }, written).value);
 }
 
@@ -94,7 +94,7 @@ function requestTimeout(described: Described): Details {
   const { requestTimeoutUs } = described.settings.client;
   const ofWorkload = writtenAt(described, 'workload.timeout');
   const id = ofWorkload === undefined ? 'client.request-timeout' : 'workload.timeout';
-  const us = ofWorkload === undefined ? requestTimeoutUs : timeOf(ofWorkload);
+  const us = ofWorkload === undefined ? requestTimeoutUs : durationUsOf(ofWorkload);
   if (us === 0) return [];
   const control = durationControl({
     id,
@@ -124,14 +124,14 @@ function databaseDetails(described: Described): Details {
     return hasQuota ? [[`${who} has a backend quota of `, quota, removal(QUOTA, [{ path: QUOTA }])]] : [];
   }
   const contents = databaseContents(prefill);
-  const gone = removal('cluster.prefill', [{ path: 'cluster.prefill' }]);
-  if (contents !== undefined) return [[`${who} starts with ${contents}`, gone]];
+  const removePrefill = removal('cluster.prefill', [{ path: 'cluster.prefill' }]);
+  if (contents !== undefined) return [[`${who} starts with ${contents}`, removePrefill]];
   const { sizeBytes, keys, history, freeRatio } = prefill;
   const leastBytes = (keys + history) * MAX_BYTES_PER_VERSION;
   const size = sizeControl({ id: SIZE, label: 'size of the database file at the start', bytes: sizeBytes, leastBytes });
   const content = history > keys ? ', most of it old revisions' : freeRatio > 0.5 ? ', most of it free pages' : '';
   const limit = hasQuota ? [`${content === '' ? '' : ','} and has a backend quota of `, quota] : [];
-  return [[`${who} starts with a database of `, size, content, ...limit, gone]];
+  return [[`${who} starts with a database of `, size, content, ...limit, removePrefill]];
 }
 
 function sizeControl({
@@ -147,21 +147,21 @@ function sizeControl({
 }): Control {
   const isLarge = bytes >= 1e9;
   const unit = isLarge ? 'GB' : 'MB';
-  const least = isLarge ? Math.ceil(leastBytes / 1e8) / 10 : Math.ceil(leastBytes / 1e6);
+  const minimum = isLarge ? Math.ceil(leastBytes / 1e8) / 10 : Math.ceil(leastBytes / 1e6);
   return countControl({
     id,
     label,
     value: Number(isLarge ? (bytes / 1e9).toFixed(1) : (bytes / 1e6).toPrecision(3)),
     unit,
-    min: Math.max(least, isLarge ? 0.1 : 10),
+    min: Math.max(minimum, isLarge ? 0.1 : 10),
     max: isLarge ? 100 : 10_000,
     finest: isLarge ? 0.1 : 1,
     edit: (value) => [{ path: id, value: `${value}${unit}` }],
   });
 }
 
-/** What all members write to, and what a single one does. */
-const KINDS: Readonly<Record<string, readonly [all: string, one: string]>> = {
+/** Each disk preset in the plural, for all members, and in the singular. */
+const DISK_WORDS: Readonly<Record<string, readonly [all: string, one: string]>> = {
   memory: ['memory instead of a disk', 'memory instead of a disk'],
   ssd: ['SSDs', 'an SSD'],
   'virtual-disk': ['virtual disks', 'a virtual disk'],
@@ -188,7 +188,7 @@ interface Disk {
 function diskDetails(described: Described): Details {
   const { members } = described.settings.cluster;
   const written = writtenAt(described, 'cluster.disk');
-  const single = members.flatMap(({ name, disk }, i) => {
+  const memberDetails = members.flatMap(({ name, disk }, i) => {
     const path = `cluster.members[${i}].disk`;
     const own = writtenAt(described, path);
     if (own === undefined) return [];
@@ -200,29 +200,29 @@ function diskDetails(described: Described): Details {
       ],
     ];
   });
-  if (written === undefined || written === 'ssd') return single;
+  if (written === undefined || written === 'ssd') return memberDetails;
   const id = 'cluster.disk';
   const usual = members.find((_, i) => writtenAt(described, `cluster.members[${i}].disk`) === undefined);
-  if (usual === undefined) return single;
+  if (usual === undefined) return memberDetails;
   const control = kindControl(described, { path: id, label: 'their disks', isOne: false, disk: usual.disk });
-  return [['the members write to ', control, removal(id, [{ path: id }])], ...single];
+  return [['the members write to ', control, removal(id, [{ path: id }])], ...memberDetails];
 }
 
 function kindControl(described: Described, { path, label, isOne, disk }: Disk) {
   const written = writtenAt(described, path);
   const wordsOf = ([all, one]: readonly [string, string]) => (isOne ? one : all);
-  const options: MenuChoice[] = Object.entries(KINDS).map(([name, words]) => ({
+  const options: MenuChoice[] = Object.entries(DISK_WORDS).map(([name, words]) => ({
     text: wordsOf(words),
     isChosen: name === written,
     edits: [{ path, value: name }],
   }));
-  const known = KINDS[String(written)];
-  const text = known === undefined ? ownText(disk, isOne) : wordsOf(known);
+  const known = DISK_WORDS[String(written)];
+  const text = known === undefined ? customDiskText(disk, isOne) : wordsOf(known);
   return { id: path, label, text, input: { kind: 'choice', options } } as const;
 }
 
-function ownText({ fsync, slowPhases, neighbours, operations }: MemberSetting['disk'], isOne: boolean): string {
-  if (meanUs(fsync) === 0) return KINDS['memory']![0];
+function customDiskText({ fsync, slowPhases, neighbours, operations }: MemberSetting['disk'], isOne: boolean): string {
+  if (meanUs(fsync) === 0) return DISK_WORDS['memory']![0];
   const thing = operations === undefined ? 'disk' : 'cloud volume';
   const subject = isOne ? `a ${thing} that takes` : `${thing}s that take`;
   const slow = slowPhases && `, but ${spreadText(slowPhases.fsync)} for ${spreadText(slowPhases.lasting)} at a time`;

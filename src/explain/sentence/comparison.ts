@@ -7,7 +7,7 @@ import { delayKind, distanceEdits, distancePath, distanceUs } from './distance-c
 import { sentenceOf } from './sentence.js';
 import { DISTANCES_US, delayText, oneRegionChoice } from './zones-clause.js';
 
-/** How a scenario differs from another one that is kept beside it. */
+/** How a scenario differs from the one that the playground compares it with. */
 export interface Differences {
   /** What the other scenario says instead, by the control's id: `round robin`. */
   readonly instead: ReadonlyMap<string, string>;
@@ -16,16 +16,16 @@ export interface Differences {
 }
 
 export function differencesOf(sentence: Sentence, other: Sentence): Differences {
-  const here = wordsOf(sentence);
-  const there = wordsOf(other);
+  const here = controlTexts(sentence);
+  const there = controlTexts(other);
   const instead = new Map<string, string>();
   for (const [id, text] of there) if (here.has(id) && here.get(id) !== text) instead.set(id, text);
-  // Omit the members' location if one of the two scenarios has no delay.
-  const isTold = (id: string): boolean => (here.has(id) && there.has(id)) || id === 'togetherness';
-  return { instead, isAll: [...here.keys(), ...there.keys()].every(isTold) };
+  // The control `togetherness` says where the members are. It may be missing, as it is in a scenario without delay.
+  const isInBoth = (id: string): boolean => (here.has(id) && there.has(id)) || id === 'togetherness';
+  return { instead, isAll: [...here.keys(), ...there.keys()].every(isInBoth) };
 }
 
-function wordsOf(sentence: Sentence): ReadonlyMap<string, string> {
+function controlTexts(sentence: Sentence): ReadonlyMap<string, string> {
   const controls = sentence.filter((part): part is Control => typeof part !== 'string' && part.text !== '');
   return new Map(controls.map(({ id, text }) => [id, text]));
 }
@@ -41,7 +41,7 @@ export interface DistanceChange {
 /** Undefined if the two scenarios have the same delay, or differ in anything else. */
 export function distanceChange(settings: ResolvedScenario, other: ResolvedScenario): DistanceChange | undefined {
   if (withoutDelays(settings) !== withoutDelays(other)) return undefined;
-  const [here, there] = [settings, other].map((each) => ({ ...DESCRIBED, settings: each }));
+  const [here, there] = [settings, other].map((each) => ({ ...DESCRIBED_DEFAULTS, settings: each }));
   const [us, otherUs] = [distanceUs(here!), distanceUs(there!)];
   const isSameKind = us === 0 || otherUs === 0 || distancePath(here!) === distancePath(there!);
   if (us === otherUs || !isSameKind) return undefined;
@@ -50,7 +50,7 @@ export function distanceChange(settings: ResolvedScenario, other: ResolvedScenar
   return { byUs, subject: `${durationText(Math.abs(byUs))} ${byUs > 0 ? 'more' : 'less'} ${kind}` };
 }
 
-const DESCRIBED = { data: {}, choices: SHIPPED_CHOICES, lengthUs: 0 };
+const DESCRIBED_DEFAULTS = { data: {}, choices: SHIPPED_CHOICES, lengthUs: 0 };
 
 function withoutDelays({ cluster, network, client, workload, faults, stop }: ResolvedScenario): string {
   const all = [cluster, network, client, workload, faults, stop];
@@ -60,7 +60,7 @@ function withoutDelays({ cluster, network, client, workload, faults, stop }: Res
 /** Balancers that people want to see side by side. */
 const RIVALS = ['round-robin', 'pick-leader', 'leader-aware'];
 
-/** What a run can be compared with at once. A choice without edits keeps it beside whatever is changed next. */
+/** The menu of what to compare a run with. The choice without edits keeps the run as the baseline for the next change. */
 export function comparisonsOf(described: Described): readonly MenuChoice[] {
   const { settings, choices } = described;
   const rivals = choices.balancers.filter(({ name }) => hasBalancer(settings) && RIVALS.includes(name));
@@ -69,12 +69,12 @@ export function comparisonsOf(described: Described): readonly MenuChoice[] {
     .map(
       (choice): MenuChoice => ({ heading: 'Requests routed', text: choice.text, isChosen: false, edits: choice.edits }),
     );
-  const calm = { text: 'the same without faults', isChosen: false, edits: [{ path: 'faults', value: [] }] };
+  const withoutFaults = { text: 'the same without faults', isChosen: false, edits: [{ path: 'faults', value: [] }] };
   const next: MenuChoice = { text: 'whatever I change next', isChosen: false, edits: [] };
-  return [...(settings.faults.length === 0 ? [] : [calm]), next, ...distancesOf(described), ...balancers];
+  return [...(settings.faults.length === 0 ? [] : [withoutFaults]), next, ...delayChoices(described), ...balancers];
 }
 
-function distancesOf(described: Described): readonly MenuChoice[] {
+function delayChoices(described: Described): readonly MenuChoice[] {
   const { hosts } = described.settings.network;
   const hasDistance = hosts.every(({ zone }) => zone === undefined);
   if (!hasDistance || writtenAt(described, 'network.members.egress.profile') !== undefined) return [];
@@ -96,6 +96,8 @@ function distancesOf(described: Described): readonly MenuChoice[] {
  * @returns empty if their sentences are the same
  */
 export function differingWords(settings: ResolvedScenario, other: ResolvedScenario): string {
-  const words = wordsOf(sentenceOf(other));
-  return [...wordsOf(sentenceOf(settings))].flatMap(([id, text]) => (words.get(id) === text ? [] : [text])).join(', ');
+  const words = controlTexts(sentenceOf(other));
+  return [...controlTexts(sentenceOf(settings))]
+    .flatMap(([id, text]) => (words.get(id) === text ? [] : [text]))
+    .join(', ');
 }

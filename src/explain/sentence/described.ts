@@ -2,10 +2,10 @@ import type { Choices, ResolvedScenario } from '../../scenario/index.js';
 import { type KeyPath, parsePath, valueAt } from '../../scenario/path.js';
 import type { SentencePart } from './control.js';
 
-/** A scenario of which a sentence is made. */
+/** A scenario, with all that it takes to describe it as the playground's editable sentence. */
 export interface Described {
   readonly settings: ResolvedScenario;
-  /** The scenario as it is written: what stands where. */
+  /** The scenario's YAML as plain data, without defaults. */
   readonly data: unknown;
   readonly choices: Choices;
   /** How long its run takes in simulated time, as far as that is known. */
@@ -25,7 +25,7 @@ export function memberNames({ settings }: Described): readonly string[] {
   return settings.cluster.members.map(({ name }) => name);
 }
 
-/** Times in the run that are round, such as 2 s of a run of 9 s. */
+/** Rounds a time down to 1, 2 or 5 times a power of ten, but to no less than 1 ms. */
 export function roundTimeUs(us: number): number {
   const power = 10 ** Math.floor(Math.log10(Math.max(1000, us)));
   return [5, 2, 1].map((factor) => factor * power).find((round) => round <= us) ?? power;

@@ -8,7 +8,7 @@ import { delayText, ONE_WAY, oneRegionChoice } from './zones-clause.js';
 
 const MEMBERS = 'network.members.egress';
 const CLIENTS = 'network.clients.egress';
-const FARTHEST_US = 500e3;
+const MAX_DELAY_US = 500e3;
 
 /**
  * The delay to etcd and between its members: `30 ms one-way delay (60 ms peer RTT)`.
@@ -26,12 +26,12 @@ export function distanceParts(described: Described): readonly SentencePart[] {
 
 /** What the scenario's delay measures. */
 export function delayKind(described: Described): string {
-  return areSideBySide(described) ? 'RTT to clients' : ONE_WAY;
+  return isDelayOnClients(described) ? 'RTT to clients' : ONE_WAY;
 }
 
 /** The path of the egress that has the delay. */
 export function distancePath(described: Described): string {
-  return areSideBySide(described) ? CLIENTS : MEMBERS;
+  return isDelayOnClients(described) ? CLIENTS : MEMBERS;
 }
 
 /** Changes the distance, in whichever form the scenario has it. */
@@ -39,12 +39,13 @@ export function distanceEdits(described: Described, us: number): readonly Edit[]
   return [{ path: `${distancePath(described)}.delay`, value: writtenTime(us) }];
 }
 
+/** The "distance" of etcd: the one-way egress delay of the members, or of the clients if only they have one. */
 export function distanceUs(described: Described): number {
-  return farEgress(described).delayUs;
+  return delayedEgress(described).delayUs;
 }
 
 /** Whether only the clients have a delay. */
-function areSideBySide(described: Described): boolean {
+function isDelayOnClients(described: Described): boolean {
   const { members, clients } = sidesOf(described);
   const isClientFar = clients.some(({ egress }) => egress.delayUs > 0);
   const path = `${CLIENTS}.delay`;
@@ -59,26 +60,26 @@ function sidesOf({ settings }: Described) {
   return { members: hosts.slice(0, count), clients: hosts.slice(count) };
 }
 
-/** The egress that has the most in common with the others; single hosts may be elsewhere. */
+/** The egress with the most common delay; single hosts may have another. */
 function usualEgress(hosts: readonly HostConfig[]): HostConfig['egress'] {
-  const alike = (host: HostConfig): number =>
+  const countWithSameDelay = (host: HostConfig): number =>
     hosts.filter(({ egress }) => egress.delayUs === host.egress.delayUs).length;
-  return hosts.reduce((best, host) => (alike(host) > alike(best) ? host : best)).egress;
+  return hosts.reduce((best, host) => (countWithSameDelay(host) > countWithSameDelay(best) ? host : best)).egress;
 }
 
 /** The delays between clients and etcd. */
-function farEgress(described: Described): HostConfig['egress'] {
+function delayedEgress(described: Described): HostConfig['egress'] {
   const { members, clients } = sidesOf(described);
-  return usualEgress(areSideBySide(described) ? clients : members);
+  return usualEgress(isDelayOnClients(described) ? clients : members);
 }
 
 function distanceControl(described: Described): Control {
   const path = `${distancePath(described)}.delay`;
   return durationControl({
     id: 'distance',
-    label: `one-way egress delay of each ${areSideBySide(described) ? 'client' : 'member'}`,
+    label: `one-way egress delay of each ${isDelayOnClients(described) ? 'client' : 'member'}`,
     us: distanceUs(described),
-    maxUs: FARTHEST_US,
+    maxUs: MAX_DELAY_US,
     edit: (value) => [{ path, value }],
   });
 }
@@ -87,22 +88,22 @@ function betweenMembers(described: Described): readonly SentencePart[] {
   const { cluster, network } = described.settings;
   if (cluster.members.length === 1) return [];
   const rttUs = 2 * (distanceUs(described) + notableLatencyUs(network));
-  const apart = `${numberText(Number((rttUs / 1000).toPrecision(4)), 'ms')} peer RTT`;
+  const peerRttText = `${numberText(Number((rttUs / 1000).toPrecision(4)), 'ms')} peer RTT`;
   // In a stacked cluster, the clients share the members' hosts, and cannot be at another site.
-  if (cluster.topology === 'stacked') return [` (${apart})`];
-  const sideBySide = areSideBySide(described);
+  if (cluster.topology === 'stacked') return [` (${peerRttText})`];
+  const isOnClients = isDelayOnClients(described);
   const options: MenuChoice[] = [
     {
-      text: apart,
+      text: peerRttText,
       explanation: 'each member is at its own site, and the delay applies to everything it sends',
-      isChosen: !sideBySide,
-      edits: sideBySide ? moved(described, CLIENTS, MEMBERS) : [],
+      isChosen: !isOnClients,
+      edits: isOnClients ? moveDelayEdits(described, CLIENTS, MEMBERS) : [],
     },
     {
       text: 'all at one site',
       explanation: 'the delay applies only between the clients and etcd',
-      isChosen: sideBySide,
-      edits: sideBySide ? [] : moved(described, MEMBERS, CLIENTS),
+      isChosen: isOnClients,
+      edits: isOnClients ? [] : moveDelayEdits(described, MEMBERS, CLIENTS),
     },
     ...oneRegionChoice(described),
   ];
@@ -111,7 +112,7 @@ function betweenMembers(described: Described): readonly SentencePart[] {
 }
 
 /** Takes the distance from one side to the other. Losses and rates stay where they are. */
-function moved(described: Described, from: string, to: string): readonly Edit[] {
+function moveDelayEdits(described: Described, from: string, to: string): readonly Edit[] {
   return ['delay', 'jitter'].flatMap((key): readonly Edit[] => {
     const value = writtenAt(described, `${from}.${key}`);
     if (value === undefined) return [];
@@ -120,7 +121,7 @@ function moved(described: Described, from: string, to: string): readonly Edit[] 
 }
 
 function jitter(described: Described): readonly SentencePart[] {
-  const { jitterUs } = farEgress(described);
+  const { jitterUs } = delayedEgress(described);
   if (jitterUs === 0) return [];
   const id = `${distancePath(described)}.jitter`;
   const edit = (value: string): readonly Edit[] => [{ path: id, value }];

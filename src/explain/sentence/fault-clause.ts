@@ -9,7 +9,7 @@ import { type PhraseContext, phraseParts, phraseText } from './phrase.js';
 
 type Fault = Described['choices']['faults'][number];
 
-/** Places in the scenario's list of faults, in the order in which they happen. */
+/** Indexes into the scenario's list of faults, in the order in which they happen. */
 export function inOrderOfTime(faults: readonly FaultConfig[]): readonly number[] {
   return [...faults.keys()].sort((a, b) => faults[a]!.atUs - faults[b]!.atUs);
 }
@@ -24,15 +24,15 @@ export function faultClauses(described: Described): readonly (readonly SentenceP
 /**
  * What fails and when: `after 8 s the leader dies for 10 s`. Or what is done: `after 8 s an operator restarts m1`.
  *
- * @param before the fault that was described last
+ * @param previous the fault that was described last
  */
-function faultClause(described: Described, i: number, before: FaultConfig | undefined): readonly SentencePart[] {
+function faultClause(described: Described, i: number, previous: FaultConfig | undefined): readonly SentencePart[] {
   const fault = described.settings.faults[i]!;
   const { faults } = described.choices;
   const id = `faults[${i}]`;
   const { action, atUs, drawnAt, everyUs, forUs, options } = fault;
   const declared: Fault = faults.find(({ name }) => name === action) ?? { name: action, summary: '' };
-  const time = (key: string, label: string, us: number, minUs: number): Control =>
+  const timeControl = (key: string, label: string, us: number, minUs: number): Control =>
     durationControl({
       id: `${id}.${key}`,
       label,
@@ -41,23 +41,28 @@ function faultClause(described: Described, i: number, before: FaultConfig | unde
       maxUs: Math.max(roundTimeUs(described.lengthUs * 2), 10e6),
       edit: (value) => [{ path: `${id}.${key}`, value }],
     });
-  const others = byHeading(faults, FAULT_GROUPS).map((other) => otherFault(described, fault, i, other));
+  const others = byHeading(faults, FAULT_GROUPS).map((other) => replacementChoice(described, fault, i, other));
   const start =
     drawnAt === undefined
-      ? startParts(time('at', 'when it is injected', atUs, 0), atUs, before?.drawnAt ? undefined : before?.atUs)
+      ? startParts(
+          timeControl('at', 'when it is injected', atUs, 0),
+          atUs,
+          previous?.drawnAt ? undefined : previous?.atUs,
+        )
       : [
           'between ',
-          time('at.uniform.min', 'earliest injection', drawnAt.minUs, 0),
+          timeControl('at.uniform.min', 'earliest injection', drawnAt.minUs, 0),
           ' and ',
-          time('at.uniform.max', 'latest injection', drawnAt.maxUs, drawnAt.minUs),
+          timeControl('at.uniform.max', 'latest injection', drawnAt.maxUs, drawnAt.minUs),
         ];
-  const repeats = everyUs === 0 ? [] : [' and every ', time('every', 'repeat interval', everyUs, 1e5), ' from then on'];
+  const repeats =
+    everyUs === 0 ? [] : [' and every ', timeControl('every', 'repeat interval', everyUs, 1e5), ' from then on'];
   return [
     ...start,
     ...repeats,
-    declared.isOperation && !isOperation(described, before) ? ' an operator ' : ' ',
-    ...phraseParts(declared, contextOf(described, { id, options, others, target: targetOf(described, fault, i) })),
-    ...(forUs === 0 ? [] : [' for ', time('for', 'duration of the fault', forUs, 1e5)]),
+    declared.isOperation && !isOperation(described, previous) ? ' an operator ' : ' ',
+    ...phraseParts(declared, contextOf(described, { id, options, others, target: targetControl(described, fault, i) })),
+    ...(forUs === 0 ? [] : [' for ', timeControl('for', 'duration of the fault', forUs, 1e5)]),
     removal(id, [{ path: id }]),
   ];
 }
@@ -68,8 +73,8 @@ function isOperation({ choices }: Described, fault: FaultConfig | undefined): bo
 }
 
 /** `after 2 s`; the same time as that of the fault before needs no number. */
-function startParts(start: Control, atUs: number, beforeUs: number | undefined): readonly SentencePart[] {
-  if (atUs === beforeUs) return [{ ...start, text: 'at the same time' }];
+function startParts(start: Control, atUs: number, previousUs: number | undefined): readonly SentencePart[] {
+  if (atUs === previousUs) return [{ ...start, text: 'at the same time' }];
   return atUs === 0 ? [{ ...start, text: 'from the start' }] : ['after ', start];
 }
 
@@ -96,7 +101,7 @@ function contextOf(described: Described, { id, options, others, target }: FaultW
   };
 }
 
-function targetOf(
+function targetControl(
   described: Described,
   { action, target }: Pick<FaultConfig, 'action' | 'target'>,
   i: number,
@@ -112,12 +117,12 @@ function targetOf(
   return { id, label: 'target of the fault', text: memberText(target), input: { kind: 'choice', options } };
 }
 
-/** The same member at the same time, but something else happens to it. */
-function otherFault(described: Described, fault: FaultConfig, i: number, other: Fault): MenuChoice {
+/** The menu choice that replaces fault `i` by another kind, at the same time and, if possible, on the same target. */
+function replacementChoice(described: Described, fault: FaultConfig, i: number, other: Fault): MenuChoice {
   const isChosen = other.name === fault.action;
   const target = other.whyNotLeader !== undefined && fault.target === 'leader' ? 'follower' : fault.target;
   const options = isChosen ? fault.options : (other.example ?? {});
-  const words = { id: '', options, others: [], target: targetOf(described, { action: other.name, target }, i) };
+  const words = { id: '', options, others: [], target: targetControl(described, { action: other.name, target }, i) };
   const text = phraseText(other, contextOf(described, words));
   const at = `faults[${i}]`;
   const edits: readonly Edit[] = [
@@ -138,14 +143,14 @@ function explanationOf({ explanation, summary }: Fault): string {
   return explanation ?? summary.replaceAll('`', '');
 }
 
-/** Something else that may fail or be done, at a time within the run. */
+/** Menu choices that add a fault or an operator's action, at a time within the run. */
 export function newFaults(described: Described): readonly MenuChoice[] {
   const { settings, choices, lengthUs } = described;
   const i = settings.faults.length;
   return byHeading(choices.faults, FAULT_GROUPS).map((fault) => {
     const target = fault.whyNotLeader === undefined ? 'leader' : 'follower';
     const options = fault.example ?? {};
-    const words = { id: '', options, others: [], target: targetOf(described, { action: fault.name, target }, i) };
+    const words = { id: '', options, others: [], target: targetControl(described, { action: fault.name, target }, i) };
     const value = {
       at: writtenTime(roundTimeUs(lengthUs * 0.4)),
       action: fault.name,
@@ -164,13 +169,13 @@ export function newFaults(described: Described): readonly MenuChoice[] {
   });
 }
 
-/** An end for each fault that lasts. */
+/** Menu choices that give a permanent fault a duration. */
 export function endsOfFaults(described: Described): readonly MenuChoice[] {
   const { settings, choices, lengthUs } = described;
   return settings.faults.flatMap((fault, i) => {
     const declared = choices.faults.find(({ name }) => name === fault.action);
     if (declared === undefined || declared.isMomentary || fault.forUs > 0) return [];
-    const words = { id: '', options: fault.options, others: [], target: targetOf(described, fault, i) };
+    const words = { id: '', options: fault.options, others: [], target: targetControl(described, fault, i) };
     const subject = declared.isOperation ? 'an operator ' : '';
     const text = `${subject}${phraseText(declared, contextOf(described, words))} only for a while`;
     const edits = [{ path: `faults[${i}].for`, value: writtenTime(Math.min(10e6, roundTimeUs(lengthUs * 0.3))) }];

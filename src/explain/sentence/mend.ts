@@ -13,29 +13,29 @@ const MAX_REPAIRS = 60;
  * @returns the text unchanged if no repair applies
  */
 export function mended(text: string): string {
-  let valid = text;
+  let current = text;
   for (let repairs = 0; repairs < MAX_REPAIRS; repairs++) {
-    const parsed = readScenario(valid);
-    if (parsed.ok) return valid;
-    const repaired = repair(valid, parsed.errors[0]!);
-    if (repaired === undefined || repaired === valid) return text;
-    valid = repaired;
+    const parsed = readScenario(current);
+    if (parsed.ok) return current;
+    const repaired = repair(current, parsed.errors[0]!);
+    if (repaired === undefined || repaired === current) return text;
+    current = repaired;
   }
   return text;
 }
 
-/** Takes out the values of a sweep that no longer fit the scenario. Looking for them takes longer than a frame. */
+/** Takes out the values of a sweep that no longer fit the scenario. This is too slow for every animation frame. */
 export function withValidSweep(text: string): string {
-  let valid = text;
+  let current = text;
   for (let repairs = 0; repairs < MAX_REPAIRS; repairs++) {
-    const parsed = readScenario(valid, { sweep: 'by-value' });
-    if (parsed.ok) return valid;
-    // From the end, so that the places of the others stay.
-    const place = parsed.errors.map((error) => placeInSweep(valid, error)).findLast((each) => each !== undefined);
-    if (place === undefined) return valid;
-    valid = withoutValue(valid, place);
+    const parsed = readScenario(current, { sweep: 'by-value' });
+    if (parsed.ok) return current;
+    // From the end, so that the indexes of the others stay valid.
+    const place = parsed.errors.map((error) => pathInSweep(current, error)).findLast((each) => each !== undefined);
+    if (place === undefined) return current;
+    current = withoutValue(current, place);
   }
-  return valid;
+  return current;
 }
 
 type Repair = (text: string, path: KeyPath) => string;
@@ -67,7 +67,7 @@ function repair(text: string, { path: written }: ScenarioError): string | undefi
 }
 
 /** The path of the value that an error is about, or of its whole axis. */
-function placeInSweep(text: string, { place, path }: ScenarioError): KeyPath | undefined {
+function pathInSweep(text: string, { place, path }: ScenarioError): KeyPath | undefined {
   if (path === 'sweep.where' || path === 'sweep.samples') return parsePath(path);
   if (place.kind !== 'file') return undefined;
   const lines = text.split('\n');

@@ -10,7 +10,7 @@ export interface OptionPlace {
   readonly id: string;
   readonly members: readonly string[];
   readonly edit: (value: unknown) => readonly Edit[];
-  /** Whether it follows the number 1. */
+  /** Whether it follows the number 1 in the sentence, and so needs the singular. */
   readonly isOne?: boolean;
 }
 
@@ -20,8 +20,8 @@ const MAX_DRAGGED_US = 60e6;
 export function optionControl(option: OptionDeclaration, written: unknown, place: OptionPlace): SentencePart {
   const { id, edit } = place;
   const label = option.help;
-  const read = readValue(option, written).value;
-  const number = typeof read === 'number' ? read : 0;
+  const parsed = readValue(option, written).value;
+  const number = typeof parsed === 'number' ? parsed : 0;
   switch (option.type) {
     case 'duration':
       return durationControl({ id, label, us: number, maxUs: MAX_DRAGGED_US, edit });
@@ -53,21 +53,21 @@ export function optionControl(option: OptionDeclaration, written: unknown, place
     }
     case 'one-of': {
       const text = (word: string): string => option.inWords?.[word] ?? word;
-      const options = option.words.map((word) => ({ text: text(word), isChosen: word === read, edits: edit(word) }));
-      return { id, label, text: text(String(read)), input: { kind: 'choice', options } };
+      const options = option.words.map((word) => ({ text: text(word), isChosen: word === parsed, edits: edit(word) }));
+      return { id, label, text: text(String(parsed)), input: { kind: 'choice', options } };
     }
     case 'flag': {
       const text = (value: boolean): string => option.inWords?.[String(value)] ?? (value ? 'yes' : 'no');
       const options = [false, true].map((value) => ({
         text: text(value),
-        isChosen: value === read,
+        isChosen: value === parsed,
         edits: edit(value),
       }));
-      return { id, label, text: text(read === true), input: { kind: 'choice', options } };
+      return { id, label, text: text(parsed === true), input: { kind: 'choice', options } };
     }
     case 'weights': {
-      const mix = (read ?? {}) as Readonly<Record<string, number>>;
-      const options = mixes(option.words, mix).map((each) => choiceOfMix(each, mix, option, edit));
+      const mix = (parsed ?? {}) as Readonly<Record<string, number>>;
+      const options = offeredMixes(option.words, mix).map((each) => choiceOfMix(each, mix, option, edit));
       const text = place.isOne ? singular(mixText(mix, option)) : mixText(mix, option);
       return { id, label, text, input: { kind: 'choice', options } };
     }
@@ -81,7 +81,7 @@ export function optionControl(option: OptionDeclaration, written: unknown, place
       return { id, label, text: memberText(String(written)), input: { kind: 'choice', options } };
     }
     default:
-      return typeof read === 'number' ? numberText(read) : String(written);
+      return typeof parsed === 'number' ? numberText(parsed) : String(written);
   }
 }
 
@@ -92,19 +92,20 @@ export function memberText(name: string): string {
   return name.startsWith('follower-') ? 'another follower' : name;
 }
 
+/** The weight of each kind of request. */
 type Mix = Readonly<Record<string, number>>;
 
-/** Each word by itself, the first with each other one, and the present mix. */
-function mixes(words: readonly string[], present: Mix): readonly Mix[] {
+/** The mixes in the menu: each kind alone, the first kind paired with each other one, and the current mix. */
+function offeredMixes(words: readonly string[], current: Mix): readonly Mix[] {
   const [first, ...others] = words;
   const all: Mix[] = [...words.map((word) => ({ [word]: 1 })), ...others.map((word) => ({ [first!]: 1, [word]: 1 }))];
-  return all.some((mix) => isSame(mix, present)) ? all : [present, ...all];
+  return all.some((mix) => isSame(mix, current)) ? all : [current, ...all];
 }
 
-function choiceOfMix(mix: Mix, present: Mix, option: OptionDeclaration, edit: OptionPlace['edit']): MenuChoice {
+function choiceOfMix(mix: Mix, current: Mix, option: OptionDeclaration, edit: OptionPlace['edit']): MenuChoice {
   const names = Object.keys(mix);
   const value = names.length === 1 ? names[0] : mix;
-  return { text: mixText(mix, option), isChosen: isSame(mix, present), edits: edit(value) };
+  return { text: mixText(mix, option), isChosen: isSame(mix, current), edits: edit(value) };
 }
 
 function isSame(a: Mix, b: Mix): boolean {

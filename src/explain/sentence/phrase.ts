@@ -19,23 +19,30 @@ export interface PhraseContext {
   readonly place: (option: string) => OptionPlace;
 }
 
-const LENGTH = ' for {length}';
-const PIECES = /\{([\w-]+)\}|\[([^\]]+)\]|[^{[]+/g;
+const LENGTH_CLAUSE = ' for {length}';
+const TOKENS = /\{([\w-]+)\}|\[([^\]]+)\]|[^{[]+/g;
 
-/** Turns the phrase of a balancer, fault or workload into words and controls. */
+/**
+ * Turns the phrase of a balancer, fault or workload into words and controls. A phrase is a template: `{name}` is the value
+ * of an option, and `[words]` open the menu of alternatives. Without brackets, all its plain words open that menu.
+ */
 export function phraseParts(choice: NamedOptions, context: PhraseContext): readonly SentencePart[] {
   const phrase = phraseOf(choice, context.written) ?? context.fallback(choice.name);
-  const text = inNumber(context.length === undefined ? phrase.replace(LENGTH, '') : phrase, choice, context.written);
+  const text = resolvePlurals(
+    context.length === undefined ? phrase.replace(LENGTH_CLAUSE, '') : phrase,
+    choice,
+    context.written,
+  );
   const hasBrackets = text.includes('[');
   const parts: SentencePart[] = [];
-  for (const { 0: piece, 1: option, 2: bracketed, index } of text.matchAll(PIECES)) {
+  for (const { 0: piece, 1: option, 2: bracketed, index } of text.matchAll(TOKENS)) {
     if (option === 'target' && context.target !== undefined) parts.push(context.target);
     else if (option === 'length' && context.length !== undefined) parts.push(context.length);
     else if (option !== undefined)
       parts.push(valuePart({ name: option, before: text.slice(0, index) }, choice, context));
-    else if (bracketed !== undefined) parts.push(choosing(bracketed, context));
+    else if (bracketed !== undefined) parts.push(menuControl(bracketed, context));
     else if (hasBrackets || piece.trim() === '') parts.push(piece);
-    else parts.push(...withSpaces(piece, (words) => choosing(words, context)));
+    else parts.push(...withSpaces(piece, (words) => menuControl(words, context)));
   }
   return parts;
 }
@@ -49,17 +56,17 @@ export function phraseText(choice: NamedOptions, context: PhraseContext): string
 
 /** Whether the phrase itself says how long it goes on. */
 export function saysLength(choice: NamedOptions, written: WrittenOptions): boolean {
-  return phraseOf(choice, written)?.includes(LENGTH) === true;
+  return phraseOf(choice, written)?.includes(LENGTH_CLAUSE) === true;
 }
 
 /** Placeholders that are not options. */
-const IS_GIVEN: ReadonlySet<string> = new Set(['target', 'length']);
+const CONTEXT_PLACEHOLDERS: ReadonlySet<string> = new Set(['target', 'length']);
 
 /** The first phrase whose options are all set, otherwise the last. */
 function phraseOf({ phrase, options = {} }: NamedOptions, written: WrittenOptions): string | undefined {
   if (phrase === undefined || typeof phrase === 'string') return phrase;
   const isSet = (name: string): boolean => {
-    if (IS_GIVEN.has(name)) return true;
+    if (CONTEXT_PLACEHOLDERS.has(name)) return true;
     const option = options[name];
     const value = written[name] ?? option?.default;
     if (value === undefined || value === 0) return false;
@@ -70,7 +77,7 @@ function phraseOf({ phrase, options = {} }: NamedOptions, written: WrittenOption
 }
 
 /** Chooses between one and many, by the last count before it: `{pods} new (pod|pods)`. */
-function inNumber(text: string, choice: NamedOptions, written: WrittenOptions): string {
+function resolvePlurals(text: string, choice: NamedOptions, written: WrittenOptions): string {
   let isOne = false;
   return text.replace(/\{([\w-]+)\}|\(([^()|]*)\|([^()|]*)\)/g, (piece, name?: string, one?: string, many?: string) => {
     if (name === undefined) return (isOne ? one : many)!;
@@ -80,13 +87,13 @@ function inNumber(text: string, choice: NamedOptions, written: WrittenOptions): 
   });
 }
 
-const COUNTS: ReadonlySet<string> = new Set(['whole-number', 'number', 'rate']);
+const COUNT_TYPES: ReadonlySet<string> = new Set(['whole-number', 'number', 'rate']);
 
 /** The value of an option that counts something; undefined for all others. */
 function countOf(name: string, { options = {} }: NamedOptions, written: WrittenOptions): number | undefined {
   const option = options[name];
   const value = written[name] ?? option?.default;
-  if (option === undefined || value === undefined || !COUNTS.has(option.type)) return undefined;
+  if (option === undefined || value === undefined || !COUNT_TYPES.has(option.type)) return undefined;
   return Number(readValue(option, value).value);
 }
 
@@ -109,7 +116,7 @@ function valuePart(
   return optionControl(option, value, { ...place(name), isOne });
 }
 
-function choosing(text: string, { id, label, others }: PhraseContext): Control {
+function menuControl(text: string, { id, label, others }: PhraseContext): Control {
   return { id, label, text, input: others };
 }
 

@@ -17,7 +17,7 @@ export const UNKNOWN_LENGTH_US = 10e6;
 /**
  * Describes what a scenario simulates, in a few short sentences.
  *
- * @param more the scenario as it is written: without it, the controls do not know what stands where
+ * @param more the scenario as it is written: without it, the controls cannot tell written values from defaults
  */
 export function sentenceOf(settings: ResolvedScenario, more: Partial<Described> = {}): Sentence {
   const described: Described = { settings, data: {}, choices: SHIPPED_CHOICES, lengthUs: UNKNOWN_LENGTH_US, ...more };

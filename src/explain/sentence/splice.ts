@@ -15,60 +15,60 @@ import { type KeyPath, withValueAt } from '../../scenario/path.js';
 /** Sections in the order in which scenarios have them. */
 const SECTIONS = ['name', 'description', 'seed', 'cluster', 'network', 'client', 'workload', 'faults', 'stop', 'sweep'];
 
-type Map = YAMLMap<Node, Node | null>;
-type List = YAMLSeq<Node>;
+type MapNode = YAMLMap<Node, Node | null>;
+type ListNode = YAMLSeq<Node>;
 type Entry = Pair<Node, Node | null>;
 
 /** Writes a value into the text of a scenario. Everything else stays as it is, character by character. */
 export function withWritten(text: string, path: KeyPath, value: unknown): string {
   const document = parseDocument(text);
   let node = document.contents as Node | null;
-  let above: Entry | undefined;
+  let parentEntry: Entry | undefined;
   for (const [depth, segment] of path.entries()) {
     const rest = path.slice(depth + 1);
     if (isMap(node)) {
-      const pair = entryOf(node as Map, segment);
-      if (pair === undefined) return insertEntry(text, node as Map, String(segment), nested(rest, value));
-      above = pair;
+      const pair = entryOf(node as MapNode, segment);
+      if (pair === undefined) return insertEntry(text, node as MapNode, String(segment), nested(rest, value));
+      parentEntry = pair;
       node = pair.value;
     } else if (isSeq(node)) {
-      const item = (node as List).items[Number(segment)];
-      if (item === undefined) return appendItem(text, node as List, nested(rest, value));
-      above = undefined;
+      const item = (node as ListNode).items[Number(segment)];
+      if (item === undefined) return appendItem(text, node as ListNode, nested(rest, value));
+      parentEntry = undefined;
       node = item;
     } else {
       // A name such as `balancer: pick-leader` makes room for a map, and an alias for a copy.
       const before: unknown = isAlias(node) ? node.toJS(document) : {};
       const changed = withValueAt(before, path.slice(depth), value);
-      return replace(text, node, 'data' in changed ? changed.data : value, above);
+      return replace(text, node, 'data' in changed ? changed.data : value, parentEntry);
     }
   }
-  return replace(text, node, value, above);
+  return replace(text, node, value, parentEntry);
 }
 
 /** Takes a value out of the text of a scenario, and the maps that are empty without it. */
 export function withoutValue(text: string, path: KeyPath): string {
   const document = parseDocument(text);
   const parent = path.length === 1 ? document.contents : document.getIn(path.slice(0, -1), true);
-  const above = path.length < 3 ? document.contents : document.getIn(path.slice(0, -2), true);
+  const grandparent = path.length < 3 ? document.contents : document.getIn(path.slice(0, -2), true);
   if (isMap(parent)) {
-    const { items } = parent as Map;
-    const i = items.indexOf(entryOf(parent as Map, path.at(-1)!)!);
+    const { items } = parent as MapNode;
+    const i = items.indexOf(entryOf(parent as MapNode, path.at(-1)!)!);
     if (i < 0) return text;
     if (items.length === 1 && path.length > 1) {
-      return isSeq(above) ? replace(text, parent as Map, {}) : withoutValue(text, path.slice(0, -1));
+      return isSeq(grandparent) ? replace(text, parent as MapNode, {}) : withoutValue(text, path.slice(0, -1));
     }
     const spans = items.map(({ key, value }): Span => [key.range![0], (value ?? key).range![1]]);
-    return cut(text, spans, i, parent.flow === true);
+    return removeItem(text, spans, i, parent.flow === true);
   }
   if (!isSeq(parent) || parent.items[Number(path.at(-1))] === undefined) return text;
-  const { items } = parent as List;
+  const { items } = parent as ListNode;
   if (items.length === 1) {
-    const entry = isMap(above) ? entryOf(above as Map, path.at(-2)!) : undefined;
-    return replace(text, parent as List, [], entry);
+    const entry = isMap(grandparent) ? entryOf(grandparent as MapNode, path.at(-2)!) : undefined;
+    return replace(text, parent as ListNode, [], entry);
   }
   const spans = items.map(({ range }): Span => [range![0], range![1]]);
-  return cut(text, spans, Number(path.at(-1)), parent.flow === true);
+  return removeItem(text, spans, Number(path.at(-1)), parent.flow === true);
 }
 
 type Span = readonly [from: number, to: number];
@@ -77,7 +77,7 @@ function splice(text: string, [from, to]: Span, by: string): string {
   return text.slice(0, from) + by + text.slice(to);
 }
 
-function entryOf(map: Map, segment: string | number): Entry | undefined {
+function entryOf(map: MapNode, segment: string | number): Entry | undefined {
   return map.items.find(({ key }) => isScalar(key) && String(key.value) === String(segment));
 }
 
@@ -93,7 +93,7 @@ function nextLine(text: string, end: number): number {
 }
 
 /** Takes out one of several entries or elements. */
-function cut(text: string, spans: readonly Span[], i: number, isFlow: boolean): string {
+function removeItem(text: string, spans: readonly Span[], i: number, isFlow: boolean): string {
   const [from, to] = spans[i]!;
   const next = spans[i + 1];
   if (isFlow) return splice(text, next === undefined ? [spans[i - 1]![1], to] : [from, next[0]], '');
@@ -111,7 +111,7 @@ function cut(text: string, spans: readonly Span[], i: number, isFlow: boolean): 
   return splice(text, [start, leavesTwoBlankLines ? end + 1 : end], '');
 }
 
-function insertEntry(text: string, map: Map, key: string, value: unknown): string {
+function insertEntry(text: string, map: MapNode, key: string, value: unknown): string {
   const { items, flow } = map;
   const last = items.at(-1);
   if (last === undefined) return splice(text, [map.range![0], map.range![1]], flowText({ [key]: value }));
@@ -121,18 +121,19 @@ function insertEntry(text: string, map: Map, key: string, value: unknown): strin
   }
   const indent = ' '.repeat(map.range![0] - lineStart(text, map.range![0]));
   const isSection = indent === '' && SECTIONS.includes(key);
-  const place = SECTIONS.indexOf(key);
-  const before = isSection
-    ? (items.findLast((item) => SECTIONS.indexOf(String(item.key)) < place && SECTIONS.includes(String(item.key))) ??
-      last)
+  const sectionIndex = SECTIONS.indexOf(key);
+  const predecessor = isSection
+    ? (items.findLast(
+        (item) => SECTIONS.indexOf(String(item.key)) < sectionIndex && SECTIONS.includes(String(item.key)),
+      ) ?? last)
     : last;
-  const at = nextLine(text, (before.value ?? before.key).range![1]);
+  const at = nextLine(text, (predecessor.value ?? predecessor.key).range![1]);
   const gap = isSection && /\n\n\S/.test(text) ? '\n' : '';
-  const start = text[at - 1] === '\n' ? '' : '\n';
-  return splice(text, [at, at], `${start}${gap}${indent}${key}:${blockText(value, indent)}\n`);
+  const newline = text[at - 1] === '\n' ? '' : '\n';
+  return splice(text, [at, at], `${newline}${gap}${indent}${key}:${blockText(value, indent)}\n`);
 }
 
-function appendItem(text: string, list: List, value: unknown): string {
+function appendItem(text: string, list: ListNode, value: unknown): string {
   const last = list.items.at(-1);
   if (last === undefined) return splice(text, [list.range![0], list.range![1]], flowText([value]));
   const end = last.range![1];
@@ -142,15 +143,15 @@ function appendItem(text: string, list: List, value: unknown): string {
   return splice(text, [at, at], `${text[at - 1] === '\n' ? '' : '\n'}${indent}- ${flowText(value)}\n`);
 }
 
-/** @param above the entry whose value the node is */
-function replace(text: string, node: Node | null, value: unknown, above?: Entry): string {
+/** @param parentEntry the entry whose value the node is */
+function replace(text: string, node: Node | null, value: unknown, parentEntry?: Entry): string {
   const written = flowText(value);
-  const [from, to] = node?.range ?? [above!.key.range![1] + 1, above!.key.range![1] + 1];
+  const [from, to] = node?.range ?? [parentEntry!.key.range![1] + 1, parentEntry!.key.range![1] + 1];
   if (from === to) return splice(text, [from, to], ` ${written}`);
   if (text[to - 1] !== '\n') return splice(text, [from, to], written);
-  if (above === undefined) return splice(text, [from, to], `${written}\n`);
+  if (parentEntry === undefined) return splice(text, [from, to], `${written}\n`);
   // A block begins below its key, and a comment may stand between them.
-  const colon = text.indexOf(':', above.key.range![1]) + 1;
+  const colon = text.indexOf(':', parentEntry.key.range![1]) + 1;
   const comment = /^[ \t]+#.*/.exec(text.slice(colon))?.[0] ?? '';
   return splice(text, [colon, to], ` ${written}${comment}\n`);
 }
@@ -170,7 +171,8 @@ function blockText(value: unknown, indent: string): string {
   const deeper = `${indent}  `;
   if (Array.isArray(value) && value.length > 0) return value.map((item) => `\n${deeper}- ${flowText(item)}`).join('');
   const entries = typeof value === 'object' && value !== null ? Object.entries(value) : [];
-  const isOuter = entries.length > 0 && entries.every(([, inner]) => typeof inner === 'object' && inner !== null);
-  if (!isOuter) return ` ${flowText(value)}`;
+  const hasOnlyCollections =
+    entries.length > 0 && entries.every(([, inner]) => typeof inner === 'object' && inner !== null);
+  if (!hasOnlyCollections) return ` ${flowText(value)}`;
   return entries.map(([key, inner]) => `\n${deeper}${key}:${blockText(inner, deeper)}`).join('');
 }

@@ -20,8 +20,8 @@ export function workloadClause(described: Described): readonly SentencePart[] {
   const words = phraseParts(workload, { ...contextOf(described, options, others), length });
   if (length === undefined || saysLength(workload, options)) return words;
   // `and wait 3 s after each, for 30 s`
-  const isTimed = Number(options['think-time'] ?? 0) > 0;
-  return [...words, isTimed ? ', for ' : ' for ', length];
+  const hasThinkTime = Number(options['think-time'] ?? 0) > 0;
+  return [...words, hasThinkTime ? ', for ' : ' for ', length];
 }
 
 type Workload = Described['choices']['workloads'][number];
@@ -44,19 +44,19 @@ function contextOf(described: Described, written: WrittenOptions, options: reado
 /** The choice of another workload; none if it has a required option without a sensible value, such as a recording. */
 function otherWorkload(described: Described, workload: Workload, isChosen: boolean): readonly MenuChoice[] {
   const { name, options = {}, summary } = workload;
-  const before = described.settings.workload.options;
+  const currentOptions = described.settings.workload.options;
   const written: Record<string, unknown> = {};
   for (const [option, declared] of Object.entries(options)) {
-    const value = before[option] ?? (isRequired(declared) ? firstValue(declared) : undefined);
+    const value = currentOptions[option] ?? (isRequired(declared) ? initialValue(declared) : undefined);
     if (value !== undefined) written[option] = value;
     else if (isRequired(declared) && !isChosen) return [];
   }
   const text = phraseText(workload, contextOf(described, written, []));
   const edits: Edit[] = [
-    ...Object.keys(before).flatMap((option) => (option in written ? [] : [{ path: `workload.${option}` }])),
+    ...Object.keys(currentOptions).flatMap((option) => (option in written ? [] : [{ path: `workload.${option}` }])),
     { path: 'workload.kind', value: name },
     ...Object.entries(written).flatMap(([option, value]) =>
-      option in before ? [] : [{ path: `workload.${option}`, value }],
+      option in currentOptions ? [] : [{ path: `workload.${option}`, value }],
     ),
   ];
   if (workload.isEndless !== undefined && writtenAt(described, 'stop.after') === undefined) {
@@ -72,7 +72,7 @@ function isRequired({ default: otherwise, optional }: OptionDeclaration): boolea
 }
 
 /** Something sensible for an option that has to be given. */
-function firstValue(option: OptionDeclaration): unknown {
+function initialValue(option: OptionDeclaration): unknown {
   switch (option.type) {
     case 'rate':
       return '50/s';
@@ -95,7 +95,7 @@ function firstValue(option: OptionDeclaration): unknown {
   }
 }
 
-/** How long, if the workload does not end by itself. */
+/** The control for the run's duration, if the workload does not end by itself. */
 function lengthControl(described: Described): Control | undefined {
   const { settings, choices } = described;
   const { kind, options } = settings.workload;

@@ -12,7 +12,7 @@ const ONE_REGION = ['zone-a', 'zone-b', 'zone-c'] as const;
 /** Zones of one region are up to 100 km apart. Light in a fibre needs this long for the way there and back. */
 const ONE_REGION_RTT_US = 1000;
 
-/** In the next region, across a continent, and on another one, µs. */
+/** The one-way delays that menus offer: to the next region, across a continent, and to another continent. */
 export const DISTANCES_US: readonly number[] = [10_000, 30_000, 100_000];
 
 export const ONE_WAY = 'one-way delay';
@@ -30,12 +30,12 @@ export function zonesParts(described: Described): readonly SentencePart[] {
     return ['in ', ...namedZones(described), ...(isRemovable ? [removal(ZONES, [{ path: ZONES }])] : [])];
   }
   const text = oneRegionText(described);
-  const elsewhere = (us: number): MenuChoice => ({
+  const withoutZones = (us: number): MenuChoice => ({
     text: `without zones, with ${delayText(us)}`,
     isChosen: false,
     edits: [{ path: ZONES }, { path: 'network.members.egress.delay', value: writtenTime(us) }],
   });
-  const options = [elsewhere(0), { text, isChosen: true, edits: [] }, ...DISTANCES_US.map(elsewhere)];
+  const options = [withoutZones(0), { text, isChosen: true, edits: [] }, ...DISTANCES_US.map(withoutZones)];
   const roundTrip = durationControl({
     id: `${ZONES}.rtt`,
     label: 'RTT between zones',
@@ -64,11 +64,11 @@ export function regionsEdits(described: Described): readonly Edit[] {
 /** New members go to the zones that the others have, in turn. */
 export function zonesOfMembers(described: Described, added: readonly string[]): readonly Edit[] {
   if (writtenAt(described, `${ZONES}.of`) === undefined) return [];
-  const { length } = memberNames(described);
-  const used = described.settings.network.hosts.slice(0, length).flatMap(({ zone }) => zone ?? []);
+  const memberCount = memberNames(described).length;
+  const used = described.settings.network.hosts.slice(0, memberCount).flatMap(({ zone }) => zone ?? []);
   const zones = oneRegionRttUs(described) === undefined ? [...new Set(used)] : ONE_REGION;
   if (zones.length === 0) return [];
-  return added.map((name, i) => ({ path: `${ZONES}.of.${name}`, value: zones[(length + i) % zones.length] }));
+  return added.map((name, i) => ({ path: `${ZONES}.of.${name}`, value: zones[(memberCount + i) % zones.length] }));
 }
 
 function oneRegionText(described: Described): string {
@@ -84,8 +84,8 @@ function oneRegionMatrix(rtt: string): unknown {
 /** The round trip between any two zones, if the members are where `oneRegionChoice` has put them. */
 function oneRegionRttUs(described: Described): number | undefined {
   const { hosts, config } = described.settings.network;
-  const { length } = memberNames(described);
-  const isSpread = hosts.every(({ zone }, i) => zone === ONE_REGION[i < length ? i % ONE_REGION.length : 0]);
+  const memberCount = memberNames(described).length;
+  const isSpread = hosts.every(({ zone }, i) => zone === ONE_REGION[i < memberCount ? i % ONE_REGION.length : 0]);
   const [oneWayUs, ...others] = new Set(Object.values(config.zoneLatencyUs).flatMap((row) => Object.values(row)));
   const isEven = oneWayUs !== undefined && others.length === 0;
   return isSpread && isEven && !hasOwnZones(described) ? 2 * oneWayUs : undefined;
@@ -98,13 +98,13 @@ function hasOwnZones(described: Described): boolean {
 
 /** The members go to the zones in turn, and the clients to the first. */
 function spreadOver(described: Described, zones: readonly string[], rtt: unknown): readonly Edit[] {
-  const { length } = memberNames(described);
+  const memberCount = memberNames(described).length;
   const places = described.settings.network.hosts.map(({ name }, i) => [
     name,
-    zones[i < length ? i % zones.length : 0],
+    zones[i < memberCount ? i % zones.length : 0],
   ]);
   const value = { rtt, of: Object.fromEntries(places) as unknown };
-  // The zones' distance takes the place of the other.
+  // The RTTs between zones replace the egress settings: an edit without a value removes its path.
   return [{ path: 'network.members.egress' }, { path: 'network.clients.egress' }, { path: ZONES, value }];
 }
 
@@ -129,7 +129,7 @@ function zoneControl(described: Described, { name, zone }: HostConfig): Control 
   const other = hosts.find((host) => host.name !== name && host.zone !== undefined && host.zone !== zone);
   const options = Object.keys(config.zoneLatencyUs).map((each) => ({
     text: each,
-    ...farFrom(other, config.zoneLatencyUs[each]),
+    ...rttExplanation(other, config.zoneLatencyUs[each]),
     isChosen: each === zone,
     edits: [{ path: id, value: each }],
   }));
@@ -138,7 +138,7 @@ function zoneControl(described: Described, { name, zone }: HostConfig): Control 
 }
 
 /** How far a zone is from another host. */
-function farFrom(other: HostConfig | undefined, latenciesUs: Readonly<Record<string, number>> = {}) {
+function rttExplanation(other: HostConfig | undefined, latenciesUs: Readonly<Record<string, number>> = {}) {
   const us = latenciesUs[other?.zone ?? ''];
   if (other === undefined || us === undefined) return {};
   return { explanation: `${Math.round((2 * us) / 1000)} ms RTT to ${other.name}` };

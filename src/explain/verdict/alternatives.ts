@@ -8,7 +8,7 @@ import type { VerdictMetric } from './answer.js';
 
 /** The same scenario with one thing changed. */
 export interface Alternative {
-  /** The sentence begins with `before`; `phrase` is what a click changes. */
+  /** Its sentence begins with `before` and then `phrase`, on which a click applies the edits: `With `, `pick leader`. */
   readonly before: string;
   readonly phrase: string;
   readonly edits: readonly Edit[];
@@ -18,7 +18,7 @@ export interface Alternative {
 const LEADER_ONLY = new Set(['pick-leader', 'leader-aware']);
 
 /** What else one could do, the most obvious first. */
-export function alternativesOf(settings: ResolvedScenario, figure: VerdictMetric): readonly Alternative[] {
+export function alternativesOf(settings: ResolvedScenario, headline: VerdictMetric): readonly Alternative[] {
   const { cluster, client, faults } = settings;
   const alternatives: Alternative[] = [];
   const hasChoice = cluster.members.length > 1 && cluster.topology === 'external';
@@ -32,7 +32,7 @@ export function alternativesOf(settings: ResolvedScenario, figure: VerdictMetric
     });
   }
   // Removing the fault is not offered, since it would trivially remove the outage or election.
-  if (faults.length > 0 && (figure.metric === 'total' || parseMetric(figure.metric).statistic === 'mean')) {
+  if (faults.length > 0 && (headline.metric === 'total' || parseMetric(headline.metric).statistic === 'mean')) {
     alternatives.push({ before: 'If ', phrase: 'nothing fails', edits: [{ path: 'faults', value: [] }] });
   }
   return alternatives;
@@ -48,6 +48,7 @@ export interface Comparison {
   readonly value: number;
   /** Relative to the present scenario: -0.1 is 10 % less. */
   readonly change: number;
+  /** Whether the difference is not significant, or too small to matter. */
   readonly isChance: boolean;
 }
 
@@ -63,14 +64,14 @@ export function compare(alternative: Alternative, values: readonly number[], oth
   const value = others[0]!;
   const base = Math.max(Math.abs(values[0]!), 1e-9);
   const change = (value - values[0]!) / base;
-  const isClear = (ciLow > 0 || ciHigh < 0) && Math.sign(mean) === Math.sign(change);
-  return { alternative, value, change, isChance: !isClear || Math.abs(change) < MIN_SHARE };
+  const isSignificant = (ciLow > 0 || ciHigh < 0) && Math.sign(mean) === Math.sign(change);
+  return { alternative, value, change, isChance: !isSignificant || Math.abs(change) < MIN_SHARE };
 }
 
 /** The most informative comparison: the largest significant difference, or else the first. */
 export function mostTelling(comparisons: readonly Comparison[]): Comparison | undefined {
-  const clear = comparisons.filter(({ isChance }) => !isChance);
-  return clear.sort((a, b) => Math.abs(b.change) - Math.abs(a.change))[0] ?? comparisons[0];
+  const significant = comparisons.filter(({ isChance }) => !isChance);
+  return significant.sort((a, b) => Math.abs(b.change) - Math.abs(a.change))[0] ?? comparisons[0];
 }
 
 /** The rest of the sentence, after the phrase: `, it is up after 60 s.` */

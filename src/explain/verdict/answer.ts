@@ -1,13 +1,13 @@
 import type { RunSummary } from '../../run/judging/experiments/summary.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 
-/** What a run says, in words. */
+/** The summary of a run, in words. */
 export interface Verdict {
   /** The answer, short enough for the largest type on the page: `A write takes 31 ms.` */
   readonly answer: string;
   /** What else was observed; empty if there is nothing to add. */
   readonly reason: string;
-  /** What experiments have shown, or why there were none; undefined without faults, and until that is known. */
+  /** Which faults caused the damage, as reruns without them show; undefined without faults, and until that is known. */
   readonly cause?: string | undefined;
   /** The metric that the answer gives; undefined if there is none. */
   readonly figure: VerdictMetric | undefined;

@@ -6,7 +6,7 @@ import { capital, sentences } from '../../words/list.js';
 import { counted, countText, countWord, roughSize } from '../../words/number.js';
 import type { SummarizedRun, Verdict } from './answer.js';
 
-/** The verdict on a run without damage. */
+/** The verdict on a run without damage, such as an outage or failed requests. */
 export function calmVerdict(run: SummarizedRun): Verdict {
   return run.summary.isApi ? kubernetesVerdict(run) : (speedVerdict(run) ?? quietVerdict(run));
 }
@@ -28,26 +28,26 @@ export function goalVerdict(
     };
   }
   const subject = workload.kind === 'trace-replay' ? 'The recording' : 'The workload';
-  const [done, open] =
+  const [done, notDone] =
     workload.kind === 'kube-apiserver-init' || summary.isApi
       ? ['The control plane is up after', 'The control plane is not up after']
       : [`${subject} takes`, `${subject} is not over after`];
   const count = sum(summary.routes, (route) => route.count);
   const [leaderUs, followerUs] = mediansOf(summary, 'txn');
-  const only = leaderUs ?? followerUs;
+  const anyMedianUs = leaderUs ?? followerUs;
   const write =
     leaderUs !== undefined && followerUs !== undefined
       ? `${durationText(leaderUs)} through the leader and ${durationText(followerUs)} through a follower`
-      : durationText(only ?? 0);
+      : durationText(anyMedianUs ?? 0);
   const sends = `It sends ${counted(count, 'request')}${count > 12 ? ', many of them one after another' : ''}.`;
   return {
-    answer: `${seconds === undefined ? open : done} ${took}.`,
-    reason: isDamaged || only === undefined ? '' : `${sends} A write takes ${write}.`,
+    answer: `${seconds === undefined ? notDone : done} ${took}.`,
+    reason: isDamaged || anyMedianUs === undefined ? '' : `${sends} A write takes ${write}.`,
     figure: seconds === undefined ? undefined : { metric: 'total', unit: 'time' },
   };
 }
 
-/** Through the leader, and through a follower; undefined for a way that no request took. */
+/** The median latency of a kind of request through the leader, and through a follower; undefined for an unused route. */
 function mediansOf({ routes }: RunSummary, wanted: string): readonly (number | undefined)[] {
   return [true, false].map(
     (way) => routes.find(({ kind, isThroughLeader }) => kind === wanted && isThroughLeader === way)?.medianUs,
@@ -80,7 +80,7 @@ const KINDS: Readonly<Record<string, readonly [noun: string, metric: string]>> =
 };
 
 /** With this many requests in flight, a run is about throughput, not about latency. */
-const CROWD = 16;
+const THROUGHPUT_IN_FLIGHT = 16;
 
 function speedVerdict(run: SummarizedRun): Verdict | undefined {
   const { settings, summary } = run;
@@ -96,7 +96,7 @@ function speedVerdict(run: SummarizedRun): Verdict | undefined {
   const unharmed = settings.faults.length > 0 ? 'No request failed.' : '';
   // Little's law.
   const inFlight = Math.round((perSecond * waitMs) / 1000);
-  if (settings.workload.kind === 'closed-loop' && inFlight >= CROWD) {
+  if (settings.workload.kind === 'closed-loop' && inFlight >= THROUGHPUT_IN_FLIGHT) {
     const each = `${capital(countWord(inFlight))} requests are in flight at any time, and each takes ${durationText(waitMs * 1000)}.`;
     return {
       answer: `${countText(Number(perSecond.toPrecision(2)))} ${noun}s per second.`,
@@ -104,28 +104,31 @@ function speedVerdict(run: SummarizedRun): Verdict | undefined {
       figure: { metric: 'throughput', unit: 'rate' },
     };
   }
-  const own = kinds.length === 1 ? KINDS[kinds[0]!]?.[1] : undefined;
-  const metric = own !== undefined && own in metrics ? own : 'wait_mean';
+  const kindMetric = kinds.length === 1 ? KINDS[kinds[0]!]?.[1] : undefined;
+  const metric = kindMetric !== undefined && kindMetric in metrics ? kindMetric : 'wait_mean';
   const tookUs = metrics[metric]! * 1000;
   return {
     answer: `A ${noun} takes ${durationText(tookUs)}.`,
-    reason: sentences(waysText(summary, tookUs), unharmed),
+    reason: sentences(routesText(summary, tookUs), unharmed),
     figure: { metric, unit: 'time' },
   };
 }
 
 /** A mean that is this far from the medians would seem to contradict them. */
-const UNLIKE = 1.3;
+const SKEW_FACTOR = 1.3;
 
 /** `32 ms through the leader, 53 ms through a follower.` @param meanUs what the answer says */
-function waysText(summary: RunSummary, meanUs: number): string {
+function routesText(summary: RunSummary, meanUs: number): string {
   const { routes, metrics } = summary;
   const main = routes.find(({ kind }) => kind !== 'stale read') ?? routes[0];
   if (main === undefined) return '';
   const [leaderUs, followerUs] = mediansOf(summary, main.kind);
   const stale = main.kind === 'stale read' ? undefined : routes.find(({ kind }) => kind === 'stale read');
-  const usual = [leaderUs, followerUs].filter((us) => us !== undefined);
-  if (stale === undefined && (meanUs > UNLIKE * Math.max(...usual) || meanUs * UNLIKE < Math.min(...usual))) {
+  const mediansUs = [leaderUs, followerUs].filter((us) => us !== undefined);
+  if (
+    stale === undefined &&
+    (meanUs > SKEW_FACTOR * Math.max(...mediansUs) || meanUs * SKEW_FACTOR < Math.min(...mediansUs))
+  ) {
     const [median, p99] = ['wait_median', 'wait_p99'].map((name) => durationText((metrics[name] ?? 0) * 1000));
     return `That is the mean; the median is ${median}, and p99 is ${p99}.`;
   }
@@ -138,13 +141,13 @@ function waysText(summary: RunSummary, meanUs: number): string {
 
 /** Names the CPU that limits the throughput, if one does. */
 function saturationText({ settings: { cluster }, summary: { metrics } }: SummarizedRun): string {
-  const cpu = (name: string): number => (metrics[`cpu_${name}`] ?? 0) / (metrics['virtual_time'] ?? 0);
+  const busyCores = (name: string): number => (metrics[`cpu_${name}`] ?? 0) / (metrics['virtual_time'] ?? 0);
   if (cluster.sharedCores !== undefined) {
-    const all = sum(cluster.members, ({ name }) => cpu(name)) + cpu('clients');
+    const all = sum(cluster.members, ({ name }) => busyCores(name)) + busyCores('clients');
     return all > 0.85 * cluster.sharedCores ? 'The shared CPU is saturated.' : '';
   }
-  const full = cluster.members.find(({ name, cores }) => cpu(name) > 0.85 * cores);
-  return full === undefined ? '' : `${full.name}'s CPU is saturated.`;
+  const saturated = cluster.members.find(({ name, cores }) => busyCores(name) > 0.85 * cores);
+  return saturated === undefined ? '' : `${saturated.name}'s CPU is saturated.`;
 }
 
 /** A cluster without requests, or with a workload that measures none. */

@@ -30,17 +30,17 @@ export function differenceVerdict(
   other: JudgedRun,
   subject = 'The change',
 ): DifferenceVerdict | undefined {
-  const own = verdictOf(run);
-  const { figure } = own;
+  const verdict = verdictOf(run);
+  const { figure } = verdict;
   if (figure === undefined || INCOMPARABLE.includes(figure.metric)) return undefined;
   const [now, before] = [run, other].map(({ result }) => exactValue(result.metrics[figure.metric]));
   if (now === undefined || before === undefined) return undefined;
   const isSame = Math.abs(now - before) <= MIN_SHARE * Math.max(Math.abs(before), 1e-9);
   const was = metricText(other.result, figure.metric)!;
-  const instead = `${own.answer.slice(0, -1)}, ${isSame ? 'and' : 'instead of'} ${was}${isSame ? ' without the change' : ''}.`;
+  const instead = `${verdict.answer.slice(0, -1)}, ${isSame ? 'and' : 'instead of'} ${was}${isSame ? ' without the change' : ''}.`;
   return {
     answer: isSame ? `${subject} makes no difference.` : differenceText(now - before, figure, subject),
-    reason: `${instead}${writeText(run, other, figure)}`,
+    reason: `${instead}${writeLatencyText(run, other, figure)}`,
     figure,
     difference: isSame ? 0 : now - before,
   };
@@ -56,13 +56,14 @@ export function differenceText(difference: number, { metric, unit }: VerdictMetr
   }
   if (unit === 'rate') return `${countText(Number(size.toPrecision(2)))} ${more} responses per second.`;
   const verb = isMore ? 'costs' : 'saves';
+  // `total`, the start-up time, is in seconds; the other times are in milliseconds.
   if (metric === 'total') return `${subject} ${verb} ${durationText(size * 1e6)} at the start.`;
   const per = metric === 'put_latency_mean' ? ' per write' : parseMetric(metric).statistic ? ' per request' : '';
   return `${subject} ${verb} ${durationText(size * 1000)}${per}.`;
 }
 
-/** What a write costs more or less, beside the time of a whole start. */
-function writeText(run: JudgedRun, other: JudgedRun, { metric }: VerdictMetric): string {
+/** For a start-up, a sentence that compares the mean write latency of the two runs. */
+function writeLatencyText(run: JudgedRun, other: JudgedRun, { metric }: VerdictMetric): string {
   if (metric !== 'total') return '';
   const [now, before] = [meanWriteUs(run), meanWriteUs(other)];
   return now === undefined || before === undefined
@@ -91,8 +92,8 @@ function meanWriteUs({ recording }: JudgedRun): number | undefined {
 export function chanceText(values: readonly number[], others: readonly number[], figure: VerdictMetric): string {
   const differences = values.map((value, i) => value - others[i]!);
   const { ciLow, ciHigh } = confidenceInterval(differences);
-  const isClear = ciLow > 0 || ciHigh < 0;
-  if (!isClear) return 'not significant: other runs differ in both directions';
+  const isSignificant = ciLow > 0 || ciHigh < 0;
+  if (!isSignificant) return 'not significant: other runs differ in both directions';
   const range = spreadText(differences.map(Math.abs), figure) ?? 'the same difference';
   return `significant: ${range} in ${counted(values.length, 'pair')} of runs`;
 }

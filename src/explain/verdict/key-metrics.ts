@@ -22,7 +22,7 @@ interface MetricKind {
 }
 
 const isAboveZero = (value: number): boolean => value > 0;
-/** The time of a pod begins with its creation. Without a controller manager, pods are not even created, so it would look fine. */
+/** A pod's start-up latency begins with its creation. Without a controller manager, pods are not even created, so it would look fine. */
 const arePodsCreated = (_: number, metrics: RunResult['metrics']): boolean =>
   (metrics['without_controller_manager']?.value ?? 0) === 0;
 
@@ -133,10 +133,10 @@ const KINDS: readonly MetricKind[] = [
 const MAX_METRICS = 4;
 
 /** The few metrics that matter beside the answer. */
-export function keyMetricsOf({ metrics }: RunResult, answered: string | undefined): readonly KeyMetric[] {
+export function keyMetricsOf({ metrics }: RunResult, headlineMetric: string | undefined): readonly KeyMetric[] {
   return KINDS.filter(({ metric, matters }) => {
     const value = metrics[metric]?.value;
-    return value !== undefined && metric !== answered && (matters?.(value, metrics) ?? true);
+    return value !== undefined && metric !== headlineMetric && (matters?.(value, metrics) ?? true);
   })
     .slice(0, MAX_METRICS)
     .map(({ metric, label, help }) => ({ metric, label, help, text: metricText({ metrics }, metric)! }));

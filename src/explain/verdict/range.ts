@@ -2,23 +2,24 @@ import { durationRange, durationText } from '../../words/duration.js';
 import { counted, countText, countWord } from '../../words/number.js';
 import type { VerdictMetric } from './answer.js';
 
-/** How far apart several runs of one scenario were: `1.1 to 2.0 s in twenty runs`. */
-export function rangeText(values: readonly (number | undefined)[], figure: VerdictMetric): string {
+/** How far apart several runs of one scenario were: `1.1 to 2.0 s in twenty runs`. A run without the metric is undefined. */
+export function rangeText(values: readonly (number | undefined)[], headline: VerdictMetric): string {
   const known = values.filter((value) => value !== undefined);
   const runs = counted(values.length, 'run');
   if (known.length === 0) return `It did not get there in ${values.length === 1 ? 'the only run' : `any of ${runs}`}.`;
   if (known.length < values.length) {
     return `It did not get there in ${countWord(values.length - known.length)} of ${runs}.`;
   }
-  return `${spreadText(known, figure) ?? 'the same'} in ${runs}`;
+  return `${spreadText(known, headline) ?? 'the same'} in ${runs}`;
 }
 
 /** From the lowest value to the highest: `1.1 to 2.0 s`. Undefined if both round to the same number. */
 export function spreadText(values: readonly number[], { metric, unit }: VerdictMetric): string | undefined {
   const [low, high] = [Math.min(...values), Math.max(...values)];
   if (unit === 'time') {
-    const scale = metric === 'total' ? 1e6 : 1000;
-    const [lowUs, highUs] = [low * scale, high * scale];
+    // `total`, the start-up time, is in seconds; the other times are in milliseconds.
+    const usPerUnit = metric === 'total' ? 1e6 : 1000;
+    const [lowUs, highUs] = [low * usPerUnit, high * usPerUnit];
     return durationText(lowUs) === durationText(highUs) ? undefined : durationRange(lowUs, highUs);
   }
   const [from, to] = [low, high].map((value) => countText(value < 100 ? value : Number(value.toPrecision(3))));

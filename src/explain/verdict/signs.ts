@@ -16,12 +16,12 @@ const HEAVY_LOAD = 10_000;
 
 /** Where a run has left the range in which the model is accurate, or a start is too slow for kubeadm. */
 export function caveatText({ settings, summary: { metrics, bounds, members } }: SummarizedRun): string {
-  const slow = metrics['slow_watch_streams'];
+  const slowWatchStreams = metrics['slow_watch_streams'];
   const isSaturated = members.some(({ saturatedUs }) => saturatedUs > 0) || (metrics['throughput'] ?? 0) >= HEAVY_LOAD;
   return sentences(
-    slow === undefined
+    slowWatchStreams === undefined
       ? ''
-      : `Not modelled: ${counted(slow, 'watch stream')} fell behind, which in real etcd can delay writes by a second.`,
+      : `Not modelled: ${counted(slowWatchStreams, 'watch stream')} fell behind, which in real etcd can delay writes by a second.`,
     isSaturated ? 'Caveat: under such a load, real throughput can differ by a factor of two.' : '',
     ...[kubeadmNote(settings, metrics['readyz'] ?? bounds?.['readyz']), extrapolationNote(settings)].map(
       (note) => note && `Note: ${note}.`,
@@ -29,7 +29,7 @@ export function caveatText({ settings, summary: { metrics, bounds, members } }: 
   );
 }
 
-/** Empty unless a forecast was wrong. */
+/** How often the forecaster misjudged whether the leader is delayed; empty if it never did. */
 export function wrongForecastsText({ summary: { metrics } }: SummarizedRun): string {
   const { forecast_right: right = 1, forecast_missed: missed = 0, forecast_false_alarms: falseAlarms = 0 } = metrics;
   if (right === 1) return '';
@@ -72,15 +72,18 @@ const SLOW_FSYNC_US = 100_000;
 /** What may explain damage that no fault has caused: the CPU, the disks, the network, and timeouts that do not fit it. */
 export function strainText({ settings: { cluster, network, client }, summary }: SummarizedRun): string {
   const names = cluster.members.map(({ name }) => name);
-  const rttUs = (hosts: readonly string[]): number =>
+  const maxRttToMembersUs = (hosts: readonly string[]): number =>
     max(hosts.flatMap((host) => names.map((name) => roundTripUs(network, host, name)))) ?? 0;
-  const [peerUs, clientUs] = [rttUs(names), rttUs(network.hosts.slice(names.length).map(({ name }) => name))];
+  const [peerUs, clientUs] = [
+    maxRttToMembersUs(names),
+    maxRttToMembersUs(network.hosts.slice(names.length).map(({ name }) => name)),
+  ];
   const { electionTimeoutUs } = cluster.members[0]!.raft;
   const timeoutUs = client.requestTimeoutUs;
   const saturated = summary.members.filter(({ saturatedUs }) => saturatedUs > 0);
-  const slow = summary.members.filter(({ longestFsyncUs }) => longestFsyncUs > SLOW_FSYNC_US);
+  const withSlowDisk = summary.members.filter(({ longestFsyncUs }) => longestFsyncUs > SLOW_FSYNC_US);
   const loss = max(network.hosts, ({ egress }) => egress.lossRatio) ?? 0;
-  const who = (members: typeof slow): string => listed(members.map(({ name }) => name));
+  const who = (members: typeof withSlowDisk): string => listed(members.map(({ name }) => name));
   const signs = [
     2 * peerUs >= electionTimeoutUs &&
       `the peer RTT of ${durationText(peerUs)} is ${peerUs > electionTimeoutUs ? 'above' : 'close to'} the election timeout of ${durationText(electionTimeoutUs)}`,
@@ -89,7 +92,8 @@ export function strainText({ settings: { cluster, network, client }, summary }: 
       `the request timeout of ${durationText(timeoutUs)} is below the ${durationText(clientUs + 2 * peerUs)} of RTTs that a request through a follower can need`,
     saturated.length > 0 &&
       `the CPU of ${who(saturated)} was saturated for ${saturated.length > 1 ? 'up to ' : ''}${durationText(max(saturated, (each) => each.saturatedUs)!)}`,
-    slow.length > 0 && `an fsync on ${who(slow)} took up to ${durationText(max(slow, (each) => each.longestFsyncUs)!)}`,
+    withSlowDisk.length > 0 &&
+      `an fsync on ${who(withSlowDisk)} took up to ${durationText(max(withSlowDisk, (each) => each.longestFsyncUs)!)}`,
     loss > 0 && `the network loses up to ${percentText(loss)} of the packets`,
   ];
   return sentences(...signs.map((sign) => (sign === false ? '' : `${capital(sign)}.`)));

@@ -27,13 +27,13 @@ export function verdictOf(run: SummarizedRun, findings?: Findings): Verdict {
   const observed = observationsOf(summary, damages);
   const goal = goalOf(settings, summary);
   // A start-up is about its duration, unless something worse than waiting has happened.
-  const reached = goal === undefined || observed[0]?.isGrave ? undefined : goalVerdict(run, goal, damages.length > 0);
-  const [first = calmVerdict(run), ...others] = [...(reached ? [reached] : []), ...observed];
+  const ofGoal = goal === undefined || observed[0]?.isGrave ? undefined : goalVerdict(run, goal, damages.length > 0);
+  const [headline = calmVerdict(run), ...others] = [...(ofGoal ? [ofGoal] : []), ...observed];
   const hasFaults = settings.faults.length > 0;
   return {
-    answer: first.answer,
+    answer: headline.answer,
     reason: sentences(
-      first.reason,
+      headline.reason,
       ...others.flatMap(({ answer, reason }) => [answer, reason]),
       summary.bounds?.['benchmark_total'] === undefined ? '' : 'The benchmark did not finish.',
       isCutShort(run) ? 'The run ended at stop.after.' : '',
@@ -47,10 +47,11 @@ export function verdictOf(run: SummarizedRun, findings?: Findings): Verdict {
       caveatText(run),
     ),
     cause: hasFaults && findings !== undefined ? causeText(run, findings) : undefined,
-    figure: first.figure,
+    figure: headline.figure,
   };
 }
 
+/** Whether the run ended before its goal, such as a start-up, was reached: the goal's duration is then only a lower bound. */
 function isCutShort({ summary }: SummarizedRun): boolean {
   return GOALS.some((goal) => summary.bounds?.[goal] !== undefined);
 }

@@ -15,7 +15,7 @@ export function firstRefusalUs({ requests }: Pick<Recording, 'requests'>): numbe
   return isNoSpace.includes(true) ? min(endedUs.filter((_, row) => isNoSpace[error[row]!])) : undefined;
 }
 
-/** A time from which on a leader can store nothing, since too few members answer it. */
+/** The time from which a leader can commit nothing, since too few members answer it. */
 interface StuckWrites {
   readonly atUs: number;
   /** `Writes wait: m1 still leads, but two of three members are missing, and a write needs a majority.` */
@@ -31,25 +31,25 @@ export function votersAt({ members, states }: Recording, atUs: number): readonly
   });
 }
 
-/** Those of them that did not respond at all. */
+/** The voters that a fault had disabled at this time. */
 export function silencedAt(recording: Recording, atUs: number): readonly string[] {
-  const lasting = silencing(recording).filter(({ fromUs, toUs }) => fromUs <= atUs && atUs < toUs);
+  const active = disablingFaults(recording).filter(({ fromUs, toUs }) => fromUs <= atUs && atUs < toUs);
   // A member that shuts down gracefully takes part until its process ends.
   const isDown = (name: string): boolean =>
     ROLES[valueAt(recording.states[recording.members.indexOf(name)]!.role, atUs)] === 'down';
   return votersAt(recording, atUs).filter((name) =>
-    lasting.some(({ member, effect }) => member === name && (effect !== 'down' || isDown(name))),
+    active.some(({ member, effect }) => member === name && (effect !== 'down' || isDown(name))),
   );
 }
 
-function silencing({ moments }: Recording): readonly FaultSpan[] {
+function disablingFaults({ moments }: Recording): readonly FaultSpan[] {
   return faultSpans(moments).filter(({ effect }) => disablesMember(effect));
 }
 
 /** Finds leaders that lost their majority and had writes that waited for it. */
 export function stuckWritesOf(recording: Recording): readonly StuckWrites[] {
   const { members, states, startUs, endUs } = recording;
-  const faults = silencing(recording);
+  const faults = disablingFaults(recording);
   return faults.flatMap(({ fromUs, member }): readonly StuckWrites[] => {
     const missing = silencedAt(recording, fromUs);
     const voters = votersAt(recording, fromUs).length;

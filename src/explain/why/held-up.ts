@@ -14,7 +14,7 @@ const LATE_US = 1_000_000;
 interface Wait {
   readonly fromUs: number;
   readonly toUs: number;
-  /** Places of members: first the one that took the request. */
+  /** Indexes of members: first the one that took the request. */
   readonly involved: readonly number[];
   readonly isRead: boolean;
 }
@@ -22,6 +22,7 @@ interface Wait {
 /**
  * Why a member that had a request never answered it: it was cut off, too few others were there, or something took too long.
  *
+ * @param row of the recording's request table, in which the time of a step that never happened is NaN
  * @returns undefined if the recording does not show it
  */
 export function whyUnanswered(recording: Recording, row: number): string | undefined {
@@ -30,39 +31,41 @@ export function whyUnanswered(recording: Recording, row: number): string | undef
   const name = members[member[row]!]!;
   const [fromUs, toUs] = [issuedUs[row]!, Number.isNaN(endedUs[row]!) ? recording.endUs : endedUs[row]!];
   const wait = waitOf(recording, row, { fromUs, toUs, member: undefined });
-  const own = faultSpans(recording.moments).findLast(
+  const memberFault = faultSpans(recording.moments).findLast(
     (fault) => fault.member === name && fault.fromUs <= toUs && fault.toUs > fromUs && fault.effect !== 'indirect',
   );
   if (Number.isNaN(receivedUs[row]!)) {
-    const earlier = own === undefined ? justOver(recording, name, fromUs) : undefined;
-    return earlier === undefined ? say.neverReached(name, own) : say.oldConnection(earlier);
+    const earlier = memberFault === undefined ? recentlyEndedFault(recording, name, fromUs) : undefined;
+    return earlier === undefined ? say.neverReached(name, memberFault) : say.oldConnection(earlier);
   }
-  if (own?.effect === 'no-peers' || own?.effect === 'no-network') return say.wasCutOff(name, wait.isRead);
-  if (own !== undefined && disablesMember(own.effect)) return say.stoppedBefore(own);
+  if (memberFault?.effect === 'no-peers' || memberFault?.effect === 'no-network')
+    return say.wasCutOff(name, wait.isRead);
+  if (memberFault !== undefined && disablesMember(memberFault.effect)) return say.stoppedBefore(memberFault);
   if (executedUs[row]! < toUs - LATE_US) return majorityText(recording, wait) ?? say.answerLost(name);
   const fault = faultAt(recording, wait);
   return recordedText(recording, wait) ?? (fault && say.waitedWhile(`${name} had it, but did not respond.`, fault));
 }
 
 /** A client's old connection leads nowhere for a while after its member is back, µs. */
-const STALE_US = 10_000_000;
+const STALE_CONNECTION_US = 10_000_000;
 
-function justOver({ moments }: Recording, name: string, atUs: number): FaultSpan | undefined {
+function recentlyEndedFault({ moments }: Recording, name: string, atUs: number): FaultSpan | undefined {
   return faultSpans(moments).findLast(
-    ({ effect, member, toUs }) => member === name && disablesMember(effect) && toUs <= atUs && toUs > atUs - STALE_US,
+    ({ effect, member, toUs }) =>
+      member === name && disablesMember(effect) && toUs <= atUs && toUs > atUs - STALE_CONNECTION_US,
   );
 }
 
 /**
- * What was recorded where a request waited too long: at the disk, or on the way between members. Otherwise, the stage itself.
+ * Why one stage of a request took long, such as a slow disk or a lost message. Without a recorded cause, it says `took`.
  *
  * @param took says how long the stage took
  */
 export function whyLong(recording: Recording, row: number, stage: Stage, took: string): string {
-  const own = waitOf(recording, row, stage);
+  const stageWait = waitOf(recording, row, stage);
   // The client may have tried any member before.
   const tried = stage.name === 'client' ? [...recording.members.keys()] : [];
-  const wait = { ...own, involved: [...new Set([...own.involved, ...tried])] };
+  const wait = { ...stageWait, involved: [...new Set([...stageWait.involved, ...tried])] };
   const text = recordedText(recording, wait) ?? took;
   const fault = faultAt(recording, wait);
   return fault === undefined ? text : say.waitedWhile(text, fault);
@@ -99,7 +102,7 @@ function majorityText(recording: Recording, { fromUs, toUs, involved }: Wait): s
 
 /** A fault that acted on a member that the request waited for. It is named as a circumstance, not as the cause. */
 function faultAt({ members, moments }: Recording, { fromUs, toUs, involved }: Wait): FaultSpan | undefined {
-  const names = involved.map((place) => members[place]);
+  const names = involved.map((index) => members[index]);
   const rank = ({ effect, member }: FaultSpan): number =>
     names.indexOf(member) - (disablesMember(effect) ? names.length : 0);
   return faultSpans(moments)
@@ -108,28 +111,28 @@ function faultAt({ members, moments }: Recording, { fromUs, toUs, involved }: Wa
     .sort((a, b) => rank(a) - rank(b))[0];
 }
 
-/** Writes that kept a member busy for most of the wait: it does one thing at a time. */
+/** WAL writes that kept a member busy for most of the wait: it does one thing at a time. */
 function diskText({ disks, members }: Recording, { fromUs, toUs, involved }: Wait): string | undefined {
   const { askedUs, endedUs, isBackend, member: writers } = disks;
   const busy = members.map(() => ({ us: 0, untilUs: fromUs, longestUs: 0 }));
   for (let row = 0; row < askedUs.length; row++) {
-    const own = busy[writers[row]!]!;
-    if (isBackend[row] === 1 || askedUs[row]! > toUs || endedUs[row]! < own.untilUs) continue;
+    const disk = busy[writers[row]!]!;
+    if (isBackend[row] === 1 || askedUs[row]! > toUs || endedUs[row]! < disk.untilUs) continue;
     const endUs = Math.min(endedUs[row]!, toUs);
-    own.us += endUs - Math.max(askedUs[row]!, own.untilUs);
-    own.untilUs = endUs;
-    own.longestUs = Math.max(own.longestUs, endedUs[row]! - askedUs[row]!);
+    disk.us += endUs - Math.max(askedUs[row]!, disk.untilUs);
+    disk.untilUs = endUs;
+    disk.longestUs = Math.max(disk.longestUs, endedUs[row]! - askedUs[row]!);
   }
   // Many quick writes of other programs raise the utilisation, but not the latency.
-  const isBusy = (place: number): boolean =>
-    busy[place]!.us >= (toUs - fromUs) / 2 && busy[place]!.longestUs >= (toUs - fromUs) / 20;
-  const others = members.map((_, place) => place).filter(isBusy);
-  const slow = involved.find(isBusy) ?? (others.length * 2 >= members.length ? others[0] : undefined);
+  const isBusy = (index: number): boolean =>
+    busy[index]!.us >= (toUs - fromUs) / 2 && busy[index]!.longestUs >= (toUs - fromUs) / 20;
+  const busyMembers = members.map((_, index) => index).filter(isBusy);
+  const slow = involved.find(isBusy) ?? (busyMembers.length * 2 >= members.length ? busyMembers[0] : undefined);
   return slow === undefined ? undefined : say.waitedForDisk(members[slow]!, busy[slow]!.us);
 }
 
 /** What a lost message was, after the name of its sender. */
-const LOST: Readonly<Record<'read' | 'write', Readonly<Record<string, string>>>> = {
+const MESSAGE_NOUNS: Readonly<Record<'read' | 'write', Readonly<Record<string, string>>>> = {
   write: { MsgApp: 'MsgApp', MsgAppResp: 'acknowledgement', MsgProp: 'proposal' },
   read: {
     MsgReadIndex: 'ReadIndex request',
@@ -158,7 +161,7 @@ function lossText(recording: Recording, wait: Wait): string | undefined {
   const { messages, members } = recording;
   const { droppedUs, from, type, reason } = messages.columns;
   const lost = messagesOf(recording, wait).flatMap((row) => {
-    const what = LOST[wait.isRead ? 'read' : 'write'][messages.types[type[row]!]!];
+    const what = MESSAGE_NOUNS[wait.isRead ? 'read' : 'write'][messages.types[type[row]!]!];
     const isLost = !Number.isNaN(droppedUs[row]!) && messages.reasons[reason[row]!] === 'fault';
     return isLost && what !== undefined ? [{ sender: members[from[row]!]!, what }] : [];
   });

@@ -30,8 +30,8 @@ export function leaderChange(
   const election = moments.find((moment) => moment.kind === 'became-leader' && moment.atUs === electedUs);
   if (election?.kind !== 'became-leader') return undefined;
   const { member } = election;
-  const before = moments.findLast((moment) => moment.kind === 'became-leader' && moment.atUs < electedUs);
-  const sinceUs = before?.atUs ?? 0;
+  const previousElection = moments.findLast((moment) => moment.kind === 'became-leader' && moment.atUs < electedUs);
+  const sinceUs = previousElection?.atUs ?? 0;
   const campaign = moments.find(
     (moment) =>
       moment.kind === 'campaigned' && moment.member === member && moment.atUs > sinceUs && moment.atUs <= electedUs,

@@ -33,10 +33,14 @@ interface RequestStory {
 /** Stages shorter than this share of the wait are not shown. */
 const MIN_SHARE = 0.01;
 /** A request counts as slow at this multiple of the usual latency. */
-const SLOW = 1.25;
+const SLOW_FACTOR = 1.25;
 
 const NOUNS: Readonly<Record<string, string>> = { read: 'read', 'stale read': 'stale read' };
 
+/**
+ * Explains one row of the recording's request table. There, a step that never happened has the time NaN, and error -1 is
+ * success.
+ */
 export function requestStory(recording: Recording, routes: readonly Route[], row: number): RequestStory {
   const { requests, members } = recording;
   const { columns, kinds } = requests;
@@ -44,19 +48,19 @@ export function requestStory(recording: Recording, routes: readonly Route[], row
   const throughLeader = isThroughLeader(recording, row);
   const route = usualRoute(routes, { kind, isThroughLeader: throughLeader });
   const stages = stagesOf(recording, row);
-  const usual = route === undefined ? [] : stagesOf(recording, route.typicalRow);
-  const usualOf = (name: StageName): number => durationOf(usual.filter((stage) => stage.name === name));
+  const typicalStages = route === undefined ? [] : stagesOf(recording, route.typicalRow);
+  const usualOf = (name: StageName): number => durationOf(typicalStages.filter((stage) => stage.name === name));
   const issuedUs = columns.issuedUs[row]!;
   const tookUs = durationOf(stages);
-  const unusual = [...stages].sort((a, b) => excess(b, usualOf) - excess(a, usualOf))[0]!;
-  const isSlow = route === undefined || tookUs > SLOW * route.medianUs;
+  const mostDelayed = [...stages].sort((a, b) => excess(b, usualOf) - excess(a, usualOf))[0]!;
+  const isSlow = route === undefined || tookUs > SLOW_FACTOR * route.medianUs;
   const member = members[columns.member[row]!];
   const noun = NOUNS[kind] ?? 'write';
   const outcome = columns.error[row] === -1 ? 'answered' : Number.isNaN(columns.endedUs[row]!) ? 'waiting' : 'failed';
   const answeredText = (): string => {
     if (!isSlow) return say.isNormal(noun, route.isThroughLeader);
-    const stage = say.stageTook(stageText(unusual, members), durationOf([unusual]), usualOf(unusual.name));
-    return whyLong(recording, row, unusual, stage);
+    const stage = say.stageTook(stageText(mostDelayed, members), durationOf([mostDelayed]), usualOf(mostDelayed.name));
+    return whyLong(recording, row, mostDelayed, stage);
   };
   return {
     title: say.title(noun, member, outcome, tookUs),
@@ -70,7 +74,7 @@ export function requestStory(recording: Recording, routes: readonly Route[], row
         ...stage,
         text: stageText(stage, members),
         usualUs: usualOf(stage.name),
-        isUnusual: isSlow && stage === unusual,
+        isUnusual: isSlow && stage === mostDelayed,
       })),
     issuedUs,
     tookUs,
@@ -79,14 +83,14 @@ export function requestStory(recording: Recording, routes: readonly Route[], row
 }
 
 /** A route that is this much slower than the fastest is abnormal: a follower takes only 5/3 of the leader's time. */
-const TROUBLED = 4;
+const ABNORMAL_ROUTE_FACTOR = 4;
 
 /** What is normal for requests of this kind: those that took the same way, unless all of them were affected. */
 function usualRoute(routes: readonly Route[], way: Pick<Route, 'kind' | 'isThroughLeader'>): Route | undefined {
   const known = routes.filter(({ kind }) => kind === way.kind).sort((a, b) => a.medianUs - b.medianUs);
   const same = known.find(({ isThroughLeader }) => isThroughLeader === way.isThroughLeader);
   const [best] = known;
-  return same !== undefined && same.medianUs > TROUBLED * best!.medianUs ? best : (same ?? best);
+  return same !== undefined && same.medianUs > ABNORMAL_ROUTE_FACTOR * best!.medianUs ? best : (same ?? best);
 }
 
 /** Why nothing came back; undefined if that is not known of a request that still waits. */
@@ -97,13 +101,13 @@ function failureText(recording: Recording, row: number): string | undefined {
   if (name === undefined) return say.foundNoMember();
   const ending = Number.isNaN(endedUs[row]!) ? undefined : say.endedWith(requests.errors[error[row]!]!);
   const leader = ending === undefined ? undefined : forwardedTo(recording, row);
-  const roleOf = (place: number, atUs: number) => ROLES[valueAt(states[place]!.role, atUs)];
+  const roleOf = (index: number, atUs: number) => ROLES[valueAt(states[index]!.role, atUs)];
   // A leader that still leads when the client gives up may only be slow.
-  const isGone = (place: number): boolean =>
-    roleOf(place, endedUs[row]!) !== 'leader' ||
-    valueAt(states[place]!.term, endedUs[row]!) !== valueAt(states[place]!.term, proposedUs[row]!) ||
-    silencedAt(recording, (proposedUs[row]! + endedUs[row]!) / 2).includes(members[place]!) ||
-    silencedAt(recording, proposedUs[row]!).includes(members[place]!);
+  const isGone = (index: number): boolean =>
+    roleOf(index, endedUs[row]!) !== 'leader' ||
+    valueAt(states[index]!.term, endedUs[row]!) !== valueAt(states[index]!.term, proposedUs[row]!) ||
+    silencedAt(recording, (proposedUs[row]! + endedUs[row]!) / 2).includes(members[index]!) ||
+    silencedAt(recording, proposedUs[row]!).includes(members[index]!);
   if (leader !== undefined && isGone(leader) && !silencedAt(recording, proposedUs[row]!).includes(name)) {
     return say.passedOn(name, members[leader]!, roleOf(leader, proposedUs[row]!) === 'down');
   }
@@ -114,15 +118,15 @@ function failureText(recording: Recording, row: number): string | undefined {
 /** The member that a follower passed a write on to, if it had not become an entry by the time that its client gave up. */
 function forwardedTo({ states, requests }: Recording, row: number): number | undefined {
   const { member, proposedUs, endedUs, entry } = requests.columns;
-  const number = member[row]!;
+  const receiver = member[row]!;
   if (Number.isNaN(proposedUs[row]!)) return undefined;
   // A proposal that is queued in a connection may arrive after the client has timed out.
   const untilUs = Number.isNaN(endedUs[row]!) ? Number.POSITIVE_INFINITY : endedUs[row]!;
   // If its own member died, the client learned of that and did not wait for the leader.
-  if (ROLES[valueAt(states[number]!.role, untilUs)] === 'down') return undefined;
+  if (ROLES[valueAt(states[receiver]!.role, untilUs)] === 'down') return undefined;
   if (states.some(({ stored }) => valueAt(stored, untilUs) >= entry[row]!)) return undefined;
-  const to = valueAt(states[number]!.leader, proposedUs[row]!, -1);
-  return to === -1 || to === number ? undefined : to;
+  const to = valueAt(states[receiver]!.leader, proposedUs[row]!, -1);
+  return to === -1 || to === receiver ? undefined : to;
 }
 
 function excess(stage: Stage, usualOf: (name: StageName) => number): number {
@@ -135,36 +139,36 @@ function durationOf(stages: readonly Stage[]): number {
 
 /** What happens in a stage, so that both "... took 15 ms" and a label can be made of it. */
 function stageText({ name, member }: Stage, members: readonly string[]): string {
-  const m = member === undefined ? 'the client' : members[member]!;
+  const who = member === undefined ? 'the client' : members[member]!;
   switch (name) {
     case 'client':
       return 'picking a member that responds';
     case 'request':
-      return `sending the request to ${m}`;
+      return `sending the request to ${who}`;
     case 'queue':
-      return `waiting for ${m}'s CPU`;
+      return `waiting for ${who}'s CPU`;
     case 'round':
       return 'waiting for earlier reads';
     case 'forward':
-      return `forwarding it to ${m}`;
+      return `forwarding it to ${who}`;
     case 'election':
       return 'waiting for a new leader';
     case 'prepare':
-      return `waiting at ${m}`;
+      return `waiting at ${who}`;
     case 'copy':
-      return `replicating it to ${m}`;
+      return `replicating it to ${who}`;
     case 'disk':
-      return `writing it to ${m}'s WAL`;
+      return `writing it to ${who}'s WAL`;
     case 'ask':
-      return `the leader's heartbeat to ${m}`;
+      return `the leader's heartbeat to ${who}`;
     case 'confirm':
-      return `the acknowledgement to ${m}`;
+      return `the acknowledgement to ${who}`;
     case 'commit':
-      return `waiting for a quorum at ${m}`;
+      return `waiting for a quorum at ${who}`;
     case 'tell':
-      return `the leader's confirmation to ${m}`;
+      return `the leader's confirmation to ${who}`;
     case 'execute':
-      return `executing it at ${m}`;
+      return `executing it at ${who}`;
     case 'answer':
       return 'the response to the client';
     case 'nothing':

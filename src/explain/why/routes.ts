@@ -17,10 +17,10 @@ const LEADER = ROLES.indexOf('leader');
 /** Whether the member that took the call led at that time. */
 export function isThroughLeader({ requests, states }: Recording, row: number): boolean {
   const { member, receivedUs, sentUs } = requests.columns;
-  const number = member[row]!;
-  if (Number.isNaN(number)) return false;
+  const memberIndex = member[row]!;
+  if (Number.isNaN(memberIndex)) return false;
   const atUs = Number.isNaN(receivedUs[row]!) ? sentUs[row]! : receivedUs[row]!;
-  return valueAt(states[number]!.role, atUs) === LEADER;
+  return valueAt(states[memberIndex]!.role, atUs) === LEADER;
 }
 
 /** The routes of a run, the most used first. */
@@ -30,19 +30,20 @@ export function routesOf(recording: Recording): readonly Route[] {
   const byRoute = new Map<number, number[]>();
   for (let row = 0; row < kind.length; row++) {
     if (error[row] !== -1) continue;
-    const route = kind[row]! * 2 + (isThroughLeader(recording, row) ? 1 : 0);
-    const rows = byRoute.get(route);
-    if (rows === undefined) byRoute.set(route, [row]);
+    // The key packs the kind's index and, in its lowest bit, whether the call went through the leader.
+    const key = kind[row]! * 2 + (isThroughLeader(recording, row) ? 1 : 0);
+    const rows = byRoute.get(key);
+    if (rows === undefined) byRoute.set(key, [row]);
     else rows.push(row);
   }
   const latencyUs = (row: number): number => endedUs[row]! - issuedUs[row]!;
   return [...byRoute]
-    .map(([route, rows]): Route => {
+    .map(([key, rows]): Route => {
       rows.sort((a, b) => latencyUs(a) - latencyUs(b));
       const typicalRow = rows[rows.length >> 1]!;
       return {
-        kind: kinds[route >> 1]!,
-        isThroughLeader: route % 2 === 1,
+        kind: kinds[key >> 1]!,
+        isThroughLeader: key % 2 === 1,
         rows,
         typicalRow,
         medianUs: latencyUs(typicalRow),
@@ -54,12 +55,12 @@ export function routesOf(recording: Recording): readonly Route[] {
 /** The row of the request that its client waited for longest; undefined if there is none. */
 export function slowestRequest({ requests }: Recording): number | undefined {
   const { issuedUs, endedUs, kind } = requests.columns;
-  const polls = requests.kinds.indexOf('status');
+  const statusKind = requests.kinds.indexOf('status');
   let slowest: number | undefined;
   let longestUs = 0;
   for (let row = 0; row < issuedUs.length; row++) {
     const tookUs = endedUs[row]! - issuedUs[row]!;
-    if (!(tookUs > longestUs) || kind[row] === polls) continue;
+    if (!(tookUs > longestUs) || kind[row] === statusKind) continue;
     slowest = row;
     longestUs = tookUs;
   }

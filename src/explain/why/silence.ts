@@ -21,7 +21,7 @@ const STALL_US = 200_000;
 export class Silences {
   private readonly recording: Recording;
   private readonly faults: readonly FaultSpan[];
-  /** Rows of the disks' table. */
+  /** The rows of `recording.disks` whose writes took longer than `STALL_US`. */
   private readonly stalls: readonly number[];
 
   constructor(recording: Recording) {
@@ -41,29 +41,29 @@ export class Silences {
     const fromUs = atUs - silentUs;
     const fault = this.faultOf(leader, fromUs, atUs) ?? this.faultOf(member, fromUs, atUs);
     if (fault !== undefined) return wordsOfFault(fault).past;
-    const number = this.recording.members.indexOf(leader);
-    if (ROLES[valueAt(this.recording.states[number]!.role, atUs)] === 'down') return `${leader} was down`;
+    const leaderIndex = this.recording.members.indexOf(leader);
+    if (ROLES[valueAt(this.recording.states[leaderIndex]!.role, atUs)] === 'down') return `${leader} was down`;
     return undefined;
   }
 
   /** How long the longest write took that held up the leader's heartbeats for most of the silence, µs. */
   stallOf({ leader, atUs, silentUs }: Silence): number | undefined {
     const { askedUs, endedUs, member, isBackend } = this.recording.disks;
-    const number = this.recording.members.indexOf(leader);
+    const leaderIndex = this.recording.members.indexOf(leader);
     const fromUs = atUs - silentUs;
     let longest: number | undefined;
     for (const row of this.stalls) {
       const [asked, ended] = [askedUs[row]!, endedUs[row]!];
-      if (member[row] !== number || isBackend[row] === 1 || asked > atUs || ended < fromUs) continue;
+      if (member[row] !== leaderIndex || isBackend[row] === 1 || asked > atUs || ended < fromUs) continue;
       if (Math.min(ended, atUs) - Math.max(asked, fromUs) < silentUs / 2) continue;
       longest = Math.max(longest ?? 0, ended - asked);
     }
     return longest;
   }
 
-  /** The fault that was at work when the silence began; if several were, the last of those that do most. */
+  /** A fault on this member during the silence. One that disables it is preferred, then a direct one, then the latest. */
   private faultOf(member: string, fromUs: number, toUs: number): FaultSpan | undefined {
-    const lasting = this.faults.filter(
+    const active = this.faults.filter(
       (fault) =>
         fault.member === member &&
         fault.fromUs <= toUs &&
@@ -71,9 +71,9 @@ export class Silences {
         !['leader-transfer', 'no-clients'].includes(fault.effect),
     );
     return (
-      lasting.findLast(({ effect }) => disablesMember(effect)) ??
-      lasting.findLast(({ effect }) => effect !== 'indirect') ??
-      lasting.at(-1)
+      active.findLast(({ effect }) => disablesMember(effect)) ??
+      active.findLast(({ effect }) => effect !== 'indirect') ??
+      active.at(-1)
     );
   }
 }

@@ -12,22 +12,22 @@ import { Silences } from './silence.js';
 export interface NarratedEvent {
   readonly atUs: number;
   readonly text: string;
-  /** Undefined for events that are not rare, such as votes. */
+  /** The recorded event behind it; undefined for one that is derived from messages or states, such as a vote. */
   readonly moment: Moment | undefined;
   /** Whether it is the response to a vote or pre-vote request. */
   readonly isVote?: boolean;
 }
 
-const CAMPAIGNS: ReadonlySet<Role> = new Set(['pre-candidate', 'candidate']);
+const CAMPAIGNING_ROLES: ReadonlySet<Role> = new Set(['pre-candidate', 'candidate']);
 
-/** All rare events of a run since its workload began, in the order in which they happened. */
+/** The notable events of a run (elections, faults, milestones) since its workload began, in the order in which they happened. */
 export function storyOf(recording: Recording): readonly NarratedEvent[] {
-  const teller = new Teller(recording);
+  const narrator = new Narrator(recording);
   const { startUs } = recording;
-  const told = recording.moments
+  const events = recording.moments
     .filter(({ atUs }) => atUs >= startUs)
     .flatMap((moment): readonly NarratedEvent[] => {
-      const text = teller.textOf(moment);
+      const text = narrator.textOf(moment);
       return text === undefined ? [] : [{ atUs: moment.atUs, text, moment }];
     });
   const stuck = stuckWritesOf(recording).map((each): NarratedEvent => ({ ...each, moment: undefined }));
@@ -36,10 +36,10 @@ export function storyOf(recording: Recording): readonly NarratedEvent[] {
     fullUs === undefined
       ? []
       : [{ atUs: fullUs, text: 'The databases are full, so writes are refused from now on.', moment: undefined }];
-  return [teller.beginning(), ...told, ...stuck, ...refusals, ...teller.votes()].sort((a, b) => a.atUs - b.atUs);
+  return [narrator.beginning(), ...events, ...stuck, ...refusals, ...narrator.votes()].sort((a, b) => a.atUs - b.atUs);
 }
 
-class Teller {
+class Narrator {
   private readonly recording: Recording;
   private readonly silences: Silences;
   private endsUs: Float64Array | undefined;
@@ -61,8 +61,8 @@ class Teller {
   textOf(moment: Moment): string | undefined {
     switch (moment.kind) {
       case 'fault-struck': {
-        const number = this.recording.members.indexOf(moment.member);
-        const isLeader = moment.effect !== 'leader-transfer' && this.roleAt(number, moment.atUs - 1) === 'leader';
+        const memberIndex = this.recording.members.indexOf(moment.member);
+        const isLeader = moment.effect !== 'leader-transfer' && this.roleAt(memberIndex, moment.atUs - 1) === 'leader';
         if (!isLeader) return momentText(moment);
         const text = wordsOfFault(moment).present;
         const { member } = moment;
@@ -95,18 +95,18 @@ class Teller {
     const { messages, members, startUs } = this.recording;
     const { type, sentUs, from, to, reject } = messages.columns;
     const [vote, preVote] = ['MsgVoteResp', 'MsgPreVoteResp'].map((name) => messages.types.indexOf(name));
-    const told: NarratedEvent[] = [];
+    const events: NarratedEvent[] = [];
     for (let row = lastUntil(sentUs, startUs - 1) + 1; row < type.length; row++) {
       if (type[row] !== vote && type[row] !== preVote) continue;
       const [voter, candidate] = [members[from[row]!]!, members[to[row]!]!];
       // Delayed responses to earlier vote requests are ignored.
-      if (!CAMPAIGNS.has(this.roleAt(to[row]!, sentUs[row]!))) continue;
+      if (!CAMPAIGNING_ROLES.has(this.roleAt(to[row]!, sentUs[row]!))) continue;
       const agrees = type[row] === vote ? 'has agreed; its vote is on the way' : `would vote for ${candidate}`;
       const refuses = type[row] === vote ? `refuses to vote for ${candidate}` : `would not vote for ${candidate}`;
       const text = `${voter} ${reject[row] === 1 ? refuses : agrees}.`;
-      if (told.at(-1)?.text !== text) told.push({ atUs: sentUs[row]!, text, moment: undefined, isVote: true });
+      if (events.at(-1)?.text !== text) events.push({ atUs: sentUs[row]!, text, moment: undefined, isVote: true });
     }
-    return told;
+    return events;
   }
 
   private roleAt(member: number, atUs: number): Role {
@@ -120,7 +120,7 @@ class Teller {
     );
   }
 
-  /** How many calls had no response yet. */
+  /** How many calls were in flight: those issued by then, minus those that had ended. */
   private waitingAt(atUs: number): number {
     const { issuedUs, endedUs } = this.recording.requests.columns;
     this.endsUs ??= endedUs.filter((endUs) => !Number.isNaN(endUs)).sort();

@@ -3,14 +3,14 @@ import { type FaultEffect, type FaultWords, faults, type Injection } from '../..
 /** As much of an injection as its words need. */
 export type NamedFault = Pick<Injection, 'fault' | 'member'> & Partial<Pick<Injection, 'effect' | 'peer'>>;
 
-/** Whom a network fault takes away from its target, where that is not one peer. */
+/** From whom a network fault cuts off its target, where that is not one peer. */
 const OTHERS: Readonly<Partial<Record<FaultEffect, string>>> = {
   'no-peers': 'its peers',
   'no-clients': 'the clients',
   'no-network': 'everyone',
 };
 
-/** The words that a fault declares, filled in. Those of plug-ins are called by their names. */
+/** A fault's text templates, with `{target}` and `{others}` filled in. A plug-in's fault gets generic ones with its name. */
 export function wordsOfFault({ fault, member, effect = 'unknown', peer }: NamedFault): Required<FaultWords> {
   const words: FaultWords = faults.find(({ name }) => name === fault)?.words ?? {
     noun: `"${fault}" on {target}`,

@@ -20,7 +20,7 @@ const MILESTONES: Readonly<Record<string, string>> = {
   [leaseLostNote('scheduler')]: 'The scheduler could not renew its lease for 10 s, and restarts.',
 };
 
-/** A moment in a sentence; undefined for one that needs none. */
+/** A moment (a notable event of a run, such as an election or a fault) as a sentence; undefined for one that needs none. */
 export function momentText(moment: Moment): string | undefined {
   switch (moment.kind) {
     case 'fault-struck':
@@ -129,7 +129,7 @@ function reasonedCampaign({ member, preVote, cause }: Extract<Moment, { kind: 'c
   const asks = campaignText(preVote);
   switch (cause.kind) {
     case 'leader-silent':
-      // A member that led itself has heard from nobody for longer than it has been without a leader.
+      // No duration is given here: for a former leader, the silence would include its own time as leader.
       if (cause.leader === undefined) return `${member} finds no leader and ${asks}.`;
       return `${member} has heard nothing from ${cause.leader} for ${durationText(cause.silentUs)} and ${asks}.`;
     case 'leader-transfer':

@@ -46,7 +46,7 @@ const MOMENTS: Readonly<Record<string, string>> = {
   started: 'start of a member',
 };
 
-/** The steps of a schedule of either level. */
+/** The steps of a property test's schedule in words, whether it drives the Raft core alone or a whole cluster. */
 export function stepTexts(schedule: AnySchedule): readonly ReturnType<typeof stepText>[] {
   if (isCore(schedule)) return coreStepTexts(schedule).map(({ when, what }) => ({ when, what: `${what}.` }));
   return schedule.steps.map((step) => stepText(withNames(step, schedule.settings)));

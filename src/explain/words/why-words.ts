@@ -4,7 +4,7 @@ import { timesText } from '../../words/number.js';
 import { missingClause } from './damage-words.js';
 import { type NamedFault, wordsOfFault } from './fault-words.js';
 
-/* The sentences about a single request. Each function is a whole pattern; test/explain/words prints them all. */
+/* Sentence templates that explain why a request ("it") was slow or failed; test/explain/words prints them all. */
 
 export type RequestState = 'answered' | 'failed' | 'waiting';
 
@@ -78,7 +78,7 @@ export function hadNoLeader(member: string, us: number): string {
   return `${member} had no leader for ${durationText(us)}.`;
 }
 
-/** @param what `answer`, `copy` */
+/** @param what `heartbeat`, `MsgApp` */
 export function messageLost(sender: string, what: string, times: number): string {
   return `${sender}'s ${what} got lost${times === 1 ? '' : ` ${timesText(times)}`} and had to be sent again.`;
 }
