@@ -10,12 +10,12 @@ const LOOKS: Readonly<Record<Role, { readonly color: string; readonly radius: nu
   calibration: { color: COLORS['member-1'].light, radius: 2.4, opacity: 0.45 },
   analytic: { color: COLORS['member-3'].light, radius: 2.4, opacity: 0.55 },
 };
-const DECADES = [1e-3, 1e9] as const;
+const VALUE_DOMAIN = [1e-3, 1e9] as const;
 const VALUE_TICKS = { '0.001': 1e-3, '1': 1, '1000': 1e3, '10⁶': 1e6, '10⁹': 1e9 };
-const FACTORS = [1 / 4, 4] as const;
-const FACTOR_TICKS = { '≤ ¼': 1 / 4, '½': 1 / 2, '1': 1, '2': 2, '4': 4 };
+const RATIO_DOMAIN = [1 / 4, 4] as const;
+const RATIO_TICKS = { '≤ ¼': 1 / 4, '½': 1 / 2, '1': 1, '2': 2, '4': 4 };
 /** Room for the ticks and the label of an axis, px. */
-const AXIS = 58;
+const AXIS_MARGIN = 58;
 
 /** A square with the data, px. */
 interface Panel {
@@ -39,12 +39,14 @@ export function accuracyFigure(all: readonly ReproduceRow[], width = WIDTH): str
   };
   const isStacked = width < WIDTH;
   const edge = edgeOf(width);
-  const size = (width - 2 * edge) / (isStacked ? 1 : 2) - AXIS - 8;
-  const first: Panel = { left: edge + AXIS, top: headingHeight(heading) + 18, size };
-  const second = isStacked ? { ...first, top: first.top + size + AXIS + 12 } : { ...first, left: width - edge - size };
+  const size = (width - 2 * edge) / (isStacked ? 1 : 2) - AXIS_MARGIN - 8;
+  const first: Panel = { left: edge + AXIS_MARGIN, top: headingHeight(heading) + 18, size };
+  const second = isStacked
+    ? { ...first, top: first.top + size + AXIS_MARGIN + 12 }
+    : { ...first, left: width - edge - size };
   // The strongest evidence is drawn last, on top.
   const rows = roles.toReversed().flatMap(({ role }) => all.filter((row) => row.role === role && row.measured > 0));
-  return svgDocument({ width, height: second.top + size + AXIS + 6, title: heading.title }, [
+  return svgDocument({ width, height: second.top + size + AXIS_MARGIN + 6, title: heading.title }, [
     ...headingParts(heading),
     ...valuePanel(rows, first),
     ...ratioPanel(rows, second),
@@ -53,33 +55,36 @@ export function accuracyFigure(all: readonly ReproduceRow[], width = WIDTH): str
 
 function valuePanel(rows: readonly ReproduceRow[], panel: Panel): readonly string[] {
   const { left, top, size } = panel;
-  const x = scaleLog(DECADES, [left, left + size]).clamp(true);
-  const y = scaleLog(DECADES, [top + size, top]).clamp(true);
+  const x = scaleLog(VALUE_DOMAIN, [left, left + size]).clamp(true);
+  const y = scaleLog(VALUE_DOMAIN, [top + size, top]).clamp(true);
   return [
     ...yAxis(panel, VALUE_TICKS, y, 'simulated'),
-    ...Object.entries(VALUE_TICKS).map(([text, value]) => below(panel, x(value), text)),
-    below(panel, left + size / 2, 'measured', 2),
+    ...Object.entries(VALUE_TICKS).map(([text, value]) => labelBelow(panel, x(value), text)),
+    labelBelow(panel, left + size / 2, 'measured', 2),
     lineAt(left, top + size, left + size, top, SOFT),
-    ...rows.map((row) => dot(row, x(row.measured), y(Math.max(row.simulated, DECADES[0])))),
+    ...rows.map((row) => dot(row, x(row.measured), y(Math.max(row.simulated, VALUE_DOMAIN[0])))),
   ];
 }
 
 function ratioPanel(rows: readonly ReproduceRow[], panel: Panel): readonly string[] {
   const { left, top, size } = panel;
-  const y = scaleLog(FACTORS, [top + size, top]).clamp(true);
+  const y = scaleLog(RATIO_DOMAIN, [top + size, top]).clamp(true);
   const roles = agreementByRole(rows);
-  const room = size / roles.length;
+  const columnWidth = size / roles.length;
   return [
-    ...yAxis(panel, FACTOR_TICKS, y, 'simulated ÷ measured'),
+    ...yAxis(panel, RATIO_TICKS, y, 'simulated ÷ measured'),
     lineAt(left, y(1), left + size, y(1), SOFT),
-    ...roles.flatMap(({ role, errors }, place) => {
-      const own = rows.filter((row) => row.role === role);
-      const x = scaleLinear([0, own.length], [left + place * room + 8, left + (place + 1) * room - 8]);
-      const middle = left + (place + 0.5) * room;
+    ...roles.flatMap(({ role, errors }, column) => {
+      const roleRows = rows.filter((row) => row.role === role);
+      const x = scaleLinear(
+        [0, roleRows.length],
+        [left + column * columnWidth + 8, left + (column + 1) * columnWidth - 8],
+      );
+      const middle = left + (column + 0.5) * columnWidth;
       return [
-        below(panel, middle, role),
-        below(panel, middle, `worst ${percentText(errors!.worst)}`, 2),
-        ...own.map((row, i) => dot(row, x(i + 0.5), y(Math.max(row.simulated / row.measured, FACTORS[0])))),
+        labelBelow(panel, middle, role),
+        labelBelow(panel, middle, `worst ${percentText(errors!.worst)}`, 2),
+        ...roleRows.map((row, i) => dot(row, x(i + 0.5), y(Math.max(row.simulated / row.measured, RATIO_DOMAIN[0])))),
       ];
     }),
   ];
@@ -100,7 +105,7 @@ function yAxis(
   ];
 }
 
-function below({ top, size }: Panel, x: number, text: string, line = 1): string {
+function labelBelow({ top, size }: Panel, x: number, text: string, line = 1): string {
   return textAt(x, top + size + 4 + 19 * line, text, { anchor: 'middle', color: SOFT, size: 12 });
 }
 

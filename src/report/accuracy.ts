@@ -2,7 +2,7 @@ import type { ReproduceRow, Role } from '../run/result.js';
 import { quantile } from '../run/sweep/statistics.js';
 import { shortNames } from './cells.js';
 
-/** The roles, the strongest evidence first. */
+/** A row sets a simulated value against a reference. Its role says how strong that evidence is; the strongest is first. */
 export const ROLES: Readonly<Record<Role, string>> = {
   validation: 'The measurement was held out: nothing was adjusted after seeing it.',
   calibration:
@@ -16,6 +16,7 @@ export interface Agreement {
   readonly rows: number;
   /** Within their tolerance, apart from those that are 0 on both sides. */
   readonly ok: number;
+  /** Rows in which both the measured and the simulated value are 0. */
   readonly zero: number;
   /** Undefined if all measured values are 0, which leaves no relative error. */
   readonly errors: Errors | undefined;

@@ -19,7 +19,7 @@ interface SweptAxes {
 }
 
 /** The other columns of the tables. No axis may take their names. */
-const TAKEN = ['replication', 'metric', 'unit', 'value', 'mean', 'n', 'median', 'p25', 'p75'];
+const RESERVED_NAMES = ['replication', 'metric', 'unit', 'value', 'mean', 'n', 'median', 'p25', 'p75'];
 
 /**
  * One column per axis. It has numbers in one unit, with which its name ends, or else text.
@@ -30,11 +30,11 @@ const TAKEN = ['replication', 'metric', 'unit', 'value', 'mean', 'n', 'median', 
 export function axisColumns(swept: SweptAxes): readonly AxisColumn[] {
   const columns = swept.axes.flatMap((axis) => columnsOf(axis, swept));
   const isSeedVaried = swept.axes.some(({ path }) => path === 'seed');
-  const others = isSeedVaried ? TAKEN : [...TAKEN, 'seed'];
+  const others = isSeedVaried ? RESERVED_NAMES : [...RESERVED_NAMES, 'seed'];
   const names = shortNames([...others, ...columns.map(({ path }) => path)]).slice(others.length);
   const taken = new Set(others);
   return columns.map(({ axis, path, unit, type, values }, i) => {
-    const name = unused(withUnit(names[i]!, unit), taken);
+    const name = uniqueName(withUnit(names[i]!, unit), taken);
     taken.add(name);
     return { name, type, hasGaps: path !== axis, valueIn: (cell) => values.get(cell[axis]!) };
   });
@@ -47,7 +47,7 @@ export function axisValues(columns: readonly AxisColumn[], cell: Cell): AxisValu
   return Object.fromEntries(columns.map(({ name, valueIn }) => [name, valueIn(cell)]));
 }
 
-interface Unnamed extends Pick<AxisColumn, 'type'> {
+interface UnnamedColumn extends Pick<AxisColumn, 'type'> {
   /** Path of the axis. */
   readonly axis: string;
   /** Path of what the column holds: the axis, or a number inside its values. */
@@ -57,38 +57,42 @@ interface Unnamed extends Pick<AxisColumn, 'type'> {
   readonly values: ReadonlyMap<string, ColumnValue>;
 }
 
-function columnsOf({ path: axis, values: written }: SweepAxis, { document, choices }: SweptAxes): readonly Unnamed[] {
+function columnsOf(
+  { path: axis, values: written }: SweepAxis,
+  { document, choices }: SweptAxes,
+): readonly UnnamedColumn[] {
   const quantities = written.map((value) => {
     const found = quantitiesIn({ path: axis, value }, document, choices);
     return new Map(found.map(({ path, ...quantity }) => [formatPath(path), quantity]));
   });
-  const columnOf = (inner: string): Unnamed | undefined => {
-    const own = quantities.map((each) => each.get(inner));
-    const known = own.filter((quantity) => quantity !== undefined);
+  const columnOf = (innerPath: string): UnnamedColumn | undefined => {
+    const perValue = quantities.map((each) => each.get(innerPath));
+    const known = perValue.filter((quantity) => quantity !== undefined);
     const [first] = known;
     const isAlike = known.every(({ value, unit }) => typeof value === typeof first?.value && unit === first?.unit);
     if (first === undefined || !isAlike) return undefined;
     return {
       axis,
-      path: inner === '' ? axis : `${axis}.${inner}`,
+      path: innerPath === '' ? axis : `${axis}.${innerPath}`,
       unit: first.unit,
       type: typeof first.value === 'number' ? 'number' : 'flag',
-      values: new Map(written.map((text, i) => [text, own[i]?.value])),
+      values: new Map(written.map((text, i) => [text, perValue[i]?.value])),
     };
   };
   const whole = columnOf('');
   if (whole !== undefined && ![...whole.values.values()].includes(undefined)) return [whole];
   const labels = axisLabels(written);
-  const text: Unnamed = {
+  const text: UnnamedColumn = {
     axis,
     path: axis,
     unit: '',
     type: 'text',
     values: new Map(written.map((value, i) => [value, labels[i]])),
   };
-  const inside = new Set(quantities.flatMap((each) => [...each.keys()]).filter((inner) => inner !== ''));
-  const varied = [...inside].flatMap((inner) => columnOf(inner) ?? []);
-  return [text, ...varied.filter(({ values }) => new Set([...values.values(), undefined]).size > 2)];
+  const innerPaths = new Set(quantities.flatMap((each) => [...each.keys()]).filter((innerPath) => innerPath !== ''));
+  const innerColumns = [...innerPaths].flatMap((innerPath) => columnOf(innerPath) ?? []);
+  // An inner column is kept only if it has at least two distinct values besides undefined.
+  return [text, ...innerColumns.filter(({ values }) => new Set([...values.values(), undefined]).size > 2)];
 }
 
 /** `egress.delay` in ms -> `egress_delay_ms`; `max-request-bytes` already says its unit. */
@@ -101,7 +105,7 @@ function withUnit(name: string, unit: string): string {
 }
 
 /** Names that differ only in their punctuation get a number. */
-function unused(name: string, taken: ReadonlySet<string>): string {
+function uniqueName(name: string, taken: ReadonlySet<string>): string {
   for (let count = 1; ; count++) {
     const numbered = count === 1 ? name : `${name}_${count}`;
     if (!taken.has(numbered)) return numbered;

@@ -3,7 +3,7 @@ import { scaleLinear } from 'd3-scale';
 import { GRID, px, SOFT, svgDocument, textAt, textWidth, wrapText } from './figure-frame.js';
 import { NARROW, tickTexts, WIDTH } from './plot-frame.js';
 
-/** Shares over time, one band for each thing that is compared. */
+/** Shares over time: one horizontal band, a 100 % stacked chart, for each thing that is compared. */
 export interface BandFigureSpec {
   readonly title: string;
   readonly subtitle: string;
@@ -26,47 +26,47 @@ interface Band {
   readonly aside: string;
   readonly fromSec: number;
   readonly stepSec: number;
-  /** One number for each of the `shares`; their sum is the height of the band. */
+  /** One number for each of the `shares`; they are scaled to fill the height of the band. */
   readonly intervals: readonly (readonly number[])[];
 }
 
-/** What a band was like at its end goes on in a paler colour. */
-const LAST_SEC = 2;
-const EDGE = 24;
-const ROW = 34;
-const BAND = 22;
+/** A band that ends early is extended in a paler colour, with the shares of its last seconds: this many. */
+const TAIL_SEC = 2;
+const MARGIN = 24;
+const ROW_HEIGHT = 34;
+const BAND_HEIGHT = 22;
 const TITLE = { size: 19, bold: true } as const;
 
 export function bandFigureSvg({ title, subtitle, shares, bands, endSec }: BandFigureSpec, width = WIDTH): string {
   const isNarrow = width <= NARROW;
-  const edge = isNarrow ? 14 : EDGE;
+  const edge = isNarrow ? 14 : MARGIN;
   const widest = (texts: readonly string[]): number => Math.max(0, ...texts.map((text) => textWidth(text)));
   // On a phone, names stand above their bands.
   const left = isNarrow ? edge : edge + widest(bands.map(({ name }) => name)) + 6;
   const right = isNarrow ? width - edge : width - edge - widest(bands.map(({ aside }) => aside)) - 8;
-  const row = isNarrow ? ROW + 20 : ROW;
+  const rowHeight = isNarrow ? ROW_HEIGHT + 20 : ROW_HEIGHT;
   const wrapped = (text: string, look: { readonly size: number; readonly bold?: boolean }) =>
     wrapText(text, { width: width - 2 * edge, ...look });
   const titles = wrapped(title, TITLE);
   const subtitles = wrapped(subtitle, { size: 13 });
-  const keysTop = edge + 14 + titles.length * 25 + (subtitles.length - 1) * 17 + 20;
-  const keys = keyRow(shares, { left: edge, top: keysTop, right: width - edge });
-  const top = keys.bottom + 18;
-  const bottom = top + bands.length * row;
+  const legendTop = edge + 14 + titles.length * 25 + (subtitles.length - 1) * 17 + 20;
+  const legend = legendOf(shares, { left: edge, top: legendTop, right: width - edge });
+  const top = legend.bottom + 18;
+  const bottom = top + bands.length * rowHeight;
   const fromSec = Math.min(0, ...bands.map((band) => band.fromSec));
   const x = scaleLinear().domain([fromSec, endSec]).range([left, right]);
   const ticks = x.ticks(isNarrow ? 4 : 8);
   const texts = tickTexts(ticks.map(String), 's');
-  const topOfBand = (i: number): number => top + (i + 1) * row - BAND - 4;
+  const topOfBand = (i: number): number => top + (i + 1) * rowHeight - BAND_HEIGHT - 4;
   // On a phone, a continuous line would cross the names.
   const lineAt = (sec: number, color: string): string =>
     isNarrow
-      ? bands.map((_, i) => line(x(sec), topOfBand(i) - 2, topOfBand(i) + BAND + 4, color)).join('')
+      ? bands.map((_, i) => line(x(sec), topOfBand(i) - 2, topOfBand(i) + BAND_HEIGHT + 4, color)).join('')
       : line(x(sec), top, bottom, color);
   return svgDocument({ width, height: bottom + 30 + edge, title, colors: shares }, [
     ...titles.map((line, i) => textAt(edge, edge + 14 + i * 25, line, TITLE)),
     ...subtitles.map((line, i) => textAt(edge, edge + 12 + titles.length * 25 + i * 17, line, { color: SOFT })),
-    ...keys.parts,
+    ...legend.parts,
     ...ticks.map(
       (at, i) => `${lineAt(at, GRID)}${textAt(x(at), bottom + 18, texts[i]!, { anchor: 'middle', color: SOFT })}`,
     ),
@@ -95,17 +95,17 @@ function bandParts(
     shares.map(({ light }, share) => {
       const path = columns.flatMap(({ values, from, to }) => {
         const total = sum(values);
-        const height = total === 0 ? 0 : (values[share]! / total) * BAND;
+        const height = total === 0 ? 0 : (values[share]! / total) * BAND_HEIGHT;
         if (height < 0.05) return [];
         const below = sum(values.slice(0, share));
-        const y = top + BAND - (below / total) * BAND;
+        const y = top + BAND_HEIGHT - (below / total) * BAND_HEIGHT;
         return [`M${px(x(from))},${px(y)}H${px(x(to))}V${px(y - height)}H${px(x(from))}Z`];
       });
       return path.length === 0 ? '' : `<path d="${path.join('')}" fill="${light}"${opacity}/>`;
     });
-  const last = columns.slice(-Math.ceil(LAST_SEC / stepSec));
+  const tail = columns.slice(-Math.ceil(TAIL_SEC / stepSec));
   const from = columns.at(-1)?.to ?? endSec;
-  const values = shares.map((_, share) => sum(last, (column) => column.values[share]!));
+  const values = shares.map((_, share) => sum(tail, (column) => column.values[share]!));
   return [...draw(columns, ''), ...(from < endSec ? draw([{ values, from, to: endSec }], ' opacity="0.4"') : [])];
 }
 
@@ -115,7 +115,7 @@ interface Column {
   readonly to: number;
 }
 
-function keyRow(
+function legendOf(
   shares: readonly BandShare[],
   area: { readonly left: number; readonly top: number; readonly right: number },
 ) {

@@ -16,37 +16,48 @@ export function barFigureSvg({ title, aside, yLabel, groups, series }: BarFigure
     xLabel: '',
     keys: series.map(({ name, measured }) => ({ name, color: colors.get(name)!, isMeasured: measured ?? false })),
   };
-  const most = series.flatMap(({ values }) => values).reduce((top, value) => Math.max(top, value), 0);
+  const highest = series.flatMap(({ values }) => values).reduce((top, value) => Math.max(top, value), 0);
   const scaled = scaleLinear()
-    .domain([0, most > 0 ? most : 1])
+    .domain([0, highest > 0 ? highest : 1])
     .nice(5);
   const yTexts = tickTexts(scaled.ticks(5).map(scaled.tickFormat(5)), aside === undefined ? '' : unitOf(yLabel));
   const area = plotArea(heading, { ticks: yTexts, beside: 0 });
   const y = scaled.range([area.bottom, area.top]);
-  const group = scaleBand<string>().domain(groups).range([area.left, area.right]).paddingInner(0.3).paddingOuter(0.15);
-  const bar = scaleBand<string>().domain(names).range([0, group.bandwidth()]).paddingInner(0.08);
+  const groupScale = scaleBand<string>()
+    .domain(groups)
+    .range([area.left, area.right])
+    .paddingInner(0.3)
+    .paddingOuter(0.15);
+  const barScale = scaleBand<string>().domain(names).range([0, groupScale.bandwidth()]).paddingInner(0.08);
   // Two digits of the highest value, and as many decimals for the others.
-  const decimals = most > 0 ? Math.max(0, 1 - Math.floor(Math.log10(most))) : 0;
+  const decimals = highest > 0 ? Math.max(0, 1 - Math.floor(Math.log10(highest))) : 0;
   const texts = series.map(({ values }) => groups.map((_, i) => String(Number((values[i] ?? 0).toFixed(decimals)))));
-  const isRoomy = texts.flat().every((text) => textWidth(text, { size: 12 }) <= bar.bandwidth());
-  const bars = series.flatMap(({ name, values, measured }, place) =>
-    groups.map((at, i) => {
+  const doValuesFit = texts.flat().every((text) => textWidth(text, { size: 12 }) <= barScale.bandwidth());
+  const bars = series.flatMap(({ name, values, measured }, seriesIndex) =>
+    groups.map((groupName, i) => {
       const top = y(Math.max(0, values[i] ?? 0));
-      const left = group(at)! + bar(name)!;
-      const middle = left + bar.bandwidth() / 2;
-      const value = isRoomy
-        ? textAt(middle, top - 6, texts[place]![i]!, { anchor: 'middle', size: 12, color: SOFT, halo: true })
+      const left = groupScale(groupName)! + barScale(name)!;
+      const middle = left + barScale.bandwidth() / 2;
+      const value = doValuesFit
+        ? textAt(middle, top - 6, texts[seriesIndex]![i]!, { anchor: 'middle', size: 12, color: SOFT, halo: true })
         : '';
-      return rectangle(left, top, bar.bandwidth(), area.bottom - top, colors.get(name)!, measured ?? false) + value;
+      return (
+        rectangle(left, top, barScale.bandwidth(), area.bottom - top, colors.get(name)!, measured ?? false) + value
+      );
     }),
   );
   // On a phone, names share the room below the bars.
-  const labels = groups.map((at) => (width < WIDTH ? wrapText(at, { width: group.step(), size: 13 }) : [at]));
+  const labels = groups.map((groupName) =>
+    width < WIDTH ? wrapText(groupName, { width: groupScale.step(), size: 13 }) : [groupName],
+  );
   return plotDocument(
     heading,
     {
       area,
-      x: groups.map((at, i) => ({ at: group(at)! + group.bandwidth() / 2, text: labels[i]!.join('\n') })),
+      x: groups.map((groupName, i) => ({
+        at: groupScale(groupName)! + groupScale.bandwidth() / 2,
+        text: labels[i]!.join('\n'),
+      })),
       y: y.ticks(5).map((value, i) => ({ at: y(value), text: yTexts[i]! })),
       below: Math.max(0, ...labels.map((lines) => lines.length - 1)) * TICK_LINE,
     },

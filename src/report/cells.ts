@@ -56,23 +56,26 @@ export function readableLabels(values: readonly string[]): readonly string[] {
     const read = /^[{["']/.test(text) ? readYamlValue(text, []) : undefined;
     return read !== undefined && 'value' in read ? read.value : text;
   });
-  // Each label says more, until it differs from the others.
-  let labels = data.map(briefly);
+  // An ambiguous label gets the leaves that set it apart, with more of their keys in each round.
+  let labels = data.map(briefLabel);
   for (const depth of [1, 2, Number.POSITIVE_INFINITY]) {
-    const isUnclear = (i: number): boolean =>
+    const isAmbiguous = (i: number): boolean =>
       labels[i] === '' || labels.indexOf(labels[i]!) !== labels.lastIndexOf(labels[i]!);
-    const isMap = (i: number): boolean => briefly(data[i]) === '';
-    const unclear = [...data.keys()].filter((i) => isUnclear(i) && typeof data[i] === 'object');
-    const leaves = new Map(unclear.map((i) => [i, leavesOf(data[i], depth)]));
+    const isUnnamedMap = (i: number): boolean => briefLabel(data[i]) === '';
+    const ambiguous = [...data.keys()].filter((i) => isAmbiguous(i) && typeof data[i] === 'object');
+    const leaves = new Map(ambiguous.map((i) => [i, leavesOf(data[i], depth)]));
     labels = labels.map((label, i) => {
-      const rivals = unclear.filter((other) => other !== i && briefly(data[other]) === briefly(data[i]));
-      const own = leaves
+      const lookalikes = ambiguous.filter((other) => other !== i && briefLabel(data[other]) === briefLabel(data[i]));
+      const distinguishing = leaves
         .get(i)
-        ?.filter((leaf) => rivals.length === 0 || !rivals.every((j) => leaves.get(j)!.includes(leaf)));
-      if (own === undefined) return label;
-      if (!isMap(i)) return own.length === 0 ? briefly(data[i]) : `${briefly(data[i])} (${own.join(', ')})`;
+        ?.filter((leaf) => lookalikes.length === 0 || !lookalikes.every((j) => leaves.get(j)!.includes(leaf)));
+      if (distinguishing === undefined) return label;
+      if (!isUnnamedMap(i))
+        return distinguishing.length === 0
+          ? briefLabel(data[i])
+          : `${briefLabel(data[i])} (${distinguishing.join(', ')})`;
       const [[key, first]] = Object.entries(data[i] as object) as [[string, unknown]];
-      const all = own.length === 0 ? leaves.get(i)! : own;
+      const all = distinguishing.length === 0 ? leaves.get(i)! : distinguishing;
       return `${depth === 1 && isRecord(first) ? `${key} ` : ''}${all.join(', ')}`;
     });
   }
@@ -84,7 +87,7 @@ function isRecord(data: unknown): data is Readonly<Record<string, unknown>> {
 }
 
 /** @returns '' for a map that only its keys can describe */
-function briefly(data: unknown): string {
+function briefLabel(data: unknown): string {
   if (isRecord(data)) {
     if (Object.keys(data).length === 0) return 'default';
     return [data['name'] ?? data['action'] ?? '', data['target'] ?? ''].join(' ').trim();
@@ -93,7 +96,7 @@ function briefly(data: unknown): string {
   if (data.length === 0) return 'none';
   const count = (noun: string): string => `${data.length} ${noun}${data.length === 1 ? '' : 's'}`;
   if (data.some((each) => isRecord(each) && 'name' in each)) return count('member');
-  const names = data.map(briefly);
+  const names = data.map(briefLabel);
   return names.includes('') ? count('item') : names.join(', ');
 }
 

@@ -23,18 +23,18 @@ function numberText(value: number): string {
 
 const PIECE_LENGTH = 100_000;
 
-interface Headed extends Pick<Table, 'rows'> {
+interface NamedColumnsTable extends Pick<Table, 'rows'> {
   readonly columns: readonly Pick<Column, 'name'>[];
 }
 
 /** A table as CSV in pieces, for one that is too large to be a single text. */
-export function* csvPieces({ columns, rows }: Headed): Iterable<string> {
-  // Most texts are in many rows.
-  const known = new Map<ColumnValue, string>();
+export function* csvPieces({ columns, rows }: NamedColumnsTable): Iterable<string> {
+  // Most texts recur in many rows, so each is escaped only once.
+  const escapedFields = new Map<ColumnValue, string>();
   const field = (value: ColumnValue): string => {
     if (typeof value === 'number') return numberText(value);
-    const text = known.get(value) ?? stringify([[value]], STYLE).slice(0, -1);
-    known.set(value, text);
+    const text = escapedFields.get(value) ?? stringify([[value]], STYLE).slice(0, -1);
+    escapedFields.set(value, text);
     return text;
   };
   const line = (values: readonly ColumnValue[]): string => `${values.map(field).join()}\n`;
@@ -97,15 +97,16 @@ export function sweepCsv(rows: Iterable<SweepRow>, axes: readonly AxisColumn[]):
   const [first] = rows;
   let hasMissedFault = false;
   for (const { notInjected } of rows) hasMissedFault ||= notInjected !== undefined;
-  const own = Object.entries<Columns<SweepRow>[string]>({
+  const valueColumns = Object.entries<Columns<SweepRow>[string]>({
     ...SUMMARY_COLUMNS,
     ...(first?.baseline && { baseline: () => first.baseline, ...RATIO_COLUMNS }),
     ...(hasMissedFault && { not_injected: (row) => row.notInjected ?? 0 }),
   });
   function* values(): Iterable<readonly ColumnValue[]> {
-    for (const row of rows) yield [...axes.map(({ valueIn }) => valueIn(row.cell)), ...own.map(([, of]) => of(row))];
+    for (const row of rows)
+      yield [...axes.map(({ valueIn }) => valueIn(row.cell)), ...valueColumns.map(([, of]) => of(row))];
   }
-  return csvPieces({ columns: [...axes, ...own.map(([name]) => ({ name }))], rows: values() });
+  return csvPieces({ columns: [...axes, ...valueColumns.map(([name]) => ({ name }))], rows: values() });
 }
 
 export function runCsv(result: RunResult): string {

@@ -33,28 +33,29 @@ export function differenceText(
   color: Colors,
 ): string {
   const parts: string[] = [];
-  for (const [label, cell] of groupBy(rows, cellLabel)) {
-    const metrics = [...new Set(cell.map(({ metric }) => metric))];
-    const values = [...new Set(cell.map(({ value }) => value))];
-    const of = (value: string, metric: string) => cell.find((row) => row.value === value && row.metric === metric);
-    const units = metrics.map((metric) => `${metric} (${cell.find((row) => row.metric === metric)!.unit})`);
-    const first = metrics
-      .map((metric) => cell.find((row) => row.metric === metric)!)
+  for (const [label, cellRows] of groupBy(rows, cellLabel)) {
+    const metrics = [...new Set(cellRows.map(({ metric }) => metric))];
+    const values = [...new Set(cellRows.map(({ value }) => value))];
+    const rowFor = (value: string, metric: string) =>
+      cellRows.find((row) => row.value === value && row.metric === metric);
+    const metricHeads = metrics.map((metric) => `${metric} (${cellRows.find((row) => row.metric === metric)!.unit})`);
+    const baselineTexts = metrics
+      .map((metric) => cellRows.find((row) => row.metric === metric)!)
       .map(
         (row) =>
           boundText({ isLowerBound: row.isBaselineLowerBound }) +
           significant(row.baselineMean) +
           starOf({ notInjected: row.baselineNotInjected }),
       );
-    const [base, ...labels] = readableLabels([baseline, ...values]);
+    const [baselineLabel, ...labels] = readableLabels([baseline, ...values]);
     const body = values.map((value, i) => [
       labels[i]!,
       'difference',
-      ...metrics.map((metric) => shown(of(value, metric)) + starOf(of(value, metric) ?? {})),
+      ...metrics.map((metric) => differenceField(rowFor(value, metric)) + starOf(rowFor(value, metric) ?? {})),
     ]);
     const table = {
-      head: [axis, '', ...units],
-      rows: [[base!, 'mean', ...first], ...body],
+      head: [axis, '', ...metricHeads],
+      rows: [[baselineLabel!, 'mean', ...baselineTexts], ...body],
       right: metrics.map((_, i) => i + 2),
     };
     parts.push(`${color.bold(label)}\n${renderTable(table, color)}\n`);
@@ -76,18 +77,18 @@ export function boundSign({ isLowerBound, isBaselineLowerBound }: DifferenceRow)
   return isLowerBound ? '≥ ' : isBaselineLowerBound ? '≤ ' : '';
 }
 
-function shown(row: DifferenceRow | undefined): string {
+function differenceField(row: DifferenceRow | undefined): string {
   if (row === undefined) return '-';
-  const half = (row.ciHigh - row.ciLow) / 2;
+  const halfWidth = (row.ciHigh - row.ciLow) / 2;
   const sign = row.difference > 0 ? '+' : '';
   if (isIncomparable(row)) return '?';
   if (boundSign(row) !== '') return `${boundSign(row)}${sign}${significant(row.difference, 3)}`;
   // Equal differences may differ by rounding errors.
-  const interval = half > 1e-9 * Math.abs(row.difference) ? ` ± ${significant(half, 2)}` : '';
+  const interval = halfWidth > 1e-9 * Math.abs(row.difference) ? ` ± ${significant(halfWidth, 2)}` : '';
   return `${isSignificant(row) ? '' : '= '}${sign}${significant(row.difference, 3)}${interval}`;
 }
 
-/** With its cell as the files of a sweep have it. */
+/** A difference with its axis values as a sweep's CSV files have them, such as `delay_ms: 15`. */
 export interface PublishedDifference extends DifferenceRow {
   readonly axes?: AxisValues;
 }
@@ -114,6 +115,6 @@ export function differenceCsv(rows: readonly PublishedDifference[], { axis, base
     ...RATIO_COLUMNS,
   };
   const names = rows.flatMap(({ axes = {} }) => Object.keys(axes)).filter((name) => !(name in columns));
-  const typed = names.map((name) => [name, ({ axes }: PublishedDifference) => axes?.[name]]);
-  return csvOf(rows, { ...columns, ...Object.fromEntries(typed) });
+  const axisColumns = names.map((name) => [name, ({ axes }: PublishedDifference) => axes?.[name]]);
+  return csvOf(rows, { ...columns, ...Object.fromEntries(axisColumns) });
 }

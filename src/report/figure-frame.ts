@@ -42,11 +42,11 @@ export function textAt(
   { anchor = 'start', size = FONT_SIZE, bold = false, turn = 0, color = INK, halo = false } = {},
 ): string {
   const weight = bold ? ' font-weight="600"' : '';
-  const turned = turn === 0 ? '' : ` transform="rotate(${turn} ${px(x)} ${px(y)})"`;
+  const rotation = turn === 0 ? '' : ` transform="rotate(${turn} ${px(x)} ${px(y)})"`;
   const fill = color === INK ? '' : ` fill="${color}"`;
   // Lines behind the text do not cross it.
-  const clear = halo ? ` stroke="${CARD}" stroke-width="4" paint-order="stroke"` : '';
-  return `<text x="${px(x)}" y="${px(y)}" text-anchor="${anchor}" font-size="${size}"${weight}${fill}${clear}${turned}>${escapeXml(content)}</text>`;
+  const haloStroke = halo ? ` stroke="${CARD}" stroke-width="4" paint-order="stroke"` : '';
+  return `<text x="${px(x)}" y="${px(y)}" text-anchor="${anchor}" font-size="${size}"${weight}${fill}${haloStroke}${rotation}>${escapeXml(content)}</text>`;
 }
 
 export function lineAt(x1: number, y1: number, x2: number, y2: number, color = INK, width = 1): string {
@@ -86,8 +86,8 @@ function darkStyle(body: string, colors: readonly { readonly light: string; read
     ['fill', 'stroke']
       .filter((property) => light === INK || body.includes(`${property}="${light}"`))
       .map((property) => {
-        const own = property === 'fill' && light === INK ? `.figure[fill="${light}"],` : '';
-        return `${own}.figure [${property}="${light}"]{${property}:light-dark(${light},${dark})}`;
+        const rootSelector = property === 'fill' && light === INK ? `.figure[fill="${light}"],` : '';
+        return `${rootSelector}.figure [${property}="${light}"]{${property}:light-dark(${light},${dark})}`;
       }),
   );
   return `<style>@supports (color:light-dark(red,red)){svg:root{color-scheme:light dark}${rules.join('')}}</style>`;

@@ -32,10 +32,10 @@ interface Tile extends Pick<Estimate, 'mean' | 'isLowerBound' | 'notInjected'> {
   readonly row: number;
 }
 
-const LINE = 16;
+const LINE_HEIGHT = 16;
 const GAP = 14;
 const SMALL = { size: 12 } as const;
-const KEY = { steps: 10, width: 14, height: 10 } as const;
+const LEGEND = { steps: 10, width: 14, height: 10 } as const;
 
 export function heatMapSvg(figure: HeatMapSpec, width = WIDTH): string {
   return draw(figure, pageSheet({ ...figure, keys: [] }, width), width < WIDTH ? 1 : 2);
@@ -45,54 +45,64 @@ export function heatMapPaperSvg(figure: HeatMapSpec): string {
   return draw(figure, paperSheet(figure, figure.maps.length > 1 ? 2 : 1), 3);
 }
 
-function draw(figure: HeatMapSpec, sheet: Sheet, mostColumns: number): string {
+function draw(figure: HeatMapSpec, sheet: Sheet, maxColumns: number): string {
   const { maps, x, y } = figure;
   const scale = colorScale(figure);
-  const columns = Math.ceil(maps.length / Math.ceil(maps.length / mostColumns));
+  // Balances the rows: four maps are two and two, not three and one.
+  const columns = Math.ceil(maps.length / Math.ceil(maps.length / maxColumns));
   const height = Math.min(260, Math.max(130, 28 * y.ticks.length));
   const yLines = wrapLabel(y.label, height + 20);
-  const left = sheet.left + yLines.length * LINE + max(y.ticks, (text) => textWidth(text, SMALL))! + 12;
+  const left = sheet.left + yLines.length * LINE_HEIGHT + max(y.ticks, (text) => textWidth(text, SMALL))! + 12;
   const width = (sheet.right - left + GAP) / columns - GAP;
   const titles = maps.map(({ title }) => wrapTitle(title, width));
-  const above = max(titles, (lines) => lines.length)! * LINE + 6;
-  const step = above + height + 46;
+  const titleHeight = max(titles, (lines) => lines.length)! * LINE_HEIGHT + 6;
+  const rowPitch = titleHeight + height + 46;
   const parts = maps.flatMap(({ tiles }, i) => {
-    const [from, top] = [left + (i % columns) * (width + GAP), sheet.top + Math.floor(i / columns) * step + above];
-    const area = { left: from, right: from + width, top, bottom: top + height };
+    const [mapLeft, top] = [
+      left + (i % columns) * (width + GAP),
+      sheet.top + Math.floor(i / columns) * rowPitch + titleHeight,
+    ];
+    const area = { left: mapLeft, right: mapLeft + width, top, bottom: top + height };
     const centred = { anchor: 'middle' };
     const rowLabels = [
-      ...spaced(y.ticks, height, LINE).map(([text, at]) =>
-        textAt(from - 6, area.bottom - at + 4, text, { ...SMALL, anchor: 'end' }),
+      ...fittingTicks(y.ticks, height, LINE_HEIGHT).map(([text, at]) =>
+        textAt(mapLeft - 6, area.bottom - at + 4, text, { ...SMALL, anchor: 'end' }),
       ),
-      ...yLines.map((text, k) => textAt(sheet.left + 11 + k * LINE, top + height / 2, text, { ...centred, turn: -90 })),
+      ...yLines.map((text, k) =>
+        textAt(sheet.left + 11 + k * LINE_HEIGHT, top + height / 2, text, { ...centred, turn: -90 }),
+      ),
     ];
     return [
-      ...titles[i]!.map((text, k) => textAt(from + width / 2, top - above + 13 + k * LINE, text, centred)),
-      ...tileParts(tiles, area, { ...figure, scale }),
-      ...spaced(x.ticks, width, max(x.ticks, (text) => textWidth(text, SMALL))! + 4).map(([text, at]) =>
-        textAt(from + at, area.bottom + 15, text, { ...SMALL, ...centred }),
+      ...titles[i]!.map((text, k) =>
+        textAt(mapLeft + width / 2, top - titleHeight + 13 + k * LINE_HEIGHT, text, centred),
       ),
-      textAt(from + width / 2, area.bottom + 33, x.label, centred),
+      ...tileParts(tiles, area, { ...figure, scale }),
+      ...fittingTicks(x.ticks, width, max(x.ticks, (text) => textWidth(text, SMALL))! + 4).map(([text, at]) =>
+        textAt(mapLeft + at, area.bottom + 15, text, { ...SMALL, ...centred }),
+      ),
+      textAt(mapLeft + width / 2, area.bottom + 33, x.label, centred),
       ...(i % columns === 0 ? rowLabels : []),
     ];
   });
-  const keyTop = sheet.top + Math.ceil(maps.length / columns) * step;
+  const legendTop = sheet.top + Math.ceil(maps.length / columns) * rowPitch;
   const middle = (left + sheet.right) / 2;
-  const keyLeft = middle - (KEY.steps * KEY.width) / 2;
+  const legendLeft = middle - (LEGEND.steps * LEGEND.width) / 2;
   const labels = wrapLabel(figure.isLogarithmic ? `${figure.label}, log scale` : figure.label, sheet.right - left);
-  return sheet.finish(keyTop + 16 + labels.length * LINE, [
+  return sheet.finish(legendTop + 16 + labels.length * LINE_HEIGHT, [
     ...parts,
-    ...range(KEY.steps).map((i) => shaded({ left: keyLeft + i * KEY.width, top: keyTop, ...KEY }, i / (KEY.steps - 1))),
-    textAt(keyLeft - 5, keyTop + 9, scale.text(scale.low), { ...SMALL, anchor: 'end' }),
-    textAt(2 * middle - keyLeft + 5, keyTop + 9, scale.text(scale.high), SMALL),
-    ...labels.map((text, k) => textAt(middle, keyTop + 26 + k * LINE, text, { anchor: 'middle' })),
+    ...range(LEGEND.steps).map((i) =>
+      shadedRect({ left: legendLeft + i * LEGEND.width, top: legendTop, ...LEGEND }, i / (LEGEND.steps - 1)),
+    ),
+    textAt(legendLeft - 5, legendTop + 9, scale.text(scale.low), { ...SMALL, anchor: 'end' }),
+    textAt(2 * middle - legendLeft + 5, legendTop + 9, scale.text(scale.high), SMALL),
+    ...labels.map((text, k) => textAt(middle, legendTop + 26 + k * LINE_HEIGHT, text, { anchor: 'middle' })),
   ]);
 }
 
 interface ColorScale {
   readonly low: number;
   readonly high: number;
-  /** 0..1 */
+  /** The intensity of a value's colour, 0..1. */
   depth(value: number): number;
   text(value: number): string;
 }
@@ -100,10 +110,10 @@ interface ColorScale {
 function colorScale({ maps, isLogarithmic }: HeatMapSpec): ColorScale {
   const values = maps.flatMap(({ tiles }) => tiles.map(({ mean }) => mean));
   const [low = 1, high = 1] = extent(values);
-  const place = isLogarithmic ? log : (value: number) => value;
-  const linear = scaleLinear([place(low), place(high)], [0, 1]);
+  const transform = isLogarithmic ? log : (value: number) => value;
+  const linear = scaleLinear([transform(low), transform(high)], [0, 1]);
   const decimals = values.every(Number.isInteger) ? 0 : Math.max(decimalsFor(high, 3), decimalsFor(low, 2));
-  return { low, high, depth: (value) => linear(place(value)), text: (value) => value.toFixed(decimals) };
+  return { low, high, depth: (value) => linear(transform(value)), text: (value) => value.toFixed(decimals) };
 }
 
 /** Tiles have their values if all of them fit, and their marks in any case. */
@@ -114,21 +124,22 @@ function tileParts(
 ): readonly string[] {
   const [width, height] = [(area.right - area.left) / x.ticks.length, (area.bottom - area.top) / y.ticks.length];
   const marked = (tile: Tile, value: string): string => (tile.isLowerBound ? '>' : '') + value + starOf(tile);
-  const isRoomy =
-    height >= LINE && tiles.every((tile) => textWidth(marked(tile, scale.text(tile.mean)), SMALL) < width);
+  const doValuesFit =
+    height >= LINE_HEIGHT && tiles.every((tile) => textWidth(marked(tile, scale.text(tile.mean)), SMALL) < width);
   return tiles.map((tile) => {
     const [left, top] = [area.left + tile.column * width, area.bottom - (tile.row + 1) * height];
     const depth = scale.depth(tile.mean);
-    const text = marked(tile, isRoomy ? scale.text(tile.mean) : '');
+    const text = marked(tile, doValuesFit ? scale.text(tile.mean) : '');
     const look = { ...SMALL, anchor: 'middle', color: depth > 0.75 ? CARD : INK };
     return (
-      shaded({ left, top, width, height }, depth) + (text && textAt(left + width / 2, top + height / 2 + 4, text, look))
+      shadedRect({ left, top, width, height }, depth) +
+      (text && textAt(left + width / 2, top + height / 2 + 4, text, look))
     );
   });
 }
 
 /** One hue, so that the order survives in greyscale. */
-function shaded(
+function shadedRect(
   { left, top, width, height }: Readonly<Record<'left' | 'top' | 'width' | 'height', number>>,
   depth: number,
 ): string {
@@ -136,7 +147,7 @@ function shaded(
 }
 
 /** As many ticks as fit, each with the middle of its tile. */
-function spaced(
+function fittingTicks(
   ticks: readonly string[],
   length: number,
   room: number,

@@ -22,8 +22,8 @@ type Point = FigureSeries['points'][number];
 type Scale = (value: number) => number;
 
 /** Names beside the lines may take this share of the figure. Longer ones stand above it. */
-const MAX_BESIDE = 0.32;
-const NAME = { bold: true, size: 14 } as const;
+const MAX_NAME_WIDTH_SHARE = 0.32;
+const NAME_FONT = { bold: true, size: 14 } as const;
 const NAME_LINE = 18;
 const VALUE_LINE = 17;
 /** The marks of more points would merge into a thick line. */
@@ -40,20 +40,20 @@ export function lineFigureSvg(figure: FigureSpec, width = WIDTH): string {
   const xs = points.map(([x]) => x);
   const colors = colorsByName(series);
   const named = series.filter((each) => counterpart(each, series) === undefined && each.points.some(isFinitePoint));
-  const widest = named.reduce((most, { name }) => Math.max(most, textWidth(name, NAME)), 0);
+  const widest = named.reduce((most, { name }) => Math.max(most, textWidth(name, NAME_FONT)), 0);
   // Dots have no end at which a name could stand.
-  const areBeside =
-    widest <= width * MAX_BESIDE && named.length <= 12 && named.every(({ hasDots }) => hasDots !== true);
-  const isBrief = aside !== undefined;
+  const areNamesBeside =
+    widest <= width * MAX_NAME_WIDTH_SHARE && named.length <= 12 && named.every(({ hasDots }) => hasDots !== true);
+  const hasUnitsOnTicks = aside !== undefined;
   const unit = unitOf(yLabel);
   const heading: Heading = {
     width,
     title,
     aside,
-    yLabel: isBrief ? '' : yLabel,
-    xLabel: isBrief ? '' : xUnit === '' ? xLabel : `${xLabel} (${xUnit})`,
+    yLabel: hasUnitsOnTicks ? '' : yLabel,
+    xLabel: hasUnitsOnTicks ? '' : xUnit === '' ? xLabel : `${xLabel} (${xUnit})`,
     keys: [
-      ...(areBeside
+      ...(areNamesBeside
         ? []
         : named
             .filter(({ name }) => name !== '')
@@ -62,8 +62,8 @@ export function lineFigureSvg(figure: FigureSpec, width = WIDTH): string {
     ],
   };
   const vertical = yAxis(points, { ...figure, count: 5, steps: 5, reach: 2 });
-  const yTexts = tickTexts(vertical.texts, isBrief ? unit : '');
-  const frame = plotArea(heading, { ticks: yTexts, beside: areBeside ? widest + 16 : 12 });
+  const yTexts = tickTexts(vertical.texts, hasUnitsOnTicks ? unit : '');
+  const frame = plotArea(heading, { ticks: yTexts, beside: areNamesBeside ? widest + 16 : 12 });
   const y = vertical.scale([frame.bottom, frame.top]);
   const count = width < WIDTH ? 5 : 8;
   const { x, ticks } = xAxis(xs, {
@@ -72,11 +72,11 @@ export function lineFigureSvg(figure: FigureSpec, width = WIDTH): string {
     count,
     // The points of a search for a threshold are uneven.
     mostOwn: threshold === undefined ? count : 0,
-    unit: isBrief ? xUnit : '',
+    unit: hasUnitsOnTicks ? xUnit : '',
   });
   const linesFirst = [...series].sort((a, b) => Number(a.measured ?? false) - Number(b.measured ?? false));
   const notes = figure.note ? wrapText(figure.note, { width: width - 2 * edgeOf(width), size: 13 }) : [];
-  const notesTop = frame.bottom + (isBrief ? 50 : 72);
+  const notesTop = frame.bottom + (hasUnitsOnTicks ? 50 : 72);
   return plotDocument(
     heading,
     {
@@ -90,7 +90,7 @@ export function lineFigureSvg(figure: FigureSpec, width = WIDTH): string {
       ...linesFirst.map((each) => drawSeries(each, colors.get(each.name)!, { x, y, frame })),
       ...series.flatMap((each) => pointMarks(each, colors.get(each.name)!, { x, y })),
       ...notes.map((text, i) => textAt(edgeOf(width), notesTop + i * TICK_LINE, text, { color: SOFT })),
-      ...(areBeside ? namesBeside(named, { colors, y, left: frame.right + 16, unit }) : []),
+      ...(areNamesBeside ? namesBeside(named, { colors, y, left: frame.right + 16, unit }) : []),
     ],
   );
 }
@@ -104,7 +104,7 @@ function keyOf(name: string, color: string, isMeasured: boolean): Key {
   return { name, color, isMeasured };
 }
 
-/** Where the measured series that belong to a line come from. */
+/** Legend entries for the sources of the measurements that accompany simulated lines. */
 function sourceKeys(series: readonly FigureSeries[]): readonly Key[] {
   const sources = series.flatMap((each) => {
     const simulated = counterpart(each, series);
@@ -130,7 +130,7 @@ function namesBeside(series: readonly FigureSeries[], { colors, y, left, unit }:
     .sort((a, b) => a.at - b.at);
   const isRoomy = ends.every(({ at }, i) => i === 0 || at - ends[i - 1]!.at >= NAME_LINE + VALUE_LINE);
   const hasValues = isRoomy && ends.length > 1 && unit !== '';
-  const places = apart(
+  const places = spreadApart(
     ends.map(({ at }) => at),
     NAME_LINE,
   );
@@ -139,12 +139,12 @@ function namesBeside(series: readonly FigureSeries[], { colors, y, left, unit }:
     const last = hasValues
       ? textAt(left, at + VALUE_LINE, `${boundText(ends[i]!)}${significant(value, 3)} ${unit}`, { color: SOFT })
       : '';
-    return textAt(left, at, name, { ...NAME, color: colors.get(name)! }) + last;
+    return textAt(left, at, name, { ...NAME_FONT, color: colors.get(name)! }) + last;
   });
 }
 
 /** Moves ascending positions apart until they differ by `gap`, each as little as possible. */
-function apart(positions: readonly number[], gap: number): number[] {
+function spreadApart(positions: readonly number[], gap: number): number[] {
   const groups: { sum: number; count: number }[] = [];
   const middle = ({ sum, count }: { sum: number; count: number }) => sum / count;
   for (const position of positions) {
@@ -176,8 +176,8 @@ interface Scales {
 
 function drawSeries(series: FigureSeries, color: string, { x, y, frame }: Scales): string {
   const points = series.points.filter(isFinitePoint);
-  if (series.measured) return points.map(([px0, py0]) => ring(x(px0), y(py0), color, series.hasDots)).join('');
-  if (series.hasDots) return points.map(([px0, py0]) => dot(x(px0), y(py0), color)).join('');
+  if (series.measured) return points.map(([dataX, dataY]) => ring(x(dataX), y(dataY), color, series.hasDots)).join('');
+  if (series.hasDots) return points.map(([dataX, dataY]) => dot(x(dataX), y(dataY), color)).join('');
   const band = area<Point>()
     .x(([at]) => x(at))
     .y0((point) => y(bandOf(point)[0]))
@@ -189,14 +189,14 @@ function drawSeries(series: FigureSeries, color: string, { x, y, frame }: Scales
     .digits(1);
   const hasBand = points.some(([, , low, high]) => low !== undefined && high !== undefined && high > low);
   const shade = hasBand ? `<path d="${band(points) ?? ''}" fill="${color}" fill-opacity="0.18"/>` : '';
-  const leaves = points.some((point) =>
+  const overflowsFrame = points.some((point) =>
     bandOf(point).some((end) => y(end) < frame.top - 0.05 || y(end) > frame.bottom + 0.05),
   );
   // Smaller than the rings and dots of measurements.
   const marks = (points.length <= MAX_MARKED ? points : []).map(
     ([at, value]) => `<circle cx="${px(x(at))}" cy="${px(y(value))}" r="3.2" fill="${color}"/>`,
   );
-  return `${leaves ? cut(shade, frame) : shade}<path d="${path(points) ?? ''}" fill="none" stroke="${color}" stroke-width="2.6" stroke-linejoin="round"/>${marks.join('')}`;
+  return `${overflowsFrame ? clipTo(shade, frame) : shade}<path d="${path(points) ?? ''}" fill="none" stroke="${color}" stroke-width="2.6" stroke-linejoin="round"/>${marks.join('')}`;
 }
 
 /** An arrow upwards from each point that is a lower bound, and an asterisk beside each that is starred. */
@@ -218,7 +218,7 @@ export function pointMarks(
 }
 
 /** Shows only what lies in an area: a nested drawing ends at its edges. */
-function cut(parts: string, { left, right, top, bottom }: PlotArea): string {
+function clipTo(parts: string, { left, right, top, bottom }: PlotArea): string {
   const [x, y, width, height] = [left, top, right - left, bottom - top].map(px);
   return `<svg x="${x}" y="${y}" width="${width}" height="${height}" viewBox="${x} ${y} ${width} ${height}">${parts}</svg>`;
 }

@@ -6,8 +6,8 @@ import {
   ScrapeRecord,
 } from '../run/scrapes/scrape-record.js';
 
-/** The only metric that is a date. */
-const START = 'process_start_time_seconds';
+/** The only metric whose value is a timestamp, so it is shifted from virtual time to Unix time. */
+const START_TIME_METRIC = 'process_start_time_seconds';
 
 /**
  * Writes scraped metrics as OpenMetrics text, as `promtool tsdb create-blocks-from openmetrics` reads it.
@@ -16,14 +16,14 @@ const START = 'process_start_time_seconds';
  *
  * Source: OpenMetrics 1.0, "Text format".
  *
- * @param metrics without times, values have none either
+ * @param metrics if `timesMs` is empty, the samples get no timestamps
  * @param startSec the date of the run's beginning, as Unix time
  */
 export function* openMetrics({ timesMs, leadMs, families }: ScrapedMetrics, startSec: number): Generator<string> {
   const times = timesMs.map((ms) => timeText(startSec + ms / 1000));
   for (const family of families) {
     yield `# TYPE ${family.name} ${family.type}\n# HELP ${family.name} ${escapeText(family.help)}\n`;
-    const offset = family.name === START ? startSec - leadMs / 1000 : 0;
+    const offset = family.name === START_TIME_METRIC ? startSec - leadMs / 1000 : 0;
     for (const series of family.series) yield seriesText(family, series, { times, offset });
   }
   yield '# EOF\n';

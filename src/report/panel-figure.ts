@@ -27,7 +27,7 @@ export interface LinePanel {
 
 type Point = FigureSeries['points'][number];
 
-const LINE = 16;
+const LINE_HEIGHT = 16;
 const GAP = 16;
 
 /** With the colours, these keep lines apart where a paper is printed in grey. */
@@ -43,7 +43,7 @@ const MARKS = [
 
 interface Look {
   readonly color: string;
-  /** Its place among the names. */
+  /** The index of the series, which selects its dashes and its marker. */
   readonly number: number;
 }
 
@@ -51,7 +51,7 @@ export function panelFigureSvg(figure: PanelFigureSpec, width = WIDTH): string {
   const looks = looksOf(figure);
   const keys = [...looks].flatMap(([name, { color }]) => (name === '' ? [] : [{ name, color, isMeasured: false }]));
   const sheet = pageSheet({ title: figure.title, aside: figure.aside, keys, note: noteOf(figure) }, width);
-  return draw(figure, sheet, { mostColumns: width < WIDTH ? 2 : figure.panels.length > 9 ? 4 : 3, top: sheet.top });
+  return draw(figure, sheet, { maxColumns: width < WIDTH ? 2 : figure.panels.length > 9 ? 4 : 3, top: sheet.top });
 }
 
 export function panelPaperSvg(figure: PanelFigureSpec): string {
@@ -62,13 +62,13 @@ export function panelPaperSvg(figure: PanelFigureSpec): string {
   for (const [name, look] of looksOf(figure)) {
     if (name === '') continue;
     const width = 34 + textWidth(name);
-    if (x > sheet.left && x + width > sheet.right) [x, y] = [sheet.left, y + LINE + 2];
+    if (x > sheet.left && x + width > sheet.right) [x, y] = [sheet.left, y + LINE_HEIGHT + 2];
     const hasLine = !figure.panels.some(({ series }) => series.some((each) => each.hasDots));
     const sample = hasLine ? strokeOf(`M${px(x)},${px(y)}h28`, look, true) : '';
     keys.push(sample + markAt(x + 14, y, look) + textAt(x + 33, y + 4.5, name));
     x += width + 14;
   }
-  return draw(figure, sheet, { mostColumns: isWide ? 4 : 2, top: keys.length === 0 ? sheet.top : y + 14 }, keys);
+  return draw(figure, sheet, { maxColumns: isWide ? 4 : 2, top: keys.length === 0 ? sheet.top : y + 14 }, keys);
 }
 
 function noteOf(figure: PanelFigureSpec): string {
@@ -93,14 +93,14 @@ function hasOneScale({ panels, isShared, isYLogarithmic }: PanelFigureSpec): boo
 }
 
 interface Layout {
-  readonly mostColumns: number;
+  readonly maxColumns: number;
   readonly top: number;
 }
 
 function draw(figure: PanelFigureSpec, sheet: Sheet, layout: Layout, keys: readonly string[] = []): string {
   const { panels, xLabel, xUnit, yLabel, isLogarithmic = false } = figure;
   const { isPaper, soft } = sheet;
-  const columns = Math.ceil(panels.length / Math.ceil(panels.length / layout.mostColumns));
+  const columns = Math.ceil(panels.length / Math.ceil(panels.length / layout.maxColumns));
   const widthFrom = (start: number): number => (sheet.right - start + GAP) / columns - GAP;
   const height = Math.min(190, Math.max(100, 0.6 * widthFrom(sheet.left)));
   // In a paper, the name of the vertical axis stands at the left.
@@ -110,7 +110,7 @@ function draw(figure: PanelFigureSpec, sheet: Sheet, layout: Layout, keys: reado
         Math.ceil(panels.length / columns) * (height + 24),
       )
     : [];
-  const left = sheet.left + (isPaper ? yLines.length * LINE + 4 : 0);
+  const left = sheet.left + (isPaper ? yLines.length * LINE_HEIGHT + 4 : 0);
   const width = widthFrom(left);
   const count = width > 300 ? 5 : 3;
   const all = panels.flatMap(pointsOf);
@@ -128,23 +128,25 @@ function draw(figure: PanelFigureSpec, sheet: Sheet, layout: Layout, keys: reado
   let bottom = layout.top - 30;
   for (let first = 0; first < panels.length; first += columns) {
     const lines = Math.max(...titles.slice(first, first + columns).map((each) => each.length));
-    const top = bottom + 30 + lines * LINE + 12;
+    const top = bottom + 30 + lines * LINE_HEIGHT + 12;
     bottom = top + height;
     for (let i = first; i < Math.min(panels.length, first + columns); i++) {
-      const from = left + (i - first) * (width + GAP);
-      const frame: PlotArea = { left: from + ticksWidth, right: from + width - 12, top, bottom };
+      const panelLeft = left + (i - first) * (width + GAP);
+      const frame: PlotArea = { left: panelLeft + ticksWidth, right: panelLeft + width - 12, top, bottom };
       // In a paper, marks and whiskers keep clear of the vertical axis.
       const range = [frame.left + (isPaper ? 10 : 0), frame.right] as const;
       const { x, ticks } = xAxis(xs, { range, isLogarithmic, count, mostOwn: count + 3, unit: isPaper ? '' : xUnit });
-      const place = scales[i]!.scale([bottom, top]);
-      const y = (value: number): number => Math.min(bottom, Math.max(top, place(value)));
-      const above = top - 14 - (titles[i]!.length - 1) * LINE;
+      const unclampedY = scales[i]!.scale([bottom, top]);
+      const y = (value: number): number => Math.min(bottom, Math.max(top, unclampedY(value)));
+      const titleY = top - 14 - (titles[i]!.length - 1) * LINE_HEIGHT;
       const small = { size: 12, color: soft };
       parts.push(
         ...titles[i]!.map((text, k) =>
           isPaper
-            ? textAt(from + (width + ticksWidth - 12) / 2, above + k * LINE + 4, text, { anchor: 'middle' })
-            : textAt(from, above + k * LINE, text, { bold: true }),
+            ? textAt(panelLeft + (width + ticksWidth - 12) / 2, titleY + k * LINE_HEIGHT + 4, text, {
+                anchor: 'middle',
+              })
+            : textAt(panelLeft, titleY + k * LINE_HEIGHT, text, { bold: true }),
         ),
         ...scales[i]!.ticks.map((value, k) => {
           const grid = `<path d="M${px(frame.left)},${px(y(value))}H${px(frame.right)}" stroke="${GRID}"/>`;
@@ -157,12 +159,16 @@ function draw(figure: PanelFigureSpec, sheet: Sheet, layout: Layout, keys: reado
     }
   }
   if (!isPaper) return sheet.finish(bottom + 30, parts);
-  const about = [xUnit, isLogarithmic ? 'log scale' : ''].filter((text) => text !== '').join(', ');
+  const xDetails = [xUnit, isLogarithmic ? 'log scale' : ''].filter((text) => text !== '').join(', ');
   const middle = (layout.top + 12 + bottom) / 2;
   return sheet.finish(bottom + 38, [
     ...parts,
-    textAt((left + sheet.right) / 2, bottom + 35, about === '' ? xLabel : `${xLabel} (${about})`, { anchor: 'middle' }),
-    ...yLines.map((text, k) => textAt(sheet.left + 11 + k * LINE, middle, text, { anchor: 'middle', turn: -90 })),
+    textAt((left + sheet.right) / 2, bottom + 35, xDetails === '' ? xLabel : `${xLabel} (${xDetails})`, {
+      anchor: 'middle',
+    }),
+    ...yLines.map((text, k) =>
+      textAt(sheet.left + 11 + k * LINE_HEIGHT, middle, text, { anchor: 'middle', turn: -90 }),
+    ),
   ]);
 }
 
@@ -171,7 +177,7 @@ function axesOf({ left, right, top, bottom }: PlotArea, ticks: readonly Tick[]):
   return `<path d="M${px(left)},${px(top)}V${px(bottom)}H${px(right)}${marks}" fill="none" stroke="${INK}"/>`;
 }
 
-interface Pen {
+interface DrawContext {
   readonly x: (value: number) => number;
   readonly y: (value: number) => number;
   readonly looks: ReadonlyMap<string, Look>;
@@ -181,7 +187,7 @@ interface Pen {
 /** More points than these get a band instead of whiskers, and no marks. */
 const MAX_MARKED = 15;
 
-function panelParts({ series, others = [] }: LinePanel, { x, y, looks, isPaper }: Pen): readonly string[] {
+function panelParts({ series, others = [] }: LinePanel, { x, y, looks, isPaper }: DrawContext): readonly string[] {
   const pathOf = line<Point>(
     ([at]) => x(at),
     ([, value]) => y(value),
@@ -191,19 +197,19 @@ function panelParts({ series, others = [] }: LinePanel, { x, y, looks, isPaper }
     (point) => y(bandOf(point)[0]),
     (point) => y(bandOf(point)[1]),
   ).digits(1);
-  const behind = others.map(
+  const background = others.map(
     ({ points }) =>
       `<path d="${pathOf(points.filter(isFinitePoint))}" fill="none" stroke="${SOFT}" stroke-opacity="0.25"/>`,
   );
-  const own = series.map(({ name, points: all, hasDots = false }) => {
+  const foreground = series.map(({ name, points: all, hasDots = false }) => {
     const points = all.filter(isFinitePoint);
     const look = looks.get(name)!;
     const isMarked = hasDots || points.length <= MAX_MARKED;
-    const uncertain = points.filter((point) => bandOf(point)[1] > bandOf(point)[0]);
-    const whiskers = uncertain.map((point) => {
+    const withInterval = points.filter((point) => bandOf(point)[1] > bandOf(point)[0]);
+    const whiskers = withInterval.map((point) => {
       const [low, high] = bandOf(point);
       const at = x(point[0]);
-      // A whisker that is cut off has no cap.
+      // A whisker that is cut off has no cap. `y` clamps there, so a slightly larger value has the same position.
       const caps = [low, high]
         .filter((end) => y(end) !== y(end * 1.001))
         .map((end) => `M${px(at - 3)},${px(y(end))}h6`);
@@ -213,12 +219,16 @@ function panelParts({ series, others = [] }: LinePanel, { x, y, looks, isPaper }
       ? `<path d="${whiskers.join('')}" stroke="${look.color}"/>`
       : `<path d="${bandAround(points)}" fill="${look.color}" fill-opacity="0.18"/>`;
     return [
-      uncertain.length > 0 ? interval : '',
+      withInterval.length > 0 ? interval : '',
       hasDots ? '' : strokeOf(pathOf(points) ?? '', look, isPaper),
       ...(isMarked ? points.map(([at, value]) => markAt(x(at), y(value), look)) : []),
     ].join('');
   });
-  return [...behind, ...own, ...series.flatMap((each) => pointMarks(each, looks.get(each.name)!.color, { x, y }))];
+  return [
+    ...background,
+    ...foreground,
+    ...series.flatMap((each) => pointMarks(each, looks.get(each.name)!.color, { x, y })),
+  ];
 }
 
 function strokeOf(path: string, { color, number }: Look, isPaper: boolean): string {

@@ -39,7 +39,7 @@ export interface Heading {
   readonly keys: readonly Key[];
 }
 
-/** Explains a colour or a shape. */
+/** An entry of the legend. */
 export interface Key {
   readonly name: string;
   readonly color: string;
@@ -56,16 +56,17 @@ export function plotArea(heading: Heading, { ticks, beside }: { ticks: readonly 
   return { left: edge + widest + 10, right: width - edge - beside, top, bottom: top + height };
 }
 
+/** The margin of a figure of this width, px. */
 export function edgeOf(width: number): number {
   return width < WIDTH ? 18 : 28;
 }
 
 export function headingHeight(heading: Heading): number {
-  const rows = keyPlaces(heading).at(-1)?.row ?? -1;
-  return belowTitle(heading) + (subtitleOf(heading) === '' ? 0 : 20) + (rows + 1) * KEY_LINE;
+  const lastKeyRow = keyPlaces(heading).at(-1)?.row ?? -1;
+  return titleBottom(heading) + (subtitleOf(heading) === '' ? 0 : 20) + (lastKeyRow + 1) * KEY_LINE;
 }
 
-function belowTitle(heading: Heading): number {
+function titleBottom(heading: Heading): number {
   return edgeOf(heading.width) + titleLines(heading).length * TITLE_LINE;
 }
 
@@ -76,10 +77,10 @@ function titleLines({ title, width }: Heading): string[] {
 /** The aside moves below a title that leaves it no room. */
 function subtitleOf(heading: Heading): string {
   const { aside = '', yLabel } = heading;
-  return isBeside(heading) ? yLabel : [aside, yLabel].filter((text) => text !== '').join(', ');
+  return fitsBesideTitle(heading) ? yLabel : [aside, yLabel].filter((text) => text !== '').join(', ');
 }
 
-function isBeside({ title, aside = '', width }: Heading): boolean {
+function fitsBesideTitle({ title, aside = '', width }: Heading): boolean {
   return textWidth(title, TITLE) + textWidth(aside) + 24 <= width - 2 * edgeOf(width);
 }
 
@@ -105,7 +106,7 @@ export function unitOf(label: string): string {
   return /\(([^)]+)\)$/.exec(label)?.[1] ?? '';
 }
 
-/** The highest tick names the unit of all. */
+/** Appends the unit to the last tick label. */
 export function tickTexts(texts: readonly string[], unit: string): string[] {
   return texts.map((text, i) => (i === texts.length - 1 && unit !== '' ? `${text} ${unit}` : text));
 }
@@ -115,10 +116,10 @@ export function headingParts(heading: Heading): string[] {
   const { aside, keys, width } = heading;
   const edge = edgeOf(width);
   const subtitle = subtitleOf(heading);
-  const titleEnd = belowTitle(heading);
+  const titleEnd = titleBottom(heading);
   const keysTop = titleEnd + (subtitle === '' ? 17 : 37);
   const places = keyPlaces(heading);
-  const hasAside = aside !== undefined && isBeside(heading);
+  const hasAside = aside !== undefined && fitsBesideTitle(heading);
   return [
     ...titleLines(heading).map((line, i) => textAt(edge, edge + 14 + i * TITLE_LINE, line, TITLE)),
     ...(hasAside ? [textAt(width - edge, edge + 14, aside, { anchor: 'end', color: SOFT })] : []),

@@ -7,7 +7,7 @@ import { boundText, significant } from './numbers.js';
 import { unitOf, WIDTH } from './plot-frame.js';
 import { OWN_SCALES, pageSheet, paperSheet, type Sheet, sharesScale, wrapLabel, wrapTitle } from './sheet.js';
 
-/** Things without a natural order, one below the other, each with a bar. Their names may be as long as they like. */
+/** A horizontal bar chart with one row per category. Long names are wrapped. */
 export interface RankFigureSpec {
   readonly title: string;
   readonly aside?: string | undefined;
@@ -26,7 +26,7 @@ export interface RankPanel {
   readonly label: string;
   /** One for each row, with the ends of its whisker; undefined where nothing was measured. */
   readonly values: readonly (readonly [value: number, low?: number, high?: number] | undefined)[];
-  /** Whether the whiskers reach to real runs. Otherwise they are intervals, which may be cut off. */
+  /** Whether the whiskers show a range of observed values. Otherwise they are confidence intervals, which may be cut off. */
   readonly isRange?: boolean;
   /** The rows whose values are lower bounds. */
   readonly bounds?: readonly number[];
@@ -36,9 +36,9 @@ export interface RankPanel {
   readonly best?: readonly number[];
 }
 
-const LINE = 16;
+const LINE_HEIGHT = 16;
 const GAP = 22;
-const BAR = COLORS['member-1'].light;
+const BAR_COLOR = COLORS['member-1'].light;
 
 export function rankFigureSvg(figure: RankFigureSpec, width = WIDTH): string {
   return draw(figure, pageSheet({ ...figure, keys: [], note: noteOf(figure) }, width), width < WIDTH ? 1 : 3);
@@ -50,8 +50,9 @@ export function rankPaperSvg(figure: RankFigureSpec): string {
 }
 
 function noteOf({ panels, note, isShared }: RankFigureSpec): string {
-  const isMixed = !isShared && panels.every(({ label }) => label === panels[0]!.label) && !hasOneScale(panels);
-  return sentences(isMixed ? OWN_SCALES : '', note);
+  const hasSeparateScales =
+    !isShared && panels.every(({ label }) => label === panels[0]!.label) && !hasOneScale(panels);
+  return sentences(hasSeparateScales ? OWN_SCALES : '', note);
 }
 
 function hasOneScale(panels: readonly RankPanel[]): boolean {
@@ -68,49 +69,53 @@ function reachOf(panel: RankPanel): number {
   return panel.isRange ? furthest : Math.min(furthest, 1.5 * highestOf(panel) || furthest);
 }
 
-function draw({ rows, panels, isShared }: RankFigureSpec, sheet: Sheet, mostColumns: number): string {
+function draw({ rows, panels, isShared }: RankFigureSpec, sheet: Sheet, maxColumns: number): string {
   const { left, right } = sheet;
   const names = rows.map((name) => wrapText(name, { width: 0.42 * (right - left), size: 13 }));
   const namesWidth = Math.max(...names.flat().map((line) => textWidth(line))) + 8;
   const padding = sheet.isPaper ? 3 : rows.length * panels.length > 8 ? 7 : 20;
-  const heights = names.map((lines) => lines.length * LINE + padding);
+  const heights = names.map((lines) => lines.length * LINE_HEIGHT + padding);
   const offsets = heights.map((_, i) => heights.slice(0, i).reduce((sum, each) => sum + each, 0));
   // Four panels are two and two, not three and one.
-  const columns = Math.ceil(panels.length / Math.ceil(panels.length / mostColumns));
+  const columns = Math.ceil(panels.length / Math.ceil(panels.length / maxColumns));
   const width = (right - left - namesWidth + GAP) / columns - GAP;
-  const shared = isShared || hasOneScale(panels) ? Math.max(...panels.map(reachOf)) : undefined;
+  const sharedReach = isShared || hasOneScale(panels) ? Math.max(...panels.map(reachOf)) : undefined;
   const parts: string[] = [];
   let top = sheet.top;
   for (let first = 0; first < panels.length; first += columns) {
-    const beside = panels.slice(first, first + columns);
-    const titles = beside.map(({ title }) => wrapTitle(title, width));
-    const rowsTop = top + Math.max(...titles.map((lines) => lines.length)) * LINE + 6;
+    const panelRow = panels.slice(first, first + columns);
+    const titles = panelRow.map(({ title }) => wrapTitle(title, width));
+    const rowsTop = top + Math.max(...titles.map((lines) => lines.length)) * LINE_HEIGHT + 6;
     const middles = offsets.map((offset, i) => rowsTop + offset + heights[i]! / 2);
     const bottom = rowsTop + offsets.at(-1)! + heights.at(-1)!;
     for (const [row, lines] of names.entries()) {
-      const y = middles[row]! + 4.5 - ((lines.length - 1) * LINE) / 2;
-      parts.push(...lines.map((line, i) => textAt(left + namesWidth - 8, y + i * LINE, line, { anchor: 'end' })));
+      const y = middles[row]! + 4.5 - ((lines.length - 1) * LINE_HEIGHT) / 2;
+      parts.push(
+        ...lines.map((line, i) => textAt(left + namesWidth - 8, y + i * LINE_HEIGHT, line, { anchor: 'end' })),
+      );
     }
-    for (const [i, panel] of beside.entries()) {
+    for (const [i, panel] of panelRow.entries()) {
       const from = left + namesWidth + i * (width + GAP);
-      const above = rowsTop - 8 - (titles[i]!.length - 1) * LINE;
-      parts.push(...titles[i]!.map((line, k) => textAt(from, above + k * LINE, line, { bold: true })));
-      const place = { from, width, top: rowsTop, bottom, middles, thickness: Math.min(22, LINE + padding - 6) };
-      parts.push(...panelParts(panel, { ...place, reach: shared ?? reachOf(panel) }, sheet));
+      const titleY = rowsTop - 8 - (titles[i]!.length - 1) * LINE_HEIGHT;
+      parts.push(...titles[i]!.map((line, k) => textAt(from, titleY + k * LINE_HEIGHT, line, { bold: true })));
+      const layout = { from, width, top: rowsTop, bottom, middles, thickness: Math.min(22, LINE_HEIGHT + padding - 6) };
+      parts.push(...panelParts(panel, { ...layout, reach: sharedReach ?? reachOf(panel) }, sheet));
     }
     top =
       bottom +
-      (sheet.isPaper ? 26 + LINE * Math.max(...beside.map(({ label }) => wrapLabel(label, width).length)) : 34);
+      (sheet.isPaper
+        ? 26 + LINE_HEIGHT * Math.max(...panelRow.map(({ label }) => wrapLabel(label, width).length))
+        : 34);
   }
   return sheet.finish(top, parts);
 }
 
-interface Place {
+interface PanelLayout {
   readonly from: number;
   readonly width: number;
   readonly top: number;
   readonly bottom: number;
-  /** Of each row. */
+  /** The y of each row's centre. */
   readonly middles: readonly number[];
   readonly thickness: number;
   /** The greatest value on the scale. */
@@ -119,10 +124,10 @@ interface Place {
 
 function panelParts(
   { values, label, best = [], bounds = [], starred = [] }: RankPanel,
-  place: Place,
+  layout: PanelLayout,
   { isPaper, soft }: Sheet,
 ): string[] {
-  const { from, width, top, bottom, middles, thickness, reach } = place;
+  const { from, width, top, bottom, middles, thickness, reach } = layout;
   const unit = unitOf(label).replace(/^(?=\w)/, ' ');
   const isRoomy = width > 300;
   const texts = values.map((each, row) => {
@@ -135,15 +140,18 @@ function panelParts(
   const tickWidth = textWidth(countText(reach));
   const end = from + width - Math.max(14, tickWidth / 2 + 4, ...texts.map((text) => textWidth(text, { size: 12 }) + 6));
   // There may be half as many ticks again as were asked for.
-  const count = Math.max(1, Math.min(isRoomy ? 5 : width > 150 ? 3 : 2, Math.floor((end - from) / (1.6 * tickWidth))));
+  const tickCount = Math.max(
+    1,
+    Math.min(isRoomy ? 5 : width > 150 ? 3 : 2, Math.floor((end - from) / (1.6 * tickWidth))),
+  );
   const x = scaleLinear()
     .domain([0, reach > 0 ? reach : 1])
     .range([from, end])
     .clamp(true);
   // In a paper, values are read off the scale, so it ends at a tick.
-  if (isPaper) x.nice(count);
-  const ticks = x.ticks(count).map((value, i, all) => {
-    const text = `${x.tickFormat(count)(value)}${!isPaper && i === all.length - 1 ? unit : ''}`;
+  if (isPaper) x.nice(tickCount);
+  const ticks = x.ticks(tickCount).map((value, i, all) => {
+    const text = `${x.tickFormat(tickCount)(value)}${!isPaper && i === all.length - 1 ? unit : ''}`;
     const line = `<path d="M${px(x(value))},${px(top)}V${px(bottom)}" stroke="${value === 0 ? soft : GRID}"/>`;
     return line + textAt(x(value), bottom + 16, text, { anchor: 'middle', color: soft });
   });
@@ -152,7 +160,7 @@ function panelParts(
     if (each === undefined) return textAt(from + 6, y + 4, 'not measured', { size: 12, color: soft });
     const [value, low = value, high = value] = each;
     const opacity = isPaper || best.length === 0 ? 0.6 : best.includes(row) ? 0.95 : 0.4;
-    const bar = `<rect x="${px(from)}" y="${px(y - thickness / 2)}" width="${px(x(value) - from)}" height="${thickness}" fill="${BAR}" fill-opacity="${opacity}"/>`;
+    const bar = `<rect x="${px(from)}" y="${px(y - thickness / 2)}" width="${px(x(value) - from)}" height="${thickness}" fill="${BAR_COLOR}" fill-opacity="${opacity}"/>`;
     const caps = [low, high]
       .filter((at) => at >= 0 && at <= x.domain()[1]!)
       .map((at) => `M${px(x(at))},${px(y - 3.5)}v7`);
@@ -162,7 +170,7 @@ function panelParts(
     return bar + whisker + (texts[row] === '' ? '' : textAt(x(Math.max(value, high)) + 6, y + 4, texts[row]!, look));
   });
   const below = (isPaper ? wrapLabel(label, width) : []).map((line, i) =>
-    textAt((from + end) / 2, bottom + 34 + i * LINE, line, { anchor: 'middle' }),
+    textAt((from + end) / 2, bottom + 34 + i * LINE_HEIGHT, line, { anchor: 'middle' }),
   );
   return [...ticks, ...bars, ...below];
 }

@@ -16,7 +16,7 @@ export interface RequestRecord {
   readonly member: string | undefined;
   /** gRPC's status code, if there was no answer. */
   readonly error: string | undefined;
-  /** Undefined if it was never sent. */
+  /** The member of the last attempt; undefined if it was never sent. */
   readonly lastTried: string | undefined;
   readonly errorText: string | undefined;
 }
@@ -69,8 +69,8 @@ export function requestTable(requests: readonly RequestRecord[], startUs: number
   return { columns: COLUMNS, rows: inOrder.map((request) => rowOf(request, startUs)) };
 }
 
-function rowOf(of: RequestRecord, startUs: number): readonly ColumnValue[] {
-  const { client, request, serializable, key, member, error, lastTried, errorText } = of;
-  const times = [(of.invokedUs - startUs) / 1000, (of.returnedUs - of.invokedUs) / 1000];
+function rowOf(record: RequestRecord, startUs: number): readonly ColumnValue[] {
+  const { client, request, serializable, key, member, error, lastTried, errorText } = record;
+  const times = [(record.invokedUs - startUs) / 1000, (record.returnedUs - record.invokedUs) / 1000];
   return [...times, client, request, serializable, key, member, error, lastTried, errorText];
 }

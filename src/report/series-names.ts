@@ -5,7 +5,7 @@ interface Named {
   readonly measured?: boolean;
 }
 
-/** Maximum number of distinguishable lines. */
+/** The colours of lines. No more lines than these can be told apart. */
 export const SERIES_COLORS: readonly string[] = [
   ...Object.entries(COLORS).flatMap(([name, { light }]) => (name.startsWith('member-') ? [light] : [])),
   COLORS.ink.light,

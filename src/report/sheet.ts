@@ -1,7 +1,7 @@
 import { escapeXml, INK, px, SOFT, svgDocument, textAt, textWidth, wrapText } from './figure-frame.js';
 import { edgeOf, type Heading, headingHeight, headingParts } from './plot-frame.js';
 
-/** What a figure is drawn on: a card of a page, or a column of a paper. */
+/** What a figure is drawn on: a card on a web page, or a column of a printed paper. */
 export interface Sheet {
   readonly isPaper: boolean;
   /** The room for the figure's own parts. */
@@ -86,10 +86,10 @@ export function wrapLabel(label: string, width: number): readonly string[] {
 export const OWN_SCALES = 'Each panel has its own scale.';
 
 /** Panels whose highest values are further apart than this get scales of their own: on one, the small ones would lie flat. */
-const MAX_APART = 6;
+const MAX_SCALE_RATIO = 6;
 
 /** Whether panels can share a scale. @param highest the highest value of each */
 export function sharesScale(highest: readonly number[]): boolean {
-  const some = highest.filter((value) => value > 0);
-  return Math.max(0, ...some) <= MAX_APART * Math.min(...some);
+  const positive = highest.filter((value) => value > 0);
+  return Math.max(0, ...positive) <= MAX_SCALE_RATIO * Math.min(...positive);
 }

@@ -19,7 +19,7 @@ export function colors(enabled: boolean): Colors {
   return createColors(enabled);
 }
 
-const NO_RULES = Object.fromEntries(
+const NO_BORDERS = Object.fromEntries(
   ['top', 'bottom', 'left', 'mid', 'right'].flatMap((side) =>
     ['', '-mid', '-left', '-right'].map((part) => [side + part, '']),
   ),
@@ -27,7 +27,7 @@ const NO_RULES = Object.fromEntries(
 
 const GAP = '  ';
 /** Text is not wrapped into fewer columns than these. */
-const NARROWEST = 16;
+const MIN_TEXT_WIDTH = 16;
 
 /**
  * A table in plain columns, without rules. Ends without a newline.
@@ -40,7 +40,7 @@ export function renderTable({ head, rows, right }: TableData, color: Colors): st
     columnOf([name, ...rows.map((row) => row[i] ?? '')].map(clean), right.includes(i)),
   );
   return blocksOf(columns)
-    .map((block) => drawn(narrowed(block), color))
+    .map((block) => drawBlock(narrowed(block), color))
     .join('\n\n');
 }
 
@@ -49,31 +49,36 @@ interface Column {
   readonly cells: readonly string[];
   readonly isRight: boolean;
   readonly width: number;
-  /** With its texts wrapped; of numbers, only the heading is. */
+  /** Its width when wrapped as far as possible. In a numeric column, only the heading wraps. */
   readonly leastWidth: number;
 }
 
 function columnOf(cells: readonly string[], isRight: boolean): Column {
   const widest = (texts: readonly string[]): number => max(texts, widthOf) ?? 0;
   const width = widest(cells.flatMap((cell) => cell.split('\n')));
-  const whole = cells.flatMap((cell, row) => cell.split(isRight && row > 0 ? '\n' : /\s/));
-  return { cells, isRight, width, leastWidth: Math.min(width, Math.max(widest(whole), isRight ? 0 : NARROWEST)) };
+  const unbreakable = cells.flatMap((cell, row) => cell.split(isRight && row > 0 ? '\n' : /\s/));
+  return {
+    cells,
+    isRight,
+    width,
+    leastWidth: Math.min(width, Math.max(widest(unbreakable), isRight ? 0 : MIN_TEXT_WIDTH)),
+  };
 }
 
-function excess(columns: readonly Column[], of: 'width' | 'leastWidth'): number {
+function overflowOf(columns: readonly Column[], of: 'width' | 'leastWidth'): number {
   return sum(columns, (column) => column[of] + GAP.length) - GAP.length - COLUMNS;
 }
 
 /** As many columns at a time as can fit. The texts at the left say what a row is about, so each block repeats them. */
 function blocksOf(columns: readonly Column[]): readonly (readonly Column[])[] {
   const firstNumber = columns.findIndex(({ isRight }) => isRight);
-  const keys = columns.slice(0, Math.max(1, firstNumber));
-  const blocks = [keys];
-  for (const column of columns.slice(keys.length)) {
+  const keyColumns = columns.slice(0, Math.max(1, firstNumber));
+  const blocks = [keyColumns];
+  for (const column of columns.slice(keyColumns.length)) {
     const last = blocks.at(-1)!;
-    const fits = last.length === keys.length || excess([...last, column], 'leastWidth') <= 0;
+    const fits = last.length === keyColumns.length || overflowOf([...last, column], 'leastWidth') <= 0;
     if (fits) blocks[blocks.length - 1] = [...last, column];
-    else blocks.push([...keys, column]);
+    else blocks.push([...keyColumns, column]);
   }
   return blocks;
 }
@@ -81,7 +86,7 @@ function blocksOf(columns: readonly Column[]): readonly (readonly Column[])[] {
 /** Narrows the widest columns until the table fits. */
 function narrowed(block: readonly Column[]): readonly Column[] {
   const columns = block.map((column) => ({ ...column }));
-  for (let left = excess(block, 'width'); left > 0; left--) {
+  for (let overflow = overflowOf(block, 'width'); overflow > 0; overflow--) {
     const widest = greatest(
       columns.filter(({ width, leastWidth }) => width > leastWidth),
       ({ width }) => width,
@@ -92,13 +97,13 @@ function narrowed(block: readonly Column[]): readonly Column[] {
   return columns;
 }
 
-function drawn(columns: readonly Column[], color: Colors): string {
+function drawBlock(columns: readonly Column[], color: Colors): string {
   const [head = [], ...rows] = (columns[0]?.cells ?? []).map((_, row) =>
     columns.map(({ cells, width }) => cells[row]!.split('\n').flatMap((line) => linesOf(line, width))),
   );
   const table = new Table({
     head: head.map((lines) => lines.map((line) => color.bold(line)).join('\n')),
-    chars: { ...NO_RULES, middle: GAP },
+    chars: { ...NO_BORDERS, middle: GAP },
     style: { head: [], border: [], 'padding-left': 0, 'padding-right': 0 },
     colAligns: columns.map(({ isRight }) => (isRight ? 'right' : 'left')),
   });

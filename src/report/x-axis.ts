@@ -23,29 +23,30 @@ interface XAxis {
 
 /** The horizontal axis of a line chart. It spans the values, and its ticks never overlap. */
 export function xAxis(values: readonly number[], { range, isLogarithmic, count, mostOwn, unit }: AxisLayout): XAxis {
-  const own = distinct(values);
-  const [low = 1, high = 1] = [own[0], own.at(-1)];
+  const dataValues = distinct(values);
+  const [low = 1, high = 1] = [dataValues[0], dataValues.at(-1)];
   // d3's logarithm differs between engines.
-  const place = isLogarithmic ? log : (value: number) => value;
-  const scale = scaleLinear([place(low), place(high)], range);
-  const x = (value: number): number => scale(place(value));
-  const rounds = isLogarithmic ? powersBetween(low, high) : scale.ticks(count);
+  const transform = isLogarithmic ? log : (value: number) => value;
+  const scale = scaleLinear([transform(low), transform(high)], range);
+  const x = (value: number): number => scale(transform(value));
+  const roundValues = isLogarithmic ? powersBetween(low, high) : scale.ticks(count);
   // Points that are spaced by factors, such as 0.316, make poor ticks.
   const areRound =
-    !isLogarithmic || own.every((value) => Number.isInteger(value) || Number(value.toPrecision(2)) === value);
-  const wanted = own.length <= mostOwn && areRound ? own : rounds.length < 2 ? [low, high] : rounds;
+    !isLogarithmic || dataValues.every((value) => Number.isInteger(value) || Number(value.toPrecision(2)) === value);
+  const tickValues =
+    dataValues.length <= mostOwn && areRound ? dataValues : roundValues.length < 2 ? [low, high] : roundValues;
   const texts = tickTexts(
-    wanted.map((value) => String(Number(value.toPrecision(6)))),
+    tickValues.map((value) => String(Number(value.toPrecision(6)))),
     unit,
   );
-  return { x, ticks: withRoom(wanted.map((value, i) => ({ at: x(value), text: texts[i]! }))) };
+  return { x, ticks: withoutOverlaps(tickValues.map((value, i) => ({ at: x(value), text: texts[i]! }))) };
 }
 
 /** Whether values span a factor of 10 or more, and are spread more evenly on a log axis than on a linear one. */
 export function isSpreadByFactors(values: readonly number[]): boolean {
-  const own = distinct(values);
-  if (own.length < 3 || own[0]! <= 0 || own.at(-1)! < 10 * own[0]!) return false;
-  return widestGap(own.map((value) => log(value))) < widestGap(own);
+  const dataValues = distinct(values);
+  if (dataValues.length < 3 || dataValues[0]! <= 0 || dataValues.at(-1)! < 10 * dataValues[0]!) return false;
+  return widestGap(dataValues.map((value) => log(value))) < widestGap(dataValues);
 }
 
 function distinct(values: readonly number[]): readonly number[] {
@@ -65,13 +66,13 @@ export const ROUND_NUMBERS: readonly number[] = Array.from({ length: 41 }, (_, i
 
 /** Powers of ten; where there are few, also their doubles and halves. */
 export function powersBetween(low: number, high: number): readonly number[] {
-  const rounds = ROUND_NUMBERS.filter((value) => value >= low && value <= high);
-  const powers = rounds.filter((value) => value.toExponential().startsWith('1'));
-  return powers.length > 2 ? powers : rounds;
+  const roundValues = ROUND_NUMBERS.filter((value) => value >= low && value <= high);
+  const powers = roundValues.filter((value) => value.toExponential().startsWith('1'));
+  return powers.length > 2 ? powers : roundValues;
 }
 
 /** Leaves out ticks that would run into a neighbour. The last one stays, since it has the unit, and so does the first if it can. */
-function withRoom(ticks: readonly Tick[]): readonly Tick[] {
+function withoutOverlaps(ticks: readonly Tick[]): readonly Tick[] {
   const areApart = (left: Tick, right: Tick): boolean =>
     right.at - left.at >= textWidth(left.text + right.text) / 2 + 6;
   const kept = ticks.slice(-1);

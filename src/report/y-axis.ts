@@ -10,7 +10,7 @@ interface YLayout extends Pick<FigureSpec, 'isYLogarithmic' | 'yOrigin' | 'thres
   /** About how many ticks it has, and to how many steps its ends are rounded. */
   readonly count: number;
   readonly steps: number;
-  /** Intervals are cut off at this multiple of the highest value. That of a few runs may reach so far that the lines would lie flat. */
+  /** Confidence intervals are clipped at this multiple of the highest value, since a very wide one would flatten the lines. */
   readonly reach: number;
 }
 
@@ -32,8 +32,9 @@ export function yAxis(points: readonly Point[], layout: YLayout): YAxis {
   const [lowest = 0, highest = 0] = extent(points, ([, y]) => y);
   if (layout.isYLogarithmic && lowest > 0) return logAxis(lowest, highest);
   // A time or a count is never below 0, although its interval may be.
-  const cut = (end: number): number => (highest > 0 && lowest >= 0 ? Math.min(reach * highest, Math.max(0, end)) : end);
-  const [low, high] = extent([...points.flatMap(bandOf).map(cut), yOrigin, threshold?.value ?? yOrigin]) as [
+  const clamp = (end: number): number =>
+    highest > 0 && lowest >= 0 ? Math.min(reach * highest, Math.max(0, end)) : end;
+  const [low, high] = extent([...points.flatMap(bandOf).map(clamp), yOrigin, threshold?.value ?? yOrigin]) as [
     number,
     number,
   ];
