@@ -29,7 +29,7 @@ export function balancerIn(data: unknown): string {
   return String(typeof written === 'string' ? written : (valueAt(written, ['name']) ?? CLIENT.balancer.default));
 }
 
-/** Says so if a path is an option of other balancers than the scenario's. */
+/** The problem to report if a path is an option that only other balancers than the scenario's have; else undefined. */
 export function foreignOption(path: KeyPath | string, data: unknown, choices: Choices) {
   const option = balancerOptionIn(path);
   if (option === undefined) return undefined;

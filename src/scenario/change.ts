@@ -24,12 +24,12 @@ export function changed(document: Document, changes: Readonly<Record<string, unk
   }, document);
 }
 
-/** The same changes as `--set` takes them, for whoever names the scenario's file and what differs from it. */
+/** Converts changes to `--set` settings. */
 export function asSettings(changes: Changes): readonly Setting[] {
   return Object.entries(changes).map(([path, value]) => ({ path, value: asWritten(value) }));
 }
 
-/** A text stands for itself, unless it would be read as something else. */
+/** A value as YAML. A string stays unquoted, unless YAML would read it as something else. */
 function asWritten(value: unknown): string {
   if (typeof value !== 'string') return JSON.stringify(value);
   const read = readYamlValue(value, []);
@@ -41,8 +41,8 @@ export function forAll(document: Document, section: 'raft' | 'cpu', values: Chan
   const members = valueAt(document, ['cluster', 'members']);
   const indexes = Array.isArray(members) ? [...members.keys()] : [];
   const changes = Object.entries(values).flatMap(([key, value]) => {
-    const own = indexes.map((i): KeyPath => ['cluster', 'members', i, section, key]);
-    const paths = [['cluster', section, key], ...own.filter((path) => valueAt(document, path) !== undefined)];
+    const memberPaths = indexes.map((i): KeyPath => ['cluster', 'members', i, section, key]);
+    const paths = [['cluster', section, key], ...memberPaths.filter((path) => valueAt(document, path) !== undefined)];
     return paths.map((path) => [formatPath(path), value]);
   });
   return Object.fromEntries(changes);

@@ -17,11 +17,11 @@ export function checkEndpoints(context: CheckContext): void {
       add({ path, message: `expected each endpoint once, found "${name}" a second time`, hint: 'remove one' });
     }
   }
-  const wanted: readonly (readonly [KeyPath, unknown])[] = [
+  const memberReferences: readonly (readonly [KeyPath, unknown])[] = [
     [['client', 'balancer', 'to'], balancer?.options['to']],
     [['workload', 'endpoints'], file.workload?.options?.['endpoints']],
   ];
-  for (const [path, names] of wanted) {
+  for (const [path, names] of memberReferences) {
     const missing = known.find((name) => [names].flat().includes(name) && !endpoints.includes(name));
     if (missing === undefined) continue;
     const message = `expected one of client.endpoints (${endpoints.join(', ')}), found ${missing}`;

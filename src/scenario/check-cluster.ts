@@ -9,10 +9,10 @@ import { DEFAULT_VERSION, type MemberFile } from './cluster.js';
 import { type KeyPath, valueAt } from './path.js';
 import { resolvePrefill, resolveRaft } from './resolve.js';
 
-/** etcd's compaction looks at the clock ten times as often. */
+/** The shortest retention of periodic compaction, whose timer fires ten times per retention period. */
 const MIN_RETENTION_US = 1_000_000;
 /** Words that stand for a role where a scenario names a member. */
-const TAKEN_NAMES = ['leader', 'follower'];
+const RESERVED_NAMES = ['leader', 'follower'];
 
 export function checkCluster(context: CheckContext): void {
   const { file, members, add } = context;
@@ -55,10 +55,10 @@ export function checkCluster(context: CheckContext): void {
 function checkPrefill({ file, isInvalid, add }: CheckContext): void {
   const { prefill: written, version = DEFAULT_VERSION, raft } = file.cluster ?? {};
   if (written === undefined || isInvalid('cluster.prefill')) return;
-  const isUsual = written === 'kubernetes';
-  const path = isUsual ? ['cluster', 'prefill'] : ['cluster', 'prefill', 'size'];
+  const isKubernetesPreset = written === 'kubernetes';
+  const path = isKubernetesPreset ? ['cluster', 'prefill'] : ['cluster', 'prefill', 'size'];
   const { workload } = file;
-  if (isUsual && workload?.kind === 'kubernetes') {
+  if (isKubernetesPreset && workload?.kind === 'kubernetes') {
     // The workload's own problems are reported elsewhere.
     if (optionProblems(KUBERNETES, workload.options ?? {}).length > 0) return;
     if (optionValues(KUBERNETES, workload.options ?? {}).starts) {
@@ -75,25 +75,25 @@ function checkPrefill({ file, isInvalid, add }: CheckContext): void {
     add({ path, message, hint, isWarning: true });
   }
   // Every key takes some space, even without a value.
-  if (isUsual || valueBytes(prefill) >= 0) return;
+  if (isKubernetesPreset || valueBytes(prefill) >= 0) return;
   const versions = prefill.keys + prefill.history;
   const message = `expected a file with room for ${versions} versions of keys, found one of ${prefill.sizeBytes / 1e6}MB`;
   add({ path, message, hint: 'each takes 100 to 200 bytes and its value' });
 }
 
-/** A quota belongs to one member alone. */
+/** Rejects noisy neighbours on less than one core: that is a CPU quota, which no other program shares. */
 function checkCpuNeighbours({ file, data, isInvalid, add }: CheckContext, members: readonly MemberFile[]): void {
   const { cpu = {}, sharedCores } = file.cluster ?? {};
   if (isInvalid('cluster.cpu')) return;
-  const [own, all]: KeyPath[] = [
+  const [membersPath, clusterWidePath]: KeyPath[] = [
     ['cluster', 'members'],
     ['cluster', 'cpu', 'neighbours'],
   ];
   const paths = members.flatMap((member, i) => {
     const { cores = 2, neighbours } = { ...cpu, ...member.cpu };
     if (neighbours === undefined || (sharedCores ?? cores) >= 1) return [];
-    const path = [...own!, i, 'cpu', 'neighbours'];
-    return [valueAt(data, path) === undefined ? all! : path];
+    const path = [...membersPath!, i, 'cpu', 'neighbours'];
+    return [valueAt(data, path) === undefined ? clusterWidePath! : path];
   });
   const [path] = paths;
   if (path === undefined) return;
@@ -126,7 +126,7 @@ function checkMemberNames({ data, hosts, add }: CheckContext, members: readonly 
       add({ path, message, hint: 'give each member a unique name' });
     }
     seen.add(name);
-    if (TAKEN_NAMES.includes(name)) {
+    if (RESERVED_NAMES.includes(name)) {
       const hint = 'in faults and balancers these words stand for the member with that role';
       add({ path, message: `expected a name other than leader and follower, found ${name}`, hint });
     } else if (hosts?.slice(members.length).includes(name)) {
@@ -145,19 +145,19 @@ function checkLeaseReads({ settings, placeOf, complain }: RaftCheck): void {
 /** A retention is a duration in one mode and a number of revisions in the other. */
 function checkCompaction({ settings, placeOf, complain }: RaftCheck, mode: 'periodic' | 'revision'): void {
   const path = placeOf('auto-compaction-retention');
-  const kept = settings.autoCompaction;
-  if (kept === undefined) return;
-  if (kept.mode === 'revision') {
+  const retention = settings.autoCompaction;
+  if (retention === undefined) return;
+  if (retention.mode === 'revision') {
     if (mode === 'revision') return;
-    const hint = `to keep ${kept.revisions} revisions, set auto-compaction-mode: revision`;
-    complain(path, 'a duration with its unit (10m, 1h)', String(kept.revisions), hint);
+    const hint = `to keep ${retention.revisions} revisions, set auto-compaction-mode: revision`;
+    complain(path, 'a duration with its unit (10m, 1h)', String(retention.revisions), hint);
     return;
   }
-  const found = `${kept.periodUs / 1e6}s`;
+  const found = `${retention.periodUs / 1e6}s`;
   if (mode === 'revision') {
     const hint = 'to retain history for a duration, set auto-compaction-mode: periodic';
     complain(path, 'a number of revisions', found, hint);
-  } else if (kept.periodUs < MIN_RETENTION_US) {
+  } else if (retention.periodUs < MIN_RETENTION_US) {
     complain(path, 'a retention of at least 1s', found, '5m to 1h are typical; 0 turns compaction off');
   }
 }
@@ -165,27 +165,27 @@ function checkCompaction({ settings, placeOf, complain }: RaftCheck, mode: 'peri
 export function checkTimeouts({ settings, placeOf, complain }: RaftCheck): void {
   const { electionTimeoutUs, electionTimeoutMaxUs, heartbeatIntervalUs } = settings;
   const isContinuous = settings.electionTimer !== 'ticks';
-  const least = leastHeartbeats(settings);
+  const minHeartbeats = leastHeartbeats(settings);
   const found = `${electionTimeoutUs / 1000}ms`;
   if (electionTimeoutUs > MAX_ELECTION_TIMEOUT_US) {
     complain(placeOf('election-timeout'), 'an election timeout of at most 50s', found, 'etcd rejects longer ones');
   }
-  const longest = placeOf('election-timeout-max');
-  const longestFound = `${electionTimeoutMaxUs / 1000}ms`;
-  if (longest !== undefined && !isContinuous) {
+  const maxPath = placeOf('election-timeout-max');
+  const maxText = `${electionTimeoutMaxUs / 1000}ms`;
+  if (maxPath !== undefined && !isContinuous) {
     const hint = 'with ticks it is always twice the election timeout';
-    complain(longest, 'election-timer: continuous as well', longestFound, hint);
-  } else if (longest !== undefined && electionTimeoutMaxUs < electionTimeoutUs) {
+    complain(maxPath, 'election-timer: continuous as well', maxText, hint);
+  } else if (maxPath !== undefined && electionTimeoutMaxUs < electionTimeoutUs) {
     const hint = 'election-timeout is the lower end of the range, and this is the upper end';
-    complain(longest, 'at least election-timeout', longestFound, hint);
+    complain(maxPath, 'at least election-timeout', maxText, hint);
   }
-  if (electionTimeoutUs < least * heartbeatIntervalUs) {
+  if (electionTimeoutUs < minHeartbeats * heartbeatIntervalUs) {
     const reason = isContinuous ? 'heartbeats must arrive in time' : 'etcd rejects shorter ones';
     complain(
       placeOf('election-timeout') ?? placeOf('heartbeat-interval'),
-      `an election timeout of at least ${least} heartbeat intervals (${least} x ${heartbeatIntervalUs / 1000}ms)`,
+      `an election timeout of at least ${minHeartbeats} heartbeat intervals (${minHeartbeats} x ${heartbeatIntervalUs / 1000}ms)`,
       found,
-      `${reason}: set election-timeout to ${(least * heartbeatIntervalUs) / 1000}ms or more`,
+      `${reason}: set election-timeout to ${(minHeartbeats * heartbeatIntervalUs) / 1000}ms or more`,
     );
   }
 }

@@ -44,9 +44,9 @@ function checkFault(context: CheckContext, fault: FaultFile, path: KeyPath): voi
   }
 }
 
-const HINT = 'give it a "for", or set allow-quorum-loss: true if that is intended';
+const QUORUM_LOSS_HINT = 'give it a "for", or set allow-quorum-loss: true if that is intended';
 
-/** Complains if a quorum is lost for good: every later request would fail, which is rarely the question. */
+/** Complains if a quorum is lost for good: every later request would fail, which is rarely intended. */
 export function checkQuorum(context: CheckContext): void {
   const { file, members, add, isInvalid } = context;
   if (members === undefined || isInvalid('allow-quorum-loss') || file.allowQuorumLoss) return;
@@ -55,15 +55,19 @@ export function checkQuorum(context: CheckContext): void {
   const lost = new Set<string>();
   /** Members lost as `leader` or `follower`: not known before the run, but distinct from those lost earlier. */
   let lostUnnamed = 0;
-  const reachable = () => {
-    const left = names.filter((name) => !lost.has(name));
-    return Math.max(0, ...left.map((name) => groupOf(context, name, left))) - lostUnnamed;
+  const largestGroup = () => {
+    const remaining = names.filter((name) => !lost.has(name));
+    return Math.max(0, ...remaining.map((name) => reachableCount(context, name, remaining))) - lostUnnamed;
   };
   const complain = (path: KeyPath, why: string, hint: string) => {
     const expected = `${majority} of ${names.length} members that reach each other`;
-    add({ path, message: `unreachable quorum: expected ${expected}, found ${Math.max(0, reachable())} ${why}`, hint });
+    add({
+      path,
+      message: `unreachable quorum: expected ${expected}, found ${Math.max(0, largestGroup())} ${why}`,
+      hint,
+    });
   };
-  if (!isInvalid('network') && reachable() < majority) {
+  if (!isInvalid('network') && largestGroup() < majority) {
     complain(pathOfLoss(context, names), 'with 100 % packet loss', 'lower the loss');
     return;
   }
@@ -75,8 +79,8 @@ export function checkQuorum(context: CheckContext): void {
     } else if (fault.target === 'leader' || fault.target === 'follower') {
       lostUnnamed += fault.everyUs === undefined ? 1 : names.length;
     }
-    if (reachable() < majority) {
-      complain(['faults', i], 'from here to the end of the run', HINT);
+    if (largestGroup() < majority) {
+      complain(['faults', i], 'from here to the end of the run', QUORUM_LOSS_HINT);
       return;
     }
   }
@@ -104,12 +108,12 @@ function isDisabling({ faults }: Choices, { action, options: written }: FaultFil
 }
 
 /** The number of members in `among` that can exchange messages with a member, itself included. */
-function groupOf(context: CheckContext, name: string, among: readonly string[]): number {
-  return among.filter((other) => other === name || (passes(context, name, other) && passes(context, other, name)))
+function reachableCount(context: CheckContext, name: string, among: readonly string[]): number {
+  return among.filter((other) => other === name || (canSend(context, name, other) && canSend(context, other, name)))
     .length;
 }
 
-function passes({ file }: CheckContext, from: string, to: string): boolean {
+function canSend({ file }: CheckContext, from: string, to: string): boolean {
   const hosts = file.network?.hosts;
   const own = hosts !== undefined && Object.hasOwn(hosts, from) ? hosts[from]?.egress : undefined;
   const egress = own ?? file.network?.members?.egress;

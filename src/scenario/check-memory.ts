@@ -9,6 +9,7 @@ export const USUAL_HEAP_BYTES = 4.3e9;
 /** Something that fills the heap during a run. */
 export interface MemoryUse {
   readonly stream: Demand;
+  /** Queued requests, MVCC revisions, what requests leave behind (such as watches or pods), or initial objects. */
   readonly kind: 'waiting' | 'history' | 'left' | 'initial';
   readonly bytes: number;
   /** Requests of the stream in the whole run. */
@@ -67,26 +68,29 @@ export function memoryUses(scenario: ResolvedScenario): readonly MemoryUse[] {
     const share = isLasting && offeredPerSec > capacity ? capacity / offeredPerSec : 1;
     return Math.min(stream.ratePerSec * share, capacity);
   };
-  const ends = streams.flatMap((stream) =>
+  const endTimesSec = streams.flatMap((stream) =>
     stream.count === undefined ? [] : (stream.atSec ?? 0) + stream.count / servedPerSec(stream),
   );
-  const isEndedByCount = scenario.stop.whenDone && ends.length > 0;
-  const runSec = Math.min(scenario.stop.afterUs / 1e6, isEndedByCount ? Math.max(...ends) : Number.POSITIVE_INFINITY);
+  const isEndedByCount = scenario.stop.whenDone && endTimesSec.length > 0;
+  const runSec = Math.min(
+    scenario.stop.afterUs / 1e6,
+    isEndedByCount ? Math.max(...endTimesSec) : Number.POSITIVE_INFINITY,
+  );
   const retentionSec = autoCompaction?.mode === 'periodic' ? autoCompaction.periodUs / 1e6 : runSec;
-  // A compaction removes what was there at the one before it.
+  // A compaction removes only what predates the previous one, so up to two intervals of history are kept.
   const keptSec = 2 * Math.min(compactionSec, retentionSec);
   const flows = streams.map((stream) => {
     const { ratePerSec, count = Number.POSITIVE_INFINITY, atSec = 0, forSec = runSec, writes = 0, keys = 0 } = stream;
     const perSec = servedPerSec(stream);
-    const openSec = Math.max(0, Math.min(forSec, runSec - atSec));
-    const served = Math.min(count, perSec * openSec);
-    const requests = stream.waitingBytes ? Math.min(count, ratePerSec * openSec) : served;
-    const byRevision =
+    const activeSec = Math.max(0, Math.min(forSec, runSec - atSec));
+    const served = Math.min(count, perSec * activeSec);
+    const requests = stream.waitingBytes ? Math.min(count, ratePerSec * activeSec) : served;
+    const revisionLimit =
       autoCompaction?.mode === 'revision'
         ? autoCompaction.revisions + perSec * writes * REVISION_CHECK_SEC
         : served * writes;
     const newKeys = Math.min(keys, served * writes);
-    const revisions = Math.max(newKeys, Math.min(served * writes, perSec * writes * keptSec, byRevision));
+    const revisions = Math.max(newKeys, Math.min(served * writes, perSec * writes * keptSec, revisionLimit));
     const waiting = ratePerSec > 0 ? requests * (1 - perSec / ratePerSec) : 0;
     return { stream, requests, waiting, newKeys, revisions };
   });
@@ -95,7 +99,7 @@ export function memoryUses(scenario: ResolvedScenario): readonly MemoryUse[] {
     flows,
     ({ stream, revisions }) => revisions * ((stream.valueBytes ?? 0) + REVISION_OVERHEAD_BYTES),
   );
-  const accepted = databaseBytes > quotaBackendBytes ? quotaBackendBytes / databaseBytes : 1;
+  const acceptedRatio = databaseBytes > quotaBackendBytes ? quotaBackendBytes / databaseBytes : 1;
   return flows.flatMap(({ stream, requests, waiting, newKeys, revisions }): MemoryUse[] => {
     const { left, ratePerSec, waitingBytes = 0, initialBytes = 0 } = stream;
     const alive = left?.forSec === undefined ? requests : ratePerSec * left.forSec;
@@ -107,7 +111,7 @@ export function memoryUses(scenario: ResolvedScenario): readonly MemoryUse[] {
         stream,
         requests,
         kind: 'history',
-        bytes: accepted * (revisions * HEAP_BYTES.revision + newKeys * HEAP_BYTES.key),
+        bytes: acceptedRatio * (revisions * HEAP_BYTES.revision + newKeys * HEAP_BYTES.key),
       },
       { stream, requests, kind: 'left', bytes: leftBytes },
       { stream, requests, kind: 'initial', bytes: initialBytes },
@@ -118,12 +122,12 @@ export function memoryUses(scenario: ResolvedScenario): readonly MemoryUse[] {
 /** etcd's compaction by revision runs every five minutes. */
 const REVISION_CHECK_SEC = 300;
 
-/** More requests than these cannot be served, for the CPU time of the clients or of the members. */
+/** The highest request rate that the CPUs of the clients and of the members allow. */
 function capacityPerSec({ cluster, client }: ResolvedScenario, { isApiCall }: Demand): number {
   const clientCores = cluster.apiservers * cluster.clientCores * cluster.clientSpeed;
   if (isApiCall) return clientCores / API_CALL_SEC;
-  const ofMembers = sum(cluster.members, ({ cores, speed, cpu }) => (cores * speed * 1e6) / cpu.callUs);
-  return Math.min(ofMembers, (clientCores * 1e6) / client.callCpuUs);
+  const membersPerSec = sum(cluster.members, ({ cores, speed, cpu }) => (cores * speed * 1e6) / cpu.callUs);
+  return Math.min(membersPerSec, (clientCores * 1e6) / client.callCpuUs);
 }
 
 function sum<Item>(items: readonly Item[], of: (item: Item) => number): number {

@@ -70,7 +70,7 @@ function checkZones(context: CheckContext): void {
     if (hosts) checkName(context, { path, atKey: true, name: host, what: 'host', known: hosts });
   }
   if (typeof rtt === 'number') {
-    checkEvenZones(context, uses);
+    checkUniformRtt(context, uses);
     return;
   }
   const known = [...new Set([...Object.keys(rtt), ...Object.values(rtt).flatMap((row) => Object.keys(row))])];
@@ -80,12 +80,12 @@ function checkZones(context: CheckContext): void {
     add({ path, message: `expected an RTT for zone "${zone}", found no RTT matrix`, hint });
     return false;
   });
-  checkMatrix(context, rtt);
+  checkSymmetry(context, rtt);
   checkPairs(context, rtt, [...new Set(inUse.map(({ zone }) => zone))]);
 }
 
-/** With one RTT for all, any name is a zone. */
-function checkEvenZones({ add, isInvalid }: CheckContext, uses: readonly ZoneUse[]): void {
+/** With one RTT for all pairs, any zone name is valid, but some host has to be in a zone. */
+function checkUniformRtt({ add, isInvalid }: CheckContext, uses: readonly ZoneUse[]): void {
   if (uses.length > 0 || isInvalid('cluster.members') || isInvalid('network.hosts')) return;
   const message = 'expected hosts in zones, found none: this RTT would apply to nothing';
   add({ path: ['network', 'zones', 'rtt'], message, hint: 'write spread: [a, b, c] beside it' });
@@ -99,7 +99,7 @@ function rttBetween(rtt: Matrix, from: string, to: string): number | undefined {
 }
 
 /** A round trip takes equally long from either end. */
-function checkMatrix({ add }: CheckContext, rtt: Matrix): void {
+function checkSymmetry({ add }: CheckContext, rtt: Matrix): void {
   const seen = new Set<string>();
   for (const [from, row] of Object.entries(rtt)) {
     for (const [to, us] of Object.entries(row)) {

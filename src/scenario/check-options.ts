@@ -17,6 +17,7 @@ interface OptionPlace {
   readonly path: KeyPath;
   /** Other keys of that map, suggested for a misspelt one. */
   readonly others?: readonly string[];
+  /** The fault's target, if these are the options of a fault. */
   readonly target?: string;
 }
 
@@ -37,9 +38,9 @@ export function checkOptions(
     const shown = known === undefined ? problem : { ...problem, known: [...others, ...known] };
     context.add(problemOf(shown, context.data, place.path));
   }
-  const unsound = new Set(problems.map(({ path }) => path[0]));
+  const invalidNames = new Set(problems.map(({ path }) => path[0]));
   for (const [name, option] of Object.entries(declared)) {
-    if (written[name] !== undefined && !unsound.has(name)) checkMeaning(context, option, written, name, place);
+    if (written[name] !== undefined && !invalidNames.has(name)) checkMeaning(context, option, written, name, place);
   }
   return problems.length === 0;
 }
@@ -99,7 +100,7 @@ export function checkChoice(
   const declared = choices.find((each) => each.name === name)?.options ?? {};
   checkOptions(context, declared, options, { path, others: ['name'] });
   if (what !== 'variant') return;
-  // A variant that singles out a member which is not there would silently be etcd.
+  // If an option's default names a member that does not exist, the variant would silently behave like stock etcd.
   const members = context.members?.map((member) => member.name);
   for (const [option, { type, default: member }] of Object.entries(declared)) {
     if (type !== 'member' || member === undefined || option in options || members?.includes(String(member)) !== false)
@@ -132,7 +133,7 @@ const FILE_HINTS: Readonly<Record<FileContent, string>> = {
   classifier: 'etcdsim forecast train makes models; models/ has the built-in ones',
 };
 
-/** Elements with names need different ones. */
+/** Checks each element of a list, and that their names are unique. */
 function checkElements(
   context: CheckContext,
   declared: OptionDeclarations,
@@ -151,7 +152,7 @@ function checkElements(
   }
 }
 
-/** Maps by names of their own. Each may have options of what it chooses, such as an operation. */
+/** Checks maps under names that the user chose. In each, the key `others.by` may select a choice that has further options. */
 function checkNamed(
   context: CheckContext,
   { of: declared, others }: MapType,
@@ -165,11 +166,14 @@ function checkNamed(
       context.add({ path: at, atKey: true, message: `expected ${problem.expected}, found "${printable(name)}"` });
     }
     const entries = Object.entries(written);
-    const own = entries.filter(([option]) => Object.hasOwn(declared, option));
-    checkOptions(context, declared, Object.fromEntries(own), { path: at });
+    const declaredEntries = entries.filter(([option]) => Object.hasOwn(declared, option));
+    checkOptions(context, declared, Object.fromEntries(declaredEntries), { path: at });
     const choice = others?.choices.find((each) => each.name === written[others.by]);
     if (choice === undefined) continue;
-    const rest = entries.filter(([option]) => !Object.hasOwn(declared, option));
-    checkOptions(context, choice.options ?? {}, Object.fromEntries(rest), { path: at, others: Object.keys(declared) });
+    const choiceEntries = entries.filter(([option]) => !Object.hasOwn(declared, option));
+    checkOptions(context, choice.options ?? {}, Object.fromEntries(choiceEntries), {
+      path: at,
+      others: Object.keys(declared),
+    });
   }
 }

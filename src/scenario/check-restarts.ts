@@ -12,22 +12,26 @@ import { resolveRaft } from './resolve.js';
 /**
  * Complains about timeouts with which a restarted member would not start, as `cluster.raft` does.
  *
- * Where that depends on who has a role at the time, the run refuses them.
+ * A target such as `leader` may be any member, so only timeouts that fail in every case are reported. The run refuses the rest.
  */
 export function checkRestarts(context: CheckContext): void {
   const { file, members, isInvalid, add } = context;
   if (members === undefined || isInvalid('cluster.raft') || isInvalid('cluster.version')) return;
   const { version = DEFAULT_VERSION, raft } = file.cluster ?? {};
   /** The settings that each member may have by now. */
-  const possible = new Map(members.map((each) => [each.name, [resolveRaft(each.version ?? version, raft, each.raft)]]));
+  const possibleSettings = new Map(
+    members.map((each) => [each.name, [resolveRaft(each.version ?? version, raft, each.raft)]]),
+  );
   const isRefused = (settings: RaftSettings): boolean => refusedTimeouts(settings) !== undefined;
-  // That has been reported.
-  if ([...possible.values()].flat().some(isRefused)) return;
+  // `checkCluster` has already reported invalid initial timeouts.
+  if ([...possibleSettings.values()].flat().some(isRefused)) return;
   for (const { index, target, isRolling, changes } of restartsOf(context)) {
-    const isCertain = isRolling || possible.has(target);
-    const names = [...possible.keys()].filter((name) => isRolling || !isCertain || name === target);
-    const changed = names.map((name) => possible.get(name)!.map((settings) => ({ ...settings, ...changes })));
-    const [refused] = (isCertain ? changed : [changed.flat()]).find((all) => all.every(isRefused)) ?? [];
+    const isTargetKnown = isRolling || possibleSettings.has(target);
+    const candidates = [...possibleSettings.keys()].filter((name) => isRolling || !isTargetKnown || name === target);
+    const changed = candidates.map((name) =>
+      possibleSettings.get(name)!.map((settings) => ({ ...settings, ...changes })),
+    );
+    const [refused] = (isTargetKnown ? changed : [changed.flat()]).find((all) => all.every(isRefused)) ?? [];
     if (refused !== undefined) {
       const written = file.faults![index]!.options;
       checkTimeouts({
@@ -38,10 +42,13 @@ export function checkRestarts(context: CheckContext): void {
       });
       return;
     }
-    for (const [i, name] of names.entries()) {
-      const all = [...(isCertain ? [] : possible.get(name)!), ...changed[i]!.filter((each) => !isRefused(each))];
+    for (const [i, name] of candidates.entries()) {
+      const all = [
+        ...(isTargetKnown ? [] : possibleSettings.get(name)!),
+        ...changed[i]!.filter((each) => !isRefused(each)),
+      ];
       const byTimeouts = new Map(all.map((each) => [`${each.electionTimeoutUs} ${each.heartbeatIntervalUs}`, each]));
-      possible.set(name, [...byTimeouts.values()]);
+      possibleSettings.set(name, [...byTimeouts.values()]);
     }
   }
 }

@@ -1,6 +1,6 @@
 import type { CheckContext } from './check-context.js';
 
-/** Members that are spare at first cannot lead, and only those can be added. */
+/** A spare member starts outside the cluster, so it cannot be the first leader. Only a spare or removed member can be added. */
 export function checkSpares({ file, members, add }: CheckContext): void {
   if (members === undefined) return;
   const spares = members.filter(({ spare }) => spare).map(({ name }) => name);
@@ -16,10 +16,10 @@ export function checkSpares({ file, members, add }: CheckContext): void {
       hint,
     });
   }
-  const removed = new Set(spares);
+  const addable = new Set(spares);
   for (const [i, { action, target } = { action: '', target: '' }] of (file.faults ?? []).entries()) {
-    if (action === 'change-members') removed.add(target);
-    if (action !== 'add-learner' || removed.has(target) || !members.some(({ name }) => name === target)) continue;
+    if (action === 'change-members') addable.add(target);
+    if (action !== 'add-learner' || addable.has(target) || !members.some(({ name }) => name === target)) continue;
     const message = `expected a member that is not in the cluster yet, found ${target}`;
     add({ path: ['faults', i, 'target'], message, hint: `in cluster.members, write { name: ${target}, spare: true }` });
   }

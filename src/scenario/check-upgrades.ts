@@ -5,8 +5,10 @@ import { DEFAULT_VERSION } from './cluster.js';
 /** Reports the upgrades that etcd would refuse. Cases that depend on the run are refused at run time. */
 export function checkUpgrades({ file, members, isInvalid, add }: CheckContext): void {
   if (members === undefined || isInvalid('cluster.version')) return;
-  const { version: ofAll = DEFAULT_VERSION } = file.cluster ?? {};
-  const versions = new Map(members.filter(({ spare }) => !spare).map(({ name, version = ofAll }) => [name, version]));
+  const { version: defaultVersion = DEFAULT_VERSION } = file.cluster ?? {};
+  const versions = new Map(
+    members.filter(({ spare }) => !spare).map(({ name, version = defaultVersion }) => [name, version]),
+  );
   const upgrades = (file.faults ?? [])
     .flatMap((fault, i) => {
       // Numbers are written without quotes: 3.7
@@ -16,10 +18,10 @@ export function checkUpgrades({ file, members, isInvalid, add }: CheckContext): 
     })
     .sort((a, b) => (a.at?.minUs ?? a.everyUs ?? 0) - (b.at?.minUs ?? b.everyUs ?? 0));
   for (const { action, target, version, i } of upgrades) {
-    const present = clusterVersionOf([...versions.values()]);
-    const refusal = refusedRelease(version, present);
+    const clusterVersion = clusterVersionOf([...versions.values()]);
+    const refusal = refusedRelease(version, clusterVersion);
     if (refusal !== undefined) {
-      add({ path: ['faults', i, 'version'], ...PROBLEMS[refusal](version, present) });
+      add({ path: ['faults', i, 'version'], ...PROBLEMS[refusal](version, clusterVersion) });
       return;
     }
     if (action === 'rolling-restart') for (const name of versions.keys()) versions.set(name, version);
@@ -28,13 +30,13 @@ export function checkUpgrades({ file, members, isInvalid, add }: CheckContext): 
 }
 
 const PROBLEMS = {
-  'too-new': (version: EtcdVersion, present: EtcdVersion) => {
-    const next = ETCD_VERSIONS[ETCD_VERSIONS.indexOf(present) + 1];
-    const message = `expected ${next}, the release after the cluster's ${present}, found ${version}`;
+  'too-new': (version: EtcdVersion, clusterVersion: EtcdVersion) => {
+    const next = ETCD_VERSIONS[ETCD_VERSIONS.indexOf(clusterVersion) + 1];
+    const message = `expected ${next}, the release after the cluster's ${clusterVersion}, found ${version}`;
     return { message, hint: `etcd is upgraded one minor release at a time: first to ${next}, later to ${version}` };
   },
-  'too-old': (version: EtcdVersion, present: EtcdVersion) => ({
-    message: `expected at least the cluster's release, ${present}, found ${version}`,
+  'too-old': (version: EtcdVersion, clusterVersion: EtcdVersion) => ({
+    message: `expected at least the cluster's release, ${clusterVersion}, found ${version}`,
     hint: 'etcd does not start with an older one: "invalid downgrade; server version is lower than determined cluster version"',
   }),
 };

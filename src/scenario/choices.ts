@@ -7,7 +7,7 @@ import { type Workload, workloads } from '../model/workload/index.js';
 /** A balancer, variant, fault or workload that scenarios can name: one that ships or a plug-in. */
 export interface Choice extends NamedOptions {
   readonly summary: string;
-  /** Explains the phrase in plain words. */
+  /** A line for the playground's menu; default: the summary. */
   readonly explanation?: string;
 }
 

@@ -14,7 +14,7 @@ import type { HostConfig, NetworkConfig } from '../model/network/types.js';
 import type { WorkloadConfig } from '../model/workload/config.js';
 import type { Requested } from './on-request.js';
 
-/** A scenario with all defaults and without units. */
+/** A scenario with all defaults filled in, and with quantities such as `15ms` converted to numbers. */
 export interface ResolvedScenario {
   readonly name: string;
   /** '' if the scenario has none. */
@@ -31,7 +31,7 @@ export interface ResolvedScenario {
   /** The metrics that take extra work, and are wanted. */
   readonly measure?: readonly Requested[] | undefined;
   readonly sweep: SweepConfig;
-  /** What every run has to keep, as written. */
+  /** The assertions that every run must pass, as written. */
   readonly expect?: readonly string[] | undefined;
 }
 
@@ -44,7 +44,7 @@ export interface ClusterConfig {
   /** What runs etcd. It changes nothing in a run. */
   readonly distribution?: Distribution;
   readonly members: readonly MemberSetting[];
-  /** Undefined: the members are etcd. */
+  /** A plug-in that changes Raft or the members; undefined: stock etcd. */
   readonly variant?: VariantChoice | undefined;
   /** Undefined: the database is empty at first. */
   readonly prefill: Prefill | undefined;
@@ -52,7 +52,7 @@ export interface ClusterConfig {
   readonly apiservers: number;
   /** The member that leads when the workload starts; undefined: whoever wins the first election. */
   readonly leader: string | undefined;
-  /** Cores that all hosts share, as on the ground truth's testbed; undefined: each host has its own. */
+  /** Cores that all hosts share, as on the testbed where real etcd was measured (the ground truth); undefined: each host has its own. */
   readonly sharedCores: number | undefined;
   /** Whether all members write to the first member's disk. */
   readonly sharedDisk: boolean;
@@ -108,7 +108,7 @@ export interface NetworkSection {
   readonly config: NetworkConfig;
   /** One host per member, then one per apiserver (`client1`, ...) unless the topology is stacked. */
   readonly hosts: readonly HostConfig[];
-  /** The zones that are taken in turn; undefined if the scenario has none. */
+  /** The zones over which hosts are spread round robin; undefined if the scenario has none. */
   readonly spread?: readonly string[];
   /** The host of the forecaster, which reads the members' metrics. */
   readonly monitor?: HostConfig;

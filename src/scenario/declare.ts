@@ -49,7 +49,7 @@ export function map<const Of extends OptionDeclarations, const More extends MapD
   } & NoInfer<More>;
 }
 
-/** Makes another value of what is read, or complains about it. */
+/** A type that is parsed as `of` and then converted by `derive`, which may also report problems. */
 export function derived<const Of extends OptionType, Value>(
   of: Of,
   derive: (value: OptionValue<Of>, complain: Complain) => Value,

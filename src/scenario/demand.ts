@@ -7,12 +7,12 @@ import type { KeyPath } from './path.js';
 
 /** One stream of a workload's requests, as far as memory depends on it. Absent numbers are 0, and absent limits infinite. */
 export interface Demand {
-  /** The map with its options. */
+  /** Where its options are in the scenario. */
   readonly path: KeyPath;
-  /** The option that matters most. */
+  /** The option that a warning points at. */
   readonly option: string;
   readonly ratePerSec: number;
-  /** What a request takes while it waits for a cluster that is too slow. Callers that wait for each response leave none waiting. */
+  /** The heap that a request takes while it waits for a cluster that is too slow. Callers that wait for each response leave none waiting. */
   readonly waitingBytes?: number;
   /** Whether it is a call of the Kubernetes API. */
   readonly isApiCall?: boolean;
@@ -127,16 +127,16 @@ const WRITES: readonly string[] = ['put', 'txn', 'create', 'update'];
 function loadDemand(path: KeyPath, options: LoadOptions, factor: number): Demand {
   const { operation = '', operations = { [operation]: 1 }, ratePerSec, callers, timeoutUs, lifetimeUs } = options;
   const weightOf = (names: readonly string[]): number => names.reduce((sum, name) => sum + (operations[name] ?? 0), 0);
-  const closedPerSec = (callers ?? options.clients ?? 1) / (FASTEST_SEC + (options.thinkTimeUs ?? 0) / 1e6);
-  const waiting = timeoutUs ? HEAP_BYTES.expiredRequest : HEAP_BYTES.waitingRequest;
-  const lasting = operation === 'watch' || operation === 'lease' ? HEAP_BYTES[operation] : undefined;
-  const isOpen = ratePerSec !== undefined;
+  const closedLoopPerSec = (callers ?? options.clients ?? 1) / (FASTEST_SEC + (options.thinkTimeUs ?? 0) / 1e6);
+  const queuedBytes = timeoutUs ? HEAP_BYTES.expiredRequest : HEAP_BYTES.waitingRequest;
+  const retainedBytes = operation === 'watch' || operation === 'lease' ? HEAP_BYTES[operation] : undefined;
+  const isOpenLoop = ratePerSec !== undefined;
   return {
     path,
-    option: isOpen ? 'rate' : 'count',
+    option: isOpenLoop ? 'rate' : 'count',
     // Without a rate, each caller has one watch or lease at a time.
-    ratePerSec: isOpen ? ratePerSec * factor : lasting ? 0 : closedPerSec,
-    waitingBytes: !isOpen ? 0 : callers === undefined ? waiting : HEAP_BYTES.waitingArrival,
+    ratePerSec: isOpenLoop ? ratePerSec * factor : retainedBytes ? 0 : closedLoopPerSec,
+    waitingBytes: !isOpenLoop ? 0 : callers === undefined ? queuedBytes : HEAP_BYTES.waitingArrival,
     count: options.count || undefined,
     atSec: seconds(options.atUs) ?? 0,
     forSec: seconds(options.forUs),
@@ -144,7 +144,7 @@ function loadDemand(path: KeyPath, options: LoadOptions, factor: number): Demand
     valueBytes: options.valueSizeBytes ?? 0,
     keys: options.keySpace ?? options.keys ?? (lifetimeUs ? 0 : Number.POSITIVE_INFINITY),
     creatingRatio: weightOf(['delete']) > 0 ? 0 : weightOf(['txn']) / (weightOf(WRITES) || 1),
-    left: lasting && callers === undefined ? { bytes: lasting, forSec: seconds(lifetimeUs) } : undefined,
+    left: retainedBytes && callers === undefined ? { bytes: retainedBytes, forSec: seconds(lifetimeUs) } : undefined,
   };
 }
 

@@ -31,7 +31,7 @@ const lognormal = (medianUs: number, sigma: number): DurationDistribution => ({ 
 export const DISK_PROFILES = {
   // A file system in memory, where fdatasync is only a system call.
   memory: { fsync: { kind: 'constant', valueUs: 0 }, syncUs: 5, kernelUs: 0, writeBytesPerSec: 0 },
-  // One flush of the ground truth's virtual disk. With its CPU time and the wait for other members' flushes an fsync takes
+  // One flush of the measured testbed's virtual disk. With its CPU time and the wait for other members' flushes an fsync takes
   // 1.7-3.3 ms on average from run to run with one client (throughput.csv), with rare stalls of tens of ms (its README).
   'virtual-disk': {
     fsync: {
@@ -91,7 +91,7 @@ const NEIGHBOURS = map(
   { optional: 'none' },
 );
 
-const OWN_DISK = map('a disk', {
+const CUSTOM_DISK = map('a disk', {
   fsync: distribution('fdatasync latency', { optional: "the volume's; required without a volume" }),
   volume: VOLUME('a cloud volume with its limits', { optional: 'none' }),
   'slow-phases': SLOW_PHASES,
@@ -111,7 +111,7 @@ export const DISK = keyOf({
       { type: 'one-of', words: Object.keys(DISK_PROFILES) as DiskKind[] },
       (profile): DiskConfig => DISK_PROFILES[profile],
     ),
-    derived(OWN_DISK, (written, complain): DiskConfig => {
+    derived(CUSTOM_DISK, (written, complain): DiskConfig => {
       const { fsync, volume, slowPhases, neighbours, syncCpuUs, kernelCpuUs, writeRateBytesPerSec } = written;
       if (fsync === undefined && volume === undefined) complain([], 'an fsync latency, or a volume');
       if (neighbours !== undefined && (neighbours.writesPerSec * meanUs(neighbours.lasting)) / 1e6 >= 1) {

@@ -34,7 +34,9 @@ type DocumentReading =
 /** Each use of an anchor counts with everything that it expands to. */
 const MAX_ALIASES = 100;
 
-let last: { readonly input: string | Uint8Array; readonly file: string; readonly reading: DocumentReading } | undefined;
+let cached:
+  | { readonly input: string | Uint8Array; readonly file: string; readonly reading: DocumentReading }
+  | undefined;
 
 /**
  * Reads YAML, or says with line and column why it is not YAML.
@@ -42,8 +44,8 @@ let last: { readonly input: string | Uint8Array; readonly file: string; readonly
  * Caches the parsed YAML, since a sweep reads the same scenario once per cell.
  */
 export function readDocument(input: string | Uint8Array, file: string): DocumentReading {
-  if (last?.input !== input || last.file !== file) last = { input, file, reading: read(input, file) };
-  return last.reading;
+  if (cached?.input !== input || cached.file !== file) cached = { input, file, reading: read(input, file) };
+  return cached.reading;
 }
 
 function read(input: string | Uint8Array, file: string): DocumentReading {
@@ -108,7 +110,7 @@ function read(input: string | Uint8Array, file: string): DocumentReading {
   return { ok: true, document: new PlacedDocument(document, data, text, at) };
 }
 
-interface Step {
+interface ChildNode {
   readonly key: unknown;
   readonly value: unknown;
 }
@@ -134,10 +136,10 @@ class PlacedDocument implements ScenarioDocument {
       if (!step) return this.at(offset);
       node = step.value;
       const keyOffset = rangeOf(step.key)?.[0];
-      const last = i === path.length - 1;
-      offset = (last && what === 'key' ? keyOffset : rangeOf(node)?.[0]) ?? keyOffset ?? offset;
+      const isLast = i === path.length - 1;
+      offset = (isLast && what === 'key' ? keyOffset : rangeOf(node)?.[0]) ?? keyOffset ?? offset;
       // A block map or list begins on the next line: its key is the better place.
-      if (last && keyOffset !== undefined && isBlock(node)) offset = keyOffset;
+      if (isLast && keyOffset !== undefined && isBlock(node)) offset = keyOffset;
     }
     return this.at(offset);
   }
@@ -154,12 +156,12 @@ class PlacedDocument implements ScenarioDocument {
     return this.text.slice(range[0], range[1]).trim();
   }
 
-  private find(path: KeyPath): Step | undefined {
-    const root: Step = { key: undefined, value: this.document.contents };
-    return path.reduce<Step | undefined>((at, segment) => at && this.step(at.value, segment), root);
+  private find(path: KeyPath): ChildNode | undefined {
+    const root: ChildNode = { key: undefined, value: this.document.contents };
+    return path.reduce<ChildNode | undefined>((at, segment) => at && this.step(at.value, segment), root);
   }
 
-  private step(node: unknown, segment: PathSegment): Step | undefined {
+  private step(node: unknown, segment: PathSegment): ChildNode | undefined {
     const here = isAlias(node) ? node.resolve(this.document) : node;
     if (isMap(here)) {
       const pair = here.items.find((item) => isScalar(item.key) && String(item.key.value) === String(segment));

@@ -6,8 +6,8 @@ import { allOptions } from './option-at.js';
 import { formatPath, type KeyPath, parsePath, startsWith, valueAt } from './path.js';
 import { SCENARIO } from './schema.js';
 
-/** What a key means that several places have. */
-const USUAL: ReadonlySet<string> = new Set([
+/** The path that is meant where several end in the same key. Otherwise the shortest wins. */
+const PREFERRED_PATHS: ReadonlySet<string> = new Set([
   ...['delay', 'jitter', 'loss'].map((key) => `network.members.egress.${key}`),
   'cluster.members',
 ]);
@@ -24,50 +24,53 @@ const SYNONYMS: ReadonlyMap<string, readonly string[]> = new Map([
 ]);
 
 /** Those with the highest score. */
-function best(paths: readonly KeyPath[], score: (path: KeyPath) => number): readonly KeyPath[] {
+function highestScoring(paths: readonly KeyPath[], score: (path: KeyPath) => number): readonly KeyPath[] {
   const highest = paths.reduce((most, path) => Math.max(most, score(path)), Number.NEGATIVE_INFINITY);
   return paths.filter((path) => score(path) === highest);
 }
 
-const usualOf = (paths: readonly KeyPath[]): readonly string[] =>
-  best(paths, (path) => (USUAL.has(formatPath(path)) ? 0 : -path.length)).map(formatPath);
+const preferredOf = (paths: readonly KeyPath[]): readonly string[] =>
+  highestScoring(paths, (path) => (PREFERRED_PATHS.has(formatPath(path)) ? 0 : -path.length)).map(formatPath);
 
-const plain = (key: unknown): string =>
+const normalizeKey = (key: unknown): string =>
   String(key)
     .replace(/^.*\.|[-_]/g, '')
     .toLowerCase();
 
 /** A file may have thousands of unknown keys, so its options are listed once. */
-const byKey = new WeakMap<object, ReadonlyMap<string, readonly KeyPath[]>>();
+const pathsByKeyCache = new WeakMap<object, ReadonlyMap<string, readonly KeyPath[]>>();
 const MAX_ALIKE = 200;
 
 /** The options with this key, or with the last key of this path. */
 function pathsOf(key: string, written: unknown): readonly KeyPath[] {
   const data: object = Object(written);
-  if (!byKey.has(data)) {
+  if (!pathsByKeyCache.has(data)) {
     const paths = allOptions(data, SHIPPED_CHOICES).map(({ path }) => path);
-    byKey.set(
+    pathsByKeyCache.set(
       data,
-      groupBy(paths, (path) => plain(path.at(-1))),
+      groupBy(paths, (path) => normalizeKey(path.at(-1))),
     );
   }
-  return byKey.get(data)!.get(plain(key))?.slice(0, MAX_ALIKE) ?? [];
+  return pathsByKeyCache.get(data)!.get(normalizeKey(key))?.slice(0, MAX_ALIKE) ?? [];
 }
 
-/** Where a key belongs that is unknown in its place, whatever its case: the nearest options of that name. */
+/** Suggestions for a misplaced key: the nearest options with that name or a synonym, ignoring case and dashes. */
 export function likelyPaths(unknown: KeyPath, data: unknown): readonly string[] {
-  const key = plain(unknown.at(-1));
+  const key = normalizeKey(unknown.at(-1));
   const alike = [key, ...(SYNONYMS.get(key) ?? [])].flatMap((name) => pathsOf(name, data));
   // Deep inside another section, the same word means something else.
-  const near = alike.filter(
+  const plausible = alike.filter(
     (path) =>
-      startsWith(path, unknown.slice(0, -1)) || path.length + unknown.length <= 5 || USUAL.has(formatPath(path)),
+      startsWith(path, unknown.slice(0, -1)) ||
+      path.length + unknown.length <= 5 ||
+      PREFERRED_PATHS.has(formatPath(path)),
   );
-  return usualOf(best(near, (path) => unknown.findIndex((_, i) => !startsWith(path, unknown.slice(0, i + 1)))));
+  const commonPrefixLength = (path: KeyPath) => unknown.findIndex((_, i) => !startsWith(path, unknown.slice(0, i + 1)));
+  return preferredOf(highestScoring(plausible, commonPrefixLength));
 }
 
 /**
- * The path for which a flag has only the end, as tables print it: `delay`, `balancer`, `raft.pre-vote`. An axis of the scenario comes
+ * Expands a short path from a flag, such as `delay`, `balancer`, `raft.pre-vote`. An axis of the scenario comes
  * first, and an option of any balancer last. A path that is whole, unknown or ambiguous stays as it is.
  *
  * @param input the scenario's text
@@ -79,7 +82,7 @@ export function fullPath(short: string, input: string | Uint8Array, choices = SH
   const data = reading.ok ? reading.document.data : undefined;
   const fits = (path: string): boolean => path.endsWith(`.${short}`);
   const axes = Object.keys(valueAt(data, ['sweep', 'axes']) ?? {}).filter(fits);
-  const found = axes.length > 0 ? axes : usualOf(pathsOf(short, data).filter((path) => fits(formatPath(path))));
+  const found = axes.length > 0 ? axes : preferredOf(pathsOf(short, data).filter((path) => fits(formatPath(path))));
   if (found.length === 0 && section === 'balancer') return `client.${short}`;
   if (found.length === 0 && balancersWith(String(section), choices).size > 0) return `client.balancer.${short}`;
   return found.length === 1 ? found[0]! : short;
@@ -92,7 +95,9 @@ export function withFullPaths<Flag extends { readonly path: string }>(
   choices = SHIPPED_CHOICES,
 ): readonly Flag[] {
   const full = (flags ?? []).map((flag) => ({ ...flag, path: fullPath(flag.path, input, choices) }));
-  const chooser = full.findLastIndex(({ path }) => choosesBalancer(path));
-  const early = full.filter(({ path }, i) => i < chooser && path !== flags![i]!.path && balancerOptionIn(path));
-  return [...full.filter((flag) => !early.includes(flag)), ...early];
+  const balancerIndex = full.findLastIndex(({ path }) => choosesBalancer(path));
+  const earlyOptions = full.filter(
+    ({ path }, i) => i < balancerIndex && path !== flags![i]!.path && balancerOptionIn(path),
+  );
+  return [...full.filter((flag) => !earlyOptions.includes(flag)), ...earlyOptions];
 }

@@ -13,7 +13,7 @@ export interface Problem {
   readonly hint?: string | undefined;
   /** Whether it is only a warning, so that the scenario still runs. */
   readonly isWarning?: boolean;
-  /** Whether the run has another value than was written. No other warning is given for the cells of a sweep. */
+  /** Whether the written value was replaced, such as by a minimum. Only such warnings are given for the cells of a sweep. */
   readonly isCorrected?: boolean;
 }
 
@@ -40,7 +40,7 @@ function mismatch(path: KeyPath, data: unknown, expected: string, hint?: string)
   return { path, message: `expected ${expected}, found ${describe(value)}`, hint: drawnTimeHint(path, value) ?? hint };
 }
 
-/** A range is the syntax of an axis. */
+/** A hint for a fault time that is written as `1s..5s`, which only a sweep axis accepts. */
 function drawnTimeHint(path: KeyPath, value: unknown): string | undefined {
   if (path[0] !== 'faults' || path.at(-1) !== 'at' || typeof value !== 'string') return undefined;
   const [, min, max] = /^([\w.]{1,20}?)\.\.([\w.]{1,20})$/.exec(value) ?? [];

@@ -98,6 +98,7 @@ function typeJson(of: OptionType): Json {
 function mapJson({ of, isLayer, others }: MapType): Json {
   const properties = Object.fromEntries(Object.entries(of).map(([name, option]) => [name, optionJson(option)]));
   const isRequired = (name: string) => of[name]!.default === undefined && of[name]!.optional === undefined;
+  // A layer only overrides other settings, so none of its keys is required.
   const required = isLayer ? [] : Object.keys(of).filter(isRequired);
   const keys = { type: 'object', properties, ...(required.length === 0 ? {} : { required }) };
   if (others === undefined) return { ...keys, additionalProperties: false };

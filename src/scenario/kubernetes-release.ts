@@ -14,7 +14,7 @@ export function kubernetesRelease(scenario: ResolvedScenario): string | undefine
   return version && `Kubernetes ${version}`;
 }
 
-/** The measured release whose recording a release uses. */
+/** The release from which this one's model is derived: the newest measured one that is not newer. */
 export function measuredVersion(version: string): string {
   const recordings = Object.keys(MEASURED_DELAYS_US);
   return recordings.findLast((each) => each <= version) ?? version;

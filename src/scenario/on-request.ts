@@ -11,7 +11,7 @@ export function requestedBy(texts: readonly string[]): readonly Requested[] {
   return ON_REQUEST.filter((each) => texts.some((text) => NAMED_BY[each].test(text)));
 }
 
-/** Only such a workload has a breakdown. */
+/** Whether the workload starts a Kubernetes control plane. Only then is there a `breakdown` of the start-up time. */
 export function startsControlPlane({ kind, options }: WorkloadConfig): boolean {
   return kind === 'kube-apiserver-init' || (kind === 'kubernetes' && options['starts'] === true);
 }

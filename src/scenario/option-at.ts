@@ -17,7 +17,7 @@ export interface FoundOption {
   readonly type: OptionType;
   /** As written, or the default; undefined if there is neither. */
   readonly written: unknown;
-  /** What no value means, in words. */
+  /** What it means to leave the option out, in words. */
   readonly optional?: string | undefined;
 }
 
@@ -29,23 +29,31 @@ interface MissingOption {
 
 /** Looks up the option at a path of a scenario. @param data the scenario as written */
 export function optionAt(data: unknown, path: KeyPath, choices: Choices): FoundOption | MissingOption {
-  const ofBalancer = balancerOptionAt(data, path, choices);
-  if (ofBalancer)
-    return { type: ofBalancer, written: valueAt(data, path) ?? ofBalancer.default, optional: ofBalancer.optional };
+  const balancerOption = balancerOptionAt(data, path, choices);
+  if (balancerOption)
+    return {
+      type: balancerOption,
+      written: valueAt(data, path) ?? balancerOption.default,
+      optional: balancerOption.optional,
+    };
   let here: FoundOption = { type: SCENARIO, written: data };
   for (const [i, segment] of path.entries()) {
-    const parent: Written = { of: containerOf(here.type, here.written) ?? here.type, written: here.written, choices };
-    const option = typeBelow(parent, segment);
+    const parent: TypedValue = {
+      of: containerOf(here.type, here.written) ?? here.type,
+      written: here.written,
+      choices,
+    };
+    const option = childType(parent, segment);
     if (option === undefined) {
       return { missing: formatPath(path.slice(0, i + 1)), known: Object.keys(optionsOf(parent)) };
     }
-    const { default: otherwise, optional } = option as Partial<OptionDeclaration>;
-    here = { type: option, written: valueAt(here.written, [segment]) ?? otherwise, optional };
+    const { default: defaultValue, optional } = option as Partial<OptionDeclaration>;
+    here = { type: option, written: valueAt(here.written, [segment]) ?? defaultValue, optional };
   }
   return here;
 }
 
-/** As the scenario's balancer declares it, or else another one, which an axis may choose. */
+/** The declaration of a balancer's option: by the scenario's balancer, or else by another, which a sweep may choose. */
 function balancerOptionAt(data: unknown, path: KeyPath, choices: Choices): OptionDeclaration | undefined {
   const option = balancerOptionIn(path);
   if (option === undefined || option !== path.at(-1)) return undefined;
@@ -60,22 +68,23 @@ export interface PlacedOption extends FoundOption {
 
 /** Every option that a scenario has or could have. Of lists and of maps with free names, only the entries that it has count. */
 export function allOptions(data: unknown, choices: Choices): readonly PlacedOption[] {
-  const below = ({ type, written, path }: PlacedOption): readonly PlacedOption[] => {
-    const parent: Written = { of: containerOf(type, written) ?? type, written, choices };
+  const descendantsOf = ({ type, written, path }: PlacedOption): readonly PlacedOption[] => {
+    const parent: TypedValue = { of: containerOf(type, written) ?? type, written, choices };
     const entries = Array.isArray(written)
       ? [...written.keys()]
       : Object.keys(typeof written === 'object' ? (written ?? {}) : {});
     return (parent.of.type === 'map' ? Object.keys(optionsOf(parent)) : entries).flatMap((key) => {
-      const option: (OptionType & { default?: unknown }) | undefined = typeBelow(parent, key);
+      const option: (OptionType & { default?: unknown }) | undefined = childType(parent, key);
       if (option === undefined) return [];
       const found = { type: option, written: valueAt(written, [key]) ?? option.default, path: [...path, key] };
-      return [found, ...below(found)];
+      return [found, ...descendantsOf(found)];
     });
   };
-  return below({ type: SCENARIO, written: data, path: [] });
+  return descendantsOf({ type: SCENARIO, written: data, path: [] });
 }
 
-interface Written {
+/** A value as it is written in the scenario, and its declared type (`of`). */
+interface TypedValue {
   readonly of: OptionType;
   readonly written: unknown;
   /** With those of plug-ins. */
@@ -83,7 +92,7 @@ interface Written {
 }
 
 /** The type of the value that a map or list has under a key; undefined if nothing declares it. */
-function typeBelow(parent: Written, key: PathSegment): OptionType | undefined {
+function childType(parent: TypedValue, key: PathSegment): OptionType | undefined {
   const { of } = parent;
   if (of.type === 'list' || of.type === 'names') return of.of;
   if (of.type === 'weights') return { type: 'number' };
@@ -92,7 +101,7 @@ function typeBelow(parent: Written, key: PathSegment): OptionType | undefined {
 }
 
 /** All keys that a map may have, with those that depend on what it chooses. */
-function optionsOf({ of, written, choices }: Written): OptionDeclarations {
+function optionsOf({ of, written, choices }: TypedValue): OptionDeclarations {
   if (of.type !== 'map') return {};
   if (of.others === undefined) return of.of;
   const { by, choices: declared } = of.others;
@@ -104,7 +113,7 @@ function optionsOf({ of, written, choices }: Written): OptionDeclarations {
   return { ...known.find(({ name }) => name === valueAt(written, [by]))?.options, ...of.of };
 }
 
-/** Of several types, the one that has keys or elements, as the value does. */
+/** Unwraps `derived` and `any-of` to the first map type, or list type if the value is a list; undefined if there is none. */
 function containerOf(type: OptionType, written: unknown): OptionType | undefined {
   if (type.type === 'derived') return containerOf(type.of, written);
   if (type.type === 'any-of')
@@ -132,14 +141,14 @@ export function quantitiesIn(
 ): readonly PlacedQuantity[] {
   const path = parsePath(text) ?? [];
   const read = readYamlValue(written, path);
-  const ofBalancer = balancerOptionAt(document, path, choices);
-  if (ofBalancer && 'value' in read) return quantitiesAt({ of: ofBalancer, written: read.value, choices }, []);
+  const balancerOption = balancerOptionAt(document, path, choices);
+  if (balancerOption && 'value' in read) return quantitiesAt({ of: balancerOption, written: read.value, choices }, []);
   const changed = 'problem' in read ? read : withValueAt(document, path, read.value);
   return 'problem' in changed ? [] : quantitiesAt({ of: SCENARIO, written: changed.data, choices }, path);
 }
 
-/** @param path to go first; everything below it counts */
-function quantitiesAt(here: Written, path: KeyPath): readonly PlacedQuantity[] {
+/** Descends along `path`, and collects all quantities at or below its end. */
+function quantitiesAt(here: TypedValue, path: KeyPath): readonly PlacedQuantity[] {
   const { of, written } = here;
   if (of.type === 'derived') return quantitiesAt({ ...here, of: of.of }, path);
   if (of.type === 'any-of') {
@@ -148,7 +157,7 @@ function quantitiesAt(here: Written, path: KeyPath): readonly PlacedQuantity[] {
   }
   const [next, ...rest] = path;
   if (next !== undefined) {
-    const inner = typeBelow(here, next);
+    const inner = childType(here, next);
     return inner === undefined ? [] : quantitiesAt({ ...here, of: inner, written: valueAt(written, [next]) }, rest);
   }
   if (of.type === 'list' || typeof written !== 'object' || written === null) {

@@ -42,41 +42,41 @@ export function parseScenario(input: string | Uint8Array, fileName: string, opti
   const { document } = reading;
   const set = withFullPaths(options.set, input, options.choices);
   const vary = withFullPaths(options.vary, input, options.choices);
-  const { data, settings, errors, warnings: ofSettings } = applyFlags(document.data, { ...options, set, vary });
+  const { data, settings, errors, warnings: flagWarnings } = applyFlags(document.data, { ...options, set, vary });
   const { file, problems: all } = checkData(data, options);
   const problems = all.slice(0, MAX_PROBLEMS);
   const placed = (problem: Problem) => toError(problem, placeOf(problem, document, settings));
   errors.push(...problems.filter(({ isWarning }) => !isWarning).map(placed));
   const seed = file?.seed ?? '1';
   const {
-    errors: ofSweep,
-    warnings: ofCells = [],
+    errors: sweepErrors,
+    warnings: cellWarnings = [],
     ...sweep
   } = options.sweep === 'ignored'
     ? NO_SWEEP
     : readSweep({ document, data, settings, problems, seed, set }, { ...options, vary });
-  errors.push(...ofSweep);
-  if (errors.length > 0 || file === undefined) return { ok: false, errors: inOrder(errors) };
+  errors.push(...sweepErrors);
+  if (errors.length > 0 || file === undefined) return { ok: false, errors: inFileOrder(errors) };
   const scenario = resolve(file, sweep);
   const warnings = [...problems.filter(({ isWarning }) => isWarning), ...checkMemory(scenario, options.heapBytes)];
   return {
     ok: true,
     scenario,
     document: data,
-    warnings: inOrder([...ofSettings, ...ofCells, ...warnings.map(placed)]),
+    warnings: inFileOrder([...flagWarnings, ...cellWarnings, ...warnings.map(placed)]),
   };
 }
 
-/** An option that the balancer does not have is left out, if a flag or an axis chooses the balancer. Otherwise it is an error. */
+/** Applies `--set`. An option of another balancer is dropped if a flag or an axis chooses the balancer; else it is an error. */
 function applyFlags(original: unknown, { set = [], vary = [], choices = SHIPPED_CHOICES }: ParseOptions) {
   const { data, settings, errors, warnings } = applySettings(original, set);
-  const ownAxes = Object.keys(valueAt(data, ['sweep', 'axes']) ?? {});
-  const isVaried = vary.some(({ path }) => choosesBalancer(path));
-  const isChosen = [...ownAxes, ...set.map(({ path }) => path)].some(choosesBalancer);
-  for (const { path, flag } of isVaried ? [] : settings) {
+  const fileAxes = Object.keys(valueAt(data, ['sweep', 'axes']) ?? {});
+  const isBalancerVaried = vary.some(({ path }) => choosesBalancer(path));
+  const isBalancerChosen = [...fileAxes, ...set.map(({ path }) => path)].some(choosesBalancer);
+  for (const { path, flag } of isBalancerVaried ? [] : settings) {
     const { message, hint } = foreignOption(path, data, choices) ?? {};
     if (message !== undefined)
-      (isChosen ? warnings : errors).push({ place: { kind: 'flag', flag }, path: '', message, hint });
+      (isBalancerChosen ? warnings : errors).push({ place: { kind: 'flag', flag }, path: '', message, hint });
   }
   const paths = settings.map(({ path }) => path);
   return { data: withoutForeignOptions(data, paths, choices), settings, errors, warnings };
@@ -124,7 +124,7 @@ export function isPlugInFile(text: string): boolean {
 /** Maximum number of errors to report at once. */
 const MAX_PROBLEMS = 100;
 
-function inOrder(errors: readonly ScenarioError[]): readonly ScenarioError[] {
+function inFileOrder(errors: readonly ScenarioError[]): readonly ScenarioError[] {
   const rank = ({ place }: ScenarioError) => (place.kind === 'file' ? place.line * 1e6 + place.column : Infinity);
   return errors
     .map((error, i) => ({ error, i }))

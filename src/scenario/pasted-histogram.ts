@@ -1,6 +1,9 @@
 import type { HistogramBucket } from '../engine/index.js';
 
-/** Wherever it stands: YAML's `>` joins lines. `grep` over several files puts their names before the metric's. */
+/**
+ * Matches `metric{le="0.001"} 557` anywhere in a line, since YAML's `>` joins lines. `metric` may begin with a file name
+ * that `grep` has put before it.
+ */
 const BUCKET =
   /(?<metric>[\w:]*)\{(?:[^"{}]|"(?:[^"\\]|\\.)*")*?\ble="(?<bound>[^"]*)"(?:[^"{}]|"(?:[^"\\]|\\.)*")*\}(?:\s+(?<count>\d[\d.]*(?:e\+?\d+)?)(?=\s|$))?/gi;
 

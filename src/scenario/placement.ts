@@ -2,7 +2,7 @@ import type { ResolvedScenario } from './config.js';
 
 type Placed = Pick<ResolvedScenario, 'cluster' | 'network'>;
 
-/** What fails together. */
+/** A failure domain: a machine or a zone, with all that runs there. */
 export interface Site {
   /** Undefined where the scenario names none. */
   readonly zone: string | undefined;
@@ -24,7 +24,7 @@ export function apiserverHosts({ cluster, network }: Placed): readonly string[] 
 
 /** A member's machine, which it shares with an API server in the stacked topology. */
 export function machineOf(scenario: Placed, member: string): Site {
-  const apiservers = numbersOf(apiserverHosts(scenario), (host) => host === member);
+  const apiservers = indexesWhere(apiserverHosts(scenario), (host) => host === member);
   return { zone: undefined, members: [member], apiservers, nodes: NO_NODES };
 }
 
@@ -38,9 +38,9 @@ export function zoneAround(scenario: Placed, member: string): Site {
   if (zone !== undefined) return siteOfZone(scenario, zone);
   if (zonesOf(scenario).length > 0) return machineOf(scenario, member);
   const { members, apiservers } = scenario.cluster;
-  const place = members.findIndex(({ name }) => name === member);
-  const nodes = { shares: [place], of: members.length };
-  return { zone, members: [member], apiservers: place < apiservers ? [place] : [], nodes };
+  const index = members.findIndex(({ name }) => name === member);
+  const nodes = { shares: [index], of: members.length };
+  return { zone, members: [member], apiservers: index < apiservers ? [index] : [], nodes };
 }
 
 /** The zones that have a member or an API server, by name. */
@@ -57,13 +57,13 @@ export function zonesOf({ network }: Placed): readonly string[] {
 export function siteOfZone(scenario: Placed, zone: string | undefined): Site {
   const { cluster, network } = scenario;
   const isHere = (host: string): boolean => zoneOfHost(scenario, host) === zone;
-  const ofMembers = cluster.members.flatMap(({ name, spare }) => (spare ? [] : (zoneOfHost(scenario, name) ?? [])));
-  const ofNodes = network.spread ?? [...new Set(ofMembers)].sort();
+  const memberZones = cluster.members.flatMap(({ name, spare }) => (spare ? [] : (zoneOfHost(scenario, name) ?? [])));
+  const nodeZones = network.spread ?? [...new Set(memberZones)].sort();
   return {
     zone,
     members: cluster.members.map(({ name }) => name).filter(isHere),
-    apiservers: numbersOf(apiserverHosts(scenario), isHere),
-    nodes: { shares: numbersOf(ofNodes, (each) => each === zone), of: ofNodes.length },
+    apiservers: indexesWhere(apiserverHosts(scenario), isHere),
+    nodes: { shares: indexesWhere(nodeZones, (each) => each === zone), of: nodeZones.length },
   };
 }
 
@@ -71,6 +71,6 @@ function zoneOfHost({ network }: Placed, host: string): string | undefined {
   return network.hosts.find(({ name }) => name === host)!.zone;
 }
 
-function numbersOf(names: readonly string[], isWanted: (name: string) => boolean): readonly number[] {
+function indexesWhere(names: readonly string[], isWanted: (name: string) => boolean): readonly number[] {
   return names.flatMap((name, i) => (isWanted(name) ? [i] : []));
 }

@@ -1,7 +1,7 @@
 import { ETCD_VERSIONS } from '../model/etcd/release.js';
 import { keyOf, wholeNumber } from './declare.js';
 
-/** The words of a key that also takes a release with its patch. */
+/** A copy, since json-schema.ts recognises by this array's identity the keys that also accept `3.7.1`. */
 export const RELEASES = [...ETCD_VERSIONS] as const;
 export const FULL_RELEASE = new RegExp(`^v?(${RELEASES.join('|').replaceAll('.', '\\.')})\\.(\\d{1,3})$`);
 
@@ -21,17 +21,17 @@ export function withPatchesApart(scenario: unknown): unknown {
   if (!isMap(scenario)) return scenario;
   const sections = ['cluster', 'client']
     .filter((name) => name in scenario)
-    .map((name) => [name, apart(scenario[name])]);
+    .map((name) => [name, splitPatch(scenario[name])]);
   return { ...scenario, ...Object.fromEntries(sections) };
 }
 
-function apart(section: unknown): unknown {
+function splitPatch(section: unknown): unknown {
   if (!isMap(section)) return section;
   const { version: written, members } = section;
   const found = typeof written === 'string' ? FULL_RELEASE.exec(written) : null;
   return {
     ...section,
     ...(found && { version: found[1], patch: Number(found[2]) }),
-    ...(Array.isArray(members) && { members: members.map(apart) }),
+    ...(Array.isArray(members) && { members: members.map(splitPatch) }),
   };
 }

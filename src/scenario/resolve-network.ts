@@ -3,7 +3,7 @@ import type { MemberFile } from './cluster.js';
 import type { ClusterConfig, NetworkSection } from './config.js';
 import type { HostKind, NetworkFile } from './network.js';
 
-/** Where the forecaster runs. */
+/** The host of the forecaster, which reads the members' metrics for the balancer `pick-leader-forecast`. */
 export const MONITOR_HOST = 'monitor';
 
 /** Names of the apiservers' own hosts. There are none in the stacked topology, where apiservers run on the members' hosts. */
@@ -20,11 +20,11 @@ export function resolveNetwork(
 ): NetworkSection {
   const memberZones = new Map(members.map(({ name, zone }) => [name, zone]));
   const { rtt = {}, spread = [] } = file.zones ?? {};
-  /** @param place among the hosts of its kind; left out: it is not spread */
-  const host = (name: string, kind: HostKind | undefined, place?: number): HostConfig => {
+  /** @param index among the hosts of its kind; left out: it is not spread */
+  const host = (name: string, kind: HostKind | undefined, index?: number): HostConfig => {
     const own = file.hosts?.[name];
-    const inTurn = place === undefined ? undefined : spread[place % spread.length];
-    const zone = own?.zone ?? file.zones?.of?.[name] ?? memberZones.get(name) ?? inTurn;
+    const spreadZone = index === undefined ? undefined : spread[index % spread.length];
+    const zone = own?.zone ?? file.zones?.of?.[name] ?? memberZones.get(name) ?? spreadZone;
     const lineRateBitsPerSec = own?.lineRateBitsPerSec ?? kind?.lineRateBitsPerSec;
     return {
       name,
@@ -42,7 +42,7 @@ export function resolveNetwork(
   return {
     config: {
       baseLatency: file.baseLatency,
-      zoneLatencyUs: zoneLatencies(typeof rtt === 'number' ? evenMatrix(zones, rtt) : rtt),
+      zoneLatencyUs: zoneLatencies(typeof rtt === 'number' ? uniformMatrix(zones, rtt) : rtt),
       segmentsPerPacket: file.segmentOffload,
       links: Object.fromEntries((file.links ?? []).map((link) => [`${link.from}->${link.to}`, link.netem])),
     },
@@ -54,7 +54,7 @@ export function resolveNetwork(
 
 type Matrix = Readonly<Record<string, Readonly<Record<string, number>>>>;
 
-function evenMatrix(zones: readonly string[], rttUs: number): Matrix {
+function uniformMatrix(zones: readonly string[], rttUs: number): Matrix {
   const rowOf = (i: number) => Object.fromEntries(zones.slice(i + 1).map((to) => [to, rttUs]));
   return Object.fromEntries(zones.map((from, i) => [from, rowOf(i)]));
 }

@@ -18,7 +18,7 @@ import type { FaultFile, ScenarioFile } from './schema.js';
 
 const DEFAULT_STOP_US = 600_000_000;
 
-/** @param sweep its axes, with their values as written */
+/** Turns a checked scenario file into the simulator's configuration. @param sweep its axes, with their values as written */
 export function resolve(file: ScenarioFile, sweep: Omit<SweepConfig, 'replications'> = { axes: [] }): ResolvedScenario {
   const cluster = resolveCluster(file.cluster, file.workload);
   const measure = requestedBy([...(file.measure ?? []), ...(file.expect ?? [])]);
@@ -91,7 +91,7 @@ function resolveMember(member: MemberFile, cluster: ClusterFile): MemberSetting 
   };
 }
 
-/** @param workload says how many nodes a Kubernetes cluster has; beside another one, it has the default number */
+/** @param workload says how many nodes a Kubernetes cluster has; with any other workload, it has the default number */
 export function resolvePrefill(
   prefill: NonNullable<ClusterFile['prefill']>,
   workload: Partial<WorkloadConfig> = {},
@@ -138,10 +138,13 @@ function resolveClient({ client, cluster, workload }: ScenarioFile): ClientConfi
   const { retry, version, patch, ...settings } = client;
   const { attempts, backoffUs, jitter } = retry;
   const { clientVersion, options = {} } = workloads.find(({ kind }) => kind === workload.kind) ?? {};
-  const usual = clientVersion?.(optionValues(options, workload.options)) ?? cluster;
+  const defaultRelease = clientVersion?.(optionValues(options, workload.options)) ?? cluster;
   return {
     ...settings,
-    release: version === undefined ? clientRelease(usual.version, patch ?? usual.patch) : clientRelease(version, patch),
+    release:
+      version === undefined
+        ? clientRelease(defaultRelease.version, patch ?? defaultRelease.patch)
+        : clientRelease(version, patch),
     keepaliveTimeUs: settings.keepaliveTimeUs && Math.max(settings.keepaliveTimeUs, MIN_KEEPALIVE_US),
     tlsRoundTrips: TLS_ROUND_TRIPS[cluster.tls.clients],
     retry: { attempts, backoffUs, jitterRatio: jitter },
@@ -149,12 +152,12 @@ function resolveClient({ client, cluster, workload }: ScenarioFile): ClientConfi
 }
 
 function resolveFaults(faults: readonly FaultFile[]): readonly FaultConfig[] {
-  let streams = 0;
+  let randomStreams = 0;
   return faults.map(({ at, everyUs = 0, forUs = 0, ...fault }) => ({
     ...fault,
     atUs: at?.minUs ?? everyUs,
     everyUs,
     forUs,
-    ...(at !== undefined && at.maxUs > at.minUs && { drawnAt: { ...at, stream: `faults/${streams++}/at` } }),
+    ...(at !== undefined && at.maxUs > at.minUs && { drawnAt: { ...at, stream: `faults/${randomStreams++}/at` } }),
   }));
 }

@@ -94,10 +94,10 @@ export const SCENARIO = { type: 'map', of: SECTIONS } as const;
 export type ScenarioFile = OptionValue<typeof SCENARIO>;
 export type FaultFile = ScenarioFile['faults'][number];
 
-/** What could be read of a scenario: of a section with problems, the keys without. */
+/** What could be parsed of a scenario. A section with problems keeps its valid keys. */
 export type ValidSections = { readonly [Section in keyof ScenarioFile]?: Partial<ScenarioFile[Section]> | undefined };
 
-/** `file` is undefined if there are problems, and `valid` if the data is no map at all. */
+/** Parses a scenario. `file` is undefined if there are problems; `valid` is undefined only if the data is not a map. */
 export function readSections(data: unknown) {
   const { value, problems } = readValue(SCENARIO, data);
   if (problems.length === 0) return { problems, file: value as ScenarioFile, valid: value as ValidSections };

@@ -12,13 +12,13 @@ export interface Setting {
   readonly value: string;
   /** The flag that errors name; default `--set PATH`. */
   readonly flag?: string | undefined;
-  /** It follows from what the file says, so an axis of the file may replace it. */
+  /** Whether it was derived from the file rather than given by the user, so that an axis of the file may replace it. */
   readonly isDerived?: boolean;
 }
 
 export interface AppliedSetting {
   readonly path: KeyPath;
-  /** Where it has replaced a word with a map, if it has. */
+  /** The path of a word, as in `disk: ssd`, that it replaced with a map in order to set a key below. */
   readonly replacedAt?: KeyPath | undefined;
   readonly flag: string;
   readonly isDerived: boolean;
@@ -63,8 +63,8 @@ export function applySetting(data: unknown, { path: text, value }: Setting) {
   const read = readYamlValue(value, path);
   if ('problem' in read)
     return { problem: `expected a value, found "${value}": ${read.problem}`, hint: 'quote it if it is text' };
-  const { opened, replaced } = withMapAbove(data, path);
-  const applied = withValueAt(opened, path, text === 'measure' ? withRequested(data, read.value) : read.value);
+  const { expanded, replaced } = expandShorthand(data, path);
+  const applied = withValueAt(expanded, path, text === 'measure' ? withRequested(data, read.value) : read.value);
   return 'problem' in applied
     ? { ...applied, hint: 'etcdsim schema prints every path' }
     : { ...applied, path, replaced };
@@ -82,24 +82,24 @@ function withRequested(data: unknown, more: unknown): unknown {
  *
  * @returns with `replaced` if the word is lost
  */
-function withMapAbove(
+function expandShorthand(
   data: unknown,
   path: KeyPath,
-): { readonly opened: unknown; readonly replaced?: { readonly at: KeyPath; readonly word: unknown } } {
+): { readonly expanded: unknown; readonly replaced?: { readonly at: KeyPath; readonly word: unknown } } {
   if (balancerOptionIn(path) !== undefined && valueAt(data, BALANCER) === undefined) {
     const named = withValueAt(data, BALANCER, { name: balancerIn(data) });
-    if ('data' in named) return { opened: named.data };
+    if ('data' in named) return { expanded: named.data };
   }
-  const length = path.findIndex(
+  const wordDepth = path.findIndex(
     (key, i) => typeof key === 'string' && typeof valueAt(data, path.slice(0, i)) === 'string',
   );
-  if (length <= 0) return { opened: data };
-  const at = path.slice(0, length);
+  if (wordDepth <= 0) return { expanded: data };
+  const at = path.slice(0, wordDepth);
   const word = valueAt(data, at);
   const isName = isChoice(at);
   const written = withValueAt(data, at, isName ? { name: word } : {});
-  const opened = 'data' in written ? written.data : data;
-  return isName ? { opened } : { opened, replaced: { at, word } };
+  const expanded = 'data' in written ? written.data : data;
+  return isName ? { expanded } : { expanded, replaced: { at, word } };
 }
 
 /** The name of a balancer or variant is short for a map with that name. */
@@ -120,7 +120,7 @@ export function placeOf(problem: Problem, document: ScenarioDocument, settings: 
 }
 
 /** A setting as the user gave it. */
-interface Given {
+interface ParsedSetting {
   readonly path: KeyPath;
   readonly value: unknown;
   readonly text: string;
@@ -128,7 +128,7 @@ interface Given {
 
 /** Warnings about settings that have no effect, since a later one sets the same. As in other programs, that is allowed. */
 export function conflictsBetween(set: readonly Setting[]): readonly ScenarioError[] {
-  const given = set.flatMap(asGiven);
+  const given = set.flatMap(parseSetting);
   return given.flatMap((later, i) =>
     given
       .slice(0, i)
@@ -139,15 +139,15 @@ export function conflictsBetween(set: readonly Setting[]): readonly ScenarioErro
 
 /** Warnings about settings that have no effect, since an axis of the sweep gives other values. */
 export function conflictsWithAxes(set: readonly Setting[], axes: readonly SweepAxis[]): readonly ScenarioError[] {
-  return set.flatMap(asGiven).flatMap((setting) => {
-    const own = axes.find(({ path }) => path === formatPath(setting.path));
+  return set.flatMap(parseSetting).flatMap((setting) => {
+    const sameAxis = axes.find(({ path }) => path === formatPath(setting.path));
     // Beside an axis of balancers, the setting has become an axis itself.
-    if (balancerOptionIn(setting.path) !== undefined && own?.values.length === 1) return [];
+    if (balancerOptionIn(setting.path) !== undefined && sameAxis?.values.length === 1) return [];
     const axis =
-      own ??
+      sameAxis ??
       axes.find(({ path }) => {
         const varied = parsePath(path) ?? [];
-        return startsWith(setting.path, varied) || inside(setting, varied) !== undefined;
+        return startsWith(setting.path, varied) || valueSetAt(setting, varied) !== undefined;
       });
     if (axis === undefined) return [];
     if (!startsWith(setting.path, parsePath(axis.path)!)) {
@@ -159,7 +159,7 @@ export function conflictsWithAxes(set: readonly Setting[], axes: readonly SweepA
   });
 }
 
-function asGiven({ path: written, value: text, flag }: Setting): readonly Given[] {
+function parseSetting({ path: written, value: text, flag }: Setting): readonly ParsedSetting[] {
   const path = parsePath(written);
   const read = path && readYamlValue(text, path);
   if (read === undefined || 'problem' in read) return [];
@@ -169,19 +169,19 @@ function asGiven({ path: written, value: text, flag }: Setting): readonly Given[
 }
 
 /** Whether the later setting replaces all that the earlier one set, or a part of it. */
-function replaces(later: Given, earlier: Given): boolean {
+function replaces(later: ParsedSetting, earlier: ParsedSetting): boolean {
   if (startsWith(earlier.path, later.path)) {
-    return JSON.stringify(inside(later, earlier.path)) !== JSON.stringify(earlier.value);
+    return JSON.stringify(valueSetAt(later, earlier.path)) !== JSON.stringify(earlier.value);
   }
-  const before = inside(earlier, later.path);
+  const before = valueSetAt(earlier, later.path);
   return before !== undefined && JSON.stringify(before) !== JSON.stringify(later.value);
 }
 
 /** What a setting sets at a path; undefined if that lies elsewhere. */
-function inside({ path, value }: Given, at: KeyPath): unknown {
+function valueSetAt({ path, value }: ParsedSetting, at: KeyPath): unknown {
   return startsWith(at, path) ? valueAt(value, at.slice(path.length)) : undefined;
 }
 
-function warning({ text }: Given, message: string, hint?: string): ScenarioError {
+function warning({ text }: ParsedSetting, message: string, hint?: string): ScenarioError {
   return { place: { kind: 'flag', flag: text }, path: '', message, hint };
 }

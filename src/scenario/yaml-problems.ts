@@ -5,14 +5,18 @@ import { formatPath, type KeyPath, type PathSegment } from './path.js';
 const MAX_PROBLEMS = 20;
 
 /** Each problem once; if the file is nested too deeply, only that. */
-export function yamlProblems(all: readonly YAMLError[], document: Document.Parsed, at: (offset: number) => ErrorPlace) {
+export function yamlProblems(
+  all: readonly YAMLError[],
+  document: Document.Parsed,
+  placeAt: (offset: number) => ErrorPlace,
+) {
   // Garbage can have one problem per character.
   const problems = all.slice(0, 5 * MAX_PROBLEMS);
-  const deep = problems.find((problem) => pathAt(document, problem.pos[0]).length > DEEPEST);
-  if (deep) return [tooDeep(document, deep.pos[0], at)];
+  const deep = problems.find((problem) => pathAt(document, problem.pos[0]).length > MAX_DEPTH);
+  if (deep) return [tooDeep(document, deep.pos[0], placeAt)];
   const seen = new Set<string>();
   return problems
-    .map((problem) => yamlProblem(problem, document, at))
+    .map((problem) => yamlProblem(problem, document, placeAt))
     .filter((error) => {
       const key = JSON.stringify([error.place, error.message]);
       return !seen.has(key) && seen.add(key);
@@ -20,15 +24,19 @@ export function yamlProblems(all: readonly YAMLError[], document: Document.Parse
     .slice(0, MAX_PROBLEMS);
 }
 
-function tooDeep(document: Document.Parsed, offset: number, at: (offset: number) => ErrorPlace): ScenarioError {
-  return { place: at(offset), path: formatPath(pathAt(document, offset).slice(0, 3)), ...TOO_DEEP };
+function tooDeep(document: Document.Parsed, offset: number, placeAt: (offset: number) => ErrorPlace): ScenarioError {
+  return { place: placeAt(offset), path: formatPath(pathAt(document, offset).slice(0, 3)), ...TOO_DEEP };
 }
 
-function yamlProblem(problem: YAMLError, document: Document.Parsed, at: (offset: number) => ErrorPlace): ScenarioError {
+function yamlProblem(
+  problem: YAMLError,
+  document: Document.Parsed,
+  placeAt: (offset: number) => ErrorPlace,
+): ScenarioError {
   const [offset] = problem.pos;
   const words = YAML_WORDS[problem.code] ?? [`expected YAML, found something else: ${lowerFirst(problem.message)}`];
   return {
-    place: at(offset),
+    place: placeAt(offset),
     path: problem.code === 'MULTIPLE_DOCS' ? '' : formatPath(pathAt(document, offset)),
     message: words[0],
     hint: words[1] ?? 'compare the lines above and below: indentation, quotes, brackets, a space after each colon',
@@ -74,13 +82,16 @@ export function lowerFirst(text: string): string {
 }
 
 /** Valid YAML that no scenario may have: repeated keys, keys that are not names, dangling aliases, deep nesting. */
-export function structuralProblems(document: Document.Parsed, at: (offset: number) => ErrorPlace): ScenarioError[] {
+export function structuralProblems(
+  document: Document.Parsed,
+  placeAt: (offset: number) => ErrorPlace,
+): ScenarioError[] {
   const errors: ScenarioError[] = [];
   const anchors = new Map<string, unknown>();
   const add = (node: unknown, message: string, hint: string) => {
     const offset = rangeOf(node)?.[0] ?? 0;
     if (errors.length < MAX_PROBLEMS) {
-      errors.push({ place: at(offset), path: formatPath(pathAt(document, offset)), message, hint });
+      errors.push({ place: placeAt(offset), path: formatPath(pathAt(document, offset)), message, hint });
     }
   };
   visit(document, {
@@ -90,8 +101,8 @@ export function structuralProblems(document: Document.Parsed, at: (offset: numbe
     Collection(_, node, path) {
       if (node.anchor !== undefined) anchors.set(node.anchor, node);
       if (isMap(node)) for (const { key, message, hint } of badKeys(node)) add(key, message, hint);
-      if (path.length / 2 <= DEEPEST) return undefined;
-      errors.push(tooDeep(document, rangeOf(node)?.[0] ?? 0, at));
+      if (path.length / 2 <= MAX_DEPTH) return undefined;
+      errors.push(tooDeep(document, rangeOf(node)?.[0] ?? 0, placeAt));
       return visit.BREAK;
     },
     Alias(_, { source, range }, path) {
@@ -148,11 +159,11 @@ export function rangeOf(node: unknown): readonly [number, number, number] | unde
 }
 
 /** More levels than any scenario needs. */
-const DEEPEST = 24;
+const MAX_DEPTH = 24;
 /** Before the text is parsed, only this many open brackets count as nesting: some may belong to prose. */
-const DEEPEST_TEXT = 200;
+const MAX_UNPARSED_DEPTH = 200;
 export const TOO_DEEP = {
-  message: `expected at most ${DEEPEST} levels, found lists or maps nested too deeply`,
+  message: `expected at most ${MAX_DEPTH} levels, found lists or maps nested too deeply`,
   hint: 'no scenario needs more than a few',
 };
 
@@ -164,22 +175,22 @@ interface TextPlace {
 }
 
 const BLANKS = /[ \t\u00a0\u2007\u202f]+/g;
-const UNBREAKABLE = /[\u00a0\u2007\u202f]/g;
+const NO_BREAK_SPACES = /[\u00a0\u2007\u202f]/g;
 
-/** What copying leaves around a scenario's text, in the same number of characters: the fence of a Markdown block becomes a comment. */
+/** Cleans up pasted text without changing any offset: Markdown fences become comments, and a lone CR becomes a newline. */
 export function withoutWrapping(text: string): string {
   return withPlainBlanks(text.replace(/\r(?!\n)/g, '\n').replace(/`(?=``\w*\r?\n)(?<=^\s*`)|`(?=``\s*$)/g, '#'));
 }
 
 /**
  * Replaces no-break spaces by plain ones where YAML expects these: before a line, and beside its punctuation. Text from a web page has
- * them, and nobody sees them. Those within a text stay, and all places are the same.
+ * them, and nobody sees them. Those within a text stay, and no offset changes.
  */
 function withPlainBlanks(text: string): string {
   return text.replace(BLANKS, (blanks, offset: number) => {
-    const isBeside =
+    const isSyntactic =
       /[\s:,[{-]/.test(text[offset - 1] ?? '\n') || /[\s\]},#]/.test(text[offset + blanks.length] ?? '\n');
-    return isBeside ? blanks.replace(UNBREAKABLE, ' ') : blanks;
+    return isSyntactic ? blanks.replace(NO_BREAK_SPACES, ' ') : blanks;
   });
 }
 
@@ -203,12 +214,12 @@ export function firstTooDeep(lines: readonly string[]): TextPlace | undefined {
   for (const [i, source] of lines.entries()) {
     const dashes = /^\s*(?:[-?:]\s+)*/.exec(source)![0];
     const marks = dashes.replace(/\s/g, '').length;
-    if (marks > DEEPEST_TEXT) return { line: i + 1, column: dashes.trimEnd().length, source };
+    if (marks > MAX_UNPARSED_DEPTH) return { line: i + 1, column: dashes.trimEnd().length, source };
     for (let column = 0; column < source.length; column++) {
       const char = source[column]!;
       if (char === '[' || char === '{') depth++;
       else if ((char === ']' || char === '}') && depth > 0) depth--;
-      if (depth > DEEPEST_TEXT) return { line: i + 1, column: column + 1, source };
+      if (depth > MAX_UNPARSED_DEPTH) return { line: i + 1, column: column + 1, source };
     }
   }
   return undefined;

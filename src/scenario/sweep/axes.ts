@@ -30,8 +30,8 @@ export interface WrittenAxis {
 }
 
 /**
- * The axes of the file and of `--vary`, without those that cannot be read at all, which the user has been told. If a setting gives
- * an axis of the file one value, that one counts.
+ * The axes of the file and of `--vary`. An axis of the file is dropped if `--vary` or `--set` has the same path, or if it is
+ * malformed, which the schema check reports.
  */
 export function writtenAxes(
   document: ScenarioDocument,
@@ -41,7 +41,7 @@ export function writtenAxes(
 ): readonly WrittenAxis[] {
   const written = valueAt(data, ['sweep', 'axes']);
   const entries = Object.entries(typeof written === 'object' && written !== null ? written : {});
-  const own = entries.slice(0, MAX_AXES).flatMap(([path, content]): WrittenAxis[] => {
+  const fileAxes = entries.slice(0, MAX_AXES).flatMap(([path, content]): WrittenAxis[] => {
     if (vary.some((axis) => axis.path === path)) return [];
     if (settings.some((setting) => !setting.isDerived && formatPath(setting.path) === path)) return [];
     const at: KeyPath = ['sweep', 'axes', path];
@@ -58,7 +58,7 @@ export function writtenAxes(
     const axis = { path, place: place(at, true), source: { values }, sourcePlace: place(at, false) };
     return values.length === 0 ? [] : [axis];
   });
-  return [...own, ...vary.map(variedAxis)];
+  return [...fileAxes, ...vary.map(variedAxis)];
 }
 
 function variedAxis({ path, values }: SweepAxis): WrittenAxis {
@@ -95,7 +95,7 @@ function sourceInMapText([text = '', ...others]: readonly string[], path: string
   return { problem: at.length === 0 ? message : `${formatPath(at)}: ${message}`, hint };
 }
 
-/** @returns undefined for a map that is none of an axis */
+/** @returns undefined for anything but a range or a `one-of` */
 function sourceInMap(content: unknown): AxisSource | undefined {
   if (typeof content !== 'object' || content === null) return undefined;
   const { from, to, 'one-of': oneOf, ...others } = content as Readonly<Record<string, unknown>>;

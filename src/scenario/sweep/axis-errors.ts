@@ -20,24 +20,24 @@ export function validAxes(axes: readonly Axis[], data: unknown): { valid: Axis[]
   return { valid, errors };
 }
 
-/** Problems that cells have, but not the scenario without them. @param before the scenario's own problems */
+/** Problems that cells have, but not the scenario without them. @param baseProblems the scenario's own problems */
 export function cellProblems(
   cells: readonly AxisCell[],
   data: unknown,
-  before: readonly Problem[],
+  baseProblems: readonly Problem[],
   checks: Checks,
 ): Readonly<Record<'errors' | 'warnings', readonly ScenarioError[]>> {
   const errors: ScenarioError[] = [];
   const warnings: ScenarioError[] = [];
-  const known = new Set(before.map(identity));
+  const known = new Set(baseProblems.map(problemKey));
   for (const cell of cells) {
     const paths = cell.map(({ axis }) => axis.path);
-    const own = withoutForeignOptions(withCell(data, cell), paths, checks.choices ?? SHIPPED_CHOICES);
-    for (const problem of checkData(own, checks).problems) {
-      if ((problem.isWarning && !problem.isCorrected) || known.has(identity(problem))) continue;
-      known.add(identity(problem));
+    const cellData = withoutForeignOptions(withCell(data, cell), paths, checks.choices ?? SHIPPED_CHOICES);
+    for (const problem of checkData(cellData, checks).problems) {
+      if ((problem.isWarning && !problem.isCorrected) || known.has(problemKey(problem))) continue;
+      known.add(problemKey(problem));
       const found = problem.isWarning ? warnings : errors;
-      found.push(axisError(problem, cell, (value) => isOwn(problem, value, data, checks)));
+      found.push(axisError(problem, cell, (value) => isCausedBy(problem, value, data, checks)));
     }
   }
   return { errors, warnings };
@@ -75,8 +75,8 @@ function overlaps(axis: Axis, others: readonly Axis[]): readonly ScenarioError[]
   const path = parsePath(axis.path);
   const other = others.find((each) => {
     if (choosesBalancer(each.path) && balancerOptionIn(axis.path) !== undefined) return false;
-    const its = parsePath(each.path);
-    return path && its && (startsWith(path, its) || startsWith(its, path));
+    const otherPath = parsePath(each.path);
+    return path && otherPath && (startsWith(path, otherPath) || startsWith(otherPath, path));
   });
   if (other === undefined) return [];
   const message = `expected independent axes, found one that overlaps with ${other.path}`;
@@ -85,26 +85,30 @@ function overlaps(axis: Axis, others: readonly Axis[]): readonly ScenarioError[]
 
 const NOT_VARIED = ['name', 'description', 'sweep'];
 
-function isOwn(problem: Problem, { axis, value }: AxisCell[number], data: unknown, checks: Checks): boolean {
+function isCausedBy(problem: Problem, { axis, value }: AxisCell[number], data: unknown, checks: Checks): boolean {
   const applied = applySetting(data, { path: axis.path, value: value.text });
-  return 'data' in applied && checkData(applied.data, checks).problems.map(identity).includes(identity(problem));
+  return 'data' in applied && checkData(applied.data, checks).problems.map(problemKey).includes(problemKey(problem));
 }
 
 /** Blames the axis whose path the problem is on, or the last one; names all values if it takes several to cause it. */
-function axisError(problem: Problem, cell: AxisCell, isEnough: (value: AxisCell[number]) => boolean): ScenarioError {
+function axisError(
+  problem: Problem,
+  cell: AxisCell,
+  causesItAlone: (value: AxisCell[number]) => boolean,
+): ScenarioError {
   const related = cell.find(({ axis }) => {
     const path = parsePath(axis.path) ?? [];
     return startsWith(problem.path, path) || startsWith(path, problem.path);
   });
-  const guilty = related ?? cell.find(isEnough) ?? cell[cell.length - 1]!;
+  const blamed = related ?? cell.find(causesItAlone) ?? cell[cell.length - 1]!;
   // An unknown key is wrong whatever its value.
-  const place = related && problem.atKey ? guilty.axis.place : guilty.value.place;
+  const place = related && problem.atKey ? blamed.axis.place : blamed.value.place;
   const error = toError(problem, place);
-  if (related && isEnough(related)) return error;
-  const values = (isEnough(guilty) ? [guilty] : cell).map(({ axis, value }) => `${axis.path}=${value.text}`);
+  if (related && causesItAlone(related)) return error;
+  const values = (causesItAlone(blamed) ? [blamed] : cell).map(({ axis, value }) => `${axis.path}=${value.text}`);
   return { ...error, message: `${error.message} (with ${values.join(', ')})` };
 }
 
-function identity(problem: Problem): string {
+function problemKey(problem: Problem): string {
   return `${formatPath(problem.path)}: ${problem.message}`;
 }

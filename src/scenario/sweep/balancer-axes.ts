@@ -13,12 +13,12 @@ interface Swept {
 }
 
 /**
- * Puts the axes of balancers' options after the axis of balancers, whose values would replace them. For the same reason, a setting of
+ * Axes are applied in order, and choosing a balancer resets its options, so their axes move after the balancer's. Likewise, a `--set` of
  * such an option becomes an axis with one value. An axis that applies to no balancer is an error.
  */
 export function arrangeBalancerAxes(given: readonly Axis[], { data, set, choices }: Swept) {
-  const chooser = given.find(({ path }) => choosesBalancer(path));
-  const scenarios = chooser?.values.map((value) => withCell(data, [{ axis: chooser, value }])) ?? [data];
+  const balancerAxis = given.find(({ path }) => choosesBalancer(path));
+  const scenarios = balancerAxis?.values.map((value) => withCell(data, [{ axis: balancerAxis, value }])) ?? [data];
   const problemOf = (path: string): Pick<ScenarioError, 'message' | 'hint'> | undefined => {
     const option = balancerOptionIn(path);
     if (option === undefined) return undefined;
@@ -29,11 +29,11 @@ export function arrangeBalancerAxes(given: readonly Axis[], { data, set, choices
         hint: foreign[0]?.hint,
       };
     const isSetTwice =
-      chooser?.path === 'client.balancer' &&
+      balancerAxis?.path === 'client.balancer' &&
       scenarios.some((each) => valueAt(each, [...BALANCER, option]) !== undefined);
     return isSetTwice
       ? {
-          message: `expected independent axes, but a value of ${chooser.path} sets ${option} too`,
+          message: `expected independent axes, but a value of ${balancerAxis.path} sets ${option} too`,
           hint: 'leave it out there',
         }
       : undefined;
@@ -43,14 +43,14 @@ export function arrangeBalancerAxes(given: readonly Axis[], { data, set, choices
     return problem === undefined ? [] : [{ place, path, ...problem }];
   });
   const axes = given.filter(({ path }) => !errors.some((error) => error.path === path));
-  if (chooser === undefined) return { axes, errors };
-  const early = axes.slice(0, axes.indexOf(chooser)).filter(({ path }) => balancerOptionIn(path));
-  const constant = [...new Map(set.map((setting) => [setting.path, setting])).values()]
+  if (balancerAxis === undefined) return { axes, errors };
+  const earlyOptionAxes = axes.slice(0, axes.indexOf(balancerAxis)).filter(({ path }) => balancerOptionIn(path));
+  const fixedOptionAxes = [...new Map(set.map((setting) => [setting.path, setting])).values()]
     .filter(({ path }) => balancerOptionIn(path) && !problemOf(path) && !given.some((axis) => axis.path === path))
     .map(asAxis);
   const arranged = axes
-    .filter((axis) => !early.includes(axis))
-    .flatMap((axis) => (axis === chooser ? [axis, ...constant, ...early] : axis));
+    .filter((axis) => !earlyOptionAxes.includes(axis))
+    .flatMap((axis) => (axis === balancerAxis ? [axis, ...fixedOptionAxes, ...earlyOptionAxes] : axis));
   return { axes: arranged, errors };
 }
 

@@ -1,7 +1,7 @@
 import type { SweepConfig } from '../config.js';
 import type { Axis } from './values.js';
 
-/** The value of each axis in one cell of a sweep, as written. */
+/** One cell of a sweep, that is, one combination of its axes' values: the value as written, by the axis' path. */
 export type SweepCell = Readonly<Record<string, string>>;
 
 /** All cells of a sweep in order: those that it lists, or every combination of its axes' values. */
@@ -11,10 +11,13 @@ export function cellsOf({ axes, cells }: Pick<SweepConfig, 'axes' | 'cells'>): r
   return combinations(groups).map((cell) => Object.fromEntries(cell));
 }
 
-/** A cell while the sweep is read, with the place of each value. */
+/** A cell while the sweep is read, with the source position of each value for errors. */
 export type AxisCell = readonly { readonly axis: Axis; readonly value: Axis['values'][number] }[];
 
-/** What can be combined freely: the values of each axis, and the samples with their values of all sampled axes. */
+/**
+ * The groups of partial cells whose Cartesian product is the sweep. Each listed axis is one group. All sampled axes are
+ * zipped into a single group, at the position of the first: sample i has the i-th value of each.
+ */
 export function freeGroups(axes: readonly Axis[]): readonly (readonly AxisCell[])[] {
   const sampled = axes.filter(({ isSampled }) => isSampled);
   return axes.flatMap((axis): (readonly AxisCell[])[] => {
@@ -25,7 +28,7 @@ export function freeGroups(axes: readonly Axis[]): readonly (readonly AxisCell[]
   });
 }
 
-/** Words and whole numbers can make two samples the same. */
+/** Drops duplicate samples, which occur when axes have discrete values, such as names or integers. */
 function distinct(samples: readonly AxisCell[]): readonly AxisCell[] {
   const byText = new Map(samples.map((sample) => [JSON.stringify(sample.map(({ value }) => value.text)), sample]));
   return [...byText.values()];

@@ -65,8 +65,8 @@ function readComparison(text: string, { choices, axes }: KnownPaths): Condition 
   const sides = [readOperand(left), readOperand(right)] as const;
   const paths = sides.flatMap(({ path }) => path ?? []);
   if (paths.length === 0) {
-    const close = axes.find((path) => path.endsWith(`.${left.trim()}`));
-    const hint = close ? `did you mean ${close}?` : 'write paths in full, as in network.members.egress.delay';
+    const suggestion = axes.find((path) => path.endsWith(`.${left.trim()}`));
+    const hint = suggestion ? `did you mean ${suggestion}?` : 'write paths in full, as in network.members.egress.delay';
     throw new BadCondition(`expected the path of an option, found "${left.trim()}"`, hint);
   }
   const isOrdered = /[<>]/.test(operator);
@@ -77,8 +77,8 @@ function readComparison(text: string, { choices, axes }: KnownPaths): Condition 
       const found = sides.map(({ path }) => (path === undefined ? undefined : optionFor(path, data, choices)));
       const type = (found[0] ?? found[1])!.type;
       const [a, b] = sides.map(({ text: written, factor }, i) => {
-        const own = found[i];
-        const value = own === undefined ? literalValue(written, type) : optionValue(written, own);
+        const option = found[i];
+        const value = option === undefined ? literalValue(written, type) : optionValue(written, option);
         return typeof value.value === 'number' ? { ...value, value: value.value * factor } : value;
       }) as [Comparable, Comparable];
       if (a.kind !== b.kind) throw new BadCondition(`expected two values of one kind, found ${a.kind} and ${b.kind}`);
@@ -99,28 +99,31 @@ interface Operand {
 
 /** `15ms`, `client.balancer` or `10 * network.members.egress.delay` */
 function readOperand(text: string): Operand {
-  const [, before, inner, after] = /^(?:(\d+(?:\.\d+)?)\s*\*\s*)?(.*?)(?:\s*\*\s*(\d+(?:\.\d+)?))?$/s.exec(
-    text.trim(),
-  )!;
-  const [section] = parsePath(inner!) ?? [];
+  const [, leadingFactor, term, trailingFactor] =
+    /^(?:(\d+(?:\.\d+)?)\s*\*\s*)?(.*?)(?:\s*\*\s*(\d+(?:\.\d+)?))?$/s.exec(text.trim())!;
+  const [section] = parsePath(term!) ?? [];
   const isPath = section !== undefined && Object.hasOwn(SCENARIO.of, section);
-  return { text: inner!, path: isPath ? inner : undefined, factor: Number(before ?? 1) * Number(after ?? 1) };
+  return {
+    text: term!,
+    path: isPath ? term : undefined,
+    factor: Number(leadingFactor ?? 1) * Number(trailingFactor ?? 1),
+  };
 }
 
 function optionFor(path: string, data: unknown, choices: Choices): FoundOption {
   const found = optionAt(data, parsePath(path)!, choices);
   if (!('missing' in found)) return found;
   const { missing, known } = found;
-  const above = missing.replace(/\.?[^.]*$/, '');
-  const close = nearest(missing.slice(above.length).replace('.', ''), known);
-  const others = known.length === 0 ? `${above} has no options` : `${above} has ${known.join(', ')}`;
-  const hint = close === undefined ? others : `did you mean ${above}.${close}?`;
+  const parentPath = missing.replace(/\.?[^.]*$/, '');
+  const suggestion = nearest(missing.slice(parentPath.length).replace('.', ''), known);
+  const others = known.length === 0 ? `${parentPath} has no options` : `${parentPath} has ${known.join(', ')}`;
+  const hint = suggestion === undefined ? others : `did you mean ${parentPath}.${suggestion}?`;
   throw new BadCondition(`expected the path of an option, found ${missing}`, hint);
 }
 
 interface Comparable {
   readonly value: number | string;
-  /** What can be compared with each other. */
+  /** Such as `a duration`. Only values of the same kind can be compared. */
   readonly kind: string;
 }
 

@@ -23,7 +23,7 @@ const KINDS: readonly OptionType[] = [
 ];
 
 /** The size of a unit in µs, bytes and so on; undefined if no quantity of the kind has it. */
-function sizeOf(unit: string, kind: OptionType): number | undefined {
+function unitSize(unit: string, kind: OptionType): number | undefined {
   const { value, problems } = readValue(kind, `1${unit}`);
   return problems.length === 0 ? (value as number) : undefined;
 }
@@ -36,11 +36,11 @@ function sizeOf(unit: string, kind: OptionType): number | undefined {
 export function readQuantities(texts: readonly string[]): readonly Quantity[] | undefined {
   const parts = texts.map((text) => TEXT.exec(text.trim()));
   const units = parts.map((part) => part?.[4] ?? '');
-  const kind = KINDS.find((each) => units.every((unit) => sizeOf(unit, each) !== undefined));
+  const kind = KINDS.find((each) => units.every((unit) => unitSize(unit, each) !== undefined));
   if (parts.includes(null) || (kind === undefined && units.some((unit) => unit !== ''))) return undefined;
   return parts.map((part, i) => {
     const unit = units[i]!;
-    const size = unit === '' ? 1 : sizeOf(unit, kind!)!;
+    const size = unit === '' ? 1 : unitSize(unit, kind!)!;
     return { value: Number(part![1]) * size, unit, decimals: (part![2] ?? part![3] ?? '').length };
   });
 }
@@ -54,35 +54,35 @@ export class QuantityWriter {
 
   constructor(examples: readonly Quantity[]) {
     const names = [...new Set(examples.map(({ unit }) => unit))];
-    const kind = KINDS.find((each) => names.every((unit) => sizeOf(unit, each) !== undefined));
+    const kind = KINDS.find((each) => names.every((unit) => unitSize(unit, each) !== undefined));
     this.units = names
-      .map((unit) => ({ unit, size: unit === '' ? 1 : sizeOf(unit, kind!)! }))
+      .map((unit) => ({ unit, size: unit === '' ? 1 : unitSize(unit, kind!)! }))
       .sort((a, b) => b.size - a.size);
     this.first = examples[0]!.unit;
     this.decimals = Math.max(...examples.map(({ decimals }) => decimals));
   }
 
-  /** @param step distance to the next value: as many digits are kept as tell the two apart well; 0 keeps all */
+  /** @param step distance to the next value: the value is rounded at the step's third significant digit; 0 keeps all digits */
   write(value: number, step = 0): string {
     const smallest = this.units.at(-1)!;
     const fitting = this.units.find(({ size }) => Math.abs(value) >= size * (1 - 1e-9)) ?? smallest;
     const { unit, size } = value === 0 ? this.units.find((each) => each.unit === this.first)! : fitting;
     const number = value / size;
-    if (step === 0) return `${plain(Number(number.toPrecision(12)))}${unit}`;
+    if (step === 0) return `${withoutExponent(Number(number.toPrecision(12)))}${unit}`;
     // Durations are whole microseconds.
-    const finest = { us: this.decimals, µs: this.decimals, ms: Math.max(3, this.decimals) }[unit] ?? 9;
+    const maxDecimals = { us: this.decimals, µs: this.decimals, ms: Math.max(3, this.decimals) }[unit] ?? 9;
     let decimals = 0;
-    let shown = step / size;
-    for (; shown < 100 && decimals < finest; shown *= 10) decimals++;
+    let scaledStep = step / size;
+    for (; scaledStep < 100 && decimals < maxDecimals; scaledStep *= 10) decimals++;
     // Of large numbers, the last digits do not matter either.
     let rounding = 1;
-    for (; shown >= 1000; shown /= 10) rounding *= 10;
+    for (; scaledStep >= 1000; scaledStep /= 10) rounding *= 10;
     const rounded = rounding === 1 ? number : Math.round(number / rounding) * rounding;
-    return `${plain(Number(rounded.toFixed(decimals)))}${unit}`;
+    return `${withoutExponent(Number(rounded.toFixed(decimals)))}${unit}`;
   }
 }
 
 /** Without an exponent, which units cannot follow. */
-function plain(number: number): string {
+function withoutExponent(number: number): string {
   return String(number).includes('e') ? number.toFixed(12).replace(/\.?0+$/, '') : String(number);
 }

@@ -21,10 +21,10 @@ export interface RangeProblem {
   readonly hint?: string | undefined;
 }
 
-/** Either all values of a range, or any value between its ends, by its place 0..1. */
+/** All values of a range; or, for sampling, the value at a fraction 0..1 of the way between its ends. */
 export type AxisRange =
   | { readonly values: readonly string[] }
-  | { readonly valueAt: (place: number, samples: number) => string };
+  | { readonly valueAt: (fraction: number, samples: number) => string };
 
 const OPTIONS: readonly string[] = ['step', 'factor', 'points', 'scale'];
 const ENDS = /^((?:\d|\.\d)[^\s,]*?)\.\.((?:\d|\.\d)[^\s,]*)$/;
@@ -51,37 +51,39 @@ export function readRange(range: WrittenRange, { isWhole }: { readonly isWhole: 
   const quantities = readQuantities([from, to, ...(step === undefined ? [] : [step])]);
   const problem = formProblem(range) ?? (quantities === undefined ? unitProblem(range) : undefined);
   if (problem !== undefined) return problem;
-  const [{ value: low }, { value: high }, by] = quantities as readonly [Ends, Ends, Ends | undefined];
+  const [{ value: low }, { value: high }, stepSize] = quantities as readonly [Quantity, Quantity, Quantity | undefined];
   const isLog = isLogarithmic(range);
-  const unsound = sizeProblem(range, { low, high, step: by?.value });
-  if (unsound !== undefined) return unsound;
+  const ofBounds = boundsProblem(range, { low, high, step: stepSize?.value });
+  if (ofBounds !== undefined) return ofBounds;
 
   const writer = new QuantityWriter(quantities!);
   const ratio = high / low;
-  const at = (place: number): number => (isLog ? low * exp(place * log(ratio)) : low + place * (high - low));
-  if (by !== undefined || factor !== undefined) {
+  const interpolate = (fraction: number): number =>
+    isLog ? low * exp(fraction * log(ratio)) : low + fraction * (high - low);
+  if (stepSize !== undefined || factor !== undefined) {
     const values = [low];
     // A sum of steps that is above the end by a rounding error is the end.
     const isWithin = (value: number): boolean => value <= high * (1 + 1e-12);
-    const next = (i: number): number => (by === undefined ? values[i]! * Number(factor) : low + (i + 1) * by.value);
+    const next = (i: number): number =>
+      stepSize === undefined ? values[i]! * Number(factor) : low + (i + 1) * stepSize.value;
     while (isWithin(next(values.length - 1)) && values.length <= MAX_AXIS_VALUES) values.push(next(values.length - 1));
     return limited(values.map((value) => writer.write(isWhole ? Math.round(value) : value)));
   }
   if (points !== undefined) {
-    const last = Number(points) - 1;
-    const inner = Array.from({ length: last - 1 }, (_, i) => {
-      const value = at((i + 1) / last);
-      return isWhole ? writer.write(Math.round(value)) : writer.write(value, at((i + 2) / last) - value);
+    const intervals = Number(points) - 1;
+    const inner = Array.from({ length: intervals - 1 }, (_, i) => {
+      const value = interpolate((i + 1) / intervals);
+      return isWhole ? writer.write(Math.round(value)) : writer.write(value, interpolate((i + 2) / intervals) - value);
     });
     return limited([writer.write(low), ...inner, writer.write(high)]);
   }
   return {
-    valueAt(place, samples) {
+    valueAt(fraction, samples) {
       // Each whole number gets an equal part of a linear scale.
-      if (isWhole && !isLog) return writer.write(low + Math.floor(place * (high - low + 1)));
-      const value = at(place);
+      if (isWhole && !isLog) return writer.write(low + Math.floor(fraction * (high - low + 1)));
+      const value = interpolate(fraction);
       if (isWhole) return writer.write(Math.round(value));
-      const text = writer.write(value, 10 * Math.abs(at(place + 1 / samples) - value));
+      const text = writer.write(value, 10 * Math.abs(interpolate(fraction + 1 / samples) - value));
       // Near an end, rounding may lead out of the range.
       const written = readQuantities([text, from])![0]!.value;
       return written >= low && written <= high ? text : writer.write(written < low ? low : high);
@@ -89,7 +91,7 @@ export function readRange(range: WrittenRange, { isWhole }: { readonly isWhole: 
   };
 }
 
-type Ends = NonNullable<ReturnType<typeof readQuantities>>[number];
+type Quantity = NonNullable<ReturnType<typeof readQuantities>>[number];
 
 export function isLogarithmic({ factor, scale }: WrittenRange): boolean {
   return factor !== undefined || scale === 'log';
@@ -119,7 +121,7 @@ function unitProblem({ from, to, step }: WrittenRange): RangeProblem {
   return { problem: `expected numbers with units of one kind, found ${found}`, hint: 'as in 0ms..1s,step=100ms' };
 }
 
-function sizeProblem(
+function boundsProblem(
   range: WrittenRange,
   { low, high, step = 1 }: { readonly low: number; readonly high: number; readonly step: number | undefined },
 ): RangeProblem | undefined {

@@ -19,7 +19,7 @@ export interface SweepOptions extends Checks {
   readonly vary?: readonly SweepAxis[] | undefined;
   /** Conditions in addition to the file's. */
   readonly where?: readonly string[] | undefined;
-  /** Large sweeps take long to check, and mean nothing to a single run. By default, all cells are checked. */
+  /** `ignored` skips the sweep, as for a single run; `by-value` checks each axis value once. Default: all cells are checked. */
   readonly sweep?: 'ignored' | 'by-value' | undefined;
 }
 
@@ -55,33 +55,33 @@ export function readSweep(scenario: ReadScenario, options: SweepOptions): SweepR
     seed,
   });
   const arranged = arrangeBalancerAxes(axes, { ...scenario, choices });
-  const { valid, errors: own } = validAxes(arranged.axes, data);
+  const { valid, errors: axisErrors } = validAxes(arranged.axes, data);
   const groups = freeGroups(valid);
-  const count = groups.reduce((product, group) => product * group.length, 1);
-  const plain = { axes: configOf(groups), errors: [...errors, ...arranged.errors, ...own] };
-  if (count > MAX_CELLS) {
-    const message = `expected at most ${MAX_CELLS} cells, found ${count}`;
+  const cellCount = groups.reduce((product, group) => product * group.length, 1);
+  const reading = { axes: configOf(groups), errors: [...errors, ...arranged.errors, ...axisErrors] };
+  if (cellCount > MAX_CELLS) {
+    const message = `expected at most ${MAX_CELLS} cells, found ${cellCount}`;
     const hint = 'use larger steps, or draw samples: ranges without a step, and sweep.samples';
     return {
-      ...plain,
-      errors: [...plain.errors, { place: place('sweep', 'axes'), path: 'sweep.axes', message, hint }],
+      ...reading,
+      errors: [...reading.errors, { place: place('sweep', 'axes'), path: 'sweep.axes', message, hint }],
     };
   }
   const conditions = conditionsOf(scenario, options);
-  const isPlain = conditions.length === 0 && valid.every(({ isSampled }) => !isSampled);
-  if (isPlain) {
-    const isChecked = options.sweep !== 'by-value' && count <= MAX_CELLS_CHECKED;
-    const checked = isChecked ? combinations(groups) : groups.flat();
+  const isFullProduct = conditions.length === 0 && valid.every(({ isSampled }) => !isSampled);
+  if (isFullProduct) {
+    const checksEveryCell = options.sweep !== 'by-value' && cellCount <= MAX_CELLS_CHECKED;
+    const checked = checksEveryCell ? combinations(groups) : groups.flat();
     const found = cellProblems(valid.length === 0 ? [] : checked, data, problems, options);
-    return { ...plain, errors: [...plain.errors, ...found.errors], warnings: found.warnings };
+    return { ...reading, errors: [...reading.errors, ...found.errors], warnings: found.warnings };
   }
   // A condition may need an axis that has problems.
-  if (plain.errors.length > 0) return plain;
+  if (reading.errors.length > 0) return reading;
   const { cells, errors: unmet } = cellsThatMeet(conditions, { cells: combinations(groups), data, choices });
   const checked = options.sweep !== 'by-value' && cells.length <= MAX_CELLS_CHECKED ? cells : oneForEachValue(cells);
   const found = cellProblems(checked, data, problems, options);
   return {
-    ...plain,
+    ...reading,
     cells: cells.map((cell) => Object.fromEntries(cell.map(({ axis, value }) => [axis.path, value.text]))),
     errors: [...unmet, ...found.errors],
     warnings: found.warnings,
@@ -103,14 +103,14 @@ function conditionsOf({ document, data, settings }: ReadScenario, { vary = [], w
   const written = valueAt(data, ['sweep', 'where']);
   const isList = Array.isArray(written);
   const texts = (isList ? written : [written]).filter((text): text is string => typeof text === 'string');
-  const own = texts.map((text, i): PlacedCondition => {
+  const fromFile = texts.map((text, i): PlacedCondition => {
     const path = ['sweep', 'where', ...(isList ? [i] : [])];
     return { text, place: placeOf({ path, message: '' }, document, settings), isOptional: vary.length > 0 };
   });
-  const given = where.map(
+  const fromFlags = where.map(
     (text): PlacedCondition => ({ text, place: { kind: 'flag', flag: '--where' }, isOptional: false }),
   );
-  return [...own, ...given];
+  return [...fromFile, ...fromFlags];
 }
 
 /** For each value of each axis, the first cell that has it. */
@@ -126,7 +126,7 @@ function oneForEachValue(cells: readonly AxisCell[]): readonly AxisCell[] {
 interface PlacedCondition {
   readonly text: string;
   readonly place: ErrorPlace;
-  /** Whether it may leave out nothing, as the axes are not those that it was written for. */
+  /** Whether it may be true of all cells, since `--vary` has changed the axes that it was written for. */
   readonly isOptional: boolean;
 }
 
@@ -143,7 +143,7 @@ function cellsThatMeet(
   { cells, data, choices }: Sweep,
 ): { readonly cells: readonly AxisCell[]; readonly errors: readonly ScenarioError[] } {
   const errors: ScenarioError[] = [];
-  let left = cells;
+  let remaining = cells;
   const paths = cells[0]!.map(({ axis }) => axis.path);
   for (const { text, place, isOptional } of conditions) {
     const complain = (message: string, hint = 'such as network.members.egress.delay < client.request-timeout') =>
@@ -152,7 +152,7 @@ function cellsThatMeet(
       const condition = readCondition(text, { choices, axes: paths });
       const meets = memoized(condition, data);
       const met = new Set(cells.filter(meets));
-      left = left.filter((cell) => met.has(cell));
+      remaining = remaining.filter((cell) => met.has(cell));
       if (met.size === 0)
         complain(
           `expected a condition that some cells meet, but "${text}" is never true`,
@@ -165,12 +165,12 @@ function cellsThatMeet(
       complain(error.message, error.hint);
     }
   }
-  if (errors.length === 0 && left.length === 0) {
+  if (errors.length === 0 && remaining.length === 0) {
     const { place } = conditions[0]!;
     const message = 'expected conditions that some cells meet, but no cell meets all of them';
     errors.push({ place, path: '', message, hint: 'leave one of them out' });
   }
-  return { cells: left, errors };
+  return { cells: remaining, errors };
 }
 
 /** Remembers the answer for the values that it depends on: those in the sections of the paths that are compared. */

@@ -12,7 +12,7 @@ export interface Axis {
   readonly path: string;
   readonly place: ErrorPlace;
   readonly values: readonly AxisValue[];
-  /** Whether the axis has one value per sample, which belongs to those of the other sampled axes at the same place. */
+  /** Whether the axis has one value per sample. Sample i consists of the i-th values of all sampled axes. */
   readonly isSampled: boolean;
   readonly isLogarithmic: boolean;
 }
@@ -24,10 +24,10 @@ interface Sampling {
   readonly seed: string;
 }
 
-/** Finds the value of an axis for a place 0..1 on it. */
-type ValueAt = (place: number, samples: number) => string;
+/** The value at a fraction 0..1 of the way along an axis. */
+type ValueAt = (fraction: number, samples: number) => string;
 
-/** Makes values of ranges, and draws those of samples. */
+/** Expands ranges into their values, and draws Latin hypercube samples for `one-of` and for ranges without a step. */
 export function withValues(
   written: readonly WrittenAxis[],
   data: unknown,
@@ -35,7 +35,7 @@ export function withValues(
   { samples, samplesPlace, seed }: Sampling,
 ): { readonly axes: readonly Axis[]; readonly errors: readonly ScenarioError[] } {
   const errors: ScenarioError[] = [];
-  const read = written.map((axis) => {
+  const expanded = written.map((axis) => {
     const { path, place, sourcePlace } = axis;
     const values = valuesOf(axis.source, sourcePlace, isWholeAt(path, data, choices));
     const complain = (message: string, hint = 'as in 0ms..60ms,step=15ms') =>
@@ -48,19 +48,19 @@ export function withValues(
     const hasFactors = 'range' in axis.source && isLogarithmic(axis.source.range);
     return { path, place, values, isLogarithmic: hasFactors };
   });
-  const drawn = read.filter(({ values }) => 'valueAt' in values);
-  if (samples !== undefined && drawn.length === 0) {
+  const sampledAxes = expanded.filter(({ values }) => 'valueAt' in values);
+  if (samples !== undefined && sampledAxes.length === 0) {
     const message = 'expected an axis to sample, found none';
     const hint = 'write a range without a step, such as network.members.egress.delay: 0ms..60ms';
     errors.push({ place: samplesPlace, path: samplesPlace.kind === 'flag' ? '' : 'sweep.samples', message, hint });
   }
   const stream = new Streams(seed).stream('sweep/samples');
-  const count = errors.length > 0 || drawn.length === 0 ? 0 : samples!;
-  const points = count === 0 ? [] : latinHypercube({ points: count, dimensions: drawn.length }, stream);
-  const axes = read.flatMap(({ values, ...axis }): Axis[] => {
+  const count = errors.length > 0 || sampledAxes.length === 0 ? 0 : samples!;
+  const points = count === 0 ? [] : latinHypercube({ points: count, dimensions: sampledAxes.length }, stream);
+  const axes = expanded.flatMap(({ values, ...axis }): Axis[] => {
     if ('listed' in values) return [{ ...axis, values: values.listed, isSampled: false }];
     if (!('valueAt' in values) || points.length === 0) return [];
-    const dimension = drawn.findIndex(({ path }) => path === axis.path);
+    const dimension = sampledAxes.findIndex(({ path }) => path === axis.path);
     const texts = points.map((point) => values.valueAt(point[dimension]!, points.length));
     return [{ ...axis, values: texts.map((text) => ({ text, place: axis.place })), isSampled: true }];
   });
