@@ -13,7 +13,7 @@ import { thresholdRule } from '../../model/forecast/threshold-rule.js';
 import { EPISODE_SETTINGS } from '../../run/forecast/episode.js';
 import { loadModel } from '../../run/forecast/models.js';
 import type { evaluateCommand } from './command-evaluate.js';
-import { MODEL_KINDS, train } from './command-train.js';
+import { MODEL_KINDS } from './command-train.js';
 import { confusionSvg } from './confusion-figure.js';
 import { makeDataSet } from './data-set.js';
 import {
@@ -31,6 +31,7 @@ import { confusionText, importanceText, scoresCsv, scoresText } from './evaluati
 import { sha256Of } from './file-hash.js';
 import { chosenWindows, type LabelledWindow, samplesOf, usableWindows } from './samples.js';
 import { fitThresholds } from './training/thresholds.js';
+import { train } from './training/train.js';
 
 export default async function evaluateModels(
   _session: Session,
