@@ -23,7 +23,7 @@ import { claimsAbout, isPlaceholder, memberOf } from './settings/claims.js';
 import { flagCalled, isSimulated, sameValue, TIMEOUTS, writtenValue } from './settings/flags.js';
 import { type Setup, setupsOf } from './settings/setups.js';
 
-/** The result of reading one source. */
+/** What `import` took from one source (`told`) and what it ignored (`unused`), as phrases for the user. */
 export interface Account extends ParseResult {
   readonly source: string;
 }
@@ -37,14 +37,14 @@ export function accountsOf(
   cast: Cast,
 ): readonly Account[] {
   return [...groupBy(parsedInputs, ({ source }) => source)].map(([source, own]) => {
-    const parts = [...groupBy(own, ({ kind }) => kind).values()].map((alike) =>
-      accountOf(alike, { members, parsedInputs, cast }),
+    const parts = [...groupBy(own, ({ kind }) => kind).values()].map((inputs) =>
+      accountOf(inputs, { members, parsedInputs, cast }),
     );
     return { source, ...joined(parts) };
   });
 }
 
-/** In one line. */
+/** Formats an account as one line. */
 export function accountText({ source, told, unused }: Account): string {
   return `${source}: ${[...told, ...unused.map((why) => `not used: ${why}`)].join('; ')}`;
 }
@@ -55,69 +55,72 @@ interface Cluster {
   readonly parsedInputs: readonly ParsedInput[];
 }
 
-/** @param alike readings of one kind and source */
-function accountOf(alike: readonly ParsedInput[], { members, parsedInputs, cast }: Cluster): ParseResult {
+/** @param inputs all of the same kind and from the same source */
+function accountOf(inputs: readonly ParsedInput[], { members, parsedInputs, cast }: Cluster): ParseResult {
   const told = (text: string): ParseResult => ({ told: [text], unused: [] });
-  const [first] = alike;
+  const [first] = inputs;
   switch (first?.kind) {
     case 'member-scrape':
-      return joined(alike.map((scrape) => scrapeAccount(scrape as MemberScrape, members)));
+      return joined(inputs.map((scrape) => scrapeAccount(scrape as MemberScrape, members)));
     case 'recorded-metrics':
-      return recordedAccount(alike as readonly RecordedMetrics[], members);
+      return recordedAccount(inputs as readonly RecordedMetrics[], members);
     case 'apiserver-scrape': {
       const isTimed =
-        alike.length > 1 ||
+        inputs.length > 1 ||
         parsedInputs.some((each) => each.kind === 'apiserver-scrape' && uptimeSec(each) !== undefined);
       const why = 'requests of an apiserver, since nothing says how long it counted them; add a whole scrape, or two';
       return isTimed ? told('requests of an apiserver') : { told: [], unused: [why] };
     }
     case 'member-status':
-      return told(`status of ${counted(alike.length, 'member')}`);
+      return told(`status of ${counted(inputs.length, 'member')}`);
     case 'listed-member': {
-      const answered = (alike as readonly ListedMember[]).filter(({ failure }) => failure === undefined);
+      const answered = (inputs as readonly ListedMember[]).filter(({ failure }) => failure === undefined);
       const count = new Set(answered.map(({ memberId }) => memberId)).size;
       return count === 0 ? EMPTY_RESULT : told(`${answered[0]!.name ? 'names' : 'ids'} of ${counted(count, 'member')}`);
     }
     case 'member-log':
-      return joined(alike.map((log) => logAccount(log as MemberLog, cast)));
+      return joined(inputs.map((log) => logAccount(log as MemberLog, cast)));
     case 'log-lines':
       return linesAccount(first);
     case 'endpoint-health':
-      return told(`health of ${counted(alike.length, 'endpoint')}`);
+      return told(`health of ${counted(inputs.length, 'endpoint')}`);
     case 'alarm':
-      return told(counted(alike.length, 'alarm'));
+      return told(counted(inputs.length, 'alarm'));
     case 'topology':
       return told(`${first.topology} topology`);
     case 'round-trip':
-      return told(counted(alike.length, 'round-trip time'));
+      return told(counted(inputs.length, 'round-trip time'));
     case 'ping':
-      return joined(alike.map((ping) => pingAccount(ping as Ping, { members, parsedInputs })));
+      return joined(inputs.map((ping) => pingAccount(ping as Ping, { members, parsedInputs })));
     case 'disk-test':
-      return joined(alike.map((test) => diskTestAccount(test as DiskTest, members)));
+      return joined(inputs.map((test) => diskTestAccount(test as DiskTest, members)));
     case 'disk-history':
       return told('how its disk did over time');
     case 'settings':
-      return joined(alike.map((each) => settingsAccount(each as Settings, { members, parsedInputs })));
+      return joined(inputs.map((each) => settingsAccount(each as Settings, { members, parsedInputs })));
     case 'unused':
-      return { told: [], unused: inputsOfKind(alike, 'unused').map(({ why }) => why) };
+      return { told: [], unused: inputsOfKind(inputs, 'unused').map(({ why }) => why) };
     default:
       return EMPTY_RESULT;
   }
 }
 
 function joined(parts: readonly ParseResult[]): ParseResult {
-  // Of two scrapes in one source, the second is enough.
-  const all = (texts: readonly string[]): readonly string[] =>
+  // Also drops a phrase that another one extends: "metrics of m1" beside "metrics of m1, 60 s later".
+  const withoutRepeats = (texts: readonly string[]): readonly string[] =>
     [...new Set(texts)].filter((text, _, own) => !own.some((other) => other.startsWith(`${text}, `)));
-  return { told: all(parts.flatMap(({ told }) => told)), unused: all(parts.flatMap(({ unused }) => unused)) };
+  return {
+    told: withoutRepeats(parts.flatMap(({ told }) => told)),
+    unused: withoutRepeats(parts.flatMap(({ unused }) => unused)),
+  };
 }
 
-function recordedAccount(alike: readonly RecordedMetrics[], members: readonly MeasuredMember[]): ParseResult {
-  const count = new Set(alike.flatMap(({ samples }) => samples.names)).size;
-  const endpoints = [...new Set(alike.map(({ endpoint }) => endpoint))];
+function recordedAccount(inputs: readonly RecordedMetrics[], members: readonly MeasuredMember[]): ParseResult {
+  const count = new Set(inputs.flatMap(({ samples }) => samples.names)).size;
+  const endpoints = [...new Set(inputs.map(({ endpoint }) => endpoint))];
   const known = members.filter(({ scrapes }) => scrapes.some(({ endpoint = '' }) => endpoints.includes(endpoint)));
   const metrics = (processes: string): string => `${counted(count, 'metric')} of ${processes}`;
-  const isApiserver = alike.some(({ samples }) => samples.names.some((name) => name.startsWith('etcd_request_')));
+  const isApiserver = inputs.some(({ samples }) => samples.names.some((name) => name.startsWith('etcd_request_')));
   if (known.length === 0 && isApiserver) return { told: [metrics('an apiserver')], unused: [] };
   if (known.length === 0) return { told: [], unused: [`${metrics(endpoints.join(', '))}, which is no member`] };
   return { told: [metrics(known.map(({ name }) => name).join(', '))], unused: [] };
@@ -170,14 +173,14 @@ function scrapeAccount(scrape: MemberScrape, members: readonly MeasuredMember[])
 }
 
 /** Flags that say which member it is, and where the others stand. */
-const NAMING = new Set(['name', 'initial-cluster', 'initial-cluster-token', 'config-file']);
+const IDENTITY_FLAGS = new Set(['name', 'initial-cluster', 'initial-cluster-token', 'config-file']);
 
 interface FlagFacts {
   readonly members: readonly MeasuredMember[];
   readonly parsedInputs: readonly ParsedInput[];
 }
 
-/** Those of a unit's command come to light when it is put together with its variables. */
+/** The flags that a source sets. Those of a systemd unit come from its setup, where the variables in ExecStart are expanded. */
 function flagsSetBy(
   { flags, source, command }: Settings,
   setup: Setup | undefined,
@@ -186,7 +189,7 @@ function flagsSetBy(
   return [...setup.flags].flatMap(([name, flag]) => (flag.source === source ? [[name, flag.value]] : []));
 }
 
-/** With its unit. */
+/** A flag's value with its unit of measure, such as `500ms` for `500`. */
 function shownValue(flag: string, value: string): string {
   const read = writtenValue(flag, value);
   return String('value' in read ? (read.value ?? value) : value);
@@ -197,29 +200,29 @@ function settingsAccount(settings: Settings, { members, parsedInputs }: FlagFact
   const setups = setupsOf(inputsOfKind(parsedInputs, 'settings'));
   const { source, form } = settings;
   const isUnit = settings.command !== undefined;
-  const own = setups.find((setup) => (isUnit ? setup.source === source : setup.settings === settings));
-  if (isUnit && own === undefined)
+  const ownSetup = setups.find((setup) => (isUnit ? setup.source === source : setup.settings === settings));
+  if (isUnit && ownSetup === undefined)
     return { told: [], unused: ['the ExecStart of this unit, which a drop-in replaces'] };
   const claims = claimsAbout(members, setups);
-  const holding = claims.get(own && memberOf(own, members)?.name) ?? claims.get(undefined)!;
+  const effectiveClaims = claims.get(ownSetup && memberOf(ownSetup, members)?.name) ?? claims.get(undefined)!;
   const told: string[] = [];
   const unused: string[] = [];
-  const others: string[] = [];
-  for (const [given, value] of flagsSetBy(settings, own)) {
+  const unsimulated: string[] = [];
+  for (const [given, value] of flagsSetBy(settings, ownSetup)) {
     const flag = flagCalled(given);
-    const claim = holding.get(flag);
-    if (!isSimulated(flag)) others.push(given);
+    const claim = effectiveClaims.get(flag);
+    if (!isSimulated(flag)) unsimulated.push(given);
     else if (isPlaceholder(value)) unused.push(`${flag}, whose value ${value} stands elsewhere`);
     else if (claim?.value === value || (sameValue(flag, value) ?? value) === sameValue(flag, claim?.value))
       told.push(`${flag} ${shownValue(flag, value)}`);
     else unused.push(`${flag} ${value}, since ${claim?.source} has ${claim?.value ?? "etcd's default"}`);
   }
   for (const [flag, usual] of Object.entries(TIMEOUTS)) {
-    const claim = holding.get(flag);
+    const claim = effectiveClaims.get(flag);
     if (claim?.isDefault && claim.source === source) told.push(`${flag} ${claim.value ?? usual} by default`);
   }
-  const withoutEffect = others.filter((flag) => !NAMING.has(flag));
-  // A log has everything that etcd knows about itself.
+  const withoutEffect = unsimulated.filter((flag) => !IDENTITY_FLAGS.has(flag));
+  // A log lists every flag, defaults included, so its unused ones are not worth naming.
   if (withoutEffect.length > 0 && form !== 'log') {
     unused.push(`flags without effect on a simulation: ${withoutEffect.join(', ')}`);
   }

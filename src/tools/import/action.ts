@@ -25,6 +25,7 @@ import { runTwin } from './twin/twin.js';
 
 type ImportOptions = OptionsOf<typeof importCommand>;
 
+/** `etcdsim import`: diagnoses a real cluster, or writes its twin (a scenario that models it) and compares the two. */
 export default async function importSources(
   session: Session,
   sources: readonly string[],
@@ -62,10 +63,12 @@ export default async function importSources(
     if (!report?.isPrinted) await printText(text);
     return;
   }
-  const first = await (options.run ? importOnBusyCores : importCluster)(parsedInputs, settings);
-  const replayed = options.run && first.replay ? await runReplay(first) : undefined;
+  const firstImport = await (options.run ? importOnBusyCores : importCluster)(parsedInputs, settings);
+  const replayed = options.run && firstImport.replay ? await runReplay(firstImport) : undefined;
+  // If it took another seed to reproduce the logged leader changes, import again so that the scenario has that seed.
   const { seed = 1 } = replayed ?? {};
-  const cluster = seed === 1 ? first : importCluster(parsedInputs, { ...settings, cpuUse: first.cpuUse, seed });
+  const cluster =
+    seed === 1 ? firstImport : importCluster(parsedInputs, { ...settings, cpuUse: firstImport.cpuUse, seed });
   printStderr(summary(cluster));
   if (out === undefined) await print(cluster.text, { isFile: true });
   else {
@@ -74,19 +77,19 @@ export default async function importSources(
   }
   await writeReport(cluster);
   // The scenario itself may be on stdout, which then holds nothing else.
-  const isFree = out !== undefined;
+  const isStdoutFree = out !== undefined;
   const parts = [
     explains && findingsText(cluster),
     replayed && `${replayText(replayed, cluster.replay!.leaderChanges)}\n`,
-    options.run && (await comparisonOf(cluster, wantsColor(isFree ? process.stdout : process.stderr))),
+    options.run && (await comparisonOf(cluster, wantsColor(isStdoutFree ? process.stdout : process.stderr))),
   ].filter(Boolean);
   if (parts.length === 0) return;
-  if (isFree) await printText(parts.join('\n'));
+  if (isStdoutFree) await printText(parts.join('\n'));
   else printStderr(parts.join('\n'));
 }
 
-const WATCH_SEC = 60;
-const RANGE_SEC = 3600;
+const DEFAULT_WATCH_SEC = 60;
+const DEFAULT_RANGE_SEC = 3600;
 
 async function readAll(
   { revealed }: Session,
@@ -101,7 +104,8 @@ async function readAll(
     sources.filter((source) => !isAddress(source)),
     (source, why = 'import does not know what it is') => skipped.push({ kind: 'unused', source, why }),
   );
-  const forSec = options.for ?? WATCH_SEC;
+  const forSec = options.for ?? DEFAULT_WATCH_SEC;
+  // `revealed` restores the secrets that were masked in the command's arguments.
   const running = await readAddresses(sources.filter(isAddress).map(revealed), {
     seconds: forSec,
     begins: () => printStderr(`watching the cluster for ${forSec} s`),
@@ -110,7 +114,7 @@ async function readAll(
   const recorded = await readPrometheus({
     address: revealed(options.prometheus),
     match: revealed(options.match ?? ''),
-    rangeSec: options.range ?? RANGE_SEC,
+    rangeSec: options.range ?? DEFAULT_RANGE_SEC,
     endSec: Math.floor(Date.now() / 1000),
   });
   return [...files, ...skipped, ...running, ...recorded];

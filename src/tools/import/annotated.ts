@@ -36,10 +36,11 @@ export const derived = (value: unknown, note: string): Annotated => new Annotate
 export const assumed = (value: unknown, why: string, advice?: string): Annotated =>
   new Annotated(value, 'assumed', why, { advice });
 
+/** A value without its annotation. */
 export const plain = (value: unknown): unknown => (value instanceof Annotated ? value.value : value);
 
-/** Maps with at most this many keys, all of them plain, stand on one line. */
-const SHORT = 3;
+/** A map with at most this many keys is written on one line (YAML's flow style), if all its values fit inline. */
+const MAX_INLINE_KEYS = 3;
 
 /**
  * Writes a scenario file. Each noted value has its comment beside it, or above it if it takes several lines. What one comment has
@@ -58,7 +59,7 @@ export function scenarioText(content: Readonly<Record<string, unknown>>, heading
 
 class Writer {
   private readonly document: Document;
-  private readonly said = new Set<string>();
+  private readonly writtenNotes = new Set<string>();
 
   constructor(document: Document) {
     this.document = document;
@@ -83,8 +84,8 @@ class Writer {
 
   private newNote({ basis, note: own }: Annotated): string | undefined {
     const note = basis === 'assumed' ? `assumed: ${own}` : own;
-    if (this.said.has(note) && basis !== 'assumed') return undefined;
-    this.said.add(note);
+    if (this.writtenNotes.has(note) && basis !== 'assumed') return undefined;
+    this.writtenNotes.add(note);
     return note;
   }
 
@@ -103,7 +104,7 @@ class Writer {
     }
     if (typeof value !== 'object' || value === null) return this.document.createNode(value) as Node;
     const map = this.map(value as Readonly<Record<string, unknown>>);
-    map.flow = map.items.length <= SHORT && map.items.every((each) => isPlain(each.value));
+    map.flow = map.items.length <= MAX_INLINE_KEYS && map.items.every((each) => fitsInline(each.value));
     return map as Node;
   }
 }
@@ -111,5 +112,5 @@ class Writer {
 const isFlow = (node: unknown): boolean => (isMap(node) || isSeq(node)) && node.flow === true;
 
 /** Whether it fits into a map on one line. */
-const isPlain = (node: unknown): boolean =>
+const fitsInline = (node: unknown): boolean =>
   (isScalar(node) && !node.comment) || (isFlow(node) && !(node as Node).comment);

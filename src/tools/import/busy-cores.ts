@@ -33,29 +33,30 @@ export async function importOnBusyCores(
   const { members, sharesCores } = cluster;
   const seconds = members.map((member) => member.seconds);
   if (seconds.includes(undefined) || members.some(({ gained }) => !gained.has(CPU_TIME))) return cluster;
-  const all = (name: string) => sum(members, ({ gained }, i) => (gained.value(name) ?? 0) / seconds[i]!);
-  const own: Effort = {
-    cpu: all(CPU_TIME),
-    batch: all(ENTRIES) / all(`${FSYNC}_count`),
-    fsyncSec: all(`${FSYNC}_sum`) / all(`${FSYNC}_count`),
+  const totalPerSec = (name: string) => sum(members, ({ gained }, i) => (gained.value(name) ?? 0) / seconds[i]!);
+  const real: Effort = {
+    cpu: totalPerSec(CPU_TIME),
+    batch: totalPerSec(ENTRIES) / totalPerSec(`${FSYNC}_count`),
+    fsyncSec: totalPerSec(`${FSYNC}_sum`) / totalPerSec(`${FSYNC}_count`),
   };
-  const calm = await twinsEffort(cluster);
-  const busy = sharesCores ? await neighboursOf(cluster, own, calm) : undefined;
-  const use = await cpuUse(cluster, own, { calm, busy });
+  // The twin is the simulation of the imported cluster; `calm` is its effort before any neighbours (other programs) are fitted.
+  const calm = await measureTwin(cluster);
+  const busy = sharesCores ? await fitBusyShare(cluster, real, calm) : undefined;
+  const use = await cpuUse(cluster, real, { calm, busy });
   return use === undefined ? cluster : importCluster(parsedInputs, { ...options, cpuUse: use });
 }
 
 /** Differences below this are within the model's error. */
-const CLEARLY = 1.05;
+const MIN_CLEAR_FACTOR = 1.05;
 
 /** Maximum share of the cores that other programs may use. */
 const MAX_BUSY_SHARE = 0.6;
 const FIRST_GUESS = 0.2;
-const STEPS = 4;
-const CLOSE = 0.01;
+const MAX_STEPS = 4;
+const TOLERANCE = 0.01;
 
 /** The twin's fsyncs include its own waits for a core, so they become longer. This is the maximum inflation. */
-const LONGER = 1.6;
+const MAX_FSYNC_FACTOR = 1.6;
 
 /**
  * How busy other programs keep the cores that the members share.
@@ -64,30 +65,30 @@ const LONGER = 1.6;
  * the same writes. If both are lower than those of the twin, this looks for the neighbours with which the twin needs as much CPU
  * time as the original. One of the two alone has other causes: a faster CPU, or a slower disk.
  */
-async function neighboursOf(cluster: ImportedCluster, own: Effort, calm: Effort): Promise<number | undefined> {
-  if (!(calm.cpu > own.cpu * CLEARLY && own.batch > calm.batch * CLEARLY)) return undefined;
-  // CPU time falls about evenly as the neighbours' share grows.
-  let before = { busy: 0, cpu: calm.cpu };
+async function fitBusyShare(cluster: ImportedCluster, real: Effort, calm: Effort): Promise<number | undefined> {
+  if (!(calm.cpu > real.cpu * MIN_CLEAR_FACTOR && real.batch > calm.batch * MIN_CLEAR_FACTOR)) return undefined;
+  // Secant method: CPU time falls about linearly as the neighbours' share grows.
+  let previous = { busy: 0, cpu: calm.cpu };
   let busy = FIRST_GUESS;
-  let most = MAX_BUSY_SHARE;
-  for (let step = 1; step <= STEPS; step++) {
-    const { cpu, fsyncSec } = await twinsEffort(cluster, [neighbours(busy)]);
-    if (fsyncSec > own.fsyncSec * LONGER) {
-      most = busy;
-      busy = (before.busy + busy) / 2;
+  let maxBusy = MAX_BUSY_SHARE;
+  for (let step = 1; step <= MAX_STEPS; step++) {
+    const { cpu, fsyncSec } = await measureTwin(cluster, [neighbours(busy)]);
+    if (fsyncSec > real.fsyncSec * MAX_FSYNC_FACTOR) {
+      maxBusy = busy;
+      busy = (previous.busy + busy) / 2;
       continue;
     }
-    const slope = (cpu - before.cpu) / (busy - before.busy);
-    before = { busy, cpu };
-    const next = Math.min(Math.max(busy + (own.cpu - cpu) / slope, CLOSE), (busy + most) / 2);
-    if (Math.abs(cpu / own.cpu - 1) < CLOSE || !(slope < 0) || Math.abs(next - busy) < CLOSE) break;
+    const slope = (cpu - previous.cpu) / (busy - previous.busy);
+    previous = { busy, cpu };
+    const next = Math.min(Math.max(busy + (real.cpu - cpu) / slope, TOLERANCE), (busy + maxBusy) / 2);
+    if (Math.abs(cpu / real.cpu - 1) < TOLERANCE || !(slope < 0) || Math.abs(next - busy) < TOLERANCE) break;
     busy = next;
   }
-  return before.busy === 0 ? undefined : Number(before.busy.toFixed(2));
+  return previous.busy === 0 ? undefined : Number(previous.busy.toFixed(2));
 }
 
-/** Smallest difference that matters. */
-const ALIKE = 0.22;
+/** A smaller relative difference in CPU time is left uncorrected. */
+const CPU_TOLERANCE = 0.22;
 
 const NO_SPIN = { path: 'cluster.cpu.costs.spin', value: '0us' };
 /** The default of `cluster.cpu.costs.spin`. */
@@ -101,24 +102,24 @@ const SPIN_US = CPU_COSTS.spinUs;
  */
 async function cpuUse(
   cluster: ImportedCluster,
-  own: Effort,
+  real: Effort,
   { calm, busy }: { readonly calm: Effort; readonly busy: number | undefined },
 ): Promise<CpuUse | undefined> {
   const set = busy === undefined ? [] : [neighbours(busy)];
-  const { cpu } = busy === undefined ? calm : await twinsEffort(cluster, set);
-  if (Math.abs(cpu / own.cpu - 1) < ALIKE) return busy === undefined ? undefined : { busy };
-  const { cpu: workCpu } = await twinsEffort(cluster, [...set, NO_SPIN]);
-  const spinUs = (SPIN_US * (own.cpu - workCpu)) / (cpu - workCpu);
-  return spinUs >= 0 ? { busy, spinUs } : { busy, spinUs: 0, speed: workCpu / own.cpu };
+  const { cpu } = busy === undefined ? calm : await measureTwin(cluster, set);
+  if (Math.abs(cpu / real.cpu - 1) < CPU_TOLERANCE) return busy === undefined ? undefined : { busy };
+  const { cpu: workCpu } = await measureTwin(cluster, [...set, NO_SPIN]);
+  const spinUs = (SPIN_US * (real.cpu - workCpu)) / (cpu - workCpu);
+  return spinUs >= 0 ? { busy, spinUs } : { busy, spinUs: 0, speed: workCpu / real.cpu };
 }
 
 const neighbours = (busy: number): Setting => ({ path: 'cluster.cpu.neighbours', value: `{ busy: ${busy} }` });
 
 /** In this time, a busy cluster shows its CPU time to within a percent or two. */
-const LASTS = { path: 'stop.after', value: '8s' };
+const SHORT_RUN = { path: 'stop.after', value: '8s' };
 
-async function twinsEffort(cluster: ImportedCluster, changes: readonly Setting[] = []): Promise<Effort> {
-  const { scrapes, seconds, entriesPerFsync } = await runTwin(cluster, [LASTS, ...changes]);
+async function measureTwin(cluster: ImportedCluster, changes: readonly Setting[] = []): Promise<Effort> {
+  const { scrapes, seconds, entriesPerFsync } = await runTwin(cluster, [SHORT_RUN, ...changes]);
   const members = Object.values(scrapes).map(readExposition);
   const all = (name: string) => sum(members, (scrape) => scrape.value(name) ?? 0);
   return {

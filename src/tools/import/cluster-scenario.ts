@@ -37,21 +37,21 @@ export function clusterScenario(
 ) {
   const { links, tls, trips } = linksOf(members, parsedInputs);
   const releases = releasesOf(members, parsedInputs);
-  const copying = copyCosts(members);
+  const defragCosts = copyCosts(members);
   const workload = workloadOf({ members, parsedInputs, betweenSec });
   const { disks, othersDisk } = disksOf(members, parsedInputs);
   const flags = flagsOf(members, parsedInputs);
   const entries = members.map((member) => {
-    const costs = copying.get(member.name);
-    const own = {
+    const costs = defragCosts.get(member.name);
+    const overrides = {
       'etcd-name': member.etcdName === member.name ? undefined : member.etcdName,
       ...releases.others.get(member.name),
       disk: disks.get(member.name),
       cpu: costs && { costs },
       raft: flags.ofMembers.get(member.name),
     };
-    const isPlain = Object.values(own).every((value) => value === undefined);
-    return isPlain ? member.name : { name: withAddress(member), ...own };
+    const isPlain = Object.values(overrides).every((value) => value === undefined);
+    return isPlain ? member.name : { name: withAddress(member), ...overrides };
   });
   const { basis, note } = countBasis([...parsedInputs, ...initialMembers(parsedInputs)]);
   const content = {
@@ -85,14 +85,14 @@ export function clusterScenario(
 /**
  * What clients add to the latency of each request. The metrics of the members do not show it.
  *
- * The values are those of a program in Go that sends 30 to 1000 requests per second, and sleeps in between (pairs/).
+ * The values are those of a program in Go that sends 30 to 1000 requests per second, and sleeps in between (measurements/pairs/).
  */
 const CLIENTS = {
   host: { 'wake-after': assumed('200us', 'clients sleep between two requests') },
   program: { 'call-cpu': assumed('200us', 'what a client needs for each request') },
 };
 
-/** A member that only has a number is easier to find with its address. */
+/** A member's name, with its address as a comment unless the address contains the name. */
 function withAddress({ name, addresses }: MeasuredMember): Annotated | string {
   const [address] = addresses;
   return address === undefined || address.includes(name) ? name : read(name, address);
@@ -106,23 +106,29 @@ function disksOf(members: readonly MeasuredMember[], parsedInputs: readonly Pars
     const disk = diskWithPhases(member, histories) ?? diskOf(member) ?? testedDisk(member, members, parsedInputs);
     if (disk !== undefined) disks.set(member.name, disk);
   }
-  const [like] = disks;
-  if (like === undefined) return { disks, othersDisk: assumed('ssd', 'no source has enough fsyncs') };
-  const [name, disk] = like;
+  const [firstMeasured] = disks;
+  if (firstMeasured === undefined) return { disks, othersDisk: assumed('ssd', 'no source has enough fsyncs') };
+  const [name, disk] = firstMeasured;
+  // That disk becomes the cluster's default, so its own member needs no override.
   if (disks.size < members.length) disks.delete(name);
   return { disks, othersDisk: assumed(disk.value, `all have a disk like that of ${name},\n${disk.note}`) };
 }
 
-/** With this many times as many requests at the members, and this many more per second, scrapes of apiservers are missing. */
-const MANY_TIMES = 1.5;
-const MANY_PER_SEC = 5;
+/** If the members receive this much more than the apiservers send, by both measures, scrapes of apiservers are missing. */
+const MIN_EXCESS_FACTOR = 1.5;
+const MIN_EXCESS_PER_SEC = 5;
 
 /** @returns a message if the members get many requests that the scenario does not have, since it has those of apiservers */
 export function missingRequests({ members, parsedInputs, betweenSec }: ClusterFacts): string | undefined {
-  const sent = apiserverRate(inputsOfKind(parsedInputs, 'apiserver-scrape'), betweenScrapes(members, betweenSec));
-  const got = requestRate(members);
-  if (sent === 0 || got < MANY_TIMES * sent || got < sent + MANY_PER_SEC) return undefined;
-  return `the members get ${inPerSec(got)} requests, and the apiservers send ${inPerSec(sent)}, which are those of the scenario; add a scrape of every kube-apiserver, or none to have all requests`;
+  const sentPerSec = apiserverRate(inputsOfKind(parsedInputs, 'apiserver-scrape'), betweenScrapes(members, betweenSec));
+  const receivedPerSec = requestRate(members);
+  if (
+    sentPerSec === 0 ||
+    receivedPerSec < MIN_EXCESS_FACTOR * sentPerSec ||
+    receivedPerSec < sentPerSec + MIN_EXCESS_PER_SEC
+  )
+    return undefined;
+  return `the members get ${inPerSec(receivedPerSec)} requests, and the apiservers send ${inPerSec(sentPerSec)}, which are those of the scenario; add a scrape of every kube-apiserver, or none to have all requests`;
 }
 
 const betweenScrapes = (members: readonly MeasuredMember[], betweenSec: number | undefined): number | undefined =>
@@ -136,8 +142,8 @@ interface Workload {
 function workloadOf({ members, parsedInputs, betweenSec }: ClusterFacts): Workload {
   const valueSize = writtenSize(members);
   const apiservers = inputsOfKind(parsedInputs, 'apiserver-scrape');
-  const own = apiserverStreams(apiservers, { betweenSec: betweenScrapes(members, betweenSec), valueSize });
-  const isFromApiserver = Object.keys(own).length > 0;
+  const ofApiservers = apiserverStreams(apiservers, { betweenSec: betweenScrapes(members, betweenSec), valueSize });
+  const isFromApiserver = Object.keys(ofApiservers).length > 0;
   const counting = members.filter(hasCounted);
   if (!isFromApiserver && counting.every(({ seconds }) => seconds === undefined)) {
     const why = counting.length === 0 ? 'no source counts requests' : 'no source says how long requests were counted';
@@ -145,7 +151,7 @@ function workloadOf({ members, parsedInputs, betweenSec }: ClusterFacts): Worklo
     const assumedStreams = { puts: { operation: 'put', rate }, reads: { operation: 'get', rate } };
     return { kind: 'mixed', streams: { ...assumedStreams, ...requestStreams(members) } };
   }
-  const streams = isFromApiserver ? own : requestStreams(members);
+  const streams = isFromApiserver ? ofApiservers : requestStreams(members);
   if (Object.keys(streams).length > 0) return { kind: 'mixed', streams };
   return { kind: derived('idle', 'no requests were counted') };
 }

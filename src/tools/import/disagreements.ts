@@ -21,13 +21,14 @@ interface Statement {
   readonly range?: readonly [low: number, high: number];
 }
 
-/** Source: etcd 3.7, server/embed/config.go, which has no such flag. */
+/** Warns of `experimental-` flags on etcd 3.7, which has none. Source: etcd 3.7, server/embed/config.go. */
 export function removedFlagsIn(
   members: readonly MeasuredMember[],
   parsedInputs: readonly ParsedInput[],
 ): readonly string[] {
   const setups = setupsOf(inputsOfKind(parsedInputs, 'settings'));
   return setups.flatMap((setup) => {
+    // A setup is how etcd is started. One that names no member applies to all.
     const own = members.filter((member) => (memberOf(setup, members) ?? member) === member);
     const releases = own.flatMap((member) => statedReleases(member, members, setups));
     if (setup.form === 'log' || releases.every(({ full }) => simulatedRelease(full) < '3.7')) return [];
@@ -45,10 +46,10 @@ export function disagreementsIn(
   parsedInputs: readonly ParsedInput[],
 ): readonly string[] {
   const found = [...groupBy(statementsIn(members, parsedInputs), ({ about }) => about)].flatMap(([about, all]) => {
-    const other = all.flatMap((one) => all.filter((each) => !agree(one, each)).map((each) => [one, each]))[0];
-    return other === undefined
+    const conflict = all.flatMap((one) => all.filter((each) => !agree(one, each)).map((each) => [one, each]))[0];
+    return conflict === undefined
       ? []
-      : [{ about, said: other.map(({ source, text }) => `${source} has ${text}`).join(', but ') }];
+      : [{ about, said: conflict.map(({ source, text }) => `${source} has ${text}`).join(', but ') }];
   });
   return [...groupBy(found, ({ said }) => said)].map(
     ([said, alike]) => `sources disagree about ${listed(alike.map(({ about }) => about))}: ${said}`,
@@ -65,6 +66,7 @@ function statementsIn(members: readonly MeasuredMember[], parsedInputs: readonly
   const ofMembers = members.flatMap((member): readonly Statement[] => {
     const own = setups.filter((setup) => (memberOf(setup, members) ?? member) === member);
     const flags = own.flatMap((setup) => [...claimsOf(setup)].filter(([flag]) => flag !== QUOTA_FLAG));
+    // `slack` is the relative tolerance in each direction.
     const sized = (about: string, bytes: number, source: string, slack: number): Statement => ({
       about: `${about} of ${member.name}`,
       text: roughSize(bytes),

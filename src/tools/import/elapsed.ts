@@ -6,7 +6,7 @@ import type { Samples } from './samples.js';
 
 const COMMITS = 'etcd_disk_backend_commit_duration_seconds';
 const START = 'process_start_time_seconds';
-const COLLECTED = 'go_memstats_last_gc_time_seconds';
+const LAST_GC = 'go_memstats_last_gc_time_seconds';
 
 /** etcd, server/storage/backend/backend.go: defaultBatchInterval. */
 export const BATCH_INTERVAL_SEC = 0.1;
@@ -31,31 +31,31 @@ export interface Elapsed {
 }
 
 /** Differences below this are within the estimates' error. */
-const ALIKE = 0.25;
+const TOLERANCE = 0.25;
 
 /**
  * Finds the time between two scrapes without timestamps.
  *
- * @param toldSec what the user says
+ * @param givenSec the value of `--for`, which overrides the estimates
  */
-export function elapsedBetween(members: readonly Untimed[], toldSec?: number): Elapsed {
+export function elapsedBetween(members: readonly Untimed[], givenSec?: number): Elapsed {
   const limits = limitsOf(members);
   const isPossible = (seconds: number): boolean => seconds >= limits.leastSec && seconds <= limits.mostSec;
   const range = `${Math.round(limits.leastSec)} to ${spanText(limits.mostSec)}`;
-  if (toldSec !== undefined) {
-    const warning = isPossible(toldSec) ? undefined : `the scrapes seem to cover ${range}, not ${spanText(toldSec)}`;
-    return { seconds: toldSec, warning };
+  if (givenSec !== undefined) {
+    const warning = isPossible(givenSec) ? undefined : `the scrapes seem to cover ${range}, not ${spanText(givenSec)}`;
+    return { seconds: givenSec, warning };
   }
-  const exactSec = medianOf(members, ({ now, gained }) => byCollections(now, gained));
-  const savedSec = medianOf(members, savedApart);
-  const isSaved = savedSec !== undefined && isPossible(savedSec);
-  if (exactSec !== undefined && isPossible(exactSec)) {
-    const isDoubtful = isSaved && Math.abs(savedSec / exactSec - 1) > ALIKE;
-    const warning = `the scrapes seem to cover ${spanText(exactSec)}, but the files' times differ by ${spanText(savedSec ?? 0)}; if you know the time, pass --for`;
-    return { seconds: exactSec, warning: isDoubtful ? warning : undefined };
+  const byGcSec = medianOf(members, ({ now, gained }) => byCollections(now, gained));
+  const savedSec = medianOf(members, byFileTimes);
+  const hasUsableFileTimes = savedSec !== undefined && isPossible(savedSec);
+  if (byGcSec !== undefined && isPossible(byGcSec)) {
+    const isDoubtful = hasUsableFileTimes && Math.abs(savedSec / byGcSec - 1) > TOLERANCE;
+    const warning = `the scrapes seem to cover ${spanText(byGcSec)}, but the files' times differ by ${spanText(savedSec ?? 0)}; if you know the time, pass --for`;
+    return { seconds: byGcSec, warning: isDoubtful ? warning : undefined };
   }
-  if (isSaved) return { seconds: savedSec, warning: undefined };
-  const roughSec = medianOf(members, ({ gained }) => byCommits(gained)) ?? exactSec;
+  if (hasUsableFileTimes) return { seconds: savedSec, warning: undefined };
+  const roughSec = medianOf(members, ({ gained }) => byCommits(gained)) ?? byGcSec;
   if (roughSec === undefined || isPossible(roughSec)) return { seconds: roughSec, warning: undefined };
   const seconds = Math.min(Math.max(roughSec, limits.leastSec), limits.mostSec);
   return {
@@ -69,10 +69,10 @@ function medianOf(members: readonly Untimed[], secondsOf: (member: Untimed) => n
   return found.length === 0 ? undefined : median(found);
 }
 
-/** Files that were copied or unpacked have the time of that, all within a moment. */
+/** Modification times that are closer together suggest that the files were copied or unpacked. */
 const MIN_SAVED_SEC = 5;
 
-function savedApart({ scrapes }: Untimed): number | undefined {
+function byFileTimes({ scrapes }: Untimed): number | undefined {
   const seconds = (scrapes.at(-1)?.savedSec ?? 0) - (scrapes[0]?.savedSec ?? 0);
   return seconds >= MIN_SAVED_SEC ? seconds : undefined;
 }
@@ -86,8 +86,8 @@ interface Limits {
 }
 
 /**
- * What certainly lies between two scrapes: members observe the round trips to each other every 30 s, and collect their garbage every two
- * minutes at the latest.
+ * Bounds on the time between two scrapes. A member records two RTTs per peer every 30 s, and collects garbage at least every two
+ * minutes.
  */
 function limitsOf(members: readonly Untimed[]): Limits {
   const limits = members.flatMap(({ now, gained }) => {
@@ -96,12 +96,15 @@ function limitsOf(members: readonly Untimed[]): Limits {
       .series(`${PROBE}_count`)
       .filter(({ value }) => value > 0)
       .map(({ value }) => [(value / 2) * OBSERVE_SEC, OBSERVE_SEC] as const);
-    const collectedSec = gained.value(COLLECTED);
-    const isKnown = collectedSec !== undefined && collectedSec !== now.value(COLLECTED);
+    const collectedSec = gained.value(LAST_GC);
+    const isKnown = collectedSec !== undefined && collectedSec !== now.value(LAST_GC);
     return isKnown ? [...observed, [collectedSec, MAX_WITHOUT_COLLECTION_SEC] as const] : observed;
   });
-  const leastSec = Math.max(...limits.map(([seconds, within]) => seconds - within), 1);
-  const mostSec = Math.min(...limits.map(([seconds, within]) => seconds * SLACK + within), Number.POSITIVE_INFINITY);
+  const leastSec = Math.max(...limits.map(([seconds, marginSec]) => seconds - marginSec), 1);
+  const mostSec = Math.min(
+    ...limits.map(([seconds, marginSec]) => seconds * SLACK + marginSec),
+    Number.POSITIVE_INFINITY,
+  );
   // Damaged scrapes may contradict each other.
   return leastSec < mostSec ? { leastSec, mostSec } : { leastSec: 0, mostSec: Number.POSITIVE_INFINITY };
 }
@@ -116,19 +119,20 @@ const ENOUGH_COLLECTIONS = 8;
  * A Go program says when it last collected its garbage. The memory that it has taken since tells how long ago that was.
  *
  * The next collection begins when the memory in use has grown by GOGC percent, so that limit tells how much the last one left.
- * In six clusters (pairs/), this is right to within 0.5 %, by the number of requests that their clients counted.
+ * In six clusters (measurements/pairs/), this is right to within 0.5 %, by the number of requests that their clients counted.
  * Source: Go, "A Guide to the Go Garbage Collector".
  *
  * @param startSec what the times of collections count from: the start of the process, or 0 if two scrapes are compared
  */
 function byCollections(now: Samples, gained: Samples, startSec = 0): number | undefined {
   const value = (name: string): number => gained.value(name) ?? 0;
-  const taken = value('go_memstats_alloc_bytes_total');
-  const toLastSec = value(COLLECTED) - startSec;
-  if (value('go_gc_duration_seconds_count') < ENOUGH_COLLECTIONS || taken <= 0 || toLastSec <= 0) return undefined;
+  const allocatedBytes = value('go_memstats_alloc_bytes_total');
+  const toLastSec = value(LAST_GC) - startSec;
+  if (value('go_gc_duration_seconds_count') < ENOUGH_COLLECTIONS || allocatedBytes <= 0 || toLastSec <= 0)
+    return undefined;
   const growth = 1 + (now.value('go_gc_gogc_percent') ?? 100) / 100;
-  const sinceLast = value('go_memstats_heap_alloc_bytes') - value('go_memstats_next_gc_bytes') / growth;
-  return toLastSec / (1 - Math.min(sinceLast / taken, 0.5));
+  const bytesSinceGc = value('go_memstats_heap_alloc_bytes') - value('go_memstats_next_gc_bytes') / growth;
+  return toLastSec / (1 - Math.min(bytesSinceGc / allocatedBytes, 0.5));
 }
 
 /** Minimum number of commits for an estimate. */
@@ -158,7 +162,7 @@ export function uptimeSec({ samples, atSec }: Pick<MemberScrape, 'samples' | 'at
   const startSec = samples.value(START);
   if (startSec === undefined) return undefined;
   if (atSec !== undefined) return Math.max(atSec - startSec, 1);
-  const collectedSec = samples.value(COLLECTED);
+  const collectedSec = samples.value(LAST_GC);
   if (collectedSec === undefined || collectedSec <= startSec) return undefined;
   return byCollections(samples, samples, startSec) ?? collectedSec - startSec;
 }

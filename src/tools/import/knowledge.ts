@@ -8,7 +8,7 @@ import { roughSize } from '../../words/number.js';
 import { Annotated, assumed, type Basis, plain } from './annotated.js';
 import { inPerSec } from './facts/rates.js';
 
-/** One setting of the twin, and how it is known. */
+/** One setting of the twin (the scenario that models the user's cluster), and how its value is known. */
 export interface Known {
   readonly setting: string;
   readonly value: string;
@@ -45,10 +45,10 @@ interface Setting {
 }
 
 const LAN = 'as on a LAN';
-const FLAGS = "Add a member's manifest, or the log of its start.";
-const SCRAPES = 'Add two scrapes of every member.';
+const ADD_FLAGS = "Add a member's manifest, or the log of its start.";
+const ADD_SCRAPES = 'Add two scrapes of every member.';
 
-const at = (data: unknown, path: readonly (string | number)[]): unknown =>
+const valueAt = (data: unknown, path: readonly (string | number)[]): unknown =>
   path.reduce((value, key) => (plain(value) as Record<string | number, unknown> | undefined)?.[key], data);
 
 /** A setting that each member may have for itself. */
@@ -61,7 +61,7 @@ function ofMembers(name: string, path: string, advice: string, text: (member: Me
       cluster.members.map((member, i) => ({
         of: member.name,
         value: text(member),
-        annotated: at(content.cluster, ['members', i, ...keys]) ?? at(content.cluster, keys),
+        annotated: valueAt(content.cluster, ['members', i, ...keys]) ?? valueAt(content.cluster, keys),
       })),
   };
 }
@@ -70,7 +70,7 @@ function ofCluster(name: string, key: string, advice: string, text: (scenario: R
   return { name, advice, entries: (scenario, { cluster }) => [{ value: text(scenario), annotated: cluster[key] }] };
 }
 
-/** The settings that decide what a twin answers. Each value is taken from the scenario as it will run, whatever a reader has written. */
+/** The settings that determine a twin's results. Values come from the resolved scenario, so defaults are listed too. */
 const SETTINGS: readonly Setting[] = [
   ofCluster('members', 'members', 'Add `etcdctl member list -w json`.', ({ cluster }) =>
     cluster.members.map(({ name }) => name).join(', '),
@@ -102,13 +102,13 @@ const SETTINGS: readonly Setting[] = [
     advice: 'If clients are far from the members, add network.clients.egress.delay.',
     entries: () => [{ value: LAN, annotated: undefined }],
   },
-  ofMembers('mean fsync', 'disk', SCRAPES, ({ disk }) => durationText(meanUs(disk.fsync) + disk.syncUs)),
-  ofMembers('heartbeat-interval', 'raft.heartbeat-interval', FLAGS, ({ raft }) =>
+  ofMembers('mean fsync', 'disk', ADD_SCRAPES, ({ disk }) => durationText(meanUs(disk.fsync) + disk.syncUs)),
+  ofMembers('heartbeat-interval', 'raft.heartbeat-interval', ADD_FLAGS, ({ raft }) =>
     durationText(raft.heartbeatIntervalUs),
   ),
-  ofMembers('election-timeout', 'raft.election-timeout', FLAGS, ({ raft }) => durationText(raft.electionTimeoutUs)),
-  ofMembers('pre-vote', 'raft.pre-vote', FLAGS, ({ raft }) => String(raft.preVote)),
-  ofMembers('quota', 'raft.quota-backend-bytes', FLAGS, ({ raft }) => roughSize(raft.quotaBackendBytes)),
+  ofMembers('election-timeout', 'raft.election-timeout', ADD_FLAGS, ({ raft }) => durationText(raft.electionTimeoutUs)),
+  ofMembers('pre-vote', 'raft.pre-vote', ADD_FLAGS, ({ raft }) => String(raft.preVote)),
+  ofMembers('quota', 'raft.quota-backend-bytes', ADD_FLAGS, ({ raft }) => roughSize(raft.quotaBackendBytes)),
   {
     name: 'machines',
     advice: '',
@@ -124,7 +124,7 @@ const SETTINGS: readonly Setting[] = [
     name: 'database',
     advice: 'Add a scrape, or `etcdctl endpoint status`.',
     entries: (_, { cluster }) => {
-      const annotated = at(cluster, ['prefill', 'size']) ?? cluster['prefill'];
+      const annotated = valueAt(cluster, ['prefill', 'size']) ?? cluster['prefill'];
       const size =
         plain(annotated) === undefined ? 'under 1 MB' : roughSize(1e6 * Number.parseFloat(String(plain(annotated))));
       return [{ value: size, annotated }];
@@ -132,7 +132,7 @@ const SETTINGS: readonly Setting[] = [
   },
   {
     name: 'load',
-    advice: SCRAPES,
+    advice: ADD_SCRAPES,
     entries(_, { workload: { kind, streams = {} } }) {
       const rates = Object.values(streams).flatMap(({ rate }) => rate ?? []);
       if (rates.length === 0) return [{ value: 'no requests', annotated: kind }];
@@ -142,7 +142,7 @@ const SETTINGS: readonly Setting[] = [
 ];
 
 /**
- * Every setting that decides answers, as read, derived or assumed. A value without a note is an assumption, so no reader can let a default
+ * Every setting that determines results, as read, derived or assumed. A value without a note is an assumption, so no parser can let a default
  * pass for a fact.
  */
 export function knowledgeOf(scenario: ResolvedScenario, content: Content): readonly Known[] {
@@ -150,7 +150,7 @@ export function knowledgeOf(scenario: ResolvedScenario, content: Content): reado
     const all = entries(scenario, content).map(({ of = '', value, annotated }) => {
       const known = annotated instanceof Annotated ? annotated : assumed(undefined, 'no source has it');
       const { basis, unseen } = known;
-      const others = unseen.length > 0 && basis !== 'assumed' ? `; assumed for ${few(unseen)}` : '';
+      const others = unseen.length > 0 && basis !== 'assumed' ? `; assumed for ${shortList(unseen)}` : '';
       const source = `${known.note.replace(/\s+/g, ' ')}${others}`;
       return { of, value, basis, source, advice: basis === 'assumed' ? (known.advice ?? advice) : undefined };
     });
@@ -158,7 +158,7 @@ export function knowledgeOf(scenario: ResolvedScenario, content: Content): reado
     const groups = [...(distinct.size > MAX_ROWS ? groupBy(all, ({ basis }) => basis) : distinct).values()];
     return groups.map((alike): Known => {
       const { of: _, ...first } = alike[0]!;
-      const setting = groups.length === 1 ? name : `${name}, ${few(alike.map(({ of }) => of))}`;
+      const setting = groups.length === 1 ? name : `${name}, ${shortList(alike.map(({ of }) => of))}`;
       if (alike.every(({ value }) => value === first.value)) return { ...first, setting };
       return { ...first, setting, value: 'various', source: `${alike[0]!.of} has ${first.value}: ${first.source}` };
     });
@@ -168,18 +168,18 @@ export function knowledgeOf(scenario: ResolvedScenario, content: Content): reado
 /** A setting with more values gets one row for each way in which they are known. */
 const MAX_ROWS = 10;
 
-const few = (names: readonly string[]): string =>
+const shortList = (names: readonly string[]): string =>
   names.length > 2 || (names.join().length > 16 && names.length > 1)
     ? `${names[0]} and ${names.length - 1} more`
     : listed(names);
 
 /** The widest that the columns of settings and values get. */
-const WIDEST = 24;
+const MAX_COLUMN_WIDTH = 24;
 
 /** As a table that also fits into the comment of a file. */
 export function knowledgeLines(knowledge: readonly Known[]): readonly string[] {
   const rows = knowledge.map(({ setting, value, basis, source }) => [setting, value, basis, source]);
-  const widths = [0, 1, 2].map((i) => Math.min(Math.max(...rows.map((row) => row[i]!.length)), WIDEST));
+  const widths = [0, 1, 2].map((i) => Math.min(Math.max(...rows.map((row) => row[i]!.length)), MAX_COLUMN_WIDTH));
   widths.push(COLUMNS - 2 - sum(widths, (width) => width + 2));
   return rows.flatMap((row) => {
     const cells = row.map((cell, i) => linesOf(cell, widths[i]!));

@@ -37,10 +37,10 @@ export interface MemberOptions {
   readonly betweenSec?: number | undefined;
 }
 
-/** The label of that source, which must not become the name of a member. */
+/** The source name of standard input, which must not become the name of a member. */
 export const STDIN = 'stdin';
 
-const NOTHING = Samples.of([]);
+const NO_SAMPLES = Samples.of([]);
 
 /** Sorts the readings by member. Members come in the order of their names. */
 export function measuredMembers(
@@ -52,6 +52,7 @@ export function measuredMembers(
     const endpoints = [ownScrapes[0]?.endpoint, status?.endpoint, ...urls].map(hostOf);
     const addresses = [...new Set(endpoints)].filter((endpoint) => endpoint !== '');
     const files = ownScrapes.filter(({ endpoint, source }) => endpoint === undefined && source !== STDIN);
+    // Candidate names, the best first. Each position is one kind of name; see `chooseNames`.
     const names = [
       [...entries, ...logs].find(({ name }) => name !== undefined)?.name,
       ownScrapes[0]?.name,
@@ -60,7 +61,7 @@ export function measuredMembers(
       hostName(addresses[0]),
       logs.find(({ origin }) => origin !== STDIN)?.origin,
     ];
-    const scrapes = progress(ownScrapes);
+    const scrapes = increaseOf(ownScrapes);
     return {
       ...scrapes,
       id: /^[0-9a-f]+$/.test(key) ? key : undefined,
@@ -84,11 +85,11 @@ export function measuredMembers(
       name: names[i]!,
       seconds: seconds ?? (member.isSinceStart ? undefined : elapsed),
     }))
-    .sort((a, b) => (inOrder(a.name) < inOrder(b.name) ? -1 : 1))
+    .sort((a, b) => (naturalSortKey(a.name) < naturalSortKey(b.name) ? -1 : 1))
     .map((member, i) => (isAnonymous ? { ...member, name: `m${i + 1}`, addresses: [] } : member));
 }
 
-/** What it says itself is newer than a list of the members. */
+/** A member's own metrics and status are newer than a member list, so they win. */
 function isLearner({ now, status, entry }: MemberSources): boolean {
   const shown = now.value('etcd_server_is_learner');
   return shown === undefined ? (status?.isLearner ?? entry?.isLearner ?? false) : shown === 1;
@@ -100,16 +101,16 @@ interface MemberSources {
   readonly entry: ListedMember | undefined;
 }
 
-type Progress = Pick<MeasuredMember, 'now' | 'gained' | 'isSinceStart' | 'seconds' | 'scrapes'>;
+type Increase = Pick<MeasuredMember, 'now' | 'gained' | 'isSinceStart' | 'seconds' | 'scrapes'>;
 
 /** The first and the last of a member's scrapes, in whatever order they were given. */
-function progress(given: readonly MemberScrape[]): Progress {
+function increaseOf(given: readonly MemberScrape[]): Increase {
   const sorted = [...given].sort(byTime);
   // The same scrape may have been saved under two names.
   const scrapes = sorted.filter(({ samples }, i) => i === 0 || !samples.equals(sorted[i - 1]!.samples));
   const [first, last] = [scrapes[0], scrapes.at(-1)];
   if (first === undefined || last === undefined) {
-    return { now: NOTHING, gained: NOTHING, isSinceStart: true, seconds: undefined, scrapes };
+    return { now: NO_SAMPLES, gained: NO_SAMPLES, isSinceStart: true, seconds: undefined, scrapes };
   }
   const now = last.samples;
   // After a restart, all counters begin again.
@@ -146,9 +147,10 @@ function chooseNames(candidates: readonly (readonly (string | undefined)[])[]): 
   const named = candidates.filter((each) => each.some((name) => asName(name) !== ''));
   const kinds = Array.from({ length: named[0]?.length ?? 0 }, (_, kind) => kind);
   const namesOf = (kind: number) => named.map((own) => asName(own[kind])).filter((name) => name !== '');
-  const different = kinds.filter((each) => new Set(namesOf(each)).size === namesOf(each).length);
+  const uniqueKinds = kinds.filter((each) => new Set(namesOf(each)).size === namesOf(each).length);
   // What a member calls itself counts even if the others' names are unknown.
-  const kind = different.find((each) => namesOf(each).length === named.length) ?? different.find((each) => each === 0);
+  const kind =
+    uniqueKinds.find((each) => namesOf(each).length === named.length) ?? uniqueKinds.find((each) => each === 0);
   const taken = new Set(kind === undefined ? [] : namesOf(kind));
   const free = candidates.map((_, i) => `m${i + 1}`).filter((name) => !taken.has(name));
   return candidates.map((own) => (kind === undefined ? '' : asName(own[kind])) || free.shift()!);
@@ -175,7 +177,7 @@ function hostName(address = ''): string | undefined {
 }
 
 /** `m10` comes after `m9`. */
-function inOrder(name: string): string {
+function naturalSortKey(name: string): string {
   return name.replace(/\d+/g, (digits) => digits.padStart(20, '0'));
 }
 

@@ -59,7 +59,7 @@ export interface MemberStatus extends From<'member-status'> {
   /** Alarms, and that it has no leader. */
   readonly errors: readonly string[];
   readonly clusterId: string | undefined;
-  /** NaN if this form of the output lacks it, as the next three. */
+  /** This and the next three fields are NaN if the output format lacks them. */
   readonly term: number;
   readonly index: number;
   readonly applied: number;
@@ -82,7 +82,7 @@ export interface EndpointHealth extends From<'endpoint-health'> {
 /** What one member has logged in one source. */
 export interface MemberLog extends From<'member-log'> {
   readonly memberId: string | undefined;
-  /** From its start, as the next three. */
+  /** This and the next three fields come from the lines that etcd logs at startup. */
   readonly name: string | undefined;
   readonly endpoints: readonly string[];
   readonly peerUrls: readonly string[];
@@ -104,7 +104,7 @@ export interface LogEvent extends Meaning, Pick<LogLine, 'atSec' | 'damage'> {
   readonly source: string;
   readonly line: number;
   readonly isFatal: boolean;
-  /** With its error. */
+  /** The message, followed by its error if it has one. */
   readonly message: string;
 }
 
@@ -114,7 +114,7 @@ export interface LogLines
     Readonly<Record<'understood' | 'routine' | 'unread' | 'cut' | 'wrapped', number>> {
   /** The number of etcd's lines that any of several members may have written. */
   readonly unsigned: number;
-  /** Of those lines, and of other programs. */
+  /** The events in the `unsigned` lines, and in those of other programs. */
   readonly events: readonly LogEvent[];
   readonly clusterIds: readonly string[];
 }
@@ -181,7 +181,7 @@ export interface Settings extends From<'settings'> {
   readonly form: SettingsForm;
   /** Values of etcd's flags. */
   readonly flags: Flags;
-  /** What a distribution sets besides, unless a flag says otherwise. */
+  /** The default flags of a Kubernetes distribution, such as K3s; `flags` override them. */
   readonly usual?: Flags;
   /** A command whose variables may be defined in other sources. It sets further flags. */
   readonly command?: string;
@@ -223,7 +223,7 @@ export interface DiskStep {
 
 /** The result of reading a source. */
 export interface ParseResult {
-  /** What a scenario has from it. */
+  /** What was taken from it, as phrases for the user. */
   readonly told: readonly string[];
   /** What was not used, and why. */
   readonly unused: readonly string[];

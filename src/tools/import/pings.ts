@@ -22,6 +22,7 @@ export function pingedTrips({ members, parsedInputs }: Cluster): readonly RoundT
   });
 }
 
+/** Tells the user what was taken from a ping, or why it was not used. */
 export function pingAccount(ping: Ping, cluster: Cluster): ParseResult {
   const { us, lossRatio } = ping;
   const ends = endsOf(ping, cluster);
@@ -43,19 +44,22 @@ function endsOf(ping: Ping, { members, parsedInputs }: Cluster): Ends {
     names.map((name) => memberCalled(name, members)).find((each) => each !== undefined);
   const to = called(ping.to);
   if (to === undefined) return { why: `ping to ${ping.to[0]}, since no member has that name` };
-  const inName = basename(source)
+  const asWordInFileName = basename(source)
     .split(/[^\w-]+|-to-|[-_](?=\w)/)
     .flatMap((word) => members.find(({ name }) => name === word) ?? []);
-  const whole = members.filter(({ name }) => basename(source).includes(name));
-  const named = ping.from === undefined ? [...inName, ...whole].find((member) => member !== to) : called([ping.from]);
-  if (named !== undefined) return named === to ? { why: `ping from ${to.name} to itself` } : { from: named, to };
+  const anywhereInFileName = members.filter(({ name }) => basename(source).includes(name));
+  const sender =
+    ping.from === undefined
+      ? [...asWordInFileName, ...anywhereInFileName].find((member) => member !== to)
+      : called([ping.from]);
+  if (sender !== undefined) return sender === to ? { why: `ping from ${to.name} to itself` } : { from: sender, to };
   if (ping.from !== undefined)
     return { why: `ping from ${ping.from} to ${to.name}, since no member is called ${ping.from}` };
   const reached = inputsOfKind(parsedInputs, 'ping')
     .filter((other) => other.source === source)
     .map((other) => called(other.to));
-  const [rest, ...others] = members.filter((member) => !reached.includes(member));
-  if (rest !== undefined && others.length === 0) return { from: rest, to };
+  const [unpinged, ...others] = members.filter((member) => !reached.includes(member));
+  if (unpinged !== undefined && others.length === 0) return { from: unpinged, to };
   return {
     why: `ping to ${to.name}, since nothing says from where; call the file after the member that pings, such as ${members.find((each) => each !== to)?.name}.txt`,
   };

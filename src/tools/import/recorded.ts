@@ -15,7 +15,7 @@ type Value = readonly [name: string, labels: Labels, value: number];
 /**
  * What the series say about each process at their first and at their last moment, and how its disk did in between.
  *
- * @param given the source; that of a running Prometheus is the process
+ * @param given the name of the source; by default each process's `instance` label
  */
 export function recordedIn(all: readonly RecordedSeries[], given?: string): readonly ParsedInput[] {
   return [...groupBy(all, ({ metric }) => instanceOf(metric))].flatMap(([endpoint, series]) => {
@@ -63,14 +63,14 @@ export function withRecordedScrapes(parsedInputs: readonly ParsedInput[]): reado
 /** What the histogram of fsyncs gained from each scrape to the next. Where one is missing or the process restarted, nothing is known. */
 export function stepsIn(series: readonly RecordedSeries[]): readonly DiskStep[] {
   const fsyncs = series.filter(({ metric }) => metric['__name__']?.startsWith(FSYNC));
-  const parsedInputs = [...valuesByTime(fsyncs)]
+  const snapshots = [...valuesByTime(fsyncs)]
     .sort(([a], [b]) => a - b)
     .map(([sec, values]) => ({ sec, samples: Samples.of(values) }))
     .map((reading) => ({ ...reading, count: reading.samples.value(`${FSYNC}_count`) ?? 0 }))
     // Between two scrapes, Prometheus repeats the earlier one.
     .filter(({ count }, i, all) => i === 0 || count !== all[i - 1]!.count);
-  return parsedInputs.slice(1).flatMap(({ sec, samples, count }, i) => {
-    const before = parsedInputs[i]!;
+  return snapshots.slice(1).flatMap(({ sec, samples, count }, i) => {
+    const before = snapshots[i]!;
     return count < before.count ? [] : [{ seconds: sec - before.sec, gained: samples.since(before.samples) }];
   });
 }

@@ -5,14 +5,15 @@ import type { Account } from './accounts.js';
 import { type ImportedCluster, whatWasRead } from './imported.js';
 import { adviceLines, knowledgeLines } from './knowledge.js';
 
-/** The findings of each source, how each setting is known, and what to add for a better twin. */
+/** What `import` tells the user: what each source provided, how each setting is known, and what to add for a better scenario. */
 export function summary(cluster: ImportedCluster): string {
   const { members, learners, accounts, slowAtTimes, knowledge, warnings, replay } = cluster;
   const names = members.map(({ name }) => name).join(', ');
   const lines = [`read ${whatWasRead(members)}; members: ${names}`, ...accountLines(accounts)];
   for (const warning of warnings) lines.push(`warning: ${warning}`);
-  const silent = members.filter(({ now }) => now.isEmpty).map(({ name }) => name);
-  if (silent.length > 0 && silent.length < members.length) lines.push(`no source has metrics of ${listed(silent)}`);
+  const withoutMetrics = members.filter(({ now }) => now.isEmpty).map(({ name }) => name);
+  if (withoutMetrics.length > 0 && withoutMetrics.length < members.length)
+    lines.push(`no source has metrics of ${listed(withoutMetrics)}`);
   for (const { name } of learners) lines.push(`left out ${name}, which is a learner`);
   if (slowAtTimes.length > 0) lines.push(`the disks of ${slowAtTimes.join(', ')} were slow at times`);
   if (replay !== undefined) {
@@ -25,7 +26,7 @@ export function summary(cluster: ImportedCluster): string {
 
 /** One paragraph per source, with its name at the left. */
 export function accountLines(accounts: readonly Account[]): readonly string[] {
-  const margin = Math.min(Math.max(...accounts.map(({ source }) => source.length)), MAX_NAME) + 4;
+  const margin = Math.min(Math.max(...accounts.map(({ source }) => source.length)), MAX_NAME_WIDTH) + 4;
   return accounts.flatMap(({ source, told, unused }) => {
     const notes = unused.map((why) => `not used: ${why}`);
     const paragraphs = [...(told.length > 0 ? [told.join(', ')] : []), ...notes].flatMap((text) =>
@@ -33,12 +34,12 @@ export function accountLines(accounts: readonly Account[]): readonly string[] {
     );
     if (paragraphs.length === 0) return [];
     const name = `  ${source}`;
-    const first = name.length < margin ? [] : [name];
+    const nameLine = name.length < margin ? [] : [name];
     return [
-      ...first,
-      ...paragraphs.map((line, i) => `${(i === 0 && first.length === 0 ? name : '').padEnd(margin)}${line}`),
+      ...nameLine,
+      ...paragraphs.map((line, i) => `${(i === 0 && nameLine.length === 0 ? name : '').padEnd(margin)}${line}`),
     ];
   });
 }
 
-const MAX_NAME = 40;
+const MAX_NAME_WIDTH = 40;

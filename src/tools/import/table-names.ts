@@ -25,7 +25,7 @@ export function withMemberNames(parsedInputs: readonly ParsedInput[], members: r
       return from === undefined || to === undefined ? [] : [{ ...trip, from: from.name, to: to.name }];
     });
     const names = [...new Set(trips.flatMap(({ from, to }) => [from, to]))];
-    const strangers = names.filter((name) => memberCalled(name, members) === undefined);
+    const unknownNames = names.filter((name) => memberCalled(name, members) === undefined);
     const known = members.map(({ name }) => name).join(', ');
     if (found.length === 0 && trips.length > 0) {
       throw new UsageError(
@@ -33,7 +33,8 @@ export function withMemberNames(parsedInputs: readonly ParsedInput[], members: r
         'use their names, hosts or addresses, or add `etcdctl member list -w json`, which has all of them',
       );
     }
-    if (strangers.length > 0) warnings.push(`left out ${listOf(strangers)} of ${source}; the members are ${known}`);
+    if (unknownNames.length > 0)
+      warnings.push(`left out ${listOf(unknownNames)} of ${source}; the members are ${known}`);
     return found;
   });
   return { parsedInputs: [...parsedInputs.filter(({ kind }) => kind !== 'round-trip'), ...named], warnings };
@@ -53,10 +54,10 @@ export function memberCalled(name: string, members: readonly MeasuredMember[]): 
   );
   if (exact.length > 0) return exact[0];
   // `m1` for `m1-end`, or `m1.example.org` for `m1`; an IP address is not split.
-  const alike = /^\d/.test(called) ? [] : matching((own) => isPartOf(called, own) || isPartOf(own, called));
+  const alike = /^\d/.test(called) ? [] : matching((own) => isPrefixOf(called, own) || isPrefixOf(own, called));
   return alike.length === 1 ? alike[0] : undefined;
 }
 
-function isPartOf(short: string, long: string): boolean {
+function isPrefixOf(short: string, long: string): boolean {
   return short !== '' && long.startsWith(short) && /^[-_.:]/.test(long.slice(short.length));
 }

@@ -19,10 +19,11 @@ export interface EvidenceRow {
   readonly commands?: readonly string[];
 }
 
-/** A longer timeline shows what lasts, and its longest episodes. */
+/** A longer timeline keeps only the entries with the highest weight. */
 const MAX_ENTRIES = 15;
 const MAX_GROUPS = 8;
 
+/** `2026-03-02`, or `03-02` for a syslog time, which has no year. */
 const dateText = (atSec: number): string => new Date(atSec * 1000).toISOString().slice(atSec < DATED_SEC ? 5 : 0, 10);
 
 /** Such as `18 s from 2026-03-02 10:00:00.0`. */
@@ -34,14 +35,17 @@ export function spanOf({ span }: Incident): string {
 
 const placeOf = ({ source, line }: Logged): string => `${source}:${line}`;
 
+/** `file:line: message (duration)`, without the quotation marks. */
 const cited = (line: Logged): string =>
   `${placeOf(line)}: ${quoted(line)
     .slice(1, -1)
     .replace(/; took too long.*/, '')}${line.tookSec ? ` (${secondsText(line.tookSec)})` : ''}`;
 
+/** The episodes (such as stalls and outages), the leader changes and the slowest request, in chronological order. */
 export function timelineOf({ episodes, changes, events, span }: Incident): readonly EvidenceRow[] {
   const slowest = greatest(events.of('slow'), ({ tookSec = 0 }) => tookSec);
-  // An episode without a length, or without an end, is not a short one.
+  // An episode weighs its length in seconds. An unmeasured one may be long, so it weighs most; one that blames no member weighs
+  // little.
   const all = [
     ...episodes.map((each) => ({
       atSec: each.fromSec,
@@ -90,9 +94,9 @@ export function grouped(lines: readonly Logged[]): readonly EvidenceRow[] {
     label: `${countText(length)} ×`,
     text: `${first!.damage ? `${DAMAGES[first!.damage]}, such as ` : ''}${placeOf(first!)}: ${quoted(first!)}`,
   }));
-  const left = groups.slice(MAX_GROUPS);
-  const text = `and ${counted(left.flat().length, 'line')} of ${counted(left.length, 'other kind')}`;
-  return left.length === 0 ? rows : [...rows, { label: '', text }];
+  const omitted = groups.slice(MAX_GROUPS);
+  const text = `and ${counted(omitted.flat().length, 'line')} of ${counted(omitted.length, 'other kind')}`;
+  return omitted.length === 0 ? rows : [...rows, { label: '', text }];
 }
 
 const DAMAGES = { cut: 'cut off and read in part', wrapped: 'wrapped and joined again' } as const;

@@ -11,7 +11,7 @@ interface NamedFinding extends CauseEstimate {
   readonly name: string;
 }
 
-/** Diagnoses a cluster from its metrics. */
+/** What a cluster's metrics say about its health. */
 export type MetricsDiagnosis =
   | { readonly kind: 'no-metrics' }
   | { readonly kind: 'healthy'; readonly indicators: ClusterIndicators }
@@ -26,8 +26,8 @@ export type MetricsDiagnosis =
       readonly findings: readonly [NamedFinding, ...NamedFinding[]];
     };
 
-/** A cause explains what requests take if that is less than this many times its own estimate. */
-const ROUGHLY = 2.5;
+/** The estimates are rough, so latency counts as unexplained only if it is more than this many times their sum. */
+const MAX_UNDERESTIMATE = 2.5;
 
 /**
  * Names the most likely cause of a cluster's problems.
@@ -37,17 +37,18 @@ const ROUGHLY = 2.5;
 export function explain(members: readonly MeasuredMember[]): MetricsDiagnosis {
   const indicators = indicatorsOf(members);
   if (indicators === undefined) return { kind: 'no-metrics' };
-  const named = (causes: typeof SHOWN, unexplainedMs: number): readonly NamedFinding[] =>
+  const findingsOf = (causes: typeof SHOWN, unexplainedMs: number): readonly NamedFinding[] =>
     causes.flatMap(({ name, find }) => {
       const finding = find(indicators, unexplainedMs);
       const matters = finding !== undefined && (finding.waitMs >= NOTICED_MS || finding.isSerious);
       return matters ? [{ name, ...finding }] : [];
     });
-  const shown = named(SHOWN, 0);
+  // `SHOWN` causes have metrics of their own; `LEFT` causes are blamed for the latency that remains.
+  const shown = findingsOf(SHOWN, 0);
   const explainedMs = sum(shown, ({ waitMs }) => waitMs);
   const observedMs = observedWaitMs(indicators, explainedMs);
-  const unexplainedMs = observedMs > ROUGHLY * explainedMs ? observedMs - explainedMs : 0;
-  const [first, ...others] = [...shown, ...named(LEFT, unexplainedMs)].sort((a, b) => b.waitMs - a.waitMs);
+  const unexplainedMs = observedMs > MAX_UNDERESTIMATE * explainedMs ? observedMs - explainedMs : 0;
+  const [first, ...others] = [...shown, ...findingsOf(LEFT, unexplainedMs)].sort((a, b) => b.waitMs - a.waitMs);
   if (first !== undefined) return { kind: 'found', indicators, findings: [first, ...others] };
   if (unexplainedMs >= NOTICED_MS) return { kind: 'unknown', indicators, waitMs: unexplainedMs };
   const signs = signsIn(indicators);
@@ -61,7 +62,7 @@ const ENOUGH_PENDING = 5;
 const SLOW_MS = 500;
 
 /** A known cause that adds this much to the mean latency also explains slow requests. */
-const EXPECTED_MS = 50;
+const EXPLAINS_SLOW_MS = 50;
 
 /** How long the average request takes, whatever the reason. */
 function observedWaitMs({ members, seconds }: ClusterIndicators, explainedMs: number): number {
@@ -71,7 +72,7 @@ function observedWaitMs({ members, seconds }: ClusterIndicators, explainedMs: nu
   const writeMs = pending < ENOUGH_PENDING || writesPerMs === 0 ? 0 : pending / writesPerMs;
   const slow = sumOf(members, ({ slowRequests }) => slowRequests);
   const all = sumOf(members, ({ requests }) => requests);
-  const slowMs = all === 0 || explainedMs > EXPECTED_MS ? 0 : (slow / all) * SLOW_MS;
+  const slowMs = all === 0 || explainedMs > EXPLAINS_SLOW_MS ? 0 : (slow / all) * SLOW_MS;
   return Math.min(Math.max(writeMs, slowMs), FAILED_MS);
 }
 
@@ -83,11 +84,11 @@ interface Sign {
 }
 
 /** Clients notice if a member is slower than the others by both this factor and this margin. */
-const UNEVEN = 2;
+const UNEVEN_FACTOR = 2;
 const UNEVEN_MS = 10;
 
 /** Minimum count, since restarts and backups cause a few. */
-const ENOUGH = 10;
+const MIN_OCCURRENCES = 10;
 const HOUR_SEC = 3600;
 const SLOW_SHARE = 0.01;
 
@@ -103,7 +104,7 @@ function signsIn(cluster: ClusterIndicators): readonly Sign[] {
     });
   }
   const late = sumOf(members, ({ heartbeatFailures }) => heartbeatFailures);
-  if (late >= ENOUGH && late * HOUR_SEC > seconds) {
+  if (late >= MIN_OCCURRENCES && late * HOUR_SEC > seconds) {
     signs.push({
       seen: `leaders sent ${late} heartbeats too late (etcd_server_heartbeat_send_failures_total)`,
       ask: 'Look at the disk and CPU of the leader at these times: its log has "failed to send out heartbeat on time".',
@@ -111,7 +112,7 @@ function signsIn(cluster: ClusterIndicators): readonly Sign[] {
   }
   const slow = sumOf(members, ({ slowRequests }) => slowRequests);
   const all = sumOf(members, ({ requests }) => requests);
-  if (slow >= ENOUGH && slow > SLOW_SHARE * all && all > 0) {
+  if (slow >= MIN_OCCURRENCES && slow > SLOW_SHARE * all && all > 0) {
     signs.push({
       seen: `${percentText(Math.min(slow / all, 1))} of all requests took longer than 100 ms (etcd_server_slow_apply_total)`,
       ask: 'The members\' logs name them: "apply request took too long".',
@@ -130,7 +131,9 @@ function slowestToAnswer({ members }: ClusterIndicators) {
       .sort((a, b) => b.ms - a.ms);
     const [slowest, next] = times;
     if (slowest === undefined || next === undefined) return [];
-    return slowest.ms > UNEVEN * next.ms && slowest.ms > next.ms + UNEVEN_MS ? [{ ...slowest, usualMs: next.ms }] : [];
+    return slowest.ms > UNEVEN_FACTOR * next.ms && slowest.ms > next.ms + UNEVEN_MS
+      ? [{ ...slowest, usualMs: next.ms }]
+      : [];
   });
   return found.sort((a, b) => b.ms - a.ms)[0];
 }

@@ -1,6 +1,6 @@
 import type { Episode } from '../log/episodes.js';
 
-/** Something that is wrong. */
+/** A problem that `import --explain` has found in a real cluster. */
 export interface Finding {
   /** `sign`: from a status or a health check. `doubt`: only hashes can tell whether the data differ. */
   readonly kind: Episode['kind'] | 'sign' | 'doubt' | 'slow';
@@ -8,8 +8,9 @@ export interface Finding {
   readonly peer?: string | undefined;
   /** False if it is only a symptom. */
   readonly isCause: boolean;
-  /** Sentences. The first letter is small, since it may be a name's. */
+  /** One or more sentences. The first word is not capitalised, since it may be a member's name. */
   readonly text: string;
+  /** What to do about it. */
   readonly helps?: string | undefined;
   /** Whether it is a sign of corrupt, damaged or diverged data. */
   readonly endangersData?: boolean;

@@ -7,13 +7,13 @@ import { inputsOfKind, type ParsedInput } from '../parsed-input.js';
 
 /** Source: etcd's FAQ wants 99 % of all fsyncs below 10 ms. */
 const GOOD_P99_US = 10_000;
-const FEW_FSYNCS = 100;
-/** Fsyncs beyond the first of these are near the default election timeout, and beyond the last they delay a heartbeat. */
+const MIN_FSYNCS = 100;
+/** Thresholds for slow fsyncs. The first two risk an election at the default timeout; the last delays a heartbeat. */
 const TAILS_US = [1_024_000, 512_000, 128_000];
 
 const DISK_HELP = 'What helps: A disk with faster fsyncs, such as an SSD that etcd has to itself.';
 
-/** What needs no time span to be understood: a lone histogram, a disk test. One paragraph each. */
+/** Judges disks by evidence without a known time span: a single fsync histogram, or a fio test. One paragraph each. */
 export function signsWithoutTime(
   members: readonly MeasuredMember[],
   parsedInputs: readonly ParsedInput[],
@@ -23,7 +23,7 @@ export function signsWithoutTime(
     ...untimed.flatMap(({ name, now }) => {
       const buckets = now.histogram(FSYNC);
       const count = buckets.at(-1)?.cumulativeCount ?? 0;
-      if (count < FEW_FSYNCS) return [];
+      if (count < MIN_FSYNCS) return [];
       const meanUs = (1e6 * (now.withTotals().value(`${FSYNC}_sum`) ?? 0)) / count;
       return `${diskText(`The disk of ${name}`, buckets, meanUs)}\nThe histogram counts since the member's start, and does not say when.`;
     }),
@@ -34,14 +34,14 @@ export function signsWithoutTime(
 }
 
 function diskText(subject: string, buckets: readonly HistogramBucket[], meanUs: number): string {
-  const place = buckets.findIndex(
+  const p99Bucket = buckets.findIndex(
     ({ cumulativeCount }) => cumulativeCount >= Math.floor(0.99 * buckets.at(-1)!.cumulativeCount),
   );
-  const [fromUs, toUs] = [buckets[place - 1]?.upToUs ?? 0, buckets[place]!.upToUs];
+  const [fromUs, toUs] = [buckets[p99Bucket - 1]?.upToUs ?? 0, buckets[p99Bucket]!.upToUs];
   const p99 = Number.isFinite(toUs) ? `up to ${durationText(toUs)}` : `over ${durationText(fromUs)}`;
   const tail = tailText(buckets);
   const values = `an fsync takes ${durationText(meanUs)} on average, the p99 is ${p99} where etcd wants under 10 ms${tail ?? ''}.`;
-  // The bucket may contain the limit.
+  // The p99 is only known to lie in a bucket, which may straddle the 10 ms limit.
   if (fromUs >= GOOD_P99_US || toUs > 2 * GOOD_P99_US) return `${subject} is too slow: ${values}\n${DISK_HELP}`;
   if (tail !== undefined) return `${subject} stalls at times: ${values}\n${DISK_HELP}`;
   return `${subject} is ${toUs <= GOOD_P99_US ? 'fast enough' : 'borderline'}: ${values}`;

@@ -20,7 +20,7 @@ export interface DiagnosedCluster {
   readonly unreached: readonly string[];
   /** Members that run, and know no leader. */
   readonly leaderless: readonly string[];
-  /** The longest time for which the logs show one of them so. */
+  /** The longest ongoing leaderless period in the logs. */
   readonly search: Search | undefined;
   readonly absent: ReadonlyMap<string, Absence>;
   /** The number of voting members. */
@@ -44,24 +44,27 @@ const ABSENCES: Partial<Record<Episode['kind'], Absence>> = {
 };
 
 /** Errors of DNS, TLS and authentication, and of a wrong scheme or port. */
-const OF_OBSERVER =
+const ETCDCTL_SIDE_ERROR =
   /\blookup |x509: |tls: |authentication|permission denied|user name is empty|preface|connection closed/;
 
 const schemeOf = (endpoint: string) => /^\w+:\/\//.exec(endpoint)?.[0];
 
-export function stateOf(findings: ImportedSources): DiagnosedCluster {
-  const { cast, parsedInputs, incident } = findings;
+/** Works out quorum, leader and absent members. `cast` is the members with their logs; a search is a period without a known leader. */
+export function stateOf(sources: ImportedSources): DiagnosedCluster {
+  const { cast, parsedInputs, incident } = sources;
   const { episodes, events, searches } = incident;
   const lasting = episodes.filter(({ hasEnded }) => !hasEnded);
   const removed = new Set(lasting.flatMap(({ kind, member }) => (kind === 'removed' ? (member ?? []) : [])));
   const voters = cast.filter(({ name, member }) => member !== undefined && !removed.has(name));
   const checks = inputsOfKind(parsedInputs, 'endpoint-health');
-  const healthy = checks.flatMap(({ endpoint, failure }) => (failure ? [] : nameAt(findings, endpoint)));
-  const statuses = statusesOf(findings);
+  const healthy = checks.flatMap(({ endpoint, failure }) => (failure ? [] : nameAt(sources, endpoint)));
+  const statuses = statusesOf(sources);
   const responding = [...healthy, ...statuses.map(({ name }) => name)];
   // If health checks pass and no member that responds leads, the leader runs where etcdctl cannot reach it.
   const missesLeader = healthy.length > 0 && statuses.length > 0 && statuses.every((s) => s.leaderId !== s.memberId);
-  const schemes = [...statuses, ...checks.filter(({ failure }) => !failure)].map(({ endpoint }) => schemeOf(endpoint));
+  const workingSchemes = [...statuses, ...checks.filter(({ failure }) => !failure)].map(({ endpoint }) =>
+    schemeOf(endpoint),
+  );
   // A health check fails while there is an alarm, and at a learner.
   const failures = [...checks, ...inputsOfKind(parsedInputs, 'listed-member')].flatMap((each) => {
     const { failure, source } = each;
@@ -69,14 +72,17 @@ export function stateOf(findings: ImportedSources): DiagnosedCluster {
     const endpoint = 'endpoint' in each ? each.endpoint : each.endpoints[0]!;
     const warnings = events.by(undefined, 'client', 'lookup', 'certificate').filter((line) => line.source === source);
     const words = failure + warnings.map(({ message }) => message);
-    const isOwn = missesLeader || !schemes.includes(schemeOf(endpoint)) || OF_OBSERVER.test(words);
+    const isEtcdctlSide =
+      missesLeader || !workingSchemes.includes(schemeOf(endpoint)) || ETCDCTL_SIDE_ERROR.test(words);
     return {
-      name: nameAt(findings, endpoint),
-      isOwn,
+      name: nameAt(sources, endpoint),
+      isEtcdctlSide,
       why: 'endpoint' in each ? 'unhealthy' : 'not responding',
     } as const;
   });
-  const absent = new Map<string, Absence>(failures.flatMap(({ name, why, isOwn }) => (isOwn ? [] : [[name, why]])));
+  const absent = new Map<string, Absence>(
+    failures.flatMap(({ name, why, isEtcdctlSide }) => (isEtcdctlSide ? [] : [[name, why]])),
+  );
   for (const { kind, member } of lasting) {
     const why = ABSENCES[kind];
     if (member && why && !(why === 'cut off' ? healthy : responding).includes(member)) absent.set(member, why);
@@ -88,32 +94,36 @@ export function stateOf(findings: ImportedSources): DiagnosedCluster {
     ...cast.flatMap(({ name, member }) => (member?.now.value('etcd_server_is_leader') ? (member.id ?? name) : [])),
   ];
   const leaders = [...new Set(leading)].map((id) => cast.find(({ member }) => member?.id === id)?.name ?? id);
-  const isAsked = (statuses.length > 0 && leaders.length > 0) || healthy.length > 0;
-  const open = searches.filter(
-    ({ member, hasEnded }) => !hasEnded && !absent.has(member) && !removed.has(member) && !isAsked,
+  const hasLiveEvidence = (statuses.length > 0 && leaders.length > 0) || healthy.length > 0;
+  const ongoingSearches = searches.filter(
+    ({ member, hasEnded }) => !hasEnded && !absent.has(member) && !removed.has(member) && !hasLiveEvidence,
   );
   const leaderless = [
-    ...new Set([...open.map(({ member }) => member), ...cast.filter(lacksLeader).map(({ name }) => name)]),
+    ...new Set([...ongoingSearches.map(({ member }) => member), ...cast.filter(lacksLeader).map(({ name }) => name)]),
   ].filter((name) => !absent.has(name));
   const isAlone = events.of('alone').length > 0;
-  const isSizeKnown = isAlone || isListed(findings);
+  const isSizeKnown = isAlone || isListed(sources);
   const size = isAlone ? 1 : Math.max(voters.length, 1);
-  // A name that is tied to no id may stand for a member that has no log.
-  const tied = voters.filter(({ name }) => absent.has(name));
-  const away = absent.size - Math.min(absent.size - tied.length, tied.filter(({ logs }) => logs.length === 0).length);
-  const spare = size - away - (Math.floor(size / 2) + 1);
-  const isShort = isSizeKnown && spare < 0;
+  // An absent name that matches no voter may be an absent voter without a log, so it is not counted twice.
+  const absentVoters = voters.filter(({ name }) => absent.has(name));
+  const absentCount =
+    absent.size -
+    Math.min(absent.size - absentVoters.length, absentVoters.filter(({ logs }) => logs.length === 0).length);
+  const spare = size - absentCount - (Math.floor(size / 2) + 1);
+  const lacksMajority = isSizeKnown && spare < 0;
   const logged =
-    isShort || leaderless.length + failures.length > 0 ? undefined : loggedLeader(findings, absent, removed);
-  const leader = leaders.length > 1 ? undefined : isAsked ? leaders[0] : logged;
-  const search = open.toSorted((a, b) => b.toSec - b.fromSec - (a.toSec - a.fromSec))[0];
-  const isSure = leaderless.length > 0 || lasting.some(({ kind, member }) => member && kind in ABSENCES);
-  const isLost = !isAsked && ((isShort && isSure) || (isSizeKnown && !search && leaderless.length > size / 2));
+    lacksMajority || leaderless.length + failures.length > 0 ? undefined : loggedLeader(sources, absent, removed);
+  const leader = leaders.length > 1 ? undefined : hasLiveEvidence ? leaders[0] : logged;
+  const search = ongoingSearches.toSorted((a, b) => b.toSec - b.fromSec - (a.toSec - a.fromSec))[0];
+  const isAbsenceConfirmed = leaderless.length > 0 || lasting.some(({ kind, member }) => member && kind in ABSENCES);
+  const isLost =
+    !hasLiveEvidence &&
+    ((lacksMajority && isAbsenceConfirmed) || (isSizeKnown && !search && leaderless.length > size / 2));
   // A member names its leader for a while after the quorum is gone. Only a health check proves one.
-  const isDoubtful = isAsked
+  const isDoubtful = hasLiveEvidence
     ? healthy.length === 0 && spare - leaderless.length < 0
     : !leader ||
-      (!isSizeKnown && away > 0) ||
+      (!isSizeKnown && absentCount > 0) ||
       lasting.some(({ kind, member }) => kind === 'closed' || (!member && kind in ABSENCES));
   return {
     quorum: isLost ? 'lost' : isDoubtful || leaders.length > 1 ? 'unknown' : 'held',
@@ -126,10 +136,10 @@ export function stateOf(findings: ImportedSources): DiagnosedCluster {
     absent,
     size,
     isSizeKnown,
-    spare: isAsked ? spare - leaderless.length : spare,
+    spare: hasLiveEvidence ? spare - leaderless.length : spare,
     isComplete:
       isSizeKnown && voters.every(({ name, logs }) => logs.length > 0 || responding.includes(name) || absent.has(name)),
-    alarms: alarmsOf(findings),
+    alarms: alarmsOf(sources),
   };
 }
 
@@ -196,10 +206,10 @@ function loggedLeader(
     : leader;
 }
 
-function alarmsOf(findings: ImportedSources): DiagnosedCluster['alarms'] {
-  const { episodes, events } = findings.incident;
-  const statuses = statusesOf(findings);
-  const others = findings.parsedInputs.map((each) =>
+function alarmsOf(sources: ImportedSources): DiagnosedCluster['alarms'] {
+  const { episodes, events } = sources.incident;
+  const statuses = statusesOf(sources);
+  const others = sources.parsedInputs.map((each) =>
     each.kind === 'alarm' ? each.name : 'failure' in each && each.failure,
   );
   const errors = [...statuses.flatMap((status) => status.errors), ...others].join();

@@ -10,29 +10,31 @@ import { type DiagnosedCluster, nameAt, statusesOf } from './state.js';
 
 /** Share of the quota from which the database size gets a warning. */
 const NEARLY_FULL = 0.8;
-/** From 5,000 on, etcd refuses requests. */
+/** A backlog of unapplied entries that is worth reporting. From 5,000 on, etcd refuses requests. */
 const MANY_UNAPPLIED = 1000;
 /** Members are asked in turn, so their indexes differ. One that is this far behind may need a snapshot. */
 const FAR_BEHIND = 5000;
 /** A member may apply this many entries while it fills in its status. */
-const BLUR = 100;
+const INDEX_TOLERANCE = 100;
 /** A health check includes the connection, so it is slow only from here on, s. */
 const SLOW_CHECK_SEC = 0.25;
 
 const sign = (text: string, more?: Partial<Finding>): Finding => ({ kind: 'sign', isCause: false, text, ...more });
 
-/** What statuses and health checks show besides the state. */
+/** Warning signs in `etcdctl endpoint status` and `endpoint health`, beyond the quorum and the alarms. */
 export function signsIn(sources: ImportedSources, { alarms, leaders }: DiagnosedCluster): readonly Finding[] {
   const statuses = statusesOf(sources);
-  const share = ({ sizeBytes, quotaBytes = 2 ** 31 }: MemberStatus): number => sizeBytes / quotaBytes;
-  // One that is larger than the default quota has another.
-  const crowded = statuses.filter((each) => share(each) > NEARLY_FULL && (each.quotaBytes || share(each) < 1.05));
-  const fullest = alarms.has('NOSPACE') ? undefined : greatest(crowded, share);
+  const quotaShare = ({ sizeBytes, quotaBytes = 2 ** 31 }: MemberStatus): number => sizeBytes / quotaBytes;
+  // A status without a quota is held against etcd's default. A database well above that must have a larger quota.
+  const nearlyFull = statuses.filter(
+    (each) => quotaShare(each) > NEARLY_FULL && (each.quotaBytes || quotaShare(each) < 1.05),
+  );
+  const fullest = alarms.has('NOSPACE') ? undefined : greatest(nearlyFull, quotaShare);
   const checks = inputsOfKind(sources.parsedInputs, 'endpoint-health').filter(({ failure }) => failure === undefined);
   const slow = checks.filter(({ tookSec }) => tookSec >= SLOW_CHECK_SEC);
   const usualSec = median(checks, ({ tookSec }) => (tookSec < SLOW_CHECK_SEC ? tookSec : undefined));
   const names = listed([...new Set(slow.map(({ endpoint }) => nameAt(sources, endpoint)))]);
-  const newest = max(statuses, ({ index }) => index) ?? 0;
+  const highestIndex = max(statuses, ({ index }) => index) ?? 0;
   return [
     disagreementIn(statuses, leaders),
     slow.length > 0 &&
@@ -45,12 +47,13 @@ export function signsIn(sources: ImportedSources, { alarms, leaders }: Diagnosed
         ...errors.map((error) => !/NOSPACE|CORRUPT|no leader/.test(error) && `reports "${error}"`),
         Math.abs(index - applied) >= MANY_UNAPPLIED &&
           `has ${countText(Math.abs(index - applied))} entries between its index and its applied index`,
-        newest - index > Math.min(FAR_BEHIND, BLUR + newest / 2) && `is ${countText(newest - index)} entries behind`,
+        highestIndex - index > Math.min(FAR_BEHIND, INDEX_TOLERANCE + highestIndex / 2) &&
+          `is ${countText(highestIndex - index)} entries behind`,
       ].map((text) => text && sign(`${name} ${text}.`, { member: name })),
     ),
     fullest &&
       sign(
-        `the database has ${roughSize(fullest.sizeBytes)}, ${percentText(share(fullest))} of ${fullest.quotaBytes ? 'its' : "etcd's default"} quota.`,
+        `the database has ${roughSize(fullest.sizeBytes)}, ${percentText(quotaShare(fullest))} of ${fullest.quotaBytes ? 'its' : "etcd's default"} quota.`,
         { helps: 'Once all members are healthy, compact and defragment before the database is full.' },
       ),
   ].flatMap((each) => each || []);
@@ -58,20 +61,22 @@ export function signsIn(sources: ImportedSources, { alarms, leaders }: Diagnosed
 
 /** The first thing on which the members differ, since the others follow from it. */
 function disagreementIn(all: ReturnType<typeof statusesOf>, leaders: DiagnosedCluster['leaders']): Finding | undefined {
-  const sides = (textOf: (status: MemberStatus) => string): string =>
+  const membersByValue = (textOf: (status: MemberStatus) => string): string =>
     [...groupBy(all, textOf)].map(([text, own]) => `${text} at ${listed(own.map(({ name }) => name))}`).join('; ');
   const helps = "Take all statuses again at once. If they still disagree, compare each member's own member list.";
   const split = { helps, endangersData: true };
   if (new Set(all.flatMap(({ clusterId }) => clusterId ?? [])).size > 1)
-    return sign(`these are several clusters: ${sides(({ clusterId = 'unknown' }) => clusterId)}.`, split);
-  const terms = sides(({ term, index }) => `term ${term} and index ${countText(index)}`);
+    return sign(`these are several clusters: ${membersByValue(({ clusterId = 'unknown' }) => clusterId)}.`, split);
+  const terms = membersByValue(({ term, index }) => `term ${term} and index ${countText(index)}`);
   if (leaders.length > 1) return sign(`${listed(leaders)} each count as the leader${terms && `: ${terms}`}.`, split);
   // An entry raises the revision by one at most, so members can be compared at different indexes too.
-  const at = ({ applied, index }: MemberStatus): number => applied || index;
-  const gaps = all.flatMap((a) => all.map((b) => ({ entries: at(a) - at(b), revisions: a.revision - b.revision })));
-  const blur = all.every(({ applied }) => applied) ? BLUR : FAR_BEHIND;
-  const revisions = sides((each) => `revision ${each.revision} with index ${at(each)}`);
-  if (gaps.some(({ entries, revisions }) => revisions > blur + 2 * Math.max(entries, 0))) {
+  const indexOf = ({ applied, index }: MemberStatus): number => applied || index;
+  const gaps = all.flatMap((a) =>
+    all.map((b) => ({ entries: indexOf(a) - indexOf(b), revisions: a.revision - b.revision })),
+  );
+  const tolerance = all.every(({ applied }) => applied) ? INDEX_TOLERANCE : FAR_BEHIND;
+  const revisions = membersByValue((each) => `revision ${each.revision} with index ${indexOf(each)}`);
+  if (gaps.some(({ entries, revisions }) => revisions > tolerance + 2 * Math.max(entries, 0))) {
     const text = `the members' data differ: ${revisions}.`;
     return { kind: 'corrupt', isCause: true, text, helps: helpFor('corrupt'), endangersData: true };
   }
@@ -81,6 +86,6 @@ function disagreementIn(all: ReturnType<typeof statusesOf>, leaders: DiagnosedCl
   // A table has no revisions, so sizes are its only sign of different data.
   const [least = 0, most = 0] = extent(all, ({ inUseBytes }) => inUseBytes);
   if (most < 1.2 * least + 1e7) return undefined;
-  const sizes = sides(({ inUseBytes }) => roughSize(inUseBytes));
+  const sizes = membersByValue(({ inUseBytes }) => roughSize(inUseBytes));
   return sign(`the sizes differ, as they also do after a defragmentation: ${sizes}.`, { kind: 'doubt' });
 }

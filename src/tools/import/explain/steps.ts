@@ -16,19 +16,21 @@ export function stepsFor(diagnosis: Diagnosis, { cast }: ImportedSources): reado
   const { verdict, state, findings } = diagnosis;
   const { quorum, absent, spare, leader, alarms, size, isSizeKnown, unreached } = state;
   if (verdict === 'all-clear') return [];
+  // `spare` is how many more members may fail (-1: one short of a quorum); `cast` is the members with their logs.
   const away = [...absent.keys()];
   const running = cast.filter(({ name, member }) => member !== undefined && !absent.has(name));
   const isTroubled = (name: string | undefined): boolean => findings.some(({ member }) => member === name);
   const stalls = findings.filter(({ kind }) => kind === 'disk-stall' || kind === 'stall');
-  const hasStalled = quorum === 'held' && away.length === 0 && stalls.some(({ member }) => member && member === leader);
-  const heir = running.find(({ name, member }) => !isTroubled(name) && member!.id !== undefined);
+  const hasLeaderStalled =
+    quorum === 'held' && away.length === 0 && stalls.some(({ member }) => member && member === leader);
+  const nextLeader = running.find(({ name, member }) => !isTroubled(name) && member!.id !== undefined);
   const urls = running.flatMap((each) => urlOf(each) ?? []);
-  const speaking = running.find(({ member, logs }) => member!.status || logs.length > 0);
-  const cluster = { url: urls[0], memberId: speaking?.member?.id };
-  const hasAll = isSizeKnown && urls.length === size;
+  const withEvidence = running.find(({ member, logs }) => member!.status || logs.length > 0);
+  const cluster = { url: urls[0], memberId: withEvidence?.member?.id };
+  const hasAllUrls = isSizeKnown && urls.length === size;
   const isEndangered = findings.some(({ endangersData }) => endangersData);
   const needsHashes = findings.some(({ kind }) => kind === 'corrupt' || kind === 'doubt');
-  // A mere doubt rules out nothing: the script for NOSPACE compares the hashes itself.
+  // A mere suspicion of diverged data (`doubt`) forbids no change: the script for NOSPACE compares the hashes itself.
   const mayChange = !isEndangered;
   const advised = findings.filter(({ endangersData, kind }) => mayChange || endangersData || kind === 'exit');
   const unlogged = cast
@@ -58,10 +60,10 @@ export function stepsFor(diagnosis: Diagnosis, { cast }: ImportedSources): reado
         commands: [noSpaceScript(cluster)],
       },
     mayChange &&
-      hasStalled &&
-      heir !== undefined && {
-        text: `While ${leader} stalls, let ${heir.name} lead:`,
-        commands: [moveLeaderScript({ id: heir.member!.id! }, cluster)],
+      hasLeaderStalled &&
+      nextLeader !== undefined && {
+        text: `While ${leader} stalls, let ${nextLeader.name} lead:`,
+        commands: [moveLeaderScript({ id: nextLeader.member!.id! }, cluster)],
       },
     ...[...new Set(advised.flatMap(({ helps }) => helps ?? []))].map((text) => ({ text })),
     (unlogged.length > 0 || (verdict !== 'cause' && !diagnosis.isWhole)) && {
@@ -69,8 +71,8 @@ export function stepsFor(diagnosis: Diagnosis, { cast }: ImportedSources): reado
       commands: ['journalctl -u etcd --since -2h', 'kubectl -n kube-system logs etcd-NODE'],
     },
     !(isSizeKnown && cast.some(({ member }) => member?.status)) && {
-      text: `For the state now, run this ${hasAll ? '' : 'on each member '}and import its output too:`,
-      commands: [statusScript(hasAll ? urls : [])],
+      text: `For the state now, run this ${hasAllUrls ? '' : 'on each member '}and import its output too:`,
+      commands: [statusScript(hasAllUrls ? urls : [])],
     },
   ];
   return steps.filter((step) => step !== false);

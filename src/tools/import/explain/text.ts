@@ -6,23 +6,27 @@ import type { MetricsDiagnosis } from './explain.js';
 import type { ClusterIndicators } from './indicators.js';
 
 /** Further causes that are named. */
-const MORE = 3;
+const MAX_FURTHER_CAUSES = 3;
 
-/** An explanation in at most a dozen lines. What the other sources show limits what it says. */
+/**
+ * The diagnosis from metrics, in at most a dozen lines.
+ *
+ * @param others that from logs and statuses, which can veto "nothing is wrong" and the advice
+ */
 export function explanationText(
   explanation: MetricsDiagnosis,
   members: readonly MeasuredMember[],
   others?: Diagnosis,
 ): string {
-  const read = `In ${whatWasRead(members)}`;
+  const opening = `In ${whatWasRead(members)}`;
   switch (explanation.kind) {
     case 'no-metrics':
       return "These sources show nothing about the cluster's health. Add the members' logs, or two scrapes of every member, a minute apart.\n";
     case 'healthy':
-      return `${read}, ${others?.isQuiet === false ? 'requests were not slow' : 'nothing is wrong'}: ${figures(explanation.indicators)}.\n`;
+      return `${opening}, ${others?.isQuiet === false ? 'requests were not slow' : 'nothing is wrong'}: ${keyMetricsText(explanation.indicators)}.\n`;
     case 'unsettled':
       return [
-        `${read}, the average request was fast, but there are warning signs:`,
+        `${opening}, the average request was fast, but there are warning signs:`,
         '',
         ...explanation.signs.map(({ seen }) => `  - ${seen}`),
         '',
@@ -32,21 +36,21 @@ export function explanationText(
       ].join('\n');
     case 'unknown':
       return [
-        `${read}, requests take about ${millisecondsText(explanation.waitMs)} longer than they should, and no cause that import knows explains it.`,
-        `It is not the disks, the RTTs or the quota: ${figures(explanation.indicators)}.`,
+        `${opening}, requests take about ${millisecondsText(explanation.waitMs)} longer than they should, and no cause that import knows explains it.`,
+        `It is not the disks, the RTTs or the quota: ${keyMetricsText(explanation.indicators)}.`,
         "Compare two scrapes of every member while it happens, and look at the members' logs.",
         '',
       ].join('\n');
     case 'found': {
       const [first, ...more] = explanation.findings;
       return [
-        `${read}, this is the most likely cause of trouble:`,
+        `${opening}, this is the most likely cause of trouble:`,
         '',
         first.what,
         ...first.evidence.map((each) => `  - ${each}`),
         '',
         ...(others?.findings.some(({ endangersData }) => endangersData) ? [] : [`What helps: ${first.helps}`]),
-        ...more.slice(0, MORE).map(({ what }) => `Also: ${what}`),
+        ...more.slice(0, MAX_FURTHER_CAUSES).map(({ what }) => `Also: ${what}`),
         `To see it happen: etcdsim run incidents/${first.name}`,
         '',
       ].join('\n');
@@ -55,7 +59,7 @@ export function explanationText(
 }
 
 /** What was looked at, in half a sentence. */
-function figures({ members }: ClusterIndicators): string {
+function keyMetricsText({ members }: ClusterIndicators): string {
   const slowest = Math.max(...members.map(({ fsync }) => fsync.p99Ms));
   const changes = Math.max(...members.map(({ leaderChanges }) => leaderChanges));
   const leader =

@@ -27,7 +27,7 @@ const OPERATIONS: Readonly<Record<string, WrittenStream>> = {
   delete: { operation: 'delete' },
 };
 
-/** What streams are called, if that is not the operation. */
+/** Names of workload streams that differ from the apiserver's name of the operation. */
 const NAMES: Readonly<Record<string, string>> = {
   listStream: 'list',
   listWithCount: 'count',
@@ -35,7 +35,7 @@ const NAMES: Readonly<Record<string, string>> = {
 };
 
 /** Streams that together make up less than this share of all requests become one for each operation. */
-const RARE = 0.05;
+const RARE_SHARE = 0.05;
 
 /** How long an object exists, of resources whose objects are created and deleted all the time. */
 const LIFETIME = '1m';
@@ -59,14 +59,14 @@ export function apiserverStreams(
   scrapes: readonly ApiserverScrape[],
   { betweenSec, valueSize }: { readonly betweenSec: number | undefined; readonly valueSize: Annotated },
 ): Readonly<Record<string, WrittenStream>> {
-  const servers = [...groupBy(scrapes, startOf).values()].map((own) => progress(own, betweenSec));
+  const servers = [...groupBy(scrapes, startOf).values()].map((own) => increaseOf(own, betweenSec));
   const all = servers.flatMap(requestsTo);
   const byKind = [...groupBy(all, ({ operation, resource }) => `${operation} ${resource}`).values()].map((same) => ({
     ...same[0]!,
     perSec: sum(same.map(({ perSec }) => perSec)),
   }));
   const objects = objectsIn(servers.map(({ now }) => now));
-  const frequent = withoutDeletions(withoutRare(byKind, objects));
+  const frequent = withoutDeletions(withRareMerged(byKind, objects));
   const watched = new Set(frequent.map(({ resource }) => resource));
   return Object.fromEntries([
     ...frequent.map(({ operation, resource, perSec, isDeletedToo }): [string, WrittenStream] => {
@@ -96,11 +96,11 @@ export function apiserverStreams(
 
 /** How many requests apiservers send to etcd per second; 0 if the counters' interval is unknown. */
 export function apiserverRate(scrapes: readonly ApiserverScrape[], betweenSec: number | undefined): number {
-  const servers = [...groupBy(scrapes, startOf).values()].map((own) => progress(own, betweenSec));
+  const servers = [...groupBy(scrapes, startOf).values()].map((own) => increaseOf(own, betweenSec));
   return sum(servers.flatMap(requestsTo), ({ perSec }) => perSec);
 }
 
-interface Progress {
+interface Increase {
   readonly now: Samples;
   readonly gained: Samples;
   readonly seconds: number | undefined;
@@ -109,7 +109,7 @@ interface Progress {
 /** Scrapes of the same process have the same start. */
 const startOf = ({ samples, source }: ApiserverScrape) => samples.value('process_start_time_seconds') ?? source;
 
-function progress(scrapes: readonly ApiserverScrape[], betweenSec: number | undefined): Progress {
+function increaseOf(scrapes: readonly ApiserverScrape[], betweenSec: number | undefined): Increase {
   const requests = ({ samples }: ApiserverScrape) => samples.value(REQUESTS) ?? 0;
   const sorted = [...scrapes].sort((a, b) => requests(a) - requests(b));
   const [first, last] = [sorted[0]!, sorted.at(-1)!];
@@ -119,7 +119,7 @@ function progress(scrapes: readonly ApiserverScrape[], betweenSec: number | unde
   return { now, gained: now.since(first.samples), seconds };
 }
 
-function requestsTo({ gained, seconds }: Progress): readonly Requests[] {
+function requestsTo({ gained, seconds }: Increase): readonly Requests[] {
   if (seconds === undefined) return [];
   return gained.series(REQUESTS).flatMap(({ labels, value }) => {
     const operation = labels['operation'] ?? '';
@@ -129,8 +129,8 @@ function requestsTo({ gained, seconds }: Progress): readonly Requests[] {
 
 /** The resource that a request or a number of objects is about, without its group. */
 function resourceOf({ type = '', resource = type }: Readonly<Record<string, string>>): string {
-  const go = /^\*?\w+\.([A-Z]\w*)$/.exec(resource)?.[1];
-  const name = go !== undefined ? pluralOf(go.replace(/(?<=.)List$/, '').toLowerCase()) : inRegistry(resource);
+  const goType = /^\*?\w+\.([A-Z]\w*)$/.exec(resource)?.[1];
+  const name = goType !== undefined ? pluralOf(goType.replace(/(?<=.)List$/, '').toLowerCase()) : inRegistry(resource);
   return name.replace(/\..*$/, '').replace(/[^\w-]+/g, '-') || 'others';
 }
 
@@ -142,7 +142,7 @@ function pluralOf(kind: string): string {
 }
 
 /** Places in etcd that are not called after their resource. Source: Kubernetes, pkg/kubeapiserver/default_storage_factory_builder.go. */
-const PLACES: Readonly<Record<string, string>> = {
+const RESOURCE_BY_KEY_PREFIX: Readonly<Record<string, string>> = {
   minions: 'nodes',
   specs: 'services',
   controllers: 'replicationcontrollers',
@@ -152,7 +152,7 @@ const PLACES: Readonly<Record<string, string>> = {
 function inRegistry(resource: string): string {
   if (!resource.includes('/')) return resource;
   const last = resource.split('/').findLast((part) => part !== '') ?? '';
-  return PLACES[last] ?? last;
+  return RESOURCE_BY_KEY_PREFIX[last] ?? last;
 }
 
 /** What is stored of a resource. */
@@ -179,26 +179,26 @@ function objectsIn(servers: readonly Samples[]): ReadonlyMap<string, Objects> {
   return objects;
 }
 
-/** Resources with this share of all objects are in the database, even if hardly anybody asks for them. */
-const MANY = 0.05;
+/** A resource with this share of all objects keeps a stream of its own however rarely it is used, so that its objects exist. */
+const LARGE_SHARE = 0.05;
 
 /** Most resources are hardly ever used: each operation's rare ones become one stream. */
-function withoutRare(requests: readonly Requests[], objects: ReadonlyMap<string, Objects>): readonly Requests[] {
+function withRareMerged(requests: readonly Requests[], objects: ReadonlyMap<string, Objects>): readonly Requests[] {
   const sorted = [...requests].sort((a, b) => b.perSec - a.perSec);
   const total = sum(sorted.map(({ perSec }) => perSec));
-  let above = 0;
+  let cumulativePerSec = 0;
   const frequent = sorted.filter(({ perSec }) => {
-    const isFrequent = above < (1 - RARE) * total;
-    above += perSec;
+    const isFrequent = cumulativePerSec < (1 - RARE_SHARE) * total;
+    cumulativePerSec += perSec;
     return isFrequent;
   });
   const all = sum([...objects.values()], ({ count }) => count);
-  const stored = [...objects].flatMap(([resource, { count }]) => {
+  const ofLargeResources = [...objects].flatMap(([resource, { count }]) => {
     const own = sorted.filter((each) => each.resource === resource && each.operation !== 'create');
-    return count < MANY * all || own.some((each) => frequent.includes(each)) ? [] : own.slice(0, 1);
+    return count < LARGE_SHARE * all || own.some((each) => frequent.includes(each)) ? [] : own.slice(0, 1);
   });
   const rare = groupBy(
-    sorted.filter((each) => !frequent.includes(each) && !stored.includes(each)),
+    sorted.filter((each) => !frequent.includes(each) && !ofLargeResources.includes(each)),
     ({ operation }) => operation,
   );
   const merged = [...rare].map(([operation, same]) => ({
@@ -206,7 +206,7 @@ function withoutRare(requests: readonly Requests[], objects: ReadonlyMap<string,
     resource: 'others',
     perSec: sum(same.map(({ perSec }) => perSec)),
   }));
-  return [...[...frequent, ...merged].filter(({ perSec }) => perSec >= MIN_PER_SEC), ...stored];
+  return [...[...frequent, ...merged].filter(({ perSec }) => perSec >= MIN_PER_SEC), ...ofLargeResources];
 }
 
 /** What is created is deleted by the same stream, since another one would not know its keys. */

@@ -22,25 +22,25 @@ const VERSION_BYTES = 200;
 const MIN_SHARE = 0.05;
 
 /**
- * The database before the first request, with which it becomes as large as the largest among the members. They are about equally
- * large, unless some were defragmented.
+ * The scenario's `cluster.prefill`: what the database needs, besides the workload's keys, to be as large as that of the largest
+ * real member. Members are about equally large, unless some were defragmented.
  *
- * @param streams which write the keys that they need first
+ * @param streams the workload's, each of which writes its own keys before the first request
  */
 export function databaseOf(members: readonly MeasuredMember[], streams: readonly WrittenStream[], quotaBytes: number) {
   const largest = members.map(contentOf).reduce((a, b) => (b.bytes > a.bytes ? b : a));
-  const { keys, history: all, source } = largest;
+  const { keys, history: fullHistory, source } = largest;
   // Space may have been freed since the alarm.
   const isAtQuota = members.some(isFull) && (largest.bytes === 0 || Math.abs(largest.bytes / quotaBytes - 1) < 0.1);
   const bytes = isAtQuota ? 1.005 * quotaBytes : largest.bytes;
   const used = largest.usedBytes || bytes;
   if (bytes < MIN_BYTES) return bytes === 0 ? undefined : read(undefined, source);
   const size = `${Number((bytes / 1e6).toPrecision(3))}MB`;
-  const own = contentWrittenBy(streams);
-  const othersBytes = Math.max(used - own.bytes, MIN_SHARE * used);
-  const othersKeys = Math.max(Math.round((keys ?? bytes / 10_000) - own.keys), 1);
-  const room = Math.floor(othersBytes / VERSION_BYTES / 2) - othersKeys;
-  const history = Math.min(all, Math.max(room, 0));
+  const ofStreams = contentWrittenBy(streams);
+  const othersBytes = Math.max(used - ofStreams.bytes, MIN_SHARE * used);
+  const othersKeys = Math.max(Math.round((keys ?? bytes / 10_000) - ofStreams.keys), 1);
+  const maxHistory = Math.floor(othersBytes / VERSION_BYTES / 2) - othersKeys;
+  const history = Math.min(fullHistory, Math.max(maxHistory, 0));
   return {
     size: isAtQuota ? derived(size, 'the quota, since there is the alarm NOSPACE') : read(size, source),
     free: derived(
@@ -91,7 +91,7 @@ function contentWrittenBy(streams: readonly WrittenStream[]): { readonly keys: n
 /** Sizes are written as `1554B` or `1kB` here. */
 const bytesIn = (size: string): number => Number.parseFloat(size) * (size.endsWith('kB') ? 1000 : 1);
 
-const DURATION = 'etcd_disk_backend_defrag_duration_seconds';
+const DEFRAG_DURATION = 'etcd_disk_backend_defrag_duration_seconds';
 
 /** What copying the database costs a member, for the section `cpu.costs`. */
 type CopyCosts = Readonly<Record<'copy' | 'copy-byte', unknown>>;
@@ -104,17 +104,17 @@ type CopyCosts = Readonly<Record<'copy' | 'copy-byte', unknown>>;
  */
 export function copyCosts(members: readonly MeasuredMember[]): ReadonlyMap<string, CopyCosts> {
   const own = new Map(members.flatMap((member) => [[member.name, ownCosts(member)] as const]));
-  const like = [...own.values()].find((costs) => costs !== undefined);
-  if (like === undefined) return new Map();
-  return new Map([...own].map(([name, costs]) => [name, costs ?? like]));
+  const fallback = [...own.values()].find((costs) => costs !== undefined);
+  if (fallback === undefined) return new Map();
+  return new Map([...own].map(([name, costs]) => [name, costs ?? fallback]));
 }
 
 function ownCosts(member: MeasuredMember): CopyCosts | undefined {
   const { now } = member;
   const { usedBytes, keys = 0, history } = contentOf(member);
-  const times = now.value(`${DURATION}_count`) ?? 0;
-  if (times === 0 || usedBytes === 0) return undefined;
-  const tookUs = ((now.value(`${DURATION}_sum`) ?? 0) * 1e6) / times;
+  const defragCount = now.value(`${DEFRAG_DURATION}_count`) ?? 0;
+  if (defragCount === 0 || usedBytes === 0) return undefined;
+  const tookUs = ((now.value(`${DEFRAG_DURATION}_sum`) ?? 0) * 1e6) / defragCount;
   const versions = keys + history;
   const fsyncUs = ((now.value(`${FSYNC}_sum`) ?? 0) * 1e6) / Math.max(now.value(`${FSYNC}_count`) ?? 0, 1);
   // After each batch, the file is flushed twice.
@@ -122,7 +122,7 @@ function ownCosts(member: MeasuredMember): CopyCosts | undefined {
   const { copyUs, copyByteUs } = CPU_COSTS;
   const slowness = copyingUs / (versions * copyUs + usedBytes * copyByteUs);
   return {
-    copy: derived(`${rounded(copyUs * slowness)}us`, `${DURATION}: ${durationText(tookUs)}`),
+    copy: derived(`${rounded(copyUs * slowness)}us`, `${DEFRAG_DURATION}: ${durationText(tookUs)}`),
     'copy-byte': `${rounded(copyByteUs * 1000 * slowness)}ns`,
   };
 }

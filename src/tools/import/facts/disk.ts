@@ -13,7 +13,7 @@ import { memberCalled } from '../table-names.js';
 export const FSYNC = 'etcd_disk_wal_fsync_duration_seconds';
 
 /** Minimum number of fsyncs for a disk model. */
-const ENOUGH = 100;
+const MIN_FSYNCS = 100;
 
 /**
  * Below this, an fsync is little more than a system call: the data are in memory, or in a protected cache. A virtual disk takes as
@@ -25,17 +25,17 @@ const IN_MEMORY_US = 250;
 export function diskOf({ gained }: MeasuredMember): Annotated | undefined {
   const buckets = gained.histogram(FSYNC);
   const count = buckets.at(-1)?.cumulativeCount ?? 0;
-  if (count < ENOUGH) return undefined;
+  if (count < MIN_FSYNCS) return undefined;
   const meanUs = ((gained.value(`${FSYNC}_sum`) ?? 0) * 1e6) / count;
   const mean = `${Number((meanUs / 1000).toPrecision(2))} ms on average`;
   return read(
-    measuredDisk(compact(buckets), meanUs > 0 && meanUs < IN_MEMORY_US ? 'memory' : 'virtual-disk'),
+    measuredDisk(trimmed(buckets), meanUs > 0 && meanUs < IN_MEMORY_US ? 'memory' : 'virtual-disk'),
     `${FSYNC}: ${count} fsyncs, ${mean}`,
   );
 }
 
 /** Leaves out the buckets below the shortest and above the longest value, which say nothing. */
-function compact(buckets: readonly HistogramBucket[]): readonly HistogramBucket[] {
+function trimmed(buckets: readonly HistogramBucket[]): readonly HistogramBucket[] {
   const total = buckets.at(-1)?.cumulativeCount ?? 0;
   const first = buckets.findIndex(({ cumulativeCount }) => cumulativeCount > 0);
   const last = buckets.findIndex(({ cumulativeCount }) => cumulativeCount === total);
@@ -43,14 +43,14 @@ function compact(buckets: readonly HistogramBucket[]): readonly HistogramBucket[
 }
 
 /** A disk is slow while its fsyncs take this many times as long as usual, and at least this much longer. */
-const SLOWER = 3;
-const LONGER_SEC = 0.005;
+const SLOW_FACTOR = 3;
+const SLOW_MARGIN_SEC = 0.005;
 
-/** Minimum number of fsyncs per step. */
+/** Minimum number of fsyncs per step, which is the interval between two samples of Prometheus. */
 const ENOUGH_IN_A_STEP = 20;
 
 /** Minimum number of slow steps that count as slow phases. */
-const MIN_SLOW = 2;
+const MIN_SLOW_STEPS = 2;
 
 /**
  * The disk of a member that was slow for a time, again and again.
@@ -62,25 +62,25 @@ export function diskWithPhases(member: MeasuredMember, histories: readonly DiskH
   const steps = history?.steps.filter(({ gained }) => countOf(gained) >= ENOUGH_IN_A_STEP) ?? [];
   if (steps.length < 5) return undefined;
   const usualSec = median(steps.map(meanSec));
-  const isSlow = (step: DiskStep) => meanSec(step) > Math.max(SLOWER * usualSec, usualSec + LONGER_SEC);
+  const isSlow = (step: DiskStep) => meanSec(step) > Math.max(SLOW_FACTOR * usualSec, usualSec + SLOW_MARGIN_SEC);
   const slow = steps.filter(isSlow);
   const phases = steps.filter((step, i) => isSlow(step) && (i === 0 || !isSlow(steps[i - 1]!))).length;
-  if (slow.length < MIN_SLOW || slow.length > steps.length / 2) return undefined;
-  const well = steps.filter((step) => !isSlow(step));
+  if (slow.length < MIN_SLOW_STEPS || slow.length > steps.length / 2) return undefined;
+  const normal = steps.filter((step) => !isSlow(step));
   const slowSec = sum(slow.map(({ seconds }) => seconds));
-  const wellSec = sum(well.map(({ seconds }) => seconds));
-  const { fsync, ...cpu } = measuredDisk(fsyncsIn(well), 'virtual-disk');
+  const normalSec = sum(normal.map(({ seconds }) => seconds));
+  const { fsync, ...cpu } = measuredDisk(fsyncsIn(normal), 'virtual-disk');
   const disk = {
     fsync,
     'slow-phases': {
       fsync: measuredDisk(fsyncsIn(slow), 'virtual-disk').fsync,
-      between: { exponential: { mean: inSec(wellSec / phases) } },
+      between: { exponential: { mean: inSec(normalSec / phases) } },
       lasting: { exponential: { mean: inSec(slowSec / phases) } },
     },
     ...cpu,
   };
   const times = phases === 1 ? 'once' : `${phases} times`;
-  const note = `${FSYNC}: ${inMs(mean(well))} on average;\nslow ${times} in ${inSec(slowSec + wellSec)}, for ${inSec(slowSec)} altogether: ${inMs(mean(slow))}`;
+  const note = `${FSYNC}: ${inMs(mean(normal))} on average;\nslow ${times} in ${inSec(slowSec + normalSec)}, for ${inSec(slowSec)} altogether: ${inMs(mean(slow))}`;
   return derived(disk, note);
 }
 
@@ -99,7 +99,7 @@ function mean(steps: readonly DiskStep[]): number {
 }
 
 function fsyncsIn(steps: readonly DiskStep[]): readonly HistogramBucket[] {
-  return compact(Samples.sum(steps.map(({ gained }) => gained)).histogram(FSYNC));
+  return trimmed(Samples.sum(steps.map(({ gained }) => gained)).histogram(FSYNC));
 }
 
 const inSec = (seconds: number): string => `${Math.max(Math.round(seconds), 1)}s`;

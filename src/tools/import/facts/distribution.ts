@@ -13,13 +13,14 @@ const PATHS: readonly (readonly [Distribution, string])[] = [
   ['kubeadm', '/etc/kubernetes/pki/etcd/'],
 ];
 
-/** What runs etcd; undefined if no source shows it. */
+/** The Kubernetes distribution that runs etcd; undefined if no source shows it. */
 export function distributionOf(parsedInputs: readonly ParsedInput[]): Annotated | undefined {
   const setups = setupsOf(inputsOfKind(parsedInputs, 'settings'));
   for (const { source, flags } of setups) {
     const found = PATHS.find(([, path]) => [...flags.values()].some(({ value }) => value.startsWith(path)));
     if (found !== undefined) return derived(found[0], `${source} has paths in ${found[1]}`);
   }
+  // `usual` is the distribution's table of default flags, so its identity names the distribution.
   for (const { source, form, usual, settings } of setups) {
     if (usual === KUBEADM) return derived('kubeadm', `${source} is its configuration`);
     if (usual === TALOS) return derived('talos', `${source} is its configuration`);

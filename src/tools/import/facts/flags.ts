@@ -9,39 +9,42 @@ import { type Setup, setupsOf } from '../settings/setups.js';
 import { RANCHER } from '../settings/start.js';
 import { QUOTA_FLAG, quotaBesideFlags } from './quota.js';
 
-type Raft = Readonly<Record<string, Annotated>>;
+type RaftFlags = Readonly<Record<string, Annotated>>;
 
 /** etcd's own flags, for `raft` of the cluster and of single members. */
 export interface ClusterFlags {
-  readonly raft: Raft;
+  readonly raft: RaftFlags;
   /** Flags of members that differ from most others, by their names. */
-  readonly ofMembers: ReadonlyMap<string, Raft>;
+  readonly ofMembers: ReadonlyMap<string, RaftFlags>;
 }
 
 const RETENTION = 'auto-compaction-retention';
 
-/** etcd's own flags, where a source names them. Metrics show the quota alone, but that for certain. */
+/** etcd's own flags, where a source names them. Metrics show only the quota, and override the flag for it. */
 export function flagsOf(members: readonly MeasuredMember[], parsedInputs: readonly ParsedInput[]): ClusterFlags {
   const setups = setupsOf(inputsOfKind(parsedInputs, 'settings'));
   const claims = claimsAbout(members, setups);
-  const usual = claims.get(undefined)!;
-  const quota = quotaBesideFlags(members, usual.get(QUOTA_FLAG));
-  const shown = quota === undefined ? {} : { [QUOTA_FLAG]: quota };
+  // A claim is what a source says about a flag. The key `undefined` holds the claims for the cluster as a whole.
+  const commonClaims = claims.get(undefined)!;
+  const quota = quotaBesideFlags(members, commonClaims.get(QUOTA_FLAG));
+  const quotaOverride = quota === undefined ? {} : { [QUOTA_FLAG]: quota };
   const isForAll = setups.some((setup) => memberOf(setup, members) === undefined);
   const unseen = members.map(({ name }) => name).filter((name) => !isForAll && !claims.has(name));
-  const raft = { ...likelyTimeouts(usual, setups), ...raftOf(usual, unseen), ...shown };
-  const ofMembers = new Map<string, Raft>();
+  const raft = { ...likelyTimeouts(commonClaims, setups), ...raftOf(commonClaims, unseen), ...quotaOverride };
+  const ofMembers = new Map<string, RaftFlags>();
   for (const { name } of members) {
     const own = claims.get(name);
     if (own === undefined) continue;
-    const different = [...own].filter(([flag, { value }]) => value !== usual.get(flag)?.value && !(flag in shown));
+    const different = [...own].filter(
+      ([flag, { value }]) => value !== commonClaims.get(flag)?.value && !(flag in quotaOverride),
+    );
     if (different.length > 0) ofMembers.set(name, raftOf(new Map(different), []));
   }
   return { raft, ofMembers };
 }
 
 /** @param unseen members about which these claims say nothing */
-function raftOf(claims: Claims, unseen: readonly string[]): Raft {
+function raftOf(claims: Claims, unseen: readonly string[]): RaftFlags {
   const isRevisions = claims.get('auto-compaction-mode')?.value === 'revision';
   const annotatedFlag = (flag: string, { value, source, isDefault }: Claim): Annotated => {
     const unset = `default, since ${source} does not set it`;
@@ -67,14 +70,14 @@ export function timeoutsIn({ raft }: ClusterFlags): { readonly heartbeatSec: num
 }
 
 /** Where no source is sure about the timeouts: what is likely, and how to find out. */
-function likelyTimeouts(claims: Claims, setups: readonly Setup[]): Raft {
+function likelyTimeouts(claims: Claims, setups: readonly Setup[]): RaftFlags {
   const incomplete = setups.find(({ missing }) => missing.length > 0);
   const { missing = [], source = '' } = incomplete ?? {};
   const { usual = {} } = incomplete ?? setups.find((each) => each.usual === RANCHER) ?? {};
   const advice = incomplete ? `Add ${missing.join(' and ')}, which ${source} reads.` : undefined;
   const whose = Object.keys(usual).length > 0 ? "the distribution's default" : "etcd's default";
-  const open = Object.entries(TIMEOUTS).filter(([flag]) => !claims.has(flag));
-  const likely = open.map(([flag, own]): [string, Annotated] => {
+  const unclaimed = Object.entries(TIMEOUTS).filter(([flag]) => !claims.has(flag));
+  const likely = unclaimed.map(([flag, own]): [string, Annotated] => {
     const value = usual[flag] === undefined ? own : `${usual[flag]}ms`;
     return [flag, assumed(value, whose, advice)];
   });

@@ -13,7 +13,7 @@ const LOCAL_US = 400;
 /** On one machine, this much of a probe may be a wait for a core. */
 const ONE_MACHINE_US = 3000;
 /** Two measurements of the same link differ by this share. */
-const SCATTER = 0.25;
+const RELATIVE_ERROR = 0.25;
 
 /** The network between the members, for the sections `network` and `cluster`. */
 export interface Links {
@@ -53,16 +53,25 @@ export function statedTrips(
   const table = groupBy(inputsOfKind(parsedInputs, 'round-trip'), ({ from, to }) => [from, to].sort().join(' '));
   const waitUs = oneMachine(members) === undefined ? PROBE_OVERHEAD_US : ONE_MACHINE_US;
   return pairsOf(members).flatMap(({ a, b }) => {
-    const written = (table.get([a.name, b.name].sort().join(' ')) ?? []).map(({ source, us }): StatedTrip => {
-      return { a, b, source, us, otherwiseUs: us, lowUs: us * (1 - SCATTER), highUs: us * (1 + SCATTER) + LOCAL_US };
+    const fromTables = (table.get([a.name, b.name].sort().join(' ')) ?? []).map(({ source, us }): StatedTrip => {
+      return {
+        a,
+        b,
+        source,
+        us,
+        otherwiseUs: us,
+        lowUs: us * (1 - RELATIVE_ERROR),
+        highUs: us * (1 + RELATIVE_ERROR) + LOCAL_US,
+      };
     });
+    // The estimate and its upper bound; then both again under the opposite assumption about TLS.
     const [us, mostUs, otherwiseUs = us, otherwiseMostUs = 0] = [probed, probed.otherwise].flatMap((trips) =>
       [trips?.us, trips?.mostUs].map((times) => times && probedUs(a, b, times)),
     );
-    if (us === undefined) return written;
-    const lowUs = Math.max(Math.min(us, otherwiseUs!) * (1 - SCATTER) - waitUs, 0);
-    const highUs = Math.max(mostUs!, otherwiseMostUs) * (1 + SCATTER) + PROBE_OVERHEAD_US;
-    return [...written, { a, b, source: PROBE, us, otherwiseUs: otherwiseUs!, lowUs, highUs }];
+    if (us === undefined) return fromTables;
+    const lowUs = Math.max(Math.min(us, otherwiseUs!) * (1 - RELATIVE_ERROR) - waitUs, 0);
+    const highUs = Math.max(mostUs!, otherwiseMostUs) * (1 + RELATIVE_ERROR) + PROBE_OVERHEAD_US;
+    return [...fromTables, { a, b, source: PROBE, us, otherwiseUs: otherwiseUs!, lowUs, highUs }];
   });
 }
 
@@ -76,7 +85,7 @@ export function linksOf(members: readonly MeasuredMember[], parsedInputs: readon
   const pairs = [...surest.values()].filter(({ us }) => us >= LOCAL_US);
   const sources = [...new Set(pairs.map(({ source }) => source))];
   const links = pairs.flatMap(({ a, b, us }) => {
-    const delay = inMs(us / 2);
+    const delay = delayText(us / 2);
     return [
       { from: a.name, to: b.name, delay },
       { from: b.name, to: a.name, delay },
@@ -107,7 +116,7 @@ interface Pair {
   readonly a: MeasuredMember;
   readonly b: MeasuredMember;
   readonly us: number;
-  /** The same if the kind of connections is another than assumed. */
+  /** The RTT under the opposite assumption about TLS. */
   readonly otherwiseUs: number;
 }
 
@@ -135,7 +144,7 @@ function tlsOf({ connections: { tls } }: ProbedTrips, pairs: readonly Pair[]): A
 
 const capital = (word: string): string => word.charAt(0).toUpperCase() + word.slice(1);
 
-/** Rounds to two significant digits. */
-function inMs(us: number): string {
+/** A delay as a scenario writes it, with two to four significant digits. */
+function delayText(us: number): string {
   return us < 1000 ? `${Number(us.toPrecision(2))}us` : `${Number((us / 1000).toPrecision(us < 1e5 ? 3 : 4))}ms`;
 }

@@ -9,8 +9,8 @@ const STARTED = 'process_start_time_seconds';
  * Members on machines of their own are started one after another, or by a tool that needs a different time for each. A script on one
  * machine starts two of them within a moment, even if another one has to wait for its disk.
  */
-const TOGETHER_SEC = 2;
-const MOMENT_SEC = 0.05;
+const MAX_START_SPREAD_SEC = 2;
+const SIMULTANEOUS_SEC = 0.05;
 
 /** The comment that tells users to delete these lines if the members have dedicated machines. */
 const ADVICE = 'If each has a machine of its own, delete shared-cores and cpu.';
@@ -18,11 +18,11 @@ const ADVICE = 'If each has a machine of its own, delete shared-cores and cpu.';
 /**
  * Beside a whole cluster, a machine runs what started it, what watches it, and the threads of its kernel.
  *
- * These values were fitted to the slowest 1 % of the requests to five clusters together (pairs/).
+ * These values were fitted to the slowest 1 % of the requests to five clusters together (measurements/pairs/).
  */
 const USUAL_NEIGHBOURS = { busy: '5%', burst: '5ms' };
 
-/** Programs without the metric of cores are old, and so are the smallest machines that etcd recommends for them. */
+/** Assumed for old releases, which lack the GOMAXPROCS metric: the smallest machine that etcd recommends. */
 const USUAL_CORES = 2;
 
 /** What a simulation has shown about the cores. See `busy-cores.ts`. */
@@ -42,9 +42,9 @@ export interface Cores {
 
 /** How many cores the members have, and whether they share them. No metric says the latter. */
 export function coresOf(members: readonly MeasuredMember[], { busy, spinUs, speed }: CpuUse = {}): Cores {
-  const shown = members.map(({ now }) => now.value(CORES)).filter((each) => each !== undefined);
+  const coreCounts = members.map(({ now }) => now.value(CORES)).filter((each) => each !== undefined);
   const evidence = oneMachine(members);
-  const use = {
+  const fitted = {
     speed: speed && derived(Number(speed.toPrecision(2)), 'with this, members need as much CPU time as the real ones'),
     costs:
       spinUs === undefined
@@ -52,18 +52,19 @@ export function coresOf(members: readonly MeasuredMember[], { busy, spinUs, spee
         : { spin: derived(`${Math.round(spinUs)}us`, 'with this, members need as much CPU time as the real ones') },
   };
   if (evidence === undefined) {
-    const cpu = { cores: shown.length === 0 ? undefined : derived(Math.max(...shown), CORES), ...use };
+    const cpu = { cores: coreCounts.length === 0 ? undefined : derived(Math.max(...coreCounts), CORES), ...fitted };
     return Object.values(cpu).some((value) => value !== undefined) ? { cpu } : {};
   }
   const neighbours =
     busy === undefined
       ? assumed(USUAL_NEIGHBOURS, 'some other programs, as on any machine')
       : derived({ busy }, 'other programs: with these, members need as little CPU time for a write as the real ones');
-  const cores = shown.length === 0 ? Math.max(USUAL_CORES, Math.ceil(coresUsed(members))) : Math.max(...shown);
-  const source = shown.length === 0 ? 'no metric has the number of its cores' : CORES;
+  const cores =
+    coreCounts.length === 0 ? Math.max(USUAL_CORES, Math.ceil(coresUsed(members))) : Math.max(...coreCounts);
+  const source = coreCounts.length === 0 ? 'no metric has the number of its cores' : CORES;
   return {
     'shared-cores': assumed(cores, `${evidence}, so they share a machine; ${source}`, ADVICE),
-    cpu: { neighbours, ...use },
+    cpu: { neighbours, ...fitted },
   };
 }
 
@@ -81,6 +82,6 @@ export function oneMachine(members: readonly MeasuredMember[]): string | undefin
   const starts = members.map(({ now }) => now.value(STARTED) ?? Number.NaN).sort((a, b) => a - b);
   const gaps = starts.slice(1).map((start, i) => start - starts[i]!);
   // Without a start time, this is false.
-  const isTogether = starts.at(-1)! - starts[0]! <= TOGETHER_SEC && gaps.some((gap) => gap <= MOMENT_SEC);
+  const isTogether = starts.at(-1)! - starts[0]! <= MAX_START_SPREAD_SEC && gaps.some((gap) => gap <= SIMULTANEOUS_SEC);
   return isTogether ? 'all members started at the same time' : undefined;
 }

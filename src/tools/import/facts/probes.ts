@@ -24,11 +24,11 @@ const SMOOTHING = 1 / 8;
 export interface ProbedPeer {
   readonly meanUs: number;
   readonly count: number;
-  /** Between which times some of the values lie, in ascending order and evenly chosen; none if the histogram has no buckets. */
+  /** The bucket bounds of some observations, at evenly spaced ranks; empty if the histogram has no buckets. */
   readonly values: readonly (readonly [fromUs: number, toUs: number])[];
-  /** What the values would be, in no order. */
+  /** What the observations should consist of, given etcd's smoothing; unordered. */
   readonly expected: readonly Expected[];
-  /** The very first probe took no longer. */
+  /** An upper bound on the duration of the very first probe. */
   readonly firstUs: number;
 }
 
@@ -39,12 +39,12 @@ export interface Expected {
 }
 
 /** Cap on the effective sample size, since smoothed values are correlated. */
-const ENOUGH = 20;
+const MAX_VALUES = 20;
 
 interface Process {
   /** Everything since its start. */
   readonly now: Samples;
-  /** What came last, or everything again. */
+  /** The increase between two scrapes; with a single scrape, the same as `now`. */
   readonly gained: Samples;
   /** Whether the smoothed time grows from zero, as it does before etcd 3.7. */
   readonly startsAtZero: boolean;
@@ -71,24 +71,24 @@ export function probedPeer({ now, gained, startsAtZero }: Process, to: string): 
   };
 }
 
-/** Count in the lowest bucket that rules out their being the first probes of a local peer. */
-const SEVERAL = 4;
-/** Nor can any if the next values are this many times as long: a smoothed time grows to five times the first one in 30 s. */
-const JUMP = 8;
+/** With more values than this, the lowest bucket holds the zeros of a peer that had not responded yet, not its first probes. */
+const MAX_FIRST_PROBES = 4;
+/** It also does if the next values are this many times as long: a smoothed time grows only fivefold in its first 30 s. */
+const MIN_JUMP_FACTOR = 8;
 
 /** How many values there are from before a peer first answered. */
 function missedIn([lowest, ...others]: readonly HistogramBucket[]): number {
   if (lowest === undefined || lowest.cumulativeCount <= 0) return 0;
   const next = others.findIndex(({ cumulativeCount }) => cumulativeCount > lowest.cumulativeCount);
   const nextUs = (next <= 0 ? lowest : others[next - 1]!).upToUs;
-  const hasJump = next > 0 && nextUs >= JUMP * lowest.upToUs;
-  return lowest.cumulativeCount > SEVERAL || hasJump ? lowest.cumulativeCount : 0;
+  const hasJump = next > 0 && nextUs >= MIN_JUMP_FACTOR * lowest.upToUs;
+  return lowest.cumulativeCount > MAX_FIRST_PROBES || hasJump ? lowest.cumulativeCount : 0;
 }
 
 /** @param missed number of values from before the peer first responded */
 function valuesIn(buckets: readonly HistogramBucket[], missed: number): ProbedPeer['values'] {
   const count = (buckets.at(-1)?.cumulativeCount ?? 0) - missed;
-  const shown = Math.min(count, ENOUGH);
+  const shown = Math.min(count, MAX_VALUES);
   return Array.from({ length: Math.max(Math.round(shown), 0) }, (_, i) => {
     const rank = missed + ((i + 0.5) / shown) * count;
     const place = buckets.findIndex(({ cumulativeCount }) => cumulativeCount >= rank);
@@ -113,11 +113,11 @@ function expectedBetween(
   return Array.from({ length: shown }, (_, i) => first + Math.floor(((i + 0.5) / shown) * count)).flatMap((moment) => {
     const probes = (isLate ? PROBES_OF_LATE : 1) + (moment * OBSERVE_SEC) / PROBE_SEC;
     // The connection that stays open has to be opened first.
-    const ofFirst = (1 - SMOOTHING) ** (probes - 1);
-    const reached = startsAtZero ? 1 - (1 - SMOOTHING) ** probes : 1;
+    const firstProbeWeight = (1 - SMOOTHING) ** (probes - 1);
+    const convergedShare = startsAtZero ? 1 - (1 - SMOOTHING) ** probes : 1;
     return [
-      { connection: reached, trip: 0 },
-      { connection: ofFirst * (startsAtZero ? SMOOTHING : 1), trip: 1 - ofFirst },
+      { connection: convergedShare, trip: 0 },
+      { connection: firstProbeWeight * (startsAtZero ? SMOOTHING : 1), trip: 1 - firstProbeWeight },
     ];
   });
 }

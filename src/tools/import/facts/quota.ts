@@ -12,9 +12,9 @@ const QUOTA = 'etcd_server_quota_backend_bytes';
 
 /** Source: etcd, server/storage/quota.go: DefaultQuotaBytes, MaxQuotaBytes. */
 const DEFAULT_BYTES = 2 * 2 ** 30;
-const LARGEST_BYTES = 8 * 2 ** 30;
+const MAX_QUOTA_BYTES = 8 * 2 ** 30;
 
-/** Tables round sizes to two digits. */
+/** Relative tolerance for sizes, which etcdctl's tables round to two digits. */
 export const ROUNDING = 0.05;
 
 /** What the sources say about the quota of a member. */
@@ -41,20 +41,20 @@ export function quotaBytes(written: unknown): number {
 
 /** The quota that running members show, or that their databases need. @returns undefined if the flags or etcd's default hold */
 export function quotaBesideFlags(members: readonly MeasuredMember[], flag: Claim | undefined): Annotated | undefined {
-  const shown = members.map(({ now }) => now.value(QUOTA) ?? 0).find((bytes) => bytes > 0);
-  if (shown !== undefined) return read(inBytes(Math.round(shown)), QUOTA);
+  const inMetrics = members.map(({ now }) => now.value(QUOTA) ?? 0).find((bytes) => bytes > 0);
+  if (inMetrics !== undefined) return read(inBytes(Math.round(inMetrics)), QUOTA);
   const { quotaBytes: inStatus, source = '' } = members.find(({ status }) => status?.quotaBytes)?.status ?? {};
   const written = writtenValue(QUOTA_FLAG, flag?.value ?? '0');
   const ofFlag = flag && 'value' in written ? quotaBytes(written.value) : 0;
-  // A flag is exact, not rounded.
+  // If both agree within the rounding, the flag wins, since it is exact.
   if (inStatus && Math.abs(ofFlag / inStatus - 1) > ROUNDING) return read(inBytes(inStatus), source);
   if (flag !== undefined) return undefined;
   const sizeBytes = max(members, (member) => contentOf(member).bytes) ?? 0;
   if (members.some(isFull)) {
-    const isOther = sizeBytes > 0 && Math.abs(sizeBytes / DEFAULT_BYTES - 1) > ROUNDING;
-    return isOther ? derived(inBytes(sizeBytes), 'the size of the database, which is full') : undefined;
+    const differsFromDefault = sizeBytes > 0 && Math.abs(sizeBytes / DEFAULT_BYTES - 1) > ROUNDING;
+    return differsFromDefault ? derived(inBytes(sizeBytes), 'the size of the database, which is full') : undefined;
   }
   if (sizeBytes < DEFAULT_BYTES) return undefined;
-  const bytes = LARGEST_BYTES * Math.ceil((1.2 * sizeBytes) / LARGEST_BYTES);
+  const bytes = MAX_QUOTA_BYTES * Math.ceil((1.2 * sizeBytes) / MAX_QUOTA_BYTES);
   return assumed(inBytes(bytes), "the database is larger than etcd's default quota, and there is no alarm");
 }

@@ -11,7 +11,7 @@ export interface Rate {
 export const MIN_PER_SEC = 0.05;
 
 /** Shares that differ by less count as equal. */
-const EVEN = 0.1;
+const EVEN_TOLERANCE = 0.1;
 
 /**
  * How many requests of a kind the members get per second.
@@ -32,8 +32,9 @@ export function ratesOf(
   const perSec = sum(measured.map((each) => each.perSec));
   if (perSec < MIN_PER_SEC) return [];
   const mean = perSec / measured.length;
+  // Three standard deviations of a Poisson count, relative to its mean.
   const noise = 3 / Math.sqrt(sum(measured.map(({ count }) => count)) / measured.length);
-  const isEven = measured.every((each) => Math.abs(each.perSec / mean - 1) < Math.max(EVEN, noise));
+  const isEven = measured.every((each) => Math.abs(each.perSec / mean - 1) < Math.max(EVEN_TOLERANCE, noise));
   if (isEven) return [{ to: undefined, perSec: mean * members.length }];
   return measured.filter((each) => each.perSec >= MIN_PER_SEC);
 }

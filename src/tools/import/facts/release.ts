@@ -25,6 +25,7 @@ export function statedReleases(
   setups: readonly Setup[] = [],
 ): readonly Stated[] {
   const { now, scrapes, status, logs } = member;
+  // A setup is how etcd is started. One that names no member applies to all.
   const own = setups.filter((setup) => (memberOf(setup, members) ?? member) === member);
   return [
     { version: now.label('etcd_server_version', 'server_version'), source: scrapes.at(-1)?.source ?? '' },
@@ -43,14 +44,14 @@ export function releaseOf(member: MeasuredMember): string | undefined {
 
 /** The release itself, or the nearest that can be simulated. */
 export function simulatedRelease(full: string): EtcdVersion {
-  const place = (release: string): number => {
+  const ordinal = (release: string): number => {
     const [major = 0, minor = 0] = release.split('.').map((part) => Number.parseInt(part, 10));
     return 1000 * major + minor;
   };
-  return SIMULATED.findLast((release) => place(release) <= place(full)) ?? SIMULATED[0]!;
+  return SIMULATED.findLast((release) => ordinal(release) <= ordinal(full)) ?? SIMULATED[0]!;
 }
 
-/** The keys of a scenario. */
+/** A release as a scenario writes it: `version: 3.5` and `patch: 9`. */
 interface Release {
   readonly version: Annotated;
   readonly patch?: Annotated;
@@ -67,14 +68,14 @@ export function releasesOf(
       .slice(0, 1)
       .map((stated) => ({ name: member.name, ...stated })),
   );
-  const alike = greatest([...groupBy(known, ({ full }) => full).values()], ({ length }) => length);
-  if (alike === undefined)
+  const mostCommon = greatest([...groupBy(known, ({ full }) => full).values()], ({ length }) => length);
+  if (mostCommon === undefined)
     return { usual: { version: assumed(DEFAULT_VERSION, 'no source has it') }, others: new Map() };
   const unseen = members.map(({ name }) => name).filter((name) => !known.some((each) => each.name === name));
   return {
-    usual: annotatedRelease(alike[0]!, unseen),
+    usual: annotatedRelease(mostCommon[0]!, unseen),
     others: new Map(
-      known.filter((each) => !alike.includes(each)).map((each) => [each.name, annotatedRelease(each, [])]),
+      known.filter((each) => !mostCommon.includes(each)).map((each) => [each.name, annotatedRelease(each, [])]),
     ),
   };
 }

@@ -26,11 +26,11 @@ export function requestCounts(members: readonly MeasuredMember[]): CountRequests
   const receivedBy = ({ gained }: MeasuredMember): number => gained.value(RECEIVED) ?? 0;
   const measured = members.filter(({ now }) => !now.isEmpty);
   const received = sum(measured, receivedBy);
-  // Members without metrics get their share, too.
+  // A member's share of the requests, estimated from the bytes that it received. Members without metrics get an even share.
   const shareOf = (member: MeasuredMember): number =>
     (received > 0 ? (receivedBy(member) / received) * measured.length : 1) / members.length;
   return (member, method) => {
-    if (!isSilent(member)) return counted(member, STARTED, { grpc_method: method });
+    if (!lacksGrpcCounts(member)) return increaseOf(member, STARTED, { grpc_method: method });
     if (method === 'Range') return readsIn(member);
     // Every member applies all writes, whoever got them.
     const applied = writesIn(member, method);
@@ -40,9 +40,9 @@ export function requestCounts(members: readonly MeasuredMember[]): CountRequests
 
 /** Calls that all members got per second, according to their metrics. */
 export function requestRate(members: readonly MeasuredMember[]): number {
-  const counted = requestCounts(members);
+  const countOf = requestCounts(members);
   return sum(members, (member) =>
-    member.seconds === undefined ? 0 : sum(METHODS, (method) => counted(member, method)?.count ?? 0) / member.seconds,
+    member.seconds === undefined ? 0 : sum(METHODS, (method) => countOf(member, method)?.count ?? 0) / member.seconds,
   );
 }
 
@@ -56,28 +56,28 @@ export function hasCounted(member: MeasuredMember): boolean {
  *
  * The former is so in K3s, the latter from 3.6.0 to 3.6.5. Source: etcd, api/v3rpc/grpc.go: serverMetrics.
  */
-function isSilent(member: MeasuredMember): boolean {
+function lacksGrpcCounts(member: MeasuredMember): boolean {
   const { now } = member;
   if ((now.value(STARTED) ?? 0) > 0) return false;
-  const isKnown = /^3\.6\.[0-5](?!\d)/.test(releaseOf(member) ?? '');
-  return isKnown || (now.value(RECEIVED) ?? 0) > 0 || !now.has(STARTED);
+  const hasCounterBug = /^3\.6\.[0-5](?!\d)/.test(releaseOf(member) ?? '');
+  return hasCounterBug || (now.value(RECEIVED) ?? 0) > 0 || !now.has(STARTED);
 }
 
 function writesIn(member: MeasuredMember, method: Exclude<Method, 'Range'>): Counted | undefined {
-  if (member.now.has(APPLIED)) return counted(member, APPLIED, { op: method }) ?? { count: 0, source: APPLIED };
+  if (member.now.has(APPLIED)) return increaseOf(member, APPLIED, { op: method }) ?? { count: 0, source: APPLIED };
   const totals = { Put: 'etcd_mvcc_put_total', DeleteRange: 'etcd_mvcc_delete_total', Txn: undefined } as const;
   const total = totals[method];
-  return total && counted(member, total);
+  return total && increaseOf(member, total);
 }
 
 function readsIn(member: MeasuredMember): Counted | undefined {
-  const all = counted(member, 'etcd_mvcc_range_total');
+  const all = increaseOf(member, 'etcd_mvcc_range_total');
   // Every member reads what a transaction compares.
   const compared = writesIn(member, 'Txn')?.count ?? 0;
-  return counted(member, READ) ?? (all && { ...all, count: Math.max(all.count - compared, 0) });
+  return increaseOf(member, READ) ?? (all && { ...all, count: Math.max(all.count - compared, 0) });
 }
 
-function counted(
+function increaseOf(
   { gained }: MeasuredMember,
   metric: string,
   labels: Readonly<Record<string, string>> = {},

@@ -10,6 +10,7 @@ const KEYS = 'etcd_debugging_mvcc_keys_total';
 const WATCHERS = 'etcd_debugging_mvcc_watcher_total';
 const EVENTS = 'etcd_debugging_mvcc_events_total';
 
+/** One entry of a scenario's `workload.streams`, as it is written to the file. */
 export type WrittenStream = Readonly<Record<string, unknown>>;
 
 /** Requests that the metrics count, and the operation that stands for them. */
@@ -37,18 +38,19 @@ export function requestStreams(members: readonly MeasuredMember[]): Readonly<Rec
             { ...stream, client: 'shared', prefix, to, rate, ...sizes },
           ];
         };
-        if (!writes || watched === 0 || watched === 1) return [part('', 1, watched === 1 ? WATCHED : ALL)];
-        return [part('', 1 - watched, ALL), part('watched', watched, WATCHED)];
+        if (!writes || watched === 0 || watched === 1)
+          return [part('', 1, watched === 1 ? WATCHED_PREFIX : PLAIN_PREFIX)];
+        return [part('', 1 - watched, PLAIN_PREFIX), part('watched', watched, WATCHED_PREFIX)];
       },
     );
   });
   return Object.fromEntries([...streams, ...watches(members)]);
 }
 
-const ALL = '/registry/';
-const WATCHED = '/watched/';
+const PLAIN_PREFIX = '/registry/';
+const WATCHED_PREFIX = '/watched/';
 
-/** Watchers watch the same keys, as many as explain the events that they got. */
+/** The share of writes that go to watched keys, assuming that all watchers watch the same ones. */
 function watchedShare(members: readonly MeasuredMember[]): number {
   const watchers = sum(members.map(({ now }) => now.value(WATCHERS) ?? 0));
   const events = sum(members.map(({ gained }) => gained.value(EVENTS) ?? 0));
@@ -63,7 +65,7 @@ function watches(members: readonly MeasuredMember[]): [string, WrittenStream][] 
   const watching = members.filter(({ now }) => (now.value(WATCHERS) ?? 0) > 0);
   return watching.map(({ name, now }): [string, WrittenStream] => {
     const callers = derived(now.value(WATCHERS), WATCHERS);
-    return [`watches-${name}`, { operation: 'watch', prefix: WATCHED, to: name, callers }];
+    return [`watches-${name}`, { operation: 'watch', prefix: WATCHED_PREFIX, to: name, callers }];
   });
 }
 
@@ -92,7 +94,7 @@ const RECEIVED = 'etcd_network_client_grpc_received_bytes_total';
 const putsIn = (members: readonly MeasuredMember[]): number =>
   sum(members.map(({ gained }) => gained.value('etcd_mvcc_put_total') ?? 0));
 
-/** etcd 3.4 has them since 3.4.4. */
+/** Whether the members have the metric `PUT_BYTES`, which came with etcd 3.4.4. */
 const hasSizes = (members: readonly MeasuredMember[]): boolean =>
   members.some(({ gained }) => (gained.value(PUT_BYTES) ?? 0) > 0);
 

@@ -22,11 +22,11 @@ export interface ProbedTrips {
   /** Pairs whose new connections take no longer than a request on an old one. Their delay is in a process, not in the network. */
   readonly waiting: ReadonlySet<string>;
   readonly connections: PeerConnections;
-  /** The same if members do not have the connections that they seem to have; undefined if the metrics leave no doubt. */
+  /** The RTTs under the opposite assumption about TLS; undefined if the metrics leave no doubt. */
   readonly otherwise: Pick<ProbedTrips, 'us' | 'mostUs' | 'connections'> | undefined;
 }
 
-/** A pair in one direction. */
+/** One member's probes of a peer: `always` since its start, and `lately` between its two scrapes. */
 interface Probed {
   readonly key: string;
   readonly always: ProbedPeer;
@@ -34,9 +34,9 @@ interface Probed {
 }
 
 /** Nearly all clusters use TLS between their members, so this is its prior, as a log likelihood ratio. */
-const TLS_IS_USUAL = 5;
+const TLS_PRIOR = 5;
 /** Minimum log likelihood ratio for a decision. */
-const CLEARLY = 10;
+const DECISIVE_LOG_RATIO = 10;
 
 /**
  * Finds the round trips, and with them the kind of connections, which is the same for all members.
@@ -52,15 +52,15 @@ export function probedRoundTrips(members: readonly MeasuredMember[], isEncrypted
   const misfit = (connections: PeerConnections) => sum(probed, ({ always }) => fitTrip(always, connections).misfit);
   const hasBuckets = probed.some(({ always }) => always.values.length > 0);
   const isPlain = isEncrypted === false || !hasBuckets;
-  const againstPlain = isEncrypted ? Infinity : isPlain ? -Infinity : misfit(PLAIN) - misfit(withTls);
-  const hasTls = againstPlain > -TLS_IS_USUAL;
+  const evidenceForTls = isEncrypted ? Infinity : isPlain ? -Infinity : misfit(PLAIN) - misfit(withTls);
+  const hasTls = evidenceForTls > -TLS_PRIOR;
   const tripsWith = (connections: PeerConnections) => {
     const handshake = handshakeIn(probed, connections);
     const trips = probed.map((pair) => ({ key: pair.key, ...tripOf(pair, connections, handshake) }));
     const byPair = (name: 'us' | 'mostUs') => new Map(trips.map((trip) => [trip.key, trip[name]]));
     return { connections, us: byPair('us'), mostUs: byPair('mostUs') };
   };
-  const isClear = Math.abs(againstPlain) > CLEARLY;
+  const isClear = Math.abs(evidenceForTls) > DECISIVE_LOG_RATIO;
   return {
     ...tripsWith(hasTls ? withTls : PLAIN),
     waiting: new Set(probed.filter(({ lately }) => isWaiting(lately)).map(({ key }) => key)),
@@ -82,26 +82,26 @@ function probesOf(member: MeasuredMember): readonly Probed[] {
   });
 }
 
-/** Between closer members, a new connection takes mostly what the certificates do. */
+/** Below this RTT, the CPU time of the TLS handshake dominates the time for a new connection. */
 const NEAR_US = 10_000;
-/** It takes about as long between others. */
-const ALIKE = 0.4;
+/** How much that CPU time varies between pairs of one cluster, as the sigma of a lognormal distribution. */
+const HANDSHAKE_SIGMA = 0.4;
 
 /** How long certificates take in this cluster, as close members show it. On busy machines, that can be ten times as long as usual. */
 function handshakeIn(probed: readonly Probed[], connections: PeerConnections): Handshake {
   const near = probed.map(({ lately }) => fitTrip(lately, connections)).filter(({ us }) => us < NEAR_US);
   return near.length === 0
     ? USUAL_HANDSHAKE
-    : { medianUs: Math.max(median(near.map(({ handshakeUs }) => handshakeUs)), 1000), sigma: ALIKE };
+    : { medianUs: Math.max(median(near.map(({ handshakeUs }) => handshakeUs)), 1000), sigma: HANDSHAKE_SIGMA };
 }
 
 /** Minimum sample size. */
-const SEVERAL = 4;
+const MIN_VALUES = 4;
 
 /** A new connection takes two round trips or more, so its values lie in a higher bucket: the bounds are powers of two. */
 function isWaiting({ values }: ProbedPeer): boolean {
   const [low, high] = [values[Math.floor(values.length / 4)], values[Math.floor((3 * values.length) / 4)]];
-  return values.length >= SEVERAL && low![1] === high![1];
+  return values.length >= MIN_VALUES && low![1] === high![1];
 }
 
 /**
@@ -114,7 +114,7 @@ function tripOf({ always, lately }: Probed, connections: PeerConnections, handsh
   const { us } = fitTrip(lately, connections, handshake);
   // A longer delay cannot be CPU contention. The network may have changed since.
   if (us <= always.firstUs || us > NEAR_US) return { us, mostUs: us };
-  // It usually needs a new connection. Each bound of the histogram is twice the one before.
+  // The first probe usually opens a connection. Bucket bounds double, so dividing by √2 gives the bucket's geometric middle.
   return { us: always.firstUs / connections.roundTrips / Math.SQRT2, mostUs: always.firstUs };
 }
 
@@ -147,7 +147,7 @@ const TLS_1_3: PeerConnections = { tls: '1.3', roundTrips: 3 };
 const TLS_1_2: PeerConnections = { tls: '1.2', roundTrips: 4 };
 
 /**
- * Certificates take CPU time on both sides, each time. Source: 5 ms with RSA keys on one machine (tls/), 13 ms in a cluster
+ * Certificates take CPU time on both sides, each time. Source: 5 ms with RSA keys on one machine (measurements/tls/), 13 ms in a cluster
  * whose scrape is public, and up to 30 ms where the cores are busy. Elliptic curves take 1 or 2 ms.
  */
 const USUAL_HANDSHAKE: Handshake = { medianUs: 6000, sigma: 0.9 };
@@ -177,12 +177,16 @@ function fitTrip(
     const connectionUs = (peer.meanUs - mean.trip * us) / mean.connection;
     const misfit = misfitOf(peer, { connectionUs, tripUs: us });
     const handshakeUs = connectionUs - roundTrips * us;
-    const unusual = (Math.log(Math.max(handshakeUs, 0) + 500) - Math.log(handshake.medianUs)) / handshake.sigma;
-    return { us, handshakeUs, misfit, cost: misfit + unusual ** 2 / 2 };
+    const handshakeZScore = (Math.log(Math.max(handshakeUs, 0) + 500) - Math.log(handshake.medianUs)) / handshake.sigma;
+    return { us, handshakeUs, misfit, cost: misfit + handshakeZScore ** 2 / 2 };
   };
   let best = fitted(longestUs);
   if (tls === 'off' || peer.values.length === 0) return best;
-  for (let us = longestUs / STEP; us > Math.max(longestUs / MAX_HANDSHAKE_FACTOR, MIN_US); us /= STEP) {
+  for (
+    let us = longestUs / SEARCH_STEP_FACTOR;
+    us > Math.max(longestUs / MAX_HANDSHAKE_FACTOR, MIN_US);
+    us /= SEARCH_STEP_FACTOR
+  ) {
     const next = fitted(us);
     if (next.cost < best.cost) best = next;
   }
@@ -192,13 +196,13 @@ function fitTrip(
 /** Between close members, handshakes can take this many times as long as a round trip. */
 const MAX_HANDSHAKE_FACTOR = 200;
 const MIN_US = 50;
-const STEP = 1.06;
+const SEARCH_STEP_FACTOR = 1.06;
 
 /** How much the values vary, as standard deviations of their logarithms: on an idle machine, and on ever busier ones. */
 const NOISE = [0.015, 0.06, 0.12, 0.24];
 
 /** A few values come from something else, such as a member that stalled. */
-const OTHERS = 0.05;
+const OUTLIER_SHARE = 0.05;
 const BUCKETS = 16;
 
 function misfitOf(
@@ -210,12 +214,12 @@ function misfitOf(
   const misfits = NOISE.map((noise) =>
     sum(values, ([fromUs, toUs], i) => {
       const us = wanted[Math.floor(((i + 0.5) / values.length) * wanted.length)]!;
-      const share = shareBelow(Math.log(toUs / us) / noise) - shareBelow(Math.log(fromUs / us) / noise);
-      return -Math.log((1 - OTHERS) * share + OTHERS / BUCKETS);
+      const share = logisticCdf(Math.log(toUs / us) / noise) - logisticCdf(Math.log(fromUs / us) / noise);
+      return -Math.log((1 - OUTLIER_SHARE) * share + OUTLIER_SHARE / BUCKETS);
     }),
   );
   return Math.min(...misfits);
 }
 
 /** Of a logistic distribution with the variance 1, which has more outliers than a normal one. */
-const shareBelow = (z: number): number => 1 / (1 + Math.exp((-Math.PI / Math.sqrt(3)) * z));
+const logisticCdf = (z: number): number => 1 / (1 + Math.exp((-Math.PI / Math.sqrt(3)) * z));

@@ -20,23 +20,23 @@ export const etcdctlText: InputFormat = {
     const latest = new Map(
       rows.map((row) => [`${Object.keys(row)} ${row['endpoint'] ?? row['id'] ?? row['alarm']}`, row]),
     );
-    const found = [...latest.values()].map((row) => readingIn(row, source, leaders.at(-1)?.['id']));
+    const found = [...latest.values()].map((row) => parseRow(row, source, leaders.at(-1)?.['id']));
     const parsedInputs = [...found.flatMap((each) => each ?? []), ...failedEndpoints(text, source)];
     if (parsedInputs.length === 0) return undefined;
     const isRead = (line: string): boolean =>
       LAYOUT.test(line) || isPrompt(line) || simpleRows(line).length + healthRows(line).length > 0;
-    const others = text.split('\n').flatMap((line) => (isRead(line) ? [] : `"${line.trim()}"`));
-    const why = [...others.slice(0, 5), ...(found.includes(undefined) ? ['rows of a table'] : [])].join(', ');
+    const unreadLines = text.split('\n').flatMap((line) => (isRead(line) ? [] : `"${line.trim()}"`));
+    const why = [...unreadLines.slice(0, 5), ...(found.includes(undefined) ? ['rows of a table'] : [])].join(', ');
     return why === '' ? parsedInputs : [...parsedInputs, { kind: 'unused', source, why }];
   },
 };
 
-/** Rules, rows and fields, and what repeats a failure that is read elsewhere. */
+/** Lines that are not reported as unused: table borders and rows, fields, and failures that are parsed elsewhere. */
 const LAYOUT =
   /^\W*$|^\s*(?:[|│]|"\w+" ?: |```|Error: unhealthy cluster|Failed to get the status of endpoint \S+ \(.*\)$)/;
 
 /** @param leading the id in the row that says "is leader" @returns undefined for a row of another command */
-function readingIn(row: Row, source: string, leading = ''): ParsedInput | undefined {
+function parseRow(row: Row, source: string, leading = ''): ParsedInput | undefined {
   const { endpoint = '', id: memberId = '', name, version, health, alarm, dbsize, inuse = dbsize, errors = '' } = row;
   const isLearner = row['islearner'] === 'true';
   if (alarm !== undefined) return { kind: 'alarm', source, name: alarm };
@@ -90,7 +90,7 @@ const nameOf = (heading: string): string => heading.toLowerCase().replace(/[^a-z
 function tableRows(text: string): readonly Row[] {
   const lines = text.split('\n').filter((line) => /^\s*[|│]/.test(line) && /[^\s|│+─═┼-]/.test(line));
   let names: readonly string[] = [];
-  let above: Record<string, string> = {};
+  let previousRow: Record<string, string> = {};
   return lines.flatMap((line) => {
     const cells = line
       .trim()
@@ -102,11 +102,11 @@ function tableRows(text: string): readonly Row[] {
     if (isHeading) return [];
     const row = Object.fromEntries(cells.map((cell, i) => [names[i] ?? '', cell]));
     if ((row['id'] ?? row['endpoint']) !== '') {
-      above = row;
+      previousRow = row;
       return [row];
     }
     // A long error goes on in the next line.
-    above['errors'] = `${above['errors'] ?? ''} ${row['errors'] ?? row['error'] ?? ''}`;
+    previousRow['errors'] = `${previousRow['errors'] ?? ''} ${row['errors'] ?? row['error'] ?? ''}`;
     return [];
   });
 }
@@ -119,6 +119,7 @@ function simpleRows(text: string): readonly Row[] {
     const alarm = /^\s*(?:memberID:\d+ +)?alarm:(NOSPACE|CORRUPT)\s*$/.exec(line)?.[1];
     if (alarm !== undefined) return [{ alarm }];
     const [endpoint = '', id = '', version = '', ...cells] = line.trim().split(/, ?(?! )/);
+    // A line of `member list` has an id and a status in its first two columns.
     if (ID.test(endpoint) && /^(?:un)?started$/.test(id)) {
       // Addresses of one kind have no blank between them.
       const [id, status, name = '', peeraddrs, clientaddrs, islearner] = line.trim().split(/, /);

@@ -3,10 +3,10 @@ import type { HistogramBucket } from '../../../engine/index.js';
 import type { DiskTest, ParsedInput } from '../parsed-input.js';
 import type { InputFormat } from './format.js';
 
-/** Without these, fio only measures writes into the page cache. */
+/** Why a test without fdatasync is ignored: it only measures writes into the page cache. */
 const WITHOUT_SYNC = 'fio without the times of fdatasync; run it with --fdatasync=1, version 3.5 or later';
-/** A short test, if the output does not say how many there were. */
-const USUAL_COUNT = 10_000;
+/** The number of fsyncs to assume if the output does not state it. */
+const ASSUMED_FSYNCS = 10_000;
 
 /** Source: fio, "Interpreting the output". */
 export const fioResult: InputFormat = {
@@ -55,14 +55,14 @@ function jsonTests(text: string): readonly Test[] {
         maxUs: us('max'),
         meanUs: us('mean'),
         // Since fio 3.18.
-        count: Number(latency['N']) || USUAL_COUNT,
+        count: Number(latency['N']) || ASSUMED_FSYNCS,
         percentiles,
       }),
     ];
   });
 }
 
-const US: Readonly<Record<string, number>> = { nsec: 1e-3, usec: 1, msec: 1e3, sec: 1e6 };
+const US_PER_UNIT: Readonly<Record<string, number>> = { nsec: 1e-3, usec: 1, msec: 1e3, sec: 1e6 };
 
 function textTests(text: string): readonly Test[] {
   return text.split(/^(?=\S.*: \(groupid=)/m).flatMap((job): Test[] => {
@@ -72,13 +72,13 @@ function textTests(text: string): readonly Test[] {
     if (summary?.groups === undefined || list?.groups === undefined) return [];
     const { unit = '', min = '', max = '', mean = '' } = summary.groups;
     const us = (number: string): number =>
-      Number(number.replace('k', '')) * (number.endsWith('k') ? 1000 : 1) * (US[unit] ?? 1);
+      Number(number.replace('k', '')) * (number.endsWith('k') ? 1000 : 1) * (US_PER_UNIT[unit] ?? 1);
     const percentiles = [...list.groups['values']!.matchAll(/([\d.]+)th=\[ *(\d+)\]/g)].map(([, percent, value]) => ({
       percent: Number(percent),
-      us: Number(value) * (US[list.groups!['unit']!] ?? 1),
+      us: Number(value) * (US_PER_UNIT[list.groups!['unit']!] ?? 1),
     }));
     const name = /^(\S.*?): \(groupid=/.exec(job)?.[1] ?? '';
-    const count = Number(/issued rwts: total=(?:\d+,){3}(\d+)/.exec(job)?.[1]) || USUAL_COUNT;
+    const count = Number(/issued rwts: total=(?:\d+,){3}(\d+)/.exec(job)?.[1]) || ASSUMED_FSYNCS;
     return [testOf({ names: [name], minUs: us(min), maxUs: us(max), meanUs: us(mean), count, percentiles })];
   });
 }

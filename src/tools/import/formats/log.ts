@@ -13,14 +13,14 @@ import { memberList } from './member-list.js';
 import { scrapeFormat } from './scrape.js';
 
 /** What people paste between the lines of a log. */
-const BESIDE = [scrapeFormat, endpointStatus, memberList, etcdctlText];
+const EMBEDDED_FORMATS = [scrapeFormat, endpointStatus, memberList, etcdctlText];
 /** Matches every text that contains a log, or the output of several commands. */
-const SIGNS =
+const LOG_MARKERS =
   /"(?:msg|level)\\?":|\.go:\d| [CEWNI] \| |raft|etcd\S*\]: |:\d\d \S+ etcd: |panic: |fatal error: |flag provided but|etcdserver: |wal: |[$#%] .*etcdctl |^\[\{"/im;
 /** A setting in the old text format: `heartbeat = 100ms`. */
 const OLD_FLAG = /^(?<name>[a-z][\w -]*?) ?= ?(?<value>\S.*)$/;
 /** A frame of Go's stack traces, which follow a panic. */
-const FRAME = /\.go:\d+(?: \+0x\w+)?$|\w\([^ ]*(?:, [^ ]*)*\)$/;
+const STACK_FRAME = /\.go:\d+(?: \+0x\w+)?$|\w\([^ ]*(?:, [^ ]*)*\)$/;
 /** Memory that the diagnosis needs per line, in addition to parsing. */
 const LINE_BYTES = 300;
 
@@ -30,21 +30,22 @@ export const etcdLog: InputFormat = {
   get: '`journalctl -u etcd`, `kubectl logs etcd-...`, `docker logs`, `talosctl logs etcd`, or the files of the container runtime',
   tells: 'stalls, elections and lost peers, as faults; from the start, the release, the members and all flags',
   read(text, source) {
-    if (!SIGNS.test(text)) return undefined;
-    const paste = new Paste(source);
-    for (const line of logLines(text)) paste.add(line);
-    paste.endOutput();
-    const { kept, strays, outputs, counts, clusterIds } = paste;
-    if (kept.length === 0 && !paste.hasClient && outputs.length < 2) return undefined;
+    if (!LOG_MARKERS.test(text)) return undefined;
+    const sorter = new LineSorter(source);
+    for (const line of logLines(text)) sorter.add(line);
+    sorter.endOutput();
+    const { kept, strays, outputs, counts, clusterIds } = sorter;
+    if (kept.length === 0 && !sorter.hasClient && outputs.length < 2) return undefined;
     const isRancher = /\b(?:k3s|rke2)(?:\[\d+\])?: |\/var\/lib\/rancher\/(?:k3s|rke2)\//.test(text);
     const topology: ParsedInput = { kind: 'topology', source, topology: 'stacked', why: 'K3s or RKE2 runs etcd' };
     const writers = writersOf(kept);
+    // Lines that cannot be attributed to one member.
     const unsigned = writers.flatMap(({ isMixed, lines }) => (isMixed ? lines : []));
     const events = [...strays, ...unsigned.flatMap(({ event }) => event ?? [])];
     const counted = { ...counts, unsigned: unsigned.length };
     const lines: ParsedInput = { kind: 'log-lines', source, ...counted, events, clusterIds: [...clusterIds] };
     return [
-      ...writers.flatMap((writer) => readingsBy(writer, source, isRancher)),
+      ...writers.flatMap((writer) => inputsOfWriter(writer, source, isRancher)),
       ...(kept.length + events.length > 0 ? [lines] : []),
       ...latestOf(outputs.flat()),
       ...(isRancher && kept.length > 0 ? [topology] : []),
@@ -62,14 +63,15 @@ function latestOf(parsedInputs: readonly ParsedInput[]): readonly ParsedInput[] 
 }
 
 /** In the journal, the old format has no levels. Its fatal line is the one right before systemd reports a failure. */
-function withLastWords(line: LogLine, before: LogLine | undefined): LogLine {
+function withFatalMessage(line: LogLine, before: LogLine | undefined): LogLine {
   const isLast = before?.program === 'etcd' && before.level !== 'fatal' && line.atSec! - before.atSec! <= 1;
   if (!isLast || before.origin !== line.origin || !/^etcd.*code=exited, status=1\b/.test(line.message)) return line;
   return { ...line, program: 'etcd', level: 'fatal', message: `${line.message}, after: ${wordsOf(before)}` };
 }
 
 /** Sorts the lines of a text into etcd's, those of other programs, and the output of commands. */
-class Paste {
+class LineSorter {
+  /** etcd's own lines. */
   readonly kept: KeptLine[] = [];
   /** What other programs complain of. */
   readonly strays: LogEvent[] = [];
@@ -80,7 +82,9 @@ class Paste {
   private readonly source: string;
   /** The latest lines, as long as they have no form of a log. */
   private output: LogLine[] = [];
+  /** The hosts, pods or files that have already logged a late heartbeat. */
   private readonly lateOrigins = new Set<string>();
+  /** The file or pod that the latest heading or prompt names. */
   private heading = '';
   /** Whether the latest lines are etcdctl's, of which none is routine. */
   private isOfEtcdctl = false;
@@ -94,7 +98,7 @@ class Paste {
 
   add(line: LogLine): void {
     if (++this.lines % 1024 === 0) needRoom(LINE_BYTES * this.lines, this.source);
-    [line, this.previous] = [withLastWords(line, this.previous), line];
+    [line, this.previous] = [withFatalMessage(line, this.previous), line];
     const { message, program } = line;
     const heading = program === 'none' || isPrompt(message) ? originBelow(message) : undefined;
     const meaning = heading === undefined ? meaningOf(line) : undefined;
@@ -121,7 +125,7 @@ class Paste {
     const cluster = clusterOf(line);
     if (cluster !== undefined) this.clusterIds.add(cluster);
     const { fields } = line;
-    const isTelling =
+    const hasSettingsOrSize =
       meaning?.kind === 'started' ||
       'data-dir' in fields ||
       'current-db-size-bytes' in fields ||
@@ -136,16 +140,17 @@ class Paste {
       id: writerOf(line),
       origin,
       event,
-      whole: isTelling || isFirstLate ? line : undefined,
+      whole: hasSettingsOrSize || isFirstLate ? line : undefined,
     });
   }
 
+  /** Parses the buffered lines as the output of a command. If no format fits, they count as lines of other programs. */
   endOutput(): void {
     const lines = this.output;
     if (lines.length === 0) return;
     this.output = [];
     const text = `${lines.map(({ message }) => message).join('\n')}\n`;
-    const parsedInputs = BESIDE.reduce<ReturnType<InputFormat['read']>>(
+    const parsedInputs = EMBEDDED_FORMATS.reduce<ReturnType<InputFormat['read']>>(
       (found, { read }) => found ?? read(text, this.source),
       undefined,
     );
@@ -154,7 +159,7 @@ class Paste {
   }
 
   private addStray(line: LogLine): void {
-    const event = this.count(line, FRAME.test(line.message) ? undefined : meaningOf(line));
+    const event = this.count(line, STACK_FRAME.test(line.message) ? undefined : meaningOf(line));
     if (event !== undefined) this.strays.push(event);
   }
 
@@ -182,15 +187,15 @@ class Paste {
   }
 }
 
-function readingsBy(
+function inputsOfWriter(
   { id, origin, isMixed, lines: given }: Writer,
   source: string,
   isRancher: boolean,
 ): readonly ParsedInput[] {
   const lines = given.toSorted((a, b) => (a.atSec ?? 0) - (b.atSec ?? 0));
   const events = lines.flatMap(({ event }) => event ?? []);
-  const telling = lines.flatMap(({ whole }) => whole ?? []);
-  const last = (field: string): unknown => telling.findLast(({ fields }) => field in fields)?.fields[field];
+  const settingLines = lines.flatMap(({ whole }) => whole ?? []);
+  const last = (field: string): unknown => settingLines.findLast(({ fields }) => field in fields)?.fields[field];
   const flags = flagsIn(lines);
   const urls = (flag: string): readonly string[] => flags?.[flag]?.split(',').filter((url) => url !== '') ?? [];
   const sizeBytes = last('current-db-size-bytes');
@@ -239,7 +244,7 @@ function addedMembers(events: readonly LogEvent[], source: string): readonly Lis
 
 type Pair = readonly [name: string, value: unknown];
 
-const WORDS: Readonly<Record<string, string>> = {
+const FLAG_BY_LOGGED_NAME: Readonly<Record<string, string>> = {
   heartbeat: 'heartbeat-interval',
   election: 'election-timeout',
   'quota-size-bytes': 'quota-backend-bytes',
@@ -259,7 +264,9 @@ function flagsIn(lines: readonly KeptLine[]): Readonly<Record<string, string>> |
     start !== undefined && version === undefined ? Object.entries(start.fields) : [['etcd-version', version], ...old];
   const flags = Object.fromEntries(
     pairs.flatMap(([name, value]) =>
-      value === undefined ? [] : [[WORDS[name] ?? name.toLowerCase().replaceAll(' ', '-'), String(value)]],
+      value === undefined
+        ? []
+        : [[FLAG_BY_LOGGED_NAME[name] ?? name.toLowerCase().replaceAll(' ', '-'), String(value)]],
     ),
   );
   return 'election-timeout' in flags || 'name' in flags ? flags : undefined;

@@ -9,11 +9,11 @@ import { systemdUnit } from './systemd-unit.js';
 import { variables } from './variables.js';
 
 /** Keys of the files that this format is about; other texts only look like YAML. */
-const KNOWN =
+const KNOWN_KEYS =
   /^[\s-]*["']?(?:apiVersion|kind|containers|command|etcd|etcd-arg|data-dir|services|cluster|env)["']?\s*:/m;
 
 /** A text that begins otherwise is not YAML. Finding that out by parsing a long log would take minutes. */
-const BEGINS = /^(?:\s*(?:#.*|---.*|%YAML.*)?\n)*\s*(?:["']?[\w./-]+["']?\s*:(?:\s|$)|- |[[{])/;
+const YAML_START = /^(?:\s*(?:#.*|---.*|%YAML.*)?\n)*\s*(?:["']?[\w./-]+["']?\s*:(?:\s|$)|- |[[{])/;
 
 export const manifest: InputFormat = {
   summary:
@@ -21,7 +21,7 @@ export const manifest: InputFormat = {
   get: '/etc/kubernetes/manifests/etcd.yaml, /etc/rancher/k3s/config.yaml, `kubectl get pod -o yaml`, `kops get cluster -o yaml`, `docker inspect`',
   tells: "etcd's flags, and that the others have their defaults",
   read(text, source) {
-    if (!BEGINS.test(text)) return undefined;
+    if (!YAML_START.test(text)) return undefined;
     const contents = jsonIn(text) ?? yamlIn(text, source);
     const found = contents.flatMap((content): readonly ParsedInput[] => {
       const chart = chartValues(content);
@@ -66,8 +66,9 @@ function yamlIn(text: string, source: string): readonly unknown[] {
   });
   if (!Array.isArray(documents)) return [];
   const [problem] = documents.flatMap(({ errors }) => errors);
-  if (problem === undefined) return documents.map((document) => plain(() => document.toJS({ maxAliasCount: 1000 })));
-  if (!KNOWN.test(text)) return [];
+  if (problem === undefined)
+    return documents.map((document) => unlessThrows(() => document.toJS({ maxAliasCount: 1000 })));
+  if (!KNOWN_KEYS.test(text)) return [];
   const { line, col } = lines.linePos(problem.pos[0]);
   const what = problem.message.split('\n')[0]!.replace(/ at line.*/, '');
   const hint = text.includes('{{')
@@ -79,14 +80,14 @@ function yamlIn(text: string, source: string): readonly unknown[] {
 /** A file inside a ConfigMap, or one that cloud-init writes. */
 function readInner(text: string, source: string): readonly ParsedInput[] {
   for (const { read } of [systemdUnit, manifest, variables]) {
-    const found = plain(() => read(text, source)) as readonly ParsedInput[] | undefined;
+    const found = unlessThrows(() => read(text, source)) as readonly ParsedInput[] | undefined;
     if (found !== undefined) return found;
   }
   return [];
 }
 
-/** A document with excessive aliases is not a manifest. */
-function plain(read: () => unknown): unknown {
+/** @returns undefined if reading fails, as for a document with too many aliases or a damaged embedded file */
+function unlessThrows(read: () => unknown): unknown {
   try {
     return read();
   } catch {

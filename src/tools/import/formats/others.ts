@@ -1,7 +1,7 @@
 import type { ParsedInput } from '../parsed-input.js';
 import type { InputFormat } from './format.js';
 
-/** What people often have, and `import` does not read: each with what only it has, and with what to give instead. */
+/** Common outputs that `import` cannot use: a pattern that recognises each, and a message that says what to provide instead. */
 const OTHERS: readonly (readonly [RegExp, string])[] = [
   [
     /^(?:PASS|FAIL): Throughput (?:is|too low)|^(?:PASS: )?Slowest request took/m,

@@ -17,8 +17,8 @@ const SUMMARY = /min\/avg\/max(?:\/[\w-]+)? = [\d.,]+\/(?<ms>[\d.,]+)\//;
 /** `fping -c 10 m2 m3`. */
 const FPING = /^(?<host>\S+) +: xmt\/rcv\/%loss = .*?(?<loss>\d+)%(?:, min\/avg\/max = [\d.]+\/(?<ms>[\d.]+)\/)?/;
 const LOSS = /(?<percent>\d+(?:[.,]\d+)?) ?%/;
-/** An answer in less than a millisecond comes from the same site. */
-const WITHIN_MS = 0.3;
+/** The RTT that is assumed for `time<1ms`, which is within one site. */
+const UNDER_1_MS = 0.3;
 
 /** One run of `ping`, as far as it has been read. */
 interface Run {
@@ -61,7 +61,7 @@ function runsIn(lines: readonly string[]): readonly Run[] {
     return run;
   };
   // Several pings may write into one file at the same time.
-  const named = (words: readonly (string | undefined)[]) =>
+  const latestRunTo = (words: readonly (string | undefined)[]) =>
     runs.findLast(({ to }) => to.some((name) => words.includes(name)));
   for (const line of lines) {
     from = PROMPT.exec(line)?.groups?.['from'] ?? from;
@@ -82,12 +82,12 @@ function runsIn(lines: readonly string[]): readonly Run[] {
     } else if (statistics !== undefined) {
       // BSD's ping6 begins with the address alone, and ends with the name.
       const unnamed = current?.averageMs === undefined && current?.to.length === 1 && current.to[0]!.includes(':');
-      current = named([statistics['host']]) ?? (unnamed ? current : begin(statistics['host']));
+      current = latestRunTo([statistics['host']]) ?? (unnamed ? current : begin(statistics['host']));
     }
-    const run = (isReply && named(line.split(/[\s(),]+|: /))) || current;
+    const run = (isReply && latestRunTo(line.split(/[\s(),]+|: /))) || current;
     if (run === undefined || fping !== undefined) continue;
     const { sign, ms } = (isReply && REPLY.exec(line)?.groups) || {};
-    if (ms !== undefined) run.timesMs.push(sign === '<' ? WITHIN_MS : Number(ms.replace(',', '.')));
+    if (ms !== undefined) run.timesMs.push(sign === '<' ? UNDER_1_MS : Number(ms.replace(',', '.')));
     run.averageMs = Number(SUMMARY.exec(line)?.groups?.['ms']?.replace(',', '.')) || run.averageMs;
     const loss = /packet|\(/.test(line) ? LOSS.exec(line)?.groups?.['percent'] : undefined;
     if (loss !== undefined) run.lossRatio = Number(loss.replace(',', '.')) / 100;

@@ -13,7 +13,7 @@ export const roundTripTable: InputFormat = {
   summary: 'a table of round-trip times between members: a matrix, or lines such as `m1,m2,10ms`',
   get: 'a spreadsheet saved as CSV, or typed',
   tells: 'better RTTs than those of the metrics',
-  // Three hundred members need a quarter of that.
+  // In characters. A matrix of 300 members needs a quarter of that.
   longest: 2e6,
   read(text, source) {
     let problem: UsageError | undefined;
@@ -21,7 +21,7 @@ export const roundTripTable: InputFormat = {
       try {
         const isProse = separator === ' ';
         const found = timesIn(rows, isProse) ?? (isProse ? undefined : timesIn(withNamesFirst(rows), isProse));
-        if (found !== undefined) return readingsIn(found, source);
+        if (found !== undefined) return inputsOf(found, source);
         if (!isProse) checkHeading(rows, separator);
       } catch (error) {
         if (error instanceof OtherUnit) return [{ kind: 'unused', source, why: error.message }];
@@ -40,16 +40,16 @@ interface Pair extends Pick<RoundTrip, 'from' | 'to'> {
   readonly line: number;
 }
 
-function readingsIn(pairs: readonly Pair[], source: string): readonly ParsedInput[] {
+function inputsOf(pairs: readonly Pair[], source: string): readonly ParsedInput[] {
   const known = pairs.flatMap(({ from, to, us }): RoundTrip[] =>
     us === undefined ? [] : [{ kind: 'round-trip', source, from, to, us }],
   );
   const key = ({ from, to }: Pick<Pair, 'from' | 'to'>): string => [from, to].join(' ').toLowerCase();
   // A time counts in both directions.
-  const met = new Set(known.flatMap(({ from, to }) => [key({ from, to }), key({ from: to, to: from })]));
+  const seen = new Set(known.flatMap(({ from, to }) => [key({ from, to }), key({ from: to, to: from })]));
   const missing = pairs.filter((pair) => {
-    if (met.has(key(pair))) return false;
-    met.add(key({ from: pair.to, to: pair.from }));
+    if (seen.has(key(pair))) return false;
+    seen.add(key({ from: pair.to, to: pair.from }));
     return true;
   });
   if (missing.length === 0) return known;
@@ -59,7 +59,7 @@ function readingsIn(pairs: readonly Pair[], source: string): readonly ParsedInpu
 }
 
 function timesIn(rows: readonly Row[], isProse: boolean): readonly Pair[] | undefined {
-  return pairs(rows, isProse) ?? matrix(rows);
+  return readPairList(rows, isProse) ?? readMatrix(rows);
 }
 
 /** With the columns that mostly hold names before the others, as in `from;to;rtt`. */
@@ -73,7 +73,7 @@ function withNamesFirst(rows: readonly Row[]): readonly Row[] {
   const named = columns.filter(hasNames);
   const [from = [], to = []] = named.map((i) => below.map(({ cells }) => cells[i]));
   // Any table may have two columns of words. Those of members share a name, unless the heading says what they are.
-  const isHeaded = named.filter((i) => ENDS.test(rows[0]!.cells[i] ?? '')).length >= 2;
+  const isHeaded = named.filter((i) => MEMBER_HEADING.test(rows[0]!.cells[i] ?? '')).length >= 2;
   if (
     named.length > 1 &&
     !isHeaded &&
@@ -85,13 +85,13 @@ function withNamesFirst(rows: readonly Row[]): readonly Row[] {
   return rows.map(({ line, cells }) => ({ line, cells: order.map((i) => cells[i] ?? '') }));
 }
 
-const ENDS = /^(?:from|to|source|src|target|destination|dest|dst|member|peer)$/i;
+const MEMBER_HEADING = /^(?:from|to|source|src|target|destination|dest|dst|member|peer)$/i;
 const TIME_HEADING = /^(?:rtt|round.?trip|latency|ping)/i;
 
 /** @throws TableError for a table that should have round-trip times, by its heading, but has none */
 function checkHeading([heading]: readonly Row[], separator: string): void {
   const { cells = [] } = heading ?? {};
-  const ends = cells.filter((cell) => ENDS.test(cell)).length;
+  const ends = cells.filter((cell) => MEMBER_HEADING.test(cell)).length;
   if (
     heading === undefined ||
     ends === 0 ||
@@ -117,7 +117,7 @@ class TableError extends Error {
 class OtherUnit extends Error {}
 
 /** @returns the unit of numbers without one, µs @throws OtherUnit if the table is about something else */
-function unitBelow(above: readonly string[]): number | undefined {
+function unitFromHeadings(above: readonly string[]): number | undefined {
   const other = otherUnitIn(above);
   if (other !== undefined) throw new OtherUnit(`a table whose heading, "${other}", names no unit of time`);
   return unitIn(above);
@@ -125,8 +125,12 @@ function unitBelow(above: readonly string[]): number | undefined {
 
 const isName = (text = ''): boolean => /^[a-zA-Z][\w.:/-]*$|^\d+(\.\d+){3}(:\d+)?$/.test(text) && !isMissing(text);
 
-/** @param isProse whether any text looks like such rows, which then have to be most of them */
-function pairs(rows: readonly Row[], isProse: boolean): readonly Pair[] | undefined {
+/**
+ * Reads one pair per row.
+ *
+ * @param isProse whether spaces separate the cells; any text splits that way, so nearly all rows have to be pairs
+ */
+function readPairList(rows: readonly Row[], isProse: boolean): readonly Pair[] | undefined {
   const isPair = ({ cells: [from, to, ...times] }: Row): boolean =>
     isName(from) && isName(to) && times.some((time) => timeUs(time) !== undefined);
   const found = rows.filter(isPair);
@@ -143,8 +147,11 @@ function pairs(rows: readonly Row[], isProse: boolean): readonly Pair[] | undefi
   const above = rows.slice(0, first);
   const heading = above.at(-1)?.cells ?? [];
   const column = timeColumn(found, heading);
-  const unit = unitBelow([...above.slice(0, -1).flatMap(({ cells }) => cells), heading[column] ?? heading[0] ?? '']);
-  checkSigns(found.map((row) => ({ row, times: [row.cells[column]!] })));
+  const unit = unitFromHeadings([
+    ...above.slice(0, -1).flatMap(({ cells }) => cells),
+    heading[column] ?? heading[0] ?? '',
+  ]);
+  checkDecimalSeparators(found.map((row) => ({ row, times: [row.cells[column]!] })));
   return rows.slice(first).flatMap((row): Pair[] => {
     const [from = '', to = ''] = row.cells;
     const time = row.cells[column];
@@ -180,11 +187,11 @@ function timeColumn(found: readonly Row[], heading: readonly string[]): number {
 
 const isSame = (name: string) => (other: string) => name.toLowerCase() === other.toLowerCase();
 
-/** Titles and remarks above a matrix are not longer. */
+/** The header of a matrix is looked for in this many rows. */
 const MAX_ABOVE = 50;
 
 /** The header names the columns. Each row below it that begins with a name has the times from there. */
-function matrix(rows: readonly Row[]): readonly Pair[] | undefined {
+function readMatrix(rows: readonly Row[]): readonly Pair[] | undefined {
   const top = rows.slice(0, MAX_ABOVE).findIndex(({ cells }, i) => {
     const names = cells.slice(1).filter(isName);
     return names.length > 0 && rows.slice(i + 1).some(({ cells: [name = ''] }) => names.some(isSame(name)));
@@ -199,8 +206,10 @@ function matrix(rows: readonly Row[]): readonly Pair[] | undefined {
         isName(from) && (names.some(isSame(from)) || times.some((time) => timeUs(time) !== undefined)),
     );
   if (!below.some(({ times }) => times.some((time) => timeUs(time) !== undefined))) return undefined;
-  const unit = unitBelow(rows.slice(0, top + 1).flatMap(({ cells }, i) => (i === top ? cells.slice(0, 1) : cells)));
-  checkSigns(below);
+  const unit = unitFromHeadings(
+    rows.slice(0, top + 1).flatMap(({ cells }, i) => (i === top ? cells.slice(0, 1) : cells)),
+  );
+  checkDecimalSeparators(below);
   const hasTimes = names.map((_, i) =>
     below.some(({ times }) => !isMissing(times[i]) && timeUs(times[i]) !== undefined),
   );
@@ -224,23 +233,24 @@ function matrix(rows: readonly Row[]): readonly Pair[] | undefined {
           'a decimal comma needs quotes, or semicolons between the columns',
         );
       }
-      if (us === undefined) throw new TableError(row, `expected a time from ${from} to ${to}, found "${time}"`, TIMES);
+      if (us === undefined)
+        throw new TableError(row, `expected a time from ${from} to ${to}, found "${time}"`, TIME_HINT);
       return [{ from, to, us, line }];
     }),
   );
 }
 
-const TIMES = 'such as 10.5, 10,5 or 350us; numbers without a unit are milliseconds';
+const TIME_HINT = 'such as 10.5, 10,5 or 350us; numbers without a unit are milliseconds';
 
-/** A table with both signs may separate thousands with one of them. */
-function checkSigns(rows: readonly { readonly row: Row; readonly times: readonly string[] }[]): void {
+/** Refuses a table with both `.` and `,` in its numbers, since one of them may separate thousands. */
+function checkDecimalSeparators(rows: readonly { readonly row: Row; readonly times: readonly string[] }[]): void {
   const signs = new Map<string, string>();
   for (const { row, times } of rows) {
     for (const time of times) {
       const sign = /\d([.,])\d/.exec(time)?.[1];
       if (sign !== undefined) signs.set(sign, signs.get(sign) ?? time);
       if (signs.size < 2) continue;
-      throw new TableError(row, `expected one decimal sign, found ${[...signs.values()].join(' and ')}`, TIMES);
+      throw new TableError(row, `expected one decimal sign, found ${[...signs.values()].join(' and ')}`, TIME_HINT);
     }
   }
 }

@@ -9,11 +9,11 @@ export const scrapeFormat: InputFormat = {
   get: '`curl http://10.0.0.1:2381/metrics`, once or twice; `kubectl get --raw /metrics`',
   tells: 'disks, RTTs, requests, sizes, watchers, release, leader; of an apiserver, the requests by resource',
   read(text, source) {
-    // A Prometheus names the process in each line.
+    // An `instance` label means that this comes from a Prometheus, which is another format.
     if (/^(?:etcd|process)_\w+\{.*\binstance="/m.test(text)) return undefined;
     const found = byFile(text, source).flatMap((file) =>
-      scrapesIn(file.text).flatMap((scrape) => {
-        const { whole, warning } = withoutCut(scrape, file.source);
+      splitScrapes(file.text).flatMap((scrape) => {
+        const { whole, warning } = withoutTruncation(scrape, file.source);
         const atSec = timeOf(scrape);
         return scrapesOf(readExposition(whole), file.source).map((each, i) => ({
           ...each,
@@ -37,21 +37,22 @@ function timeOf(scrape: string): number | undefined {
 }
 
 /** What `grep` and `grep -n` put before each line if they search several files: `m1.txt:`, `m1.txt:12:`. */
-const PREFIX = /^(?<file>[^\s"{}]+?):(?:\d+:)?(?=(?:# (?:HELP|TYPE) )?(?:apiserver|etcd|go|grpc|os|process)_\w+[{ ])/;
+const GREP_PREFIX =
+  /^(?<file>[^\s"{}]+?):(?:\d+:)?(?=(?:# (?:HELP|TYPE) )?(?:apiserver|etcd|go|grpc|os|process)_\w+[{ ])/;
 
 /** A line in the exposition format. */
 const PLAIN = /^(?:apiserver|etcd|go|grpc|os|process)_\w+[{ ]/m;
 
 /** Takes the output of `grep` over several files apart. */
 function byFile(text: string, source: string): readonly { readonly source: string; readonly text: string }[] {
-  if (PLAIN.test(text) || !new RegExp(PREFIX, 'm').test(text)) return [{ source, text }];
+  if (PLAIN.test(text) || !new RegExp(GREP_PREFIX, 'm').test(text)) return [{ source, text }];
   const files = new Map<string, string[]>();
   for (const line of text.split('\n')) {
-    const { file } = PREFIX.exec(line)?.groups ?? {};
+    const { file } = GREP_PREFIX.exec(line)?.groups ?? {};
     if (file === undefined) continue;
     const lines = files.get(file) ?? [];
     if (lines.length === 0) files.set(file, lines);
-    lines.push(`${line.replace(PREFIX, '')}\n`);
+    lines.push(`${line.replace(GREP_PREFIX, '')}\n`);
   }
   return [...files].map(([file, lines]) => ({ source: file, text: lines.join('') }));
 }
@@ -60,7 +61,7 @@ function byFile(text: string, source: string): readonly { readonly source: strin
  * Somebody may have put the scrapes of all members into one file. The next one begins where a heading comes again, even in the middle of a
  * line; in a text without headings, where a series does.
  */
-function scrapesIn(text: string): readonly string[] {
+function splitScrapes(text: string): readonly string[] {
   const hasHeadings = /^# (?:HELP|TYPE) /m.test(text);
   const scrapes: string[][] = [[]];
   let seen = new Set<string>();
@@ -91,20 +92,21 @@ export function scrapesOf(samples: Samples, source: string): readonly (MemberScr
 }
 
 /** A line of a scrape that lacks its number, or a heading whose metric is missing. */
-const HALF = /^(?:[a-zA-Z]\w*_\w*(?:\{[^}]*|\{.*\})? ?|# (?:HELP|TYPE) .*|# (?:H|HE|HEL|HELP|T|TY|TYP|TYPE))$/;
-/** A histogram ends with its sum and its count. */
-const BUCKET = /_bucket\{.*le="[^+].*\} \S+$/;
+const TRUNCATED_LINE =
+  /^(?:[a-zA-Z]\w*_\w*(?:\{[^}]*|\{.*\})? ?|# (?:HELP|TYPE) .*|# (?:H|HE|HEL|HELP|T|TY|TYP|TYPE))$/;
+/** A histogram ends with +Inf, its sum and its count, so a scrape that ends with such a line is truncated. */
+const FINITE_BUCKET = /_bucket\{.*le="[^+].*\} \S+$/;
 /** Go writes an exponent with two digits, and these metrics count whole things. */
-const HALF_NUMBER = / [\d.]+e[+-]?\d?$|^\w+_(?:bytes|count|bucket)(?:\{.*\})? \d+\.\d*$/;
+const TRUNCATED_NUMBER = / [\d.]+e[+-]?\d?$|^\w+_(?:bytes|count|bucket)(?:\{.*\})? \d+\.\d*$/;
 /** Metrics that `import` reads. The last ones of a whole scrape are others. */
-const READ = /^(?:apiserver|etcd|go|grpc|process)_/;
+const USED_METRIC = /^(?:apiserver|etcd|go|grpc|process)_/;
 
 /** These are 0 or 1, so they have no further digits. */
-const COMPLETE =
+const BOOLEAN_METRIC =
   /^(?:etcd_server_(?:has_leader|is_le\w+|id|version|go_version)|etcd_cluster_version|go_info)\b.* [01]$/;
 /** A whole scrape is sorted by name. */
-const BEGINNING = /^# HELP (?:etcd_cluster_version|etcd_debugging_auth_revision|aggregator_\w+) /m;
-const ENDING = /^(?:process_start_time_seconds|promhttp_\w+)[{ ]/m;
+const FIRST_METRIC = /^# HELP (?:etcd_cluster_version|etcd_debugging_auth_revision|aggregator_\w+) /m;
+const LAST_METRIC = /^(?:process_start_time_seconds|promhttp_\w+)[{ ]/m;
 
 /**
  * Looks for a scrape whose end is missing, as a broken download leaves it. One without headings is a selection, which may end with any line.
@@ -112,27 +114,28 @@ const ENDING = /^(?:process_start_time_seconds|promhttp_\w+)[{ ]/m;
  * @returns what can be trusted, and a warning if something may be missing
  * @throws UsageError if a scrape with headings is certainly cut off
  */
-function withoutCut(scrape: string, source: string): { readonly whole: string; readonly warning?: string } {
+function withoutTruncation(scrape: string, source: string): { readonly whole: string; readonly warning?: string } {
   const lines = scrape.trimEnd().split('\n');
   const last = lines.at(-1)!;
   const place = `${source}:${lines.length}`;
-  const hasEnd = /\s$/.test(scrape);
-  const endsEarly = BEGINNING.test(scrape) && !ENDING.test(scrape);
-  const isHalf = HALF.test(last) || BUCKET.test(last) || (!hasEnd && HALF_NUMBER.test(last));
+  const hasLineEnd = /\s$/.test(scrape);
+  const endsEarly = FIRST_METRIC.test(scrape) && !LAST_METRIC.test(scrape);
+  const isTruncated =
+    TRUNCATED_LINE.test(last) || FINITE_BUCKET.test(last) || (!hasLineEnd && TRUNCATED_NUMBER.test(last));
   if (
     /^# (?:HELP|TYPE) /m.test(scrape) &&
-    (isHalf || (endsEarly && scrapesOf(readExposition(scrape), source).length === 0))
+    (isTruncated || (endsEarly && scrapesOf(readExposition(scrape), source).length === 0))
   ) {
     throw new UsageError(
       `${place}: the scrape is cut off here: "${last.slice(0, 100)}"`,
       'save it again; what is missing decides how the cluster is understood',
     );
   }
-  if (!hasEnd && READ.test(last) && !COMPLETE.test(last)) {
-    const warning = `${place}: the scrape ${isHalf ? 'is' : 'may be'} cut off, since its last line has no end; not used: ${last.slice(0, 100)}`;
+  if (!hasLineEnd && USED_METRIC.test(last) && !BOOLEAN_METRIC.test(last)) {
+    const warning = `${place}: the scrape ${isTruncated ? 'is' : 'may be'} cut off, since its last line has no end; not used: ${last.slice(0, 100)}`;
     return { whole: lines.slice(0, -1).join('\n'), warning };
   }
-  if (BUCKET.test(last)) return { whole: scrape, warning: `${place}: the scrape is cut off inside a histogram` };
+  if (FINITE_BUCKET.test(last)) return { whole: scrape, warning: `${place}: the scrape is cut off inside a histogram` };
   if (!endsEarly) return { whole: scrape };
   return {
     whole: scrape,

@@ -11,12 +11,13 @@ export const systemdUnit: InputFormat = {
   read(text, source) {
     if (!/^\[(?:Unit|Service)\]\s*$/m.test(text)) return undefined;
     const settings = settingsIn(text);
-    const all = (name: string) => lastOf(settings.filter((each) => each.name === name).map(({ value }) => value));
-    const variables: Variables = Object.assign({}, ...all('Environment').map(assignmentsIn));
+    const valuesOf = (name: string) =>
+      sinceLastReset(settings.filter((each) => each.name === name).map(({ value }) => value));
+    const variables: Variables = Object.assign({}, ...valuesOf('Environment').map(assignmentsIn));
     // `-` allows a file to be missing.
-    const reads = all('EnvironmentFile').map((path) => path.replace(/^-/, ''));
+    const reads = valuesOf('EnvironmentFile').map((path) => path.replace(/^-/, ''));
     // `@`, `-`, `:`, `+` and `!` change how systemd starts the program.
-    const commands = all('ExecStart').map((command) => command.replace(/^[@:+!-]+/, ''));
+    const commands = valuesOf('ExecStart').map((command) => command.replace(/^[@:+!-]+/, ''));
     const command = commands.join('\n');
     const flags = flagsInVariables(variables);
     if (commands.length > 0 && startsIn(command, variables).length === 0) {
@@ -48,7 +49,7 @@ function settingsIn(text: string): readonly Setting[] {
 }
 
 /** An empty value resets the list. */
-function lastOf(values: readonly string[]): readonly string[] {
+function sinceLastReset(values: readonly string[]): readonly string[] {
   return values.slice(values.lastIndexOf('') + 1);
 }
 

@@ -8,7 +8,7 @@ const NAMED_UNIT = new RegExp(String.raw`(?:^|[\s([_,/])(${UNIT})(?:$|[\s)\],;.:
 /** @param unit of a number without one, µs @returns µs; undefined if it is no time */
 export function timeUs(cell = '', unit = 1000): number | undefined {
   const { number, unit: own } = TIME.exec(cell)?.groups ?? {};
-  return number === undefined ? undefined : Math.round(Number(number.replace(',', '.')) * (sizeOf(own) ?? unit));
+  return number === undefined ? undefined : Math.round(Number(number.replace(',', '.')) * (usPerUnit(own) ?? unit));
 }
 
 /** What people write where they have no time. */
@@ -22,7 +22,7 @@ const OTHER_QUANTITY =
   /\b(?:loss|mtu|bandwidth|throughput|speed|distance|cost|price|port|weight|jitter|count|size|errors|retransmits|uptime|offset)s?\b/i;
 const TIME_WORD = /\b(?:rtt|round.?trip|latenc|ping|delay)/i;
 
-/** @param above a table's titles and the heading of its numbers @returns the one that says that they are no times */
+/** Finds the heading which says that a table's numbers are not times, such as "Mbit/s". @param above its titles and column heading */
 export function otherUnitIn(above: readonly string[]): string | undefined {
   const words = above.map((text) => text.replaceAll('_', ' '));
   const isOther = (text: string): boolean => OTHER_UNIT.test(text) || OTHER_QUANTITY.test(text);
@@ -34,9 +34,9 @@ export function otherUnitIn(above: readonly string[]): string | undefined {
 
 /** @param above what stands above a table @returns the unit that it names, µs; the last one counts */
 export function unitIn(above: readonly string[]): number | undefined {
-  return sizeOf(above.map((text) => NAMED_UNIT.exec(text)?.[1]).findLast((unit) => unit !== undefined));
+  return usPerUnit(above.map((text) => NAMED_UNIT.exec(text)?.[1]).findLast((unit) => unit !== undefined));
 }
 
-function sizeOf(unit: string | undefined): number | undefined {
+function usPerUnit(unit: string | undefined): number | undefined {
   return unit === undefined ? undefined : UNITS[unit.toLowerCase().replace(/^[µμ\ufffd]/, 'u')];
 }

@@ -3,14 +3,14 @@ import { isOfEtcd } from '../settings/flags.js';
 import { flagsIn, flagsInVariables, startsIn } from '../settings/start.js';
 import type { InputFormat } from './format.js';
 
-const ANY = /^\s*(?:export\s+)?(?:ETCD_[A-Z_]+|[A-Z_]*(?:ARGS|OPTS)[A-Z_]*)\s*=/m;
+const ETCD_ASSIGNMENT = /^\s*(?:export\s+)?(?:ETCD_[A-Z_]+|[A-Z_]*(?:ARGS|OPTS)[A-Z_]*)\s*=/m;
 
 export const variables: InputFormat = {
   summary: 'a file of variables such as ETCD_ELECTION_TIMEOUT',
   get: '/etc/default/etcd, /etc/etcd.env, /etc/etcd/etcd.conf, or `env`',
   tells: "etcd's flags",
   read(text, source) {
-    if (!ANY.test(text)) return undefined;
+    if (!ETCD_ASSIGNMENT.test(text)) return undefined;
     const found = parseEnv(text.replace(/^[ \t]+$/gm, '')) as Readonly<Record<string, string>>;
     // Debian's unit passes DAEMON_ARGS on.
     const args = Object.values(found).filter((value) => /^\s*--?[a-z]/.test(value));

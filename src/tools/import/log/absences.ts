@@ -4,13 +4,16 @@ import { type Episode, episodeOf, isContradicted, MOMENT_SEC, REDIAL_SEC } from 
 import { type Events, firstIn, type LeaderChange, type Logged, lastUpTo, overlapsOf, type Search } from './events.js';
 
 /*
- * What follows from members that miss each other. A timeout does not say which end is at fault, so a member is named only if a second
+ * Infers episodes (outages, partitions, stalls) from log lines in which a member cannot reach a peer.
+ *
+ * A timeout does not say which end is at fault, so a member is named only if a second
  * line rules out the other end. Otherwise the episode is of a kind that names both.
  */
 
 /** The inputs of these conclusions. */
 export interface Scene {
   readonly events: Events;
+  /** Periods in which a member knew no leader. */
   readonly searches: readonly Search[];
   readonly changes: readonly LeaderChange[];
   /** The times of all lines in a member's logs, in order. */
@@ -36,10 +39,10 @@ export function withQuietEnd(episode: Episode, { timesOf }: Scene): Episode {
 /** Members that their peers cannot reach. @param known episodes that explain a timeout at either end */
 export function silencesIn(scene: Scene, known: readonly Episode[]): readonly Episode[] {
   const { events } = scene;
-  const during = overlapsOf(known, ({ member }) => member);
+  const episodeDuring = overlapsOf(known, ({ member }) => member);
   const isExplained = (member: string | undefined, atSec: number): boolean =>
-    member !== undefined && during(member, atSec - REDIAL_SEC, atSec + MOMENT_SEC) !== undefined;
-  // A storm lasts until all who have missed a peer have it back.
+    member !== undefined && episodeDuring(member, atSec - REDIAL_SEC, atSec + MOMENT_SEC) !== undefined;
+  // A storm is a burst of lines about unreachable peers. It may have longer gaps while some pair (`open`) has not reconnected.
   const storms: Logged[][] = [];
   const open = new Set<string>();
   for (const event of events.of('peer-lost', 'probe-failed', 'peer-back')) {
@@ -68,11 +71,16 @@ type Searching = ReturnType<typeof overlapsOf<Search>>;
 const distinct = (lines: readonly Logged[], key: 'member' | 'other'): number =>
   new Set(lines.map((line) => line[key])).size;
 
-/** @param lines in each, a member misses a peer */
+/**
+ * Decides who is at fault: first a member that several peers miss, then one that misses at least half the cluster, then one end of
+ * a single link.
+ *
+ * @param lines in each, `member` cannot reach `other`
+ */
 function blame(lines: readonly Logged[], scene: Scene, searching: Searching): readonly Episode[] {
   if (lines.length === 0) return [];
   const { events, timesOf, size, electionSec } = scene;
-  const rest = (member: string | undefined) =>
+  const blameWithout = (member: string | undefined) =>
     blame(
       lines.filter((line) => line.member !== member && line.other !== member),
       scene,
@@ -82,19 +90,19 @@ function blame(lines: readonly Logged[], scene: Scene, searching: Searching): re
     groupBy(lines, ({ other }) => other),
     ([, own]) => distinct(own, 'member'),
   )!;
-  if (distinct(against, 'member') > 1) return [absenceOf(missed!, against, scene), ...rest(missed)];
+  if (distinct(against, 'member') > 1) return [absenceOf(missed!, against, scene), ...blameWithout(missed)];
   const [member, own] = greatest(
     groupBy(lines, (line) => line.member),
     ([, some]) => distinct(some, 'other'),
   )!;
   const [first] = own as [Logged];
-  const backs = events.by(member, 'peer-back');
-  const back = firstIn(backs, own.at(-1)!.atSec - REDIAL_SEC / 10);
+  const reconnections = events.by(member, 'peer-back');
+  const back = firstIn(reconnections, own.at(-1)!.atSec - REDIAL_SEC / 10);
   const episode = (kind: Episode['kind']) =>
     episodeOf(kind, member, back === undefined ? own : [first, back], back !== undefined);
   if (distinct(own, 'other') >= size / 2) {
     const ofPeers = lines.filter(({ other }) => other === member);
-    return [ofPeers.length > 0 ? absenceOf(member!, ofPeers, scene) : episode('isolated'), ...rest(member)];
+    return [ofPeers.length > 0 ? absenceOf(member!, ofPeers, scene) : episode('isolated'), ...blameWithout(member)];
   }
   const peer = first.other!;
   const between = lines.filter((line) => [line.member, line.other].every((each) => each === member || each === peer));
@@ -145,14 +153,17 @@ function absenceOf(member: string, lines: readonly Logged[], { events, timesOf }
   const ledSec =
     lastUpTo(events.by(member, 'leader'), Math.min(last.atSec, (back?.atSec ?? Infinity) - 1e-3))?.atSec ?? 0;
   const complaints = events.by(member, 'leaderless', 'stepped-down', 'peer-lost', 'probe-failed');
-  const ran = firstIn(complaints, Math.max(sinceSec, ledSec + 1e-3), back?.atSec);
-  const goesOn = ran && firstIn(complaints, ran.atSec + REDIAL_SEC, back?.atSec);
-  if (ran !== undefined && (goesOn !== undefined || ran.atSec < last.atSec - MOMENT_SEC)) {
+  const firstComplaint = firstIn(complaints, Math.max(sinceSec, ledSec + 1e-3), back?.atSec);
+  const laterComplaint = firstComplaint && firstIn(complaints, firstComplaint.atSec + REDIAL_SEC, back?.atSec);
+  if (
+    firstComplaint !== undefined &&
+    (laterComplaint !== undefined || firstComplaint.atSec < last.atSec - MOMENT_SEC)
+  ) {
     return {
       ...episode,
       kind: 'cut-off',
-      fromSec: Math.min(episode.fromSec, ran.atSec),
-      evidence: [ran, ...episode.evidence],
+      fromSec: Math.min(episode.fromSec, firstComplaint.atSec),
+      evidence: [firstComplaint, ...episode.evidence],
     };
   }
   const times = timesOf(member);
@@ -166,14 +177,18 @@ const ABSENT: readonly Episode['kind'][] = ['stop', 'exit', 'removed', 'down', '
 /** Why members lost their leader, where no known episode says so. */
 export function electionsIn(scene: Scene, known: readonly Episode[]): readonly Episode[] {
   const { events, searches, changes, electionSec } = scene;
-  const during = overlapsOf(known, ({ member }) => member);
-  const isAbsence = overlapsOf(known, ({ kind }) => ABSENT.includes(kind));
+  const episodeDuring = overlapsOf(known, ({ member }) => member);
+  const absenceDuring = overlapsOf(known, ({ kind }) => ABSENT.includes(kind));
   const searching = overlapsOf(searches, ({ member }) => member);
-  const anybody = overlapsOf(searches, () => true);
+  const anySearchDuring = overlapsOf(searches, () => true);
   const ofLeaders = changes.flatMap(({ from, to, atSec, isTransfer, evidence }): readonly Episode[] => {
-    const signSec = Math.min(anybody(true, atSec)?.fromSec ?? atSec, atSec);
+    const signSec = Math.min(anySearchDuring(true, atSec)?.fromSec ?? atSec, atSec);
     const [fromSec, toSec] = [signSec - electionSec, atSec + MOMENT_SEC];
-    if (isTransfer || during(from, fromSec - electionSec, toSec) || firstIn(events.of('deposed'), fromSec, toSec))
+    if (
+      isTransfer ||
+      episodeDuring(from, fromSec - electionSec, toSec) ||
+      firstIn(events.of('deposed'), fromSec, toSec)
+    )
       return [];
     const own = searching(from, fromSec, toSec + 2 * electionSec);
     if (own?.first.kind === 'stepped-down') {
@@ -193,20 +208,20 @@ export function electionsIn(scene: Scene, known: readonly Episode[]): readonly E
   const ofSearches = searches.flatMap((search): readonly Episode[] => {
     const { member, first, found, fromSec, toSec } = search;
     const leader = first.kind === 'lost-leader' ? first.other : undefined;
-    const isBusy = (one: string | undefined) =>
-      one && (during(one, fromSec - MOMENT_SEC, toSec) ?? ofLeader(one, fromSec, toSec));
-    if (isBusy(member) || (isBusy(leader) && found !== undefined)) return [];
+    const hasEpisode = (one: string | undefined) =>
+      one && (episodeDuring(one, fromSec - MOMENT_SEC, toSec) ?? ofLeader(one, fromSec, toSec));
+    if (hasEpisode(member) || (hasEpisode(leader) && found !== undefined)) return [];
     const isLong = toSec - fromSec > 2 * electionSec;
     const hasDeposed =
       firstIn(events.about(member, 'deposed'), fromSec + electionSec, toSec + MOMENT_SEC) !== undefined;
     // A leader that stalls logs that, and one that has no quorum steps down.
-    const isWell =
-      lastUpTo(events.by(leader, 'started'), fromSec) && !isBusy(leader) && !isAbsence(true, fromSec, toSec);
+    const isLeaderHealthy =
+      lastUpTo(events.by(leader, 'started'), fromSec) && !hasEpisode(leader) && !absenceDuring(true, fromSec, toSec);
     const hasStayed = hasDeposed || (found?.other === leader && found?.term === first.term);
-    if (isLong && isWell && hasStayed) return [searchAs('cut-off', search)];
+    if (isLong && isLeaderHealthy && hasStayed) return [searchAs('cut-off', search)];
     const isElection = first.kind !== 'stepped-down' && firstIn(elected, fromSec - electionSec, toSec) !== undefined;
     const isBrief = found !== undefined && first.kind !== 'stepped-down' && toSec - fromSec < electionSec;
-    return isElection || isBrief || isBusy(leader) || isAbsence(true, fromSec, toSec)
+    return isElection || isBrief || hasEpisode(leader) || absenceDuring(true, fromSec, toSec)
       ? []
       : [searchAs('isolated', search)];
   });

@@ -4,13 +4,14 @@ import { dialedHosts, withoutPort } from '../roster.js';
 
 /** A member or client that a diagnosis mentions. */
 export interface Actor {
-  /** One that the user knows: from etcd, a prefix or a file, or else the host or the id. A scenario may have another. */
+  /** A name that the user recognises: from etcd, a log prefix or a file, or else the host or the id. The scenario's may differ. */
   readonly name: string;
   /** Undefined for the writer of a log that may be any of the members. */
   readonly member: MeasuredMember | undefined;
   readonly logs: readonly MemberLog[];
 }
 
+/** Everybody who appears in a diagnosis. */
 export type Cast = readonly Actor[];
 
 export function castOf(
@@ -24,18 +25,20 @@ export function castOf(
   const isOneFile = new Set(logs.map(({ source }) => source)).size === 1;
   const isFileName = (name: string): boolean =>
     isOneFile && logs.some((log) => !log.isPrefixed && log.origin === name && log.name !== name);
-  const known = members.map(({ knownAs, id = '' }) =>
+  const candidateNames = members.map(({ knownAs, id = '' }) =>
     [...knownAs.flatMap((name) => [withoutPort(name), name]), dialed.get(id), id].filter(
       (name) => name && !isFileName(name),
     ),
   );
   const nameOf = (member: MeasuredMember, i: number): string => {
-    const own = known[i]!.find((name) => known.every((names, j) => i === j || !names.includes(name)));
-    return isAnonymous ? member.name : (own ?? (member.logs.length > 0 ? 'this member' : 'an unnamed member'));
+    const uniqueName = candidateNames[i]!.find((name) =>
+      candidateNames.every((names, j) => i === j || !names.includes(name)),
+    );
+    return isAnonymous ? member.name : (uniqueName ?? (member.logs.length > 0 ? 'this member' : 'an unnamed member'));
   };
-  // A twin may assume a member that no source shows. A diagnosis does not.
+  // The imported scenario may assume a member that no source shows. A diagnosis does not.
   const isSeen = (member: MeasuredMember, i: number): boolean =>
-    logs.length === 0 || known[i]!.length + member.logs.length > 0;
+    logs.length === 0 || candidateNames[i]!.length + member.logs.length > 0;
   const cast = new Map<string, Actor>(
     members.flatMap((member, i) =>
       isSeen(member, i) ? [[member.name, { name: nameOf(member, i), member, logs: member.logs }]] : [],
@@ -43,6 +46,7 @@ export function castOf(
   );
   for (const log of logs.filter((each) => !members.some((member) => member.logs.includes(each)))) {
     const name = isAnonymous ? 'another member' : log.isPrefixed ? log.origin : `the member in ${log.source}`;
+    // The leading space keeps this key apart from the members' names.
     cast.set(` ${name}`, { name, member: undefined, logs: [...(cast.get(` ${name}`)?.logs ?? []), log] });
   }
   return [...cast.values()];

@@ -51,7 +51,7 @@ export function episodeOf(
   };
 }
 
-/** Stalls whose length a line has. */
+/** Stalls whose duration is logged: slow fsyncs, defragmentations and late heartbeats. */
 export function stallsIn(events: Events, { heartbeatSec, electionSec }: Timeouts): readonly Episode[] {
   const measured = (kind: Episode['kind'], event: Logged, lengthSec: number): Episode => ({
     ...episodeOf(kind, event.member, [event], true),
@@ -73,7 +73,8 @@ export function stallsIn(events: Events, { heartbeatSec, electionSec }: Timeouts
       ({ member, fromSec, toSec }) => !during(member, Math.max(fromSec, toSec - 2 * REDIAL_SEC), toSec + MOMENT_SEC),
     );
   if (stalls.length > rareCount(late)) return [...ofDisk, ...stalls];
-  // A few that cost no election explain nothing else.
+  // With only a few late heartbeats, the brief ones are dropped, and those under the election timeout count as `late`, not as
+  // stalls.
   const noticed = stalls.filter(({ fromSec, toSec }) => toSec - fromSec >= Math.min(MOMENT_SEC, electionSec));
   return [
     ...ofDisk,
@@ -111,7 +112,7 @@ export function isContradicted(events: Events, { other, atSec, failure }: Logged
 /** A member's own log outranks its peers' observations. One that cannot start logs a shutdown before its fatal line. */
 const rankOf = (kind: Episode['kind'], { isFatal }: Logged): number =>
   ['closed', 'down', 'exit', 'stop', 'fatal', 'removed'].indexOf(isFatal ? 'fatal' : kind);
-const OWN_WORDS: Partial<Record<Logged['kind'], Episode['kind']>> = {
+const SELF_REPORTED: Partial<Record<Logged['kind'], Episode['kind']>> = {
   exited: 'exit',
   stopping: 'stop',
   removed: 'removed',
@@ -120,20 +121,20 @@ const OWN_WORDS: Partial<Record<Logged['kind'], Episode['kind']>> = {
 /** The times in which a member's process did not run. @param endOf the time of the last line in a member's log */
 export function downtimesIn(events: Events, endOf: (member: string | undefined) => number): readonly Episode[] {
   const episodes: Episode[] = [];
-  const open = new Map<string | undefined, Episode>();
+  const ongoing = new Map<string | undefined, Episode>();
   /** For a member that has run: the first line since its own last one in which a peer misses it. */
   const missed = new Map<string | undefined, Logged | undefined>();
-  const note = (member: string | undefined, kind: Episode['kind'], event: Logged): void => {
-    const known = open.get(member) ?? episodeOf(kind, member, [event], false);
+  const extendDowntime = (member: string | undefined, kind: Episode['kind'], event: Logged): void => {
+    const known = ongoing.get(member) ?? episodeOf(kind, member, [event], false);
     const isBetter = rankOf(kind, event) > rankOf(known.kind, known.evidence[0]!);
     // The first line of the highest rank says why, and the last one how long.
     const evidence = [...new Set([isBetter ? event : known.evidence[0]!, event])];
-    open.set(member, { ...known, kind: isBetter ? kind : known.kind, toSec: event.atSec, evidence });
+    ongoing.set(member, { ...known, kind: isBetter ? kind : known.kind, toSec: event.atSec, evidence });
   };
-  const end = (member: string | undefined, event: Logged): void => {
-    const known = open.get(member);
+  const endDowntime = (member: string | undefined, event: Logged): void => {
+    const known = ongoing.get(member);
     if (known === undefined || known.kind === 'removed') return;
-    open.delete(member);
+    ongoing.delete(member);
     const isMeasured = event.kind === 'started' && known.kind !== 'down' && known.kind !== 'closed';
     if (known.kind === 'closed' && event.kind !== 'started' && event.atSec - known.fromSec < REDIAL_SEC) return;
     const evidence = [...new Set([known.evidence[0]!, event])];
@@ -148,28 +149,29 @@ export function downtimesIn(events: Events, endOf: (member: string | undefined) 
   };
   for (const event of events.all) {
     const { kind, member, other, failure, atSec } = event;
-    const own = OWN_WORDS[kind];
-    if (own !== undefined) note(member, own, event);
+    const own = SELF_REPORTED[kind];
+    if (own !== undefined) extendDowntime(member, own, event);
     else if (kind === 'started') {
       // Without names, nothing says that the one who starts is the one who stopped.
       if (member === undefined) continue;
-      if (missed.has(member) && !open.has(member)) note(member, 'down', missed.get(member) ?? event);
-      end(member, event);
+      if (missed.has(member) && !ongoing.has(member)) extendDowntime(member, 'down', missed.get(member) ?? event);
+      endDowntime(member, event);
     } else if (other === undefined) continue;
-    else if (kind === 'member-removed') note(other, 'removed', event);
+    else if (kind === 'member-removed') extendDowntime(other, 'removed', event);
     else if (kind === 'peer-back') {
       // A shutdown takes a while, and connections may open in it.
-      if (open.get(other)?.evidence[0]?.member !== other || atSec > open.get(other)!.toSec + 2 * REDIAL_SEC)
-        end(other, event);
+      if (ongoing.get(other)?.evidence[0]?.member !== other || atSec > ongoing.get(other)!.toSec + 2 * REDIAL_SEC)
+        endDowntime(other, event);
     } else if (kind === 'peer-lost' || kind === 'probe-failed' || kind === 'lost-leader') {
       if (missed.has(other) && missed.get(other) === undefined) missed.set(other, event);
       const isGone =
-        (failure === 'refused' || failure === 'closed') && (open.has(other) || !isContradicted(events, event));
-      if (isGone) note(other, failure === 'refused' ? 'down' : 'closed', event);
-    } else if (kind === 'leader' && member !== undefined && open.get(member)?.kind === 'down') end(member, event);
+        (failure === 'refused' || failure === 'closed') && (ongoing.has(other) || !isContradicted(events, event));
+      if (isGone) extendDowntime(other, failure === 'refused' ? 'down' : 'closed', event);
+    } else if (kind === 'leader' && member !== undefined && ongoing.get(member)?.kind === 'down')
+      endDowntime(member, event);
     if (kind === 'started' || kind === 'leader' || kind === 'peer-back') missed.set(member, undefined);
   }
-  const lasting = [...open.values()].map((each): Episode => {
+  const lasting = [...ongoing.values()].map((each): Episode => {
     const isDown =
       each.kind === 'closed' && each.evidence.some(({ member, atSec }) => endOf(member) - atSec >= REDIAL_SEC);
     return isDown ? { ...each, kind: 'down' } : each;
@@ -183,10 +185,10 @@ const MAX_PAUSE_SEC = 30;
 
 /** What lines state outright, and what cannot be replayed. */
 export function noticesIn(events: Events): readonly Episode[] {
-  const each = (kind: Episode['kind'], lines: readonly Logged[], keyOf: (line: Logged) => string | undefined) =>
+  const episodesBy = (kind: Episode['kind'], lines: readonly Logged[], keyOf: (line: Logged) => string | undefined) =>
     [...groupBy(lines, keyOf)].map(([key, own]) => episodeOf(kind, key, own, false));
   const alarms = (['no-space', 'corrupt'] as const).flatMap((kind) =>
-    each(kind, events.of(kind), () => undefined).map((alarm) => {
+    episodesBy(kind, events.of(kind), () => undefined).map((alarm) => {
       // The members apply the disarming one after the other.
       const disarmed = firstIn(events.of('disarmed'), Math.max(alarm.fromSec, alarm.toSec - REDIAL_SEC));
       return disarmed === undefined ? alarm : episodeOf(kind, undefined, [alarm.evidence[0]!, disarmed], true);
@@ -202,16 +204,18 @@ export function noticesIn(events: Events): readonly Episode[] {
   const largest = greatest(events.of('slow'), ({ bytes }) => bytes);
   return [
     ...alarms,
-    ...(['certificate', 'lookup', 'mismatch'] as const).flatMap((kind) => each(kind, events.of(kind), () => undefined)),
+    ...(['certificate', 'lookup', 'mismatch'] as const).flatMap((kind) =>
+      episodesBy(kind, events.of(kind), () => undefined),
+    ),
     ...clocks,
     // A member asks its peers in turn, so one that runs afterwards has got its answer.
-    ...each(
+    ...episodesBy(
       'join-failed',
       events.of('join-failed').filter(({ member, atSec }) => !firstIn(events.by(member, 'leader', 'serving'), atSec)),
       ({ member }) => member,
     ),
-    ...each('slow-snapshot', events.of('slow-snapshot').slice(-1), ({ member }) => member),
-    ...each('client', events.of('client'), ({ address }) => address),
+    ...episodesBy('slow-snapshot', events.of('slow-snapshot').slice(-1), ({ member }) => member),
+    ...episodesBy('client', events.of('client'), ({ address }) => address),
     ...(largest !== undefined && largest.bytes >= LARGE_BYTES
       ? [episodeOf('large-lists', largest.member, [largest], true)]
       : []),

@@ -2,7 +2,7 @@ import { bisector } from 'd3-array';
 import { groupBy } from '../../../engine/index.js';
 import type { LogEvent } from '../parsed-input.js';
 
-/** A line in chronological order. Its `other` and `former` are names. */
+/** A log line with its time and its writer. `other` (the peer or leader) and `former` (the previous leader) are names, not ids. */
 export interface Logged extends LogEvent {
   readonly atSec: number;
   /** False if it has no timestamp. It is then sorted last. */
@@ -82,7 +82,11 @@ export function lastUpTo(events: readonly Logged[], toSec: number): Logged | und
   return events[byTime.right(events, toSec) - 1];
 }
 
-/** Finds something that overlaps a span of time. What has not ended overlaps everything after it. */
+/**
+ * Indexes spans by key.
+ *
+ * @returns finds a span of a key that overlaps an interval; one that has not ended overlaps everything after it
+ */
 export function overlapsOf<Span extends Pick<Search, 'fromSec' | 'toSec' | 'hasEnded'>>(
   spans: readonly Span[],
   keyOf: (span: Span) => unknown,
@@ -96,6 +100,7 @@ export function overlapsOf<Span extends Pick<Search, 'fromSec' | 'toSec' | 'hasE
         keyOf,
       ),
     ].map(([key, own]) => {
+      // `latest[i]` is the span that ends last among `own[0..i]`, so one binary search by start finds an overlap.
       let latest = own[0]!;
       return [key, { own, latest: own.map((span) => (latest = endOf(span) > endOf(latest) ? span : latest)) }];
     }),
@@ -126,29 +131,29 @@ const PROBE_SEC = 6;
 
 /** Without what healthy members log too: as they start and wait for each other, as a leader hands over, and from old probes. */
 export function withoutRoutine(events: Events): readonly Logged[] {
-  const backs = groupBy(events.of('peer-back'), ({ member, other }) => `${member} ${other}`);
+  const reconnections = groupBy(events.of('peer-back'), ({ member, other }) => `${member} ${other}`);
   return events.all.filter(({ kind, member, other, failure, atSec }) => {
     const startSec = lastUpTo(events.by(member, 'started'), atSec)?.atSec ?? -Infinity;
-    const isBefore = (later: readonly Logged[]): boolean =>
+    const isStartingUntil = (later: readonly Logged[]): boolean =>
       atSec <= (firstIn(later, startSec, startSec + START_UP_SEC)?.atSec ?? -Infinity);
     switch (kind) {
       case 'lookup':
       case 'peer-lost':
       case 'probe-failed': {
-        const own = backs.get(`${member} ${other}`) ?? [];
+        const own = reconnections.get(`${member} ${other}`) ?? [];
         const backSec = lastUpTo(own, atSec)?.atSec ?? -Infinity;
-        const isOld =
+        const isStaleProbe =
           failure !== 'pending' &&
           atSec - backSec < PROBE_SEC &&
           !firstIn(events.about(other, 'peer-lost'), backSec, atSec);
-        return !isBefore(own) && !(kind === 'probe-failed' && isOld);
+        return !isStartingUntil(own) && !(kind === 'probe-failed' && isStaleProbe);
       }
       case 'leaderless':
       case 'lost-leader':
       case 'symptom':
       case 'slow':
         return (
-          !isBefore(events.by(member, 'leader')) &&
+          !isStartingUntil(events.by(member, 'leader')) &&
           (kind === 'slow' || !firstIn(events.of('transfer'), atSec - 1, atSec + 0.1))
         );
       // As it starts, a member applies the changes of the past again.

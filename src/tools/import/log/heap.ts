@@ -3,14 +3,14 @@ import { UsageError } from '../../../cli/failure.js';
 import { heapLimitBytes, liveHeapRatio } from '../../../run/jobs/memory.js';
 
 /** V8 loses the rest to fragmentation. */
-const USABLE = 0.85;
+const USABLE_HEAP_SHARE = 0.85;
 
 /** V8 aborts when the heap is full, so ask before. @throws UsageError unless there is room for this many more bytes */
 export function needRoom(bytes: number, source: string): void {
   const limit = heapLimitBytes();
-  const fits = (usedBytes: number): boolean => usedBytes + bytes < USABLE * limit;
+  const fits = (usedBytes: number): boolean => usedBytes + bytes < USABLE_HEAP_SHARE * limit;
   if (fits(getHeapStatistics().used_heap_size)) return;
-  // With less to spare, every further check would take a full garbage collection.
+  // Try again without the garbage, but with a margin of 10 %: otherwise every further check would take a full collection.
   if (fits((liveHeapRatio() + 0.1) * limit)) return;
   const limitMb = Math.round(limit / 2 ** 20);
   throw new UsageError(

@@ -19,19 +19,22 @@ export interface Incident extends Pick<Scene, 'events' | 'searches' | 'changes'>
 /** Earlier times are syslog's, which have no year. */
 export const DATED_SEC = Date.UTC(NO_YEAR + 1) / 1000;
 
+const hasYear = (atSec: number): boolean => atSec >= DATED_SEC;
+
+/** Merges the logs of all members (`cast`), and finds the leader changes and the episodes, such as stalls and outages. */
 export function incidentOf(cast: Cast, parsedInputs: readonly ParsedInput[], timeouts: Timeouts): Incident {
-  const strays = inputsOfKind(parsedInputs, 'log-lines').flatMap(({ events }) => events);
+  const unattributed = inputsOfKind(parsedInputs, 'log-lines').flatMap(({ events }) => events);
   const times = new Map(
     cast.map(({ name, logs }) => [name, logs.flatMap(({ timesSec }) => timesSec).sort((a, b) => a - b)]),
   );
-  const all = [...[...times.values()].flat(), ...strays.flatMap(({ atSec }) => atSec ?? [])];
-  const toSec = max(all);
+  const allTimes = [...[...times.values()].flat(), ...unattributed.flatMap(({ atSec }) => atSec ?? [])];
+  const toSec = max(allTimes);
   // Times without a year cannot be compared with others.
   const isUsable = (atSec: number | undefined): atSec is number =>
-    atSec !== undefined && atSec >= DATED_SEC === toSec! >= DATED_SEC;
+    atSec !== undefined && hasYear(atSec) === hasYear(toSec!);
   const names = new Map(cast.map(({ name, member }) => [member?.id, name]));
   const nameOf = (id: string | undefined): string | undefined => id && (names.get(id) ?? id);
-  const logged =
+  const loggedBy =
     (member: string | undefined) =>
     (event: LogEvent): Logged => {
       const { atSec, line, other, former } = event;
@@ -40,13 +43,16 @@ export function incidentOf(cast: Cast, parsedInputs: readonly ParsedInput[], tim
         hasTime,
         member,
         ...event,
+        // Lines without a usable time go last, in the order of their line numbers.
         atSec: hasTime ? atSec : (toSec ?? 0) + line * 1e-6,
         other: nameOf(other),
         former: nameOf(former),
       };
     };
-  const written = cast.flatMap(({ name, logs }) => logs.flatMap(({ events }) => events.map(logged(name))));
-  const events = new Events(withoutRoutine(new Events(inOrder(written.concat(strays.map(logged(undefined)))))));
+  const attributed = cast.flatMap(({ name, logs }) => logs.flatMap(({ events }) => events.map(loggedBy(name))));
+  const events = new Events(
+    withoutRoutine(new Events(inOrder(attributed.concat(unattributed.map(loggedBy(undefined)))))),
+  );
   const { changes, firstLeader } = leadersIn(events);
   const timesOf = (member: string | undefined): readonly number[] => times.get(member ?? '') ?? [];
   const size = Math.max(3, cast.filter(({ member }) => member !== undefined).length);
@@ -71,7 +77,7 @@ export function incidentOf(cast: Cast, parsedInputs: readonly ParsedInput[], tim
     searches: scene.searches,
     changes,
     episodes: episodes.sort((a, b) => a.fromSec - b.fromSec),
-    span: toSec === undefined ? undefined : { fromSec: min(all.filter(isUsable))!, toSec },
+    span: toSec === undefined ? undefined : { fromSec: min(allTimes.filter(isUsable))!, toSec },
     leaderAt: (atSec) => changes[byTime.right(changes, atSec) - 1]?.to ?? firstLeader,
   };
 }

@@ -32,50 +32,51 @@ const MAX_PIECES = 64;
 
 /** Every line of a text but the empty ones. */
 export function* logLines(text: string): Generator<LogLine> {
-  let [place, number] = [0, 0];
-  const take = (): string => {
-    const end = text.indexOf('\n', place);
-    const line = text.slice(place, end < 0 ? undefined : end);
-    [place, number] = [place + line.length + 1, number + 1];
+  let [position, number] = [0, 0];
+  const nextLine = (): string => {
+    const end = text.indexOf('\n', position);
+    const line = text.slice(position, end < 0 ? undefined : end);
+    [position, number] = [position + line.length + 1, number + 1];
     return line;
   };
   /** Takes the following lines too, if they complete the entry. */
   const joined = (first: string): Entry | undefined => {
-    const before = [place, number] as const;
+    const before = [position, number] as const;
     let line = first;
-    for (let i = 0; i < MAX_PIECES && place < text.length; i++) {
-      const piece = take();
+    for (let i = 0; i < MAX_PIECES && position < text.length; i++) {
+      const piece = nextLine();
       if (/\{\\?"level/.test(piece)) break;
       line += piece;
       const entry = piece.includes('}') ? entryIn(line) : undefined;
       if (entry !== undefined && entry.damage === undefined) return { ...entry, damage: 'wrapped' };
     }
-    [place, number] = before;
+    [position, number] = before;
     return undefined;
   };
-  const latest = new Map<string, number>();
+  const lastSecByOrigin = new Map<string, number>();
   let offsetSec: number | undefined;
-  while (place < text.length) {
-    let line = take();
+  while (position < text.length) {
+    let line = nextLine();
     const first = number;
-    for (let part = line; CRI_PART.test(part) && place < text.length; line += part.replace(CRI_PREFIX, ''))
-      part = take();
+    for (let part = line; CRI_PART.test(part) && position < text.length; line += part.replace(CRI_PREFIX, ''))
+      part = nextLine();
     if (line.trim() === '') continue;
     const alone = entryIn(line);
-    const isOpen = alone.damage === 'cut' || (line === '{' && /^\s*"level"/.test(text.slice(place, place + 20)));
-    const entry = (isOpen ? joined(line) : undefined) ?? alone;
+    const isIncomplete =
+      alone.damage === 'cut' || (line === '{' && /^\s*"level"/.test(text.slice(position, position + 20)));
+    const entry = (isIncomplete ? joined(line) : undefined) ?? alone;
     if (entry.atSec === undefined && entry.prefixSec !== undefined) offsetSec ??= offsetIn(text);
     const ownSec = entry.atSec ?? (entry.prefixSec && entry.prefixSec + offsetSec!);
     // Syslog and Raft's text format have whole seconds, between lines with exact times.
-    const lastSec = latest.get(entry.origin) ?? 0;
+    const lastSec = lastSecByOrigin.get(entry.origin) ?? 0;
     const atSec = ownSec === Math.floor(lastSec) ? lastSec : ownSec;
-    latest.set(entry.origin, atSec ?? lastSec);
+    lastSecByOrigin.set(entry.origin, atSec ?? lastSec);
     const { level, message, fields, origin, program, damage } = entry;
     yield { number: first, atSec, level, message, fields, origin, program, damage };
   }
 }
 
-/** What turns the time of a prefix into that of the lines: years, and a time zone. */
+/** The offset from a prefix's time to the line's own: missing years and a time zone, so it is rounded to 15 minutes. */
 function offsetIn(text: string): number {
   for (const line of text.slice(0, 1e6).split('\n')) {
     const { atSec, prefixSec } = entryIn(line);

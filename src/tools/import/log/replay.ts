@@ -36,28 +36,28 @@ interface Step {
 /** @returns undefined if nothing in the logs can be replayed */
 export function replayOf(incident: Incident, cast: Cast, electionSec: number): Replay | undefined {
   const { changes, leaderAt } = incident;
-  const inScenario = (name: string | undefined) => cast.find((each) => each.name === name)?.member?.name;
-  const episodes = incident.episodes.filter(({ kind, member }) => KINDS[kind].action && inScenario(member));
+  const scenarioNameOf = (name: string | undefined) => cast.find((each) => each.name === name)?.member?.name;
+  const episodes = incident.episodes.filter(({ kind, member }) => KINDS[kind].action && scenarioNameOf(member));
   if (episodes.length === 0) return undefined;
   const longest = episodes.toSorted((a, b) => b.toSec - b.fromSec - (a.toSec - a.fromSec)).slice(0, MAX_FAULTS);
   const during = overlapsOf(episodes, ({ member }) => member);
   const transfers = changes.filter(
-    ({ isTransfer, from, to, atSec }) => isTransfer && inScenario(to) && !during(from, atSec),
+    ({ isTransfer, from, to, atSec }) => isTransfer && scenarioNameOf(to) && !during(from, atSec),
   );
   const steps: readonly Step[] = [
     ...longest.map((episode) => {
       const { member, fromSec, toSec, isMeasured } = episode;
-      // The others need time to notice one whose length the logs do not have.
+      // An episode of unknown length lasts at least three election timeouts, so that the other members notice it.
       const lengthSec = Math.min(Math.max(toSec - fromSec, isMeasured ? 0 : 3 * electionSec), MAX_SEC);
       const fault = (at: string): Annotated => {
         const value = {
           at,
           action: KINDS[episode.kind].action,
-          target: inScenario(member),
+          target: scenarioNameOf(member),
           ...optionsOf(episode, lengthSec),
         };
         // Only names that the scenario has, since it may be anonymous.
-        const named = { ...episode, member: inScenario(member), peer: inScenario(episode.peer) };
+        const named = { ...episode, member: scenarioNameOf(member), peer: scenarioNameOf(episode.peer) };
         const when = episode.evidence[0]!.hasTime ? `${timeText(fromSec)}: ` : '';
         return (isMeasured ? read : derived)(value, when + episodeText(named));
       };
@@ -67,10 +67,11 @@ export function replayOf(incident: Incident, cast: Cast, electionSec: number): R
       fromSec: atSec,
       toSec: atSec,
       fault: (at: string) =>
-        read({ at, action: 'move-leader', target: inScenario(to) }, `${timeText(atSec)}: the leader hands over`),
+        read({ at, action: 'move-leader', target: scenarioNameOf(to) }, `${timeText(atSec)}: the leader hands over`),
     })),
   ].sort((a, b) => a.fromSec - b.fromSec);
   const quietSec = Math.max(QUIET.leastSec, QUIET.timeouts * electionSec);
+  // Scenario time is log time minus `shiftSec`, which grows with each quiet period that is shortened.
   let [shiftSec, endSec] = [steps[0]!.fromSec - START_SEC, steps[0]!.fromSec];
   const faults = steps.map(({ fromSec, toSec, fault }) => {
     shiftSec += Math.max(0, fromSec - endSec - quietSec);
@@ -83,7 +84,7 @@ export function replayOf(incident: Incident, cast: Cast, electionSec: number): R
   const isShortened = shiftSec > steps[0]!.fromSec - START_SEC;
   return {
     faults,
-    leader: inScenario(leaderAt(steps[0]!.fromSec - 1e-3)),
+    leader: scenarioNameOf(leaderAt(steps[0]!.fromSec - 1e-3)),
     stopAfter: `${Math.ceil(endSec - shiftSec + quietSec)}s`,
     leaderChanges: changes.filter(({ atSec }) => atSec >= steps[0]!.fromSec).length,
     notes: [

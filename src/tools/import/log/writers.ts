@@ -10,7 +10,7 @@ export interface KeptLine {
   readonly origin: string;
   /** Undefined for a routine line. */
   readonly event: LogEvent | undefined;
-  /** Only if it has information on settings or the database. */
+  /** The full line; kept only if it has information on settings or the database. */
   readonly whole: LogLine | undefined;
 }
 
@@ -27,18 +27,21 @@ export interface Writer {
 /** Threads of one process write their lines a little out of order, s. */
 const DISORDER_SEC = 1;
 
-/** Sorts lines by member. Most do not name theirs, so it follows from their prefix, or from a log that only one member signs. */
+/**
+ * Groups log lines by the member that wrote them. Most have no id, so it follows from their prefix, or from the only id in their
+ * log.
+ */
 export function writersOf(all: readonly KeptLine[]): readonly Writer[] {
   return [...groupBy(all, ({ origin }) => origin)].flatMap(([origin, lines]): readonly Writer[] => {
-    if (isOfOne(lines)) return [{ id: idIn(lines), origin, isMixed: false, lines }];
-    const parts = partsOf(lines);
-    const signed = parts.every(isOfOne)
+    if (hasOneWriter(lines)) return [{ id: idIn(lines), origin, isMixed: false, lines }];
+    const parts = splitPastedLogs(lines);
+    const attributed = parts.every(hasOneWriter)
       ? parts.flatMap((part) => {
           const id = idIn(part);
           return part.map((line) => ({ ...line, id }));
         })
       : lines;
-    return [...groupBy(signed, ({ id }) => id)].map(([id, own]) => ({
+    return [...groupBy(attributed, ({ id }) => id)].map(([id, own]) => ({
       id,
       origin: '',
       isMixed: id === undefined,
@@ -50,7 +53,7 @@ export function writersOf(all: readonly KeptLine[]): readonly Writer[] {
 const idIn = (lines: readonly KeptLine[]): string | undefined => lines.find(({ id }) => id !== undefined)?.id;
 
 /** Whether nothing shows a second writer: another id or name, or a line that has the first one for its peer. */
-function isOfOne(lines: readonly KeptLine[]): boolean {
+function hasOneWriter(lines: readonly KeptLine[]): boolean {
   const first = idIn(lines);
   const names = new Set(lines.flatMap(({ whole }) => whole?.fields['name'] ?? []));
   return (
@@ -67,7 +70,7 @@ export function peerIn(event: LogEvent | undefined): string | undefined {
 }
 
 /** Logs that were pasted one below the other: the next one begins where time runs back. */
-function partsOf(lines: readonly KeptLine[]): readonly (readonly KeptLine[])[] {
+function splitPastedLogs(lines: readonly KeptLine[]): readonly (readonly KeptLine[])[] {
   const parts: KeptLine[][] = [[]];
   let lastSec = 0;
   for (const line of lines) {

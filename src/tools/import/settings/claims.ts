@@ -18,7 +18,9 @@ export interface Claim {
 export type Claims = ReadonlyMap<string, Claim>;
 
 /**
- * What holds for each member that a source names, and, with undefined as the name, for all others: what most of the named ones have.
+ * The effective flags by member name, from the setups (how etcd is started, according to each source).
+ *
+ * The key `undefined` is for members that no setup names. They get the most common values among the named ones.
  */
 export function claimsAbout(
   members: readonly MeasuredMember[],
@@ -28,9 +30,9 @@ export function claimsAbout(
   const forAll = byMember.get(undefined) ?? [];
   const named = [...byMember].filter(([name]) => name !== undefined);
   const found = new Map<string | undefined, Claims>(
-    named.map(([name, own]) => [name, new Map([...surest(forAll), ...surest(own)])]),
+    named.map(([name, own]) => [name, new Map([...byPrecedence(forAll), ...byPrecedence(own)])]),
   );
-  return found.set(undefined, named.length === 0 ? surest(forAll) : mostCommon([...found.values()]));
+  return found.set(undefined, named.length === 0 ? byPrecedence(forAll) : mostCommon([...found.values()]));
 }
 
 export function memberOf({ flags, memberId }: Setup, members: readonly MeasuredMember[]): MeasuredMember | undefined {
@@ -42,20 +44,20 @@ export function memberOf({ flags, memberId }: Setup, members: readonly MeasuredM
 /** In ascending order of precedence. */
 const FORMS: readonly SettingsForm[] = ['variables', 'file', 'command', 'log'];
 
-/** What the surest sources say. Among equals, most decide. */
-function surest(setups: readonly Setup[]): Claims {
+/** Merges setups: the form with the highest precedence wins, and within one form the most common value. */
+function byPrecedence(setups: readonly Setup[]): Claims {
   const bySureness = FORMS.map((form) => mostCommon(setups.filter((setup) => setup.form === form).map(claimsOf)));
   return new Map(bySureness.flatMap((claims) => [...claims]));
 }
 
-/** Where all flags are known, the others have their defaults. */
+/** What one setup says about each flag. If it is complete, a flag that it does not set has its default. */
 export function claimsOf({ form, source, flags, usual, missing }: Setup): Claims {
-  const isWhole = form !== 'variables' && missing.length === 0;
+  const hasAllFlags = form !== 'variables' && missing.length === 0;
   return new Map(
     SIMULATED_FLAGS.flatMap((flag): [string, Claim][] => {
       const given = flags.get(flag);
       if (given !== undefined && !isPlaceholder(given.value)) return [[flag, { ...given, isDefault: false }]];
-      return isWhole && given === undefined ? [[flag, { value: usual[flag], source, isDefault: true }]] : [];
+      return hasAllFlags && given === undefined ? [[flag, { value: usual[flag], source, isDefault: true }]] : [];
     }),
   );
 }

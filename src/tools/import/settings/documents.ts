@@ -17,12 +17,13 @@ import {
 /* How etcd is started, in manifests and configuration files of all kinds. */
 
 type Content = Readonly<Record<string, unknown>>;
+/** etcd's flags (`usual`: the distribution's defaults), a reason to ignore the document, or the topology. */
 export type Found = Omit<Settings, 'kind' | 'source'> | Pick<Unused, 'why'> | Pick<Topology, 'topology' | 'why'>;
 
 const stacked = (why: string): Found => ({ topology: 'stacked', why });
 
 /** Maximum nesting depth of a manifest. */
-const DEEPEST = 50;
+const MAX_DEPTH = 50;
 
 /**
  * @param content of a file, in which all values are texts
@@ -31,7 +32,7 @@ const DEEPEST = 50;
  */
 export function settingsIn(content: unknown, path: readonly string[] = []): readonly Found[] {
   if (Array.isArray(content)) return inList(content, path);
-  if (!isObject(content) || path.length > DEEPEST) return [];
+  if (!isObject(content) || path.length > MAX_DEPTH) return [];
   for (const reader of READERS) {
     const found = reader(content, path);
     if (found !== undefined) return found;
@@ -50,12 +51,13 @@ function inList(content: readonly unknown[], path: readonly string[]): readonly 
 /** The files inside a ConfigMap or the like: texts of several lines. */
 export function filesIn(content: unknown, depth = 0): readonly string[] {
   if (typeof content === 'string') return content.trim().includes('\n') ? [content] : [];
-  if (typeof content !== 'object' || content === null || depth > DEEPEST) return [];
+  if (typeof content !== 'object' || content === null || depth > MAX_DEPTH) return [];
   return Object.values(content).flatMap((each) => filesIn(each, depth + 1));
 }
 
 const asCommand = ({ flags, usual }: Start): Found => ({ form: 'command', flags, usual });
 
+/** Recognises one kind of mapping. @returns undefined to let the next reader try */
 type Reader = (content: Content, path: readonly string[]) => readonly Found[] | undefined;
 
 const READERS: readonly Reader[] = [
@@ -166,17 +168,18 @@ function kops({ etcdClusters }: Content): readonly Found[] | undefined {
 function etcdSection(content: Content, path: readonly string[]): readonly Found[] | undefined {
   const isKubeadm = content['kind'] === 'ClusterConfiguration';
   const { etcd } = content;
-  const local = isKubeadm || path.at(-1) === 'clusterConfiguration' ? [stacked('kubeadm runs etcd')] : [];
-  if (!isObject(etcd)) return isKubeadm ? [{ form: 'file', flags: {}, usual: KUBEADM }, ...local] : undefined;
+  const localTopology = isKubeadm || path.at(-1) === 'clusterConfiguration' ? [stacked('kubeadm runs etcd')] : [];
+  if (!isObject(etcd)) return isKubeadm ? [{ form: 'file', flags: {}, usual: KUBEADM }, ...localTopology] : undefined;
   if (isObject(etcd['external']) && 'endpoints' in etcd['external']) {
     return [{ topology: 'external', why: 'etcd runs outside this cluster' }];
   }
   const own = [etcd['local'], etcd['customConfig'], etcd].find(
-    (each) => isObject(each) && EXTRA.some((name) => name in each),
+    (each) => isObject(each) && EXTRA_ARG_KEYS.some((name) => name in each),
   );
   const isRancher = path.includes('services') || 'services' in content || 'customConfig' in etcd;
   const usual = isRancher ? RANCHER : isKubeadm || 'local' in etcd ? KUBEADM : path.join() === 'cluster' ? TALOS : {};
-  if (!isObject(own)) return 'local' in etcd || isKubeadm ? [{ form: 'file', flags: {}, usual }, ...local] : undefined;
+  if (!isObject(own))
+    return 'local' in etcd || isKubeadm ? [{ form: 'file', flags: {}, usual }, ...localTopology] : undefined;
   const variables = variablesIn(own['extraEnvs'] ?? own['extra_env']);
   return [
     {
@@ -184,11 +187,11 @@ function etcdSection(content: Content, path: readonly string[]): readonly Found[
       flags: { ...flagsInVariables(variables), ...argumentsIn(own['extraArgs'] ?? own['extra_args']) },
       usual,
     },
-    ...local,
+    ...localTopology,
   ];
 }
 
-const EXTRA = ['extraArgs', 'extra_args', 'extraEnvs', 'extra_env'];
+const EXTRA_ARG_KEYS = ['extraArgs', 'extra_args', 'extraEnvs', 'extra_env'];
 
 /** etcd's own configuration file, whose keys are its flags. etcd then ignores all other flags. */
 function etcdConfiguration(content: Content): readonly Found[] | undefined {

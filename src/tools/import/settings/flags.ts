@@ -8,7 +8,7 @@ type Written = string | number | boolean | undefined;
 export const TIMEOUTS: Readonly<Record<string, string>> = { 'heartbeat-interval': '100ms', 'election-timeout': '1s' };
 
 interface SimulatedFlag {
-  /** @returns a text in `expected` if the value is none */
+  /** Converts etcd's notation to a scenario's. @returns undefined if the value is invalid; `expected` then describes a valid one */
   write(value: string): { readonly value: Written } | undefined;
   readonly expected: string;
   /** etcd's default, which needs no line in a scenario. */
@@ -44,14 +44,15 @@ const SIMULATED: Readonly<Record<string, SimulatedFlag>> = {
 
 export const isSimulated = (flag: string): boolean => Object.hasOwn(SIMULATED, flag);
 
-const TYPICAL = /^(?:initial-cluster|initial-advertise-peer-urls|listen-(?:client|peer)-urls|advertise-client-urls)$/;
+const ETCD_ONLY_FLAG =
+  /^(?:initial-cluster|initial-advertise-peer-urls|listen-(?:client|peer)-urls|advertise-client-urls)$/;
 
 /** Whether the flag's name is specific to etcd. */
-export const isOfEtcd = (name: string): boolean => TYPICAL.test(name) || isSimulated(flagCalled(name));
+export const isOfEtcd = (name: string): boolean => ETCD_ONLY_FLAG.test(name) || isSimulated(flagCalled(name));
 
 export const SIMULATED_FLAGS: readonly string[] = Object.keys(SIMULATED);
 
-/** Before they are stable, flags begin with `experimental-`. */
+/** A flag's stable name, without `experimental-`. */
 export const flagCalled = (name: string): string => name.replace(/^experimental-/, '');
 
 /** @returns what was expected, for a value that etcd would refuse */
@@ -70,12 +71,12 @@ export function sameValue(flag: string, value: string | undefined): string | und
   return length?.ok ? exactDuration(length.value) : written?.toString();
 }
 
-/** Logs have `100ms` or `1m0s`. */
+/** A flag has a bare number of milliseconds; a log has a duration such as `100ms` or `1m0s`. */
 function milliseconds(value: string): { readonly value: Written } | undefined {
   return /^[1-9]\d*$/.test(value) ? { value: `${value}ms` } : duration(value);
 }
 
-/** A file may have it in nanoseconds. */
+/** A bare number is in nanoseconds, as a configuration file may have it. */
 function duration(value: string): { readonly value: Written } | undefined {
   if (/^0?$/.test(value)) return { value: undefined };
   const plain = /^\d+$/.test(value) ? `${Number(value) / 1000}us` : value.replace(/(?<=[hm])0[ms](?:0s)?$/, '');
@@ -89,7 +90,7 @@ function count(value: string): { readonly value: Written } | undefined {
   return Number.isSafeInteger(number) && number > 0 ? { value: number } : undefined;
 }
 
-/** A number alone counts hours, or revisions in that mode; see `withUnit`. */
+/** A bare number counts hours, or revisions in that mode; `raftOf` in facts/flags.ts adds the unit. */
 function retention(value: string): { readonly value: Written } | undefined {
   if (/^0s?$/.test(value)) return { value: 0 };
   return /^\d+$/.test(value) ? { value: Number(value) } : duration(value);

@@ -29,17 +29,18 @@ export function initialMembers(parsedInputs: readonly ParsedInput[]): readonly L
     }));
   });
   const named = [...inputsOfKind(parsedInputs, 'listed-member'), ...inputsOfKind(parsedInputs, 'member-log')];
-  const known = new Set(parsedInputs.flatMap(idsIn).filter((id) => id !== ''));
+  const knownIds = new Set(parsedInputs.flatMap(idsIn).filter((id) => id !== ''));
   const all = [...new Map(listed.map((member) => [member.name, member])).values()].map((member) => {
     const same = named.find(
       ({ memberId, name, peerUrls }) => memberId && (name === member.name || peerUrls.includes(member.peerUrls[0]!)),
     );
     return { ...member, memberId: same?.memberId ?? member.memberId };
   });
-  const found = all.filter(({ memberId }) => known.has(memberId));
-  if (countBasis(parsedInputs).basis !== 'assumed') return found;
-  // Each id that fits no address is one of the remaining members.
-  return [...found, ...all.filter((member) => !found.includes(member)).slice(known.size - found.length)];
+  const confirmed = all.filter(({ memberId }) => knownIds.has(memberId));
+  // If another source shows all members, add none to them.
+  if (countBasis(parsedInputs).basis !== 'assumed') return confirmed;
+  // Each known id without a match already stands for one of the unconfirmed members, so skip as many of those.
+  return [...confirmed, ...all.filter((member) => !confirmed.includes(member)).slice(knownIds.size - confirmed.length)];
 }
 
 /** Source: etcd, server/etcdserver/api/membership/member.go: computeMemberID. */

@@ -11,10 +11,10 @@ export interface Invocation {
 }
 
 /** Maximum nesting depth of shell scripts. */
-const DEEPEST = 5;
+const MAX_DEPTH = 5;
 
 /**
- * All programs that a script starts, whichever way it takes, and those that `sh -c '...'` starts in it.
+ * All programs that a script starts, in any branch, and those that `sh -c '...'` starts in it.
  *
  * @param variables what is set before
  */
@@ -59,7 +59,7 @@ function startedBy({ words, variables }: Invocation, depth: number): readonly In
   const shell = words.findIndex((word) => /(?:^|\/)(?:ba|da|a|z|k)?sh$|(?:^|\/)(?:su|runuser)$/.test(word));
   const flag = words.findIndex((word, i) => i > shell && /^-[a-z]*c$/.test(word));
   const script = words[flag + 1];
-  if (shell < 0 || flag < 0 || script === undefined || depth >= DEEPEST) return [];
+  if (shell < 0 || flag < 0 || script === undefined || depth >= MAX_DEPTH) return [];
   return invocationsIn(script, variables, depth + 1);
 }
 
@@ -89,9 +89,10 @@ function partText(part: WordPart, variables: Variables): string {
     case 'ParameterExpansion': {
       const { parameter, operation, text } = part;
       const value = variables[parameter];
-      const other = operation?.type === 'Default' && operation.operator.endsWith('-') ? operation.operand : undefined;
+      const fallback =
+        operation?.type === 'Default' && operation.operator.endsWith('-') ? operation.operand : undefined;
       if (value !== undefined && (operation === undefined || value !== '')) return value;
-      return other === undefined ? (value ?? text) : textOf(other, variables);
+      return fallback === undefined ? (value ?? text) : textOf(fallback, variables);
     }
     // Kubernetes writes $(NAME) for a variable.
     case 'CommandExpansion':

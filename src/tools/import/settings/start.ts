@@ -19,7 +19,7 @@ export const TALOS: Flags = {};
 /** A server of etcd that a command starts. */
 export interface Start {
   readonly flags: Flags;
-  /** What a distribution adds to these. */
+  /** The default flags of the Kubernetes distribution, if any. */
   readonly usual: Flags;
 }
 
@@ -27,14 +27,14 @@ export interface Start {
 const ETCD = /(?:^|\/)etcd(?:-wrapper)?(?:\.exe)?(?::[\w.-]+)?(?:@sha256:\w+)?$/;
 const RANCHER_SERVER = /(?:^|\/)(?:k3s|rke2)(?:\.exe)?$/;
 /** What follows these is a name, even if it is `etcd`. */
-const NAMES_SOMETHING = /^(?:--?name|--hostname|-h|--user|-u|--container|--network-alias|-t|--unit)$/;
+const FLAG_BEFORE_NAME = /^(?:--?name|--hostname|-h|--user|-u|--container|--network-alias|-t|--unit)$/;
 
 /** All starts of etcd in a shell's text. */
 export function startsIn(script: string, variables: Variables = {}): readonly Start[] {
   return invocationsIn(script, variables).flatMap(startOf);
 }
 
-/** Those of a program with its arguments, as a manifest lists them. */
+/** Like `startsIn`, for a command that is already split into words, as in a manifest. */
 export function startsBy(words: readonly string[], variables: Variables = {}): readonly Start[] {
   return withScripts({ words, variables }).flatMap(startOf);
 }
@@ -44,27 +44,27 @@ export function startsBy(words: readonly string[], variables: Variables = {}): r
  * `docker run ... quay.io/coreos/etcd:v3.5.0 --name=...`.
  */
 function startOf({ words, variables }: Invocation): readonly Start[] {
-  const begins = (pattern: RegExp) =>
+  const indexOfServer = (pattern: RegExp) =>
     words.findIndex((word, i) => {
       const [before = '', next] = [words[i - 1], words[i + 1]];
       const isServer =
         next === undefined ? i === 0 || before === 'exec' : /^[-$]|^server$/.test(next) || ETCD.test(next);
-      return pattern.test(word) && isServer && !NAMES_SOMETHING.test(before);
+      return pattern.test(word) && isServer && !FLAG_BEFORE_NAME.test(before);
     });
-  const rancher = begins(RANCHER_SERVER);
+  const rancher = indexOfServer(RANCHER_SERVER);
   if (rancher >= 0) return [{ flags: rancherFlags(words.slice(rancher + 1)), usual: RANCHER }];
-  const etcd = begins(ETCD);
+  const etcd = indexOfServer(ETCD);
   if (etcd < 0) return [];
   const args = words.slice(etcd + 1);
-  const given = { ...variables, ...passedOn(words.slice(0, etcd)) };
-  // Behind an image's name stands the program in it.
+  const given = { ...variables, ...dockerVariables(words.slice(0, etcd)) };
+  // After the name of an image, a first argument that is not a flag is the program, and is skipped.
   return [
     { flags: { ...flagsInVariables(given), ...flagsIn(args[0]?.startsWith('-') ? args : args.slice(1)) }, usual: {} },
   ];
 }
 
 /** Variables that `docker run -e NAME=value` sets. */
-function passedOn(words: readonly string[]): Variables {
+function dockerVariables(words: readonly string[]): Variables {
   return Object.fromEntries(
     words.flatMap((word, i) => {
       const pair = /^--env=(.*)/.exec(word)?.[1] ?? (/^(?:-e|--env)$/.test(words[i - 1] ?? '') ? word : '');

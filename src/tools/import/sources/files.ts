@@ -47,8 +47,9 @@ export function readFiles(
 
 /** @returns undefined if the text is of no known format */
 export function readText(given: string, source: string): readonly ParsedInput[] | undefined {
-  const text = withoutLooks(given);
+  const text = withoutFormatting(given);
   const topology = etcdServersIn(text, source);
+  // The last format, a table of RTTs, matches almost anything, so known unusable output is tried before it.
   for (const { longest = Number.POSITIVE_INFINITY, read } of [...FORMATS.slice(0, -1), otherOutput, FORMATS.at(-1)!]) {
     const parsedInputs = text.length > longest ? undefined : read(text, source);
     if (parsedInputs === undefined) continue;
@@ -59,8 +60,8 @@ export function readText(given: string, source: string): readonly ParsedInput[] 
   return topology.length === 0 ? undefined : topology;
 }
 
-/** Without the colours that a terminal showed, the blanks that a web page keeps on one line, and the fence of a Markdown page. */
-function withoutLooks(text: string): string {
+/** Removes what copying and pasting adds: terminal colours, non-breaking spaces and a Markdown code fence. */
+function withoutFormatting(text: string): string {
   const plain = text.includes('\u001b') ? stripVTControlCharacters(text) : text;
   const blanks = plain.includes('\u00a0') ? plain.replaceAll('\u00a0', ' ') : plain;
   return /^\s*```.*\n(?<code>(?:(?!```).*\n)*)```\s*$/.exec(blanks)?.groups?.['code'] ?? blanks;
@@ -86,8 +87,8 @@ function unknownFormat(text: string, source: string): UsageError {
 /** Whether it begins as JSON does, maybe below a comment or the fence of a Markdown page, and is neither JSON nor JSON lines. */
 function isBrokenJson(text: string): boolean {
   const start = text.replace(/^(?:\s*(?:```|\/\/|\/\*|#).*\n)*\s*/, '');
-  const hasMore = start !== text.trimStart();
-  return /^[[{]/.test(start) && (hasMore || !isJson(start.split('\n', 1)[0]!)) && !isJson(text);
+  const hasPreamble = start !== text.trimStart();
+  return /^[[{]/.test(start) && (hasPreamble || !isJson(start.split('\n', 1)[0]!)) && !isJson(text);
 }
 
 function isJson(text: string): boolean {

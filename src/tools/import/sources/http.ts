@@ -1,7 +1,7 @@
 import { UsageError } from '../../../cli/failure.js';
 import { addressParts, HIDDEN, hiddenAddress } from '../../../words/address.js';
 
-const PATIENCE_MS = 30_000;
+const TIMEOUT_MS = 30_000;
 
 /** A URL that the user gave. As a text, it is origin and path alone. */
 export class Address {
@@ -9,6 +9,7 @@ export class Address {
   private readonly url: URL;
   /** User name and password, percent-decoded. */
   private readonly login: Buffer | undefined;
+  /** Words of the login and of the query's values, which error messages must not show. */
   private readonly secrets: readonly string[];
 
   private constructor(url: URL, login: Buffer | undefined, secrets: readonly string[]) {
@@ -33,10 +34,16 @@ export class Address {
     if (!/^https?:/i.test(scheme) || !URL.canParse(scheme + place + tail)) return undefined;
     const url = new URL(scheme + place + tail);
     const pair = login ? decoded(login.includes(':') ? login : `${login}:`) : undefined;
-    const values = tail.replace(/[?&#][^=&#]*=(?=[^=&])/g, ' ');
-    const forms = [login, pair?.toString(), pair?.toString('base64'), values, decoded(values).toString()];
+    const queryValues = tail.replace(/[?&#][^=&#]*=(?=[^=&])/g, ' ');
+    const secretForms = [
+      login,
+      pair?.toString(),
+      pair?.toString('base64'),
+      queryValues,
+      decoded(queryValues).toString(),
+    ];
     // A server that repeats a secret may escape it, which leaves its letters and digits as they are.
-    const words = forms.flatMap((form) => form?.match(/[\p{L}\d]{3,}/gu) ?? []);
+    const words = secretForms.flatMap((form) => form?.match(/[\p{L}\d]{3,}/gu) ?? []);
     const secrets = words.filter((word) => !place.includes(word));
     return new Address(url, pair, secrets);
   }
@@ -71,7 +78,7 @@ export class Address {
       ? { authorization: `Basic ${this.login.toString('base64')}` }
       : {};
     try {
-      const response = await fetch(this.url, { headers, signal: AbortSignal.timeout(PATIENCE_MS) });
+      const response = await fetch(this.url, { headers, signal: AbortSignal.timeout(TIMEOUT_MS) });
       const text = await response.text();
       if (response.ok) return text;
       const status = `${response.status} ${this.quoted(response.statusText)}`.trim();
@@ -96,7 +103,7 @@ function decoded(text: string): Buffer {
 }
 
 function reasonOf(error: unknown): string {
-  if ((error as Error).name === 'TimeoutError') return `no response in ${PATIENCE_MS / 1000} s`;
+  if ((error as Error).name === 'TimeoutError') return `no response in ${TIMEOUT_MS / 1000} s`;
   const cause = (error as Error).cause as NodeJS.ErrnoException | undefined;
   return cause?.message || cause?.code || (error as Error).message;
 }

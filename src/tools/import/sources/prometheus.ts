@@ -17,7 +17,7 @@ export interface PrometheusQuery {
 }
 
 /** A query, and what the server has warned of so far. */
-interface Asking extends PrometheusQuery {
+interface RunningQuery extends PrometheusQuery {
   readonly warnings: Gap[];
 }
 
@@ -34,7 +34,7 @@ const EXAMPLE = 'an example of one: http://10.0.0.9:9090';
  * @throws UsageError if there is no such Prometheus, or it knows no member
  */
 export async function readPrometheus(given: PrometheusQuery): Promise<readonly ParsedInput[]> {
-  const query: Asking = { ...given, warnings: [] };
+  const query: RunningQuery = { ...given, warnings: [] };
   const last = await scrapesAt(query, query.endSec);
   if (!last.some(({ kind }) => kind === 'member-scrape')) {
     const matching = query.match === '' ? '' : ` that match ${query.match}`;
@@ -45,19 +45,19 @@ export async function readPrometheus(given: PrometheusQuery): Promise<readonly P
   return [...first, ...last, ...disks, ...query.warnings];
 }
 
-/** A Prometheus may be younger than the range. */
-async function earliestScrapes(query: Asking): Promise<readonly ParsedInput[]> {
+/** The scrapes at the first time for which all members have data, which may be after the start of the range. */
+async function earliestScrapes(query: RunningQuery): Promise<readonly ParsedInput[]> {
   const stepSec = stepOf(query);
-  const seen = await range(query, selector(query, '__name__="etcd_server_has_leader"'), stepSec);
+  const seen = await fetchRange(query, selector(query, '__name__="etcd_server_has_leader"'), stepSec);
   const firstSec = Math.max(...seen.map(({ values }) => values[0]?.[0] ?? 0));
   return firstSec >= query.endSec ? [] : scrapesAt(query, firstSec);
 }
 
-async function scrapesAt(query: Asking, atSec: number): Promise<readonly ParsedInput[]> {
+async function scrapesAt(query: RunningQuery, atSec: number): Promise<readonly ParsedInput[]> {
   const [found, times] = await Promise.all([
-    ask(query, 'query', { query: selector(query, NAMES), time: String(atSec) }),
+    fetchSeries(query, 'query', { query: selector(query, NAMES), time: String(atSec) }),
     // When the values were read, which is up to a scrape's interval earlier.
-    ask(query, 'query', {
+    fetchSeries(query, 'query', {
       query: `timestamp(${selector(query, '__name__="process_start_time_seconds"')})`,
       time: String(atSec),
     }),
@@ -69,8 +69,8 @@ async function scrapesAt(query: Asking, atSec: number): Promise<readonly ParsedI
   return withRecordedScrapes(recorded);
 }
 
-async function diskHistories(query: Asking): Promise<readonly DiskHistory[]> {
-  const found = await range(query, selector(query, FSYNCS), stepOf(query));
+async function diskHistories(query: RunningQuery): Promise<readonly DiskHistory[]> {
+  const found = await fetchRange(query, selector(query, FSYNCS), stepOf(query));
   return [...groupBy(found, ({ metric }) => instanceOf(metric))].map(([endpoint, series]) => ({
     kind: 'disk-history',
     source: endpoint,
@@ -87,15 +87,19 @@ function selector({ match }: PrometheusQuery, names: string): string {
   return `{${[names, own].filter((each) => each !== '').join(',')}}`;
 }
 
-async function range(query: Asking, expression: string, stepSec: number): Promise<readonly RecordedSeries[]> {
+async function fetchRange(
+  query: RunningQuery,
+  expression: string,
+  stepSec: number,
+): Promise<readonly RecordedSeries[]> {
   const { rangeSec, endSec } = query;
   const times = { start: String(endSec - rangeSec), end: String(endSec), step: String(stepSec) };
-  return ask(query, 'query_range', { query: expression, ...times });
+  return fetchSeries(query, 'query_range', { query: expression, ...times });
 }
 
 /** Source: Prometheus, "HTTP API". */
-async function ask(
-  query: Asking,
+async function fetchSeries(
+  query: RunningQuery,
   kind: 'query' | 'query_range',
   parameters: Readonly<Record<string, string>>,
 ): Promise<readonly RecordedSeries[]> {

@@ -13,7 +13,10 @@ interface Measured {
   readonly seconds: number | undefined;
 }
 
-/** Only what the twin predicts can show that it is right. Its inner workings are shown, but no client sees them. */
+/**
+ * How the twin (the simulation of an imported cluster) comes by a metric. Only `predicted` ones validate it: `copied` and `fitted`
+ * ones were its inputs, and no client sees the `internal` ones.
+ */
 export type Role = 'predicted' | 'copied' | 'fitted' | 'internal';
 
 interface TwinMetric {
@@ -92,7 +95,7 @@ export interface ComparedMetric {
 
 export interface ComparedValue {
   readonly member: string;
-  /** Undefined if it was not measured. */
+  /** The real member's value; undefined if it was not measured. */
   readonly own: number | undefined;
   readonly twin: number | undefined;
   /** Undefined unless both were measured, and under the same conditions. */
@@ -100,7 +103,7 @@ export interface ComparedValue {
 }
 
 /** Metrics that differ by less count as alike. */
-const ALIKE = 0.25;
+const RELATIVE_TOLERANCE = 0.25;
 
 /** Metrics that both the cluster and its twin have. */
 export function compareWithTwin(
@@ -120,29 +123,29 @@ export function compareWithTwin(
     values: members.map((member): ComparedValue => {
       const [own, twin] = [of(member), of(twins.get(member.name)!)];
       // The run is too short for the slow phases of a disk, which the cluster's metrics include.
-      const isOther = dependsOnDisk && slowAtTimes.includes(member.name);
-      if (own === undefined || twin === undefined || isOther)
+      const isIncomparable = dependsOnDisk && slowAtTimes.includes(member.name);
+      if (own === undefined || twin === undefined || isIncomparable)
         return { member: member.name, own, twin, isAlike: undefined };
-      const isAlike = Math.abs(own - twin) <= Math.max(least, ALIKE * own);
+      const isAlike = Math.abs(own - twin) <= Math.max(least, RELATIVE_TOLERANCE * own);
       return { member: member.name, own, twin, isAlike };
     }),
   })).filter(({ values }) => values.some(({ isAlike }) => isAlike !== undefined));
 }
 
 /** Minimum number of observations for a mean. */
-const ENOUGH = 20;
+const MIN_OBSERVATIONS = 20;
 
 function meanMs(gained: Samples, histogram: string, labels: Labels = {}): number | undefined {
   const count = gained.value(`${histogram}_count`, labels) ?? 0;
   const sumSec = gained.value(`${histogram}_sum`, labels);
-  return count < ENOUGH || sumSec === undefined ? undefined : (sumSec / count) * 1000;
+  return count < MIN_OBSERVATIONS || sumSec === undefined ? undefined : (sumSec / count) * 1000;
 }
 
 /** As Prometheus's histogram_quantile: linear within a bucket. */
 function quantileMs(gained: Samples, histogram: string, quantile: number): number | undefined {
   const buckets = gained.histogram(histogram);
   const rank = quantile * (buckets.at(-1)?.cumulativeCount ?? 0);
-  if (rank < ENOUGH) return undefined;
+  if (rank < MIN_OBSERVATIONS) return undefined;
   const place = buckets.findIndex(({ cumulativeCount }) => cumulativeCount >= rank);
   const { upToUs: lowUs, cumulativeCount: below } = buckets[place - 1] ?? { upToUs: 0, cumulativeCount: 0 };
   const { upToUs, cumulativeCount } = buckets[place]!;

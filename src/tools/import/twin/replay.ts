@@ -3,7 +3,7 @@ import { timesText } from '../../../words/number.js';
 import type { ImportedCluster } from '../imported.js';
 
 /** Election timeouts are random, so one stall may cost an election or not. This many seeds are tried at most. */
-const SEEDS = 10;
+const MAX_SEEDS = 10;
 
 /** How a replay of the logs' incident went. */
 export interface Replayed {
@@ -13,14 +13,16 @@ export interface Replayed {
   readonly leaderChanges: readonly number[];
 }
 
+/** Simulates the imported incident with seeds 1, 2, ... until the leader changes as often as in the logs. */
 export async function runReplay({ text, replay }: ImportedCluster): Promise<Replayed> {
   const leaderChanges: number[] = [];
-  while (leaderChanges.length < SEEDS && !leaderChanges.includes(replay!.leaderChanges)) {
+  while (leaderChanges.length < MAX_SEEDS && !leaderChanges.includes(replay!.leaderChanges)) {
     const set = [{ path: 'seed', value: String(leaderChanges.length + 1) }];
     const task = { text, fileName: 'the imported cluster', set, plugIns: [], replication: 0 };
     const { count } = await simulate(
       task,
       {
+        // Part of the cache key.
         about: ['replay'],
         observe:
           () =>
@@ -33,14 +35,14 @@ export async function runReplay({ text, replay }: ImportedCluster): Promise<Repl
   return { seed: leaderChanges.indexOf(replay!.leaderChanges) + 1 || undefined, leaderChanges };
 }
 
-export function replayText({ seed, leaderChanges }: Replayed, logged: number): string {
+export function replayText({ seed, leaderChanges }: Replayed, loggedChanges: number): string {
   const often = (count: number): string => (count === 0 ? 'never' : timesText(count));
   if (seed === undefined) {
     const [least, most] = [Math.min(...leaderChanges), Math.max(...leaderChanges)];
     const replayed = least === most ? often(most) : `${least} to ${most} times`;
-    return `The replay differs from the logs: the leader changes ${replayed} with ${SEEDS} seeds, and ${often(logged)} there. An assumption above may be wrong.`;
+    return `The replay differs from the logs: the leader changes ${replayed} with ${MAX_SEEDS} seeds, and ${often(loggedChanges)} there. An assumption above may be wrong.`;
   }
   const chosen =
     seed === 1 ? '' : ` That depends on chance: it holds for seed ${seed}, which the file has, and for no lower one.`;
-  return `In the replay, the leader ${logged === 0 ? 'does not change' : `changes ${often(logged)}`}, as in the logs.${chosen}`;
+  return `In the replay, the leader ${loggedChanges === 0 ? 'does not change' : `changes ${often(loggedChanges)}`}, as in the logs.${chosen}`;
 }

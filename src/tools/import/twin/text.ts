@@ -5,7 +5,7 @@ import type { ComparedMetric, ComparedValue } from './comparison.js';
 const UNCHECKED =
   'The twin is unchecked: the sources have no latency of requests to compare it with. To check it, start the members with --metrics extensive and import two scrapes of each, or compare `etcdsim run` with what your clients measure.';
 
-/** The metrics of the cluster beside those of its twin, and whether it predicts the latencies. */
+/** The real cluster's metrics beside those of its twin (its simulation), and whether the twin predicts the latencies. */
 export function comparisonText(metrics: readonly ComparedMetric[], color: Colors): string {
   if (metrics.length === 0) return `${UNCHECKED}\n`;
   const members = metrics[0]!.values.map(({ member }) => member);
@@ -47,7 +47,7 @@ export function verdict(metrics: readonly ComparedMetric[]): string {
   return `The twin differs from the original: ${share}.\n${most}`;
 }
 
-/** How many times one is the other. */
+/** The larger value divided by the smaller, at most 1000. */
 function ratio({ own = 0, twin = 0 }: ComparedValue): number {
   const [low, high] = own < twin ? [own, twin] : [twin, own];
   return high / Math.max(low, high / 1000);

@@ -6,6 +6,7 @@ import { commandCache, type RunOutput, type SimulationJob, simulate } from '../.
 import type { Setting } from '../../../scenario/settings.js';
 import type { ImportedCluster } from '../imported.js';
 
+/** The result of running a twin: the scenario that models an imported cluster. */
 export interface TwinAnswer {
   readonly seconds: number;
   /** By member: its /metrics page at the end. */
@@ -42,6 +43,7 @@ export function runTwin(
     plugIns: [],
     replication: 0,
   };
+  // `about` is part of the cache key.
   return simulate(task, { about: ['twin'], observe }, { cache: commandCache() });
 }
 
@@ -96,7 +98,10 @@ class HandlingTimes {
   }
 }
 
-/** The CPU time of the run alone, and handling times that include the wait for the CPU. */
+/**
+ * Metrics that are replaced in the simulated scrape: by the CPU time of the run alone, and by handling times that include CPU
+ * waits.
+ */
 const MEASURED_HERE = /^(?:process_cpu_seconds_total|grpc_server_handling_seconds)/;
 
 function observe(observations: Observations): (output: RunOutput) => TwinAnswer {
@@ -104,7 +109,7 @@ function observe(observations: Observations): (output: RunOutput) => TwinAnswer 
   return ({ result, registries }) => {
     const batches = registries.map(({ member }) => result.metrics[`entries_per_fsync_${member}`]?.value ?? 1);
     return {
-      // Every member writes every entry.
+      // The harmonic mean, since every member writes the same number of entries.
       entriesPerFsync: batches.length / sum(batches, (batch) => 1 / batch),
       seconds: result.metrics['virtual_time']!.value,
       scrapes: Object.fromEntries(

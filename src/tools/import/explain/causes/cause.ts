@@ -6,7 +6,7 @@ export interface CauseEstimate {
   readonly waitMs: number;
   /** Whether it is reported even if it barely affects the mean latency. */
   readonly isSerious?: boolean;
-  /** One or two sentences. */
+  /** What is wrong, in one or two sentences. */
   readonly what: string;
   /** The metrics that are evidence for it, the strongest first. */
   readonly evidence: readonly string[];
@@ -14,6 +14,7 @@ export interface CauseEstimate {
   readonly helps: string;
 }
 
+/** One possible cause of slow or failing requests, which `import --explain` tests against a real cluster's metrics. */
 export interface CandidateCause {
   /** That of the scenario in `scenarios/incidents/` that reproduces it. */
   readonly name: string;

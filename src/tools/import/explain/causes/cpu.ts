@@ -14,11 +14,11 @@ const SEC_PER_BYTE = 5e-9;
 const SLOW_APPLY_MS = 0.3;
 
 /** Number of pending writes at every member that indicates a queue. */
-const QUEUE = 3;
+const MIN_PENDING = 3;
 
 /** Entries per fsync that indicate queueing. With an idle disk, that points at the CPU. */
-const BATCH = 2.5;
-const FREE = 0.3;
+const MIN_ENTRIES_PER_FSYNC = 2.5;
+const MIN_DISK_IDLE_SHARE = 0.3;
 
 /** How long requests wait for the CPUs of the busiest member, as in a queue with one server. */
 function cpuWaitMs({ members }: ClusterIndicators): number {
@@ -28,34 +28,34 @@ function cpuWaitMs({ members }: ClusterIndicators): number {
 
 /** Whether members are slow at what needs nothing but a CPU. */
 export function isSlowInMemory({ members, leader }: ClusterIndicators): boolean {
-  // Without a leader, writes wait for one.
+  // Elections make writes queue up too, whatever the CPU does.
   if (members.some(({ leaderChanges }) => leaderChanges > 1)) return false;
   return (
     Math.min(...members.map(({ applyMs }) => applyMs)) > SLOW_APPLY_MS ||
-    members.every(({ pending }) => pending >= QUEUE) ||
+    members.every(({ pending }) => pending >= MIN_PENDING) ||
     (leader !== undefined && isBatching(leader))
   );
 }
 
 function isBatching({ fsync, writes, seconds }: MemberIndicators): boolean {
-  const busy = (fsync.count * fsync.meanMs) / 1000 / seconds;
-  return writes > BATCH * fsync.count && busy < 1 - FREE;
+  const diskBusyShare = (fsync.count * fsync.meanMs) / 1000 / seconds;
+  return writes > MIN_ENTRIES_PER_FSYNC * fsync.count && diskBusyShare < 1 - MIN_DISK_IDLE_SHARE;
 }
 
 /** The share of the members' CPU time that goes into large responses. */
-function answersShare({ members }: ClusterIndicators): number {
+function responseCpuShare({ members }: ClusterIndicators): number {
   const cpuSec = sumOf(members, (member) => member.cpuSec);
   return cpuSec === 0 ? 0 : Math.min((sumOf(members, ({ sentBytes }) => sentBytes) * SEC_PER_BYTE) / cpuSec, 1);
 }
 
 /** Minimum share of CPU time at which large responses are blamed. */
-const MUCH = 0.3;
+const MIN_RESPONSE_CPU_SHARE = 0.3;
 
 export const largeLists: CandidateCause = {
   name: 'large-lists',
   find(cluster, unexplainedMs) {
     const { members, seconds } = cluster;
-    if (answersShare(cluster) < MUCH) return undefined;
+    if (responseCpuShare(cluster) < MIN_RESPONSE_CPU_SHARE) return undefined;
     const megabytes = sumOf(members, ({ sentBytes }) => sentBytes) / seconds / 1e6;
     return {
       waitMs: Math.max(cpuWaitMs(cluster), unexplainedMs),

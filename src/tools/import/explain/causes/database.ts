@@ -4,23 +4,23 @@ import { type ClusterIndicators, sumOf } from '../indicators.js';
 import { type CandidateCause, FAILED_MS } from './cause.js';
 
 /** Writes are refused until someone makes room, even if the file is a little below the quota. */
-const FULL = 0.98;
+const FULL_SHARE = 0.98;
 
 export const fullQuota: CandidateCause = {
   name: 'full-quota',
   find({ members }) {
     const fullest = [...members].sort((a, b) => b.databaseBytes / b.quotaBytes - a.databaseBytes / a.quotaBytes)[0]!;
-    if (fullest.quotaBytes <= 0 || fullest.databaseBytes < FULL * fullest.quotaBytes) return undefined;
+    if (fullest.quotaBytes <= 0 || fullest.databaseBytes < FULL_SHARE * fullest.quotaBytes) return undefined;
     const refused = sumOf(members, (member) => member.refused);
-    const share =
+    const refusedShare =
       refused /
       Math.max(
         sumOf(members, ({ requests }) => requests),
         1,
       );
     return {
-      // Even if nobody has tried to write yet.
-      waitMs: Math.max(share, 0.1) * FAILED_MS,
+      // The floor gets a full database reported even if no write has been refused yet.
+      waitMs: Math.max(refusedShare, 0.1) * FAILED_MS,
       what: `The database of ${fullest.name} is full, so etcd refuses all writes.`,
       evidence: [
         `It has ${percentText(fullest.databaseBytes / fullest.quotaBytes)} of its quota (etcd_mvcc_db_total_size_in_bytes).`,
@@ -39,7 +39,8 @@ export const defragmentation: CandidateCause = {
     if (count === 0) return undefined;
     const times = count === 1 ? 'once' : `${count} times`;
     return {
-      // Only those requests wait that come during a defragmentation. Those to other members need the leader.
+      // `waitMs - meanMs` is the mean wait for a defragmentation in progress. A blocked leader delays all requests, a follower
+      // only its own share.
       waitMs: (waitMs - meanMs) * (longest.isLeader ? 1 : 1 / size),
       what: `${longest.name} was defragmented, and serves no requests meanwhile.`,
       evidence: [

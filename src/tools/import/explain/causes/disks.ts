@@ -4,7 +4,7 @@ import type { CandidateCause, CauseEstimate } from './cause.js';
 import { standstillOf } from './standstill.js';
 
 /** If requests wait this many times longer than a usual fsync takes, a few very slow ones are the reason. */
-const CHANGING = 20;
+const INTERMITTENT_FACTOR = 20;
 
 /** Source: etcd's FAQ wants 99 % of all fsyncs below 10 ms. */
 const GOOD_MS = 10;
@@ -12,6 +12,7 @@ const GOOD_MS = 10;
 interface SlowDisk {
   readonly member: MemberIndicators;
   readonly isLeader: boolean;
+  /** Whether the disks of all members are slow. */
   readonly isAll: boolean;
   /** Whether it is only slow at times. */
   readonly isChanging: boolean;
@@ -26,8 +27,8 @@ interface SlowDisk {
  */
 function slowestDisk(cluster: ClusterIndicators): SlowDisk | undefined {
   const { members, leader } = cluster;
-  const still = standstillOf(cluster)?.member;
-  const sorted = members.filter((each) => each !== still).sort((a, b) => b.fsync.waitMs - a.fsync.waitMs);
+  const stalledMember = standstillOf(cluster)?.member;
+  const sorted = members.filter((each) => each !== stalledMember).sort((a, b) => b.fsync.waitMs - a.fsync.waitMs);
   const [member] = sorted;
   if (member === undefined) return undefined;
   const best = sorted.at(-1)!;
@@ -35,7 +36,8 @@ function slowestDisk(cluster: ClusterIndicators): SlowDisk | undefined {
   const usualMs = isAll || sorted.length === 1 ? 0 : best.fsync.waitMs;
   // A leader that cannot send heartbeats soon loses its role, so it may be a follower by now.
   const isLeader = member === leader || member.heartbeatFailures > 0;
-  const isChanging = member.fsync.medianMs < GOOD_MS && member.fsync.waitMs > CHANGING * member.fsync.medianMs;
+  const isChanging =
+    member.fsync.medianMs < GOOD_MS && member.fsync.waitMs > INTERMITTENT_FACTOR * member.fsync.medianMs;
   return { member, isLeader, isAll, isChanging, waitMs: member.fsync.waitMs - usualMs };
 }
 
@@ -47,9 +49,10 @@ function evidenceOf({ members }: ClusterIndicators, { member, isChanging }: Slow
   const took = isChanging
     ? `Half of its fsyncs took less than ${millisecondsText(medianMs)}, and the slowest up to ${millisecondsText(longestMs)}`
     : `Its fsyncs took ${millisecondsText(meanMs)} on average`;
-  const than = others.length === 0 ? '' : `, against ${isChanging ? 'an average of ' : ''}${others.join(' and ')}`;
+  const comparison =
+    others.length === 0 ? '' : `, against ${isChanging ? 'an average of ' : ''}${others.join(' and ')}`;
   return [
-    `${took}${than} (etcd_disk_wal_fsync_duration_seconds).`,
+    `${took}${comparison} (etcd_disk_wal_fsync_duration_seconds).`,
     ...(member.heartbeatFailures > 0
       ? [`It sent ${member.heartbeatFailures} heartbeats too late (etcd_server_heartbeat_send_failures_total).`]
       : []),

@@ -10,7 +10,7 @@ export function majorityTripMs({ leader, members, size }: ClusterIndicators): nu
 }
 
 /** One member is far if its RTT to the nearest other one is this many times as long as is usual for the others. */
-const FARTHER = 3;
+const FAR_FACTOR = 3;
 
 interface FarMember {
   readonly member: MemberIndicators;
@@ -29,21 +29,21 @@ export function farMemberOf({ members }: ClusterIndicators): FarMember | undefin
   const [farthest, ...others] = nearest;
   if (farthest === undefined || others.length < 2) return undefined;
   const usualMs = median(others.map(({ tripMs }) => tripMs));
-  return farthest.tripMs > FARTHER * usualMs ? { ...farthest, usualMs } : undefined;
+  return farthest.tripMs > FAR_FACTOR * usualMs ? { ...farthest, usualMs } : undefined;
 }
 
-/** Between the limits that vendors name: 33 and 50 ms. */
+/** An RTT from which members count as distant. It lies between the limits that vendors give, 33 and 50 ms. */
 const FAR_MS = 40;
 
 export const distantMembers: CandidateCause = {
   name: 'distant-members',
   find(cluster) {
     const tripMs = majorityTripMs(cluster);
-    // If only the leader is far, another one helps.
+    // If only the leader is far, the cause is `far-member`: moving the leadership helps.
     if (tripMs < FAR_MS || farMemberOf(cluster)?.member.isLeader) return undefined;
     const { size } = cluster;
     return {
-      // One for the majority's answer, and another one if a follower was asked.
+      // One RTT for the quorum, and a second one for the share of requests that a follower forwards.
       waitMs: tripMs * (1 + (size - 1) / size),
       what: `The RTT between the members is high: every write takes at least ${millisecondsText(tripMs)}.`,
       evidence: [`That is the RTT to a majority (etcd_network_peer_round_trip_time_seconds).`],

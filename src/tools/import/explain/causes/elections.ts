@@ -3,11 +3,11 @@ import { type ClusterIndicators, sumOf } from '../indicators.js';
 import { type CandidateCause, FAILED_MS } from './cause.js';
 import { majorityTripMs } from './distance.js';
 
-/** With less between the members, no usual timeout is too short for it. etcd wants ten round trips, and its default is 1 s. */
-const SHORT_MS = 20;
+/** Below this RTT, no usual election timeout is too short: etcd recommends ten RTTs, and its default is 1 s. */
+const MIN_RTT_MS = 20;
 
 /** Minimum number of leader changes, since restarts and upgrades cause a few. */
-const SEVERAL = 2;
+const MIN_CHANGES = 2;
 
 export const shortElectionTimeout: CandidateCause = {
   name: 'short-election-timeout',
@@ -16,7 +16,7 @@ export const shortElectionTimeout: CandidateCause = {
     const tripMs = majorityTripMs(cluster);
     // A leader with a slow disk sends heartbeats too late.
     const isDisk = cluster.members.some(({ heartbeatFailures }) => heartbeatFailures > 0);
-    if (changes < SEVERAL || tripMs < SHORT_MS || isDisk) return undefined;
+    if (changes < MIN_CHANGES || tripMs < MIN_RTT_MS || isDisk) return undefined;
     return {
       waitMs: leaderlessShare(cluster) * FAILED_MS,
       what: 'The election timeout is too short for the RTT between the members.',
@@ -33,7 +33,7 @@ export function changesOf({ members }: ClusterIndicators): number {
   return Math.max(...members.map(({ leaderChanges }) => leaderChanges));
 }
 
-/** With etcd's defaults, a cluster needs 1.3 s on average to notice that its leader is gone (pairs/). */
+/** With etcd's defaults, a cluster needs 1.3 s on average to notice that its leader is gone (measurements/pairs/). */
 const ELECTION_SEC = 1.3;
 
 export function leaderlessShare(cluster: ClusterIndicators): number {
@@ -41,7 +41,7 @@ export function leaderlessShare(cluster: ClusterIndicators): number {
 }
 
 /** Number of leader changes that restarts and upgrades cannot explain. */
-const RESTLESS = 3;
+const MIN_RESTLESS_CHANGES = 3;
 const DAY_SEC = 86_400;
 
 export const restlessLeader: CandidateCause = {
@@ -49,10 +49,11 @@ export const restlessLeader: CandidateCause = {
   find(cluster) {
     const { members, seconds } = cluster;
     const changes = changesOf(cluster);
-    if (changes < RESTLESS || changes * DAY_SEC < seconds) return undefined;
+    const isLessThanDaily = changes * DAY_SEC < seconds;
+    if (changes < MIN_RESTLESS_CHANGES || isLessThanDaily) return undefined;
     if (shortElectionTimeout.find(cluster, 0) !== undefined) return undefined;
-    const late = sumOf(members, ({ heartbeatFailures }) => heartbeatFailures);
-    const slowest = Math.max(...members.map(({ fsync }) => fsync.longestMs));
+    const lateHeartbeats = sumOf(members, ({ heartbeatFailures }) => heartbeatFailures);
+    const slowestFsyncMs = Math.max(...members.map(({ fsync }) => fsync.longestMs));
     return {
       waitMs: leaderlessShare(cluster) * FAILED_MS,
       // Each one stops writes for a second or two, so even rare ones count.
@@ -60,12 +61,12 @@ export const restlessLeader: CandidateCause = {
       what: `The leader changes repeatedly: ${changes} times.`,
       evidence: [
         'Each time, all writes wait for a second or longer (etcd_server_leader_changes_seen_total).',
-        late > 0
-          ? `Leaders sent ${late} heartbeats too late (etcd_server_heartbeat_send_failures_total). They were busy or stalled, and their slowest fsyncs took up to ${millisecondsText(slowest)}.`
+        lateHeartbeats > 0
+          ? `Leaders sent ${lateHeartbeats} heartbeats too late (etcd_server_heartbeat_send_failures_total). They were busy or stalled, and their slowest fsyncs took up to ${millisecondsText(slowestFsyncMs)}.`
           : 'Leaders sent all heartbeats in time, so these were lost or late on their way.',
       ],
       helps:
-        late > 0
+        lateHeartbeats > 0
           ? 'Give etcd a disk and cores of its own. To see when it happens, add --prometheus with --range 24h.'
           : 'Look at the network between the members (nstat TcpRetransSegs, mtr), and for members that restart.',
     };

@@ -7,6 +7,7 @@ export const farMember: CandidateCause = {
   name: 'far-member',
   find(cluster) {
     const far = farMemberOf(cluster);
+    // A member whose process stalls also responds late to probes, but that is the cause `hanging-member`.
     if (far === undefined || far.member.keepsWaiting || far.member === standstillOf(cluster)?.member) return undefined;
     const { member, tripMs, usualMs } = far;
     return {

@@ -9,7 +9,7 @@ import { lossyNetwork } from './lossy-network.js';
 import { hangingMember } from './standstill.js';
 import { tooManyClients } from './too-many-clients.js';
 
-/** Causes that metrics of their own show. */
+/** Causes of latency that have metrics of their own. `explain` estimates these first. */
 export const SHOWN: readonly CandidateCause[] = [
   fullQuota,
   tooManyClients,
@@ -25,5 +25,5 @@ export const SHOWN: readonly CandidateCause[] = [
   restlessLeader,
 ];
 
-/** Causes that show in what the others leave unexplained. */
+/** Causes that are inferred from the latency that `SHOWN` leaves unexplained. */
 export const LEFT: readonly CandidateCause[] = [largeLists, busyCpu, lossyNetwork];

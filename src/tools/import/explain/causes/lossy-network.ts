@@ -6,6 +6,10 @@ import { majorityTripMs } from './distance.js';
 import { changesOf, leaderlessShare, shortElectionTimeout } from './elections.js';
 import { standstillOf } from './standstill.js';
 
+/**
+ * No metric shows packet loss, so it is blamed for unexplained latency once the CPU, stalls and the election timeout are ruled
+ * out.
+ */
 export const lossyNetwork: CandidateCause = {
   name: 'lossy-network',
   find(cluster, unexplainedMs) {
@@ -18,14 +22,14 @@ export const lossyNetwork: CandidateCause = {
     const { members } = cluster;
     const changes = changesOf(cluster);
     const slow = sumOf(members, ({ slowRequests }) => slowRequests);
-    const all = sumOf(members, ({ requests }) => requests);
-    const changesMs =
+    const requestCount = sumOf(members, ({ requests }) => requests);
+    const electionShare =
       changes > 1 && members.every((each) => each.heartbeatFailures === 0) ? leaderlessShare(cluster) : 0;
     return {
-      waitMs: Math.max(unexplainedMs, changesMs * FAILED_MS),
+      waitMs: Math.max(unexplainedMs, electionShare * FAILED_MS),
       what: 'The network between the members loses or delays packets.',
       evidence: [
-        `${percentText(Math.min(slow / Math.max(all, 1), 1))} of all requests were slow (etcd_server_slow_apply_total), although disks and CPUs are fast and the RTT is ${Math.round(majorityTripMs(cluster))} ms.`,
+        `${percentText(Math.min(slow / Math.max(requestCount, 1), 1))} of all requests were slow (etcd_server_slow_apply_total), although disks and CPUs are fast and the RTT is ${Math.round(majorityTripMs(cluster))} ms.`,
         ...(changes > 1 ? [`The leader changed ${changes} times.`] : []),
       ],
       helps: 'Look for lost packets between the members (nstat TcpRetransSegs, mtr), full links and firewalls.',

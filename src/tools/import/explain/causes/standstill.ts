@@ -7,7 +7,7 @@ import { farMemberOf } from './distance.js';
 /** A member whose process did nothing at times. Its disk seems slow then, and its network too. */
 interface Standstill {
   readonly member: MemberIndicators;
-  /** Of the time. */
+  /** The share of the time in which it stalled. */
   readonly share: number;
   readonly evidence: string;
 }
@@ -17,12 +17,12 @@ export function standstillOf(cluster: ClusterIndicators): Standstill | undefined
 }
 
 /** Members that apply the same writes are at work for the same time. With less than this share of it, one must have stalled. */
-const LESS = 0.88;
+const STALLED_BELOW_RATIO = 0.88;
 /** Maximum skew between their scrapes. */
-const TOGETHER_SEC = 3;
+const MAX_SKEW_SEC = 3;
 
 /** Minimum write load for this comparison: idle databases differ by chance. */
-const BUSY = 0.3;
+const MIN_ACTIVITY = 0.3;
 
 function idleMember({ members }: ClusterIndicators): Standstill | undefined {
   const working = members
@@ -30,35 +30,35 @@ function idleMember({ members }: ClusterIndicators): Standstill | undefined {
     .filter(({ defragmentation }) => defragmentation.count === 0)
     .map((member) => ({ member, share: Math.max(member.activity, fsyncShare(member)) }))
     .sort((a, b) => a.share - b.share);
-  const [idlest, next] = working;
-  if (idlest === undefined || next === undefined || next.share < BUSY) return undefined;
-  const [own, others] = [idlest.member.seconds, next.member.seconds];
-  // Since their starts, they had other writes.
-  if (Math.abs(own - others) > TOGETHER_SEC) return undefined;
-  if (idlest.share > next.share * Math.min(LESS, 1 - TOGETHER_SEC / own)) return undefined;
+  const [idlest, secondIdlest] = working;
+  if (idlest === undefined || secondIdlest === undefined || secondIdlest.share < MIN_ACTIVITY) return undefined;
+  const [ownSec, otherSec] = [idlest.member.seconds, secondIdlest.member.seconds];
+  // Counters that cover different periods have seen different writes, and cannot be compared.
+  if (Math.abs(ownSec - otherSec) > MAX_SKEW_SEC) return undefined;
+  if (idlest.share > secondIdlest.share * Math.min(STALLED_BELOW_RATIO, 1 - MAX_SKEW_SEC / ownSec)) return undefined;
   return {
     member: idlest.member,
-    share: 1 - idlest.share / next.share,
-    evidence: `It was at work for ${percentText(idlest.share)} of the time, and the others for ${percentText(next.share)} or more, though all write the same (etcd_disk_backend_commit_duration_seconds).`,
+    share: 1 - idlest.share / secondIdlest.share,
+    evidence: `It was at work for ${percentText(idlest.share)} of the time, and the others for ${percentText(secondIdlest.share)} or more, though all write the same (etcd_disk_backend_commit_duration_seconds).`,
   };
 }
 
 const fsyncShare = ({ fsync, seconds }: MemberIndicators): number => (fsync.count * fsync.meanMs) / 1000 / seconds;
 
 /** A leader sends up to three heartbeats too late while an fsync takes half a second. */
-const PER_FSYNC = 3;
-const ENOUGH_LATE = 5;
+const LATE_HEARTBEATS_PER_FSYNC = 3;
+const MIN_LATE_HEARTBEATS = 5;
 
-/** What a late heartbeat says about the time before it: at least two intervals. */
-const LATE_SEC = 0.2;
+/** A heartbeat counts as late after two intervals, so each stands for a stall of at least this length. */
+const STALL_PER_LATE_HEARTBEAT_SEC = 0.2;
 
 function lateLeader({ members }: ClusterIndicators): Standstill | undefined {
   const member = [...members].sort((a, b) => b.heartbeatFailures - a.heartbeatFailures)[0]!;
   const { heartbeatFailures: late, fsync, seconds } = member;
-  if (late < ENOUGH_LATE || late <= PER_FSYNC * fsync.longCount) return undefined;
+  if (late < MIN_LATE_HEARTBEATS || late <= LATE_HEARTBEATS_PER_FSYNC * fsync.longCount) return undefined;
   return {
     member,
-    share: Math.min((late * LATE_SEC) / seconds, 1),
+    share: Math.min((late * STALL_PER_LATE_HEARTBEAT_SEC) / seconds, 1),
     evidence: `It sent ${late} heartbeats too late (etcd_server_heartbeat_send_failures_total), and ${fsync.longCount === 0 ? 'none' : `only ${fsync.longCount}`} of its fsyncs took long enough to be the reason.`,
   };
 }
@@ -66,7 +66,7 @@ function lateLeader({ members }: ClusterIndicators): Standstill | undefined {
 /** Stall duration that clients notice. */
 const SILENT_MS = 25;
 /** Minimum number of long fsyncs, since every disk has a few. */
-const SEVERAL = 3;
+const MIN_LONG_FSYNCS = 3;
 /** A median fsync above this points at the disk instead of a stall. */
 const FAST_MS = 20;
 
@@ -77,20 +77,21 @@ function silentMember(cluster: ClusterIndicators): Standstill | undefined {
   const { member, tripMs } = far;
   const [ownMs = tripMs] = member.roundTripsMs;
   const others = sumOf(cluster.members, (each) => (each === member ? 0 : each.fsync.longCount));
-  if (ownMs * FASTER > tripMs || member.fsync.medianMs > FAST_MS) return undefined;
-  if (member.fsync.longCount <= Math.max(others, SEVERAL)) return undefined;
+  if (ownMs * MIN_PROBE_ASYMMETRY > tripMs || member.fsync.medianMs > FAST_MS) return undefined;
+  if (member.fsync.longCount <= Math.max(others, MIN_LONG_FSYNCS)) return undefined;
   return {
     member,
-    // A probe waits for half of a pause, too.
+    // On average a probe waits for half of a stall, so a stall lasts twice its delay.
     share: (tripMs * 2) / Math.max(member.fsync.longestMs, tripMs * 2),
     evidence: `The others wait ${millisecondsText(tripMs)} for its response, although its own probes take ${millisecondsText(ownMs)} (etcd_network_peer_round_trip_time_seconds).`,
   };
 }
 
-const FASTER = 3;
+/** Probes to a stalling member take at least this many times as long as its own. */
+const MIN_PROBE_ASYMMETRY = 3;
 
 /** Assumed length of a stall, as of a throttled container. */
-const USUAL_MS = 500;
+const USUAL_STALL_MS = 500;
 
 export const hangingMember: CandidateCause = {
   name: 'hanging-member',
@@ -99,8 +100,8 @@ export const hangingMember: CandidateCause = {
     if (found === undefined) return slowToAnswer(cluster);
     const { member, share, evidence } = found;
     // A request that arrives during a pause waits for half of it on average.
-    const pauseMs = Math.max(Math.min(member.commit.longestMs, member.fsync.longestMs), USUAL_MS);
-    return { waitMs: (share * pauseMs) / 2, evidence: [evidence], ...about(member) };
+    const pauseMs = Math.max(Math.min(member.commit.longestMs, member.fsync.longestMs), USUAL_STALL_MS);
+    return { waitMs: (share * pauseMs) / 2, evidence: [evidence], ...wordingFor(member) };
   },
 };
 
@@ -110,10 +111,10 @@ function slowToAnswer(cluster: ClusterIndicators): CauseEstimate | undefined {
   if (far === undefined || !far.member.keepsWaiting) return undefined;
   const { member, tripMs, usualMs } = far;
   const evidence = `The others wait ${millisecondsText(tripMs)} for its response, and ${millisecondsText(usualMs)} for each other's (etcd_network_peer_round_trip_time_seconds). New connections take no longer, so it is not the network.`;
-  return { waitMs: tripMs, evidence: [evidence], ...about(member) };
+  return { waitMs: tripMs, evidence: [evidence], ...wordingFor(member) };
 }
 
-function about({ name, isLeader }: MemberIndicators): Pick<CauseEstimate, 'what' | 'helps'> {
+function wordingFor({ name, isLeader }: MemberIndicators): Pick<CauseEstimate, 'what' | 'helps'> {
   return {
     what: `${name} stalls repeatedly. ${isLeader ? 'It leads, so every request waits.' : 'Only the clients that are connected to it wait.'}`,
     helps:
