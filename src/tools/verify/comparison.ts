@@ -25,10 +25,11 @@ export interface VerifyRow
   readonly isLowerBound?: true;
 }
 
+/** A trial (one run on real servers) with its metrics and verdicts. */
 export interface JudgedTrial {
   readonly trial: Trial;
   readonly values: Values;
-  /** See `boundsOf`. */
+  /** Lower bounds of the durations that had not ended when the trial did. */
   readonly bounds: Values;
   /** Why it says nothing about the model; undefined if it does. */
   readonly trouble: string | undefined;
@@ -79,13 +80,13 @@ export function troubleOf({
 /** @param quiet the trial without faults; undefined if the scenario has none */
 export function judgeTrial(trial: Trial, quiet: Trial | undefined): JudgedTrial {
   const verdict = trial.history && judgeRealHistory(trial.history);
-  const before = quiet && troubleOf(quiet);
+  const quietTrouble = quiet && troubleOf(quiet);
   const baseline = quiet && withStalls(baselineOf(seenOf(quiet)), allowanceOf(trial.conditions));
   return {
     trial,
     values: valuesOf(trial, baseline),
     bounds: boundsOf(trial, baseline),
-    trouble: troubleOf(trial) ?? (before && `${before} in the run without faults`),
+    trouble: troubleOf(trial) ?? (quietTrouble && `${quietTrouble} in the run without faults`),
     history: verdict?.verdict,
     violation: verdict?.explanation && explanationText(verdict.explanation, 'us'),
   };
@@ -96,7 +97,7 @@ function countedOf(trials: readonly JudgedTrial[]): readonly JudgedTrial[] {
   return conclusive.length > 0 ? conclusive : trials;
 }
 
-/** What the simulated side gets: the median of the trials that count. */
+/** The harness's overhead and the machine's stalls, which the simulated runs allow for: medians over the trials that count. */
 export function allowanceFor(trials: readonly JudgedTrial[]): Allowance {
   const all = countedOf(trials).map(({ trial }) => allowanceOf({ ...trial.conditions, ...trial.overhead }));
   const each = all.map(({ overheadsMs = {} }) => overheadsMs);
@@ -115,9 +116,9 @@ export function compare(
 ): Comparison {
   const counted = countedOf(trials);
   const real = counted.map(({ values }) => values);
-  const isSeen = ([metric]: readonly [string, number]): boolean =>
+  const isMeasured = ([metric]: readonly [string, number]): boolean =>
     !isOfStream(metric) || counted[0]!.trial.reported !== undefined;
-  const model = simulated.map(({ values }) => Object.fromEntries(Object.entries(values).filter(isSeen)));
+  const model = simulated.map(({ values }) => Object.fromEntries(Object.entries(values).filter(isMeasured)));
   const rule = ruleOf(model, real.length);
   const rows = judgeValues(real, rule).map((verdict): VerifyRow => {
     const { outcome, trials: values, trialsNeeded, from, to } = verdict;

@@ -27,7 +27,7 @@ export interface Release {
   readonly patch: number | undefined;
 }
 
-/** What this machine has for a trial. */
+/** The programs, network and disk that this machine offers for a trial, which is a run on real servers. */
 export interface Machine {
   readonly etcd: Release & { readonly path: string };
   /** The Go driver, with its release of clientv3. */
@@ -80,7 +80,7 @@ export function inspectMachine({ etcd, driver, network, hasKubernetes }: Needs):
     throw new UsageError(`--network namespaces: ${whyLoopback}`, hint);
   }
   const kind = network ?? (whyLoopback === undefined ? 'namespaces' : 'loopback');
-  const busyRatio = watchCores();
+  const busyRatioSince = watchCores();
   return {
     etcd: { ...release, path },
     driver: driver === undefined ? undefined : inspectDriver(driver),
@@ -89,7 +89,7 @@ export function inspectMachine({ etcd, driver, network, hasKubernetes }: Needs):
     whyLoopback,
     congestionControl: kind === 'namespaces' ? CONGESTION_CONTROL : undefined,
     fsync: measureFsync(),
-    busyRatio: busyRatio(),
+    busyRatio: busyRatioSince(),
   };
 }
 
@@ -157,7 +157,7 @@ function outputOf([program = '', ...args]: CommandLine, input = '') {
 }
 
 /** As etcd's docs measure a disk with fio: sequential writes of this size, each followed by fdatasync. */
-const ENTRY = Buffer.alloc(2300, 1);
+const PROBE_WRITE = Buffer.alloc(2300, 1);
 /** With pauses, as a member has them: many disks are slower when they have been idle. */
 const FSYNCS = { count: 100, pauseMs: 5, longestUs: 2_000_000 } as const;
 /** The p90 of a normal distribution, in standard deviations. */
@@ -170,8 +170,9 @@ function measureFsync(): Machine['fsync'] {
     const file = openSync(join(folder, 'fsync-probe'), 'w');
     const endUs = nowUs() + FSYNCS.longestUs;
     do {
+      // A synchronous sleep.
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, FSYNCS.pauseMs);
-      writeSync(file, ENTRY);
+      writeSync(file, PROBE_WRITE);
       const fromUs = nowUs();
       fdatasyncSync(file);
       timesUs.push(Math.max(1, nowUs() - fromUs));

@@ -26,7 +26,7 @@ export function verifyReport(plan: Feasible, comparison: Comparison, stepUs: num
   const { head, rows } = comparisonTable(comparison);
   const content = new RunList();
   const run = content.add(plan.text, []);
-  const isStart = comparison.counted[0]!.trial.milestones !== undefined;
+  const isControlPlaneStart = comparison.counted[0]!.trial.milestones !== undefined;
   const overTime = (title: string, yLabel: string, of: (moment: Moment) => number | undefined): FigureSpec => ({
     title,
     xLabel: 'time',
@@ -39,12 +39,13 @@ export function verifyReport(plan: Feasible, comparison: Comparison, stepUs: num
     question: ['Does real etcd behave as ', { setting: name }, ' is simulated?'],
     answer: sentences(plan.warning ?? '', answer),
     reason,
-    figure: isStart
-      ? stepsFigure(comparison)
+    figure: isControlPlaneStart
+      ? milestonesFigure(comparison)
       : overTime('Successful requests, with the range of the simulated runs', 'requests (1/s)', ({ succeeded }) =>
           perSec(succeeded),
         ),
     table: {
+      // Column 2 has the simulated values, which link to the run.
       head: head.map((text, column) => (column === 2 ? { text, run } : text)),
       rows: rows.map((cells, i) => ({
         cells: cells.map((text, column) => {
@@ -59,7 +60,7 @@ export function verifyReport(plan: Feasible, comparison: Comparison, stepUs: num
     question: ['What happened when?'],
     answer: '',
     reason: 'The first trial that counts, and the first simulated run.',
-    figure: isStart
+    figure: isControlPlaneStart
       ? undefined
       : overTime('Median latency of successful requests', 'latency (ms)', (of) => of.medianMs),
     table: eventTable(comparison),
@@ -75,13 +76,13 @@ function seriesOf(
 ): readonly FigureSeries[] {
   const middleSec = (step: number): number => ((step + 0.5) * stepUs) / 1e6;
   const steps = Math.max(...simulated.map(({ moments }) => moments.length));
-  const line = Array.from({ length: steps }, (_, step) => step).flatMap((step) => {
+  const simulatedPoints = Array.from({ length: steps }, (_, step) => step).flatMap((step) => {
     const values = simulated.flatMap(({ moments }) => (moments[step] && of(moments[step])) ?? []);
     if (values.length === 0) return [];
     const { median, least, most } = rangeOf(values);
     return [[middleSec(step), median, least, most] as const];
   });
-  const rings = counted.flatMap(({ trial }) =>
+  const measuredPoints = counted.flatMap(({ trial }) =>
     momentsOf(trial, stepUs).flatMap((moment, step) => {
       const value = of(moment);
       return value === undefined ? [] : [[middleSec(step), value] as const];
@@ -89,12 +90,12 @@ function seriesOf(
   );
   return [
     // A line would bridge an outage, in which there is no latency.
-    { name: 'simulated', points: line, hasDots: line.length < steps },
-    { name: 'measured', points: rings.sort(([a], [b]) => a - b), measured: true },
+    { name: 'simulated', points: simulatedPoints, hasDots: simulatedPoints.length < steps },
+    { name: 'measured', points: measuredPoints.sort(([a], [b]) => a - b), measured: true },
   ];
 }
 
-function stepsFigure({ rows }: Comparison): BarFigureSpec {
+function milestonesFigure({ rows }: Comparison): BarFigureSpec {
   const steps = rows.filter(({ unit }) => unit === 's');
   return {
     title: 'The steps of the start',

@@ -6,8 +6,9 @@ import { type Moment, momentsOf, type Values, valuesOf } from '../../run/verify/
 import { observe, simulatedBaseline } from '../../run/verify/simulated.js';
 
 export interface VerifyJob extends SimulationJob {
-  /** The length of each of the `moments`; undefined if they are not wanted. */
+  /** The length of the intervals (`moments`) of the report's time series; undefined if they are not wanted. */
   readonly stepUs: number | undefined;
+  /** The overhead and the stalls that were measured on the real servers. */
   readonly allowance: Allowance;
 }
 
@@ -24,12 +25,13 @@ export default jobHandler<VerifyJob, Simulated>(({ stepUs, allowance, ...job }, 
   simulate(
     job,
     {
+      // Part of the cache key: what the result depends on besides the run.
       about: ['verify', stepUs, allowance],
       observe(observations, scenario) {
-        const seen = observe(observations, scenario);
+        const observedIn = observe(observations, scenario);
         return (output) => {
           const { replication } = job;
-          const observed = withOverhead(seen(output), allowance);
+          const observed = withOverhead(observedIn(output), allowance);
           return {
             replication,
             values: valuesOf(observed, simulatedBaseline(scenario, replication, allowance)),

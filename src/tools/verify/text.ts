@@ -7,6 +7,7 @@ import { counted, countText, percentText } from '../../words/number.js';
 import { allowanceFor, type Comparison, type VerifyRow } from './comparison.js';
 import type { Feasible } from './plan.js';
 
+/** What `verify` prints: the metrics of the trials (runs on real servers) beside the simulated ones, and the conclusion. */
 export function verifyText(
   comparison: Comparison,
   { warning, notes }: Pick<Feasible, 'warning' | 'notes'>,
@@ -77,16 +78,16 @@ export function remarksOf(comparison: Comparison): readonly string[] {
   const { trials, counted: used, rows, simulated, falseAlarmRatio, assertions } = comparison;
   const { overheadsMs = {}, stallMs } = allowanceFor(trials);
   const overheads = Object.entries(overheadsMs).map(([name, ms]) => `${millisecondsText(ms)} for ${name}`);
-  const named = (i: number): string => (trials.length === 1 ? 'The trial' : `Trial ${i + 1}`);
+  const trialName = (i: number): string => (trials.length === 1 ? 'The trial' : `Trial ${i + 1}`);
   const requests = trials.reduce((sum, { trial }) => sum + (trial.history?.length ?? 0), 0);
   const histories = trials.map(({ history }) => history);
   const unfinished = rows.filter(({ isLowerBound }) => isLowerBound);
-  const alarms =
+  const falseAlarmText =
     falseAlarmRatio > 0.25
       ? 'often reject a right simulation: raise --replications'
       : `reject a right simulation about ${percentText(falseAlarmRatio)} of the time`;
   return [
-    `The limits come from ${counted(simulated.length, 'simulated run')}, and ${alarms}.`,
+    `The limits come from ${counted(simulated.length, 'simulated run')}, and ${falseAlarmText}.`,
     ...(overheads.length === 0 ? [] : [`Simulated latencies include the harness's overhead: ${listed(overheads)}.`]),
     ...(rows.some(({ name }) => name === 'recovery')
       ? [
@@ -96,7 +97,7 @@ export function remarksOf(comparison: Comparison): readonly string[] {
     ...(unfinished.length === 0
       ? []
       : [`On the real cluster, ${namesOf(unfinished)} had not ended: raise stop.after.`]),
-    ...trials.flatMap((each, i) => (used.includes(each) ? [] : `${named(i)} does not count: ${each.trouble}.`)),
+    ...trials.flatMap((each, i) => (used.includes(each) ? [] : `${trialName(i)} does not count: ${each.trouble}.`)),
     ...(histories.includes(undefined) ? ["The API servers' history is not checked for linearizability."] : []),
     ...(histories.every((history) => history === 'linearizable')
       ? [`What the real clients saw (${counted(requests, 'request')}) is linearizable.`]
@@ -142,7 +143,7 @@ export function conclusionOf({ rows, trials, assertions }: Comparison): Conclusi
 const namesOf = (rows: readonly VerifyRow[]): string => listed(rows.map(({ name }) => name));
 
 function disagreement(rows: readonly VerifyRow[]): Conclusion {
-  // In units of what is accepted. What only one side has comes first.
+  // The error in multiples of the tolerance. It is NaN for a metric that only one side has, which then comes first.
   const distance = ({ error, tolerance }: VerifyRow): number => Math.min(Math.abs(error / tolerance) || 1e9, 1e9);
   const misses = rows.filter(({ status }) => status === 'miss').sort((a, b) => distance(b) - distance(a));
   const worst = misses.slice(0, MAX_NAMED).map((row) => {
@@ -155,12 +156,12 @@ function disagreement(rows: readonly VerifyRow[]): Conclusion {
 
 function agreement(rows: readonly VerifyRow[]): Conclusion {
   const having = (wanted: MetricOutcome): readonly VerifyRow[] => rows.filter(({ outcome }) => outcome === wanted);
-  const [agreed, zero, open] = [
+  const [agreed, zero, undecided] = [
     having('agrees').length,
     having('zero').length,
     having('cannot-tell').filter(({ isLowerBound }) => !isLowerBound),
   ];
-  const needs = open.map(({ name, trialsNeeded }) => `${name} needs --trials ${trialsNeeded}`);
+  const needs = undecided.map(({ name, trialsNeeded }) => `${name} needs --trials ${trialsNeeded}`);
   return {
     answer:
       agreed === 0
@@ -168,7 +169,7 @@ function agreement(rows: readonly VerifyRow[]): Conclusion {
         : `Real etcd and the simulation agree on ${counted(agreed, 'metric')}.`,
     reason: sentences(
       zero === 0 ? '' : `Not counted: ${zero} that ${zero === 1 ? 'is' : 'are'} 0 on both sides.`,
-      open.length === 0 ? '' : `To tell an error by a factor of two from chance, ${listed(needs)}.`,
+      undecided.length === 0 ? '' : `To tell an error by a factor of two from chance, ${listed(needs)}.`,
     ),
   };
 }

@@ -95,7 +95,7 @@ export class ApiLoad {
     return this.requests.map((request) => ({ ...request }));
   }
 
-  /** Those whose API servers the users call, in turn. */
+  /** The indexes of the API servers that the users call, round robin. */
   private get machines(): readonly number[] {
     const chosen = this.options.users?.apiserver;
     return chosen === undefined ? this.plane.machines : [chosen - 1];
@@ -108,7 +108,7 @@ export class ApiLoad {
     const timeoutUs = this.options.users?.timeoutUs;
     await sleepUntil(startUs + offsetUs);
     for (let number = 0; !this.isOver; number++) {
-      const place = number % clients.length;
+      const clientIndex = number % clients.length;
       const record: (typeof this.requests)[number] = {
         client: 'user',
         kind: verb,
@@ -116,12 +116,12 @@ export class ApiLoad {
         bytes,
         sentUs: nowUs() - startUs,
         endedUs: undefined,
-        member: `apiserver${machines[place]! + 1}`,
+        member: `apiserver${machines[clientIndex]! + 1}`,
         error: undefined,
       };
       this.requests.push(record);
       const deadline = timeoutUs ? { timeoutMs: timeoutUs / 1000 } : {};
-      void clients[place]!.call({ ...request(number), ...deadline }).then(({ status, text }) => {
+      void clients[clientIndex]!.call({ ...request(number), ...deadline }).then(({ status, text }) => {
         record.endedUs = nowUs() - startUs;
         if (status !== 200) record.error = `${status}: ${/"message":"((?:[^"\\]|\\.)*)"/.exec(text)?.[1] ?? text}`;
       });
@@ -129,7 +129,7 @@ export class ApiLoad {
     }
   }
 
-  /** Keeps a watch open, for the load that it is. */
+  /** Keeps a watch open only to load the API server; its events are discarded. */
   private async watch(machine: number, path: string): Promise<void> {
     const client = this.plane.client(machine);
     for (; !this.isOver; await sleep(1000)) await client.call({ path: `${path}?watch=1&resourceVersion=0` }, () => {});

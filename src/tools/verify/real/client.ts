@@ -40,6 +40,7 @@ export class RealProgram {
   private readonly probes = new Map<string, Channel>();
   /** For watches and keep-alives, by endpoint. */
   private readonly connections = new Map<string, Client>();
+  /** The balancer's state for all channels, created on first use. It is boxed, since the value may be undefined. */
   private shared: { readonly value: unknown } | undefined = undefined;
   private isClosed = false;
 
@@ -92,10 +93,10 @@ export class RealProgram {
 
   private readonly newSubconnection = (endpoint: string, changed: (of: Subconnection) => void): Subconnection => {
     const { endpoints, names, config } = this.parts;
-    const dialling = { address: endpoints.get(endpoint)!, names, config, changed: () => changed(made) };
-    // Nobody opens a watch on it, so it has all that a channel uses.
-    const made = new RealSubconnection(endpoint, dialling) as unknown as Subconnection;
-    return made;
+    const dialling = { address: endpoints.get(endpoint)!, names, config, changed: () => changed(subconnection) };
+    // The cast is safe: only unary calls go through these channels.
+    const subconnection = new RealSubconnection(endpoint, dialling) as unknown as Subconnection;
+    return subconnection;
   };
 
   private envOf(owner: string): PolicyEnv {

@@ -11,7 +11,7 @@ export async function sleepUntil(timeUs: number): Promise<void> {
   if (leftUs > 0) await sleep(leftUs / 1000);
 }
 
-/** A real server did not do what a trial needs. */
+/** A trial (a run of a scenario on real servers) cannot go on. */
 export class TrialFailed extends Error {
   override readonly name = 'TrialFailed';
 }
@@ -23,13 +23,13 @@ export class TrialFailed extends Error {
  */
 export async function until(
   what: string,
-  isSo: () => boolean | Promise<boolean>,
+  condition: () => boolean | Promise<boolean>,
   { patienceMs = 60_000, everyMs = 100 } = {},
 ): Promise<void> {
   const endUs = nowUs() + 1000 * patienceMs;
   for (;;) {
     try {
-      if (await isSo()) return;
+      if (await condition()) return;
     } catch (error) {
       if (error instanceof TrialFailed) throw error;
     }
@@ -71,7 +71,8 @@ export class WallClockSimulator extends Simulator {
     if (timeUs <= this.nowUs) return;
     const dueUs = this.originUs + timeUs;
     const wake = (): void => {
-      this.leadUs = Math.min(Math.max(this.leadUs + (nowUs() - dueUs) / 20, 0), COARSE_US);
+      // Correct the lead by a twentieth of this timer's error.
+      this.leadUs = Math.min(Math.max(this.leadUs + (nowUs() - dueUs) / 20, 0), NODE_TIMER_ERROR_US);
       this.resume(() => this.run(Math.max(this.nowUs, timeUs)));
     };
     // No trial lasts as long as Node's longest timer.
@@ -80,9 +81,9 @@ export class WallClockSimulator extends Simulator {
 }
 
 /** Node's timers are exact to this, µs. */
-const COARSE_US = 1200;
+const NODE_TIMER_ERROR_US = 1200;
 /** The longest time for which the thread does not look for new packets, µs. */
-const NAP_US = 120;
+const MAX_BLOCKING_US = 120;
 /** How much longer than asked the kernel lets a thread sleep, µs. */
 const SLACK_US = 55;
 
@@ -91,6 +92,7 @@ export class ExactTimers {
   /** How many have fired, and how late they were in total. */
   private lateness = { count: 0, totalUs: 0 };
   private readonly pending: { readonly dueUs: number; readonly run: () => void }[] = [];
+  /** Never notified: `Atomics.wait` on it is a precise synchronous sleep. */
   private readonly cell = new Int32Array(new SharedArrayBuffer(4));
   private timer: NodeJS.Timeout | undefined = undefined;
   private isPolling = false;
@@ -112,15 +114,15 @@ export class ExactTimers {
   private arm(): void {
     clearTimeout(this.timer);
     const leftUs = (this.pending[0]?.dueUs ?? Number.POSITIVE_INFINITY) - nowUs();
-    this.isPolling = leftUs < 1000 + COARSE_US;
+    this.isPolling = leftUs < 1000 + NODE_TIMER_ERROR_US;
     if (this.isPolling) setImmediate(this.poll);
-    else if (Number.isFinite(leftUs)) this.timer = setTimeout(() => this.arm(), (leftUs - COARSE_US) / 1000);
+    else if (Number.isFinite(leftUs)) this.timer = setTimeout(() => this.arm(), (leftUs - NODE_TIMER_ERROR_US) / 1000);
   }
 
   private readonly poll = (): void => {
     const { pending, lateness } = this;
     const leftUs = pending[0]!.dueUs - nowUs() - SLACK_US;
-    if (leftUs > 0) Atomics.wait(this.cell, 0, 0, Math.min(leftUs, NAP_US) / 1000);
+    if (leftUs > 0) Atomics.wait(this.cell, 0, 0, Math.min(leftUs, MAX_BLOCKING_US) / 1000);
     const atUs = nowUs();
     // Timers that fire together count once. Otherwise the burst with which a member catches up would pass for a busy machine.
     if (pending[0]!.dueUs <= atUs + SLACK_US) {

@@ -12,7 +12,7 @@ export type Component = (typeof COMPONENTS)[number];
 /** The paths of the programs. */
 export type KubernetesPrograms = Readonly<Record<'kube-apiserver' | Component | 'openssl', string>>;
 
-/** A line of a process's log, or its end. */
+/** A line of a process's log, or the process's exit if `line` is undefined. */
 export interface ProcessEvent {
   readonly atUs: number;
   readonly program: 'kube-apiserver' | Component;
@@ -34,7 +34,7 @@ interface ControlPlaneParts {
 /** There is no kubelet, so this takes the place of its back-off, ms. */
 const RESTART_MS = 1000;
 /** A start with long delays to etcd takes minutes. */
-const START = { patienceMs: 900_000, everyMs: 100 } as const;
+const START_POLLING = { patienceMs: 900_000, everyMs: 100 } as const;
 
 /** Kubernetes without nodes on 127.0.0.1: on each machine an API server, a controller manager and a scheduler. */
 export class ControlPlane {
@@ -91,36 +91,36 @@ export class ControlPlane {
     return new RealApiClient({ port: this.ports[machine]!, ca, token: `${this.token}admin` });
   }
 
-  /** Starts an API server, and waits until it is ready. @param serves is called when it first responds */
-  async startApiserver(machine: number, serves = (): void => {}): Promise<void> {
+  /** Starts an API server, and waits until it is ready. */
+  async startApiserver(machine: number, onFirstResponse = (): void => {}): Promise<void> {
     const child = this.start(machine, 'kube-apiserver');
     const client = this.client(machine);
     const statusOf = async (path: string): Promise<number> => {
       if (hasEnded(child)) throw new TrialFailed(`kube-apiserver has exited: ${this.lastLine}`);
       return (await client.call({ path, timeoutMs: 30_000 })).status;
     };
-    // These polls would add requests to etcd.
+    // Poll without the etcd checks first, since they would add requests to etcd.
     const withoutEtcd = '/readyz?exclude=etcd&exclude=etcd-readiness';
-    await until('kube-apiserver to respond', async () => (await statusOf(withoutEtcd)) > 0, START);
-    serves();
+    await until('kube-apiserver to respond', async () => (await statusOf(withoutEtcd)) > 0, START_POLLING);
+    onFirstResponse();
     for (const path of [withoutEtcd, '/livez', '/readyz']) {
-      await until('kube-apiserver to be ready', async () => (await statusOf(path)) === 200, START);
+      await until('kube-apiserver to be ready', async () => (await statusOf(path)) === 200, START_POLLING);
     }
   }
 
   start(machine: number, program: ProcessEvent['program']): ChildProcess {
     const { processes, programs, flags = {}, onEvent } = this.parts;
     const own = this.running[machine]!;
-    const tell = (line?: string): void => onEvent?.({ atUs: nowUs(), program, machine, line });
+    const emit = (line?: string): void => onEvent?.({ atUs: nowUs(), program, machine, line });
     const onLine = (line: string): void => {
       if (program === 'kube-apiserver') this.lastLine = line;
-      tell(line);
+      emit(line);
     };
     const command = [programs[program], ...this.flagsOf(machine, program), ...(flags[program] ?? [])];
     const child = processes.start(`${program}-${machine + 1}`, command, { onLine });
     own.set(program, child);
     return child.once('exit', () => {
-      tell();
+      emit();
       setTimeout(() => own.get(program) === child && !processes.isStopped && this.start(machine, program), RESTART_MS);
     });
   }

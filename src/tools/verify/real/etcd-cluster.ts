@@ -38,6 +38,7 @@ export class RealMember {
   private child: ChildProcess | undefined = undefined;
   private lastLine = '';
   private isMeantToEnd = false;
+  /** How many overlapping faults keep it down, and how many paused. */
   private readonly faults = { down: 0, paused: 0 };
 
   constructor(cluster: RealCluster, name: string, raft: RaftSettings) {
@@ -63,7 +64,7 @@ export class RealMember {
     return `http://${this.cluster.parts.network.placeOf(this.name).directAddress}`;
   }
 
-  /** Its last words, if it has ended by itself. */
+  /** A message with its last log line, if it has exited unexpectedly. */
   get failure(): string | undefined {
     return this.isUp || this.isMeantToEnd ? undefined : `${this.name} has exited: ${this.lastLine}`;
   }
@@ -90,7 +91,7 @@ export class RealMember {
     };
     const args = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
     this.isMeantToEnd = false;
-    this.child = processes.start(name, [...place.prefix, ...command(name), ...args], { onLine: this.read });
+    this.child = processes.start(name, [...place.prefix, ...command(name), ...args], { onLine: this.onLogLine });
     this.child.once('exit', () => {
       this.role = undefined;
     });
@@ -129,7 +130,7 @@ export class RealMember {
     return ask(new URL(this.url).host, { method, message, timeoutUs });
   }
 
-  private readonly read = (line: string): void => {
+  private readonly onLogLine = (line: string): void => {
     this.lastLine = line;
     // After a graceful shutdown, the process lingers for a second without Raft.
     if (this.isMeantToEnd && line.includes('"stopping remote peer"')) this.role = undefined;
@@ -159,7 +160,7 @@ function flagsOf(raft: RaftSettings): Readonly<Record<string, string | number | 
 }
 
 /** A follower dials its peers again every 100 ms, so by then all streams are open. */
-const CALM_MS = 500;
+const SETTLE_MS = 500;
 
 /** Real members of etcd, as a scenario describes them. */
 export class RealCluster {
@@ -181,7 +182,7 @@ export class RealCluster {
     for (const member of cluster.members) member.start();
     await cluster.settle(undefined);
     parts.network.learnIds(new Map(cluster.members.map(({ name, id }) => [name, BigInt(id).toString(16)])));
-    await sleep(CALM_MS);
+    await sleep(SETTLE_MS);
     await cluster.settle(cluster.members.find(({ name }) => name === config.leader));
     return cluster;
   }
@@ -197,6 +198,7 @@ export class RealCluster {
     return new Map(this.members.map(({ id, name }) => [id, name]));
   }
 
+  /** Waits until all members follow one leader and have caught up, and records their ids. Moves the leadership to `wanted`. */
   private async settle(wanted: RealMember | undefined): Promise<void> {
     const program = basename(this.parts.command(this.members[0]!.name).at(-1)!);
     await until(`the members of ${program} to follow ${wanted?.name ?? 'a leader'}`, async () => {

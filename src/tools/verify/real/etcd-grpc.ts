@@ -170,7 +170,7 @@ export async function ask(address: string, call: Call): Promise<Reply> {
   return reply;
 }
 
-/** The value as it is stored: one that is shorter than its text is not unique. */
+/** A simulated value is an identifying text and a size. This cuts the text to that size, so a very small value may not be unique. */
 export function asStored({ text, sizeBytes }: Value): Value {
   return { text: text.slice(0, sizeBytes), sizeBytes };
 }

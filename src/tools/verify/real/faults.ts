@@ -31,36 +31,40 @@ interface Scene {
 }
 
 type Ending = () => void | Promise<void>;
-/** @returns what ends the fault; for an operation, its work */
+/** @returns a function that ends the fault; for a one-off operation such as a restart, the promise of its completion */
 type Injection<Options> = (scene: Scene, target: RealMember, options: Options) => Ending | Promise<void>;
 
-function real<Declared extends OptionDeclarations>(fault: Fault<Declared>, inject: Injection<OptionValues<Declared>>) {
+/** Pairs the name of a simulated fault with its real implementation, which gets the same parsed options. */
+function realFault<Declared extends OptionDeclarations>(
+  fault: Fault<Declared>,
+  inject: Injection<OptionValues<Declared>>,
+) {
   const withOptions: Injection<FaultConfig['options']> = (scene, target, written) =>
     inject(scene, target, optionValues((fault.options ?? {}) as Declared, written));
   return [fault.name, withOptions] as const;
 }
 
 /** An operator waits for as long as it takes. */
-const PATIENCE = { patienceMs: Number.POSITIVE_INFINITY, everyMs: 50 } as const;
-const OPERATION_US = 600e6;
+const WAIT_FOREVER = { patienceMs: Number.POSITIVE_INFINITY, everyMs: 50 } as const;
+const OPERATION_TIMEOUT_US = 600e6;
 
 /** The faults that can be injected for real, by name. */
 export const REAL_FAULTS: ReadonlyMap<string, Injection<FaultConfig['options']>> = new Map([
-  real(crash, (_, target) => target.takeDown('SIGKILL')),
-  real(stop, (_, target) => target.takeDown('SIGTERM')),
-  real(pause, (_, target) => target.pause()),
-  real(powerOff, (scene, target, { zone }) => {
+  realFault(crash, (_, target) => target.takeDown('SIGKILL')),
+  realFault(stop, (_, target) => target.takeDown('SIGTERM')),
+  realFault(pause, (_, target) => target.pause()),
+  realFault(powerOff, (scene, target, { zone }) => {
     const { cluster, topology, workload } = scene;
-    const beside = topology.programHosts.flatMap((host, i) => (host === target.name ? [i] : []));
-    const site = zone ? topology.zones[target.name]! : { members: [target.name], apiservers: beside };
+    const colocatedApiservers = topology.programHosts.flatMap((host, i) => (host === target.name ? [i] : []));
+    const site = zone ? topology.zones[target.name]! : { members: [target.name], apiservers: colocatedApiservers };
     const members = cluster.members.filter(({ name }) => site.members.includes(name));
     const apiservers = workload.switchOff === undefined ? [] : site.apiservers;
     const hosts = topology.network.hosts.map(({ name }) => name);
-    const dark = new Set([...site.members, ...apiservers.map((i) => topology.programHosts[i]!)]);
+    const poweredOffHosts = new Set([...site.members, ...apiservers.map((i) => topology.programHosts[i]!)]);
     // Cut first, so that nobody hears the kernel close the connections.
-    const reconnect = all([...dark].map((host) => cut(scene, host, hosts, 'both')));
+    const reconnect = combined([...poweredOffHosts].map((host) => cut(scene, host, hosts, 'both')));
     const starts = members.map((member) => member.takeDown('SIGKILL'));
-    const switchOn = all(apiservers.map((i) => workload.switchOff!(i)));
+    const switchOn = combined(apiservers.map((i) => workload.switchOff!(i)));
     return async () => {
       for (const { name } of members) await cluster.parts.network.reboot(name);
       reconnect();
@@ -68,25 +72,25 @@ export const REAL_FAULTS: ReadonlyMap<string, Injection<FaultConfig['options']>>
       switchOn();
     };
   }),
-  real(partition, (scene, target, { from, direction }) => {
+  realFault(partition, (scene, target, { from, direction }) => {
     const { members, network } = scene.topology;
     const clients = network.hosts.slice(members.length).map(({ name }) => name);
     const others = [...(from === 'clients' ? [] : members), ...(from === 'peers' ? [] : clients)];
     return cut(scene, target.name, others, direction);
   }),
-  real(cutLink, (scene, target, { peer, direction }) => {
+  realFault(cutLink, (scene, target, { peer, direction }) => {
     const { members } = scene.topology;
     const next = members[(members.indexOf(target.name) + 1) % members.length]!;
     return cut(scene, target.name, [peer ?? next], direction);
   }),
-  real(packetLoss, ({ cluster }, { name }, { ratio }) =>
+  realFault(packetLoss, ({ cluster }, { name }, { ratio }) =>
     cluster.parts.network.change({ kind: 'egress', host: name, changes: { lossRatio: ratio } }),
   ),
-  real(egressDelay, ({ cluster }, { name }, changes) =>
+  realFault(egressDelay, ({ cluster }, { name }, changes) =>
     cluster.parts.network.change({ kind: 'egress', host: name, changes }),
   ),
-  real(restartMember, restart),
-  real(rollingRestart, async (scene, target, { pauseUs, ...flags }) => {
+  realFault(restartMember, restart),
+  realFault(rollingRestart, async (scene, target, { pauseUs, ...flags }) => {
     const { members } = scene.cluster;
     const first = members.indexOf(target);
     for (const member of [...members.slice(first), ...members.slice(0, first)]) {
@@ -94,15 +98,15 @@ export const REAL_FAULTS: ReadonlyMap<string, Injection<FaultConfig['options']>>
       await restart(scene, member, flags);
     }
   }),
-  real(moveLeader, async ({ cluster }, target) => {
-    await cluster.leader?.ask('MoveLeader', { targetID: target.id }, OPERATION_US);
+  realFault(moveLeader, async ({ cluster }, target) => {
+    await cluster.leader?.ask('MoveLeader', { targetID: target.id }, OPERATION_TIMEOUT_US);
   }),
-  real(defragment, async (_, target) => {
-    await target.ask('Defragment', {}, OPERATION_US);
+  realFault(defragment, async (_, target) => {
+    await target.ask('Defragment', {}, OPERATION_TIMEOUT_US);
   }),
-  real(compact, async (_, target) => {
+  realFault(compact, async (_, target) => {
     const { revision } = (await target.ask('Status')).header;
-    await target.ask('Compact', { revision, physical: true }, OPERATION_US);
+    await target.ask('Compact', { revision, physical: true }, OPERATION_TIMEOUT_US);
   }),
 ]);
 
@@ -113,10 +117,10 @@ function cut({ cluster }: Scene, host: string, others: readonly string[], direct
       ...(direction === 'in' ? [] : [{ from: host, to: other }]),
       ...(direction === 'out' ? [] : [{ from: other, to: host }]),
     ]);
-  return all(links.map((link) => cluster.parts.network.change({ kind: 'block', ...link })));
+  return combined(links.map((link) => cluster.parts.network.change({ kind: 'block', ...link })));
 }
 
-function all(endings: readonly (() => void)[]): () => void {
+function combined(endings: readonly (() => void)[]): () => void {
   return () => {
     for (const end of endings) end();
   };
@@ -131,16 +135,16 @@ async function restart({ cluster, note }: Scene, member: RealMember, { version: 
     ...Object.fromEntries(Object.entries(flags).filter(([, value]) => value !== undefined)),
   };
   member.start();
-  await until('a leader', async () => (await member.ask('Status')).leader !== '0', PATIENCE);
+  await until('a leader', async () => (await member.ask('Status')).leader !== '0', WAIT_FOREVER);
   const committed = Number((await cluster.leader?.ask('Status').catch(() => undefined))?.raftIndex ?? 0);
-  await until('the log', async () => Number((await member.ask('Status')).raftAppliedIndex) >= committed, PATIENCE);
+  await until('the log', async () => Number((await member.ask('Status')).raftAppliedIndex) >= committed, WAIT_FOREVER);
 }
 
 /** Injects one fault of a scenario on time, until the process ends. @param onInjected is called at each injection */
 export async function inject(scene: Scene, fault: FaultConfig, startUs: number, onInjected: () => void): Promise<void> {
   const { action, target, atUs, everyUs, forUs, options } = fault;
   const { cluster, note } = scene;
-  const inject = async (dueUs: number): Promise<void> => {
+  const injectOnce = async (dueUs: number): Promise<void> => {
     const member = resolveTarget(cluster, target);
     if (member === undefined) return note(`${action}: there is no ${target}`);
     onInjected();
@@ -154,11 +158,11 @@ export async function inject(scene: Scene, fault: FaultConfig, startUs: number, 
     } else return;
     note(`${action} ends: ${member.name}`);
   };
-  const from = async (dueUs: number): Promise<void> => {
+  const repeatFrom = async (dueUs: number): Promise<void> => {
     await sleepUntil(dueUs);
-    await Promise.all([inject(dueUs), everyUs > 0 && from(dueUs + everyUs)]);
+    await Promise.all([injectOnce(dueUs), everyUs > 0 && repeatFrom(dueUs + everyUs)]);
   };
-  await from(startUs + atUs);
+  await repeatFrom(startUs + atUs);
 }
 
 function resolveTarget({ members, leader }: RealCluster, target: string): RealMember | undefined {

@@ -11,7 +11,10 @@ import { TrialFailed, type WallClockSimulator } from './clock.js';
 import type { RealCluster } from './etcd-cluster.js';
 import { eventOf, outcomeOf, type Reply } from './etcd-grpc.js';
 
-/** Of the orders and events. driver/main.go has the same number. */
+/**
+ * The version of the protocol: JSON lines, with commands (orders) on stdin and events on stdout. driver/main.go has the same
+ * number.
+ */
 export const DRIVER_PROTOCOL = 1;
 
 type DriverEvent =
@@ -48,7 +51,7 @@ export class GoDriver {
         this.listeners.get(event.id)?.(event);
       },
     });
-    // The trial's process reports what nobody catches.
+    // This error is left uncaught on purpose: trial-process.ts reports it to the parent process.
     this.process.once('close', () => {
       if (!processes.isStopped) throw new TrialFailed(`the driver has ended: ${lastLine}`);
     });
@@ -80,7 +83,7 @@ export class GoDriver {
 
   private watch(client: number, ...[watch, handlers]: Parameters<EtcdClient['watch']>) {
     let isCancelled = false;
-    const heard = (event: DriverEvent): void => {
+    const onEvent = (event: DriverEvent): void => {
       if (isCancelled) return;
       if (event.kind === 'compacted') handlers.canceled?.(Number(event.reply.compactRevision));
       if (event.kind === 'failed')
@@ -90,7 +93,7 @@ export class GoDriver {
       if (events.length > 0) handlers.events(events.map(eventOf), Number(header.revision));
       else handlers[created ? 'created' : 'progress']?.(Number(header.revision));
     };
-    const id = this.order({ kind: 'watch', client, watch }, (event) => this.simulator.resume(() => heard(event)));
+    const id = this.order({ kind: 'watch', client, watch }, (event) => this.simulator.resume(() => onEvent(event)));
     return {
       cancel: (): void => {
         isCancelled = true;
@@ -100,23 +103,23 @@ export class GoDriver {
   }
 
   private keepAlive(client: number, ...[leaseId, handlers]: Parameters<EtcdClient['keepAlive']>) {
-    let unanswered: ((outcome: Outcome) => void) | undefined;
+    let endRenewal: ((outcome: Outcome) => void) | undefined;
     let isOver = false;
-    const heard = (event: DriverEvent): void => {
-      if (event.kind !== 'answered' && !isOver) unanswered ??= handlers.renewing();
+    const onEvent = (event: DriverEvent): void => {
+      if (event.kind !== 'answered' && !isOver) endRenewal ??= handlers.renewing();
       if (event.kind === 'sent') return;
       const outcome =
         event.kind === 'answered'
           ? outcomeOf({ kind: 'lease-keep-alive', leaseId }, event.reply, this.cluster.names)
           : CLIENT_ERRORS.deadlineExceeded;
-      unanswered?.(outcome);
-      unanswered = undefined;
+      endRenewal?.(outcome);
+      endRenewal = undefined;
       if (isOver || (outcome.kind === 'lease' && outcome.ttlSec > 0)) return;
       isOver = true;
       handlers.lost();
     };
     const id = this.order({ kind: 'keep-alive', client, leaseId }, (event) =>
-      this.simulator.resume(() => heard(event)),
+      this.simulator.resume(() => onEvent(event)),
     );
     return {
       cancel: (): void => {

@@ -5,7 +5,7 @@ import type { ResolvedScenario } from '../../../scenario/index.js';
 import { apiserverHosts, type Site, zoneAround } from '../../../scenario/placement.js';
 import type { CommandLine } from './processes.js';
 
-/** The hosts of a trial, and what lies between them. */
+/** The hosts of a trial (a run on real servers), and the network between them. */
 export interface Topology {
   readonly network: ResolvedScenario['network'];
   readonly members: readonly string[];
@@ -30,7 +30,7 @@ export type LinkChange =
 
 /** Where a member runs. Addresses are `host:port`. */
 export interface MemberPlacement {
-  /** Starts a process there. */
+  /** Put before a command, it runs that in the member's network namespace; empty on loopback. */
   readonly prefix: CommandLine;
   readonly listensForClients: string;
   readonly listensForPeers: string;
@@ -76,6 +76,7 @@ export class Links {
   arrivalsUs(from: string, to: string, packet: { readonly atUs: number; readonly bytes: number }): readonly number[] {
     this.simulator.run(packet.atUs);
     const path = this.network.path(from, to);
+    // `packet` also sets `copyUs`, the arrival of a duplicate.
     const times = [path.packet(packet.atUs, packet.bytes), path.copyUs];
     return times.flatMap((timeUs) => (timeUs === LOST ? [] : Math.max(packet.atUs, timeUs - OWN_LATENCY_US)));
   }

@@ -29,11 +29,12 @@ export class RealLoad implements RealWorkload {
   private readonly simulator: WallClockSimulator;
   /** By name and balancer. */
   private readonly programs = new Map<string, RealProgram>();
-  /** With the preparation, by the machine's clock. */
+  /** All requests, including those of `prepare`, timed by the machine's clock. */
   private readonly history: Operation[] = [];
   private readonly driver: GoDriver | undefined;
   private readonly endings: (() => void)[] = [];
   private readonly reported: Record<string, Reported[string]> = {};
+  /** Starts the workload; set by `prepare`. */
   private begin: () => void = () => {};
   private done: () => void = () => {};
   private startUs = 0;
@@ -170,12 +171,12 @@ export class RealLoad implements RealWorkload {
     return client as EtcdClient;
   }
 
-  private send(client: string, asked: Request, carry: (request: Request) => Promise<Outcome>): Promise<Outcome> {
+  private send(client: string, asked: Request, transmit: (request: Request) => Promise<Outcome>): Promise<Outcome> {
     // The ids that etcd chooses are too large for JavaScript's numbers.
     const request = asked.kind === 'lease-grant' ? { leaseId: ++this.leases, ...asked } : storable(asked);
     return new Promise((done) => {
       const ended = this.record(client, request, done);
-      void carry(request).then(ended);
+      void transmit(request).then(ended);
     });
   }
 
@@ -190,6 +191,7 @@ export class RealLoad implements RealWorkload {
   }
 }
 
+/** The request with the text of each value cut to its size, so that the history has what etcd stores. */
 function storable<Kind extends Request>(request: Kind): Kind {
   if (request.kind === 'put') return { ...request, value: asStored(request.value) };
   return request.kind === 'txn' ? { ...request, success: request.success.map(storable) } : request;

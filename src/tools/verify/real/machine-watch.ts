@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { nowUs } from './clock.js';
 
-/** How the machine did during a trial. */
+/** How loaded this machine was during a trial, which is a run on real servers. */
 export interface Conditions {
   /** The longest time for which the harness did not get to run, ms. */
   readonly stallMs: number;
@@ -26,7 +26,7 @@ const BUSY_RATIO = 0.9;
 /** Notices stalls and saturation, which would look like errors of the model. @returns ends the watch */
 export function watchMachine(folder: string): () => Omit<Conditions, 'packetLatenessMs'> {
   const found = { stallMs: 0, diskStallMs: 0, looks: 0, saturated: 0 };
-  const loop = performance.eventLoopUtilization();
+  const loopAtStart = performance.eventLoopUtilization();
   let isOver = false;
   let tickedUs = nowUs();
   const tick = (): void => {
@@ -34,12 +34,12 @@ export function watchMachine(folder: string): () => Omit<Conditions, 'packetLate
     tickedUs = nowUs();
   };
   let busyRatio = watchCores();
-  const look = (): void => {
+  const sampleCores = (): void => {
     found.looks++;
     if (busyRatio() > BUSY_RATIO) found.saturated++;
     busyRatio = watchCores();
   };
-  const timers = [setInterval(tick, TICK_MS), setInterval(look, POLL_INTERVAL_MS)];
+  const timers = [setInterval(tick, TICK_MS), setInterval(sampleCores, POLL_INTERVAL_MS)];
   const watchDisk = async (): Promise<void> => {
     const file = await open(join(folder, 'stall-probe'), 'w');
     for (; !isOver; await sleep(POLL_INTERVAL_MS / 2)) {
@@ -57,7 +57,7 @@ export function watchMachine(folder: string): () => Omit<Conditions, 'packetLate
     tick();
     timers.forEach(clearInterval);
     const { stallMs, diskStallMs, looks, saturated } = found;
-    const clientBusyRatio = performance.eventLoopUtilization(loop).utilization;
+    const clientBusyRatio = performance.eventLoopUtilization(loopAtStart).utilization;
     return { stallMs, diskStallMs, saturatedRatio: saturated / Math.max(1, looks), clientBusyRatio };
   };
 }

@@ -25,7 +25,10 @@ export const CONGESTION_CONTROL = 'reno';
 const CLIENT_PORT = 2379;
 const PEER_PORT = 2380;
 
-/** A network namespace for each member, joined by the packet switch. Only for a process that `UNSHARE` has started. */
+/**
+ * A network namespace for each member, with a VXLAN tunnel to the packet switch (packet-switch.ts), which delays and drops
+ * packets. Only for a process that `UNSHARE` has started.
+ */
 export class Namespaces implements RealNetwork {
   private readonly processes: Processes;
   private readonly topology: Topology;
@@ -131,18 +134,18 @@ export class Namespaces implements RealNetwork {
     await this.processes.run([...(inside ? enter(inside) : []), 'ip', '-batch', '-'], `${commands.join('\n')}\n`);
   }
 
-  private tell(order: SwitchCommand): void {
-    this.switch.send(order, () => {});
+  private tell(command: SwitchCommand): void {
+    this.switch.send(command, () => {});
   }
 
-  private ask(order: SwitchCommand): Promise<unknown> {
+  private ask(command: SwitchCommand): Promise<unknown> {
     return new Promise((resolve, reject) => {
       const ended = (): void => reject(new TrialFailed('the packet switch has ended'));
       this.switch.once('exit', ended).once('message', (answer) => {
         this.switch.off('exit', ended);
         resolve(answer);
       });
-      this.switch.send(order, (error) => error && ended());
+      this.switch.send(command, (error) => error && ended());
     });
   }
 }
@@ -151,6 +154,7 @@ function enter({ pid }: ChildProcess): CommandLine {
   return ['nsenter', '--target', String(pid), '--net'];
 }
 
+/** Sets up one end of a direct link to a member, against which the switch's overhead is measured. */
 function bypass(device: string, address: string): readonly string[] {
   return [`address add ${address}/24 dev ${device}`, `link set ${device} up`];
 }

@@ -9,7 +9,7 @@ import type { RealCluster } from './etcd-cluster.js';
 import { openConnection, send } from './etcd-grpc.js';
 import type { RealRequest } from './workload.js';
 
-/** What the harness adds to the latency of requests, ms. */
+/** What the harness (the client and the packet switch in front of real etcd) adds to the latency of requests, ms. */
 export interface Overhead {
   /** To a small call that a member answers at once. */
   readonly overheadMs: number;
@@ -21,7 +21,7 @@ export interface Overhead {
 const WARM_UP_CALLS = 150;
 const LARGE = { bytes: 32_000, calls: 15, pauseMs: 5 } as const;
 /** The time between two small calls during the trial. */
-const CONTROL_MS = 100;
+const SMALL_CALL_INTERVAL_MS = 100;
 
 /** One way to the members, and how long calls took on it, ms. */
 interface Route {
@@ -32,7 +32,7 @@ interface Route {
 
 /**
  * Measures the harness with status calls that no delay or fault touches, small ones and padded ones. Half of them pass the packet switch,
- * so the difference is the switch's cost. What the others take longer than in the simulator is the client's.
+ * so the difference is the switch's cost. The client's cost is how much longer the other half take than in the simulator.
  */
 export class OverheadMeter {
   private readonly cluster: RealCluster;
@@ -58,20 +58,23 @@ export class OverheadMeter {
       meter.routes[turn % 2]!.large.push(...(await meter.call(turn, LARGE.bytes)));
     }
     let turn = 0;
-    setInterval(async () => meter.routes[++turn % 2]!.small.push(...(await meter.call(turn, 0))), CONTROL_MS);
+    setInterval(
+      async () => meter.routes[++turn % 2]!.small.push(...(await meter.call(turn, 0))),
+      SMALL_CALL_INTERVAL_MS,
+    );
     return meter;
   }
 
   /** @param startUs when the requests' time begins */
   overheadOf(requests: readonly RealRequest[], startUs: number): Overhead {
     const [bypass, switched] = this.routes;
-    const more = (of: readonly number[], than: readonly number[]): number =>
+    const medianExcess = (of: readonly number[], than: readonly number[]): number =>
       of.length === 0 || than.length === 0 ? 0 : Math.max(0, median(of) - median(than));
-    const clientMs = more(bypass.small, [SIMULATED_CALL_MS]);
-    const hopMs = more(switched.small, bypass.small) / 2;
-    const clientMsPerByte = more(bypass.large, bypass.small) / LARGE.bytes;
-    const hopMsPerByte = Math.max(0, more(switched.large, bypass.large) - 2 * hopMs) / LARGE.bytes;
-    const added = (request: RealRequest): number => {
+    const clientMs = medianExcess(bypass.small, [SIMULATED_CALL_MS]);
+    const hopMs = medianExcess(switched.small, bypass.small) / 2;
+    const clientMsPerByte = medianExcess(bypass.large, bypass.small) / LARGE.bytes;
+    const hopMsPerByte = Math.max(0, medianExcess(switched.large, bypass.large) - 2 * hopMs) / LARGE.bytes;
+    const overheadMsOf = (request: RealRequest): number => {
       const { hops, copies } = this.pathOf(request, startUs);
       return clientMs + hops * hopMs + request.bytes * (clientMsPerByte + copies * hopMsPerByte);
     };
@@ -79,7 +82,7 @@ export class OverheadMeter {
     const operations = [...groupBy(succeeded, ({ kind }) => operationOf(kind))];
     return {
       overheadMs: clientMs + 2 * hopMs,
-      overheadsMs: Object.fromEntries(operations.map(([name, own]) => [name, median(own.map(added))])),
+      overheadsMs: Object.fromEntries(operations.map(([name, own]) => [name, median(own.map(overheadMsOf))])),
     };
   }
 
@@ -91,6 +94,7 @@ export class OverheadMeter {
     const leader = roles.findLast(({ role, atUs }) => role === 'leader' && atUs <= startUs + sentUs);
     const forwards = leader?.member === member ? 0 : 1;
     return {
+      // Two hops for the client, two for the quorum (a keep-alive needs none), and two if a follower forwards the request.
       hops: (kind === 'lease-keep-alive' ? 2 : 4) + 2 * forwards,
       copies: isWrite ? members.length + forwards : 1,
     };

@@ -19,7 +19,7 @@ export type SwitchCommand =
 const BUFFER_BYTES = 8 * 2 ** 20;
 
 const timers = new ExactTimers();
-const endings = new Map<number, () => void>();
+const undoById = new Map<number, () => void>();
 let links: Links;
 
 function start({ members, programHosts }: Topology): void {
@@ -44,11 +44,11 @@ function start({ members, programHosts }: Topology): void {
 }
 
 process.on('disconnect', () => process.exit());
-process.on('message', (order: SwitchCommand) => {
-  if (order.kind === 'start') {
-    links = new Links(order.topology);
-    start(order.topology);
-  } else if (order.kind === 'begin') endings.set(order.id, links.change(order.change));
-  else if (order.kind === 'end') endings.get(order.id)?.();
+process.on('message', (command: SwitchCommand) => {
+  if (command.kind === 'start') {
+    links = new Links(command.topology);
+    start(command.topology);
+  } else if (command.kind === 'begin') undoById.set(command.id, links.change(command.change));
+  else if (command.kind === 'end') undoById.get(command.id)?.();
   else process.send!(timers.takeLatenessUs());
 });

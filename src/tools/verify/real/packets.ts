@@ -18,9 +18,10 @@ export const addressOf = (subnet: number, host: number): string => `10.77.${subn
 /** The two ends of a link from the harness to a member that does not pass the switch. */
 export const bypassOf = (host: number) => ({ harness: `10.78.${host}.1`, member: `10.78.${host}.2` });
 
-const ETHERNET = 8;
-const IP = ETHERNET + 14;
-const TCP = 6;
+/** A frame has 8 bytes of VXLAN header, 14 of Ethernet, and then IPv4, with the source at bytes 12-15 and the destination at 16-19. */
+const ETHERNET_OFFSET = 8;
+const IP_OFFSET = ETHERNET_OFFSET + 14;
+const TCP_PROTOCOL = 6;
 
 export interface Packet {
   readonly subnet: number;
@@ -35,23 +36,28 @@ export interface Packet {
  * @returns undefined for any other packet
  */
 export function redirect(frame: Buffer): Packet | undefined {
-  if (frame.length < IP + 40 || frame.readUInt16BE(IP - 2) !== 0x0800 || frame[IP + 9] !== TCP) return undefined;
-  const tcp = IP + 4 * (frame[IP]! & 15);
-  const to = frame[IP + 19]!;
+  if (
+    frame.length < IP_OFFSET + 40 ||
+    frame.readUInt16BE(IP_OFFSET - 2) !== 0x0800 ||
+    frame[IP_OFFSET + 9] !== TCP_PROTOCOL
+  )
+    return undefined;
+  const tcpOffset = IP_OFFSET + 4 * (frame[IP_OFFSET]! & 15);
+  const to = frame[IP_OFFSET + 19]!;
   frame.writeUIntBE(to, 4, 3);
-  // An interface drops what seems to come from itself.
-  frame[ETHERNET + 11] = 2;
-  writeChecksum(frame, tcp);
-  const payloadBytes = frame.length - tcp - 4 * (frame[tcp + 12]! >> 4);
-  return { subnet: frame[IP + 18]!, from: frame[IP + 15]!, to, payloadBytes };
+  // Change the source MAC address, since an interface drops frames that seem to come from itself.
+  frame[ETHERNET_OFFSET + 11] = 2;
+  writeChecksum(frame, tcpOffset);
+  const payloadBytes = frame.length - tcpOffset - 4 * (frame[tcpOffset + 12]! >> 4);
+  return { subnet: frame[IP_OFFSET + 18]!, from: frame[IP_OFFSET + 15]!, to, payloadBytes };
 }
 
 /** The sender leaves TCP's checksum to its network card, and a virtual one computes none. Source: RFC 9293, 3.1. */
-function writeChecksum(frame: Buffer, tcp: number): void {
-  frame.writeUInt16BE(0, tcp + 16);
-  let sum = TCP + frame.length - tcp;
-  for (let i = IP + 12; i < IP + 20; i += 2) sum += (frame[i]! << 8) | frame[i + 1]!;
-  for (let i = tcp; i < frame.length; i += 2) sum += (frame[i]! << 8) | (frame[i + 1] ?? 0);
+function writeChecksum(frame: Buffer, tcpOffset: number): void {
+  frame.writeUInt16BE(0, tcpOffset + 16);
+  let sum = TCP_PROTOCOL + frame.length - tcpOffset;
+  for (let i = IP_OFFSET + 12; i < IP_OFFSET + 20; i += 2) sum += (frame[i]! << 8) | frame[i + 1]!;
+  for (let i = tcpOffset; i < frame.length; i += 2) sum += (frame[i]! << 8) | (frame[i + 1] ?? 0);
   while (sum > 0xffff) sum = (sum % 0x10000) + Math.floor(sum / 0x10000);
-  frame.writeUInt16BE(0xffff - sum, tcp + 16);
+  frame.writeUInt16BE(0xffff - sum, tcpOffset + 16);
 }

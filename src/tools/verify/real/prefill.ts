@@ -20,7 +20,7 @@ const SCRATCH = '~prefill/';
  */
 export async function prefill(database: Prefill, send: (request: Request) => Promise<Outcome>): Promise<void> {
   const { sizeBytes, freeRatio, keys, history } = database;
-  const sent = async (request: Request): Promise<number> => {
+  const sendForRevision = async (request: Request): Promise<number> => {
     const outcome = await send(request);
     if (outcome.kind === 'error') throw new TrialFailed(`the database cannot be prefilled: ${outcome.text}`);
     return outcome.header.revision;
@@ -33,17 +33,17 @@ export async function prefill(database: Prefill, send: (request: Request) => Pro
       const success = Array.from({ length: Math.min(perTxn, count - from) }, (_, i) => {
         return { kind: 'put', key: prefix + String(from + i).padStart(digits, '0'), value } as const;
       });
-      await sent({ kind: 'txn', compares: [], success, failure: [] });
+      await sendForRevision({ kind: 'txn', compares: [], success, failure: [] });
     }
   };
   const writeAndDelete = async (count: number, valueBytes: number): Promise<number> => {
     await write({ prefix: SCRATCH, keys: count, valueBytes });
-    return sent({ kind: 'delete-range', key: SCRATCH, rangeEnd: prefixRangeEnd(SCRATCH) });
+    return sendForRevision({ kind: 'delete-range', key: SCRATCH, rangeEnd: prefixRangeEnd(SCRATCH) });
   };
   const groups = (database.parts ?? [database]).map(groupOf);
   for (const group of groups) await write(group);
   const unusedRatio = freeRatio + ((1 - freeRatio) * history) / (keys + history);
   const revision = await writeAndDelete(Math.round((sizeBytes * unusedRatio) / FILLER_BYTES), FILLER_BYTES);
-  await sent({ kind: 'compact', revision });
+  await sendForRevision({ kind: 'compact', revision });
   await writeAndDelete(history, groups[0]!.valueBytes);
 }

@@ -13,9 +13,9 @@ import { endpointsOf } from './workload.js';
 
 const TITLES = { 'kube-controller-manager': 'controller manager', 'kube-scheduler': 'scheduler' } as const;
 const LEASE_METRICS = { 'kube-controller-manager': 'kcm_lease', 'kube-scheduler': 'scheduler_lease' } as const;
-const START = { patienceMs: 900_000, everyMs: 200 } as const;
+const START_POLLING = { patienceMs: 900_000, everyMs: 200 } as const;
 /** The controllers' first syncs are over by then, ms. */
-const CALM_MS = 3000;
+const SETTLE_MS = 3000;
 
 /** The workloads `kubernetes` and `kube-apiserver-init`, with real processes. */
 export class RealKubernetes implements RealWorkload {
@@ -24,7 +24,7 @@ export class RealKubernetes implements RealWorkload {
   private readonly programs: KubernetesPrograms;
   private readonly components: ComponentEvent[] = [];
   private readonly reachedUs = new Map<string, number>();
-  /** The machine on which each component works. */
+  /** The machine that holds each component's leader-election lease. */
   private readonly holders = new Map<string, number>();
   private plane: ControlPlane | undefined = undefined;
   private load: ApiLoad | undefined = undefined;
@@ -38,6 +38,7 @@ export class RealKubernetes implements RealWorkload {
 
   async prepare(): Promise<void> {
     const { kind, options: written } = this.scenario.workload;
+    // `kube-apiserver-init` measures the start itself: it has neither these options nor a load, and `run` starts its processes.
     const options = kind === kubeApiserverInit.kind ? undefined : optionValues(OPTIONS, written);
     const common = options ?? optionValues(kubeApiserverInit.options!, written);
     const election = [
@@ -54,7 +55,7 @@ export class RealKubernetes implements RealWorkload {
         'kube-controller-manager': election,
         'kube-scheduler': election,
       },
-      onEvent: (event) => this.heard(event),
+      onEvent: (event) => this.onProcessEvent(event),
     });
     this.plane = plane;
     if (this.isRestart) await this.startWithoutDelays();
@@ -66,7 +67,7 @@ export class RealKubernetes implements RealWorkload {
     }
     this.load = new ApiLoad(plane, options);
     await this.load.prepare();
-    await sleep(CALM_MS);
+    await sleep(SETTLE_MS);
   }
 
   async run(startUs: number): Promise<void> {
@@ -100,14 +101,18 @@ export class RealKubernetes implements RealWorkload {
     });
     await Promise.all(ready);
     const client = plane.client(machine);
-    await until('the controller manager to get its lease', () => this.holders.has(COMPONENTS[0]), START);
+    await until('the controller manager to get its lease', () => this.holders.has(COMPONENTS[0]), START_POLLING);
     for (const namespace of ['default', 'kube-system']) {
       // From the watch cache, so that the polls add no requests to etcd.
       const path = `/api/v1/namespaces/${namespace}/serviceaccounts/default?resourceVersion=0`;
-      await until('the default service accounts', async () => (await client.call({ path })).status === 200, START);
+      await until(
+        'the default service accounts',
+        async () => (await client.call({ path })).status === 200,
+        START_POLLING,
+      );
     }
     this.reached('default_service_accounts');
-    await until('the scheduler to get its lease', () => this.holders.has(COMPONENTS[1]), START);
+    await until('the scheduler to get its lease', () => this.holders.has(COMPONENTS[1]), START_POLLING);
     this.reached('total');
   }
 
@@ -118,7 +123,7 @@ export class RealKubernetes implements RealWorkload {
     const restores = members.map(({ name }) => parts.network.change({ kind: 'egress', host: name, changes }));
     await this.start(0);
     for (const restore of restores) restore();
-    await sleep(CALM_MS);
+    await sleep(SETTLE_MS);
   }
 
   private get isRestart(): boolean {
@@ -146,12 +151,12 @@ export class RealKubernetes implements RealWorkload {
     );
   }
 
-  /** With several API servers, the last one counts. */
+  /** Records the time of a startup milestone. With several API servers, the last one counts. */
   private reached(step: string): void {
     this.reachedUs.set(step, nowUs());
   }
 
-  private heard({ atUs, program, machine, line }: ProcessEvent): void {
+  private onProcessEvent({ atUs, program, machine, line }: ProcessEvent): void {
     if (program === 'kube-apiserver') return;
     const event = { atUs, component: TITLES[program], machine };
     if (line !== undefined && /successfully acquired lease/i.test(line)) {

@@ -46,7 +46,8 @@ export class Relays implements RealNetwork {
     const peerAddresses = await Promise.all(
       members.map((member, i) => relays.listen(member, (first) => [relays.senderOf(first, member), ports[2 * i + 1]!])),
     );
-    // Only now, or a relay could take one of them.
+    // Two per member, for clients and for peers. They are chosen last, or a relay could take one; the routes above read them
+    // lazily.
     ports.push(...(await freePorts(2 * members.length)));
     for (const [i, member] of members.entries()) {
       const [forClients, forPeers] = [`127.0.0.1:${ports[2 * i]}`, `127.0.0.1:${ports[2 * i + 1]}`];
@@ -119,7 +120,7 @@ export class Relays implements RealNetwork {
 
   /** Passes data on in order, and then the end of the connection. @returns passes on data that has been read already */
   private carry(source: Socket, sink: Socket, [from, to]: readonly [string, string]): (data: Buffer) => void {
-    /** Without data: the end. */
+    /** An entry without data stands for the end of the connection. */
     const queue: { readonly data: Buffer | undefined; hasArrived: boolean }[] = [];
     let bytes = 0;
     const transmit = (piece: (typeof queue)[number]): void => {

@@ -17,7 +17,7 @@ export function temporaryFolder(): string {
 const GRACE_MS = 5000;
 
 /**
- * Runs a trial in a process of its own, and waits until nothing is left of it.
+ * Runs a trial (a scenario on real servers) in a child process, and waits until its processes and files are gone.
  *
  * @throws TrialFailed; an `AbortError` if the signal ended it
  */
@@ -42,6 +42,7 @@ export async function startTrial(
     printed += text;
   });
   const exited = new Promise<void>((done) => child.once('exit', () => done()).once('error', () => done()));
+  // Without a PID namespace, `setpriv` has the kernel kill each server when the trial's process dies.
   const setpriv = isIsolated ? undefined : findProgram('setpriv');
   const start: TrialStart = { order, prefix: setpriv === undefined ? [] : [setpriv, '--pdeathsig', 'KILL'] };
   child.send(start, () => {});

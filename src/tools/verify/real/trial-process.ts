@@ -7,7 +7,7 @@ import { runTrial, type Trial, type TrialOptions } from './trial.js';
 
 export interface TrialStart {
   readonly order: TrialOptions;
-  /** Starts each server. */
+  /** Put before each server's command, such as `setpriv --pdeathsig KILL`. */
   readonly prefix: CommandLine;
 }
 
@@ -17,6 +17,7 @@ export type TrialMessage =
   | { readonly kind: 'failed'; readonly error: Pick<Error, 'name' | 'message' | 'stack'> };
 
 const folder = process.argv[2]!;
+// Until the start message arrives, this only serves to delete the folder.
 let processes = new Processes(folder);
 
 const tell = (message: TrialMessage): void => void process.send!(message, () => {});

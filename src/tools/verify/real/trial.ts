@@ -52,22 +52,23 @@ export interface Trial extends WorkloadRecord {
  * @param begins is called when the workload does
  * @throws TrialFailed
  */
-export async function runTrial(order: TrialOptions, processes: Processes, begins: () => void): Promise<Trial> {
-  const { scenario, kubernetes, keepsFiles } = order;
-  const seed = `${scenario.seed}/${order.replication}`;
+export async function runTrial(options: TrialOptions, processes: Processes, begins: () => void): Promise<Trial> {
+  const { scenario, kubernetes, keepsFiles } = options;
+  const seed = `${scenario.seed}/${options.replication}`;
   const topology = { ...topologyOf(scenario), seed };
-  const network: RealNetwork = await (order.network === 'namespaces'
+  const network: RealNetwork = await (options.network === 'namespaces'
     ? Namespaces.open(processes, topology)
     : Relays.open(topology));
-  const cluster = await RealCluster.start(scenario.cluster, { processes, network, command: () => [order.etcd] });
+  const cluster = await RealCluster.start(scenario.cluster, { processes, network, command: () => [options.etcd] });
   const workload =
     kubernetes === undefined
-      ? new RealLoad(scenario, cluster, { seed, driver: order.driver })
+      ? new RealLoad(scenario, cluster, { seed, driver: options.driver })
       : new RealKubernetes(scenario, cluster, kubernetes);
   await workload.prepare();
   const meter = await OverheadMeter.start(cluster);
   const scrapes = keepsFiles ? await scrapesOf(cluster, 'start') : {};
 
+  // Resets the measurement, so that it leaves out the setup.
   await network.lateness();
   begins();
   const endWatch = watchMachine(processes.folder);
@@ -77,6 +78,7 @@ export async function runTrial(order: TrialOptions, processes: Processes, begins
   const injectionsUs: number[] = [];
   const onInjected = (): void => void injectionsUs.push(nowUs() - startUs);
   const never = (): Promise<never> => new Promise(() => {});
+  // A fault ends the trial only by throwing.
   await Promise.race([
     sleepUntil(startUs + scenario.stop.afterUs),
     workload.run(startUs).then(() => scenario.stop.whenDone || never()),
@@ -108,7 +110,7 @@ export async function runTrial(order: TrialOptions, processes: Processes, begins
 
 /** A member that is down or paused has none. */
 async function scrapesOf({ members }: RealCluster, when: string): Promise<Record<string, string>> {
-  const scrapes = await ofAll(members, async ({ name, url }) => {
+  const scrapes = await successfulAnswers(members, async ({ name, url }) => {
     const response = await fetch(`${url}/metrics`, { signal: AbortSignal.timeout(1000) });
     return [`${name}-${when}.prom`, await response.text()] as const;
   });
@@ -117,7 +119,7 @@ async function scrapesOf({ members }: RealCluster, when: string): Promise<Record
 
 /** As `etcdctl endpoint status -w json` prints it, with ids that are too large for JavaScript's numbers. */
 async function statusOf({ members }: RealCluster): Promise<Record<string, string>> {
-  const statuses = await ofAll(members, async (member) => {
+  const statuses = await successfulAnswers(members, async (member) => {
     const { header, ...status } = await member.ask('Status', {}, 1e6);
     const { clusterId, memberId, revision, raftTerm } = header;
     const known = Object.entries(status).filter(([, value]) => value !== '0' && value.toString() !== '');
@@ -127,7 +129,7 @@ async function statusOf({ members }: RealCluster): Promise<Record<string, string
   return { 'status.json': `${JSON.stringify(statuses).replace(/"(\d+)"/g, '$1')}\n` };
 }
 
-async function ofAll<Answer>(members: readonly RealMember[], ask: (member: RealMember) => Promise<Answer>) {
+async function successfulAnswers<Answer>(members: readonly RealMember[], ask: (member: RealMember) => Promise<Answer>) {
   const results = await Promise.allSettled(members.map(ask));
   return results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
 }
