@@ -33,13 +33,17 @@ import { chosenWindows, type LabelledWindow, samplesOf, usableWindows } from './
 import { fitThresholds } from './training/thresholds.js';
 import { train } from './training/train.js';
 
+/**
+ * `etcdsim forecast evaluate`: scores classifiers of the leader's state on windows of its counters. An episode is a period in one
+ * state, and a setting is a named recipe for simulating episodes.
+ */
 export default async function evaluateModels(
   _session: Session,
   models: readonly string[],
   options: OptionsOf<typeof evaluateCommand>,
 ): Promise<void> {
   const destination = await Destination.of(options);
-  const { data, train, retrain, repeats, windows, seed } = options;
+  const { data, train: trainingFile, retrain, repeats, windows, seed } = options;
   if (data !== undefined && (options.episodes !== undefined || options.jobs !== undefined)) {
     const flag = options.episodes === undefined ? '--jobs' : '--episodes';
     throw new UsageError(`${flag} is for new episodes, expected no --data beside it`);
@@ -52,7 +56,7 @@ export default async function evaluateModels(
   const names = models.length > 0 ? models : MODEL_KINDS.map((kind) => `${trainedOn}-${kind}`);
   checkNames(names.map((name) => basename(name, '.json')));
   const classifiers = names.map((name) => ({ ...loadModel(name), name: basename(name, '.json') }));
-  const baselines = train === undefined ? [] : trainedBaselines(usableWindows(train, 'training'));
+  const baselines = trainingFile === undefined ? [] : trainedBaselines(usableWindows(trainingFile, 'training'));
 
   let samples: readonly LabelledWindow[];
   if (data === undefined) {
@@ -88,7 +92,7 @@ export default async function evaluateModels(
         version: version(),
         models: names,
         data: data === undefined ? { setting: setting.name, episodes } : fileEntry(data),
-        ...(train === undefined ? {} : { train: fileEntry(train) }),
+        ...(trainingFile === undefined ? {} : { train: fileEntry(trainingFile) }),
         retrain: retrain === true,
         windows,
         repeats,

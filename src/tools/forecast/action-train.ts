@@ -15,6 +15,7 @@ import { usableWindows } from './samples.js';
 import { predictionsCsv, probes } from './training/predictions.js';
 import { train } from './training/train.js';
 
+/** `etcdsim forecast train`: writes a model and its model card. `unseen` is the share of the episodes held out for testing. */
 export default async function trainModel(
   _session: Session,
   { model: kind, data, out, unseen, seed, tensorflow, predictions }: OptionsOf<typeof trainCommand>,

@@ -21,9 +21,10 @@ import { BESIDE, COSTS, cellsOf } from './value.js';
 import { valueReport } from './value-report.js';
 import { lengthFigure, valueText } from './value-text.js';
 
-const AXIS = 'client.balancer';
-const AXES = [AXIS, 'faults', 'workload'];
+const POLICY_AXIS = 'client.balancer';
+const ALLOWED_AXES = [POLICY_AXIS, 'faults', 'workload'];
 
+/** `etcdsim forecast value`: sweeps a scenario, and reports where each balancer policy does better or worse than the baseline. */
 export default async function value(
   session: Session,
   name: string,
@@ -35,25 +36,26 @@ export default async function value(
   const source = readScenario(name);
   const valid = await loadScenario(source, { set: settingsOf(options) });
   const { scenario } = valid;
-  const policies = scenario.sweep.axes.find(({ path }) => path === AXIS)?.values ?? [];
+  const policies = scenario.sweep.axes.find(({ path }) => path === POLICY_AXIS)?.values ?? [];
   if (!policies.includes(baseline)) {
     throw new UsageError(
       `--baseline ${baseline}: not among ${scenario.name}'s policies: ${policies.join(', ') || 'it has none'}`,
-      `write sweep: {axes: {${AXIS}: [${baseline}, ...]}}`,
+      `write sweep: {axes: {${POLICY_AXIS}: [${baseline}, ...]}}`,
     );
   }
   const replications = options.replications ?? scenario.sweep.replications;
   checkComparable(scenario.name, scenario.sweep.axes, replications);
   const sweep = { ...(await prepareSweep(source, valid, options.jobs)), replications, signal: interruption(session) };
-  const { cells, rows: figures } = await withProgress(`runs of ${scenario.name}`, ({ update }) =>
+  const { cells, rows: metricRows } = await withProgress(`runs of ${scenario.name}`, ({ update }) =>
     runSweep({ ...sweep, onProgress: update }),
   );
-  const comparison = { axis: AXIS, baseline, metrics: Object.keys({ ...COSTS, ...BESIDE }) };
+  const comparison = { axis: POLICY_AXIS, baseline, metrics: Object.keys({ ...COSTS, ...BESIDE }) };
+  // `readTogether` widens the confidence intervals for multiple comparisons.
   const rows = readTogether(pairedDifferences(scenario.name, cells, comparison));
-  const right = figures
+  const accuracies = metricRows
     .filter(({ metric }) => metric === 'forecast_right')
-    .map(({ cell: { [AXIS]: value = '', ...cell }, mean }) => ({ cell, value, mean }));
-  const report = { baseline: policyLabel(baseline), cells: cellsOf(rows, right) };
+    .map(({ cell: { [POLICY_AXIS]: value = '', ...cell }, mean }) => ({ cell, value, mean }));
+  const report = { baseline: policyLabel(baseline), cells: cellsOf(rows, accuracies) };
   const text = valueText(report);
   const figure = lengthFigure(report);
   await out.write({
@@ -71,29 +73,32 @@ export default async function value(
 
 /** @throws UsageError if the answer could not describe the sweep, or has nothing to compare */
 function checkComparable(name: string, axes: readonly SweepAxis[], replications: number): void {
-  const other = axes.find(({ path }) => !AXES.includes(path));
+  const other = axes.find(({ path }) => !ALLOWED_AXES.includes(path));
   if (other !== undefined) {
-    throw new UsageError(`axis ${other.path}: expected only ${AXES.join(', ')}`, 'etcdsim compare takes any axes');
+    throw new UsageError(
+      `axis ${other.path}: expected only ${ALLOWED_AXES.join(', ')}`,
+      'etcdsim compare takes any axes',
+    );
   }
   const valuesOf = (path: string) => axes.find((axis) => axis.path === path)?.values ?? [];
   if (valuesOf('faults').length === 0) {
     throw new UsageError(`${name}: expected an axis faults, found none`, 'write sweep: {axes: {faults: [[], [...]]}}');
   }
-  if (valuesOf(AXIS).length < 2) {
-    throw new UsageError(`axis ${AXIS}: expected another policy besides the baseline, found none`);
+  if (valuesOf(POLICY_AXIS).length < 2) {
+    throw new UsageError(`axis ${POLICY_AXIS}: expected another policy besides the baseline, found none`);
   }
   if (replications < 2) {
     throw new UsageError('--replications 1: expected at least 2', 'one pair gives no confidence interval');
   }
   const labels = {
-    [AXIS]: valuesOf(AXIS).map(policyLabel),
+    [POLICY_AXIS]: valuesOf(POLICY_AXIS).map(policyLabel),
     faults: valuesOf('faults').map((value) => regimeOf(value).label),
     workload: valuesOf('workload').map(trafficOf),
   };
   for (const [path, own] of Object.entries(labels)) {
-    const twice = own.find((label, i) => own.indexOf(label) < i);
-    if (twice === undefined) continue;
-    const message = `axis ${path}: two values would both be called "${twice}" in the summary`;
+    const duplicate = own.find((label, i) => own.indexOf(label) < i);
+    if (duplicate === undefined) continue;
+    const message = `axis ${path}: two values would both be called "${duplicate}" in the summary`;
     throw new UsageError(message, 'leave one of them out');
   }
 }

@@ -25,15 +25,20 @@ export function confusionSvg({ name, scores }: Evaluation): string {
   });
   scores.confusion.forEach((row, truth) => {
     const total = sum(row);
-    row.forEach((count, said) => {
+    row.forEach((count, predicted) => {
       const share = total === 0 ? 0 : count / total;
-      const [x, y] = [LEFT + CELL.width * said, TOP + CELL.height * truth];
-      const [middle, center] = [x + CELL.width / 2 - 1, y + CELL.height / 2 - 1];
+      const [x, y] = [LEFT + CELL.width * predicted, TOP + CELL.height * truth];
+      const [centerX, centerY] = [x + CELL.width / 2 - 1, y + CELL.height / 2 - 1];
       const color = share > 0.6 ? CARD : INK;
       parts.push(
         `<rect x="${px(x)}" y="${px(y)}" width="${CELL.width - 2}" height="${CELL.height - 2}" rx="4" fill="${COLORS['member-1'].light}" fill-opacity="${(0.06 + share * 0.9).toFixed(2)}"/>`,
-        textAt(middle, center, `${Math.round(share * 1000) / 10} %`, { anchor: 'middle', size: 14, bold: true, color }),
-        textAt(middle, center + 17, String(count), { anchor: 'middle', size: 12, color }),
+        textAt(centerX, centerY, `${Math.round(share * 1000) / 10} %`, {
+          anchor: 'middle',
+          size: 14,
+          bold: true,
+          color,
+        }),
+        textAt(centerX, centerY + 17, String(count), { anchor: 'middle', size: 12, color }),
       );
     });
   });

@@ -32,6 +32,9 @@ type Row = Readonly<Record<string, string | number>>;
 /**
  * Simulates the episodes of a data set. The number of threads does not change the result.
  *
+ * An episode is a period in which the leader is in one state, and a session is one simulation of several episodes. A window has the
+ * rates of the leader's counters over a few seconds; it is clean if it has rates and the state did not change in it.
+ *
  * @returns the CSV files, the text of the cluster's scenario, and what happened in total
  */
 export async function makeDataSet({ setting, seed, ...options }: DataSetOptions) {
@@ -72,7 +75,7 @@ function windowRows(rows: readonly WindowRow[], offsetS: number, { windowS, scra
   return rows.map(({ episode, timeS, leader, target, sinceChangeS, state, steady, features }, i) => {
     if (episode !== rows[i - 1]?.episode) cleanInEpisode = 0;
     const isClean = features !== undefined && steady;
-    const isApart = isClean && cleanInEpisode++ % scrapesPerWindow === 0;
+    const isNonOverlapping = isClean && cleanInEpisode++ % scrapesPerWindow === 0;
     const rates = COUNTERS.map((counter, place) => [
       columnOf(counter, windowS),
       features === undefined ? '' : rounded(features[place]!, 4),
@@ -89,7 +92,7 @@ function windowRows(rows: readonly WindowRow[], offsetS: number, { windowS, scra
       t_since_change_s: rounded(sinceChangeS, 3),
       ...Object.fromEntries(rates),
       window_clean: Number(isClean),
-      window_nonoverlap: Number(isApart),
+      window_nonoverlap: Number(isNonOverlapping),
     };
   });
 }

@@ -5,8 +5,8 @@ import { mean } from '../../run/sweep/statistics.js';
 import type { Evaluation, Split } from './evaluation.js';
 import { episodesOf } from './samples.js';
 
-/** F1 per state in the thesis's table 6.2. */
-const TABLE_62: Readonly<Record<string, readonly number[]>> = {
+/** F1 per state in table 6.2 of the thesis that these classifiers come from; see docs/studies/thesis.md. */
+const THESIS_F1: Readonly<Record<string, readonly number[]>> = {
   xgboost: [0.9363, 0.9735, 0.8589, 0.8987],
   ann: [0.8194, 0.941, 0.8384, 0.8912],
 };
@@ -14,17 +14,17 @@ const FEATURE_NAMES = ['WAL bytes', 'client bytes', 'peer bytes', 'heartbeat fai
 
 /** One row per model and state, then the mean of its states; the columns of scores.csv. */
 function scoreRows({ name, scores, f1, macroF1 }: Evaluation, digits: number) {
-  const thesis = Object.entries(TABLE_62).find(([kind]) => name === kind || name.endsWith(`-${kind}`))?.[1];
+  const thesis = Object.entries(THESIS_F1).find(([kind]) => name === kind || name.endsWith(`-${kind}`))?.[1];
   const macro = { precision: undefined, recall: undefined, f1: scores.macroF1 };
   return [...STATES, 'macro'].map((state, i) => {
-    const { precision, recall, f1: whole } = scores.classes[i] ?? macro;
+    const { precision, recall, f1: overallF1 } = scores.classes[i] ?? macro;
     const repeats = f1[i] ?? macroF1;
     return {
       model: name,
       state,
       precision: decimal(precision, digits),
       recall: decimal(recall, digits),
-      f1: decimal(whole, digits),
+      f1: decimal(overallF1, digits),
       f1_repeats_mean: decimal(repeats.mean, digits),
       f1_repeats_deviation: decimal(repeats.deviation, digits),
       table_6_2: decimal(thesis?.[i] ?? (thesis && mean(thesis)), digits),

@@ -6,7 +6,7 @@ import { COUNTERS, type LeaderCondition, STATES } from '../../model/forecast/fea
 import { mean } from '../../run/sweep/statistics.js';
 import { episodesOf, type LabelledWindow } from './samples.js';
 
-/** The true state of one window, and what a classifier said. */
+/** The leader's true state in one time window, and the predicted one (`said`). An episode is a period in one state. */
 export interface Classification {
   readonly episode: number;
   readonly truth: LeaderCondition;
@@ -71,7 +71,7 @@ export function persistenceVerdicts(samples: readonly LabelledWindow[]): Classif
 }
 
 /**
- * Scores with their spread over repeats.
+ * Scores with their spread over the repeats of a stratified bootstrap.
  *
  * Each repeat draws whole episodes with replacement, as many of each state as there are. Windows of one episode resemble
  * each other, so drawing single windows would make the spread too small.
@@ -84,10 +84,10 @@ export function evaluate(
 ): Evaluation {
   const episodes = [...groupBy(verdicts, ({ episode }) => episode).values()];
   const groups = STATES.map((_, state) => episodes.filter(([first]) => first!.truth === state));
-  const drawn = Array.from({ length: repeats }, () =>
+  const resampled = Array.from({ length: repeats }, () =>
     score(groups.flatMap((group) => group.flatMap(() => draws.pickFrom(group)))),
   );
-  return evaluationOf(name, score(verdicts), drawn);
+  return evaluationOf(name, score(verdicts), resampled);
 }
 
 /** An evaluation from the scores of repeats that the caller has made. */
@@ -108,17 +108,17 @@ export function permutationImportance(
   samples: readonly LabelledWindow[],
   draws: Stream,
 ): number[] {
-  const whole = score(verdictsOf(classifier, samples)).macroF1;
+  const baselineF1 = score(verdictsOf(classifier, samples)).macroF1;
   return COUNTERS.map((_, feature) => {
     const shuffled = draws.shuffled(samples.map(({ features }) => features[feature]!));
-    const mixed = samples.map((sample, i) => ({ ...sample, features: sample.features.with(feature, shuffled[i]!) }));
-    return whole - score(verdictsOf(classifier, mixed)).macroF1;
+    const permuted = samples.map((sample, i) => ({ ...sample, features: sample.features.with(feature, shuffled[i]!) }));
+    return baselineF1 - score(verdictsOf(classifier, permuted)).macroF1;
   });
 }
 
 export type Split = ReturnType<typeof splitByEpisode>;
 
-/** Splits by episode, never by window, with the same share of each state. Two episodes of a state go to different sides. */
+/** A train/test split by episode, never by window, stratified by state. A state with two episodes or more is on both sides. */
 export function splitByEpisode(samples: readonly LabelledWindow[], unseenShare: number, draws: Stream) {
   const stateOf = new Map<number, LeaderCondition>(samples.map(({ episode, state }) => [episode, state]));
   const unseen = new Set<number>();

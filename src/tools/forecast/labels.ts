@@ -5,7 +5,7 @@ export const SCRAPE_S = 5;
 
 const FORECASTER = 'pick-leader-forecast';
 
-/** What goes wrong in a cell, in words. */
+/** The faults of one cell (a combination of the sweep's axes), in words. */
 export interface Regime {
   readonly label: string;
   /** The label without the duration of the fault. */
@@ -19,18 +19,18 @@ const LEFT_OUT = new Set(['at', 'every', 'action', 'target', 'for', 'clients', '
 
 /** Describes a value of the axis `faults`, such as "egress-delay of the leader by 300ms, for 5s". */
 export function regimeOf(faults: string): Regime {
-  const troubles = (parse(faults) ?? []) as readonly Readonly<Record<string, string>>[];
-  if (troubles.length === 0) return { label: 'no trouble', family: 'no trouble', lengthS: undefined };
-  const others = troubles.filter(({ action }) => action !== 'move-leader');
+  const entries = (parse(faults) ?? []) as readonly Readonly<Record<string, string>>[];
+  if (entries.length === 0) return { label: 'no trouble', family: 'no trouble', lengthS: undefined };
+  const others = entries.filter(({ action }) => action !== 'move-leader');
   const words = others.map(({ action, target, ...options }) => {
     const who = target === 'leader' || target === 'follower' ? `the ${target}` : target;
     const sizes = Object.entries(options).flatMap(([name, value]) => (LEFT_OUT.has(name) ? [] : [`by ${value}`]));
     return [action, 'of', who, ...sizes].join(' ');
   });
-  const moves = troubles.length - others.length;
+  const moves = entries.length - others.length;
   if (moves > 0) words.push(`leadership moved ${moves} times meanwhile`);
   const family = words.join(', ');
-  const [length = '', ...more] = new Set(others.map((trouble) => trouble['for'] ?? ''));
+  const [length = '', ...more] = new Set(others.map((fault) => fault['for'] ?? ''));
   if (length === '' || more.length > 0) return { label: family, family, lengthS: undefined };
   return { label: `${family}, for ${length}`, family, lengthS: seconds(length) };
 }

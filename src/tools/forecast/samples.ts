@@ -2,7 +2,7 @@ import { type Row, tablesIn } from '../../cli/table.js';
 import { COUNTERS, type Features, type LeaderCondition } from '../../model/forecast/features.js';
 import { readTextFile } from '../../run/text-file.js';
 
-/** One window of a leader's rates, with the state that it was in. */
+/** The rates of a leader's counters over one time window, with its true state. An episode is a period in one state. */
 export interface LabelledWindow {
   readonly episode: number;
   readonly timeS: number;
@@ -30,7 +30,7 @@ export function readDataSet(path: string): readonly LabelledWindow[] {
 }
 
 /**
- * Reads a data set with the recording's columns, in any order; other columns are ignored. A spreadsheet may have saved it, with
+ * Reads a data set with the columns of `forecast dataset`, in any order; other columns are ignored. A spreadsheet may have saved it, with
  * semicolons or tabs, decimal commas and a title.
  *
  * Skips rows without rates (a scrape at either end of the window failed) and rows of members that do not lead.
@@ -46,7 +46,7 @@ export function samplesOf(text: string, name: string): readonly LabelledWindow[]
   const missing = [...rates, 'episode', 'state', 't_s'].find((column) => !header.includes(column));
   if (missing !== undefined) throw new BadDataSet(`${name}:${line}: missing column ${missing}`);
 
-  const signs = new Map<string, string>();
+  const decimalSeparators = new Map<string, string>();
   const samples = rows.flatMap(({ line, cells: record }): LabelledWindow[] => {
     const where = `${name}:${line}`;
     if (record.length !== header.length) {
@@ -56,9 +56,11 @@ export function samplesOf(text: string, name: string): readonly LabelledWindow[]
     const number = (column: string): number => {
       const found = cell(column)!;
       const sign = /[.,]/.exec(found)?.[0];
-      if (sign !== undefined && !signs.has(sign)) signs.set(sign, found);
-      if (signs.size > 1) {
-        throw new BadDataSet(`${where}: expected one decimal sign, found ${[...signs.values()].join(' and ')}`);
+      if (sign !== undefined && !decimalSeparators.has(sign)) decimalSeparators.set(sign, found);
+      if (decimalSeparators.size > 1) {
+        throw new BadDataSet(
+          `${where}: expected one decimal sign, found ${[...decimalSeparators.values()].join(' and ')}`,
+        );
       }
       const value = Number(separator === ',' ? found : found.replace(',', '.'));
       if (found !== '' && Number.isFinite(value)) return value;
@@ -83,7 +85,7 @@ export function samplesOf(text: string, name: string): readonly LabelledWindow[]
   return samples;
 }
 
-/** Without the column, all windows are. */
+/** Reads a 0/1 column. If the column is missing, every window counts as marked. */
 const isMarked = (cell = '1'): boolean => cell !== '' && Number(cell.replace(',', '.')) === 1;
 
 interface DataTable {

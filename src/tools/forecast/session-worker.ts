@@ -15,7 +15,7 @@ export interface SessionJob {
   readonly seed: string;
 }
 
-/** Runs one session. */
+/** Runs one session: a simulation of consecutive episodes, in each of which the leader is idle, delayed, overloaded or both. */
 export default jobHandler(async ({ setting, text, fileName, session, seed }: SessionJob): Promise<SessionResult> => {
   const parsed = parseScenario(text, fileName, {});
   invariant(parsed.ok, 'a session needs a valid scenario', { fileName });

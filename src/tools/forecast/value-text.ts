@@ -6,7 +6,7 @@ import { mean } from '../../run/sweep/statistics.js';
 import { SCRAPE_S, scrapeIntervalOf } from './labels.js';
 import { BESIDE, COSTS, counts, type ValueCase, type ValueOutcome, VERDICTS } from './value.js';
 
-/** Everything that the answer is made from. */
+/** The results of `forecast value`. A cell is one combination of workload and faults; a policy is a client's balancer. */
 export interface ValueReport {
   /** Label of the policy that the others are compared with. */
   readonly baseline: string;
@@ -27,7 +27,7 @@ something gets better and nothing gets worse, and *harms* if it is the other way
 
 ## Summary
 
-${numberOfCells(cells)}
+${verdictCountsTable(cells)}
 
 ## Where it pays, where it does nothing, where it harms
 
@@ -35,11 +35,11 @@ ${forecasters.map((policy) => verdictsOn(policy, cells)).join('\n\n')}
 
 ## What no classifier can do
 
-${limits(baseline, cells)}
+${oracleLimitsText(baseline, cells)}
 
 ## How it depends on the duration of the fault
 
-${families(cells).map(byLength).join('\n\n') || 'No fault was run with three durations.'}
+${families(cells).map(byDurationText).join('\n\n') || 'No fault was run with three durations.'}
 
 ## Leader changes
 
@@ -79,7 +79,7 @@ function table(head: readonly string[], rows: readonly (readonly string[])[]): s
   return `\`\`\`\n${renderTable({ head, rows, right }, colors(false))}\n\`\`\``;
 }
 
-function numberOfCells(cells: readonly ValueCase[]): string {
+function verdictCountsTable(cells: readonly ValueCase[]): string {
   const rows = policiesOf(cells).map((policy) => {
     const own = cells.map((cell) => outcomeOf(cell, policy)?.verdict);
     return [policy, ...VERDICTS.map((verdict) => String(own.filter((each) => each === verdict).length))];
@@ -98,21 +98,21 @@ function verdictsOn(policy: string, cells: readonly ValueCase[]): string {
   return `**${policy}**\n\n${lines.join('\n')}`;
 }
 
-/** The differences that count, improvements first. */
+/** The differences that are significant and large enough (`counts`), improvements first. */
 function changes({ rows }: ValueOutcome): string {
   const counting = [...rows.values()].filter(counts).sort((a, b) => Math.sign(a.difference) - Math.sign(b.difference));
-  return counting.map((row) => `${COSTS[row.metric]} ${change(row)}`).join(', ');
+  return counting.map((row) => `${COSTS[row.metric]} ${differenceText(row)}`).join(', ');
 }
 
 /** `-62 %`, or for a count `+3.5`. */
-function change({ unit, difference, baselineMean }: DifferenceRow): string {
+function differenceText({ unit, difference, baselineMean }: DifferenceRow): string {
   const sign = difference > 0 ? '+' : '-';
   if (unit === 'count' || baselineMean === 0) return `${sign}${significant(Math.abs(difference), 2)}`;
   return `${sign}${significant((100 * Math.abs(difference)) / baselineMean, 2)} %`;
 }
 
 /** Cells in which even a forecaster that is never wrong gains nothing. */
-function limits(baseline: string, cells: readonly ValueCase[]): string {
+function oracleLimitsText(baseline: string, cells: readonly ValueCase[]): string {
   const oracle = policiesOf(cells).find((policy) => policy.startsWith('forecast oracle'));
   if (oracle === undefined) return 'No oracle took part.';
   const lines = cells.flatMap((cell) => {
@@ -143,15 +143,16 @@ function families(cells: readonly ValueCase[]): CellWithLength[][] {
     .filter((family) => family.length >= 3);
 }
 
-function byLength(cells: readonly CellWithLength[]): string {
+function byDurationText(cells: readonly CellWithLength[]): string {
   const { family } = cells[0]!;
+  // Steady traffic is judged by its write latency, a control plane's start by its duration (`total`).
   const metric = family.startsWith('steady') ? 'put_latency_mean' : 'total';
   const policies = policiesOf(cells);
   const rows = policies.map((policy) => [
     policy,
     ...cells.map((cell) => {
       const row = rowOf(cell, policy, metric);
-      return row === undefined ? '-' : `${change(row)}${counts(row) ? '' : ' ='}`;
+      return row === undefined ? '-' : `${differenceText(row)}${counts(row) ? '' : ' ='}`;
     }),
   ]);
   const sentences = policies.filter(isForecaster).map((policy) => {
@@ -163,7 +164,7 @@ function byLength(cells: readonly CellWithLength[]): string {
     if (first === undefined || last === undefined) return `- ${policy}: no gain at any length.`;
     const scrapeS = scrapeIntervalOf(outcomeOf(first, policy)!.value);
     const scrapes = significant(first.lengthS / scrapeS, 2);
-    return `- ${policy}: gains from ${first.lengthS} s on (${scrapes} times the ${scrapeS} s between two scrapes); at ${last.lengthS} s ${change(rowOf(last, policy, metric)!)}.`;
+    return `- ${policy}: gains from ${first.lengthS} s on (${scrapes} times the ${scrapeS} s between two scrapes); at ${last.lengthS} s ${differenceText(rowOf(last, policy, metric)!)}.`;
   });
   const head = [`${COSTS[metric]}, by length`, ...cells.map(({ lengthS }) => `${lengthS} s`)];
   return `${family}; "=" marks a difference that is not significant or too small.\n\n${table(head, rows)}\n\n${sentences.join('\n')}`;

@@ -28,7 +28,7 @@ const MIN_COUNT = 0.5;
 export const VERDICTS = ['pays', 'harms', 'pays and harms', 'does nothing'] as const;
 type Verdict = (typeof VERDICTS)[number];
 
-/** How one policy did in one cell, compared with the baseline. */
+/** How one balancer policy did in one cell (a `ValueCase`), compared with the baseline policy. */
 export interface ValueOutcome {
   /** The policy as the scenario writes it. */
   readonly value: string;
@@ -36,16 +36,16 @@ export interface ValueOutcome {
   readonly verdict: Verdict;
   /** Differences to the baseline, by metric. */
   readonly rows: ReadonlyMap<string, DifferenceRow>;
-  /** Share of a forecaster's verdicts that were right. */
+  /** A forecaster's accuracy: the share of its predictions that were right. */
   readonly right: number | undefined;
 }
 
-/** One combination of workload and trouble. */
+/** One combination of workload and faults. */
 export interface ValueCase extends Regime {
   readonly outcomes: readonly ValueOutcome[];
 }
 
-type RightVerdicts = Pick<DifferenceRow, 'cell' | 'value' | 'mean'>;
+type Accuracy = Pick<DifferenceRow, 'cell' | 'value' | 'mean'>;
 
 /** Whether a difference in cost is unlikely to be chance and large enough to matter. */
 export function counts(row: DifferenceRow): boolean {
@@ -55,20 +55,20 @@ export function counts(row: DifferenceRow): boolean {
 }
 
 /** Groups the differences by cell and policy, and judges each policy in each cell. */
-export function cellsOf(rows: readonly DifferenceRow[], right: readonly RightVerdicts[]): ValueCase[] {
+export function cellsOf(rows: readonly DifferenceRow[], accuracies: readonly Accuracy[]): ValueCase[] {
   return [...groupBy(rows, ({ cell }) => JSON.stringify(cell)).values()].map((inCell) => {
     const { cell } = inCell[0]!;
     const traffic = trafficOf(cell['workload']);
     const regime = regimeOf(cell['faults'] ?? '[]');
     const outcomes = [...groupBy(inCell, (row) => row.value)].map(([value, own]): ValueOutcome => {
-      const isSame = (each: RightVerdicts): boolean =>
+      const isSame = (each: Accuracy): boolean =>
         each.value === value && JSON.stringify(each.cell) === JSON.stringify(cell);
       return {
         value,
         policy: policyLabel(value),
         verdict: verdictOf(own.filter(counts)),
         rows: new Map(own.map((row) => [row.metric, row])),
-        right: right.find(isSame)?.mean,
+        right: accuracies.find(isSame)?.mean,
       };
     });
     return { ...regime, label: `${traffic}: ${regime.label}`, family: `${traffic}: ${regime.family}`, outcomes };

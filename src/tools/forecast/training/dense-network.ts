@@ -7,7 +7,7 @@ import { type Standardisation, standardisation, standardise } from '../../../mod
 import type { LabelledWindow } from '../samples.js';
 import { NoTrainer } from './xgboost.js';
 
-/** The thesis's hidden layers. */
+/** The hidden layers of the network in the thesis; see docs/studies/thesis.md. */
 const HIDDEN_UNITS = [128, 64, 32] as const;
 
 export const NETWORK_SETTINGS = { epochs: 30, batch: 64, learningRate: 0.001, seed: 1 };
@@ -83,15 +83,15 @@ function serialised(model: Model, { mean, deviation }: Standardisation): string 
     const values = kernel!.dataSync();
     const [rows, columns] = kernel!.shape as [number, number];
     const weights = Array.from({ length: rows }, (_, row) =>
-      [...values.slice(row * columns, (row + 1) * columns)].map(short),
+      [...values.slice(row * columns, (row + 1) * columns)].map(float32Digits),
     );
-    return { weights, biases: [...bias!.dataSync()].map(short) };
+    return { weights, biases: [...bias!.dataSync()].map(float32Digits) };
   });
   return `${JSON.stringify({ format: MODEL_FORMAT, features: COUNTERS, mean, deviation, layers })}\n`;
 }
 
 /** A single-precision number, with no more digits than it takes to restore it. */
-function short(value: number): number {
+function float32Digits(value: number): number {
   return Number(value.toPrecision(9));
 }
 

@@ -4,6 +4,7 @@ import type { LabelledWindow } from '../samples.js';
 
 /** Finds the thresholds with the fewest errors on the samples, each halfway between two neighbouring values. */
 export function fitThresholds(samples: readonly LabelledWindow[]): Thresholds {
+  // The states are 0 idle, 1 delay, 2 overload and 3 both.
   const isLoaded = (state: LeaderCondition): boolean => state >= 2;
   const quiet = samples.filter(({ state }) => !isLoaded(state));
   const busy = samples.filter(({ state }) => isLoaded(state));
