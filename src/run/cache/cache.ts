@@ -12,13 +12,13 @@ export interface Cache extends Store {
 
 const COUNTERS = { runs: 0, cached: 1, unsaved: 2 } as const;
 
-const USUAL_LIMIT = '500MB';
+const DEFAULT_LIMIT = '500MB';
 
 /** The values of `ETCDSIM_CACHE` that are switches. Any other is a folder. */
 const OFF = /^(?:off|no|false|0)$/i;
 const ON = /^(?:on|yes|true|1|)$/i;
 
-/** A variable of the environment has a value that makes no sense. */
+/** An environment variable has an invalid value. */
 export class BadCacheSetting extends Error {
   override readonly name = 'BadCacheSetting';
 }
@@ -32,10 +32,10 @@ export class BadCacheSetting extends Error {
 export function openCache(): Cache | undefined {
   const setting = process.env['ETCDSIM_CACHE'] ?? '';
   if (OFF.test(setting)) return undefined;
-  const size = process.env['ETCDSIM_CACHE_SIZE'] || USUAL_LIMIT;
+  const size = process.env['ETCDSIM_CACHE_SIZE'] || DEFAULT_LIMIT;
   const limit = readSize(size);
   if (!limit.ok) {
-    const hint = limit.hint ?? `without the variable, the limit is ${USUAL_LIMIT}`;
+    const hint = limit.hint ?? `without the variable, the limit is ${DEFAULT_LIMIT}`;
     throw new BadCacheSetting(`ETCDSIM_CACHE_SIZE: expected ${limit.expected}, found "${size}"\nhint: ${hint}`);
   }
   const folder = folderFor(setting);
@@ -67,48 +67,48 @@ export function countsOf({ counts }: Cache): Readonly<Record<keyof typeof COUNTE
 }
 
 /**
- * The answer that a run gave before; if there is none, computes it and keeps it. A run that fails is never kept, and a
+ * Returns the cached result of a run, or else computes and saves it. A run that fails is never cached, and a
  * failure of the cache never fails a run.
  *
  * @param compute returns plain data, or a promise of it
  */
-export function memoize<Result>(cache: Cache | undefined, asked: CacheKey, compute: () => Result): Result {
+export function memoize<Result>(cache: Cache | undefined, inputs: CacheKey, compute: () => Result): Result {
   if (cache === undefined) return compute();
   const count = (counter: number): number => Atomics.add(cache.counts, counter, 1);
-  const key = keyOf(asked);
+  const key = keyOf(inputs);
   const entry = key === undefined ? undefined : readEntry(cache, key);
   if (entry !== undefined) {
     count(COUNTERS.runs);
     count(COUNTERS.cached);
-    const { result, wasPromised } = entry.value as Kept;
+    const { result, wasPromised } = entry.value as CachedResult;
     return (wasPromised ? Promise.resolve(result) : result) as Result;
   }
-  const keep = (kept: Kept): unknown => {
+  const save = (toSave: CachedResult): unknown => {
     count(COUNTERS.runs);
     try {
-      if (key !== undefined) writeEntry(cache, key, kept);
+      if (key !== undefined) writeEntry(cache, key, toSave);
     } catch {
       count(COUNTERS.unsaved);
     }
-    return kept.result;
+    return toSave.result;
   };
   const result = compute();
-  if (result instanceof Promise) return result.then((later) => keep({ result: later, wasPromised: true })) as Result;
-  return keep({ result, wasPromised: false }) as Result;
+  if (result instanceof Promise) return result.then((later) => save({ result: later, wasPromised: true })) as Result;
+  return save({ result, wasPromised: false }) as Result;
 }
 
-interface Kept {
+interface CachedResult {
   readonly result: unknown;
   readonly wasPromised: boolean;
 }
 
-let ofCommand: Cache | undefined;
+let currentCommandCache: Cache | undefined;
 
 /** The cache of the command that is running; undefined with `--no-cache`, and in the library. */
 export function commandCache(): Cache | undefined {
-  return ofCommand;
+  return currentCommandCache;
 }
 
 export function setCommandCache(cache: Cache | undefined): void {
-  ofCommand = cache;
+  currentCommandCache = cache;
 }

@@ -11,19 +11,19 @@ export function fingerprint(text: string): string {
 /** Defined by config/vite.program.config.ts. */
 declare const IS_BUNDLED: true | undefined;
 
-let ofProgram: string | undefined;
+let cachedProgramFingerprint: string | undefined;
 
 /** Identifies the build by the files that this code runs from: the bundle, the single modules in dist/, or src/. */
 export function programFingerprint(): string {
   const root = fileURLToPath(new URL('../../', import.meta.url));
-  ofProgram ??=
+  cachedProgramFingerprint ??=
     typeof IS_BUNDLED === 'undefined'
       ? folderFingerprint(root, /(?<!\.d)\.(?:js|ts|json)$/, { recursive: true })
       : folderFingerprint(join(root, 'program'), /\.cjs$/);
-  return ofProgram;
+  return cachedProgramFingerprint;
 }
 
-/** Of the files in a folder whose names fit a pattern. */
+/** Hashes the names and contents of the files in a folder whose names match a pattern. */
 export function folderFingerprint(folder: string, pattern: RegExp, { recursive = false } = {}): string {
   const hash = createHash('sha256');
   for (const name of readdirSync(folder, { recursive, encoding: 'utf8' }).sort()) {

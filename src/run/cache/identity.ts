@@ -24,7 +24,7 @@ export function fileInput(path: string, text: string): Input {
 export interface PlugInIdentity {
   /** Their files, and all that those import. */
   readonly inputs: readonly Input[];
-  /** How they may depend on more than that: `the balancer mine: table.js uses Date`. */
+  /** Their dependencies on anything else, which rule out caching: `the balancer mine: table.js uses Date`. */
   readonly unknown: readonly string[];
   /** Whether they print something, which a cached run would not. */
   readonly prints: boolean;
@@ -32,33 +32,37 @@ export interface PlugInIdentity {
 
 /** The fingerprints of inputs. A file that the scenario names in several ways counts once. */
 export function contentsOf(inputs: readonly Input[]): string[] {
-  const of = (some: readonly Input[]): string[] => some.map((input) => input.fingerprint);
-  return [...new Set(of(inputs.filter(({ path }) => path))), ...of(inputs.filter(({ path }) => !path))];
+  const fingerprintsOf = (some: readonly Input[]): string[] => some.map((input) => input.fingerprint);
+  return [
+    ...new Set(fingerprintsOf(inputs.filter(({ path }) => path))),
+    ...fingerprintsOf(inputs.filter(({ path }) => !path)),
+  ];
 }
 
-/** Plain data in which the number of each input's content replaces its path. */
+/** Replaces the path of each input in `data` by `file 1`, `file 2`, ... Files with equal contents get the same number. */
 export function withoutPaths<Data>(data: Data, inputs: readonly Input[]): Data {
   const contents = contentsOf(inputs);
-  const numbers = new Map<string, string>();
+  const placeholders = new Map<string, string>();
   for (const input of inputs)
-    if (input.path) numbers.set(input.path, `file ${contents.indexOf(input.fingerprint) + 1}`);
-  if (numbers.size === 0) return data;
+    if (input.path) placeholders.set(input.path, `file ${contents.indexOf(input.fingerprint) + 1}`);
+  if (placeholders.size === 0) return data;
   const replaced = (value: unknown): unknown => {
-    if (typeof value === 'string') return numbers.get(value) ?? (value.startsWith('{') ? inMap(value) : value);
+    if (typeof value === 'string')
+      return placeholders.get(value) ?? (value.startsWith('{') ? replacedInMapText(value) : value);
     if (Array.isArray(value)) return value.map(replaced);
     if (typeof value !== 'object' || value === null) return value;
     return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, replaced(each)]));
   };
-  /** The value of an axis may be a whole map, as text. */
-  const inMap = (text: string): string =>
+  /** The value of a sweep's axis may be a whole map as text: `{file: today.jsonl}`. */
+  const replacedInMapText = (text: string): string =>
     text.replace(/[^\s"',{}][^"',{}]*/g, (entry) => {
       const path = entry.replace(/^[\w-]+:\s+/, '').trim();
-      return entry.replace(path, numbers.get(path) ?? path);
+      return entry.replace(path, placeholders.get(path) ?? path);
     });
   return replaced(data) as Data;
 }
 
-/** A file is no longer what the journal of a sweep says. */
+/** A file has changed since a sweep recorded its fingerprint in the journal, from which `--resume` continues. */
 export class InputChanged extends Error {
   override readonly name = 'InputChanged';
 }

@@ -7,7 +7,7 @@ import type { Input, PlugInIdentity } from './identity.js';
 
 /** Every input that determines a run's result, apart from the program. */
 export interface CacheKey {
-  /** With its recording. */
+  /** Includes the recorded traffic that its workload replays, if any. */
   readonly scenario: ResolvedScenario;
   /** The model that its forecaster uses; default: the present content of its file. */
   readonly model?: Input | undefined;
@@ -18,7 +18,7 @@ export interface CacheKey {
 }
 
 /** The workloads and balancers that ship. The files that their options name are read before a run. */
-const READ_FILES = [...SHIPPED_CHOICES.workloads, ...SHIPPED_CHOICES.balancers].map(({ name }) => name);
+const CHOICES_WITH_LOADED_FILES = [...SHIPPED_CHOICES.workloads, ...SHIPPED_CHOICES.balancers].map(({ name }) => name);
 
 /** The cache key: 64 hexadecimal digits. Undefined if the result must not be cached. */
 export function keyOf({ scenario, model, replication, collector, plugIns }: CacheKey): string | undefined {
@@ -26,14 +26,14 @@ export function keyOf({ scenario, model, replication, collector, plugIns }: Cach
   try {
     const parts = [
       programFingerprint(),
-      understood(scenario, plugIns?.choices ?? SHIPPED_CHOICES),
+      normalized(scenario, plugIns?.choices ?? SHIPPED_CHOICES),
       [model ?? modelOf(scenario)?.input, ...(plugIns?.inputs ?? [])].map((input) => input?.fingerprint),
       // The simulator gives the same results with every V8, but a plug-in's Math.pow does not.
       plugIns && process.versions.v8,
       replication,
       collector,
     ];
-    return createHash('sha256').update(JSON.stringify(parts, exactly)).digest('hex');
+    return createHash('sha256').update(JSON.stringify(parts, losslessReplacer)).digest('hex');
   } catch {
     // Something cannot be read, is no plain data, or is too large for one string.
     return undefined;
@@ -41,16 +41,17 @@ export function keyOf({ scenario, model, replication, collector, plugIns }: Cach
 }
 
 /** A scenario without what no run looks at, and with options as their values: `1s` and `1000ms` are the same, and so is a default. */
-function understood(scenario: ResolvedScenario, choices: Choices): object {
+function normalized(scenario: ResolvedScenario, choices: Choices): object {
   const { name, description, sweep, expect, workload, faults, client, cluster, ...rest } = scenario;
   const { variant } = cluster;
   const { balancer } = client;
   const valuesOf = (among: readonly NamedOptions[], choice: string, written: WrittenOptions): object => {
     const declared = among.find((each) => each.name === choice)?.options;
     const values = Object.entries(declared === undefined ? written : optionValues(declared, written));
-    // The content of these files counts instead. A plug-in gets only the path, so there that counts.
-    const isRead = (key: string): boolean => declared?.[key]?.type === 'file' && READ_FILES.includes(choice);
-    return Object.fromEntries(values.filter(([key]) => !isRead(key)));
+    // The key has the content of these files instead of their path. A plug-in gets only the path, so for it the path stays.
+    const isLoadedFile = (key: string): boolean =>
+      declared?.[key]?.type === 'file' && CHOICES_WITH_LOADED_FILES.includes(choice);
+    return Object.fromEntries(values.filter(([key]) => !isLoadedFile(key)));
   };
   return {
     ...rest,
@@ -65,7 +66,7 @@ function understood(scenario: ResolvedScenario, choices: Choices): object {
 }
 
 /** Distinguishes values that JSON would serialise alike. @throws for what cannot be compared by its content, such as a function */
-function exactly(_: string, value: unknown): unknown {
+function losslessReplacer(_: string, value: unknown): unknown {
   if (typeof value === 'number') return Number.isFinite(value) ? value : { number: String(value) };
   if (typeof value === 'function') throw new TypeError('expected plain data');
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;

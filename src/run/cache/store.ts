@@ -58,7 +58,7 @@ function markAsUsed(file: string): void {
     const now = new Date();
     utimesSync(file, now, now);
   } catch {
-    // A store that is somebody else's can still be read.
+    // A read-only store is still usable.
   }
 }
 
@@ -91,15 +91,15 @@ export function writeEntry(store: Store, key: string, value: unknown): void {
   appendFileSync(tallyOf(store), Buffer.alloc(blocks));
   const tally = talliedBlocks(store);
   // A tally that is new knows nothing of the entries that may be there.
-  if (tally <= blocks || tally * BLOCK_BYTES > store.limitBytes) shrink(store, store.limitBytes * KEPT_RATIO);
+  if (tally <= blocks || tally * BLOCK_BYTES > store.limitBytes) evict(store, store.limitBytes * KEPT_RATIO);
 }
 
 function talliedBlocks(store: Store): number {
   return statSync(tallyOf(store), { throwIfNoEntry: false })?.size ?? 0;
 }
 
-/** Deletes the entries that have not been used for the longest time, and corrects the tally. */
-function shrink(store: Store, toBytes: number): void {
+/** Deletes the least recently used entries, and corrects the tally. */
+function evict(store: Store, toBytes: number): void {
   const before = talliedBlocks(store);
   let kept = 0;
   for (const { file, blocks } of entriesOf(store).sort((a, b) => b.usedMs - a.usedMs)) {
@@ -134,5 +134,5 @@ export function usageOf(store: Store): { readonly entries: number; readonly byte
 }
 
 export function clear(store: Store): void {
-  shrink(store, 0);
+  evict(store, 0);
 }
