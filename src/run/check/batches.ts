@@ -1,7 +1,7 @@
 import type { CheckLevel } from '../../checking/index.js';
 import { LEVELS } from './levels.js';
 
-/** How many runs each level gets. */
+/** How many runs each level of a check gets: `core` runs Raft alone, `members` runs complete etcd members with clients. */
 export type Budget = Readonly<Record<CheckLevel, number>>;
 
 /** A round has this many batches of each level. The core comes first, since it is faster and its counterexamples are simpler. */
@@ -9,16 +9,19 @@ const BATCHES_PER_ROUND = 25;
 const BATCH_RUNS: Budget = { core: 60, members: 4 };
 const DEFAULT_RUNS = 800;
 /** Each run loads its plug-ins again, which takes longer than a run of the core. */
-const PLUG_IN_DISCOUNT = 5;
+const PLUG_IN_SLOWDOWN = 5;
 
-/** @param runs of complete members. Unless it is given, the core gets as many runs as take about the same time; with 0, its default. */
+/**
+ * `runs` counts runs of complete members. Without `coreRuns`, the core gets as many runs as take about as long as those, or as
+ * `DEFAULT_RUNS` if `runs` is 0.
+ */
 export function budgetOf(
   given: { readonly runs?: number | undefined; readonly coreRuns?: number | undefined },
   hasPlugIns = false,
 ): Budget {
   const { runs = DEFAULT_RUNS } = given;
-  const ratio = BATCH_RUNS.core / BATCH_RUNS.members / (hasPlugIns ? PLUG_IN_DISCOUNT : 1);
-  return { core: given.coreRuns ?? Math.ceil((runs || DEFAULT_RUNS) * ratio), members: runs };
+  const coreRunsPerMemberRun = BATCH_RUNS.core / BATCH_RUNS.members / (hasPlugIns ? PLUG_IN_SLOWDOWN : 1);
+  return { core: given.coreRuns ?? Math.ceil((runs || DEFAULT_RUNS) * coreRunsPerMemberRun), members: runs };
 }
 
 /** Consecutive runs of one level, counted from 1. */

@@ -26,6 +26,7 @@ const counterexampleShape = object({
   format: words([FORMAT, ...COMPATIBLE_FORMATS]),
   /** The version of etcdsim. Another version may run differently. */
   version: text,
+  /** The deliberate bug that the members ran with. */
   'mutant?': fitting<string>('the name of a mutant', (name) => mutantNamed(String(name)) !== undefined),
   /** The files of the plug-ins that were used. */
   'plugIns?': list(text),
@@ -65,19 +66,19 @@ export function newCounterexample(
   };
 }
 
-/** Parses a counterexample file. @returns a text if something is wrong with it */
+/** Parses a counterexample file. @returns an error message if it is invalid */
 export function readCounterexample(content: string): Counterexample | string {
-  let read: unknown;
+  let parsed: unknown;
   try {
-    read = JSON.parse(content);
+    parsed = JSON.parse(content);
   } catch {
     const { line, column, text: problem } = jsonProblem(content);
     return `not JSON: line ${line}, column ${column}: ${problem}`;
   }
-  if (Object(read).format === FIRST_FORMAT) read = { ...fromFirstFormat(Object(read)), format: FORMAT };
-  const problems = counterexampleShape(read, 'counterexample');
+  if (Object(parsed).format === FIRST_FORMAT) parsed = { ...fromFirstFormat(Object(parsed)), format: FORMAT };
+  const problems = counterexampleShape(parsed, 'counterexample');
   if (problems.length > 0) return problems.join('\n');
-  const counterexample = read as Counterexample;
+  const counterexample = parsed as Counterexample;
   if ((counterexample.variant === undefined) === (counterexample.schedule.settings.variant === undefined))
     return counterexample;
   return 'counterexample: expected both variant and schedule.settings.variant, or neither';

@@ -20,26 +20,26 @@ export const SITUATIONS = {
   recoveries: 'recoveries after healing',
 } as const;
 export type Situation = keyof typeof SITUATIONS;
-const NAMES = Object.keys(SITUATIONS) as readonly Situation[];
-const NOTHING = Object.fromEntries(NAMES.map((name) => [name, 0])) as Record<Situation, number>;
+const SITUATION_NAMES = Object.keys(SITUATIONS) as readonly Situation[];
+const ZERO_COUNTS = Object.fromEntries(SITUATION_NAMES.map((name) => [name, 0])) as Record<Situation, number>;
 
 type MemberState = Pick<Member, 'role' | 'term' | 'commitIndex'>;
 
 /** Collects what one run reaches. */
 export class CoverageMeter {
-  readonly counts = { ...NOTHING };
+  readonly counts = { ...ZERO_COUNTS };
   readonly occasions: Occasions = {};
   readonly faults: string[] = [];
   /** See `protocolState`. */
   readonly states: number[] = [];
   highestTerm = 0;
-  /** Of the highest term: how many members have campaigned, until one wins. */
+  /** How many members have campaigned in the highest term; -Infinity once one has won, so that it is no split vote. */
   private candidates = 0;
   /** The index of the newest configuration. The first one has index 0 or 1. */
-  private configured = 1;
+  private configurationIndex = 1;
   private readonly lastIndexes = new Map<string, number>();
 
-  /** Adds the occasions of the properties that both levels have. Call it at the end of the run. */
+  /** Counts the occasions on which each property of both levels could have failed. Call it at the end of the run. */
   finish(monitor: SafetyMonitor): void {
     const { occasions, counts } = this;
     monitor.addOccasionsTo(occasions);
@@ -82,9 +82,13 @@ export class CoverageMeter {
         if (event.isRestart) counts.restarts++;
         break;
       case 'applied':
-        if (event.entry.confChange === undefined || event.entry.term === 1 || event.entry.index <= this.configured)
+        if (
+          event.entry.confChange === undefined ||
+          event.entry.term === 1 ||
+          event.entry.index <= this.configurationIndex
+        )
           return;
-        this.configured = event.entry.index;
+        this.configurationIndex = event.entry.index;
         counts.configurations++;
         if (kindOf(event.entry.confChange) === 'enter-joint') counts.jointConfigurations++;
         break;
@@ -109,9 +113,9 @@ function protocolState(members: readonly MemberState[]): number {
   }
   let hash = 0;
   for (const { role, term, commitIndex } of members) {
-    const own =
+    const memberCode =
       ROLES.indexOf(role) * 16 + Math.min(3, highestTerm - term) * 4 + Math.min(3, highestCommit - commitIndex);
-    const mixed = Math.imul(own + 1, 0x9e3779b1);
+    const mixed = Math.imul(memberCode + 1, 0x9e3779b1);
     hash = (hash + Math.imul(mixed ^ (mixed >>> 15), 0x85ebca6b)) | 0;
   }
   return hash >> 1;
@@ -131,7 +135,7 @@ export interface Coverage {
 }
 
 export function noCoverage(): Coverage {
-  const reached = NAMES.map((name) => ({ name, total: 0, runs: 0 }));
+  const reached = SITUATION_NAMES.map((name) => ({ name, total: 0, runs: 0 }));
   return { runs: 0, events: 0, highestTerm: 0, states: new Set(), reached, occasions: {}, faults: new Map() };
 }
 

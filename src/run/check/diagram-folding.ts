@@ -2,21 +2,22 @@ import type { DiagramRow } from './diagram-rows.js';
 
 /** With the heading, so many rows fit on a laptop's screen. */
 const OVERVIEW_ROWS = 28;
-/** The rows that are kept before the violation, and at each end of an idle stretch. */
+/** How many rows before the violation the overview always has. */
 const LAST_ROWS = 4;
+/** How many rows are kept at each end of an idle stretch. */
 const CONTEXT_ROWS = 15;
 const MAX_ROWS = 400;
 const MAX_KEY_EVENTS = 16;
 
-/** One screen of rows: the last ones, the key events, and as many of the latest calls and steps as fit. */
+/** One screen of a counterexample's sequence diagram: the last rows, the key events, and as many of the latest calls and steps as fit. */
 export function overviewOf(trace: readonly DiagramRow[]): DiagramRow[] {
   // The row in which a message arrives has its text too.
-  const latest = trace.filter(({ kind }) => kind !== 'send').reverse();
+  const newestFirst = trace.filter(({ kind }) => kind !== 'send').reverse();
   const byPriority = new Set([
-    ...latest.slice(0, LAST_ROWS),
+    ...newestFirst.slice(0, LAST_ROWS),
     ...bothEndsOf(trace.filter(({ rank }) => rank === 'key')),
-    ...latest.filter(({ rank }) => rank === 'call'),
-    ...latest.filter(({ kind }) => kind === 'step'),
+    ...newestFirst.filter(({ rank }) => rank === 'call'),
+    ...newestFirst.filter(({ kind }) => kind === 'step'),
   ]);
   return [...byPriority].slice(0, OVERVIEW_ROWS).sort((a, b) => a.number - b.number);
 }

@@ -54,7 +54,7 @@ const HEARTBEATS = ['MsgHeartbeat', 'MsgHeartbeatResp'];
 
 /** Selects the events that a diagram shows, and puts them into words. */
 export function diagramRows(trace: readonly DiagramEvent[], { isCore }: { readonly isCore: boolean }): DiagramRow[] {
-  // Most messages of a shrunk core never arrive, and each that does matters.
+  // In a shrunk schedule of Raft alone (`isCore`), most messages are lost. Only those that arrive are shown.
   const arrived = new Set(trace.flatMap((event) => (event.kind === 'message-received' ? event.id : [])));
   const rows: Mutable<DiagramRow>[] = [];
   /** By message. */
@@ -69,6 +69,7 @@ export function diagramRows(trace: readonly DiagramEvent[], { isCore }: { readon
   };
   for (const event of trace) {
     const { atUs } = event;
+    // The initial state gets no rows, but `keyEvents` has to learn the first voters.
     if (isCore && atUs === 0) {
       if (event.kind === 'configured') keyEvents.textOf(event);
       continue;
@@ -131,12 +132,20 @@ export function diagramRows(trace: readonly DiagramEvent[], { isCore }: { readon
         }
         const last = rows.at(-1);
         const namesTerm = kind === 'campaigned' || kind === 'vote-stored';
+        // This row names the new term itself, so it replaces the row that only announced it.
         if (namesTerm && last?.member === member && last.text === `term ${event.term}`) rows.pop();
-        const news = keyEvents.textOf(event);
-        const text = news ?? stepText(event);
+        const keyEventText = keyEvents.textOf(event);
+        const text = keyEventText ?? stepText(event);
         const look = LOOKS[kind];
         if (text !== undefined)
-          add({ atUs, member, kind: 'step', text, ...(look && { look }), ...(news !== undefined && { rank: 'key' }) });
+          add({
+            atUs,
+            member,
+            kind: 'step',
+            text,
+            ...(look && { look }),
+            ...(keyEventText !== undefined && { rank: 'key' }),
+          });
       }
     }
   }

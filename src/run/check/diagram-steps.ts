@@ -4,14 +4,14 @@ import { actionText, type CoreAction, type CoreStep } from './core/schedule.js';
 import type { DiagramNote } from './diagram-rows.js';
 import type { CheckedRun } from './subject.js';
 
-/** The events of these steps say it all. */
-const SILENT: readonly CoreAction[] = ['receive', 'campaign'];
+/** The diagram already shows these steps through the events that they cause. */
+const ACTIONS_WITHOUT_ROW: readonly CoreAction[] = ['receive', 'campaign'];
 const FAULTS: readonly CoreAction[] = ['crash', 'power-loss', 'stall-disk', 'stall-apply'];
 
 /** The steps of the core, for its diagram. */
 export function stepRows(steps: readonly CoreStep[], names: readonly string[]): DiagramNote[] {
   return steps
-    .filter(({ action }) => !SILENT.includes(action))
+    .filter(({ action }) => !ACTIONS_WITHOUT_ROW.includes(action))
     .map((step) => ({
       kind: 'note',
       atUs: step.atMs * 1000,

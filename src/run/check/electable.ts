@@ -1,5 +1,6 @@
 import type { Member } from '../../model/etcd/index.js';
 
+/** `electors` are the `voters`, followed by the outgoing voters of a joint configuration. */
 export type Elector = Pick<Member, 'id' | 'term' | 'voters' | 'electors' | 'lastEntry'>;
 
 /**
@@ -31,9 +32,11 @@ export function someoneCanWin(members: readonly Elector[], preVote: boolean): bo
 
 function mayVoteFor(voter: Elector, candidate: Elector, preVote: boolean): boolean {
   if (voter === candidate) return true;
-  const own = voter.lastEntry;
-  const its = candidate.lastEntry;
-  const isNewEnough = its.term > own.term || (its.term === own.term && its.index >= own.index);
+  const voterLast = voter.lastEntry;
+  const candidateLast = candidate.lastEntry;
+  const isUpToDate =
+    candidateLast.term > voterLast.term ||
+    (candidateLast.term === voterLast.term && candidateLast.index >= voterLast.index);
   const hearsOfTerms = preVote || voter.term <= candidate.term || voter.electors.includes(candidate.id);
-  return isNewEnough && hearsOfTerms;
+  return isUpToDate && hearsOfTerms;
 }

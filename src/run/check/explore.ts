@@ -35,7 +35,7 @@ interface KnownBehaviour extends KnownViolation {
 
 /** What some batches have shown. */
 export interface Tally {
-  /** The number of the first one. */
+  /** The number of the first of these batches. */
   readonly batch: number;
   readonly coverage: Readonly<Record<CheckLevel, Coverage>>;
   /** The first schedule that violates a property. */
@@ -54,7 +54,7 @@ export interface Exploration extends Readonly<Omit<Tally, 'batch' | 'coverage'>>
   readonly levels: Readonly<Record<CheckLevel, CoverageSummary>>;
 }
 
-/** Runs random schedules of both levels in this thread, until one violates a property. */
+/** Runs random schedules of both levels (Raft alone, and complete members) in this thread, until one violates a property. */
 export async function explore(options: ExploreOptions & Parameters<typeof budgetOf>[0]): Promise<Exploration> {
   const search = new Search();
   for (const batch of search.batches(budgetOf(options), options.stop)) search.add(await runBatch(batch, options));
@@ -68,7 +68,7 @@ export class Search {
   private readonly sum = emptyTally(0);
   /** Tallies that wait for that of an earlier batch, which may have a violation. */
   private readonly waiting = new Map<number, Tally>();
-  private next = 0;
+  private nextBatch = 0;
   private hasFound = false;
 
   /** @param stop ends the search early, but not before each level has had a batch */
@@ -83,18 +83,18 @@ export class Search {
     this.runsDone += tally.coverage.core.runs + tally.coverage.members.runs + tally.abandonedRuns;
     this.hasFound ||= tally.found !== undefined;
     this.waiting.set(tally.batch, tally);
-    while (this.waiting.has(this.next)) this.count(this.next++);
+    while (this.waiting.has(this.nextBatch)) this.mergeBatch(this.nextBatch++);
   }
 
   finish(): Exploration {
     // After an interrupt, some batches are missing.
-    for (const batch of [...this.waiting.keys()].sort((a, b) => a - b)) this.count(batch);
+    for (const batch of [...this.waiting.keys()].sort((a, b) => a - b)) this.mergeBatch(batch);
     const { batch: _batch, coverage, ...rest } = this.sum;
     const levels = { core: summaryOf(coverage.core), members: summaryOf(coverage.members) };
     return { ...rest, runs: rest.found?.run ?? levels.members.runs, levels };
   }
 
-  private count(batch: number): void {
+  private mergeBatch(batch: number): void {
     if (this.sum.found === undefined) add(this.sum, this.waiting.get(batch)!);
     this.waiting.delete(batch);
   }
@@ -107,8 +107,8 @@ export async function runBatch({ number, level, first, last }: Batch, options: E
   for (let run = first; run <= last && tally.found === undefined && !stop?.(); run++) {
     const draws = new Stream(`${seed}/${level}/${run}`);
     const schedule = level === 'core' ? drawCluster(draws, options) : drawSchedule(draws, constraints);
-    const { violation, known, needsClock, calledDecisions, coverage, events } = await runOnce(options, (own) =>
-      isCore(schedule) ? runRandomWalk(schedule, own) : runSchedule(schedule, own),
+    const { violation, known, needsClock, calledDecisions, coverage, events } = await runOnce(options, (runOptions) =>
+      isCore(schedule) ? runRandomWalk(schedule, runOptions) : runSchedule(schedule, runOptions),
     );
     if (needsClock) tally.abandonedRuns++;
     else {
@@ -125,7 +125,7 @@ export async function runBatch({ number, level, first, last }: Batch, options: E
 async function withSteps(schedule: AnySchedule, setup: RunSetup): Promise<AnySchedule> {
   if (!isCore(schedule)) return schedule;
   const steps: CoreStep[] = [];
-  await runOnce(setup, (own) => runRandomWalk(schedule, { ...own, onStep: (step) => steps.push(step) }));
+  await runOnce(setup, (runOptions) => runRandomWalk(schedule, { ...runOptions, onStep: (step) => steps.push(step) }));
   return { ...schedule, steps };
 }
 
@@ -143,6 +143,6 @@ function add(sum: Tally, { coverage, found, known, abandonedRuns, calledDecision
 }
 
 function addKnown({ known }: Tally, more: KnownBehaviour): void {
-  const sofar = known[more.cause] ?? { ...more, runs: 0 };
-  known[more.cause] = { ...(sofar.run < more.run ? sofar : more), runs: sofar.runs + more.runs };
+  const soFar = known[more.cause] ?? { ...more, runs: 0 };
+  known[more.cause] = { ...(soFar.run < more.run ? soFar : more), runs: soFar.runs + more.runs };
 }

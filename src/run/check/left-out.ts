@@ -4,7 +4,7 @@ import type { Exploration } from './explore.js';
 import { LEVEL_NAMES, LEVELS } from './levels.js';
 import type { ScheduleConstraints } from './members/random-schedule.js';
 
-/** Why the Raft core cannot honour a search; undefined if it can. */
+/** Why a search cannot run on the Raft core, which is Raft without clocks, clients or a store; undefined if it can. */
 export function whyNotCore(
   { settings, actions }: ScheduleConstraints,
   plugIns: readonly PlugInDescription[],
@@ -44,23 +44,23 @@ function occasionsOf({ levels }: Pick<Exploration, 'levels'>, property: string):
   return LEVELS.reduce((sum, level) => sum + (levels[level].occasions[property] ?? 0), 0);
 }
 
-/** Why a search without a violation is no pass: it has run nothing, or not one of the user's invariants. */
+/** Why a search without a violation still does not pass: it has run nothing, or has never checked some invariant of the user's. */
 export function whyNoPass(
   explored: Exploration,
   constraints: ScheduleConstraints,
   plugIns: readonly PlugInDescription[],
 ): string | undefined {
-  const used = LEVELS.filter((level) => explored.levels[level].runs > 0);
+  const levelsRun = LEVELS.filter((level) => explored.levels[level].runs > 0);
   const leftOut = omissions(explored, constraints, plugIns)
     .map((text) => `; left out: ${text}`)
     .join('');
-  if (used.length === 0) return `no schedule was run, so nothing was checked${leftOut}`;
-  const idle = plugIns.find(({ kind, name }) => kind === 'invariant' && occasionsOf(explored, name) === 0);
-  if (idle === undefined) return undefined;
-  const reason = used.some((level) => isCheckedAt(level, idle))
+  if (levelsRun.length === 0) return `no schedule was run, so nothing was checked${leftOut}`;
+  const unchecked = plugIns.find(({ kind, name }) => kind === 'invariant' && occasionsOf(explored, name) === 0);
+  if (unchecked === undefined) return undefined;
+  const reason = levelsRun.some((level) => isCheckedAt(level, unchecked))
     ? 'none of its events happened'
     : `none of its levels ran${leftOut}`;
-  return `the invariant ${idle.name} was never checked: ${reason}`;
+  return `the invariant ${unchecked.name} was never checked: ${reason}`;
 }
 
 /** The properties that a search has checked, and the names of those that had no occasion to fail. */
@@ -68,10 +68,10 @@ export function claimsOf(
   explored: Exploration,
   plugIns: readonly PlugInDescription[],
 ): { readonly properties: Properties; readonly neverJudged: readonly string[] } {
-  const own = plugIns.filter(({ kind }) => kind === 'invariant').map(({ name }) => name);
+  const userInvariants = plugIns.filter(({ kind }) => kind === 'invariant').map(({ name }) => name);
   const all = Object.entries({
     ...checkedProperties(plugIns.flatMap(({ decisions }) => decisions ?? [])),
-    'your invariants': own,
+    'your invariants': userInvariants,
   });
   const isJudged = (name: string): boolean => occasionsOf(explored, name) > 0;
   return {

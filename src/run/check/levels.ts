@@ -5,7 +5,7 @@ import { runSchedule } from './members/run.js';
 import { describeStep, type Schedule, withNames } from './members/schedule.js';
 import type { CheckedRun, CheckRunOptions } from './subject.js';
 
-/** A schedule of the Raft core, or of complete members. */
+/** The settings and steps of one run of a check, at either level: Raft alone (the core), or complete etcd members. */
 export type AnySchedule = CoreSchedule | Schedule;
 
 export const LEVELS: readonly CheckLevel[] = ['core', 'members'];

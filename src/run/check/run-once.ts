@@ -6,11 +6,11 @@ import { type WithPlugIns, withoutPlugIns } from './with-plug-ins.js';
 /** What all runs of a search share. */
 export interface RunSetup extends Pick<CheckRunOptions, 'mutant'> {
   readonly withPlugIns?: WithPlugIns | undefined;
-  /** Only for runs of the core. */
+  /** The real etcd-io/raft, on which the run's calls to Raft are repeated. Only for runs of Raft alone. */
   readonly library?: RaftLibrary | undefined;
 }
 
-/** Makes one run, with fresh plug-ins. A difference from the library comes before any other violation. */
+/** Makes one run, with fresh plug-ins. A difference from `library` takes precedence over any other violation. */
 export async function runOnce<Result extends Pick<CheckedRun, 'violation'>>(
   { mutant, library, withPlugIns = withoutPlugIns }: RunSetup,
   run: (options: CheckRunOptions) => Result,

@@ -12,7 +12,7 @@ import type { ScheduleConstraints } from './members/random-schedule.js';
 import { runOnce } from './run-once.js';
 import { shrinkSchedule } from './shrink.js';
 
-/** A search as plain data, which can be passed to threads. */
+/** A search for violations, as plain data, which can be passed to threads. */
 export interface SearchPlan extends CoreSearch {
   readonly budget: Budget;
   /** How long to search at most, in real time. */
@@ -35,12 +35,13 @@ export interface Shrunk {
 
 export type SearchResult = Exploration & { readonly shrunk: Shrunk | undefined };
 
+/** Shrinks a failing schedule, and replays the result to record its events. */
 export async function counterexampleOf(
   found: FailedSchedule,
   options: Omit<ExploreOptions, 'seed'> & CounterexampleOrigin,
 ): Promise<Shrunk> {
   const schedule = await shrinkSchedule(found, options);
-  const replayed = await runOnce(options, (own) => replaySchedule(schedule, own));
+  const replayed = await runOnce(options, (runOptions) => replaySchedule(schedule, runOptions));
   return {
     counterexample: newCounterexample(
       schedule,

@@ -8,9 +8,9 @@ import { fitted } from './members/random-schedule.js';
 import { type CheckSettings, PLAIN_SETTINGS, type Schedule } from './members/schedule.js';
 import { runOnce } from './run-once.js';
 
-/** How many events, or steps of the core, all attempts together may take: a few seconds. */
+/** The budget of all attempts together, a few seconds: simulator events, or steps in runs of Raft alone (the core). */
 const MAX_EVENTS = 1_500_000;
-/** Building a cluster takes as long as this many. */
+/** Building a cluster takes as long as this many events. */
 const EVENTS_PER_ATTEMPT = 200;
 
 /** Makes the candidate the current schedule if it violates the property too. */
@@ -27,24 +27,31 @@ export async function shrinkSchedule(
   options: Omit<ExploreOptions, 'seed'>,
 ): Promise<AnySchedule> {
   const { constraints, stop } = options;
-  const kept = (['voters', 'preVote', 'checkQuorum'] as const).filter((name) => name in (constraints?.settings ?? {}));
+  const fixedSettings = (['voters', 'preVote', 'checkQuorum'] as const).filter(
+    (name) => name in (constraints?.settings ?? {}),
+  );
   let current = schedule;
-  let left = MAX_EVENTS;
+  let eventsLeft = MAX_EVENTS;
   const attempt: Attempt = async (candidate) => {
-    if (left <= 0 || stop?.() || kept.some((name) => candidate.settings[name] !== schedule.settings[name]))
+    if (
+      eventsLeft <= 0 ||
+      stop?.() ||
+      fixedSettings.some((name) => candidate.settings[name] !== schedule.settings[name])
+    )
       return false;
     const steps: CoreStep[] = [];
-    const run = await runOnce(options, (own) =>
-      runAtItsLevel(candidate, { ...own, onStep: (step) => steps.push(step) }),
+    const run = await runOnce(options, (runOptions) =>
+      runAtItsLevel(candidate, { ...runOptions, onStep: (step) => steps.push(step) }),
     );
-    left -= run.events + EVENTS_PER_ATTEMPT;
+    eventsLeft -= run.events + EVENTS_PER_ATTEMPT;
     if (run.violation?.property !== property) return false;
-    // The core skips the steps that depended on a removed one.
+    // Keep only the steps that were taken: the core skips those that depended on a removed one.
     current = isCore(candidate) ? { ...candidate, steps } : candidate;
     return true;
   };
   if (isCore(schedule)) {
-    // Otherwise the healing could stand in for steps, and hide them from the reader.
+    // Try without healing, the final phase in which all messages arrive. It could do the work of removed steps, which the
+    // counterexample would then not show.
     const { healsWithout: _healsWithout, ...unhealed } = schedule;
     await attempt(unhealed);
   }
@@ -70,6 +77,7 @@ async function removeSteps(current: () => AnySchedule, attempt: Attempt): Promis
   }
 }
 
+/** Yields simpler schedules of complete members. The consumer adopts each that still fails, so `current()` may change at any `yield`. */
 function* simplerMembers(current: () => Schedule): Generator<Schedule> {
   const changed = (changes: Partial<CheckSettings>, runMs = current().runMs): Schedule => {
     const settings = { ...current().settings, ...changes };
@@ -100,19 +108,22 @@ function* simplerMembers(current: () => Schedule): Generator<Schedule> {
 
 /** Leaves out one call of a step, one part of a transaction or one option at a time. */
 function* simplerCalls(current: () => Schedule, i: number): Generator<Schedule> {
-  for (let failed = 0; ; ) {
+  for (let rejected = 0; ; ) {
     const step = current().steps[i]!;
     if (step.kind !== 'client' || step.calls === undefined) return;
-    const { patient, ...impatient } = step;
+    const { patient, ...withDeadline } = step;
     const valid = withOnePartLess(step.calls).filter(
       (calls) => calls.length > 0 && calls.every((call) => callShape(call, '').length === 0),
     );
-    const simpler = [...(patient === undefined ? [] : [impatient]), ...valid.map((calls) => ({ ...step, calls }))][
-      failed
+    const candidates = [
+      ...(patient === undefined ? [] : [withDeadline]),
+      ...valid.map((calls) => ({ ...step, calls })),
     ];
+    const simpler = candidates[rejected];
     if (simpler === undefined) return;
     yield { ...current(), steps: current().steps.with(i, simpler) };
-    if (current().steps[i] === step) failed++;
+    // If the step is unchanged, the consumer has rejected the candidate.
+    if (current().steps[i] === step) rejected++;
   }
 }
 

@@ -27,7 +27,7 @@ export interface CheckRunOptions {
   readonly plugIns?: (() => PlugInUse) | undefined;
   /** Records the calls that the core makes to Raft. */
   readonly callLog?: CallLog | undefined;
-  /** Hears of each step that the core takes before it heals. */
+  /** In a run of Raft alone (the core): called for each step before the final check of liveness. */
   readonly onStep?: (step: CoreStep) => void;
 }
 
@@ -54,7 +54,7 @@ export interface CheckedRun {
   readonly history?: { readonly operations: readonly RecordedOperation[]; readonly watches: readonly RecordedWatch[] };
 }
 
-/** What one run tests, at either level: etcd, a variant or a mutant, and the invariants that it must keep. */
+/** The system under test in one run, and its invariants: etcd, a variant (a user's change to it) or a mutant (a deliberate bug). */
 export class Subject {
   readonly plugIns: PlugInUse | undefined;
   readonly overrides: MemberOverrides | undefined;

@@ -55,13 +55,15 @@ export class CoreCluster implements NodeEnv {
   /** All messages so far. */
   readonly sent: Envelope[] = [];
   readonly coverage = new CoverageMeter();
-  /** The number of steps so far. */
+  /** The number of steps so far: each counts as 1 ms. */
   nowMs = 0;
   highestApplied = 0;
   /** When the latest write that is applied was proposed, and when the latest confirmed read began. */
   lastWriteMs = 0;
   lastReadMs = 0;
+  /** Set in the last phase of a run, in which the network is reliable and the cluster must recover. */
   isHealing = false;
+  /** Set if a variant (a user's change to Raft) has read the time. The run is then abandoned. */
   needsClock = false;
   private readonly parts: CoreClusterParts;
   private readies = 0;
@@ -103,7 +105,7 @@ export class CoreCluster implements NodeEnv {
       arrivedUs: atUs,
     });
     envelope.isReceived = true;
-    if (message.type !== 'MsgReadIndex' || this.takesReads(node)) node.decisions.step(node.raw, message);
+    if (message.type !== 'MsgReadIndex' || this.acceptsReads(node)) node.decisions.step(node.raw, message);
     node.settle();
     if (message.type !== 'MsgSnap') return;
     sender.raw.reportSnapshot(node.id, 'finish');
@@ -113,12 +115,12 @@ export class CoreCluster implements NodeEnv {
   change(node: CoreNode, change: MembershipChange): void {
     this.nowMs++;
     this.parts.onStep?.({ atMs: this.nowMs, action: 'change', member: node.id, change });
-    const isPlain = change.members.length === 0 && this.takes('plain-empty-change');
+    const isPlain = change.members.length === 0 && this.takesPrecaution('plain-empty-change');
     node.raw.proposeConfChange(confChangeOf(isPlain ? { ...change, transition: 'auto' } : change));
     node.settle();
   }
 
-  /** Takes any other step. */
+  /** Takes a step other than a delivery or a membership change. */
   act(action: CoreAction, node: CoreNode, peer?: CoreNode): void {
     this.nowMs++;
     this.parts.onStep?.({ atMs: this.nowMs, action, member: node.id, ...(peer && { peer: peer.id }) });
@@ -138,7 +140,8 @@ export class CoreCluster implements NodeEnv {
         raw.propose(this.nowMs, PROPOSAL_BYTES);
         break;
       case 'read':
-        if (this.takesReads(node)) raw.readIndex({ atLeast: this.highestApplied, beganMs: this.nowMs } satisfies Read);
+        if (this.acceptsReads(node))
+          raw.readIndex({ atLeast: this.highestApplied, beganMs: this.nowMs } satisfies Read);
         break;
       case 'transfer':
         raw.transferLeader((peer ?? node).id);
@@ -182,7 +185,8 @@ export class CoreCluster implements NodeEnv {
     node.settle();
   }
 
-  takes(precaution: PrecautionName): boolean {
+  /** Whether the workaround for a known fault of etcd-io/raft is on. */
+  takesPrecaution(precaution: PrecautionName): boolean {
     return !this.settings.without?.includes(precaution);
   }
 
@@ -242,7 +246,7 @@ export class CoreCluster implements NodeEnv {
     throw this.violation('Linearizability', node, text);
   }
 
-  worked(): void {
+  countReady(): void {
     if (++this.readies > MAX_READIES)
       throw this.violation('No Livelock', undefined, `more than ${MAX_READIES} Readies in one run`);
   }
@@ -252,11 +256,11 @@ export class CoreCluster implements NodeEnv {
   }
 
   /** With a single voter, a leader answers at once, whatever it has committed and whoever that voter is. */
-  private takesReads(node: CoreNode): boolean {
+  private acceptsReads(node: CoreNode): boolean {
     const { raft } = node.raw;
     if (raft.state !== 'StateLeader' || !raft.tracker.isSingleton) return true;
-    if (node.isRemovedLeader && this.takes('hold-removed-leader-reads')) return false;
-    return etcdRules.mayAnswerReads(raft) || !this.takes('hold-single-voter-reads');
+    if (node.isRemovedLeader && this.takesPrecaution('hold-removed-leader-reads')) return false;
+    return etcdRules.mayAnswerReads(raft) || !this.takesPrecaution('hold-single-voter-reads');
   }
 
   private stepOf({ id, sender, message: { type, to }, sentMs }: Envelope): CoreStep {

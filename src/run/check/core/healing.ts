@@ -9,7 +9,8 @@ const MAX_ELECTIONS = 140;
 const MEAN_JITTER = 3;
 
 /**
- * Lets all members tick together and delivers every new message, until all have caught up and a write, a read and a membership change have succeeded.
+ * The last phase of a run, which checks liveness. Lets all members tick together and delivers every new message, until
+ * all have caught up and a write, a read and a membership change have succeeded.
  *
  * @param down the member that takes no part
  * @throws ViolationError if that does not happen, although it could
@@ -19,14 +20,14 @@ export function heal(cluster: CoreCluster, down: CoreNode | undefined): void {
   const running = cluster.nodes.filter((node) => node !== down);
   const { counts } = cluster.coverage;
   const changesBefore = counts.configurations;
-  // Without both, no leader learns that a removed member has raised the term of one of its followers.
-  const isGuaranteed = (): boolean =>
+  // With neither PreVote nor CheckQuorum, no leader learns that a removed member has raised the term of one of its followers.
+  const isLivenessGuaranteed = (): boolean =>
     settings.preVote || settings.checkQuorum || counts.configurations === 0 || cluster.nodes.length === 1;
-  const canRecover = (): boolean => isGuaranteed() && someoneCanWin(running.map(electorOf), settings.preVote);
-  let next = sent.length;
+  const canRecover = (): boolean => isLivenessGuaranteed() && someoneCanWin(running.map(electorOf), settings.preVote);
+  let nextToDeliver = sent.length;
   const deliverAll = (): void => {
-    while (next < sent.length) {
-      const envelope = sent[next++]!;
+    while (nextToDeliver < sent.length) {
+      const envelope = sent[nextToDeliver++]!;
       if (envelope.message.to !== down?.id) cluster.deliver(envelope);
     }
   };
@@ -39,6 +40,7 @@ export function heal(cluster: CoreCluster, down: CoreNode | undefined): void {
     }
   }
   let members = running;
+  /** The member through which requests are tried, and which is blamed if they never complete. */
   let unserved: CoreNode | undefined;
   for (let tick = 0; tick < MAX_ELECTIONS * (settings.electionTicks + MEAN_JITTER); tick++) {
     for (const node of running) cluster.act('tick', node);
@@ -53,7 +55,7 @@ export function heal(cluster: CoreCluster, down: CoreNode | undefined): void {
     )
       continue;
     const isJoint = leader.confState.votersOutgoing.length > 0;
-    const mayLeave = cluster.takes('leave-joint-first') || cluster.lastReadMs > healedMs;
+    const mayLeave = cluster.takesPrecaution('leave-joint-first') || cluster.lastReadMs > healedMs;
     if (isJoint && mayLeave && !leader.confState.autoLeave) cluster.change(leader, { transition: 'auto', members: [] });
     unserved = members[healedMs % members.length]!;
     const proposer = settings.disableProposalForwarding ? leader : unserved;
@@ -61,7 +63,7 @@ export function heal(cluster: CoreCluster, down: CoreNode | undefined): void {
       cluster.act('propose', proposer);
       cluster.act('read', unserved);
     } else if (counts.configurations === changesBefore && settings.variant === undefined) {
-      // It changes nothing. A variant may refuse it.
+      // A no-op change shows that changes still commit. It is skipped with a variant, which may refuse it.
       cluster.change(proposer, { transition: 'auto', members: [{ member: leader.id, becomes: 'voter' }] });
     } else {
       counts.recoveries++;
@@ -69,12 +71,12 @@ export function heal(cluster: CoreCluster, down: CoreNode | undefined): void {
     }
     deliverAll();
   }
-  if (canRecover()) throw failure(cluster, members, unserved);
+  if (canRecover()) throw livenessViolation(cluster, members, unserved);
 }
 
 /** etcd leaves StepDownOnRemoval off, and ends the process of a removed member. */
 function mustStop(cluster: CoreCluster, node: CoreNode): boolean {
-  return node.isRemovedLeader && cluster.takes('stop-removed-leader') && node.decisions.heedsRemoval();
+  return node.isRemovedLeader && cluster.takesPrecaution('stop-removed-leader') && node.decisions.heedsRemoval();
 }
 
 /** Those in the newest configuration that any of them knows. */
@@ -89,14 +91,22 @@ function electorOf({ id, term, confState: { voters, votersOutgoing }, raw }: Cor
   return { id, term, voters, electors: [...voters, ...votersOutgoing], lastEntry };
 }
 
-function failure(cluster: CoreCluster, nodes: readonly CoreNode[], unserved: CoreNode | undefined): ViolationError {
+function livenessViolation(
+  cluster: CoreCluster,
+  nodes: readonly CoreNode[],
+  unserved: CoreNode | undefined,
+): ViolationError {
   const members = nodes.map(({ name, role, term, commitIndex, appliedIndex, raw }) => {
     return { name, up: true, role, term, leader: cluster.names[raw.lead - 1], commitIndex, appliedIndex };
   });
   const [violation] = judgeLiveness({ endUs: cluster.nowUs, healedUs: 0, members, openOperations: [] }, 0);
   if (violation !== undefined) return new ViolationError(violation);
   const joint = nodes.find(({ confState }) => confState.votersOutgoing.length > 0);
-  if (joint !== undefined && !cluster.takes('leave-joint-first') && cluster.lastReadMs < cluster.lastWriteMs) {
+  if (
+    joint !== undefined &&
+    !cluster.takesPrecaution('leave-joint-first') &&
+    cluster.lastReadMs < cluster.lastWriteMs
+  ) {
     const text = `${joint.name} commits writes in its joint configuration, but never answers a read`;
     return cluster.violation('Every Client Gets Through', joint, text);
   }

@@ -38,13 +38,13 @@ export interface NodeEnv extends CoreObserver {
   readonly overrides: MemberOverrides | undefined;
   readonly streams: Streams;
   readonly callLog: CallLog | undefined;
-  takes(precaution: PrecautionName): boolean;
+  takesPrecaution(precaution: PrecautionName): boolean;
   electionTimeout(id: MemberId): number;
   send(from: CoreNode, message: Message): void;
   applied(node: CoreNode, entry: Entry): void;
   readConfirmed(node: CoreNode, read: ReadState): void;
   /** Called for each Ready, so that an endless series can be stopped. */
-  worked(): void;
+  countReady(): void;
   /** A variant has looked at a clock, which the core does not have. */
   timeRead(): void;
 }
@@ -74,14 +74,14 @@ export class CoreNode {
   private readonly env: NodeEnv;
   private storage = new MemoryStorage();
   private appliedTerm = 0;
-  /** When it last applied a membership change as a voter, without StepDownOnRemoval. */
+  /** The term in which it last applied a membership change as a voter, without StepDownOnRemoval. */
   private changedInTerm = 0;
   private syncedCommit = 0;
   private writes: Task[] = [];
   private applies: Task[] = [];
   private acks: Message[] = [];
   /** With synchronous writes: whether a Ready is being handled. */
-  private isBusy = false;
+  private awaitsAdvance = false;
 
   constructor(id: MemberId, initial: Snapshot, env: NodeEnv) {
     this.id = id;
@@ -157,7 +157,10 @@ export class CoreNode {
     this.reporter.configured(snapshot.index, snapshot.confState);
   }
 
-  /** Without power, the pending writes and an unsynced commit index are lost. Otherwise the first one is stored, but nothing is sent. */
+  /**
+   * A power loss drops the pending writes and an unsynced commit index. After a plain crash, the first pending write is stored, but
+   * its responses are never sent.
+   */
   restart({ losesPower }: { readonly losesPower: boolean }): void {
     const { env, writes } = this;
     if (!losesPower && writes.length > 0) this.store(writes[0]!);
@@ -168,7 +171,7 @@ export class CoreNode {
     this.writes = [];
     this.applies = [];
     this.acks = [];
-    this.isBusy = false;
+    this.awaitsAdvance = false;
     env.publish({ kind: 'crashed', atUs: env.nowUs, member: this.name });
     this.start(true);
   }
@@ -176,8 +179,8 @@ export class CoreNode {
   /** Does all the work that is not stalled. Call it after any use of `raw`. */
   settle(): void {
     for (;;) {
-      this.reporter.turned();
-      if (!this.isBusy && this.raw.hasReady()) this.take(this.raw.ready());
+      this.reporter.publishChanges();
+      if (!this.awaitsAdvance && this.raw.hasReady()) this.handleReady(this.raw.ready());
       else if (this.acks.length > 0 && !this.areAcksStalled) this.deliverAcks();
       else if (this.writes.length > 0 && !this.isDiskStalled) this.writeNext();
       else if (this.applies.length > 0 && !this.isApplyStalled) this.applyNext();
@@ -189,7 +192,7 @@ export class CoreNode {
     const task = this.writes.shift();
     if (task === undefined) return;
     this.store(task);
-    this.written(task);
+    this.afterWrite(task);
   }
 
   deliverAcks(): void {
@@ -200,7 +203,7 @@ export class CoreNode {
     const task = this.applies.shift();
     if (task === undefined) return;
     for (const entry of task.committed) this.apply(entry);
-    if (this.isBusy) this.advance();
+    if (this.awaitsAdvance) this.advance();
     else this.send(task.responses);
   }
 
@@ -212,12 +215,12 @@ export class CoreNode {
     this.env.callLog?.record({ id: this.id, name: 'Compact', argument: { index, confState } });
   }
 
-  private take(ready: Ready): void {
+  private handleReady(ready: Ready): void {
     const { env } = this;
-    env.worked();
+    env.countReady();
     for (const read of ready.readStates) env.readConfirmed(this, read);
     if (env.settings.asyncWrites) {
-      this.takeAsynchronous(ready.messages);
+      this.handleAsyncMessages(ready.messages);
       return;
     }
     const { snapshot, hardState, entries, mustSync, committedEntries: committed, messages } = ready;
@@ -225,12 +228,12 @@ export class CoreNode {
     const sendsFirst = this.raw.state === 'StateLeader' || !this.decisions.answersAfterSaved();
     if (sendsFirst) this.send(messages);
     const task = { snapshot, hardState, entries, mustSync, committed, responses: sendsFirst ? NO_MESSAGES : messages };
-    this.isBusy = true;
-    if (snapshot === undefined && hardState === undefined && entries.length === 0) this.written(task);
+    this.awaitsAdvance = true;
+    if (snapshot === undefined && hardState === undefined && entries.length === 0) this.afterWrite(task);
     else this.writes.push(task);
   }
 
-  private takeAsynchronous(messages: readonly Message[]): void {
+  private handleAsyncMessages(messages: readonly Message[]): void {
     let voteRequests = NO_MESSAGES;
     for (const message of messages) {
       const { type, term, vote, commit, snapshot, entries } = message;
@@ -255,7 +258,8 @@ export class CoreNode {
           committed: entries,
           responses,
         });
-      } else if (type === 'MsgVote' && this.env.takes('store-term-first')) voteRequests = [...voteRequests, message];
+      } else if (type === 'MsgVote' && this.env.takesPrecaution('store-term-first'))
+        voteRequests = [...voteRequests, message];
       else this.dispatch(message);
     }
   }
@@ -269,7 +273,7 @@ export class CoreNode {
     if (task.mustSync || task.snapshot !== undefined) this.syncedCommit = this.storage.initialState().hardState.commit;
   }
 
-  private written(task: Task): void {
+  private afterWrite(task: Task): void {
     const { snapshot } = task;
     if (snapshot !== undefined) {
       this.restore(snapshot);
@@ -281,11 +285,11 @@ export class CoreNode {
       else this.dispatch(response);
     }
     if (task.committed.length > 0) this.applies.push(task);
-    else if (this.isBusy) this.advance();
+    else if (this.awaitsAdvance) this.advance();
   }
 
   private advance(): void {
-    this.isBusy = false;
+    this.awaitsAdvance = false;
     this.raw.advance();
   }
 
@@ -299,7 +303,7 @@ export class CoreNode {
   }
 
   private withCurrentState(message: Message): Message {
-    if (!this.env.takes('send-current-snapshot')) return message;
+    if (!this.env.takesPrecaution('send-current-snapshot')) return message;
     const { appliedIndex: index, appliedTerm: term, confState } = this;
     if (message.snapshot === undefined || index <= message.snapshot.index) return message;
     return { ...message, snapshot: { index, term, confState, data: undefined, dataBytes: 0 } };
@@ -314,19 +318,23 @@ export class CoreNode {
   private apply(entry: Entry): void {
     const { index, term, confChange } = entry;
     const { env } = this;
-    if (index < (env.takes('skip-overtaken-entries') ? this.raw.raft.log.firstIndex() : this.storage.firstIndex()))
-      return;
+    const log = env.takesPrecaution('skip-overtaken-entries') ? this.raw.raft.log : this.storage;
+    if (index < log.firstIndex()) return;
     this.appliedIndex = index;
     this.appliedTerm = term;
     env.applied(this, entry);
-    if (confChange === undefined || (env.takes('keep-one-voter') && !leavesVoters(confChange, this.confState))) return;
+    if (
+      confChange === undefined ||
+      (env.takesPrecaution('keep-one-voter') && !keepsAnyVoter(confChange, this.confState))
+    )
+      return;
     if (this.isVoter && env.settings.stepDownOnRemoval === false) this.changedInTerm = this.term;
     this.confState = this.raw.applyConfChange(confChange);
     this.reporter.configured(index, this.confState);
   }
 }
 
-function leavesVoters({ changes }: ConfChangeV2, { voters }: ConfState): boolean {
+function keepsAnyVoter({ changes }: ConfChangeV2, { voters }: ConfState): boolean {
   const left = new Set(voters);
   for (const { type, nodeId } of changes) {
     if (type === 'ConfChangeAddNode') left.add(nodeId);

@@ -1,5 +1,8 @@
 import type { RandomWalk, WalkProfile } from './random-walk.js';
 
+// A move is [weights, action], and a reaction is [trigger, chances out of 8, action]. Each run draws one number from each list,
+// so [0, 0, 4] switches its action off in two runs of three.
+
 /**
  * Everything can happen, but most moves are off in most runs, so that they do not suppress each other's effects.
  * Source: Groce et al., "Swarm testing", ISSTA 2012.
@@ -61,7 +64,7 @@ const SHORT_TERMS: WalkProfile['moves'] = [
 const SLOW_FOLLOWER: WalkProfile = {
   begin(walk) {
     const { nodes, settings } = walk.cluster;
-    // If there is a learner, it is one, since its log decides no election.
+    // The slow follower is a learner if there is one, since a learner's log decides no election.
     walk.bridge = nodes.slice(0, settings.voters + settings.learners).at(-1)!;
     walk.cluster.act('stall-acks', walk.bridge);
   },
@@ -116,7 +119,8 @@ const CHANGING_MEMBERS: WalkProfile = {
 export function drawProfile(walk: RandomWalk): WalkProfile {
   const { asyncWrites, voters, learners } = walk.cluster.settings;
   // With one or two voters, the network can do little.
-  if (walk.below(voters < 3 ? 2 : asyncWrites ? 5 : 12) === 0) return CHANGING_MEMBERS;
+  const changesMembersOneIn = voters < 3 ? 2 : asyncWrites ? 5 : 12;
+  if (walk.below(changesMembersOneIn) === 0) return CHANGING_MEMBERS;
   if (!asyncWrites || voters < 3) return ANYTHING;
   // Rivals need a quorum without one of them and without the slow follower.
   const hasRoomForRivals = learners > 0 || voters >= 5;

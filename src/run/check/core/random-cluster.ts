@@ -8,10 +8,11 @@ export interface CoreSearch {
   readonly constraints?: ScheduleConstraints;
   /** The program that runs the real library, with which every run is compared. */
   readonly raft?: string | undefined;
-  /** The precautions that are off. */
+  /** The workarounds for known faults of etcd-io/raft that are switched off. */
   readonly without?: readonly PrecautionName[] | undefined;
 }
 
+/** With `raft`, one run in this many draws unsafe settings. Only a difference from the library can fail it. */
 export const COMPARED_ONLY_ONE_IN = 5;
 
 /** They give up a guarantee, so only a comparison with the library draws them. */
@@ -49,7 +50,7 @@ export function drawCluster(
   const schedule = { level: 'core', seed: draws.below(1e9), settings, steps: [] } as const;
   if (raft !== undefined && schedule.seed % COMPARED_ONLY_ONE_IN === 0)
     return { ...schedule, settings: { ...settings, ...drawUnsafe(draws, settings) }, isOnlyCompared: true };
-  // A single voter heals in a few steps.
+  // A quarter of the runs end with a check of liveness; with a single voter all do, since it takes only a few steps.
   if (!draws.chance(0.25) && settings.voters > 1) return schedule;
   return {
     ...schedule,

@@ -24,7 +24,7 @@ export interface WalkProfile {
 }
 
 /** Some runs hold back copies of all messages of one of these types. */
-const ECHOED: readonly MessageType[] = [
+const DUPLICATED_TYPES: readonly MessageType[] = [
   'MsgApp',
   'MsgAppResp',
   'MsgVote',
@@ -34,7 +34,7 @@ const ECHOED: readonly MessageType[] = [
   'MsgSnap',
 ];
 
-/** Takes random steps. It knows nothing of any bug. */
+/** Drives a cluster of Raft cores with random steps. None is aimed at a particular bug. */
 export class RandomWalk {
   readonly cluster: CoreCluster;
   readonly inFlight: Envelope[] = [];
@@ -42,8 +42,8 @@ export class RandomWalk {
   /** A member that both sides of a partition reach. */
   bridge: CoreNode | undefined = undefined;
   /** One bit per id: the members on one side of a partition. */
-  private side = 0;
-  /** Of a xorshift generator. A stream would take as long for a draw as Raft takes for a message. */
+  private partitionMask = 0;
+  /** The state of a xorshift generator. A draw from the engine's `Stream` would take as long as Raft takes for a message. */
   private state: number;
   private reactions: readonly (readonly [Trigger, chance: number, Reactions[number][2]])[] = [];
 
@@ -58,7 +58,7 @@ export class RandomWalk {
     const moves: Moves[number][1][] = [];
     for (const [weights, move] of profile.moves)
       for (let left = this.oneOf(weights); left > 0; left--) moves.push(move);
-    const echoed = this.below(2) === 0 ? this.oneOf(ECHOED) : undefined;
+    const duplicatedType = this.below(2) === 0 ? this.oneOf(DUPLICATED_TYPES) : undefined;
     profile.begin?.(this);
     let seen = 0;
     for (let i = 0; i < MOVES_PER_RUN && !cluster.needsClock; i++) {
@@ -66,7 +66,7 @@ export class RandomWalk {
       while (seen < cluster.sent.length) {
         const envelope = cluster.sent[seen++]!;
         inFlight.push(envelope);
-        if (envelope.message.type === echoed) this.delayed.push(envelope, envelope);
+        if (envelope.message.type === duplicatedType) this.delayed.push(envelope, envelope);
       }
     }
   }
@@ -144,16 +144,16 @@ export class RandomWalk {
   }
 
   partition(): void {
-    this.side = 0;
-    for (const { id } of this.cluster.nodes) if (this.below(3) === 0) this.side |= 1 << id;
+    this.partitionMask = 0;
+    for (const { id } of this.cluster.nodes) if (this.below(3) === 0) this.partitionMask |= 1 << id;
   }
 
   reconnect(): void {
-    this.side = 0;
+    this.partitionMask = 0;
   }
 
   isolate({ id }: CoreNode): void {
-    this.side = 1 << id;
+    this.partitionMask = 1 << id;
   }
 
   catchUp(node: CoreNode): void {
@@ -218,7 +218,7 @@ export class RandomWalk {
 
   private areApart(a: number, b: number): boolean {
     if (a === this.bridge?.id || b === this.bridge?.id) return false;
-    return (((this.side >> a) ^ (this.side >> b)) & 1) === 1;
+    return (((this.partitionMask >> a) ^ (this.partitionMask >> b)) & 1) === 1;
   }
 
   private oneOf<const Item>(items: readonly Item[]): Item {
@@ -226,7 +226,7 @@ export class RandomWalk {
   }
 }
 
-/** Whether a message has entries in place of which the member has others. */
+/** Whether a MsgApp has entries that conflict with the member's log. */
 function conflicts({ type, entries }: Message, { raw }: CoreNode): boolean {
   return (
     type === 'MsgApp' && entries.some(({ index, term }) => index <= raw.lastIndex && !raw.raft.log.matches(index, term))

@@ -29,8 +29,8 @@ export class CoreReporter {
     this.committed = raft.log.applied;
   }
 
-  /** Raft has done something: its term, role or commit index may have changed. */
-  turned(): void {
+  /** Publishes any change of term, role, leader or commit index since the last call. */
+  publishChanges(): void {
     const { raft, observer, member } = this;
     if (raft.term !== this.term || raft.state !== this.state || raft.lead !== this.lead) this.roleChanged();
     const index = raft.log.committed;

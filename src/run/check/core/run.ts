@@ -8,15 +8,15 @@ import { drawProfile } from './profiles.js';
 import { RandomWalk } from './random-walk.js';
 import type { CoreSchedule, CoreStep } from './schedule.js';
 
-/** Takes the steps of a schedule. One whose member or message does not exist is skipped. */
+/** Runs a schedule on Raft alone, without the rest of etcd. A step whose member or message does not exist is skipped. */
 export function runCoreSchedule(schedule: CoreSchedule, options: CheckRunOptions = {}): CheckedRun {
   return run(schedule, options, (cluster) => {
-    /** The steps that were taken, and their times without the others. */
-    const takenMs = new Map<number, number>();
+    /** Each step takes 1 ms, so a skipped step makes all later ones happen earlier. */
+    const actualMsByScheduledMs = new Map<number, number>();
     for (const step of schedule.steps) {
       const beforeMs = cluster.nowMs;
-      take(cluster, step, takenMs);
-      if (cluster.nowMs > beforeMs) takenMs.set(step.atMs, cluster.nowMs);
+      takeStep(cluster, step, actualMsByScheduledMs);
+      if (cluster.nowMs > beforeMs) actualMsByScheduledMs.set(step.atMs, cluster.nowMs);
     }
   });
 }
@@ -73,25 +73,26 @@ function run(schedule: CoreSchedule, options: CheckRunOptions, drive: (cluster: 
   };
 }
 
-function take(cluster: CoreCluster, step: CoreStep, takenMs: ReadonlyMap<number, number>): void {
+function takeStep(cluster: CoreCluster, step: CoreStep, actualMsByScheduledMs: ReadonlyMap<number, number>): void {
   const { nodes } = cluster;
   const { action, member, peer, message, change } = step;
   const named = [member, peer ?? member, ...(change?.members.map((each) => each.member) ?? [])];
   if (named.some((id) => id > nodes.length)) return;
   if (message !== undefined) {
-    const alike = cluster.sent.filter(
+    const sameKind = cluster.sent.filter(
       (each) => each.sender.id === peer && each.message.to === member && each.message.type === message.type,
     );
     const envelope =
-      alike.filter(({ sentMs }) => sentMs === takenMs.get(message.sentMs))[message.nth] ?? standIn(alike);
+      sameKind.filter(({ sentMs }) => sentMs === actualMsByScheduledMs.get(message.sentMs))[message.nth] ??
+      substituteFrom(sameKind);
     if (envelope !== undefined) cluster.deliver(envelope);
   } else if (change !== undefined) cluster.change(nodes[member - 1]!, change);
   else cluster.act(action, nodes[member - 1]!, peer === undefined ? undefined : nodes[peer - 1]);
 }
 
-/** If shrinking has removed the step that sent a message, the latest one of its kind often does as well. */
-function standIn(alike: readonly Envelope[]): Envelope | undefined {
-  const last = alike.at(-1);
+/** If shrinking has removed the step that sent a message, the latest one of its kind is often a good substitute. */
+function substituteFrom(sameKind: readonly Envelope[]): Envelope | undefined {
+  const last = sameKind.at(-1);
   return last?.isReceived ? undefined : last;
 }
 

@@ -14,7 +14,7 @@ type LeftOut =
   // It has no effect on Raft.
   | 'logger';
 
-/** Where Raft would refuse a combination, one setting yields, so that each can be fixed or shrunk on its own. */
+/** Where Raft would refuse a combination, one setting is adjusted to the other, so that each can be fixed or shrunk on its own. */
 export function raftConfigOf(settings: CoreSettings): Required<Omit<RaftConfig, LeftOut>> {
   const { electionTicks, maxMessageBytes, checkQuorum, maxInflightBytes = 0 } = settings;
   return {
@@ -40,7 +40,7 @@ type TuningName = Exclude<
   'voters' | 'spares' | 'learners' | 'electionTicks' | 'preVote' | 'checkQuorum' | 'names' | 'variant' | 'without'
 >;
 
-/** The value to which each setting shrinks, and how another one is described. */
+/** For each setting: the plain value, which shrinking aims for, and the text for any other value, which replaces `{}`. */
 export const TUNINGS: { readonly [Name in TuningName]: readonly [plain: CoreSettings[Name], text: string] } = {
   asyncWrites: [false, 'asynchronous writes'],
   heartbeatTicks: [1, 'HeartbeatTick {}'],

@@ -1,14 +1,14 @@
 import type { CoreSchedule, CoreSettings, MembershipChange } from './schedule.js';
 import { TUNINGS } from './settings.js';
 
-/** Candidates for shrinking. Each is made from the schedule that is current when its turn comes. */
+/** Yields simpler versions of a failing schedule. The consumer adopts each that still fails, so `current()` may change at any `yield`. */
 export function* simplerCores(current: () => CoreSchedule): Generator<CoreSchedule> {
   const withSettings = (settings: Partial<CoreSettings>): CoreSchedule => ({
     ...current(),
     settings: { ...current().settings, ...settings },
   });
-  const { healsWithout: _healsWithout, ...unhealed } = current();
-  yield unhealed;
+  const { healsWithout: _healsWithout, ...withoutLivenessCheck } = current();
+  yield withoutLivenessCheck;
   if (current().healsWithout !== undefined) yield { ...current(), healsWithout: 0 };
   yield withSettings({ spares: 0, learners: 0 });
   for (const name of ['preVote', 'checkQuorum']) yield withSettings({ [name]: false });
@@ -16,7 +16,7 @@ export function* simplerCores(current: () => CoreSchedule): Generator<CoreSchedu
   for (const name of current().settings.without ?? [])
     yield withSettings({ without: current().settings.without!.filter((other) => other !== name) });
   for (const voters of [3, 4]) if (voters < current().settings.voters) yield withSettings({ voters });
-  // A whole election or round of replication may be needless, though no part of it is.
+  // A whole election or round of replication may be removable, even if none of its steps is by itself.
   for (let size = 2; size <= 12 && current().steps.length < 80; size++) {
     for (let from = 0; from + size < current().steps.length; from++)
       yield { ...current(), steps: current().steps.toSpliced(from, size) };

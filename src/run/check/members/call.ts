@@ -11,7 +11,7 @@ export interface WatchCall extends Omit<WatchCreateRequest, 'watchId'> {
 /** Everything that a client can ask of etcd. `watch-cancel` ends its oldest watch. */
 export type ApiCall = Request | WatchCall | { readonly kind: Exclude<WatchRequest['kind'], 'watch-create'> };
 
-/** What a schedule cannot know in advance, with an example of each. */
+/** Values that are known only during the run. The examples here serve to validate the shape of a call. */
 const PLACEHOLDERS = {
   /** The newest revision that a client has seen, those of the last compaction and the last deletion, and that of the last put of the step's key. */
   current: 1,

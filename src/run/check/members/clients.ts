@@ -15,6 +15,7 @@ const FIRST_LEASE_ID = 1001;
 const LEASE_TTLS = 2;
 const PUT_GET_ROUNDS = 5;
 const IDLE_TTL_SEC = 6;
+/** The range that holds the keys k0, k1, ... */
 const ALL_KEYS = { key: 'k', rangeEnd: 'l' };
 
 /** The clients of one run. They record every call and watch. */
@@ -35,11 +36,11 @@ export class CheckClients {
   private readonly clients: readonly EtcdClient[];
   private readonly log: ReplayedLog;
   /** By key: the last acknowledged put. */
-  private readonly written = new Map<string, { readonly revision: number; readonly text: string }>();
-  private readonly granted: number[] = [];
+  private readonly lastPuts = new Map<string, { readonly revision: number; readonly text: string }>();
+  private readonly grantedLeaseIds: number[] = [];
   private leasedKey = 'k0';
-  private values = 0;
-  private leases = 0;
+  private valueCount = 0;
+  private leaseCount = 0;
   private newestRevision = 1;
 
   constructor({ simulator, members, programs }: Cluster, log: ReplayedLog) {
@@ -95,19 +96,19 @@ export class CheckClients {
       case 'deleted':
         return this.log.events.findLast(({ type }) => type === 'delete')?.kv.modRevision ?? 0;
       case 'written':
-        return this.written.get(key)?.revision ?? 0;
+        return this.lastPuts.get(key)?.revision ?? 0;
       case 'newLease':
-        return FIRST_LEASE_ID + this.leases++;
+        return FIRST_LEASE_ID + this.leaseCount++;
       case 'lease':
-        return this.granted.at(-1) ?? 0;
+        return this.grantedLeaseIds.at(-1) ?? 0;
       case 'olderLease':
-        return this.granted.at(-2) ?? 0;
+        return this.grantedLeaseIds.at(-2) ?? 0;
       case 'leasedKey':
         return this.leasedKey;
       case 'newValue':
-        return `v${++this.values}`;
+        return `v${++this.valueCount}`;
       case 'value':
-        return this.written.get(key)?.text ?? '';
+        return this.lastPuts.get(key)?.text ?? '';
       case 'follower':
         return (this.members.find(({ role }) => role === 'follower') ?? this.members[0]!).name;
     }
@@ -133,7 +134,7 @@ export class CheckClients {
   }
 
   private put(key: string): PutRequest {
-    return { kind: 'put', key, value: { text: `v${++this.values}`, sizeBytes: VALUE_BYTES } };
+    return { kind: 'put', key, value: { text: `v${++this.valueCount}`, sizeBytes: VALUE_BYTES } };
   }
 
   private call(client: EtcdClient, request: Request, done?: (outcome: Outcome) => void): void {
@@ -154,9 +155,9 @@ export class CheckClients {
       recorded.outcome = outcome;
       this.operations.push(recorded);
       if (outcome.kind !== 'error') this.newestRevision = Math.max(this.newestRevision, outcome.header.revision);
-      if (request.kind === 'lease-grant' && outcome.kind === 'lease') this.granted.push(outcome.leaseId);
+      if (request.kind === 'lease-grant' && outcome.kind === 'lease') this.grantedLeaseIds.push(outcome.leaseId);
       if (request.kind === 'put' && outcome.kind === 'put') {
-        this.written.set(request.key, { revision: outcome.header.revision, text: request.value.text });
+        this.lastPuts.set(request.key, { revision: outcome.header.revision, text: request.value.text });
         if (request.leaseId) this.leasedKey = request.key;
       }
       done?.(outcome);
@@ -202,8 +203,8 @@ export class CheckClients {
 
   /** @param renewsUs if given, the lease is renewed for so long and one more TTL, and its end is not awaited */
   private lease(client: EtcdClient, renewsUs?: number): void {
-    const leaseId = FIRST_LEASE_ID + this.leases++;
-    const key = `lease${this.leases}`;
+    const leaseId = FIRST_LEASE_ID + this.leaseCount++;
+    const key = `lease${this.leaseCount}`;
     this.call(client, { kind: 'lease-grant', leaseId, ttlSec: 1 }, (outcome) => {
       if (outcome.kind !== 'lease') return;
       const ttlUs = outcome.ttlSec * 1_000_000;
@@ -212,6 +213,7 @@ export class CheckClients {
       if (renewsUs === undefined)
         this.busyUntilUs = Math.max(this.busyUntilUs, this.simulator.nowUs + readTtls * ttlUs);
       this.call(client, { ...this.put(key), leaseId });
+      // Three renewals and two reads per TTL.
       for (let i = 1; i <= 3 * renewedTtls; i++) {
         const keep = (): void => this.call(client, { kind: 'lease-keep-alive', leaseId });
         this.simulator.schedule(Math.round((i * ttlUs) / 3), keep, undefined);

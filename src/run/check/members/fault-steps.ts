@@ -10,25 +10,26 @@ type FaultListener = (kind: 'fault-struck' | 'fault-ended', injection: Injection
 /** Starts the faults of a schedule, and ends them all when the cluster is to be healed. */
 export class FaultSteps {
   private readonly cluster: Cluster;
-  private readonly tell: FaultListener;
+  private readonly onFault: FaultListener;
+  /** Steps that wait for `left` more events of some kind. The `subject` is the member at which the last one happens. */
   private readonly waiting: { readonly step: Step; readonly take: (subject?: Member) => void; left: number }[] = [];
   /** The functions that end the active faults, apart from the lasting ones. */
   private readonly ends = new Set<() => void>();
   /** Members with a lasting fault. */
-  private readonly held = new Set<Member>();
+  private readonly permanentlyFaulty = new Set<Member>();
   /** In the order in which they were scheduled. */
   private readonly steps: FaultStep[] = [];
   private lastLeader: Member | undefined;
   private healed = false;
 
-  constructor(cluster: Cluster, tell: FaultListener) {
+  constructor(cluster: Cluster, onFault: FaultListener) {
     this.cluster = cluster;
-    this.tell = tell;
+    this.onFault = onFault;
   }
 
   schedule(step: FaultStep): void {
     this.steps.push(step);
-    this.whenDue(step, (subject) => this.aim(step, subject));
+    this.whenDue(step, (subject) => this.injectIntoTargets(step, subject));
   }
 
   /** Calls `action` at the time of a step, or after its event, unless everything is healed by then. */
@@ -59,10 +60,10 @@ export class FaultSteps {
 
   /** Whether the member has a lasting fault. */
   holds(member: Member): boolean {
-    return this.held.has(member);
+    return this.permanentlyFaulty.has(member);
   }
 
-  private aim(step: FaultStep, subject: Member | undefined): void {
+  private injectIntoTargets(step: FaultStep, subject: Member | undefined): void {
     const targets = step.target === 'all' ? this.cluster.members : [this.resolve(step, subject)];
     for (const target of targets) if (target !== undefined) this.inject(step, target);
   }
@@ -77,29 +78,30 @@ export class FaultSteps {
     const keptRecords = (records: number): number =>
       simulator.streams.stream(`check/disk/${target.name}`).below(records + 1);
     const injection = injectionOf(fault, { index: this.steps.indexOf(step), members, target, options });
-    this.tell('fault-struck', injection);
+    this.onFault('fault-struck', injection);
     const undo = fault.inject({ simulator, network, members, clientHosts, keptRecords }, target, options);
-    if (lasting) this.held.add(target);
+    if (lasting) this.permanentlyFaulty.add(target);
     // A change of membership lasts unless the step says how long.
     if (undo === undefined || lasting || (action === 'change-members' && forMs === 0)) return;
     const end = (): void => {
       if (!this.ends.delete(end)) return;
-      this.tell('fault-ended', injection);
+      this.onFault('fault-ended', injection);
       undo();
     };
     this.ends.add(end);
     if (forMs > 0) this.cluster.simulator.schedule(forMs * 1000, end, undefined);
   }
 
+  /** The step's target, or another member if the action would have no effect on it, such as moving leadership to the leader. */
   private resolve({ action, target, options }: FaultStep, subject: Member | undefined): Member | undefined {
     const { members } = this.cluster;
     const found = this.byRole(target, subject);
     if (action === 'move-leader' && found?.role === 'leader') return members.find(({ role }) => role === 'follower');
     if (action !== 'change-members' || found === undefined) return found;
     const voters = this.cluster.leader?.voters ?? [];
-    const isAdded = options['change'] === 'add';
-    if (voters.includes(found.id) !== isAdded) return found;
-    return members.find(({ id }) => voters.includes(id) !== isAdded);
+    const isAddition = options['change'] === 'add';
+    if (voters.includes(found.id) !== isAddition) return found;
+    return members.find(({ id }) => voters.includes(id) !== isAddition);
   }
 
   private byRole(target: Target, subject: Member | undefined): Member | undefined {

@@ -12,6 +12,7 @@ type CallOf<Name extends Kind, Call = ApiCall> = Call extends { readonly kind: i
 /** How to draw each field. An optional field needs a rule too, so a new one does not compile until it has one. */
 type Rules<Of> = { readonly [Name in Exclude<keyof Of, 'kind'>]: (from: Grammar) => Template<Of[Name]> };
 
+// Texts such as `$lease` are placeholders, which are filled in when the call is made: see call.ts.
 const key = (from: Grammar): string => from.key();
 const lease = (from: Grammar): Template<number> => from.oneOf('$lease', '$lease', '$lease', '$olderLease', '$lease+1');
 const revision = (from: Grammar): Placeholder =>
@@ -36,7 +37,7 @@ const flag = (name: string) => (from: Grammar) => from.maybe(name, true);
 const operations = (from: Grammar) =>
   from.several(() => from.call(from.oneOf('range', 'range', 'put', 'put', 'delete-range')) as Template<TxnOperation>);
 
-/** Two of the first exceed a MsgApp, and the second exceeds the limit of a request. */
+/** Two values of 600 kB exceed the size limit of a MsgApp, and one of 2 MB exceeds that of a request. */
 const LARGE_BYTES = [600_000, 2_000_000];
 export const VALUE_BYTES = 8;
 
@@ -116,7 +117,7 @@ export class Grammar {
   private readonly draws: Stream;
   private readonly features = new Map<string, boolean>();
   private readonly kinds: readonly Kind[];
-  /** Some bugs need many features together, and others many calls of the same kind. */
+  /** The share of calls and options that this run uses. Some bugs need many features together, others many calls of one kind. */
   private readonly featureRatio: number;
   private readonly keys: number;
   private stepKey = 0;
@@ -134,10 +135,10 @@ export class Grammar {
       .set('range', true)
       .set('move-leader', movesLeader)
       .set('large values', draws.chance(0.03));
-    const isOfUse = (kind: Kind): boolean =>
+    const hasPrerequisite = (kind: Kind): boolean =>
       kind.startsWith('lease-') ? this.has('lease-grant') : !kind.startsWith('watch-') || this.has('watch-create');
     this.kinds = (Object.keys(CALLS) as Kind[])
-      .filter((kind) => this.has(kind) && isOfUse(kind))
+      .filter((kind) => this.has(kind) && hasPrerequisite(kind))
       .flatMap((kind) => Array<Kind>(CALLS[kind][0]).fill(kind));
   }
 

@@ -18,13 +18,14 @@ import type { KnownViolation } from '../subject.js';
 import type { CheckClients } from './clients.js';
 import { KnownCauses } from './known-behaviour.js';
 
-/** Configurations to try in the search for a contradiction among the responses alone. */
+/** How many configurations the linearizability checker may try when it judges the responses without the log. */
 const SEARCH_LIMIT = 3_000;
 
 /**
  * Judges what the clients of one run saw.
  *
- * The committed log decides. If the responses also contradict each other, that is reported first, since a user of etcd could see it.
+ * Responses are checked against the committed log. If the responses also contradict each other, that is reported first,
+ * since a user of etcd could see it.
  */
 export class HistoryJudge {
   readonly log = new ReplayedLog();
@@ -46,32 +47,35 @@ export class HistoryJudge {
 
   judge({ operations: all, open, watches }: CheckClients, occasions: Occasions): Violation[] {
     const { log, causes } = this;
-    const wrong = judgeResponses(all, log, occasions);
-    this.isLinearizable = wrong.length === 0;
-    const excused = wrong.filter((each) => this.excuse(each.violation, causes.ofResponse(each)));
+    const wrongResponses = judgeResponses(all, log, occasions);
+    this.isLinearizable = wrongResponses.length === 0;
+    const excused = wrongResponses.filter((each) => this.excuse(each.violation, causes.ofResponse(each)));
     const operations = all.filter((each) => !excused.some(({ operation }) => operation === each));
-    const ofResponses = wrong.filter((each) => !excused.includes(each)).map(({ violation }) => violation);
-    const ofWatches = judgeWatchesByLog(watches, log, occasions);
-    const earlyEnds = judgeLeaseLives([...all, ...open], log, occasions).filter(
+    const responseViolations = wrongResponses
+      .filter((each) => !excused.includes(each))
+      .map(({ violation }) => violation);
+    const watchViolations = judgeWatchesByLog(watches, log, occasions);
+    const earlyLeaseEnds = judgeLeaseLives([...all, ...open], log, occasions).filter(
       (each) => !this.excuse(each.violation, causes.ofEarlyEnd(each)),
     );
     return [
-      ...(ofResponses.length > 0
+      ...(responseViolations.length > 0
         ? this.contradictionAmong(operations).filter(({ property }) =>
-            ofResponses.some((each) => each.property === property),
+            responseViolations.some((each) => each.property === property),
           )
         : []),
       ...judgeSessions(operations, this.restarts, occasions),
-      ...(ofWatches.length > 0 ? judgeWatches(watches, acknowledgedEvents(operations)) : []),
-      ...(earlyEnds.length > 0
-        ? judgeLeases(operations, { driftRatio: 0.01, leaseIds: earlyEnds.map(({ leaseId }) => leaseId) })
+      ...(watchViolations.length > 0 ? judgeWatches(watches, acknowledgedEvents(operations)) : []),
+      ...(earlyLeaseEnds.length > 0
+        ? judgeLeases(operations, { driftRatio: 0.01, leaseIds: earlyLeaseEnds.map(({ leaseId }) => leaseId) })
         : []),
-      ...ofResponses,
-      ...ofWatches,
-      ...earlyEnds.map(({ violation }) => violation),
+      ...responseViolations,
+      ...watchViolations,
+      ...earlyLeaseEnds.map(({ violation }) => violation),
     ];
   }
 
+  /** Records a violation as known behaviour of etcd if it has a known cause. @returns whether it has */
   private excuse(violation: Violation, cause: string | undefined): boolean {
     if (cause !== undefined) this.known ??= { ...violation, cause };
     return cause !== undefined;
@@ -79,12 +83,12 @@ export class HistoryJudge {
 
   private contradictionAmong(operations: readonly RecordedOperation[]): Violation[] {
     const requested = new Set<object>(operations.map(({ request }) => request));
-    const ofOthers = this.log.entries.flatMap(({ command: request }): RecordedOperation[] =>
+    const operatorOperations = this.log.entries.flatMap(({ command: request }): RecordedOperation[] =>
       requested.has(request) || request.kind === 'alarm' || request.kind === 'lease-checkpoint'
         ? []
         : [{ client: 'operator', request, invokedUs: 0 }],
     );
-    const { explanation } = judgeEtcdHistory([...operations, ...ofOthers], { limit: SEARCH_LIMIT });
+    const { explanation } = judgeEtcdHistory([...operations, ...operatorOperations], { limit: SEARCH_LIMIT });
     if (explanation === undefined) return [];
     const { property, reason, operations: blamed } = explanation;
     const atUs = blamed.reduce((latest, { returned }) => Math.max(latest, returned), 0);

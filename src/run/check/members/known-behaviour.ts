@@ -80,21 +80,24 @@ export class KnownCauses {
     }
   }
 
+  /** The known cause, if any, of a lease that ended before its time. */
   ofEarlyEnd({ leaseId, operation, revocation }: EarlyEnd): string | undefined {
-    const isOwn = (act: LeaseAct): boolean => act.leaseId === leaseId;
+    const isSameLease = (act: LeaseAct): boolean => act.leaseId === leaseId;
     if (operation.request.kind !== 'lease-keep-alive') return undefined;
     if (
-      this.renewedWhileDeposed.some((act) => isOwn(act) && overlaps(operation, { fromUs: act.atUs, untilUs: act.atUs }))
+      this.renewedWhileDeposed.some(
+        (act) => isSameLease(act) && overlaps(operation, { fromUs: act.atUs, untilUs: act.atUs }),
+      )
     )
       return KNOWN_CAUSES.deposedLeader;
     if (revocation === undefined) return undefined;
     const isByRevoker = (act: LeaseAct): boolean =>
-      isOwn(act) && act.member === this.names[revocation.member - 1] && act.atUs <= revocation.atUs;
+      isSameLease(act) && act.member === this.names[revocation.member - 1] && act.atUs <= revocation.atUs;
     if (this.revokedOnWaking.some((act) => isByRevoker(act) && act.term < revocation.term))
       return KNOWN_CAUSES.pausedLeader;
     const wasRestarted = this.restartedByChange.some(
       (act) =>
-        isOwn(act) &&
+        isSameLease(act) &&
         act.member === this.names[revocation.member - 1] &&
         act.term === revocation.term &&
         act.atUs <= operation.returnedUs!,
@@ -102,6 +105,7 @@ export class KnownCauses {
     return wasRestarted ? KNOWN_CAUSES.droppedChange : undefined;
   }
 
+  /** The known cause, if any, of a response that contradicts the log. */
   ofResponse({ operation, isOutdated }: WrongResponse): string | undefined {
     const { outcome } = operation;
     // An error does not name its member.

@@ -2,11 +2,12 @@ import type { ClientMutation } from '../../../checking/mutants/index.js';
 import { invariant } from '../../../engine/index.js';
 import { balancers, type PickerPolicy } from '../../../model/client/index.js';
 
-/** The balancers that ship, with their choices changed by a mutant. */
+/** Looks up built-in balancers, and lets a mutant (a deliberate bug that the check must find) override their picks. */
 export function mutatedPolicy(mutation: ClientMutation): (name: string) => PickerPolicy {
   return (name) => {
     const policy = balancers.find((each) => each.name === name) as PickerPolicy | undefined;
     invariant(policy !== undefined, 'a schedule must name a policy', { name });
+    /** The endpoint that the mutant last chose. It outlives the pickers. */
     let chosen: string | undefined;
     return {
       ...policy,

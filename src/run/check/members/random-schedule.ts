@@ -83,11 +83,11 @@ export const UNCHECKED_FAULTS: Readonly<Record<Exclude<FaultName, keyof typeof D
 
 export const CHECKED_FAULTS: readonly string[] = Object.keys(ACTIONS);
 
-/** A session lasts for the rest of the run, and costs as much as many other operations. */
+/** A session is a lease that is kept alive for the rest of the run, and costs as much as many other operations. */
 const MAX_SESSIONS = 2;
 
 /**
- * A random schedule of complete members. It knows nothing of any bug.
+ * A random schedule of complete members. It is not aimed at any particular bug.
  *
  * Each schedule has only a few kinds of faults and operations, but many of each, so that the kinds do not suppress each other's effects.
  * Source: Groce et al., "Swarm testing", ISSTA 2012.
@@ -96,13 +96,13 @@ export function drawSchedule(
   draws: Stream,
   { settings: fixed, actions = CHECKED_FAULTS }: ScheduleConstraints,
 ): Schedule {
-  const kinds = (faults: Faults, count: number): string[] => {
+  const drawActions = (faults: Faults, count: number): string[] => {
     const weighted = actions.flatMap((action) => times(faults[action]?.weight ?? 0, () => action));
     return weighted.length === 0 ? [] : times(count, () => draws.pickFrom(weighted));
   };
-  const disruptions = kinds(DISRUPTIONS, 1 + draws.below(3));
-  const conditions = kinds(CONDITIONS, draws.below(3) + Number(disruptions.length === 0));
-  const maintenance = kinds(MAINTENANCE, disruptions.length === 0 ? 1 : draws.pickFrom([0, 0, 1, 2]));
+  const disruptions = drawActions(DISRUPTIONS, 1 + draws.below(3));
+  const conditions = drawActions(CONDITIONS, draws.below(3) + Number(disruptions.length === 0));
+  const maintenance = drawActions(MAINTENANCE, disruptions.length === 0 ? 1 : draws.pickFrom([0, 0, 1, 2]));
   if (maintenance.includes('promote-learner') && actions.includes('add-learner')) maintenance.push('add-learner');
   const spares = disruptions.includes('change-members') ? draws.below(3) : Number(maintenance.includes('add-learner'));
   const settings = { ...drawSettings(draws, maintenance), spares, ...fixed };
@@ -193,12 +193,12 @@ function drawCondition(draws: Stream, { runMs }: RunShape, action: string): Faul
 }
 
 /** Most target a member by its part in the protocol. Some wait for an event, and some are injected together with the one before. */
-function drawDisruptions(draws: Stream, shape: RunShape, kinds: readonly string[]): FaultStep[] {
+function drawDisruptions(draws: Stream, shape: RunShape, actionNames: readonly string[]): FaultStep[] {
   const { runMs, timeoutMs } = shape;
   const members = times(shape.voters + shape.spares, (i): Target => `m${i + 1}`);
   const steps: FaultStep[] = [];
-  for (let atMs = 100 + draws.below(400); atMs < runMs && kinds.length > 0; ) {
-    const action = draws.pickFrom(kinds);
+  for (let atMs = 100 + draws.below(400); atMs < runMs && actionNames.length > 0; ) {
+    const action = draws.pickFrom(actionNames);
     const role = draws.chance(0.5) ? 'leader' : draws.pickFrom<Target>([...ROLES, 'all', draws.pickFrom(members)]);
     const target = role === 'all' && (action === 'change-members' || action === 'move-leader') ? 'follower' : role;
     const forMs = Math.min(
@@ -245,9 +245,9 @@ function drawCalls(
 ): ClientStep[] {
   const { streamsRanges } = ETCD_RELEASES[release];
   const grammar = new Grammar(draws, { streamsRanges, movesLeader: hasFault(faults, 'move-leader') });
-  const patience = draws.chance(0.05) && { patient: true };
-  const loopRatio = draws.pickFrom([0, 0, 0.15]);
-  const edgesMs = faults.flatMap(({ after, atMs, forMs }) => (after === undefined ? [atMs, atMs + forMs] : []));
+  const withoutDeadline = draws.chance(0.05) && { patient: true };
+  const putGetRatio = draws.pickFrom([0, 0, 0.15]);
+  const faultEdgesMs = faults.flatMap(({ after, atMs, forMs }) => (after === undefined ? [atMs, atMs + forMs] : []));
   // These leases are there before the first fault.
   const steps = times(
     draws.chance(0.6) ? 1 + draws.below(MAX_SESSIONS) : 0,
@@ -261,7 +261,7 @@ function drawCalls(
   );
   for (let bursts = draws.pickFrom([4, 8, 12]); bursts > 0; bursts--) {
     const gapMs = draws.pickFrom([3, 20, 60, 200]);
-    const isAtEdge = edgesMs.length > 0 && draws.chance(0.5);
+    const isAtEdge = faultEdgesMs.length > 0 && draws.chance(0.5);
     const after =
       bursts <= 2 || draws.chance(0.2)
         ? ({ step: 'became-leader', count: draws.pickFrom([1, 1, 1, 2, 3]) } as const)
@@ -269,14 +269,14 @@ function drawCalls(
     let atMs = after
       ? 0
       : isAtEdge
-        ? Math.max(0, draws.pickFrom(edgesMs) - draws.below(2 * gapMs))
+        ? Math.max(0, draws.pickFrom(faultEdgesMs) - draws.below(2 * gapMs))
         : draws.below(runMs);
     for (let calls = 2 + draws.below(10); calls > 0; calls--) {
       const step = { kind: 'client', atMs, ...(after && { after }), client: draws.below(clients) } as const;
       steps.push(
-        draws.chance(loopRatio)
+        draws.chance(putGetRatio)
           ? { ...step, ask: 'put-get', key: 0 }
-          : { ...step, ask: 'calls', ...grammar.sequence(), ...patience },
+          : { ...step, ask: 'calls', ...grammar.sequence(), ...withoutDeadline },
       );
       atMs += draws.below(gapMs);
     }
@@ -292,10 +292,10 @@ function times<Item>(count: number, item: (i: number) => Item): Item[] {
 export function fitted(steps: readonly Step[], { clients, voters, spares }: CheckSettings, runMs: number): Step[] {
   const members = voters + spares;
   // After a removal, a lasting fault could leave no quorum.
-  const changes = hasFault(steps, 'change-members', 'add-learner');
-  let lastingLeft = voters >= 3 && !changes ? 1 : 0;
+  const changesMembers = hasFault(steps, 'change-members', 'add-learner');
+  let lastingLeft = voters >= 3 && !changesMembers ? 1 : 0;
   // A call without a deadline may wait for ever at a member that is not part of the cluster.
-  const allComeBack = !changes && spares === 0 && !steps.some((step) => step.kind === 'fault' && step.lasting);
+  const allComeBack = !changesMembers && spares === 0 && !steps.some((step) => step.kind === 'fault' && step.lasting);
   // A learner joins with an empty disk, so nothing else may have started it.
   const mayAddLearner = spares > 0 && !hasFault(steps, 'change-members', 'restart', 'rolling-restart');
   const isPossible = (step: Step): boolean => {
@@ -311,9 +311,9 @@ export function fitted(steps: readonly Step[], { clients, voters, spares }: Chec
         return { ...step, atMs, client: step.client % clients, ...(step.patient && { patient: allComeBack }) };
       const number = /^m(\d+)$/.exec(step.target)?.[1];
       const target: Target = number === undefined ? step.target : `m${((Number(number) - 1) % members) + 1}`;
-      const { lasting, ...healing } = step;
+      const { lasting, ...temporary } = step;
       const stays = lasting === true && lastingLeft-- > 0;
-      return { ...healing, atMs, target, ...(stays ? { lasting: true } : {}) };
+      return { ...temporary, atMs, target, ...(stays ? { lasting: true } : {}) };
     })
     .sort((a, b) => a.atMs - b.atMs);
 }

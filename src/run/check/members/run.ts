@@ -19,11 +19,11 @@ import { checkScenario } from './scenario.js';
 import { hasFault, memberNames, type Schedule, withNames } from './schedule.js';
 
 /** How long a cluster without faults may take to recover. */
-const QUIET_US = 30_000_000;
+const RECOVERY_LIMIT_US = 30_000_000;
 /** After 15 s, its keepalive time and timeout, a client notices that its connection is dead and renews its watch. */
-const WATCH_QUIET_US = 60_000_000;
+const WATCH_RECOVERY_LIMIT_US = 60_000_000;
 /** A balancer that draws may pick members outside the cluster many times in a row, but not for so long. */
-const BAD_LUCK_US = 150_000_000;
+const RANDOM_BALANCER_LIMIT_US = 150_000_000;
 /** How long the members have to elect the first leader. */
 const START_US = 20_000_000;
 const POLL_INTERVAL_US = 100_000;
@@ -51,7 +51,7 @@ class CheckRun {
   private readonly publishFault: ((event: FaultEvent) => void) | undefined;
   private readonly history: HistoryJudge;
   private readonly only: string | undefined;
-  /** When the time of any lease last started. */
+  /** When the TTL of any lease last began to run. */
   private leasesStartedUs = 0;
   private started = false;
   private startUs = 0;
@@ -91,7 +91,7 @@ class CheckRun {
     const { cluster, clients, coverage } = this;
     let violation: Violation | undefined;
     try {
-      this.live();
+      this.runAndHeal();
       violation = this.judge();
     } catch (error) {
       violation = this.subject.violationOf(error, cluster.simulator.nowUs);
@@ -124,7 +124,7 @@ class CheckRun {
   };
 
   /** Runs the steps of the schedule, heals everything and waits until the cluster has recovered. */
-  private live(): void {
+  private runAndHeal(): void {
     const { schedule, cluster, clients, faults } = this;
     const { simulator, members } = cluster;
     const initial = hasFault(schedule.steps, 'add-learner') ? members.slice(0, schedule.settings.voters) : members;
@@ -151,17 +151,17 @@ class CheckRun {
 
   private judge(): Violation | undefined {
     const { clients, history, coverage, only } = this;
-    const [left, voters] = [this.required().length, this.voters().length];
-    const isAlive = left === voters || (!this.subject.needsAllVoters && 2 * left > voters);
-    const unserved = isAlive ? this.serveEveryClient() : new Set<number>();
-    const judgesLiveness = isAlive && this.canHaveLeader();
+    const [healthyVoters, voters] = [this.requiredMembers().length, this.voters().length];
+    const hasQuorum = healthyVoters === voters || (!this.subject.needsAllVoters && 2 * healthyVoters > voters);
+    const unserved = hasQuorum ? this.serveEveryClient() : new Set<number>();
+    const judgesLiveness = hasQuorum && this.canHaveLeader();
     const isWanted = (violation?: Violation): boolean =>
       violation !== undefined && violation.property === (only ?? violation.property);
-    const ofLiveness = judgesLiveness
+    const livenessViolation = judgesLiveness
       ? (this.judgeLiveness().find(isWanted) ?? this.judgeService(unserved) ?? this.judgeLeaseEnds())
       : undefined;
     const first =
-      [...history.judge(clients, coverage.occasions), ofLiveness].find(isWanted) ??
+      [...history.judge(clients, coverage.occasions), livenessViolation].find(isWanted) ??
       (judgesLiveness ? [this.judgeReads()].find(isWanted) : undefined);
     if (history.isLinearizable) coverage.counts.histories++;
     if (!judgesLiveness || first !== undefined) return first;
@@ -187,7 +187,7 @@ class CheckRun {
     this.leasesStartedUs = simulator.nowUs;
     const isOverdue = (): boolean => simulator.nowUs > this.leasesStartedUs + longestUs;
     const remaining = (): readonly number[] => leases.filter((id) => log.state.leases.includes(id));
-    this.waitUntil(() => remaining().length === 0 || isOverdue(), longestUs + QUIET_US);
+    this.waitUntil(() => remaining().length === 0 || isOverdue(), longestUs + RECOVERY_LIMIT_US);
     countOccasions(this.coverage.occasions, 'Lease Ends', leases.length - remaining().length);
     if (remaining().length === 0 || !isOverdue() || !this.hasRecovered()) return undefined;
     const text = `lease ${remaining()[0]} is still there ${longestUs / 1e6} s after the last renewal or election`;
@@ -196,17 +196,22 @@ class CheckRun {
 
   /** Waits until a write of each client is acknowledged and has reached all watches. @returns the clients without one */
   private serveEveryClient(): ReadonlySet<number> {
-    const waiting = this.insist('put');
-    this.waitUntil(() => waiting.size === 0 && this.hasRecovered() && !this.required().some(({ isJoint }) => isJoint));
+    const waiting = this.retryOnAllClients('put');
+    this.waitUntil(
+      () => waiting.size === 0 && this.hasRecovered() && !this.requiredMembers().some(({ isJoint }) => isJoint),
+    );
     // A rolling restart may still be going on.
     const wasRecovered = this.hasRecovered();
     if (this.areAllRequired())
-      this.waitUntil(() => this.owedRevision() === undefined && (!wasRecovered || this.hasRecovered()), WATCH_QUIET_US);
+      this.waitUntil(
+        () => this.owedRevision() === undefined && (!wasRecovered || this.hasRecovered()),
+        WATCH_RECOVERY_LIMIT_US,
+      );
     return waiting;
   }
 
-  /** Lets each client repeat a call until it succeeds. @returns those that are still trying, at any time */
-  private insist(ask: 'put' | 'get'): ReadonlySet<number> {
+  /** Lets each client repeat a call until it succeeds. @returns a live set of those that are still trying */
+  private retryOnAllClients(ask: 'put' | 'get'): ReadonlySet<number> {
     const waiting = new Set<number>();
     for (let i = 0; i < this.schedule.settings.clients; i++) {
       waiting.add(i);
@@ -220,14 +225,14 @@ class CheckRun {
 
   private judgeLiveness(): Violation[] {
     const { cluster, healedUs, clients } = this;
-    const members = this.required();
+    const members = this.requiredMembers();
     const { openOperations } = clients;
-    return judgeLiveness({ endUs: cluster.simulator.nowUs, healedUs, members, openOperations }, QUIET_US);
+    return judgeLiveness({ endUs: cluster.simulator.nowUs, healedUs, members, openOperations }, RECOVERY_LIMIT_US);
   }
 
-  /** A history in which every read fails is linearizable. */
+  /** Checks that reads succeed again. Linearizability does not cover this: it holds even if every read fails. */
   private judgeReads(): Violation | undefined {
-    const waiting = this.insist('get');
+    const waiting = this.retryOnAllClients('get');
     this.waitUntil(() => waiting.size === 0);
     return this.judgeClients(waiting, 'linearizable read answered');
   }
@@ -238,20 +243,20 @@ class CheckRun {
     if (!this.areAllRequired()) {
       // pick-first is known to stay with a member that it reaches, even if that member was removed or is cut off.
       if (balancer === 'pick-first') return undefined;
-      if (balancer !== 'round-robin') this.waitUntil(() => waiting.size === 0, BAD_LUCK_US);
+      if (balancer !== 'round-robin') this.waitUntil(() => waiting.size === 0, RANDOM_BALANCER_LIMIT_US);
     }
     const [unserved] = waiting;
     if (unserved === undefined) return undefined;
     const name = `client${unserved + 1}`;
-    const text = `${name} has had no ${awaited} in ${QUIET_US / 1e6} s, though there is a quorum`;
+    const text = `${name} has had no ${awaited} in ${RECOVERY_LIMIT_US / 1e6} s, though there is a quorum`;
     return { property: 'Every Client Gets Through', atUs, member: name, text };
   }
 
   private judgeService(unserved: ReadonlySet<number>): Violation | undefined {
-    const ofClients = this.judgeClients(unserved, 'write acknowledged');
-    if (ofClients !== undefined) return ofClients;
+    const clientViolation = this.judgeClients(unserved, 'write acknowledged');
+    if (clientViolation !== undefined) return clientViolation;
     const atUs = this.cluster.simulator.nowUs;
-    const joint = this.required().find(({ isJoint }) => isJoint);
+    const joint = this.requiredMembers().find(({ isJoint }) => isJoint);
     if (joint !== undefined) {
       const text = `${joint.name} is still in a joint configuration`;
       return { property: 'A Change Ends', atUs, member: joint.name, text };
@@ -259,7 +264,7 @@ class CheckRun {
     // A watch on a member that was removed or is cut off gets no events. This is so in etcd, too.
     const owed = this.owedRevision();
     if (owed === undefined || !this.areAllRequired()) return undefined;
-    const text = `a watch has not seen revision ${owed} in ${WATCH_QUIET_US / 1e6} s`;
+    const text = `a watch has not seen revision ${owed} in ${WATCH_RECOVERY_LIMIT_US / 1e6} s`;
     return { property: 'Watch Reliable', atUs, member: '', text };
   }
 
@@ -270,12 +275,14 @@ class CheckRun {
       .find(Boolean);
   }
 
-  private waitUntil(done: () => boolean, quietUs = QUIET_US): void {
+  private waitUntil(done: () => boolean, limitUs = RECOVERY_LIMIT_US): void {
     const { simulator, members } = this.cluster;
-    const untilUs = simulator.nowUs + quietUs;
+    const untilUs = simulator.nowUs + limitUs;
     while (simulator.nowUs < untilUs && !done()) {
       // An operator restarts every member whose vote is still needed, even one that knows that it was removed.
-      const needed = new Set(this.required().flatMap((member) => [member.id, ...(member.up ? member.electors : [])]));
+      const needed = new Set(
+        this.requiredMembers().flatMap((member) => [member.id, ...(member.up ? member.electors : [])]),
+      );
       for (const member of members) {
         if (!member.up && needed.has(member.id) && !this.faults.holds(member)) member.start();
       }
@@ -295,13 +302,13 @@ class CheckRun {
   }
 
   /** The members that must work: the voters without a lasting fault. */
-  private required(): readonly Member[] {
+  private requiredMembers(): readonly Member[] {
     const voters = this.voters();
     return this.cluster.members.filter((member) => voters.includes(member.id) && !this.faults.holds(member));
   }
 
   private areAllRequired(): boolean {
-    return this.required().length === this.cluster.members.length;
+    return this.requiredMembers().length === this.cluster.members.length;
   }
 
   /** The voters according to the member that has applied most. */
@@ -313,16 +320,16 @@ class CheckRun {
   private canHaveLeader(): boolean {
     const { steps, settings } = this.schedule;
     if (!hasFault(steps, 'change-members')) return true;
-    // Without both, no leader learns that a removed member has raised the term of one of its followers.
+    // With neither PreVote nor CheckQuorum, no leader learns that a removed member has raised the term of one of its followers.
     if (!settings.preVote && !settings.checkQuorum) return false;
-    if (this.required().some(({ role }) => role === 'leader')) return true;
+    if (this.requiredMembers().some(({ role }) => role === 'leader')) return true;
     const running = this.cluster.members.filter((member) => member.up && !this.faults.holds(member));
     return someoneCanWin(running, settings.preVote);
   }
 
   /** Whether all required members follow one leader and have applied its log, and no call is open. */
   private hasRecovered(): boolean {
-    const members = this.required();
+    const members = this.requiredMembers();
     const term = members.reduce((highest, member) => Math.max(highest, member.term), 0);
     const leader = members.find((member) => member.role === 'leader' && member.term === term);
     if (leader === undefined || this.clients.openOperations.length > 0) return false;

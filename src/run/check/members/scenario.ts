@@ -22,7 +22,7 @@ type FixedSetting =
 export function checkScenario(settings: CheckSettings): ResolvedScenario {
   const plain = plainScenario(settings.release);
   const { cluster, network, client } = plain;
-  const pattern = cluster.members[0]!;
+  const template = cluster.members[0]!;
   const delayUs = settings.delayMs * 1000;
   const egress = { ...NETEM_OFF, delayUs, jitterUs: Math.min(delayUs, settings.jitterMs * 1000) };
   const raft: Required<Omit<RaftSettings, FixedSetting>> = {
@@ -36,14 +36,14 @@ export function checkScenario(settings: CheckSettings): ResolvedScenario {
     maxInflightMsgs: settings.maxInflight,
     maxSizePerMsgBytes: settings.maxMessageBytes,
     watchProgressNotifyIntervalUs:
-      (settings.progressNotifyMs ?? 0) * 1000 || pattern.raft.watchProgressNotifyIntervalUs,
-    quotaBackendBytes: settings.quotaBytes ?? pattern.raft.quotaBackendBytes,
-    backendBatchLimit: settings.backendBatchLimit ?? pattern.raft.backendBatchLimit,
+      (settings.progressNotifyMs ?? 0) * 1000 || template.raft.watchProgressNotifyIntervalUs,
+    quotaBackendBytes: settings.quotaBytes ?? template.raft.quotaBackendBytes,
+    backendBatchLimit: settings.backendBatchLimit ?? template.raft.backendBatchLimit,
   };
   const members = memberNames(settings).map((name, i) => ({
-    ...(cluster.members[i] ?? pattern),
+    ...(cluster.members[i] ?? template),
     name,
-    raft: { ...pattern.raft, ...raft },
+    raft: { ...template.raft, ...raft },
     disk: {
       syncUs: 0,
       kernelUs: 0,
@@ -82,12 +82,12 @@ export function checkScenario(settings: CheckSettings): ResolvedScenario {
   };
 }
 
-const PLAIN = new Map<CheckSettings['release'], ResolvedScenario>();
+const plainByRelease = new Map<CheckSettings['release'], ResolvedScenario>();
 
 function plainScenario(release: CheckSettings['release']): ResolvedScenario {
-  if (!PLAIN.has(release)) {
+  if (!plainByRelease.has(release)) {
     const cluster = release === undefined ? { version: '3.5', patch: 15 } : { version: release };
-    PLAIN.set(release, resolve(readSections({ name: 'check', cluster, workload: { kind: 'idle' } }).file!));
+    plainByRelease.set(release, resolve(readSections({ name: 'check', cluster, workload: { kind: 'idle' } }).file!));
   }
-  return PLAIN.get(release)!;
+  return plainByRelease.get(release)!;
 }

@@ -13,7 +13,7 @@ import type {
 import { type Codec, string, WordWriter } from './codec.js';
 import { type ArgumentOf, CALLS, type CallName, callName, PANICKED, RETURNED, status } from './protocol.js';
 
-/** The calls that one run makes to the port of Raft, and the port's answers, both encoded. */
+/** Encodes the calls that one run makes to our port of etcd-io/raft, and their results, for comparison with the Go library. */
 export class CallLog {
   readonly calls = new WordWriter();
   readonly answers = new WordWriter();
@@ -42,11 +42,11 @@ export class CallLog {
     perform?: () => Result,
   ): Result {
     const { calls, answers } = this;
-    const codecs: readonly [Codec<unknown>, Codec<unknown>] = CALLS[name];
+    const [argumentCodec, resultCodec]: readonly [Codec<unknown>, Codec<unknown>] = CALLS[name];
     this.timesUs.push(this.cluster.nowUs);
     callName.write(calls, name);
     calls.push(id);
-    codecs[0].write(calls, argument);
+    argumentCodec.write(calls, argument);
     let result: Result;
     try {
       result = perform?.() as Result;
@@ -56,7 +56,7 @@ export class CallLog {
       throw error;
     }
     answers.push(RETURNED);
-    codecs[1].write(answers, result);
+    resultCodec.write(answers, result);
     status.write(answers, this.nodes[id]!);
     return result;
   }

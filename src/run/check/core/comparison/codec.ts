@@ -67,7 +67,7 @@ export const string: Codec<string> = {
   read: (words) => Array.from({ length: words.nextLength() }, () => String.fromCharCode(words.next())).join(''),
 };
 
-/** A changed library may have more values than these. */
+/** Encodes a name as its index. An unknown index, which a modified etcd-io/raft may send, is read as a number. */
 export function enumOf<const Name extends string>(names: readonly Name[]): Codec<Name> {
   return {
     write: (words, name) => words.push(names.indexOf(name)),

@@ -19,13 +19,16 @@ export interface RaftLibrary {
   compare(log: CallLog): Promise<LibraryVerdict>;
 }
 
-/** @throws MalformedAnswer */
-export function compareAnswers({ calls, answers, timesUs, cluster }: CallLog, real: Int32Array): LibraryVerdict {
-  if (areEqual(answers.written, real)) return {};
+/** Finds the first call to which our port of Raft and the Go library gave different answers. @throws MalformedAnswer */
+export function compareAnswers(
+  { calls, answers, timesUs, cluster }: CallLog,
+  libraryAnswers: Int32Array,
+): LibraryVerdict {
+  if (areEqual(answers.written, libraryAnswers)) return {};
   const [requests, ours, theirs] = [
     new WordReader(calls.written),
     new WordReader(answers.written),
-    new WordReader(real),
+    new WordReader(libraryAnswers),
   ];
   for (const atUs of timesUs) {
     const name = callName.read(requests) as CallName;
@@ -33,9 +36,9 @@ export function compareAnswers({ calls, answers, timesUs, cluster }: CallLog, re
     const argument = CALLS[name][0].read(requests);
     const [port, library] = [readAnswer(ours, name), readAnswer(theirs, name)];
     if (port.panic !== undefined && library.panic !== undefined) return { panic: library.panic };
-    const field = firstDifference(port, library, '');
-    if (field === undefined) continue;
-    const text = `${member}, ${name}(${name === 'Step' ? (argument as Message).type : ''}): ${field}`;
+    const mismatch = firstDifference(port, library, '');
+    if (mismatch === undefined) continue;
+    const text = `${member}, ${name}(${name === 'Step' ? (argument as Message).type : ''}): ${mismatch}`;
     return { difference: { property: SAME_AS_LIBRARY, atUs, member, text } };
   }
   // There are more answers than calls.

@@ -1,4 +1,4 @@
-/** The calls that driver/raft takes, and its answers. calls.go and values.go there have the same fields in the same order. */
+/** The wire format of driver/raft, which runs the real etcd-io/raft. Its calls.go and values.go have the same fields in the same order. */
 
 import type { WalWrite } from '../../../../model/etcd/unsynced-writes.js';
 import type { RawNode } from '../../../../model/raft/raw-node.js';
@@ -156,7 +156,7 @@ const progress = struct({
   isLearner: boolean,
 });
 
-/** It follows the result of every call. */
+/** The node's status, which follows the result of every call. */
 export const status = converted(
   struct({
     term: integer,
