@@ -1,9 +1,9 @@
 import type { LeaderCondition } from '../../model/forecast/features.js';
 
-/** Kinds of trouble beyond the thesis's four states; `none` for an episode with one of the four. */
+/** Kinds of trouble beyond the four states of a leader (idle, delay, overload, both); `none` for an episode with one of those. */
 export type Regime = 'none' | 'slow-disk' | 'lossy-link' | 'follower-delay' | 'follower-overload' | 'moving-leader';
 
-/** One episode of a data set: a period in which the cluster is in one state. */
+/** One episode of a data set for the classifiers of a leader's state: a period in which the cluster is in one state. */
 export interface Episode {
   readonly episode: number;
   /** The state of the leader while it is the affected member, which is what a classifier should say. */

@@ -7,7 +7,7 @@ export interface RecordingSession {
   readonly episodes: readonly Episode[];
 }
 
-/** What a classifier should say about the leader in each regime. */
+/** What a classifier should say about the leader in each regime: 0 idle, 1 network delay, 2 overload, 3 both. */
 const STATE_OF: Readonly<Record<Regime, LeaderCondition>> = {
   none: 0,
   'slow-disk': 0,
@@ -35,7 +35,7 @@ export function planSessions(setting: EpisodeSetting, episodes: number, seed: st
     let endS = LEAD_IN_S;
     const planned = drawKinds(setting.regimes, count, draws).map((kind, i): Episode => {
       const startS = endS;
-      endS += within(setting.durationS, draws);
+      endS += drawWithin(setting.durationS, draws);
       return { ...drawEpisode(setting, kind, draws), episode: first + i, startS, endS };
     });
     sessions.push({ number, episodes: planned });
@@ -55,9 +55,9 @@ function drawKinds(regimes: readonly Regime[], count: number, draws: Stream): Ki
 
 function drawEpisode(setting: EpisodeSetting, { state, regime }: Kind, draws: Stream) {
   // All values are drawn even if they are not needed, so that episodes of different states differ in nothing else.
-  const delayMs = Math.round(within(setting.delayMs, draws) / 10) * 10;
-  const clients = within(setting.clients, draws);
-  const inFlight = within(setting.inFlight, draws);
+  const delayMs = Math.round(drawWithin(setting.delayMs, draws) / 10) * 10;
+  const clients = drawWithin(setting.clients, draws);
+  const inFlight = drawWithin(setting.inFlight, draws);
   const delayed = state === 1 || state === 3 || regime === 'follower-delay';
   const loaded = state === 2 || state === 3 || regime === 'follower-overload';
   return {
@@ -66,11 +66,11 @@ function drawEpisode(setting: EpisodeSetting, { state, regime }: Kind, draws: St
     delayMs: delayed ? delayMs : 0,
     clients: loaded ? clients : 0,
     inFlight: loaded ? inFlight : 0,
-    putsPerSec: within(setting.putsPerSec, draws),
-    getsPerSec: within(setting.getsPerSec, draws),
+    putsPerSec: drawWithin(setting.putsPerSec, draws),
+    getsPerSec: drawWithin(setting.getsPerSec, draws),
   };
 }
 
-function within({ min, max }: IntegerRange, draws: Stream): number {
+function drawWithin({ min, max }: IntegerRange, draws: Stream): number {
   return min + draws.below(max - min + 1);
 }

@@ -42,7 +42,7 @@ const SLOW_DISK_US = 150_000;
 /** Share of lost packets in the regime `lossy-link`. */
 const LOSS_RATIO = 0.05;
 
-/** Runs the episodes of one session on a new cluster, which is scraped at regular intervals. */
+/** Makes labelled data for the classifiers: runs a session's episodes, each with its own faults, on a new cluster and scrapes it. */
 export function runSession(
   scenario: ResolvedScenario,
   setting: EpisodeSetting,
