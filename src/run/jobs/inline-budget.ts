@@ -12,7 +12,7 @@ const MAX_JOB_MS = 600;
 
 /** Decides how long jobs stay in the calling thread. */
 export class InlineBudget {
-  /** In time of optimised code. */
+  /** The remaining budget, measured as if the code were already optimised. */
   private leftMs: number;
   private spentMs = 0;
 
@@ -61,7 +61,7 @@ class CpuLimit extends Watchdog {
 
   override beat(nowUs: number): void {
     super.beat(nowUs);
-    // The time of day is cheaper to ask for.
+    // Wall-clock time is cheaper to read than CPU time, so it is checked first.
     this.isExceeded = performance.now() - this.startedMs > this.limitMs && this.usedMs > this.limitMs;
     if (this.isExceeded) throw new Error('the job is too long for the calling thread');
   }

@@ -45,8 +45,8 @@ export function jobHandler<Job, Result>(
       return { result: await work(job, { ...context, watchdog }) };
     } catch (error) {
       if (!(error instanceof Error)) throw error;
-      const plain = Object.entries(error).filter(([, value]) => Object(value) !== value);
-      return { error, fields: { ...Object.fromEntries(plain), name: error.name } };
+      const primitiveFields = Object.entries(error).filter(([, value]) => Object(value) !== value);
+      return { error, fields: { ...Object.fromEntries(primitiveFields), name: error.name } };
     }
   };
 }

@@ -41,7 +41,7 @@ export class OutOfMemory extends Error {
     void this.stack;
   }
 
-  /** Adds that these plug-ins may be the cause. @param rule the one that they would break */
+  /** Adds that these plug-ins may be the cause. @param rule the id of the rule that they would break: see plug-ins/rules.ts */
   suspecting(files: readonly string[], rule = 'P4'): this {
     if (files.length > 0) this.message += `\nhint: a plug-in may keep too much [${rule}]: ${files.join(', ')}`;
     return this;
@@ -62,7 +62,7 @@ export function checkHeap(nowUs?: number): number {
   const limit = heapLimitBytes();
   const fullBytes = limit - Math.max(limit * RESERVE.ratio, RESERVE.bytes);
   let taken = takenBytes();
-  if (taken > fullBytes / 2) keepTrying();
+  if (taken > fullBytes / 2) disableEarlyAbort();
   if (taken > fullBytes) taken = afterCollecting('minor', takenBytes);
   if (taken > fullBytes) {
     const isFull = (): boolean => afterCollecting('major', takenBytes) > fullBytes - limit * MIN_GAIN;
@@ -118,18 +118,18 @@ function afterCollecting(type: 'minor' | 'major', measure: () => number): number
     setFlagsFromString('--expose-gc');
     collect = runInNewContext('gc') as NonNullable<typeof collect>;
   }
-  // Node 20 takes any options for a minor collection.
+  // Given any options, Node 20 makes a minor collection.
   if (type === 'minor') collect({ type });
   else collect();
   return measure();
 }
 
-let keepsTrying = false;
+let isEarlyAbortDisabled = false;
 
 /** Without this, V8 also aborts if a few collections in a row free little, which can happen before the heap is full. */
-function keepTrying(): void {
-  if (!keepsTrying) setFlagsFromString('--no-detect-ineffective-gcs-near-heap-limit');
-  keepsTrying = true;
+function disableEarlyAbort(): void {
+  if (!isEarlyAbortDisabled) setFlagsFromString('--no-detect-ineffective-gcs-near-heap-limit');
+  isEarlyAbortDisabled = true;
 }
 
 /** By default, the young generation has at most this share of the whole heap, and at most this size. */
@@ -153,11 +153,11 @@ export function heapLimitBytes(): number {
 
 /** The number that Node was started with for a flag of V8; 0 if none. */
 function flagValue(name: string): number {
-  const flags = [STARTED_WITH, ...process.execArgv].join(' ').replaceAll('_', '-');
+  const flags = [INITIAL_NODE_OPTIONS, ...process.execArgv].join(' ').replaceAll('_', '-');
   return Number([...flags.matchAll(new RegExp(`--${name}=(\\d+)`, 'g'))].at(-1)?.[1] ?? 0);
 }
 
-const STARTED_WITH = process.env['NODE_OPTIONS'];
+const INITIAL_NODE_OPTIONS = process.env['NODE_OPTIONS'];
 
 /** The limits of a new thread. Plug-ins may fill its heap without returning to the simulator, so V8 is prepared for Node to end it. */
 export function threadLimits(hasPlugIns: boolean): ResourceLimits {

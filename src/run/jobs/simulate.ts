@@ -24,7 +24,7 @@ export interface SimulationJob extends Pick<RunOptions, 'replication' | 'scrape'
   readonly fileName: string;
   /** All that differs from the file. */
   readonly set: readonly Setting[];
-  /** For an experiment: the places of the scenario's faults that stay. */
+  /** For an experiment: the indexes of the scenario's faults to keep. */
   readonly faults?: readonly number[] | undefined;
   /** The folder from which the paths in the scenario start; default: the current one. */
   readonly folder?: string | undefined;
@@ -36,7 +36,7 @@ export interface SimulationJob extends Pick<RunOptions, 'replication' | 'scrape'
   readonly inputs?: readonly Input[] | undefined;
 }
 
-/** Subscribes to what happens in a run before it begins. @returns makes the result when the run is over, and may end it early */
+/** Subscribes to what happens in a run before it begins. @returns a function that makes the result; its `isOver` may end the run early */
 export type Observer<Result> = (
   observations: Observations,
   scenario: ResolvedScenario,
@@ -44,7 +44,7 @@ export type Observer<Result> = (
 
 /** What to observe in a run. */
 export interface Collector<Result> {
-  /** Plain data that differs whenever `observe` would give another result: a name, and what it depends on besides the run. */
+  /** Part of the cache key. It must differ whenever `observe` would give another result: a name, and its inputs besides the run. */
   readonly about: readonly [name: string, ...details: unknown[]];
   readonly observe: Observer<Result>;
 }
@@ -118,14 +118,14 @@ interface Memo {
   scenario?: { readonly key: string; readonly prepared: Prepared };
 }
 
-let latest: Memo | undefined;
+let latestMemo: Memo | undefined;
 
-/** No other executor, and no job without one, gets what was read: the files may have changed by then. */
+/** Only jobs of the same executor share a memo, since files may change between executors. */
 function memoFor({ plugIns }: SimulationJob, executorId: string | undefined): Memo {
   const files = plugIns.join('\0');
   if (executorId === undefined) return { executorId, files };
-  if (latest?.executorId !== executorId || latest.files !== files) latest = { executorId, files };
-  return latest;
+  if (latestMemo?.executorId !== executorId || latestMemo.files !== files) latestMemo = { executorId, files };
+  return latestMemo;
 }
 
 async function plugInsOf(job: SimulationJob, memo: Memo, watchdog: Watchdog | undefined): Promise<PreparedPlugIns> {

@@ -8,7 +8,7 @@ import { metricsCollector, type ProbedRun, type ProbeName } from '../measuring/p
 import { jobHandler } from './job.js';
 import { type Collector, type SimulationJob, simulate } from './simulate.js';
 
-/** What a verdict needs of a run. */
+/** What is needed to explain a run's outcome. */
 export interface KnownRun {
   readonly settings: ResolvedScenario;
   readonly summary: RunSummary;
@@ -41,6 +41,7 @@ export interface CollectingJob extends CollectorInput {
 /** Keeps a run that was stopped out of the cache. */
 class TooManyEvents extends Error {}
 
+/** A collector says what to observe in a run. Its `about` is part of the cache key. */
 const COLLECTORS: { readonly [Name in keyof Collected]: (job: CollectorInput) => Collector<Collected[Name]> } = {
   metrics: ({ probe, untilFailed }) => (untilFailed ? untilFailedCollector(untilFailed) : metricsCollector(probe)),
   baseline: () => baselineCollector,
