@@ -33,56 +33,57 @@ export const DRILL_METRICS = [
   { name: 'late_events', unit: 'count' },
 ] as const;
 
-const SHAPE = /^\s*([^\s<>=]+)\s*(<=|>=|==|<|>|=)\s*([^<>=]+?)\s*$/;
+const SYNTAX = /^\s*([^\s<>=]+)\s*(<=|>=|==|<|>|=)\s*([^<>=]+?)\s*$/;
 const EXAMPLE = 'a metric, a comparison and a value, as in errors = 0 or put_latency_p99 < 100ms';
 
 /**
  * Reads an assertion.
  *
- * @param failures that `etcdsim drill` knows
+ * @param failures the names of the drills, such as `leader-dies`
  * @param hasPlugIns allows every name, since plug-ins may report metrics of their own
  */
 export function readAssertion(
   text: string,
   { failures, hasPlugIns = false }: { readonly failures: readonly string[]; readonly hasPlugIns?: boolean },
 ): Assertion | AssertionProblem {
-  const match = SHAPE.exec(text);
+  const match = SYNTAX.exec(text);
   if (match === null) return { expected: EXAMPLE, hint: 'etcdsim list metrics lists the metrics' };
   const [, name, sign, amount] = match as unknown as readonly [string, string, string, string];
   const comparison = (sign === '==' ? '=' : sign) as Comparison;
   const isSampled = RUN_METRICS.some((declared) => declared.sampled && declared.name === name);
   const metric = isSampled ? `${name}_mean` : name;
-  const unit = unitOf(metric, failures);
+  const unit = unitOrProblem(metric, failures);
+  // An unknown metric is an error, unless a plug-in may report it.
   if (typeof unit === 'object' && !(hasPlugIns && !isOfDrill(metric))) return unit;
   if (typeof unit === 'object') return { text, metric, comparison, limit: amount };
   const limit = readAmount(amount, unit);
   return typeof limit === 'number' ? { text: text.trim(), metric, comparison, limit } : limit;
 }
 
-/** The failure that an assertion on a drill is about; undefined for an assertion on a run. */
+/** The name of the drill that an assertion is about, such as `leader-dies`; undefined for an assertion on a plain run. */
 export function failureOf({ metric }: Assertion): string | undefined {
   return parseMetric(metric).drill;
 }
 
-function unitOf(metric: string, failures: readonly string[]): string | AssertionProblem {
+function unitOrProblem(metric: string, failures: readonly string[]): string | AssertionProblem {
   const { drill: failure, quantity: own } = parseMetric(metric);
   if (failure !== undefined) {
     const known = DRILL_METRICS.find(({ name }) => name === own);
     if (failures.includes(failure) && known !== undefined) return known.unit;
     const names = DRILL_METRICS.map(({ name }) => name);
-    const close = failures.includes(failure) ? undefined : nearest(failure, failures);
+    const suggestion = failures.includes(failure) ? undefined : nearest(failure, failures);
     return {
       expected: `drill.FAILURE.METRIC with one of ${names.join(', ')}`,
-      hint: close === undefined ? `the failures: ${failures.join(', ')}` : `did you mean drill.${close}?`,
+      hint: suggestion === undefined ? `the failures: ${failures.join(', ')}` : `did you mean drill.${suggestion}?`,
     };
   }
   const declared = declarationOf(metric);
   if (declared !== undefined) return declared.unit;
   const known = RUN_METRICS.flatMap((each) => [each.name, ...namesOf(each)]);
-  const close = known.find((each) => matches(each, metric)) ?? nearest(metric, known);
+  const suggestion = known.find((each) => matches(each, metric)) ?? nearest(metric, known);
   return {
     expected: `a metric of a run before the comparison, found ${metric}`,
-    hint: close === undefined ? 'etcdsim list metrics lists them' : `did you mean ${close}?`,
+    hint: suggestion === undefined ? 'etcdsim list metrics lists them' : `did you mean ${suggestion}?`,
   };
 }
 

@@ -26,45 +26,50 @@ export interface Conclusion {
 const OUTAGE_WEIGHT = 3;
 
 /**
- * Goes through the harms, the worst first, and rules out each design that is significantly and materially worse than another.
+ * Goes through the kinds of harm, from lost writes down to latency, and
+ * rules out each design that is significantly and materially worse than another.
  *
  * @param pairs of all designs; of the latencies, the first that differs counts
  */
 export function conclusionOf(designs: readonly string[], pairs: readonly Pair[]): Conclusion {
-  let left = designs;
+  let contenders = designs;
   const deciding: string[] = [];
   let uncertain: string | undefined;
   let incomparable: string | undefined;
   for (const harm of HARM_ORDER) {
-    const own = pairs.filter(
-      ({ metric, value, baseline }) => harmOf(metric) === harm && left.includes(value) && left.includes(baseline),
+    const ofHarm = pairs.filter(
+      ({ metric, value, baseline }) =>
+        harmOf(metric) === harm && contenders.includes(value) && contenders.includes(baseline),
     );
-    const first = own.find((pair) => isDecisive(pair) || isIncomparable(pair));
-    const counting = harm === 'latency' ? own.filter(({ metric }) => metric === first?.metric) : own;
-    const decisive = counting.filter(isDecisive);
+    const first = ofHarm.find((pair) => isDecisive(pair) || isIncomparable(pair));
+    const relevant = harm === 'latency' ? ofHarm.filter(({ metric }) => metric === first?.metric) : ofHarm;
+    const decisive = relevant.filter(isDecisive);
     const losers = decisive.map(worseOf);
-    const rest = left.filter((design) => !losers.includes(design));
-    incomparable ??= counting.find(
-      (pair) => blocks(pair) && rest.includes(pair.value) && rest.includes(pair.baseline),
+    const survivors = contenders.filter((design) => !losers.includes(design));
+    incomparable ??= relevant.find(
+      (pair) => preventsConclusion(pair) && survivors.includes(pair.value) && survivors.includes(pair.baseline),
     )?.metric;
     const main = harm === 'latency' ? decisive[0] : weightiest(decisive);
     if (main === undefined) {
-      if (deciding.length === 0 && harm !== 'latency') uncertain ??= weightiest(own.filter(isLarge))?.metric;
+      if (deciding.length === 0 && harm !== 'latency') uncertain ??= weightiest(ofHarm.filter(isLarge))?.metric;
       continue;
     }
     deciding.push(failuresInstead(main, pairs) ?? main.metric);
-    if (rest.length === 0) {
+    if (survivors.length === 0) {
       const contrary = weightiest(decisive.filter((pair) => betterOf(pair) === worseOf(main)))?.metric;
       return { best: undefined, deciding, contrary, uncertain };
     }
-    left = rest;
+    contenders = survivors;
   }
   if (incomparable !== undefined) return { best: undefined, deciding, contrary: undefined, uncertain, incomparable };
-  return { best: left.length === 1 ? left[0] : undefined, deciding, contrary: undefined, uncertain };
+  return { best: contenders.length === 1 ? contenders[0] : undefined, deciding, contrary: undefined, uncertain };
 }
 
-/** A drill watches for as long as there is hope. Designs that both never recover from it are equal, and so are those in which none of a harm was seen. */
-function blocks(pair: Pair): boolean {
+/**
+ * Whether two designs cannot be ranked. They count as equal instead if neither shows the harm, or if neither recovers from a drill,
+ * which waits as long as a recovery is plausible.
+ */
+function preventsConclusion(pair: Pair): boolean {
   if (pair.mean === 0 && pair.baselineMean === 0) return false;
   return isIncomparable(pair) && !(isOfDrill(pair.metric) && pair.isLowerBound && pair.isBaselineLowerBound);
 }
@@ -72,29 +77,30 @@ function blocks(pair: Pair): boolean {
 /** For each harm in which a winner is decisively worse than another design, the largest such difference. The worst harm first. */
 export function costsOf(winner: string, pairs: readonly Pair[]): readonly Pair[] {
   const decisive = pairs.filter(isDecisive);
-  // Errors can come faster than responses.
+  // Errors can come faster than responses, so the lower latency of a design with more failed requests does not count.
   const failing = decisive
     .filter((pair) => harmOf(pair.metric) === 'failed requests' && !isOfDrill(pair.metric) && betterOf(pair) === winner)
     .map(worseOf);
   return HARM_ORDER.flatMap((harm) => {
-    const own = decisive.filter((pair) => harmOf(pair.metric) === harm && worseOf(pair) === winner);
-    const counting =
+    const ofHarm = decisive.filter((pair) => harmOf(pair.metric) === harm && worseOf(pair) === winner);
+    const relevant =
       harm === 'latency'
-        ? own.filter((pair) => pair.metric === own[0]!.metric && !failing.includes(betterOf(pair)))
-        : own;
-    return weightiest(counting) ?? [];
+        ? ofHarm.filter((pair) => pair.metric === ofHarm[0]!.metric && !failing.includes(betterOf(pair)))
+        : ofHarm;
+    return weightiest(relevant) ?? [];
   });
 }
 
 function worseOf({ difference, metric, value, baseline }: Pair): string {
-  return difference > 0 !== isMoreBetter(metric) ? value : baseline;
+  const isValueHigher = difference > 0;
+  return isValueHigher !== isMoreBetter(metric) ? value : baseline;
 }
 
 function betterOf(pair: Pair): string {
   return worseOf(pair) === pair.value ? pair.baseline : pair.value;
 }
 
-/** What happens in normal operation comes before what happens under a failure. */
+/** The largest difference. Those in normal operation take precedence over those in drills. */
 function weightiest(pairs: readonly Pair[]): Pair | undefined {
   const normal = pairs.filter(({ metric }) => !isOfDrill(metric));
   return greatest(

@@ -18,31 +18,33 @@ const MARGIN = 2;
  * their number, which only a fixed request rate gives.
  */
 export function untilFailedCollector(assertions: readonly Assertion[]): Collector<ProbedRun> {
-  const bounded = assertions.filter(({ comparison }) => !comparison.startsWith('>'));
-  if (bounded.length === 0) return metricsCollector(undefined);
+  const upperLimits = assertions.filter(({ comparison }) => !comparison.startsWith('>'));
+  if (upperLimits.length === 0) return metricsCollector(undefined);
   return {
-    about: ['until failed', bounded.map(({ metric, comparison, limit }) => [metric, comparison, limit])],
+    // Part of the cache key.
+    about: ['until failed', upperLimits.map(({ metric, comparison, limit }) => [metric, comparison, limit])],
     observe(_, scenario) {
-      const busiest = bounded.map(() => ({ count: 0, perSec: 0 }));
-      const bounds: Record<string, MetricValue> = {};
+      const sampleRates = upperLimits.map(() => ({ count: 0, perSec: 0 }));
+      const failedMetrics: Record<string, MetricValue> = {};
       let isRateKnown: boolean | undefined;
+      // Called after every simulated second.
       const isOver = ({ startUs, endUs, measurements }: RunSoFar): boolean => {
         // The first second shows the rate, unless a fault disturbs it.
         isRateKnown ??= hasFixedRate(scenario) && scenario.faults.every(({ atUs }) => atUs >= endUs - startUs);
-        for (const [i, assertion] of bounded.entries()) {
-          const seen = busiest[i]!;
+        for (const [i, assertion] of upperLimits.entries()) {
+          const seen = sampleRates[i]!;
           const count = measurements.samplesOf(assertion.metric);
           seen.perSec = Math.max(seen.perSec, count - seen.count);
           seen.count = count;
-          const most = Math.ceil((MARGIN * seen.perSec * scenario.stop.afterUs) / 1e6);
-          const bound = measurements.lowerBound(assertion.metric, isRateKnown ? most - count : undefined);
-          if (bound !== undefined && isExceeded(assertion, bound)) bounds[assertion.metric] = bound;
+          const maxSamples = Math.ceil((MARGIN * seen.perSec * scenario.stop.afterUs) / 1e6);
+          const bound = measurements.lowerBound(assertion.metric, isRateKnown ? maxSamples - count : undefined);
+          if (bound !== undefined && isExceeded(assertion, bound)) failedMetrics[assertion.metric] = bound;
         }
-        return Object.keys(bounds).length > 0;
+        return Object.keys(failedMetrics).length > 0;
       };
-      const answer = ({ result: { metrics } }: RunOutput): ProbedRun =>
-        Object.keys(bounds).length > 0 ? { metrics: bounds, untilStopped: metrics } : { metrics };
-      return Object.assign(answer, { isOver });
+      const collect = ({ result: { metrics } }: RunOutput): ProbedRun =>
+        Object.keys(failedMetrics).length > 0 ? { metrics: failedMetrics, untilStopped: metrics } : { metrics };
+      return Object.assign(collect, { isOver });
     },
   };
 }

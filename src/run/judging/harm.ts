@@ -18,7 +18,10 @@ const STREAM_HARMS = {
   late_events: ['watch_events_missing_*', 'watch_events_late_*'],
 } as const;
 
-/** What can harm the users of a cluster, the worst first. Less is better in all these metrics; those of drills are named without their failure. */
+/**
+ * What can harm the users of a cluster, the worst first. Less is better in all these metrics. Those of drills are listed without the
+ * prefix that names the drill.
+ */
 const HARMS = {
   'lost writes': { metrics: ['acknowledged_writes_lost'], least: 0, share: 0 },
   unavailability: {
@@ -42,7 +45,7 @@ export function harmOf(metric: string): Harm {
   return HARM_ORDER.find((harm) => isOfFamily(metric, ...HARMS[harm].metrics)) ?? 'latency';
 }
 
-/** The worse its harm, the lower. */
+/** A metric's rank by its harm: 0 is the worst. */
 export const rankOf = (metric: string): number => HARM_ORDER.indexOf(harmOf(metric));
 
 /** Patterns as in `--metrics`, which cover the metrics of plug-ins too. */
@@ -154,7 +157,7 @@ export function harmMetricsOf(runs: readonly Run[]): readonly string[] {
   const has = (metric: string): boolean =>
     runs.some(({ metrics }) => metrics[metric]?.value || metrics[metric]?.isLowerBound);
   const names = HARM_ORDER.flatMap((harm): readonly string[] => HARMS[harm].metrics).filter(has);
-  // It includes the other counts of failures.
+  // `failed_requests` includes the other counts of failures.
   const isIncluded = (name: string): boolean => harmOf(name) === 'failed requests' && name !== 'failed_requests';
   return names.includes('failed_requests') ? names.filter((name) => !isIncluded(name)) : names;
 }

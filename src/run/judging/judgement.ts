@@ -35,10 +35,10 @@ export function failedRuns<Run extends MeasuredValues>(
 ): readonly FailedRun<Run>[] {
   return runs
     .flatMap((run) => {
-      const failed = failure(assertion, run);
+      const failed = judgeRun(assertion, run);
       return failed === undefined ? [] : [{ run, ...failed }];
     })
-    .sort((a, b) => (a.off === b.off ? 0 : b.off - a.off))
+    .sort((a, b) => (a.distance === b.distance ? 0 : b.distance - a.distance))
     .map(({ run, finding }) => ({ run, finding }));
 }
 
@@ -57,27 +57,29 @@ function isUpperBound({ comparison }: Assertion): boolean {
 interface Failure {
   readonly finding: AssertionFailure;
   /** The distance from the limit, by which runs are ranked. */
-  readonly off: number;
+  readonly distance: number;
 }
 
 /** @returns undefined if the run passes */
-function failure(assertion: Assertion, { metrics }: MeasuredValues): Failure | undefined {
-  const notChecked = (why: string): Failure => ({ finding: { kind: 'not-checked', why }, off: -1 });
-  const failed = violation(assertion, metrics);
-  const missed = failureOf(assertion) === undefined ? faultsNotInjected(metrics) : [];
+function judgeRun(assertion: Assertion, { metrics }: MeasuredValues): Failure | undefined {
+  const notChecked = (why: string): Failure => ({ finding: { kind: 'not-checked', why }, distance: -1 });
+  const failed = judgeValue(assertion, metrics);
+  const isAboutDrill = failureOf(assertion) !== undefined;
+  const missedFaults = isAboutDrill ? [] : faultsNotInjected(metrics);
   // An exceeded upper bound fails even if a fault was never injected.
-  const isHarmed = failed !== undefined && 'found' in failed.finding && exceeds(failed.finding.found, assertion);
-  if (missed.length > 0 && !isHarmed) {
-    return notChecked(`${listed(missed)} ${missed.length === 1 ? 'was' : 'were'} never injected`);
+  const isLimitExceeded = failed !== undefined && 'found' in failed.finding && exceeds(failed.finding.found, assertion);
+  if (missedFaults.length > 0 && !isLimitExceeded) {
+    return notChecked(`${listed(missedFaults)} ${missedFaults.length === 1 ? 'was' : 'were'} never injected`);
   }
   const found = metrics[assertion.metric];
   if (found === undefined) {
     if (declarationOf(assertion.metric)?.interval) return notChecked(notReached(assertion.metric));
-    const goal = GOALS.find((name) => metrics[name]?.isLowerBound);
-    if (goal !== undefined)
-      return notChecked(`${assertion.metric} was not measured, and ${goal} had not ended when the run did`);
+    const unfinishedGoal = GOALS.find((name) => metrics[name]?.isLowerBound);
+    if (unfinishedGoal !== undefined)
+      return notChecked(`${assertion.metric} was not measured, and ${unfinishedGoal} had not ended when the run did`);
   }
-  if (!found?.isLowerBound || isHarmed || (failed === undefined && !isUpperBound(assertion))) return failed;
+  // A lower bound is conclusive only if a higher value would give the same result.
+  if (!found?.isLowerBound || isLimitExceeded || (failed === undefined && !isUpperBound(assertion))) return failed;
   if (found.isThin) return notChecked(TOO_THIN);
   return notChecked(`${assertion.metric} had reached ${durationText(usOf(found))} and had not ended when the run did`);
 }
@@ -90,10 +92,10 @@ function exceeds({ value, withUnanswered = value }: MetricValue, assertion: Asse
   return comparison.startsWith('<') || (comparison === '=' && (typeof limit !== 'number' || withUnanswered > limit));
 }
 
-/** Judges the values as they are. */
-function violation(assertion: Assertion, metrics: MeasuredValues['metrics']): Failure | undefined {
+/** Compares the value with the limit, regardless of missed faults and lower bounds. */
+function judgeValue(assertion: Assertion, metrics: MeasuredValues['metrics']): Failure | undefined {
   const { metric, limit: written } = assertion;
-  const notMeasured = (why: string): Failure => ({ finding: { kind: 'not-measured', why }, off: Infinity });
+  const notMeasured = (why: string): Failure => ({ finding: { kind: 'not-measured', why }, distance: Infinity });
   const found = metrics[metric];
   const about = declarationOf(metric)?.about;
   if (about !== undefined && hasNone(about, metrics))
@@ -102,14 +104,14 @@ function violation(assertion: Assertion, metrics: MeasuredValues['metrics']): Fa
   const { value, withUnanswered, unit } = found;
   const limit = typeof written === 'number' ? written : readAmount(written, unit);
   // An amount with an incompatible unit fails every comparison.
-  if (typeof limit !== 'number') return { finding: { kind: 'value', found }, off: Infinity };
+  if (typeof limit !== 'number') return { finding: { kind: 'value', found }, distance: Infinity };
   if (withUnanswered !== undefined && isUpperBound(assertion) && !holds(withUnanswered, assertion, limit)) {
     const finding = { kind: 'unanswered', found: { value, unit, withUnanswered } } as const;
-    return { finding, off: Math.abs(withUnanswered - limit) };
+    return { finding, distance: Math.abs(withUnanswered - limit) };
   }
   return holds(value, assertion, limit)
     ? undefined
-    : { finding: { kind: 'value', found }, off: Math.abs(value - limit) };
+    : { finding: { kind: 'value', found }, distance: Math.abs(value - limit) };
 }
 
 /** The metrics that together count all requests, or API calls, with a known outcome. */

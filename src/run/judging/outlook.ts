@@ -31,6 +31,7 @@ export function worstOutlookWarnings(runs: readonly Metrics[]): readonly string[
   const worst: Record<string, Metrics[string]> = {};
   for (const name of [...OUTLOOK_METRICS, 'time_to_compaction']) {
     const values = runs.flatMap((metrics) => metrics[name] ?? []).sort((a, b) => a.value - b.value);
+    // The worst is the shortest time, or the fastest growth.
     const value = values[0]?.unit === 's' ? values[0] : values.at(-1);
     if (value !== undefined) worst[name] = value;
   }

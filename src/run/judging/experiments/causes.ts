@@ -25,25 +25,29 @@ export interface Origin {
 /** Up to this many faults, all subsets are tried. */
 const MAX_EXHAUSTIVE = 6;
 /** A subset's share of the damage within this range is too close to the threshold, and needs more seeds. */
-const CLOSE = [0.3, 0.7] as const;
+const AMBIGUOUS_SHARES = [0.3, 0.7] as const;
 /** The faults add a damage if the run without them has less than this share of it. */
-const BACKGROUND = 0.8;
+const BACKGROUND_SHARE = 0.8;
 /** Fewer requests than this, in few seeds, may depend on any fault that shifts the random numbers. */
-const FEW = 5;
+const FEW_REQUESTS = 5;
 
-/** @param suspects the faults that were due before the damage was over, in chronological order */
+/**
+ * Finds the faults that cause a damage, such as an outage, by running the scenario again with subsets of them.
+ *
+ * @param suspects the faults that were due before the damage was over, in chronological order
+ */
 export function* originOf(runner: ExperimentRunner, damage: Damage, suspects: Subset): Investigation<Origin> {
   const trial = new SubsetTest(runner, damage);
   let seeds: readonly number[] = FIRST_SEEDS;
   yield* runner.need([[], runner.all], seeds);
-  const isEverywhere = (): boolean => seeds.every((seed) => trial.isBackground(seed));
-  if (trial.showing(seeds).length < seeds.length && !isEverywhere()) {
+  const isAlwaysBackground = (): boolean => seeds.every((seed) => trial.isBackground(seed));
+  if (trial.seedsWithDamage(seeds).length < seeds.length && !isAlwaysBackground()) {
     seeds = ALL_SEEDS;
     yield* runner.need([[], runner.all], seeds);
   }
-  const counts = { shown: trial.showing(seeds).length, seeds: seeds.length };
+  const counts = { shown: trial.seedsWithDamage(seeds).length, seeds: seeds.length };
   const isRare = 2 * counts.shown < seeds.length;
-  if (isRare && !trial.isUnknownWithoutFaults(seeds)) {
+  if (isRare && !trial.isAbsentWithoutFaults(seeds)) {
     const isBackground = trial.isBackground(0) || isRelative(damage.kind);
     return { source: isBackground ? 'background' : 'chance', subsets: [], ...counts };
   }
@@ -51,7 +55,7 @@ export function* originOf(runner: ExperimentRunner, damage: Damage, suspects: Su
   let subsets = yield* search(suspects);
   // With other seeds, the damage may last until a later fault.
   if (subsets.length === 0) subsets = yield* search(runner.all);
-  const isFew = ['failed', 'unanswered', 'slow'].includes(damage.kind) && damage.amount < FEW;
+  const isFew = ['failed', 'unanswered', 'slow'].includes(damage.kind) && damage.amount < FEW_REQUESTS;
   if (isRare && isFew) subsets = subsets.filter((subset) => subset.length === 1);
   return { source: subsets.length === 0 ? 'chance' : 'faults', subsets, ...counts };
 }
@@ -67,18 +71,18 @@ class SubsetTest {
   }
 
   /** The seeds in which all faults together reproduce the damage. The others are ignored. */
-  showing(seeds: readonly number[]): readonly number[] {
+  seedsWithDamage(seeds: readonly number[]): readonly number[] {
     return seeds.filter((seed) => this.amount(this.runner.all, seed) > 0 && !this.isBackground(seed));
   }
 
   isBackground(seed: number): boolean {
     const { kind } = this.damage;
     const [none, all] = [this.amount([], seed), this.amount(this.runner.all, seed)];
-    return isRelative(kind) ? !exceeds(kind, all, none) : none > 0 && none >= BACKGROUND * all;
+    return isRelative(kind) ? !exceeds(kind, all, none) : none > 0 && none >= BACKGROUND_SHARE * all;
   }
 
   /** Whether no run without faults has such damage at any time. */
-  isUnknownWithoutFaults(seeds: readonly number[]): boolean {
+  isAbsentWithoutFaults(seeds: readonly number[]): boolean {
     const anywhere = { ...this.damage, window: WHOLE_RUN };
     return seeds.every((seed) => !exceeds(anywhere.kind, amountOf(this.runner.run([], seed), anywhere), 0));
   }
@@ -86,30 +90,32 @@ class SubsetTest {
   /** Those of the subsets that, with most of the seeds that show the damage, reach half of it above the run without faults. */
   *reproducing(subsets: readonly Subset[]): Investigation<readonly Subset[]> {
     const { runner } = this;
-    const first = this.showing(FIRST_SEEDS);
+    const first = this.seedsWithDamage(FIRST_SEEDS);
     yield* runner.need(subsets, first);
     const isClear = (subset: Subset): boolean => {
       const shares = first.map((seed) => this.share(subset, seed));
-      const agree = shares.every((share) => share < CLOSE[0]) || shares.every((share) => share > CLOSE[1]);
+      const agree =
+        shares.every((share) => share < AMBIGUOUS_SHARES[0]) || shares.every((share) => share > AMBIGUOUS_SHARES[1]);
       return shares.length === FIRST_SEEDS.length && agree;
     };
     const found = subsets.filter((subset) => isClear(subset) && this.share(subset, 0) >= 0.5);
-    let open = subsets.filter((subset) => !isClear(subset));
-    if (open.length > 0) yield* runner.need([[], runner.all], ALL_SEEDS);
+    let undecided = subsets.filter((subset) => !isClear(subset));
+    if (undecided.length > 0) yield* runner.need([[], runner.all], ALL_SEEDS);
     // One seed after the other, until the rest could not change the majority.
-    for (let count = 1; open.length > 0; count++) {
-      const seeds = this.showing(ALL_SEEDS);
+    for (let count = 1; undecided.length > 0; count++) {
+      const seeds = this.seedsWithDamage(ALL_SEEDS);
       const asked = seeds.slice(0, count);
-      yield* runner.need(open, asked);
+      yield* runner.need(undecided, asked);
       const votes = (subset: Subset): number => asked.filter((seed) => this.share(subset, seed) >= 0.5).length;
-      found.push(...open.filter((subset) => 2 * votes(subset) > seeds.length));
-      open = open.filter(
+      found.push(...undecided.filter((subset) => 2 * votes(subset) > seeds.length));
+      undecided = undecided.filter(
         (subset) => !found.includes(subset) && 2 * (votes(subset) + seeds.length - count) > seeds.length,
       );
     }
     return subsets.filter((subset) => found.includes(subset));
   }
 
+  /** How much of the damage a subset causes: 0 is as without faults, 1 as with all of them. */
   private share(subset: Subset, seed: number): number {
     const none = this.amount([], seed);
     return (this.amount(subset, seed) - none) / (this.amount(this.runner.all, seed) - none);
@@ -124,8 +130,8 @@ class SubsetTest {
 function* bySize(trial: SubsetTest, faults: Subset): Investigation<readonly Subset[]> {
   const minimal: Subset[] = [];
   for (let size = 1; size <= faults.length; size++) {
-    const open = combinations(faults, size).filter((subset) => !minimal.some((found) => contains(subset, found)));
-    minimal.push(...(yield* trial.reproducing(open)));
+    const undecided = combinations(faults, size).filter((subset) => !minimal.some((found) => contains(subset, found)));
+    minimal.push(...(yield* trial.reproducing(undecided)));
   }
   return minimal;
 }

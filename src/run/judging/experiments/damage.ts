@@ -41,7 +41,7 @@ const counted = (kind: string): Kind => ({ amount: (run, { window }) => momentsI
 const longestIn = (spans: readonly Span[], window: Span): number =>
   Math.max(0, max(spans, (span) => overlapOf(span, window)) ?? 0);
 
-/** The worst first. */
+/** The kinds of damage that users can suffer, the worst first. */
 const KINDS = {
   'lost-writes': { amount: (run) => metric(run, 'acknowledged_writes_lost') },
   panic: counted('program-panicked'),
@@ -140,7 +140,7 @@ function lastLedUs({ moments, endUs }: RunSummary): number {
 /** Minimum latency of a slow request, µs. */
 const MIN_SLOW_US = 100_000;
 
-/** The latency above which a request is slow: the second limit above the usual p95. */
+/** The latency above which a request is slow: the second bucket boundary above the usual p95. */
 export function slowLimitUs({ slices }: RunSummary): number {
   return Math.max(MIN_SLOW_US, LATENCY_LIMITS_US[usualBin(slices, 0.95) + 1] ?? LATENCY_LIMITS_US.at(-1)!);
 }
@@ -164,10 +164,13 @@ export function damagesOf(run: RunSummary): readonly Damage[] {
     { kind: 'outage' },
     run.stalls.filter((stall) => lengthOf(stall) >= MIN_OUTAGE_US),
   );
+  // A few errors within a second of a large outage are part of it. (A negative overlap is a gap.)
   const failed = requestEpisodes(run, { kind: 'failed' }, (slice) => slice.failed).filter(
     (each) =>
-      each.amount >= FEW ||
-      !allOutages.some((outage) => overlapOf(each, outage) > -SECOND_US && requestsHit(run, outage) >= 10 * FEW),
+      each.amount >= FEW_REQUESTS ||
+      !allOutages.some(
+        (outage) => overlapOf(each, outage) > -SECOND_US && requestsHit(run, outage) >= 10 * FEW_REQUESTS,
+      ),
   );
   const unanswered = requestEpisodes(run, { kind: 'unanswered' }, (slice) => slice.unanswered);
   const slow = slowEpisodes(run, [...allOutages, ...failed, ...unanswered]);
@@ -178,10 +181,10 @@ export function damagesOf(run: RunSummary): readonly Damage[] {
       outage.amount >= SECOND_US ||
       !slow.some((each) => overlapOf(outage, each) > 0 && outage.amount < lengthOf(each) / 4),
   );
-  const felt = [...allOutages, ...absences, ...ofRequests];
+  const userVisible = [...allOutages, ...absences, ...ofRequests];
   const elections = momentsIn(run, 'elected', WHOLE_RUN)
     .map(({ atUs }) => ({ fromUs: atUs, toUs: atUs }))
-    .filter((election) => felt.every((each) => overlapOf(election, each) < -GAP_US));
+    .filter((election) => userVisible.every((each) => overlapOf(election, each) < -GAP_US));
   const arePodsLate =
     metric(run, 'pod_start_max') > Math.max(LATE_PODS.s, LATE_PODS.times * metric(run, 'pod_start_median'));
   return [
@@ -210,9 +213,9 @@ export function wholeRunDamage(run: RunSummary, kind: DamageKind): Damage {
 /** Damages that lie this near to each other belong together, µs. */
 const GAP_US = 2 * SECOND_US;
 /** Two episodes have this much time and this many unharmed requests between them. */
-const APART = { us: SECOND_US, requests: 20 };
+const MIN_SEPARATION = { us: SECOND_US, requests: 20 };
 /** An episode with fewer requests is part of one that is near, and is left out if another has ten times as many. */
-const FEW = 5;
+const FEW_REQUESTS = 5;
 
 interface Episode {
   fromUs: number;
@@ -222,7 +225,7 @@ interface Episode {
 }
 
 function requestEpisodes(run: RunSummary, of: Omit<Measure, 'window'>, countIn: (slice: Slice) => number): Damage[] {
-  const add = (all: Episode[], next: Episode, isSame: (last: Episode) => boolean): void => {
+  const appendOrMerge = (all: Episode[], next: Episode, isSame: (last: Episode) => boolean): void => {
     const last = all.at(-1);
     if (last === undefined || !isSame(last)) all.push(next);
     else
@@ -238,16 +241,24 @@ function requestEpisodes(run: RunSummary, of: Omit<Measure, 'window'>, countIn: 
     const [count, toUs] = [countIn(slice), slice.atUs + run.sliceUs];
     if (count > 0) {
       const next = { fromUs: slice.atUs, toUs, settledUs: toUs + slice.longestUs, count };
-      add(bursts, next, (last) => next.fromUs - last.toUs < APART.us || unharmed < APART.requests);
+      appendOrMerge(
+        bursts,
+        next,
+        (last) => next.fromUs - last.toUs < MIN_SEPARATION.us || unharmed < MIN_SEPARATION.requests,
+      );
     }
     unharmed = count > 0 ? 0 : unharmed + requestsIn(slice);
   }
   const spans: Episode[] = [];
   for (const next of bursts)
-    add(spans, next, (last) => next.fromUs - last.toUs < GAP_US && Math.min(last.count, next.count) < FEW);
+    appendOrMerge(
+      spans,
+      next,
+      (last) => next.fromUs - last.toUs < GAP_US && Math.min(last.count, next.count) < FEW_REQUESTS,
+    );
   const all = episodes(run, of, spans);
   const largest = max(all, ({ amount }) => amount) ?? 0;
-  return all.filter(({ amount }) => amount >= FEW || amount > largest / 10);
+  return all.filter(({ amount }) => amount >= FEW_REQUESTS || amount > largest / 10);
 }
 
 /** Episodes of slow requests, unless they are few, or only the fringe of something worse. */
@@ -259,14 +270,14 @@ function slowEpisodes(run: RunSummary, worse: readonly Damage[]): readonly Damag
   const found = requestEpisodes(run, { kind: 'slow', limitUs }, slow).flatMap((episode) => {
     const near = worse.filter((each) => overlapOf(each, episode) > -GAP_US);
     const outages = near.filter(({ kind }) => kind === 'outage');
-    const isOwn = ({ atUs }: Slice): boolean =>
+    const isOutsideOutages = ({ atUs }: Slice): boolean =>
       outages.every((each) => atUs + run.sliceUs <= each.fromUs || atUs >= each.toUs);
-    const own = slicesIn(run, episode).filter(isOwn);
+    const own = slicesIn(run, episode).filter(isOutsideOutages);
     return sum(own, slow) > (max(near, (each) => requestsHit(run, each)) ?? 0) / 2 ? [{ episode, own }] : [];
   });
   const slices = found.flatMap(({ own }) => own);
   const isNoticed =
-    sum(slices, slow) >= 2 * FEW || slices.some((each) => slow(each) > 0 && each.slowestUs >= SECOND_US);
+    sum(slices, slow) >= 2 * FEW_REQUESTS || slices.some((each) => slow(each) > 0 && each.slowestUs >= SECOND_US);
   return isNoticed ? found.map(({ episode }) => episode) : [];
 }
 

@@ -1,12 +1,12 @@
 import type { ResolvedScenario } from '../../../scenario/config.js';
 import type { RunSummary } from './summary.js';
 
-/** Places in the scenario's list of faults. */
+/** Indexes into the scenario's list of faults. */
 export type Subset = readonly number[];
 
 /** One run of the scenario with some of its faults. */
 export interface Experiment {
-  /** Those that stay, in the order of the scenario. */
+  /** The faults to keep, in the order of the scenario. */
   readonly faults: Subset;
   readonly replication: number;
   /** A run with more events need not be finished. */
@@ -16,7 +16,7 @@ export interface Experiment {
 /** Yields the runs that it needs, and gets their summaries in the same order: undefined for one with too many events. */
 export type Investigation<Result> = Generator<readonly Experiment[], Result, readonly (RunSummary | undefined)[]>;
 
-/** Every comparison has the first seeds; if they are inconclusive, it gets all. Seed 0 is that of the run itself. */
+/** Offsets from the replication under investigation. Comparisons begin with the first seeds, and use all if those are inconclusive. */
 export const FIRST_SEEDS = [0, 1] as const;
 export const ALL_SEEDS = [0, 1, 2, 3, 4] as const;
 
@@ -37,32 +37,32 @@ interface Subject {
 export class ExperimentRunner {
   readonly all: Subset;
   private readonly subject: Subject;
-  private readonly known = new Map<
+  private readonly finished = new Map<
     string,
     { readonly subset: Subset; readonly seed: number; readonly run: RunSummary }
   >();
-  private spent = 0;
+  private spentEvents = 0;
 
   constructor(subject: Subject) {
     this.subject = subject;
     this.all = subject.faults;
-    this.known.set(keyOf(this.all, 0), { subset: this.all, seed: 0, run: subject.run });
+    this.finished.set(keyOf(this.all, 0), { subset: this.all, seed: 0, run: subject.run });
   }
 
   /** How many experiments there have been. */
   get runs(): number {
-    return this.known.size - 1;
+    return this.finished.size - 1;
   }
 
   /** The subsets that have been run with the random numbers of the run itself. */
   get tried(): readonly Subset[] {
-    return [...this.known.values()].filter(({ seed }) => seed === 0).map(({ subset }) => subset);
+    return [...this.finished.values()].filter(({ seed }) => seed === 0).map(({ subset }) => subset);
   }
 
   /** @throws OverBudget if this many more runs, each as long as those so far on average, would not fit */
   afford(runs: number): void {
-    const eachEvents = (this.spent + this.subject.run.events) / this.known.size;
-    if (this.spent + runs * eachEvents > this.subject.budget) throw new OverBudget();
+    const eventsPerRun = (this.spentEvents + this.subject.run.events) / this.finished.size;
+    if (this.spentEvents + runs * eventsPerRun > this.subject.budget) throw new OverBudget();
   }
 
   /** Makes sure that each subset has been run with each seed. @throws OverBudget */
@@ -70,12 +70,12 @@ export class ExperimentRunner {
     const wanted = new Map(
       subsets.flatMap((subset) => seeds.map((seed) => [keyOf(subset, seed), { subset, seed }] as const)),
     );
-    const missing = [...wanted].filter(([key]) => !this.known.has(key));
+    const missing = [...wanted].filter(([key]) => !this.finished.has(key));
     if (missing.length === 0) return;
     this.afford(missing.length);
     const { replication, budget } = this.subject;
     // Without a fault that stopped the clients, a run can be far longer than the first one.
-    const mostEvents = (2 * (budget - this.spent)) / Math.max(2, missing.length);
+    const mostEvents = (2 * (budget - this.spentEvents)) / Math.max(2, missing.length);
     const runs = yield missing.map(([, { subset, seed }]) => ({
       faults: inWrittenOrder(subset),
       replication: replication + seed,
@@ -84,14 +84,14 @@ export class ExperimentRunner {
     for (const [i, [key, experiment]] of missing.entries()) {
       const run = runs[i];
       if (run === undefined || run.events > mostEvents) throw new OverBudget();
-      this.spent += run.events;
-      this.known.set(key, { ...experiment, run });
+      this.spentEvents += run.events;
+      this.finished.set(key, { ...experiment, run });
     }
   }
 
-  /** A run that has been needed before. */
+  /** Looks up a run that `need` has already obtained. */
   run(subset: Subset, seed: number): RunSummary {
-    return this.known.get(keyOf(subset, seed))!.run;
+    return this.finished.get(keyOf(subset, seed))!.run;
   }
 }
 

@@ -29,7 +29,7 @@ import type { RunSummary } from './summary.js';
 /** The default budget of events for the experiments of one verdict: a few seconds of one core. */
 export const BUDGET_EVENTS = 8_000_000;
 
-/** What the experiments on a run have shown. It survives JSON. */
+/** What was learned by repeating a run with subsets of its faults. It can be serialised as JSON. */
 export type Findings = Shown | { readonly kind: 'over-budget' } | { readonly kind: 'failed'; readonly message: string };
 
 export interface Shown {
@@ -98,7 +98,7 @@ export function causesIn({ faults }: Shown): readonly Cause[] {
   return faults.map(({ fault, effect }) => ({ fault, effect })).sort((a, b) => a.fault - b.fault);
 }
 
-/** What a workload takes its time for, if it is about that. */
+/** The task whose duration the workload measures, if it has one. */
 export function goalOf({ workload }: ResolvedScenario, { metrics }: RunSummary): 'start-up' | 'rollout' | undefined {
   if (workload.options['roll-out-at'] !== undefined) return 'rollout';
   return 'total' in metrics || ['kube-apiserver-init', 'trace-replay'].includes(workload.kind) ? 'start-up' : undefined;
@@ -115,7 +115,8 @@ export function* investigate(
   const isAimedAtRole = (fault: number): boolean =>
     scenario.cluster.members.every(({ name }) => name !== scenario.faults[fault]!.target);
   const faults = [...scenario.faults.keys()].sort((a, b) => dueUs(a) - dueUs(b));
-  if (faults.length === 0) return { kind: 'shown', runs: 0, explanations: [], faults: [], background: brief(run) };
+  if (faults.length === 0)
+    return { kind: 'shown', runs: 0, explanations: [], faults: [], background: withoutRequests(run) };
   const runner = new ExperimentRunner({ faults, run, replication, budget });
   const observed = damagesOf(run);
   const goal = goalOf(scenario, run);
@@ -147,7 +148,7 @@ export function* investigate(
         ...finding,
         retargeted: isAimedAtRole(finding.fault) ? retargetingOf(runner, finding.fault) : undefined,
       })),
-      background: brief(runner.run([], 0)),
+      background: withoutRequests(runner.run([], 0)),
     };
   } catch (error) {
     if (error instanceof OverBudget) return { kind: 'over-budget' };
@@ -155,7 +156,7 @@ export function* investigate(
   }
 }
 
-function brief(run: RunSummary): RunSummary {
+function withoutRequests(run: RunSummary): RunSummary {
   return { ...run, slices: [], stalls: [] };
 }
 
@@ -178,7 +179,7 @@ function* explained(runner: ExperimentRunner, damage: Damage, origin: Origin): I
   };
 }
 
-/** What a fault does that is the cause of no damage. */
+/** The effects of a fault that caused none of the run's damages. */
 function* sideEffects(
   runner: ExperimentRunner,
   fault: number,
@@ -217,9 +218,9 @@ function* worstDifference(
     yield* runner.need([more, less], ALL_SEEDS);
     const pairs = ALL_SEEDS.map(pairOf);
     const isNew = pairs.every((pair) => pair.less === 0);
-    const isUsual = 2 * pairs.filter(isMore).length > pairs.length;
+    const isInMostSeeds = 2 * pairs.filter(isMore).length > pairs.length;
     const isSignificant =
-      isUsual && (isNew || confidenceInterval(pairs.map((pair) => pair.more - pair.less)).ciLow > 0);
+      isInMostSeeds && (isNew || confidenceInterval(pairs.map((pair) => pair.more - pair.less)).ciLow > 0);
     const difference = { measure, ...pairs.find(isMore)!, isSignificant };
     if (isSignificant) return difference;
     // A difference that other seeds reverse is noise.

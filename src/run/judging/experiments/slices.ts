@@ -72,15 +72,15 @@ export function slowIn({ succeeded }: Slice, limitUs: number): number {
 }
 
 /** A stretch of a run has this many successful requests, or a fifth of all. */
-const STRETCH = 40;
+const REQUESTS_PER_STRETCH = 40;
 
 /**
- * The place in `LATENCY_LIMITS_US` of the limit that this share of the requests keeps when all is well.
+ * The latency bucket (an index into `LATENCY_LIMITS_US`) that holds the quantile `share` while the cluster is healthy.
  *
- * That is taken to be so in the best twentieth of the run, whether or not a fault lasts then.
+ * The run is cut into stretches, and the fastest 5 % of them count as healthy, whether or not a fault is active then.
  */
 export function usualBin(slices: readonly Slice[], share: number): number {
-  const size = Math.min(STRETCH, sum(slices, ({ succeeded }) => sum(succeeded)) / 5);
+  const size = Math.min(REQUESTS_PER_STRETCH, sum(slices, ({ succeeded }) => sum(succeeded)) / 5);
   const bins: number[] = [];
   let counts: number[] = [];
   for (const { succeeded } of slices) {

@@ -14,7 +14,7 @@ import { Slices } from './slices.js';
 import type { Minority, RunSummary, SummaryMoment } from './summary.js';
 
 /** A request to etcd that is in flight. */
-interface Open {
+interface OpenRequest {
   readonly kind: string;
   readonly sentUs: number;
   to: Strain | undefined;
@@ -39,8 +39,9 @@ export class Summarizer {
   private readonly availability: Availability | undefined;
   private readonly mostEvents: number;
   private startUs = Number.POSITIVE_INFINITY;
+  /** Requests to etcd, and Kubernetes API calls. Each holds all outcomes; the keys are the values of `RequestKind.counter`. */
   private readonly slices = { unanswered: new Slices(), api_calls_unanswered: new Slices() };
-  private readonly open = new ByNumber<Open>();
+  private readonly open = new ByNumber<OpenRequest>();
   /** Latencies by kind: through a follower, and through the leader. */
   private readonly routes = new Map<string, readonly [Sample, Sample]>();
   private readonly errors = new Map<string, number>();
@@ -48,7 +49,7 @@ export class Summarizer {
   private sampledUs = 0;
   private readonly moments: SummaryMoment[] = [];
   /** Members whose last campaign began with a leadership transfer. */
-  private readonly heirs = new Set<string>();
+  private readonly transferees = new Set<string>();
   /** Members that do not run. */
   private readonly down = new Set<string>();
   private readonly quorum: Quorum;
@@ -70,7 +71,7 @@ export class Summarizer {
       if (event.kind === 'program-panicked') this.moments.push(event);
     });
     observations.subscribe('disks', ({ atUs, member, purpose, begunUs }) => {
-      this.limit();
+      this.stopIfOverBudget();
       const strain = purpose === 'backend' ? undefined : this.strains.get(member);
       if (strain !== undefined && atUs - begunUs > strain.longestFsyncUs) strain.longestFsyncUs = atUs - begunUs;
     });
@@ -143,7 +144,7 @@ export class Summarizer {
     const atUs = event.atUs - this.startUs;
     if (atUs < 0) return;
     if (event.kind === 'request-issued') {
-      this.limit();
+      this.stopIfOverBudget();
       if (event.atUs - this.sampledUs >= SATURATED.us) this.sampleCpus(event.atUs);
       const kind = requestKindOf(event.request);
       if (isUpkeep(kind) || event.client.endsWith('/compactor')) return;
@@ -157,7 +158,7 @@ export class Summarizer {
       const open = this.open.take(event.id);
       if (open === undefined) return;
       const { outcome } = event;
-      if (outcome.kind !== 'error') this.route(open).add(atUs - open.sentUs);
+      if (outcome.kind !== 'error') this.latenciesOf(open).add(atUs - open.sentUs);
       else {
         this.errors.set(outcome.text, (this.errors.get(outcome.text) ?? 0) + 1);
         if (open.to !== undefined) open.to.failed++;
@@ -165,13 +166,13 @@ export class Summarizer {
     }
   };
 
-  private route({ kind, isThroughLeader }: Open): Sample {
+  private latenciesOf({ kind, isThroughLeader }: OpenRequest): Sample {
     const ways = this.routes.get(kind) ?? [new Sample(), new Sample()];
     this.routes.set(kind, ways);
     return ways[isThroughLeader ? 1 : 0];
   }
 
-  private limit(): void {
+  private stopIfOverBudget(): void {
     if (this.startUs === Number.POSITIVE_INFINITY) return;
     const { simulator } = this.run.cluster;
     if (simulator.eventCount - (this.availability?.samples ?? 0) > this.mostEvents) simulator.stop();
@@ -191,31 +192,31 @@ export class Summarizer {
     const { atUs, member } = event;
     if (event.kind === 'leader-changed') return;
     if (event.kind === 'campaigned') {
-      if (event.cause.kind === 'leader-transfer') this.heirs.add(member);
-      else this.heirs.delete(member);
+      if (event.cause.kind === 'leader-transfer') this.transferees.add(member);
+      else this.transferees.delete(member);
       return;
     }
     this.moments.push(event);
-    if (event.kind === 'became-leader' && atUs > this.startUs && !this.heirs.has(member)) {
+    if (event.kind === 'became-leader' && atUs > this.startUs && !this.transferees.has(member)) {
       this.moments.push({ kind: 'elected', atUs, member });
     }
     if (event.kind === 'crashed') this.down.add(member);
     if (event.kind === 'started') this.down.delete(member);
-    this.countVoters(atUs);
+    this.trackQuorumLoss(atUs);
   };
 
   private readonly onFault = (event: FaultEvent): void => {
     this.moments.push(event);
-    this.countVoters(event.atUs);
+    this.trackQuorumLoss(event.atUs);
   };
 
-  private countVoters(nowUs: number): void {
+  private trackQuorumLoss(nowUs: number): void {
     const atUs = nowUs - this.startUs;
     if (atUs < 0) return;
     const { members } = this.run.cluster;
     const running = members.filter(({ up, voters }) => up && voters.length > 0);
-    const [informed] = running.sort((a, b) => b.commitIndex - a.commitIndex);
-    const voters = members.filter(({ id, config }) => informed?.voters.includes(id) ?? !config.spare);
+    const [mostUpToDate] = running.sort((a, b) => b.commitIndex - a.commitIndex);
+    const voters = members.filter(({ id, config }) => mostUpToDate?.voters.includes(id) ?? !config.spare);
     const missing = voters.filter(({ name }) => this.down.has(name) || this.quorum.isDisabled(name)).length;
     if (this.minority?.missing === missing) return;
     if (this.minority !== undefined) this.minorities.push({ ...this.minority, toUs: atUs });

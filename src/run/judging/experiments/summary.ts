@@ -4,21 +4,21 @@ import type { WorkloadEvent } from '../../../model/workload/index.js';
 import type { StuckClient } from '../../measuring/availability.js';
 import { matches } from '../../measuring/metrics.js';
 
-/** What a verdict needs to know of a run. It survives JSON. Times are µs since the workload began. */
+/** What is needed to explain a run's outcome. It can be serialised as JSON. Times are µs since the workload began. */
 export interface RunSummary {
-  /** Without those that only serve observers. */
+  /** The number of simulator events, without those that only serve observers. */
   readonly events: number;
   readonly endUs: number;
   /** The values of the run's metrics, and apart from them those that are only lower bounds. */
   readonly metrics: Readonly<Record<string, number>>;
   readonly bounds?: Readonly<Record<string, number>>;
-  /** See `MetricValue.isThin`. */
+  /** Set if too few writes were sent around a fault to measure the outage. */
   readonly isThin?: true;
   /** What callers got: from the Kubernetes API if `isApi`, otherwise from etcd. In chronological order; none is empty. */
   readonly slices: readonly Slice[];
   readonly sliceUs: number;
   readonly isApi: boolean;
-  /** The times that `no_writes` adds up. */
+  /** The write outages, whose sum is the metric `no_writes`. */
   readonly stalls: readonly (Span & { readonly stuck?: StuckClient; readonly isOpen?: true })[];
   /** The times in which too few members took part for a quorum. */
   readonly minorities: readonly Minority[];
@@ -72,7 +72,7 @@ export interface RouteSummary {
   readonly medianUs: number;
 }
 
-/** What a member had to bear. */
+/** The load on a member. */
 export interface MemberStrain {
   readonly name: string;
   /** Requests and watches that it received, and requests that were sent to it and failed. */
