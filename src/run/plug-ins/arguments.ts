@@ -1,5 +1,6 @@
 import type { Doing } from './watchdog.js';
 
+/** Runs a plug-in's code under its guard. `doing` names the activity in error messages. */
 export interface Runner {
   run<T>(doing: Doing, work: () => T): T;
 }
@@ -37,7 +38,7 @@ export function optional(argument: Argument): Argument {
   return (value, runner) => (value === undefined ? undefined : argument(value, runner));
 }
 
-/** A function of the plug-in, which the runner calls. */
+/** Accepts a callback of the plug-in, and wraps it so that it is called through the runner. */
 export function runs(doing: Doing): Argument {
   return (value, runner) => {
     if (typeof value !== 'function') return expected('a function', value);

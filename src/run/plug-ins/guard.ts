@@ -5,11 +5,11 @@ import { enterPlugIn, leavePlugIn, OutOfBounds, restoreBuiltIns, setTraps } from
 import type { Doing, Watchdog } from './watchdog.js';
 
 /** Limit for the calls of one plug-in at one instant of virtual time. With more, the plug-in probably stops time. */
-const MAX_CALLS_AT_ONCE = 1_000_000;
+const MAX_CALLS_PER_INSTANT = 1_000_000;
 /** How often a balancer may use the objects that it is given before it returns. */
 const MAX_STEPS = 10_000;
 
-/** How a plug-in may use a member of an object: read it, read what a function returns for it, or call it. */
+/** How a plug-in may use a member of an object: read it, read a replacement that a function makes of it, or call it. */
 export type Access = 'read' | ((member: never) => unknown) | Call;
 
 interface Call {
@@ -37,13 +37,13 @@ interface GuardOptions {
  */
 export class Guard {
   private readonly options: GuardOptions;
-  /** What the plug-in has done at least once. */
-  private readonly done = new Set<Doing>();
+  /** Built-in objects are checked for changes only after the first call of each kind, and after errors. */
+  private readonly checkedActivities = new Set<Doing>();
   private doing: Doing = 'loading';
   private depth = 0;
   private steps = 0;
   private lastUs = -1;
-  private callsAtOnce = 0;
+  private callsAtInstant = 0;
 
   constructor(options: GuardOptions) {
     this.options = options;
@@ -53,14 +53,14 @@ export class Guard {
   /** Runs the plug-in's own code, which may cause nested calls. */
   run<T>(doing: Doing, work: () => T): T {
     const { watchdog, place = 0, nowUs } = this.options;
-    this.count(doing);
+    this.countCall(doing);
     const outer = watchdog?.begin({ file: place, doing }, nowUs());
     if (this.depth++ === 0) this.steps = 0;
     this.doing = doing;
     enterPlugIn();
     try {
       const result = work();
-      if (!this.done.has(doing)) this.checkBuiltIns(doing);
+      if (!this.checkedActivities.has(doing)) this.checkBuiltIns(doing);
       return result;
     } catch (error) {
       throw this.blamed(error, doing);
@@ -73,22 +73,22 @@ export class Guard {
 
   /** Returns what the plug-in sees of an object: only these members, all read-only. */
   view<T extends object>(inner: T, members: { readonly [Name in keyof T]?: Access }): T {
-    const seen: Partial<T> = {};
+    const exposed: Partial<T> = {};
     for (const name of Object.keys(members) as (keyof T & string)[]) {
       const access = members[name]!;
       if (access === 'read') {
         const get = () => {
-          this.step();
+          this.countStep();
           return inner[name];
         };
-        Object.defineProperty(seen, name, { enumerable: true, get });
+        Object.defineProperty(exposed, name, { enumerable: true, get });
       } else if (inner[name] !== undefined) {
-        seen[name] = (
+        exposed[name] = (
           typeof access === 'function' ? access(inner[name] as never) : this.callable(inner, name, access)
         ) as T[typeof name];
       }
     }
-    return Object.freeze(seen) as T;
+    return Object.freeze(exposed) as T;
   }
 
   /**
@@ -103,7 +103,7 @@ export class Guard {
 
   private callable<T extends object>(inner: T, name: keyof T & string, { takes, gives }: Call) {
     return (...given: readonly unknown[]): unknown => {
-      this.step();
+      this.countStep();
       const passed = takes.map((argument, i) => {
         const value = argument(given[i], this);
         if (!(value instanceof Misfit)) return value;
@@ -114,25 +114,25 @@ export class Guard {
     };
   }
 
-  private step(): void {
+  private countStep(): void {
     if (!this.options.isBalancer || this.depth === 0 || ++this.steps <= MAX_STEPS) return;
     this.fail('endless', `${this.doing} did not return within ${MAX_STEPS} steps`);
   }
 
-  private count(doing: Doing): void {
+  private countCall(doing: Doing): void {
     const nowUs = this.options.nowUs();
     if (nowUs !== this.lastUs) {
       this.lastUs = nowUs;
-      this.callsAtOnce = 0;
+      this.callsAtInstant = 0;
     }
-    if (++this.callsAtOnce <= MAX_CALLS_AT_ONCE) return;
-    this.fail('endless', `${doing} was called ${MAX_CALLS_AT_ONCE} times at one instant`);
+    if (++this.callsAtInstant <= MAX_CALLS_PER_INSTANT) return;
+    this.fail('endless', `${doing} was called ${MAX_CALLS_PER_INSTANT} times at one instant`);
   }
 
   private checkBuiltIns(doing: Doing): void {
     const changed = restoreBuiltIns();
     if (changed !== undefined) this.fail('tampers', `${doing} changed ${changed}`);
-    this.done.add(doing);
+    this.checkedActivities.add(doing);
   }
 
   private blamed(error: unknown, doing: Doing): unknown {
@@ -141,9 +141,13 @@ export class Guard {
     if (error instanceof PlugInError || (error instanceof Error && error.name === 'ViolationError')) return error;
     if (error instanceof OutOfBounds) this.fail('machine', `${doing} used ${error.message}`, error);
     const { name, message } = error instanceof Error ? error : { name: 'thrown', message: describe(error) };
-    return this.fail(WRITES.test(message) ? 'tampers' : 'throws', `${doing} threw ${name}: ${message}`, error);
+    return this.fail(
+      FROZEN_WRITE_MESSAGE.test(message) ? 'tampers' : 'throws',
+      `${doing} threw ${name}: ${message}`,
+      error,
+    );
   }
 }
 
 /** V8's messages for a write to a frozen object. */
-const WRITES = /read only property|object is not extensible|only a getter|Cannot delete property/;
+const FROZEN_WRITE_MESSAGE = /read only property|object is not extensible|only a getter|Cannot delete property/;

@@ -26,7 +26,7 @@ interface GuardedMemory extends ChannelMemory {
   readonly inner: object | undefined;
 }
 
-/** Wraps a policy so that the guard enforces the rules B2 to B5, B9 to B11 and B13. */
+/** Wraps a user's balancer so that it sees only read-only views, and obeys B2 to B5, B9 to B11 and B13 of rules.ts. */
 export function guardedBalancer(policy: PickerPolicy, guard: Guard, witness: Witness = {}): PickerPolicy {
   const subconnections = subconnectionViews(guard);
   const envs = new WeakMap<PolicyEnv, PolicyEnv>();
@@ -41,7 +41,7 @@ export function guardedBalancer(policy: PickerPolicy, guard: Guard, witness: Wit
     ...(policy.shared && { shared: (env) => guard.run('shared', () => policy.shared!(viewOf(env))) }),
     ...(policy.remember && {
       remember(channel, env, shared): GuardedMemory {
-        const endpoint = endpointOf(env, guard);
+        const endpoint = endpointArgument(env, guard);
         const control = guard.view(channel, {
           subconnections: (all: ChannelControl['subconnections']) => subconnections.all(all),
           connect: { takes: [endpoint] },
@@ -64,15 +64,15 @@ export function guardedBalancer(policy: PickerPolicy, guard: Guard, witness: Wit
     }),
     newPicker(ready, env, shared, memory) {
       const inner = (memory as GuardedMemory | undefined)?.inner;
-      const seen = subconnections.all(ready) as ReadySubconnections;
-      const picker = guard.run('newPicker', () => policy.newPicker(seen, viewOf(env), shared, inner));
+      const readyViews = subconnections.all(ready) as ReadySubconnections;
+      const picker = guard.run('newPicker', () => policy.newPicker(readyViews, viewOf(env), shared, inner));
       if (typeof picker?.pick !== 'function') {
         guard.fail('value', `newPicker returned ${describe(picker)}, expected an object with a pick`);
       }
       return {
         pick(call) {
           const given = guard.run('pick', () => picker.pick(Object.freeze(call)));
-          const result = checked(given, ready, subconnections.behind, guard);
+          const result = checkedPick(given, ready, subconnections.originals, guard);
           witness.picked?.(call, result);
           return result;
         },
@@ -88,23 +88,23 @@ export function guardedBalancer(policy: PickerPolicy, guard: Guard, witness: Wit
 function subconnectionViews(guard: Guard) {
   const views = new WeakMap<PickableSubconnection, PickableSubconnection>();
   /** The subconnection behind each view. */
-  const behind = new WeakMap<PickableSubconnection, PickableSubconnection>();
+  const originals = new WeakMap<PickableSubconnection, PickableSubconnection>();
   const of = (subconnection: PickableSubconnection): PickableSubconnection => {
     const known = views.get(subconnection);
     if (known !== undefined) return known;
     const view = guard.view(subconnection, { endpoint: 'read', state: 'read', inFlight: 'read' });
     views.set(subconnection, view);
-    behind.set(view, subconnection);
+    originals.set(view, subconnection);
     return view;
   };
-  return { of, behind, all: (each: readonly PickableSubconnection[]) => Object.freeze(each.map(of)) };
+  return { of, originals, all: (each: readonly PickableSubconnection[]) => Object.freeze(each.map(of)) };
 }
 
 /** Checks a pick, and returns it with the subconnection in place of its view. */
-function checked(
+function checkedPick(
   result: PickResult,
   ready: readonly PickableSubconnection[],
-  behind: WeakMap<PickableSubconnection, PickableSubconnection>,
+  originals: WeakMap<PickableSubconnection, PickableSubconnection>,
   guard: Guard,
 ): PickResult {
   switch (result?.kind) {
@@ -113,7 +113,7 @@ function checked(
       if (typeof chosen !== 'object' || chosen === null) {
         guard.fail('value', `pick returned ${describe(chosen)} as a subconnection`);
       }
-      const subconnection = behind.get(chosen);
+      const subconnection = originals.get(chosen);
       if (subconnection === undefined || !ready.includes(subconnection)) {
         guard.fail('B3', `pick returned ${String(chosen.endpoint)}, which is not among the ready`);
       }
@@ -132,7 +132,7 @@ function checked(
 }
 
 function envView(env: PolicyEnv, guard: Guard, witness: Witness): PolicyEnv {
-  const known = endpointOf(env, guard);
+  const known = endpointArgument(env, guard);
   const asked: Argument = (value, runner) => {
     witness.asked?.(known(value, runner) as string);
     return value;
@@ -160,8 +160,8 @@ function envView(env: PolicyEnv, guard: Guard, witness: Witness): PolicyEnv {
   });
 }
 
-/** An endpoint of the policy's channel. */
-function endpointOf({ endpoints }: PolicyEnv, guard: Guard): Argument {
+/** Checks that an argument is an endpoint of the policy's channel. */
+function endpointArgument({ endpoints }: PolicyEnv, guard: Guard): Argument {
   return (value) => {
     if (endpoints.includes(value as string)) return value;
     return guard.fail('B11', `named ${describe(value)}, which is not one of its endpoints`);

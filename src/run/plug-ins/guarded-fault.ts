@@ -20,8 +20,12 @@ export function guardedFault(fault: Fault, guard: Guard): Fault {
   return {
     ...fault,
     inject(env, target, options) {
-      const seen = { ...env, simulator: simulatorView(env.simulator, guard), network: networkView(env.network, guard) };
-      const undo: unknown = guard.run('inject', () => fault.inject(seen, target, options));
+      const guardedEnv = {
+        ...env,
+        simulator: simulatorView(env.simulator, guard),
+        network: networkView(env.network, guard),
+      };
+      const undo: unknown = guard.run('inject', () => fault.inject(guardedEnv, target, options));
       if (undo === undefined) return undefined;
       if (typeof undo === 'function') return () => guard.run('undo', () => undo());
       return guard.fail('value', `inject returned ${describe(undo)}, expected a function that undoes it, or nothing`);
@@ -29,6 +33,7 @@ export function guardedFault(fault: Fault, guard: Guard): Fault {
   };
 }
 
+/** The methods of the network that a plug-in may call. `takes` has one validator per argument. */
 function networkView(network: NetworkApi, guard: Guard): NetworkApi {
   const host: Argument = (value) =>
     isHost(network, value) ? value : expected("a host's name, as in target.address.host", value);

@@ -55,23 +55,23 @@ export function guardedInvariant(invariant: Invariant, guard: Guard): Invariant 
     ...invariant,
     start(view) {
       const check = guard.run('start', () => invariant.start(view));
-      const moments = (['before', 'after'] as const).filter((moment) => check?.[moment] !== undefined);
-      if (moments.length === 0) {
+      const hooks = (['before', 'after'] as const).filter((hook) => check?.[hook] !== undefined);
+      if (hooks.length === 0) {
         guard.fail('value', `start returned ${describe(check)}, expected an object with before or after`);
       }
-      return Object.fromEntries(moments.map((moment) => [moment, judging(check, moment, guard)]));
+      return Object.fromEntries(hooks.map((hook) => [hook, guardedHook(check, hook, guard)]));
     },
   };
 }
 
-function judging(check: InvariantCheck, moment: keyof InvariantCheck, guard: Guard): InvariantCheck[typeof moment] {
-  if (typeof check[moment] !== 'function') guard.fail('value', `${moment} is ${describe(check[moment])}`);
+function guardedHook(check: InvariantCheck, hook: keyof InvariantCheck, guard: Guard): InvariantCheck[typeof hook] {
+  if (typeof check[hook] !== 'function') guard.fail('value', `${hook} is ${describe(check[hook])}`);
   return (event) => {
-    const found: unknown = guard.run(moment, () => check[moment]!(event));
+    const found: unknown = guard.run(hook, () => check[hook]!(event));
     if (found === undefined || typeof found === 'string') return found;
     return guard.fail(
       'value',
-      `${moment} returned ${describe(found)}, expected a string that describes the violation, or nothing`,
+      `${hook} returned ${describe(found)}, expected a string that describes the violation, or nothing`,
     );
   };
 }

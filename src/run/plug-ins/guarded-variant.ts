@@ -23,7 +23,7 @@ const EXPECTED: Readonly<
 };
 
 /**
- * Wraps a variant so that its code runs in a `Guard`, and checks every answer.
+ * Wraps a variant, a plug-in that replaces some of a member's decisions, so that its code runs in a `Guard`, and checks every answer.
  *
  * @param called collects the names of the decisions that are called
  */

@@ -18,12 +18,12 @@ import {
 } from './arguments.js';
 import type { Guard } from './guard.js';
 
-/** Runs a workload in a guard. */
+/** Wraps a user's workload so that it sees only what is listed here. `takes` validates arguments, and `gives` wraps a result. */
 export function guardedWorkload(workload: Workload, guard: Guard): Workload {
   return {
     ...workload,
     start(env, options) {
-      const seen = guard.view(env, {
+      const guardedEnv = guard.view(env, {
         recording: 'read',
         simulator: (simulator: Simulator) => simulatorView(simulator, guard),
         programs: (programs: readonly ClientProgram[]) =>
@@ -35,8 +35,9 @@ export function guardedWorkload(workload: Workload, guard: Guard): Workload {
         atEnd: { takes: [runs('the end')] },
         done: { takes: [] },
       });
-      const given: unknown = guard.run('start', () => workload.start(seen, options));
-      if (given instanceof Promise) guard.fail('value', 'start returned a Promise; virtual time does not wait for it');
+      const returned: unknown = guard.run('start', () => workload.start(guardedEnv, options));
+      if (returned instanceof Promise)
+        guard.fail('value', 'start returned a Promise; virtual time does not wait for it');
     },
   };
 }
@@ -78,7 +79,7 @@ function clientProgramView(program: ClientProgram, open: OpenRequests, guard: Gu
 /** A client whose open requests the run knows of. */
 function tracked(client: EtcdClient, open: OpenRequests): EtcdClient {
   const request: EtcdClient['request'] = (sent, done, timeoutUs) => {
-    const ticket = open.sent({ ...UNKNOWN_USE, name: kindOf(sent) });
+    const ticket = open.sent({ ...PLUG_IN_REQUEST_KIND, name: kindOf(sent) });
     const ended: typeof done = (outcome) => {
       open.ended(ticket, outcome.kind !== 'error');
       done(outcome);
@@ -89,7 +90,7 @@ function tracked(client: EtcdClient, open: OpenRequests): EtcdClient {
 }
 
 /** Only the plug-in knows which of its durations wait for a request, so an unanswered one counts in all of them. */
-const UNKNOWN_USE: Omit<RequestKind, 'name'> = {
+const PLUG_IN_REQUEST_KIND: Omit<RequestKind, 'name'> = {
   counter: 'unanswered',
   latencies: ['*'],
   errors: ['*error*', '*fail*'],

@@ -14,7 +14,7 @@ import { restoreBuiltIns } from './traps.js';
 import type { Watchdog } from './watchdog.js';
 
 /** Names that plug-ins cannot have. */
-const SHIPPED: Readonly<Record<PlugInKind, readonly string[]>> = {
+const RESERVED_NAMES: Readonly<Record<PlugInKind, readonly string[]>> = {
   balancer: SHIPPED_CHOICES.balancers.map(({ name }) => name),
   fault: SHIPPED_CHOICES.faults.map(({ name }) => name),
   workload: SHIPPED_CHOICES.workloads.map(({ name }) => name),
@@ -94,31 +94,31 @@ export class PlugInCode {
     const { Evaluation, ModuleGraph } = await import('./modules/index.js');
     this.graph ??= new ModuleGraph();
     const evaluation = new Evaluation(this.graph);
-    const taken = new Map<string, string>();
+    const fileByName = new Map<string, string>();
     const plugIns: PlugIn[] = [];
-    for (const [place, file] of this.files.entries()) {
-      const outer = watchdog?.begin({ file: place, doing: 'loading' }, 0);
-      const plugIn = await this.evaluate(place, evaluation);
+    for (const [fileIndex, file] of this.files.entries()) {
+      const outer = watchdog?.begin({ file: fileIndex, doing: 'loading' }, 0);
+      const plugIn = await this.evaluate(fileIndex, evaluation);
       if (outer !== undefined) watchdog!.end(outer);
       const { kind, name } = description(plugIn);
-      if (SHIPPED[kind].includes(name))
+      if (RESERVED_NAMES[kind].includes(name))
         throw new PlugInError(file, 'P1', `takes the name of a built-in ${kind}: ${name}`);
-      const first = taken.get(`${kind} ${name}`);
+      const first = fileByName.get(`${kind} ${name}`);
       if (first !== undefined) throw new PlugInError(file, 'P1', `is a second ${kind} named ${name}, after ${first}`);
-      taken.set(`${kind} ${name}`, file);
+      fileByName.set(`${kind} ${name}`, file);
       plugIns.push(plugIn);
     }
     return plugIns;
   }
 
-  private async evaluate(place: number, evaluation: Evaluation): Promise<PlugIn> {
-    const file = this.files[place]!;
-    if (this.entries[place] === undefined && !existsSync(file)) throw new PlugInError(file, 'P1', 'no such file');
+  private async evaluate(fileIndex: number, evaluation: Evaluation): Promise<PlugIn> {
+    const file = this.files[fileIndex]!;
+    if (this.entries[fileIndex] === undefined && !existsSync(file)) throw new PlugInError(file, 'P1', 'no such file');
     let exported: Readonly<Record<string, unknown>> = {};
     let problem: string | undefined;
     try {
-      this.entries[place] ??= this.graph!.at(file);
-      exported = (await evaluation.import(this.entries[place])).namespace;
+      this.entries[fileIndex] ??= this.graph!.at(file);
+      exported = (await evaluation.import(this.entries[fileIndex])).namespace;
     } catch (error) {
       problem = loadingProblem(error, file);
     }
@@ -126,7 +126,7 @@ export class PlugInCode {
     const changed = restoreBuiltIns();
     if (changed !== undefined) throw new PlugInError(file, 'P6', `changed ${changed} while it was loaded`);
     if (problem !== undefined) throw new PlugInError(file, 'P1', problem);
-    return recognise(file, onlyExport(file, exported), this.entries[place]!.text);
+    return recognise(file, onlyExport(file, exported), this.entries[fileIndex]!.text);
   }
 }
 
@@ -134,13 +134,13 @@ export class PlugInCode {
 function blamedForMemory(error: OutOfMemory, plugIns: readonly PlugIn[]): Error {
   // Until its stack has been read, an error holds the objects of the run.
   void error.stack;
-  const isTheirs = liveHeapRatio() > 0.5;
+  const isHeldByPlugIns = liveHeapRatio() > 0.5;
   const files = plugIns.map(({ file }) => file);
   const rule = ruleAgainst(
     'endless',
     plugIns.every(({ kind }) => kind === 'balancer'),
   );
-  if (!isTheirs) return error.suspecting(files, rule);
+  if (!isHeldByPlugIns) return error.suspecting(files, rule);
   return new PlugInError(files.join(', '), rule, `ran out of memory\n${error.message.replace(/^.*\n/, '')}`);
 }
 

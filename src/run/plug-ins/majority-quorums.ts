@@ -4,7 +4,7 @@ import type { VariantChoice } from '../../scenario/config.js';
 import { runJob } from '../jobs/executor.js';
 
 /** With these, a variant decides which members can elect a leader and commit. */
-const ABOUT_QUORUMS = ['isElectionQuorum', 'isCommitQuorum'] as const;
+const QUORUM_DECISIONS = ['isElectionQuorum', 'isCommitQuorum'] as const;
 
 export interface QuorumsJob {
   readonly files: readonly string[];
@@ -18,7 +18,7 @@ export function inspectQuorums(job: QuorumsJob, patienceMs?: number): Promise<De
 }
 
 /**
- * Asks a variant about every set of voters.
+ * Asks a variant (a plug-in that changes Raft's decisions) whether each subset of the voters is a quorum.
  *
  * @returns a decision whose quorums are not the majorities, or depend on the state of a run; undefined if there is none
  */
@@ -34,12 +34,13 @@ export function decisionAgainstMajorities(
       return Reflect.get(target, field);
     },
   }) as VariantMember;
-  const sets = Array.from({ length: 2 ** voters.length }, (_, bits) => voters.filter((_, i) => (bits >> i) & 1));
-  return ABOUT_QUORUMS.find((name) => {
+  const subsets = Array.from({ length: 2 ** voters.length }, (_, bits) => voters.filter((_, i) => (bits >> i) & 1));
+  return QUORUM_DECISIONS.find((name) => {
     const decide = variant.decisions[name];
     if (decide === undefined) return false;
     try {
-      return sets.some((members) => {
+      return subsets.some((members) => {
+        // Each decision is told what etcd would answer.
         const etcd = 2 * members.length > voters.length;
         return decide(member, { etcd, members, voters }) !== etcd;
       });

@@ -27,9 +27,9 @@ export interface PlugInDescription {
   readonly file: string;
   readonly name: string;
   readonly summary: string;
-  /** How the page's sentence about a scenario says it. */
+  /** Its wording in the sentence with which the playground describes a scenario. */
   readonly phrase?: Phrase;
-  /** What the page says about that choice instead of the summary. */
+  /** What the playground says about that choice instead of the summary. */
   readonly explanation?: string;
   readonly options: OptionDeclarations;
   /** Of a variant: the decisions that it replaces. */
@@ -92,8 +92,8 @@ const SHAPES: Readonly<Record<PlugInKind, Shape>> = {
   },
 };
 
-/** The members that identify a kind. The first that an object has counts. */
-const MARKS = Object.entries<PlugInKind>({
+/** The members that identify a kind. The first that an object has counts. `strike` is the former name of `inject`. */
+const KIND_MARKERS = Object.entries<PlugInKind>({
   newPicker: 'balancer',
   strike: 'fault',
   property: 'invariant',
@@ -102,14 +102,14 @@ const MARKS = Object.entries<PlugInKind>({
   inject: 'fault',
 });
 
-const FITS: Readonly<Record<MemberType, (value: unknown) => boolean>> = {
+const HAS_TYPE: Readonly<Record<MemberType, (value: unknown) => boolean>> = {
   name: (value) => typeof value === 'string' && /^[a-z0-9]+([.-][a-z0-9]+)*$/.test(value),
   text: (value) => typeof value === 'string' && value.trim() !== '',
-  phrase: (value) => [value].flat().length > 0 && [value].flat().every((each) => FITS.text(each)),
+  phrase: (value) => [value].flat().length > 0 && [value].flat().every((each) => HAS_TYPE.text(each)),
   function: (value) => typeof value === 'function',
   object: (value) => typeof value === 'object' && value !== null,
 };
-const WORDS: Readonly<Record<MemberType, string>> = {
+const TYPE_TEXTS: Readonly<Record<MemberType, string>> = {
   name: 'a name in kebab-case',
   text: 'a text',
   phrase: 'a text or a list of texts',
@@ -119,14 +119,14 @@ const WORDS: Readonly<Record<MemberType, string>> = {
 
 /** Describes what is wrong with the shape of an object of that kind; undefined if nothing is. */
 export function shapeProblem(kind: PlugInKind, candidate: unknown): string | undefined {
-  if (!FITS.object(candidate)) return `is ${describe(candidate)}, expected an object`;
+  if (!HAS_TYPE.object(candidate)) return `is ${describe(candidate)}, expected an object`;
   const object = candidate as Readonly<Record<string, unknown>>;
   for (const [name, wanted] of Object.entries(SHAPES[kind].members)) {
     const member = name === 'inject' ? injectorName(object) : name;
     const type = wanted.replace('?', '') as MemberType;
     const value = object[member];
     if (value === undefined && wanted.endsWith('?')) continue;
-    if (!FITS[type](value)) return `${member} is ${describe(value)}, expected ${WORDS[type]}`;
+    if (!HAS_TYPE[type](value)) return `${member} is ${describe(value)}, expected ${TYPE_TEXTS[type]}`;
   }
   const { options } = object;
   if (kind === 'invariant') return selectionProblem(candidate as Invariant);
@@ -135,7 +135,7 @@ export function shapeProblem(kind: PlugInKind, candidate: unknown): string | und
 }
 
 /**
- * Determines an object's kind by the member that identifies it, and returns it in today's form.
+ * Determines an object's kind by the member that identifies it, and upgrades it if it was written for an earlier release.
  *
  * @param code of its module, if it comes from one
  * @throws PlugInError for an object of an unknown kind or with a wrong shape
@@ -143,7 +143,9 @@ export function shapeProblem(kind: PlugInKind, candidate: unknown): string | und
 export function recognise(file: string, object: unknown, code = codeOf(object)): PlugIn {
   const kind = kindOf(object);
   if (kind === undefined) {
-    const marks = MARKS.flatMap(([mark, of]) => (mark in SHAPES[of].members ? `${mark} (${of})` : [])).join(', ');
+    const marks = KIND_MARKERS.flatMap(([mark, of]) => (mark in SHAPES[of].members ? `${mark} (${of})` : [])).join(
+      ', ',
+    );
     throw new PlugInError(file, 'P1', `exports ${describe(object)}, expected an object with one of ${marks}`);
   }
   const problem = shapeProblem(kind, object);
@@ -164,7 +166,7 @@ export function onlyExport(file: string, module: Readonly<Record<string, unknown
   const exported = exportsOf(module);
   // Node exports all that a CommonJS module exports as one default object. Compilers often turn ES modules into such.
   const [only] = exported;
-  const inner = FITS.object(only) && kindOf(only) === undefined ? exportsOf(only as object).filter(kindOf) : [];
+  const inner = HAS_TYPE.object(only) && kindOf(only) === undefined ? exportsOf(only as object).filter(kindOf) : [];
   const objects = inner.length > 0 ? inner : exported;
   if (objects.length !== 1) throw new PlugInError(file, 'P1', `exports ${objects.length} objects, expected one`);
   return objects[0];
@@ -175,7 +177,7 @@ function exportsOf(module: object): readonly unknown[] {
 }
 
 function kindOf(object: unknown): PlugInKind | undefined {
-  return FITS.object(object) ? MARKS.find(([mark]) => mark in (object as object))?.[1] : undefined;
+  return HAS_TYPE.object(object) ? KIND_MARKERS.find(([mark]) => mark in (object as object))?.[1] : undefined;
 }
 
 export function description(plugIn: PlugIn): PlugInDescription {

@@ -48,7 +48,7 @@ export class PlugInError extends Error {
   readonly rule: RuleId;
   /** What the plug-in did, and when. */
   readonly text: string;
-  /** Both, as in the message. */
+  /** The rule and the text, as in the message. */
   readonly problem: string;
 
   constructor(file: string, rule: RuleId, text: string) {

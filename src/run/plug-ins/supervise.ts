@@ -1,11 +1,11 @@
 import { type Mistake, PlugInError, ruleAgainst } from './rules.js';
-import { isBalancers, type Watchdog } from './watchdog.js';
+import { isBalancerActivity, type Watchdog } from './watchdog.js';
 
 /** Watchdog timeout: after this time without a heartbeat, a plug-in counts as hung, ms. */
 export const PATIENCE_MS = 10_000;
 const POLL_INTERVAL_MS = 100;
 /** A plug-in that does not use the CPU gets this many times as long. */
-const WAITING = 12;
+const IDLE_PATIENCE_FACTOR = 12;
 
 /** Plug-ins that run on another thread. */
 export interface SupervisedPlugIns {
@@ -32,16 +32,16 @@ export async function supervise<T>(
   let timer: NodeJS.Timeout | undefined;
   const stuck = new Promise<never>((_resolve, reject) => {
     let { beats } = watchdog;
-    let stillMs = 0;
+    let silentMs = 0;
     let cpuBefore = cpuMs();
     timer = setInterval(() => {
-      const now = watchdog.beats;
-      if (isQueued && now === 0) return;
-      stillMs = now === beats ? stillMs + POLL_INTERVAL_MS : 0;
-      beats = now;
-      if (stillMs === 0) cpuBefore = cpuMs();
+      const currentBeats = watchdog.beats;
+      if (isQueued && currentBeats === 0) return;
+      silentMs = currentBeats === beats ? silentMs + POLL_INTERVAL_MS : 0;
+      beats = currentBeats;
+      if (silentMs === 0) cpuBefore = cpuMs();
       const busyMs = cpuMs() - cpuBefore;
-      if (stillMs < patienceMs || (busyMs < patienceMs && stillMs < WAITING * patienceMs)) return;
+      if (silentMs < patienceMs || (busyMs < patienceMs && silentMs < IDLE_PATIENCE_FACTOR * patienceMs)) return;
       reject(culprit(watchdog, files, 'endless', `did not return for ${patienceMs / 1000} s`));
     }, POLL_INTERVAL_MS);
   });
@@ -64,7 +64,7 @@ function culprit({ busy, nowUs }: Watchdog, files: readonly string[], mistake: M
   const at = `(at ${nowUs / 1000} ms)`;
   if (busy === undefined) return new PlugInError(files.join(', '), ruleAgainst(mistake, false), `${did} ${at}`);
   const { file, doing } = busy;
-  return new PlugInError(files[file]!, ruleAgainst(mistake, isBalancers(doing)), `${doing} ${did} ${at}`);
+  return new PlugInError(files[file]!, ruleAgainst(mistake, isBalancerActivity(doing)), `${doing} ${did} ${at}`);
 }
 
 /** CPU time of this process with all its threads. */

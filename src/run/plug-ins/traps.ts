@@ -4,23 +4,23 @@ export class OutOfBounds extends Error {
 }
 
 /**
- * The machine's time, random numbers, timers and input. Traps around these catch errors. They are no protection against a
- * hostile plug-in, which can import any module.
+ * The machine's time, random numbers, timers and input. Getters that throw inside plug-ins (traps) catch accidental use.
+ * They are no protection against a hostile plug-in, which can import any module.
  */
-const MACHINE = [
+const NONDETERMINISTIC_GLOBALS = [
   ...['Date', 'performance', 'crypto', 'process', 'fetch'],
   ...['setTimeout', 'setInterval', 'setImmediate', 'queueMicrotask'],
 ];
 
 /** Depth of nested calls of plug-ins in this thread. */
-let inside = 0;
-let trapped = false;
+let plugInDepth = 0;
+let areTrapsSet = false;
 
 /** Sets the traps of this thread. Outside of plug-ins, everything works as before. */
 export function setTraps(): void {
-  if (trapped) return;
-  trapped = true;
-  for (const key of MACHINE) {
+  if (areTrapsSet) return;
+  areTrapsSet = true;
+  for (const key of NONDETERMINISTIC_GLOBALS) {
     let value: unknown = Reflect.get(globalThis, key);
     Object.defineProperty(globalThis, key, {
       configurable: true,
@@ -39,7 +39,7 @@ export function setTraps(): void {
 
 let trappedRandom: (() => number) | undefined;
 
-/** A function, since a getter on `Math` would have V8 look up all of its functions by name. */
+/** Wraps the function instead of using a getter, which would make V8 look up all functions of `Math` by name. */
 function trapRandom(): void {
   const { random } = Math;
   if (random === trappedRandom) return;
@@ -51,16 +51,16 @@ function trapRandom(): void {
 }
 
 function refuseInPlugIn(name: string): void {
-  if (inside > 0) throw new OutOfBounds(`${name}, which differs from run to run`);
+  if (plugInDepth > 0) throw new OutOfBounds(`${name}, which differs from run to run`);
 }
 
 /** Arms the traps until `leavePlugIn`. */
 export function enterPlugIn(): void {
-  inside++;
+  plugInDepth++;
 }
 
 export function leavePlugIn(): void {
-  inside--;
+  plugInDepth--;
 }
 
 // Copies, since a plug-in may replace the originals.
@@ -103,7 +103,7 @@ const BUILT_INS = [
  */
 export function restoreBuiltIns(): string | undefined {
   // A plug-in may have put another function in its place.
-  if (trapped) trapRandom();
+  if (areTrapsSet) trapRandom();
   let changed: string | undefined;
   for (let i = 0; i < BUILT_INS.length; i++) {
     const { name, owner, keys, before } = BUILT_INS[i]!;

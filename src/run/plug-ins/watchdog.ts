@@ -1,6 +1,6 @@
 import { DECISION_NAMES } from '../../model/etcd/variant.js';
 
-const BALANCERS_DO = [
+const BALANCER_ACTIVITIES = [
   'shared',
   'remember',
   "the channel's start",
@@ -14,20 +14,20 @@ const BALANCERS_DO = [
 ] as const;
 
 /** What a plug-in can be doing. Threads send each other the index in this list. */
-const DOINGS = [
-  ...BALANCERS_DO,
+const ACTIVITIES = [
+  ...BALANCER_ACTIVITIES,
   ...(['loading', 'start', 'a handler', 'CPU work', 'a dial', 'a response', 'a watch', 'the end'] as const),
   ...(['inject', 'undo', 'before', 'after'] as const),
   "a member's remember",
   ...DECISION_NAMES,
-  // The released name of `inject`.
+  // The name of `inject` in earlier releases.
   'strike',
 ] as const;
 
-export type Doing = (typeof DOINGS)[number];
+export type Doing = (typeof ACTIVITIES)[number];
 
-export function isBalancers(doing: Doing): boolean {
-  return (BALANCERS_DO as readonly Doing[]).includes(doing);
+export function isBalancerActivity(doing: Doing): boolean {
+  return (BALANCER_ACTIVITIES as readonly Doing[]).includes(doing);
 }
 
 /** Index of the heartbeat counter. */
@@ -63,7 +63,9 @@ export class Watchdog {
   /** Undefined while no plug-in runs. */
   get busy(): Busy | undefined {
     const code = Atomics.load(this.cells, BUSY) - 1;
-    return code < 0 ? undefined : { file: Math.floor(code / DOINGS.length), doing: DOINGS[code % DOINGS.length]! };
+    return code < 0
+      ? undefined
+      : { file: Math.floor(code / ACTIVITIES.length), doing: ACTIVITIES[code % ACTIVITIES.length]! };
   }
 
   /** Virtual time of the last sign of life. */
@@ -79,7 +81,7 @@ export class Watchdog {
   /** Records that a plug-in starts to run, possibly inside a call of another. @returns the argument for `end` */
   begin({ file, doing }: Busy, nowUs: number): number {
     this.beat(nowUs);
-    return Atomics.exchange(this.cells, BUSY, 1 + file * DOINGS.length + DOINGS.indexOf(doing));
+    return Atomics.exchange(this.cells, BUSY, 1 + file * ACTIVITIES.length + ACTIVITIES.indexOf(doing));
   }
 
   end(before: number): void {

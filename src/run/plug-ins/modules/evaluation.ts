@@ -50,6 +50,7 @@ export class Evaluation {
   private require(file: ModuleFile): unknown {
     if (file.format === 'foreign') return nodeRequire(file.path);
     const instance = this.link(file);
+    // `evaluate` yields only if something has to be awaited.
     for (const _ of this.evaluate(instance, new Set())) {
       const error = new Error(`require() cannot load ${file.path}, which uses top-level await`);
       throw Object.assign(error, { code: 'ERR_REQUIRE_ASYNC_MODULE' });
@@ -87,13 +88,14 @@ export class Evaluation {
     for (const { specifier } of file.imports)
       instance.imports.push(this.link(this.graph.resolve(file, 'import', specifier)));
     const steps = file.start(this.hostOf(instance));
+    // The first step declares the exports, and the second runs the module's code.
     void steps.next();
     instance.run = () => steps.next();
     exportStars(instance);
     return instance;
   }
 
-  /** @param seen the modules that this evaluation has reached, which ends circles */
+  /** @param seen the modules that this evaluation has reached, to break import cycles */
   private *evaluate(instance: Instance, seen: Set<Instance>): Steps {
     if (instance.isDone || seen.has(instance)) return;
     seen.add(instance);

@@ -12,14 +12,14 @@ const CONSTANT_GLOBALS: ReadonlySet<string> = new Set(
 );
 
 /** Members of ordinary values that lead to `Function`, or depend on the machine's language. */
-const OPEN_PROPERTIES = /^(?:constructor|localeCompare|toLocale\w+)$/;
+const IMPURE_PROPERTIES = /^(?:constructor|localeCompare|toLocale\w+)$/;
 
 /** Exports of the library that read files. */
 const READS_FILES =
   /\b(?:parseScenario|runScenario|runSweep|runSuite|suites|readTrace|withTrace|loadPlugIns|describePlugIns|checkBalancerFile)\b/;
 
 /**
- * How a module may depend on more than its text and that of its imports.
+ * How a module may depend on more than its text and that of its imports. Runs with such a plug-in are not cached.
  *
  * @returns a phrase such as `uses Date`; undefined if it cannot
  */
@@ -28,15 +28,15 @@ export function outsideOf(code: string, { globals, importCalls, importMetas, pro
   if (importCalls.some(({ source }) => literalText(source) === undefined)) return 'imports by a computed name';
   if (importMetas.length > 0) return 'uses import.meta';
   const name =
-    globals.map(openName).find((each) => each !== undefined) ??
-    [...properties].find((each) => OPEN_PROPERTIES.test(each)) ??
+    globals.map(impureName).find((each) => each !== undefined) ??
+    [...properties].find((each) => IMPURE_PROPERTIES.test(each)) ??
     (/['"`]etcdsim['"`]/.test(code) ? READS_FILES.exec(code)?.[0] : undefined);
   if (name === undefined) return undefined;
   return name === 'require' ? 'imports by a computed name' : `uses ${name}`;
 }
 
 /** What a use of a global variable reaches; undefined if that is constant. */
-function openName(use: Use): string | undefined {
+function impureName(use: Use): string | undefined {
   const { node, parent } = use;
   const isMember = parent?.type === 'MemberExpression' && parent.object === node && !parent.computed;
   const name = isMember && parent.property.type === 'Identifier' ? `${node.name}.${parent.property.name}` : node.name;
