@@ -7,7 +7,7 @@ import { faultSpans } from './fault-spans.js';
 import type { Recording } from './recording.js';
 import { type Stage, type StageName, stagesOf } from './stages.js';
 
-/* Splits a critical path into parts that add up to its length: see docs/reference/metrics.md. */
+/* Splits the critical path of a control plane's start-up into parts that add up to its length: see docs/reference/metrics.md. */
 
 export type BreakdownPart = 'client' | 'forwarding' | 'replication' | 'disk' | 'cpu' | 'waiting' | 'control_plane';
 
@@ -47,16 +47,24 @@ export function breakdownOf(
   recording: Recording,
   rowOf: (request: Request, issuedUs: number) => number,
 ): Readonly<Record<BreakdownPart, number>> {
-  const ownUs = path.toUs - path.fromUs - sum(path.waits, ({ fromUs, toUs }) => toUs - fromUs);
-  const parts = { client: 0, forwarding: 0, replication: 0, disk: 0, cpu: 0, waiting: 0, control_plane: ownUs };
+  const controlPlaneUs = path.toUs - path.fromUs - sum(path.waits, ({ fromUs, toUs }) => toUs - fromUs);
+  const parts = {
+    client: 0,
+    forwarding: 0,
+    replication: 0,
+    disk: 0,
+    cpu: 0,
+    waiting: 0,
+    control_plane: controlPlaneUs,
+  };
   const members = recording.members.map((_, member) => periodsOf(recording, member));
-  const allStalled = members.reduce((all, { stalled }) => all.flatMap((period) => within(stalled, period)), ALWAYS);
+  const allStalled = members.reduce((all, { stalled }) => all.flatMap((period) => clippedTo(stalled, period)), ALWAYS);
   const { error, member } = recording.requests.columns;
   for (const { awaited, fromUs, toUs } of path.waits) {
     const row = typeof awaited === 'object' ? rowOf(awaited, fromUs) : undefined;
     if (row === undefined || error[row]! >= 0) {
       // A connection that no member could take has also waited for gRPC's back-off.
-      const isHandshake = awaited === 'connection' && within(allStalled, { fromUs, toUs }).length === 0;
+      const isHandshake = awaited === 'connection' && clippedTo(allStalled, { fromUs, toUs }).length === 0;
       parts[isHandshake ? 'client' : 'waiting'] += toUs - fromUs;
       continue;
     }
@@ -80,26 +88,26 @@ function rulesFor(stage: Stage, members: readonly MemberPeriods[], server: numbe
   if (member === undefined) return [otherwise];
   const rules = [server, member, message?.from ?? member].map((each): Rule => [members[each]!.stalled, 'waiting']);
   // A write of the WAL holds up Raft's loop, and a commit of the database holds up reads and writes.
-  const addInside = (each: number, period: Period): void => {
+  const addRulesInsideMember = (each: number, period: Period): void => {
     rules.push(
-      [within(members[each]!.syncing, period), 'disk'],
-      [within(members[each]!.maintained, period), 'waiting'],
+      [clippedTo(members[each]!.syncing, period), 'disk'],
+      [clippedTo(members[each]!.maintained, period), 'waiting'],
       [[period], 'cpu'],
     );
   };
   if (message !== undefined) {
-    addInside(message.from, { fromUs, toUs: message.writtenUs });
-    addInside(message.to, { fromUs: message.arrivedUs, toUs });
+    addRulesInsideMember(message.from, { fromUs, toUs: message.writtenUs });
+    addRulesInsideMember(message.to, { fromUs: message.arrivedUs, toUs });
   } else if (name === 'round')
     rules.push([members[member]!.forwarding, 'forwarding'], [members[member]!.syncing, 'disk']);
-  else if (PART_OF[name] === 'cpu' && name !== 'queue') addInside(member, stage);
+  else if (PART_OF[name] === 'cpu' && name !== 'queue') addRulesInsideMember(member, stage);
   return [...rules, otherwise];
 }
 
 function* split(period: Period, [rule, ...others]: readonly Rule[]): Generator<readonly [BreakdownPart, us: number]> {
   if (rule === undefined || period.toUs <= period.fromUs) return;
   let { fromUs } = period;
-  for (const covered of within(rule[0], period)) {
+  for (const covered of clippedTo(rule[0], period)) {
     yield* split({ fromUs, toUs: covered.fromUs }, others);
     yield [rule[1], covered.toUs - covered.fromUs];
     fromUs = covered.toUs;
@@ -125,7 +133,7 @@ function periodsOf(recording: Recording, member: number): MemberPeriods {
     merged(faults.filter((fault) => disablesMember(fault.effect) && fault.member === recording.members[each]));
   const { atUs, values: leaders } = states[member]!.leader;
   const leaderless = [...leaders].flatMap((leader, i) =>
-    within(leader === -1 ? ALWAYS : disabled(leader), { fromUs: atUs[i]!, toUs: atUs[i + 1] ?? endUs }),
+    clippedTo(leader === -1 ? ALWAYS : disabled(leader), { fromUs: atUs[i]!, toUs: atUs[i + 1] ?? endUs }),
   );
   const writes = [...disks.member.keys()].filter((row) => disks.member[row] === member);
   const { type, from, to, sentUs, arrivedUs } = messages.columns;
@@ -146,10 +154,10 @@ function periodsOf(recording: Recording, member: number): MemberPeriods {
   };
 }
 
-/** False for one that never ended, too. */
+/** Also false for a period whose end is NaN, such as that of a lost message. */
 const hasLength = ({ fromUs, toUs }: Period): boolean => fromUs < toUs;
 
-function within(periods: Periods, { fromUs, toUs }: Period): Periods {
+function clippedTo(periods: Periods, { fromUs, toUs }: Period): Periods {
   const first = partitionPoint(periods, (each) => each.toUs <= fromUs);
   const end = partitionPoint(periods, (each) => each.fromUs < toUs);
   return periods

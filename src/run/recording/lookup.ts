@@ -17,7 +17,7 @@ export function valueAt({ atUs: times, values }: Steps, atUs: number, before = 0
   return values[lastUntil(times, atUs)] ?? before;
 }
 
-const BLOCK = 256;
+const ROWS_PER_BLOCK = 256;
 
 /**
  * Finds the rows that last at a given time, such as the messages in flight.
@@ -27,16 +27,16 @@ const BLOCK = 256;
 export class Spans {
   private readonly from: Float64Array;
   private readonly to: Float64Array;
-  private readonly latest: Float64Array;
+  private readonly latestEndByBlock: Float64Array;
 
   /** @param to the ends; NaN: it never ends */
   constructor(from: Float64Array, to: Float64Array) {
     this.from = from;
     this.to = to;
-    this.latest = new Float64Array(Math.ceil(from.length / BLOCK)).fill(Number.NEGATIVE_INFINITY);
+    this.latestEndByBlock = new Float64Array(Math.ceil(from.length / ROWS_PER_BLOCK)).fill(Number.NEGATIVE_INFINITY);
     for (let row = 0; row < to.length; row++) {
-      const block = Math.floor(row / BLOCK);
-      this.latest[block] = Math.max(this.latest[block]!, endOf(to[row]!));
+      const block = Math.floor(row / ROWS_PER_BLOCK);
+      this.latestEndByBlock[block] = Math.max(this.latestEndByBlock[block]!, endOf(to[row]!));
     }
   }
 
@@ -50,9 +50,9 @@ export class Spans {
     const rows: number[] = [];
     let row = lastUntil(this.from, untilUs);
     while (row >= 0 && rows.length < most) {
-      const block = Math.floor(row / BLOCK);
-      if (this.latest[block]! <= sinceUs) {
-        row = block * BLOCK - 1;
+      const block = Math.floor(row / ROWS_PER_BLOCK);
+      if (this.latestEndByBlock[block]! <= sinceUs) {
+        row = block * ROWS_PER_BLOCK - 1;
         continue;
       }
       if (endOf(this.to[row]!) > sinceUs) rows.push(row);

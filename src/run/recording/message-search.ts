@@ -1,7 +1,7 @@
 import { lastUntil } from './lookup.js';
 import type { Recording } from './recording.js';
 
-/** A Raft message of the recording. Members are given by their places. */
+/** A Raft message of the recording. Members are given by their indexes in `Recording.members`. */
 export interface FoundMessage {
   readonly from: number;
   readonly to: number;
@@ -32,7 +32,7 @@ export class MessageSearch {
   }
 
   /**
-   * The first that was sent.
+   * The first matching message that is not a rejection.
    *
    * @param wanted `covers`: it brings this log entry; `reaches`: it confirms all entries up to this one; `commits`: it says that this one is committed
    */
@@ -41,11 +41,11 @@ export class MessageSearch {
     const { covers, reaches, commits } = wanted;
     const begin = lastUntil(sentUs, wanted.sinceUs - 1) + 1;
     for (let row = begin; row < Math.min(sentUs.length, begin + MAX_MESSAGES); row++) {
-      if (!this.fits(row, wanted) || reject[row] === 1) continue;
+      if (!this.matches(row, wanted) || reject[row] === 1) continue;
       if (covers !== undefined && !(index[row]! < covers && covers <= index[row]! + entries[row]!)) continue;
       if (reaches !== undefined && index[row]! < reaches) continue;
       if (commits !== undefined && commit[row]! < commits) continue;
-      return this.found(row);
+      return this.messageAt(row);
     }
     return undefined;
   }
@@ -56,13 +56,13 @@ export class MessageSearch {
     let last: number | undefined;
     const end = lastUntil(sentUs, wanted.untilUs);
     for (let row = end; row >= Math.max(0, end - MAX_MESSAGES) && sentUs[row]! >= wanted.sinceUs; row--) {
-      if (!this.fits(row, wanted) || !(processedUs[row]! <= wanted.untilUs)) continue;
+      if (!this.matches(row, wanted) || !(processedUs[row]! <= wanted.untilUs)) continue;
       if (last === undefined || processedUs[row]! > processedUs[last]!) last = row;
     }
-    return last === undefined ? undefined : this.found(last);
+    return last === undefined ? undefined : this.messageAt(last);
   }
 
-  private fits(row: number, { type, from, to }: Wanted): boolean {
+  private matches(row: number, { type, from, to }: Wanted): boolean {
     const { columns, types } = this.messages;
     return (
       (type === undefined || types[columns.type[row]!] === type) &&
@@ -71,7 +71,7 @@ export class MessageSearch {
     );
   }
 
-  private found(row: number): FoundMessage {
+  private messageAt(row: number): FoundMessage {
     const { from, to, sentUs, writtenUs, arrivedUs, processedUs } = this.messages.columns;
     return {
       from: from[row]!,

@@ -27,7 +27,7 @@ interface ProposalData {
 /** Records the observable events of a run. Create it before the run begins. */
 export class Recorder {
   private readonly members: readonly string[];
-  private readonly numbers: ReadonlyMap<string, number>;
+  private readonly memberIndexes: ReadonlyMap<string, number>;
   private readonly states: readonly StateRecorder[];
   private readonly requests = new GrowingColumns<RequestColumn>(REQUEST_COLUMNS);
   private readonly messages = new GrowingColumns<MessageColumn>(MESSAGE_COLUMNS);
@@ -44,7 +44,7 @@ export class Recorder {
 
   constructor(observations: Observations, members: readonly string[]) {
     this.members = members;
-    this.numbers = new Map(members.map((name, i) => [name, i]));
+    this.memberIndexes = new Map(members.map((name, i) => [name, i]));
     this.states = members.map(() => new StateRecorder());
     observations.subscribe('roles', this.onRole);
     observations.subscribe('steps', this.onStep);
@@ -56,9 +56,9 @@ export class Recorder {
     });
     observations.subscribe('timers', ({ atUs, member, endsUs = 0 }) => this.stateOf(member).timerEnd.set(atUs, endsUs));
     observations.subscribe('faults', (event) => {
-      // A run of `check` has this field even without a violation.
-      const isNews = event.kind !== 'all-healed' || this.moments.some(({ kind }) => kind === 'fault-struck');
-      if (isNews) this.moments.push(event);
+      // A run of `check` publishes `all-healed` even if it has injected no fault.
+      const isWorthShowing = event.kind !== 'all-healed' || this.moments.some(({ kind }) => kind === 'fault-struck');
+      if (isWorthShowing) this.moments.push(event);
     });
     observations.subscribe('workload', (event) => this.moments.push(event));
     observations.subscribe('clients', (event) => {
@@ -108,13 +108,13 @@ export class Recorder {
         break;
       case 'became-leader':
         become('leader');
-        state.leader.set(atUs, this.numbers.get(member)!);
+        state.leader.set(atUs, this.memberIndexes.get(member)!);
         break;
       case 'stepped-down':
         become('follower');
         break;
       case 'leader-changed':
-        state.leader.set(atUs, event.leader === undefined ? -1 : this.numbers.get(event.leader)!);
+        state.leader.set(atUs, event.leader === undefined ? -1 : this.memberIndexes.get(event.leader)!);
         if (event.leader !== undefined && event.leader !== member) become('follower');
         break;
       case 'became-learner':
@@ -140,7 +140,7 @@ export class Recorder {
         state.vote.set(atUs, -1);
         break;
       case 'vote-stored':
-        state.vote.set(atUs, event.candidate === undefined ? -1 : this.numbers.get(event.candidate)!);
+        state.vote.set(atUs, event.candidate === undefined ? -1 : this.memberIndexes.get(event.candidate)!);
         break;
       case 'entries-stored':
         state.stored.set(atUs, event.entries.at(-1)!.index);
@@ -157,14 +157,14 @@ export class Recorder {
       case 'applied': {
         const { data, index } = event.entry;
         state.applied.set(atUs, index);
-        if (data !== undefined) this.nameEntry(data as ProposalData, index);
+        if (data !== undefined) this.linkRequestToEntry(data as ProposalData, index);
         break;
       }
     }
   };
 
   /** The first member that applies a write tells which log entry it became. */
-  private nameEntry({ member, sequence }: ProposalData, index: number): void {
+  private linkRequestToEntry({ member, sequence }: ProposalData, index: number): void {
     const proposal = `${member} ${sequence}`;
     const row = this.proposals.get(proposal);
     if (row === undefined) return;
@@ -179,8 +179,8 @@ export class Recorder {
       const row = messages.add();
       const { columns } = messages;
       columns.sentUs[row] = atUs;
-      columns.from[row] = this.numbers.get(member)!;
-      columns.to[row] = this.numbers.get(event.to)!;
+      columns.from[row] = this.memberIndexes.get(member)!;
+      columns.to[row] = this.memberIndexes.get(event.to)!;
       columns.type[row] = this.types.numberOf(message.type);
       columns.term[row] = message.term;
       columns.index[row] = message.index;
@@ -208,7 +208,7 @@ export class Recorder {
     columns.askedUs[row] = askedUs;
     columns.begunUs[row] = begunUs;
     columns.endedUs[row] = atUs;
-    columns.member[row] = this.numbers.get(member)!;
+    columns.member[row] = this.memberIndexes.get(member)!;
     columns.isBackend[row] = purpose === 'backend' ? 1 : 0;
     columns.bytes[row] = bytes;
   };
@@ -230,7 +230,7 @@ export class Recorder {
     switch (kind) {
       case 'request-sent':
         columns.sentUs[row] = atUs;
-        columns.member[row] = this.numbers.get(event.to)!;
+        columns.member[row] = this.memberIndexes.get(event.to)!;
         columns.attempts[row]! += 1;
         break;
       case 'request-received':
@@ -241,7 +241,7 @@ export class Recorder {
         break;
       case 'request-proposed':
         columns.proposedUs[row] = atUs;
-        this.proposals.set(`${this.numbers.get(event.member)! + 1} ${event.sequence}`, row);
+        this.proposals.set(`${this.memberIndexes.get(event.member)! + 1} ${event.sequence}`, row);
         break;
       case 'request-executed':
         columns.executedUs[row] = atUs;
@@ -258,7 +258,7 @@ export class Recorder {
   }
 
   private stateOf(member: string): StateRecorder {
-    return this.states[this.numbers.get(member)!]!;
+    return this.states[this.memberIndexes.get(member)!]!;
   }
 }
 

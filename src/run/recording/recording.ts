@@ -5,7 +5,7 @@ import type { WorkloadEvent } from '../../model/workload/index.js';
 import type { Columns } from './table.js';
 
 /**
- * Everything about a run that can be seen on the page, as plain data that moves between threads without a copy.
+ * Everything about a run that can be seen in the playground, as plain data that moves between threads without a copy.
  *
  * All times are µs since the cluster was started. The workload begins at `startUs`, which people see as 0 s.
  */

@@ -14,13 +14,15 @@ export type StageName =
   | 'forward'
   /** The write was in flight when its leader failed. */
   | 'election'
-  /** The leader prepares the copies, or the question to the others. */
+  /** The leader prepares its MsgApp, or for a read its heartbeats. */
   | 'prepare'
+  /** The MsgApp is on its way to a follower. */
   | 'copy'
   /** A follower's disk, or the leader's own if that was the last to be ready. */
   | 'disk'
   /** For reads: the leader asks whether it still leads. */
   | 'ask'
+  /** The follower's response is on its way back. */
   | 'confirm'
   | 'commit'
   /** The leader tells the member that took the request. */
@@ -35,7 +37,7 @@ export interface Stage {
   readonly name: StageName;
   readonly fromUs: number;
   readonly toUs: number;
-  /** The place of the member that works, or that a message goes to; undefined: the client. */
+  /** The index of the member that works, or that a message goes to; undefined: the client. */
   readonly member: number | undefined;
   /** The Raft message that it waits for, if it is known. */
   readonly message?: FoundMessage;
@@ -102,35 +104,35 @@ function followWrite(recording: Recording, row: number, stages: Stages): void {
   if (asked === undefined) return;
   stages.via(forwarded, 'forward');
   if (Number.isNaN(entry)) return;
-  const knownUs = reachedUs(states[member]!.committed, entry, fromUs);
-  const leader = valueAt(states[member]!.leader, knownUs, asked);
+  const commitKnownUs = reachedUs(states[member]!.committed, entry, fromUs);
+  const leader = valueAt(states[member]!.leader, commitKnownUs, asked);
   if (leader === -1) return;
-  if (leader !== asked) stages.until(lastChangeUs(states[leader]!.role, knownUs), 'election', leader);
+  if (leader !== asked) stages.until(lastChangeUs(states[leader]!.role, commitKnownUs), 'election', leader);
   const committedUs = reachedUs(states[leader]!.committed, entry, stages.nowUs);
-  const copy = lastCopy(search, { recording, leader, entry, fromUs: stages.nowUs, committedUs });
+  const replication = decidingReplication(search, { recording, leader, entry, fromUs: stages.nowUs, committedUs });
   const ownDiskUs = reachedUs(states[leader]!.stored, entry, stages.nowUs);
-  if (copy !== undefined && !(ownDiskUs <= committedUs && ownDiskUs > copy.confirmed.processedUs)) {
-    stages.until(copy.sent.sentUs, 'prepare', leader);
-    stages.via(copy.sent, 'copy');
-    stages.until(copy.storedUs, 'disk', copy.sent.to);
-    stages.via(copy.confirmed, 'confirm');
+  if (replication !== undefined && !(ownDiskUs <= committedUs && ownDiskUs > replication.confirmed.processedUs)) {
+    stages.until(replication.sent.sentUs, 'prepare', leader);
+    stages.via(replication.sent, 'copy');
+    stages.until(replication.storedUs, 'disk', replication.sent.to);
+    stages.via(replication.confirmed, 'confirm');
   } else if (ownDiskUs <= committedUs) {
     stages.until(ownDiskUs, 'disk', leader);
   }
   stages.until(committedUs, 'commit', leader);
   if (leader === member) return;
   const told = search.first({ from: leader, to: member, sinceUs: stages.nowUs, commits: entry });
-  stages.until(knownUs, 'tell', member, told);
+  stages.until(commitKnownUs, 'tell', member, told);
 }
 
-interface Copy {
+interface Replication {
   readonly sent: FoundMessage;
   readonly storedUs: number;
   readonly confirmed: FoundMessage;
 }
 
-/** The copy whose confirmation made the majority: the last one that arrived before the leader counted the write. */
-function lastCopy(
+/** The replication that completed the quorum: its MsgAppResp was the last that the leader processed before it committed. */
+function decidingReplication(
   search: MessageSearch,
   of: {
     readonly recording: Recording;
@@ -139,9 +141,9 @@ function lastCopy(
     readonly fromUs: number;
     readonly committedUs: number;
   },
-): Copy | undefined {
+): Replication | undefined {
   const { recording, leader, entry, fromUs, committedUs } = of;
-  let last: Copy | undefined;
+  let last: Replication | undefined;
   for (let follower = 0; follower < recording.members.length; follower++) {
     if (follower === leader) continue;
     const sent = search.first({ type: 'MsgApp', from: leader, to: follower, sinceUs: fromUs, covers: entry });
@@ -174,7 +176,7 @@ function followRead(recording: Recording, row: number, stages: Stages): void {
     : search.lastProcessed({ type: 'MsgReadIndexResp', to: member, sinceUs: fromUs, untilUs: doneUs });
   const leader = isLeader ? member : told?.from;
   if (leader === undefined) return;
-  const question =
+  const readIndex =
     told && search.lastProcessed({ type: 'MsgReadIndex', from: member, sinceUs: fromUs, untilUs: told.sentUs });
   const confirmed = search.lastProcessed({
     type: 'MsgHeartbeatResp',
@@ -188,11 +190,11 @@ function followRead(recording: Recording, row: number, stages: Stages): void {
       type: 'MsgHeartbeat',
       from: leader,
       to: confirmed.from,
-      sinceUs: question?.processedUs ?? fromUs,
+      sinceUs: readIndex?.processedUs ?? fromUs,
       untilUs: confirmed.sentUs,
     });
-  stages.until(question?.sentUs ?? asked?.sentUs, 'round', member);
-  stages.via(question, 'forward');
+  stages.until(readIndex?.sentUs ?? asked?.sentUs, 'round', member);
+  stages.via(readIndex, 'forward');
   if (asked !== undefined && confirmed !== undefined) {
     stages.until(asked.sentUs, 'prepare', leader);
     stages.via(asked, 'ask');
