@@ -20,11 +20,11 @@ const LATENCY_HELP = 'Latency of calls of the Kubernetes API, by verb and resour
  */
 export class ApiserverMetrics {
   private readonly byInstance = new Map<string, Apiserver>();
-  private readonly namesType: boolean;
+  private readonly usesTypeLabel: boolean;
 
   /** @param kubernetes its release. Up to 1.33, requests to etcd have a label `type` instead of `group` and `resource` */
   constructor(observations: Observations, kubernetes: string) {
-    this.namesType = kubernetes === '1.20';
+    this.usesTypeLabel = kubernetes === '1.20';
     observations.subscribe('clients', (event) => {
       if (event.kind === 'operation-ended') this.ended(event.operation);
     });
@@ -39,27 +39,27 @@ export class ApiserverMetrics {
 
   /** A call of the Kubernetes API has been answered. */
   apiCallEnded({ apiserver, verb, resource, code, tookUs }: ApiCallEnd): void {
-    const of = this.of(`apiserver${apiserver + 1}`);
-    const about = resourceAt(`/registry/${resource}/`) ?? { group: '', resource };
-    const labels = { verb, ...about, version: 'v1', scope: 'resource', component: 'apiserver' };
-    of.counter('apiserver_request_total', CALLS_HELP, { ...labels, code: String(code) }).add();
-    of.histogram('apiserver_request_duration_seconds', LATENCY_HELP, labels).observe(tookUs / 1e6);
+    const metrics = this.metricsOf(`apiserver${apiserver + 1}`);
+    const groupResource = resourceAt(`/registry/${resource}/`) ?? { group: '', resource };
+    const labels = { verb, ...groupResource, version: 'v1', scope: 'resource', component: 'apiserver' };
+    metrics.counter('apiserver_request_total', CALLS_HELP, { ...labels, code: String(code) }).add();
+    metrics.histogram('apiserver_request_duration_seconds', LATENCY_HELP, labels).observe(tookUs / 1e6);
   }
 
   private ended({ client, request, outcome, invokedUs, returnedUs }: Operation): void {
     const [operation, key] = operationOf(request);
-    const about = resourceAt(key);
-    if (about === undefined) return;
-    const { group, resource } = about;
+    const groupResource = resourceAt(key);
+    if (groupResource === undefined) return;
+    const { group, resource } = groupResource;
     const type = group === '' ? resource : `${resource}.${group}`;
-    const labels = this.namesType ? { operation, type } : { operation, group, resource };
+    const labels = this.usesTypeLabel ? { operation, type } : { operation, group, resource };
     // A client's name begins with that of its program: `apiserver1/pods`.
-    const of = this.of(client.replace(/\/.*/, ''));
-    of.histogram('etcd_request_duration_seconds', ETCD_HELP, labels).observe((returnedUs - invokedUs) / 1e6);
-    if (outcome.kind === 'error') of.counter('etcd_request_errors_total', ERRORS_HELP, labels).add();
+    const metrics = this.metricsOf(client.replace(/\/.*/, ''));
+    metrics.histogram('etcd_request_duration_seconds', ETCD_HELP, labels).observe((returnedUs - invokedUs) / 1e6);
+    if (outcome.kind === 'error') metrics.counter('etcd_request_errors_total', ERRORS_HELP, labels).add();
   }
 
-  private of(instance: string): Apiserver {
+  private metricsOf(instance: string): Apiserver {
     let found = this.byInstance.get(instance);
     if (found === undefined) {
       found = new Apiserver();

@@ -3,10 +3,10 @@ import type { MemberMetrics } from '../../model/etcd/metrics.js';
 import { tlsCosts } from '../../model/etcd/tls.js';
 import type { Cluster } from '../cluster.js';
 
-/** How often a member probes each peer, and how often it counts what it found: when all is well, and otherwise. */
+/** How often a member probes each peer, and how often it adds the smoothed RTT to its histogram: normally, and after a failure. */
 const PROBE_SEC = 4;
-const COUNT_SEC = 30;
-const COUNT_FAILED_SEC = 5;
+const REPORT_SEC = 30;
+const REPORT_FAILED_SEC = 5;
 /** Weight of the newest probe. */
 const SMOOTHING = 1 / 8;
 /** What a probe takes besides the network and its waiting for CPUs: an HTTP request to a process that sleeps (pairs/). */
@@ -19,7 +19,7 @@ interface Probe {
   readonly roundTrips: number;
   smoothedUs: number;
   failed: boolean;
-  countAtSec: number;
+  reportAtSec: number;
 }
 
 /**
@@ -60,9 +60,9 @@ export function probePeers({ simulator, network, members }: Cluster): void {
       const ageSec = ++prober.age;
       for (const probe of prober.probes) {
         if (ageSec % PROBE_SEC === 0) record(probe, measureUs(member, probe), member);
-        if (ageSec < probe.countAtSec) continue;
+        if (ageSec < probe.reportAtSec) continue;
         member.metrics.peerRoundTrip.of(probe.to.name).observe(probe.smoothedUs / 1e6);
-        probe.countAtSec = ageSec + (probe.failed ? COUNT_FAILED_SEC : COUNT_SEC);
+        probe.reportAtSec = ageSec + (probe.failed ? REPORT_FAILED_SEC : REPORT_SEC);
       }
     }
     simulator.schedule(1_000_000, onSecond, undefined);
@@ -71,7 +71,7 @@ export function probePeers({ simulator, network, members }: Cluster): void {
 }
 
 function newProbe(to: Member, roundTrips: number): Probe {
-  return { to, roundTrips, smoothedUs: 0, failed: false, countAtSec: COUNT_FAILED_SEC };
+  return { to, roundTrips, smoothedUs: 0, failed: false, reportAtSec: REPORT_FAILED_SEC };
 }
 
 function record(probe: Probe, tookUs: number | undefined, { config }: Member): void {

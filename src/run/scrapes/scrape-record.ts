@@ -29,10 +29,10 @@ interface Column extends Omit<ScrapedSeries, 'values'> {
   readonly values: number[];
 }
 
-/** The pages of one process, from its start to its end. */
-interface Page {
+/** What has been scraped of one process, from its start to its end. */
+interface ScrapedProcess {
   /** The first scrape that found it. */
-  readonly first: number;
+  readonly firstScrape: number;
   /** The lines of each metric, as far as they have been found. */
   readonly columns: (readonly Column[])[];
 }
@@ -44,7 +44,7 @@ export class ScrapeRecord {
   private readonly timesUs: number[] = [];
   private readonly families = new Map<string, Omit<ScrapedFamily, 'series'> & { readonly series: Column[] }>();
   private readonly columns = new Map<string, Column>();
-  private readonly pages = new Map<MetricRegistry, Page>();
+  private readonly processes = new Map<MetricRegistry, ScrapedProcess>();
 
   /** Begins another scrape. @param atUs since the run began, later than the one before */
   begin(atUs: number): void {
@@ -53,26 +53,26 @@ export class ScrapeRecord {
 
   /** Adds what one target answers. @param target its labels */
   add(registry: MetricRegistry, target: Labels): void {
-    const page = this.pageOf(registry);
+    const scraped = this.processOf(registry);
     const { all } = registry;
     for (let i = 0; i < all.length; i++) {
       const registered = all[i]!;
-      page.columns[i] ??= this.columnsFor(registered, target);
-      const columns = page.columns[i]!;
+      scraped.columns[i] ??= this.columnsFor(registered, target);
+      const columns = scraped.columns[i]!;
       const { metric, type } = registered;
       // What has not been counted yet is 0 from the start of the process, so that no increase is missed.
-      const before = type === 'gauge' ? Number.NaN : 0;
+      const backfill = type === 'gauge' ? Number.NaN : 0;
       if (!(metric instanceof Histogram)) {
-        this.put(columns[0]!, metric.value, { first: page.first, before });
+        this.put(columns[0]!, metric.value, { firstScrape: scraped.firstScrape, backfill });
         continue;
       }
       let count = 0;
       metric.counts.forEach((inBucket, bucket) => {
         count += inBucket;
-        this.put(columns[bucket]!, count, { first: page.first, before });
+        this.put(columns[bucket]!, count, { firstScrape: scraped.firstScrape, backfill });
       });
-      this.put(columns.at(-2)!, metric.count, { first: page.first, before });
-      this.put(columns.at(-1)!, metric.sum, { first: page.first, before });
+      this.put(columns.at(-2)!, metric.count, { firstScrape: scraped.firstScrape, backfill });
+      this.put(columns.at(-1)!, metric.sum, { firstScrape: scraped.firstScrape, backfill });
     }
   }
 
@@ -92,13 +92,13 @@ export class ScrapeRecord {
     };
   }
 
-  private pageOf(registry: MetricRegistry): Page {
-    let page = this.pages.get(registry);
-    if (page === undefined) {
-      page = { first: this.timesUs.length - 1, columns: [] };
-      this.pages.set(registry, page);
+  private processOf(registry: MetricRegistry): ScrapedProcess {
+    let scraped = this.processes.get(registry);
+    if (scraped === undefined) {
+      scraped = { firstScrape: this.timesUs.length - 1, columns: [] };
+      this.processes.set(registry, scraped);
     }
-    return page;
+    return scraped;
   }
 
   /** The lines of a metric: for a histogram its buckets, its count and its sum. */
@@ -134,13 +134,14 @@ export class ScrapeRecord {
     return column;
   }
 
+  /** Appends a value. Scrapes that lacked the line get NaN before the process's first scrape, and `backfill` from then on. */
   private put(
     { values }: Column,
     value: number,
-    { first, before }: { readonly first: number; readonly before: number },
+    { firstScrape, backfill }: { readonly firstScrape: number; readonly backfill: number },
   ) {
     const at = this.timesUs.length - 1;
-    while (values.length < at) values.push(values.length < first ? Number.NaN : before);
+    while (values.length < at) values.push(values.length < firstScrape ? Number.NaN : backfill);
     values.push(value);
   }
 }

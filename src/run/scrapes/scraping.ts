@@ -23,14 +23,14 @@ export class Scraping {
   readonly apiservers: ApiserverMetrics;
   private readonly record = new ScrapeRecord();
   private readonly intervalUs: number | undefined;
-  private readonly ups = new Map<string, { readonly registry: MetricRegistry; readonly gauge: Gauge }>();
+  private readonly upGauges = new Map<string, { readonly registry: MetricRegistry; readonly gauge: Gauge }>();
   private cluster!: Cluster;
   private startUs = 0;
   private lastUs = -1;
   private readonly onTimer = (): void => {
     this.scrape();
     const { simulator } = this.cluster;
-    simulator.schedule(this.intervalUs ?? usualIntervalUs(simulator.nowUs - this.startUs), this.onTimer, undefined);
+    simulator.schedule(this.intervalUs ?? defaultIntervalUs(simulator.nowUs - this.startUs), this.onTimer, undefined);
   };
 
   /** To be created before the cluster. */
@@ -56,7 +56,7 @@ export class Scraping {
     const elapsedUs = this.cluster.simulator.nowUs - this.startUs;
     if (elapsedUs > this.lastUs) this.scrape();
     // A long run began with short intervals.
-    const intervalUs = this.intervalUs ?? usualIntervalUs(elapsedUs);
+    const intervalUs = this.intervalUs ?? defaultIntervalUs(elapsedUs);
     const kept = this.record.finish((atUs) => atUs % intervalUs === 0 || atUs === this.lastUs);
     return { ...kept, leadMs: this.startUs / 1000 };
   }
@@ -83,18 +83,18 @@ export class Scraping {
   /** Prometheus adds this metric itself. */
   private addUp(target: { readonly instance: string; readonly job: string }, isUp: boolean): void {
     const key = `${target.job}/${target.instance}`;
-    let up = this.ups.get(key);
+    let up = this.upGauges.get(key);
     if (up === undefined) {
       const registry = new MetricRegistry();
       up = { registry, gauge: registry.gauge('up', '1 if the target answered the scrape, otherwise 0.') };
-      this.ups.set(key, up);
+      this.upGauges.set(key, up);
     }
     up.gauge.value = isUp ? 1 : 0;
     this.record.add(up.registry, target);
   }
 }
 
-/** The release of the apiservers, if there are any. The start of a control plane is an old one unless it names another. */
+/** The Kubernetes release of the apiservers, if there are any. The start-up workload has an older default. */
 function kubernetesOf({ kind, options }: WorkloadConfig): string {
   return String(options['version'] ?? (kind === 'kube-apiserver-init' ? '1.20' : '1.36'));
 }
@@ -113,6 +113,6 @@ const STAGES = [
  * The interval between scrapes of a run that has taken so long, unless the user chooses one: the longer, the rarer. So a run of any
  * length gives at most a few thousand scrapes.
  */
-function usualIntervalUs(elapsedUs: number): number {
+function defaultIntervalUs(elapsedUs: number): number {
   return STAGES.find(({ untilUs }) => elapsedUs < untilUs)!.intervalUs;
 }
