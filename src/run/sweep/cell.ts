@@ -2,7 +2,10 @@ import type { ProbeSamples } from '../measuring/probes/index.js';
 import type { RequestRates } from '../measuring/request-rates.js';
 import type { MetricValue } from '../result.js';
 
-/** The result of one replication of one cell. Plain data, which is sent between threads and written to files. */
+/**
+ * The result of one replication of one cell, which is one combination of a sweep's axes. Plain data, which is sent between threads and
+ * written to files.
+ */
 export interface CellResult {
   /** Index among all results of the sweep: by cell, the first axis changing slowest, then by replication. */
   readonly index: number;

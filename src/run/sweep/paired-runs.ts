@@ -9,7 +9,7 @@ import { confidenceInterval, mean } from './statistics.js';
 export type PairedComparison = Omit<DifferenceRow, 'scenario' | 'cell' | 'value'>;
 
 interface ComparedMetric extends Pick<DifferenceRow, 'metric' | 'unit'> {
-  /** How often the interval of the difference may miss; default: 5 %. */
+  /** The significance level for the interval of the difference; default: 0.05. */
   readonly error?: number | undefined;
 }
 
@@ -74,6 +74,7 @@ function sideOf(runs: readonly CellResult[], metric: string): Side {
   };
 }
 
+/** If one mean is only a lower bound, the ratio is a bound too and has no interval. If both are, there is no ratio. */
 function withBound(ratio: Ratio | undefined, numerator: Side, denominator: Side): Ratio | undefined {
   if (ratio === undefined || (numerator.isLowerBound && denominator.isLowerBound)) return undefined;
   if (!numerator.isLowerBound && !denominator.isLowerBound) return ratio;

@@ -25,12 +25,12 @@ type Cells = Pick<SweepConfig, 'axes' | 'cells'>;
 
 /** The runs that this process makes at least, and the same in words. */
 function sizeOf({ axes, cells }: Cells, { replications, until, shard }: Plan): { runs: number; text: string } {
-  const count = cells?.length ?? axes.reduce((product, { values }) => product * values.length, 1);
-  const each = until === undefined ? replications : Math.min(replications, FIRST_REPLICATIONS);
-  const of = shard?.of ?? 1;
-  const runs = Math.ceil((count * each) / of);
-  const product = `${countText(count)} ${count === 1 ? 'cell' : 'cells'} x ${countText(each)} replications`;
-  return { runs, text: of === 1 ? product : `${product} / ${countText(of)} shards` };
+  const cellCount = cells?.length ?? axes.reduce((product, { values }) => product * values.length, 1);
+  const runsPerCell = until === undefined ? replications : Math.min(replications, FIRST_REPLICATIONS);
+  const shards = shard?.of ?? 1;
+  const runs = Math.ceil((cellCount * runsPerCell) / shards);
+  const product = `${countText(cellCount)} ${cellCount === 1 ? 'cell' : 'cells'} x ${countText(runsPerCell)} replications`;
+  return { runs, text: shards === 1 ? product : `${product} / ${countText(shards)} shards` };
 }
 
 /** @throws InvalidScenario if a sweep, or its shard, has too many runs */

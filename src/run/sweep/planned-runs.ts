@@ -8,7 +8,7 @@ import { replicationsWanted } from './replicate-until.js';
 export type PlannedRun = Pick<CellResult, 'index' | 'cell' | 'replication'>;
 
 /**
- * The runs that a sweep, or one of its parts, consists of, in order.
+ * The runs that a sweep, or one of its shards, consists of, in order.
  *
  * With `until`, the results so far decide how often a cell runs. Once all planned runs have results, there may be further ones;
  * where there are none, the sweep is complete.
@@ -22,34 +22,42 @@ export function plannedRuns(
   results: ReadonlyMap<number, CellResult> = new Map(),
 ): PlannedRun[] {
   checkSweepSize(sweep, plan);
-  const { replications: most, until, shard: { index: own, of } = { index: 1, of: 1 } } = plan;
+  const {
+    replications: maxReplications,
+    until,
+    shard: { index: shardNumber, of: shards } = { index: 1, of: 1 },
+  } = plan;
   return cellsOf(sweep).flatMap((cell, i) => {
-    const first = i * most;
-    const run = (replication: number): PlannedRun => ({ index: first + replication, cell, replication });
+    const firstIndex = i * maxReplications;
+    const run = (replication: number): PlannedRun => ({ index: firstIndex + replication, cell, replication });
     if (until === undefined) {
-      const skipped = (own - 1 - (first % of) + of) % of;
-      return Array.from({ length: Math.ceil((most - skipped) / of) }, (_, n) => run(skipped + n * of));
+      // Runs are dealt to the shards round robin, by index. This many of the cell's runs precede this shard's first.
+      const skipped = (shardNumber - 1 - (firstIndex % shards) + shards) % shards;
+      return Array.from({ length: Math.ceil((maxReplications - skipped) / shards) }, (_, n) =>
+        run(skipped + n * shards),
+      );
     }
     // The stopping rule needs all replications of a cell, so they belong to one shard.
-    if (i % of !== own - 1) return [];
-    return Array.from({ length: replicationsOf(first, until, most, results) }, (_, n) => run(n));
+    if (i % shards !== shardNumber - 1) return [];
+    return Array.from({ length: replicationsOf(firstIndex, until, maxReplications, results) }, (_, n) => run(n));
   });
 }
 
+/** Replays the stopping rule on a cell's results, until it is satisfied or asks for a run that has no result yet. */
 function replicationsOf(
-  first: number,
+  firstIndex: number,
   until: readonly Precision[],
-  most: number,
+  maxReplications: number,
   results: ReadonlyMap<number, CellResult>,
 ): number {
-  const own: CellResult[] = [];
+  const cellResults: CellResult[] = [];
   for (;;) {
-    const wanted = replicationsWanted(own, until, most);
-    if (wanted === own.length) return wanted;
-    while (own.length < wanted) {
-      const result = results.get(first + own.length);
+    const wanted = replicationsWanted(cellResults, until, maxReplications);
+    if (wanted === cellResults.length) return wanted;
+    while (cellResults.length < wanted) {
+      const result = results.get(firstIndex + cellResults.length);
       if (result === undefined) return wanted;
-      own.push(result);
+      cellResults.push(result);
     }
   }
 }

@@ -37,19 +37,18 @@ export interface Shortfall {
  * The answer depends on the results alone, so a sweep gives the same bytes with any number of workers, and when it is resumed.
  *
  * @param results of one cell
- * @param most replications of the cell
  */
 export function replicationsWanted(
   results: readonly CellResult[],
   precisions: readonly Precision[],
-  most: number,
+  maxReplications: number,
 ): number {
   const done = results.length;
-  if (done < FIRST_REPLICATIONS) return Math.min(FIRST_REPLICATIONS, most);
-  const needed = shortfallsOf(results, precisions).map(({ replications = most }) => replications);
+  if (done < FIRST_REPLICATIONS) return Math.min(FIRST_REPLICATIONS, maxReplications);
+  const needed = shortfallsOf(results, precisions).map(({ replications = maxReplications }) => replications);
   if (needed.length === 0) return done;
   // An early estimate of what is needed may be far too high. If it is far too low, many more looks would follow.
-  return Math.min(most, 2 * done, Math.max(Math.ceil(1.1 * done), ...needed));
+  return Math.min(maxReplications, 2 * done, Math.max(Math.ceil(1.1 * done), ...needed));
 }
 
 /** Every cell and metric whose interval is wider than it should be. @param cells in the order of the sweep */
@@ -65,11 +64,12 @@ function shortfallsOf(results: readonly CellResult[], precisions: readonly Preci
     // What a cell does not measure, or does not finish, does not become more exact.
     if (unit === undefined || hasLowerBound(results, metric)) return [];
     const interval = confidenceInterval(valuesOf(results, { metric, unit }));
-    const half = (interval.ciHigh - interval.ciLow) / 2;
-    const wanted = halfWidth(precision, { mean: interval.mean, unit });
-    if (interval.n > 1 && half <= wanted) return [];
-    const factor = half / wanted;
-    const isPossible = interval.n > 1 && wanted > 0;
+    const actualHalfWidth = (interval.ciHigh - interval.ciLow) / 2;
+    const wantedHalfWidth = halfWidth(precision, { mean: interval.mean, unit });
+    if (interval.n > 1 && actualHalfWidth <= wantedHalfWidth) return [];
+    const factor = actualHalfWidth / wantedHalfWidth;
+    const isPossible = interval.n > 1 && wantedHalfWidth > 0;
+    // An interval narrows with the square root of the number of replications.
     const replications = isPossible ? Math.ceil(results.length * factor * factor) : undefined;
     return [{ cell: results[0]!.cell, metric, unit, interval, within, replications }];
   });

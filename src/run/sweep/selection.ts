@@ -74,19 +74,19 @@ export async function selectLowest(options: SelectionOptions): Promise<Selection
 
   const scale = varianceScale(alternatives, 1 - confidence, first);
   // By pair: the variance of the first differences, times the scale.
-  const spread = values.map((own) => values.map((other) => scale * differenceVariance(own, other, first)));
+  const scaledVariances = values.map((own) => values.map((other) => scale * differenceVariance(own, other, first)));
   for (;;) {
     const replications = values[left[0]!]!.length;
     const compared = left;
     left = compared.filter((own) =>
       compared.every((other) => {
-        const tolerated = spread[own]![other]! / (2 * indifference) - (indifference * replications) / 2;
+        const tolerated = scaledVariances[own]![other]! / (2 * indifference) - (indifference * replications) / 2;
         return own === other || sum(values[own]!) - sum(values[other]!) <= Math.max(0, tolerated);
       }),
     );
-    // Two that are equal to the last digit stay until the end.
-    const needed = Math.max(...left.flatMap((own) => left.map((other) => spread[own]![other]!)));
-    if (left.length === 1 || replications > needed / (indifference * indifference)) return result(true);
+    // Exact ties are never dropped, so the search also ends once the tolerance of every remaining pair has shrunk to 0.
+    const largestVariance = Math.max(...left.flatMap((own) => left.map((other) => scaledVariances[own]![other]!)));
+    if (left.length === 1 || replications > largestVariance / (indifference * indifference)) return result(true);
     if (replications >= most) return result(false);
     await observeMore(Math.min(step, most - replications));
   }

@@ -2,7 +2,7 @@ import * as d3 from 'd3-array';
 import type { DifferenceRow } from '../result.js';
 import { studentTQuantile } from './student-t.js';
 
-/** Of at least one value, so there is an answer. */
+/** d3's functions, typed for input that is not empty, for which they never return undefined. */
 export const { mean, median, quantile } = d3 as {
   readonly mean: (values: Iterable<number>) => number;
   readonly median: (values: Iterable<number>) => number;
@@ -30,7 +30,7 @@ export interface Interval {
   readonly n: number;
 }
 
-/** How often a 95 % interval misses. */
+/** The significance level of a 95 % confidence interval. */
 export const ERROR = 0.05;
 
 /**

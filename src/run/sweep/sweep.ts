@@ -43,7 +43,7 @@ export interface SweepOptions {
   readonly plugIns?: readonly string[] | undefined;
   /** The folder to which a trace's relative path refers. */
   readonly folder?: string | undefined;
-  /** What the scenario's files and plug-ins have to contain; default: whatever they do. */
+  /** The fingerprints that the scenario's files and plug-ins must still have; default: they are not checked. */
   readonly inputs?: readonly Input[] | undefined;
   /** The cache; default: that of the running command. */
   readonly cache?: Cache | undefined;
@@ -77,13 +77,13 @@ export async function runSweep(options: SweepOptions): Promise<SweepOutput> {
   const common = { text, fileName, folder, plugIns, inputs: options.inputs, collector: 'metrics' } as const;
   const planned = () => plannedRuns(scenario.sweep, { replications, until, shard }, results);
   let runs = planned();
-  const isOpen = ({ index }: PlannedRun): boolean => !results.has(index);
-  const threads = Math.min(options.jobs ?? 1, runs.filter(isOpen).length);
+  const isPending = ({ index }: PlannedRun): boolean => !results.has(index);
+  const threads = Math.min(options.jobs ?? 1, runs.filter(isPending).length);
   const executor = options.sharedExecutor ?? new Executor({ threads, plugIns, signal, cache });
   try {
     // With `until`, the results decide whether others are needed.
-    for (let open = runs.filter(isOpen); open.length > 0; open = runs.filter(isOpen)) {
-      const jobs = open.map(({ cell, replication }) => ({
+    for (let pending = runs.filter(isPending); pending.length > 0; pending = runs.filter(isPending)) {
+      const jobs = pending.map(({ cell, replication }) => ({
         ...common,
         replication,
         set: [...set, ...settingsOf(cell)],
@@ -91,7 +91,7 @@ export async function runSweep(options: SweepOptions): Promise<SweepOutput> {
         title: titleOf(cell),
       }));
       await executor.runAll(SIMULATIONS, jobs, (collected, i) => {
-        const result = { ...open[i]!, ...(collected as ProbedRun) };
+        const result = { ...pending[i]!, ...(collected as ProbedRun) };
         results.set(result.index, result);
         onCell?.(result, results.size, runs.length);
         options.onProgress?.(results.size, runs.length);
