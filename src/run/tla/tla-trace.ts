@@ -50,10 +50,10 @@ export class TlaTrace {
   private nowUs = 0;
 
   constructor(observations: Observations) {
-    observations.subscribe('raft', (event) => this.heard(event));
+    observations.subscribe('raft', (event) => this.onEvent(event));
   }
 
-  private heard(event: RaftEvent): void {
+  private onEvent(event: RaftEvent): void {
     this.nowUs = event.atUs;
     if (event.kind === 'raft-started') {
       this.started(event, event.voters);
@@ -93,7 +93,7 @@ export class TlaTrace {
         this.readied(node);
         return;
       case 'raft-stored':
-        if (node.held !== undefined) this.passReady(node);
+        if (node.held !== undefined) this.emitReady(node);
     }
   }
 
@@ -102,7 +102,7 @@ export class TlaTrace {
     const before = this.nodes.get(raft.id);
     const conf = before?.durable.conf ?? voters;
     if (voters.length > 0 && this.initialVoters.length === 0) this.initialVoters = voters;
-    if (before !== undefined && !this.survives(before, raft)) return;
+    if (before !== undefined && !this.checkRestart(before, raft)) return;
     const node = new TracedNode(raft, conf);
     this.nodes.set(raft.id, node);
     this.write(node, 'InitState');
@@ -205,7 +205,7 @@ export class TlaTrace {
     node.linesBefore = (node.held ?? this.lines).length;
     if (raisesMatch(node, message)) {
       // Nothing else may change at once, but the leader's next heartbeat would show it.
-      if (node.isLeftOut) this.stop(leftOutMatters(raft.id));
+      if (node.isLeftOut) this.stop(omittedMessageReason(raft.id));
       node.matches.set(message.from, message.index);
     }
     if (node.isLeftOut || traced === undefined) return;
@@ -219,7 +219,7 @@ export class TlaTrace {
     if (node.isLeftOut && fingerprint(raft) !== node.before) {
       // The lines of this step follow from a message that is not in the trace.
       (node.held ?? this.lines).length = node.linesBefore;
-      this.stop(leftOutMatters(raft.id));
+      this.stop(omittedMessageReason(raft.id));
     }
     node.stepping = undefined;
     node.isLeftOut = false;
@@ -232,7 +232,7 @@ export class TlaTrace {
     const isLeader = raft.state === 'StateLeader';
     node.ready = this.line(node, 'Ready');
     node.readyState = durableState(raft, node.conf);
-    if (isLeader) this.passReady(node);
+    if (isLeader) this.emitReady(node);
     else node.held = [];
   }
 
@@ -248,7 +248,7 @@ export class TlaTrace {
   }
 
   /** Whether a node restarts with the state that the specification expects. If not, the trace ends. */
-  private survives(before: TracedNode, raft: RaftFacts): boolean {
+  private checkRestart(before: TracedNode, raft: RaftFacts): boolean {
     this.flush(before);
     const { durable } = before;
     const isSame = (['term', 'vote', 'committed', 'lastIndex', 'lastTerm'] as const).every(
@@ -260,7 +260,7 @@ export class TlaTrace {
     return false;
   }
 
-  private passReady(node: TracedNode): void {
+  private emitReady(node: TracedNode): void {
     this.lines.push(node.ready);
     node.durable = node.readyState;
     for (const message of node.leaving) {
@@ -303,7 +303,7 @@ export class TlaTrace {
   }
 }
 
-function leftOutMatters(id: MemberId): string {
+function omittedMessageReason(id: MemberId): string {
   return `m${id} processes a message that the specification no longer has`;
 }
 

@@ -1,6 +1,6 @@
 import type { ConfChangeSingle, Message, MessageType, RaftState } from '../../model/raft/types.js';
 
-/** The state of a node in a line of the trace. */
+/** The state of a node in one line of a trace for etcd-io/raft's TLA+ specification. */
 interface NodeState {
   readonly term: number;
   /** 0 for nobody. */
@@ -55,9 +55,9 @@ export type MessageInTrace = Readonly<Record<string, string | number | boolean>>
  */
 export function messageInTrace(message: Message, match: number, isRefusal: boolean): MessageInTrace {
   const { type, term, from, to, entries, logTerm, index, commit, vote, reject, rejectHint } = message;
-  let known = 0;
-  if (type === 'MsgApp') known = Math.min(commit, index + entries.length);
-  if (type === 'MsgHeartbeat' && match > 0) known = commit;
+  let tracedCommit = 0;
+  if (type === 'MsgApp') tracedCommit = Math.min(commit, index + entries.length);
+  if (type === 'MsgHeartbeat' && match > 0) tracedCommit = commit;
   return {
     type,
     term,
@@ -66,7 +66,7 @@ export function messageInTrace(message: Message, match: number, isRefusal: boole
     entries: entries.length,
     logTerm,
     index,
-    commit: known,
+    commit: tracedCommit,
     vote: String(vote),
     reject: reject || isRefusal,
     rejectHint,

@@ -1,7 +1,7 @@
 import type { RaftFacts } from '../../model/raft/events.js';
 import type { Message, RaftState } from '../../model/raft/types.js';
 
-/** What survives a crash according to the specification: everything that the node knew at its last Ready. */
+/** What survives a crash according to etcd-io/raft's TLA+ specification: everything that the node knew at its last Ready. */
 interface DurableState extends Pick<RaftFacts, 'term' | 'vote' | 'committed' | 'lastIndex' | 'lastTerm'> {
   readonly conf: readonly number[];
   /** Whether the log has since replaced the entry at `lastIndex`. */
@@ -26,7 +26,7 @@ export class TracedNode {
   /** The message that it is processing, and whether the trace leaves this message out. */
   stepping: Message | undefined;
   isLeftOut = false;
-  /** The state before such a message, which must have no effect. */
+  /** Its `fingerprint` and the number of lines before that message, to check that one that is left out has no effect. */
   before = '';
   linesBefore = 0;
   /** The new term, if its last line received a message that raises the term. */
