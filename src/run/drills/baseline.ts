@@ -4,16 +4,16 @@ import { LatencySampler, type UsualLatency } from '../measuring/usual-latency.js
 import type { RunResult } from '../result.js';
 import type { SeenRequest } from './request-log.js';
 
-/** The least length of a run that shows what is usual. */
+/** The minimum length of the run without faults from which a baseline is taken. */
 export const QUIET_RUN_US = 20_000_000;
 
 /** What is usual in a cluster where nothing fails, in one replication. Plain data. */
 export interface Baseline {
   /** Undefined if there were no requests. */
   readonly waiting: Waiting | undefined;
-  /** What takes longer is unusual, µs, by kind of request. */
+  /** By kind of request: the latency above which it counts as slow, µs. */
   readonly limitsUs: Readonly<Record<string, number>>;
-  /** What tells an outage from a slow cluster. */
+  /** The normal latencies, by which an outage is told from a slow cluster. */
   readonly usual: UsualLatency;
   readonly failedRatio: number;
   /** Size of the leader's database file at the end of the run; undefined if it is almost empty. */
@@ -22,7 +22,7 @@ export interface Baseline {
   readonly outlook?: RunResult['metrics'];
 }
 
-/** How often a request took as long as is usual at most; more than 1 is unusual. 0 if nothing like it is known. */
+/** A request's latency as a multiple of its kind's limit: above 1, it is slow. 0 if the baseline has no such request. */
 export function slowness({ kind, sentUs, endedUs }: SeenRequest, { limitsUs }: Baseline): number {
   return (endedUs - sentUs) / (limitsUs[kind] ?? Number.POSITIVE_INFINITY);
 }
@@ -31,7 +31,7 @@ export function isBad(request: SeenRequest, baseline: Baseline): boolean {
   return request.outcome !== 'succeeded' || slowness(request, baseline) > 1;
 }
 
-/** How long callers wait, for answers and for errors. */
+/** The latency of all requests, including those that failed. */
 export interface Waiting {
   readonly medianMs: number;
   readonly p99Ms: number;

@@ -12,7 +12,7 @@ import { RequestLog } from './request-log.js';
 import { recordEvents } from './run-events.js';
 import { CALM_US, hasSettled } from './watch-time.js';
 
-/** The failure of a run. */
+/** The failure that a drill injects into one run. */
 export interface InjectedFailure {
   readonly name: string;
   /** What is usual in the same replication. */
@@ -53,17 +53,17 @@ export function failureCollector(failure: InjectedFailure): Collector<Seen> {
       const requests = log.requests(endUs).filter(({ sentUs }) => sentUs >= startUs);
       return { ...events, requests, inFlight: log.inFlight(endUs), injectionUs: startUs + INJECTION_US, endUs };
     };
-    let nextLookUs = 0;
+    let nextCheckUs = 0;
     const isOver = (times: Pick<RunOutput, 'startUs' | 'endUs'>): boolean => {
       const { startUs, endUs } = times;
-      if (endUs < nextLookUs || faultsEndedUs.length < earliestEnd!.faults) return false;
+      if (endUs < nextCheckUs || faultsEndedUs.length < earliestEnd!.faults) return false;
       if (endUs < Math.max(startUs + INJECTION_US, ...faultsEndedUs) + earliestEnd!.afterUs) return false;
-      // A look takes as long as the run so far has requests.
-      nextLookUs = endUs + Math.max(CALM_US, (endUs - startUs) / 8);
-      const sofar = watched(times);
-      return hasSettled(impactOf(sofar, baseline), sofar.requests, endUs);
+      // A check goes through all requests so far, so checks become rarer as the run grows.
+      nextCheckUs = endUs + Math.max(CALM_US, (endUs - startUs) / 8);
+      const soFar = watched(times);
+      return hasSettled(impactOf(soFar, baseline), soFar.requests, endUs);
     };
-    const answer = (output: RunOutput): Seen => {
+    const collect = (output: RunOutput): Seen => {
       const whole = { ...watched(output), availability: output.availability };
       const values = exactValues(output.result.metrics);
       const hasStreams = Object.keys(values).some((name) =>
@@ -72,7 +72,8 @@ export function failureCollector(failure: InjectedFailure): Collector<Seen> {
       const impact = { ...impactOf(whole, baseline), ...(hasStreams && { streams: streamHarmsOf(values) }) };
       return { impact, course: courseOf(whole.requests, whole, baseline) };
     };
-    return Object.assign(answer, earliestEnd && { isOver });
+    return Object.assign(collect, earliestEnd && { isOver });
   };
+  // `about` is part of the cache key.
   return { about: ['drill', failure], observe };
 }

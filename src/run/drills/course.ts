@@ -1,7 +1,7 @@
 import { type Baseline, isBad } from './baseline.js';
 import type { SeenRequest } from './request-log.js';
 
-/** How requests went over time, for pictures. Plain data. */
+/** The outcomes of requests over time around an injected failure, for charts. Plain data. */
 export interface Course {
   /** Start of the first interval, s after the failure; negative. */
   readonly fromSec: number;
@@ -29,7 +29,7 @@ interface Times {
   readonly endUs: number;
 }
 
-export function courseOf(requests: readonly SeenRequest[], { injectionUs, endUs }: Times, usual: Baseline): Course {
+export function courseOf(requests: readonly SeenRequest[], { injectionUs, endUs }: Times, baseline: Baseline): Course {
   const fromUs = injectionUs - LEAD_US;
   const intervals = Array.from({ length: Math.floor((endUs - fromUs) / STEP_US) }, () => ({
     usual: 0,
@@ -42,7 +42,7 @@ export function courseOf(requests: readonly SeenRequest[], { injectionUs, endUs 
     const counts = intervals[Math.floor((sentUs - fromUs) / STEP_US)];
     if (counts === undefined) continue;
     if (outcome !== 'succeeded') counts.failed++;
-    else if (!isBad(request, usual)) counts.usual++;
+    else if (!isBad(request, baseline)) counts.usual++;
     else if (endedUs - sentUs < VERY_SLOW_US) counts.slow++;
     else counts.verySlow++;
   }

@@ -67,18 +67,20 @@ export function downtimeOf(
   const all = componentsOf(scenario, rates);
   const minutes = (ratio: number): number => (ratio * YEAR_SEC) / 60;
   const fatal = all.filter((each) => !takesWrites(scenario, [each]));
-  const upRatio = (some: readonly Component[]): number => some.reduce((ratio, each) => ratio * (1 - each.downRatio), 1);
-  /** The chance of no writes, given those that are down so far. */
+  const allUpRatio = (some: readonly Component[]): number =>
+    some.reduce((ratio, each) => ratio * (1 - each.downRatio), 1);
+  /** The probability of no writes, over all states of the remaining components, given those that are `down`. */
   const stoppedRatio = ([next, ...rest]: readonly Component[], down: readonly Component[]): number => {
     if (!takesWrites(scenario, down)) return 1;
     if (next === undefined) return 0;
     return next.downRatio * stoppedRatio(rest, [...down, next]) + (1 - next.downRatio) * stoppedRatio(rest, down);
   };
+  // Time in which fatal components of several kinds are down counts only for the first kind.
   const untilRepair = rates.map(({ kind }, i) => {
-    const [own, earlier] = [[kind], rates.slice(0, i).map((each) => each.kind)].map((kinds) =>
-      upRatio(fatal.filter((each) => kinds.includes(each.kind))),
+    const [ownUpRatio, earlierUpRatio] = [[kind], rates.slice(0, i).map((each) => each.kind)].map((kinds) =>
+      allUpRatio(fatal.filter((each) => kinds.includes(each.kind))),
     );
-    return [kind, minutes(earlier! * (1 - own!))] as const;
+    return [kind, minutes(earlierUpRatio! * (1 - ownUpRatio!))] as const;
   });
   const failover = rates.map(({ kind, perYear, repairSec }) => {
     // A client that is still without writes at the end of a drill waits for the repair.
@@ -88,8 +90,8 @@ export function downtimeOf(
     const isSurvived = !fatal.some((each) => each.kind === kind && each.site.members.length > 0);
     return [kind, isSurvived ? (perYear * sum(seconds)) / seconds.length / 60 : 0] as const;
   });
-  const others = all.filter((each) => !fatal.includes(each));
-  const overlapping = minutes(upRatio(fatal) * stoppedRatio(others, []));
+  const survivable = all.filter((each) => !fatal.includes(each));
+  const overlapping = minutes(allUpRatio(fatal) * stoppedRatio(survivable, []));
   return {
     failover: Object.fromEntries(failover),
     untilRepair: Object.fromEntries(untilRepair),

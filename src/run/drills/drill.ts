@@ -1,7 +1,7 @@
 import type { Changes } from '../../scenario/change.js';
 import type { ResolvedScenario } from '../../scenario/index.js';
 
-/** A failure whose impact a drill shows. */
+/** A standard failure that `etcdsim drill` injects into a scenario, to show its impact on users. */
 export interface Drill {
   /** As `--failures` names it: `leader-dies`. */
   readonly name: string;
@@ -17,7 +17,7 @@ export interface Drill {
 
 export interface DrilledScenario extends ResolvedScenario {
   readonly cluster: ResolvedScenario['cluster'] & { readonly leader: string };
-  /** Changes for twice the load; undefined for a workload of which there cannot be more. */
+  /** The settings that double the load; undefined if the workload cannot be scaled. */
   readonly twiceTheLoad: Changes | undefined;
 }
 
@@ -34,7 +34,7 @@ export interface Injection {
   readonly changes?: Changes;
   /** Whether the faults are there from the start of the run on, as if it had always been so. */
   readonly fromStart?: boolean;
-  /** Whether conditions are different from then on. Users then see in seconds what they have to live with. */
+  /** Whether it is a lasting change, such as a slower disk. A short run of fixed length then shows the new steady state. */
   readonly stays?: boolean;
   /** Whether its faults never end. Otherwise the run goes on until they have. */
   readonly isPermanent?: boolean;

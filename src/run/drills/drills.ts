@@ -3,19 +3,20 @@ import { machineOf } from '../../scenario/placement.js';
 import { type Drill, type DrilledScenario, followersOf, type Injection, type WrittenFault } from './drill.js';
 import { zoneLoss } from './zone-loss.js';
 
-const ALONE = { whyNot: 'there is no other member' };
+const NO_OTHER_MEMBER = { whyNot: 'there is no other member' };
 const MINUTE_US = 60_000_000;
 
 function onLeader({ cluster: { leader } }: DrilledScenario, fault: Omit<WrittenFault, 'target'>): Injection {
   return { whom: leader, faults: [{ target: leader, ...fault } as WrittenFault] };
 }
 
-const takesApiserver = (of: DrilledScenario): boolean => machineOf(of, of.cluster.leader).apiservers.length > 0;
+const takesApiserver = (scenario: DrilledScenario): boolean =>
+  machineOf(scenario, scenario.cluster.leader).apiservers.length > 0;
 
 /** Kills the leader and then followers. */
-function killed(scenario: DrilledScenario, count: number, length: string): Injection {
+function killed(scenario: DrilledScenario, count: number, duration: string): Injection {
   const targets = [scenario.cluster.leader, ...followersOf(scenario)].slice(0, count);
-  return { whom: targets.join(' and '), faults: targets.map((target) => ({ action: 'crash', target, for: length })) };
+  return { whom: targets.join(' and '), faults: targets.map((target) => ({ action: 'crash', target, for: duration })) };
 }
 
 const secondRegion = (roundTripMs: number): Drill => ({
@@ -25,7 +26,7 @@ const secondRegion = (roundTripMs: number): Drill => ({
   summary: `the leader moves to another region; the RTT to its peers and to the clients grows by ${roundTripMs} ms`,
   plan(scenario) {
     const { cluster, network } = scenario;
-    if (cluster.members.length === 1) return ALONE;
+    if (cluster.members.length === 1) return NO_OTHER_MEMBER;
     // All of the round trip is on one way, since a host can only delay what it sends. Requests do not notice.
     const { delayUs, jitterUs } = network.hosts.find(({ name }) => name === cluster.leader)!.egress;
     const fault = {
@@ -44,7 +45,11 @@ export const drills: readonly Drill[] = [
     title: 'leader crash',
     noun: 'a leader crash',
     summary: "the leader's process is killed (kill -9) and does not come back",
-    plan: (of) => ({ ...onLeader(of, { action: 'crash' }), isPermanent: true, takesApiserver: takesApiserver(of) }),
+    plan: (scenario) => ({
+      ...onLeader(scenario, { action: 'crash' }),
+      isPermanent: true,
+      takesApiserver: takesApiserver(scenario),
+    }),
   },
   {
     name: 'zone-gone',
@@ -59,9 +64,9 @@ export const drills: readonly Drill[] = [
     title: 'machine outage, 60 s',
     noun: 'a machine outage of 60 s',
     summary: "the leader's machine loses power, and boots again after 60 s",
-    plan: (of) => ({
-      ...onLeader(of, { action: 'power-off', for: '60s' }),
-      takesApiserver: takesApiserver(of),
+    plan: (scenario) => ({
+      ...onLeader(scenario, { action: 'power-off', for: '60s' }),
+      takesApiserver: takesApiserver(scenario),
       // Clients back off for up to as long as the outage has lasted.
       patienceUs: MINUTE_US,
     }),
@@ -71,7 +76,8 @@ export const drills: readonly Drill[] = [
     title: 'leader partition, 30 s',
     noun: 'a partition of the leader for 30 s',
     summary: 'for 30 s, the leader is partitioned from its peers, but clients still reach all members',
-    plan: (of) => (of.cluster.members.length === 1 ? ALONE : onLeader(of, { action: 'partition', for: '30s' })),
+    plan: (scenario) =>
+      scenario.cluster.members.length === 1 ? NO_OTHER_MEMBER : onLeader(scenario, { action: 'partition', for: '30s' }),
   },
   {
     name: 'follower-silent',
@@ -94,14 +100,15 @@ export const drills: readonly Drill[] = [
     title: 'paused leader, 20 s',
     noun: 'a leader that is paused for 20 s',
     summary: "for 20 s, the leader's process is frozen (SIGSTOP), and its connections stay open",
-    plan: (of) => onLeader(of, { action: 'pause', for: '20s' }),
+    plan: (scenario) => onLeader(scenario, { action: 'pause', for: '20s' }),
   },
   {
     name: 'two-members-down',
     title: 'two members down, 20 s',
     noun: 'a crash of two members for 20 s',
     summary: 'the leader and a follower are killed at once, and start again after 20 s',
-    plan: (of) => (followersOf(of).length === 0 ? { whyNot: 'there is no follower' } : killed(of, 2, '20s')),
+    plan: (scenario) =>
+      followersOf(scenario).length === 0 ? { whyNot: 'there is no follower' } : killed(scenario, 2, '20s'),
   },
   {
     name: 'majority-lost',
@@ -109,28 +116,28 @@ export const drills: readonly Drill[] = [
     noun: 'a loss of quorum for 60 s',
     summary: 'the leader and as many followers as it takes to lose the quorum are killed, and start again after 60 s',
     // Long enough for watch caches to be reinitialized, and for gRPC's back-off to matter.
-    plan: (of) => killed(of, Math.ceil((followersOf(of).length + 1) / 2), '60s'),
+    plan: (scenario) => killed(scenario, Math.ceil((followersOf(scenario).length + 1) / 2), '60s'),
   },
   {
     name: 'slow-disk',
     title: 'leader disk 10x slower',
     noun: 'a leader with a ten times slower disk',
     summary: "every write to the leader's disk takes ten times as long, until the end",
-    plan: (of) => ({ ...onLeader(of, { action: 'slow-disk', factor: 10 }), stays: true }),
+    plan: (scenario) => ({ ...onLeader(scenario, { action: 'slow-disk', factor: 10 }), stays: true }),
   },
   {
     name: 'leader-defragmented',
     title: 'leader defragmentation',
     noun: 'defragmenting {database}',
     summary: 'the leader rewrites its database file (etcdctl defrag) and serves no requests until it is done',
-    plan: (of) => onLeader(of, { action: 'defragment' }),
+    plan: (scenario) => onLeader(scenario, { action: 'defragment' }),
   },
   {
     name: 'member-restarts',
     title: 'leader restart',
     noun: 'a graceful restart of the leader',
     summary: 'the leader shuts down gracefully (SIGTERM), transfers leadership, and starts again',
-    plan: (of) => onLeader(of, { action: 'restart' }),
+    plan: (scenario) => onLeader(scenario, { action: 'restart' }),
   },
   {
     name: 'upgrade',

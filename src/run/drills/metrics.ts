@@ -7,38 +7,38 @@ type Name = (typeof DRILL_METRICS)[number]['name'];
 
 /** What one run measured of a failure, under the names that assertions use. */
 export function drillMetrics(failure: string, impact: Impact): Readonly<Record<string, MetricValue>> {
-  const ofRequests = impact.during && {
+  const requestValues = impact.during && {
     no_writes: impact.withoutWritesSec,
     failed_requests: impact.failedRequests,
     p99: impact.during.p99Ms,
     recovery: impact.recoverySec ?? impact.troubleSec,
   };
   const values: Readonly<Partial<Record<Name, number | undefined>>> = {
-    ...ofRequests,
+    ...requestValues,
     ...impact.streams,
     leader_changes: impact.leaderChanges,
     no_controllers: impact.withoutControllersSec,
   };
-  const isOpen: Readonly<Partial<Record<Name, boolean | undefined>>> = {
+  const isLowerBoundByName: Readonly<Partial<Record<Name, boolean | undefined>>> = {
+    // `isThin`: too few writes were sent to see the whole outage.
     no_writes: impact.isStillWithoutWrites || impact.isThin,
     no_controllers: impact.isStillAbsent,
     recovery: impact.recoverySec === undefined,
   };
   const measured = DRILL_METRICS.flatMap(({ name, unit }) => {
     const value = values[name];
-    return value === undefined
-      ? []
-      : [
-          [
-            drillMetricName(failure, name),
-            {
-              value,
-              unit,
-              ...(isOpen[name] && { isLowerBound: true }),
-              ...(name === 'no_writes' && impact.isThin && { isThin: true }),
-            },
-          ],
-        ];
+    if (value === undefined) return [];
+    return [
+      [
+        drillMetricName(failure, name),
+        {
+          value,
+          unit,
+          ...(isLowerBoundByName[name] && { isLowerBound: true }),
+          ...(name === 'no_writes' && impact.isThin && { isThin: true }),
+        },
+      ],
+    ];
   });
   return Object.fromEntries(measured);
 }

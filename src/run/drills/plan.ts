@@ -20,11 +20,11 @@ const QUIET_RUN = { 'stop.after': `${QUIET_RUN_US / 1e6}s` };
 /** How long a permanent change is observed. */
 const PERMANENT_WATCH_US = 8_000_000;
 /** etcd gives up a proposal after this time and two election timeouts. Source: etcd, ServerConfig.ReqTimeout. */
-const PROPOSAL_US = 5_000_000;
+const PROPOSAL_TIMEOUT_US = 5_000_000;
 /** By then another controller manager or scheduler has taken over: a lease lasts for 15 s, and the others look every few seconds. */
 const TAKEOVER_US = 24_000_000;
 
-/** A scenario without its own faults, with traffic that goes on, and with a leader who is known. */
+/** A scenario that is ready for drills: its own faults are removed, its workload never ends, and its first leader is fixed. */
 export interface Drilled {
   readonly scenario: DrilledScenario;
   /** All that differs from the scenario's file. */
@@ -48,7 +48,7 @@ export function drilled({ text, fileName, set: given = [], choices }: ScenarioTe
     return parsed;
   };
   const { scenario, document } = read([...given, ...asSettings({ sweep: {}, ...QUIET_RUN })]);
-  const workload = steady(scenario.workload);
+  const workload = madeEndless(scenario.workload);
   const leader = scenario.cluster.leader ?? scenario.cluster.members[0]!.name;
   const set = [
     ...given,
@@ -64,7 +64,7 @@ export function drilled({ text, fileName, set: given = [], choices }: ScenarioTe
     }),
   ];
   const { faults } = scenario;
-  const left = faults.length === 1 ? 'fault is' : `${faults.length} faults are`;
+  const faultsAre = faults.length === 1 ? 'fault is' : `${faults.length} faults are`;
   const steadyScenario = read(set).scenario;
   return {
     scenario: {
@@ -74,7 +74,7 @@ export function drilled({ text, fileName, set: given = [], choices }: ScenarioTe
     },
     set,
     notes: [
-      ...(faults.length > 0 ? [`Each run has one failure, so the scenario's ${left} left out.`] : []),
+      ...(faults.length > 0 ? [`Each run has one failure, so the scenario's ${faultsAre} left out.`] : []),
       ...(workload.note === undefined ? [] : [workload.note]),
     ],
   };
@@ -117,11 +117,15 @@ export interface EarliestEnd {
 }
 
 /** @returns the reason if the failure makes no sense in the scenario */
-export function planDrill(drill: Drill, of: Drilled): DrillPlan | NoSense {
-  const injection = drill.plan(of.scenario);
+export function planDrill(drill: Drill, prepared: Drilled): DrillPlan | NoSense {
+  const injection = drill.plan(prepared.scenario);
   if ('whyNot' in injection) return injection;
   const { alternatives = [], caveat } = injection;
-  return { ...planOf(drill, injection, of), alternatives: alternatives.map((each) => planOf(drill, each, of)), caveat };
+  return {
+    ...planOf(drill, injection, prepared),
+    alternatives: alternatives.map((each) => planOf(drill, each, prepared)),
+    caveat,
+  };
 }
 
 function planOf(drill: Drill, injection: Injection, { scenario, set }: Drilled): DrillPlan {
@@ -163,24 +167,24 @@ function stopAfter(watchedUs: number): Changes {
 /** How long after the end of a failure its consequences may still begin. */
 function settleUs({ patienceUs = 0 }: Injection, { cluster, workload }: DrilledScenario): number {
   const electionUs = Math.max(...cluster.members.map(({ raft }) => raft.electionTimeoutMaxUs));
-  const requestsUs = patienceUs + PROPOSAL_US + 2 * electionUs + CALM_US;
+  const requestsUs = patienceUs + PROPOSAL_TIMEOUT_US + 2 * electionUs + CALM_US;
   return workload.kind === 'kubernetes' ? Math.max(requestsUs, TAKEOVER_US) : requestsUs;
 }
 
 type WorkloadConfig = ResolvedScenario['workload'];
 
 /** A running Kubernetes cluster, for scenarios whose own workload sends nothing or ends by itself. */
-const STAND_IN = { kind: 'kubernetes', nodes: 30, pods: '1/s' };
+const SUBSTITUTE_WORKLOAD = { kind: 'kubernetes', nodes: 30, pods: '1/s' };
 
-interface Steady {
+interface EndlessWorkload {
   readonly changes: Changes;
   /** What is different from the scenario, as a sentence. */
   readonly note?: string;
 }
 
 /** Makes a workload go on for as long as a run does, since failures need users who notice them. */
-function steady({ kind, options }: WorkloadConfig): Steady {
-  if (kind === 'mixed') return withoutEpisodes(options['streams'] as Readonly<Record<string, Stream>>);
+function madeEndless({ kind, options }: WorkloadConfig): EndlessWorkload {
+  if (kind === 'mixed') return withoutTemporaryStreams(options['streams'] as Readonly<Record<string, Stream>>);
   const workload = workloads.find((each) => each.kind === kind);
   if (workload === undefined) return { changes: {} };
   const isEndless = workload.isEndless?.(optionValues(workload.options ?? {}, options)) ?? false;
@@ -188,8 +192,8 @@ function steady({ kind, options }: WorkloadConfig): Steady {
   if ('count' in (workload.options ?? {})) return { changes: { 'workload.count': 0 } };
   const why = kind === 'idle' ? 'sends nothing' : 'ends by itself';
   return {
-    changes: { workload: STAND_IN },
-    note: `The workload ${kind} ${why}, so a Kubernetes cluster of ${STAND_IN.nodes} nodes takes its place.`,
+    changes: { workload: SUBSTITUTE_WORKLOAD },
+    note: `The workload ${kind} ${why}, so a Kubernetes cluster of ${SUBSTITUTE_WORKLOAD.nodes} nodes takes its place.`,
   };
 }
 
@@ -200,7 +204,7 @@ interface Stream {
 }
 
 /** Leaves out the streams that begin later or end: these are events of their own, like faults. */
-function withoutEpisodes(streams: Readonly<Record<string, Stream>>): Steady {
+function withoutTemporaryStreams(streams: Readonly<Record<string, Stream>>): EndlessWorkload {
   const all = Object.entries(streams);
   const lasting = all.filter(([, stream]) => stream.at === undefined && stream.for === undefined);
   const kept = lasting.length > 0 ? lasting : all;
@@ -213,7 +217,7 @@ function withoutEpisodes(streams: Readonly<Record<string, Stream>>): Steady {
 }
 
 /** Options that say how much a workload sends. */
-const AMOUNTS: Readonly<Record<string, readonly string[]>> = {
+const LOAD_OPTIONS: Readonly<Record<string, readonly string[]>> = {
   'open-loop': ['rate'],
   'closed-loop': ['clients'],
   mixed: ['load'],
@@ -222,10 +226,10 @@ const AMOUNTS: Readonly<Record<string, readonly string[]>> = {
 
 const PROBE_RATES = ['updates', 'lists', 'gets'];
 
-/** @returns undefined for a workload of which there cannot be more */
+/** The settings that double a workload's load; undefined if it cannot be scaled. */
 export function twice({ kind, options }: WorkloadConfig): Changes | undefined {
-  const names = AMOUNTS[kind];
-  // That of a plug-in may have options that only it knows.
+  const names = LOAD_OPTIONS[kind];
+  // A plug-in's workload may have options that only it knows.
   if (names === undefined) return undefined;
   const declared = workloads.find((each) => each.kind === kind)?.options ?? {};
   const values: Readonly<Record<string, unknown>> = optionValues(declared, options);
@@ -233,8 +237,8 @@ export function twice({ kind, options }: WorkloadConfig): Changes | undefined {
     const declaration = declared[name]!;
     const amount = values[valueName(name, declaration)];
     if (amount === undefined) return [];
-    const twice = 2 * (amount as number);
-    return [[`workload.${name}`, declaration.type === 'rate' ? `${twice}/s` : twice]];
+    const doubled = 2 * (amount as number);
+    return [[`workload.${name}`, declaration.type === 'rate' ? `${doubled}/s` : doubled]];
   });
   const probe = (values['probe'] ?? {}) as Readonly<Record<string, number | undefined>>;
   const probed = PROBE_RATES.flatMap((name) => {

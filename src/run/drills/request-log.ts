@@ -24,7 +24,7 @@ export class RequestLog {
     this.open = (workload === 'kubernetes' ? onApiCalls : onRequests)(observations, (each) => this.ended.push(each));
   }
 
-  /** All requests, in the order in which they ended, apart from those that were merely in flight when the run did. */
+  /** All requests, in the order in which they ended, apart from those that were merely in flight at the end of the run. */
   requests(endUs: number): readonly SeenRequest[] {
     const succeeded = this.ended.filter(({ outcome }) => outcome === 'succeeded');
     const medians = new Map(
@@ -41,7 +41,7 @@ export class RequestLog {
 }
 
 function onRequests(observations: Observations, onEnded: OnEnded): OpenRequests {
-  const { open, end } = pending(onEnded);
+  const { open, end } = trackOpenRequests(onEnded);
   observations.subscribe('requests', (event) => {
     if (event.kind === 'request-issued') {
       open.set(event.id, { kind: kindOf(event.request), isWrite: isWrite(event.request), sentUs: event.atUs });
@@ -50,9 +50,9 @@ function onRequests(observations: Observations, onEnded: OnEnded): OpenRequests 
   return open;
 }
 
-/** Leaves out a standby's polls of its lease, for which nobody waits. @returns the calls in flight, at any time */
+/** Tracks Kubernetes API calls, except a standby's polls of its lease, for which nobody waits. @returns a live map of those in flight */
 export function onApiCalls(observations: Observations, onEnded: OnEnded): OpenRequests {
-  const { open, end } = pending(onEnded);
+  const { open, end } = trackOpenRequests(onEnded);
   observations.subscribe('api', (event) => {
     if (event.kind === 'api-call-ended') end(event, event.failure !== undefined);
     else if (event.caller !== 'standby') {
@@ -63,7 +63,7 @@ export function onApiCalls(observations: Observations, onEnded: OnEnded): OpenRe
   return open;
 }
 
-function pending(onEnded: OnEnded) {
+function trackOpenRequests(onEnded: OnEnded) {
   const open: OpenRequests = new Map();
   const end = ({ id, atUs }: { readonly id: number; readonly atUs: number }, hasFailed: boolean): void => {
     const request = open.get(id);

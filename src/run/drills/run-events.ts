@@ -3,13 +3,13 @@ import type { Observations } from '../../model/observations.js';
 import type { ComponentEvent } from '../../model/workload/events.js';
 import type { Disturbances } from '../measuring/write-outages.js';
 
-/** What the impact of a fault is judged by, besides the requests. It grows during the run. */
+/** The elections, faults and control plane events of a run. The lists grow while it runs. */
 export interface RunEvents extends Disturbances {
   readonly components: readonly ComponentEvent[];
 }
 
 /** Under these, a member goes on working. */
-const SLOWING: readonly FaultEffect[] = ['delayed', 'degraded', 'indirect'];
+const SLOWING_EFFECTS: readonly FaultEffect[] = ['delayed', 'degraded', 'indirect'];
 
 export function recordEvents(observations: Observations): RunEvents {
   const events = {
@@ -28,7 +28,7 @@ export function recordEvents(observations: Observations): RunEvents {
   observations.subscribe('faults', (event) => {
     if (event.kind !== 'fault-struck' && event.kind !== 'fault-ended') return;
     events.injectionUs ??= event.atUs;
-    if (!SLOWING.includes(event.effect))
+    if (!SLOWING_EFFECTS.includes(event.effect))
       events[event.kind === 'fault-struck' ? 'stoppedUs' : 'resumedUs'].push(event.atUs);
   });
   return events;

@@ -7,34 +7,34 @@ import type { DrilledScenario, Injection } from './drill.js';
 export function zoneLoss(scenario: DrilledScenario): Injection {
   const { leader, members, apiservers } = scenario.cluster;
   const voters = members.filter(({ spare }) => !spare).map(({ name }) => name);
-  const size = (site: Site): number => site.members.filter((name) => voters.includes(name)).length;
-  const weight = (site: Site): number => size(site) + (site.members.includes(leader) ? 0.5 : 0);
+  const voterCount = (site: Site): number => site.members.filter((name) => voters.includes(name)).length;
+  const severity = (site: Site): number => voterCount(site) + (site.members.includes(leader) ? 0.5 : 0);
   const all = zonesOf(scenario).map((zone) => siteOfZone(scenario, zone));
-  const zones = all.filter((site) => site.members.length > 0 && size(site) < voters.length);
+  const zones = all.filter((site) => site.members.length > 0 && voterCount(site) < voters.length);
   const sites = zones.some((site) => site.members.includes(leader)) ? zones : [...zones, machineOf(scenario, leader)];
-  const kinds = groupBy(
-    sites.toSorted((a, b) => weight(b) - weight(a)),
-    (site) => contentsOf(scenario, site),
+  const equivalentSites = groupBy(
+    sites.toSorted((a, b) => severity(b) - severity(a)),
+    (site) => signatureOf(scenario, site),
   );
-  const [first, ...alternatives] = [...kinds.values()].map(([site]) => lossOf(scenario, site!));
-  // A fault needs a member as its target.
-  const fatal = all.find((site) => site.members.length === 0 && site.apiservers.length === apiservers);
+  const [first, ...alternatives] = [...equivalentSites.values()].map(([site]) => lossOf(scenario, site!));
+  // A fault needs a member as its target, so the loss of a zone without one cannot be run.
+  const zoneWithAllApiservers = all.find((site) => site.members.length === 0 && site.apiservers.length === apiservers);
   const caveat =
-    fatal && scenario.workload.kind === 'kubernetes'
-      ? `Zone ${fatal.zone} has all API servers, so its loss stops all writes; that was not run, since it has no member.`
+    zoneWithAllApiservers && scenario.workload.kind === 'kubernetes'
+      ? `Zone ${zoneWithAllApiservers.zone} has all API servers, so its loss stops all writes; that was not run, since it has no member.`
       : undefined;
   return { ...first!, alternatives, caveat };
 }
 
 /** What is lost with a site, without names: equal for sites that are interchangeable. */
-function contentsOf({ cluster, client, network, workload }: DrilledScenario, site: Site): string {
+function signatureOf({ cluster, client, network, workload }: DrilledScenario, site: Site): string {
   const members = cluster.members
     .filter(({ name }) => site.members.includes(name))
     .map(({ name, spare, disk, cores }) => {
       const rttsUs = cluster.members.map((other) => roundTripUs(network, name, other.name)).sort((a, b) => a - b);
       return JSON.stringify([spare, disk, cores, client.endpoints?.includes(name), rttsUs]);
     });
-  // Other clients outlive their zone.
+  // Only API servers fail with their zone; other clients do not.
   const hasApiservers = workload.kind === 'kubernetes' || cluster.topology === 'stacked';
   return JSON.stringify([members.sort(), hasApiservers && site.apiservers.length]);
 }

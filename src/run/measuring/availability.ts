@@ -10,7 +10,7 @@ import { MIN_OUTAGE_US, type Span } from './write-outages.js';
 
 /** Knows which members take part in the quorum. Subscribe before the run begins. */
 export class Quorum {
-  /** Once for each disabling fault that lasts. */
+  /** Names of members, once for each active fault that disables them. */
   private readonly disabled: string[] = [];
 
   constructor(observations: Observations) {
@@ -84,7 +84,7 @@ interface Wait {
 
 const SAMPLE_US = 50_000;
 /** A client was stuck if it waited this much longer than the cluster was out. */
-const LONGER = { us: 1_000_000, times: 1.5 };
+const STUCK_THRESHOLD = { us: 1_000_000, times: 1.5 };
 
 /** Tells an outage of the cluster from clients that wait, by sampling the members' state from the first fault on. */
 export class Availability {
@@ -94,8 +94,8 @@ export class Availability {
   private readonly quorum: Quorum;
   private readonly outages: { fromUs: number; endUs: number }[] = [];
   private readonly open = new Map<number, Wait>();
-  private readonly long: Wait[] = [];
-  private readonly hits: { atUs: number; member: string; effect: FaultEffect }[] = [];
+  private readonly longWaits: Wait[] = [];
+  private readonly injections: { atUs: number; member: string; effect: FaultEffect }[] = [];
   private readonly electedUs: number[] = [];
   private appliedIndex = 0;
   private isFull = false;
@@ -109,7 +109,7 @@ export class Availability {
       if (kind === 'database-full') this.isFull = true;
     });
     observations.subscribe('faults', (event) => {
-      if (event.kind === 'fault-struck' && this.hits.push(event) === 1) this.sampleLater();
+      if (event.kind === 'fault-struck' && this.injections.push(event) === 1) this.sampleLater();
     });
   }
 
@@ -121,15 +121,17 @@ export class Availability {
     // A sample may merely have caught a write in flight.
     const outages = this.outages.filter(({ fromUs, endUs }) => endUs - fromUs >= MIN_OUTAGE_US);
     // Nothing is known of the time before the first fault.
-    const clusterUs = sum([{ fromUs: 0, endUs: this.hits[0]?.atUs ?? span.endUs }, ...outages], overlapUs);
-    if (lengthUs < Math.max(clusterUs + LONGER.us, LONGER.times * clusterUs)) return undefined;
-    const wait = greatest([...this.long, ...this.open.values()], overlapUs);
+    const clusterUs = sum([{ fromUs: 0, endUs: this.injections[0]?.atUs ?? span.endUs }, ...outages], overlapUs);
+    if (lengthUs < Math.max(clusterUs + STUCK_THRESHOLD.us, STUCK_THRESHOLD.times * clusterUs)) return undefined;
+    const wait = greatest([...this.longWaits, ...this.open.values()], overlapUs);
     if (wait === undefined || overlapUs(wait) < MIN_OUTAGE_US) return { clusterUs };
     const { stays, fromUs, error } = wait;
     const endUs = Math.min(wait.endUs, span.endUs);
     const lengths = stays.map(({ atUs }, i) => Math.min(stays[i + 1]?.atUs ?? endUs, endUs) - atUs);
     const { member } = stays[maxIndex(lengths)]!;
-    const effect = this.hits.findLast((hit) => hit.member === member && hit.atUs <= endUs)?.effect;
+    const effect = this.injections.findLast(
+      (injection) => injection.member === member && injection.atUs <= endUs,
+    )?.effect;
     const wasForwarded = wait.isWrite && this.electedUs.some((atUs) => atUs > fromUs && atUs < endUs);
     return { clusterUs, request: { member, effect, wasForwarded, waitedUs: endUs - fromUs, error } };
   }
@@ -172,6 +174,6 @@ export class Availability {
     this.open.delete(id);
     wait.endUs = atUs;
     if (event.outcome.kind === 'error') wait.error = event.outcome.text;
-    if (atUs - wait.fromUs >= MIN_OUTAGE_US) this.long.push(wait);
+    if (atUs - wait.fromUs >= MIN_OUTAGE_US) this.longWaits.push(wait);
   };
 }

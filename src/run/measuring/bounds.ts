@@ -4,7 +4,7 @@ import { faultsNotInjected, isOfDrill } from './metric-key.js';
 
 type Numbers = Readonly<Record<string, number>>;
 
-/** @returns undefined for a lower bound, as for a metric that the run does not have */
+/** @returns undefined if the metric is missing or only a lower bound, such as a duration that had not ended with the run */
 export function exactValue(metric: MetricValue | undefined): number | undefined {
   return metric?.isLowerBound ? undefined : metric?.value;
 }
@@ -36,10 +36,10 @@ export function valuesOf(runs: Runs, { metric, unit }: Named): number[] {
   return runs.flatMap(({ metrics }) => metrics[metric]?.value ?? (unit === 'count' ? 0 : []));
 }
 
-/** Each metric of a run has the same. */
+/** Caches the missed faults of a run, since they are looked up for each of its metrics. */
 const missedByRun = new WeakMap<RunResult['metrics'], readonly string[]>();
 
-/** The faults that a run never met. A drill's metric comes from another run, which waits for its failure. */
+/** The faults that a run never injected. None for a drill's metric, which comes from a separate run that waits for its failure. */
 export function missedFaultsOf({ metrics }: Runs[number], metric: string): readonly string[] {
   if (!missedByRun.has(metrics)) missedByRun.set(metrics, faultsNotInjected(metrics));
   const missed = missedByRun.get(metrics)!;

@@ -1,13 +1,13 @@
 import type { ComponentEvent } from '../../model/workload/events.js';
 
 /** The events of a run in chronological order, with all `ComponentEvent`s; others do not matter. */
-interface Course {
+interface RunHistory {
   readonly moments: readonly { readonly kind: string }[];
   readonly startUs: number;
   readonly endUs: number;
 }
 
-/** An interval in which one process of a component held the lease. */
+/** An interval in which one process of a Kubernetes component held its leader election lease. */
 export interface Shift {
   /** `controller manager`, `scheduler` */
   readonly component: string;
@@ -28,7 +28,7 @@ export interface Absence extends Pick<Shift, 'component' | 'fromUs' | 'toUs'> {
 }
 
 /** The lease holders of the control plane's components, chronologically, from the start of the run. */
-export function shiftsOf({ moments, startUs, endUs }: Course): readonly Shift[] {
+export function shiftsOf({ moments, startUs, endUs }: RunHistory): readonly Shift[] {
   const shifts: Shift[] = [];
   for (const moment of moments as readonly ComponentEvent[]) {
     if (moment.kind === 'component-began') {
@@ -47,13 +47,13 @@ export function shiftsOf({ moments, startUs, endUs }: Course): readonly Shift[] 
 }
 
 /** The intervals in which a component had no active instance. */
-export function absencesOf(course: Course): readonly Absence[] {
-  const shifts = shiftsOf(course);
+export function absencesOf(history: RunHistory): readonly Absence[] {
+  const shifts = shiftsOf(history);
   return shifts.flatMap(({ component, toUs, end }, i): readonly Absence[] => {
     if (end === undefined) return [];
     const next = shifts.find((other, place) => place > i && other.component === component);
     // A process that cannot renew its lease may work on until after its successor has begun.
     if (next !== undefined && next.fromUs <= toUs) return [];
-    return [{ component, fromUs: toUs, toUs: next?.fromUs ?? course.endUs, cause: end, isOver: next !== undefined }];
+    return [{ component, fromUs: toUs, toUs: next?.fromUs ?? history.endUs, cause: end, isOver: next !== undefined }];
   });
 }

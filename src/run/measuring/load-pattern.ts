@@ -33,13 +33,13 @@ export class LoadPattern {
       if (event.kind !== 'fault-struck') return;
       const end = this.beginTransient();
       const isMomentary = faults.find(({ name }) => name === event.fault)?.isMomentary;
-      // A fault that stays changes the cluster only once.
+      // A permanent fault is a transient of no length: it only separates two steady parts.
       if (isMomentary || scenario.faults[event.index]!.forUs > 0) endings[event.index]!.push(end);
       else end();
     });
   }
 
-  /** @returns ends it */
+  /** Marks the start of a period that is not steady. @returns a function that marks its end */
   beginTransient(): () => void {
     const transient = { fromUs: this.nowUs(), toUs: Number.POSITIVE_INFINITY };
     this.transients.push(transient);

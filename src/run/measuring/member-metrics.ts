@@ -11,7 +11,7 @@ export interface MetricDescription {
 /** The metrics of a member under etcd's own names, each name once, sorted. */
 export function memberMetrics(): readonly MetricDescription[] {
   const metrics = new MemberMetrics();
-  // Metrics with a label exist from its first value on.
+  // A labelled metric is registered on first use, so each is used once with an arbitrary label.
   const { peerSentBytes, peerReceivedBytes, peerSentFailures, snapshotsSent, snapshotsNotSent } = metrics;
   const { snapshotSending, peerRoundTrip, activePeers } = metrics;
   for (const each of [peerSentBytes, peerReceivedBytes, peerSentFailures, snapshotsSent, snapshotsNotSent])

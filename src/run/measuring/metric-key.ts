@@ -19,13 +19,15 @@ export interface MetricKey {
 export const drillMetricName = (drill: string, quantity: string): string => `drill.${drill}.${quantity}`;
 
 export function parseMetric(name: string): MetricKey {
-  const [, drill, own = ''] = /^drill\.([^.]*)\.?(.*)/s.exec(name) ?? [];
-  if (drill !== undefined) return { family: own, labels: {}, quantity: own, statistic: undefined, drill };
+  const [, drill, drillQuantity = ''] = /^drill\.([^.]*)\.?(.*)/s.exec(name) ?? [];
+  if (drill !== undefined)
+    return { family: drillQuantity, labels: {}, quantity: drillQuantity, statistic: undefined, drill };
   const declared = declarationOf(name);
   const statistic = declared && !declared.sampled ? undefined : STATISTICS.find((each) => name.endsWith(`_${each}`));
   const quantity = statistic === undefined ? name : name.slice(0, -statistic.length - 1);
   if (!declared?.name.includes('*')) return { family: quantity, labels: {}, quantity, statistic, drill };
   const { name: family, labels = ['subject'] } = declared;
+  // The first `*` becomes one named group per label, separated by spaces.
   const pattern = family.replaceAll('*', '.*').replace('.*', labels.map((label) => `(?<${label}>.*)`).join(' '));
   return { family, labels: { ...new RegExp(`^${pattern}$`, 's').exec(quantity)?.groups }, quantity, statistic, drill };
 }

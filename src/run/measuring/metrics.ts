@@ -34,18 +34,18 @@ export const RUN_METRICS = METRICS as readonly MetricDeclaration[];
 /** The durations of workloads that end by themselves. */
 export const GOALS: readonly string[] = ['total', 'rollout', 'benchmark_total'];
 
-const found = new Map<string, MetricDeclaration | undefined>();
+const declarationCache = new Map<string, MetricDeclaration | undefined>();
 
 /** @returns undefined for a metric of a plug-in */
 export function declarationOf(metric: string): MetricDeclaration | undefined {
-  if (!found.has(metric)) {
+  if (!declarationCache.has(metric)) {
     const isMetric = (name: string): boolean => name === metric || (name.includes('*') && matches(name, metric));
-    found.set(
+    declarationCache.set(
       metric,
       RUN_METRICS.find((declared) => namesOf(declared).some(isMetric)),
     );
   }
-  return found.get(metric);
+  return declarationCache.get(metric);
 }
 
 /** Metrics in the order in which they are declared; those of plug-ins come last. */

@@ -10,15 +10,15 @@ export class Sample {
   count = 0;
   sum = 0;
   /** The observations since the last `merge`. */
-  private fresh: number[] = [];
+  private buffered: number[] = [];
   /** Ascending, each once. */
   private values = new Float64Array(0);
   /** How many observations are up to `values[i]`. */
-  private upTo = new Float64Array(0);
+  private cumulativeCounts = new Float64Array(0);
 
   add(value: number): void {
     // Adding 0 turns -0 into 0.
-    if (this.fresh.push(value + 0) >= Math.max(MIN_BATCH, this.values.length)) this.merge();
+    if (this.buffered.push(value + 0) >= Math.max(MIN_BATCH, this.values.length)) this.merge();
     this.count++;
     this.sum += value;
   }
@@ -29,7 +29,7 @@ export class Sample {
     const both = new Sample();
     // The sorted arrays are replaced, never changed, so they can be shared.
     both.values = this.values;
-    both.upTo = this.upTo;
+    both.cumulativeCounts = this.cumulativeCounts;
     both.count = this.count;
     both.sum = this.sum;
     for (const value of values) both.add(value);
@@ -50,30 +50,30 @@ export class Sample {
     this.merge();
     const at = (this.count + zeros - 1) * q - zeros;
     const below = Math.floor(at);
-    const value = this.ordered(below);
-    const above = this.ordered(Math.min(below + 1, this.count - 1));
+    const value = this.valueAtRank(below);
+    const above = this.valueAtRank(Math.min(below + 1, this.count - 1));
     return value + (above - value) * (at - below);
   }
 
-  /** The value at this place of all observations in ascending order, from 0. */
-  private ordered(place: number): number {
-    if (place < 0) return 0;
+  /** The value at this rank among all observations in ascending order, from 0. */
+  private valueAtRank(rank: number): number {
+    if (rank < 0) return 0;
     let low = 0;
-    let high = this.upTo.length - 1;
+    let high = this.cumulativeCounts.length - 1;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (this.upTo[middle]! > place) high = middle;
+      if (this.cumulativeCounts[middle]! > rank) high = middle;
       else low = middle + 1;
     }
     return this.values[low]!;
   }
 
   private merge(): void {
-    const { fresh, values, upTo } = this;
-    if (fresh.length === 0) return;
-    const sorted = new Float64Array(fresh).sort();
+    const { buffered, values, cumulativeCounts } = this;
+    if (buffered.length === 0) return;
+    const sorted = new Float64Array(buffered).sort();
     const merged = new Float64Array(values.length + sorted.length);
-    const mergedUpTo = new Float64Array(merged.length);
+    const mergedCounts = new Float64Array(merged.length);
     let length = 0;
     let old = 0;
     let next = 0;
@@ -82,10 +82,10 @@ export class Sample {
       if (values[old] === value) old++;
       while (sorted[next] === value) next++;
       merged[length] = value;
-      mergedUpTo[length++] = (old === 0 ? 0 : upTo[old - 1]!) + next;
+      mergedCounts[length++] = (old === 0 ? 0 : cumulativeCounts[old - 1]!) + next;
     }
     this.values = merged.slice(0, length);
-    this.upTo = mergedUpTo.slice(0, length);
-    this.fresh = [];
+    this.cumulativeCounts = mergedCounts.slice(0, length);
+    this.buffered = [];
   }
 }

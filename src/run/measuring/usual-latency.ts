@@ -16,7 +16,8 @@ export type UsualLatency = Readonly<Record<'writes' | 'requests', number>>;
 
 /** Routes and batching spread the latencies of a working cluster by less than this. */
 const TIMES_THE_MEDIAN = 3;
-const WRITES = '';
+/** All kinds of writes share one sample. */
+const WRITES_KEY = '';
 
 /**
  * Finds the usual latency: the highest, but at most three times the median.
@@ -30,23 +31,23 @@ export class LatencySampler {
   add({ kind, isWrite, sentUs, endedUs, outcome }: SeenRequest): void {
     // A request without a duration only marks the moment of a success.
     if (outcome === 'failed' || sentUs === endedUs) return;
-    const key = isWrite ? WRITES : kind;
-    let own = this.kinds.get(key);
-    if (own === undefined) {
-      own = { sample: new Sample(), lastEndUs: sentUs, slowestUs: 0 };
-      this.kinds.set(key, own);
+    const key = isWrite ? WRITES_KEY : kind;
+    let stats = this.kinds.get(key);
+    if (stats === undefined) {
+      stats = { sample: new Sample(), lastEndUs: sentUs, slowestUs: 0 };
+      this.kinds.set(key, stats);
     }
-    own.slowestUs = Math.max(own.slowestUs, endedUs - sentUs);
-    if (sentUs < own.lastEndUs) return;
-    own.sample.add(endedUs - sentUs);
-    own.lastEndUs = endedUs;
+    stats.slowestUs = Math.max(stats.slowestUs, endedUs - sentUs);
+    if (sentUs < stats.lastEndUs) return;
+    stats.sample.add(endedUs - sentUs);
+    stats.lastEndUs = endedUs;
   }
 
   usual(): UsualLatency {
-    const of = (key: string): number => {
-      const own = this.kinds.get(key);
-      return own === undefined ? 0 : Math.min(own.slowestUs, TIMES_THE_MEDIAN * own.sample.quantile(0.5));
+    const usualUsOf = (key: string): number => {
+      const stats = this.kinds.get(key);
+      return stats === undefined ? 0 : Math.min(stats.slowestUs, TIMES_THE_MEDIAN * stats.sample.quantile(0.5));
     };
-    return { writes: of(WRITES), requests: Math.max(0, ...Array.from(this.kinds.keys(), of)) };
+    return { writes: usualUsOf(WRITES_KEY), requests: Math.max(0, ...Array.from(this.kinds.keys(), usualUsOf)) };
   }
 }

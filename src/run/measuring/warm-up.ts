@@ -9,8 +9,8 @@ export interface WarmUp {
   readonly isSteady?: boolean;
 }
 
-/** All replications of a cell have the same scenario, which workers keep. */
-const known = new WeakMap<ResolvedScenario, WarmUp>();
+/** A worker reuses one scenario object for its replications, so they share one pilot run. */
+const warmUpCache = new WeakMap<ResolvedScenario, WarmUp>();
 
 /**
  * How long the warm-up of a scenario takes. With `auto`, a run is made to find out.
@@ -26,7 +26,7 @@ export function warmUpOf(
 ): WarmUp {
   const { warmUp = 0 } = scenario;
   if (warmUp !== 'auto') return { us: warmUp };
-  let found = known.get(scenario);
+  let found = warmUpCache.get(scenario);
   if (found === undefined) {
     const observations = new Observations();
     const latencies = new SteadyState();
@@ -38,7 +38,7 @@ export function warmUpOf(
     const { startUs, endUs } = pilot(observations);
     const { endUs: steadyUs = startUs, isSteady } = latencies.find();
     found = { us: isSteady ? Math.max(0, steadyUs - startUs) : Math.round((endUs - startUs) / 2), isSteady };
-    known.set(scenario, found);
+    warmUpCache.set(scenario, found);
   }
   return found;
 }
@@ -89,18 +89,18 @@ export class SteadyState {
     const { means, endsUs, size } = this;
     const half = Math.floor(means.length / 2);
     let best = half;
-    let least = Number.POSITIVE_INFINITY;
+    let leastError = Number.POSITIVE_INFINITY;
     let mean = 0;
     let squares = 0;
-    // From the end, each batch joins those after it.
+    // Welford's algorithm, backwards: the mean and the squared deviations of the batches from `first` on.
     for (let first = means.length - 1; first >= 0; first--) {
-      const left = means.length - first;
+      const keptBatches = means.length - first;
       const distance = means[first]! - mean;
-      mean += distance / left;
+      mean += distance / keptBatches;
       squares += distance * (means[first]! - mean);
-      const error = squares / (left * left);
-      if (first > half || error > least) continue;
-      least = error;
+      const error = squares / (keptBatches * keptBatches);
+      if (first > half || error > leastError) continue;
+      leastError = error;
       best = first;
     }
     const isSteady = best < half && !drifts(means.slice(best));
@@ -111,7 +111,7 @@ export class SteadyState {
 
 /** Parts of each half that are compared; so long that what happens in one hardly depends on the one before. */
 const PARTS = 5;
-const ERROR = 0.01;
+const SIGNIFICANCE_LEVEL = 0.01;
 
 /** Whether the second half of the values differs from the first by more than chance, as in a queue that grows until the end. */
 function drifts(values: readonly number[]): boolean {
@@ -123,5 +123,5 @@ function drifts(values: readonly number[]): boolean {
   const [a, b] = [first.ciHigh - first.mean, second.ciHigh - second.mean];
   const error = Math.sqrt(a * a + b * b) / studentT95(PARTS - 1);
   const difference = second.mean - first.mean;
-  return difference !== 0 && studentTTail(difference / error, 2 * PARTS - 2) < ERROR;
+  return difference !== 0 && studentTTail(difference / error, 2 * PARTS - 2) < SIGNIFICANCE_LEVEL;
 }

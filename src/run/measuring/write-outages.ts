@@ -50,12 +50,12 @@ export interface Outages {
 
 /** Minimum duration of an outage, µs. */
 export const MIN_OUTAGE_US = 200_000;
-/** A cluster is slow, and not out, up to this much more than usual. No wait is usual that reaches etcd's own timeout. */
-const PATIENCE = { moreUs: 1_000_000, mostUs: 5_000_000 };
-/** Nothing is known of a pause between requests that is longer than this, or that lasts for half of it after a fault. */
-const BLIND_US = 5_000_000;
+/** A wait is an outage from `moreUs` above the usual latency, and in any case from `mostUs`, which is etcd's own timeout. */
+const SLOWNESS_LIMITS = { moreUs: 1_000_000, mostUs: 5_000_000 };
+/** An outage can hide in a pause between requests that is longer than this, or than half of this right after a fault. */
+const BLIND_SPOT_US = 5_000_000;
 /** So many requests in a row are no accident of the balancer. */
-const MANY = 10;
+const MANY_REQUESTS = 10;
 
 interface Gap extends Span {
   /** The latest sending of a request that has succeeded before it. Earlier ones have been overtaken. */
@@ -145,13 +145,13 @@ export class WriteOutages {
     const { endUs, injectionUs = Number.POSITIVE_INFINITY, isLeaderless = false } = run;
     const hasFaults = injectionUs <= endUs;
     const usual = this.beforeFaults.usual();
-    const [writes, requests] = (['writes', 'requests'] as const).map((of) => {
-      const [own, usualUs] = [this[of], usual[of]];
+    const [writes, requests] = (['writes', 'requests'] as const).map((scope) => {
+      const [own, usualUs] = [this[scope], usual[scope]];
       const { count, slowestUs } = own.before;
       const isTooLong = (us: number): boolean =>
-        us >= PATIENCE.mostUs ||
-        (us >= usualUs + PATIENCE.moreUs &&
-          (count >= MANY || !hasFaults || us >= run.usualWithoutFaults()[of] + PATIENCE.moreUs));
+        us >= SLOWNESS_LIMITS.mostUs ||
+        (us >= usualUs + SLOWNESS_LIMITS.moreUs &&
+          (count >= MANY_REQUESTS || !hasFaults || us >= run.usualWithoutFaults()[scope] + SLOWNESS_LIMITS.moreUs));
       const gaps = own.until({ endUs, usualUs });
       const outages = gaps.map((gap) => outagesIn(gap, run, isTooLong));
       // A slow cluster ends every run with requests that wait. Those are no beginning of an outage.
@@ -173,37 +173,38 @@ export class WriteOutages {
     return {
       spans: spans.map((span) => (isOpen && span.fromUs >= lastSuccessUs ? { ...span, isOpen } : span)),
       isOpen,
-      isThin: writes!.gaps.some((gap) => isBlind(gap, spans, run)),
+      isThin: writes!.gaps.some((gap) => hasBlindSpot(gap, spans, run)),
     };
   }
 }
 
+/** The parts of a gap between successes that count as outages, by the definition at the top of this file. */
 function outagesIn(gap: HeldGap, run: Circumstances, isTooLong: (us: number) => boolean): readonly Span[] {
   const { held, endUs } = gap;
   // Requests that have waited for the same thing are not all answered at once.
   const latestUs = endUs + MIN_OUTAGE_US;
   const sinceUs = Math.max(gap.fromUs, held[0]?.sentUs ?? endUs);
   const elections = run.electedUs.filter((atUs) => atUs > sinceUs && atUs <= endUs);
-  const remedies = [...elections, ...run.resumedUs.filter((atUs) => atUs > sinceUs && atUs <= latestUs)];
+  const recoveryEventsUs = [...elections, ...run.resumedUs.filter((atUs) => atUs > sinceUs && atUs <= latestUs)];
   // A request that a later one overtakes shows only that its own member hangs, unless there was no leader or many had that fate.
   const waits = held.flatMap(({ sentUs, endedUs }) => {
     if (endedUs <= latestUs) return { fromUs: sentUs, endUs: endedUs };
     const untilUs = Math.max(sentUs, ...elections);
-    return untilUs > sentUs || held.length >= MANY ? { fromUs: sentUs, endUs: untilUs } : [];
+    return untilUs > sentUs || held.length >= MANY_REQUESTS ? { fromUs: sentUs, endUs: untilUs } : [];
   });
   const failures = held.filter(({ outcome, endedUs }) => outcome === 'failed' && endedUs <= latestUs).length;
-  if (endUs === run.endUs && run.isLeaderless) remedies.push(endUs);
-  return joined(waits, BLIND_US).flatMap((wait) => {
-    const own = remedies.filter((atUs) => atUs > wait.fromUs && atUs <= wait.endUs + BLIND_US);
+  if (endUs === run.endUs && run.isLeaderless) recoveryEventsUs.push(endUs);
+  return joined(waits, BLIND_SPOT_US).flatMap((wait) => {
+    const own = recoveryEventsUs.filter((atUs) => atUs > wait.fromUs && atUs <= wait.endUs + BLIND_SPOT_US);
     const lastUs = Math.max(wait.endUs, ...own);
     const span = { fromUs: Math.max(wait.fromUs, gap.fromUs), endUs: lastUs > endUs - MIN_OUTAGE_US ? endUs : lastUs };
     const us = span.endUs - span.fromUs;
-    return us >= MIN_OUTAGE_US && (own.length > 0 || failures >= MANY || isTooLong(us)) ? span : [];
+    return us >= MIN_OUTAGE_US && (own.length > 0 || failures >= MANY_REQUESTS || isTooLong(us)) ? span : [];
   });
 }
 
 /** Whether a gap has a long pause between writes, after a fault or between failures. */
-function isBlind(gap: HeldGap, outages: readonly Span[], { stoppedUs }: Circumstances): boolean {
+function hasBlindSpot(gap: HeldGap, outages: readonly Span[], { stoppedUs }: Circumstances): boolean {
   const firstUs = min(stoppedUs, (atUs) => (atUs >= gap.fromUs && atUs < gap.endUs ? atUs : undefined));
   if (firstUs === undefined) return false;
   const waits = gap.held.map(({ sentUs, endedUs }) => ({ fromUs: sentUs, endUs: endedUs }));
@@ -214,7 +215,7 @@ function isBlind(gap: HeldGap, outages: readonly Span[], { stoppedUs }: Circumst
   return pairs(busy).some(
     ([{ endUs: fromUs }, { fromUs: untilUs }]) =>
       untilUs - firstUs > MIN_OUTAGE_US &&
-      (untilUs - fromUs > BLIND_US || (fromUs <= firstUs && untilUs - firstUs > BLIND_US / 2)),
+      (untilUs - fromUs > BLIND_SPOT_US || (fromUs <= firstUs && untilUs - firstUs > BLIND_SPOT_US / 2)),
   );
 }
 

@@ -6,7 +6,7 @@ import { mean, median } from '../sweep/statistics.js';
 import { LEASE_COUNTS, MILESTONES, TIMES_TO_LEADER, unitOf, type Values } from './observed.js';
 
 /*
- * The rule by which real trials and simulated runs agree.
+ * The rule by which trials (measurements of a real cluster) and simulated runs agree.
  *
  * A metric is accepted within the range of the runs, widened around their mean by one factor for all metrics. The runs themselves give
  * the factor: each stands in for a trial and is judged against the others, and the factor is the smallest that rejects no more of them
@@ -14,7 +14,7 @@ import { LEASE_COUNTS, MILESTONES, TIMES_TO_LEADER, unitOf, type Values } from '
  * Source: the maximum statistic of Westfall and Young (1993), calibrated as in conformal prediction.
  */
 
-/** How often a right simulation is rejected, over all its metrics. */
+/** How often a correct simulation is rejected, over all its metrics. */
 export const FALSE_ALARM_RATIO = 0.05;
 
 /** Simulated runs per trial. With fewer than 39, a single unusual run decides the factor. */
@@ -72,7 +72,7 @@ interface Limits {
 
 /** The greatest of 40 normal draws lies about this many standard deviations above their mean. */
 const NORMAL_REACH = 2.2;
-/** A limit far above real deployments. */
+/** Ends the search for the number of trials that are needed. */
 const MAX_TRIALS = 100;
 
 /** What the simulated values of one metric accept. */
@@ -117,7 +117,7 @@ class Band {
   }
 
   /** How many trials tell the simulated value from its half and its double, apart from differences too small to matter. */
-  trialsToTell(factor: number): number {
+  trialsToDistinguish(factor: number): number {
     const { centre, least, most, kind } = this;
     const isWide = (end: number, difference: number, trials: number): boolean =>
       (kind === 'events' ? 1 : factor) * this.spread(end, trials) > Math.max(difference, NEGLIGIBLE[kind]);
@@ -163,7 +163,7 @@ function factorFor(metrics: readonly string[], trials: readonly Values[], runs: 
 /** How many groups of runs stand in for several trials. */
 const GROUPS = 200;
 
-/** The places of the runs that stand in for the trials, many times over. */
+/** Groups of indexes of runs. Each group in turn plays the trials, and is judged against the other runs. */
 function standIns({ runs, trials }: { readonly runs: number; readonly trials: number }): readonly Set<number>[] {
   const size = Math.min(trials, Math.floor(runs / 2));
   if (size <= 1) return Array.from({ length: size * runs }, (_, i) => new Set([i]));
@@ -178,7 +178,7 @@ function standIns({ runs, trials }: { readonly runs: number; readonly trials: nu
 /** What some simulated runs accept of a number of trials. */
 export interface Rule {
   readonly runs: readonly Values[];
-  /** By which the ranges are widened; at least 1. */
+  /** The factor by which the ranges are widened; at least 1. */
   readonly factor: number;
   /** Above `FALSE_ALARM_RATIO` if the runs are too few. */
   readonly falseAlarmRatio: number;
@@ -236,7 +236,7 @@ export function judgeValues(trials: readonly Values[], { runs, factor }: Rule): 
     const limits = band.limits({ factor, trials: Math.max(1, own.length) });
     const both = { ...real, simulated: own.length > 1 ? band.centre : middle, least, most, ...limits };
     if (isMissing || band.factorFor(own) > factor) return [{ ...both, outcome: 'disagrees' }];
-    const trialsNeeded = band.trialsToTell(factor);
+    const trialsNeeded = band.trialsToDistinguish(factor);
     if (trialsNeeded > own.length) return [{ ...both, outcome: 'cannot-tell', trialsNeeded }];
     return [{ ...both, outcome: real.measured === 0 && middle === 0 ? 'zero' : 'agrees' }];
   });

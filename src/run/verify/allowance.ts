@@ -6,7 +6,7 @@ import { type Observed, operationOf } from './observed.js';
 /** How long the simulator takes for a call that a member answers at once, without any delay. A test checks it. */
 export const SIMULATED_CALL_MS = 0.9;
 
-/** What the machine did to the real requests, and that is not the model's error. Both sides are judged with it. */
+/** The delays that the test harness added to a real cluster's requests. They are no error of the model, so comparisons allow for them. */
 export interface Allowance {
   /** What the client and the packet switch added to a small call, ms. */
   readonly overheadMs: number;

@@ -1,7 +1,7 @@
 import { groupBy } from '../../engine/index.js';
 import type { ComponentEvent } from '../../model/workload/events.js';
 import { type Baseline, baselineOf } from '../drills/baseline.js';
-import { type Impact, impactOf, LAST_US } from '../drills/impact.js';
+import { FINAL_WINDOW_US, type Impact, impactOf } from '../drills/impact.js';
 import type { SeenRequest } from '../drills/request-log.js';
 import { isOfFamily, parseMetric } from '../measuring/metric-key.js';
 import { isUnanswered } from '../measuring/unanswered.js';
@@ -69,7 +69,7 @@ export function operationOf(kind: string): string {
 }
 
 /**
- * The metrics that `verify` compares. Both sides get them from this function.
+ * The metrics that `verify` compares. Real and simulated runs both get them from this function.
  *
  * @param baseline from a run without the faults; undefined if the scenario has none
  */
@@ -87,7 +87,7 @@ export function valuesOf(observed: Observed, baseline: Baseline | undefined): Va
   const latencies = [...groupBy(succeeded, ({ kind }) => operationOf(kind))]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, own]) => [`${name}_latency_median`, median(own.map(tookUs)) / 1000]);
-  // The tail is counted: in one short trial, a p95 shows the machine's jitter more than etcd.
+  // Slow requests are counted instead of taking a p95, which in one short trial shows the machine's jitter more than etcd.
   const slowerThan = (us: number): number => succeeded.filter((request) => tookUs(request) > us).length;
   const { withoutWritesSec, withoutControllersSec, recoverySec, watchedSec } = impactIn(observed, requests, baseline);
   return {
@@ -99,7 +99,7 @@ export function valuesOf(observed: Observed, baseline: Baseline | undefined): Va
     unanswered: withOutcome('unanswered').length,
     leader_changes: electedUs.length,
     ...timesToLeader(observed),
-    ...ofStreams(observed, () => true),
+    ...leaseAndWatchValues(observed, () => true),
     ...(components && {
       leases_lost: components.filter(({ kind, atUs }) => kind === 'component-lost-lease' && atUs >= 0).length,
       no_controllers: withoutControllersSec ?? 0,
@@ -116,16 +116,17 @@ export function boundsOf(observed: Observed, baseline: Baseline | undefined): Va
     return Object.fromEntries(MILESTONES.filter((step) => !(step in milestones)).map((step) => [step, endUs / 1e6]));
   const impact = impactIn(observed, seenOf(observed), baseline);
   const { recoverySec, troubleSec = recoverySec!, isThin } = impact;
-  const isOpen = recoverySec === undefined || isThin || injectionsUs.some((atUs) => endUs - atUs < LAST_US);
+  const isRecoveryUnfinished =
+    recoverySec === undefined || isThin || injectionsUs.some((atUs) => endUs - atUs < FINAL_WINDOW_US);
   return {
     ...((impact.isStillWithoutWrites || isThin) && { no_writes: impact.withoutWritesSec! }),
-    ...ofStreams(observed, ({ isLowerBound = false }) => isLowerBound),
+    ...leaseAndWatchValues(observed, ({ isLowerBound = false }) => isLowerBound),
     ...(impact.isStillAbsent && { no_controllers: impact.withoutControllersSec! }),
-    ...(baseline !== undefined && injectionsUs.length > 0 && isOpen && { recovery: troubleSec }),
+    ...(baseline !== undefined && injectionsUs.length > 0 && isRecoveryUnfinished && { recovery: troubleSec }),
   };
 }
 
-function ofStreams({ reported = {} }: Observed, isWanted: (found: Reported[string]) => boolean): Values {
+function leaseAndWatchValues({ reported = {} }: Observed, isWanted: (found: Reported[string]) => boolean): Values {
   const wanted = Object.entries(reported).filter(([metric, found]) => isOfStream(metric) && isWanted(found));
   return Object.fromEntries(wanted.map(([metric, { value }]) => [metric, value]));
 }

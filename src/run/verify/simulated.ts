@@ -10,18 +10,18 @@ import { type Allowance, NO_ALLOWANCE, withOverhead, withStalls } from './allowa
 import { MILESTONES, type Observed, type RecordedRequest, seenOf, type Values, valuesOf } from './observed.js';
 
 /** Long enough to see what is usual, µs. */
-const QUIET_US = 10_000_000;
+const BASELINE_RUN_US = 10_000_000;
 
 /** The run that `recovery` is measured against; undefined if the scenario needs none. */
 export function withoutFaults(scenario: ResolvedScenario): ResolvedScenario | undefined {
   const { faults, stop, workload } = scenario;
   if (faults.length === 0 || workload.kind === 'kube-apiserver-init') return undefined;
-  return { ...scenario, faults: [], stop: { ...stop, afterUs: Math.min(stop.afterUs, QUIET_US) } };
+  return { ...scenario, faults: [], stop: { ...stop, afterUs: Math.min(stop.afterUs, BASELINE_RUN_US) } };
 }
 
 const USERS: readonly ApiCaller[] = ['probe', 'user', 'operator'];
 
-/** Subscribes to what a real trial would show too. @returns says what was seen, when the run is over */
+/** Subscribes to what could be seen of a real cluster too. @returns a function that gives the observations when the run is over */
 export function observe(observations: Observations, { workload }: ResolvedScenario): (output: RunOutput) => Observed {
   const requests = new Map<number, RecordedRequest>();
   const sent = (id: number, request: Pick<RecordedRequest, 'kind' | 'isWrite' | 'sentUs'>): void =>
@@ -30,16 +30,16 @@ export function observe(observations: Observations, { workload }: ResolvedScenar
     const request = requests.get(id);
     if (request !== undefined) requests.set(id, { ...request, endedUs, error });
   };
-  const isRunning = workload.kind === 'kubernetes';
-  const isStarting = workload.kind === 'kube-apiserver-init';
-  if (isRunning) {
+  const isKubernetes = workload.kind === 'kubernetes';
+  const isControlPlaneStart = workload.kind === 'kube-apiserver-init';
+  if (isKubernetes) {
     observations.subscribe('api', (event) => {
       if (event.kind === 'api-call-ended') ended(event.id, event.atUs, event.failure);
       else if (USERS.includes(event.caller)) {
         sent(event.id, { kind: event.verb, isWrite: event.verb === 'update', sentUs: event.atUs });
       }
     });
-  } else if (!isStarting) {
+  } else if (!isControlPlaneStart) {
     observations.subscribe('requests', (event) => {
       if (event.kind === 'request-issued') {
         sent(event.id, { kind: kindOf(event.request), isWrite: isWrite(event.request), sentUs: event.atUs });
@@ -58,8 +58,8 @@ export function observe(observations: Observations, { workload }: ResolvedScenar
       .filter(({ sentUs }) => sentUs >= startUs)
       .map((each) => ({ ...each, sentUs: each.sentUs - startUs, endedUs: each.endedUs && each.endedUs - startUs })),
     electedUs: events.electedUs.filter((atUs) => atUs >= startUs).map((atUs) => atUs - startUs),
-    components: isRunning ? events.components.map((event) => ({ ...event, atUs: event.atUs - startUs })) : undefined,
-    milestones: isStarting
+    components: isKubernetes ? events.components.map((event) => ({ ...event, atUs: event.atUs - startUs })) : undefined,
+    milestones: isControlPlaneStart
       ? Object.fromEntries(
           MILESTONES.flatMap((step) =>
             metrics[step] && !metrics[step].isLowerBound ? [[step, metrics[step].value]] : [],
@@ -88,6 +88,9 @@ export function simulatedValues(scenario: ResolvedScenario, replication: number,
 
 function simulated(scenario: ResolvedScenario, replication: number, allowance: Allowance): Observed {
   const observations = new Observations();
-  const seen = observe(observations, scenario);
-  return withOverhead(seen(runScenario(scenario, { replication, document: {}, version: '', observations })), allowance);
+  const collect = observe(observations, scenario);
+  return withOverhead(
+    collect(runScenario(scenario, { replication, document: {}, version: '', observations })),
+    allowance,
+  );
 }

@@ -9,7 +9,7 @@ interface Acknowledged {
 }
 
 /** Minimum number of keys before compacted ones are pruned. */
-const FEW_KEYS = 16_384;
+const MIN_KEYS_TO_PRUNE = 16_384;
 
 /**
  * Remembers the last acknowledged write of each key, and finds those that the members have lost at the end.
@@ -20,8 +20,8 @@ const FEW_KEYS = 16_384;
 export class AcknowledgedWrites {
   count = 0;
   private readonly members: () => readonly Member[];
-  private readonly latest = new Map<string, number>();
-  private forgetAt = FEW_KEYS;
+  private readonly revisionByKey = new Map<string, number>();
+  private pruneAtSize = MIN_KEYS_TO_PRUNE;
 
   constructor(members: () => readonly Member[]) {
     this.members = members;
@@ -29,7 +29,7 @@ export class AcknowledgedWrites {
 
   /** How many keys it remembers. */
   get keys(): number {
-    return this.latest.size;
+    return this.revisionByKey.size;
   }
 
   /** Must be called for every operation that ends. */
@@ -50,16 +50,16 @@ export class AcknowledgedWrites {
   };
 
   private remember(key: string, revision: number): void {
-    if (revision > (this.latest.get(key) ?? 0)) this.latest.set(key, revision);
-    if (this.latest.size >= this.forgetAt) this.forgetCompacted();
+    if (revision > (this.revisionByKey.get(key) ?? 0)) this.revisionByKey.set(key, revision);
+    if (this.revisionByKey.size >= this.pruneAtSize) this.forgetCompacted();
   }
 
   /** Once all members have compacted a revision, nobody can tell any more what was written there. */
   private forgetCompacted(): void {
     const members = this.members();
     const compacted = Math.min(...members.map(({ store }) => store?.compactRevision ?? 0));
-    for (const [key, revision] of this.latest) if (revision < compacted) this.latest.delete(key);
-    this.forgetAt = Math.max(2 * this.latest.size, FEW_KEYS);
+    for (const [key, revision] of this.revisionByKey) if (revision < compacted) this.revisionByKey.delete(key);
+    this.pruneAtSize = Math.max(2 * this.revisionByKey.size, MIN_KEYS_TO_PRUNE);
   }
 
   lost(): Acknowledged[] {
@@ -67,7 +67,7 @@ export class AcknowledgedWrites {
     const stores = members.flatMap(({ store }) => store ?? []);
     const majorityIsUp = stores.length * 2 > members.length;
     const lost: Acknowledged[] = [];
-    for (const [key, revision] of this.latest) {
+    for (const [key, revision] of this.revisionByKey) {
       let reached = false;
       let forgotten = false;
       for (const store of stores) {

@@ -18,8 +18,9 @@ class Aftermath implements Meter {
   private readonly run: MeasuredRun;
   private injection: Injected | undefined = undefined;
   private readonly quorum: Quorum;
+  /** Each reports itself when the run ends: as a lower bound if it is still running, and not at all after `reset`. */
   private readonly times: Readonly<Record<'candidate' | 'leader' | 'known' | 'success', Stopwatch>>;
-  private terms: number | undefined = undefined;
+  private termsToLeader: number | undefined = undefined;
   private readonly operations = { succeeded: 0, failed: 0 };
   private stepDowns = 0;
 
@@ -35,36 +36,36 @@ class Aftermath implements Meter {
       success: time('first_success'),
     };
     observations.subscribe('faults', ({ kind, atUs }) => {
-      if (kind === 'fault-struck') this.inject(atUs);
+      if (kind === 'fault-struck') this.onFault(atUs);
     });
-    observations.subscribe('roles', (event) => this.heard(event));
+    observations.subscribe('roles', (event) => this.onRoleEvent(event));
     observations.subscribe('clients', (event) => {
-      if (event.kind === 'operation-ended') this.finished(event.operation);
+      if (event.kind === 'operation-ended') this.onOperationEnded(event.operation);
     });
   }
 
-  private inject(nowUs: number): void {
+  private onFault(nowUs: number): void {
     this.injection = { timeUs: nowUs, term: Math.max(...this.run.cluster.members.map(({ term }) => term)) };
     for (const time of Object.values(this.times)) time.reset().start();
-    this.terms = undefined;
+    this.termsToLeader = undefined;
     this.operations.succeeded = 0;
     this.operations.failed = 0;
     this.stepDowns = 0;
   }
 
-  private heard(event: RoleEvent): void {
+  private onRoleEvent(event: RoleEvent): void {
     const { injection } = this;
     if (injection === undefined) return;
     if (event.kind === 'stepped-down') this.stepDowns++;
     if (event.kind === 'campaigned') this.times.candidate.stop();
     if (event.kind === 'became-leader' && event.term > injection.term) {
       this.times.leader.stop();
-      this.terms ??= event.term - injection.term;
+      this.termsToLeader ??= event.term - injection.term;
     }
-    if (this.isKnown()) this.times.known.stop();
+    if (this.isNewLeaderKnownToAll()) this.times.known.stop();
   }
 
-  private finished({ invokedUs, outcome }: Operation): void {
+  private onOperationEnded({ invokedUs, outcome }: Operation): void {
     if (this.injection === undefined || invokedUs < this.injection.timeUs) return;
     if (outcome.kind === 'error') {
       this.operations.failed++;
@@ -79,7 +80,7 @@ class Aftermath implements Meter {
     const { injection } = this;
     if (injection === undefined) return;
     const { success, ...election } = this.times;
-    if (this.terms !== undefined) record('after_fault_terms_to_leader', 'count', this.terms);
+    if (this.termsToLeader !== undefined) record('after_fault_terms_to_leader', 'count', this.termsToLeader);
     else if (!this.quorum.isLost(this.run)) {
       for (const time of Object.values(election)) if (time.isRunning) time.reset();
     }
@@ -91,7 +92,7 @@ class Aftermath implements Meter {
     if (success.isRunning && failed + inFlight.length === 0) success.reset();
   }
 
-  private isKnown(): boolean {
+  private isNewLeaderKnownToAll(): boolean {
     const running = this.run.cluster.members.filter(({ up }) => up);
     const leader = running.find(({ role, term }) => role === 'leader' && term > this.injection!.term);
     return leader !== undefined && running.every((member) => member.leader === leader.name);

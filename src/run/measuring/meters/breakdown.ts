@@ -4,13 +4,13 @@ import { breakdownOf } from '../../recording/breakdown.js';
 import { Recorder } from '../../recording/recorder.js';
 import type { MeasuredRun, Meter } from './meter.js';
 
-/** Measures `breakdown_*`, if the scenario asks for it: that takes a recording of the run. */
+/** Splits a control plane's start-up time into disk, replication and so on. Only on request, since it needs a recording of the run. */
 export function breakdown(run: MeasuredRun): Meter {
   const { scenario, observations } = run;
   if (!scenario.measure?.includes('breakdown') || !startsControlPlane(scenario.workload)) return {};
   const members = scenario.cluster.members.map(({ name }) => name);
   const recorder = new Recorder(observations, members);
-  // One object may be sent several times, so its rows in the recording are kept by the time of sending.
+  // One object may be sent several times, so its rows in the recording are kept by the time of sending. Ids count from 1, rows from 0.
   const rows = new WeakMap<Request, Map<number, number>>();
   observations.subscribe('requests', (event) => {
     if (event.kind !== 'request-issued') return;

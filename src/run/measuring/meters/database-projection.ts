@@ -11,7 +11,7 @@ export interface DatabaseTrend {
   readonly bytesPerUs: number;
   /** The part of them that creates keys. */
   readonly createdPerUs: number;
-  /** What the keys would take that the workload has yet to create and that stay. May be infinite. */
+  /** The total size of the permanent keys that the workload has yet to create. May be infinite. */
   readonly missingKeysBytes: number;
   /** Share of the creating writes that cease when their keys exist; the others become updates. */
   readonly ceasingRatio: number;
@@ -45,24 +45,25 @@ export function timeOfSize(
 function inUseAt(trend: DatabaseTrend, us: number): number {
   let freedBytes = 0;
   for (const { firstUs, everyUs, keptUs } of trend.compactions) {
-    const lastUs = us - ((us - firstUs) % everyUs);
-    if (us >= firstUs && lastUs > trend.atUs) freedBytes = Math.max(freedBytes, historyAt(trend, lastUs - keptUs));
+    const lastCompactionUs = us - ((us - firstUs) % everyUs);
+    if (us >= firstUs && lastCompactionUs > trend.atUs)
+      freedBytes = Math.max(freedBytes, historyBytesAt(trend, lastCompactionUs - keptUs));
   }
-  const keptBytes = trend.inUseBytes - trend.outdatedBytes + newKeysAt(trend, us);
-  return keptBytes + historyAt(trend, us) - freedBytes;
+  const keptBytes = trend.inUseBytes - trend.outdatedBytes + newKeyBytesAt(trend, us);
+  return keptBytes + historyBytesAt(trend, us) - freedBytes;
 }
 
 /** Keys are drawn at random, so new ones become ever rarer. */
-function newKeysAt({ atUs, createdPerUs, missingKeysBytes }: DatabaseTrend, us: number): number {
+function newKeyBytesAt({ atUs, createdPerUs, missingKeysBytes }: DatabaseTrend, us: number): number {
   const bytes = createdPerUs * (us - atUs);
   if (bytes <= 0 || missingKeysBytes <= 0) return 0;
   return Number.isFinite(missingKeysBytes) ? missingKeysBytes * (1 - exp(-bytes / missingKeysBytes)) : bytes;
 }
 
 /** The outdated versions that were written up to a time, which may lie before the trend's own. */
-function historyAt(trend: DatabaseTrend, us: number): number {
+function historyBytesAt(trend: DatabaseTrend, us: number): number {
   const { atUs, outdatedBytes, bytesPerUs, createdPerUs, ceasingRatio } = trend;
   const updatedBytes = (bytesPerUs - createdPerUs) * (us - atUs);
-  const rewrittenBytes = (1 - ceasingRatio) * (createdPerUs * (us - atUs) - newKeysAt(trend, us));
+  const rewrittenBytes = (1 - ceasingRatio) * (createdPerUs * (us - atUs) - newKeyBytesAt(trend, us));
   return Math.max(outdatedBytes + updatedBytes + rewrittenBytes, 0);
 }

@@ -14,17 +14,17 @@ export const fsyncs = sinceStart(
     for (const [i, { name, histograms, entries, fsyncs }] of now.entries()) {
       const earlier = before[i]!;
       for (const [j, { prefix, counts, upperBounds }] of histograms.entries()) {
-        const own = counts.map((count, bucket) => count - (earlier.histograms[j]!.counts[bucket] ?? 0));
-        const longMs = quantileMs(0.99, own, upperBounds);
-        if (longMs !== undefined) record(`${prefix}_${name}`, 'ms', longMs);
+        const addedCounts = counts.map((count, bucket) => count - (earlier.histograms[j]!.counts[bucket] ?? 0));
+        const p99Ms = quantileMs(0.99, addedCounts, upperBounds);
+        if (p99Ms !== undefined) record(`${prefix}_${name}`, 'ms', p99Ms);
       }
-      const ownFsyncs = fsyncs - earlier.fsyncs;
-      if (ownFsyncs > 0) record(`entries_per_fsync_${name}`, 'ratio', (entries - earlier.entries) / ownFsyncs);
+      const addedFsyncs = fsyncs - earlier.fsyncs;
+      if (addedFsyncs > 0) record(`entries_per_fsync_${name}`, 'ratio', (entries - earlier.entries) / addedFsyncs);
     }
   },
 );
 
-/** Since the member's first start. */
+/** Totals over all `incarnations`: each process of a member has its own metrics, which begin at 0. */
 function readingOf({ name, metrics, incarnations }: Member) {
   const histograms = Object.entries(HISTOGRAMS).map(([prefix, histogram]) => ({
     prefix,

@@ -3,8 +3,9 @@ import type { MeasuredRun, Meter } from './meter.js';
 /** How often a member became the leader. */
 export function leaderChanges({ observations, measurements }: MeasuredRun): Meter {
   let count = 0;
-  const set = (sofar: number): void => {
-    count = sofar;
+  const set = (soFar: number): void => {
+    count = soFar;
+    // The running count lets a run stop as soon as it fails an assertion. The final report replaces it.
     measurements.report('leader_changes', 'count', count, { isLowerBound: true });
   };
   observations.subscribe('roles', ({ kind }) => {

@@ -13,7 +13,7 @@ const DAY_US = 86_400e6;
 /** When there are too many readings, every other one is dropped, and the interval doubles. */
 const READINGS = { firstIntervalUs: 200_000, most: 128 };
 /** A shorter part of a run shows no trend. */
-const MIN_US = 1_500_000;
+const MIN_TREND_US = 1_500_000;
 
 interface MemberReading {
   readonly written: DatabaseWrites;
@@ -32,7 +32,7 @@ interface Reading {
 }
 
 /** What a run has shown. */
-interface Course {
+interface RunReadings {
   /** When the workload began. */
   readonly start: Reading;
   /** From the end of the warm-up to the end of the run. */
@@ -69,11 +69,11 @@ export function outlook(run: MeasuredRun): Meter {
     },
     report(to) {
       const all = [...readings, read(run)];
-      const course = { start, all, steady: steadyReadings(run, all) };
-      if (course.steady.length === 0) return;
-      if (!wasFull) reportQuota(run, course, to);
-      reportCredits(course, to);
-      reportBacklogs(course, to);
+      const runReadings = { start, all, steady: steadyReadings(run, all) };
+      if (runReadings.steady.length === 0) return;
+      if (!wasFull) reportQuota(run, runReadings, to);
+      reportCredits(runReadings, to);
+      reportBacklogs(runReadings, to);
     },
   };
 }
@@ -95,7 +95,7 @@ function steadyReadings({ load }: MeasuredRun, all: readonly Reading[]): readonl
   const parts = load
     .steadyParts({ fromUs: all[0]!.atUs, toUs: all.at(-1)!.atUs })
     .map(({ fromUs, toUs }) => all.filter(({ atUs }) => atUs >= fromUs && atUs <= toUs));
-  const leastUs = Math.max((max(parts, lengthOf) ?? 0) / 2, MIN_US);
+  const leastUs = Math.max((max(parts, lengthOf) ?? 0) / 2, MIN_TREND_US);
   return parts.findLast((part) => lengthOf(part) >= leastUs) ?? [];
 }
 
@@ -106,15 +106,15 @@ function lengthOf(readings: readonly Reading[]): number {
 /** Fewer versions give no rate. */
 const MIN_VERSIONS = 5;
 
-function reportQuota(run: MeasuredRun, course: Course, { record }: MeterResult): void {
+function reportQuota(run: MeasuredRun, runReadings: RunReadings, { record }: MeterResult): void {
   const { members } = run.cluster;
-  const [first, last] = [course.steady[0]!, course.steady.at(-1)!];
+  const [first, last] = [runReadings.steady[0]!, runReadings.steady.at(-1)!];
   // The member that was furthest ahead writes what the clients send, and has nothing to catch up with.
   const running = range(members.length).filter((i) => members[i]!.up && last.members[i]!.revision > 0);
   const index = greatest(running, (i) => first.members[i]!.revision + last.members[i]!.revision);
-  const trend = index === undefined ? undefined : trendOf(run, course, index);
+  const trend = index === undefined ? undefined : trendOf(run, runReadings, index);
   if (trend === undefined) return;
-  const startUs = course.start.atUs;
+  const startUs = runReadings.start.atUs;
   const bytes = min(running, (i) => members[i]!.config.raft.quotaBackendBytes)!;
   const fullUs = timeOfSize(trend, { bytes, untilUs: startUs + DAY_US });
   if (fullUs === undefined) return;
@@ -128,33 +128,35 @@ function reportQuota(run: MeasuredRun, course: Course, { record }: MeterResult):
 const KEY_BYTES = 80;
 
 /** @returns undefined if the member has written next to nothing */
-function trendOf(run: MeasuredRun, { start, all, steady }: Course, index: number): DatabaseTrend | undefined {
-  const own = ({ members }: Reading): MemberReading => members[index]!;
-  const [first, last] = [own(steady[0]!), own(steady.at(-1)!)];
+function trendOf(run: MeasuredRun, { start, all, steady }: RunReadings, index: number): DatabaseTrend | undefined {
+  const memberIn = ({ members }: Reading): MemberReading => members[index]!;
+  const [first, last] = [memberIn(steady[0]!), memberIn(steady.at(-1)!)];
   const added = (what: keyof DatabaseWrites): number => last.written[what] - first.written[what];
   if (added('versions') < MIN_VERSIONS || added('fileBytes') <= 0) return undefined;
   const steadyUs = lengthOf(steady);
   const revisions = last.revision - first.revision;
-  const overhead = added('fileBytes') / added('bytes');
+  const fileBytesPerByte = added('fileBytes') / added('bytes');
 
   // During a compaction, the size in use is on its way down.
-  const base = all.findLast((reading) => !own(reading).isCompacting) ?? all.at(-1)!;
-  const { inUseBytes, revisionsKept, written } = own(base);
+  const base = all.findLast((reading) => !memberIn(reading).isCompacting) ?? all.at(-1)!;
+  const { inUseBytes, revisionsKept, written } = memberIn(base);
   const writers = demandOf(run.scenario).streams.filter(({ writes = 0 }) => writes > 0);
   const keysBytes = sum(writers, ({ keys = 0, valueBytes = 0 }) => keys * (valueBytes + KEY_BYTES));
-  const createdBytes = Math.min(written.createdBytes - own(start).written.createdBytes, keysBytes);
+  const createdBytes = Math.min(written.createdBytes - memberIn(start).written.createdBytes, keysBytes);
+  // What a compaction would free: before the first one, all history; later, that of the revisions since the last.
   const outdatedBytes =
     revisionsKept === undefined
-      ? prefilledHistoryBytes(run.scenario) + overhead * (written.bytes - own(start).written.bytes - createdBytes)
-      : (overhead * (added('bytes') - (keysBytes > 0 ? added('createdBytes') : 0)) * revisionsKept) / revisions;
+      ? prefilledHistoryBytes(run.scenario) +
+        fileBytesPerByte * (written.bytes - memberIn(start).written.bytes - createdBytes)
+      : (fileBytesPerByte * (added('bytes') - (keysBytes > 0 ? added('createdBytes') : 0)) * revisionsKept) / revisions;
   const { autoCompaction } = run.cluster.members[index]!.config.raft;
   return {
     atUs: base.atUs,
     inUseBytes,
     outdatedBytes: Math.min(outdatedBytes, inUseBytes),
     bytesPerUs: added('fileBytes') / steadyUs,
-    createdPerUs: (overhead * added('createdBytes')) / steadyUs,
-    missingKeysBytes: overhead * (keysBytes - createdBytes),
+    createdPerUs: (fileBytesPerByte * added('createdBytes')) / steadyUs,
+    missingKeysBytes: fileBytesPerByte * (keysBytes - createdBytes),
     ceasingRatio: max(writers, ({ creatingRatio }) => creatingRatio) ?? 0,
     compactions: [
       ...(run.load.compactions ? [run.load.compactions] : []),
@@ -175,10 +177,10 @@ function operatorCompactions({ faults }: ResolvedScenario, startUs: number): rea
     .map(({ atUs, everyUs }) => ({ firstUs: startUs + atUs, everyUs, keptUs: 0 }));
 }
 
-/** The balance goes up and down by a few credits with every commit. */
+/** A cloud volume's balance of burst credits goes up and down by a few credits with every commit. */
 const CREDIT_NOISE = 20;
 
-function reportCredits({ start, all, steady }: Course, { record }: MeterResult): void {
+function reportCredits({ start, all, steady }: RunReadings, { record }: MeterResult): void {
   const end = all.at(-1)!;
   const timesUs = start.members.map(({ credits: initial = 0 }, i) => {
     const creditsAt = ({ members }: Reading): number => members[i]!.credits!;
@@ -199,14 +201,14 @@ function reportCredits({ start, all, steady }: Course, { record }: MeterResult):
  */
 const BACKLOG = { windows: 5, fewest: 5, leastStepRatio: 0.25, leastUs: 100_000, leastFactor: 1.5, leastGrowth: 0.01 };
 
-function reportBacklogs({ steady }: Course, { record }: MeterResult): void {
+function reportBacklogs({ steady }: RunReadings, { record }: MeterResult): void {
   if (steady.length <= BACKLOG.windows) return;
   const edges = range(BACKLOG.windows + 1).map((i) => steady[Math.round((i * (steady.length - 1)) / BACKLOG.windows)]!);
   const metrics = [...edges.at(-1)!.durations.keys()];
-  const ofRequests = max(metrics, (metric) => (metric === 'pod_start' ? undefined : growthOf(metric, edges)));
-  const ofPods = growthOf('pod_start', edges);
-  if (ofRequests !== undefined) record('backlog_growth', 'ratio', ofRequests);
-  if (ofPods !== undefined) record('pod_backlog_growth', 'ratio', ofPods);
+  const requestGrowth = max(metrics, (metric) => (metric === 'pod_start' ? undefined : growthOf(metric, edges)));
+  const podGrowth = growthOf('pod_start', edges);
+  if (requestGrowth !== undefined) record('backlog_growth', 'ratio', requestGrowth);
+  if (podGrowth !== undefined) record('pod_backlog_growth', 'ratio', podGrowth);
 }
 
 /** @returns seconds of latency per second; undefined unless it grows steadily */

@@ -41,7 +41,7 @@ function difference(now: Totals, before: Totals): Totals {
   };
 }
 
-/** Since the member's first start. */
+/** Sums over all `incarnations`: each process of a member has its own metrics, which begin at 0. */
 function totals({ incarnations }: Member): Totals {
   const requests: Record<string, number> = {};
   const sums = { clientReceivedBytes: 0, clientSentBytes: 0, peerReceivedBytes: 0, peerSentBytes: 0 };

@@ -15,7 +15,7 @@ const MIN_PER_QUARTER = 20;
  */
 export const health: Probe = (observations) => {
   const losses: { readonly atUs: number; readonly hadQuorum: boolean }[] = [];
-  const gaps = [{ fromUs: 0, toUs: Number.POSITIVE_INFINITY }];
+  const leaderlessSpans = [{ fromUs: 0, toUs: Number.POSITIVE_INFINITY }];
   let leader: string | undefined;
   let isTransfer = false;
   observations.subscribe('roles', (event) => {
@@ -24,14 +24,14 @@ export const health: Probe = (observations) => {
     if (event.kind === 'became-leader') {
       // A leader that is replaced may hear of it much later.
       if (leader !== undefined && !isTransfer) losses.push({ atUs, hadQuorum: true });
-      gaps.at(-1)!.toUs = Math.min(gaps.at(-1)!.toUs, atUs);
+      leaderlessSpans.at(-1)!.toUs = Math.min(leaderlessSpans.at(-1)!.toUs, atUs);
       leader = member;
       isTransfer = false;
     } else if (event.kind === 'stepped-down' && member === leader) {
       leader = undefined;
       if (isTransfer) return;
       losses.push({ atUs, hadQuorum: event.cause.kind !== 'no-quorum' });
-      gaps.push({ fromUs: atUs, toUs: Number.POSITIVE_INFINITY });
+      leaderlessSpans.push({ fromUs: atUs, toUs: Number.POSITIVE_INFINITY });
     }
   });
   const ended: { readonly sentUs: number; readonly atUs: number; readonly error: string | undefined }[] = [];
@@ -47,7 +47,7 @@ export const health: Probe = (observations) => {
   });
   return ({ startUs, endUs }) => {
     const lost = losses.filter(({ atUs }) => atUs >= startUs);
-    const within = (us: number): number => Math.min(Math.max(us, startUs), endUs);
+    const clampToRun = (us: number): number => Math.min(Math.max(us, startUs), endUs);
     const errors: Record<string, [number]> = {};
     const quarters: number[][] = [[], [], [], []];
     for (const { sentUs, atUs, error } of ended) {
@@ -63,7 +63,9 @@ export const health: Probe = (observations) => {
       endedLate: [ended.filter(({ atUs }) => atUs > halfUs).length],
       waiting: [openSinceUs.filter((us) => endUs - us >= LONG_WAIT_US).length],
       watched: [(endUs - startUs) / 1e6],
-      leaderless: [gaps.reduce((us, { fromUs, toUs }) => us + within(toUs) - within(fromUs), 0) / 1e6],
+      leaderless: [
+        leaderlessSpans.reduce((us, { fromUs, toUs }) => us + clampToRun(toUs) - clampToRun(fromUs), 0) / 1e6,
+      ],
       lost: [lost.length],
       noQuorum: [lost.filter(({ hadQuorum }) => !hadQuorum).length],
       succeeded: [quarters.reduce((count, { length }) => count + length, 0)],

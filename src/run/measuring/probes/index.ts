@@ -32,6 +32,7 @@ export interface ProbedRun {
 
 export function metricsCollector(probe: ProbeName | undefined): Collector<ProbedRun> {
   return {
+    // Part of the cache key.
     about: ['figures', probe],
     observe(observations) {
       const observed = probe && probes[probe](observations);

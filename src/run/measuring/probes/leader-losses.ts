@@ -1,7 +1,7 @@
 import type { Probe } from './probe.js';
 
 /**
- * In ms, `outage`: for each leader that a fault hits, the time until there is a new one. It is empty if there was no leader.
+ * Samples `outage`: the time from each fault until a leader is elected, in ms. Every fault is assumed to hit the leader.
  *
  * If the new leader steps down for lack of a quorum, the outage goes on.
  */
@@ -28,7 +28,7 @@ export const leaderLosses: Probe = (observations) => {
     }
   });
   return ({ endUs }) => {
-    // No leader has been elected yet, so this is a lower bound.
+    // An outage that is still going on counts until the end, as a lower bound.
     end(endUs);
     return { outage: outagesUs.map((us) => us / 1000) };
   };
