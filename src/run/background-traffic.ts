@@ -14,7 +14,7 @@ interface BackgroundSettings {
 const KEYS = 50;
 /** Each watcher watches one of these prefixes, so that it sees its share of the writes. */
 const PREFIXES = ['background/a/', 'background/b/'];
-const SMALL = 'small/';
+const READ_PREFIX = 'small/';
 const WATCH_AFTER_US = 1_000_000;
 const DEADLINE_US = 20_000_000;
 
@@ -25,7 +25,7 @@ export class BackgroundTraffic {
   private readonly draws: Stream;
   private readonly arrivals: Stream;
   private settings: BackgroundSettings;
-  private written = 0;
+  private putCount = 0;
 
   constructor(cluster: Cluster, settings: BackgroundSettings) {
     this.cluster = cluster;
@@ -37,8 +37,8 @@ export class BackgroundTraffic {
     this.client = program.newClient('background');
     for (let i = 0; i < settings.watchers; i++) {
       const key = PREFIXES[i % PREFIXES.length]!;
-      // The range of all keys that begin with "a/" ends at "a0", since "0" follows "/".
       const client = program.newClient(`watcher${i + 1}`);
+      // The range of all keys that begin with "a/" ends at "a0", since "0" follows "/".
       const watch = (): void => void client.watch({ key, rangeEnd: `${key.slice(0, -1)}0` }, { events() {} });
       // Wait until every member is connected. Otherwise all watches would go to the first one.
       client.dial(() => cluster.simulator.schedule(WATCH_AFTER_US, watch, undefined));
@@ -46,7 +46,7 @@ export class BackgroundTraffic {
   }
 
   start(): void {
-    for (let i = 0; i < KEYS; i++) this.put(SMALL + i, this.settings.getBytes);
+    for (let i = 0; i < KEYS; i++) this.put(READ_PREFIX + i, this.settings.getBytes);
     this.nextPut();
     this.nextGet();
   }
@@ -57,7 +57,7 @@ export class BackgroundTraffic {
   }
 
   private nextPut(): void {
-    this.after(this.settings.putsPerSec, () => {
+    this.atNextArrival(this.settings.putsPerSec, () => {
       const { min, max } = this.settings.putBytes;
       const prefix = this.draws.pickFrom(PREFIXES);
       this.put(prefix + this.draws.below(KEYS), min + this.draws.below(max - min + 1));
@@ -66,18 +66,18 @@ export class BackgroundTraffic {
   }
 
   private nextGet(): void {
-    this.after(this.settings.getsPerSec, () => {
-      this.client.request({ kind: 'range', key: SMALL + this.draws.below(KEYS) }, () => {}, DEADLINE_US);
+    this.atNextArrival(this.settings.getsPerSec, () => {
+      this.client.request({ kind: 'range', key: READ_PREFIX + this.draws.below(KEYS) }, () => {}, DEADLINE_US);
       this.nextGet();
     });
   }
 
   private put(key: string, sizeBytes: number): void {
-    const success = [{ kind: 'put', key, value: { text: `${++this.written}`, sizeBytes } }] as const;
+    const success = [{ kind: 'put', key, value: { text: `${++this.putCount}`, sizeBytes } }] as const;
     this.client.request({ kind: 'txn', compares: [], success, failure: [] }, () => {}, DEADLINE_US);
   }
 
-  private after(ratePerSec: number, run: () => void): void {
+  private atNextArrival(ratePerSec: number, run: () => void): void {
     const { simulator } = this.cluster;
     simulator.schedule(Math.round((1e6 / ratePerSec) * this.arrivals.exponential()), run, undefined);
   }

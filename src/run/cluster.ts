@@ -18,9 +18,9 @@ import { startCpuNeighbours } from './cpu-neighbours.js';
 
 interface ClusterOptions {
   readonly observations?: Observations;
-  /** That of another cluster in the same run; default: a new one with the seed. */
+  /** Lets two clusters share one run; default: a new simulator with the seed. */
   readonly simulator?: Simulator;
-  /** That of a variant or a mutant; default: as etcd. */
+  /** How a variant or a mutant changes the members' behaviour; default: they behave as etcd. */
   readonly overrides?: MemberOverrides | undefined;
   /** The voters of the first configuration; default: all members. */
   readonly initialVoters?: readonly MemberId[];
@@ -38,9 +38,9 @@ export class Cluster {
   readonly programs: readonly [ClientProgram, ...ClientProgram[]];
   /** Hosts with clients but no member. */
   readonly clientHosts: readonly string[];
-  /** Makes a new process for an apiserver. Its name says which one of that apiserver it is, unless it is the first. */
+  /** Makes a new process for an apiserver. They are named `apiserver1`, then `apiserver1/2` after a restart, and so on. */
   readonly newClientProgram: (apiserverIndex: number) => ClientProgram;
-  /** Those of each apiserver, which its next process starts with. */
+  /** By apiserver: the endpoints that its next process starts with. */
   readonly endpoints: (readonly Endpoint[])[];
   private readonly cpus: ReadonlyMap<string, Cpu>;
   /** The host of each of the `programs`. */
@@ -108,15 +108,15 @@ export class Cluster {
     const endpoints = addresses
       .filter(({ name }, i) => !isSpare[i] || client.balancer.options['to'] === name)
       .map(({ name, host }) => ({ name, host }));
-    const named = client.endpoints?.map((name) => ({ name, host: memberHosts[names.indexOf(name)]! }));
+    const configuredEndpoints = client.endpoints?.map((name) => ({ name, host: memberHosts[names.indexOf(name)]! }));
     this.endpoints = this.programHosts.map(
-      (_, i) => named ?? (cluster.topology === 'stacked' ? [endpoints[i]!] : endpoints),
+      (_, i) => configuredEndpoints ?? (cluster.topology === 'stacked' ? [endpoints[i]!] : endpoints),
     );
-    const lives = this.programHosts.map(() => 0);
+    const processCounts = this.programHosts.map(() => 0);
     this.newClientProgram = (i) => {
-      const life = ++lives[i]!;
+      const processNumber = ++processCounts[i]!;
       return new ClientProgram({
-        name: `apiserver${i + 1}${life === 1 ? '' : `/${life}`}`,
+        name: `apiserver${i + 1}${processNumber === 1 ? '' : `/${processNumber}`}`,
         simulator,
         network: this.network,
         host: this.programHosts[i]!,

@@ -10,10 +10,10 @@ import type { MemberSetting, ResolvedScenario } from '../scenario/config.js';
 
 const MIB = 2 ** 20;
 /** etcd warns above it, and some releases cannot read a WAL record of this size. */
-const REQUEST_MIB = 10;
+const MAX_REQUEST_MIB = 10;
 /** What clientv3 sends by default. */
-const CLIENT_MIB = 2;
-const QUOTA_GIB = 8;
+const CLIENT_SEND_MIB = 2;
+const MAX_QUOTA_GIB = 8;
 
 /** The only timeouts that OpenShift has. */
 export const OPENSHIFT_PROFILES = [
@@ -42,7 +42,7 @@ export function supportedBy(scenario: ResolvedScenario): Supported {
     retentions: ['1h', '5m', '1m'],
     quotasGib: [2, 4, 8, 16, 32, 100],
     // A WAL record is a little larger than its request.
-    requestSizesMib: isKubernetes(scenario) ? [CLIENT_MIB] : [CLIENT_MIB, 4, 8, REQUEST_MIB - 1],
+    requestSizesMib: isKubernetes(scenario) ? [CLIENT_SEND_MIB] : [CLIENT_SEND_MIB, 4, 8, MAX_REQUEST_MIB - 1],
   };
 }
 
@@ -52,9 +52,9 @@ function isKubernetes({ cluster, workload }: ResolvedScenario): boolean {
 
 /** Warnings about the supported limits that a quota exceeds. */
 export function quotaCaveats(gib: number, { cluster }: ResolvedScenario): readonly string[] {
-  if (gib <= QUOTA_GIB) return [];
+  if (gib <= MAX_QUOTA_GIB) return [];
   return [
-    `It is above the ${QUOTA_GIB} GiB that etcd suggests as a maximum, and etcd logs a warning.`,
+    `It is above the ${MAX_QUOTA_GIB} GiB that etcd suggests as a maximum, and etcd logs a warning.`,
     ...(cluster.distribution === 'openshift'
       ? ['In OpenShift, a larger quota may need a Technology Preview, and cannot be lowered again.']
       : []),
@@ -62,8 +62,8 @@ export function quotaCaveats(gib: number, { cluster }: ResolvedScenario): readon
 }
 
 export function requestSizeCaveat(mib: number): string | undefined {
-  if (mib <= CLIENT_MIB) return undefined;
-  return `etcd's Go client sends at most ${CLIENT_MIB} MiB by default: raise its MaxCallSendMsgSize too.`;
+  if (mib <= CLIENT_SEND_MIB) return undefined;
+  return `etcd's Go client sends at most ${CLIENT_SEND_MIB} MiB by default: raise its MaxCallSendMsgSize too.`;
 }
 
 /** From 3.4.10 and until 3.5.4. A release without a patch number is the newest patch. */
@@ -78,19 +78,19 @@ function limitsWalRecords({ version, patch = Number.POSITIVE_INFINITY }: MemberS
  */
 export function limitWarnings(scenario: ResolvedScenario, errors: readonly string[]): readonly string[] {
   const { members } = scenario.cluster;
-  const unreadable = `A member of this release that has stored a request of ${REQUEST_MIB} MiB cannot read its WAL, and exits at every start.`;
+  const unreadable = `A member of this release that has stored a request of ${MAX_REQUEST_MIB} MiB cannot read its WAL, and exits at every start.`;
   const warnings: string[] = [];
-  if (members.some((member) => limitsWalRecords(member) && member.raft.maxRequestBytes >= REQUEST_MIB * MIB)) {
+  if (members.some((member) => limitsWalRecords(member) && member.raft.maxRequestBytes >= MAX_REQUEST_MIB * MIB)) {
     warnings.push(
-      `--max-request-bytes is ${REQUEST_MIB} MiB or more. ${unreadable} Take a snapshot before any restart.`,
+      `--max-request-bytes is ${MAX_REQUEST_MIB} MiB or more. ${unreadable} Take a snapshot before any restart.`,
     );
   }
   if (errors.includes(ETCD_ERRORS.requestTooLarge.text)) {
-    const reason = members.some(limitsWalRecords) ? unreadable : `etcd recommends at most ${REQUEST_MIB} MiB.`;
+    const reason = members.some(limitsWalRecords) ? unreadable : `etcd recommends at most ${MAX_REQUEST_MIB} MiB.`;
     warnings.push(
       isKubernetes(scenario)
-        ? `Make the objects smaller: kube-apiserver's etcd client sends at most ${CLIENT_MIB} MiB, whatever the members accept.`
-        : `Make the requests smaller: no request size limit above ${REQUEST_MIB - 1} MiB is advised. ${reason}`,
+        ? `Make the objects smaller: kube-apiserver's etcd client sends at most ${CLIENT_SEND_MIB} MiB, whatever the members accept.`
+        : `Make the requests smaller: no request size limit above ${MAX_REQUEST_MIB - 1} MiB is advised. ${reason}`,
     );
   }
   return warnings;

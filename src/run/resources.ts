@@ -33,7 +33,7 @@ export interface Adjustable {
   readonly scenario: ResolvedScenario;
 }
 
-/** What the runs of a scenario have shown. */
+/** The symptoms that the runs of a scenario have shown. */
 export interface Signs {
   /** The texts of the errors that etcd's clients got. */
   readonly errors: readonly string[];
@@ -42,7 +42,7 @@ export interface Signs {
   readonly isOutOfMemory?: boolean;
 }
 
-/** Something that a cluster can run short of. `advise` looks for its mildest step that helps, and `limit` tries its relief. */
+/** Something that a cluster can run short of. `etcdsim advise` tries its `steps`; `etcdsim limit` its `relief`, to find the bottleneck. */
 export interface Resource {
   /** Its name in JSON. */
   readonly name: string;
@@ -62,8 +62,8 @@ export interface Resource {
   readonly isLastResort?: true;
 }
 
-/** A relief multiplies by this, which is more than any bracket of `limit` is wide. */
-const TIMES = 4;
+/** A relief multiplies by this, which exceeds the width of any interval that `etcdsim limit` has narrowed a limit to. */
+const RELIEF_FACTOR = 4;
 const MIB = 2 ** 20;
 const GIB = 2 ** 30;
 /** etcd refuses a longer one. */
@@ -73,9 +73,9 @@ const MAX_CORES = 1024;
 
 type Member = ResolvedScenario['cluster']['members'][number];
 
-const least = ({ scenario }: Adjustable, of: (member: Member) => number) =>
+const minOverMembers = ({ scenario }: Adjustable, of: (member: Member) => number) =>
   Math.min(...scenario.cluster.members.map(of));
-const most = ({ scenario }: Adjustable, of: (member: Member) => number) =>
+const maxOverMembers = ({ scenario }: Adjustable, of: (member: Member) => number) =>
   Math.max(...scenario.cluster.members.map(of));
 const electionMsOf = ({ raft }: Member): number => raft.electionTimeoutUs / 1000;
 const hasError = (error: { readonly text: string }) => (signs: Signs) => signs.errors.includes(error.text);
@@ -110,16 +110,17 @@ export const longerTimeouts: Resource = {
   isUsedUp: (signs) => signs.losesLeader || hasError(ETCD_ERRORS.timeout)(signs),
   steps: (of) =>
     supportedBy(of.scenario)
-      .timeouts.filter(({ electionMs }) => electionMs > least(of, electionMsOf))
+      .timeouts.filter(({ electionMs }) => electionMs > minOverMembers(of, electionMsOf))
       .map((timeouts) => timeoutsChange(of.document, timeouts)),
-  relief: (of) => withTimeouts(of.document, Math.min(MAX_ELECTION_MS, TIMES * most(of, electionMsOf))),
+  relief: (of) =>
+    withTimeouts(of.document, Math.min(MAX_ELECTION_MS, RELIEF_FACTOR * maxOverMembers(of, electionMsOf))),
 };
 
 /** Shortens the wait for an election after a fault. */
 export const shorterTimeouts: Resource = {
   name: 'elections',
   noun: 'leader election',
-  relief: (of) => withTimeouts(of.document, most(of, electionMsOf) / TIMES),
+  relief: (of) => withTimeouts(of.document, maxOverMembers(of, electionMsOf) / RELIEF_FACTOR),
   mayHarm: true,
 };
 
@@ -155,11 +156,13 @@ const quota: Resource = {
   isUsedUp: hasError(ETCD_ERRORS.noSpace),
   steps: (of) =>
     supportedBy(of.scenario)
-      .quotasGib.filter((gib) => gib * GIB > least(of, ({ raft }) => raft.quotaBackendBytes))
+      .quotasGib.filter((gib) => gib * GIB > minOverMembers(of, ({ raft }) => raft.quotaBackendBytes))
       .map((gib) => withQuota(of, gib)),
   relief(of) {
-    const bytes = most(of, ({ raft }) => Math.max(raft.quotaBackendBytes, of.scenario.cluster.prefill?.sizeBytes ?? 0));
-    return withQuota(of, Math.ceil((TIMES * bytes) / GIB));
+    const bytes = maxOverMembers(of, ({ raft }) =>
+      Math.max(raft.quotaBackendBytes, of.scenario.cluster.prefill?.sizeBytes ?? 0),
+    );
+    return withQuota(of, Math.ceil((RELIEF_FACTOR * bytes) / GIB));
   },
 };
 
@@ -176,7 +179,7 @@ const requestSize: Resource = {
   isUsedUp: hasError(ETCD_ERRORS.requestTooLarge),
   steps: (of) =>
     supportedBy(of.scenario)
-      .requestSizesMib.filter((mib) => mib * MIB > least(of, ({ raft }) => raft.maxRequestBytes))
+      .requestSizesMib.filter((mib) => mib * MIB > minOverMembers(of, ({ raft }) => raft.maxRequestBytes))
       .map((mib) => ({
         name: `a request size limit of ${mib} MiB`,
         set: forAll(of.document, 'raft', { 'max-request-bytes': `${mib}MiB` }),
@@ -274,19 +277,23 @@ const cpu: Resource = {
   noun: "the members' CPU",
   steps(of) {
     const { sharedCores } = of.scenario.cluster;
-    return CORES.filter((cores) => cores > (sharedCores ?? least(of, (member) => member.cores))).map((cores) =>
-      sharedCores === undefined
-        ? { name: `${cores} cores for each member`, set: forAll(of.document, 'cpu', { cores }) }
-        : { name: `${cores} cores for the shared machine`, set: { 'cluster.shared-cores': cores } },
+    return CORES.filter((cores) => cores > (sharedCores ?? minOverMembers(of, (member) => member.cores))).map(
+      (cores) =>
+        sharedCores === undefined
+          ? { name: `${cores} cores for each member`, set: forAll(of.document, 'cpu', { cores }) }
+          : { name: `${cores} cores for the shared machine`, set: { 'cluster.shared-cores': cores } },
     );
   },
   // More cores alone do not help the loops that run on one.
   relief(of) {
-    const cores = Math.min(MAX_CORES, TIMES * (of.scenario.cluster.sharedCores ?? most(of, (member) => member.cores)));
+    const cores = Math.min(
+      MAX_CORES,
+      RELIEF_FACTOR * (of.scenario.cluster.sharedCores ?? maxOverMembers(of, (member) => member.cores)),
+    );
     return {
       name: `${cores} cores that are twice as fast`,
       set: {
-        ...forAll(of.document, 'cpu', { cores, speed: 2 * most(of, ({ speed }) => speed) }),
+        ...forAll(of.document, 'cpu', { cores, speed: 2 * maxOverMembers(of, ({ speed }) => speed) }),
         ...everywhere(of.document, 'shared-cores', cores),
       },
     };
@@ -305,7 +312,7 @@ const clientCpu: Resource = {
   relief({ scenario: { cluster } }) {
     // Otherwise they run on the members' cores.
     if (cluster.topology === 'stacked' || cluster.sharedCores !== undefined) return undefined;
-    const cores = Math.min(MAX_CORES, TIMES * cluster.clientCores);
+    const cores = Math.min(MAX_CORES, RELIEF_FACTOR * cluster.clientCores);
     return {
       name: `${cores} cores for each client host that are twice as fast`,
       set: { 'cluster.client-cpu.cores': cores, 'cluster.client-cpu.speed': 2 * cluster.clientSpeed },
@@ -320,7 +327,9 @@ const rateLimits: Resource = {
     if (scenario.workload.kind !== 'kubernetes') return undefined;
     const more = (key: string): string => {
       const option = optionAt(document, ['workload', key], SHIPPED_CHOICES);
-      return String('written' in option && option.written).replace(/^[\d.]+/, (now) => String(TIMES * Number(now)));
+      return String('written' in option && option.written).replace(/^[\d.]+/, (now) =>
+        String(RELIEF_FACTOR * Number(now)),
+      );
     };
     return {
       name: "four times the controllers' --kube-api-qps and the API servers' concurrency limit",

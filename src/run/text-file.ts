@@ -26,9 +26,9 @@ export interface TextFileOptions {
 }
 
 /** Bytes; close to Node's maximum string length. docs/reference/files.md names the limits. */
-const LARGEST = 400e6;
+const DEFAULT_MAX_BYTES = 400e6;
 
-/** Instead of a path. */
+/** The file descriptor of standard input, which can be passed instead of a path. */
 export const STDIN = 0;
 
 /**
@@ -47,8 +47,11 @@ export function textOf(bytes: Buffer): string {
   return text.includes('\r') ? text.replace(/\r\n?/g, '\n') : text;
 }
 
-/** The same without decoding it. */
-export function readTextBytes(path: string | typeof STDIN, { expected, largest = LARGEST }: TextFileOptions): Buffer {
+/** Like `readTextFile`, but returns the bytes without decoding them. */
+export function readTextBytes(
+  path: string | typeof STDIN,
+  { expected, largest = DEFAULT_MAX_BYTES }: TextFileOptions,
+): Buffer {
   const refuse = (found: string, isOtherFormat = false): never => {
     throw new UnreadableFile(path === STDIN ? 'stdin' : path, expected, found, isOtherFormat);
   };
@@ -64,9 +67,10 @@ export function readTextBytes(path: string | typeof STDIN, { expected, largest =
     if (file !== STDIN) closeSync(file);
   }
   if (bytes.length > largest) refuse(`more; ${limit}`);
-  const other = OTHERS.find(({ start }) => bytes.subarray(0, start.length).equals(start));
+  const other = BINARY_FORMATS.find(({ start }) => bytes.subarray(0, start.length).equals(start));
   if (other !== undefined) refuse(other.found, true);
-  const content = bytes[0] === 0x1f && bytes[1] === 0x8b ? unzip(bytes) : bytes;
+  const isGzip = bytes[0] === 0x1f && bytes[1] === 0x8b;
+  const content = isGzip ? unzip(bytes) : bytes;
   if (content.subarray(257, 262).toString('latin1') === 'ustar') refuse('a tar archive; unpack it', true);
   return content;
 
@@ -81,7 +85,7 @@ export function readTextBytes(path: string | typeof STDIN, { expected, largest =
   }
 }
 
-const WHY_NOT: Readonly<Record<string, string>> = {
+const FOUND_BY_ERROR_CODE: Readonly<Record<string, string>> = {
   ENOENT: 'no such file',
   ENOTDIR: 'no such file',
   EISDIR: 'a folder',
@@ -95,7 +99,7 @@ function open(path: string, refuse: (found: string) => never): number {
   try {
     return openSync(path, 'r');
   } catch (error) {
-    const found = WHY_NOT[(error as NodeJS.ErrnoException).code ?? ''];
+    const found = FOUND_BY_ERROR_CODE[(error as NodeJS.ErrnoException).code ?? ''];
     return found === undefined ? rethrow(error) : refuse(found);
   }
 }
@@ -136,7 +140,7 @@ function readPiece(file: number, piece: Buffer): number {
 }
 
 /** Formats that people mistake for text, by their first bytes. */
-const OTHERS: readonly { readonly start: Buffer; readonly found: string }[] = [
+const BINARY_FORMATS: readonly { readonly start: Buffer; readonly found: string }[] = [
   ['504b0304', 'a zip archive or a workbook; unpack it, or save the sheet as CSV'],
   ['d0cf11e0a1b11ae1', 'a workbook; save the sheet as CSV'],
   ['28b52ffd', 'a zstd file; unpack it'],

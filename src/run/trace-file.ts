@@ -10,7 +10,7 @@ import { BadTrace, traceRecords, withRecording } from './trace-records.js';
 export { BadTrace };
 
 /**
- * Reads the recording that the options of a scenario's workload name; a scenario without one comes back as it is.
+ * Loads the trace, a recording of real requests, that a scenario's workload replays; a scenario without one comes back as it is.
  *
  * @param folder that a relative path starts from; default the current one
  * @throws BadTrace
@@ -44,10 +44,12 @@ export function recordingProblem(file: string, folder = '.', warn?: (text: strin
   const path = resolve(folder, file);
   const leftOut: string[] = [];
   try {
-    traceRecords(traceText(path), path, (line, { m }) => leftOut.push(`${m || 'no method'} in line ${line}`));
+    traceRecords(traceText(path), path, (line, { m: method }) =>
+      leftOut.push(`${method || 'no method'} in line ${line}`),
+    );
     if (leftOut.length > 0) {
-      const more = leftOut.length > SHOWN ? [`${leftOut.length - SHOWN} more`] : [];
-      const requests = listed([...leftOut.slice(0, SHOWN), ...more]);
+      const more = leftOut.length > MAX_LISTED ? [`${leftOut.length - MAX_LISTED} more`] : [];
+      const requests = listed([...leftOut.slice(0, MAX_LISTED), ...more]);
       warn?.(`${file}: the replay skips requests that are unsupported or have no key: ${requests}`);
     }
     return undefined;
@@ -57,7 +59,7 @@ export function recordingProblem(file: string, folder = '.', warn?: (text: strin
   }
 }
 
-const SHOWN = 5;
+const MAX_LISTED = 5;
 
 /** @param path JSON lines, which may be gzipped */
 export function readTrace(path: string): TraceRecord[] {

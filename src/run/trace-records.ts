@@ -24,12 +24,14 @@ export function withRecording(
 ): ResolvedScenario {
   const { workload } = scenario;
   const declared = workloads.find(({ kind }) => kind === workload.kind)?.options ?? {};
-  const named = Object.entries(declared).find(([, option]) => option.type === 'file' && option.holds === 'recording');
-  if (named === undefined || workload.recording !== undefined) return scenario;
-  return { ...scenario, workload: { ...workload, recording: read(String(workload.options[named[0]])) } };
+  const fileOption = Object.entries(declared).find(
+    ([, option]) => option.type === 'file' && option.holds === 'recording',
+  );
+  if (fileOption === undefined || workload.recording !== undefined) return scenario;
+  return { ...scenario, workload: { ...workload, recording: read(String(workload.options[fileOption[0]])) } };
 }
 
-/** What a recording may say in its first line. Without that, it is in the same format. */
+/** The format that a recording may declare in an optional first line. */
 const FORMAT = 'etcdsim-recording-2';
 
 /** @param text JSON lines @param path for errors @param leftOut called for each request that a replay will leave out */
@@ -40,7 +42,7 @@ export function traceRecords(
 ): TraceRecord[] {
   const records: TraceRecord[] = [];
   text.split('\n').forEach((line, i) => {
-    if (line.trim() === '' || (records.length === 0 && isHead(line))) return;
+    if (line.trim() === '' || (records.length === 0 && isFormatHeader(line))) return;
     const record = recordOf(line);
     if (typeof record === 'string') throw new BadTrace(path, `a line ${i + 1} ${record}`);
     if (leftOut !== undefined && isUnknownRequest(record)) leftOut(i + 1, record);
@@ -50,12 +52,12 @@ export function traceRecords(
   return records;
 }
 
-function isHead(line: string): boolean {
+function isFormatHeader(line: string): boolean {
   return new RegExp(`^\\s*\\{\\s*"format"\\s*:\\s*"${FORMAT}"\\s*\\}\\s*$`).test(line);
 }
 
-const TEXTS = ['key', 'ops', 'user', 'path'] as const;
-const NUMBERS = ['lim', 'n', 'rb', 'pb'] as const;
+const OPTIONAL_STRING_FIELDS = ['key', 'ops', 'user', 'path'] as const;
+const OPTIONAL_NUMBER_FIELDS = ['lim', 'n', 'rb', 'pb'] as const;
 
 /** @returns the record, or what is wrong with it */
 function recordOf(line: string): TraceRecord | string {
@@ -73,7 +75,7 @@ function recordOf(line: string): TraceRecord | string {
   if (!Number.isInteger(record.c)) return "without c, a client's number";
   if (typeof record.m !== 'string') return 'without m, a method';
   const wrong =
-    TEXTS.find((key) => !['string', 'undefined'].includes(typeof record[key])) ??
-    NUMBERS.find((key) => !['number', 'undefined'].includes(typeof record[key]));
+    OPTIONAL_STRING_FIELDS.find((key) => !['string', 'undefined'].includes(typeof record[key])) ??
+    OPTIONAL_NUMBER_FIELDS.find((key) => !['number', 'undefined'].includes(typeof record[key]));
   return wrong === undefined ? (record as TraceRecord) : `with a wrong ${wrong}`;
 }
