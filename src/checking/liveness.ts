@@ -25,24 +25,24 @@ export function judgeLiveness(summary: FinalSummary, quietUs: number): Violation
   const { endUs, healedUs, members, openOperations } = summary;
   if (endUs < healedUs + quietUs) return [];
   const found: Violation[] = [];
-  const blame = (property: string, member: string, text: string): void => {
+  const report = (property: string, member: string, text: string): void => {
     found.push({ property, atUs: endUs, member, text });
   };
   const highestTerm = members.reduce((highest, { term }) => Math.max(highest, term), 0);
   const leader = members.find(({ up, role, term }) => up && role === 'leader' && term === highestTerm);
-  if (leader === undefined) blame('A Leader Stands', '', `nobody leads term ${highestTerm}`);
-  for (const { name, up, leader: known = 'nobody', appliedIndex } of members) {
-    if (!up) blame('Every Member Is Back', name, `${name} is down`);
+  if (leader === undefined) report('A Leader Stands', '', `nobody leads term ${highestTerm}`);
+  for (const { name, up, leader: followed = 'nobody', appliedIndex } of members) {
+    if (!up) report('Every Member Is Back', name, `${name} is down`);
     if (!up || leader === undefined) continue;
-    if (known !== leader.name) blame('A Leader Stands', name, `${name} follows ${known}, not ${leader.name}`);
+    if (followed !== leader.name) report('A Leader Stands', name, `${name} follows ${followed}, not ${leader.name}`);
     if (appliedIndex >= leader.commitIndex) continue;
     const text = `${name} has applied ${appliedIndex} of ${leader.commitIndex} committed entries`;
-    blame('Every Member Catches Up', name, text);
+    report('Every Member Catches Up', name, text);
   }
   for (const { client, invokedUs, text } of openOperations) {
     if (invokedUs + quietUs > endUs) continue;
     const waited = milliseconds(endUs - invokedUs);
-    blame('Every Operation Ends', client, `${client} has been waiting for ${text} for ${waited}`);
+    report('Every Operation Ends', client, `${client} has been waiting for ${text} for ${waited}`);
   }
   return found;
 }

@@ -17,24 +17,24 @@ interface Contradiction {
  * @param operations of one history whose answers have revisions
  */
 export function findContradiction(operations: readonly TimedEtcdOperation[]): Contradiction | undefined {
-  const known = operations.filter(({ op }) => op.response !== undefined && !isStale(op.request));
-  known.sort((a, b) => a.invoked - b.invoked || a.returned - b.returned);
-  return backInTime(known) ?? new Writers(known).findContradiction(known);
+  const answered = operations.filter(({ op }) => op.response !== undefined && !isStale(op.request));
+  answered.sort((a, b) => a.invoked - b.invoked || a.returned - b.returned);
+  return findRevisionGoingBack(answered) ?? new Writers(answered).findContradiction(answered);
 }
 
 /** An operation that began after another had returned, but whose revision is not a later one. */
-function backInTime(known: readonly TimedEtcdOperation[]): Contradiction | undefined {
-  const byReturn = [...known].sort((a, b) => a.returned - b.returned);
+function findRevisionGoingBack(answered: readonly TimedEtcdOperation[]): Contradiction | undefined {
+  const byReturn = [...answered].sort((a, b) => a.returned - b.returned);
   let newest: TimedEtcdOperation | undefined;
-  let returned = 0;
-  for (const operation of known) {
-    for (; byReturn[returned] !== undefined && byReturn[returned]!.returned < operation.invoked; returned++) {
-      const before = byReturn[returned]!;
-      if (newest === undefined || headerOf(before) > headerOf(newest)) newest = before;
+  let cursor = 0;
+  for (const operation of answered) {
+    for (; byReturn[cursor] !== undefined && byReturn[cursor]!.returned < operation.invoked; cursor++) {
+      const before = byReturn[cursor]!;
+      if (newest === undefined || headerRevision(before) > headerRevision(newest)) newest = before;
     }
     if (newest === undefined || newest.op.request.kind === 'lease-revoke') continue;
-    const seen = headerOf(newest);
-    const own = headerOf(operation);
+    const seen = headerRevision(newest);
+    const own = headerRevision(operation);
     const operations = [newest, operation];
     if (own < seen) {
       return { reason: `an operation that began after revision ${seen} had been seen got revision ${own}`, operations };
@@ -46,17 +46,19 @@ function backInTime(known: readonly TimedEtcdOperation[]): Contradiction | undef
   return undefined;
 }
 
-/** Who made which revision, and what was seen of it. */
+/** Checks each key in a response against the write that made its revision, against later writes, and against other responses. */
 class Writers {
+  /** By revision: the write that made it. */
   private readonly makers = new Map<number, TimedEtcdOperation>();
   /** By key: operations that certainly put it, sorted by revision. */
   private readonly putters = new Map<string, TimedEtcdOperation[]>();
+  /** By mod revision and key: the first operation whose response showed that version. */
   private readonly witnesses = new Map<string, { readonly kv: KeyValue; readonly by: TimedEtcdOperation }>();
   private madeTwice: Contradiction | undefined;
 
-  constructor(known: readonly TimedEtcdOperation[]) {
-    for (const maker of known.filter(makesRevision).sort((a, b) => headerOf(a) - headerOf(b))) {
-      const revision = headerOf(maker);
+  constructor(answered: readonly TimedEtcdOperation[]) {
+    for (const maker of answered.filter(makesRevision).sort((a, b) => headerRevision(a) - headerRevision(b))) {
+      const revision = headerRevision(maker);
       const other = this.makers.get(revision);
       if (other !== undefined) {
         this.madeTwice ??= { reason: `both made revision ${revision}`, operations: [other, maker] };
@@ -68,9 +70,9 @@ class Writers {
     }
   }
 
-  findContradiction(known: readonly TimedEtcdOperation[]): Contradiction | undefined {
+  findContradiction(answered: readonly TimedEtcdOperation[]): Contradiction | undefined {
     if (this.madeTwice !== undefined) return this.madeTwice;
-    for (const operation of known) {
+    for (const operation of answered) {
       for (const kv of shownKeys(operation.op.response!)) {
         const found =
           this.againstMaker(operation, kv) ?? this.againstNewer(operation, kv) ?? this.againstWitness(operation, kv);
@@ -82,8 +84,8 @@ class Writers {
 
   private againstMaker(operation: TimedEtcdOperation, kv: KeyValue): Contradiction | undefined {
     const { key, modRevision, value } = kv;
-    if (modRevision > headerOf(operation)) {
-      const reason = `${key} has revision ${modRevision} in an answer of revision ${headerOf(operation)}`;
+    if (modRevision > headerRevision(operation)) {
+      const reason = `${key} has revision ${modRevision} in an answer of revision ${headerRevision(operation)}`;
       return { reason, operations: [operation] };
     }
     const maker = this.makers.get(modRevision);
@@ -93,6 +95,7 @@ class Writers {
       (part) => part.operation.kind === 'put' && part.operation.key === key,
     )?.operation;
     if (put?.kind !== 'put') return { reason: `revision ${modRevision} did not write ${key}`, operations };
+    // A keys-only read shows an empty value.
     if (put.value.text === value.text || value.text === '') return undefined;
     const reason = `revision ${modRevision} wrote ${key} = ${quote(put.value.text)}, read as ${quote(value.text)}`;
     return { reason, operations };
@@ -103,12 +106,12 @@ class Writers {
     const { request } = operation.op;
     // Other requests may read an older state, or what they wrote themselves.
     if (request.kind === 'txn' || (request.kind === 'range' && request.revision)) return undefined;
-    const upTo = headerOf(operation) - (makesRevision(operation) ? 1 : 0);
+    const upTo = headerRevision(operation) - (makesRevision(operation) ? 1 : 0);
     const putters = this.putters.get(kv.key) ?? [];
-    const newest = putters[countWhile(putters, (putter) => headerOf(putter) <= upTo) - 1];
-    if (newest === undefined || headerOf(newest) <= kv.modRevision) return undefined;
-    const shown = `an answer of revision ${headerOf(operation)} shows ${kv.key} of revision ${kv.modRevision}`;
-    return { reason: `${shown}, but revision ${headerOf(newest)} wrote it`, operations: [newest, operation] };
+    const newest = putters[countWhile(putters, (putter) => headerRevision(putter) <= upTo) - 1];
+    if (newest === undefined || headerRevision(newest) <= kv.modRevision) return undefined;
+    const shown = `an answer of revision ${headerRevision(operation)} shows ${kv.key} of revision ${kv.modRevision}`;
+    return { reason: `${shown}, but revision ${headerRevision(newest)} wrote it`, operations: [newest, operation] };
   }
 
   private againstWitness(operation: TimedEtcdOperation, kv: KeyValue): Contradiction | undefined {
@@ -125,7 +128,7 @@ class Writers {
   }
 }
 
-function headerOf(operation: TimedEtcdOperation): number {
+function headerRevision(operation: TimedEtcdOperation): number {
   return revisionOf(operation.op.response);
 }
 

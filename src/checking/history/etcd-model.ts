@@ -21,7 +21,7 @@ import type { SequentialModel } from './sequential-model.js';
 /**
  * etcd's key-value store as one object: Range, Put, DeleteRange, Txn, and the end of a lease.
  *
- * If the responses carry revisions, these almost determine the order of the known operations. An operation without a response
+ * If the responses carry revisions, these almost determine the order of the known operations (those with a response). An unknown one
  * can only have made a revision that is missing, and what the responses show of that revision says which one it was.
  *
  * @param records the whole history, since answers to operations outside of `operations` also show revisions
@@ -32,15 +32,15 @@ export function etcdModel(
   operations: readonly TimedEtcdOperation[],
   mode: RevisionMode,
 ): SequentialModel<EtcdOperation, EtcdState> {
-  const known = mode.hasRevisions ? new KnownRevisions(records, operations) : undefined;
-  const seen = new SeenKeys(records, operations);
+  const revisions = mode.hasRevisions ? new KnownRevisions(records, operations) : undefined;
+  const readKeys = new ReadKeys(records, operations);
   const inputKeys = new Map<EtcdOperation, string>();
   const inputKey = (op: EtcdOperation): string => {
     let key = inputKeys.get(op);
     if (key === undefined) {
       const { request } = op;
-      const isUnseen = known && request.kind === 'put' && !request.leaseId && !seen.has(request.key);
-      key = isUnseen ? UNSEEN : JSON.stringify(request);
+      const isUnreadPut = revisions && request.kind === 'put' && !request.leaseId && !readKeys.has(request.key);
+      key = isUnreadPut ? UNREAD_PUT : JSON.stringify(request);
       inputKeys.set(op, key);
     }
     return key;
@@ -49,27 +49,28 @@ export function etcdModel(
     initial: { revision: mode.hasRevisions ? 1 : 0, keys: new PersistentMap(), before: undefined },
     step(state, op) {
       if (op.response !== undefined) return stepKnown(state, op, mode);
-      if (known?.admitsUnknown(state) === false) return undefined;
+      if (revisions?.admitsUnknown(state) === false) return undefined;
       // The key of such a write was never read: all that matters is its revision.
-      if (known && inputKey(op) === UNSEEN) {
+      if (revisions && inputKey(op) === UNREAD_PUT) {
         const next = { revision: state.revision + 1, keys: state.keys, before: state };
-        return known.agrees(next) ? next : undefined;
+        return revisions.agrees(next) ? next : undefined;
       }
-      if (known?.mayMake(op, state.revision + 1) === false) return undefined;
+      if (revisions?.mayMake(op, state.revision + 1) === false) return undefined;
       const next = stepUnknown(state, op, mode);
-      return next === state || known?.agrees(next) === false ? undefined : next;
+      return next === state || revisions?.agrees(next) === false ? undefined : next;
     },
     stateKey: (state) => `${state.revision}:${state.keys.fingerprint}`,
     inputKey,
     isReadOnly: (op) => op.isReadOnly,
-    admitsUnknown: (state) => known?.admitsUnknown(state) ?? true,
+    admitsUnknown: (state) => revisions?.admitsUnknown(state) ?? true,
   };
 }
 
-const UNSEEN = 'unseen';
+/** The input key that all puts to keys which nobody reads share: the search treats them as interchangeable. */
+const UNREAD_PUT = 'unseen';
 
 /** The keys that any operation reads. */
-class SeenKeys {
+class ReadKeys {
   private readonly single = new Set<string>();
   private readonly ranges = new Map<string, KeyRange>();
 
@@ -168,39 +169,39 @@ const FIRST_WRITE = 2;
 
 /** What all answers together say about the revisions of a history. */
 class KnownRevisions {
-  /** Made by an operation with a response. */
-  private readonly owned = new Set<number>();
+  /** The revisions made by an operation with a response. */
+  private readonly acknowledged = new Set<number>();
   /** Keys that were seen with a revision of an operation without a response. */
   private readonly shown = new Map<number, Map<string, KeyValue>>();
   /** Operations without a response that must have made a certain revision. */
-  private readonly placed = new Map<EtcdOperation, number>();
+  private readonly pinnedRevisions = new Map<EtcdOperation, number>();
   private newest = 0;
 
   constructor(records: readonly RecordedOperation[], operations: readonly TimedEtcdOperation[]) {
     for (const { op } of operations) {
       if (op.response !== undefined && !op.isReadOnly && op.request.kind !== 'lease-revoke') {
-        this.owned.add(revisionOf(op.response));
+        this.acknowledged.add(revisionOf(op.response));
       }
     }
     for (const { outcome } of records) {
       this.newest = Math.max(this.newest, revisionOf(outcome));
       for (const kv of outcome === undefined ? [] : shownKeys(outcome)) {
-        if (this.owned.has(kv.modRevision) || kv.modRevision < FIRST_WRITE) continue;
+        if (this.acknowledged.has(kv.modRevision) || kv.modRevision < FIRST_WRITE) continue;
         const keys = this.shown.get(kv.modRevision) ?? new Map<string, KeyValue>();
         this.shown.set(kv.modRevision, keys.set(kv.key, kv));
       }
     }
-    this.place(operations);
+    this.pinRevisions(operations);
   }
 
   /** Whether an operation without a response may make the next revision after a state. */
   admitsUnknown({ revision }: EtcdState): boolean {
-    return revision < this.newest && !this.owned.has(revision + 1);
+    return revision < this.newest && !this.acknowledged.has(revision + 1);
   }
 
   /** Whether this operation without a response may have made the revision, unless it is known to have made another. */
   mayMake(op: EtcdOperation, revision: number): boolean {
-    return (this.placed.get(op) ?? revision) === revision;
+    return (this.pinnedRevisions.get(op) ?? revision) === revision;
   }
 
   /** Whether the newest write of a state is what others saw of its revision. */
@@ -215,7 +216,7 @@ class KnownRevisions {
   }
 
   /** Where only one operation can have written a value that was seen, that operation made its revision. */
-  private place(operations: readonly TimedEtcdOperation[]): void {
+  private pinRevisions(operations: readonly TimedEtcdOperation[]): void {
     const writers = new Map<string, EtcdOperation[]>();
     for (const { op } of operations) {
       for (const { operation } of op.response === undefined ? partsOf(op.request, undefined) : []) {
@@ -224,8 +225,8 @@ class KnownRevisions {
     }
     for (const [revision, keys] of this.shown) {
       for (const { key, value } of keys.values()) {
-        const able = writers.get(`${key}\u0000${value.text}`) ?? [];
-        if (value.text !== '' && able.length === 1) this.placed.set(able[0]!, revision);
+        const candidates = writers.get(`${key}\u0000${value.text}`) ?? [];
+        if (value.text !== '' && candidates.length === 1) this.pinnedRevisions.set(candidates[0]!, revision);
       }
     }
   }

@@ -42,9 +42,9 @@ export type TimedEtcdOperation = TimedOperation<EtcdOperation>;
  */
 export function keyOperations(records: readonly RecordedOperation[], mode: RevisionMode): TimedEtcdOperation[] {
   const operations: TimedEtcdOperation[] = [];
-  /** When each lease was first mentioned. */
-  const leases = new Map<number, number>();
-  const addLost = (request: KeyRequest, record: RecordedOperation | undefined, invoked: number): void => {
+  /** By lease id: when the first put with it was invoked. */
+  const leaseFirstUsedUs = new Map<number, number>();
+  const addUnanswered = (request: KeyRequest, record: RecordedOperation | undefined, invoked: number): void => {
     const op = { request, response: undefined, record, isReadOnly: false };
     operations.push({ op, invoked, returned: Number.POSITIVE_INFINITY });
   };
@@ -55,7 +55,10 @@ export function keyOperations(records: readonly RecordedOperation[], mode: Revis
     if (certainty === 'unknown' && isRead(request)) continue;
     for (const { operation } of partsOf(request, undefined)) {
       if (operation.kind !== 'put' || !operation.leaseId) continue;
-      leases.set(operation.leaseId, Math.min(invokedUs, leases.get(operation.leaseId) ?? Number.POSITIVE_INFINITY));
+      leaseFirstUsedUs.set(
+        operation.leaseId,
+        Math.min(invokedUs, leaseFirstUsedUs.get(operation.leaseId) ?? Number.POSITIVE_INFINITY),
+      );
     }
     if (certainty === 'answered') {
       const response = record.outcome as KeyResponse;
@@ -63,11 +66,12 @@ export function keyOperations(records: readonly RecordedOperation[], mode: Revis
       operations.push({ op, invoked: invokedUs, returned: returnedUs });
     } else if (request.kind === 'txn' && !canCompare(request, mode)) {
       for (const success of [request.success, request.failure]) {
-        addLost({ kind: 'txn', compares: [], success, failure: [] }, record, invokedUs);
+        addUnanswered({ kind: 'txn', compares: [], success, failure: [] }, record, invokedUs);
       }
-    } else addLost(request, record, invokedUs);
+    } else addUnanswered(request, record, invokedUs);
   }
-  for (const [leaseId, invoked] of leases) addLost({ kind: 'lease-revoke', leaseId }, undefined, invoked);
+  for (const [leaseId, invoked] of leaseFirstUsedUs)
+    addUnanswered({ kind: 'lease-revoke', leaseId }, undefined, invoked);
   return operations;
 }
 
@@ -129,7 +133,7 @@ export function coversKey(key: string, { key: start, rangeEnd }: KeyRange): bool
   return key >= start && (rangeEnd === ALL_KEYS_END || key < rangeEnd);
 }
 
-/** Whether the outcome of a transaction's comparisons can be computed: without revisions, those of revisions cannot. */
+/** Whether the model can evaluate a transaction's comparisons. It cannot compare revisions in a history that has none. */
 export function canCompare({ compares }: TxnRequest, mode: RevisionMode): boolean {
   return mode.hasRevisions || compares.every(({ target }) => target !== 'mod' && target !== 'create');
 }

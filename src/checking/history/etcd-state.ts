@@ -83,7 +83,7 @@ export class Draft {
     const modRevision = this.nextRevision;
     const createRevision = previous?.createRevision ?? modRevision;
     const version = (previous?.version ?? 0) + 1;
-    this.keys = this.keys.set(stored({ key, value, createRevision, modRevision, version, leaseId }));
+    this.keys = this.keys.set(withFingerprint({ key, value, createRevision, modRevision, version, leaseId }));
     return { kind: 'put', previous };
   }
 
@@ -108,7 +108,7 @@ export class Draft {
   }
 }
 
-/** Whether a transaction's comparisons hold. */
+/** Whether a transaction takes its success branch: all its comparisons hold. */
 export function branchTaken(state: EtcdState, txn: TxnRequest): boolean {
   return txn.compares.every((compare) => holds(compare, state.keys.get(compare.key)?.kv));
 }
@@ -125,17 +125,17 @@ function inRange(keys: PersistentMap<StoredKey>, { key, rangeEnd }: RangeRequest
 
 /** etcd: the numbers of a missing key count as 0, and no comparison of its value holds. */
 function holds({ target, result, operand }: Compare, kv: KeyValue | undefined): boolean {
-  if (target === 'value') return kv !== undefined && ordered(kv.value.text, result, String(operand));
+  if (target === 'value') return kv !== undefined && compareValues(kv.value.text, result, String(operand));
   const field = { version: 'version', create: 'createRevision', mod: 'modRevision', lease: 'leaseId' } as const;
-  return ordered(kv?.[field[target]] ?? 0, result, Number(operand));
+  return compareValues(kv?.[field[target]] ?? 0, result, Number(operand));
 }
 
-function ordered<T extends number | string>(left: T, result: Compare['result'], right: T): boolean {
+function compareValues<T extends number | string>(left: T, result: Compare['result'], right: T): boolean {
   if (result === '=' || result === '!=') return (left === right) === (result === '=');
   return result === '<' ? left < right : left > right;
 }
 
-function stored(kv: KeyValue): StoredKey {
+function withFingerprint(kv: KeyValue): StoredKey {
   const numbers = `${kv.createRevision} ${kv.modRevision} ${kv.version} ${kv.leaseId} `;
   const high = textHash(kv.value.text, textHash(kv.key, textHash(numbers)));
   const low = textHash(kv.key, textHash(numbers, textHash(kv.value.text, 0x3c6ef372)));

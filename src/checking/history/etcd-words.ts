@@ -39,11 +39,11 @@ export function describeOutcome(outcome: Outcome | undefined): string {
   if (outcome.kind === 'error') return `${outcome.code}: ${outcome.text}`;
   const { revision } = outcome.header;
   const head = revision > 0 ? `revision ${revision}` : 'ok';
-  const shown = describeShown(outcome);
+  const shown = describeBody(outcome);
   return shown === '' ? head : `${head}: ${shown}`;
 }
 
-function describeShown(outcome: Outcome): string {
+function describeBody(outcome: Outcome): string {
   switch (outcome.kind) {
     case 'range':
       return outcome.kvs.length === 0 ? `${outcome.count} keys` : describeKeys(outcome.kvs);
@@ -52,7 +52,7 @@ function describeShown(outcome: Outcome): string {
     case 'put':
       return outcome.previous === undefined ? '' : `before: ${describeKeys([outcome.previous])}`;
     case 'txn':
-      return [outcome.succeeded ? 'succeeded' : 'failed', ...outcome.responses.map(describeShown)]
+      return [outcome.succeeded ? 'succeeded' : 'failed', ...outcome.responses.map(describeBody)]
         .filter((part) => part !== '')
         .join('; ');
     default:
@@ -60,7 +60,7 @@ function describeShown(outcome: Outcome): string {
   }
 }
 
-/** The same with every option: `range a..b (limit 1, serializable)`. */
+/** Like `describeRequest`, but with every option: `range a..b (limit 1, serializable)`. */
 export function describeInFull(request: Request): string {
   if (request.kind === 'lease-grant' && request.leaseId)
     return `${describeRequest(request)} (leaseId ${request.leaseId})`;

@@ -37,42 +37,43 @@ export function readJepsenLog(text: string, file = 'history'): RegisterRecord[] 
   const problems: HistoryProblem[] = [];
   const records: RegisterRecord[] = [];
   const pending = new Map<string, Invocation>();
-  const end = (client: string, invocation: Invocation, returned: number, answer?: readonly string[]): void => {
+  const addRecord = (client: string, invocation: Invocation, returned: number, answer?: readonly string[]): void => {
     const op = operationOf(invocation, answer);
     if (op !== undefined) records.push({ client, key: invocation.key, op, invoked: invocation.line, returned });
   };
   /** @returns what is wrong with the event, if anything */
-  const read = (content: string, line: number): string | undefined => {
+  const readEvent = (content: string, line: number): string | undefined => {
     const [, client, type, name, rest = ''] = EVENT.exec(content) ?? [];
     if (client === undefined) {
       return `expected "process :type :read|:write|:cas value", found "${content.slice(0, 80)}"`;
     }
     const kind = name as Invocation['kind'];
-    const before = pending.get(client);
+    const openCall = pending.get(client);
     if (type === 'invoke') {
-      if (before !== undefined) return `process ${client} invokes again; its operation of line ${before.line} is open`;
+      if (openCall !== undefined)
+        return `process ${client} invokes again; its operation of line ${openCall.line} is open`;
       const value = parseValue(kind, rest);
       pending.set(client, { line, kind, key: '', values: [], ...value });
       return value === undefined ? `:${kind} cannot have the value "${rest}"` : undefined;
     }
-    if (before?.kind !== kind) {
-      const open = before === undefined ? 'nothing' : `a :${before.kind}`;
+    if (openCall?.kind !== kind) {
+      const open = openCall === undefined ? 'nothing' : `a :${openCall.kind}`;
       return `:${type} :${kind} of process ${client}, which has ${open} open`;
     }
     pending.delete(client);
-    if (type === 'info') end(client, before, Number.POSITIVE_INFINITY);
+    if (type === 'info') addRecord(client, openCall, Number.POSITIVE_INFINITY);
     if (type !== 'ok') return undefined;
     const answer = parseValue(kind, rest);
     if (answer === undefined) return `:${kind} cannot have the value "${rest}"`;
-    end(client, before, line, answer.values);
+    addRecord(client, openCall, line, answer.values);
     return undefined;
   };
   text.split('\n').forEach((raw, i) => {
     const content = raw.trimEnd();
-    const problem = IGNORED.test(content) ? undefined : read(content, i + 1);
+    const problem = IGNORED.test(content) ? undefined : readEvent(content, i + 1);
     if (problem !== undefined) problems.push({ line: i + 1, text: problem });
   });
-  for (const [client, invocation] of pending) end(client, invocation, Number.POSITIVE_INFINITY);
+  for (const [client, invocation] of pending) addRecord(client, invocation, Number.POSITIVE_INFINITY);
   if (problems.length > 0) throw new HistoryError(file, problems);
   return records.sort((a, b) => a.invoked - b.invoked);
 }

@@ -72,16 +72,17 @@ export function readJsonHistory(content: string, file = 'history'): OperationHis
   const problems: HistoryProblem[] = [];
   const operations: RecordedOperation[] = [];
   const watches: RecordedWatch[] = [];
-  const take = (element: unknown, line: number, path: string): void => {
+  const addElement = (element: unknown, line: number, path: string): void => {
     const isWatch = isObject(element) && 'observations' in element;
-    const wrong = (isWatch ? watch : operation)(element, path);
-    if (!isWatch && wrong.length === 0) {
-      wrong.push(...disagreements(element as Shaped<typeof operation>).map((text) => `${path}: ${text}`));
+    const messages = (isWatch ? watch : operation)(element, path);
+    if (!isWatch && messages.length === 0) {
+      messages.push(...disagreements(element as Shaped<typeof operation>).map((text) => `${path}: ${text}`));
     }
-    for (const text of wrong) problems.push({ line, text });
+    for (const text of messages) problems.push({ line, text });
     if (isWatch) watches.push(element as unknown as RecordedWatch);
     else operations.push(element as RecordedOperation);
   };
+  /** Returns the parsed value as a list of one; after a syntax error, records it and returns an empty list. */
   const parse = (json: string, line: number): unknown[] => {
     try {
       return [JSON.parse(json)];
@@ -92,10 +93,10 @@ export function readJsonHistory(content: string, file = 'history'): OperationHis
     }
   };
   if (content.trimStart().startsWith('[')) {
-    for (const [i, element] of parse(content, 1).flat().entries()) take(element, 1, `[${i}]`);
+    for (const [i, element] of parse(content, 1).flat().entries()) addElement(element, 1, `[${i}]`);
   } else {
     content.split('\n').forEach((json, i) => {
-      if (json.trim() !== '') for (const element of parse(json, i + 1)) take(element, i + 1, 'operation');
+      if (json.trim() !== '') for (const element of parse(json, i + 1)) addElement(element, i + 1, 'operation');
     });
   }
   if (problems.length > 0) throw new HistoryError(file, problems);
@@ -104,18 +105,18 @@ export function readJsonHistory(content: string, file = 'history'): OperationHis
 
 /** Why the fields of an operation do not fit together, though each is valid on its own. */
 function disagreements({ request, outcome, invokedUs, returnedUs }: Shaped<typeof operation>): string[] {
-  const wrong: string[] = [];
+  const messages: string[] = [];
   if (returnedUs !== undefined && returnedUs < invokedUs) {
-    wrong.push(`returnedUs ${returnedUs} is before invokedUs ${invokedUs}`);
+    messages.push(`returnedUs ${returnedUs} is before invokedUs ${invokedUs}`);
   }
-  if (outcome === undefined || outcome.kind === 'error') return wrong;
-  if (returnedUs === undefined) wrong.push('returnedUs is missing, though there is an answer');
+  if (outcome === undefined || outcome.kind === 'error') return messages;
+  if (returnedUs === undefined) messages.push('returnedUs is missing, though there is an answer');
   const expected = request.kind.startsWith('lease-') ? 'lease' : request.kind;
-  if (outcome.kind !== expected) wrong.push(`${outcome.kind} does not answer ${request.kind}`);
+  if (outcome.kind !== expected) messages.push(`${outcome.kind} does not answer ${request.kind}`);
   if (request.kind === 'txn' && outcome.kind === 'txn') {
     const branch = outcome.succeeded ? request.success : request.failure;
     const [asked, answered] = [branch, outcome.responses].map((each) => each.map(({ kind }) => kind).join(', '));
-    if (asked !== answered) wrong.push(`the answers are ${answered || 'none'}, expected ${asked || 'none'}`);
+    if (asked !== answered) messages.push(`the answers are ${answered || 'none'}, expected ${asked || 'none'}`);
   }
-  return wrong;
+  return messages;
 }

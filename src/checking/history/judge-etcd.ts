@@ -31,7 +31,7 @@ const MAX_TO_SHRINK = 2000;
  * Revisions in the responses make the whole store one object with a known order, so that the search hardly ever branches.
  * Without revisions (all headers 0), keys are judged separately unless a range or a transaction connects them.
  *
- * @param limit the number of configurations to try before giving up
+ * @param limit the number of search states to try before giving up
  */
 export function judgeEtcdHistory(
   records: readonly RecordedOperation[],
@@ -39,48 +39,50 @@ export function judgeEtcdHistory(
 ): HistoryVerdict {
   const mode: RevisionMode = { hasRevisions: records.some(({ outcome }) => revisionOf(outcome) > 0) };
   const all = keyOperations(records, mode);
-  const parts = mode.hasRevisions ? [all] : partitionByKey(all);
-  const counts = { operations: records.length, partitions: parts.length };
+  const partitions = mode.hasRevisions ? [all] : partitionByKey(all);
+  const counts = { operations: records.length, partitions: partitions.length };
   let verdict: HistoryVerdict['verdict'] = 'linearizable';
-  for (const part of parts) {
-    const explanation = judgePart(part);
+  for (const partition of partitions) {
+    const explanation = judgePartition(partition);
     if (explanation === 'undecided') verdict = 'undecided';
     else if (explanation !== undefined) return { verdict: 'not-linearizable', ...counts, explanation };
   }
   return { verdict, ...counts, explanation: undefined };
 
-  function judgePart(part: readonly TimedEtcdOperation[]): Contradiction | 'undecided' | undefined {
+  function judgePartition(partition: readonly TimedEtcdOperation[]): Contradiction | 'undecided' | undefined {
     // The revisions of two answers show most violations without a search.
-    const contradiction = mode.hasRevisions ? findContradiction(part) : undefined;
+    const contradiction = mode.hasRevisions ? findContradiction(partition) : undefined;
     if (contradiction !== undefined) return explain(contradiction.reason, contradiction.operations);
-    const model = etcdModel(records, part, mode);
-    const result = search(part, model, limit);
+    const model = etcdModel(records, partition, mode);
+    const result = search(partition, model, limit);
     if (result.kind === 'undecided') return 'undecided';
-    if (result.kind === 'not-linearizable') return explainStuck(part, result.stuckAt, result.time, mode);
+    if (result.kind === 'not-linearizable') return explainStuck(partition, result.stuckAt, result.time, mode);
     if (!mode.hasRevisions) return undefined;
-    const order = result.order.map((i) => part[i]!);
+    const order = result.order.map((i) => partition[i]!);
     const invented = findInventedRead(records, order, model);
-    return invented && { ...explain(INVENTED, invented), property: 'Serializable Reads' };
+    return invented && { ...explain(INVENTED_READ_REASON, invented), property: 'Serializable Reads' };
   }
 }
 
-const INVENTED = 'this read shows a state that the store did not have at that revision';
+const INVENTED_READ_REASON = 'this read shows a state that the store did not have at that revision';
 
 function explainStuck(
-  part: readonly TimedEtcdOperation[],
+  partition: readonly TimedEtcdOperation[],
   stuckAt: number,
   time: number,
   mode: RevisionMode,
 ): Contradiction {
-  const seen = part.filter(({ invoked }) => invoked <= time).length;
-  if (seen > MAX_TO_SHRINK) {
-    return explain(`no order of the ${seen} operations that had begun by then explains this answer`, [part[stuckAt]!]);
+  const begunCount = partition.filter(({ invoked }) => invoked <= time).length;
+  if (begunCount > MAX_TO_SHRINK) {
+    return explain(`no order of the ${begunCount} operations that had begun by then explains this answer`, [
+      partition[stuckAt]!,
+    ]);
   }
   const judge: Judge<EtcdOperation> = {
     model: (operations) => etcdModel(answeredRecords(operations), operations, mode),
     withoutAnswer: (op) => (op.isReadOnly ? undefined : { ...op, response: undefined }),
   };
-  const kept = shrink(part, judge, time);
+  const kept = shrink(partition, judge, time);
   const reason =
     kept.length === 1
       ? 'nothing that began before it returned explains this answer'
@@ -165,13 +167,13 @@ function partitionByKey(operations: readonly TimedEtcdOperation[]): TimedEtcdOpe
       if (operation.kind !== 'put' && operation.rangeEnd) groups.joinRange(operation);
     }
   });
-  const parts = new Map<string, TimedEtcdOperation[]>();
+  const partitions = new Map<string, TimedEtcdOperation[]>();
   operations.forEach((operation, i) => {
     const [first] = keysOf[i]!;
     // An empty transaction and the end of a lease without keys touch nothing.
-    if (first !== undefined) addTo(parts, groups.rootOf(first), operation);
+    if (first !== undefined) addTo(partitions, groups.rootOf(first), operation);
   });
-  return [...parts.values()];
+  return [...partitions.values()];
 }
 
 /** By lease: the keys that were put with it. */

@@ -22,7 +22,7 @@ export interface HistoryJudgement extends HistoryVerdict {
 }
 
 /**
- * Reads a history in either format, which its first character shows.
+ * Reads a history as JSON if it begins with `{` or `[`, and otherwise as a Jepsen log.
  *
  * @throws HistoryError if it does not follow that format
  */
@@ -31,7 +31,7 @@ export function readHistory(content: string, file = 'history'): History {
   return { format: 'operations', ...readJsonHistory(content, file) };
 }
 
-/** Judges a history by everything that is promised for its kind. */
+/** Checks a history for linearizability and, if it has etcd operations, for the session and watch guarantees. */
 export function judgeHistory(history: History): HistoryJudgement {
   if (history.format === 'jepsen') return { ...judgeRegisters(history.records), time: 'line', violations: [] };
   const { operations, watches } = history;

@@ -15,7 +15,7 @@ const judge: Judge<RegisterOperation> = {
  *
  * Source: locality, Herlihy & Wing 1990, theorem 1.
  *
- * @param limit the number of configurations to try for each register before giving up
+ * @param limit the number of search states to try for each register before giving up
  */
 export function judgeRegisters(records: readonly RegisterRecord[], limit = DEFAULT_SEARCH_LIMIT): HistoryVerdict {
   const registers = new Map<string, RegisterRecord[]>();
@@ -23,11 +23,11 @@ export function judgeRegisters(records: readonly RegisterRecord[], limit = DEFAU
   const counts = { operations: records.length, partitions: registers.size };
   let verdict: HistoryVerdict['verdict'] = 'linearizable';
   for (const key of [...registers.keys()].sort()) {
-    const own = registers.get(key)!;
-    const result = search(own, registerModel, limit);
+    const operations = registers.get(key)!;
+    const result = search(operations, registerModel, limit);
     if (result.kind === 'undecided') verdict = 'undecided';
     if (result.kind !== 'not-linearizable') continue;
-    const kept = shrink(own, judge, result.time) as readonly RegisterRecord[];
+    const kept = shrink(operations, judge, result.time) as readonly RegisterRecord[];
     return { verdict: 'not-linearizable', ...counts, explanation: explain(key, kept) };
   }
   return { verdict, ...counts, explanation: undefined };

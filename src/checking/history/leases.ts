@@ -13,7 +13,7 @@ interface Lease {
   readonly ttlUs: number;
   /** The start of the last answered grant or renewal: the member's clock started no earlier. */
   renewedUs: number;
-  /** Whether a client revoked it or may have done so. Such a lease is not judged. */
+  /** Whether a client may have revoked it, or its id was granted twice. Such a lease is not judged. */
   isRevoked: boolean;
 }
 
@@ -35,9 +35,9 @@ export function judgeLeases(records: readonly RecordedOperation[], options: Leas
       const lease = leases.get(leaseId);
       if (lease === undefined || lease.isRevoked || !coversKey(key, request)) continue;
       if (shown.has(key) || leaseIds?.includes(leaseId) === false) continue;
-      const livesToUs = lease.renewedUs + lease.ttlUs * (1 - driftRatio);
-      if (invokedUs <= putReturnedUs || returnedUs >= livesToUs) continue;
-      const text = `${key} is gone ${milliseconds(livesToUs - returnedUs)} before lease ${leaseId} may end`;
+      const earliestExpiryUs = lease.renewedUs + lease.ttlUs * (1 - driftRatio);
+      if (invokedUs <= putReturnedUs || returnedUs >= earliestExpiryUs) continue;
+      const text = `${key} is gone ${milliseconds(earliestExpiryUs - returnedUs)} before lease ${leaseId} may end`;
       found.push({ property: 'Lease Lives Its Time', atUs: returnedUs, member: outcome.header.member, text });
     }
   }
@@ -79,7 +79,7 @@ interface LeasedKey {
 /** The keys that one acknowledged put wrote with a lease, and that nothing else can have written or deleted. */
 function leasedKeys(records: readonly RecordedOperation[]): Map<string, LeasedKey> {
   const keys = new Map<string, LeasedKey>();
-  const spoiled = new Set<string>();
+  const ambiguous = new Set<string>();
   const deleted: KeyRange[] = [];
   for (const record of records) {
     const { request, outcome, returnedUs } = record;
@@ -89,12 +89,12 @@ function leasedKeys(records: readonly RecordedOperation[]): Map<string, LeasedKe
     for (const { operation } of partsOf(request, isKnown ? (outcome as KeyResponse) : undefined)) {
       if (operation.kind === 'delete-range') deleted.push(operation);
       if (operation.kind !== 'put') continue;
-      if (!isKnown || !operation.leaseId || keys.has(operation.key)) spoiled.add(operation.key);
+      if (!isKnown || !operation.leaseId || keys.has(operation.key)) ambiguous.add(operation.key);
       else keys.set(operation.key, { leaseId: operation.leaseId, putReturnedUs: returnedUs });
     }
   }
   for (const key of keys.keys()) {
-    if (spoiled.has(key) || deleted.some((range) => coversKey(key, range))) keys.delete(key);
+    if (ambiguous.has(key) || deleted.some((range) => coversKey(key, range))) keys.delete(key);
   }
   return keys;
 }

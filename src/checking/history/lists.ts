@@ -5,7 +5,7 @@ export function addTo<Key, Value>(groups: Map<Key, Value[]>, key: Key, value: Va
   else group.push(value);
 }
 
-/** How many elements at the front of a sorted list meet the condition; no element behind them does. */
+/** Counts the leading elements that meet the condition, by binary search. No later element may meet it. */
 export function countWhile<T>(sorted: readonly T[], condition: (element: T) => boolean): number {
   let low = 0;
   let high = sorted.length;

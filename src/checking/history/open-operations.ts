@@ -10,7 +10,7 @@ interface Edge {
 const NONE = -1;
 
 /**
- * The operations that are open at an edge of the history, for a cursor that moves both ways.
+ * The operations in flight at a cursor, which the linearizability search moves back and forth over a history's edges.
  *
  * Open operations with a known end form a doubly linked list, so that each move takes constant time. Those without a known
  * end stay open for ever and are only counted by class; operations with equal input form a class.
@@ -76,8 +76,8 @@ export class OpenOperations<Op> {
 
   /** Moves the cursor to just before this edge. */
   moveTo(edge: number): void {
-    while (this.position < edge) this.pass(this.edges[this.position++]!);
-    while (this.position > edge) this.unpass(this.edges[--this.position]!);
+    while (this.position < edge) this.stepForward(this.edges[this.position++]!);
+    while (this.position > edge) this.stepBack(this.edges[--this.position]!);
   }
 
   /** The first open operation with a known end, or -1. */
@@ -90,20 +90,20 @@ export class OpenOperations<Op> {
     return this.nextOpen[operation]!;
   }
 
-  private pass({ operation, isReturn }: Edge): void {
+  private stepForward({ operation, isReturn }: Edge): void {
     if (isReturn) this.unlink(operation);
-    else if (this.classOf[operation] !== NONE) this.count(this.classOf[operation]!, 1);
+    else if (this.classOf[operation] !== NONE) this.addToClass(this.classOf[operation]!, 1);
     else this.append(operation);
   }
 
-  private unpass({ operation, isReturn }: Edge): void {
+  private stepBack({ operation, isReturn }: Edge): void {
     if (isReturn) this.relink(operation);
-    else if (this.classOf[operation] !== NONE) this.count(this.classOf[operation]!, -1);
+    else if (this.classOf[operation] !== NONE) this.addToClass(this.classOf[operation]!, -1);
     else this.unlink(operation);
   }
 
   /** Classes are numbered by their first invocation, so those in use come first. */
-  private count(id: number, by: number): void {
+  private addToClass(id: number, by: number): void {
     this.available[id]! += by;
     if (by > 0 && id === this.activeClasses) this.activeClasses++;
     if (by < 0 && this.available[id] === 0) this.activeClasses--;

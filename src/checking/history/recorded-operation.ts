@@ -13,10 +13,10 @@ export interface RecordedOperation {
 type Certainty = 'answered' | 'did-not-happen' | 'unknown';
 
 /** Where an error arises: before the proposal, in a state machine that then changes nothing, or while the proposal may take effect. */
-type Source = 'before-proposal' | 'state-machine' | 'after-proposal';
+type ErrorStage = 'before-proposal' | 'state-machine' | 'after-proposal';
 
 /** Source: etcd server/etcdserver/v3_server.go, api/v3rpc/key.go, apply/apply.go. */
-const SOURCES: Readonly<Record<keyof typeof ETCD_ERRORS, Source>> = {
+const ERROR_STAGES: Readonly<Record<keyof typeof ETCD_ERRORS, ErrorStage>> = {
   tooManyRequests: 'before-proposal',
   requestTooLarge: 'before-proposal',
   duplicateKey: 'before-proposal',
@@ -54,14 +54,14 @@ const SOURCES: Readonly<Record<keyof typeof ETCD_ERRORS, Source>> = {
   notProposedWithOldGrpc: 'after-proposal',
 };
 
-const WITHOUT_EFFECT: ReadonlySet<string> = new Set([
+const TEXTS_WITHOUT_EFFECT: ReadonlySet<string> = new Set([
   ...Object.entries(ETCD_ERRORS).flatMap(([name, { text }]) =>
-    SOURCES[name as keyof typeof SOURCES] === 'after-proposal' ? [] : text,
+    ERROR_STAGES[name as keyof typeof ERROR_STAGES] === 'after-proposal' ? [] : text,
   ),
   CLIENT_ERRORS.allSubconnectionsFailed.text,
 ]);
 
-/** etcd gives these codes only to requests that change nothing. That decides for errors with other texts. */
+/** etcd gives these codes only to requests that change nothing. They classify errors whose text is not listed above. */
 const REFUSAL_CODES: readonly string[] = ['InvalidArgument', 'FailedPrecondition', 'OutOfRange', 'NotFound'];
 
 /**
@@ -71,5 +71,5 @@ const REFUSAL_CODES: readonly string[] = ['InvalidArgument', 'FailedPrecondition
 export function certaintyOf({ outcome }: RecordedOperation): Certainty {
   if (outcome === undefined) return 'unknown';
   if (outcome.kind !== 'error') return 'answered';
-  return WITHOUT_EFFECT.has(outcome.text) || REFUSAL_CODES.includes(outcome.code) ? 'did-not-happen' : 'unknown';
+  return TEXTS_WITHOUT_EFFECT.has(outcome.text) || REFUSAL_CODES.includes(outcome.code) ? 'did-not-happen' : 'unknown';
 }

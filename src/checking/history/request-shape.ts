@@ -1,6 +1,6 @@
 import { count, type Fields, fitting, flag, list, object, oneOf, text, words } from './shape.js';
 
-/** A misspelt option of a request must not be ignored. */
+/** An object that rejects unknown fields, so that a misspelt option of a request is not ignored. */
 const closed = <const Of extends Fields>(fields: Of) => object(fields, true);
 
 const value = closed({ text, sizeBytes: count });
@@ -29,7 +29,7 @@ const compare = closed({
 });
 const ofLease = closed({ leaseId: count });
 
-/** A request that comes from outside: from a plug-in, or in a recorded history. */
+/** Validates a request that comes from outside: from a plug-in, or in a recorded history. */
 export const requestShape = oneOf({
   range,
   put,

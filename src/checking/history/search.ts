@@ -14,18 +14,19 @@ interface Trail {
   readonly before: Trail | undefined;
 }
 
-/** A state that can be reached, and the operations that led to it. */
+/** A node of the search (not a Raft configuration): a state of the model, and the operations that led to it. */
 interface Configuration<State> {
   readonly state: State;
   /** The open operations with a known end that have taken effect, ascending. */
   readonly done: readonly number[];
-  /** How many operations of each class without a known end have taken effect. Missing elements are 0. */
+  /** By class (unanswered operations with equal input): how many have taken effect. Missing elements are 0. */
   readonly used: readonly number[];
   readonly trail: Trail | undefined;
 }
 
 /** What is left to try before one operation returns. */
 interface Frame<State> {
+  /** The position of that return among the edges: all invocations and returns, in the order of time. */
   readonly edge: number;
   /** Not tried yet. First in, first out, so that short chains come first. */
   readonly queue: Configuration<State>[];
@@ -73,7 +74,7 @@ class Search<Op, State> {
   private readonly limit: number;
   private steps = 0;
   /** By edge, then by state and done operations: `used` of each configuration tried there. */
-  private readonly met = new Map<number, Map<string, Use[]>>();
+  private readonly visited = new Map<number, Map<string, Use[]>>();
   private readonly frames: Frame<State>[] = [];
   private deepestEdge = -1;
 
@@ -92,12 +93,12 @@ class Search<Op, State> {
         const reached = this.advance(edge, current);
         if (reached.edge === this.open.edgeCount)
           return { kind: 'linearizable', order: orderOf(reached.trail), steps: this.steps };
-        this.enter(reached.edge, reached);
+        this.pushFrame(reached.edge, reached);
       }
       if (this.steps > this.limit) return { kind: 'undecided' };
       const frame = this.frames.at(-1);
       if (frame === undefined) return this.stuck();
-      current = this.nextBehind(frame);
+      current = this.nextReadyOf(frame);
       edge = frame.edge;
       // A frame with nothing left to try is not needed any more.
       if (isExhausted(frame)) this.frames.pop();
@@ -113,7 +114,7 @@ class Search<Op, State> {
       if (returning < 0) continue;
       if (!current.done.includes(returning)) {
         open.moveTo(edge);
-        current = this.absorb(current);
+        current = this.applyReads(current);
         if (!current.done.includes(returning)) break;
       }
       current = { ...current, done: current.done.filter((operation) => operation !== returning) };
@@ -121,15 +122,15 @@ class Search<Op, State> {
     return { ...current, edge };
   }
 
-  private enter(edge: number, configuration: Configuration<State>): void {
+  private pushFrame(edge: number, configuration: Configuration<State>): void {
     if (edge > this.deepestEdge) this.deepestEdge = edge;
     // Without other frames, the search cannot reach this configuration again.
-    if (this.frames.length > 0 && this.isMet(edge, configuration)) return;
+    if (this.frames.length > 0 && this.checkVisited(edge, configuration)) return;
     this.frames.push({ edge, queue: [configuration], head: 0, ready: [], nextReady: 0 });
   }
 
   /** The next configuration in which the frame's operation has taken effect; undefined if there are no more. */
-  private nextBehind(frame: Frame<State>): Configuration<State> | undefined {
+  private nextReadyOf(frame: Frame<State>): Configuration<State> | undefined {
     while (frame.nextReady === frame.ready.length && frame.head < frame.queue.length && this.steps <= this.limit) {
       this.open.moveTo(frame.edge);
       this.expand(frame, frame.queue[frame.head++]!);
@@ -153,16 +154,16 @@ class Search<Op, State> {
       this.tryNext(next, configuration, other);
     }
     if (model.admitsUnknown?.(configuration.state) !== false) {
-      for (let id = 0; id < open.activeClasses; id++) {
-        const used = configuration.used[id] ?? 0;
-        if (used < open.available[id]!) this.tryNext(next, configuration, open.membersOf[id]![used]!);
+      for (let classId = 0; classId < open.activeClasses; classId++) {
+        const used = configuration.used[classId] ?? 0;
+        if (used < open.available[classId]!) this.tryNext(next, configuration, open.membersOf[classId]![used]!);
       }
     }
     // If there is only one way on, the search cannot reach it again.
-    const isOnly = next.length === 1 && this.frames.length === 1 && isExhausted(frame);
-    for (const one of next) {
-      if (one.done.includes(returning)) frame.ready.push(one);
-      else if (isOnly || !this.isMet(frame.edge, one)) frame.queue.push(one);
+    const isOnlySuccessor = next.length === 1 && this.frames.length === 1 && isExhausted(frame);
+    for (const successor of next) {
+      if (successor.done.includes(returning)) frame.ready.push(successor);
+      else if (isOnlySuccessor || !this.checkVisited(frame.edge, successor)) frame.queue.push(successor);
     }
   }
 
@@ -170,19 +171,19 @@ class Search<Op, State> {
     this.steps += TRIAL_COST;
     const state = this.model.step(configuration.state, this.operations[operation]!.op);
     if (state === undefined) return;
-    const id = this.open.classOf[operation]!;
+    const classId = this.open.classOf[operation]!;
     into.push(
-      this.absorb({
+      this.applyReads({
         state,
-        done: id < 0 ? insert(configuration.done, operation) : configuration.done,
-        used: id < 0 ? configuration.used : increment(configuration.used, id),
+        done: classId < 0 ? insert(configuration.done, operation) : configuration.done,
+        used: classId < 0 ? configuration.used : increment(configuration.used, classId),
         trail: { operation, before: configuration.trail },
       }),
     );
   }
 
   /** Lets every open read that fits take effect. */
-  private absorb(configuration: Configuration<State>): Configuration<State> {
+  private applyReads(configuration: Configuration<State>): Configuration<State> {
     const { open, model, operations } = this;
     let { done, trail } = configuration;
     let i = 0;
@@ -198,14 +199,14 @@ class Search<Op, State> {
   }
 
   /** Whether a configuration that covers this one was tried at this edge. If not, this one is remembered. */
-  private isMet(edge: number, { state, done, used }: Configuration<State>): boolean {
-    const here = this.met.get(edge) ?? new Map<string, Use[]>();
-    this.met.set(edge, here);
+  private checkVisited(edge: number, { state, done, used }: Configuration<State>): boolean {
+    const here = this.visited.get(edge) ?? new Map<string, Use[]>();
+    this.visited.set(edge, here);
     const key = `${this.model.stateKey(state)}|${done.join(' ')}`;
-    const met = here.get(key) ?? [];
+    const earlierUses = here.get(key) ?? [];
     const use = useOf(used);
-    if (met.some((other) => isWithin(other, use))) return true;
-    here.set(key, [...met.filter((other) => !isWithin(use, other)), use]);
+    if (earlierUses.some((other) => usesNoMoreThan(other, use))) return true;
+    here.set(key, [...earlierUses.filter((other) => !usesNoMoreThan(use, other)), use]);
     return false;
   }
 
@@ -225,29 +226,31 @@ function orderOf(trail: Trail | undefined): number[] {
   return order.reverse();
 }
 
-/** A configuration's `used`, with bits that tell at once that most others do not cover it. */
+/** A configuration's `used`, with a bit mask that rejects most comparisons early. */
 interface Use {
   readonly used: readonly number[];
-  /** A higher count has all the bits of a lower one. */
+  /** Each count in unary, capped at 3, in one of ten 3-bit slots. So a higher count has all the bits of a lower one. */
   readonly bits: number;
 }
 
 function useOf(used: readonly number[]): Use {
   let bits = 0;
-  for (let id = 0; id < used.length; id++) bits |= ((1 << Math.min(used[id]!, 3)) - 1) << (3 * (id % 10));
+  for (let classId = 0; classId < used.length; classId++)
+    bits |= ((1 << Math.min(used[classId]!, 3)) - 1) << (3 * (classId % 10));
   return { used, bits };
 }
 
-function isWithin(small: Use, large: Use): boolean {
+function usesNoMoreThan(small: Use, large: Use): boolean {
   if ((small.bits & ~large.bits) !== 0) return false;
-  for (let id = 0; id < small.used.length; id++) if (small.used[id]! > (large.used[id] ?? 0)) return false;
+  for (let classId = 0; classId < small.used.length; classId++)
+    if (small.used[classId]! > (large.used[classId] ?? 0)) return false;
   return true;
 }
 
-function increment(used: readonly number[], id: number): number[] {
+function increment(used: readonly number[], classId: number): number[] {
   const next = used.slice();
-  while (next.length <= id) next.push(0);
-  next[id]!++;
+  while (next.length <= classId) next.push(0);
+  next[classId]!++;
   return next;
 }
 

@@ -1,9 +1,10 @@
-/** Lists what is wrong with a value, as `path: expectation`. `type` only carries the type of valid values. */
+/** A validator: lists what is wrong with a value, as `path: expectation`. `type` is never set; it is for type inference. */
 export interface Shape<Value = unknown> {
   (value: unknown, path: string): string[];
   readonly type?: Value;
 }
 
+/** The type of the values that a shape accepts. */
 export type Shaped<Of> = Of extends Shape<infer Value> ? Value : never;
 
 export type Fields = Readonly<Record<string, Shape>>;
@@ -21,12 +22,13 @@ type ObjectOf<Of extends Fields> = {
 export function object<const Of extends Fields>(fields: Of, isClosed = false): Shape<ObjectOf<Of>> {
   const known = new Map(Object.entries(fields).map(([name, shape]) => [name.replace('?', ''), shape]));
   return (value, path) => {
-    if (!isObject(value)) return [wrong(path, 'an object', value)];
+    if (!isObject(value)) return [mismatch(path, 'an object', value)];
     const unknown = isClosed ? Object.keys(value).filter((name) => name !== 'kind' && !known.has(name)) : [];
     const problems = unknown.map((name) => `${path}.${name}: unknown field`);
     for (const [name, shape] of known) {
-      const own = value[name];
-      if (own !== undefined) problems.push(...shape(own, `${path}.${name}`));
+      const fieldValue = value[name];
+      if (fieldValue !== undefined) problems.push(...shape(fieldValue, `${path}.${name}`));
+      // Only a required field is declared without its `?`.
       else if (Object.hasOwn(fields, name)) problems.push(`${path}.${name}: missing`);
     }
     return problems;
@@ -38,21 +40,21 @@ export function oneOf<const Of extends Fields>(
   kinds: Of,
 ): Shape<{ [Kind in keyof Of]: { readonly kind: Kind } & Shaped<Of[Kind]> }[keyof Of]> {
   return (value, path) => {
-    if (!isObject(value)) return [wrong(path, 'an object', value)];
+    if (!isObject(value)) return [mismatch(path, 'an object', value)];
     const kind = String(value['kind']);
     if (Object.hasOwn(kinds, kind)) return kinds[kind]!(value, path);
-    return [wrong(`${path}.kind`, `one of ${Object.keys(kinds).join(', ')}`, value['kind'])];
+    return [mismatch(`${path}.kind`, `one of ${Object.keys(kinds).join(', ')}`, value['kind'])];
   };
 }
 
 export function list<Element>(element: Shape<Element>): Shape<readonly Element[]> {
   return (value, path) =>
-    Array.isArray(value) ? value.flatMap((one, i) => element(one, `${path}[${i}]`)) : [wrong(path, 'a list', value)];
+    Array.isArray(value) ? value.flatMap((one, i) => element(one, `${path}[${i}]`)) : [mismatch(path, 'a list', value)];
 }
 
 /** A value that meets the condition. */
 export function fitting<Value>(expected: string, fits: (value: unknown) => boolean): Shape<Value> {
-  return (value, path) => (fits(value) ? [] : [wrong(path, expected, value)]);
+  return (value, path) => (fits(value) ? [] : [mismatch(path, expected, value)]);
 }
 
 export function words<const Word extends string>(allowed: readonly Word[]): Shape<Word> {
@@ -76,7 +78,7 @@ export function isObject(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-function wrong(path: string, expected: string, found: unknown): string {
+function mismatch(path: string, expected: string, found: unknown): string {
   const shown = found === undefined ? 'nothing' : JSON.stringify(found);
   return `${path}: expected ${expected}, found ${shown.length > 60 ? `${shown.slice(0, 60)}...` : shown}`;
 }

@@ -9,17 +9,17 @@ export interface Judge<Op> {
   withoutAnswer(op: Op): Op | undefined;
 }
 
-/** The number of configurations that all attempts of one call may try in total. */
+/** The number of search states that all attempts of one call may try in total. */
 const SHRINK_LIMIT = 400_000;
 
 /**
- * Operations that contradict each other, of which none can be left out.
+ * Shrinks a history that is not linearizable to a minimal set of operations that contradict each other.
  *
  * An operation is left out by forgetting its response, so that it may have happened at any time after its start, or never.
  * The remaining operations therefore contradict each other whatever the others did. A smaller contradiction may exist
  * elsewhere. Source: delta debugging, Zeller & Hildebrandt 2002.
  *
- * @param stuckTime the time beyond which no order reached
+ * @param stuckTime the time at which the search for a linearization got stuck
  * @returns operations with a known answer, sorted by invocation
  */
 export function shrink<Op>(
@@ -28,37 +28,37 @@ export function shrink<Op>(
   stuckTime: number,
 ): readonly TimedOperation<Op>[] {
   let budget = SHRINK_LIMIT;
-  const seen = operations.filter(({ invoked }) => invoked <= stuckTime);
-  const candidates = seen.filter(({ returned }) => returned <= stuckTime);
+  const begun = operations.filter(({ invoked }) => invoked <= stuckTime);
+  const candidates = begun.filter(({ returned }) => returned <= stuckTime);
   const contradicts = (kept: ReadonlySet<TimedOperation<Op>>): boolean => {
     if (budget <= 0) return false;
-    const part = seen.flatMap((operation) => weakened(operation, kept.has(operation), judge));
+    const part = begun.flatMap((operation) => weakened(operation, kept.has(operation), judge));
     const limit = Math.max(100, Math.min(budget, 20_000));
     const result = search(part, judge.model(part), limit);
     // Searching a long history takes time even if the search never branches.
     budget -= part.length / 10 + (result.kind === 'undecided' ? limit : result.steps);
     return result.kind === 'not-linearizable';
   };
-  // Reads go first: the writes that stay explain where each value comes from.
+  // Reads are removed first: the writes that stay explain where each value comes from.
   const isRead = ({ op }: TimedOperation<Op>): boolean => judge.withoutAnswer(op) === undefined;
   const ordered = candidates.sort((a, b) => a.invoked - b.invoked);
   const withFewReads = minimal(ordered, isRead, contradicts);
   return minimal(withFewReads, () => true, contradicts);
 }
 
-/** Leaves out ever smaller groups of the elements that `mayGo`, as long as the rest `contradicts`. */
+/** Leaves out ever smaller groups of the removable elements, as long as the rest `contradicts`. */
 function minimal<T>(
   elements: readonly T[],
-  mayGo: (element: T) => boolean,
+  isRemovable: (element: T) => boolean,
   contradicts: (kept: ReadonlySet<T>) => boolean,
 ): readonly T[] {
   let kept = elements;
   for (let size = Math.ceil(kept.length / 2); size >= 1; ) {
     let hasChanged = false;
-    const open = kept.filter(mayGo);
-    for (let from = 0; from < open.length; from += size) {
-      const part = new Set(open.slice(from, from + size));
-      const rest = kept.filter((element) => !part.has(element));
+    const removable = kept.filter(isRemovable);
+    for (let from = 0; from < removable.length; from += size) {
+      const chunk = new Set(removable.slice(from, from + size));
+      const rest = kept.filter((element) => !chunk.has(element));
       if (!contradicts(new Set(rest))) continue;
       kept = rest;
       hasChanged = true;

@@ -11,7 +11,7 @@ interface ExplainedOperation {
   readonly returned: number;
 }
 
-/** Why a history is refused. */
+/** Why a history fails the check. */
 export interface Contradiction {
   readonly property: string;
   /** In one sentence, why these operations contradict each other. */

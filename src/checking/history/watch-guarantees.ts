@@ -55,7 +55,7 @@ export function judgeWatches(watches: readonly RecordedWatch[], committed: reado
 class WatchJudge {
   /** All events up to this revision have come, or are from before the watch. Undefined until that is known. */
   private seenTo: number | undefined;
-  private bookmark = 0;
+  private progressRevision = 0;
   /** The newest revision with an event, and the keys of its events so far. */
   private lastRevision = 0;
   private lastKeys = new Set<string>();
@@ -71,14 +71,14 @@ class WatchJudge {
     this.seenTo = watch.startRevision ? watch.startRevision - 1 : undefined;
   }
 
-  /** Adds all events of the watch to the known ones. */
+  /** Adds all events of the watch to the known ones, and reports those that conflict with one. */
   compareWithOthers(): void {
     for (const observation of this.watch.observations) {
       this.atUs = observation.atUs;
       for (const event of observation.kind === 'events' ? observation.events : []) {
         const other = this.known.add(event);
         if (other === undefined) continue;
-        this.blame(
+        this.report(
           'Watch Reliable',
           `${describeEvent(event)}, but ${describeEvent(other)} at the same revision elsewhere`,
         );
@@ -94,44 +94,44 @@ class WatchJudge {
           this.seenTo ??= observation.revision;
           break;
         case 'resumed':
-          this.resumed(observation.fromRevision);
+          this.checkResumption(observation.fromRevision);
           break;
         case 'canceled':
           return;
         case 'progress':
-          this.bookmarked(observation.revision);
+          this.checkProgress(observation.revision);
           break;
         case 'events':
-          this.received(observation.events);
+          this.checkEvents(observation.events);
       }
     }
   }
 
-  private blame(property: string, text: string): void {
+  private report(property: string, text: string): void {
     const { client, name } = this.watch;
     this.found.push({ property, atUs: this.atUs, member: client, text: `watch ${name} of ${client}: ${text}` });
   }
 
-  private resumed(fromRevision: number): void {
+  private checkResumption(fromRevision: number): void {
     if (this.seenTo === undefined || fromRevision === this.seenTo + 1) return;
-    this.blame('Watch Resumable', `continues from revision ${fromRevision}, not ${this.seenTo + 1}`);
+    this.report('Watch Resumable', `continues from revision ${fromRevision}, not ${this.seenTo + 1}`);
   }
 
-  private bookmarked(revision: number): void {
+  private checkProgress(revision: number): void {
     const missed = this.missedUpTo(revision);
     if (missed !== undefined) {
-      this.blame('Watch Bookmarkable', `progress to revision ${revision} is notified before ${describeEvent(missed)}`);
+      this.report('Watch Bookmarkable', `progress to revision ${revision} is notified before ${describeEvent(missed)}`);
     }
-    this.bookmark = Math.max(this.bookmark, revision);
+    this.progressRevision = Math.max(this.progressRevision, revision);
     this.sawAllTo(revision);
   }
 
   /** Judges the events of one response. */
-  private received(events: readonly WatchEvent[]): void {
+  private checkEvents(events: readonly WatchEvent[]): void {
     const [first] = events;
     if (first === undefined) return;
     if (first.kv.modRevision === this.lastRevision) {
-      this.blame('Watch Atomic', `events of revision ${this.lastRevision} come in two responses`);
+      this.report('Watch Atomic', `events of revision ${this.lastRevision} come in two responses`);
     }
     for (const event of events) {
       if (event.kv.modRevision > this.lastRevision) {
@@ -144,17 +144,20 @@ class WatchJudge {
 
   private startRevision(event: WatchEvent): void {
     const { modRevision, key } = event.kv;
-    if (this.bookmark >= modRevision) {
-      this.blame('Watch Bookmarkable', `${describeEvent(event)} comes after progress to revision ${this.bookmark}`);
+    if (this.progressRevision >= modRevision) {
+      this.report(
+        'Watch Bookmarkable',
+        `${describeEvent(event)} comes after progress to revision ${this.progressRevision}`,
+      );
     } else if (this.seenTo !== undefined && modRevision <= this.seenTo) {
-      this.blame(
+      this.report(
         'Watch Ordered',
         `${describeEvent(event)} is from before revision ${this.seenTo + 1}, where the watch starts`,
       );
     }
     const missed = this.missedUpTo(modRevision - 1);
     if (missed !== undefined) {
-      this.blame('Watch Reliable', `${describeEvent(missed)} is left out before revision ${modRevision}`);
+      this.report('Watch Reliable', `${describeEvent(missed)} is left out before revision ${modRevision}`);
     }
     this.sawAllTo(modRevision - 1);
     this.lastRevision = modRevision;
@@ -165,9 +168,9 @@ class WatchJudge {
   private continueRevision(event: WatchEvent): void {
     const { modRevision, key } = event.kv;
     if (modRevision < this.lastRevision) {
-      this.blame('Watch Ordered', `${describeEvent(event)} comes after revision ${this.lastRevision}`);
+      this.report('Watch Ordered', `${describeEvent(event)} comes after revision ${this.lastRevision}`);
     } else if (this.lastKeys.has(key)) {
-      this.blame('Watch Unique', `${describeEvent(event)} comes twice`);
+      this.report('Watch Unique', `${describeEvent(event)} comes twice`);
     } else {
       this.lastKeys.add(key);
       this.checkKey(event);
@@ -175,13 +178,14 @@ class WatchJudge {
   }
 
   private checkKey(event: WatchEvent): void {
-    if (!coversKey(event.kv.key, this.watch)) this.blame('Watch Reliable', `${describeEvent(event)} was not asked for`);
+    if (!coversKey(event.kv.key, this.watch))
+      this.report('Watch Reliable', `${describeEvent(event)} was not asked for`);
   }
 
   private endRevision(): void {
     const lacking = this.known.at(this.lastRevision, this.watch).find(({ kv }) => !this.lastKeys.has(kv.key));
     if (lacking !== undefined) {
-      this.blame('Watch Atomic', `revision ${this.lastRevision} comes without ${describeEvent(lacking)}`);
+      this.report('Watch Atomic', `revision ${this.lastRevision} comes without ${describeEvent(lacking)}`);
     }
     this.sawAllTo(this.lastRevision);
   }

@@ -28,7 +28,7 @@ interface Prefix {
  * It keeps some ten bytes per entry and member and never forgets any, which is enough for runs of minutes.
  */
 export class ClusterView {
-  /** The committed log, according to the first member that committed each entry. */
+  /** The end of the committed log, according to the first member that committed it. Earlier entries are not kept. */
   readonly committed = new LogView();
   /** Every configuration that took effect, sorted by index. */
   readonly configs: { readonly index: number; readonly config: VoterSet; readonly member: string }[] = [];
@@ -37,7 +37,7 @@ export class ClusterView {
   private readonly prefixes: (Map<number, Prefix> | undefined)[] = [];
   private readonly digests = new WeakMap<object, number>();
   /** One object for all equal changes of the configuration. */
-  private readonly changes = new Map<string, object>();
+  private readonly confChanges = new Map<string, object>();
   private nextDigest = 1;
 
   /** The names of the members that have started so far. */
@@ -65,19 +65,19 @@ export class ClusterView {
    * configuration are compared by what they say.
    */
   digestOf({ confChange, data }: Entry): number {
-    // The core's proposals are positive numbers.
+    // When the Raft core is checked alone, proposals are positive numbers. Negated, they differ from all other digests.
     if (typeof data === 'number') return -data;
     const content =
-      confChange === undefined ? (data as object | undefined) : this.changeNamed(describeConfChange(confChange));
+      confChange === undefined ? (data as object | undefined) : this.internConfChange(describeConfChange(confChange));
     if (content === undefined) return 0;
     const digest = this.digests.get(content) ?? this.nextDigest++;
     this.digests.set(content, digest);
     return digest;
   }
 
-  private changeNamed(name: string): object {
-    const change = this.changes.get(name) ?? {};
-    this.changes.set(name, change);
+  private internConfChange(name: string): object {
+    const change = this.confChanges.get(name) ?? {};
+    this.confChanges.set(name, change);
     return change;
   }
 

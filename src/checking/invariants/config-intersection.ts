@@ -8,28 +8,29 @@ export const configIntersection: Invariant = {
   events: ['configured'],
   levels: ['core', 'members'],
   start(view): CountingCheck {
-    let checked = 0;
+    let checkedConfigs = 0;
     return {
+      // Counts as exercised only once the configuration has changed.
       isOccasion: () => view.configs.length > 1,
       after(event) {
         if (event.kind !== 'configured') return undefined;
         const { configs } = view;
         let at = configs.length - 1;
         while (at > 0 && configs[at]!.index > event.index) at--;
-        const here = configs[at]!;
-        if (!haveSameVoters(event.config, here.config)) {
-          return `at index ${event.index}, ${event.member} has the voters ${describeVoters(event.config)}; ${here.member} has ${describeVoters(here.config)}`;
+        const inEffect = configs[at]!;
+        if (!haveSameVoters(event.config, inEffect.config)) {
+          return `at index ${event.index}, ${event.member} has the voters ${describeVoters(event.config)}; ${inEffect.member} has ${describeVoters(inEffect.config)}`;
         }
-        if (configs.length === checked) return undefined;
-        checked = configs.length;
-        for (const [a, b] of [
-          [configs[at - 1], here],
-          [here, configs[at + 1]],
+        if (configs.length === checkedConfigs) return undefined;
+        checkedConfigs = configs.length;
+        for (const [earlier, later] of [
+          [configs[at - 1], inEffect],
+          [inEffect, configs[at + 1]],
         ]) {
-          if (a === undefined || b === undefined) continue;
-          const apart = disjointQuorum(a.config, b.config);
-          if (apart === undefined) continue;
-          return `${apart.join(' ')} can decide for the voters ${describeVoters(a.config)} without any that the next voters need: ${describeVoters(b.config)}`;
+          if (earlier === undefined || later === undefined) continue;
+          const disjoint = disjointQuorum(earlier.config, later.config);
+          if (disjoint === undefined) continue;
+          return `${disjoint.join(' ')} can decide for the voters ${describeVoters(earlier.config)} without any that the next voters need: ${describeVoters(later.config)}`;
         }
         return undefined;
       },

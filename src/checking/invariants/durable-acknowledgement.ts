@@ -17,14 +17,14 @@ export const durableAcknowledgement: Invariant = {
       after(event) {
         if (event.kind !== 'acknowledged') return undefined;
         const { index, term, member } = event;
-        const counting = view.configs.filter((known) => known.index <= index).slice(-2);
-        if (counting.length === 0) return undefined;
-        const has = (name: string): boolean => view.member(name).log.holds(index, term);
-        if (counting.some(({ config }) => isQuorum(config, has))) return undefined;
-        const { config } = counting.at(-1)!;
-        const holders = [...new Set([...config.voters, ...config.votersOutgoing])].sort().filter(has);
-        const on = holders.length === 0 ? 'nobody' : holders.join(' ');
-        return `${member} acknowledges index ${index} of term ${term}, durable on ${on} of ${describeVoters(config)}`;
+        const lastTwoConfigs = view.configs.filter((known) => known.index <= index).slice(-2);
+        if (lastTwoConfigs.length === 0) return undefined;
+        const hasEntry = (name: string): boolean => view.member(name).log.holds(index, term);
+        if (lastTwoConfigs.some(({ config }) => isQuorum(config, hasEntry))) return undefined;
+        const { config } = lastTwoConfigs.at(-1)!;
+        const holders = [...new Set([...config.voters, ...config.votersOutgoing])].sort().filter(hasEntry);
+        const holderNames = holders.length === 0 ? 'nobody' : holders.join(' ');
+        return `${member} acknowledges index ${index} of term ${term}, durable on ${holderNames} of ${describeVoters(config)}`;
       },
     };
   },

@@ -9,6 +9,7 @@ export const electionSafety: Invariant = {
   start(): CountingCheck {
     const leaders = new Map<number, { readonly member: string; readonly atUs: number }>();
     return {
+      // Counts as exercised only from the second election on.
       isOccasion: () => leaders.size > 0,
       after(event) {
         if (event.kind !== 'became-leader') return undefined;

@@ -8,6 +8,7 @@ export const equalHash: Invariant = {
   start(): CountingCheck {
     const hashes = new Map<number, { readonly hash: number; readonly member: string }>();
     return {
+      // Counts as exercised only if there is an earlier hash to compare with.
       isOccasion: (event) => event.kind === 'hashed' && hashes.has(event.revision),
       after(event) {
         if (event.kind !== 'hashed') return undefined;

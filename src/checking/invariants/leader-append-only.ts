@@ -11,7 +11,7 @@ export const leaderAppendOnly: Invariant = {
       isOccasion: ({ member }) => view.member(member).leads !== undefined,
       before(event) {
         const { leads, log, durableTerm } = view.member(event.member);
-        // Until its term is stored, the disk is still busy with the writes of a follower.
+        // `leads` is the term that it leads. Until that term is stored, the disk still completes its writes as a follower.
         if (leads === undefined || durableTerm < leads) return undefined;
         const who = (): string => `${event.member}, leader of term ${leads},`;
         if (event.kind === 'snapshot-stored') {

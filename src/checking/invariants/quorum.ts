@@ -1,13 +1,13 @@
 import type { VoterSet } from '../../model/etcd/index.js';
 
-/** Whether these members are a quorum: a majority of the voters, and also of any outgoing voters. Raft paper §6. */
-export function isQuorum({ voters, votersOutgoing }: VoterSet, has: (member: string) => boolean): boolean {
-  return isMajority(voters, has) && (votersOutgoing.length === 0 || isMajority(votersOutgoing, has));
+/** Whether the members that `isInSet` accepts are a quorum: a majority of the voters, and also of any outgoing voters. Raft paper §6. */
+export function isQuorum({ voters, votersOutgoing }: VoterSet, isInSet: (member: string) => boolean): boolean {
+  return isMajority(voters, isInSet) && (votersOutgoing.length === 0 || isMajority(votersOutgoing, isInSet));
 }
 
-function isMajority(voters: readonly string[], has: (member: string) => boolean): boolean {
+function isMajority(voters: readonly string[], isInSet: (member: string) => boolean): boolean {
   let count = 0;
-  for (const voter of voters) if (has(voter)) count++;
+  for (const voter of voters) if (isInSet(voter)) count++;
   return 2 * count > voters.length;
 }
 

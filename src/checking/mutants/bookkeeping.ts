@@ -9,7 +9,7 @@ class LeakyInflights extends Inflights {
   }
 }
 
-/** Bugs in how Raft keeps track of writes and messages in flight. They need settings that etcd does not use. */
+/** Seeded bugs in how Raft keeps track of writes and messages in flight. They need settings that etcd does not use. */
 export const bookkeepingMutants: readonly Mutant[] = [
   {
     name: 'async-write-aba',

@@ -4,7 +4,7 @@ import { etcdRules } from '../../model/raft/rules.js';
 import { type MemberId, NONE } from '../../model/raft/types.js';
 import { type Mutant, withDecisions, withRules, withVariant } from './mutant.js';
 
-/** Bugs in votes, terms and timeouts. */
+/** Seeded bugs in votes, terms and timeouts. */
 export const electionMutants: readonly Mutant[] = [
   {
     name: 'vote-not-persisted',
@@ -63,10 +63,11 @@ export const electionMutants: readonly Mutant[] = [
             return;
           }
           const key = `${message.term}/${message.from}`;
-          const others = jointIds(raw.raft.tracker.configuration.voters).filter(
+          const yetToVote = jointIds(raw.raft.tracker.configuration.voters).filter(
             (id) => id !== message.from && raw.raft.tracker.vote(id) === undefined,
           );
-          const from = counted.has(key) ? (others[0] ?? message.from) : message.from;
+          // The tracker keeps one vote per voter, so a duplicate is passed off as another voter's.
+          const from = counted.has(key) ? (yetToVote[0] ?? message.from) : message.from;
           counted.add(key);
           raw.step({ ...message, from: from as MemberId });
         },

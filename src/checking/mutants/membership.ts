@@ -3,7 +3,7 @@ import { etcdRules } from '../../model/raft/rules.js';
 import { type MemberId, NONE } from '../../model/raft/types.js';
 import { type Mutant, withDecisions, withRules } from './mutant.js';
 
-/** Bugs in configuration changes and leadership transfers. */
+/** Seeded bugs in configuration changes and leadership transfers. */
 export const membershipMutants: readonly Mutant[] = [
   {
     name: 'membership-change-of-2015',

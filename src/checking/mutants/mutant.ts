@@ -25,7 +25,7 @@ export interface Mutant {
   readonly client?: ClientMutation;
 }
 
-/** Replaces decisions that variants can replace too. */
+/** Replaces decisions through the public interface for protocol variants. */
 export function withVariant(decisions: VariantDecisions): MemberOverrides {
   return overridesOf({ decisions });
 }
@@ -36,7 +36,7 @@ export function withRules(rules: Partial<RaftRules>): MemberOverrides {
   return () => ({ rules: replaced });
 }
 
-/** Replaces some of a member's decisions. `decisions` is called for each process. */
+/** Replaces some of a member's decisions. `decisions` is called at each start of a member, so state that it keeps is per process. */
 export function withDecisions(decisions: () => Partial<MemberDecisions>): MemberOverrides {
   return () => ({ decisions: { ...etcdDecisions, ...decisions() } });
 }

@@ -4,7 +4,7 @@ import { normalEntry } from '../../model/raft/replication.js';
 import type { MemberId } from '../../model/raft/types.js';
 import { type Mutant, withDecisions, withRules, withVariant } from './mutant.js';
 
-/** Bugs in the log: appending, acknowledging, committing, and snapshots. */
+/** Seeded bugs in the log: appending, acknowledging, committing, and snapshots. */
 export const replicationMutants: readonly Mutant[] = [
   {
     name: 'commit-quorum-off-by-one',
@@ -88,7 +88,7 @@ export const replicationMutants: readonly Mutant[] = [
     name: 'acknowledges-its-last-index',
     source: 'Raft paper, figure 2: matchIndex covers only what the message has shown to match',
     property: 'Durable Acknowledgement',
-    // The last index from before the message replaced conflicting entries.
+    // Acknowledges the last index from before the message replaced conflicting entries.
     overrides: withDecisions(() => ({
       step: (raw, message) => {
         const last = raw.lastIndex;

@@ -18,7 +18,7 @@ const leaseClocksNeverRestarted: PatchingOverrides = () => ({
   },
 });
 
-/** Bugs in the store, in its watchers and leases, and in the life of a process. */
+/** Seeded bugs in the store, in its watchers and leases, and in the life of a process. */
 export const serverMutants: readonly Mutant[] = [
   {
     name: 'progress-before-events',

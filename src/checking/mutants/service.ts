@@ -1,10 +1,10 @@
 import type { WatchResponse } from '../../model/api/index.js';
 import { type Mutant, withDecisions, withRules, withVariant } from './mutant.js';
 
-/** Well below the longest TTL in a check. */
+/** The interval between lease checkpoints: well below the longest TTL in a check. */
 export const CHECKPOINT_US = 1_100_000;
 
-/** Bugs in reads, leases and watches, and in a client's choice of a member. */
+/** Seeded bugs in reads, leases and watches, and in a client's choice of a member. */
 export const serviceMutants: readonly Mutant[] = [
   {
     name: 'reads-served-locally',

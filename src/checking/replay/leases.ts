@@ -7,7 +7,7 @@ import type { ReplayedEntry, ReplayedLog } from './replayed-log.js';
 export interface EarlyEnd {
   readonly violation: Violation;
   readonly leaseId: number;
-  /** The grant or renewal whose response was not true. */
+  /** The grant or renewal whose response turned out to be wrong. */
   readonly operation: RecordedOperation;
   /** Undefined if a renewal was refused although the lease existed. */
   readonly revocation: ReplayedEntry | undefined;
@@ -28,14 +28,14 @@ export function judgeLeaseLives(
   const found: EarlyEnd[] = [];
   /** When a client learned of each lease. */
   const grantedUs = new Map<number, number>();
-  const requested = new Set<object>(records.map(({ request }) => request));
+  const clientRequests = new Set<object>(records.map(({ request }) => request));
   for (const operation of records) {
     const { client, request, outcome, invokedUs, returnedUs = 0 } = operation;
     const isGrant = request.kind === 'lease-grant';
     if (outcome?.kind !== 'lease' || !(isGrant || request.kind === 'lease-keep-alive')) continue;
     const { leaseId, ttlSec, header } = outcome;
-    const own = entriesOfLease(log, leaseId);
-    if (own.filter(({ command }) => command.kind === 'lease-grant').length !== 1) continue;
+    const leaseEntries = entriesOfLease(log, leaseId);
+    if (leaseEntries.filter(({ command }) => command.kind === 'lease-grant').length !== 1) continue;
     if (isGrant) grantedUs.set(leaseId, returnedUs);
     const report = (text: string, revocation?: ReplayedEntry): void => {
       const atUs = Math.max(returnedUs, revocation?.atUs ?? 0);
@@ -46,18 +46,21 @@ export function judgeLeaseLives(
         revocation,
       });
     };
-    const end = own.find(({ command }) => command.kind === 'lease-revoke');
+    const revokeEntry = leaseEntries.find(({ command }) => command.kind === 'lease-revoke');
     if (ttlSec <= 0) {
-      const exists = (grantedUs.get(leaseId) ?? invokedUs) < invokedUs && (end === undefined || end.atUs > returnedUs);
+      const exists =
+        (grantedUs.get(leaseId) ?? invokedUs) < invokedUs &&
+        (revokeEntry === undefined || revokeEntry.atUs > returnedUs);
       if (exists) report(`${client} is told that lease ${leaseId} is gone, though it was not revoked`);
-    } else if (isGrant || !own.some(({ command }) => command.kind === 'lease-checkpoint')) {
+    } else if (isGrant || !leaseEntries.some(({ command }) => command.kind === 'lease-checkpoint')) {
       countOccasions(occasions, 'Lease Lives Its Time');
-      if (end === undefined || requested.has(end.command)) continue;
-      const earlyUs = invokedUs + ttlSec * 1e6 - end.atUs;
+      // Requests reach the log by reference, so a revocation that is no client's request is an expiry.
+      if (revokeEntry === undefined || clientRequests.has(revokeEntry.command)) continue;
+      const earlyUs = invokedUs + ttlSec * 1e6 - revokeEntry.atUs;
       if (earlyUs <= 0) continue;
       report(
         `lease ${leaseId} expires ${milliseconds(earlyUs)} early: ${client} got ${ttlSec} s for it at ${milliseconds(invokedUs)}`,
-        end,
+        revokeEntry,
       );
     }
   }

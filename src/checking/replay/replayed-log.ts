@@ -36,7 +36,7 @@ export const WITH_REVISIONS = { hasRevisions: true };
  * It shows which writes without a response took effect, and in which order, so that a history can be judged without a search.
  */
 export class ReplayedLog {
-  /** Those with a command. */
+  /** The entries with a command: no empty ones, and no configuration changes. */
   readonly entries: ReplayedEntry[] = [];
   /** `states[i]` is the state before `entries[i]`. The last is the present one. */
   readonly states: ReplayedState[] = [
@@ -55,7 +55,7 @@ export class ReplayedLog {
     return this.states.at(-1)!;
   }
 
-  /** Takes an entry that some member applies. */
+  /** Executes an entry when the first member applies it; later calls for its index are ignored. */
   add({ index, term, type, data }: Entry, atUs: number): void {
     if (index <= this.lastIndex) return;
     this.lastIndex = index;

@@ -40,7 +40,7 @@ export function judgeResponses(
 ): WrongResponse[] {
   const found: WrongResponse[] = [];
   /** The operations that showed a newer state than all before them, with its position in `log.states`. */
-  const newest: { readonly operation: Ended; readonly position: number }[] = [];
+  const highWaterMarks: { readonly operation: Ended; readonly position: number }[] = [];
   for (const operation of records as readonly Ended[]) {
     const { request, outcome, invokedUs, returnedUs } = operation;
     const isWrite = isMutation(request);
@@ -58,14 +58,18 @@ export function judgeResponses(
     if (problem !== undefined) report(problem);
     if (outcome.kind === 'error' && !STATE_ERRORS.includes(outcome.text)) continue;
     if (isLinearizable || isStale(request)) countOccasions(occasions, property);
-    const before = isLinearizable
-      ? newest[countWhile(newest, (each) => each.operation.returnedUs < invokedUs) - 1]
+    const lowerBound = isLinearizable
+      ? highWaterMarks[countWhile(highWaterMarks, (each) => each.operation.returnedUs < invokedUs) - 1]
       : undefined;
-    const position = isWrite ? placeWrite(operation, log) : placeRead(operation, log, before?.position ?? 0);
+    const position = isWrite ? placeWrite(operation, log) : placeRead(operation, log, lowerBound?.position ?? 0);
     if (position !== undefined) {
-      if (isLinearizable && position > (newest.at(-1)?.position ?? 0)) newest.push({ operation, position });
+      if (isLinearizable && position > (highWaterMarks.at(-1)?.position ?? 0))
+        highWaterMarks.push({ operation, position });
     } else if (!isWrite && placeRead(operation, log, 0) !== undefined) {
-      report('the second operation began after the first had returned, but shows an older state', before!.operation);
+      report(
+        'the second operation began after the first had returned, but shows an older state',
+        lowerBound!.operation,
+      );
     } else report(whyWrong(operation, log));
   }
   return found;
@@ -74,15 +78,15 @@ export function judgeResponses(
 /** What is wrong with whether, or how often, a write got into the log. */
 function admissionProblem(operation: Ended, { entries }: ReplayedLog): string | undefined {
   const { request, outcome } = operation;
-  // clientv3 repeats these.
+  // clientv3 retries these, so they may be in the log more than once.
   if (request.kind === 'lease-grant' || request.kind === 'lease-revoke') return undefined;
-  const own = entries.filter(({ command }) => command === request);
-  if (own.length > 1) return `this write is in the log ${own.length} times`;
-  if (certaintyOf(operation) === 'did-not-happen' && own.some(({ error }) => error === undefined)) {
+  const ownEntries = entries.filter(({ command }) => command === request);
+  if (ownEntries.length > 1) return `this write is in the log ${ownEntries.length} times`;
+  if (certaintyOf(operation) === 'did-not-happen' && ownEntries.some(({ error }) => error === undefined)) {
     return 'this write was refused, but by the log it succeeds';
   }
   if (request.kind === 'txn' && [request.success, request.failure].some(writesKeyTwice)) {
-    return own.length > 0 ? 'this transaction writes a key twice, but was accepted' : undefined;
+    return ownEntries.length > 0 ? 'this transaction writes a key twice, but was accepted' : undefined;
   }
   return outcome.kind === 'error' && outcome.text === ETCD_ERRORS.duplicateKey.text
     ? 'this write has no duplicate key'
@@ -102,7 +106,7 @@ function placeWrite(operation: Ended, log: ReplayedLog): number | undefined {
   const { entries, states } = log;
   const grantedId =
     request.kind === 'lease-grant' && (request.leaseId || (outcome.kind === 'lease' && outcome.leaseId));
-  for (let i = appliedBy(log, invokedUs - 1), end = appliedBy(log, returnedUs); i < end; i++) {
+  for (let i = countAppliedBy(log, invokedUs - 1), end = countAppliedBy(log, returnedUs); i < end; i++) {
     const { command, error } = entries[i]!;
     if (command.kind === 'lease-grant' ? command.leaseId !== grantedId : command !== request) continue;
     if (error === undefined ? fits(operation, states[i]!, states[i + 1]!) : isError(outcome, error.text)) return i + 1;
@@ -113,7 +117,7 @@ function placeWrite(operation: Ended, log: ReplayedLog): number | undefined {
 /** The position of the first state, from `from` on, that the read may have seen. */
 function placeRead(operation: Ended, log: ReplayedLog, from: number): number | undefined {
   const { request, outcome, returnedUs } = operation;
-  for (let i = from, last = appliedBy(log, returnedUs); i <= last; i++) {
+  for (let i = from, last = countAppliedBy(log, returnedUs); i <= last; i++) {
     const state = log.states[i]!;
     const error = readError(request, state);
     if (error === undefined ? fits(operation, state, state) : isError(outcome, error)) return i;
@@ -125,7 +129,7 @@ function readError(request: Request, state: ReplayedState): string | undefined {
   return request.kind === 'range' || request.kind === 'txn' ? refusalOf(request, state)?.text : undefined;
 }
 
-function appliedBy({ entries }: ReplayedLog, timeUs: number): number {
+function countAppliedBy({ entries }: ReplayedLog, timeUs: number): number {
   return countWhile(entries, ({ atUs }) => atUs <= timeUs);
 }
 

@@ -20,41 +20,45 @@ export function judgeWatchesByLog(
 function judgeWatch(watch: RecordedWatch, log: ReplayedLog, occasions: Occasions): Violation[] {
   const { client, name, observations } = watch;
   const found: Violation[] = [];
-  const own = log.events.filter(({ kv }) => coversKey(kv.key, watch));
+  const watchedEvents = log.events.filter(({ kv }) => coversKey(kv.key, watch));
   let resumedFrom: number | undefined;
-  for (const seen of observations) {
-    const blame = (property: string, text: string): void => {
-      found.push({ property, atUs: seen.atUs, member: client, text: `watch ${name} of ${client}: ${text}` });
+  for (const observation of observations) {
+    const report = (property: string, text: string): void => {
+      found.push({ property, atUs: observation.atUs, member: client, text: `watch ${name} of ${client}: ${text}` });
     };
-    if (seen.kind === 'progress') countOccasions(occasions, 'Watch Bookmarkable');
-    if (seen.kind === 'resumed') resumedFrom = seen.fromRevision;
-    if (seen.kind === 'canceled' && coversKey(watch.key, watch)) {
-      const isCompacted = log.states.some(({ compactRevision }) => compactRevision === seen.compactRevision);
+    if (observation.kind === 'progress') countOccasions(occasions, 'Watch Bookmarkable');
+    if (observation.kind === 'resumed') resumedFrom = observation.fromRevision;
+    // A range that does not cover its own start is empty, and its cancellation is not judged.
+    if (observation.kind === 'canceled' && coversKey(watch.key, watch)) {
+      const isCompacted = log.states.some(({ compactRevision }) => compactRevision === observation.compactRevision);
       const next = nextRevisionOf(watch);
-      if (!isCompacted || next >= seen.compactRevision) {
-        blame(
+      if (!isCompacted || next >= observation.compactRevision) {
+        report(
           'Watch Resumable',
-          `is canceled for a compaction at revision ${seen.compactRevision}, which has not removed revision ${next}`,
+          `is canceled for a compaction at revision ${observation.compactRevision}, which has not removed revision ${next}`,
         );
       }
     }
-    if (seen.kind !== 'events') continue;
+    if (observation.kind !== 'events') continue;
     if (resumedFrom !== undefined) {
       countOccasions(occasions, 'Watch Resumable');
-      const due = own.find(({ kv }) => kv.modRevision >= resumedFrom!);
-      if (due !== undefined && due.kv.modRevision !== seen.events[0]?.kv.modRevision)
-        blame('Watch Resumable', `does not resume with ${describeEvent(due)}`);
+      const expected = watchedEvents.find(({ kv }) => kv.modRevision >= resumedFrom!);
+      if (expected !== undefined && expected.kv.modRevision !== observation.events[0]?.kv.modRevision)
+        report('Watch Resumable', `does not resume with ${describeEvent(expected)}`);
       resumedFrom = undefined;
     }
     for (const property of ['Watch Ordered', 'Watch Unique', 'Watch Reliable'])
-      countOccasions(occasions, property, seen.events.length);
-    for (const event of seen.events) {
-      const ofRevision = own.filter(({ kv }) => kv.modRevision === event.kv.modRevision);
+      countOccasions(occasions, property, observation.events.length);
+    for (const event of observation.events) {
+      const ofRevision = watchedEvents.filter(({ kv }) => kv.modRevision === event.kv.modRevision);
       if (ofRevision.length > 1) countOccasions(occasions, 'Watch Atomic');
-      const real = ofRevision.find(({ type, kv }) => type === event.type && isSame(kv, event.kv));
-      if (real === undefined) blame('Watch Reliable', `${describeEvent(event)} is not as in the log`);
-      else if (!isSame(event.previous, watch.previousKv ? real.previous : undefined) && !hasLostPrevious(event, log)) {
-        blame('Watch Reliable', `${describeEvent(event)} has the wrong previous value`);
+      const logged = ofRevision.find(({ type, kv }) => type === event.type && isSame(kv, event.kv));
+      if (logged === undefined) report('Watch Reliable', `${describeEvent(event)} is not as in the log`);
+      else if (
+        !isSame(event.previous, watch.previousKv ? logged.previous : undefined) &&
+        !hasLostPrevious(event, log)
+      ) {
+        report('Watch Reliable', `${describeEvent(event)} has the wrong previous value`);
       }
     }
   }
@@ -81,10 +85,10 @@ function isSame(a: KeyValue | undefined, b: KeyValue | undefined): boolean {
 /** The first revision that a watch has not seen; 0 if it starts at its creation, and that is still to come. */
 function nextRevisionOf({ startRevision = 0, observations }: RecordedWatch): number {
   let next = startRevision;
-  for (const seen of observations) {
-    if (seen.kind === 'created') next ||= seen.revision + 1;
-    if (seen.kind === 'progress') next = Math.max(next, seen.revision + 1);
-    if (seen.kind === 'events') next = Math.max(next, (seen.events.at(-1)?.kv.modRevision ?? 0) + 1);
+  for (const observation of observations) {
+    if (observation.kind === 'created') next ||= observation.revision + 1;
+    if (observation.kind === 'progress') next = Math.max(next, observation.revision + 1);
+    if (observation.kind === 'events') next = Math.max(next, (observation.events.at(-1)?.kv.modRevision ?? 0) + 1);
   }
   return next;
 }
