@@ -3,9 +3,9 @@ import type { Backend } from '../backend.js';
 import type { ProcessContext } from '../context.js';
 import { ETCD_RELEASES, patchOf } from '../release.js';
 
-/** How many versions etcd looks at before it lets others at the database, and for how long. Source: storage/mvcc. */
-const BATCH = 1000;
-/** Source: storage/mvcc (defaultCompactionSleepInterval). */
+/** How many versions etcd scans before it releases the backend's lock. Source: storage/mvcc. */
+const BATCH_VERSIONS = 1000;
+/** The pause between two batches. Source: storage/mvcc (defaultCompactionSleepInterval). */
 const PAUSE_US = 10_000;
 
 export interface CompactorParts extends Pick<ProcessContext, 'simulator' | 'program' | 'config' | 'metrics' | 'file'> {
@@ -55,18 +55,19 @@ export class Compactor {
   private *run(): Process {
     const { simulator, program, config, file, backend } = this.parts;
     const hasTicker = ETCD_RELEASES[config.version].compactsByTickerIn.includes(patchOf(config));
-    let tickUs = simulator.nowUs;
+    let nextBatchUs = simulator.nowUs;
     while (file.isCompacting) {
       yield* wait<void>((done) => backend.hold(done));
-      const step = file.sweep(BATCH);
+      const step = file.sweep(BATCH_VERSIONS);
       yield* wait<void>((done) => program.run(config.cpu.compactUs * step.scanned, done, undefined));
       // The last batch is committed with whatever comes next.
       if (!step.isOver) yield* wait<void>((done) => backend.commitHeld(step.rewrittenPages, done));
       backend.release();
       if (step.isOver) continue;
-      // A ticker's tick is already waiting after a slow batch. Others then get the database once between two batches.
-      tickUs = hasTicker ? Math.max(tickUs + PAUSE_US, simulator.nowUs) : simulator.nowUs + PAUSE_US;
-      yield* sleep(simulator, tickUs - simulator.nowUs);
+      // Some releases pace batches with a ticker instead of a sleep. After a slow batch its tick is already due, so
+      // others get the lock only once before the next batch.
+      nextBatchUs = hasTicker ? Math.max(nextBatchUs + PAUSE_US, simulator.nowUs) : simulator.nowUs + PAUSE_US;
+      yield* sleep(simulator, nextBatchUs - simulator.nowUs);
       yield* wait<void>((done) => program.run(0, done, undefined));
     }
   }

@@ -14,10 +14,10 @@ const FIXED_PAGES = 5;
 /** etcd writes defragmented data in transactions of this many entries. Source: backend.go, defragLimit. */
 export const DEFRAGMENTATION_BATCH = 10_000;
 
-/** More changes than one revision has. A power of 2, so that their order survives rounding. */
+/** A version is ordered by `revision + subRevision / MAX_CHANGES`. A power of 2 keeps that fraction exact. */
 const MAX_CHANGES = 2 ** 24;
 
-/** Outdated versions without a trace in the store: all revisions of a range, of the same size. */
+/** The old versions of a prefilled database, which exist only in the file: one of `bytes` per revision, `to` included. */
 interface OutdatedRange {
   readonly from: number;
   readonly to: number;
@@ -82,11 +82,11 @@ export class DatabaseFile {
     return this.sweeps.length > 0;
   }
 
-  /** @param place among the changes of its revision, from 0 */
-  write(kv: KeyValue, place = 0): void {
+  /** @param subRevision its position among the changes of its revision, from 0 */
+  write(kv: KeyValue, subRevision = 0): void {
     const { writes } = this;
     const bytes = ENTRY_OVERHEAD_BYTES + keyValueBytes(kv);
-    this.leaves.append(kv.modRevision + place / MAX_CHANGES, bytes);
+    this.leaves.append(kv.modRevision + subRevision / MAX_CHANGES, bytes);
     writes.versions++;
     writes.bytes += bytes;
     if (kv.version === 1 && kv.leaseId === 0) writes.createdBytes += bytes;
@@ -106,7 +106,7 @@ export class DatabaseFile {
     this.heldPages = 0;
   }
 
-  /** @param replacedPages that this commit writes again, elsewhere in the file */
+  /** Updates the file's size. @param replacedPages how many pages this commit copies on write */
   commit(replacedPages = 0): void {
     if (this.readers > 0) this.heldPages += replacedPages;
     const leavesBefore = this.leaves.leaves;
@@ -120,15 +120,15 @@ export class DatabaseFile {
   /** Remembers what a compaction up to this revision has to delete. `sweep` does it. */
   compact(upTo: number, outdated: readonly KeyValue[]): void {
     const { from, to, bytes } = this.prefilledHistory;
-    const old = Math.max(Math.min(to, upTo) - from + 1, 0);
-    this.prefilledHistory = { from: from + old, to, bytes };
+    const prefilledCount = Math.max(Math.min(to, upTo) - from + 1, 0);
+    this.prefilledHistory = { from: from + prefilledCount, to, bytes };
     const sorted = [...outdated].sort((a, b) => a.modRevision - b.modRevision);
-    const revisions = new Float64Array(old + sorted.length);
-    const sizes = new Uint32Array(old + sorted.length).fill(bytes, 0, old);
-    for (let i = 0; i < old; i++) revisions[i] = from + i;
+    const revisions = new Float64Array(prefilledCount + sorted.length);
+    const sizes = new Uint32Array(prefilledCount + sorted.length).fill(bytes, 0, prefilledCount);
+    for (let i = 0; i < prefilledCount; i++) revisions[i] = from + i;
     sorted.forEach((kv, i) => {
-      revisions[old + i] = kv.modRevision;
-      sizes[old + i] = ENTRY_OVERHEAD_BYTES + keyValueBytes(kv);
+      revisions[prefilledCount + i] = kv.modRevision;
+      sizes[prefilledCount + i] = ENTRY_OVERHEAD_BYTES + keyValueBytes(kv);
     });
     this.sweeps = [...this.sweeps, { outdated: { revisions, bytes: sizes }, upTo, revision: 0, next: 0 }];
   }
@@ -151,7 +151,7 @@ export class DatabaseFile {
     this.leaves.close(leaf);
   }
 
-  /** Ends what `addLeaf` began. The rest of the size is free pages. */
+  /** Completes a prefilled file after the last `addLeaf`. What the leaves do not use of `sizeBytes` is free pages. */
   prefilled({ sizeBytes, outdated }: { readonly sizeBytes: number; readonly outdated: OutdatedRange }): void {
     this.prefilledHistory = outdated;
     this.commit();

@@ -6,7 +6,7 @@ const MIN_PER_LEAF = 2;
 /** etcd fills leaves to nine tenths, because it writes keys in ascending order. Source: backend/batch_tx.go, unsafePut. */
 const FILLED_BYTES = 0.9 * PAGE_BYTES;
 /** A leaf with less than this is merged with its neighbour. Source: node.go, rebalance, at the default fill percentage. */
-const MERGED_BYTES = PAGE_BYTES / 4;
+const MERGE_BELOW_BYTES = PAGE_BYTES / 4;
 
 /** Versions that a compaction is going to delete, in the order of their revisions. */
 interface Outdated {
@@ -30,7 +30,7 @@ export interface Sweep {
   readonly upTo: number;
   /** The first revision that it has not looked at. */
   readonly revision: number;
-  /** The first outdated version that it has not deleted. */
+  /** The index in `outdated` of the first version that it has not deleted. */
   readonly next: number;
 }
 
@@ -50,7 +50,7 @@ export interface SweepStep {
  * database of many gigabytes fits into a few megabytes.
  */
 export class LeafPages {
-  /** Closed leaves. No version is added to them any more. */
+  /** The number of closed leaves, to which nothing is appended any more. The four arrays hold their `Leaf` fields. */
   private length = 0;
   private firstRevisions = new Float64Array(64);
   private counts = new Uint16Array(64);
@@ -94,29 +94,29 @@ export class LeafPages {
     const pagesBefore = this.closedPages;
     const sizes = this.openBytes;
     let from = 0;
-    let left = this.openTotalBytes;
-    while (sizes.length - from > MAX_UNSPLIT && PAGE_HEADER_BYTES + left >= PAGE_BYTES) {
+    let remainingBytes = this.openTotalBytes;
+    while (sizes.length - from > MAX_UNSPLIT && PAGE_HEADER_BYTES + remainingBytes >= PAGE_BYTES) {
       let bytes = 0;
       let to = from;
       for (; to < sizes.length - MIN_PER_LEAF; to++) {
-        const next = bytes + sizes[to]!;
-        if (to - from >= MIN_PER_LEAF && PAGE_HEADER_BYTES + next > FILLED_BYTES) break;
-        bytes = next;
+        const bytesWithNext = bytes + sizes[to]!;
+        if (to - from >= MIN_PER_LEAF && PAGE_HEADER_BYTES + bytesWithNext > FILLED_BYTES) break;
+        bytes = bytesWithNext;
       }
       this.close({ revision: this.openRevisions[from]!, count: to - from, bytes, pages: pagesFor(bytes) });
-      left -= bytes;
+      remainingBytes -= bytes;
       from = to;
     }
     if (from === 0) return 0;
     this.openRevisions = this.openRevisions.slice(from);
     this.openBytes = sizes.slice(from);
-    this.openTotalBytes = left;
+    this.openTotalBytes = remainingBytes;
     return this.closedPages - pagesBefore;
   }
 
   /** Adds a leaf as it is. */
   close(leaf: Leaf): void {
-    if (this.length === this.counts.length || this.isBorrowed) this.moveTo(2 * this.length + 64);
+    if (this.length === this.counts.length || this.isBorrowed) this.reallocate(2 * this.length + 64);
     const i = this.length++;
     this.firstRevisions[i] = leaf.revision;
     this.counts[i] = leaf.count;
@@ -140,7 +140,7 @@ export class LeafPages {
   /** Scans the versions from `sweep.revision` on, about `limit` of them, and deletes those that are outdated. */
   sweep(sweep: Sweep, limit: number): SweepStep {
     const { outdated, upTo } = sweep;
-    if (this.isLent || this.isBorrowed) this.moveTo(this.counts.length);
+    if (this.isLent || this.isBorrowed) this.reallocate(this.counts.length);
     if (this.openRevisions.length > 0 && this.openRevisions[0]! < upTo + 1) this.closeAll();
     let { next } = sweep;
     let leaf = this.leafAt(sweep.revision);
@@ -148,13 +148,13 @@ export class LeafPages {
     let scanned = 0;
     let rewrittenPages = 0;
     for (; scanned < limit && leaf < this.length && this.firstRevisions[leaf]! < upTo + 1; leaf++) {
-      const until = leaf + 1 < this.length ? this.firstRevisions[leaf + 1]! : Number.POSITIVE_INFINITY;
+      const nextLeafRevision = leaf + 1 < this.length ? this.firstRevisions[leaf + 1]! : Number.POSITIVE_INFINITY;
       scanned += this.counts[leaf]!;
       const from = next;
       // Of a revision that changed more keys than one leaf has, each leaf takes its share.
-      const most = Math.min(from + this.counts[leaf]!, outdated.revisions.length);
+      const maxNext = Math.min(from + this.counts[leaf]!, outdated.revisions.length);
       let bytes = 0;
-      while (next < most && outdated.revisions[next]! < until) bytes += outdated.bytes[next++]!;
+      while (next < maxNext && outdated.revisions[next]! < nextLeafRevision) bytes += outdated.bytes[next++]!;
       if (next > from) rewrittenPages += this.shrink(leaf, { count: next - from, bytes, neighbour });
       if (this.counts[leaf]! > 0) neighbour = leaf;
     }
@@ -179,7 +179,7 @@ export class LeafPages {
     return copy;
   }
 
-  /** The closed leaves are copied when one of the two changes them. */
+  /** Copy on write: both share the arrays of closed leaves until one changes them. */
   copy(): LeafPages {
     const copy = new LeafPages();
     this.isLent = true;
@@ -198,14 +198,21 @@ export class LeafPages {
   }
 
   /** @returns how many pages are written again */
-  private shrink(leaf: number, gone: { readonly count: number; readonly bytes: number; readonly neighbour: number }) {
-    const count = Math.max(this.counts[leaf]! - gone.count, 0);
-    const bytes = count === 0 ? 0 : Math.max(this.usedBytes[leaf]! - gone.bytes, 0);
+  private shrink(
+    leaf: number,
+    deleted: { readonly count: number; readonly bytes: number; readonly neighbour: number },
+  ) {
+    const count = Math.max(this.counts[leaf]! - deleted.count, 0);
+    const bytes = count === 0 ? 0 : Math.max(this.usedBytes[leaf]! - deleted.bytes, 0);
     this.closedVersions -= this.counts[leaf]! - count;
-    const isMerged = count > 0 && bytes < MERGED_BYTES && gone.neighbour >= 0;
+    const isMerged = count > 0 && bytes < MERGE_BELOW_BYTES && deleted.neighbour >= 0;
     if (!isMerged) return this.resize(leaf, count, bytes);
     this.resize(leaf, 0, 0);
-    return this.resize(gone.neighbour, this.counts[gone.neighbour]! + count, this.usedBytes[gone.neighbour]! + bytes);
+    return this.resize(
+      deleted.neighbour,
+      this.counts[deleted.neighbour]! + count,
+      this.usedBytes[deleted.neighbour]! + bytes,
+    );
   }
 
   private resize(leaf: number, count: number, bytes: number): number {
@@ -243,7 +250,7 @@ export class LeafPages {
   }
 
   /** Gives this its own arrays, with room for this many leaves. */
-  private moveTo(capacity: number): void {
+  private reallocate(capacity: number): void {
     const { length } = this;
     this.firstRevisions = filled(new Float64Array(capacity), this.firstRevisions.subarray(0, length));
     this.counts = filled(new Uint16Array(capacity), this.counts.subarray(0, length));

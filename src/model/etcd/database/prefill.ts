@@ -16,12 +16,15 @@ export interface Prefill {
   readonly freeRatio: number;
   /** The prefix of all keys. */
   readonly prefix: string;
-  /** Keys of several kinds, in the order of their prefixes. The metrics above are those of all together. */
+  /** Keys of several kinds, in the order of their prefixes. The fields above are then the totals. */
   readonly parts?: readonly Prefill[];
 }
 
 /** How much of its last page a leaf leaves empty, on average. */
 const EMPTY_SHARE = 0.2;
+
+/** An empty store has revision 1. */
+const FIRST_WRITE = 2;
 
 /** The keys of a prefilled database. The values are as large as the file has room for. */
 export function groupOf(prefill: Prefill): KeyGroup {
@@ -44,13 +47,13 @@ export function prefillOf(prefix: string, groups: readonly KeyGroup[], freeRatio
 /** The initial state of each member with such a database. */
 export function prefilledState(prefill: Prefill): StateSnapshot {
   const groups = (prefill.parts ?? [prefill]).map(groupOf);
-  const store = MvccStore.populated({ groups, firstRevision: 2 + prefill.history });
+  const store = MvccStore.populated({ groups, firstRevision: FIRST_WRITE + prefill.history });
   const state = { store: store.snapshot(), leases: [], alarms: [], file: prefilledFile(prefill) };
   store.close();
   return state;
 }
 
-/** Negative if the file has no room for this many keys. */
+/** The value size that fills the file. Negative if the file has no room for this many keys. */
 export function valueBytes(prefill: Prefill): number {
   return leafShape(prefill).entryBytes - entryBytesOf(prefill, 0);
 }
@@ -70,28 +73,28 @@ function entryBytesOf(keys: Pick<KeyGroup, 'prefix' | 'keys'>, valueBytes: numbe
 function prefilledFile({ parts, ...whole }: Prefill): DatabaseFile {
   const { history, sizeBytes } = whole;
   const file = new DatabaseFile();
-  let first = 2;
+  let firstRevision = FIRST_WRITE;
   for (const part of parts ?? [whole]) {
     const { entryBytes, pages, versions } = leafShape(part);
     const total = part.keys + part.history;
     for (let i = 0, written = 0; written < total; i++) {
       const end = Math.min(Math.max(Math.floor((i + 1) * versions), written + 1), total);
-      const own = Math.max(Math.floor((i + 1) * pages) - Math.floor(i * pages), 1);
+      const leafPages = Math.max(Math.floor((i + 1) * pages) - Math.floor(i * pages), 1);
       file.addLeaf({
-        revision: first + written,
+        revision: firstRevision + written,
         count: end - written,
         bytes: entryBytes * (end - written),
-        pages: own,
+        pages: leafPages,
       });
       written = end;
     }
-    first += total;
+    firstRevision += total;
   }
-  file.prefilled({ sizeBytes, outdated: { from: 2, to: 1 + history, bytes: leafShape(whole).entryBytes } });
+  file.prefilled({ sizeBytes, outdated: { from: FIRST_WRITE, to: 1 + history, bytes: leafShape(whole).entryBytes } });
   return file;
 }
 
-/** The average leaf: fractions, of which whole leaves are made in turn. bbolt puts at least two versions into each. */
+/** The average leaf, in fractions that `prefilledFile` rounds cumulatively. bbolt puts at least two versions into a leaf. */
 function leafShape({ sizeBytes, keys, history, freeRatio }: Prefill) {
   const bytesPerVersion = (sizeBytes * (1 - freeRatio) * (1 - BRANCH_SHARE)) / (keys + history);
   const versions = Math.max(PAGE_BYTES / bytesPerVersion, 2);

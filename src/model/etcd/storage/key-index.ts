@@ -17,9 +17,9 @@ export class KeyIndex {
   /** No block is empty. */
   private readonly blocks: KeyRecord[][] = [];
   /** Records that are not in the blocks yet, in any order. */
-  private waiting: KeyRecord[] = [];
+  private unsorted: KeyRecord[] = [];
 
-  /** Keys without a record so far. */
+  /** The keys of a prefilled database that were never written. They have no record, only a position in key order. */
   private readonly untouched: Untouched | undefined;
 
   /** @param records in ascending order of their keys */
@@ -48,56 +48,62 @@ export class KeyIndex {
     if (record === undefined) {
       record = new KeyRecord(key, this.untouched?.take(key));
       this.byKey.set(key, record);
-      this.waiting.push(record);
+      this.unsorted.push(record);
     }
     return record;
   }
 
   delete(key: string): void {
     if (!this.byKey.delete(key)) return;
-    this.settle();
-    const at = this.blockOf(key);
-    const block = this.blocks[at]!;
+    this.sortIntoBlocks();
+    const blockIndex = this.blockOf(key);
+    const block = this.blocks[blockIndex]!;
     block.splice(lowerBound(block, key), 1);
-    if (block.length === 0) this.blocks.splice(at, 1);
+    if (block.length === 0) this.blocks.splice(blockIndex, 1);
   }
 
   /**
    * Visits the records with `start` <= key < `end` in order, to read them. Without `end`, there is no upper limit.
    *
-   * @param countsAt returns a revision once the visitor only counts the keys that exist at it. Untouched keys are left out from then on.
-   * @returns how many of those that were left out exist at that revision
+   * @param countOnlyRevision returns undefined while the caller needs records, and the revision of its read once it only
+   *   needs a count. From then on, untouched keys are counted instead of visited.
+   * @returns how many of the skipped keys exist at that revision
    */
-  scan({ start, end }: KeyRange, visit: (record: KeyRecord) => void, countsAt?: () => number | undefined): number {
+  scan(
+    { start, end }: KeyRange,
+    visit: (record: KeyRecord) => void,
+    countOnlyRevision?: () => number | undefined,
+  ): number {
     const { untouched } = this;
-    let next = untouched?.countBefore(start) ?? 0;
-    const last = (end === undefined ? untouched?.keys : untouched?.countBefore(end)) ?? 0;
-    let leftOut = 0;
-    const visitTo = (number: number): void => {
-      for (; next < number; next++) {
-        const revision = countsAt?.();
+    // Merges two sorted sequences: the records, and the untouched keys from `position` to `endPosition`.
+    let position = untouched?.countBefore(start) ?? 0;
+    const endPosition = (end === undefined ? untouched?.keys : untouched?.countBefore(end)) ?? 0;
+    let skipped = 0;
+    const visitUntouchedBefore = (stopPosition: number): void => {
+      for (; position < stopPosition; position++) {
+        const revision = countOnlyRevision?.();
         if (revision !== undefined) {
-          leftOut = untouched!.count({ from: next, to: last, revision });
-          next = last;
+          skipped = untouched!.count({ from: position, to: endPosition, revision });
+          position = endPosition;
           return;
         }
-        const kv = untouched!.at(next);
+        const kv = untouched!.at(position);
         if (kv !== undefined) visit(new KeyRecord(kv.key, kv));
       }
     };
     this.scanOwn(start, end, (record) => {
-      if (next < last) visitTo(untouched!.countBefore(record.key));
+      if (position < endPosition) visitUntouchedBefore(untouched!.countBefore(record.key));
       visit(record);
     });
-    visitTo(last);
-    return leftOut;
+    visitUntouchedBefore(endPosition);
+    return skipped;
   }
 
   /** Visits only keys that have a record of their own. */
   scanOwn(start: string, end: string | undefined, visit: (record: KeyRecord) => void): void {
-    this.settle();
-    let at = this.blockOf(start);
-    let block = this.blocks[at];
+    this.sortIntoBlocks();
+    let blockIndex = this.blockOf(start);
+    let block = this.blocks[blockIndex];
     let i = block === undefined ? 0 : lowerBound(block, start);
     while (block !== undefined) {
       const last = block[block.length - 1]!;
@@ -111,22 +117,22 @@ export class KeyIndex {
         }
         return;
       }
-      block = this.blocks[++at];
+      block = this.blocks[++blockIndex];
       i = 0;
     }
   }
 
-  private settle(): void {
-    if (this.waiting.length === 0) return;
+  private sortIntoBlocks(): void {
+    if (this.unsorted.length === 0) return;
     // In ascending order, neighbours go to the same block, which is then still in the CPU's cache.
-    if (this.waiting.length > 1) this.waiting.sort((a, b) => (a.key < b.key ? -1 : 1));
-    for (const record of this.waiting) this.insert(record);
-    this.waiting = [];
+    if (this.unsorted.length > 1) this.unsorted.sort((a, b) => (a.key < b.key ? -1 : 1));
+    for (const record of this.unsorted) this.insert(record);
+    this.unsorted = [];
   }
 
   private insert(record: KeyRecord): void {
-    const at = this.blockOf(record.key);
-    const block = this.blocks[at];
+    const blockIndex = this.blockOf(record.key);
+    const block = this.blocks[blockIndex];
     if (block === undefined) {
       this.blocks.push([record]);
       return;
@@ -135,7 +141,7 @@ export class KeyIndex {
     // Keys often arrive in ascending order, and then there is nothing to search or shift.
     if (last.key < record.key) block.push(record);
     else block.splice(lowerBound(block, record.key), 0, record);
-    if (block.length > BLOCK_MAX) this.blocks.splice(at + 1, 0, block.splice(BLOCK_MAX / 2));
+    if (block.length > BLOCK_MAX) this.blocks.splice(blockIndex + 1, 0, block.splice(BLOCK_MAX / 2));
   }
 
   /** The block where the key belongs: the last one that starts at or before it. */
