@@ -42,21 +42,22 @@ export const checkPerf = workload({
   },
   start(env, { load }) {
     const { simulator } = env;
-    const { perSec, clients: count } = LOADS[load];
-    const clients = Array.from({ length: count }, (_, i) => env.programs[0]!.newClient(`check-perf/${i + 1}`));
-    const written = new Fifo<number>();
-    const idle = new Fifo<(write: number | undefined) => void>();
-    let isOver = false;
-    /** Continues the loop that makes the writes, if it waits for room. */
-    let hasRoom: (() => void) | undefined;
+    const { perSec, clients: clientCount } = LOADS[load];
+    const clients = Array.from({ length: clientCount }, (_, i) => env.programs[0]!.newClient(`check-perf/${i + 1}`));
+    const queuedWrites = new Fifo<number>();
+    const idleClients = new Fifo<(write: number | undefined) => void>();
+    let isProducerDone = false;
+    /** Set while the producer waits for room in the queue. */
+    let resumeProducer: (() => void) | undefined;
 
-    const take = (done: (write: number | undefined) => void): void => {
-      const write = written.shift();
-      if (write === undefined && !isOver) {
-        idle.push(done);
+    /** Gives a client the number of its next write, as soon as there is one; undefined when no more will come. */
+    const takeWrite = (done: (write: number | undefined) => void): void => {
+      const write = queuedWrites.shift();
+      if (write === undefined && !isProducerDone) {
+        idleClients.push(done);
         return;
       }
-      hasRoom?.();
+      resumeProducer?.();
       done(write);
     };
     const produce = function* (): Process {
@@ -64,30 +65,30 @@ export const checkPerf = workload({
       let nextUs = simulator.nowUs;
       for (let number = 0; Math.round(nextUs) < endUs; number++) {
         yield* sleep(simulator, Math.max(Math.round(nextUs) - simulator.nowUs, 0));
-        if (written.length === count) {
+        if (queuedWrites.length === clientCount) {
           yield* wait<void>((done) => {
-            hasRoom = done;
+            resumeProducer = done;
           });
-          hasRoom = undefined;
+          resumeProducer = undefined;
         }
-        const next = idle.shift();
-        if (next === undefined) written.push(number);
-        else next(number);
-        // A token that was not used in time is kept, but only one.
+        const idleClient = idleClients.shift();
+        if (idleClient === undefined) queuedWrites.push(number);
+        else idleClient(number);
+        // A rate limiter with a burst of 1: after a stall, the producer does not catch up.
         nextUs = Math.max(nextUs + 1e6 / perSec, simulator.nowUs);
       }
-      isOver = true;
-      for (const done of idle.drain()) done(undefined);
+      isProducerDone = true;
+      for (const done of idleClients.drain()) done(undefined);
     };
 
     dialAll(clients, () => {
       const record = new LatencyRecord(env);
       const report = new ToolReport(env);
-      let left = count;
+      let activeClients = clientCount;
       for (const client of clients) {
         const work = function* (): Process {
           for (;;) {
-            const number = yield* wait<number | undefined>(take);
+            const number = yield* wait<number | undefined>(takeWrite);
             if (number === undefined) return;
             const startUs = simulator.nowUs;
             const key = PREFIX + String(number).padStart(KEY_BYTES, '0');
@@ -98,12 +99,12 @@ export const checkPerf = workload({
           }
         };
         spawn(work(), () => {
-          if (--left > 0) return;
+          if (--activeClients > 0) return;
           const { passed, lines } = verdictOf(report.finish(), perSec);
           env.report('check_passed', 'ratio', passed ? 1 : 0);
           for (const line of lines) env.note(line);
-          const all = { kind: 'delete-range', key: PREFIX, rangeEnd: prefixRangeEnd(PREFIX) } as const;
-          clients[0]!.request(all, () => env.done(), 30_000_000);
+          const deleteAll = { kind: 'delete-range', key: PREFIX, rangeEnd: prefixRangeEnd(PREFIX) } as const;
+          clients[0]!.request(deleteAll, () => env.done(), 30_000_000);
         });
       }
       spawn(produce());

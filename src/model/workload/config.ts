@@ -13,19 +13,25 @@ export interface WorkloadConfig {
 
 /** One line of a recording, with the recording's names; times in seconds from its first dial. */
 export interface TraceRecord {
+  /** When the request began (`t0`) and ended (`t1`). */
   readonly t0: number;
   readonly t1: number;
+  /** The number of the etcd client. */
   readonly c: number;
+  /** The method, such as `Range`, `Txn` or `Dial`. */
   readonly m: string;
   readonly key?: string;
+  /** This and the next three are a Range's options: prefix, limit, count only, serializable. */
   readonly pfx?: boolean;
   readonly lim?: number;
   readonly cnt?: boolean;
   readonly ser?: boolean;
+  /** A Txn as `TARGETS:success|failure`, with one letter per operation: `MOD:P|R`. */
   readonly ops?: string;
   /** Whether a Txn's comparison was true. */
   readonly ok?: boolean | 'T' | 'F';
   readonly n?: number;
+  /** The size of the request, bytes. */
   readonly rb?: number;
   readonly pb?: number;
   readonly rev?: number;

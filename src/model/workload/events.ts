@@ -67,7 +67,7 @@ interface MilestoneEvent {
   readonly text: string;
 }
 
-/** Of the processes of a control plane's component, one holds a lease and works. */
+/** A change in which process of the controller manager or the scheduler holds the leader election lease. */
 export type ComponentEvent =
   | ComponentChange<'component-began'>
   | ComponentChange<'component-lost-lease'>

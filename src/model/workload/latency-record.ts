@@ -19,12 +19,12 @@ export interface NamedRequest {
 
 /** @param stream the stream of a `mixed` workload that sends it, which has metrics of its own */
 export function requestKind(name: RequestName, stream?: string): RequestKind {
-  const own = (metric: string): readonly string[] => (stream === undefined ? [] : [`${metric}_${stream}`]);
+  const ofStream = (metric: string): readonly string[] => (stream === undefined ? [] : [`${metric}_${stream}`]);
   return {
     name: stream === undefined ? name : `${stream}/${name}`,
     counter: 'unanswered',
-    latencies: [`${name}_latency`, 'wait', ...own('latency')],
-    errors: ['errors', ...own('errors')],
+    latencies: [`${name}_latency`, 'wait', ...ofStream('latency')],
+    errors: ['errors', ...ofStream('errors')],
   };
 }
 
@@ -47,13 +47,13 @@ export class LatencyRecord {
   constructor(env: WorkloadEnv) {
     this.env = env;
     this.gap = new LongestGap(env);
-    this.start();
-    env.whenWarm?.(() => this.start());
-    env.atEnd(() => this.end());
+    this.reset();
+    env.whenWarm?.(() => this.reset());
+    env.atEnd(() => this.report());
   }
 
   /** Forgets what it has recorded. */
-  private start(): void {
+  private reset(): void {
     this.startUs = this.env.simulator.nowUs;
     this.gap = new LongestGap(this.env);
     this.successes = 0;
@@ -74,19 +74,19 @@ export class LatencyRecord {
     client.request(request, this.begin(name, kind, done), timeoutUs);
   }
 
-  /** A request is being sent. @returns records its outcome, and then calls `done` */
+  /** A request is being sent. @returns a callback that records its outcome, and then calls `done` */
   begin(name: RequestName, kind: RequestKind, done: (outcome: Outcome) => void): (outcome: Outcome) => void {
     const { simulator, openRequests } = this.env;
     const invokedUs = simulator.nowUs;
     const ticket = openRequests.sent(kind);
     return (outcome) => {
       openRequests.ended(ticket, outcome.kind !== 'error');
-      this.ended(name, invokedUs, outcome);
+      this.recordOutcome(name, invokedUs, outcome);
       done(outcome);
     };
   }
 
-  private ended(name: RequestName, invokedUs: number, outcome: Outcome): void {
+  private recordOutcome(name: RequestName, invokedUs: number, outcome: Outcome): void {
     const { nowUs } = this.env.simulator;
     this.env.observe('wait', 'ms', (nowUs - invokedUs) / 1000);
     if (outcome.kind === 'error') {
@@ -99,7 +99,7 @@ export class LatencyRecord {
     this.env.observe(LATENCY_METRICS.get(name)!, 'ms', (nowUs - invokedUs) / 1000);
   }
 
-  private end(): void {
+  private report(): void {
     const { nowUs } = this.env.simulator;
     this.env.report('operations', 'count', this.successes);
     this.env.report('errors', 'count', this.errors);

@@ -1,7 +1,7 @@
 import type { WorkloadEnv } from './workload.js';
 
-/** A gap that is open at the end is an outage if it has this length, and this multiple of the mean gap. */
-const UNUSUAL = { us: 200_000, times: 10 };
+/** A gap that is open at the end and reaches both limits is an ongoing outage, so the result is only a lower bound. */
+const OUTAGE = { minUs: 200_000, minTimesMean: 10 };
 
 /** The longest time between two events, or between one and the start or the end of the run. */
 export class LongestGap {
@@ -17,6 +17,7 @@ export class LongestGap {
     this.lastUs = this.startUs;
   }
 
+  /** Records an event at the present time. */
   note(): void {
     const { nowUs } = this.env.simulator;
     if (nowUs - this.lastUs > this.longestUs) this.longestUs = nowUs - this.lastUs;
@@ -32,7 +33,7 @@ export class LongestGap {
   report(metric: string, unit: 's' | 'ms'): void {
     const openUs = this.env.simulator.nowUs - this.lastUs;
     const meanUs = (this.lastUs - this.startUs) / Math.max(1, this.count);
-    const isLowerBound = openUs >= Math.max(UNUSUAL.us, UNUSUAL.times * meanUs);
+    const isLowerBound = openUs >= Math.max(OUTAGE.minUs, OUTAGE.minTimesMean * meanUs);
     this.env.report(metric, unit, this.lengthUs / (unit === 's' ? 1e6 : 1e3), { isLowerBound });
   }
 }

@@ -1,4 +1,4 @@
-/** Requests that take about as long as each other, and the metrics that count them once they have ended. */
+/** A class of requests with similar latency, and the metrics that count them once they have ended. */
 export interface RequestKind {
   /** Unique in the run. It is not read before the request or the run ends. */
   readonly name: string;
@@ -17,7 +17,7 @@ export interface RequestKind {
 /**
  * The requests that a workload has in flight, watches aside.
  *
- * Latencies and errors are recorded when a request ends, so they say nothing about one that never does. The run counts those from here.
+ * Latencies and errors are recorded when a request ends, so they say nothing about one that never does. This registry lets the run count those.
  */
 export interface OpenRequests {
   /**

@@ -44,13 +44,13 @@ export interface DrawnOperation {
 export class OperationSource {
   private readonly mix: OperationMix;
   private readonly stream: Stream;
-  private readonly choices: readonly { readonly name: OperationName; readonly upTo: number }[];
+  private readonly choices: readonly { readonly name: OperationName; readonly cumulativeShare: number }[];
   private readonly owner: string;
   /**
    * Keys by number, with the beginning of all values written to them. Sharing these strings saves memory, since a store's history
    * holds every value, and lets stores find a key without comparing characters.
    */
-  private readonly keys = new Map<number, { readonly key: string; readonly textStart: string }>();
+  private readonly keys = new Map<number, { readonly key: string; readonly valuePrefix: string }>();
   private drawn = 0;
 
   /** @param owner unique in the run; names the random stream, and is part of every written value */
@@ -61,18 +61,18 @@ export class OperationSource {
     const weighted = OPERATION_NAMES.map((name) => ({ name, weight: mix.operations[name] ?? 0 }));
     const total = weighted.reduce((sum, { weight }) => sum + weight, 0);
     invariant(total > 0, 'an operation mix needs a weight above 0', { operations: mix.operations });
-    let upTo = 0;
+    let cumulativeShare = 0;
     this.choices = weighted
       .filter(({ weight }) => weight > 0)
       .map(({ name, weight }) => {
-        upTo += weight / total;
-        return { name, upTo };
+        cumulativeShare += weight / total;
+        return { name, cumulativeShare };
       });
   }
 
   next(): DrawnOperation {
     const name = this.drawName();
-    const { key, textStart } = this.key(this.stream.below(this.mix.keySpace));
+    const { key, valuePrefix } = this.key(this.stream.below(this.mix.keySpace));
     const number = ++this.drawn;
     switch (name) {
       case 'lget':
@@ -82,7 +82,7 @@ export class OperationSource {
       case 'delete':
         return { name, request: { kind: 'delete-range', key }, text: '' };
     }
-    const text = textStart + number;
+    const text = valuePrefix + number;
     const put = { kind: 'put', key, value: { text, sizeBytes: this.mix.valueSizeBytes } } as const;
     if (name === 'put') return { name, request: put, text };
     const compares = [{ key, target: 'mod', result: '=', operand: 0 }] as const;
@@ -93,7 +93,7 @@ export class OperationSource {
     let known = this.keys.get(number);
     if (known === undefined) {
       const key = KEY_PREFIX + String(number).padStart(this.mix.keySizeBytes - KEY_PREFIX.length, '0');
-      known = { key, textStart: `${key}#${this.owner}` };
+      known = { key, valuePrefix: `${key}#${this.owner}` };
       this.keys.set(number, known);
     }
     return known;
@@ -103,6 +103,6 @@ export class OperationSource {
     const last = this.choices[this.choices.length - 1]!;
     if (this.choices.length === 1) return last.name;
     const draw = this.stream.uniform();
-    return (this.choices.find(({ upTo }) => draw < upTo) ?? last).name;
+    return (this.choices.find(({ cumulativeShare }) => draw < cumulativeShare) ?? last).name;
   }
 }

@@ -8,17 +8,17 @@ interface RateLimit {
 export const CONTROLLER_LIMIT: RateLimit = { intervalUs: 50_000, burst: 30 };
 
 /**
- * Tells when a rate limit lets requests pass, first come, first served. The whole burst is available to the first requests.
+ * A token bucket that tells when requests may pass, first come, first served. The whole burst is available to the first requests.
  *
  * Source: golang.org/x/time/rate, which client-go uses.
  */
 export class RateLimitClock {
   /** When a request last found the whole burst available. */
   lastFullUs = 0;
-  /** The context of that request's process. */
+  /** The critical path that led to that request. Callers that trace one set and read it. */
   lastFullContext: object | undefined = undefined;
   private readonly limit: RateLimit;
-  private nextUs = Number.NEGATIVE_INFINITY;
+  private nextTokenUs = Number.NEGATIVE_INFINITY;
 
   constructor(limit: RateLimit) {
     this.limit = limit;
@@ -26,24 +26,24 @@ export class RateLimitClock {
 
   /** Takes a request that was recorded at `sentUs`. @returns when the limit would have let it pass, <= sentUs */
   observe(sentUs: number): number {
-    const freeUs = Math.min(Math.max(this.nextUs, this.fullUs(sentUs)), sentUs);
+    const freeUs = Math.min(Math.max(this.nextTokenUs, this.oldestTokenUs(sentUs)), sentUs);
     this.take(sentUs);
     return freeUs;
   }
 
   /** @returns when a request made at `askedUs` may pass, >= askedUs */
   take(askedUs: number): number {
-    if (this.nextUs <= this.fullUs(askedUs)) {
-      this.nextUs = this.fullUs(askedUs);
+    if (this.nextTokenUs <= this.oldestTokenUs(askedUs)) {
+      this.nextTokenUs = this.oldestTokenUs(askedUs);
       this.lastFullUs = askedUs;
     }
-    const atUs = Math.max(this.nextUs, askedUs);
-    this.nextUs += this.limit.intervalUs;
+    const atUs = Math.max(this.nextTokenUs, askedUs);
+    this.nextTokenUs += this.limit.intervalUs;
     return atUs;
   }
 
-  /** Unused time is saved up to one burst. */
-  private fullUs(nowUs: number): number {
+  /** When the oldest token of a full bucket became available: at most `burst` tokens accumulate. */
+  private oldestTokenUs(nowUs: number): number {
     return nowUs - (this.limit.burst - 1) * this.limit.intervalUs;
   }
 }

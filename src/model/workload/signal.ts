@@ -3,7 +3,7 @@ import { currentContext, type Process, type Simulator, wait } from '../../engine
 /** An event that happens once. Whoever waits for it continues at that moment, or at once if it has happened already. */
 export class Signal {
   fired = false;
-  /** That of the process that fired it, for a process that polls `fired`. */
+  /** The context of the process that fired it. A process that polls `fired` adopts it, to continue the critical path. */
   context: object | undefined = undefined;
   private waiting: (() => void)[] = [];
 
@@ -25,7 +25,7 @@ export class Signal {
   }
 
   /** @returns whether it has fired within that time */
-  waitAtMost(simulator: Simulator, patienceUs: number): Process<boolean> {
+  waitAtMost(simulator: Simulator, timeoutUs: number): Process<boolean> {
     return wait<boolean>((done) => {
       let isOver = false;
       const end = (hasFired: boolean): void => {
@@ -34,7 +34,7 @@ export class Signal {
         if (hasFired) simulator.cancel(timer);
         done(hasFired);
       };
-      const timer = simulator.startTimer(patienceUs, end, false);
+      const timer = simulator.startTimer(timeoutUs, end, false);
       this.whenFired(() => end(true));
     });
   }

@@ -42,7 +42,7 @@ export class Stopwatch {
     this.sinceUs = undefined;
   }
 
-  /** For the time in which a condition holds, which is 0 if it never does. */
+  /** Runs or stops as a condition changes. It counts as started either way, so a condition that never holds reports 0. */
   runWhile(holds: boolean): this {
     this.start();
     if (!holds) this.stop();

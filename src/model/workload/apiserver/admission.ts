@@ -3,7 +3,7 @@ import { Signal } from '../signal.js';
 import type { Release } from './release.js';
 import { TIMERS_US } from './timing.js';
 
-/** A list of a namespace's quotas or limits. */
+/** A list request for a namespace's quotas or limits. `endUs` is infinite while it is in flight. */
 interface LookUp {
   readonly done: Signal;
   endUs: number;
@@ -13,6 +13,7 @@ interface AdmissionParts {
   readonly simulator: Simulator;
   readonly release: Release;
   readonly list: (resource: string, namespace: string) => Process;
+  /** Whether the namespace is in the watch cache. */
   readonly knows: (namespace: string) => boolean;
   /** Asks etcd. @returns whether the namespace exists */
   readonly readNamespace: (namespace: string) => Process<boolean>;

@@ -43,8 +43,8 @@ export interface ObjectChange<State> {
   readonly sizeOf: (state: State) => number;
 }
 
-/** A pod is marked, and its kubelet deletes it when its containers have stopped. */
-interface Mark<State> extends ObjectChange<State> {
+/** The update that begins a graceful deletion. A pod's kubelet completes it when the containers have stopped. */
+interface DeletionMark<State> extends ObjectChange<State> {
   /** Whether the object is removed at once, without finalizers or a grace period. */
   readonly isLast: (state: State) => boolean;
 }
@@ -61,7 +61,7 @@ const LIST_BYTES = { perSeat: 100_000, mostAtOnce: 1_000_000 } as const;
 /**
  * One API call, as the apiserver turns it into requests to etcd.
  *
- * Each public method notes at once what the caller wants, and returns the apiserver's work, which begins when the call is served.
+ * Each verb's method sets `verb` and `resource` at once. It returns the handler: a generator that runs when the call is served.
  *
  * Source: Kubernetes 1.20, apiserver/pkg/registry/generic/registry/store.go and apiserver/pkg/storage/etcd3/store.go.
  */
@@ -74,7 +74,7 @@ export class ApiCall {
   private readonly callerDeadlineUs: number;
   private deadlineUs: number;
   /** The result if the last request to etcd has failed. */
-  private failed: ApiCallResult = { kind: 'failed', cause: 'timeout' };
+  private lastFailure: ApiCallResult = { kind: 'failed', cause: 'timeout' };
 
   /** @param deadlineUs when the caller gives up; may be infinite */
   constructor(apiserver: Apiserver, deadlineUs: number) {
@@ -95,50 +95,50 @@ export class ApiCall {
   }
 
   get(resource: string, name: string): Process<ApiCallResult> {
-    return this.wants('get', resource, this.getting(resource, name));
+    return this.declare('get', resource, this.getting(resource, name));
   }
 
   /** A consistent list of all objects. @param limit objects per page; 0: all at once */
   list(resource: string, limit: number): Process<ApiCallResult> {
     const cache = this.apiserver.cache(resource);
-    const [any] = cache.all();
-    const bytes = Math.min(cache.size, limit || cache.size) * (any?.value.sizeBytes ?? 0);
+    const [sample] = cache.all();
+    const bytes = Math.min(cache.size, limit || cache.size) * (sample?.value.sizeBytes ?? 0);
     this.seats = Math.max(1, Math.ceil(Math.min(bytes, LIST_BYTES.mostAtOnce) / LIST_BYTES.perSeat));
-    return this.wants('list', resource, this.listing(resource, limit));
+    return this.declare('list', resource, this.listing(resource, limit));
   }
 
   /** @param admission what the apiserver looks up first */
   create<State>(resource: string, object: NewObject<State>, admission?: Process): Process<ApiCallResult> {
-    return this.wants('create', resource, this.creating(resource, object, admission));
+    return this.declare('create', resource, this.creating(resource, object, admission));
   }
 
   update<State>(resource: string, name: string, change: ObjectChange<State>): Process<ApiCallResult> {
-    return this.wants('update', resource, this.updating(resource, name, change));
+    return this.declare('update', resource, this.updating(resource, name, change));
   }
 
   /** Deletes an object at once, or only marks it. @param mark if given, this is written first */
-  delete<State>(resource: string, name: string, mark?: Mark<State>): Process<ApiCallResult> {
-    return this.wants('delete', resource, this.deleting(resource, name, mark));
+  delete<State>(resource: string, name: string, mark?: DeletionMark<State>): Process<ApiCallResult> {
+    return this.declare('delete', resource, this.deleting(resource, name, mark));
   }
 
   /** Creates an event, or changes one that is repeated. @param client the version of the events' API */
   recordEvent(client: string, event: WrittenObject, isRepeated: boolean): Process<ApiCallResult> {
     const work = this.apiserver.recordEvent(event, client, isRepeated);
-    return this.wants(isRepeated ? 'update' : 'create', resourceOf(client), this.inTime(work));
+    return this.declare(isRepeated ? 'update' : 'create', resourceOf(client), this.withinDeadline(work));
   }
 
-  private wants(verb: ApiVerb, resource: string, work: Process<ApiCallResult>): Process<ApiCallResult> {
+  private declare(verb: ApiVerb, resource: string, work: Process<ApiCallResult>): Process<ApiCallResult> {
     this.verb = verb;
     this.resource = resource;
     return work;
   }
 
   private *getting(resource: string, name: string): Process<ApiCallResult> {
-    return this.answerOf(yield* this.read(resource, keyOf(resource, name)));
+    return this.resultOf(yield* this.read(resource, keyOf(resource, name)));
   }
 
   /**
-   * A cache that is not ready rejects a list, unless that has a limit. That goes to etcd, as does one for which the cache
+   * A cache that is not ready rejects a list without a limit. A list with a limit goes to etcd, as does one for which the cache
    * does not catch up in time. Source: apiserver/pkg/storage/cacher/delegator.go.
    */
   private *listing(resource: string, limit: number): Process<ApiCallResult> {
@@ -146,19 +146,19 @@ export class ApiCall {
     const cache = apiserver.cache(resource);
     if (apiserver.release.listsFromCache && cache.isReady) {
       const now = yield* this.send(resource, 'revision', { kind: 'range', key: keyOf(resource, ''), limit: 1 });
-      if (now.kind !== 'range') return this.failed;
+      if (now.kind !== 'range') return this.lastFailure;
       if (yield* apiserver.catchUp(resource, now.header.revision)) return DONE;
     } else if (apiserver.release.rejectsWhileUnready && limit === 0) {
       const waitUs = retryAfterUs(apiserver.nowUs - cache.unreadySinceUs);
       return { kind: 'failed', cause: 'cache-not-ready', retryAfterUs: waitUs };
     }
     const send = (request: Request): Process<Outcome> => this.send(resource, 'list', request);
-    return (yield* apiserver.lists.read({ client: resource, limit }, send)) === undefined ? this.failed : DONE;
+    return (yield* apiserver.lists.read({ client: resource, limit }, send)) === undefined ? this.lastFailure : DONE;
   }
 
   /** If the object exists already, the apiserver reads it, to see whether it is being deleted. */
   private *creating<State>(resource: string, object: NewObject<State>, admission?: Process): Process<ApiCallResult> {
-    const admitted = admission === undefined ? DONE : yield* this.inTime(admission);
+    const admitted = admission === undefined ? DONE : yield* this.withinDeadline(admission);
     if (admitted.kind === 'failed') return admitted;
     const { name, state, sizeBytes } = object;
     const key = keyOf(resource, name);
@@ -169,10 +169,10 @@ export class ApiCall {
       success: [{ kind: 'put', key, value }],
       failure: [],
     });
-    if (outcome.kind !== 'txn') return this.failed;
-    if (outcome.succeeded) return written(key, value, { revision: outcome.header.revision });
+    if (outcome.kind !== 'txn') return this.lastFailure;
+    if (outcome.succeeded) return resultOfWrite(key, value, { revision: outcome.header.revision });
     const present = yield* this.read(resource, key);
-    return present === 'failed' ? this.failed : { kind: 'exists' };
+    return present === 'failed' ? this.lastFailure : { kind: 'exists' };
   }
 
   /**
@@ -190,7 +190,7 @@ export class ApiCall {
     if (typeof current !== 'string') key = current.key;
     let isFromCache = true;
     for (;;) {
-      if (current === 'failed') return this.failed;
+      if (current === 'failed') return this.lastFailure;
       if (current === 'missing' || (seen !== undefined && seen !== current.modRevision)) {
         if (!isFromCache) return current === 'missing' ? NOT_FOUND : CONFLICT;
         isFromCache = false;
@@ -211,17 +211,17 @@ export class ApiCall {
         success: [{ kind: 'put', key, value }],
         failure: [{ kind: 'range', key }],
       });
-      if (outcome.kind !== 'txn') return this.failed;
-      if (outcome.succeeded) return written(key, value, { revision: outcome.header.revision, previous: current });
+      if (outcome.kind !== 'txn') return this.lastFailure;
+      if (outcome.succeeded) return resultOfWrite(key, value, { revision: outcome.header.revision, previous: current });
       current = (outcome.responses[0] as RangeResponse).kvs[0] ?? 'missing';
       isFromCache = false;
     }
   }
 
-  private *deleting<State>(resource: string, name: string, mark?: Mark<State>): Process<ApiCallResult> {
+  private *deleting<State>(resource: string, name: string, mark?: DeletionMark<State>): Process<ApiCallResult> {
     const key = keyOf(resource, name);
     const first = yield* this.read(resource, key);
-    if (typeof first === 'string') return this.answerOf(first);
+    if (typeof first === 'string') return this.resultOf(first);
     if (mark !== undefined) {
       const marked = yield* this.updating(resource, name, mark);
       if (marked.kind !== 'ok' || !mark.isLast((first.value as ApiObject<State>).state)) return marked;
@@ -229,7 +229,7 @@ export class ApiCall {
     const cached = this.apiserver.release.deletesFromCache ? this.apiserver.cache(resource).get(key) : undefined;
     let current: Read = cached ?? (yield* this.read(resource, key));
     for (;;) {
-      if (typeof current === 'string') return this.answerOf(current);
+      if (typeof current === 'string') return this.resultOf(current);
       const request: TxnRequest = {
         kind: 'txn',
         compares: [{ key, target: 'mod', result: '=', operand: current.modRevision }],
@@ -237,7 +237,7 @@ export class ApiCall {
         failure: [{ kind: 'range', key }],
       };
       const outcome = yield* this.send(resource, 'delete', request);
-      if (outcome.kind !== 'txn') return this.failed;
+      if (outcome.kind !== 'txn') return this.lastFailure;
       if (outcome.succeeded) return { kind: 'ok', object: current };
       current = (outcome.responses[0] as RangeResponse).kvs[0] ?? 'missing';
     }
@@ -254,7 +254,7 @@ export class ApiCall {
     if (leftUs > 0 && kind !== 'delete') apiserver.tally[kind] = (apiserver.tally[kind] ?? 0) + 1;
     const outcome =
       leftUs > 0 ? yield* apiserver.send(resource, kind, request, leftUs) : CLIENT_ERRORS.deadlineExceeded;
-    if (outcome.kind === 'error') this.failed = { kind: 'failed', cause: causeOf(outcome) };
+    if (outcome.kind === 'error') this.lastFailure = { kind: 'failed', cause: causeOf(outcome) };
     return outcome;
   }
 
@@ -264,7 +264,7 @@ export class ApiCall {
    * Model: an event, and the look-up of a namespace's limits, are tried again within their API call when etcd returns an error. So
    * these calls are slow or time out where real ones would fail at once.
    */
-  private *inTime(work: Process): Process<ApiCallResult> {
+  private *withinDeadline(work: Process): Process<ApiCallResult> {
     const { machine, nowUs } = this.apiserver;
     const done = new Signal();
     spawn(work, done.fire);
@@ -272,9 +272,9 @@ export class ApiCall {
     return isInTime ? DONE : { kind: 'failed', cause: 'timeout' };
   }
 
-  private answerOf(read: Read): ApiCallResult {
+  private resultOf(read: Read): ApiCallResult {
     if (read === 'missing') return NOT_FOUND;
-    return read === 'failed' ? this.failed : { kind: 'ok', object: read };
+    return read === 'failed' ? this.lastFailure : { kind: 'ok', object: read };
   }
 }
 
@@ -291,7 +291,7 @@ function causeOf({ code, text }: ErrorResponse): ApiFailure {
   return ETCD_TIMEOUTS.some((error) => error.text === text) ? 'etcd-timeout' : 'etcd-error';
 }
 
-function written(
+function resultOfWrite(
   key: string,
   value: KeyValue['value'],
   { revision, previous }: { readonly revision: number; readonly previous?: KeyValue },

@@ -37,9 +37,9 @@ interface ApiClientParts {
   readonly record: CallObserver;
   /** Whether the caller has power and a network; default: always. */
   readonly isOn?: () => boolean;
-  /** The program that calls, if its CPU work shares the apiserver's machine. */
+  /** The calling process, if its CPU work shares the apiserver's machine. */
   readonly machine?: ProcessCpu;
-  /** client-go's limit: requests per second, and at once. */
+  /** client-go's rate limit: QPS and burst. */
   readonly limit?: { readonly perSec: number; readonly burst: number };
   /** The caller's own deadline for a call; default: none. */
   readonly timeoutUs?: number | undefined;
@@ -98,9 +98,10 @@ export class ApiClient {
   readonly simulator: Simulator;
   private readonly parts: ApiClientParts;
   private readonly limit: RateLimitClock | undefined;
+  /** The caller's CPU work, before a call and again after its response. */
   private readonly work: (() => Process) | undefined;
   private readonly kinds: Partial<Record<ApiVerb, RequestKind>> = {};
-  /** By the number of the apiserver. */
+  /** By apiserver index: the semaphore that enforces `maxInFlight`. */
   private readonly connections: Seats[] = [];
 
   constructor(parts: ApiClientParts) {
@@ -119,7 +120,7 @@ export class ApiClient {
    * Makes one call. Every caller but the probe repeats it after a 429, as client-go does.
    *
    * @param request calls one method of `ApiCall`, which says what is wanted
-   * @param timeoutUs the caller's patience; the apiserver has its own
+   * @param timeoutUs the caller's timeout; the apiserver has its own
    */
   *call(
     request: (call: ApiCall) => Process<ApiCallResult>,
@@ -140,15 +141,20 @@ export class ApiClient {
     const startUs = simulator.nowUs;
     const { apiserver } = this;
     const call = new ApiCall(apiserver, startUs + timeoutUs);
-    const first = request(call);
+    const handler = request(call);
     const id = record.sent(call, caller);
     const ticket = apiserver.openRequests.sent(this.kindOf(call.verb));
-    let answer = yield* this.attempt(call, first);
-    for (let left = caller === 'probe' ? 0 : MAX_RETRIES; left > 0 && answer.kind === 'failed'; left--) {
+    let answer = yield* this.attempt(call, handler);
+    for (
+      let retriesLeft = caller === 'probe' ? 0 : MAX_RETRIES;
+      retriesLeft > 0 && answer.kind === 'failed';
+      retriesLeft--
+    ) {
       if (answer.retryAfterUs === undefined || answer.retryAfterUs >= call.patienceUs) break;
       yield* sleep(simulator, answer.retryAfterUs);
       answer = yield* this.attempt(call, request(call));
     }
+    // Even a refused call takes time, or a retry loop would spin at one instant of virtual time.
     if (simulator.nowUs === startUs) yield* sleep(simulator, REFUSED_US);
     apiserver.openRequests.ended(ticket, answer.kind !== 'failed');
     record.ended(call, { id, caller, answer, tookUs: simulator.nowUs - startUs });
@@ -169,7 +175,9 @@ export class ApiClient {
     const { apiserver } = call;
     const connection = this.connectionTo(apiserver);
     if (connection?.tryTake(1) === false && !(yield* connection.await(1, call.patienceUs))) return TIMED_OUT;
-    const answer = yield* wait<ApiCallResult | undefined>((done) => apiserver.accept(this.served(call, handler), done));
+    const answer = yield* wait<ApiCallResult | undefined>((done) =>
+      apiserver.accept(this.serveAttempt(call, handler), done),
+    );
     if (answer === undefined && apiserver.isSilent) {
       const silenceUs = isUser(this.parts.caller) ? SILENCE_US.connecting : SILENCE_US.connected;
       yield* apiserver.hungUp.waitAtMost(this.simulator, Math.min(silenceUs, call.patienceUs));
@@ -178,8 +186,8 @@ export class ApiClient {
     return answer ?? UNREACHABLE;
   }
 
-  /** The apiserver's side of an attempt. A call waits for its seats for a quarter of its deadline. */
-  private *served(call: ApiCall, handler: Process<ApiCallResult>): Process<ApiCallResult> {
+  /** The apiserver's side of an attempt. A call queues in API Priority and Fairness for at most a quarter of its timeout. */
+  private *serveAttempt(call: ApiCall, handler: Process<ApiCallResult>): Process<ApiCallResult> {
     const { flowControl, serve } = call.apiserver;
     const level = LEVELS[this.parts.caller];
     const seats = level && flowControl.seatsOf(level);

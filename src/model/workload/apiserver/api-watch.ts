@@ -42,13 +42,13 @@ export class ApiWatch {
   /** Where the watch is open; undefined: nowhere. */
   at: Apiserver | undefined = undefined;
   private readonly parts: ApiWatchParts;
-  /** What the client has seen; undefined: it has to list first. */
+  /** The last revision that the client has seen; undefined: it has to list first. */
   private revision: number | undefined = undefined;
-  /** Rises whenever attempts that are scheduled no longer count. */
+  /** Incremented to cancel the attempts that are scheduled. */
   private generation = 0;
   private retries = 0;
   private backoffUs = 0;
-  private backedOffUs = Number.NEGATIVE_INFINITY;
+  private lastBackoffAtUs = Number.NEGATIVE_INFINITY;
 
   constructor(parts: ApiWatchParts) {
     this.parts = parts;
@@ -64,12 +64,12 @@ export class ApiWatch {
     this.generation++;
     if (this.at === undefined) return;
     const cache = this.cacheAt(this.at);
-    cache.watchers.delete(this.closed);
+    cache.watchers.delete(this.onClosed);
     this.revision = cache.revision;
     this.at = undefined;
   }
 
-  private readonly closed = (): void => {
+  private readonly onClosed = (): void => {
     const { simulator, record, isOn, pauseUs = 0 } = this.parts;
     this.stop();
     if (!isOn()) return;
@@ -85,7 +85,7 @@ export class ApiWatch {
     if (apiserver.accepts && cache.isReady && (this.revision ?? cache.listedRevision) >= cache.listedRevision) {
       this.at = apiserver;
       this.retries = 0;
-      cache.watchers.add(this.closed);
+      cache.watchers.add(this.onClosed);
       opened?.(apiserver);
       return;
     }
@@ -93,10 +93,14 @@ export class ApiWatch {
     // 410 Gone: the cache has no events from before its last list.
     if (apiserver.accepts && cache.isReady) this.revision = undefined;
     const isAskedToWait = apiserver.accepts && !cache.isReady;
-    simulator.schedule(pauseUs ?? (isAskedToWait ? this.waitUs(apiserver) : this.backOff()), this.attempt, generation);
+    simulator.schedule(
+      pauseUs ?? (isAskedToWait ? this.unreadyCachePauseUs(apiserver) : this.backOff()),
+      this.attempt,
+      generation,
+    );
   };
 
-  private waitUs(apiserver: Apiserver): number {
+  private unreadyCachePauseUs(apiserver: Apiserver): number {
     // Older releases hold the request until the cache is ready.
     if (!apiserver.release.rejectsWhileUnready) return retryAfterUs(0);
     if (this.retries++ < MAX_RETRIES) return retryAfterUs(apiserver.nowUs - this.cacheAt(apiserver).unreadySinceUs);
@@ -106,9 +110,9 @@ export class ApiWatch {
 
   private backOff(): number {
     const { simulator } = this.parts;
-    const isFresh = simulator.nowUs - this.backedOffUs > BACKOFF.resetUs;
-    this.backedOffUs = simulator.nowUs;
-    this.backoffUs = isFresh ? BACKOFF.firstUs : Math.min(2 * this.backoffUs, BACKOFF.maxUs);
+    const isReset = simulator.nowUs - this.lastBackoffAtUs > BACKOFF.resetUs;
+    this.lastBackoffAtUs = simulator.nowUs;
+    this.backoffUs = isReset ? BACKOFF.firstUs : Math.min(2 * this.backoffUs, BACKOFF.maxUs);
     const jitter: Stream = simulator.streams.stream('workload/kubernetes/watch-backoff');
     return Math.round(this.backoffUs * (1 + jitter.uniform()));
   }

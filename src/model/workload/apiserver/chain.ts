@@ -22,16 +22,24 @@ import { BURSTS, type CPU, TIMER_RANGES, TIMERS_US } from './timing.js';
 /** A resource, then the object's name, if it has one: `services/specs/default/kubernetes`, `ranges/serviceips`. */
 const KEY = /^((?:services|ranges|[\w.-]+\.k8s\.io)\/\w+|[\w.]+)(?:\/(.+))?$/;
 /** Resources that a namespace's quotas can limit. Namespaces are checked too, under their own name. */
-const LIMITED = new Set(['configmaps', 'events', 'leases', 'rolebindings', 'roles', 'secrets', 'serviceaccounts']);
+const QUOTA_RESOURCES = new Set([
+  'configmaps',
+  'events',
+  'leases',
+  'rolebindings',
+  'roles',
+  'secrets',
+  'serviceaccounts',
+]);
 
 /** The program that a chain belongs to. */
 export interface ChainOwner {
   readonly parts: ProgramParts;
-  /** Fires when a chain has reached this. */
+  /** Fires when a chain has reached this milestone. */
   milestone(name: string): Signal;
-  /** Does the steps of another chain. What they start goes on after their end. */
+  /** Runs another chain to its last step. Chains that it starts may outlive it. */
   run(chain: string): Process;
-  /** Begins to react to objects, those included that came before. */
+  /** Starts a controller that handles each new object, including those created before this call. */
   react(reaction: string): void;
 }
 
@@ -49,7 +57,10 @@ export interface ProgramParts {
   readonly exit?: (reason: string) => void;
 }
 
-/** Carries out the steps of one chain: each request waits for the one before, with work in between. */
+/**
+ * Interprets one chain: a recorded sequence of steps of a control plane's program, such as `get KEY` or `create KEY BYTES`.
+ * Each request waits for the one before, with think time (CPU work) in between. recorded/README.md lists the steps.
+ */
 export class Chain {
   private readonly program: ChainOwner;
   /** Names the random streams. */
@@ -60,7 +71,7 @@ export class Chain {
   /** The objects as they were read; undefined: they did not exist. */
   private readonly seen: Map<string, KeyValue | undefined>;
   /** The next request follows a pause, so there is no work before it. */
-  private isRested = true;
+  private skipsNextThink = true;
   private passes: Passes | undefined = undefined;
 
   constructor(program: ChainOwner, name: string, chain: ChainSteps, seen = new Map<string, KeyValue | undefined>()) {
@@ -75,14 +86,14 @@ export class Chain {
     const { machine, exit } = this.program.parts;
     if (waits !== undefined) yield* this.sleep(waits);
     this.passes = onError && exit && new Passes(ERROR_HANDLING[onError], machine.simulator, exit);
-    yield* this.passes?.run(() => this.all(steps)) ?? this.all(steps);
+    yield* this.passes?.run(() => this.runSteps(steps)) ?? this.runSteps(steps);
   }
 
-  private *all(steps: readonly RecordedStep[]): Process {
-    for (const step of steps) yield* typeof step === 'string' ? this.command(step) : this.group(step);
+  private *runSteps(steps: readonly RecordedStep[]): Process {
+    for (const step of steps) yield* typeof step === 'string' ? this.runCommand(step) : this.runGroup(step);
   }
 
-  private *group(group: Group): Process {
+  private *runGroup(group: Group): Process {
     const { as, thinks, onError, given, unless, where, repeat, order, workers, steps } = group;
     if (where !== undefined && !this.program.parts.conditions[where]) return;
     if (given !== undefined && this.seen.get(given) === undefined) return;
@@ -93,7 +104,7 @@ export class Chain {
       yield* new Chain(this.program, as, chain, this.seen).run();
     } else if (workers !== undefined) yield* this.inParallel(this.ordered(group), workers);
     else if (repeat !== undefined) yield* this.repeated(group, repeat);
-    else yield* this.all(order === undefined ? steps : this.ordered(group));
+    else yield* this.runSteps(order === undefined ? steps : this.ordered(group));
   }
 
   private ordered({ order, steps }: Group): readonly RecordedStep[] {
@@ -106,9 +117,9 @@ export class Chain {
     const worker = function* (this: Chain, _: unknown, index: number): Process {
       const chain = new Chain(this.program, `${this.name}/${index + 1}`, this.chain);
       for (let next = left.shift(); next !== undefined; next = left.shift()) {
-        yield* chain.all([next]);
+        yield* chain.runSteps([next]);
         yield* chain.think();
-        chain.isRested = true;
+        chain.skipsNextThink = true;
       }
     };
     yield* all(Array.from({ length: workers }, worker, this));
@@ -120,12 +131,13 @@ export class Chain {
     let tickUs = -1;
     for (;;) {
       const startUs = simulator.nowUs;
-      yield* this.all(steps);
+      yield* this.runSteps(steps);
       if (until === undefined) {
         if (periodUs === 0) continue;
         yield* sleep(simulator, Math.max(startUs + periodUs - simulator.nowUs, 0));
       } else {
         const { fired, context } = this.program.milestone(until);
+        // A poll that had to wait continues the critical path of the milestone.
         if (fired && tickUs >= 0) replaceContext(context);
         if (fired) return;
         // Source: wait.PollImmediateUntil.
@@ -133,58 +145,58 @@ export class Chain {
         tickUs += (Math.floor((simulator.nowUs - tickUs) / periodUs) + 1) * periodUs;
         yield* sleep(simulator, tickUs - simulator.nowUs);
       }
-      this.isRested = true;
+      this.skipsNextThink = true;
     }
   }
 
-  private *command(text: string): Process {
-    const [verb, what = '', ...more] = text.split(' ');
+  private *runCommand(text: string): Process {
+    const [verb, target = '', ...more] = text.split(' ');
     const { program } = this;
     const { apiserver, machine } = program.parts;
     switch (verb) {
       case 'sleep':
-        yield* this.sleep(what);
+        yield* this.sleep(target);
         break;
       case 'think':
         yield* this.think();
-        this.isRested = true;
+        this.skipsNextThink = true;
         break;
       case 'work':
-        yield* this.work(what);
+        yield* this.work(target);
         break;
       case 'serve':
-        yield* this.serve(what);
+        yield* this.serve(target);
         break;
       case 'burst':
-        machine.burst(BURSTS[what as keyof typeof BURSTS]);
-        if (machine !== apiserver.machine) apiserver.machine.burst(BURSTS[what as keyof typeof BURSTS]);
+        machine.burst(BURSTS[target as keyof typeof BURSTS]);
+        if (machine !== apiserver.machine) apiserver.machine.burst(BURSTS[target as keyof typeof BURSTS]);
         break;
       case 'start':
-        this.start(what);
+        this.start(target);
         break;
       case 'join':
         for (const done of this.started) yield* done.wait();
         break;
       case 'run':
-        yield* program.run(what);
+        yield* program.run(target);
         break;
       case 'reach':
-        program.milestone(what).fire();
+        program.milestone(target).fire();
         break;
       case 'elect':
         yield* program.parts.elect!(leaseOf(text));
         break;
       case 'react':
-        program.react(what);
+        program.react(target);
         break;
       case 'follow':
-        follow(apiserver, machine, what, program.parts.steps.followers![what]!);
+        follow(apiserver, machine, target, program.parts.steps.followers![target]!);
         break;
       case 'await':
-        yield* program.milestone(what).wait();
+        yield* program.milestone(target).wait();
         break;
       default: {
-        const requests = this.request(verb!, what, more);
+        const requests = this.request(verb!, target, more);
         yield* this.passes?.step(requests) ?? requests;
       }
     }
@@ -196,17 +208,17 @@ export class Chain {
     spawn(this.program.run(chain), done.fire);
   }
 
-  private *request(verb: string, what: string, [first, second]: readonly string[]): Process {
+  private *request(verb: string, target: string, [first, second]: readonly string[]): Process {
     const { apiserver } = this.program.parts;
-    const key = keyAt(apiserver, what);
+    const key = expandKey(apiserver, target);
     const [, resource = '', name = ''] = KEY.exec(key) ?? [];
-    const kept = verb === 'keep' ? apiserver.cache(resource).get(keyOf(resource, name)) : undefined;
-    if (kept !== undefined) {
-      this.seen.set(key, kept);
+    const cached = verb === 'keep' ? apiserver.cache(resource).get(keyOf(resource, name)) : undefined;
+    if (cached !== undefined) {
+      this.seen.set(key, cached);
       return;
     }
     const object = (): WrittenObject => ({ name, ...namespaceOf(resource, name), valueBytes: Number(first) });
-    if (this.isRested && this.chain.thinks !== 'call') this.isRested = false;
+    if (this.skipsNextThink && this.chain.thinks !== 'call') this.skipsNextThink = false;
     else yield* this.think();
     switch (verb) {
       case 'get':
@@ -310,7 +322,7 @@ export class Chain {
     const range = TIMER_RANGES[timer as keyof typeof TIMER_RANGES];
     const us = range === undefined ? timerUs(timer) : machine.sampler(range, `${timer}/${this.name}`)();
     yield* sleep(machine.simulator, us);
-    this.isRested = true;
+    this.skipsNextThink = true;
   }
 
   private *think(): Process {
@@ -366,11 +378,11 @@ function timerUs(name: string): number {
 
 function namespaceOf(resource: string, name: string): Pick<WrittenObject, 'namespace'> {
   if (resource === 'namespaces') return { namespace: name };
-  return LIMITED.has(resource) ? { namespace: name.split('/')[0]! } : {};
+  return QUOTA_RESOURCES.has(resource) ? { namespace: name.split('/')[0]! } : {};
 }
 
 /** Fills in what names this apiserver: its address, and the 26 letters of its identity. */
-function keyAt({ index }: Apiserver, key: string): string {
+function expandKey({ index }: Apiserver, key: string): string {
   if (!key.includes('{')) return key;
   return key.replace('{address}', `10.0.0.${index + 1}`).replace('{id}', String(index + 1).padStart(26, 'a'));
 }

@@ -4,7 +4,7 @@ import type { Release } from './release.js';
 /** Source: apiserver/pkg/storage/storagebackend/factory/etcd3.go (keepaliveTime, keepaliveTimeout). */
 export const ETCD_KEEPALIVE = { keepaliveTimeUs: 30_000_000, keepaliveTimeoutUs: 10_000_000 } as const;
 
-/** An etcd client with the settings of an apiserver. A scenario's own keepalive stands for a patched one. */
+/** An etcd client with the settings of an apiserver. A keepalive that the scenario sets wins, as in a patched apiserver. */
 export function newClientOf({ repeatsReads }: Release, program: ClientProgram, name: string): EtcdClient {
   const { keepaliveTimeUs, retry } = program.config;
   return program.newClient(`kube-apiserver-init/${name}`, undefined, {

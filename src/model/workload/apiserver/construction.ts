@@ -25,7 +25,7 @@ export interface Construction {
 }
 
 /**
- * The apiserver's start up to its hooks: it opens its etcd clients one after another, one per resource and API version.
+ * The apiserver's start up to its post-start hooks: it opens its etcd clients one after another, one per resource and API version.
  *
  * Each client fills its cache with a list, followed by a watch. Counts begin at the same time and are repeated for ever.
  */
@@ -33,8 +33,8 @@ export function* construct(apiserver: Apiserver, construction: Construction): Pr
   const { machine, release } = apiserver;
   const { clients, builds } = release.recording;
   yield* machine.worker('apiserverStart', 'main')();
-  const healthUp = new Signal();
-  spawn(openHealthClients(apiserver), healthUp.fire);
+  const healthClientsOpen = new Signal();
+  spawn(openHealthClients(apiserver), healthClientsOpen.fire);
   const think = machine.worker('dial', 'construction');
   const duties = dutiesOf(apiserver, construction);
   for (const client of clients) {
@@ -50,10 +50,10 @@ export function* construct(apiserver: Apiserver, construction: Construction): Pr
     yield* think();
   }
   yield* machine.worker('apiserverServe', 'main')();
-  yield* healthUp.wait();
+  yield* healthClientsOpen.wait();
 }
 
-/** An apiserver that has been up for long: its clients are connected, its caches are full, and its timers are anywhere. */
+/** An apiserver that has been up for long: its clients are connected, its caches are full, and its timers have random phases. */
 export function* resume(apiserver: Apiserver, construction: Construction): Process {
   const { machine } = apiserver;
   const phases = machine.simulator.streams.stream(`workload/kube-apiserver-init/${machine.name}/phases`);
@@ -80,6 +80,7 @@ interface Duties {
 }
 
 interface Timer {
+  /** Only bounds the random delay before `start` in `resume`. `start` is called once, and does any repetition itself. */
   readonly periodUs: number;
   readonly start: () => void;
   /** Is told beforehand how long it is until `start`. */
@@ -98,7 +99,7 @@ function dutiesOf(apiserver: Apiserver, { members, compactionIntervalUs }: Const
   const { machine, release } = apiserver;
   const { simulator } = machine;
   /** The first client with a storage also asks the members for the size of their database. */
-  const sizeMonitor = release.recording.clients[1]!;
+  const sizeMonitorClient = release.recording.clients[1]!;
   const beforeList = machine.worker('cacheList', 'caches');
   const beforeWatch = machine.worker('cacheWatch', 'caches');
   const countPeriod = machine.sampler(TIMER_RANGES.count, 'counts');
@@ -136,7 +137,7 @@ function dutiesOf(apiserver: Apiserver, { members, compactionIntervalUs }: Const
       { periodUs: meanUs(TIMER_RANGES.keyCleanup), start: () => spawn(cleanUp(cache)) },
     ];
   };
-  const keepChecking = function* (client: string): Process {
+  const keepCheckingConsistency = function* (client: string): Process {
     for (;;) {
       yield* sleep(simulator, checkPeriod());
       yield* apiserver.listOnce(client, undefined, apiserver.cache(client).revision);
@@ -150,7 +151,7 @@ function dutiesOf(apiserver: Apiserver, { members, compactionIntervalUs }: Const
       timers.push({ periodUs: meanUs(TIMER_RANGES.count), start: () => spawn(keepCounting(count)) });
     }
     if (hasCache(client) && release.checksCache) {
-      timers.push({ periodUs: meanUs(TIMER_RANGES.cacheCheck), start: () => spawn(keepChecking(client)) });
+      timers.push({ periodUs: meanUs(TIMER_RANGES.cacheCheck), start: () => spawn(keepCheckingConsistency(client)) });
     }
     if (client === COMPACTOR_CLIENT && compactionIntervalUs > 0) {
       timers.push({
@@ -163,7 +164,7 @@ function dutiesOf(apiserver: Apiserver, { members, compactionIntervalUs }: Const
     if (client === COMPACTOR_CLIENT && release.watchesCompactions) {
       timers.push({ periodUs: 1, start: () => spawn(apiserver.watchCompactions(client)) });
     }
-    if (client === sizeMonitor) {
+    if (client === sizeMonitorClient) {
       const periodUs = meanUs(TIMER_RANGES.databaseSize);
       for (let i = 0; i < members; i++) {
         if (release.asksForFeatures) timers.push({ periodUs, start: () => spawn(apiserver.status(client)) });

@@ -15,7 +15,7 @@ type ErrorReaction = 'finish-pass' | 'start-over' | 'exit';
 /** `ensure` is the read with which a step of that name begins, and `write` any create or update. */
 export type FallibleRequest = 'get' | 'list' | 'ensure' | 'write';
 
-/** What a chain of a starting program does when a request fails. It retries those that are not listed. */
+/** What a chain (a recorded sequence of start-up steps) does when a request fails. Unlisted requests are retried. */
 export interface ErrorHandling {
   readonly reactions: Readonly<Partial<Record<FallibleRequest, ErrorReaction>>>;
   /** Why the process exits. */
@@ -30,7 +30,7 @@ export interface ErrorHandling {
 const POLL_LIMIT_US = 30_000_000 - TIMERS_US.hookPoll;
 
 /**
- * The limit interrupts no pass, and is followed by one last pass.
+ * Starts the next pass over the steps at the next tick. The time limit interrupts no pass, and one last pass follows it.
  *
  * Source: apimachinery/pkg/util/wait (Poll, waitForWithContext).
  */

@@ -13,7 +13,7 @@ interface EventLease {
 }
 
 /**
- * The leases after which etcd forgets events. Those of a minute share one, up to a limit.
+ * The etcd leases that make Kubernetes events expire. The events of one minute share a lease, up to `MAX_EVENTS`.
  *
  * Source: apiserver/pkg/storage/etcd3/lease_manager.go.
  */

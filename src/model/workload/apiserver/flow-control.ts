@@ -20,13 +20,13 @@ export const DEFAULT_SEATS = 600;
 /** Source: apiserver/pkg/util/flowcontrol/apf_controller.go (borrowingAdjustmentPeriod). */
 const BORROWING = { periodUs: 10_000_000, smoothing: 0.977 } as const;
 /** One call takes at most this share of its level's nominal seats. Source: as above. */
-const WIDEST_RATIO = 0.15;
+const MAX_WIDTH_RATIO = 0.15;
 
 interface Level {
   readonly seats: Seats;
   readonly nominal: number;
   /** What it never lends. */
-  readonly kept: number;
+  readonly unlendable: number;
   smoothedDemand: number;
 }
 
@@ -54,8 +54,13 @@ export class FlowControl {
     const allShares = names.reduce((sum, name) => sum + LEVELS[name].shares, 0);
     for (const name of names) {
       const nominal = Math.ceil((parts.seats * LEVELS[name].shares) / allShares);
-      const kept = nominal - Math.round(nominal * LEVELS[name].lendableRatio);
-      this.levels.set(name, { seats: new Seats(parts.machine.simulator, nominal), nominal, kept, smoothedDemand: 0 });
+      const unlendable = nominal - Math.round(nominal * LEVELS[name].lendableRatio);
+      this.levels.set(name, {
+        seats: new Seats(parts.machine.simulator, nominal),
+        nominal,
+        unlendable,
+        smoothedDemand: 0,
+      });
     }
     if (parts.borrows) this.adjust();
   }
@@ -67,14 +72,15 @@ export class FlowControl {
   /** How many seats a call of this level takes whose work is estimated at `wanted`. */
   width(name: PriorityLevel, wanted: number): number {
     if (wanted === 1 || !this.parts.borrows) return 1;
-    return Math.min(wanted, Math.ceil(WIDEST_RATIO * this.level(name).nominal));
+    return Math.min(wanted, Math.ceil(MAX_WIDTH_RATIO * this.level(name).nominal));
   }
 
   private level(name: PriorityLevel): Level {
+    // In releases without `node-high`, heartbeats belong to `system`.
     return this.levels.get(name) ?? this.levels.get('system')!;
   }
 
-  /** Every level gets what it keeps or needs of its own seats, and all seats are divided in proportion to the demand. */
+  /** Divides the seats in proportion to demand. A level gets at least those of its own that it needs or cannot lend. */
   private readonly adjust = (): void => {
     const { machine, seats } = this.parts;
     if (!machine.isUp) return;
@@ -82,26 +88,27 @@ export class FlowControl {
       const demand = level.seats.takeHighWatermark();
       const { smoothing } = BORROWING;
       level.smoothedDemand = Math.max(demand, smoothing * level.smoothedDemand + (1 - smoothing) * demand);
-      const least = Math.max(level.kept, Math.min(level.nominal, demand));
-      return { level, least, target: Math.max(least, level.smoothedDemand) };
+      const minSeats = Math.max(level.unlendable, Math.min(level.nominal, demand));
+      return { level, minSeats, target: Math.max(minSeats, level.smoothedDemand) };
     });
     const ratio = fairRatio(claims, seats);
-    for (const { level, least, target } of claims) level.seats.setLimit(Math.round(Math.max(least, ratio * target)));
+    for (const { level, minSeats, target } of claims)
+      level.seats.setLimit(Math.round(Math.max(minSeats, ratio * target)));
     machine.simulator.schedule(BORROWING.periodUs, this.adjust, undefined);
   };
 }
 
 interface Claim {
-  readonly least: number;
+  readonly minSeats: number;
   readonly target: number;
 }
 
-/** The share of its target that every claim gets, apart from those that would then have less than their least. */
+/** The share of its target that every claim gets, apart from those that would then have less than their minimum. */
 function fairRatio(claims: readonly Claim[], seats: number): number {
   if (claims.length === 0) return 0;
   const ratio = seats / claims.reduce((sum, { target }) => sum + target, 0);
-  const short = claims.find(({ least, target }) => ratio * target < least);
-  if (short === undefined) return ratio;
-  const others = claims.filter((claim) => claim !== short);
-  return fairRatio(others, seats - short.least);
+  const belowMinimum = claims.find(({ minSeats, target }) => ratio * target < minSeats);
+  if (belowMinimum === undefined) return ratio;
+  const others = claims.filter((claim) => claim !== belowMinimum);
+  return fairRatio(others, seats - belowMinimum.minSeats);
 }

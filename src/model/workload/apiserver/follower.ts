@@ -9,17 +9,18 @@ import { WorkQueue } from './work-queue.js';
  * Starts a controller that writes objects again when others have changed: a flow schema's status says whether its priority level
  * exists, and an aggregated role has the rules of other roles.
  */
-export function follow(apiserver: Apiserver, machine: ProcessCpu, name: string, follower: ReactingController): void {
-  const { resource, follows, objects, workers } = follower;
-  const think = machine.worker(follower.thinks as keyof typeof CPU, name);
-  const written = new Map<string, number>();
+export function follow(apiserver: Apiserver, machine: ProcessCpu, name: string, controller: ReactingController): void {
+  const { resource, follows, objects, workers } = controller;
+  const think = machine.worker(controller.thinks as keyof typeof CPU, name);
+  const writtenBytes = new Map<string, number>();
   const queue = new WorkQueue(workers, function* (object) {
     yield* think();
     const { other, bytes } = objects[object]!;
-    const version = other === undefined ? 0 : (apiserver.cache(follows).get(keyOf(follows, other))?.version ?? 0);
-    const valueBytes = bytes[Math.min(version, bytes.length - 1)]!;
-    if (written.get(object) === valueBytes) return;
-    written.set(object, valueBytes);
+    const otherVersion = other === undefined ? 0 : (apiserver.cache(follows).get(keyOf(follows, other))?.version ?? 0);
+    // Content is not modelled: the object's size follows the other's version, and an equal size means no change.
+    const valueBytes = bytes[Math.min(otherVersion, bytes.length - 1)]!;
+    if (writtenBytes.get(object) === valueBytes) return;
+    writtenBytes.set(object, valueBytes);
     yield* apiserver.update(
       resource,
       { name: object, valueBytes },
@@ -27,7 +28,7 @@ export function follow(apiserver: Apiserver, machine: ProcessCpu, name: string, 
     );
   });
   queue.start();
-  const known = new Set<string>(follower.includesOld ? Object.keys(objects) : []);
+  const known = new Set<string>(controller.includesOld ? Object.keys(objects) : []);
   for (const object of known) queue.add(object);
   apiserver.listen(resource, ({ kv }) => {
     const object = kv.key.slice(prefixOf(resource).length);

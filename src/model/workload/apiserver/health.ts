@@ -14,12 +14,12 @@ interface HealthParts {
   readonly release: Release;
   /** Sends a request once. */
   readonly send: (client: string, request: Request, timeoutUs: number) => Process<Outcome>;
-  /** Counts the polls of a start. */
+  /** Counts the reads of `awaitLive` and `awaitReady`. */
   readonly tally: Tally;
 }
 
 /**
- * An apiserver's checks of etcd. Each is a linearizable read through a client of its own; /livez has one, and /readyz all.
+ * An apiserver's checks of etcd. Each is a linearizable read through a client of its own; /livez runs the first, /readyz all.
  *
  * Source: apiserver/pkg/server/options/etcd.go, apiserver/pkg/storage/storagebackend/factory/etcd3.go (newETCD3Check).
  */
@@ -57,7 +57,7 @@ export class Health {
   }
 
   private *check(client: string, tally?: Tally): Process<boolean> {
-    if (!this.mayAsk(client)) return !this.failing.has(client);
+    if (!this.tryPassRateLimit(client)) return !this.failing.has(client);
     if (tally) tally.health++;
     const isHealthy = (yield* this.parts.send(client, READ, TIMEOUT_US)).kind !== 'error';
     if (isHealthy) this.failing.delete(client);
@@ -66,7 +66,7 @@ export class Health {
     return isHealthy;
   }
 
-  private mayAsk(client: string): boolean {
+  private tryPassRateLimit(client: string): boolean {
     const { simulator, release } = this.parts;
     if (simulator.nowUs - (this.askedUs.get(client) ?? Number.NEGATIVE_INFINITY) < release.healthCheckUs) return false;
     this.askedUs.set(client, simulator.nowUs);

@@ -63,7 +63,7 @@ export class LeaderElector {
   /** Renewals have a client of their own, so nothing else delays them. */
   private client: ApiClient;
   /** Draws the pauses between two tries to get the lease. */
-  private readonly pauses: Stream;
+  private readonly jitter: Stream;
   /** The version of the lease that was seen last, and when it was first seen. */
   private observed = { revision: 0, holder: 'unknown', atUs: 0 };
 
@@ -75,10 +75,10 @@ export class LeaderElector {
     this.retryUs = election.leaderElectRetryPeriodUs;
     this.parts = parts;
     this.client = this.newClient('standby');
-    this.pauses = machine.simulator.streams.stream(`workload/kubernetes/${machine.name}/election`);
+    this.jitter = machine.simulator.streams.stream(`workload/kubernetes/${machine.name}/election`);
   }
 
-  /** This process has held the lease since before the run. Nobody has written that into the lease. */
+  /** Assumes that this process has held the lease since before the run, though the stored lease names no holder. */
   holdsAlready(): void {
     const { machine, apiserver, name } = this.parts;
     const revision = apiserver().cache('leases').get(keyOf('leases', name))?.modRevision ?? 0;
@@ -89,7 +89,7 @@ export class LeaderElector {
   *acquire(): Process {
     const { simulator } = this.client;
     while (!(yield* this.acquireOrRenew(Number.POSITIVE_INFINITY))) {
-      yield* sleep(simulator, Math.round(this.retryUs * (1 + RETRY_JITTER_RATIO * this.pauses.uniform())));
+      yield* sleep(simulator, Math.round(this.retryUs * (1 + RETRY_JITTER_RATIO * this.jitter.uniform())));
     }
   }
 
@@ -105,14 +105,14 @@ export class LeaderElector {
     if (!this.parts.releases) return;
     const { client } = this;
     const { machine, name, sizeBytes } = this.parts;
-    const { leaseCallUs } = this;
-    const present = yield* client.call((call) => call.get('leases', name), leaseCallUs);
+    const { callTimeoutUs } = this;
+    const present = yield* client.call((call) => call.get('leases', name), callTimeoutUs);
     if (present.kind !== 'ok' || this.observed.holder !== machine.name) return;
     const change = { seen: present.object.modRevision, change: () => ({ holder: '' }), sizeOf: () => sizeBytes };
-    yield* client.call((call) => call.update<LeaseState>('leases', name, change), leaseCallUs);
+    yield* client.call((call) => call.update<LeaseState>('leases', name, change), callTimeoutUs);
   }
 
-  private get leaseCallUs(): number {
+  private get callTimeoutUs(): number {
     return Math.max(MIN_CALL_US, Math.round(this.client.apiserver.release.leaseCallRatio * this.renewDeadlineUs));
   }
 
@@ -143,20 +143,22 @@ export class LeaderElector {
     const { machine, name, sizeBytes } = this.parts;
     const identity = machine.name;
     // Each call has a limit, even while the process only waits for the lease.
-    const patienceUs = (): number => Math.min(deadlineUs - simulator.nowUs, this.leaseCallUs);
+    const timeoutUs = (): number => Math.min(deadlineUs - simulator.nowUs, this.callTimeoutUs);
     const state: LeaseState = { holder: identity };
     const write = (seen: number): Process<ApiCallResult> => {
       const change = { seen, change: () => state, sizeOf: () => sizeBytes };
-      return client.call((call) => call.update<LeaseState>('leases', name, change), patienceUs());
+      return client.call((call) => call.update<LeaseState>('leases', name, change), timeoutUs());
     };
     const known = this.observed;
-    const isValid = known.holder === identity && simulator.nowUs - known.atUs < this.leaseUs;
-    if (client.apiserver.release.renewsWithoutGet && isValid && known.revision > 0) {
-      if (this.took(yield* write(known.revision))) return true;
+    const holdsLease = known.holder === identity && simulator.nowUs - known.atUs < this.leaseUs;
+    if (client.apiserver.release.renewsWithoutGet && holdsLease && known.revision > 0) {
+      if (this.observeWrite(yield* write(known.revision))) return true;
     }
-    const present = yield* client.call((call) => call.get('leases', name), patienceUs());
+    const present = yield* client.call((call) => call.get('leases', name), timeoutUs());
     if (present.kind === 'not-found') {
-      return this.took(yield* client.call((call) => call.create('leases', { name, state, sizeBytes }), patienceUs()));
+      return this.observeWrite(
+        yield* client.call((call) => call.create('leases', { name, state, sizeBytes }), timeoutUs()),
+      );
     }
     if (present.kind !== 'ok') return false;
     const { modRevision } = present.object;
@@ -166,11 +168,11 @@ export class LeaderElector {
     }
     const { holder, atUs } = this.observed;
     if (holder !== identity && holder !== '' && simulator.nowUs - atUs < this.leaseUs) return false;
-    return this.took(yield* write(modRevision));
+    return this.observeWrite(yield* write(modRevision));
   }
 
-  /** Whether a write of the lease has succeeded. */
-  private took(answer: ApiCallResult): boolean {
+  /** Records this process as the holder if its write of the lease succeeded. @returns whether it did */
+  private observeWrite(answer: ApiCallResult): boolean {
     if (answer.kind !== 'ok') return false;
     const { name: holder, simulator } = this.parts.machine;
     this.observed = { revision: answer.object.modRevision, holder, atUs: simulator.nowUs };

@@ -5,6 +5,7 @@ import { CACHE_LIST_LIMIT } from './timing.js';
 
 /** What to list. */
 export interface Listing {
+  /** The name of the apiserver's etcd client, which is that of the resource. */
   readonly client: string;
   /** Objects per page; 0: all at once. */
   readonly limit: number;
@@ -43,8 +44,14 @@ export class Lists {
     for (;;) {
       const streams = this.simulator.nowUs >= this.streamsFromUs;
       // A watch cache takes everything in one stream. Other callers still ask for pages.
-      const size = streams ? { streamed: true, limit: limit === CACHE_LIST_LIMIT ? 0 : limit } : { limit };
-      const page = yield* send({ kind: 'range', key, rangeEnd, ...size, ...(revision !== undefined && { revision }) });
+      const paging = streams ? { streamed: true, limit: limit === CACHE_LIST_LIMIT ? 0 : limit } : { limit };
+      const page = yield* send({
+        kind: 'range',
+        key,
+        rangeEnd,
+        ...paging,
+        ...(revision !== undefined && { revision }),
+      });
       if (page.kind === 'error' && page.code === 'Unimplemented') {
         this.streamsFromUs = this.simulator.nowUs + RECHECK_US;
         continue;

@@ -2,15 +2,16 @@ import { commandsOf, type ReactingController, type RecordedStart, stepsFor } fro
 import type { StoredObject } from './store-objects.js';
 
 /** Ephemeral objects, which expire with the process that wrote them. */
-const FLEETING = /^(?:events|masterleases|peerserverleases)\//;
+const EPHEMERAL = /^(?:events|masterleases|peerserverleases)\//;
 
-/** The objects that a start leaves behind: their keys, and their sizes after the last write, bytes. */
+/** The objects that a control plane's start-up leaves in etcd: their keys, and their sizes after the last write, bytes. */
 export function objectsOf({ programs }: RecordedStart): ReadonlyMap<string, number> {
   const objects = new Map<string, number>();
   const visit = (step: string): void => {
     const [verb, key = '', bytes] = step.split(' ');
     const isWrite = ['create', 'elect', 'ensure', 'keep', 'update', 'write'].includes(verb!);
-    if (isWrite && !FLEETING.test(key)) objects.set(key.replace('{id}', '1'.padStart(26, 'a')), Number(bytes));
+    // `{id}` stands for an apiserver's 26-character identity; this is the first apiserver's.
+    if (isWrite && !EPHEMERAL.test(key)) objects.set(key.replace('{id}', '1'.padStart(26, 'a')), Number(bytes));
   };
   for (const { chains, reactions = {}, followers = {} } of Object.values(programs)) {
     for (const { steps } of Object.values(chains)) for (const step of commandsOf(steps)) visit(step);
@@ -25,7 +26,7 @@ export function objectsOf({ programs }: RecordedStart): ReadonlyMap<string, numb
   return objects;
 }
 
-/** What an earlier start has left behind. @param except what somebody else writes */
+/** The same objects as keys and values to store. @param except matches the names to leave out */
 export function leftObjects(recording: RecordedStart, except?: RegExp): readonly StoredObject[] {
   return [...objectsOf(recording)]
     .filter(([name]) => except?.test(name) !== true)

@@ -10,9 +10,9 @@ import {
 import type { Release } from './release.js';
 import type { CPU } from './timing.js';
 
-const STREAMS = 'workload/kube-apiserver-init';
+const STREAM_PREFIX = 'workload/kube-apiserver-init';
 
-interface MachineParts {
+interface ProcessCpuParts {
   /** Unique in the run; names the random streams. */
   readonly name: string;
   readonly program: Program;
@@ -28,7 +28,7 @@ export class ProcessCpu {
   private readonly cpuScale: number;
   private readonly cpu: typeof CPU;
 
-  constructor({ name, program, cpuScale, release }: MachineParts, simulator: Simulator) {
+  constructor({ name, program, cpuScale, release }: ProcessCpuParts, simulator: Simulator) {
     this.name = name;
     this.simulator = simulator;
     this.program = program;
@@ -40,7 +40,7 @@ export class ProcessCpu {
     return this.program.alive;
   }
 
-  /** Ends the program. Everything that works on this machine never goes on. */
+  /** Ends the program. Whatever waits for its CPU work is never resumed. */
   stop(): void {
     this.program.kill();
   }
@@ -49,7 +49,7 @@ export class ProcessCpu {
     return wait<void>((done) => this.program.run(costUs * this.cpuScale, done, undefined));
   }
 
-  /** `work` for callers that are not processes. */
+  /** Like `work`, with a callback instead of a generator. */
   workThen(costUs: number, run: () => void): void {
     this.program.run(costUs * this.cpuScale, run, undefined);
   }
@@ -66,10 +66,10 @@ export class ProcessCpu {
   }
 
   sampler(of: DurationDistribution, purpose: string): Sampler {
-    return sampler(of, this.simulator.streams.stream(`${STREAMS}/${this.name}/${purpose}`));
+    return sampler(of, this.simulator.streams.stream(`${STREAM_PREFIX}/${this.name}/${purpose}`));
   }
 
   shuffled<T>(items: readonly T[], purpose: string): T[] {
-    return this.simulator.streams.stream(`${STREAMS}/${this.name}/${purpose}`).shuffled(items);
+    return this.simulator.streams.stream(`${STREAM_PREFIX}/${this.name}/${purpose}`).shuffled(items);
   }
 }

@@ -4,7 +4,7 @@ import { Chain, type ChainOwner, type ProgramParts } from './chain.js';
 import { type Reaction, stepsFor } from './recording.js';
 import { WorkQueue } from './work-queue.js';
 
-/** A program of the control plane that does what was recorded. */
+/** A program of the control plane that replays its recorded chains (sequences of steps; see recorded/README.md). */
 export class RecordedProgram implements ChainOwner {
   readonly parts: ProgramParts;
   private readonly milestones = new Map<string, Signal>();
@@ -17,7 +17,7 @@ export class RecordedProgram implements ChainOwner {
     }
   }
 
-  /** Fires when a chain has reached this. */
+  /** Fires when a chain has reached this milestone. */
   milestone(name: string): Signal {
     let signal = this.milestones.get(name);
     if (signal === undefined) {
@@ -27,7 +27,7 @@ export class RecordedProgram implements ChainOwner {
     return signal;
   }
 
-  /** Does the steps of one chain. What they start goes on after their end. */
+  /** Runs one chain to its last step. Chains that it starts may outlive it. */
   *run(name: string): Process {
     const chain = this.parts.steps.chains[name];
     invariant(chain !== undefined, 'a chain that was not recorded', { name });
@@ -40,7 +40,7 @@ export class RecordedProgram implements ChainOwner {
     return this.milestone(`end of ${chain}`);
   }
 
-  /** Begins to react to objects, those included that came before. */
+  /** Starts a controller that handles each new object, including those created before this call. */
   react(name: string): void {
     this.reactions.get(name)!.start();
   }

@@ -10,22 +10,22 @@ export type RecordedStep = string | Group;
 
 export interface Group {
   readonly steps: readonly RecordedStep[];
-  /** These steps are another chain's, with work and random numbers of its own. */
+  /** Runs the steps as a chain of this name, with its own random streams. `thinks` and `onError` apply to that chain. */
   readonly as?: string;
   readonly thinks?: string;
   readonly onError?: keyof typeof ERROR_HANDLING;
-  /** Only if this object existed when the chain read it or found it in the cache, or if it did not. */
+  /** The steps run only if the chain has found the object `given`, and has not found the object `unless`. */
   readonly given?: string;
   readonly unless?: string;
   /** Only where this holds. */
   readonly where?: Condition;
   /** `forever`: the steps begin again when they have ended; otherwise a timer, which counts from one start to the next. */
   readonly repeat?: string;
-  /** The steps are repeated until this has happened. The timer goes on meanwhile, and ticks that pass are skipped. */
+  /** The steps are repeated until this milestone is reached. The timer goes on meanwhile, and ticks that pass are skipped. */
   readonly until?: string;
   /** The steps come in an order that differs from start to start, as that of a Go map does. */
   readonly order?: 'random';
-  /** So many workers take one step after another. */
+  /** The number of parallel workers that share the steps. */
   readonly workers?: number;
 }
 
@@ -74,7 +74,7 @@ export interface Reaction {
   readonly sizes: Readonly<Record<string, Readonly<Record<string, number>>>>;
 }
 
-/** The steps of a reaction to one object, without braces. */
+/** The steps of a reaction to one object, with the placeholders filled in. */
 export function stepsFor({ steps, sizes }: Reaction, object: string): readonly RecordedStep[] {
   const words: Readonly<Record<string, string | number>> = { ...sizes[object], object };
   const filled = JSON.stringify(steps).replace(/\{(\w+)\}/g, (_, word: string) => String(words[word]));

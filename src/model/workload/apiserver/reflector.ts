@@ -21,7 +21,7 @@ interface Host {
 
 interface ReflectorParts {
   readonly apiserver: Host;
-  /** Of the apiserver's client, which is named after its resource. */
+  /** The name of the apiserver's etcd client, which is named after its resource. */
   readonly name: string;
   readonly etcd: EtcdClient;
   /** Learns of events as they arrive. */
@@ -34,8 +34,8 @@ interface ReflectorParts {
  * A watch is retried without a pause for 30 s after its first error. After a minute without errors, the 30 s begin again.
  * Source: client-go/tools/cache/retry_with_deadline.go; apiserver/pkg/storage/cacher/cacher.go (MaxInternalErrorRetryDuration).
  */
-const RETRY_US = 30_000_000;
-const FORGET_US = 60_000_000;
+const RETRY_WINDOW_US = 30_000_000;
+const RETRY_RESET_US = 60_000_000;
 /** The apiserver's CPU time for one such retry, with its line in the log. Source: measurements/failures/watch-retries.csv. */
 const RETRY_CPU_US = 157;
 
@@ -57,9 +57,9 @@ export class Reflector {
     apiserver.tally.watch++;
     const key = prefixOf(name);
     const cache = apiserver.cache(name);
-    let seen = revision;
+    let lastRevision = revision;
     const failed = (): void => {
-      if (release.resumesWatches && this.mayRetry()) this.retry(seen);
+      if (release.resumesWatches && this.mayRetry()) this.retry(lastRevision);
       else spawn(this.startOver());
     };
     // Source: Kubernetes, apiserver/pkg/storage/etcd3/watcher.go: WithPrevKV, WithRequireLeader.
@@ -75,14 +75,14 @@ export class Reflector {
       {
         created: () => this.storm.end(),
         events: (events) => {
-          seen = events.at(-1)!.kv.modRevision;
+          lastRevision = events.at(-1)!.kv.modRevision;
           watched(events);
           machine.workThen(CACHE_EVENT_US, () => {
             for (const event of events) cache.apply(event);
             cache.moveTo(events.at(-1)!.kv.modRevision);
           });
         },
-        progress: (now) => machine.workThen(CACHE_EVENT_US, () => cache.moveTo(now)),
+        progress: (progressRevision) => machine.workThen(CACHE_EVENT_US, () => cache.moveTo(progressRevision)),
         leaderLost: failed,
         refused: failed,
         canceled: () => spawn(this.startOver()),
@@ -93,6 +93,7 @@ export class Reflector {
   private retry(revision: number): void {
     const { machine } = this.parts.apiserver;
     const { simulator } = machine;
+    // In a long storm, one simulated retry stands for several.
     const { retries, notBeforeUs } = this.storm.refused(simulator.nowUs);
     const follow = (): void => {
       if (machine.isUp) this.follow(revision);
@@ -104,12 +105,12 @@ export class Reflector {
     });
   }
 
-  /** Notes an error that has just happened. */
+  /** Records an error that has just happened. @returns whether it is within the retry window */
   private mayRetry(): boolean {
     const { nowUs } = this.parts.apiserver.machine.simulator;
-    if (nowUs - this.lastErrorUs >= FORGET_US) this.firstErrorUs = nowUs;
+    if (nowUs - this.lastErrorUs >= RETRY_RESET_US) this.firstErrorUs = nowUs;
     this.lastErrorUs = nowUs;
-    return nowUs - this.firstErrorUs <= RETRY_US;
+    return nowUs - this.firstErrorUs <= RETRY_WINDOW_US;
   }
 
   /**

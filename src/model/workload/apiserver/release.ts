@@ -31,7 +31,7 @@ export interface Release {
   readonly healthClients: readonly string[];
   /** When they are opened, counted from the first of the others. */
   readonly healthDialUs: number;
-  /** How seldom a check may ask etcd; sooner, it repeats its last response. Source: as above, half of the timeout of 2 s. */
+  /** The minimum interval between a check's reads; within it, the check repeats its last response. Source: as above, half of the timeout of 2 s. */
   readonly healthCheckUs: number;
   /** Whether the apiserver lists a namespace's quotas before each create. Newer ones know them. Source: resourcequota/resource_access.go. */
   readonly listsQuotas: boolean;
@@ -92,7 +92,7 @@ export interface Release {
   readonly leaseCallRatio: number;
   /** Whether a kubelet deletes an ended pod with its last status, not in its next sweep. Source: pkg/kubelet/status/status_manager.go. */
   readonly deletesPodsAtOnce: boolean;
-  /** Limits of a kubelet's calls, per second and at once. Source: pkg/kubelet/apis/config/v1beta1/defaults.go. */
+  /** A kubelet's rate limit: QPS and burst. Source: pkg/kubelet/apis/config/v1beta1/defaults.go. */
   readonly kubeletLimit: { readonly perSec: number; readonly burst: number };
   /** A node counts as lost when its lease has not changed for this long. Source: pkg/controller/nodelifecycle/config/v1alpha1. */
   readonly nodeGraceUs: number;

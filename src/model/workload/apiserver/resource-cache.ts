@@ -11,7 +11,7 @@ export class ResourceCache {
   listedRevision = 0;
   /** Whether it has been filled, and follows etcd. */
   isReady = false;
-  /** That of the process that filled it. */
+  /** The context of the process that filled it, from which a poller continues the critical path. */
   readyContext: object | undefined = undefined;
   unreadySinceUs: number;
   /** For each watch of a client, the function that closes it. */
@@ -36,21 +36,21 @@ export class ResourceCache {
     return this.objects.values();
   }
 
-  /** Takes over the response of a list. */
+  /** Adds the objects of a list response. */
   fill(kvs: readonly KeyValue[]): void {
     this.objects.setAll(kvs);
   }
 
-  /** Takes over a list of everything, and tells the listeners of all differences. */
+  /** Replaces the content with a full list, and tells the listeners of all differences. */
   replace(kvs: readonly KeyValue[]): void {
     const before = new Map(Array.from(this.all(), (kv) => [kv.key, kv]));
     this.objects = new CachedObjects();
     this.fill(kvs);
     for (const kv of kvs) {
-      if (before.get(kv.key)?.modRevision !== kv.modRevision) this.tell({ type: 'put', kv });
+      if (before.get(kv.key)?.modRevision !== kv.modRevision) this.notify({ type: 'put', kv });
       before.delete(kv.key);
     }
-    for (const kv of before.values()) this.tell({ type: 'delete', kv, previous: kv });
+    for (const kv of before.values()) this.notify({ type: 'delete', kv, previous: kv });
   }
 
   /** The cache has everything up to `revision`, and a watch brings the rest. */
@@ -65,15 +65,15 @@ export class ResourceCache {
     for (const close of [...this.watchers]) close();
   }
 
-  /** Takes over an event, and passes it on. */
+  /** Applies an event, and passes it to the listeners. */
   apply(event: WatchEvent): void {
     const { type, kv } = event;
     if (type === 'delete') this.objects.delete(kv.key);
     else this.objects.set(kv);
-    this.tell(event);
+    this.notify(event);
   }
 
-  private tell(event: WatchEvent): void {
+  private notify(event: WatchEvent): void {
     for (const listener of this.listeners) listener(event);
   }
 
@@ -122,9 +122,9 @@ export class ProgressRequester {
   private readonly simulator: Simulator;
   private readonly client: EtcdClient;
   private readonly cache: ResourceCache;
-  private waiting = 0;
+  private waitingLists = 0;
   private isAsking = false;
-  private nextUs = 0;
+  private nextRequestUs = 0;
 
   constructor(simulator: Simulator, client: EtcdClient, cache: ResourceCache) {
     this.simulator = simulator;
@@ -135,20 +135,20 @@ export class ProgressRequester {
   /** Waits until the cache has seen `revision`. @returns false if that takes too long */
   *await(revision: number): Process<boolean> {
     if (this.cache.revision >= revision) return true;
-    this.waiting++;
+    this.waitingLists++;
     if (!this.isAsking) spawn(this.keepAsking());
     const isFresh = yield* this.cache.reach(revision, this.simulator, BLOCK_TIMEOUT_US);
-    this.waiting--;
+    this.waitingLists--;
     return isFresh;
   }
 
   private *keepAsking(): Process {
     const { simulator } = this;
     this.isAsking = true;
-    if (this.nextUs > simulator.nowUs) yield* sleep(simulator, this.nextUs - simulator.nowUs);
-    while (this.waiting > 0) {
+    if (this.nextRequestUs > simulator.nowUs) yield* sleep(simulator, this.nextRequestUs - simulator.nowUs);
+    while (this.waitingLists > 0) {
       this.client.requestProgress();
-      this.nextUs = simulator.nowUs + PROGRESS_US + TIMER_LATE_US;
+      this.nextRequestUs = simulator.nowUs + PROGRESS_US + TIMER_LATE_US;
       yield* sleep(simulator, PROGRESS_US + TIMER_LATE_US);
     }
     this.isAsking = false;

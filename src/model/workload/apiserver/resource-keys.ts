@@ -1,4 +1,4 @@
-/** @param client a resource, or one of its API versions, which share their keys */
+/** An object's key in etcd. @param client the name of an etcd client: its resource, maybe with an API version (`events.v1`) */
 export function keyOf(client: string, name: string): string {
   return name === '' ? `/registry/${resourceOf(client)}` : prefixOf(client) + name;
 }
@@ -8,7 +8,7 @@ export function resourceOf(client: string): string {
   return client.replace(/\.\w+$/, '');
 }
 
-/** By client. They are looked up for every request. */
+/** Memoizes `prefixOf`, which runs for every request. */
 const prefixes = new Map<string, string>();
 
 export function prefixOf(client: string): string {
@@ -24,7 +24,7 @@ export function prefixOf(client: string): string {
 export type EventStorage = 'shared' | 'elsewhere' | 'only';
 
 /**
- * The first client, which only asks for compactions. Random streams are named after it, so it keeps its old name.
+ * The first client, which only asks for compactions. Random streams are named after it, so renaming it would change results.
  *
  * Source: Kubernetes, apiserver/pkg/storage/storagebackend/factory/etcd3.go (startCompactorOnce).
  */
@@ -37,5 +37,6 @@ export const COMPACTOR_CLIENT = 'config';
  */
 export function isAtOtherEtcd(client: string, events: EventStorage): boolean {
   if (events === 'shared' || client === COMPACTOR_CLIENT) return false;
-  return (resourceOf(client) === 'events') === (events === 'elsewhere');
+  const servesEvents = resourceOf(client) === 'events';
+  return events === 'elsewhere' ? servesEvents : !servesEvents;
 }

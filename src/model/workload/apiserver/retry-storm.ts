@@ -1,5 +1,8 @@
-/** The retries that are simulated as one take at most this share of the storm so far, and at most this long, µs. */
-const LATE = { ratio: 0.05, mostUs: 100_000 } as const;
+/**
+ * A batch of retries that is simulated as one spans at most this share of the storm's age, and at most `maxUs`. So batching
+ * begins after 40 retries, when 5 % of the age first holds two.
+ */
+const BATCH_SPAN = { shareOfAge: 0.05, maxUs: 100_000 } as const;
 
 /**
  * The retries of one watch that are refused one after the other. A storm has hundreds of thousands, and all are alike.
@@ -9,27 +12,28 @@ const LATE = { ratio: 0.05, mostUs: 100_000 } as const;
  * and a watch is back up to 100 ms later.
  */
 export class RetryStorm {
-  private firstUs = 0;
+  private startUs = 0;
   /** When the next refusal would come if a retry took no time. */
   private dueUs = Number.NEGATIVE_INFINITY;
   /** The retries that were simulated one by one, and how long each took on average. */
-  private single = 0;
-  private eachUs = 0;
-  private isThinned = false;
+  private unbatchedRetries = 0;
+  private meanRetryUs = 0;
+  private isBatching = false;
 
-  /** @returns how many retries the next one stands for, and when the last of them is sent */
+  /** Records a refusal. @returns how many retries the next one stands for, and when the last of them is sent */
   refused(nowUs: number): { readonly retries: number; readonly notBeforeUs: number } {
     // A watch that has waited for a connection begins a new storm.
-    if (nowUs - this.dueUs > LATE.mostUs) {
-      this.firstUs = nowUs;
-      this.single = 0;
-      this.isThinned = false;
+    if (nowUs - this.dueUs > BATCH_SPAN.maxUs) {
+      this.startUs = nowUs;
+      this.unbatchedRetries = 0;
+      this.isBatching = false;
     }
-    const ageUs = nowUs - this.firstUs;
-    if (!this.isThinned) this.eachUs = ageUs / Math.max(this.single++, 1);
-    const retries = Math.max(Math.floor(Math.min(LATE.ratio * ageUs, LATE.mostUs) / Math.max(this.eachUs, 1)), 1);
-    this.isThinned ||= retries > 1;
-    this.dueUs = nowUs + Math.round((retries - 1) * this.eachUs);
+    const ageUs = nowUs - this.startUs;
+    if (!this.isBatching) this.meanRetryUs = ageUs / Math.max(this.unbatchedRetries++, 1);
+    const spanUs = Math.min(BATCH_SPAN.shareOfAge * ageUs, BATCH_SPAN.maxUs);
+    const retries = Math.max(Math.floor(spanUs / Math.max(this.meanRetryUs, 1)), 1);
+    this.isBatching ||= retries > 1;
+    this.dueUs = nowUs + Math.round((retries - 1) * this.meanRetryUs);
     return { retries, notBeforeUs: this.dueUs };
   }
 

@@ -6,14 +6,14 @@ interface Waiter {
   admit: (() => void) | undefined;
 }
 
-/** A limit on concurrent calls, with a FIFO queue for those that exceed it. */
+/** A counting semaphore with a FIFO queue. A call takes one or more seats, as in API Priority and Fairness. */
 export class Seats {
   private readonly simulator: Simulator;
   private readonly queue = new Fifo<Waiter>();
   private limit: number;
   private used = 0;
   private queued = 0;
-  private mostWanted = 0;
+  private highWatermark = 0;
 
   constructor(simulator: Simulator, limit: number) {
     this.simulator = simulator;
@@ -22,14 +22,14 @@ export class Seats {
 
   /** Takes seats if they are free and nobody waits. */
   tryTake(seats: number): boolean {
-    this.mostWanted = Math.max(this.mostWanted, this.used + this.queued + seats);
+    this.highWatermark = Math.max(this.highWatermark, this.used + this.queued + seats);
     if (this.queued > 0 || !this.fits(seats)) return false;
     this.used += seats;
     return true;
   }
 
-  /** Waits in the queue, after `tryTake` has failed. @returns false if that takes longer than `patienceUs`, which may be infinite */
-  await(seats: number, patienceUs: number): Process<boolean> {
+  /** Waits in the queue, after `tryTake` has failed. @returns false if that takes longer than `timeoutUs`, which may be infinite */
+  await(seats: number, timeoutUs: number): Process<boolean> {
     const { simulator } = this;
     return wait<boolean>((done) => {
       const giveUp = (): void => {
@@ -38,7 +38,7 @@ export class Seats {
         this.dispatch();
         done(false);
       };
-      const timer = Number.isFinite(patienceUs) ? simulator.startTimer(patienceUs, giveUp, undefined) : undefined;
+      const timer = Number.isFinite(timeoutUs) ? simulator.startTimer(timeoutUs, giveUp, undefined) : undefined;
       const admit = (): void => {
         if (timer !== undefined) simulator.cancel(timer);
         // An event of its own, or calls that end at once would empty the queue recursively.
@@ -62,9 +62,9 @@ export class Seats {
 
   /** The most seats that were used or waited for at once since this was last asked. */
   takeHighWatermark(): number {
-    const { mostWanted } = this;
-    this.mostWanted = this.used + this.queued;
-    return mostWanted;
+    const { highWatermark } = this;
+    this.highWatermark = this.used + this.queued;
+    return highWatermark;
   }
 
   /** A call that needs more seats than there are runs alone. */

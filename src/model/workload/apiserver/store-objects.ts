@@ -19,15 +19,15 @@ export function* storeObjects(simulator: Simulator, program: ClientProgram, obje
   const client = program.newClient('earlier-start');
   yield* wait<void>((done) => client.dial(done));
   const writer = function* (): Process {
-    for (let success = batches.pop(); success !== undefined; success = batches.pop()) {
-      const request = { kind: 'txn', compares: [], success, failure: [] } as const;
+    for (let puts = batches.pop(); puts !== undefined; puts = batches.pop()) {
+      const request = { kind: 'txn', compares: [], success: puts, failure: [] } as const;
       const outcome = yield* wait<Outcome>((done) => client.request(request, done, API_TIMEOUT_US));
       if (outcome.kind !== 'error') continue;
-      const half = outcome.text === ETCD_ERRORS.requestTooLarge.text ? Math.floor(success.length / 2) : 0;
-      if (half > 0) batches.push(success.slice(half), success.slice(0, half));
+      const half = outcome.text === ETCD_ERRORS.requestTooLarge.text ? Math.floor(puts.length / 2) : 0;
+      if (half > 0) batches.push(puts.slice(half), puts.slice(0, half));
       else {
         yield* sleep(simulator, TIMERS_US.errorPause);
-        batches.push(success);
+        batches.push(puts);
       }
     }
   };

@@ -1,4 +1,4 @@
-/** Counts of requests by kind, in the words of the recordings, and of failed requests. */
+/** Counts an apiserver's requests to etcd by kind, named as in the recordings of real start-ups, and the failed ones. */
 export interface Tally extends Record<'get' | 'list' | 'count' | 'create' | 'update' | 'dial', number> {
   health: number;
   watch: number;

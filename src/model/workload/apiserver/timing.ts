@@ -8,90 +8,90 @@ import type { DurationDistribution } from '../../../engine/index.js';
  * vary less than real ones.
  */
 
-const spread = (medianUs: number, sigma: number): DurationDistribution => ({ kind: 'lognormal', medianUs, sigma });
+const lognormal = (medianUs: number, sigma: number): DurationDistribution => ({ kind: 'lognormal', medianUs, sigma });
 /** Work between two requests. One pause in seventy is long: garbage collection, or other programs on the machine. */
 const think = (medianUs: number, sigma: number): DurationDistribution => ({
   kind: 'mixture',
   parts: [
-    { weight: 0.985, of: spread(medianUs, sigma) },
+    { weight: 0.985, of: lognormal(medianUs, sigma) },
     { weight: 0.015, of: between(8_000, 45_000) },
   ],
 });
-const always = (valueUs: number) => ({ kind: 'constant', valueUs }) as const;
+const constant = (valueUs: number) => ({ kind: 'constant', valueUs }) as const;
 const between = (minUs: number, maxUs: number) => ({ kind: 'uniform', minUs, maxUs }) as const;
 
 /** CPU work, drawn for each use. Medians and spreads come from the recordings. */
 export const CPU = {
   /** From the apiserver's exec to its first dial. */
-  apiserverStart: spread(550_000, 0.2),
+  apiserverStart: lognormal(550_000, 0.2),
   /** Between two dials. */
-  dial: spread(420, 0.4),
+  dial: lognormal(420, 0.4),
   /** From a client's dial to its cache's list, and from the list's response to the watch. */
-  cacheList: spread(700, 0.3),
-  cacheWatch: spread(500, 0.3),
+  cacheList: lognormal(700, 0.3),
+  cacheWatch: lognormal(500, 0.3),
   /** From the last dial to the first hook: API documents, TLS, handlers. */
-  apiserverServe: spread(3_150_000, 0.11),
+  apiserverServe: lognormal(3_150_000, 0.11),
   /** Between a response and the hook's next request. */
   hook: think(1_700, 0.4),
   /** The same for the RBAC hook, which sends a quarter of all requests. A create costs more than a get. */
   rbac: think(1_700, 0.35),
-  rbacCreate: spread(600, 0.3),
-  /** One of the starter's polls over HTTPS. */
-  poll: spread(2_500, 0.3),
+  rbacCreate: lognormal(600, 0.3),
+  /** One of the start script's polls over HTTPS. */
+  poll: lognormal(2_500, 0.3),
   /** From exec to the first request. */
-  controllerManagerStart: spread(1_350_000, 0.25),
-  schedulerStart: spread(1_400_000, 0.15),
+  controllerManagerStart: lognormal(1_350_000, 0.25),
+  schedulerStart: lognormal(1_400_000, 0.15),
   /** The controllers' requests: in their own process, then in the apiserver's. */
   controllerClient: think(1_200, 0.4),
-  controllerServer: spread(1_300, 0.4),
+  controllerServer: lognormal(1_300, 0.4),
   /** The same for a running cluster, half before the request to etcd and half after its response. */
   apiCaller: think(600, 0.4),
-  apiServer: spread(650, 0.4),
+  apiServer: lognormal(650, 0.4),
   /** Building the next controller and its client. */
-  controllerBuild: spread(1_700, 0.35),
+  controllerBuild: lognormal(1_700, 0.35),
   /** From an account's watch event to its get; from that to its secret; from that to its update. */
-  tokenGet: spread(2_400, 0.3),
-  tokenSecret: spread(5_000, 0.25),
-  tokenUpdate: spread(2_400, 0.3),
+  tokenGet: lognormal(2_400, 0.3),
+  tokenSecret: lognormal(5_000, 0.25),
+  tokenUpdate: lognormal(2_400, 0.3),
   /** From a controller's token to its first request with it. */
-  firstWithToken: spread(7_000, 0.2),
+  firstWithToken: lognormal(7_000, 0.2),
   /** Before the start of each of these hooks, counted from the start of the one before. */
-  flowControlHook: always(50_000),
-  apiServicesHook: always(45_000),
-  authenticationHook: always(14_000),
+  flowControlHook: constant(50_000),
+  apiServicesHook: constant(45_000),
+  authenticationHook: constant(14_000),
   /** From a component's lease to the check of the apiserver's health, and to the event. */
-  leaderStep: always(8_000),
+  leaderStep: constant(8_000),
   /** The namespace controller's discovery. */
-  namespaceDiscovery: always(18_000),
+  namespaceDiscovery: constant(18_000),
   // Only in newer releases:
   /** Before the first hooks that use the apiserver's own API, and before the others. */
-  hookStart: always(50_000),
+  hookStart: constant(50_000),
   /** Between the requests with which a component learns how to authenticate others. */
-  authentication: spread(12_000, 0.5),
+  authentication: lognormal(12_000, 0.5),
   /** The scheduler's informers. */
-  schedulerCaches: spread(80_000, 0.3),
+  schedulerCaches: lognormal(80_000, 0.3),
   /** Building what checks the types in admission policies. */
-  typeChecker: spread(30_000, 0.3),
+  typeChecker: lognormal(30_000, 0.3),
   /** A controller's discovery after its token. */
-  controllerDiscovery: spread(20_000, 0.3),
+  controllerDiscovery: lognormal(20_000, 0.3),
   /** Starting one of the controllers' informers. */
-  informer: spread(700, 0.4),
+  informer: lognormal(700, 0.4),
 } satisfies Readonly<Record<string, DurationDistribution>>;
 
 /** The same for Kubernetes 1.34, on a machine that did nothing else. */
 export const CPU_1_34: typeof CPU = {
   ...CPU,
-  apiserverStart: spread(245_000, 0.27),
-  dial: spread(1_550, 0.35),
-  apiserverServe: spread(570_000, 0.2),
-  hook: spread(2_300, 0.4),
-  rbac: spread(900, 0.35),
-  rbacCreate: spread(200, 0.3),
-  controllerManagerStart: spread(430_000, 0.2),
-  schedulerStart: spread(180_000, 0.2),
-  controllerClient: spread(700, 0.4),
-  controllerServer: spread(800, 0.4),
-  controllerBuild: spread(600, 0.35),
+  apiserverStart: lognormal(245_000, 0.27),
+  dial: lognormal(1_550, 0.35),
+  apiserverServe: lognormal(570_000, 0.2),
+  hook: lognormal(2_300, 0.4),
+  rbac: lognormal(900, 0.35),
+  rbacCreate: lognormal(200, 0.3),
+  controllerManagerStart: lognormal(430_000, 0.2),
+  schedulerStart: lognormal(180_000, 0.2),
+  controllerClient: lognormal(700, 0.4),
+  controllerServer: lognormal(800, 0.4),
+  controllerBuild: lognormal(600, 0.35),
 };
 
 /** CPU time from a client's list to its count. */

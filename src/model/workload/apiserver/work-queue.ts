@@ -18,15 +18,15 @@ export class WorkQueue {
 
   start(): void {
     this.started = true;
-    this.next();
+    this.dispatch();
   }
 
   add(key: string): void {
     this.waiting.add(key);
-    this.next();
+    this.dispatch();
   }
 
-  private next(): void {
+  private dispatch(): void {
     while (this.started && this.busy.size < this.workers) {
       const key = this.firstFree();
       if (key === undefined) return;
@@ -34,7 +34,7 @@ export class WorkQueue {
       this.busy.add(key);
       spawn(this.synchronise(key), () => {
         this.busy.delete(key);
-        this.next();
+        this.dispatch();
       });
     }
   }
@@ -65,15 +65,15 @@ export function requeueing(
   synchronise: (key: string) => Process<boolean>,
 ): WorkQueue {
   const failures = new Map<string, number>();
-  const comeBack = function* (key: string): Process {
-    const times = failures.get(key) ?? 0;
-    failures.set(key, times + 1);
-    yield* sleep(simulator, Math.min(firstUs * 2 ** times, maxUs));
+  const requeueAfterBackoff = function* (key: string): Process {
+    const earlierFailures = failures.get(key) ?? 0;
+    failures.set(key, earlierFailures + 1);
+    yield* sleep(simulator, Math.min(firstUs * 2 ** earlierFailures, maxUs));
     queue.add(key);
   };
   const queue: WorkQueue = new WorkQueue(workers, function* (key): Process {
     if (yield* synchronise(key)) failures.delete(key);
-    else spawn(comeBack(key));
+    else spawn(requeueAfterBackoff(key));
   });
   queue.start();
   return queue;

@@ -1,4 +1,4 @@
-/** A number of bytes as the tool takes it, or a size with its unit. */
+/** A number of bytes as etcd's `benchmark` tool takes it, or a size with its unit. */
 const BYTES = {
   type: 'any-of',
   of: [

@@ -22,6 +22,7 @@ export class ToolReport {
   private readonly prefix: string;
   private readonly startUs: number;
   private readonly latenciesMs: number[] = [];
+  /** Reports its metric by itself when the run ends. */
   private readonly total: Stopwatch;
   private errors = 0;
 
@@ -41,7 +42,7 @@ export class ToolReport {
 
   finish(): ToolStatistics {
     const { env, prefix, errors } = this;
-    const figure = (name: string, unit: string, value: number) => env.report(prefix + name, unit, value);
+    const reportMetric = (name: string, unit: string, value: number) => env.report(prefix + name, unit, value);
     const latencies = Float64Array.from(this.latenciesMs).sort();
     const count = latencies.length;
     const totalSec = (env.simulator.nowUs - this.startUs) / 1e6;
@@ -51,14 +52,14 @@ export class ToolReport {
     const stddevMs = Math.sqrt(latencies.reduce((sum, each) => sum + (each - average) * (each - average), 0) / count);
     const requestsPerSec = totalSec > 0 ? count / totalSec : 0;
     const slowestMs = latencies[count - 1]!;
-    figure('requests_per_second', '1/s', requestsPerSec);
-    figure('slowest', 'ms', slowestMs);
-    figure('fastest', 'ms', latencies[0]!);
-    figure('average', 'ms', average);
-    figure('stddev', 'ms', stddevMs);
+    reportMetric('requests_per_second', '1/s', requestsPerSec);
+    reportMetric('slowest', 'ms', slowestMs);
+    reportMetric('fastest', 'ms', latencies[0]!);
+    reportMetric('average', 'ms', average);
+    reportMetric('stddev', 'ms', stddevMs);
     for (const percent of PERCENTILES) {
-      const place = Math.ceil((percent * (count + 1)) / 100) - 1;
-      figure(`p${percent}`, 'ms', latencies[Math.min(Math.max(place, 0), count - 1)]!);
+      const rank = Math.ceil((percent * (count + 1)) / 100) - 1;
+      reportMetric(`p${percent}`, 'ms', latencies[Math.min(Math.max(rank, 0), count - 1)]!);
     }
     return { requestsPerSec, slowestMs, stddevMs, errors };
   }

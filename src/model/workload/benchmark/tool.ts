@@ -63,11 +63,11 @@ export class BenchmarkTool {
     dialAll([...new Set(callers)], () => {
       const limit = rate > 0 ? new RateLimitClock({ intervalUs: 1e6 / rate, burst: 1 }) : undefined;
       const reports = new Map((parts ?? [undefined]).map((part) => [part, new ToolReport(env, part)]));
-      let taken = 0;
-      let left = callers.length;
+      let started = 0;
+      let activeCallers = callers.length;
       const work = function* (this: BenchmarkTool, caller: number): Process {
-        while (taken < total) {
-          const { name, request, part } = next(taken++, caller);
+        while (started < total) {
+          const { name, request, part } = next(started++, caller);
           if (limit !== undefined) yield* this.sleepUntil(limit.take(simulator.nowUs));
           const startUs = simulator.nowUs;
           const { kind } = yield* this.call(callers[caller]!, name, request);
@@ -77,7 +77,7 @@ export class BenchmarkTool {
       };
       callers.forEach((_, caller) => {
         spawn(work.call(this, caller), () => {
-          if (--left > 0) return;
+          if (--activeCallers > 0) return;
           for (const report of reports.values()) report.finish();
           env.done();
         });
@@ -97,7 +97,7 @@ export class BenchmarkTool {
   }
 }
 
-/** A key of the tool: a number in as many bytes. */
+/** A key of the tool: the number, padded with zeros to `sizeBytes`. */
 export function toolKey(number: number, sizeBytes: number): string {
   return String(number).padStart(sizeBytes, '0');
 }

@@ -30,9 +30,9 @@ export const benchmarkTxnPut = workload({
       ...flags,
       next(number) {
         const success = Array.from({ length: txnOps }, (_, i): PutRequest => {
-          const place = number * txnOps + i;
-          const value = { text: `benchmark-${place}`, sizeBytes: valSize };
-          return { kind: 'put', key: toolKey(place % keySpaceSize, keySize), value };
+          const putNumber = number * txnOps + i;
+          const value = { text: `benchmark-${putNumber}`, sizeBytes: valSize };
+          return { kind: 'put', key: toolKey(putNumber % keySpaceSize, keySize), value };
         });
         return { name: 'txn', request: { kind: 'txn', compares: [], success, failure: [] } };
       },

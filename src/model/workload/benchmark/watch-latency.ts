@@ -9,7 +9,7 @@ import { ToolReport } from './tool-report.js';
 /**
  * Each client watches the same key. A write begins when all of them have seen the last one.
  *
- * The tool measures from the response to the write, so an event that arrives before it takes no time.
+ * The tool measures from the response to the write, so an event that arrives before that response has latency 0.
  */
 export const benchmarkWatchLatency = workload({
   kind: 'benchmark-watch-latency',
@@ -28,8 +28,8 @@ export const benchmarkWatchLatency = workload({
     const writer = tool.connect();
     const key = toolKey(0, keySize);
     /** How many events each watcher has seen. */
-    const seen = tool.callers.map(() => 0);
-    let whenSeen: ((watcher: number) => void) | undefined;
+    const eventCounts = tool.callers.map(() => 0);
+    let onEvents: ((watcher: number) => void) | undefined;
     const watchAll = (created: () => void): void => {
       let left = tool.callers.length;
       tool.callers.forEach((client, watcher) => {
@@ -41,8 +41,8 @@ export const benchmarkWatchLatency = workload({
               if (--left === 0) created();
             },
             events(events) {
-              seen[watcher]! += events.length;
-              whenSeen?.(watcher);
+              eventCounts[watcher]! += events.length;
+              onEvents?.(watcher);
             },
           },
         );
@@ -67,14 +67,14 @@ export const benchmarkWatchLatency = workload({
           const arrived = (): void => {
             report.add(startUs, true);
             if (--left > 0) return;
-            whenSeen = undefined;
+            onEvents = undefined;
             done();
           };
-          const late = seen.filter((events) => events < written).length;
-          whenSeen = (watcher) => {
-            if (seen[watcher] === written) arrived();
+          const stillWaiting = eventCounts.filter((events) => events < written).length;
+          onEvents = (watcher) => {
+            if (eventCounts[watcher] === written) arrived();
           };
-          for (let early = tool.callers.length - late; early > 0; early--) arrived();
+          for (let alreadyArrived = tool.callers.length - stillWaiting; alreadyArrived > 0; alreadyArrived--) arrived();
         });
       }
       report.finish();

@@ -38,7 +38,7 @@ interface ComponentParts {
  * expired, and then begins from the beginning.
  */
 export class StartingComponent {
-  /** Each fires when the first process has come that far. */
+  /** Start-up milestones. Each fires as soon as any process of the component reaches it. */
   readonly reached = { lease: new Signal(), controllers: new Signal(), caches: new Signal() };
   private readonly parts: ComponentParts;
   private readonly steps: ProgramSteps;
@@ -53,7 +53,7 @@ export class StartingComponent {
     const { release, tally } = parts.apiserver;
     this.parts = parts;
     this.steps = release.recording.programs[parts.name];
-    this.machine = this.newMachine();
+    this.machine = this.newProcess();
     this.record = {
       sent: () => 0,
       ended: (_, { answer }) => {
@@ -83,12 +83,12 @@ export class StartingComponent {
   goOn(): void {
     const { machine } = this;
     const step = commandsOf(this.steps.chains['main']!.steps).find((each) => each.startsWith('elect '))!;
-    const elector = this.elector(machine, leaseOf(step));
+    const elector = this.newElector(machine, leaseOf(step));
     elector.holdsAlready();
     spawn(this.lead(machine, elector));
   }
 
-  /** From now on, no process is started. @returns the present one, if it leads; otherwise it ends */
+  /** Leaves restarts to the caller from now on. @returns the present process if it leads; otherwise that is stopped */
   handOver(): Leader | undefined {
     this.isHandedOver = true;
     if (this.leader === undefined) this.machine.stop();
@@ -96,7 +96,7 @@ export class StartingComponent {
   }
 
   private *elect(machine: ProcessCpu, lease: Lease): Process {
-    const elector = this.elector(machine, lease);
+    const elector = this.newElector(machine, lease);
     yield* elector.acquire();
     spawn(this.lead(machine, elector));
   }
@@ -129,11 +129,11 @@ export class StartingComponent {
     machine.stop();
     yield* sleep(machine.simulator, RESTART_US);
     if (this.isHandedOver) return;
-    this.machine = this.newMachine();
+    this.machine = this.newProcess();
     this.start();
   }
 
-  private elector(machine: ProcessCpu, lease: Lease): LeaderElector {
+  private newElector(machine: ProcessCpu, lease: Lease): LeaderElector {
     const { apiserver, name } = this.parts;
     const releases = name === 'scheduler' && apiserver.release.schedulerReleasesLease;
     return new LeaderElector({
@@ -146,7 +146,7 @@ export class StartingComponent {
     });
   }
 
-  private newMachine(): ProcessCpu {
+  private newProcess(): ProcessCpu {
     const { env, apiserver, cpuScale } = this.parts;
     const { index, release } = apiserver;
     const name = `kube-${this.parts.name}${++this.starts === 1 ? '' : `/${index + 1}/start-${this.starts}`}`;

@@ -41,7 +41,7 @@ const OPTIONS = {
 /**
  * The start of a control plane: kube-apiserver, then kube-controller-manager and kube-scheduler.
  *
- * The model consists of causes, taken from recordings: chains of requests, each waiting for the one before; CPU work between them
+ * The model is causal, and taken from recordings: chains of requests, each waiting for the one before; CPU work between them
  * on the machine's cores; rate limits, polls and watches. No number depends on the network. The run is done when everything
  * that the start script waits for is up (`total`).
  */
@@ -54,8 +54,8 @@ export const kubeApiserverInit = workload({
   prepare(env, options, ready) {
     const begin = (): void => this.start(env, options);
     if (options.restart) {
-      const left = leftObjects(KUBERNETES_RELEASES[options.version].recording);
-      spawn(storeObjects(env.simulator, env.programs[0], left), () => ready(begin));
+      const existing = leftObjects(KUBERNETES_RELEASES[options.version].recording);
+      spawn(storeObjects(env.simulator, env.programs[0], existing), () => ready(begin));
     } else ready(begin);
   },
   start(env, options) {

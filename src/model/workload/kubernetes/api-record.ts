@@ -33,7 +33,7 @@ const LABELS: Readonly<Record<ApiVerb, string>> = {
 
 const POD_START: RequestKind = { name: 'pod start', counter: undefined, latencies: ['pod_start'], errors: [] };
 
-/** How the API did for its callers. Counts from `begin` on. */
+/** Records the latencies and failures of Kubernetes API calls, and how long pods take to start. Counts from `begin` on. */
 export class ApiRecord implements CallObserver, Waits {
   slowestCallUs = 0;
   longestLimitedUs = 0;
@@ -117,11 +117,12 @@ export class ApiRecord implements CallObserver, Waits {
     const totals = ['api_calls_failed', 'api_calls_over_1s', 'api_calls_throttled'];
     if (this.hasUsers) totals.push('user_calls', 'user_calls_failed', 'user_calls_over_1s');
     this.env.report('api_calls', 'count', this.calls);
+    // Zero is the default: a later report of a metric replaces an earlier one.
     for (const metric of totals) this.env.report(metric, 'count', 0);
     for (const [metric, count] of this.counts) this.env.report(metric, 'count', count);
   }
 
-  /** @param part is also counted under a name of its own */
+  /** @param part a breakdown, such as the verb, that is also counted as `metric: part` */
   private count(metric: string, part?: string): void {
     if (!this.isCounting) return;
     const count = (this.counts.get(metric) ?? 0) + 1;

@@ -10,7 +10,7 @@ export class ApiserverPool {
   /** In the order of their machines. */
   readonly apiservers: Apiserver[] = [];
   private readonly listeners: ((apiserver: Apiserver) => void)[] = [];
-  /** Thousands of nodes may ask at the same time. */
+  /** An index for `podsOn`, which thousands of nodes may call at the same time. */
   private readonly pods = new WeakMap<Apiserver, PodsByNode>();
 
   /** Adds a process, which replaces the one before on its machine. */

@@ -48,9 +48,10 @@ export class ApiserverRecord {
       this.episodes.set(key, episode);
     }
     episode.lastUs = nowUs;
-    const missing = (next === 'retried' ? STORM_RETRIES : 1) - episode.count;
+    // The timeline gets one note per episode, when its count crosses the threshold.
+    const untilThreshold = (next === 'retried' ? STORM_RETRIES : 1) - episode.count;
     episode.count += times;
-    if (missing > 0 && missing <= times) this.note(index, NOTES[next]);
+    if (untilThreshold > 0 && untilThreshold <= times) this.note(index, NOTES[next]);
   }
 
   /** A process ends although its machine has power. @param how as a clause, after the apiserver's name */
@@ -59,7 +60,7 @@ export class ApiserverRecord {
     this.note(index, how);
   }
 
-  /** The load balancer has changed its mind about an apiserver. */
+  /** The load balancer has taken an apiserver out of rotation, or put it back. */
   balanced(index: number, isReady: boolean): void {
     if (isReady) this.unready.delete(index);
     else this.unready.add(index);

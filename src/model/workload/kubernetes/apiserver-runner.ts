@@ -36,14 +36,14 @@ export class ApiserverRunner {
   private readonly parts: ApiserverRunnerParts;
   private readonly restarts: Restarts;
   /** Rises with every loss of power, after which a restart that was planned does not happen. */
-  private boots = 0;
+  private powerCycles = 0;
 
   constructor(parts: ApiserverRunnerParts) {
     this.parts = parts;
     this.restarts = new Restarts(parts.isStaticPod);
   }
 
-  /** Takes over the process that the pool has. */
+  /** Begins to supervise the process that already runs on this machine. */
   adopt(): void {
     spawn(this.probeLiveness(this.present));
   }
@@ -51,12 +51,12 @@ export class ApiserverRunner {
   /** @returns a function that switches the machine on again */
   switchOff(): () => void {
     const { present } = this;
-    this.boots++;
+    this.powerCycles++;
     this.restarts.forget();
     present.stop();
     return () => {
       present.hangUp();
-      this.start(this.boots);
+      this.start(this.powerCycles);
     };
   }
 
@@ -78,8 +78,8 @@ export class ApiserverRunner {
     return this.parts.pool.apiservers[this.parts.settings.index]!;
   }
 
-  private readonly start = (boots: number): void => {
-    if (boots !== this.boots) return;
+  private readonly start = (powerCycles: number): void => {
+    if (powerCycles !== this.powerCycles) return;
     const { settings, pool } = this.parts;
     const onFatal = (reason: string): void => this.exit(apiserver, `exits: ${reason}`);
     const apiserver: Apiserver = new Apiserver({
@@ -122,7 +122,7 @@ export class ApiserverRunner {
     this.exit(apiserver);
   }
 
-  /** @param how for the timeline, unless that has it already */
+  /** @param how the note for the timeline; left out if the exit is recorded already */
   private exit(apiserver: Apiserver, how?: string): void {
     if (!apiserver.isUp) return;
     if (how !== undefined) this.parts.record.exits(apiserver.index, how);
@@ -131,6 +131,6 @@ export class ApiserverRunner {
     apiserver.hangUp();
     apiserver.stop();
     const { simulator } = apiserver.machine;
-    simulator.schedule(this.restarts.afterExit(simulator.nowUs), this.start, this.boots);
+    simulator.schedule(this.restarts.afterExit(simulator.nowUs), this.start, this.powerCycles);
   }
 }

@@ -30,7 +30,7 @@ export class KubernetesCluster {
   private readonly records: Records;
   private readonly machines: ControlPlaneMachines;
   private readonly users: Users;
-  private readonly widgets: CustomResourceOptions;
+  private readonly customResources: CustomResourceOptions;
   private readonly outages = new Outages();
   /** The users' client, once the cluster is there. */
   private client: ApiClient | undefined;
@@ -41,7 +41,7 @@ export class KubernetesCluster {
     this.records = new Records(env);
     this.machines = new ControlPlaneMachines(env, options, this.records);
     this.users = new Users(env.simulator, options);
-    this.widgets = {
+    this.customResources = {
       objects: options.customResources,
       sizeBytes: options.customResourceSizeBytes,
       updatesPerSec: options.customResourceUpdatesPerSec,
@@ -57,13 +57,13 @@ export class KubernetesCluster {
    * database starts smaller, unless it is prefilled.
    */
   *resume(): Process {
-    const { env, options, machines, records, users, widgets } = this;
+    const { env, options, machines, records, users, customResources } = this;
     const running = new RunningObjects(options);
     const objects = [...this.clusterObjects(), ...this.standingObjects(running), ...users.createdEarlier(running)];
     yield* machines.resume(asStored([...objects, ...this.probeObjects()]));
-    if (widgets.objects > 0) {
+    if (customResources.objects > 0) {
       yield* openCustomResources(machines.pool);
-      yield* machines.store(asStored(customResourceObjects(widgets)));
+      yield* machines.store(asStored(customResourceObjects(customResources)));
     }
     yield* records.allLed.wait();
     // The run begins anywhere between two renewals of the API servers' own leases. These share a round robin with the
@@ -152,8 +152,8 @@ export class KubernetesCluster {
     yield* writeObjects(first, this.clusterObjects());
     this.connectNodes().startHeartbeats();
     yield* writeObjects(first, this.standingObjects(new RunningObjects(this.options)));
-    if (this.widgets.objects > 0) yield* openCustomResources(pool);
-    yield* writeObjects(first, [...customResourceObjects(this.widgets), ...this.probeObjects()]);
+    if (this.customResources.objects > 0) yield* openCustomResources(pool);
+    yield* writeObjects(first, [...customResourceObjects(this.customResources), ...this.probeObjects()]);
   }
 
   private *clusterObjects(): Iterable<Written> {
@@ -183,7 +183,7 @@ export class KubernetesCluster {
   private startUsers(): void {
     const { env, options, records } = this;
     const parts = { simulator: env.simulator, record: records.api, timeoutUs: options.users.timeoutUs };
-    operate(new ApiClient({ ...parts, caller: 'operator', apiserver: this.rotation() }), this.widgets);
+    operate(new ApiClient({ ...parts, caller: 'operator', apiserver: this.rotation() }), this.customResources);
     this.client = new ApiClient({ ...parts, caller: 'user', apiserver: this.rotation() });
     this.users.start(this.client);
   }

@@ -18,7 +18,7 @@ export interface ComponentKind {
   readonly leaseBytes: number;
   /** CPU work from the start of its process to its first request. */
   readonly startWork: keyof typeof CPU;
-  /** Rate limit of each of its clients, requests per second and at once. */
+  /** Rate limit of each of its clients, as QPS and burst. */
   readonly limit: { readonly perSec: number; readonly burst: number };
   /** Whether a process tries to give its lease back before it exits. */
   readonly releasesLease?: boolean;
@@ -41,7 +41,7 @@ export interface ComponentProcess {
 }
 
 /** What a process that has got the lease waits for. */
-interface Term {
+interface LeadershipWaits {
   /** Ends when it knows the present state of the cluster. */
   readonly untilInformed?: Process;
   readonly untilLost: Process;
@@ -121,12 +121,12 @@ export class Component {
       this.machine = machine;
       yield* machine.worker(startWork, 'main')();
       const watch = this.standbyWatch(machine);
-      yield* watch.isOpen();
+      yield* watch.awaitOpen();
       const lease = { name: `kube-system/${name}`, sizeBytes, releases };
       const elector = new LeaderElector({ machine, apiserver, election, record: records.api, ...lease });
       yield* elector.acquire();
-      const term = { untilInformed: watch.handOver(), untilLost: elector.hold(), untilExit: elector.release() };
-      if (!(yield* this.leadUntilLost(machine, term))) return;
+      const waits = { untilInformed: watch.handOver(), untilLost: elector.hold(), untilExit: elector.release() };
+      if (!(yield* this.leadUntilLost(machine, waits))) return;
     }
   }
 
@@ -136,8 +136,11 @@ export class Component {
     return new StandbyWatch(this.kind.watches, { machine, apiserver, recordWatch: records.apiservers.clientWatch });
   }
 
-  /** @returns whether the process has ended alone, so that another one may start; false: the whole machine has */
-  private *leadUntilLost(machine: ProcessCpu, { untilInformed, untilLost, untilExit }: Term): Process<boolean> {
+  /** @returns whether to start another process; false if the whole machine has stopped */
+  private *leadUntilLost(
+    machine: ProcessCpu,
+    { untilInformed, untilLost, untilExit }: LeadershipWaits,
+  ): Process<boolean> {
     const { leaders } = this.parts.records;
     const { name } = this.kind;
     if (!machine.isUp) return false;
@@ -172,7 +175,7 @@ export class Component {
   }
 }
 
-/** A watch of which only matters whether it is open. Without a resource, it always is. */
+/** A watch that delivers no events, and only tracks whether it is open. Without a resource, it counts as open. */
 class StandbyWatch {
   private readonly watch: ApiWatch | undefined;
   private opened = new Signal();
@@ -184,7 +187,7 @@ class StandbyWatch {
     this.watch?.open();
   }
 
-  *isOpen(): Process {
+  *awaitOpen(): Process {
     if (this.watch === undefined || this.watch.at !== undefined) return;
     this.opened = new Signal();
     yield* this.opened.wait();
@@ -192,7 +195,7 @@ class StandbyWatch {
 
   /** Waits until it is open, and leaves the rest to an informer. */
   *handOver(): Process {
-    yield* this.isOpen();
+    yield* this.awaitOpen();
     this.watch?.stop();
   }
 }

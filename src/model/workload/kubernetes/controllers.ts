@@ -47,6 +47,7 @@ export function* startControllers(process: ComponentProcess): Process {
   const endpoints = informer('services/endpoints');
   const slices = informer('endpointslices');
   for (const { synced } of [deployments, replicaSets, pods, jobs, services, endpoints, slices]) yield* synced.wait();
+  // Each controller subscribes to its informers in its constructor, and needs no reference.
   new DeploymentController({ client: newClient(), deployments, replicaSets });
   new ReplicaSetController({ client: newClient(), replicaSets, pods });
   new JobController({ client: newClient(), jobs, pods, tracksPods: apiserver.release.tracksPodsOfJobs });

@@ -42,6 +42,7 @@ export function operate(client: ApiClient, { objects, sizeBytes, updatesPerSec }
   if (updatesPerSec === undefined || objects === 0) return;
   const run = function* (): Process {
     for (let i = 0; ; i = (i + 1) % objects) {
+      // Returning the same state still writes the object.
       spawn(
         client.call((call) => call.update(RESOURCE, nameOf(i), { change: (state) => state, sizeOf: () => sizeBytes })),
       );

@@ -37,24 +37,24 @@ export class DeploymentController {
   }
 
   private *synchronise(key: string): Process<boolean> {
-    const seen = this.deployments.get(key);
-    if (seen === undefined) return true;
-    const deployment = stateOf<DeploymentState>(seen);
+    const cached = this.deployments.get(key);
+    if (cached === undefined) return true;
+    const deployment = stateOf<DeploymentState>(cached);
     const sets = this.replicaSets.ownedBy(key);
     const isNewest = (set: KeyValue) => stateOf<ReplicaSetState>(set).template === deployment.template;
     const old = sets.filter((set) => !isNewest(set));
     const newest = sets.find(isNewest) ?? (yield* this.create(key, deployment, old));
     if (newest === undefined) return false;
     if (deployment.revision !== deployment.template) {
-      // The response's new version is not used, so the status below is refused and comes back. Source: sync.go, getNewReplicaSet.
-      const answer = yield* this.write(seen, (state) => ({ ...state, revision: state.template }));
+      // The response's new version is not used, so the status below conflicts and is requeued. Source: sync.go, getNewReplicaSet.
+      const answer = yield* this.write(cached, (state) => ({ ...state, revision: state.template }));
       if (answer.kind !== 'ok') return false;
     }
     const wanted = newSetSize(deployment, stateOf<ReplicaSetState>(newest).replicas, old.map(stateOf<ReplicaSetState>));
     if (wanted > stateOf<ReplicaSetState>(newest).replicas) {
       if (!(yield* this.scale(newest, wanted))) return false;
     } else if (!(yield* this.scaleDown(deployment, newest, old))) return false;
-    return yield* this.writeStatus(seen, newest, old);
+    return yield* this.writeStatus(cached, newest, old);
   }
 
   /** @returns undefined if there is none yet, or none that the informer knows */
@@ -82,10 +82,10 @@ export class DeploymentController {
     let left = removable(deployment, stateOf<ReplicaSetState>(newest), old.map(stateOf<ReplicaSetState>));
     for (const set of old) {
       const { replicas } = stateOf<ReplicaSetState>(set);
-      const fewer = Math.min(left, replicas);
-      if (fewer === 0) continue;
-      if (!(yield* this.scale(set, replicas - fewer))) return false;
-      left -= fewer;
+      const removed = Math.min(left, replicas);
+      if (removed === 0) continue;
+      if (!(yield* this.scale(set, replicas - removed))) return false;
+      left -= removed;
     }
     return true;
   }
@@ -104,8 +104,8 @@ export class DeploymentController {
     return true;
   }
 
-  private *writeStatus(seen: KeyValue, newest: KeyValue, old: readonly KeyValue[]): Process<boolean> {
-    const deployment = stateOf<DeploymentState>(seen);
+  private *writeStatus(cached: KeyValue, newest: KeyValue, old: readonly KeyValue[]): Process<boolean> {
+    const deployment = stateOf<DeploymentState>(cached);
     const states = [newest, ...old].map(stateOf<ReplicaSetState>);
     const status = {
       observed: deployment.template,
@@ -113,27 +113,27 @@ export class DeploymentController {
       updated: states[0]!.status.replicas,
       ready: states.reduce((sum, each) => sum + each.status.ready, 0),
     };
-    const now = deployment.status;
+    const stored = deployment.status;
     const isSame =
-      now.observed === status.observed &&
-      now.replicas === status.replicas &&
-      now.updated === status.updated &&
-      now.ready === status.ready;
+      stored.observed === status.observed &&
+      stored.replicas === status.replicas &&
+      stored.updated === status.updated &&
+      stored.ready === status.ready;
     if (isSame) return true;
-    const answer = yield* this.write(seen, (state) => ({ ...state, revision: state.template, status }));
+    const answer = yield* this.write(cached, (state) => ({ ...state, revision: state.template, status }));
     return answer.kind === 'ok' || answer.kind === 'not-found';
   }
 
-  private write(seen: KeyValue, change: (state: DeploymentState) => DeploymentState): Process<ApiCallResult> {
-    const name = seen.key.slice(DEPLOYMENTS.length);
+  private write(cached: KeyValue, change: (state: DeploymentState) => DeploymentState): Process<ApiCallResult> {
+    const name = cached.key.slice(DEPLOYMENTS.length);
     return this.client.call((call) =>
-      call.update('deployments', name, { seen: seen.modRevision, change, sizeOf: SIZE_BYTES.deployment }),
+      call.update('deployments', name, { seen: cached.modRevision, change, sizeOf: SIZE_BYTES.deployment }),
     );
   }
 }
 
 /** A ReplicaSet as the rules of a rolling update see it. */
-type Set = Pick<ReplicaSetState, 'replicas' | 'status'>;
+type SetCounts = Pick<ReplicaSetState, 'replicas' | 'status'>;
 
 /** How many pods a Deployment may have above its number while it is updated: 25 %, rounded up. */
 export function surgeOf(replicas: number): number {
@@ -152,7 +152,7 @@ function unavailableOf(replicas: number): number {
  *
  * @param present its size; 0 if it does not exist yet
  */
-export function newSetSize({ replicas }: DeploymentState, present: number, old: readonly Set[]): number {
+export function newSetSize({ replicas }: DeploymentState, present: number, old: readonly SetCounts[]): number {
   const all = present + total(old);
   const room = replicas + surgeOf(replicas) - all;
   return room <= 0 ? present : Math.min(present + room, replicas);
@@ -163,14 +163,14 @@ export function newSetSize({ replicas }: DeploymentState, present: number, old: 
  *
  * Source: controller/deployment/rolling.go (reconcileOldReplicaSets).
  */
-export function removable({ replicas }: DeploymentState, newest: Set, old: readonly Set[]): number {
-  const least = replicas - unavailableOf(replicas);
+export function removable({ replicas }: DeploymentState, newest: SetCounts, old: readonly SetCounts[]): number {
+  const minAvailable = replicas - unavailableOf(replicas);
   const notReady = newest.replicas - newest.status.ready;
-  if (newest.replicas + total(old) - least - notReady <= 0) return 0;
+  if (newest.replicas + total(old) - minAvailable - notReady <= 0) return 0;
   const ready = [newest, ...old].reduce((sum, { status }) => sum + status.ready, 0);
-  return Math.max(ready - least, 0);
+  return Math.max(ready - minAvailable, 0);
 }
 
-function total(sets: readonly Set[]): number {
+function total(sets: readonly SetCounts[]): number {
   return sets.reduce((sum, { replicas }) => sum + replicas, 0);
 }

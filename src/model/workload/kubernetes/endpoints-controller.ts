@@ -65,12 +65,13 @@ export class EndpointsController {
     const name = service.slice(SERVICES.length);
     if (this.parts.services.get(service) === undefined) return true;
     const present = slices.ownedBy(service);
-    const left = new Set(this.readyPods(service));
-    const wanted = present.map((slice) => stateOf<EndpointsState>(slice).pods.filter((pod) => left.delete(pod)));
-    for (const pod of left) {
-      const free = wanted.find((pods) => pods.length < ENDPOINTS_PER_SLICE);
-      if (free === undefined) wanted.push([pod]);
-      else free.push(pod);
+    const unplaced = new Set(this.readyPods(service));
+    // Each slice keeps its pods that are still ready, which removes them from `unplaced`.
+    const wanted = present.map((slice) => stateOf<EndpointsState>(slice).pods.filter((pod) => unplaced.delete(pod)));
+    for (const pod of unplaced) {
+      const withRoom = wanted.find((pods) => pods.length < ENDPOINTS_PER_SLICE);
+      if (withRoom === undefined) wanted.push([pod]);
+      else withRoom.push(pod);
     }
     if (wanted.length === 0) wanted.push([]);
     for (const [i, pods] of wanted.entries()) {

@@ -39,6 +39,7 @@ export class EventRecorder {
   private *write(): Process {
     for (let event = this.waiting.shift(); event !== undefined; event = this.waiting.shift()) {
       const { about, reason } = event;
+      // The key is /registry/RESOURCE/NAMESPACE/NAME.
       const [, , , namespace = '', object = ''] = about.split('/');
       // An event's name ends with the time in hexadecimal digits.
       const number = (++this.recorded).toString(16).padStart(16, '0');
@@ -65,9 +66,9 @@ const SIMILAR = { events: 10, quietUs: 600_000_000 } as const;
  * A source may send this many events about an object at once, and then one more every five minutes.
  * Source: events_cache.go (defaultSpamBurst, defaultSpamQPS).
  */
-const BUDGET = { burst: 25, refillUs: 300_000_000 } as const;
+const SPAM_LIMIT = { burst: 25, refillUs: 300_000_000 } as const;
 
-interface Similar {
+interface SimilarEvents {
   readonly reason: string;
   count: number;
   lastUs: number;
@@ -75,11 +76,11 @@ interface Similar {
   combined: string | undefined;
 }
 
-interface About {
-  budget: number;
-  budgetUs: number;
+interface ObjectHistory {
+  tokens: number;
+  refilledUs: number;
   /** One per reason, and there are only a few. */
-  readonly similar: Similar[];
+  readonly similar: SimilarEvents[];
 }
 
 /** What becomes of an event. `repeat`: the event of that name is changed instead. */
@@ -96,7 +97,7 @@ const DROP: Correlated = { kind: 'drop' };
  * Two events about an object never have the same text here, which would make the second one a repetition as well.
  */
 export class EventCorrelator {
-  private readonly objects = new Map<string, About>();
+  private readonly objects = new Map<string, ObjectHistory>();
 
   /** @param name what the event will be called if it is created */
   correlate(
@@ -115,30 +116,30 @@ export class EventCorrelator {
     const isCombined = ++similar.count >= SIMILAR.events;
     const combined = isCombined ? similar.combined : undefined;
     if (isCombined) similar.combined ??= name;
-    object.budget = Math.min(object.budget + (nowUs - object.budgetUs) / BUDGET.refillUs, BUDGET.burst);
-    object.budgetUs = nowUs;
-    if (object.budget < 1) return DROP;
-    object.budget--;
+    object.tokens = Math.min(object.tokens + (nowUs - object.refilledUs) / SPAM_LIMIT.refillUs, SPAM_LIMIT.burst);
+    object.refilledUs = nowUs;
+    if (object.tokens < 1) return DROP;
+    object.tokens--;
     return combined === undefined ? CREATE : { kind: 'repeat', name: combined };
   }
 
-  /** The object that was used least recently makes room for a new one, sooner if nothing would be different without it. */
-  private touch(about: string, nowUs: number): About {
+  /** Looks an object up in the LRU cache. A new one evicts the oldest if the cache is full or that one no longer matters. */
+  private touch(about: string, nowUs: number): ObjectHistory {
     const known = this.objects.get(about);
     if (known !== undefined) this.objects.delete(about);
     else {
       const [oldest] = this.objects;
       const isFull = this.objects.size === REMEMBERED_OBJECTS;
-      if (oldest !== undefined && (isFull || isAsNew(oldest[1], nowUs))) this.objects.delete(oldest[0]);
+      if (oldest !== undefined && (isFull || canBeForgotten(oldest[1], nowUs))) this.objects.delete(oldest[0]);
     }
-    const object = known ?? { budget: BUDGET.burst, budgetUs: nowUs, similar: [] };
+    const object = known ?? { tokens: SPAM_LIMIT.burst, refilledUs: nowUs, similar: [] };
     this.objects.set(about, object);
     return object;
   }
 }
 
-function isAsNew({ budget, budgetUs, similar }: About, nowUs: number): boolean {
-  const quietUs = nowUs - budgetUs;
-  if (quietUs <= SIMILAR.quietUs || budget + quietUs / BUDGET.refillUs < BUDGET.burst) return false;
+function canBeForgotten({ tokens, refilledUs, similar }: ObjectHistory, nowUs: number): boolean {
+  const quietUs = nowUs - refilledUs;
+  if (quietUs <= SIMILAR.quietUs || tokens + quietUs / SPAM_LIMIT.refillUs < SPAM_LIMIT.burst) return false;
   return similar.every(({ combined }) => combined === undefined);
 }

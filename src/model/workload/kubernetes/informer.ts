@@ -30,7 +30,7 @@ export class Informer {
   private readonly machine: ProcessCpu;
   private readonly resource: string;
   private readonly watch: ApiWatch;
-  /** The last process whose events it has listened to. */
+  /** The apiserver process to whose cache it subscribed last. */
   private source: Apiserver | undefined = undefined;
   private readonly objects = new Map<string, KeyValue>();
   private readonly byOwner = new Map<string, Set<string>>();

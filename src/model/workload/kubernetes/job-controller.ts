@@ -65,7 +65,7 @@ export class JobController {
     if (job.active === active && !isComplete) return true;
     let { modRevision } = seen;
     if (isComplete && this.tracksPods) {
-      const noted = yield* this.note(name, modRevision, pod);
+      const noted = yield* this.recordPodEnd(name, modRevision, pod);
       if (noted === undefined) return false;
       modRevision = noted;
     }
@@ -80,8 +80,8 @@ export class JobController {
     return answer.kind === 'ok';
   }
 
-  /** Notes the end of a pod in its job, then takes away the pod's finalizer. @returns the job's revision */
-  private *note(name: string, seen: number, pod: KeyValue): Process<number | undefined> {
+  /** Notes the end of a pod in its job, then removes the pod's finalizer. Only the writes are modelled. @returns the job's revision */
+  private *recordPodEnd(name: string, seen: number, pod: KeyValue): Process<number | undefined> {
     const noted = yield* this.client.call((call) =>
       call.update<JobState>('jobs', name, { seen, change: (state) => ({ ...state }), sizeOf: SIZE_BYTES.job }),
     );

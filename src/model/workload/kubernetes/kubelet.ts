@@ -74,6 +74,7 @@ class Kubelet {
     this.number = number;
     this.parts = parts;
     this.lease = leaseName(number);
+    // Kubernetes stores nodes under their old name, minions.
     this.nodeKey = `/registry/minions/${nodeName(number)}`;
     this.phaseUs = parts.phases.below(KUBELET.statusSweepUs);
     // Spread evenly, and so that the nodes of one zone do not share an apiserver.
@@ -159,7 +160,7 @@ class Kubelet {
 
   private *tryToRenew(): Process<boolean> {
     for (let attempt = 0; attempt < KUBELET.renewAttempts; attempt++) {
-      const answer = yield* this.beat(this.renewal);
+      const answer = yield* this.callAsHeartbeat(this.renewal);
       if (answer.kind === 'ok') {
         this.leaseRevision = answer.object.modRevision;
         return true;
@@ -174,7 +175,7 @@ class Kubelet {
   private *readLease(): Process {
     const { firstUs, maxUs } = KUBELET.backoff;
     for (let pauseUs: number = firstUs; ; pauseUs = Math.min(2 * pauseUs, maxUs)) {
-      const answer = yield* this.beat((call) => call.get('leases', this.lease));
+      const answer = yield* this.callAsHeartbeat((call) => call.get('leases', this.lease));
       if (answer.kind === 'ok') {
         this.leaseRevision = answer.object.modRevision;
         return;
@@ -183,10 +184,10 @@ class Kubelet {
     }
   }
 
-  /** Looks at the node every 10 s, and writes its status after five minutes, or when the controller manager gave it up. */
+  /** Looks at the node every 10 s, and writes its status after five minutes, or when it is marked Unknown. */
   private readonly checkStatus = (): void => {
     const { simulator } = this.parts;
-    const isDue = this.isUp && (this.isGivenUp() || simulator.nowUs - this.reportedUs >= KUBELET.statusReportUs);
+    const isDue = this.isUp && (this.isMarkedUnknown() || simulator.nowUs - this.reportedUs >= KUBELET.statusReportUs);
     if (isDue) spawn(this.writeStatus(), this.checkStatusLater);
     else this.checkStatusLater();
   };
@@ -196,7 +197,7 @@ class Kubelet {
   };
 
   private *writeStatus(): Process {
-    const answer = yield* this.beat((call) =>
+    const answer = yield* this.callAsHeartbeat((call) =>
       call.update<NodeStatus>('minions', nodeName(this.number), {
         change: ({ node }) => ({ node, isUnknown: false }),
         sizeOf: () => SIZE_BYTES.node,
@@ -205,18 +206,18 @@ class Kubelet {
     if (answer.kind === 'ok') this.reportedUs = this.parts.simulator.nowUs;
   }
 
-  private isGivenUp(): boolean {
+  private isMarkedUnknown(): boolean {
     const known = this.apiserver.cache('minions').get(this.nodeKey);
     return known !== undefined && stateOf<NodeStatus>(known).isUnknown;
   }
 
-  private beat(request: (call: ApiCall) => Process<ApiCallResult>): Process<ApiCallResult> {
+  private callAsHeartbeat(request: (call: ApiCall) => Process<ApiCallResult>): Process<ApiCallResult> {
     return this.heartbeats.call(request, KUBELET.callTimeoutUs);
   }
 
   private readonly isOn = (): boolean => this.isUp;
 
-  /** It keeps its connection, also to an apiserver that is not ready, until that closes it. */
+  /** The apiserver for the next call. A kubelet stays with one, even if unready or without power, until that closes the connection. */
   private readonly connection = (): Apiserver => {
     if (!this.apiserver.accepts && !this.apiserver.isSilent) this.apiserver = this.parts.connect(this.apiserver);
     return this.apiserver;

@@ -12,7 +12,7 @@ export interface Waits {
 
 /** About this many API calls wait for each other between the creation of a Deployment and its last status. */
 const CALLS_IN_A_CHAIN = 15;
-/** Maximum length of each part, µs. An overloaded cluster has no steady state, so it starts with this much backlog. */
+/** Maximum length of each part of the lead-in, µs. An overloaded cluster has no steady state, so it starts with this much backlog. */
 const MAX_US = 30_000_000;
 const STEP_US = 1_000_000;
 
@@ -25,16 +25,18 @@ export const leadIn = {
   *ofPods(simulator: Simulator, options: OptionValues<typeof OPTIONS>, waits: Waits): Process {
     if (options.podsPerSec === undefined && options.jobsPerSec === undefined) return;
     const timersUs = longestTimersUs(options);
-    yield* lastFor(simulator, () => Math.max(timersUs, Math.min(timersUs + 2 * waits.longestLimitedUs, MAX_US)));
+    yield* sleepUntilElapsed(simulator, () =>
+      Math.max(timersUs, Math.min(timersUs + 2 * waits.longestLimitedUs, MAX_US)),
+    );
   },
   /** For the calls that wait in API servers and in etcd under the whole load. */
   ofCalls(simulator: Simulator, waits: Waits): Process {
-    return lastFor(simulator, () => Math.min(CALLS_IN_A_CHAIN * waits.slowestCallUs, MAX_US));
+    return sleepUntilElapsed(simulator, () => Math.min(CALLS_IN_A_CHAIN * waits.slowestCallUs, MAX_US));
   },
 };
 
-/** Sleeps for whole steps, at least one. */
-function* lastFor(simulator: Simulator, neededUs: () => number): Process {
+/** Sleeps for whole steps, at least one. `neededUs` is evaluated after each, since the waits keep growing meanwhile. */
+function* sleepUntilElapsed(simulator: Simulator, neededUs: () => number): Process {
   const startUs = simulator.nowUs;
   do yield* sleep(simulator, STEP_US);
   while (simulator.nowUs - startUs < neededUs());

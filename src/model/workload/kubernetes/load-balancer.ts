@@ -24,7 +24,7 @@ interface LoadBalancerParts {
 export class LoadBalancer {
   private readonly parts: LoadBalancerParts;
   /** Numbers of the apiservers that get no new connections. */
-  private readonly out = new Set<number>();
+  private readonly outOfRotation = new Set<number>();
 
   constructor(parts: LoadBalancerParts) {
     this.parts = parts;
@@ -53,7 +53,7 @@ export class LoadBalancer {
   private candidates(): readonly Apiserver[] {
     const { apiservers } = this.parts.pool;
     const listening = apiservers.filter(({ accepts, isSilent }) => accepts || isSilent);
-    const ready = listening.filter(({ index }) => !this.out.has(index));
+    const ready = listening.filter(({ index }) => !this.outOfRotation.has(index));
     return [ready, listening].find(({ length }) => length > 0) ?? apiservers;
   }
 
@@ -62,14 +62,15 @@ export class LoadBalancer {
     const intervalUs = this.parts.checkIntervalUs!;
     yield* sleep(simulator, simulator.streams.stream(`workload/kubernetes/load-balancer/${index}`).below(intervalUs));
     /** Checks in a row whose result differs from the present state. */
-    let against = 0;
+    let streak = 0;
     for (;;) {
       const isReady = yield* this.check(pool.apiservers[index]!);
-      against = isReady === this.out.has(index) ? against + 1 : 0;
-      if (against === (isReady ? CHECKS.rise : CHECKS.fall)) {
-        against = 0;
-        if (isReady) this.out.delete(index);
-        else this.out.add(index);
+      const isInRotation = !this.outOfRotation.has(index);
+      streak = isReady !== isInRotation ? streak + 1 : 0;
+      if (streak === (isReady ? CHECKS.rise : CHECKS.fall)) {
+        streak = 0;
+        if (isReady) this.outOfRotation.delete(index);
+        else this.outOfRotation.add(index);
         record.balanced(index, isReady);
       }
       yield* sleep(simulator, intervalUs);

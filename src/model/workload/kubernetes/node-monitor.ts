@@ -29,8 +29,8 @@ export class NodeMonitor {
   private readonly parts: NodeMonitorParts;
   private readonly client: ApiClient;
   /** By the key of the node's lease. */
-  private readonly heard = new Map<string, { readonly node: number; atUs: number }>();
-  /** By their nodes, over which they are spread evenly. Made when the first node is lost. */
+  private readonly lastHeartbeats = new Map<string, { readonly node: number; atUs: number }>();
+  /** The pods of a prefilled database, which name no node, assigned round robin. Built when the first node is lost. */
   private prefilled: ReadonlyMap<number, readonly KeyValue[]> | undefined = undefined;
 
   constructor(parts: NodeMonitorParts) {
@@ -38,16 +38,16 @@ export class NodeMonitor {
     const { simulator } = machine;
     this.parts = parts;
     this.client = newClient();
-    // A new controller gives every node its full time, unless that is marked already.
+    // A new controller gives every node its full grace period, unless the node is NotReady already.
     for (let node = 0; node < parts.nodes; node++) {
       const lease = LEASES + nodeName(node);
-      this.heard.set(lease, {
+      this.lastHeartbeats.set(lease, {
         node,
         atUs: parts.record.marked.has(lease) ? Number.NEGATIVE_INFINITY : simulator.nowUs,
       });
     }
     const hear = ({ kv }: WatchEvent): void => {
-      const heard = this.heard.get(kv.key);
+      const heard = this.lastHeartbeats.get(kv.key);
       if (heard !== undefined) heard.atUs = simulator.nowUs;
     };
     parts.pool.forEvery((each) => machine.isUp && each === apiserver() && each.listen('leases', hear));
@@ -56,35 +56,35 @@ export class NodeMonitor {
 
   /** Sets each node's last heartbeat, for a constructed steady state. */
   assumeHeard(atUs: (node: number) => number): void {
-    for (const heard of this.heard.values()) heard.atUs = atUs(heard.node);
+    for (const heard of this.lastHeartbeats.values()) heard.atUs = atUs(heard.node);
   }
 
   private *run(): Process {
     const { process, record } = this.parts;
     const { machine, apiserver } = process;
-    const givenUp = record.marked;
+    const notReady = record.marked;
     while (machine.isUp) {
       yield* sleep(machine.simulator, NODE_MONITOR_US);
       if (!machine.isUp) return;
-      // Each node is judged when its turn comes. That may be much later than the first one's, because calls are limited.
-      for (const [lease, { node, atUs }] of this.heard) {
+      // Each node is judged when its turn comes. That may be much later than the first one's, because calls are rate-limited.
+      for (const [lease, { node, atUs }] of this.lastHeartbeats) {
         const isSilent = machine.simulator.nowUs - atUs > apiserver().release.nodeGraceUs;
-        if (isSilent && !givenUp.has(lease)) {
-          givenUp.add(lease);
+        if (isSilent && !notReady.has(lease)) {
+          notReady.add(lease);
           record.gaveUp(lease);
           // The status first, then the pods, and the taint that keeps new pods away; when the node is back, the taint goes.
-          yield* this.mark(node, true);
+          yield* this.markNode(node, true);
           for (const pod of this.podsOn(node)) yield* this.markPod(pod, node);
-          yield* this.mark(node, true);
-        } else if (!isSilent && givenUp.size > 0 && givenUp.delete(lease)) {
-          yield* this.mark(node, false);
-          if (givenUp.size === 0) record.allBack();
+          yield* this.markNode(node, true);
+        } else if (!isSilent && notReady.size > 0 && notReady.delete(lease)) {
+          yield* this.markNode(node, false);
+          if (notReady.size === 0) record.allBack();
         }
       }
     }
   }
 
-  private mark(node: number, isUnknown: boolean): Process<unknown> {
+  private markNode(node: number, isUnknown: boolean): Process<unknown> {
     const change = { change: () => ({ node, isUnknown }), sizeOf: () => SIZE_BYTES.node };
     return this.client.call((call) => call.update<NodeStatus>('minions', nodeName(node), change));
   }
@@ -93,8 +93,8 @@ export class NodeMonitor {
     if (!isReady(pod)) return;
     const known = stateOf<PodState>(pod);
     // A prefilled pod has no fields yet.
-    const own = known.node === PREFILLED ? { ...known, node, prefilledBytes: pod.value.sizeBytes } : {};
-    const change = (state: PodState): PodState => ({ ...state, ...own, isNotReady: true });
+    const initialFields = known.node === PREFILLED ? { ...known, node, prefilledBytes: pod.value.sizeBytes } : {};
+    const change = (state: PodState): PodState => ({ ...state, ...initialFields, isNotReady: true });
     const name = pod.key.slice(PODS.length);
     const answer = yield* this.client.call((call) => call.update('pods', name, { change, sizeOf: SIZE_BYTES.pod }));
     if (answer.kind === 'ok') this.parts.record.markedPod();
@@ -103,7 +103,7 @@ export class NodeMonitor {
   private podsOn(node: number): readonly KeyValue[] {
     const { process, pool, nodes } = this.parts;
     const cache = process.apiserver().cache('pods');
-    this.prefilled ??= spread([...cache.all()], nodes);
+    this.prefilled ??= prefilledPodsByNode([...cache.all()], nodes);
     const untouched = (this.prefilled.get(node) ?? []).filter(
       (pod) => cache.get(pod.key)?.modRevision === pod.modRevision,
     );
@@ -115,7 +115,7 @@ export class NodeMonitor {
 }
 
 /** Every process finds the same node for a prefilled pod, also if an earlier one has marked some of them. */
-function spread(pods: readonly KeyValue[], nodes: number): ReadonlyMap<number, readonly KeyValue[]> {
+function prefilledPodsByNode(pods: readonly KeyValue[], nodes: number): ReadonlyMap<number, readonly KeyValue[]> {
   const prefilled = pods.filter((pod) => {
     const { node, prefilledBytes } = stateOf<PodState>(pod);
     return node === PREFILLED || prefilledBytes !== undefined;

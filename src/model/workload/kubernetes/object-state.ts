@@ -20,7 +20,7 @@ export interface PodState {
   /** Its deletion has been asked for. The object stays until the kubelet has stopped the containers. */
   readonly isDeleting?: boolean;
   readonly isStopped?: boolean;
-  /** The controller manager has given up its node. It gets no traffic from Services until its kubelet reports again. */
+  /** The controller manager has marked its node NotReady. It gets no traffic from Services until its kubelet reports again. */
   readonly isNotReady?: boolean;
   /** Size of a pod that was prefilled and has been written since. */
   readonly prefilledBytes?: number;
@@ -29,7 +29,7 @@ export interface PodState {
   readonly runsForUs?: number;
 }
 
-/** In place of the node of a prefilled pod. */
+/** The `node` of a prefilled pod: one that is in the database from the start, as a key and a size only. */
 export const PREFILLED = -1;
 
 /** A pod that exists from the start. Model: a prefilled pod belongs to no Deployment, and is only written if its node is lost. */

@@ -16,6 +16,7 @@ import {
 import { PODS } from './pods.js';
 import { ENDPOINTS_PER_SLICE } from './timing.js';
 
+/** An object to be written, with its resource. */
 export type Written = NewObject<unknown> & { readonly resource: string };
 
 /** Writers at once, and a writer's pause after an error, µs. */
@@ -24,9 +25,9 @@ const ERROR_PAUSE_US = 1_000_000;
 
 /** Creates objects through an API server, as quickly as etcd takes them. */
 export function* writeObjects(apiserver: Apiserver, objects: Iterable<Written>): Process {
-  const left = objects[Symbol.iterator]();
+  const sharedIterator = objects[Symbol.iterator]();
   const writer = function* (): Process {
-    for (let next = left.next(); !next.done; next = left.next()) {
+    for (let next = sharedIterator.next(); !next.done; next = sharedIterator.next()) {
       const { resource, ...object } = next.value;
       for (;;) {
         const call = new ApiCall(apiserver, apiserver.nowUs + API_TIMEOUT_US);
@@ -64,6 +65,7 @@ export function* nodeObjects(nodes: number): Iterable<Written> {
   }
 }
 
+/** The name of a Deployment that exists for the whole run. */
 export const standingName = (number: number): string =>
   `${NAMESPACES.standing}/app-${String(number + 1).padStart(4, '0')}`;
 
@@ -73,7 +75,7 @@ interface Shape {
   readonly nodes: number;
 }
 
-/** Makes the objects of what has been running for a while. Its pods go to the nodes round robin. */
+/** Builds Deployments, jobs and pods in their settled state. Pods go to the nodes round robin. */
 export class RunningObjects {
   private readonly shape: Shape;
   private pods = 0;

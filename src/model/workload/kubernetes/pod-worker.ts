@@ -37,7 +37,7 @@ export class PodWorker {
   /** The status as the kubelet knows it; a new object with every change. */
   private status: Partial<PodState> = {};
   /** Fires when the status is written, or the pod is gone; undefined: nothing is left to write. */
-  private written: Signal | undefined;
+  private statusWritten: Signal | undefined;
   /** Ends the pause after a write that has failed. */
   private tryAgain: (() => void) | undefined;
 
@@ -51,8 +51,8 @@ export class PodWorker {
     const state = stateOf<PodState>(pod);
     if (this.state === undefined) spawn(this.run(state));
     this.state = state;
-    // The kubelet knows better.
-    if (state.isNotReady && !state.isDeleting) this.report({ isNotReady: false });
+    // The controller manager has marked the pod not ready, but it still runs, so the kubelet corrects that.
+    if (state.isNotReady && !state.isDeleting) this.updateStatus({ isNotReady: false });
     if (state.isDeleting && !this.deleting.fired) this.deleting.fire();
   }
 
@@ -63,39 +63,39 @@ export class PodWorker {
 
   private *run(first: PodState): Process {
     const hasRun = first.phase === 'running' || first.phase === 'succeeded';
-    if (!hasRun && !first.isDeleting) yield* this.begin(first);
+    if (!hasRun && !first.isDeleting) yield* this.startPod(first);
     yield* this.deleting.wait();
-    yield* this.end();
+    yield* this.terminatePod();
   }
 
-  private *begin({ createdUs, runsForUs }: PodState): Process {
+  private *startPod({ createdUs, runsForUs }: PodState): Process {
     const { simulator, runtimeUs, record } = this.host;
-    spawn(this.report({ phase: 'starting' }));
+    spawn(this.updateStatus({ phase: 'starting' }));
     yield* sleep(simulator, KUBELET.volumePollUs + runtimeUs);
     for (const reason of ['pulled', 'created', 'started'] as const) this.host.events.record(this.key, reason);
     yield* this.nextTick(KUBELET.relistUs);
-    yield* this.report({ phase: 'running' });
+    yield* this.updateStatus({ phase: 'running' });
     if (this.isGone) return;
     record.podStarted(createdUs);
     if (runsForUs === undefined) return;
     yield* sleep(simulator, runsForUs);
     yield* this.nextTick(KUBELET.relistUs);
-    yield* this.report({ phase: 'succeeded' });
+    yield* this.updateStatus({ phase: 'succeeded' });
   }
 
-  private *end(): Process {
+  private *terminatePod(): Process {
     if (this.isGone) return;
     this.host.events.record(this.key, 'killing');
-    yield* this.get();
+    yield* this.readPod();
     yield* sleep(this.host.simulator, this.host.runtimeUs);
     yield* this.nextTick(KUBELET.relistUs);
-    yield* this.report({ isStopped: true });
-    let waits = !this.host.client.apiserver.release.deletesPodsAtOnce;
-    if (waits) yield* this.get();
-    for (; !this.isGone; waits = true) {
-      if (waits) {
+    yield* this.updateStatus({ isStopped: true });
+    let waitsForSweep = !this.host.client.apiserver.release.deletesPodsAtOnce;
+    if (waitsForSweep) yield* this.readPod();
+    for (; !this.isGone; waitsForSweep = true) {
+      if (waitsForSweep) {
         yield* this.nextTick(KUBELET.statusSweepUs);
-        if (!(yield* this.get())) return;
+        if (!(yield* this.readPod())) return;
       }
       const answer = yield* this.host.client.call((call) =>
         call.delete<PodState>('pods', this.name, {
@@ -104,19 +104,19 @@ export class PodWorker {
           isLast: () => true,
         }),
       );
-      if (answer.kind === 'ok') yield* this.get();
+      if (answer.kind === 'ok') yield* this.readPod();
     }
   }
 
   /** Ends when the pod's status is written, or the pod is gone. */
-  private report(change: Partial<PodState>): Process {
+  private updateStatus(change: Partial<PodState>): Process {
     this.status = { ...this.status, ...change };
     this.tryAgain?.();
-    if (this.written !== undefined) return this.written.wait();
+    if (this.statusWritten !== undefined) return this.statusWritten.wait();
     const written = new Signal();
-    this.written = written;
+    this.statusWritten = written;
     spawn(this.writeStatus(), () => {
-      this.written = undefined;
+      this.statusWritten = undefined;
       written.fire();
     });
     return written.wait();
@@ -164,7 +164,7 @@ export class PodWorker {
   }
 
   /** @returns false if the pod does not exist any more */
-  private *get(): Process<boolean> {
+  private *readPod(): Process<boolean> {
     return (yield* this.host.client.call((call) => call.get('pods', this.name))).kind !== 'not-found';
   }
 

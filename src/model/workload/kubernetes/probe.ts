@@ -20,7 +20,7 @@ interface ProbeParts {
   readonly records: Records;
   /** Returns a function that gives the apiserver for each call of one client. */
   readonly rotation: () => () => Apiserver;
-  /** For each pair of watches, a function that gives its apiserver. */
+  /** For each pair of watches (pods and ConfigMaps), a function that gives its apiserver. */
   readonly watched: readonly (() => Apiserver)[];
   readonly timeoutUs: number | undefined;
 }
@@ -57,44 +57,44 @@ export class Probe {
 
   start(): void {
     const { updatesPerSec, listsPerSec, getsPerSec, watches } = this.parts.options;
-    if (updatesPerSec !== undefined) this.update(updatesPerSec);
+    if (updatesPerSec !== undefined) this.startUpdates(updatesPerSec);
     const offsetUs = readOffsetUs(updatesPerSec);
-    if (listsPerSec !== undefined) this.read(listsPerSec, offsetUs, (call) => call.list('pods', 0));
+    if (listsPerSec !== undefined) this.startReads(listsPerSec, offsetUs, (call) => call.list('pods', 0));
     if (getsPerSec !== undefined)
-      this.read(getsPerSec, offsetUs, (call) => call.get('serviceaccounts', 'default/default'));
-    if (watches) this.watch();
+      this.startReads(getsPerSec, offsetUs, (call) => call.get('serviceaccounts', 'default/default'));
+    if (watches) this.startWatches();
   }
 
-  private update(perSec: number): void {
+  private startUpdates(perSec: number): void {
     const { env, options } = this.parts;
     const client = this.newClient();
-    const successes = new LongestGap(env);
-    env.atEnd(() => successes.report('user_write_gap', 's'));
+    const writeGap = new LongestGap(env);
+    env.atEnd(() => writeGap.report('user_write_gap', 's'));
     const change = { change: (state: unknown) => state, sizeOf: () => options.sizeBytes };
     atRate(env.simulator, perSec, (count) => {
       const update = client.call((call) => call.update('configmaps', nameOf(count % options.objects), change));
-      spawn(update, ({ kind }) => kind === 'ok' && successes.note());
+      spawn(update, ({ kind }) => kind === 'ok' && writeGap.note());
     });
   }
 
-  private read(perSec: number, offsetUs: number, request: (call: ApiCall) => Process<ApiCallResult>): void {
+  private startReads(perSec: number, offsetUs: number, request: (call: ApiCall) => Process<ApiCallResult>): void {
     const { simulator } = this.parts.env;
     const client = this.newClient();
     spawn(sleep(simulator, offsetUs), () => atRate(simulator, perSec, () => spawn(client.call(request))));
   }
 
-  private watch(): void {
+  private startWatches(): void {
     const { env, pool, options, watched } = this.parts;
     const gaps: LongestGap[] = [];
     for (const apiserver of watched) {
       this.newWatch('pods', apiserver).open();
-      const events = options.updatesPerSec === undefined ? undefined : new LongestGap(env);
+      const eventGap = options.updatesPerSec === undefined ? undefined : new LongestGap(env);
       const watch = this.newWatch('configmaps', apiserver);
       watch.open();
-      if (events === undefined) continue;
-      gaps.push(events);
+      if (eventGap === undefined) continue;
+      gaps.push(eventGap);
       pool.forEvery((each) =>
-        each.listen('configmaps', ({ kv }) => watch.at === each && kv.key.startsWith(PREFIX) && events.note()),
+        each.listen('configmaps', ({ kv }) => watch.at === each && kv.key.startsWith(PREFIX) && eventGap.note()),
       );
     }
     env.atEnd(() => {

@@ -42,9 +42,9 @@ export class Records {
 interface Leadership {
   /** Identity of the process that leads; undefined: nobody does. */
   leader: string | undefined;
-  /** Whether one has ended, and no other has begun. */
+  /** Whether a leader has ended and has no successor yet. False before the first leader. */
   isMissing: boolean;
-  without: Stopwatch | undefined;
+  leaderlessTime: Stopwatch | undefined;
 }
 
 /** What the components are called in a timeline and in metrics. */
@@ -66,7 +66,7 @@ export class LeaderRecord {
     this.env = env;
     this.changed = changed;
     for (const name of Object.keys(TITLES)) {
-      this.components.set(name, { leader: undefined, isMissing: false, without: undefined });
+      this.components.set(name, { leader: undefined, isMissing: false, leaderlessTime: undefined });
     }
   }
 
@@ -78,7 +78,7 @@ export class LeaderRecord {
     this.isCounting = true;
     for (const [component, leadership] of this.components) {
       const metric = `without_${TITLES[component]!.replace(' ', '_')}`;
-      leadership.without = new Stopwatch(this.env, metric).runWhile(leadership.isMissing);
+      leadership.leaderlessTime = new Stopwatch(this.env, metric).runWhile(leadership.isMissing);
     }
   }
 
@@ -91,10 +91,10 @@ export class LeaderRecord {
   took(component: string, identity: string): void {
     const leadership = this.components.get(component)!;
     leadership.leader = identity;
-    this.tell('component-began', component, identity);
+    this.publish('component-began', component, identity);
     if (leadership.isMissing) {
       leadership.isMissing = false;
-      leadership.without?.stop();
+      leadership.leaderlessTime?.stop();
       this.note(`the cluster has a ${TITLES[component]} again`);
     }
     this.changed();
@@ -103,22 +103,22 @@ export class LeaderRecord {
   lost(component: string, identity: string): void {
     if (this.isCounting) this.env.report('leases_lost', 'count', ++this.lostLeases, SO_FAR);
     this.note(leaseLostNote(TITLES[component]!));
-    this.tell('component-lost-lease', component, identity);
-    this.stops(component, identity);
+    this.publish('component-lost-lease', component, identity);
+    this.clearLeader(component, identity);
   }
 
   /** The machine of a process has stopped. */
   ended(component: string, identity: string): void {
-    if (this.components.get(component)!.leader === identity) this.tell('component-stopped', component, identity);
-    this.stops(component, identity);
+    if (this.components.get(component)!.leader === identity) this.publish('component-stopped', component, identity);
+    this.clearLeader(component, identity);
   }
 
-  private stops(component: string, identity: string): void {
+  private clearLeader(component: string, identity: string): void {
     const leadership = this.components.get(component)!;
     if (leadership.leader !== identity) return;
     leadership.leader = undefined;
     leadership.isMissing = true;
-    leadership.without?.start();
+    leadership.leaderlessTime?.start();
   }
 
   report(): void {
@@ -126,7 +126,7 @@ export class LeaderRecord {
   }
 
   /** @param identity such as `kube-scheduler/2/1`, the first process of the second machine; the very first has no numbers */
-  private tell(kind: ComponentEvent['kind'], component: string, identity: string): void {
+  private publish(kind: ComponentEvent['kind'], component: string, identity: string): void {
     const machine = Number(identity.split('/')[1] ?? 1) - 1;
     this.env.tell?.({ kind, component: TITLES[component]!, machine });
   }
@@ -136,13 +136,13 @@ export class LeaderRecord {
   }
 }
 
-/** The nodes that were given up. Counts from `begin` on. */
+/** The nodes that were marked NotReady. Counts from `begin` on. */
 export class NodeRecord {
   /** The leases of the nodes that are marked now. The marks outlast the controller manager that made them. */
   readonly marked = new Set<string>();
   private readonly env: WorkloadEnv;
   private isCounting = false;
-  private readonly givenUp = new Set<string>();
+  private readonly everMarked = new Set<string>();
   /** Runs while at least one node is marked. */
   private readonly notReady: Stopwatch;
   private markedPods = 0;
@@ -154,12 +154,13 @@ export class NodeRecord {
 
   begin(): void {
     this.isCounting = true;
+    // So that the stopwatch reports 0 if no node is ever marked.
     this.notReady.runWhile(false);
   }
 
   gaveUp(node: string): void {
     if (!this.isCounting) return;
-    this.env.report('nodes_not_ready', 'count', this.givenUp.add(node).size, SO_FAR);
+    this.env.report('nodes_not_ready', 'count', this.everMarked.add(node).size, SO_FAR);
     if (this.notReady.isRunning) return;
     this.notReady.start();
     this.env.note('the first node is marked NotReady');
@@ -177,7 +178,7 @@ export class NodeRecord {
   }
 
   report(): void {
-    this.env.report('nodes_not_ready', 'count', this.givenUp.size);
+    this.env.report('nodes_not_ready', 'count', this.everMarked.size);
     this.env.report('pods_not_ready', 'count', this.markedPods);
   }
 }

@@ -58,21 +58,21 @@ export class ReplicaSetController {
     if (seen === undefined) return true;
     const { replicas, generation, status } = stateOf<ReplicaSetState>(seen);
     const pods = this.pods.ownedBy(key).filter((pod) => !stateOf<PodState>(pod).isDeleting);
-    const isSettled = (this.expected.get(key)?.size ?? 0) === 0;
+    const expectationsMet = (this.expected.get(key)?.size ?? 0) === 0;
     const missing = replicas - pods.length;
     let succeeded = true;
-    if (isSettled && missing > 0) succeeded = yield* this.createPods(key, missing);
-    if (isSettled && missing < 0) succeeded = yield* this.deletePods(key, pods.slice(missing));
+    if (expectationsMet && missing > 0) succeeded = yield* this.createPods(key, missing);
+    if (expectationsMet && missing < 0) succeeded = yield* this.deletePods(key, pods.slice(missing));
     // The status counts the pods from before these changes.
     const ready = pods.filter(isReady).length;
-    const now: ReplicaSetStatus = { observed: generation, replicas: pods.length, ready };
-    if (isSame(status, now)) return succeeded;
-    return (yield* this.writeStatus(seen, now)) && succeeded;
+    const newStatus: ReplicaSetStatus = { observed: generation, replicas: pods.length, ready };
+    if (isSame(status, newStatus)) return succeeded;
+    return (yield* this.writeStatus(seen, newStatus)) && succeeded;
   }
 
   /** Creates one pod, then two at once, then four, and so on, until one fails. Source: slowStartBatch. */
   private *createPods(owner: string, count: number): Process<boolean> {
-    const expected = this.expect(owner);
+    const expected = this.expectationsOf(owner);
     for (let left = count, batch = 1; left > 0; batch *= 2) {
       const size = Math.min(batch, left);
       const results = yield* all(Array.from({ length: size }, () => this.createOne(owner, expected)));
@@ -93,7 +93,7 @@ export class ReplicaSetController {
   }
 
   private *deletePods(owner: string, pods: readonly KeyValue[]): Process<boolean> {
-    const expected = this.expect(owner);
+    const expected = this.expectationsOf(owner);
     return !(yield* all(pods.map(({ key }) => this.deleteOne(owner, key, expected)))).includes(false);
   }
 
@@ -105,7 +105,7 @@ export class ReplicaSetController {
     return answer.kind === 'ok' || answer.kind === 'not-found';
   }
 
-  private expect(owner: string): Set<string> {
+  private expectationsOf(owner: string): Set<string> {
     const expected = this.expected.get(owner) ?? new Set();
     this.expected.set(owner, expected);
     return expected;

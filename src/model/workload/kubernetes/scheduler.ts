@@ -24,16 +24,17 @@ interface SchedulerParts {
 export class Scheduler {
   private readonly parts: SchedulerParts;
   private readonly events: EventRecorder;
-  private readonly choose: () => Process;
+  private readonly schedulingWork: () => Process;
   private readonly queue: WorkQueue;
+  /** The pods whose binding has begun, though the informer may still show them without a node. */
   private readonly assumed = new Set<string>();
-  private next = 0;
+  private nextNode = 0;
 
   constructor(parts: SchedulerParts) {
     const { client, machine, pods, nodes } = parts;
     this.parts = parts;
     this.events = new EventRecorder(client, 'events.v1');
-    this.choose = machine.worker('controllerClient', 'scheduling');
+    this.schedulingWork = machine.worker('controllerClient', 'scheduling');
     const bindings = requeueing(machine.simulator, { workers: Number.POSITIVE_INFINITY, ...BINDING_BACKOFF }, (key) =>
       this.bind(key),
     );
@@ -41,7 +42,7 @@ export class Scheduler {
       1,
       function* (this: Scheduler, key: string): Process {
         if (!this.isWaiting(pods.get(key))) return;
-        yield* this.choose();
+        yield* this.schedulingWork();
         this.assumed.add(key);
         bindings.add(key);
       }.bind(this),
@@ -65,7 +66,7 @@ export class Scheduler {
 
   private *bind(key: string): Process<boolean> {
     const { client, nodes } = this.parts;
-    const node = this.next++ % nodes;
+    const node = this.nextNode++ % nodes;
     const answer = yield* client.call((call) =>
       call.update<PodState>('pods', key.slice(PODS.length), {
         change: (state) => ({ ...state, node }),

@@ -15,8 +15,8 @@ interface Sum {
   bytes: number;
 }
 
-/** Namespaces whose objects are counted apart: the leases of nodes and those of the control plane's components. */
-const APART: ReadonlySet<string> = new Set(['leases', 'services', 'ranges']);
+/** Resources that are counted by the next segment of their keys too, such as the leases of nodes apart from other leases. */
+const SPLIT_RESOURCES: ReadonlySet<string> = new Set(['leases', 'services', 'ranges']);
 
 /** Requests of the API servers' timers. They are always reported, so that a short run's metrics do not depend on the timers' phases. */
 const PERIODIC: readonly string[] = [
@@ -32,8 +32,8 @@ const PERIODIC: readonly string[] = [
   'update peerserverleases',
 ];
 
-const START = '/registry/'.length;
-const HEADER = { member: '', revision: 0, raftTerm: 0 };
+const RESOURCE_OFFSET = '/registry/'.length;
+const EMPTY_HEADER = { member: '', revision: 0, raftTerm: 0 };
 
 /** What the apiservers exchange with etcd, by kind of request and key prefix. Counts from `begin` on. */
 export class TrafficRecord implements TrafficObserver {
@@ -69,7 +69,7 @@ export class TrafficRecord implements TrafficObserver {
 
   watched(_client: string, events: readonly WatchEvent[]): void {
     const prefix = prefixOf(events[0]!.kv.key);
-    const bytes = watchResponseBytes({ kind: 'watch-events', watchId: 1, header: HEADER, events });
+    const bytes = watchResponseBytes({ kind: 'watch-events', watchId: 1, header: EMPTY_HEADER, events });
     const sum = this.events.get(prefix) ?? { count: 0, bytes: 0 };
     sum.count++;
     sum.bytes += bytes;
@@ -107,12 +107,12 @@ export class TrafficRecord implements TrafficObserver {
 /** `/registry/leases/kube-node-lease/node-1` is one of `leases/kube-node-lease`. */
 function prefixOf(key: string): string {
   // Plain searches, since this runs for every request.
-  const end = key.indexOf('/', START);
-  if (end < 0) return key.slice(START);
-  const resource = key.slice(START, end);
-  if (!APART.has(resource)) return resource;
+  const end = key.indexOf('/', RESOURCE_OFFSET);
+  if (end < 0) return key.slice(RESOURCE_OFFSET);
+  const resource = key.slice(RESOURCE_OFFSET, end);
+  if (!SPLIT_RESOURCES.has(resource)) return resource;
   const groupEnd = key.indexOf('/', end + 1);
-  return groupEnd < 0 ? key.slice(START) : key.slice(START, groupEnd);
+  return groupEnd < 0 ? key.slice(RESOURCE_OFFSET) : key.slice(RESOURCE_OFFSET, groupEnd);
 }
 
 function byName([a]: readonly [string, unknown], [b]: readonly [string, unknown]): number {

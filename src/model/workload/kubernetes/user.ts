@@ -30,7 +30,7 @@ interface Churn {
   /** @returns whether there is anything to delete */
   create(client: ApiClient, name: string): Process<boolean>;
   delete(client: ApiClient, name: string): Process<unknown>;
-  /** The objects of one whose controllers have finished their work. */
+  /** The objects that one such thing consists of once its controllers have finished their work. */
   settled(objects: RunningObjects, name: string): Iterable<Written>;
 }
 
@@ -53,9 +53,9 @@ export class Users {
   *createdEarlier(objects: RunningObjects): Iterable<Written> {
     for (const churn of this.churns) {
       const { kind, perSec, lifetimeUs } = churn;
-      for (let before = Math.floor((lifetimeUs * perSec) / 1e6); before > 0; before--) {
+      for (let periodsAgo = Math.floor((lifetimeUs * perSec) / 1e6); periodsAgo > 0; periodsAgo--) {
         const name = this.newName(kind);
-        this.earlier.push({ churn, name, leftUs: Math.max(lifetimeUs - Math.round((before * 1e6) / perSec), 0) });
+        this.earlier.push({ churn, name, leftUs: Math.max(lifetimeUs - Math.round((periodsAgo * 1e6) / perSec), 0) });
         yield* churn.settled(objects, name);
       }
     }
@@ -63,7 +63,7 @@ export class Users {
 
   start(client: ApiClient): void {
     const { simulator } = this;
-    for (const churn of this.churns) atRate(simulator, churn.perSec, () => spawn(this.life(client, churn)));
+    for (const churn of this.churns) atRate(simulator, churn.perSec, () => spawn(this.createThenDelete(client, churn)));
     for (const { churn, name, leftUs } of this.earlier.splice(0)) {
       simulator.schedule(leftUs, () => spawn(churn.delete(client, name)), undefined);
     }
@@ -73,7 +73,7 @@ export class Users {
     atRate(simulator, podListsPerSec, () => spawn(client.call((call) => call.list('pods', CLIENT_LIST_LIMIT))));
   }
 
-  private *life(client: ApiClient, churn: Churn): Process {
+  private *createThenDelete(client: ApiClient, churn: Churn): Process {
     const name = this.newName(churn.kind);
     if (!(yield* churn.create(client, name))) return;
     yield* sleep(this.simulator, churn.lifetimeUs);
@@ -129,7 +129,7 @@ function deployments(podsPerSec: number, { replicas, services, podLifetimeUs }: 
   };
 }
 
-/** A job goes when it has ended, and has then lived as long as a pod. */
+/** A job is deleted after its duration plus one pod lifetime. */
 function jobs(perSec: number, { jobDurationUs, podLifetimeUs }: ChurnOptions): Churn {
   const state: JobState = { active: 0, isComplete: false, runsForUs: jobDurationUs };
   return {
@@ -156,7 +156,7 @@ export function atRate(simulator: Simulator, perSec: number, run: (count: number
   next(0);
 }
 
-/** Gives all standing Deployments a new template at once, and reports how long it takes until only new pods run. */
+/** Gives all permanent Deployments a new template at once, and reports how long it takes until only new pods run. */
 export function rollOut(
   env: WorkloadEnv,
   client: ApiClient,

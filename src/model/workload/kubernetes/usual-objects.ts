@@ -1,7 +1,7 @@
 import type { EventStorage } from '../apiserver/resource-keys.js';
 
 /*
- * What the databases of clusters have that have been running for long. Only what fills them: pods and events.
+ * The typical content of a long-running cluster's database. Only pods and events count, since they take most of it.
  */
 
 // Source: 55,000 pods on 5000 nodes (etcd-io/etcd#10711). Kubernetes supports 30 per node in a cluster of that size.

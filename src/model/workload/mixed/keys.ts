@@ -89,7 +89,7 @@ export function* writeKeys(simulator: Simulator, client: EtcdClient, prefix: str
       success.push({ kind: 'put', key: keys.at(i), value });
     }
     const answer = yield* call({ kind: 'txn', compares: [], success, failure: [] });
-    // Without a leader, for example. What etcd refuses for good, it will refuse again.
+    // Retries while etcd is unavailable, as without a leader. After any other error, the batch is skipped.
     if (answer.kind === 'error' && answer.code === 'Unavailable') yield* sleep(simulator, RETRY_US);
     else written += success.length;
   }

@@ -46,8 +46,8 @@ export class Pace {
   private readonly endUs: number;
   private readonly waiting = new Fifo<Arrival>();
   private begun = 0;
-  private busy = 0;
-  private isOver = false;
+  private inFlight = 0;
+  private isExhausted = false;
 
   /** @param finished called once, when the last operation has ended and no other will begin */
   constructor(simulator: Simulator, options: PaceOptions, perform: Perform, finished: () => void) {
@@ -58,11 +58,11 @@ export class Pace {
     this.endUs = simulator.nowUs + (options.forUs ?? Number.POSITIVE_INFINITY);
   }
 
-  /** @param arrivals draws the gaps of a rate */
+  /** @param arrivals the random stream for the gaps between Poisson arrivals */
   start(arrivals: Stream): void {
     const { ratePerSec, callers = 1 } = this.options;
-    if (ratePerSec !== undefined) this.arrive(1e6 / ratePerSec, arrivals);
-    else for (let caller = 0; caller < callers; caller++) this.call(caller);
+    if (ratePerSec !== undefined) this.startOpenLoop(1e6 / ratePerSec, arrivals);
+    else for (let caller = 0; caller < callers; caller++) this.startCaller(caller);
   }
 
   private get mayBegin(): boolean {
@@ -70,32 +70,32 @@ export class Pace {
     return this.simulator.nowUs < this.endUs && (count === 0 || this.begun < count);
   }
 
-  private arrive(meanGapUs: number, arrivals: Stream): void {
+  private startOpenLoop(meanGapUs: number, arrivals: Stream): void {
     const { simulator, options } = this;
     const { callers = Number.POSITIVE_INFINITY } = options;
     // The exact time, so that rounding errors do not add up.
     let atUs = simulator.nowUs;
     const arrived = (): void => {
       if (!this.mayBegin) {
-        this.isOver = true;
+        this.isExhausted = true;
         this.finishIfIdle();
         return;
       }
       const arrival = { turn: this.begun++, sinceUs: simulator.nowUs };
       scheduleNext();
-      if (this.busy === callers) {
+      if (this.inFlight === callers) {
         this.waiting.push(arrival);
         return;
       }
-      this.busy++;
+      this.inFlight++;
       this.serve(arrival);
     };
     const scheduleNext = (): void => {
       atUs += options.arrivals === 'poisson' ? meanGapUs * arrivals.exponential() : meanGapUs;
-      // Not after the end, which would be noticed too late.
+      // Capped at the stream's end, so that it finishes on time.
       const dueUs = Math.min(Math.max(Math.round(atUs), simulator.nowUs), this.endUs);
       if (this.mayBegin) simulator.scheduleAt(dueUs, arrived, undefined);
-      else this.isOver = true;
+      else this.isExhausted = true;
     };
     scheduleNext();
   }
@@ -104,7 +104,7 @@ export class Pace {
     this.perform(turn, sinceUs, () => {
       const next = this.waiting.shift();
       if (next === undefined) {
-        this.busy--;
+        this.inFlight--;
         this.finishIfIdle();
       } else {
         // In an event of its own, since recursion would overflow the stack.
@@ -112,17 +112,17 @@ export class Pace {
       }
     });
 
-  private call(caller: number): void {
+  private startCaller(caller: number): void {
     const { simulator, options } = this;
-    this.busy++;
+    this.inFlight++;
     const next = (): void => {
       if (this.mayBegin) {
         this.begun++;
         this.perform(caller, simulator.nowUs, ended);
         return;
       }
-      this.isOver = true;
-      this.busy--;
+      this.isExhausted = true;
+      this.inFlight--;
       this.finishIfIdle();
     };
     const ended = (succeeded: boolean): void => {
@@ -133,6 +133,6 @@ export class Pace {
   }
 
   private finishIfIdle(): void {
-    if (this.isOver && this.busy === 0 && this.waiting.length === 0) this.finished();
+    if (this.isExhausted && this.inFlight === 0 && this.waiting.length === 0) this.finished();
   }
 }

@@ -73,13 +73,13 @@ export function planReplay(requests: readonly RecordedRequest[], busyUntilUs = N
 }
 
 /** Indexes of the requests that have rules of their own. */
-interface Kinds {
+interface SpecialRequests {
   readonly inPoll: ReadonlySet<number>;
   readonly series: ReadonlySet<number>;
   readonly limited: ReadonlySet<number>;
 }
 
-type Unlimited = Omit<Dependency, 'limited'>;
+type Predecessors = Omit<Dependency, 'limited'>;
 
 /** The requests that had ended at each time of the recording. */
 class Past {
@@ -87,30 +87,32 @@ class Past {
   /** Without polls; in the order of their ends, as all lists here. */
   private readonly bySender: ReadonlyMap<string, readonly RecordedRequest[]>;
   private readonly tokens: readonly RecordedRequest[];
-  /** Single ones, with the key of a poll. */
+  /** Requests for a polled key that are not part of the poll. */
   private readonly readinessChecks: readonly RecordedRequest[];
-  /** Without polls and series, for which nothing waits. */
-  private readonly single: readonly RecordedRequest[];
-  /** How many of `single` the milestones have together. */
-  private reached = 0;
+  /** All requests but polls and series (those that a timer repeats, such as renewals), for which nothing waits. */
+  private readonly oneOffs: readonly RecordedRequest[];
+  /** How many of `oneOffs` the milestones have together. */
+  private inMilestones = 0;
   private readonly dials: ReadonlyMap<number, RecordedRequest>;
-  private readonly kinds: Kinds;
-  private readonly roots: RecordedRequest[] = [];
+  private readonly kinds: SpecialRequests;
+  /** The requests so far that began a chain. A timer may count from one of them. */
+  private readonly chainStarts: RecordedRequest[] = [];
   private readonly seenGroups = new Set<string>();
 
-  constructor(requests: readonly RecordedRequest[], kinds: Kinds) {
+  constructor(requests: readonly RecordedRequest[], kinds: SpecialRequests) {
     const byEnd = requests.slice().sort((a, b) => a.endUs - b.endUs || a.index - b.index);
     const others = byEnd.filter(({ index }) => !kinds.inPoll.has(index));
     const polled = new Set(byEnd.filter(({ index }) => kinds.inPoll.has(index)).map(({ record }) => record.key));
     this.bySender = groupBy(others, ({ sender }) => sender);
     this.tokens = others.filter(({ record }) => record.path?.endsWith('/token'));
     this.readinessChecks = others.filter(({ record }) => polled.has(record.key));
-    this.single = others.filter(({ index }) => !kinds.series.has(index));
+    this.oneOffs = others.filter(({ index }) => !kinds.series.has(index));
     this.dials = new Map(requests.filter(({ kind }) => kind === 'dial').map((dial) => [dial.record.c, dial]));
     this.kinds = kinds;
   }
 
-  dependencyOf(request: RecordedRequest): Unlimited {
+  /** Must be called in the order of the requests' starts: it adds to `chainStarts` and `milestones`. */
+  dependencyOf(request: RecordedRequest): Predecessors {
     const dial = request.kind === 'dial' ? undefined : this.dials.get(request.record.c);
     const group = `${request.sender} ${request.apiGroup}`;
     const isNewGroup = !this.seenGroups.has(group);
@@ -121,12 +123,13 @@ class Past {
       dial,
     ]);
     const thinkUs = request.startUs - latestEndUs(ends);
-    const near = ends.length > 0 && thinkUs >= 0 && thinkUs <= MAX_THINK_US;
-    if (near && !(isNewGroup && request.sender === APISERVER_USER)) return { ends, timerFrom: undefined, thinkUs };
+    const isThinkTime = ends.length > 0 && thinkUs >= 0 && thinkUs <= MAX_THINK_US;
+    if (isThinkTime && !(isNewGroup && request.sender === APISERVER_USER))
+      return { ends, timerFrom: undefined, thinkUs };
     const timer = this.timerOf(request);
-    this.roots.push(request);
+    this.chainStarts.push(request);
     if (timer !== undefined) return { ...timer, ends: dial === undefined ? [] : [dial] };
-    if (near) return { ends, timerFrom: undefined, thinkUs };
+    if (isThinkTime) return { ends, timerFrom: undefined, thinkUs };
     return this.longWait(request, ends, dial);
   }
 
@@ -135,17 +138,17 @@ class Past {
     return latestOf(this.bySender.get(APISERVER_USER) ?? [], request);
   }
 
-  private longWait(request: RecordedRequest, own: RecordedRequest[], dial: RecordedRequest | undefined): Unlimited {
+  private longWait(request: RecordedRequest, own: RecordedRequest[], dial: RecordedRequest | undefined): Predecessors {
     const { sender } = request;
     const dials = dial === undefined ? [] : [dial];
-    const since = (ends: RecordedRequest[]): Unlimited => ({
+    const since = (ends: RecordedRequest[]): Predecessors => ({
       ends: distinct([...ends, ...dials]),
       timerFrom: undefined,
       thinkUs: Math.max(request.startUs - latestEndUs(ends), 0),
     });
     if (sender === APISERVER_USER || sender === 'dial') return this.afterAll(request, dials);
-    const program = this.latest(request, (other) => !this.kinds.series.has(other.index));
-    const before = distinct([...own.filter((other) => other.kind !== 'dial'), program]);
+    const lastOfSender = this.latest(request, (other) => !this.kinds.series.has(other.index));
+    const before = distinct([...own.filter((other) => other.kind !== 'dial'), lastOfSender]);
     if (before.length > 0) return since(before);
     const account = /^system:serviceaccount:[^:]*:(.*)$/.exec(sender)?.[1];
     if (account !== undefined) {
@@ -171,11 +174,11 @@ class Past {
   }
 
   /** After everything that had ended before a request, and after its dial. */
-  private afterAll(request: RecordedRequest, dials: readonly RecordedRequest[]): Unlimited {
-    const before = this.single.slice(this.reached, endedBy(this.single, request.startUs, request.index));
+  private afterAll(request: RecordedRequest, dials: readonly RecordedRequest[]): Predecessors {
+    const before = this.oneOffs.slice(this.inMilestones, endedBy(this.oneOffs, request.startUs, request.index));
     if (before.length > 0) this.milestones.push(before);
-    this.reached += before.length;
-    const last = this.single[this.reached - 1];
+    this.inMilestones += before.length;
+    const last = this.oneOffs[this.inMilestones - 1];
     return {
       ends: dials,
       ...(last === undefined ? {} : { milestone: this.milestones.length - 1 }),
@@ -184,9 +187,9 @@ class Past {
     };
   }
 
-  private timerOf(request: RecordedRequest): Pick<Unlimited, 'timerFrom' | 'thinkUs'> | undefined {
-    for (let i = this.roots.length - 1; i >= 0; i--) {
-      const root = this.roots[i]!;
+  private timerOf(request: RecordedRequest): Pick<Predecessors, 'timerFrom' | 'thinkUs'> | undefined {
+    for (let i = this.chainStarts.length - 1; i >= 0; i--) {
+      const root = this.chainStarts[i]!;
       const delayUs = request.startUs - root.startUs;
       if (delayUs > MAX_TIMER_US) return undefined;
       if (root.sender !== request.sender) continue;

@@ -35,23 +35,23 @@ export const traceReplay = workload({
     const total = new Stopwatch(env, 'total').start();
     const recorded = recordedRequests(recording);
     const writes = essentialWrites(recorded);
-    const work = writes.length > 0 ? writes : recorded;
+    const essential = writes.length > 0 ? writes : recorded;
     const plan = planReplay(recorded, latestEndUs(writes));
-    const left = new Set(recorded.filter(({ index }) => plan.dependencies[index] !== undefined));
-    const workLeft = new Set(work);
-    env.report('recorded_total', 's', latestEndUs(work) / 1e6);
+    const unfinished = new Set(recorded.filter(({ index }) => plan.dependencies[index] !== undefined));
+    const essentialLeft = new Set(essential);
+    env.report('recorded_total', 's', latestEndUs(essential) / 1e6);
     let requests = 0;
     let errors = 0;
     env.atEnd(() => {
       env.report('requests', 'count', requests);
       env.report('errors', 'count', errors);
-      env.report('writes_left', 'count', writes.filter((write) => workLeft.has(write)).length);
+      env.report('writes_left', 'count', writes.filter((write) => essentialLeft.has(write)).length);
     });
     const finish = (): void => {
       env.note('replayed');
       env.done();
     };
-    if (left.size === 0) {
+    if (unfinished.size === 0) {
       total.stop();
       finish();
       return;
@@ -60,8 +60,8 @@ export const traceReplay = workload({
       requests++;
       if (outcome?.kind === 'error') errors++;
       else if (request.kind !== 'watch') env.observe(latencyOf(request), 'ms', (simulator.nowUs - sentUs) / 1000);
-      if (workLeft.delete(request) && workLeft.size === 0) total.stop();
-      if (left.delete(request) && left.size === 0) finish();
+      if (essentialLeft.delete(request) && essentialLeft.size === 0) total.stop();
+      if (unfinished.delete(request) && unfinished.size === 0) finish();
     });
     replay.start();
   },

@@ -57,6 +57,7 @@ function kindOf({ m, key, pfx, cnt, ops }: TraceRecord) {
       return pfx ? 'list' : 'get';
     case 'Txn':
       if (key === undefined || ops === undefined) return undefined;
+      // Both compare the mod revision and put; an update also reads the key if the comparison fails.
       return ops === 'MOD:P|' ? 'create' : ops === 'MOD:P|R' ? 'update' : 'txn';
     case 'LeaseGrant':
       return 'lease-grant';
@@ -129,9 +130,9 @@ export function requestOf(
 const LEASE_TTL_SEC = 3_660;
 
 /** A Txn's message contains the key once for the comparison and once per operation, each with some 13 other bytes. */
-function valueBytesOf({ key = '', rb = 0 }: TraceRecord, success: string, failure: string): number {
+function valueBytesOf({ key = '', rb: requestBytes = 0 }: TraceRecord, success: string, failure: string): number {
   const puts = [...success, ...failure].filter((letter) => letter === 'P').length;
   if (puts === 0) return 0;
-  const rest = rb - key.length - (success.length + failure.length) * (key.length + 13);
+  const rest = requestBytes - key.length - (success.length + failure.length) * (key.length + 13);
   return Math.max(Math.round(rest / puts), 0);
 }

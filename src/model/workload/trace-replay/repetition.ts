@@ -14,14 +14,16 @@ const TICK_TOLERANCE = 0.15;
 /** Finds requests that no user caused and that are repeated at whole numbers of a period. */
 export function findPolls(requests: readonly RecordedRequest[]): Poll[] {
   const polls: Poll[] = [];
-  for (const same of byIdentity(requests.filter(({ kind, record }) => kind === 'get' && record.user === undefined))) {
-    if (same.length < MIN_TICKS) continue;
-    const spacings = same.slice(1).map((request, i) => request.startUs - same[i]!.startUs);
+  for (const repeats of byIdentity(
+    requests.filter(({ kind, record }) => kind === 'get' && record.user === undefined),
+  )) {
+    if (repeats.length < MIN_TICKS) continue;
+    const spacings = repeats.slice(1).map((request, i) => request.startUs - repeats[i]!.startUs);
     const periodUs = likeliestPeriodUs(spacings);
     const runs = regularRuns(spacings.map((spacingUs) => ticksIn(spacingUs, periodUs) > 0));
     if (!runs.some(({ from, to }) => to - from + 1 >= MIN_TICKS)) continue;
     // A late tick ends a run, but not the poll.
-    const members = same.slice(runs[0]!.from, runs[runs.length - 1]!.to + 1);
+    const members = repeats.slice(runs[0]!.from, runs[runs.length - 1]!.to + 1);
     polls.push({ first: members[0]!, periodUs, members });
   }
   return polls;
@@ -30,11 +32,11 @@ export function findPolls(requests: readonly RecordedRequest[]): Poll[] {
 /** The period of which most spacings are whole multiples, as the median over these. */
 function likeliestPeriodUs(spacings: readonly number[]): number {
   let likeliestUs = 1;
-  let most = 0;
+  let mostRegular = 0;
   for (const candidateUs of new Set(spacings)) {
     const regular = spacings.filter((spacingUs) => ticksIn(spacingUs, candidateUs) > 0).length;
-    if (candidateUs > 0 && regular > most) {
-      most = regular;
+    if (candidateUs > 0 && regular > mostRegular) {
+      mostRegular = regular;
       likeliestUs = candidateUs;
     }
   }
@@ -74,14 +76,14 @@ const SERIES_TOLERANCE = 0.1;
  */
 export function findSeries(requests: readonly RecordedRequest[]): ReadonlySet<number> {
   const series = new Set<number>();
-  for (const same of byIdentity(requests)) {
-    const spacingUs = (i: number): number => same[i]!.startUs - same[i - 1]!.startUs;
-    for (let i = 1; i < same.length; i++) {
+  for (const repeats of byIdentity(requests)) {
+    const spacingUs = (i: number): number => repeats[i]!.startUs - repeats[i - 1]!.startUs;
+    for (let i = 1; i < repeats.length; i++) {
       if (spacingUs(i) < SERIES_SPACING_US) continue;
-      const even = [i - 1, i + 1].some(
-        (j) => j >= 1 && j < same.length && Math.abs(spacingUs(j) - spacingUs(i)) <= SERIES_TOLERANCE * spacingUs(i),
+      const isEvenlySpaced = [i - 1, i + 1].some(
+        (j) => j >= 1 && j < repeats.length && Math.abs(spacingUs(j) - spacingUs(i)) <= SERIES_TOLERANCE * spacingUs(i),
       );
-      if (even) series.add(same[i]!.index);
+      if (isEvenlySpaced) series.add(repeats[i]!.index);
     }
   }
   return series;
@@ -94,8 +96,8 @@ export function findSeries(requests: readonly RecordedRequest[]): ReadonlySet<nu
  */
 export function essentialWrites(requests: readonly RecordedRequest[]): RecordedRequest[] {
   const writes = requests.filter(({ kind }) => kind === 'create' || kind === 'update' || kind === 'txn');
-  return byIdentity(writes).flatMap((same) =>
-    same.filter((write, i) => i === 0 || write.startUs - same[i - 1]!.startUs < SERIES_SPACING_US),
+  return byIdentity(writes).flatMap((repeats) =>
+    repeats.filter((write, i) => i === 0 || write.startUs - repeats[i - 1]!.startUs < SERIES_SPACING_US),
   );
 }
 
