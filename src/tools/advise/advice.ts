@@ -13,19 +13,19 @@ export interface Change {
   readonly kind: 'timeouts' | 'leader' | 'endpoints' | 'balancer' | 'members';
   /** The new value: a member, members with commas between them, a balancer, a number of members, or both timeouts. */
   readonly to: string;
-  /** Those of a change of the timeouts. */
+  /** The new timeouts, if `kind` is `timeouts`. */
   readonly timeouts?: Timeouts;
   /** Set if today's timeouts cause too many spurious elections: how many in a month, today and then. */
   readonly needless?: { readonly before: number; readonly after: number };
   /**
    * `outage`: time without a leader after it died, s. `latency`: mean time of a request, ms. `leaderless`: time without a leader
-   * while nothing fails, %; that of timeouts which fix an unhealthy cluster.
+   * while nothing fails, %, used for timeouts that fix an unhealthy cluster.
    */
   readonly measure: 'outage' | 'latency' | 'leaderless';
   readonly before: number;
   readonly after: number;
   readonly difference: Interval;
-  /** What it gains, as a share of what it costs today; negative if it makes things worse. */
+  /** The improvement, as a fraction of the current value; negative if it makes things worse. */
   readonly gain: number;
   /** Set if kube-apiserver cannot do it without a patch. */
   readonly needsPatchedClient?: true;
@@ -74,7 +74,7 @@ export interface Advice {
   readonly health: Diagnosis;
   /** How the members get the flags of the fix, if it has any. */
   readonly fixRollout: Rollout | undefined;
-  /** What can be applied today first, then by gain; empty if there is nothing to gain. */
+  /** The recommended changes: those that need no patch first, then by gain; empty if there is nothing to gain. */
   readonly changes: readonly Change[];
   /** Shorter timeouts that would gain something, while no measurement shows that the cluster's stalls are short enough for them. */
   readonly tradeOffs: readonly Change[];
@@ -86,7 +86,7 @@ export interface Advice {
   readonly hasTooFewRequests?: true;
   readonly slowLeaders: readonly SlowLeader[];
   readonly timeouts: readonly TimeoutsRow[];
-  /** The fsyncs that were measured at the voter with the fewest. */
+  /** The number of measured fsyncs, at the voter that has the fewest. */
   readonly measuredFsyncs: number;
   /** Why the cluster cannot go on like this, and which limits of its release it exceeds, as sentences. */
   readonly warnings: readonly string[];

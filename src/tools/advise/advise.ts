@@ -45,9 +45,10 @@ const MIN_REQUESTS = 30;
 
 /** Looks at a cluster as it is, fixes it if it is unhealthy, and then evaluates further changes. */
 export async function advise({ runner, document, choices, goal, observer }: AdviceOptions): Promise<Advice> {
-  const check = (changed: Document): Checked | undefined => {
-    const parsed = parseScenario(JSON.stringify(changed), 'advice', { choices, sweep: 'ignored' });
-    return parsed.ok ? { document: changed, scenario: parsed.scenario } : undefined;
+  /** Validates a changed scenario; undefined if it is invalid. */
+  const check = (candidate: Document): Checked | undefined => {
+    const parsed = parseScenario(JSON.stringify(candidate), 'advice', { choices, sweep: 'ignored' });
+    return parsed.ok ? { document: candidate, scenario: parsed.scenario } : undefined;
   };
   const cluster = { runner, check, today: check(changed(document, { faults: undefined, sweep: undefined }))! };
   const { scenario } = cluster.today;
@@ -56,46 +57,48 @@ export async function advise({ runner, document, choices, goal, observer }: Advi
   const diagnosis = await diagnose(cluster, observer?.observed);
   observer?.diagnosed(diagnosis);
   const isUnfixable = diagnosis.status === 'not-cured' && !isMild(diagnosis.before);
-  const fixed = fixedDocument(document, diagnosis);
-  const seconds = isUnfixable ? undefined : await lengthOfRuns(runner, fixed);
-  const today = check(withRunTime(fixed, seconds ?? 10))!;
-  const { timeouts, health } =
+  const documentWithFix = fixedDocument(document, diagnosis);
+  const runSec = isUnfixable ? undefined : await lengthOfRuns(runner, documentWithFix);
+  const fixed = check(withRunTime(documentWithFix, runSec ?? 10))!;
+  const { timeouts, finalDiagnosis } =
     isUnfixable || goal === 'latency' || votersOf(scenario).length < MIN_FOR_ELECTIONS
-      ? { timeouts: undefined, health: diagnosis }
-      : await tuneTimeouts({ cluster, diagnosis, fixed: today, situation, tails, goal });
+      ? { timeouts: undefined, finalDiagnosis: diagnosis }
+      : await tuneTimeouts({ cluster, diagnosis, fixed, situation, tails, goal });
   if (timeouts?.change) observer?.tried(timeouts.change.change);
   const isAboutLatency = goal === 'latency' || goal === 'mix';
   const placement =
-    !isAboutLatency || seconds === undefined
+    !isAboutLatency || runSec === undefined
       ? undefined
-      : await choosePlacement({ runner, today, situation: situationOf(today.scenario), check });
+      : await choosePlacement({ runner, today: fixed, situation: situationOf(fixed.scenario), check });
   for (const { change } of placement?.tried ?? []) observer?.tried(change);
 
   const verdicts: Record<Verdict, Change[]> = { advised: [], 'trade-off': [], rejected: [] };
-  for (const { change, isWorthIt } of [...(timeouts?.change ? [timeouts.change] : []), ...(placement?.tried ?? [])]) {
-    const full = isWorthIt ? await withRisks(change, { runner, today, situation, tails }) : change;
-    verdicts[isWorthIt ? verdictOn(full, situation, tails) : 'rejected'].push(full);
+  const candidates = [...(timeouts?.change ? [timeouts.change] : []), ...(placement?.tried ?? [])];
+  for (const { change, isWorthIt } of candidates) {
+    const assessed = isWorthIt ? await withRisks(change, { runner, fixed, situation, tails }) : change;
+    verdicts[isWorthIt ? verdictOn(assessed, situation, tails) : 'rejected'].push(assessed);
   }
+  /** Changes that need no patched client come first, then the larger gains. */
   const ranked = (changes: readonly Change[]): readonly Change[] =>
     changes.toSorted(
       (a, b) => Number(a.needsPatchedClient ?? 0) - Number(b.needsPatchedClient ?? 0) || b.gain - a.gain,
     );
-  const fixRollout = await rolloutOfFix(cluster, health);
-  const { outlook, errors } = health.status === 'cured' ? health.after! : health.before;
+  const fixRollout = await rolloutOfFix(cluster, finalDiagnosis);
+  const { outlook, errors } = finalDiagnosis.status === 'cured' ? finalDiagnosis.after! : finalDiagnosis.before;
   return {
     scenario: scenario.name,
     goal,
     members: scenario.cluster.members.length,
     situation,
-    health,
+    health: finalDiagnosis,
     fixRollout,
-    changes: [...timeoutsOfFix(health, fixRollout), ...ranked(verdicts.advised)],
+    changes: [...timeoutsOfFix(finalDiagnosis, fixRollout), ...ranked(verdicts.advised)],
     tradeOffs: verdicts['trade-off'],
     rejected: ranked(verdicts.rejected),
     size: placement?.size,
     ...(isAboutLatency &&
       !isUnfixable &&
-      (placement === undefined || health.before.requests < MIN_REQUESTS) && { hasTooFewRequests: true }),
+      (placement === undefined || finalDiagnosis.before.requests < MIN_REQUESTS) && { hasTooFewRequests: true }),
     slowLeaders: placement?.slowLeaders ?? [],
     timeouts: timeouts?.rows ?? [],
     measuredFsyncs: tails.fsyncs,
@@ -106,34 +109,41 @@ export async function advise({ runner, document, choices, goal, observer }: Advi
 
 type Verdict = 'advised' | 'trade-off' | 'rejected';
 
-/** @param change one that is worth it in the end */
-function verdictOn({ timeouts, stalls = [], rollout }: Change, { today }: Situation, tails: Tails): Verdict {
+/**
+ * Judges a worthwhile change by its risks. Shorter timeouts need evidence that the cluster's stalls (`tails`) are
+ * shorter still.
+ */
+function verdictOn(
+  { timeouts, stalls = [], rollout }: Change,
+  { today: currentTimeouts }: Situation,
+  tails: Tails,
+): Verdict {
   if (rollout?.isSafe === false) return 'rejected';
-  return timeouts && isShorter(timeouts, today) && !hasEvidence(tails, stalls) ? 'trade-off' : 'advised';
+  return timeouts && isShorter(timeouts, currentTimeouts) && !hasEvidence(tails, stalls) ? 'trade-off' : 'advised';
 }
 
-interface Running {
+interface RiskOptions {
   readonly runner: Runner;
-  /** With its fix. */
-  readonly today: Checked;
+  /** The scenario with its fix, if it needs one. */
+  readonly fixed: Checked;
   readonly situation: Situation;
   readonly tails: Tails;
 }
 
 /** Adds the rollout of a change, and for timeouts the stalls that the leader survives. */
-async function withRisks(change: Change, { runner, today, situation, tails }: Running): Promise<Change> {
+async function withRisks(change: Change, { runner, fixed, situation, tails }: RiskOptions): Promise<Change> {
   const { kind, to, timeouts } = change;
-  if (kind === 'leader') return { ...change, rollout: await transferRollout(runner, today, to) };
-  if (kind === 'endpoints') return { ...change, rollout: await endpointsRollout(runner, today, to.split(',')) };
+  if (kind === 'leader') return { ...change, rollout: await transferRollout(runner, fixed, to) };
+  if (kind === 'endpoints') return { ...change, rollout: await endpointsRollout(runner, fixed, to.split(',')) };
   if (timeouts === undefined) return change;
   return {
     ...change,
-    stalls: await measureStalls(runner, today.document, { before: situation.today, after: timeouts, tails }),
-    rollout: await restartRollout(runner, today, { timeouts, keepsLeader: true }),
+    stalls: await measureStalls(runner, fixed.document, { before: situation.today, after: timeouts, tails }),
+    rollout: await restartRollout(runner, fixed, { timeouts, keepsLeader: true }),
   };
 }
 
-/** Of all flags, only the timeouts matter while members differ. So the rest of the fix is there from the start. */
+/** Only the timeouts matter while members run with different flags, so the rest of the fix is applied before the rollout. */
 async function rolloutOfFix(cluster: AdvisedCluster, { cure, before }: Diagnosis): Promise<Rollout | undefined> {
   if (!cure.some(({ flags }) => flags)) return undefined;
   const others = cure.filter(({ timeouts }) => !timeouts);
@@ -169,18 +179,19 @@ interface Tuning {
 }
 
 /** Timeouts that stabilise a cluster for some minutes may still cause spurious elections. Longer ones then take their place in the fix. */
-async function tuneTimeouts(tuning: Tuning): Promise<{ timeouts: ChosenTimeouts; health: Diagnosis }> {
+async function tuneTimeouts(tuning: Tuning): Promise<{ timeouts: ChosenTimeouts; finalDiagnosis: Diagnosis }> {
   const { cluster, diagnosis, fixed, situation, tails, goal } = tuning;
-  const { runner, today } = cluster;
+  const { runner } = cluster;
   const fixTimeouts = diagnosis.cure.find((change) => change.timeouts)?.timeouts;
-  let health = diagnosis;
+  let finalDiagnosis = diagnosis;
+  /** Also updates `finalDiagnosis`, if these timeouts can replace those of the fix. */
   const isHealthyWith = async (timeouts: Timeouts): Promise<boolean> => {
     const adjustments = [
-      timeoutsChange(today.document, timeouts),
+      timeoutsChange(cluster.today.document, timeouts),
       ...diagnosis.cure.filter((change) => !change.timeouts),
     ];
     const after = await healthWith(cluster, adjustments);
-    if (fixTimeouts && isHealthy(after)) health = { ...diagnosis, cure: adjustments, after };
+    if (fixTimeouts && isHealthy(after)) finalDiagnosis = { ...diagnosis, cure: adjustments, after };
     // Symptoms that nothing fixes are not the fault of these timeouts.
     const remaining = diagnosis.status === 'not-cured' ? diagnosis.before.symptoms : [];
     return after?.symptoms.every((symptom) => remaining.includes(symptom)) ?? false;
@@ -196,7 +207,7 @@ async function tuneTimeouts(tuning: Tuning): Promise<{ timeouts: ChosenTimeouts;
     fixTimeouts,
     isHealthyWith,
   });
-  return { timeouts, health };
+  return { timeouts, finalDiagnosis };
 }
 
 /** The timeouts of a fix as a change, for programs that read the changes alone. */

@@ -25,11 +25,12 @@ export function availableForm(name: string): unknown {
 const INDIFFERENCE = { ratio: 0.1, leastMs: 0.5 };
 
 const MAX_REPLICATIONS = 20;
-/** Replications for the metrics that are shown. Their random numbers are not those of the choice, which would flatter it. */
+/** Replications for the metrics that are shown. They use fresh seeds, to avoid selection bias. */
 const FRESH = { from: 1000, count: 8 };
 
 interface PlacementOptions {
   readonly runner: Runner;
+  /** The scenario before any of these changes. */
   readonly today: Checked;
   readonly situation: Situation;
   /** @returns undefined if the change does not fit the scenario */
@@ -58,7 +59,7 @@ export async function choosePlacement({
   situation,
   check,
 }: PlacementOptions): Promise<Placement | undefined> {
-  const candidate = (kind: Candidate['kind'], to: string, document: Document): readonly Candidate[] => {
+  const validCandidate = (kind: Candidate['kind'], to: string, document: Document): readonly Candidate[] => {
     const checked = check(document);
     return checked === undefined ? [] : [{ kind, to, ...checked }];
   };
@@ -67,9 +68,10 @@ export async function choosePlacement({
   const measured = before.filter((ms) => ms !== undefined);
   if (measured.length === 0) return undefined;
   const indifference = Math.max(INDIFFERENCE.leastMs, INDIFFERENCE.ratio * mean(measured));
-  const lowest = async (first: Checked, others: readonly Candidate[]): Promise<Candidate | undefined> => {
-    if (others.length === 0) return undefined;
-    const alternatives = [first, ...others];
+  /** The challenger with the lowest latency; undefined if the incumbent wins. */
+  const fastestOf = async (incumbent: Checked, challengers: readonly Candidate[]): Promise<Candidate | undefined> => {
+    if (challengers.length === 0) return undefined;
+    const alternatives = [incumbent, ...challengers];
     const { best } = await selectLowest({
       alternatives: alternatives.length,
       indifference,
@@ -80,7 +82,7 @@ export async function choosePlacement({
         return (await measureLatencies(runner, trials)).map((ms) => ms ?? today.scenario.stop.afterUs / 1000);
       },
     });
-    return others[best - 1];
+    return challengers[best - 1];
   };
 
   const compare = async (candidate: Candidate | undefined, from: ReplicationValues): Promise<Tried | undefined> => {
@@ -105,25 +107,27 @@ export async function choosePlacement({
   const tried: Tried[] = [];
   /** The scenario with each change that is worth it. */
   const steps: Checked[] = [];
-  let waits = before;
+  let currentLatencies = before;
+  /** Tries the values of one setting, and adopts the best if it is worth it. */
   const choose = async (kind: Candidate['kind'], path: string, values: readonly (string | readonly string[])[]) => {
-    const sofar = steps.at(-1) ?? today;
-    const best = await lowest(
-      sofar,
+    const current = steps.at(-1) ?? today;
+    const best = await fastestOf(
+      current,
       values.flatMap((value) =>
-        candidate(
+        validCandidate(
           kind,
           String(value),
-          changed(sofar.document, { [path]: kind === 'balancer' ? availableForm(String(value)) : value }),
+          changed(current.document, { [path]: kind === 'balancer' ? availableForm(String(value)) : value }),
         ),
       ),
     );
-    const outcome = await compare(best, waits);
+    const outcome = await compare(best, currentLatencies);
     if (outcome !== undefined) tried.push(outcome);
     if (!outcome?.isWorthIt) return;
     steps.push(best!);
-    waits = outcome.after;
+    currentLatencies = outcome.after;
   };
+  // `kinds` names one member of each group of equivalent members.
   const leaders = situation.kinds.length < 2 ? [] : situation.kinds.filter((name) => name !== cluster.leader);
   await choose('leader', 'cluster.leader', leaders);
   await choose('endpoints', 'client.endpoints', endpointChoices(today.scenario));
@@ -136,7 +140,7 @@ export async function choosePlacement({
 
   const advised = tried.filter(({ isWorthIt }) => isWorthIt).map(({ change }, i) => ({ change, with: steps[i]! }));
   const { changes, slowLeaders } = await afterElection({ runner, today, advised, situation, indifference, check });
-  const size = otherSize(today).flatMap(([count, document]) => candidate('members', `${count}`, document))[0];
+  const size = otherSize(today).flatMap(([count, document]) => validCandidate('members', `${count}`, document))[0];
   return {
     tried: tried.map((each) => ({
       ...each,

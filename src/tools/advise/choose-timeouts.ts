@@ -29,8 +29,8 @@ const INDIFFERENCE_SEC = 0.1;
 
 /** Replications for the metrics that are shown. They use fresh seeds, to avoid selection bias. */
 const FRESH = { from: 1000, count: 6 };
-/** The same for timeouts that are only shown for comparison. */
-const FRESH_OF_RULES = 2;
+/** The number of replications for timeouts that are only shown for comparison. */
+const COMPARISON_REPLICATIONS = 2;
 
 /** A difference of half a second per death shows in few replications, since each kills the leader several times. */
 const MAX_REPLICATIONS = 15;
@@ -61,21 +61,21 @@ export interface ChosenTimeouts {
 export async function chooseTimeouts(options: TimeoutsOptions): Promise<ChosenTimeouts> {
   const { runner, document, scenario, situation, tails, stability, goal, fixTimeouts, isHealthyWith } = options;
   const { today } = situation;
-  const first = fixTimeouts ?? today;
+  const incumbent = fixTimeouts ?? today;
   // The goal `stability` never shortens timeouts.
-  const shortestMs = goal === 'stability' || fixTimeouts ? first.electionMs : 0;
-  const possible = supportedBy(scenario)
+  const shortestMs = goal === 'stability' || fixTimeouts ? incumbent.electionMs : 0;
+  const supported = supportedBy(scenario)
     .timeouts.filter(({ electionMs }) => electionMs >= shortestMs && electionMs <= MAX_OFFERED_MS)
-    .filter((each) => each.electionMs !== first.electionMs && survivesPause(each));
-  const offered = aboveTails(possible, today, tails);
-  const all = [today, first, ...offered, ...usualTimeouts(situation)];
+    .filter((each) => each.electionMs !== incumbent.electionMs && survivesPause(each));
+  const offered = aboveMeasuredStalls(supported, today, tails);
+  const all = [today, incumbent, ...offered, ...usualTimeouts(situation)];
   const distinct = all.filter((each, i) => all.findIndex((other) => isSame(each, other)) === i);
-  const counted = await countLosses(runner, document, distinct);
+  const lossesPerMonth = await countLosses(runner, document, distinct);
   const spuriousPerMonth = (of: Timeouts): number =>
-    Math.max(stability.needlessPerMonth(of), counted[distinct.findIndex((each) => isSame(each, of))]!);
+    Math.max(stability.needlessPerMonth(of), lossesPerMonth[distinct.findIndex((each) => isSame(each, of))]!);
   const alternatives = [
-    first,
-    ...offered.filter((each) => spuriousPerMonth(each) <= Math.max(TOLERATED_PER_MONTH, spuriousPerMonth(first))),
+    incumbent,
+    ...offered.filter((each) => spuriousPerMonth(each) <= Math.max(TOLERATED_PER_MONTH, spuriousPerMonth(incumbent))),
   ];
   const { best } = await selectLowest({
     alternatives: alternatives.length,
@@ -93,15 +93,16 @@ export async function chooseTimeouts(options: TimeoutsOptions): Promise<ChosenTi
       );
     },
   });
-  const chosen = best > 0 && (await isHealthyWith(alternatives[best]!)) ? alternatives[best]! : first;
+  const chosen = best > 0 && (await isHealthyWith(alternatives[best]!)) ? alternatives[best]! : incumbent;
   const isNew = !isSame(chosen, today);
   const named = withoutRepetitions([
     { whose: 'today', ...today },
     ...(isNew ? [{ whose: 'advice', ...chosen }] : []),
     ...usualTimeouts(situation),
   ]);
+  // Row 0 has today's timeouts, and row 1 the new ones, if there are any.
   const trials = named.flatMap((timeouts, row) =>
-    Array.from({ length: row === 0 || (row === 1 && isNew) ? FRESH.count : FRESH_OF_RULES }, (_, i) => ({
+    Array.from({ length: row === 0 || (row === 1 && isNew) ? FRESH.count : COMPARISON_REPLICATIONS }, (_, i) => ({
       row,
       timeouts,
       replication: FRESH.from + i,
@@ -130,8 +131,12 @@ export function isShorter(one: Timeouts, other: Timeouts): boolean {
   return one.electionMs < other.electionMs || longestStallMs(one) < longestStallMs(other);
 }
 
-/** If some shorter timeouts are still above all measured stalls, the shortest of all are no option. */
-function aboveTails(all: readonly Timeouts[], today: Timeouts, { longestMs, fsyncs }: Tails): readonly Timeouts[] {
+/** Drops timeouts that a measured stall would exceed, if there are enough measurements and some shorter than today's remain. */
+function aboveMeasuredStalls(
+  all: readonly Timeouts[],
+  today: Timeouts,
+  { longestMs, fsyncs }: Tails,
+): readonly Timeouts[] {
   const above = all.filter((each) => longestStallMs(each) > Math.max(...Object.values(longestMs)));
   return fsyncs >= ENOUGH_FSYNCS && above.some((each) => isShorter(each, today)) ? above : all;
 }
@@ -182,7 +187,7 @@ function usualTimeouts({ roundTripMs }: Situation): readonly (Timeouts & { reado
 
 type Named = Timeouts & { readonly whose: string };
 
-/** The same timeouts may be those of several: `today, etcd's default`. */
+/** Merges rows with equal timeouts, and joins their sources: `today, etcd's default`. */
 function withoutRepetitions(all: readonly Named[]): readonly Named[] {
   const rows: Named[] = [];
   for (const each of all) {

@@ -36,8 +36,8 @@ export interface AdvisedCluster {
   readonly check: (document: Document) => Checked | undefined;
 }
 
-/** The first of the replications that confirm a fix. */
-const FRESH = 1000;
+/** A fix is confirmed with fresh seeds, starting at this replication. */
+const FRESH_REPLICATION = 1000;
 
 export function adjusted(document: Document, changes: readonly Adjustment[]): Document {
   return changes.reduce((data, { set }) => changed(data, set), document);
@@ -73,7 +73,7 @@ async function timeoutsThatKeepLeader(cluster: AdvisedCluster): Promise<Diagnosi
   for (const change of stepsOf(longerTimeouts, cluster.today)) {
     const health = await healthWith(cluster, [change]);
     if (health === undefined || !keepsLeader(health)) continue;
-    const again = (await healthWith(cluster, [change], FRESH))!;
+    const again = (await healthWith(cluster, [change], FRESH_REPLICATION))!;
     if (keepsLeader(again)) return { dose: change, health: isHealthy(health) && !isHealthy(again) ? again : health };
   }
   return undefined;
@@ -90,12 +90,13 @@ interface Step {
 }
 
 /**
- * Adds the last step of one resource after the other until the cluster is healthy. Then leaves out the resources that are not needed,
- * and takes milder steps of the others.
+ * A resource is something that a cluster can lack, such as quota, with a list of ever stronger changes. This adds the
+ * strongest change of one resource after another until the cluster is healthy. Then it drops the resources
+ * that are not needed, and tries milder changes of the others.
  */
 async function searchFix(cluster: AdvisedCluster, before: Health): Promise<Diagnosis> {
   const changesOf = (steps: readonly Step[]): readonly Adjustment[] => steps.map(({ change }) => change);
-  const left = new Set(
+  const untried = new Set(
     RESOURCES.flatMap((resource) =>
       stepsOf(resource, cluster.today)
         .slice(-1)
@@ -107,9 +108,9 @@ async function searchFix(cluster: AdvisedCluster, before: Health): Promise<Diagn
   let health = before;
   while (!isHealthy(health)) {
     // One problem may hide another: a full quota shows only once there is a leader.
-    const step = [...left].find(({ resource }) => isWorthARun(resource, health));
+    const step = [...untried].find(({ resource }) => isWorthARun(resource, health));
     if (step === undefined) break;
-    left.delete(step);
+    untried.delete(step);
     const found = await healthWith(cluster, changesOf([...fix, step]));
     if (found === undefined) continue;
     tried.push(step);
@@ -120,24 +121,25 @@ async function searchFix(cluster: AdvisedCluster, before: Health): Promise<Diagn
     const after = fix.length > 0 ? health : undefined;
     return { status: 'not-cured', before, cure: [], after, tried: names(tried), together: changesOf(fix) };
   }
-  /** Takes another fix if it works, also with random numbers that it was not chosen with. */
-  const accepts = async (other: readonly Step[]): Promise<boolean> => {
+  /** Replaces `fix` with another if that works, with fresh seeds too. */
+  const adoptIfHealthy = async (other: readonly Step[]): Promise<boolean> => {
     const found = await healthWith(cluster, changesOf(other));
-    if (!isHealthy(found) || !isHealthy(await healthWith(cluster, changesOf(other), FRESH))) return false;
+    if (!isHealthy(found) || !isHealthy(await healthWith(cluster, changesOf(other), FRESH_REPLICATION))) return false;
     [fix, health] = [other, found!];
     return true;
   };
   // Without the last step, the cluster was not healthy.
   const last = fix.at(-1)!;
-  await minimalSubset(fix, async (some) => some.includes(last) && accepts(some));
+  await minimalSubset(fix, async (some) => some.includes(last) && adoptIfHealthy(some));
   // One change that removes the cause is better than several that put up with it.
-  for (const step of left) {
-    if (fix.length > 1 && !step.resource.isLastResort && isWorthARun(step.resource, before)) await accepts([step]);
+  for (const step of untried) {
+    if (fix.length > 1 && !step.resource.isLastResort && isWorthARun(step.resource, before))
+      await adoptIfHealthy([step]);
   }
   const needless = tried.filter((step) => !fix.includes(step));
   for (const { resource } of fix.toReversed()) {
     for (const change of stepsOf(resource, cluster.today).slice(0, -1)) {
-      if (await accepts(fix.map((step) => (step.resource === resource ? { resource, change } : step)))) break;
+      if (await adoptIfHealthy(fix.map((step) => (step.resource === resource ? { resource, change } : step)))) break;
     }
   }
   return { status: 'cured', before, cure: changesOf(fix), after: health, tried: names(needless), together: [] };

@@ -4,7 +4,7 @@ import type { ResolvedScenario } from '../../scenario/config.js';
 import { roundTripUs } from '../../scenario/resolve-network.js';
 
 /** A member counts as further away or slower than another from this ratio on. */
-const FURTHER = 1.1;
+const COST_GAP_RATIO = 1.1;
 
 /**
  * The lists for `--etcd-servers` that are worth a run: without the members that are furthest from the clients and from the others,
@@ -13,7 +13,7 @@ const FURTHER = 1.1;
  * Who leads plays no part, since a flag outlasts an election. Each list has two members or more, in two zones if the cluster has several.
  */
 export function endpointChoices({ cluster, network, client }: ResolvedScenario): readonly (readonly string[])[] {
-  // The others write this flag themselves.
+  // Distributions other than kubeadm set this flag themselves.
   if (cluster.distribution !== undefined && cluster.distribution !== 'kubeadm') return [];
   // Nothing is nearer than the member beside a stacked API server.
   if (cluster.topology === 'stacked' && client.endpoints === undefined) return [];
@@ -37,13 +37,14 @@ export function endpointChoices({ cluster, network, client }: ResolvedScenario):
   ];
   const lists = costs.flatMap((costOf) => {
     const ranked = voters.map(costOf).sort((a, b) => a - b);
-    const steps = ranked.filter((cost, i) => (ranked[i + 1] ?? Number.POSITIVE_INFINITY) > FURTHER * cost);
-    return steps.map((most) => voters.filter((name) => costOf(name) <= most));
+    // Cut the ranking wherever the next member costs clearly more, and keep the members before the cut.
+    const cutoffs = ranked.filter((cost, i) => (ranked[i + 1] ?? Number.POSITIVE_INFINITY) > COST_GAP_RATIO * cost);
+    return cutoffs.map((cutoff) => voters.filter((name) => costOf(name) <= cutoff));
   });
-  const zonesOf = (names: readonly string[]): number =>
+  const zoneCount = (names: readonly string[]): number =>
     new Set(names.map((name) => network.hosts.find((host) => host.name === name)!.zone)).size;
-  const present = voters.filter((name) => client.endpoints?.includes(name) ?? true).join();
+  const currentList = voters.filter((name) => client.endpoints?.includes(name) ?? true).join();
   return [...new Map(lists.map((names) => [names.join(), names])).values()].filter(
-    (names) => names.length > 1 && zonesOf(names) >= Math.min(2, zonesOf(voters)) && names.join() !== present,
+    (names) => names.length > 1 && zoneCount(names) >= Math.min(2, zoneCount(voters)) && names.join() !== currentList,
   );
 }

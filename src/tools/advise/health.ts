@@ -35,8 +35,8 @@ export interface Health {
   readonly outlook: readonly string[];
 }
 
-/** The first look at a cluster, which shows how many requests it gets: its length, s, and its requests, roughly. */
-const GLANCE = { shortestSec: 1.5, longestSec: 5, requests: 100_000 };
+/** A short pilot run shows a cluster's request rate. These are the bounds of its length, and the requests that it aims at. */
+const PILOT = { shortestSec: 1.5, longestSec: 5, requests: 100_000 };
 /** Upper limits of a run. */
 const MAX_RUN = { sec: 3600, requests: 300_000 };
 /** A run with few requests is repeated: a cluster with short timeouts may keep its leader after one start, and not after the next. */
@@ -55,29 +55,34 @@ export async function measureHealth(
   { document, scenario }: Checked,
   { from = 0, onLook }: HealthOptions = {},
 ): Promise<Health> {
-  const look = async (seconds: number, times: number): Promise<Health> => {
+  const runFor = async (seconds: number, times: number): Promise<Health> => {
     const timed = withRunTime(changed(document, { expect: undefined }), seconds);
     const trials = Array.from({ length: times }, (_, i) => ({ document: timed, replication: from + i }));
     const health = healthOf(await runner.results(trials.map((trial) => ({ ...trial, probe: 'health' }))), scenario);
     onLook?.(health);
     return health;
   };
-  const wholeSec = scenario.stop.afterUs / 1e6;
+  const scenarioSec = scenario.stop.afterUs / 1e6;
+  // Only open-loop streams have `waitingBytes`.
   const offeredPerSec = sum(demandOf(scenario).streams, ({ waitingBytes, ratePerSec }) =>
     waitingBytes ? ratePerSec : 0,
   );
-  const glanceSec = Math.max(GLANCE.shortestSec, Math.min(GLANCE.longestSec, GLANCE.requests / offeredPerSec));
-  const glance = await look(Math.min(wholeSec, glanceSec), 1);
-  const perSec = glance.runSec > 0 ? glance.requests / glance.runSec : 0;
-  const isOver = glance.runSec < glanceSec;
-  const requests = isOver ? glance.requests : Math.max(perSec, offeredPerSec) * wholeSec;
+  const pilotSec = Math.max(PILOT.shortestSec, Math.min(PILOT.longestSec, PILOT.requests / offeredPerSec));
+  const pilot = await runFor(Math.min(scenarioSec, pilotSec), 1);
+  const observedPerSec = pilot.runSec > 0 ? pilot.requests / pilot.runSec : 0;
+  const endedEarly = pilot.runSec < pilotSec;
+  const requests = endedEarly ? pilot.requests : Math.max(observedPerSec, offeredPerSec) * scenarioSec;
   if (requests <= REPEATED.requests)
-    return look(Math.min(wholeSec, MAX_RUN.sec), wholeSec <= REPEATED.sec ? REPEATED.times : 1);
+    return runFor(Math.min(scenarioSec, MAX_RUN.sec), scenarioSec <= REPEATED.sec ? REPEATED.times : 1);
   // An overloaded cluster would only pile up more requests.
-  if (isOver || (requests > GLANCE.requests && glance.symptoms.length > 0)) return glance;
-  return look(Math.min(wholeSec, MAX_RUN.sec, Math.max(glanceSec, Math.ceil(MAX_RUN.requests / perSec))), 1);
+  if (endedEarly || (requests > PILOT.requests && pilot.symptoms.length > 0)) return pilot;
+  return runFor(
+    Math.min(scenarioSec, MAX_RUN.sec, Math.max(pilotSec, Math.ceil(MAX_RUN.requests / observedPerSec))),
+    1,
+  );
 }
 
+/** Sums up some runs. run/measuring/probes/health.ts defines their samples, most of which hold a single value. */
 function healthOf(results: readonly ProbeResult[], { workload }: ResolvedScenario): Health {
   const total = (name: string): number => sum(results, ({ samples }) => samples[name]?.[0]);
   const counts = results.map(requestsOf);
@@ -152,12 +157,12 @@ function growthOf({ samples: { quarters = [] } }: ProbeResult): Health['growth']
   return isSteady && toMs >= Math.max(GROWTH.leastMs, GROWTH.overSecond * secondMs) ? { fromMs, toMs } : undefined;
 }
 
-/** Minimum number of waiting requests that counts as a backlog. */
-const PILE = { endedRatio: 0.8, leastWaiting: 10 };
+/** A backlog: in a run's second half, ended / sent requests is below `endedRatio`, and `leastWaiting` still wait at its end. */
+const BACKLOG = { endedRatio: 0.8, leastWaiting: 10 };
 
 /** Whether far fewer requests end than are sent. Long timeouts would otherwise pass for a fix of overload, since nothing fails in time. */
 function pilesUp({ samples: { sentLate, endedLate, waiting } }: ProbeResult): boolean {
-  return waiting![0]! >= PILE.leastWaiting && endedLate![0]! < PILE.endedRatio * sentLate![0]!;
+  return waiting![0]! >= BACKLOG.leastWaiting && endedLate![0]! < BACKLOG.endedRatio * sentLate![0]!;
 }
 
 export function keepsLeader({ symptoms }: Health): boolean {

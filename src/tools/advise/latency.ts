@@ -10,13 +10,14 @@ import { withRunTime, withSteadyDisks } from './variant.js';
 const REQUESTS = 600;
 const MIN_SEC = 2;
 const MAX_SEC = 30;
+const PILOT_SEC = MAX_SEC / 6;
 
 /** @returns the length of runs in which enough happens; undefined if the workload sends no reads or writes */
 export async function lengthOfRuns(runner: Runner, document: Document): Promise<number | undefined> {
   const [samples] = await runner.run([
-    { document: withRunTime(document, MAX_SEC / 6), probe: 'latencies', replication: 0 },
+    { document: withRunTime(document, PILOT_SEC), probe: 'latencies', replication: 0 },
   ]);
-  const perSec = waitsOf(samples!).length / (MAX_SEC / 6);
+  const perSec = latenciesOf(samples!).length / PILOT_SEC;
   if (perSec === 0) return undefined;
   return Math.min(MAX_SEC, Math.max(MIN_SEC, Math.ceil(REQUESTS / perSec)));
 }
@@ -30,27 +31,29 @@ export interface LatencyTrial {
 /**
  * How long a request takes on average, ms, in each trial in which one ended.
  *
- * Slow phases of disks are rarer than a run is long. So the leader's disk (or that of another member, if it has none) is slow in
- * a second run, which counts with the share of time that the slow phases take.
+ * A run is too short to meet a disk's rare slow phases. So the leader's disk (or that of another member, if it has none) is slow in
+ * a second run, which is weighted by the share of time that the slow phases take.
  */
 export async function measureLatencies(runner: Runner, trials: readonly LatencyTrial[]): Promise<ReplicationValues> {
-  const parts = trials.flatMap(({ document, scenario, replication }, trial) => {
+  const weightedRuns = trials.flatMap(({ document, scenario, replication }, trial) => {
     const phases = slowPhasesOf(scenario);
     const usual = { trial, weight: 1 - (phases?.share ?? 0), document: withSteadyDisks(document), replication };
     if (phases === undefined) return [usual];
     return [usual, { trial, weight: phases.share, document: withSteadyDisks(document, phases.member), replication }];
   });
-  const samples = await runner.run(parts.map((part) => ({ ...part, probe: 'latencies' })));
+  const samples = await runner.run(weightedRuns.map((run) => ({ ...run, probe: 'latencies' })));
   return trials.map(({ scenario }, trial) => {
-    const own = parts.flatMap((part, i) => (part.trial === trial ? [{ ...part, waits: waitsOf(samples[i]!) }] : []));
-    if (own[0]!.waits.length === 0) return undefined;
+    const runsOfTrial = weightedRuns.flatMap((run, i) =>
+      run.trial === trial ? [{ ...run, latencies: latenciesOf(samples[i]!) }] : [],
+    );
+    if (runsOfTrial[0]!.latencies.length === 0) return undefined;
     // Requests that a slow phase holds up until the end have waited about as long as the run is.
-    const meanMs = (waits: readonly number[]): number =>
-      waits.length > 0 ? mean(waits) : scenario.stop.afterUs / 1000;
-    return own.reduce((total, { weight, waits }) => total + weight * meanMs(waits), 0);
+    const meanMs = (latencies: readonly number[]): number =>
+      latencies.length > 0 ? mean(latencies) : scenario.stop.afterUs / 1000;
+    return runsOfTrial.reduce((total, { weight, latencies }) => total + weight * meanMs(latencies), 0);
   });
 }
 
-function waitsOf({ write = [], read = [] }: ProbeSamples): readonly number[] {
+function latenciesOf({ write = [], read = [] }: ProbeSamples): readonly number[] {
   return [...write, ...read];
 }

@@ -6,10 +6,10 @@ import type { Runner } from './runner.js';
 import type { Situation } from './situation.js';
 import type { Checked } from './variant.js';
 
-/** Their random numbers are those of the intervals in the advice. */
+/** The first of the seeds with which choose-placement.ts measures each change. */
 const REPLICATIONS = [1000, 1001, 1002];
 /** A leader is slow if requests take this many times as long as under the best one. */
-const SLOW = 1.25;
+const SLOW_FACTOR = 1.25;
 
 interface NextElectionOptions {
   readonly runner: Runner;
@@ -28,34 +28,36 @@ export async function afterElection(options: NextElectionOptions): Promise<{
   readonly slowLeaders: readonly SlowLeader[];
 }> {
   const { today, advised, situation, indifference } = options;
+  // An election undoes a move of the leader, but no other change.
   const lasting = advised.filter(({ change }) => change.kind !== 'leader');
   if (lasting.length === 0 && situation.kinds.length < 2) return { changes: [], slowLeaders: [] };
   const voters = today.scenario.cluster.members.filter(({ spare }) => !spare).map(({ name }) => name);
-  const { leader: present } = (advised.at(-1)?.with ?? today).scenario.cluster;
+  const { leader: currentLeader } = (advised.at(-1)?.with ?? today).scenario.cluster;
   /** By step, then by voter, ms. */
   const latencies: (readonly number[])[] = [];
   for (const step of [today, ...lasting.map((each) => each.with)])
-    latencies.push(await underEach(voters, step, options));
+    latencies.push(await latencyByLeader(voters, step, options));
   const changes = lasting.map(({ change }, step) => ({
     ...change,
     afterElection: voters
       .map((leader, i) => ({ leader, before: latencies[step]![i]!, after: latencies[step + 1]![i]! }))
-      .filter(({ leader }) => leader !== present),
+      .filter(({ leader }) => leader !== currentLeader),
   }));
-  const applied = latencies[lasting.filter(({ change }) => !change.needsPatchedClient).length]!;
-  const leastMs = Math.min(...applied);
+  // By voter, with all changes that need no patched client. Those come first.
+  const unpatchedMs = latencies[lasting.filter(({ change }) => !change.needsPatchedClient).length]!;
+  const leastMs = Math.min(...unpatchedMs);
   const best =
-    voters.find((name, i) => name === present && applied[i]! < leastMs + indifference) ??
-    voters[applied.indexOf(leastMs)]!;
-  const bestMs = applied[voters.indexOf(best)]!;
+    voters.find((name, i) => name === currentLeader && unpatchedMs[i]! < leastMs + indifference) ??
+    voters[unpatchedMs.indexOf(leastMs)]!;
+  const bestMs = unpatchedMs[voters.indexOf(best)]!;
   const slowLeaders = voters
-    .map((member, i) => ({ member, latencyMs: applied[i]!, bestMs, best }))
-    .filter(({ latencyMs }) => latencyMs >= Math.max(SLOW * bestMs, bestMs + indifference))
+    .map((member, i) => ({ member, latencyMs: unpatchedMs[i]!, bestMs, best }))
+    .filter(({ latencyMs }) => latencyMs >= Math.max(SLOW_FACTOR * bestMs, bestMs + indifference))
     .sort((a, b) => b.latencyMs - a.latencyMs);
   return { changes, slowLeaders };
 }
 
-async function underEach(
+async function latencyByLeader(
   voters: readonly string[],
   step: Checked,
   { runner, check }: NextElectionOptions,

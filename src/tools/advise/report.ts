@@ -23,20 +23,20 @@ import type { Checked } from './variant.js';
  */
 export function adviceReport(advice: Advice, given: Checked): ReportOfCommand {
   const content = new RunList();
-  const open = (document: Document): number => content.add(stringify(document), []);
+  const addRun = (document: Document): number => content.add(stringify(document), []);
   const { health, tradeOffs, rejected, size } = advice;
-  const today = { ...given, document: fixedDocument(given.document, health) };
-  const isWell = health.status === 'healthy';
+  const fixed = { ...given, document: fixedDocument(given.document, health) };
+  const isHealthy = health.status === 'healthy';
   const tried = [...besidesFix(advice), ...tradeOffs, ...rejected];
   const [first, ...others] = [
-    ...(isWell ? [] : [healthSection(advice, given.document, open)]),
-    ...(isWell || tried.length > 0 || size !== undefined ? [changesSection(advice, today, open)] : []),
+    ...(isHealthy ? [] : [healthSection(advice, given.document, addRun)]),
+    ...(isHealthy || tried.length > 0 || size !== undefined ? [changesSection(advice, fixed, addRun)] : []),
     ...fixRolloutSection(advice, given.scenario),
     ...tried.flatMap((change) => [
       ...stallsSection(change, advice),
       ...rolloutSection(change, { scenario: given.scenario, isTradeOff: tradeOffs.includes(change) }),
     ]),
-    ...(advice.timeouts.length < 2 ? [] : [timeoutsSection(advice, today.document, open)]),
+    ...(advice.timeouts.length < 2 ? [] : [timeoutsSection(advice, fixed.document, addRun)]),
   ];
   const warnings = [...advice.warnings, ...slowLeaderWarning(advice)].map((warning) => `Warning: ${warning}`);
   const sections = [warnings.length === 0 ? first! : { ...first!, cause: sentences(...warnings) }, ...others];
@@ -48,18 +48,18 @@ function besidesFix({ changes }: Advice): readonly Change[] {
   return changes.filter(({ measure }) => measure !== 'leaderless');
 }
 
-function changesSection(advice: Advice, today: Checked, open: (document: Document) => number): ReportSection {
+function changesSection(advice: Advice, fixed: Checked, addRun: (document: Document) => number): ReportSection {
   const { scenario, health, tradeOffs, rejected, size, runs } = advice;
   const changes = besidesFix(advice);
-  const isWell = health.status === 'healthy';
+  const isHealthy = health.status === 'healthy';
   const documentOf = (change: Change): Document => {
-    if (change.timeouts) return withLeaderCrash(today.document, change.timeouts);
-    if (change.kind === 'members') return otherSize(today)[0]![1];
-    return advisedDocument(today.document, [...triedWith(change, changes), change]);
+    if (change.timeouts) return withLeaderCrash(fixed.document, change.timeouts);
+    if (change.kind === 'members') return otherSize(fixed)[0]![1];
+    return advisedDocument(fixed.document, [...triedWith(change, changes), change]);
   };
   const row = (change: Change, verdict: string): SectionRow => ({
     cells: [
-      { text: shortName(change), run: open(documentOf(change)) },
+      { text: shortName(change), run: addRun(documentOf(change)) },
       { text: change.measure === 'latency' ? 'mean latency' : 'no leader', look: 'text' },
       valueText(change, change.before),
       valueText(change, change.after),
@@ -75,11 +75,17 @@ function changesSection(advice: Advice, today: Checked, open: (document: Documen
   ];
   const [best, ...others] = changes;
   return {
-    question: [isWell ? 'What should ' : 'What else should ', { setting: scenario }, ' change, and what does it gain?'],
-    answer: best ? `${best.needsPatchedClient ? 'No flag helps. ' : ''}${capital(orderOf(best))}.` : noChange(advice),
+    question: [
+      isHealthy ? 'What should ' : 'What else should ',
+      { setting: scenario },
+      ' change, and what does it gain?',
+    ],
+    answer: best
+      ? `${best.needsPatchedClient ? 'No flag helps. ' : ''}${capital(instructionText(best))}.`
+      : noChange(advice),
     reason: sentences(
       best && gainText(best),
-      ...others.map((change) => `Also ${orderOf(change)}. ${gainText(change)}`),
+      ...others.map((change) => `Also ${instructionText(change)}. ${gainText(change)}`),
       ...tradeOffs.map(tradeOffText),
       ...rejected.map((change) => change.rollout && `No safe rollout was found for ${shortName(change)}.`),
     ),
@@ -88,7 +94,7 @@ function changesSection(advice: Advice, today: Checked, open: (document: Documen
         ? undefined
         : { head: ['', { text: 'metric', look: 'text' }, 'before', 'after', 'difference', 'worth it'], rows },
     notes: [
-      ...changes.map((change) => catchText(change, changes)),
+      ...changes.map((change) => caveatText(change, changes)),
       size === undefined ? '' : membersText(size),
       `${situationText(advice)} This is from ${countText(runs)} runs without the scenario's faults. Differences have their 95 % intervals.`,
     ].filter((note) => note !== ''),
@@ -110,7 +116,7 @@ function situationText({ members, situation: { today, roundTripMs } }: Advice): 
 }
 
 /** What to do, as the start of a sentence. */
-function orderOf({ kind, to, timeouts, rollout }: Change): string {
+function instructionText({ kind, to, timeouts, rollout }: Change): string {
   if (timeouts) {
     const first = rollout?.steps[0]?.preVote ? 'enable PreVote, then ' : '';
     const steps = first === '' && rollout?.steps.length === 2 ? ', in two steps' : '';
@@ -153,7 +159,7 @@ function triedWith({ kind }: Change, changes: readonly Change[]): readonly Chang
   return changes.filter((change) => earlier.includes(change.kind));
 }
 
-function catchText(change: Change, changes: readonly Change[]): string {
+function caveatText(change: Change, changes: readonly Change[]): string {
   if (change.timeouts) return '';
   const earlier = triedWith(change, changes).map(shortName);
   return sentences(

@@ -12,7 +12,7 @@ export interface Rollout {
    * `together`: all at once, where there is no quorum to keep. `transfer`: a leadership transfer. `apiservers`: one API server at a time.
    */
   readonly order: 'leader-last' | 'operator' | 'together' | 'transfer' | 'apiservers';
-  /** If it is false, `steps` are those of the plain way. */
+  /** If it is false, `steps` are those of the rollout in one step. */
   readonly isSafe: boolean;
   /** Each has to be finished on all members before the next begins. */
   readonly steps: readonly RolloutStep[];
@@ -43,10 +43,10 @@ export interface RolloutStep extends RaftChange {
 /** A rollout that deposes the leader does so in about two runs of three. */
 const SEEDS = 10;
 /**
- * Seeds take these in turn. Only with writes is a restarted member's log behind, so that it cannot win the elections that it forces.
+ * Seeds alternate between these. Only with writes is a restarted member's log behind, so that it cannot win the elections that it forces.
  * But frequent writes stand in for heartbeats, and so hide an election timeout that is too short for the leader's interval.
  */
-const WRITES = ['1/s', '10/s'];
+const WRITE_RATES = ['1/s', '10/s'];
 const START_SEC = 2;
 /** The time between two restarts. It has to be far longer than an election, or the next restart would hide a lasting outage. */
 const PAUSE = { leastSec: 20, timeouts: 6 };
@@ -60,7 +60,7 @@ const APISERVER_RESTART_SEC = [60, 300];
  *
  * @param today without faults; see `calmDocument`
  * @param timeouts the new ones, if they change
- * @param keepsLeader whether the cluster does today
+ * @param keepsLeader whether the cluster keeps a leader before the change
  */
 export async function restartRollout(
   runner: Runner,
@@ -72,18 +72,18 @@ export async function restartRollout(
     const steps: RolloutStep[] = [];
     let { document } = today;
     for (const change of plan) {
-      steps.push(await restarts(runner, { ...today, document }, { ...change, order }));
+      steps.push(await simulateRestarts(runner, { ...today, document }, { ...change, order }));
       document = withRaftChange(document, change);
     }
     return rolloutOf(order, steps);
   };
   if (votersOf(today.scenario).length < 3) return simulate('together', [{ timeouts }]);
-  const plain = await simulate(hasOperator ? 'operator' : 'leader-last', [{ timeouts }]);
-  if (hasOperator || timeouts === undefined) return plain;
-  let best = plain;
-  for (const plan of detours(today, timeouts)) {
+  const oneStep = await simulate(hasOperator ? 'operator' : 'leader-last', [{ timeouts }]);
+  if (hasOperator || timeouts === undefined) return oneStep;
+  let best = oneStep;
+  for (const plan of twoStepPlans(today, timeouts)) {
     if (best.isSafe && failedIn(best) < 1) break;
-    const other = { ...(await simulate('leader-last', plan)), inOneStep: plain.steps[0]! };
+    const other = { ...(await simulate('leader-last', plan)), inOneStep: oneStep.steps[0]! };
     // Two rounds of restarts are used only if they are clearly better.
     if (other.isSafe && (!best.isSafe || failedIn(other) < failedIn(best) / 2)) best = other;
   }
@@ -102,7 +102,7 @@ function failedIn({ steps }: Rollout): number {
  * Ways to new timeouts in two steps. While a member's election timeout is not well above the leader's heartbeat interval, it campaigns.
  * With PreVote, that deposes nobody. With the shorter heartbeat interval and the longer election timeout first, it does not happen.
  */
-function detours({ scenario }: Checked, timeouts: Timeouts): readonly (readonly RaftChange[])[] {
+function twoStepPlans({ scenario }: Checked, timeouts: Timeouts): readonly (readonly RaftChange[])[] {
   const all = votersOf(scenario).map(({ raft }) => raft);
   const preVote = all.every((raft) => raft.preVote) ? undefined : ({ preVote: true } as const);
   const between = {
@@ -119,7 +119,7 @@ export function withRaftChange(document: Document, { timeouts, preVote }: RaftCh
   });
 }
 
-async function restarts(
+async function simulateRestarts(
   runner: Runner,
   { document, scenario }: Checked,
   { order, ...change }: RaftChange & Pick<Rollout, 'order'>,
@@ -167,7 +167,7 @@ export async function transferRollout(runner: Runner, today: Checked, target: st
     isMomentary: true,
     documentOf: (seed) =>
       changed(withWrites(today.document, seed), {
-        'cluster.leader': others[Math.floor(seed / WRITES.length) % others.length]!.name,
+        'cluster.leader': others[Math.floor(seed / WRITE_RATES.length) % others.length]!.name,
         faults: [{ at: `${START_SEC}s`, action: 'move-leader', target }],
       }),
   });
@@ -175,13 +175,13 @@ export async function transferRollout(runner: Runner, today: Checked, target: st
 }
 
 /** Options of the Kubernetes workload that decide what the restart of an API server costs. */
-const OF_CONTROL_PLANE = ['version', 'load-balancer', 'health-check-interval', 'static-pods', 'loopback', 'users'];
+const CONTROL_PLANE_OPTIONS = ['version', 'load-balancer', 'health-check-interval', 'static-pods', 'loopback', 'users'];
 
 /** A new `--etcd-servers` for one API server after the other. */
 export async function endpointsRollout(runner: Runner, today: Checked, endpoints: readonly string[]): Promise<Rollout> {
   const { cluster, workload } = today.scenario;
   const isKubernetes = workload.kind === 'kubernetes';
-  const kept = Object.entries(workload.options).filter(([key]) => OF_CONTROL_PLANE.includes(key));
+  const kept = Object.entries(workload.options).filter(([key]) => CONTROL_PLANE_OPTIONS.includes(key));
   const controlPlane = { kind: 'kubernetes', ...Object.fromEntries(kept), nodes: 0, probe: { updates: '2/s' } };
   const documentOf = (seed: number): Document =>
     changed(withWrites(today.document, seed), {
@@ -205,7 +205,7 @@ function longestElectionMs({ scenario }: Pick<Checked, 'scenario'>): number {
  * slow phases. In a busy cluster, more requests fail, and a restarted member takes longer to catch up.
  */
 function withWrites(document: Document, seed: number): Document {
-  const workload = { kind: 'open-loop', operations: 'put', rate: WRITES[seed % WRITES.length] };
+  const workload = { kind: 'open-loop', operations: 'put', rate: WRITE_RATES[seed % WRITE_RATES.length] };
   return changed(withSteadyDisks(document), { workload, expect: undefined });
 }
 

@@ -3,7 +3,7 @@ import type { ProbedRun } from '../../run/measuring/probes/index.js';
 import type { Study, StudyCase } from '../../run/study/study.js';
 import type { Document } from '../../scenario/change.js';
 
-/** One run that answers a question. */
+/** One run of a scenario. Its probe is an observer that collects samples, such as latencies. */
 export interface ProbeRun {
   readonly document: Document;
   readonly probe: ProbeName;
@@ -12,7 +12,7 @@ export interface ProbeRun {
 
 export type ProbeResult = Required<Pick<ProbedRun, 'metrics' | 'samples'>>;
 
-/** A study, and the file that all its documents are variants of. */
+/** Runs changed copies of one scenario file. The `Study` executes and counts the runs. */
 export class Runner {
   private readonly study: Study;
   private readonly origin: Pick<StudyCase, 'fileName' | 'folder' | 'plugIns'>;

@@ -5,6 +5,7 @@ import type { Timeouts } from './variant.js';
 
 /** What matters for advice about a cluster. */
 export interface Situation {
+  /** The cluster's current timeouts. */
   readonly today: Timeouts;
   /** The longest round trip between two members. */
   readonly roundTripMs: number;
@@ -19,19 +20,20 @@ export function situationOf(scenario: ResolvedScenario): Situation {
   const baseUs = 2 * meanUs(network.config.baseLatency);
   const distanceUs = (one: string, other: string): number =>
     one === other ? 0 : baseUs + roundTripUs(network, one, other);
+  // The hosts of the members come first.
   const clients = network.hosts.slice(names.length).map(({ name }) => name);
-  const kinds = new Map<string, string>();
+  const memberByKind = new Map<string, string>();
   for (const [i, { name, ...machine }] of cluster.members.entries()) {
-    const between = names.map((other) => distanceUs(name, other)).sort((a, b) => a - b);
+    const toMembers = names.map((other) => distanceUs(name, other)).sort((a, b) => a - b);
     const toClients = clients.map((client) => distanceUs(name, client));
     const hasApiserver = cluster.topology === 'stacked' && i < cluster.apiservers;
     const { egress } = network.hosts[i]!;
-    const kind = JSON.stringify([machine, egress, between, toClients, hasApiserver]);
-    if (!kinds.has(kind) || name === cluster.leader) kinds.set(kind, name);
+    const kind = JSON.stringify([machine, egress, toMembers, toClients, hasApiserver]);
+    if (!memberByKind.has(kind) || name === cluster.leader) memberByKind.set(kind, name);
   }
   return {
     today: { heartbeatMs: heartbeatIntervalUs / 1000, electionMs: electionTimeoutUs / 1000 },
     roundTripMs: Math.max(0, ...names.flatMap((one) => names.map((other) => distanceUs(one, other)))) / 1000,
-    kinds: [...kinds.values()],
+    kinds: [...memberByKind.values()],
   };
 }

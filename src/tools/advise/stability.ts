@@ -8,11 +8,15 @@ import { type Timeouts, withRunTime, withSteadyDisks, withTimeouts } from './var
 
 const MONTH_SEC = 30 * 24 * 3600;
 
-/** Long timeouts for measuring silences, which an election would otherwise cut short. */
+/**
+ * A silence is a time in which followers hear nothing from their leader, or it hears from no quorum. Silences are
+ * measured with long timeouts, since an election would cut them short.
+ */
 const LONG_TIMEOUTS: Timeouts = { heartbeatMs: 100, electionMs: 10_000 };
 
-/** Runs with the cluster's own load, and minutes with a few writes only, in which rare losses of packets show. */
+/** The number of runs with the cluster's own load. */
 const REPLICATIONS = 4;
+/** The length of a run with few writes, in which rare packet losses show. */
 const QUIET_SEC = 300;
 
 /** How often leaders change though nothing has failed. */
@@ -21,7 +25,7 @@ export interface Stability {
   needlessPerMonth(timeouts: Timeouts): number;
 }
 
-function quietly(document: Document, seconds: number): Document {
+function withLightLoad(document: Document, seconds: number): Document {
   const workload = { kind: 'open-loop', operations: 'put', rate: '5/s' };
   return withRunTime({ ...document, workload }, seconds);
 }
@@ -41,7 +45,7 @@ export async function countLosses(
 ): Promise<readonly number[]> {
   const samples = await runner.run(
     all.map((timeouts) => ({
-      document: quietly(withTimeouts(withSteadyDisks(document), timeouts), COUNTED_SEC),
+      document: withLightLoad(withTimeouts(withSteadyDisks(document), timeouts), COUNTED_SEC),
       probe: 'health',
       replication: 0,
     })),
@@ -61,16 +65,16 @@ export async function measureStability(
     electionMs: Math.max(LONG_TIMEOUTS.electionMs, electionTimeoutUs / 1000),
   });
   const steady = withSteadyDisks(withLongTimeouts);
-  const quiet = quietly(steady, QUIET_SEC);
+  const quiet = withLightLoad(steady, QUIET_SEC);
   const phases = slowPhasesOf(scenario);
   const slow = phases && withSteadyDisks(changed(withLongTimeouts, { 'cluster.leader': phases.member }), phases.member);
   const loaded = await runner.run(
     Array.from({ length: REPLICATIONS }, (_, replication) => ({ document: steady, probe: 'silences', replication })),
   );
-  const others = await runner.run(
+  const quietAndSlow = await runner.run(
     [quiet, ...(slow ? [slow] : [])].map((each) => ({ document: each, probe: 'silences', replication: 0 })),
   );
-  const perSec = (samples: readonly ProbeSamples[], { heartbeatMs, electionMs }: Timeouts): number => {
+  const electionsPerSec = (samples: readonly ProbeSamples[], { heartbeatMs, electionMs }: Timeouts): number => {
     const longerThan = (kind: string, ms: number): number => {
       const silences: Silences = {
         ms: samples.flatMap((each) => each[kind] ?? []).sort((a, b) => b - a),
@@ -89,11 +93,12 @@ export async function measureStability(
   };
   return {
     needlessPerMonth(timeouts) {
-      const usually = Math.max(perSec(loaded, timeouts), perSec(others.slice(0, 1), timeouts)) * MONTH_SEC;
+      const usually =
+        Math.max(electionsPerSec(loaded, timeouts), electionsPerSec(quietAndSlow.slice(0, 1), timeouts)) * MONTH_SEC;
       if (phases === undefined) return usually;
       // The next leader's disk is healthy, so that a slow phase costs one election at most.
-      const costsElection = 1 - exp(-perSec(others.slice(1), timeouts) * phases.lastingSec);
-      return usually + phases.whileLeadingPerMonth * costsElection;
+      const electionProbability = 1 - exp(-electionsPerSec(quietAndSlow.slice(1), timeouts) * phases.lastingSec);
+      return usually + phases.whileLeadingPerMonth * electionProbability;
     },
   };
 }
@@ -152,7 +157,7 @@ interface Silences {
  * Source: Hill, A simple general approach to inference about the tail of a distribution, Annals of Statistics 3(5), 1975;
  * Weissman, Estimation of parameters and large quantiles based on the k largest observations, JASA 73, 1978.
  *
- * @returns silences per second that last at least `ms`
+ * @returns silences per second that last at least `atLeastMs`
  */
 export function silencesPerSec({ ms, watchedSec, heartbeatMs }: Silences, atLeastMs: number): number {
   const late = ms.filter((each) => each > heartbeatMs).slice(0, MAX_TAIL_SAMPLES + 1);
@@ -160,7 +165,7 @@ export function silencesPerSec({ ms, watchedSec, heartbeatMs }: Silences, atLeas
   const thresholdMs = late.length > MAX_TAIL_SAMPLES ? late[MAX_TAIL_SAMPLES]! : heartbeatMs;
   const beyond = late.slice(0, MAX_TAIL_SAMPLES);
   if (atLeastMs <= thresholdMs) return ms.filter((each) => each >= atLeastMs).length / watchedSec;
-  const index = mean(beyond.map((each) => log(each / thresholdMs)));
-  if (index <= 0) return 0;
-  return (beyond.length / watchedSec) * pow(thresholdMs / atLeastMs, 1 / index);
+  const tailIndex = mean(beyond.map((each) => log(each / thresholdMs)));
+  if (tailIndex <= 0) return 0;
+  return (beyond.length / watchedSec) * pow(thresholdMs / atLeastMs, 1 / tailIndex);
 }

@@ -24,7 +24,7 @@ export interface Stall {
 export interface Tails {
   /** The longest of each kind. For a histogram with values beyond its last bound, it is that bound. */
   readonly longestMs: Readonly<Partial<Record<StallKind, number>>>;
-  /** The fsyncs that were measured at the voter with the fewest; 0 if some have no upper bound. */
+  /** The number of measured fsyncs at the voter with the fewest; 0 unless all disks have measurements with an upper bound. */
   readonly fsyncs: number;
 }
 
@@ -60,13 +60,16 @@ export function tailsOf(scenario: ResolvedScenario): Tails {
 }
 
 /** @returns undefined if the distribution is a formula */
-function measuredTail(of: DurationDistribution): { longestUs: number; count: number; isBounded: boolean } | undefined {
-  if (of.kind === 'empirical') return { longestUs: max(of.samplesUs)!, count: of.samplesUs.length, isBounded: true };
-  if (of.kind !== 'histogram') return undefined;
-  const count = of.buckets.at(-1)!.cumulativeCount;
-  const top = of.buckets.findIndex(({ cumulativeCount }) => cumulativeCount === count);
-  const isBounded = Number.isFinite(of.buckets[top]!.upToUs);
-  return { longestUs: of.buckets[isBounded ? top : top - 1]?.upToUs ?? 0, count, isBounded };
+function measuredTail(
+  fsync: DurationDistribution,
+): { longestUs: number; count: number; isBounded: boolean } | undefined {
+  if (fsync.kind === 'empirical')
+    return { longestUs: max(fsync.samplesUs)!, count: fsync.samplesUs.length, isBounded: true };
+  if (fsync.kind !== 'histogram') return undefined;
+  const count = fsync.buckets.at(-1)!.cumulativeCount;
+  const top = fsync.buckets.findIndex(({ cumulativeCount }) => cumulativeCount === count);
+  const isBounded = Number.isFinite(fsync.buckets[top]!.upToUs);
+  return { longestUs: fsync.buckets[isBounded ? top : top - 1]?.upToUs ?? 0, count, isBounded };
 }
 
 /** No follower campaigns during a shorter stall, wherever between two heartbeats it begins. Only chance saves a leader from a longer one. */
@@ -96,7 +99,7 @@ export async function measureStalls(
   document: Document,
   { before, after, tails }: { readonly before: Timeouts; readonly after: Timeouts; readonly tails: Tails },
 ): Promise<readonly Stall[]> {
-  const survived = async (kind: StallKind, timeouts: Timeouts): Promise<number> => {
+  const longestSurvivedMs = async (kind: StallKind, timeouts: Timeouts): Promise<number> => {
     const lengthsMs = Array.from({ length: STEPS }, (_, i) => Math.ceil(((i + 1) * longestStallMs(timeouts)) / STEPS));
     let atMs = 1000;
     const faults = lengthsMs.map((ms) => {
@@ -113,13 +116,13 @@ export async function measureStalls(
     const runs = await runner.run(
       Array.from({ length: SEEDS }, (_, replication) => ({ document: stalled, probe: 'disruptions', replication })),
     );
-    // A fault that finds no leader leaves no sample.
+    // `ended[i]` counts the leaderships that stall i ended. A fault that finds no leader leaves no sample.
     const firstLoss = lengthsMs.findIndex((_, i) => runs.some(({ ended }) => ended![i] !== 0));
     return firstLoss < 0 ? lengthsMs.at(-1)! : (lengthsMs[firstLoss - 1] ?? 0);
   };
   const stalls: Stall[] = [];
   for (const kind of KINDS) {
-    const [beforeMs, afterMs] = [await survived(kind, before), await survived(kind, after)];
+    const [beforeMs, afterMs] = [await longestSurvivedMs(kind, before), await longestSurvivedMs(kind, after)];
     stalls.push({ kind, beforeMs, afterMs, measuredMs: tails.longestMs[kind] ?? null });
   }
   return stalls;

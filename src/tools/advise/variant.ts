@@ -2,14 +2,14 @@ import { changed, type Document } from '../../scenario/change.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 
 /**
- * Changes of a scenario that take more than a value. Each returns a changed copy, which has to be checked, since a scenario may name
+ * Edits of a scenario's document (its parsed YAML). Each returns a copy, which has to be validated again, since a scenario may name
  * what a change removes.
  */
 
 type Data = Document;
 type MemberData = Data & { readonly name: string };
 
-/** A scenario that has been changed and checked. */
+/** A document that has passed validation, and the scenario that it resolves to. */
 export interface Checked {
   readonly document: Document;
   readonly scenario: ResolvedScenario;
@@ -54,7 +54,7 @@ export function withTimeouts(document: Document, { heartbeatMs, electionMs }: Ti
   return changed(document, Object.fromEntries(changes));
 }
 
-/** Without a warm-up, which may be longer than the run, and which no probe heeds. */
+/** Sets the length of the run. Removes the warm-up, which may be longer than that, and which probes ignore. */
 export function withRunTime(document: Document, seconds: number): Document {
   return changed(document, { 'stop.after': `${Math.ceil(Math.round(seconds * 1e6) / 1000)}ms`, 'warm-up': undefined });
 }
@@ -136,6 +136,7 @@ function networkOf(document: Document): { hosts?: Data; placed?: Data; links?: r
   return { ...(hosts && { hosts }), ...(zones?.of && { placed: zones.of }), ...(links && { links }) };
 }
 
+/** @param document from `calmDocument`, which makes the members a list */
 function membersOf(document: Document): readonly MemberData[] {
   return mapAt(document, 'cluster')['members'] as readonly MemberData[];
 }
