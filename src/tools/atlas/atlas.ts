@@ -62,7 +62,7 @@ export const PARTIAL_PARTITION: Digraph = {
 
 /** Length of a run after the links were cut. A stable leader leads through its whole second half. */
 const RUN_US = 300_000_000;
-/** A useful leader stays if no new term has begun for this long: no member is left that would depose it. */
+/** A run ends early once a leader has kept committing for this long without a new term: no member is left to depose it. */
 const QUIET_US = 30_000_000;
 const HEALTHY_US = 3_000_000;
 const WRITE_EVERY_US = 500_000;
@@ -135,35 +135,35 @@ function runOnce(graph: Digraph, settings: BareSettings, leader: number, seed: s
   const startTerm = highestTerm();
   const watch = new LeaderWatch();
   let atUs = 0;
-  let newestUs = 0;
-  let newest = startTerm;
+  let latestTermAtUs = 0;
+  let latestTerm = startTerm;
   while (atUs < RUN_US) {
     for (let member = 0; member < graph.members; member++) cluster.write(member);
     simulator.run(startUs + atUs + WRITE_EVERY_US);
-    watch.look(cluster, atUs);
+    watch.sample(cluster, atUs);
     atUs += WRITE_EVERY_US;
     const term = highestTerm();
-    if (term > newest) newestUs = atUs;
-    newest = term;
-    if (atUs - QUIET_US >= newestUs && watch.usefulSinceUs(atUs - QUIET_US) !== undefined) break;
+    if (term > latestTerm) latestTermAtUs = atUs;
+    latestTerm = term;
+    if (atUs - QUIET_US >= latestTermAtUs && watch.committingSinceUs(atUs - QUIET_US) !== undefined) break;
   }
   simulator.run(simulator.nowUs + TIMEOUT_US);
   return {
-    settledUs: watch.usefulSinceUs(Math.min(atUs, RUN_US / 2)),
-    ...served(cluster, graph.members, atUs),
-    termsPerMin: (newest - startTerm) / (RUN_US / 60e6),
+    settledUs: watch.committingSinceUs(Math.min(atUs, RUN_US / 2)),
+    ...successShares(cluster, graph.members, atUs),
+    termsPerMin: (latestTerm - startTerm) / (RUN_US / 60e6),
   };
 }
 
 /** Shares of the writes that succeeded. A run that ended early, because nothing changed any more, is taken to go on as it ended. */
-function served({ writes }: BareCluster, members: number, endUs: number) {
+function successShares({ writes }: BareCluster, members: number, endUs: number) {
   const done = writes.map(({ atUs, appliedUs }) => appliedUs !== undefined && appliedUs - atUs <= TIMEOUT_US);
   const rounds = Array.from({ length: endUs / WRITE_EVERY_US }, (_, i) => done.slice(i * members, (i + 1) * members));
-  const missing = (RUN_US - endUs) / WRITE_EVERY_US;
+  const skippedRounds = (RUN_US - endUs) / WRITE_EVERY_US;
   const wholeRun = (of: (round: readonly boolean[]) => number): number => {
     const values = rounds.map(of);
     const tail = values.slice(-QUIET_US / WRITE_EVERY_US);
-    return (sum(values) + (missing * sum(tail)) / tail.length) / (rounds.length + missing);
+    return (sum(values) + (skippedRounds * sum(tail)) / tail.length) / (rounds.length + skippedRounds);
   };
   return {
     availability: wholeRun((round) => Number(round.includes(true))),
@@ -171,13 +171,13 @@ function served({ writes }: BareCluster, members: number, endUs: number) {
   };
 }
 
-/** Notes since when the same leader has been useful: its commit index has grown at every look. */
+/** Tracks since when the same leader's commit index has grown at every sample. */
 class LeaderWatch {
   private leader = '';
   private commitIndex = 0;
   private sinceUs: number | undefined;
 
-  look({ nodes }: BareCluster, atUs: number): void {
+  sample({ nodes }: BareCluster, atUs: number): void {
     const leaders = nodes.filter(({ state }) => state === 'StateLeader').sort((a, b) => b.term - a.term);
     const { id, term, commitIndex } = leaders[0] ?? { id: 0, term: 0, commitIndex: 0 };
     const leader = `${id}/${term}`;
@@ -188,8 +188,8 @@ class LeaderWatch {
     this.commitIndex = commitIndex;
   }
 
-  /** Since when the leader has been useful, if that was by `latestUs`. */
-  usefulSinceUs(latestUs: number): number | undefined {
+  /** Since when the leader has kept committing, if that was by `latestUs`. */
+  committingSinceUs(latestUs: number): number | undefined {
     return this.sinceUs !== undefined && this.sinceUs <= latestUs ? this.sinceUs : undefined;
   }
 }

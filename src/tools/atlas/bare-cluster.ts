@@ -58,7 +58,7 @@ export class BareCluster {
       const node = new RawNode(config);
       const tick = (): void => {
         node.tick();
-        this.handle(i);
+        this.handleReady(i);
         simulator.schedule(TICK_US, tick, undefined);
       };
       simulator.schedule(draws.below(TICK_US), tick, undefined);
@@ -73,7 +73,7 @@ export class BareCluster {
 
   campaign(member: number): void {
     this.nodes[member]!.campaign();
-    this.handle(member);
+    this.handleReady(member);
   }
 
   /** Sends a write to a member, which forwards it to the leader if it knows one. */
@@ -81,10 +81,10 @@ export class BareCluster {
     const write: BareWrite = { member, atUs: this.simulator.nowUs, appliedUs: undefined };
     this.writes.push(write);
     this.nodes[member]!.propose(write, 16);
-    this.handle(member);
+    this.handleReady(member);
   }
 
-  private handle(i: number): void {
+  private handleReady(i: number): void {
     const node = this.nodes[i]!;
     if (this.busy[i] || !node.hasReady()) return;
     this.busy[i] = true;
@@ -95,7 +95,7 @@ export class BareCluster {
     };
     // A leader sends while it writes to the disk. The other members send afterwards.
     if (leads) send();
-    const written = (): void => {
+    const onPersisted = (): void => {
       const storage = this.storages[i]!;
       if (ready.hardState !== undefined) storage.setHardState(ready.hardState);
       if (ready.entries.length > 0) storage.append(ready.entries);
@@ -103,10 +103,10 @@ export class BareCluster {
       for (const entry of ready.committedEntries) this.apply(i, entry);
       node.advance();
       this.busy[i] = false;
-      this.handle(i);
+      this.handleReady(i);
     };
-    if (ready.mustSync) this.simulator.schedule(DISK_US, written, undefined);
-    else written();
+    if (ready.mustSync) this.simulator.schedule(DISK_US, onPersisted, undefined);
+    else onPersisted();
   }
 
   private send(from: number, message: Message): void {
@@ -115,7 +115,7 @@ export class BareCluster {
       // Messages that are still in flight when the link is cut are lost.
       if (!this.links[from]![to]) return;
       this.nodes[to]!.step(message);
-      this.handle(to);
+      this.handleReady(to);
     };
     this.simulator.schedule(LINK_US, arrive, undefined);
   }

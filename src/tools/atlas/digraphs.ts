@@ -20,15 +20,16 @@ type Pair = readonly [number, number];
 export function connectedDigraphs(members: number): Digraph[] {
   const ids = Array.from({ length: members }, (_, i) => i);
   const pairs = ids.flatMap((i) => ids.flatMap((j): Pair[] => (i === j ? [] : [[i, j]])));
+  // For each renumbering of the members: where each bit of a mask moves.
   const relabelings = permutations(members).map((to) =>
     pairs.map(([i, j]) => pairs.findIndex(([from, other]) => from === to[i] && other === to[j])),
   );
   const graphs: Digraph[] = [];
-  for (let set = 0; set < 2 ** pairs.length; set++) {
-    if (!isSmallest(set, relabelings)) continue;
+  for (let mask = 0; mask < 2 ** pairs.length; mask++) {
+    if (!isCanonical(mask, relabelings)) continue;
     const edges = edgesOf(
       members,
-      pairs.filter((_, bit) => (set >> bit) & 1),
+      pairs.filter((_, bit) => (mask >> bit) & 1),
     );
     if (isConnected(edges)) graphs.push({ name: `${members}-${graphs.length + 1}`, members, edges });
   }
@@ -71,12 +72,12 @@ export function ableToLead({ members, edges }: Digraph): number[] {
   });
 }
 
-/** A set of links is a number with one bit per pair. Of all sets with the same shape, the smallest number stands for it. */
-function isSmallest(set: number, relabelings: readonly (readonly number[])[]): boolean {
+/** A mask has one bit per directed link. Of all isomorphic graphs, the one with the smallest mask is canonical. */
+function isCanonical(mask: number, relabelings: readonly (readonly number[])[]): boolean {
   return relabelings.every((relabeling) => {
     let renamed = 0;
-    for (let bit = 0; bit < relabeling.length; bit++) if ((set >> bit) & 1) renamed |= 1 << relabeling[bit]!;
-    return renamed >= set;
+    for (let bit = 0; bit < relabeling.length; bit++) if ((mask >> bit) & 1) renamed |= 1 << relabeling[bit]!;
+    return renamed >= mask;
   });
 }
 
