@@ -10,12 +10,12 @@ import type { Schedule } from '../../run/check/members/schedule.js';
 /** The caller's own copy of fast-check, so that etcdsim does not need one. */
 type FastCheck = Pick<typeof import('fast-check'), 'Arbitrary' | 'Value' | 'stream' | 'toStringMethod'>;
 
-/** The schedules of complete members that `etcdsim check` draws. */
+/** Random schedules (a cluster's settings, requests and faults) for complete etcd members, as `etcdsim check` draws them. */
 export function schedules(fc: FastCheck, constraints: ScheduleConstraints = {}): Arbitrary<Schedule> {
   return arbitraryOf(fc, (draws) => drawSchedule(draws, constraints));
 }
 
-/** The schedules of the Raft core that `etcdsim check` draws for etcd. A variant skips the messages that it does not send. */
+/** The same for Raft nodes alone, drawn from runs of unmodified etcd. A variant skips the messages that it does not send. */
 export function coreSchedules(
   fc: FastCheck,
   settings: Partial<Omit<CoreSettings, 'variant'>> = {},

@@ -55,8 +55,8 @@ export class CounterexampleError extends ViolationError {
  * @throws CounterexampleError if it finds one; PlugInError; TypeError for bad options, and if nothing ran or an invariant never did
  */
 export async function checkSafety(options: SafetyOptions = {}): Promise<SafetyReport> {
-  const { plugIns, described, chosen } = prepared(options);
-  const constraints = { settings: { ...options.settings, ...chosen } };
+  const { plugIns, described, variantSetting } = plugInsFor(options);
+  const constraints = { settings: { ...options.settings, ...variantSetting } };
   const { core, members: runs } = budgetOf(options);
   const problems = settingsShape({ ...PLAIN_SETTINGS, ...constraints.settings }, 'settings');
   for (const name of ['runs', 'coreRuns'] as const) problems.push(...count(options[name] ?? 0, name));
@@ -79,10 +79,10 @@ export async function checkSafety(options: SafetyOptions = {}): Promise<SafetyRe
  * @throws ViolationError; PlugInError; TypeError if the level of the schedule cannot run the variant
  */
 export function checkSchedule(schedule: AnySchedule, subject: SafetySubject = {}): void {
-  const { plugIns, described, chosen } = prepared(subject);
+  const { plugIns, described, variantSetting } = plugInsFor(subject);
   const { variant: _recorded, ...settings } = schedule.settings;
   const { violation, needsClock } = runAtItsLevel(
-    { ...schedule, settings: { ...settings, ...chosen } } as AnySchedule,
+    { ...schedule, settings: { ...settings, ...variantSetting } } as AnySchedule,
     { plugIns },
   );
   const reason = needsClock ? 'it needs a clock' : isCore(schedule) && whyNotCore({}, described);
@@ -90,7 +90,7 @@ export function checkSchedule(schedule: AnySchedule, subject: SafetySubject = {}
   if (violation !== undefined) throw new ViolationError(violation);
 }
 
-function prepared({ variant, variantOptions: options = {}, invariants = [] }: SafetySubject) {
+function plugInsFor({ variant, variantOptions: options = {}, invariants = [] }: SafetySubject) {
   const all = [
     ...(variant ? [recognise('variant', variant)] : []),
     ...invariants.map((each, i) => recognise(`invariants[${i}]`, each)),
@@ -101,6 +101,6 @@ function prepared({ variant, variantOptions: options = {}, invariants = [] }: Sa
   return {
     plugIns: all.length === 0 ? undefined : () => new PlugInUse(all),
     described: all.map(description),
-    chosen: variant && { variant: { name: variant.name, options } },
+    variantSetting: variant && { variant: { name: variant.name, options } },
   };
 }

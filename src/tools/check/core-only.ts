@@ -7,8 +7,12 @@ import type { SearchPlan } from '../../run/check/search.js';
 import { withRaftProgram } from './raft-program.js';
 import type { SearchSpace } from './search-space.js';
 
-/** What `--raft` and `--without` ask for. With either, only the Raft core runs. */
+/**
+ * The options with which only the Raft core runs, without complete members. `--raft` names a program with the real
+ * etcd-io/raft to compare with. `--without` switches off a precaution: a workaround for a fault of that library.
+ */
 export interface CoreOnlySearch extends Pick<CoreSearch, 'raft' | 'without'> {
+  /** The option to name in errors. */
   readonly flag: string;
   /** For the output. */
   readonly notes: readonly string[];

@@ -4,7 +4,7 @@ import { MalformedAnswer } from '../../run/check/core/comparison/codec.js';
 import { compareAnswers, type LibraryVerdict, type RaftLibrary } from '../../run/check/core/comparison/compare.js';
 import { PROTOCOL } from '../../run/check/core/comparison/protocol.js';
 
-/** A run takes milliseconds. */
+/** The timeout of a read. It is generous, since a run takes milliseconds. */
 const PATIENCE_MS = 20_000;
 const MAX_GREETING_BYTES = 4096;
 const MAX_ANSWER_WORDS = 2 ** 26;
@@ -16,7 +16,7 @@ class RaftProgramError extends Error {
   override readonly name = 'RaftProgramError';
 }
 
-/** Starts the program of driver/raft, and ends it after its use. */
+/** Starts the Go program of driver/raft, which repeats recorded calls on the real etcd-io/raft, and kills it after `use`. */
 export async function withRaftProgram<Result>(
   file: string,
   use: (program: RaftProgram) => Promise<Result>,
@@ -76,6 +76,7 @@ class RaftProgram implements RaftLibrary {
   }
 
   async compare(log: CallLog): Promise<LibraryVerdict> {
+    // A message in either direction is a count, followed by that many 32-bit words.
     const calls = log.calls.written;
     const batch = new Int32Array(1 + calls.length);
     batch[0] = calls.length;
@@ -84,7 +85,7 @@ class RaftProgram implements RaftLibrary {
     try {
       const words = (await this.read(4)).readUInt32LE();
       if (words === 0 || words > MAX_ANSWER_WORDS) throw new MalformedAnswer();
-      // The copy is aligned.
+      // Copy the bytes, since an Int32Array needs 4-byte alignment.
       return compareAnswers(log, new Int32Array(new Uint8Array(await this.read(4 * words)).buffer));
     } catch (error) {
       if (!(error instanceof MalformedAnswer)) throw error;

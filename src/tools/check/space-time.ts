@@ -4,9 +4,9 @@ import { overviewOf, withoutIdleStretches } from '../../run/check/diagram-foldin
 import type { DiagramRow, Look } from '../../run/check/diagram-rows.js';
 import type { ReplayedRun } from './index.js';
 
-const ROW = 18;
+const ROW_HEIGHT = 18;
 /** The height of the mark for rows that are left out. */
-const FOLD = 8;
+const FOLD_HEIGHT = 8;
 const TEXT_WIDTH = 1000;
 /** Longer labels are cut, and shown whole as a tooltip. */
 const MAX_LABEL = 56;
@@ -81,45 +81,48 @@ function drawPanel(
   shown: readonly DiagramRow[],
   top: number,
 ): { parts: string[]; right: number; bottom: number } {
-  const ys = new Map<number | undefined, number>();
+  const yByRowNumber = new Map<number | undefined, number>();
   const folds: number[] = [];
   let bottom = top;
   for (const [i, { number, sentBy }] of shown.entries()) {
     const skipped = number - (shown[i - 1]?.number ?? -1) - 1;
+    // A receive stands for its send too, so leaving out only that send needs no mark.
     if (skipped > (sentBy === number - 1 ? 1 : 0)) {
-      folds.push(bottom - ROW / 2 + 2);
-      bottom += FOLD;
+      folds.push(bottom - ROW_HEIGHT / 2 + 2);
+      bottom += FOLD_HEIGHT;
     }
-    ys.set(number, bottom);
-    bottom += ROW;
+    yByRowNumber.set(number, bottom);
+    bottom += ROW_HEIGHT;
   }
   const received = receivedOf(trace);
-  const lefts = [LEFT];
+  const columnXs = [LEFT];
   for (const [i, name] of members.entries()) {
-    const own = shown.filter(({ member, sentBy }) => !ys.has(sentBy) && (member || members[0]) === name);
-    lefts.push(
-      lefts[i]! +
+    const labelled = shown.filter(({ member, sentBy }) => !yByRowNumber.has(sentBy) && (member || members[0]) === name);
+    columnXs.push(
+      columnXs[i]! +
         Math.ceil(
           Math.max(
             MIN_COLUMN,
-            ...own.map(({ text, rank }) => textWidth(shortened(text), { size: FONT_SIZE, bold: rank === 'key' }) + 24),
+            ...labelled.map(
+              ({ text, rank }) => textWidth(shortened(text), { size: FONT_SIZE, bold: rank === 'key' }) + 24,
+            ),
           ),
         ),
     );
   }
-  const x = (member: string): number => lefts[Math.max(0, members.indexOf(member))]!;
+  const x = (member: string): number => columnXs[Math.max(0, members.indexOf(member))]!;
   /** A row that is left out is where the next one is. */
   const y = (number: number): number =>
-    ys.get(number) ?? ys.get(shown.find((row) => row.number > number)?.number) ?? bottom;
+    yByRowNumber.get(number) ?? yByRowNumber.get(shown.find((row) => row.number > number)?.number) ?? bottom;
   const colorOf = (member: string): string => colorOfMember(Math.max(0, members.indexOf(member))).light;
-  const right = lefts.at(-1)!;
+  const right = columnXs.at(-1)!;
   // Later elements cover earlier ones.
   const arrows: string[] = [];
   const dots: string[] = [];
   const labels: string[] = [];
   for (const [i, row] of shown.entries()) draw(row, shown[i - 1]);
   const bands = folds.map(
-    (at) => `<rect x="8" y="${at}" width="${right - 16}" height="${FOLD - 4}" fill="${COLORS.fill.light}"/>`,
+    (at) => `<rect x="8" y="${at}" width="${right - 16}" height="${FOLD_HEIGHT - 4}" fill="${COLORS.fill.light}"/>`,
   );
   return { parts: [...bands, ...members.flatMap(memberLine), ...arrows, ...dots, ...labels], right, bottom };
 
@@ -155,8 +158,8 @@ function drawPanel(
       dots.push(`<circle cx="${atX}" cy="${atY}" r="${radius}" fill="${color}"/>`);
     };
     const label = (color: string): void => {
-      const look = `paint-order="stroke" stroke="white" stroke-width="3"${row.rank === 'key' ? ' font-weight="bold"' : ''}`;
-      const short = textAt(atX + 8, atY + 4, shortened(text), color, look);
+      const attributes = `paint-order="stroke" stroke="white" stroke-width="3"${row.rank === 'key' ? ' font-weight="bold"' : ''}`;
+      const short = textAt(atX + 8, atY + 4, shortened(text), color, attributes);
       labels.push(text.length > MAX_LABEL ? `<g><title>${escapeXml(text)}</title>${short}</g>` : short);
     };
     if (before === undefined || clock(row) !== clock(before)) labels.push(textAt(8, atY + 4, clock(row), SOFT));
@@ -180,11 +183,11 @@ function drawPanel(
       const sender = trace[sentBy]!.member;
       dot(3, colorOf(sender));
       const opacity = number - sentBy > LONG_ARROW_ROWS ? 0.25 : 0.6;
-      const look = `stroke="${colorOf(sender)}" stroke-opacity="${opacity}" marker-end="url(#${escapeXml(sender)})"`;
-      if (ys.has(sentBy)) arrows.push(lineAt(x(sender), y(sentBy), atX, atY, look));
+      const attributes = `stroke="${colorOf(sender)}" stroke-opacity="${opacity}" marker-end="url(#${escapeXml(sender)})"`;
+      if (yByRowNumber.has(sentBy)) arrows.push(lineAt(x(sender), y(sentBy), atX, atY, attributes));
       else {
         // The arrow runs below its label.
-        arrows.push(lineAt(x(sender), atY + 8, atX, atY + 8, look));
+        arrows.push(lineAt(x(sender), atY + 8, atX, atY + 8, attributes));
         label(INK);
       }
     }
@@ -199,12 +202,12 @@ function arrowHead(id: string, color: string): string {
   return `<marker id="${escapeXml(id)}" markerWidth="8" markerHeight="8" refX="9" refY="3" orient="auto"><path d="M0,0 L7,3 L0,6 z" fill="${color}"/></marker>`;
 }
 
-function textAt(x: number, y: number, text: string, color: string, look = ''): string {
-  return `<text x="${x}" y="${y}" fill="${color}" ${look}>${escapeXml(text)}</text>`;
+function textAt(x: number, y: number, text: string, color: string, attributes = ''): string {
+  return `<text x="${x}" y="${y}" fill="${color}" ${attributes}>${escapeXml(text)}</text>`;
 }
 
-function lineAt(x1: number, y1: number, x2: number, y2: number, look: string): string {
-  return `<line x1="${x1}" y1="${y1}" x2="${x2}" y2="${y2}" ${look}/>`;
+function lineAt(x1: number, y1: number, x2: number, y2: number, attributes: string): string {
+  return `<line x1="${x1}" y1="${y1}" x2="${x2}" y2="${y2}" ${attributes}/>`;
 }
 
 function clock({ atUs }: Pick<DiagramRow, 'atUs'>): string {

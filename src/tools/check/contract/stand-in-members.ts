@@ -33,7 +33,7 @@ export class StandInMembers {
   private readonly network: Network;
   private readonly health = new Map<string, Health>();
   private readonly healthySince = new Map<string, number>();
-  private readonly waiting = new Map<string, (() => void)[]>();
+  private readonly deferredWhilePaused = new Map<string, (() => void)[]>();
   private leader: string;
   private term = 1;
 
@@ -43,7 +43,7 @@ export class StandInMembers {
     this.names = names;
     this.leader = names[0]!;
     for (const name of names) {
-      this.waiting.set(name, []);
+      this.deferredWhilePaused.set(name, []);
       this.change(name, 'up');
     }
   }
@@ -56,12 +56,12 @@ export class StandInMembers {
       if (before === undefined || before === 'down') {
         this.network.listen(name, 'client', (end) => this.accept(name, end as unknown as ServerEnd));
       }
-      for (const run of this.waiting.get(name)!.splice(0)) run();
+      for (const run of this.deferredWhilePaused.get(name)!.splice(0)) run();
     } else {
       this.healthySince.delete(name);
     }
     if (health === 'down') {
-      this.waiting.set(name, []);
+      this.deferredWhilePaused.set(name, []);
       for (const [end, { member }] of this.watches) if (member === name) this.watches.delete(end);
       this.network.listen(name, 'client', undefined);
       this.network.resetHost(name, 'member');
@@ -75,7 +75,7 @@ export class StandInMembers {
     this.term++;
   }
 
-  /** Whether a watch of that key is open on a member that is well. */
+  /** Whether a watch of that key is open on a member that is neither down nor paused. */
   isWatched(key: string): boolean {
     for (const { member, keys } of this.watches.values()) {
       if (this.health.get(member) !== 'paused' && [...keys.values()].includes(key)) return true;
@@ -83,8 +83,8 @@ export class StandInMembers {
     return false;
   }
 
-  /** Whether one member has been well since then. */
-  someWellSince(timeUs: number): boolean {
+  /** Whether some member has been up since then. */
+  isAnyUpSince(timeUs: number): boolean {
     for (const sinceUs of this.healthySince.values()) if (sinceUs <= timeUs) return true;
     return false;
   }
@@ -98,11 +98,11 @@ export class StandInMembers {
   private accept(name: string, end: ServerEnd): void {
     this.watches.set(end, { member: name, keys: new Map() });
     end.onClose = () => this.watches.delete(end);
-    end.onMessage = (frame) => this.whenAwake(name, () => this.receive(name, end, frame));
+    end.onMessage = (frame) => this.whenNotPaused(name, () => this.receive(name, end, frame));
   }
 
-  private whenAwake(name: string, run: () => void): void {
-    if (this.health.get(name) === 'paused') this.waiting.get(name)!.push(run);
+  private whenNotPaused(name: string, run: () => void): void {
+    if (this.health.get(name) === 'paused') this.deferredWhilePaused.get(name)!.push(run);
     else run();
   }
 
@@ -120,7 +120,7 @@ export class StandInMembers {
     if ('key' in request) this.arrived.add(request.key);
     this.simulator.schedule(
       SERVICE_US,
-      () => this.whenAwake(name, () => send(end, { kind: 'answer', id, outcome: this.answer(name, request.kind) })),
+      () => this.whenNotPaused(name, () => send(end, { kind: 'answer', id, outcome: this.answer(name, request.kind) })),
       undefined,
     );
   }

@@ -31,47 +31,47 @@ export interface ContractOptions {
   readonly watchdog?: Watchdog | undefined;
 }
 
-const THREE = ['m1', 'm2', 'm3'];
+const THREE_MEMBERS = ['m1', 'm2', 'm3'];
 
 /** Failures that every client meets sooner or later. */
 const PLANS: readonly Plan[] = [
-  { name: 'without failures', members: THREE, happenings: [] },
-  { name: 'with one member', members: ['m1'], happenings: blink('m1', 3, 4, 'down') },
+  { name: 'without failures', members: THREE_MEMBERS, happenings: [] },
+  { name: 'with one member', members: ['m1'], happenings: outage('m1', 3, 4, 'down') },
   {
     name: 'with a leader that crashes and comes back',
-    members: THREE,
-    happenings: [...blink('m1', 3, 8, 'down'), ...blink('m2', 12, 13, 'down')],
+    members: THREE_MEMBERS,
+    happenings: [...outage('m1', 3, 8, 'down'), ...outage('m2', 12, 13, 'down')],
   },
   {
     name: 'with paused members',
-    members: THREE,
-    happenings: [...blink('m2', 3, 9, 'paused'), ...blink('m1', 12, 30, 'paused')],
+    members: THREE_MEMBERS,
+    happenings: [...outage('m2', 3, 9, 'paused'), ...outage('m1', 12, 30, 'paused')],
   },
   {
     name: 'with a member that refuses, and a leader that moves',
-    members: THREE,
+    members: THREE_MEMBERS,
     happenings: [
-      ...blink('m1', 3, 12, 'refusing'),
+      ...outage('m1', 3, 12, 'refusing'),
       { atSec: 15, member: 'm3', becomes: 'leader' },
       { atSec: 16, member: 'm2', becomes: 'leader' },
     ],
   },
   {
     name: 'with all members down, which come back one after another',
-    members: THREE,
-    happenings: [...blink('m1', 3, 60, 'down'), ...blink('m2', 3, 22, 'down'), ...blink('m3', 4, 61, 'down')],
+    members: THREE_MEMBERS,
+    happenings: [...outage('m1', 3, 60, 'down'), ...outage('m2', 3, 22, 'down'), ...outage('m3', 4, 61, 'down')],
   },
   {
     name: 'with four of five down',
     members: ['m1', 'm2', 'm3', 'm4', 'm5'],
-    happenings: ['m1', 'm2', 'm3', 'm4'].flatMap((member, i) => blink(member, 2 + i, 40 + i, 'down')),
+    happenings: ['m1', 'm2', 'm3', 'm4'].flatMap((member, i) => outage(member, 2 + i, 40 + i, 'down')),
   },
 ];
 
-function blink(member: string, from: number, to: number, becomes: Happening['becomes']): Happening[] {
+function outage(member: string, fromSec: number, toSec: number, becomes: Happening['becomes']): Happening[] {
   return [
-    { atSec: from, member, becomes },
-    { atSec: to, member, becomes: 'up' },
+    { atSec: fromSec, member, becomes },
+    { atSec: toSec, member, becomes: 'up' },
   ];
 }
 
@@ -108,7 +108,7 @@ export async function checkFreshPolicies(
 
 type ContractCase = Omit<Parameters<typeof runTrial>[0], 'policy'>;
 
-/** Yields the trials to run, takes their outcomes, and returns the verdicts. */
+/** Yields the trials to run, takes their outcomes, and returns the verdicts. So both sync and async callers can drive it. */
 function* trialsOf(
   { exceptions: exempt = {} }: PickerPolicy,
   settings: ContractOptions,
@@ -120,7 +120,8 @@ function* trialsOf(
     if (first.violation !== undefined && !Object.hasOwn(exempt, first.violation.rule)) {
       return verdicts(first.violation, exempt);
     }
-    if (first.picks !== (yield trial).picks) {
+    const repeated = yield trial;
+    if (first.picks !== repeated.picks) {
       return verdicts({ rule: 'B8', text: `two runs with one seed placed calls differently, ${plan.name}` }, exempt);
     }
   }
@@ -133,9 +134,9 @@ function randomPlans(seed: string, count: number): Plan[] {
   return Array.from({ length: count }, (_, i): Plan => {
     const members = Array.from({ length: 1 + draws.below(5) }, (_, n) => `m${n + 1}`);
     const happenings = members.flatMap((member) => {
-      const from = 1 + draws.below(20);
+      const fromSec = 1 + draws.below(20);
       const health = draws.pickFrom(['down', 'paused', 'refusing'] as const);
-      return draws.below(3) === 0 ? [] : blink(member, from, from + 1 + draws.below(20), health);
+      return draws.below(3) === 0 ? [] : outage(member, fromSec, fromSec + 1 + draws.below(20), health);
     });
     return { name: `in random plan ${i + 1} of seed ${seed}`, members, happenings };
   });

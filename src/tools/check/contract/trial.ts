@@ -4,7 +4,7 @@ import { NETEM_OFF, Network } from '../../../model/network/index.js';
 import { Guard, guardedBalancer, PlugInError, type RuleId, type Watchdog } from '../../../run/index.js';
 import { type Health, StandInMembers } from './stand-in-members.js';
 
-/** What happens to whom, and when. */
+/** A change of a member's state, at a given time. */
 export interface Happening {
   readonly atSec: number;
   readonly member: string;
@@ -35,13 +35,14 @@ export interface RuleViolation {
 
 export interface ContractRun {
   readonly violation: RuleViolation | undefined;
-  /** Endpoint by endpoint. */
+  /** The result of every pick, in order, to check that the policy is deterministic. */
   readonly picks: string;
 }
 
 const CLIENTS = 2;
 const CALL_EVERY_US = 25_000;
 const TIMEOUT_US = 20_000_000;
+/** This long after the last event, a calm period begins, in which every call must succeed. */
 const RECOVERY_US = 30_000_000;
 const CALM_US = 5_000_000;
 
@@ -58,7 +59,7 @@ const CLIENT: Omit<ClientConfig, 'balancer'> = {
   keepaliveTimeoutUs: 3_000_000,
 };
 
-/** Two clients use the policy while members fail and recover. Ends as soon as a rule is broken. */
+/** Two clients use the policy while members fail and recover. Ends when it breaks a rule (B1, ...) of docs/studies/balancers.md. */
 export function runTrial({ policy, options, plan, seed, watchdog }: TrialOptions): ContractRun {
   const simulator = new Simulator(seed);
   const network = new Network(simulator, {
@@ -69,10 +70,10 @@ export function runTrial({ policy, options, plan, seed, watchdog }: TrialOptions
   for (const name of ['client', ...plan.members]) network.addHost({ name, egress: NETEM_OFF });
   const members = new StandInMembers(simulator, network, plan.members);
   const picks: string[] = [];
-  const asked = new Map<string, number>();
+  const pollCounts = new Map<string, number>();
   const guard = new Guard({ isBalancer: true, file: policy.name, nowUs: () => simulator.nowUs, watchdog });
   const guarded = guardedBalancer(policy, guard, {
-    asked: (endpoint) => asked.set(endpoint, (asked.get(endpoint) ?? 0) + 1),
+    asked: (endpoint) => pollCounts.set(endpoint, (pollCounts.get(endpoint) ?? 0) + 1),
     picked: (_call, result) => picks.push(result.kind === 'complete' ? result.subconnection.endpoint : result.kind),
   });
   const program = new ClientProgram({
@@ -85,8 +86,8 @@ export function runTrial({ policy, options, plan, seed, watchdog }: TrialOptions
     config: { ...CLIENT, balancer: { name: policy.name, options } },
     policyNamed: () => guarded,
   });
-  const last = Math.max(0, ...plan.happenings.map(({ atSec }) => atSec));
-  const calmFromUs = last * 1_000_000 + RECOVERY_US;
+  const lastEventSec = Math.max(0, ...plan.happenings.map(({ atSec }) => atSec));
+  const calmFromUs = lastEventSec * 1_000_000 + RECOVERY_US;
   const endUs = calmFromUs + CALM_US;
   const traffic = new Traffic(simulator, members, guard, { calmFromUs, lastCallUs: endUs - 1_000_000 });
   try {
@@ -97,7 +98,7 @@ export function runTrial({ policy, options, plan, seed, watchdog }: TrialOptions
     for (let i = 0; i < CLIENTS; i++) traffic.start(program.newClient(`client${i + 1}`), i);
     simulator.run(endUs);
     traffic.judge();
-    for (const [endpoint, count] of asked) {
+    for (const [endpoint, count] of pollCounts) {
       if (count > endUs / 1e6 + 5) {
         guard.fail('B12', `${endpoint} was polled ${count} times in ${endUs / 1e6} s`);
       }
@@ -117,8 +118,8 @@ class Traffic {
   private readonly guard: Guard;
   private readonly calmFromUs: number;
   private readonly lastCallUs: number;
-  private readonly calmOpen = new Set<string>();
-  private readonly watched: string[] = [];
+  private readonly pendingCalmKeys = new Set<string>();
+  private readonly watchedKeys: string[] = [];
   private calls = 0;
 
   constructor(
@@ -134,48 +135,48 @@ class Traffic {
     this.lastCallUs = lastCallUs;
   }
 
-  start(client: EtcdClient, place: number): void {
+  start(client: EtcdClient, clientIndex: number): void {
     const { simulator } = this;
     const key = `watched by ${client.name}`;
-    this.watched.push(key);
+    this.watchedKeys.push(key);
     client.watch({ key }, { events: () => {} });
     const next = (): void => {
       if (simulator.nowUs > this.lastCallUs) return;
       this.call(client);
       simulator.schedule(CALL_EVERY_US, next, undefined);
     };
-    simulator.schedule(place * 1000, next, undefined);
+    simulator.schedule(clientIndex * 1000, next, undefined);
   }
 
   /** To be called at the end, when all calls of the last seconds must have succeeded and all watches must be open. */
   judge(): void {
-    const [open] = this.calmOpen;
+    const [open] = this.pendingCalmKeys;
     if (open !== undefined) {
       this.guard.fail('B7', 'a call sent 30 s after the last fault has no response after a second');
     }
-    const gone = this.watched.find((key) => !this.members.isWatched(key));
+    const gone = this.watchedKeys.find((key) => !this.members.isWatched(key));
     if (gone !== undefined) this.guard.fail('B14', `no member has a watch of the key "${gone}"`);
   }
 
   private call(client: EtcdClient): void {
     const { simulator } = this;
-    const number = this.calls++;
-    const key = `key${number}`;
+    const sequence = this.calls++;
+    const key = `key${sequence}`;
     const startUs = simulator.nowUs;
     const calm = startUs >= this.calmFromUs;
-    if (calm) this.calmOpen.add(key);
+    if (calm) this.pendingCalmKeys.add(key);
     const request =
-      number % 2 === 0 ? ({ kind: 'range', key } as const) : ({ kind: 'put', key, value: VALUE } as const);
+      sequence % 2 === 0 ? ({ kind: 'range', key } as const) : ({ kind: 'put', key, value: VALUE } as const);
     client.request(request, (outcome) => {
       if (outcome.kind !== 'error') {
-        this.calmOpen.delete(key);
+        this.pendingCalmKeys.delete(key);
         return;
       }
       if (calm) {
         this.guard.fail('B7', `${outcome.text} for a call sent 30 s after the last fault`);
       }
-      const never = outcome.code === 'DeadlineExceeded' && !this.members.arrived.has(key);
-      if (never && this.members.someWellSince(startUs)) {
+      const neverArrived = outcome.code === 'DeadlineExceeded' && !this.members.arrived.has(key);
+      if (neverArrived && this.members.isAnyUpSince(startUs)) {
         this.guard.fail('B6', `a call sent at ${startUs / 1000} ms reached no member`);
       }
     });
