@@ -14,7 +14,7 @@ import type { Design } from './designs.js';
 /** The axis of the results, whose values are the names of the designs. */
 export const DESIGN = 'design';
 
-/** The runs of one design. */
+/** The runs of one design: a scenario, or one cell of its sweep. */
 export interface DesignRuns extends VariantRuns {
   readonly design: Design;
 }
@@ -47,11 +47,11 @@ export interface SideBySide {
   readonly assertions: readonly Assertion[];
 }
 
-const OTHERS = [
+const SECONDARY_METRICS = [
   ...['api_calls_failed', 'api_calls_unanswered', 'leases_lost', 'etcd_requests', 'put_latency_mean'],
   ...['lget_latency_mean', 'errors', 'unanswered', 'leader_changes', 'peer_sent'],
 ];
-const OF_DRILLS = [
+const DRILL_METRICS = [
   'no_writes',
   'failed_requests',
   'no_controllers',
@@ -67,6 +67,7 @@ interface Chosen {
   readonly assertions: readonly Assertion[];
 }
 
+/** Compares all pairs of designs, and picks the best by harm: the class of a metric, such as failed requests or latency. */
 export function sideBySide(outcomes: readonly DesignRuns[], { metrics: chosen = [], assertions }: Chosen): SideBySide {
   const names = outcomes.map(({ design }) => design.name);
   const { scenario } = outcomes[0]!.design;
@@ -75,25 +76,29 @@ export function sideBySide(outcomes: readonly DesignRuns[], { metrics: chosen = 
       runs.map((run, index) => ({ ...run, index, cell: { [DESIGN]: design.name } })),
     ),
   );
-  const shared = LATENCIES.filter((metric) => runs.every(({ metrics }) => metric in metrics));
-  // The other latencies of a workload that did not finish are those of its beginning.
-  const latencies = [...GOALS.filter((goal) => hasLowerBound(runs, goal)), ...(chosen.length > 0 ? chosen : shared)];
-  const ofDrills = drills.flatMap(({ name }) => OF_DRILLS.map((metric) => drillMetricName(name, metric)));
+  const sharedLatencies = LATENCIES.filter((metric) => runs.every(({ metrics }) => metric in metrics));
+  // If a workload did not finish, its duration (`GOALS`) comes first: its other latencies cover only its beginning.
+  const latencies = [
+    ...GOALS.filter((goal) => hasLowerBound(runs, goal)),
+    ...(chosen.length > 0 ? chosen : sharedLatencies),
+  ];
+  const drillMetrics = drills.flatMap(({ name }) => DRILL_METRICS.map((metric) => drillMetricName(name, metric)));
   const asserted = assertions.filter((each) => failureOf(each) === undefined).map(({ metric }) => metric);
   const [member] = outcomes.map(({ design }) => design.scenario.cluster.members[0]!.name).sort();
-  const others = chosen.length > 0 ? [] : [...asserted, ...LATENCIES, ...OTHERS, `database_in_use_${member}`];
+  const others =
+    chosen.length > 0 ? [] : [...asserted, ...LATENCIES, ...SECONDARY_METRICS, `database_in_use_${member}`];
   const harms = harmMetricsOf(runs);
-  const metrics = [...new Set([...latencies, ...harms, ...others, ...ofDrills])];
-  const all = names.flatMap((baseline, i) =>
+  const metrics = [...new Set([...latencies, ...harms, ...others, ...drillMetrics])];
+  const unadjusted = names.flatMap((baseline, i) =>
     pairedDifferences(scenario.name, runs, { axis: DESIGN, baseline, metrics })
       .filter(({ value }) => names.indexOf(value) > i)
       .map((row) => ({ ...row, baseline })),
   );
-  const pairs = withAdjustedIntervals(all);
-  const counts = new Set([...latencies, ...harms, ...ofDrills]);
-  const counting = [...counts].flatMap((metric) => pairs.filter((pair) => pair.metric === metric));
-  const conclusion = conclusionOf(names, counting);
-  const costs = conclusion.best === undefined ? [] : costsOf(conclusion.best, counting).map(({ metric }) => metric);
+  const pairs = withAdjustedIntervals(unadjusted);
+  const judgedMetrics = new Set([...latencies, ...harms, ...drillMetrics]);
+  const judgedPairs = [...judgedMetrics].flatMap((metric) => pairs.filter((pair) => pair.metric === metric));
+  const conclusion = conclusionOf(names, judgedPairs);
+  const costs = conclusion.best === undefined ? [] : costsOf(conclusion.best, judgedPairs).map(({ metric }) => metric);
   const lines = metrics.flatMap((metric): readonly Line[] => {
     const unit = runs.find((run) => metric in run.metrics)?.metrics[metric]?.unit;
     if (unit === undefined) return [];
@@ -112,7 +117,10 @@ export function sideBySide(outcomes: readonly DesignRuns[], { metrics: chosen = 
   return { outcomes, lines, pairs, conclusion, costs, assertions };
 }
 
-/** The differences in each harm are read together. Those that are exactly 0 are no comparisons, and would only widen the others' intervals. */
+/**
+ * Adjusts the intervals for multiple comparisons within each harm. Differences of exactly 0 are set apart, since they
+ * would only widen the others' intervals.
+ */
 function withAdjustedIntervals(pairs: readonly Pair[]): readonly Pair[] {
   const familyOf = ({ metric, difference, ciHigh }: Pair) => (difference === 0 && !ciHigh ? 'none' : harmOf(metric));
   const adjusted = new Map<Pair, Pair>();

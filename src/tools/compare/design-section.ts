@@ -53,24 +53,27 @@ function comparisonText(line: Line, results: SideBySide): string {
   return `${titleOf(line)}${noun === undefined ? '' : ` after ${noun}`}: ${listed(each)}`;
 }
 
-/** The line of the main latency, and those that the conclusion names, the headline's first. */
+/** The table's lines (one per metric) by their role in the conclusion. Each role is a list, which may be empty. */
 function linesOf({ lines, conclusion, costs }: SideBySide) {
-  const named = (metric: string | undefined): readonly Line[] => lines.filter((line) => line.metric === metric);
-  const [deciding, price] = [conclusion.deciding.flatMap(named), lines.filter(({ failure }) => !failure).slice(0, 1)];
+  const lineOf = (metric: string | undefined): readonly Line[] => lines.filter((line) => line.metric === metric);
   return {
-    deciding,
-    price,
-    contrary: named(conclusion.contrary),
-    uncertain: named(conclusion.uncertain),
-    incomparable: named(conclusion.incomparable),
-    costs: costs.flatMap(named),
+    /** These rule designs out; the first is the headline. */
+    deciding: conclusion.deciding.flatMap(lineOf),
+    mainLatency: lines.filter(({ failure }) => !failure).slice(0, 1),
+    /** Favours a different design than the last deciding line does. */
+    contrary: lineOf(conclusion.contrary),
+    /** Differs much, but not significantly. */
+    uncertain: lineOf(conclusion.uncertain),
+    incomparable: lineOf(conclusion.incomparable),
+    /** In these, the best design is worse than another. */
+    drawbacks: costs.flatMap(lineOf),
   };
 }
 
-/** The worst harm that differs, and what else a choice costs. */
+/** The headline is the most serious metric in which the designs differ. The reason adds the other differences, and caveats. */
 function designsAnswer(results: SideBySide): DifferenceHeadline {
-  const { deciding, price, contrary, uncertain, incomparable, costs } = linesOf(results);
-  const told = (line: Line): string => {
+  const { deciding, mainLatency, contrary, uncertain, incomparable, drawbacks } = linesOf(results);
+  const sentenceFor = (line: Line): string => {
     const pairs = results.pairs.filter(({ metric }) => metric === line.metric);
     const text = comparisonText(line, results);
     if (!pairs.some(isDecisive) && (pairs.length === 0 || pairs.some(isIncomparable)))
@@ -82,29 +85,31 @@ function designsAnswer(results: SideBySide): DifferenceHeadline {
   };
   // The latency of a design that fails in normal operation is that of its errors.
   const isBroken = deciding.some(({ metric, failure }) => !failure && harmOf(metric) !== 'latency');
-  const named = [...deciding, ...incomparable].sort((a, b) => rankOf(a.metric) - rankOf(b.metric));
-  const [first, ...others] = new Set([...named, ...(isBroken ? [] : price)]);
+  const worstFirst = [...deciding, ...incomparable].sort((a, b) => rankOf(a.metric) - rankOf(b.metric));
+  const [first, ...others] = new Set([...worstFirst, ...(isBroken ? [] : mainLatency)]);
   const hasDrills = results.outcomes.some((outcome) => outcome.drills !== undefined);
-  const failing = results.lines.find(
+  const failingEverywhere = results.lines.find(
     (line) => !line.failure && harmOf(line.metric) === 'failed requests' && line.values.every((value) => value?.mean),
   );
   return {
-    answer: first === undefined ? 'The designs have no metric in common.' : told(first),
+    answer: first === undefined ? 'The designs have no metric in common.' : sentenceFor(first),
     reason: sentences(
       ...uncertain.map((line) => `${comparisonText(line, results)}, but that may be chance: try more replications.`),
-      ...contrary.map((line) => `It is a trade-off. ${told(line)}`),
-      ...new Set([...named, ...price].map((line) => unfinishedText(line, results))),
+      ...contrary.map((line) => `It is a trade-off. ${sentenceFor(line)}`),
+      ...new Set([...worstFirst, ...mainLatency].map((line) => unfinishedText(line, results))),
       finishingHint(
-        [...named, ...price].flatMap(({ failure, values }) => (failure ? [] : values.flatMap((value) => value ?? []))),
+        [...worstFirst, ...mainLatency].flatMap(({ failure, values }) =>
+          failure ? [] : values.flatMap((value) => value ?? []),
+        ),
       ),
-      ...others.map(told),
-      ...costs
+      ...others.map(sentenceFor),
+      ...drawbacks
         .filter((line) => line !== first && !others.includes(line))
-        .map((line, i) => sentences(i === 0 ? 'That has a price.' : '', told(line))),
-      failing && ![...deciding, ...uncertain, ...costs].includes(failing)
-        ? `Requests fail in every design. ${told(failing)}`
+        .map((line, i) => sentences(i === 0 ? 'That has a price.' : '', sentenceFor(line))),
+      failingEverywhere && ![...deciding, ...uncertain, ...drawbacks].includes(failingEverywhere)
+        ? `Requests fail in every design. ${sentenceFor(failingEverywhere)}`
         : '',
-      evenText(results),
+      evenSizeText(results),
       hasDrills ? '' : 'Add --drills to compare them under failures too.',
     ),
   };
@@ -117,7 +122,7 @@ function unfinishedText({ values, unit, failure }: Line, results: SideBySide): s
 }
 
 /** No run of one failure shows what an even number of members costs. */
-function evenText({ outcomes }: SideBySide): string {
+function evenSizeText({ outcomes }: SideBySide): string {
   const sizes = new Set(
     outcomes.map(({ design }) => design.scenario.cluster.members.filter(({ spare }) => !spare).length),
   );
@@ -133,7 +138,7 @@ function starNote({ lines }: SideBySide): string {
 
 /** The ratios in the first metric of normal operation. */
 function ratioNote(results: SideBySide): string {
-  const [line] = linesOf(results).price;
+  const [line] = linesOf(results).mainLatency;
   const ratios = line?.values.map((value) => value?.difference?.ratio) ?? [];
   const names = namesOf(results);
   const texts = ratioTexts(ratios).flatMap((text, i) => (ratios[i] ? `${text} with ${names[i]}` : []));
@@ -143,8 +148,8 @@ function ratioNote(results: SideBySide): string {
 function notesOf({ outcomes }: SideBySide): readonly string[] {
   const { length } = outcomes[0]!.runs;
   const baseline = outcomes[0]!.design.label;
-  const written = JSON.stringify(outcomes.map(({ design }) => design.document['cluster']));
-  const estimated = ESTIMATED_DISKS.filter((disk) => new RegExp(`"(disk|type)":"${disk}"`).test(written));
+  const clustersJson = JSON.stringify(outcomes.map(({ design }) => design.document['cluster']));
+  const estimated = ESTIMATED_DISKS.filter((disk) => new RegExp(`"(disk|type)":"${disk}"`).test(clustersJson));
   const hasOtherEtcd = outcomes.some(
     ({ design }) => (design.scenario.workload.options['events'] ?? 'shared') !== 'shared',
   );
@@ -167,37 +172,37 @@ function notesOf({ outcomes }: SideBySide): readonly string[] {
   ];
 }
 
-/** What the answer names, each with a bar per design. */
+/** One panel per metric that the conclusion names, with one bar per design. */
 export function designsFigure(results: SideBySide): RankFigureSpec {
-  const { deciding, price, contrary, uncertain, incomparable, costs } = linesOf(results);
-  const panels = [...new Set([...deciding, ...uncertain, ...contrary, ...incomparable, ...costs, ...price])].map(
-    (line) => ({
-      title: `${capital(drillOf(line)?.title ?? 'normal operation')}: ${titleOf(line).replace(/^[A-Z](?=[a-z])/, (first) => first.toLowerCase())}`,
-      label: ['count', 'ratio'].includes(line.unit) ? titleOf(line) : `${titleOf(line)} (${line.unit})`,
-      values: line.values.map((value) => value && ([value.mean, value.ciLow, value.ciHigh] as const)),
-      starred: line.values.flatMap((value, row) => (value?.notInjected ? row : [])),
-      bounds: line.values.flatMap((value, row) => (value?.isLowerBound ? row : [])),
-    }),
-  );
+  const { deciding, mainLatency, contrary, uncertain, incomparable, drawbacks } = linesOf(results);
+  const panels = [
+    ...new Set([...deciding, ...uncertain, ...contrary, ...incomparable, ...drawbacks, ...mainLatency]),
+  ].map((line) => ({
+    title: `${capital(drillOf(line)?.title ?? 'normal operation')}: ${titleOf(line).replace(/^[A-Z](?=[a-z])/, (first) => first.toLowerCase())}`,
+    label: ['count', 'ratio'].includes(line.unit) ? titleOf(line) : `${titleOf(line)} (${line.unit})`,
+    values: line.values.map((value) => value && ([value.mean, value.ciLow, value.ciHigh] as const)),
+    starred: line.values.flatMap((value, row) => (value?.notInjected ? row : [])),
+    bounds: line.values.flatMap((value, row) => (value?.isLowerBound ? row : [])),
+  }));
   return { title: 'Side by side', rows: namesOf(results), panels, note: starNote(results) };
 }
 
-/** The answer with normal operation and the drills, and what differs between the designs. */
+/** Two sections: the designs (whole scenarios) in normal operation and in failure drills, and the settings that differ. */
 export function designsReport(results: SideBySide): ReportOfCommand {
   const { outcomes, lines } = results;
   const content = new RunList();
   const names = namesOf(results);
-  const opened = new Map<string, number>();
-  const open = (i: number, failure: string | undefined): number => {
+  const runIndexes = new Map<string, number>();
+  const runIndexOf = (i: number, failure: string | undefined): number => {
     const { design, drills: output } = outcomes[i]!;
     const set = output?.rows.find(({ plan }) => plan.drill === failure)?.plan.set ?? design.job.set;
     const key = `${i} ${failure}`;
-    if (!opened.has(key)) opened.set(key, content.add(design.job.text, set));
-    return opened.get(key)!;
+    if (!runIndexes.has(key)) runIndexes.set(key, content.add(design.job.text, set));
+    return runIndexes.get(key)!;
   };
   const rows = lines.flatMap((line, at): readonly SectionRow[] => {
     const values = line.values.flatMap((value, i): readonly SectionCell[] => [
-      value === undefined ? '-' : { text: valueText(value, line.unit), run: open(i, line.failure) },
+      value === undefined ? '-' : { text: valueText(value, line.unit), run: runIndexOf(i, line.failure) },
       ...(i === 0 ? [] : [{ text: differenceText(value, line.unit), look: 'soft' as const }]),
     ]);
     const row = { cells: [line.failure ? `  ${titleOf(line).toLowerCase()}` : titleOf(line), ...values] };

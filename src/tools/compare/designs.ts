@@ -53,7 +53,7 @@ export function designsOf(loaded: readonly Loaded[]): readonly Design[] {
     const hint = "each cell of a scenario's sweep is a design; --set sweep={} leaves the sweeps out";
     throw new UsageError(`expected at most ${MAX_DESIGNS} designs, found ${count}`, hint);
   }
-  const names = namesOf(loaded);
+  const names = scenarioNames(loaded);
   return loaded.flatMap(({ source, valid }, i) => {
     const { sweep } = valid.scenario;
     const axes = plainAxes(sweep.axes).filter(({ values }) => values.length > 1);
@@ -72,7 +72,7 @@ export function designsOf(loaded: readonly Loaded[]): readonly Design[] {
         source,
         valid,
         cell,
-        name: [...scenario, ...axes.map((axis) => nameOf(axis, keys.get(axis.path)!, cell))].join(', '),
+        name: [...scenario, ...axes.map((axis) => axisValueName(axis, keys.get(axis.path)!, cell))].join(', '),
         label: [...scenario, ...axes.map((axis) => settingOf(axis, cell[axis.path]))].join(', '),
         job,
         scenario: parsed.scenario,
@@ -83,7 +83,7 @@ export function designsOf(loaded: readonly Loaded[]): readonly Design[] {
 }
 
 /** A value in the name of a design. Scripts rely on these forms. */
-function nameOf(axis: WordedAxis, key: string, cell: Cell): string {
+function axisValueName(axis: WordedAxis, key: string, cell: Cell): string {
   const label = labelOf(axis, cell[axis.path]);
   if (axis.path === 'faults' && label === 'none') return 'no fault';
   if (/^\d+ members?\b/.test(label)) return label;
@@ -94,7 +94,7 @@ function nameOf(axis: WordedAxis, key: string, cell: Cell): string {
 }
 
 /** A copy of a file often keeps its `name`. Then the files' names tell them apart. */
-function namesOf(loaded: readonly Loaded[]): readonly string[] {
+function scenarioNames(loaded: readonly Loaded[]): readonly string[] {
   const own = loaded.map(({ valid }) => valid.scenario.name);
   const files = loaded.map(({ source }) => source.shownAs.replace(/\.ya?ml$/, ''));
   const short = files.map((file) => file.split(/[\\/]/).at(-1)!);
@@ -133,16 +133,16 @@ function settingsOf({ document, scenario: { cluster, network } }: Design): Reado
   ]);
 }
 
-/** Single values by their paths. Members go by their names. */
+/** Flattens a document into paths and values. Members are keyed by name instead of index. */
 function leavesOf(data: unknown, path: KeyPath): readonly (readonly [string, string])[] {
-  const isSingle = (value: unknown): boolean => typeof value !== 'object' || value === null;
-  if (isSingle(data)) return [[formatPath(path), String(data)]];
+  const isScalar = (value: unknown): boolean => typeof value !== 'object' || value === null;
+  if (isScalar(data)) return [[formatPath(path), String(data)]];
   if (!Array.isArray(data))
     return Object.entries(data as object).flatMap(([key, each]) => leavesOf(each, [...path, key]));
-  if (data.every(isSingle)) return data.length === 0 ? [] : [[formatPath(path), data.join(', ')]];
+  if (data.every(isScalar)) return data.length === 0 ? [] : [[formatPath(path), data.join(', ')]];
   return data.flatMap((each, i) => {
     if (formatPath(path) !== 'cluster.members') return leavesOf(each, [...path, i]);
-    const { name, ...settings } = isSingle(each) ? { name: each } : each;
+    const { name, ...settings } = isScalar(each) ? { name: each } : each;
     return leavesOf(settings, [...path, name]);
   });
 }

@@ -11,7 +11,7 @@ import { isSignificant } from '../../run/sweep/many-comparisons.js';
 
 const PANEL = { width: 240, line: 17, head: 40, foot: 30, gap: 60 } as const;
 const COLUMNS = 5;
-/** Height of the title and the key. */
+/** Height of the title and the legend. */
 const TOP = 84;
 const LESS = COLORS['member-1'].light;
 const MORE = COLORS['member-2'].light;
@@ -31,23 +31,24 @@ export function differenceFigure(rows: readonly DifferenceRow[], title: string):
   );
   if (cells.size === 0) return withoutDifference(title);
   const values = [...new Set(rows.map(({ value }) => value))];
-  const height = PANEL.head + values.length * PANEL.line + PANEL.foot;
+  const panelHeight = PANEL.head + values.length * PANEL.line + PANEL.foot;
   const columns = Math.min(COLUMNS, cells.size);
-  const lines = Math.ceil(cells.size / COLUMNS);
-  const names = Math.max(160, ...readableLabels(values).map((label) => 20 + textWidth(label, { size: 12 })));
-  const panelsWidth = names + columns * (PANEL.width + PANEL.gap);
-  const left = all.size - cells.size;
-  const heading = left === 0 ? title : `${title} (${left} of ${all.size} cells without any difference are omitted)`;
+  const panelRows = Math.ceil(cells.size / COLUMNS);
+  const labelsWidth = Math.max(160, ...readableLabels(values).map((label) => 20 + textWidth(label, { size: 12 })));
+  const panelsWidth = labelsWidth + columns * (PANEL.width + PANEL.gap);
+  const omitted = all.size - cells.size;
+  const heading =
+    omitted === 0 ? title : `${title} (${omitted} of ${all.size} cells without any difference are omitted)`;
   const width = Math.max(panelsWidth, 2 * EDGE + textWidth(heading, { size: 17, bold: true }), 660);
-  const total = TOP + lines * height;
+  const totalHeight = TOP + panelRows * panelHeight;
   const panels = [...cells].map(([label, cell], i) => {
-    const left = names + (i % COLUMNS) * (PANEL.width + PANEL.gap);
-    const top = TOP + Math.floor(i / COLUMNS) * height;
-    return panel(label, cell, values, { left, top, named: i % COLUMNS === 0 });
+    const left = labelsWidth + (i % COLUMNS) * (PANEL.width + PANEL.gap);
+    const top = TOP + Math.floor(i / COLUMNS) * panelHeight;
+    return panel(label, cell, values, { left, top, hasLabels: i % COLUMNS === 0 });
   });
-  return svgDocument({ width, height: total, title: heading }, [
+  return svgDocument({ width, height: totalHeight, title: heading }, [
     textAt(EDGE, 34, heading, { size: 17, bold: true }),
-    KEY,
+    LEGEND,
     ...panels,
   ]);
 }
@@ -61,7 +62,7 @@ function withoutDifference(title: string): string {
   ]);
 }
 
-const KEY = [
+const LEGEND = [
   ['less', LESS],
   ['more', MORE],
   ['not significant: the interval includes 0', NONE],
@@ -80,7 +81,7 @@ function panel(
   label: string,
   cell: readonly DifferenceRow[],
   values: readonly string[],
-  { left, top, named }: { readonly left: number; readonly top: number; readonly named: boolean },
+  { left, top, hasLabels }: { readonly left: number; readonly top: number; readonly hasLabels: boolean },
 ): string {
   const low = cell.reduce((least, row) => Math.min(least, row.ciLow), 0);
   const high = cell.reduce((most, row) => Math.max(most, row.ciHigh), 0);
@@ -100,7 +101,7 @@ function panel(
   const labels = readableLabels(values);
   const body = values.map((value, i) => {
     const y = top + PANEL.head + (i + 0.5) * PANEL.line;
-    const name = named ? textAt(left - 10, y + 4, labels[i]!, { anchor: 'end', size: 12 }) : '';
+    const name = hasLabels ? textAt(left - 10, y + 4, labels[i]!, { anchor: 'end', size: 12 }) : '';
     const row = cell.find((each) => each.value === value);
     if (row === undefined) return name;
     const color = !isSignificant(row) ? NONE : row.difference < 0 ? LESS : MORE;

@@ -20,35 +20,35 @@ const EDGE = 20;
 const LESS = COLORS['member-1'].light;
 const MORE = COLORS['member-2'].light;
 /** How strong the colour is, from small to large differences. */
-const DEPTHS = [0.1, 0.25, 0.48, 0.75, 1] as const;
+const OPACITIES = [0.1, 0.25, 0.48, 0.75, 1] as const;
 /** The smallest difference for each colour, as a share of the baseline. */
-const STEPS = [0, 0.05, 0.15, 0.3, 0.6] as const;
+const SHADE_THRESHOLDS = [0, 0.05, 0.15, 0.3, 0.6] as const;
 
-const WORDS =
+const LEGEND =
   'In percent of the baseline (absolute where that is 0); blue: lower, orange: higher; "=": not significant.';
 
 /**
  * All differences on one page. Each metric has a block, with one line per value and one box per cell. A box has the
- * difference in per cent of the baseline, or "=" on grey if none is shown.
+ * difference in per cent of the baseline, or "=" on grey if it is not significant.
  *
  * @param rows of several metrics, in the order of the blocks
  */
 export function differenceMap(rows: readonly DifferenceRow[], title: string): string {
-  const family = familyOf([...new Set(rows.map(({ scenario }) => scenario))]);
-  const words = sentences(
-    WORDS,
+  const prefix = commonPrefix([...new Set(rows.map(({ scenario }) => scenario))]);
+  const legend = sentences(
+    LEGEND,
     rows.some(isIncomparable) ? `"?": ${whyIncomparable(rows)}.` : '',
     rows.some(hasMissedFault) ? STAR_NOTE : '',
   );
   let y = TOP;
-  let width = 2 * EDGE + Math.max(textWidth(title, { size: 17, bold: true }), textWidth(words, { size: 12 }));
+  let width = 2 * EDGE + Math.max(textWidth(title, { size: 17, bold: true }), textWidth(legend, { size: 12 }));
   const blocks: string[] = [];
   for (const metric of new Set(rows.map((row) => row.metric))) {
     const own = rows.filter((row) => row.metric === metric);
     const cells = [...new Set(own.map(cellLabel))];
     for (let from = 0; from < cells.length; from += MAX_COLUMNS) {
       const columns = cells.slice(from, from + MAX_COLUMNS);
-      const { svg, right, bottom } = block(own, columns, { heading: `${metric} (${own[0]!.unit})`, family, top: y });
+      const { svg, right, bottom } = block(own, columns, { heading: `${metric} (${own[0]!.unit})`, prefix, top: y });
       blocks.push(svg);
       y = bottom + BOX.gap;
       width = Math.max(width, right + 20);
@@ -56,29 +56,29 @@ export function differenceMap(rows: readonly DifferenceRow[], title: string): st
   }
   return svgDocument({ width, height: y, title }, [
     textAt(EDGE, 34, title, { size: 17, bold: true }),
-    textAt(EDGE, 56, words, { size: 12, color: SOFT }),
+    textAt(EDGE, 56, legend, { size: 12, color: SOFT }),
     ...blocks,
   ]);
 }
 
 /** The scenario's name that all others begin with; empty if there is none. */
-function familyOf(scenarios: readonly string[]): string {
+function commonPrefix(scenarios: readonly string[]): string {
   const shortest = scenarios.reduce((least, name) => (name.length < least.length ? name : least), scenarios[0] ?? '');
   return scenarios.length > 1 && scenarios.every((name) => name.startsWith(shortest)) ? shortest : '';
 }
 
 interface BlockPlace {
   readonly heading: string;
-  readonly family: string;
+  readonly prefix: string;
   readonly top: number;
 }
 
-function block(rows: readonly DifferenceRow[], cells: readonly string[], { heading, family, top }: BlockPlace) {
+function block(rows: readonly DifferenceRow[], cells: readonly string[], { heading, prefix, top }: BlockPlace) {
   const values = [...new Set(rows.map(({ value }) => value))];
   const labels = readableLabels(values);
   const namesWidth = Math.max(160, ...labels.map((label) => 18 + textWidth(label, { size: 12 })));
   const left = (column: number): number => namesWidth + column * BOX.width;
-  const names = cells.map((label) => headOf(label, family));
+  const names = cells.map((label) => headOf(label, prefix));
   const longest = names.reduce((most, { leaf }) => Math.max(most, textWidth(leaf, HEAD)), 0);
   // Rotated column headings must not overlap the block's heading and the names of the groups.
   const firstLine = top + 48 + longest * UP;
@@ -109,12 +109,12 @@ function block(rows: readonly DifferenceRow[], cells: readonly string[], { headi
 
 function box(row: DifferenceRow, x: number, y: number): string {
   const ratio = row.baselineMean === 0 ? Number.NaN : row.difference / row.baselineMean;
-  const shown = isSignificant(row) && row.difference !== 0;
-  const depth = Number.isNaN(ratio) ? 2 : STEPS.findLastIndex((step) => Math.abs(ratio) >= step);
-  const fill = shown ? (row.difference < 0 ? LESS : MORE) : FILL;
-  const opacity = shown ? ` fill-opacity="${DEPTHS[depth]}"` : '';
-  const color = shown && depth >= 3 ? CARD : shown ? INK : SOFT;
-  const text = shown
+  const differs = isSignificant(row) && row.difference !== 0;
+  const shade = Number.isNaN(ratio) ? 2 : SHADE_THRESHOLDS.findLastIndex((step) => Math.abs(ratio) >= step);
+  const fill = differs ? (row.difference < 0 ? LESS : MORE) : FILL;
+  const opacity = differs ? ` fill-opacity="${OPACITIES[shade]}"` : '';
+  const color = differs && shade >= 3 ? CARD : differs ? INK : SOFT;
+  const text = differs
     ? boundSign(row).trim() + signed(Number.isNaN(ratio) ? row.difference : ratio * 100)
     : isIncomparable(row)
       ? '?'
@@ -136,10 +136,10 @@ function signed(value: number): string {
   return `${value < 0 ? '−' : '+'}${text}`;
 }
 
-/** In the family `balancers`, `balancers-zones, faults crash leader` becomes `crash leader` in the group `zones`. */
-function headOf(label: string, family: string): { readonly group: string; readonly leaf: string } {
+/** With the prefix `balancers`, `balancers-zones, faults crash leader` becomes `crash leader` in the group `zones`. */
+function headOf(label: string, prefix: string): { readonly group: string; readonly leaf: string } {
   const [scenario, ...axes] = label.split(', ');
-  const own = scenario!.startsWith(family) ? scenario!.slice(family.length).replace(/^-/, '') : scenario!;
+  const own = scenario!.startsWith(prefix) ? scenario!.slice(prefix.length).replace(/^-/, '') : scenario!;
   const leaf = axes.at(-1)?.startsWith('faults ') ? axes.pop()!.slice('faults '.length) : '';
   const group = [own, ...axes].filter((piece) => piece !== '').join(', ');
   // Without faults the group has one column, which is too narrow for a horizontal name.

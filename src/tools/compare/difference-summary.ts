@@ -54,15 +54,15 @@ export function differenceSummary(
 function scoreTable(rows: readonly DifferenceRow[]): string[] {
   const metrics = [...new Set(rows.map(({ metric }) => metric))];
   const values = [...new Set(rows.map(({ value }) => value))];
-  const of = (value: string, metric: string) => rows.filter((row) => row.value === value && row.metric === metric);
-  const head = metrics.map((metric) => `${markdownText(metric)} (${of(values[0]!, metric).length} cells)`);
+  const rowsOf = (value: string, metric: string) => rows.filter((row) => row.value === value && row.metric === metric);
+  const head = metrics.map((metric) => `${markdownText(metric)} (${rowsOf(values[0]!, metric).length} cells)`);
   const body = values.map((value) => {
     const counts = metrics.map((metric) => {
-      const shown = of(value, metric).filter(
+      const differing = rowsOf(value, metric).filter(
         (row) => isSignificant(row) && !hasMissedFault(row) && row.difference !== 0,
       );
-      const better = shown.filter(({ difference }) => difference < 0).length;
-      return `${better} / ${shown.length - better}`;
+      const better = differing.filter(({ difference }) => difference < 0).length;
+      return `${better} / ${differing.length - better}`;
     });
     return [markdownText(readableLabel(value)), ...counts];
   });
@@ -76,7 +76,7 @@ function bestTable(scenario: string, rows: readonly LeastRow[], baseline: string
   const body = cells.map((label) => {
     const texts = metrics.map((metric) => {
       const row = rows.find((each) => each.metric === metric && cellLabel(each) === label);
-      return row === undefined ? '' : best(row, baseline);
+      return row === undefined ? '' : bestText(row, baseline);
     });
     return [markdownText(label.replace(`${scenario}, `, '')), ...texts];
   });
@@ -84,7 +84,7 @@ function bestTable(scenario: string, rows: readonly LeastRow[], baseline: string
   return [`### ${markdownText(scenario)}`, '', ...markdownTable(['', ...head], body), ''];
 }
 
-function best({ mean, baselineMean, isBaselineLowerBound, alike }: LeastRow, baseline: string): string {
+function bestText({ mean, baselineMean, isBaselineLowerBound, alike }: LeastRow, baseline: string): string {
   if (alike.includes(baseline)) return `= (${significant(baselineMean, 3)})`;
   const names = alike.map(readableLabel);
   const shown = markdownText(names.slice(0, MAX_NAMES).join(', '));

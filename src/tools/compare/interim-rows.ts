@@ -42,7 +42,7 @@ export class InterimRows {
   }
 }
 
-/** `15ms, pick-leader` */
+/** `15ms, pick-leader`: the short labels of a cell's values, or the full value where a label is ambiguous. */
 export function cellName({ cell }: CellResult, axes: readonly SweepAxis[]): string {
   const labels = Object.entries(cell).map(([path, value]) => {
     const label = axisLabel(value);
