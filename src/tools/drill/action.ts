@@ -21,6 +21,7 @@ import { drillFigure, drillPaperFigure } from './figures.js';
 import { drillReport } from './report.js';
 import { drillCsv, summaryOf } from './summary.js';
 
+/** Runs a scenario under each drill (a standard failure, such as a leader crash), and reports the impact on clients. */
 export default async function drill(
   session: Session,
   name: string,
@@ -43,8 +44,8 @@ export default async function drill(
   );
   const output = runs!.drills!;
   const rows = output.rows.map(summaryOf);
-  const own = drillReport(job.text, output);
-  const { report, files } = withDowntime(own, [{ name: valid.scenario.name, drills: output }], options);
+  const baseReport = drillReport(job.text, output);
+  const { report, files } = withDowntime(baseReport, [{ name: valid.scenario.name, drills: output }], options);
   const outcomes = [await checkAssertions(valid.scenario.name, assertions, runsToJudge(job, runs!), options)];
   await destination.deliver({
     files: () => ({
@@ -53,7 +54,7 @@ export default async function drill(
       'drill.csv': drillCsv(rows),
       'drill.json': toJson(rows),
       ...(rows.length > 0 && {
-        'drill.svg': figureSvg(drillFigure(output, own.sections[0]!.answer)),
+        'drill.svg': figureSvg(drillFigure(output, baseReport.sections[0]!.answer)),
         'paper.svg': paperSvg(drillPaperFigure(rows)),
       }),
       'manifest.json': manifestJson('drill', {

@@ -5,7 +5,7 @@ import type { Counts } from '../../run/drills/index.js';
 import type { DrillOutput, DrillRow } from '../../run/study/study.js';
 import {
   type DrillSummary,
-  isMostlyOpen,
+  isMedianLowerBound,
   latencyText,
   type MetricSummary,
   secondsDigits,
@@ -27,7 +27,7 @@ export function drillPaperFigure(rows: readonly DrillSummary[]): RankFigureSpec 
   const panels = [
     {
       ...panel('Time without writes (s)', (row) => row.withoutWritesSec),
-      bounds: rows.flatMap((row, i) => (isMostlyOpen(row) ? i : [])),
+      bounds: rows.flatMap((row, i) => (isMedianLowerBound(row) ? i : [])),
     },
     panel('Failed requests', (row) => row.failedRequests),
     panel('p99 latency during the failure (ms)', (row) => row.p99DuringMs),
@@ -52,16 +52,16 @@ const MAX_COLUMNS = 300;
 
 /** What becomes of the requests that are sent at each moment, one band per failure. @param answer the title of a picture that stands alone */
 export function drillFigure({ rows, drilled }: DrillOutput, answer?: string): BandFigureSpec {
-  const ends = rows.map(({ plan, seen }) =>
+  const recoveriesSec = rows.map(({ plan, seen }) =>
     plan.stays ? 0 : Math.max(...seen.map(({ impact }) => impact.recoverySec ?? impact.watchedSec)),
   );
-  const endSec = Math.max(8, Math.ceil(Math.max(0, ...ends)) + 3);
+  const endSec = Math.max(8, Math.ceil(Math.max(0, ...recoveriesSec)) + 3);
   return {
     title: answer ?? TITLE,
     subtitle: answer === undefined ? SUBTITLE : `${drilled.scenario.name}: ${TITLE.toLowerCase()}. ${SUBTITLE}`,
     shares: SHARES,
     endSec,
-    bands: rows.map((row) => ({ name: row.plan.title, aside: asideOf(row), ...merged(row, endSec) })),
+    bands: rows.map((row) => ({ name: row.plan.title, aside: asideOf(row), ...outcomeCounts(row, endSec) })),
   };
 }
 
@@ -69,29 +69,30 @@ function asideOf(row: DrillRow): string {
   const summary = summaryOf(row);
   const { withoutWritesSec, p99DuringMs } = summary;
   if (withoutWritesSec !== undefined && withoutWritesSec.median > 0)
-    return `${isMostlyOpen(summary) ? 'over ' : ''}${secondsDigits(withoutWritesSec.median)} s without writes`;
+    return `${isMedianLowerBound(summary) ? 'over ' : ''}${secondsDigits(withoutWritesSec.median)} s without writes`;
   return `p99 ${latencyText(p99DuringMs)}`;
 }
 
-/** The requests of all replications, in intervals that are long enough for shares. */
-function merged({ plan, seen }: DrillRow, endSec: number) {
-  const courses = seen.map(({ course }) => course);
-  const { fromSec, stepSec, intervals } = courses.reduce((a, b) => (b.intervals.length > a.intervals.length ? b : a));
+/** Counts the requests of all replications (`seen`) by outcome, in bins that are wide enough for meaningful percentages. */
+function outcomeCounts({ plan, seen }: DrillRow, endSec: number) {
+  const timelines = seen.map(({ course }) => course);
+  const { fromSec, stepSec, intervals } = timelines.reduce((a, b) => (b.intervals.length > a.intervals.length ? b : a));
   const sums = intervals.map((_, i) => {
-    const counts = NAMES.map((name) => sum(seen, ({ course }) => course.intervals[i]?.[name] ?? 0));
-    // Such a run has no time before the failure. The run without it is as usual by definition.
+    const counts = OUTCOMES.map((name) => sum(seen, ({ course }) => course.intervals[i]?.[name] ?? 0));
+    // If the failure is there from the start, the time before it comes from the run without it, and counts as usual.
     const isBefore = plan.isFromStart && fromSec + i * stepSec < 0;
     return isBefore ? [sum(counts), 0, 0, 0] : counts;
   });
   const all = sum(sums.flat());
   const perInterval = all / Math.max(1, sums.length);
-  const forShares = Math.min(8, Math.ceil(MIN_REQUESTS / Math.max(perInterval, 1e-9)));
-  const width = Math.max(forShares, Math.ceil(endSec / stepSec / MAX_COLUMNS));
-  const wide = Array.from({ length: Math.ceil(sums.length / width) }, (_, i) => {
+  const widthForSampleSize = Math.min(8, Math.ceil(MIN_REQUESTS / Math.max(perInterval, 1e-9)));
+  const width = Math.max(widthForSampleSize, Math.ceil(endSec / stepSec / MAX_COLUMNS));
+  const bins = Array.from({ length: Math.ceil(sums.length / width) }, (_, i) => {
     const part = sums.slice(i * width, (i + 1) * width);
-    return NAMES.map((_, share) => sum(part, (counts) => counts[share]!));
+    return OUTCOMES.map((_, share) => sum(part, (counts) => counts[share]!));
   });
-  return { fromSec, stepSec: stepSec * width, intervals: wide };
+  return { fromSec, stepSec: stepSec * width, intervals: bins };
 }
 
-const NAMES = ['usual', 'slow', 'verySlow', 'failed'] as const satisfies readonly (keyof Counts)[];
+/** In the order of `SHARES`. */
+const OUTCOMES = ['usual', 'slow', 'verySlow', 'failed'] as const satisfies readonly (keyof Counts)[];

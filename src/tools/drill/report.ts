@@ -46,7 +46,7 @@ export function drillReport(text: string, output: DrillOutput): ReportOfCommand 
     rows: rows.map((row, i) => ({
       cells: [
         { text: row.title, run: content.add(text, output.rows[i]!.plan.set) },
-        ...columns.map(([, of]) => of(row)),
+        ...columns.map(([, cellText]) => cellText(row)),
       ],
     })),
   };
@@ -57,11 +57,11 @@ export function drillReport(text: string, output: DrillOutput): ReportOfCommand 
     table,
     notes: notesOf(rows, output),
   };
-  return { title: `${name}: ${section.answer}`, sections: [section, ...waitsOf(rows)], content };
+  return { title: `${name}: ${section.answer}`, sections: [section, ...stuckClientsSection(rows)], content };
 }
 
 /** The failures after which clients waited for much longer than the cluster was out. */
-function waitsOf(all: readonly DrillSummary[]): readonly ReportSection[] {
+function stuckClientsSection(all: readonly DrillSummary[]): readonly ReportSection[] {
   const rows = all.flatMap(({ title, stuck }) =>
     stuck === undefined ? [] : { cells: [title, { text: stuckText(stuck), look: 'text' as const }] },
   );

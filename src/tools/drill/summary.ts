@@ -19,7 +19,7 @@ export interface DrillSummary {
   readonly title: string;
   /** The failure within a sentence. */
   readonly noun: string;
-  /** A member or a zone. */
+  /** The member or zone that fails. */
   readonly strikes: string | undefined;
   readonly withoutWritesSec: MetricSummary | undefined;
   /** Whether writes still waited at the end of most runs, so that the median is a lower bound. */
@@ -50,7 +50,7 @@ export interface DrillSummary {
   readonly usualRecoverySec: number | undefined;
   readonly recovered: number;
   readonly replications: number;
-  /** Whether conditions stay different, so that nothing has to recover. */
+  /** Whether the change is permanent, so that no recovery is expected. */
   readonly stays: boolean;
   /** How long the runs went on after the failure: the shortest of those that did not recover, or else the longest. */
   readonly watchedSec: number;
@@ -58,9 +58,10 @@ export interface DrillSummary {
 
 type Reader<Value> = (impact: Impact) => Value | undefined;
 
+/** Sums up the replications (`seen`) of one failure. A run `isThin` if it sent too few writes to measure an outage. */
 export function summaryOf({ plan, seen }: DrillRow): DrillSummary {
-  const metric = (of: Reader<number>, isOpen?: Reader<boolean>): MetricSummary | undefined =>
-    metricSummaryOf(seen, of, isOpen);
+  const metric = (read: Reader<number>, isCensored?: Reader<boolean>): MetricSummary | undefined =>
+    metricSummaryOf(seen, read, isCensored);
   const recoveries = seen.map(({ impact }) => impact.recoverySec ?? Number.MAX_SAFE_INTEGER);
   const usualRecoverySec = median(recoveries);
   const watched = (runs: readonly Seen[]): number[] => runs.map(({ impact }) => impact.watchedSec);
@@ -110,19 +111,20 @@ export function summaryOf({ plan, seen }: DrillRow): DrillSummary {
   };
 }
 
+/** @param isCensored whether a run's value is only a lower bound */
 function metricSummaryOf(
   seen: readonly Seen[],
-  of: Reader<number>,
-  isOpen: Reader<boolean> | undefined,
+  read: Reader<number>,
+  isCensored: Reader<boolean> | undefined,
 ): MetricSummary | undefined {
-  const impacts = seen.map(({ impact }) => impact).filter((impact) => of(impact) !== undefined);
-  const values = impacts.map((impact) => of(impact)!);
+  const impacts = seen.map(({ impact }) => impact).filter((impact) => read(impact) !== undefined);
+  const values = impacts.map((impact) => read(impact)!);
   if (values.length === 0) return undefined;
-  const open = impacts.filter((impact) => isOpen?.(impact));
-  const bound = { ciLow: Number.NaN, ciHigh: Number.NaN, isLowerBound: true, unfinished: open.length } as const;
+  const censored = impacts.filter((impact) => isCensored?.(impact));
+  const bound = { ciLow: Number.NaN, ciHigh: Number.NaN, isLowerBound: true, unfinished: censored.length } as const;
   return {
     ...confidenceInterval(values),
-    ...(open.length > 0 && { ...bound, ...(open.every(({ isThin }) => isThin) && { isThin: true }) }),
+    ...(censored.length > 0 && { ...bound, ...(censored.every(({ isThin }) => isThin) && { isThin: true }) }),
     median: median(values),
     least: Math.min(...values),
     most: Math.max(...values),
@@ -152,8 +154,8 @@ export function latencyText(metric: MetricSummary | undefined): string {
   return metric === undefined ? '-' : durationText(metric.median * 1000);
 }
 
-/** Whether the median is a lower bound. Runs that never end are the longest, while those with too few writes may be any. */
-export function isMostlyOpen({ withoutWritesSec: metric }: DrillSummary): boolean {
+/** Of the time without writes. Outages that never end rank last, while a run with too few writes may rank anywhere. */
+export function isMedianLowerBound({ withoutWritesSec: metric }: DrillSummary): boolean {
   return metric !== undefined && (metric.isThin === true || 2 * (metric.unfinished ?? 0) >= metric.n);
 }
 
@@ -161,7 +163,7 @@ export function outageText(row: DrillSummary): string {
   const metric = row.withoutWritesSec;
   if (!metric?.isLowerBound) return secondsText(metric);
   if (metric.most === 0) return 'unknown';
-  return isMostlyOpen(row)
+  return isMedianLowerBound(row)
     ? `over ${secondsText(metric)}`
     : `${secondsDigits(metric.median)} s (>${secondsDigits(metric.most)})`;
 }
@@ -185,12 +187,12 @@ export function recoveryText(row: DrillSummary): string {
 }
 
 /** A p99 that grows by less than this share, or by less than this many ms, counts as unchanged. */
-const NOTICED = { share: 0.25, ms: 2 } as const;
+const NOTICEABLE = { share: 0.25, ms: 2 } as const;
 
 /** Whether requests take noticeably longer in most runs. */
 export function isSlower({ p99BeforeMs, p99DuringMs }: DrillSummary): boolean {
   if (p99BeforeMs === undefined || p99DuringMs === undefined) return false;
-  return p99DuringMs.median - p99BeforeMs.median > Math.max(NOTICED.ms, NOTICED.share * p99BeforeMs.median);
+  return p99DuringMs.median - p99BeforeMs.median > Math.max(NOTICEABLE.ms, NOTICEABLE.share * p99BeforeMs.median);
 }
 
 function withWorst(metric: MetricSummary | undefined, text: (value: number) => string, unit: string): string {
@@ -200,7 +202,7 @@ function withWorst(metric: MetricSummary | undefined, text: (value: number) => s
 }
 
 export function drillCsv(rows: readonly DrillSummary[]): string {
-  const figures = [
+  const metrics = [
     ['without_writes', 's', 'withoutWritesSec'],
     ['failed_requests', 'count', 'failedRequests'],
     ['p99_before', 'ms', 'p99BeforeMs'],
@@ -214,7 +216,7 @@ export function drillCsv(rows: readonly DrillSummary[]): string {
     ['late_events', 'count', 'lateEvents'],
   ] as const;
   const all = rows.flatMap((row) =>
-    figures.flatMap(([metric, unit, key]) => {
+    metrics.flatMap(([metric, unit, key]) => {
       const found: MetricSummary | undefined = row[key];
       return found === undefined ? [] : [{ row, metric, unit, found }];
     }),
