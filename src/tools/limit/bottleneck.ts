@@ -33,13 +33,13 @@ export interface Bottleneck {
   readonly tried: readonly Relief[];
 }
 
-/** Margins that differ by less than this factor count as equal. */
-const CLEARLY = 1.1;
+/** A strain is the ratio of a metric to its assertion's threshold. Strains within this factor count as equal. */
+const CLEAR_FACTOR = 1.1;
 /** Replications that no search uses: a few, and more if those do not tell. */
 const FRESH = [firstReplications(3, 1000), firstReplications(5, 1003)];
 
 /**
- * Finds what gives way, by relieving one resource at a time in the worst replication. Just beyond a limit, a little help of any kind may
+ * Finds the bottleneck by relieving one resource at a time in the worst replication. Just beyond a limit, a little help of any kind may
  * do, and so may luck. So the relief that helps most counts, and it has to hold on fresh seeds.
  *
  * A resource that the failing run shows to be used up is tried first, and spares the runs for the others.
@@ -57,7 +57,7 @@ export async function findBottleneck(
   const strain = (trial: VariantResult): number => strainOf(trial, (i) => failing.readings[i]!.finding !== undefined);
   const screen = (choices: readonly (readonly Relief[])[]) =>
     trials.run(choices.map(setWith), [failing.worst.replication]);
-  const unrelieved: number[] = [];
+  const unrelievedStrains: number[] = [];
   const strains = ({ set, runs }: VariantResult): number[] => runs.map((run) => strain(trials.trialOf(set, [run])));
 
   /** All fresh runs have to pass. Unless the resource was seen to be used up, they also have to do clearly better than without it. */
@@ -68,27 +68,30 @@ export async function findBottleneck(
       relieved = trials.trialOf(relieved.set, [...relieved.runs, ...more!.runs]);
       if (!relieved.passes) return undefined;
       if (reliefs.every(({ isUsedUp }) => isUsedUp)) return { reliefs, relieved, tried };
-      if (unrelieved.length < relieved.runs.length)
-        unrelieved.push(...strains((await trials.run([failing.set], replications, 'whole'))[0]!));
+      if (unrelievedStrains.length < relieved.runs.length)
+        unrelievedStrains.push(...strains((await trials.run([failing.set], replications, 'whole'))[0]!));
       const after = strains(relieved);
-      const before = unrelieved.slice(0, after.length);
+      const before = unrelievedStrains.slice(0, after.length);
       const isSignificant = confidenceInterval(before.map((each, i) => each - after[i]!)).ciLow > 0;
-      if (isSignificant && mean(before) > CLEARLY * mean(after)) return { reliefs, relieved, tried };
+      if (isSignificant && mean(before) > CLEAR_FACTOR * mean(after)) return { reliefs, relieved, tried };
     }
     return undefined;
   };
 
   for (const group of [tried.filter(({ isUsedUp }) => isUsedUp), tried.filter(({ isUsedUp }) => !isUsedUp)]) {
     const screened = await screen(group.map((relief) => [relief]));
-    let helping = group.flatMap((relief, i) => (screened[i]!.passes ? { relief, left: strain(screened[i]!) } : []));
+    let helping = group.flatMap((relief, i) =>
+      screened[i]!.passes ? { relief, remainingStrain: strain(screened[i]!) } : [],
+    );
     while (helping.length > 0) {
-      const least = Math.min(...helping.map(({ left }) => left));
-      const best = helping.find(({ left }) => left <= CLEARLY * least)!;
+      const least = Math.min(...helping.map(({ remainingStrain }) => remainingStrain));
+      const best = helping.find(({ remainingStrain }) => remainingStrain <= CLEAR_FACTOR * least)!;
       helping = helping.filter((each) => each !== best);
       const found = await confirm([best.relief]);
       if (found !== undefined) return found;
     }
   }
+  // No single relief is enough, so try them together.
   const isEnough = async (some: readonly Relief[]): Promise<boolean> =>
     some.length > 1 && (await screen([some]))[0]!.passes;
   const all = tried.filter(({ resource }) => !resource.mayHarm);
@@ -96,10 +99,10 @@ export async function findBottleneck(
   return together ?? { reliefs: [], relieved: undefined, tried };
 }
 
-function reliefsFor(of: Adjustable, { worst }: VariantResult): readonly Relief[] {
+function reliefsFor(adjustable: Adjustable, { worst }: VariantResult): readonly Relief[] {
   const metrics = { ...worst.untilStopped, ...worst.metrics };
-  const hasFaults = of.scenario.faults.length > 0 || Object.keys(metrics).some(isOfDrill);
-  const isFull = startsOverQuota(of.scenario) || labelValues(metrics, 'cause').includes('no-space');
+  const hasFaults = adjustable.scenario.faults.length > 0 || Object.keys(metrics).some(isOfDrill);
+  const isFull = startsOverQuota(adjustable.scenario) || labelValues(metrics, 'cause').includes('no-space');
   // A timeout does not say which resource is used up.
   const refusals = [ETCD_ERRORS.noSpace.text, ETCD_ERRORS.requestTooLarge.text];
   const signs: Signs = {
@@ -112,7 +115,7 @@ function reliefsFor(of: Adjustable, { worst }: VariantResult): readonly Relief[]
   };
   return RESOURCES.filter((resource) => hasFaults || resource !== shorterTimeouts).flatMap((resource) => {
     const isUsedUp = resource.isUsedUp?.(signs) ?? false;
-    const relief = resource.relief?.(of) ?? (isUsedUp ? resource.steps?.(of).at(-1) : undefined);
+    const relief = resource.relief?.(adjustable) ?? (isUsedUp ? resource.steps?.(adjustable).at(-1) : undefined);
     return relief && changesSomething(relief) ? { ...relief, resource, isUsedUp } : [];
   });
 }

@@ -8,7 +8,7 @@ import { durationText } from '../../words/duration.js';
 import { listed } from '../../words/list.js';
 import { countText, roughSize } from '../../words/number.js';
 
-/** The most that any cluster in measurements/ had, except for the RTT of a start. */
+/** The most that any cluster in measurements/ had, except for RTTs during start-up: see `measuredStartDelayUs`. */
 const MEASURED = { nodes: 100, podsPerSec: 2, databaseBytes: 520e6, rttUs: 100_000 };
 
 /**
@@ -28,7 +28,7 @@ export function isCovered(scenario: ResolvedScenario, run: Replication): boolean
   return (kubernetesOf(scenario)?.nodes ?? 0) <= COVERED.nodes && callsPerSec <= COVERED.callsPerSec;
 }
 
-/** What the answer rests on besides runs, as sentences. @param resources the names of the bottlenecks */
+/** The assumptions and extrapolations behind a limit, as sentences. @param resources the names of the bottlenecks */
 export function caveatsOf(scenario: ResolvedScenario, run: Replication, resources: readonly string[]): string[] {
   const beyond = beyondMeasured(scenario, run);
   const { nodes = 0, podsPerSec = 0, podListsPerSec = 0 } = kubernetesOf(scenario) ?? {};

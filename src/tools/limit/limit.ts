@@ -13,7 +13,7 @@ export interface TriedValue extends Tried, VariantResult {
 export interface Limit {
   readonly scenario: string;
   readonly range: SearchRange;
-  /** In which results give the setting's values: `ms`, and how many µs that is. */
+  /** The unit in which the setting's values are reported: a name such as `ms`, and its size in base units such as µs. */
   readonly unit: { readonly name: string; readonly size: number };
   readonly replications: number;
   /** Ascending. */
@@ -34,15 +34,17 @@ export function checkedOf(tried: readonly TriedValue[]): readonly TriedValue[] {
   return tried.filter(({ unchecked }) => unchecked === undefined);
 }
 
-/** The two values that are the answer. If the outcome never changes, one is undefined, and the other is the last value on its side. */
+/** The passing and the failing value around the limit. If all pass, only the highest is set; if all fail, only the lowest. */
 export function endsOf({ tried, range }: Pick<Limit, 'tried' | 'range'>): {
   readonly passes: TriedValue | undefined;
   readonly fails: TriedValue | undefined;
 } {
   const checked = checkedOf(tried);
   const [first] = checked;
-  const always = first?.passes ? { passes: checked.at(-1), fails: undefined } : { passes: undefined, fails: first };
-  return mainBracket(checked, range.own) ?? always;
+  const withoutBracket = first?.passes
+    ? { passes: checked.at(-1), fails: undefined }
+    : { passes: undefined, fails: first };
+  return mainBracket(checked, range.own) ?? withoutBracket;
 }
 
 interface Headroom {
@@ -60,11 +62,13 @@ export function headroomOf(limit: Limit): Headroom | undefined {
   if (!own?.value || own.unchecked !== undefined || passes === undefined) return undefined;
   const sign = fails === undefined ? harderDirection(limit) : isMaximum({ passes, fails }) ? 1 : -1;
   const ahead = (sign > 0 ? tried : tried.toReversed()).filter(({ value }) => sign * (value - own.value) >= 0);
-  const stop = ahead.findIndex((each) => !each.passes || !each.isCovered);
-  const to = own.passes ? (stop < 0 ? ahead.at(-1) : ahead[stop - 1]) : fails && passes;
+  const firstBlocked = ahead.findIndex((each) => !each.passes || !each.isCovered);
+  const farthestPassing = firstBlocked < 0 ? ahead.at(-1) : ahead[firstBlocked - 1];
+  const to = own.passes ? farthestPassing : fails && passes;
   if (sign === 0 || !to?.value) return undefined;
   const factor = sign > 0 ? to.value / own.value : own.value / to.value;
-  return own.passes === factor >= 1 ? { factor, to, isLimit: fails !== undefined && to === passes } : undefined;
+  const hasRoom = factor >= 1;
+  return own.passes === hasRoom ? { factor, to, isLimit: fails !== undefined && to === passes } : undefined;
 }
 
 /** Where all values pass: 1 if higher ones come nearer to failing, -1 if lower ones do, and 0 if that does not show. */

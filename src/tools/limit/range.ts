@@ -28,7 +28,7 @@ interface RangeParts {
 }
 
 /** The first scan has steps of at most this factor, if that takes no more than `STEPS.most` of them. */
-const FACTOR = 3;
+const MAX_STEP_FACTOR = 3;
 const STEPS = { least: 4, most: 10 };
 /** Absolute precision as a fraction of the range, since a relative one is useless near 0. */
 const FINEST = 1e-3;
@@ -58,14 +58,16 @@ export class SearchRange {
   /** The values of the first scan, ascending: both ends, the scenario's own value, and even steps. */
   grid(): readonly Point[] {
     const { low, high, own } = this;
-    const wanted = this.isLogarithmic ? Math.ceil(log(high.value / low.value) / log(FACTOR)) : 0;
+    const wanted = this.isLogarithmic ? Math.ceil(log(high.value / low.value) / log(MAX_STEP_FACTOR)) : 0;
     const steps = Math.min(STEPS.most, Math.max(STEPS.least, wanted));
     const inner = Array.from({ length: steps - 1 }, (_, i) => {
-      const [before, value] = [i, i + 1].map((step) => this.at(low, high, step / steps)) as [number, number];
-      return { point: this.rounded(value, value - before), near: (value - before) / 3 };
+      const [before, value] = [i, i + 1].map((step) => this.interpolate(low, high, step / steps)) as [number, number];
+      return { point: this.rounded(value, value - before), minDistance: (value - before) / 3 };
     });
-    const others = inner.filter(({ point, near }) => own === undefined || Math.abs(point.value - own.value) > near);
-    const inside = [...others.map(({ point }) => point), ...(own ? [own] : [])].filter(
+    const apartFromOwn = inner.filter(
+      ({ point, minDistance }) => own === undefined || Math.abs(point.value - own.value) > minDistance,
+    );
+    const inside = [...apartFromOwn.map(({ point }) => point), ...(own ? [own] : [])].filter(
       ({ value }) => value > low.value && value < high.value,
     );
     const distinct = new Map([low, ...inside, high].map((point) => [point.value, point]));
@@ -73,7 +75,7 @@ export class SearchRange {
   }
 
   /**
-   * A round value between two others: near their middle, or beside the expected limit, so that at most one more closes the bracket.
+   * A round value between two others: near their middle, or beside the expected limit, so that one more value can reach `precision`.
    *
    * @returns undefined if they are as close as `precision` asks, or can be
    */
@@ -81,7 +83,7 @@ export class SearchRange {
     const gap = upper.value - lower.value;
     if (gap <= precision * lower.value * (1 + 1e-9)) return undefined;
     if (lower.value === 0 && gap <= FINEST * this.high.value) return undefined;
-    const candidates = [this.rounded(this.at(lower, upper, 0.5), gap)];
+    const candidates = [this.rounded(this.interpolate(lower, upper, 0.5), gap)];
     if (expected !== undefined && expected > 0) {
       // On the side of the farther end. A third of the precision leaves room for rounding, and for an error in the trend.
       const step = (expected * precision) / 3;
@@ -96,9 +98,9 @@ export class SearchRange {
     return 2 * value < this.high.value && value > 0 ? this.rounded(2 * value, value) : this.high;
   }
 
-  private at(from: Point, to: Point, place: number): number {
-    if (this.isLogarithmic) return from.value * exp(place * log(to.value / from.value));
-    return from.value + place * (to.value - from.value);
+  private interpolate(from: Point, to: Point, fraction: number): number {
+    if (this.isLogarithmic) return from.value * exp(fraction * log(to.value / from.value));
+    return from.value + fraction * (to.value - from.value);
   }
 
   /** @param gap to its neighbours, which decides how many digits it needs */

@@ -11,24 +11,24 @@ import { isStopped, type VariantResult } from './trials.js';
 import { metricText, outcomeText, pointText, quantityText, readingText, settingName, thresholdText } from './words.js';
 
 /** Far beyond a limit, a metric is so large that the threshold would lie on the axis. The chart ends at this multiple of it. */
-const HIGHEST = 4;
+const Y_MAX_FACTOR = 4;
 
-/** The assertion that decides, along the setting, with its threshold. Undefined if there is no curve. */
+/** Plots the metric of the first failing assertion against the setting, with its threshold. Undefined with under two points. */
 export function limitFigure(limit: Limit): FigureSpec | undefined {
-  const { range, unit: along } = limit;
+  const { range, unit: settingUnit } = limit;
   const tried = checkedOf(limit.tried);
-  const deciding = Math.max(0, endsOf(limit).fails?.readings.findIndex(({ finding }) => finding) ?? 0);
-  const measured = tried.filter(({ readings }) => readings[deciding]!.worst !== undefined);
+  const assertionIndex = Math.max(0, endsOf(limit).fails?.readings.findIndex(({ finding }) => finding) ?? 0);
+  const measured = tried.filter(({ readings }) => readings[assertionIndex]!.worst !== undefined);
   if (measured.length < 2) return undefined;
-  const reading = measured[0]!.readings[deciding]!;
+  const reading = measured[0]!.readings[assertionIndex]!;
   const { threshold = 0, unit } = reading;
-  const top = threshold > 0 ? HIGHEST * threshold : Number.POSITIVE_INFINITY;
-  const worstOf = ({ readings }: VariantResult): number => readings[deciding]!.worst!;
-  const yUnit = readableUnit(unit, Math.min(top, Math.max(threshold, ...measured.map(worstOf))));
-  const xUnit = readableUnit(along.name, measured.at(-1)!.value / along.size);
+  const yMax = threshold > 0 ? Y_MAX_FACTOR * threshold : Number.POSITIVE_INFINITY;
+  const worstOf = ({ readings }: VariantResult): number => readings[assertionIndex]!.worst!;
+  const yUnit = readableUnit(unit, Math.min(yMax, Math.max(threshold, ...measured.map(worstOf))));
+  const xUnit = readableUnit(settingUnit.name, measured.at(-1)!.value / settingUnit.size);
   const pointsOf = (some: typeof tried): FigureSeries['points'] =>
-    some.map((each) => [each.value / along.size / xUnit.size, Math.min(top, worstOf(each)) / yUnit.size]);
-  const cut = measured.some((each) => worstOf(each) > top) ? `, cut off at ${amountText(top, unit)}` : '';
+    some.map((each) => [each.value / settingUnit.size / xUnit.size, Math.min(yMax, worstOf(each)) / yUnit.size]);
+  const cut = measured.some((each) => worstOf(each) > yMax) ? `, cut off at ${amountText(yMax, unit)}` : '';
   return {
     title: capital(metricText(reading)),
     xLabel: quantityText(range),

@@ -26,7 +26,7 @@ export interface Search {
 }
 
 /**
- * Scans the range in coarse steps, and narrows a bracket where the outcome changes. The scan goes on behind a bracket, so that a second
+ * Scans the range in coarse steps, and narrows a bracket where the outcome changes. The scan continues past a bracket, so that a second
  * change is found too.
  *
  * @param tried ascending
@@ -39,10 +39,11 @@ export function nextPoint(search: Search, tried: readonly Tried[]): Point | unde
     if (inside !== undefined) return inside;
   }
   const last = tried.at(-1);
-  const above = range.grid().find(({ value }) => last === undefined || value > last.value);
-  const [failing] = tried.slice(tried.findLastIndex(({ passes }) => passes) + 1);
-  if (above === undefined || !isLoad || failing === undefined || failing === tried[0]) return above;
-  return last!.value < ENOUGH * failing.value ? range.twice(failing) : undefined;
+  const nextOnGrid = range.grid().find(({ value }) => last === undefined || value > last.value);
+  const [failingFrom] = tried.slice(tried.findLastIndex(({ passes }) => passes) + 1);
+  if (nextOnGrid === undefined || !isLoad || failingFrom === undefined || failingFrom === tried[0]) return nextOnGrid;
+  // A load that has begun to fail is tried at most once more, at twice that value.
+  return last!.value < OVERLOAD_FACTOR * failingFrom.value ? range.twice(failingFrom) : undefined;
 }
 
 /**
@@ -50,6 +51,7 @@ export function nextPoint(search: Search, tried: readonly Tried[]): Point | unde
  * full quota or a saturated queue gives no warning, and bisection finds those sooner.
  */
 function expectedLimit({ passes, fails }: Bracket, tried: readonly Tried[]): number | undefined {
+  // The neighbour of `passes` on the side away from `fails`.
   const before = tried[2 * tried.indexOf(passes) - tried.indexOf(fails)];
   // A metric that hits its threshold exactly moves in steps, as counts do.
   if (!before?.passes || passes.strain === 1 || fails.strain === 1) return undefined;
@@ -80,7 +82,7 @@ const TREND_TOLERANCE = 0.2;
 /** Maximum number of brackets to bisect, since a noisy outcome flips repeatedly. */
 const MAX_BRACKETS = 3;
 /** A load that fails at this multiple of its first failing value is taken to fail from there on. */
-const ENOUGH = 1.4;
+const OVERLOAD_FACTOR = 1.4;
 
 /** @param tried ascending */
 export function bracketsOf<Of extends Tried>(tried: readonly Of[]): readonly Bracket<Of>[] {
