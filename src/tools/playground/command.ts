@@ -8,7 +8,7 @@ import { onInterrupt } from '../../cli/session.js';
 import { writeWhole } from '../../cli/whole-file.js';
 import type { Listening } from './server.js';
 
-const USUAL: Listening = { host: '127.0.0.1', port: 8379 };
+const DEFAULTS: Listening = { host: '127.0.0.1', port: 8379 };
 
 const EXAMPLES = `
 Examples:
@@ -28,10 +28,10 @@ export const playgroundCommand = () =>
     .addOption(new Option('--serve', 'serves it over HTTP, until you press Ctrl-C').conflicts('out'))
     .option(
       '--host <address>',
-      `with --serve: an IP address of this computer, or 0.0.0.0 for all of them (default: ${USUAL.host}, which only this computer can reach)`,
+      `with --serve: an IP address of this computer, or 0.0.0.0 for all of them (default: ${DEFAULTS.host}, which only this computer can reach)`,
       hostAddress,
     )
-    .option('--port <number>', `with --serve: the port, or 0 for any free one (default: ${USUAL.port})`, portNumber)
+    .option('--port <number>', `with --serve: the port, or 0 for any free one (default: ${DEFAULTS.port})`, portNumber)
     .addHelpText('after', EXAMPLES)
     .action(async ({ out, open = false, serve = false, host, port }) => {
       requireBeside('--host', host !== undefined, '--serve', serve);
@@ -39,7 +39,7 @@ export const playgroundCommand = () =>
       await checkOutFile('--out', out);
       const page = await builtPage();
       if (serve) {
-        await serveUntilInterrupted(page, { host: host ?? USUAL.host, port: port ?? USUAL.port }, open);
+        await serveUntilInterrupted(page, { host: host ?? DEFAULTS.host, port: port ?? DEFAULTS.port }, open);
         return;
       }
       if (out !== undefined) await writeWhole(out, page);
@@ -49,7 +49,7 @@ export const playgroundCommand = () =>
     });
 
 function hostAddress(text: string): string {
-  if (text === 'localhost') return USUAL.host;
+  if (text === 'localhost') return DEFAULTS.host;
   if (isIP(text) !== 0) return text;
   throw new InvalidArgumentError(
     'Expected an IP address of this computer, such as 127.0.0.1, or 0.0.0.0 for all of them.',
@@ -82,10 +82,10 @@ async function serveUntilInterrupted(page: string, listening: Listening, opens: 
 /** Where there is no browser, the path or address that was printed has to do. */
 async function openInBrowser(place: string): Promise<void> {
   const { default: open } = await import('open');
-  const regret = (): void => printStderr('no browser was found; open it yourself');
+  const reportNoBrowser = (): void => printStderr('no browser was found; open it yourself');
   try {
-    (await open(place)).on('error', regret);
+    (await open(place)).on('error', reportNoBrowser);
   } catch {
-    regret();
+    reportNoBrowser();
   }
 }

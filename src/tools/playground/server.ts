@@ -49,22 +49,24 @@ const PATHS: ReadonlySet<string> = new Set(['/', '/index.html']);
 
 function answerWith(page: string): RequestListener {
   const plain = Buffer.from(page);
-  // A whole class asks at once, often over one access point.
-  const packed = gzipSync(plain);
+  // In a classroom, everybody loads the page at once, often over one access point.
+  const gzipped = gzipSync(plain);
   const etag = `W/"${createHash('sha256').update(plain).digest('base64url')}"`;
   return ({ method, url = '', headers }, response) => {
-    const text = { 'content-type': 'text/plain; charset=utf-8' };
-    const kept = { etag, 'cache-control': 'no-cache', vary: 'accept-encoding' };
+    const textHeaders = { 'content-type': 'text/plain; charset=utf-8' };
+    const cacheHeaders = { etag, 'cache-control': 'no-cache', vary: 'accept-encoding' };
     if (method !== 'GET' && method !== 'HEAD') {
-      response.writeHead(405, { ...text, allow: 'GET, HEAD' }).end('The playground is read-only.\n');
+      response.writeHead(405, { ...textHeaders, allow: 'GET, HEAD' }).end('The playground is read-only.\n');
     } else if (!PATHS.has(url.replace(/\?.*/, ''))) {
-      response.writeHead(404, text).end('Not found. The playground is at /.\n');
-    } else if (headers['if-none-match'] === etag) response.writeHead(304, kept).end();
+      response.writeHead(404, textHeaders).end('Not found. The playground is at /.\n');
+    } else if (headers['if-none-match'] === etag) response.writeHead(304, cacheHeaders).end();
     else {
-      const isPacked = /\bgzip\b(?!\s*;\s*q=0(\.0*)?\s*(,|$))/.test(String(headers['accept-encoding']));
-      const body = isPacked ? packed : plain;
-      const own = { 'content-type': 'text/html; charset=utf-8', 'content-length': body.length };
-      response.writeHead(200, { ...kept, ...own, ...(isPacked && { 'content-encoding': 'gzip' }) }).end(body);
+      const acceptsGzip = /\bgzip\b(?!\s*;\s*q=0(\.0*)?\s*(,|$))/.test(String(headers['accept-encoding']));
+      const body = acceptsGzip ? gzipped : plain;
+      const contentHeaders = { 'content-type': 'text/html; charset=utf-8', 'content-length': body.length };
+      response
+        .writeHead(200, { ...cacheHeaders, ...contentHeaders, ...(acceptsGzip && { 'content-encoding': 'gzip' }) })
+        .end(body);
     }
   };
 }
