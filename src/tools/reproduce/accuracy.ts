@@ -8,7 +8,8 @@ import { questionTable } from './predictions.js';
 import { newestFirst, startUpTable } from './start-up.js';
 
 /**
- * What the docs and the playground say about accuracy.
+ * The accuracy tables of the docs and the playground. A row compares a measured value with the simulated one. Its role
+ * says whether it served for calibration, was held out for validation, or is analytic.
  *
  * @param folder with the stored results of all suites
  */

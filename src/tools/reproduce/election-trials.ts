@@ -77,19 +77,20 @@ export class ElectionTrials {
   }
 
   run(count: number): ElectionSample[] {
-    return Array.from({ length: count }, () => this.next());
+    return Array.from({ length: count }, () => this.runElection());
   }
 
-  private next(): ElectionSample {
+  private runElection(): ElectionSample {
     const { simulator, conditions } = this;
     for (const candidate of this.candidates) candidate?.program.kill();
     this.leader = undefined;
     const withLeader = conditions.start === 'heartbeat';
     const term = withLeader ? 1 : 0;
     this.candidates = this.logLengths().map((length, i) =>
-      i < conditions.down ? undefined : this.candidate(i, term, length),
+      i < conditions.down ? undefined : this.startCandidate(i, term, length),
     );
-    const startUs = simulator.nowUs + (withLeader ? this.lastHeartbeat() : 0);
+    const startUs = simulator.nowUs + (withLeader ? this.sendLastHeartbeat() : 0);
+    // `leadershipChanged` stops the simulator once all running members know the new leader.
     simulator.run(simulator.nowUs + TIMEOUT_US);
     return {
       electedMs: (this.electedUs - startUs) / 1000,
@@ -99,7 +100,7 @@ export class ElectionTrials {
   }
 
   /** Sends the leader's last heartbeat. @returns how long after it the leader crashes, µs */
-  private lastHeartbeat(): number {
+  private sendLastHeartbeat(): number {
     const { heartbeatIntervalUs } = this.scenario.cluster.members[0]!.raft;
     for (let to = 2; to <= this.machines.length; to++) {
       this.send(newMessage('MsgHeartbeat', LEADER, to as MemberId, 1));
@@ -116,7 +117,7 @@ export class ElectionTrials {
     return [lengths.pop()!, ...draws.shuffled(lengths)];
   }
 
-  private candidate(i: number, term: number, logLength: number): Candidate {
+  private startCandidate(i: number, term: number, logLength: number): Candidate {
     const { simulator, metrics } = this;
     const config = this.scenario.cluster.members[i]!;
     const { cpu, disk } = this.machines[i]!;

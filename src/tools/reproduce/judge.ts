@@ -4,9 +4,12 @@ import { expectedOf } from './known-misses.js';
 import { exactly } from './results.js';
 import type { Measurement } from './suite.js';
 
-/** A ratio that is closer to "no effect" than this shows none, since no measurement here repeats that well. */
+/** The effect is a measured value's distance from `noEffect`, which is 1 for a ratio. Up to this size, it is noise. */
 const MIN_EFFECT = 0.05;
-/** How far a known miss may move beyond its expected value, as a share of the measured effect. Other replications move it too. */
+/**
+ * A known miss is a documented disagreement, with an expected simulated value. Since that varies with the replications,
+ * it may get worse by this share of the effect.
+ */
 const DRIFT = 0.05;
 
 /** Compares a measurement with its simulated value. */
@@ -46,6 +49,6 @@ function isNoWorse(
   { expected, mean }: { expected: number; mean: number },
 ): boolean {
   // Expected values have three digits. That matters where the measured value is 0, and nothing may drift.
-  const off = (Number(mean.toPrecision(3)) - measured) * Math.sign(expected - measured);
-  return off >= 0 && off <= Math.abs(expected - measured) + DRIFT * Math.abs(measured - noEffect);
+  const deviation = (Number(mean.toPrecision(3)) - measured) * Math.sign(expected - measured);
+  return deviation >= 0 && deviation <= Math.abs(expected - measured) + DRIFT * Math.abs(measured - noEffect);
 }

@@ -7,7 +7,7 @@ import { RAW_MEASUREMENTS } from './measurements.js';
 
 /* The scores of trials that were predicted first, or held out. They are read, never computed again, so no correction of the model improves them. */
 
-/** What a side does not have is null. */
+/** One metric of a trial. A value that was not measured, or not simulated, is null. */
 type Scored = Pick<MetricVerdict, 'metric' | 'outcome'> & Record<'measured' | 'simulated', number | null>;
 
 /** One record of measurements/predictions/. */
@@ -61,7 +61,7 @@ export function scoredPredictions(): readonly Prediction[] {
     .filter(({ score }) => score !== undefined);
 }
 
-/** A share of the measured value; 1 if that is 0, or if a side has none. */
+/** The relative error; 1 if the measured value is 0, or if either value is missing. */
 function errorOf({ measured, simulated }: Scored): number {
   return !measured || simulated === null ? 1 : Math.abs(simulated / measured - 1);
 }

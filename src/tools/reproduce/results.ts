@@ -14,7 +14,7 @@ export class Results {
   private readonly samples = new Map<Runs, { readonly cell: Cell; readonly sample: RunMetrics }[]>();
   /** All cells of a sweep, as far as whole clusters ran. */
   readonly cells = new Map<Runs, readonly CellResult[]>();
-  /** The runs that the last row came from. */
+  /** The runs that `values` read last. The runner uses this to link a row of the report to a run. */
   asked: { readonly runs: Runs; readonly cell: Cell } | undefined;
 
   add(runs: Runs, cell: Cell, sample: RunMetrics): void {
@@ -77,10 +77,10 @@ export const shareOfRuns = (runs: Runs, metric: Metric, holds: (value: number) =
 
 /** The ratio of two cells' means, as a sweep gives it. */
 export const pairedRatio =
-  (runs: Runs, metric: Metric, over: Cell, under: Cell): Estimate =>
+  (runs: Runs, metric: Metric, numerator: Cell, denominator: Cell): Estimate =>
   (results) => {
-    const below = results.values(runs, metric, under);
-    const above = results.values(runs, metric, over);
+    const below = results.values(runs, metric, denominator);
+    const above = results.values(runs, metric, numerator);
     const { ciLow = Number.NaN, ciHigh = Number.NaN } = ratioOfMeans(above.map((value, i) => [value, below[i]!])) ?? {};
     return { mean: mean(above) / mean(below), ciLow, ciHigh, n: above.length };
   };

@@ -69,7 +69,7 @@ export function startUpCells(times: StartUpTimes): readonly string[] {
   return [...seconds(times.roundRobin), ...seconds(times.pickLeader), measured!, simulated!];
 }
 
-const [FIRST, COLUMN, INTERVAL, GAP] = [13, 10, 11, ' '];
+const [FIRST_WIDTH, COLUMN_WIDTH, INTERVAL_WIDTH, GAP] = [13, 10, 11, ' '];
 
 function intervalText({ speedup }: StartUpTimes): string {
   return speedup && !Number.isNaN(speedup.ciLow) ? `${speedup.ciLow.toFixed(2)}–${speedup.ciHigh.toFixed(2)}` : '-';
@@ -78,19 +78,23 @@ function intervalText({ speedup }: StartUpTimes): string {
 /** The times of all releases in one table. Ends without a newline. */
 export function startUpText(tables: readonly StartUpTable[], color: Colors): string {
   const line = (first: string, cells: readonly string[], last = ''): string => {
-    const columns = cells.map((cell, i) => (i % 2 === 0 ? GAP : '') + cell.padStart(COLUMN));
-    return `${first.padStart(FIRST)}${columns.join('')}  ${last}`.trimEnd();
+    const columns = cells.map((cell, i) => (i % 2 === 0 ? GAP : '') + cell.padStart(COLUMN_WIDTH));
+    return `${first.padStart(FIRST_WIDTH)}${columns.join('')}  ${last}`.trimEnd();
   };
-  const groups = ['round robin', 'pick leader', 'times as fast'].map((name) => GAP + name.padStart(2 * COLUMN));
+  const groups = ['round robin', 'pick leader', 'times as fast'].map((name) => GAP + name.padStart(2 * COLUMN_WIDTH));
   return [
     color.bold('How long does a Kubernetes control plane take to start if each etcd member delays what it sends?'),
     '',
-    color.bold(' '.repeat(FIRST) + groups.join('')),
-    color.bold(line('one-way delay', [...SIDES, ...SIDES, ...SIDES], `${'95 % CI'.padEnd(INTERVAL)}role`)),
+    color.bold(' '.repeat(FIRST_WIDTH) + groups.join('')),
+    color.bold(line('one-way delay', [...SIDES, ...SIDES, ...SIDES], `${'95 % CI'.padEnd(INTERVAL_WIDTH)}role`)),
     ...tables.flatMap(({ release, source, times }) => [
       `${release} (${source})`,
       ...times.map((each) =>
-        line(`${each.delayMs} ms`, startUpCells(each), intervalText(each).padEnd(INTERVAL) + each.pickLeader.role),
+        line(
+          `${each.delayMs} ms`,
+          startUpCells(each),
+          intervalText(each).padEnd(INTERVAL_WIDTH) + each.pickLeader.role,
+        ),
       ),
     ]),
   ].join('\n');
@@ -138,8 +142,9 @@ export function heldOutText(tables: readonly StartUpTable[]): string {
   const errors = rows.filter(({ role }) => role === 'validation').map(({ error }) => Math.abs(error));
   if (errors.length === 0) return '';
   const releases = tables.filter(({ times }) => times.some(({ roundRobin }) => roundRobin.role === 'validation'));
-  const of = releases.length < tables.length ? ` of ${releases.map(({ release }) => release).join(' and ')}` : '';
-  return `${capital(countWord(errors.length))} of the measured times${of} were held out while the model was built, and it predicts them within ${percentText(Math.max(...errors))}.`;
+  const ofReleases =
+    releases.length < tables.length ? ` of ${releases.map(({ release }) => release).join(' and ')}` : '';
+  return `${capital(countWord(errors.length))} of the measured times${ofReleases} were held out while the model was built, and it predicts them within ${percentText(Math.max(...errors))}.`;
 }
 
 /** The conclusion, and how far it can be trusted. */

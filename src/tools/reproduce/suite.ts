@@ -18,14 +18,14 @@ interface Named {
 export interface Suite extends Named {
   /** All runs, in the order in which they are simulated. */
   readonly runs: readonly Runs[];
-  /** One per row. */
+  /** The values to compare, one per row of the table. Charts are in `plots`. */
   readonly figures: readonly Measurement[];
   /** Printed below the table of all rows. */
   readonly notes: readonly string[] | ((results: Results) => readonly string[]);
   /** What a report asks and answers if each of its suites has a question. */
   readonly question?: SweepQuestion;
   readonly startUp?: StartUp;
-  /** Figures by the names of their files. */
+  /** Charts by the names of their files. */
   readonly plots?: (results: Results) => Readonly<Record<string, FigureSpec | BarFigureSpec>>;
 }
 
@@ -77,9 +77,12 @@ export interface Measurement {
   readonly tolerance: Tolerance;
   /** The error is the difference itself instead of a share of the measured value: for shares, counts and distances. */
   readonly absolute?: boolean;
-  /** The value if what was varied made no difference: 1 for a ratio of two results. No row may miss over half of an effect. Default: 0. */
+  /**
+   * The value if what was varied made no difference: 1 for a ratio of two results. The tolerance is capped at half its
+   * distance from `measured`. Default: 0.
+   */
   readonly noEffect?: number;
-  /** One trial is a single draw, which may lie anywhere in the simulated range. So it may miss over half of an effect. */
+  /** One trial is a single draw, which may lie anywhere in the simulated range. So `noEffect` does not cap its tolerance. */
   readonly isOneTrial?: boolean;
   /** Default: `calibration`, as whenever there is any doubt. */
   readonly role?: Role;

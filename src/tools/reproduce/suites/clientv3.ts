@@ -11,16 +11,16 @@ import { average } from '../results.js';
 import type { RunMetrics, Runs } from '../runs.js';
 import type { Measurement, Suite } from '../suite.js';
 
-/** `trials` has their values, separated by blanks. */
+/** One metric in one situation. `client` and `server` are versions; `trials` has one value per trial, separated by spaces. */
 type Row = Readonly<Record<'situation' | 'client' | 'server' | 'metric' | 'trials', string>>;
 
 const situations = yamlData<readonly Readonly<Record<string, unknown>>[]>('clientv3/situations');
 
-/** Of nine leases. */
-const LEASES = 1.5;
+/** The accepted error in a count of leases, out of nine. */
+const LEASE_TOLERANCE = 1.5;
 const SLACK = { ratio: 0.1, count: 3, s: 1 } as const;
 /** A race decides how many of its 40 leases go, so the mean of a few trials says little. */
-const RACE = 'lease-leader-wakes';
+const RACY_SITUATION = 'lease-leader-wakes';
 
 function runsOf({ situation, client, server }: Row): Runs {
   const sections = Object.entries(situations().find(({ name }) => name === situation)!);
@@ -58,7 +58,7 @@ function callMetrics(calls: readonly Operation[], { faults }: ResolvedScenario, 
   const failed = calls.flatMap(({ outcome, ...call }) => (outcome.kind === 'error' ? { ...call, ...outcome } : []));
   const failures = (kind: string, atDeadline: boolean): number =>
     failed.filter(({ request, code }) => request.kind === kind && (code === 'DeadlineExceeded') === atDeadline).length;
-  const back = calls.find(
+  const firstAfterHealing = calls.find(
     ({ outcome, returnedUs }) =>
       returnedUs >= healedUs &&
       outcome.kind !== 'error' &&
@@ -71,23 +71,23 @@ function callMetrics(calls: readonly Operation[], { faults }: ResolvedScenario, 
     get_failed_deadline: failures('range', true),
     get_failed_other: failures('range', false),
     last_failure_s: Math.max(0, ...failed.map(({ invokedUs }) => invokedUs - injectionUs)) / 1e6,
-    back_s: ((back ?? calls.at(-1)!).returnedUs - healedUs) / 1e6,
+    back_s: ((firstAfterHealing ?? calls.at(-1)!).returnedUs - healedUs) / 1e6,
   };
 }
 
-function figureOf({ metric: name, trials, ...cell }: Row, runs: Runs): Measurement {
+function measurementOf({ metric: name, trials, ...cell }: Row, runs: Runs): Measurement {
   const values = trials.split(' ').map(Number);
   const unit = name.endsWith('_s') ? 's' : 'count';
   const common = { name, cell, unit, absolute: true };
-  if (isOfFamily(name, ...LEASE_COUNTS) && cell.situation !== RACE) {
-    return { ...common, measured: mean(values), simulated: average(runs, name), tolerance: LEASES };
+  if (isOfFamily(name, ...LEASE_COUNTS) && cell.situation !== RACY_SITUATION) {
+    return { ...common, measured: mean(values), simulated: average(runs, name), tolerance: LEASE_TOLERANCE };
   }
   const measured = median(values);
   const slack = Math.max(SLACK.ratio * measured, SLACK[unit]);
   return {
     ...common,
     measured,
-    // So small a value is the noise of the trials, and no effect of which half could be missed.
+    // So small a value is noise. This flag lifts the usual cap on the tolerance, which is half the measured value.
     isOneTrial: measured <= slack,
     simulated(results) {
       const all = results.values(runs, name);
@@ -106,9 +106,9 @@ export const clientv3: Suite = {
   name: 'clientv3',
   summary: "Go's clientv3 under faults: failed calls, lost leases and late watch events",
   runs: groups.map(({ runs }) => runs),
-  figures: groups.flatMap(({ own, runs }) => own.map((row) => figureOf(row, runs))),
+  figures: groups.flatMap(({ own, runs }) => own.map((row) => measurementOf(row, runs))),
   notes: [
-    `Of nine leases, the means are compared. Accepted: ${LEASES} leases.`,
+    `Of nine leases, the means are compared. Accepted: ${LEASE_TOLERANCE} leases.`,
     'Otherwise the medians are, and the interval is the p10 to p90 of the runs. Accepted: that interval, widened by 10 %, and by at least 3 or 1 s.',
     'measurements/README.md defines the metrics.',
   ],

@@ -7,11 +7,11 @@ import type { Measurement, Suite } from '../suite.js';
 const BALANCERS = { leader: TO_LEADER, 'round-robin': 'round-robin' };
 
 /** Puts and reads of 256 bytes with each member held to 0.3 core. Source: measurements of etcd 3.4.23. */
-const QUOTA = measurements<{ op: string; clients: number; target: string; opsPerSec: number; meanMs: number }>(
+const MEASURED = measurements<{ op: string; clients: number; target: string; opsPerSec: number; meanMs: number }>(
   'throughput-quota',
 );
 
-const quota = QUOTA.map((each) => {
+const cases = MEASURED.map((each) => {
   return { ...each, runs: closedLoop('reproduce/throughput-quota', each.op, each.clients, each.target) };
 });
 
@@ -34,15 +34,15 @@ const SEARCH: Runs = {
 };
 
 /** Throughput through the leader alone relative to round robin. It must be on the measured side of 1. */
-function leaderOverRotation(op: string, clients: number): Measurement {
-  const [leader, rotation] = quota.filter((each) => each.op === op && each.clients === clients);
-  const measured = leader!.opsPerSec / rotation!.opsPerSec;
+function leaderOverRoundRobin(op: string, clients: number): Measurement {
+  const [leader, roundRobin] = cases.filter((each) => each.op === op && each.clients === clients);
+  const measured = leader!.opsPerSec / roundRobin!.opsPerSec;
   return {
     name: 'leader alone, relative to round robin',
     cell: { [OPERATIONS]: op, [CLIENTS]: String(clients) },
     unit: 'ratio',
     measured,
-    simulated: (results) => results.mean(leader!.runs, 'throughput') / results.mean(rotation!.runs, 'throughput'),
+    simulated: (results) => results.mean(leader!.runs, 'throughput') / results.mean(roundRobin!.runs, 'throughput'),
     tolerance: Math.min(0.2, Math.abs(measured - 1) / measured),
     noEffect: 1,
   };
@@ -50,16 +50,16 @@ function leaderOverRotation(op: string, clients: number): Measurement {
 
 /** For each number of cores and each delay, the number of clients from which round robin is faster. */
 function crossings(results: Results): string[] {
-  const leads = (cell: Readonly<Record<string, string>>, clients: number): boolean => {
-    const [leader, rotation] = Object.values(BALANCERS).map((balancer) =>
+  const isLeaderFaster = (cell: Readonly<Record<string, string>>, clients: number): boolean => {
+    const [leader, roundRobin] = Object.values(BALANCERS).map((balancer) =>
       results.mean(SEARCH, 'throughput', { ...cell, [CLIENTS]: String(clients), [BALANCER]: balancer }),
     );
-    return leader! > rotation!;
+    return leader! > roundRobin!;
   };
   return GRID.cores.map((cores) => {
     const parts = GRID.delays.map((delay) => {
       const cell = { 'cluster.cpu.cores': cores, [DELAY]: delay };
-      const last = GRID.clients.findLastIndex((clients) => leads(cell, clients));
+      const last = GRID.clients.findLastIndex((clients) => isLeaderFaster(cell, clients));
       return `${delay.padStart(5)}: ${GRID.clients[last + 1] ?? `over ${GRID.clients[last]}`}`;
     });
     return `  ${cores.padStart(4)} cores per member, egress delay ${parts.join('   ')}`;
@@ -70,9 +70,9 @@ function crossings(results: Results): string[] {
 export const crossover: Suite = {
   name: 'crossover',
   summary: 'pick leader wins with few clients and loses with many: puts under a CPU quota, and where the lines cross',
-  runs: [...quota.map(({ runs }) => runs), SEARCH],
+  runs: [...cases.map(({ runs }) => runs), SEARCH],
   figures: [
-    ...quota.flatMap(({ op, target, clients, opsPerSec, meanMs, runs }): Measurement[] => {
+    ...cases.flatMap(({ op, target, clients, opsPerSec, meanMs, runs }): Measurement[] => {
       const cell = { [OPERATIONS]: op, [BALANCER]: target, [CLIENTS]: String(clients) };
       const common = { cell, tolerance: { factor: 1.3 } };
       return [
@@ -80,8 +80,8 @@ export const crossover: Suite = {
         { ...common, name: 'latency', unit: 'ms', measured: meanMs, simulated: average(runs, `${op}_latency_mean`) },
       ];
     }),
-    ...[8, 64, 256, 1000].map((clients) => leaderOverRotation('put', clients)),
-    ...[8, 256].map((clients) => leaderOverRotation('lget', clients)),
+    ...[8, 64, 256, 1000].map((clients) => leaderOverRoundRobin('put', clients)),
+    ...[8, 256].map((clients) => leaderOverRoundRobin('lget', clients)),
   ],
   notes: (results) => [
     'Accepted: a factor of 1.3 (sources: throughput-cpu-quota.csv, throughput-reads-cpu-quota.csv).',
@@ -95,7 +95,7 @@ export const crossover: Suite = {
       xUnit: '',
       yLabel: 'writes (1/s)',
       series: Object.keys(BALANCERS).flatMap((target) => {
-        const points = quota
+        const points = cases
           .filter((each) => each.op === 'put' && each.target === target)
           .map(({ clients, opsPerSec, runs }) => {
             return { x: clients, simulated: average(runs, 'throughput')(results), measured: opsPerSec };

@@ -6,8 +6,9 @@ import type { RunMetrics, Runs } from '../runs.js';
 import type { Measurement, Suite } from '../suite.js';
 import { verifiedRows } from './verify.js';
 
-/** One trial with a real control plane. Calls are the probe's updates and lists; its GETs are counted apart. */
+/** One trial with a real control plane. Calls are the updates and lists of a test client, the probe; its GETs are counted apart. */
 interface MeasuredFailure {
+  /** `k1`: one API server with external etcd. `k3`: three, stacked with the members. */
   readonly setup: 'k1' | 'k3';
   readonly fault: string;
   readonly failed: number;
@@ -21,18 +22,18 @@ interface MeasuredFailure {
   readonly watches_closed: number;
 }
 
-/** One return of a follower, with etcd alone. */
-interface Return {
+/** One trial in which a follower rejoins after a partition, without Kubernetes. */
+interface Rejoin {
   readonly etcd: string;
   readonly link_down_s: number;
   readonly first_success_after_return_s: number;
 }
 
 const TRIALS = measurements<MeasuredFailure>('failures/kubernetes', RAW_MEASUREMENTS);
-const RETURNS = measurements<Return>('failures/rejoin', RAW_MEASUREMENTS);
+const REJOINS = measurements<Rejoin>('failures/rejoin', RAW_MEASUREMENTS);
 const RETRIES = measurements<{ readonly watch_streams_started: number }>('failures/watch-retries', RAW_MEASUREMENTS);
 const SILENCES = measurements<{ readonly leases_lost: number }>('failures/lost-leases', RAW_MEASUREMENTS);
-const MAJORITIES = measurements<Pick<MeasuredFailure, 'failed' | 'over_1s'> & { readonly crashed: string }>(
+const QUORUM_LOSSES = measurements<Pick<MeasuredFailure, 'failed' | 'over_1s'> & { readonly crashed: string }>(
   'failures/stacked-majority',
   RAW_MEASUREMENTS,
 );
@@ -185,7 +186,7 @@ const ROWS: readonly {
 const RARE: readonly string[] = ['unanswered', 'watches_closed'];
 
 /** The median of the trials, and how far the simulation may be from it. */
-function compared(values: readonly number[], { ratio, least }: Accepted) {
+function medianWithTolerance(values: readonly number[], { ratio, least }: Accepted) {
   const measured = median(values);
   const absolute = ratio * measured < least;
   return { measured, absolute, tolerance: absolute ? least : ratio };
@@ -198,7 +199,7 @@ const KUBERNETES_ROWS = CASES.flatMap(({ title, fault, runs, trials }): Measurem
       name,
       cell,
       unit,
-      ...compared(
+      ...medianWithTolerance(
         trials.map((trial) => trial[column]),
         accepted,
       ),
@@ -218,10 +219,10 @@ const KUBERNETES_ROWS = CASES.flatMap(({ title, fault, runs, trials }): Measurem
   return [...rows, lostLease];
 });
 
-const RETURN_CASES = [...new Set(RETURNS.map(({ etcd, link_down_s }) => `${etcd} ${link_down_s}`))]
+const REJOIN_CASES = [...new Set(REJOINS.map(({ etcd, link_down_s }) => `${etcd} ${link_down_s}`))]
   .sort()
   .map((key) => {
-    const own = RETURNS.filter(({ etcd, link_down_s }) => `${etcd} ${link_down_s}` === key);
+    const own = REJOINS.filter(({ etcd, link_down_s }) => `${etcd} ${link_down_s}` === key);
     const { etcd, link_down_s: seconds } = own[0]!;
     const [, version, patch] = /^(\d+\.\d+)\.(\d+)$/.exec(etcd)!;
     const runs: Runs = {
@@ -238,7 +239,7 @@ const RETURN_CASES = [...new Set(RETURNS.map(({ etcd, link_down_s }) => `${etcd}
       name: "a member's return",
       cell: { etcd, partition: `${seconds}s` },
       unit: 's',
-      ...compared(
+      ...medianWithTolerance(
         own.map((each) => each.first_success_after_return_s),
         ACCEPTED.memberReturn,
       ),
@@ -248,7 +249,7 @@ const RETURN_CASES = [...new Set(RETURNS.map(({ etcd, link_down_s }) => `${etcd}
   });
 
 /** Two members of a stacked cluster of etcd 3.6 are down for 14 s, while users call all API servers. m1 leads. */
-const MAJORITY_CASES = MAJORITIES.map(({ crashed, ...trial }) => {
+const QUORUM_LOSS_CASES = QUORUM_LOSSES.map(({ crashed, ...trial }) => {
   const faults = crashed.split(' ').map((member) => `{at: 2s, action: crash, target: ${member}, for: 14s}`);
   const runs: Runs = {
     scenario: 'reproduce/failures',
@@ -264,7 +265,7 @@ const MAJORITY_CASES = MAJORITIES.map(({ crashed, ...trial }) => {
   const cell = { fault: `stacked: ${crashed.replace(' ', ' and ')} killed` };
   const rows = ROWS.flatMap(({ name, unit, column, metric, accepted }): Measurement[] =>
     column === 'failed' || column === 'over_1s'
-      ? [{ name, cell, unit, ...compared([trial[column]], accepted), simulated: medianOfFew(runs, metric) }]
+      ? [{ name, cell, unit, ...medianWithTolerance([trial[column]], accepted), simulated: medianOfFew(runs, metric) }]
       : [],
   );
   return { runs, rows };
@@ -287,7 +288,7 @@ const STORM: Runs = {
 const STORM_ROW: Measurement = {
   name: 'retries of watches without a leader',
   unit: 'count',
-  ...compared([RETRIES.at(-1)!.watch_streams_started], ACCEPTED.calls),
+  ...medianWithTolerance([RETRIES.at(-1)!.watch_streams_started], ACCEPTED.calls),
   simulated: (results) => results.mean(STORM, 'watch_retries'),
 };
 
@@ -310,12 +311,17 @@ const SILENCE_ROW: Measurement = {
 export const failures: Suite = {
   name: 'failures',
   summary: "faults under a real Kubernetes: time without writes, failed and slow calls, lost leases, a member's return",
-  runs: [...[...CASES, ...MAJORITY_CASES, ...RETURN_CASES].map(({ runs }) => runs), STORM, SILENCE, ...HELD_OUT.runs],
+  runs: [
+    ...[...CASES, ...QUORUM_LOSS_CASES, ...REJOIN_CASES].map(({ runs }) => runs),
+    STORM,
+    SILENCE,
+    ...HELD_OUT.runs,
+  ],
   figures: [
     ...KUBERNETES_ROWS,
-    ...MAJORITY_CASES.flatMap(({ rows }) => rows),
+    ...QUORUM_LOSS_CASES.flatMap(({ rows }) => rows),
     SILENCE_ROW,
-    ...RETURN_CASES.map(({ row }) => row),
+    ...REJOIN_CASES.map(({ row }) => row),
     STORM_ROW,
     ...HELD_OUT.figures,
   ],

@@ -8,7 +8,7 @@ import type { Cell, RunMetrics, Runs } from '../runs.js';
 import type { Measurement, Suite } from '../suite.js';
 
 /** What etcd is asked in the life of a pod of a Deployment, events apart, in order. */
-const ORDER =
+const POD_REQUEST_ORDER =
   'create update get update get update get get update get get update get get get update get delete get'.split(' ');
 
 /**
@@ -57,7 +57,7 @@ function podLives(scenario: ResolvedScenario, replication: number): RunMetrics[]
     const at = (step: number | 'event'): number =>
       step === 'event' ? (firstEvents.get(name) ?? Number.NaN) : (life[step]?.invokedUs ?? Number.NaN);
     const pauses = POD_PAUSES.map((pause) => [pause.name, (at(pause.to) - at(pause.from)) / 1e6]);
-    return [{ inOrder: kinds.join() === ORDER.join() ? 1 : 0, ...Object.fromEntries(pauses) }];
+    return [{ inOrder: kinds.join() === POD_REQUEST_ORDER.join() ? 1 : 0, ...Object.fromEntries(pauses) }];
   });
 }
 
@@ -119,7 +119,7 @@ const BYTES = [
  * renewed 2 s after the last two calls have ended, which took up to 0.2 s on the busy machine. How often a controller acts on an old
  * version, and has to read the object again, depends on the members to which its watches happen to be connected.
  */
-const SCATTERED = [
+const NOISY_TOLERANCES = [
   ['minions', 0.25],
   ['leases/kube-system', 0.12],
   ['get deployments', 0.1],
@@ -145,7 +145,7 @@ const WINDOWS = new Map<string, Runs>(
 );
 
 /** etcd's leader stalls: how many of four processes lost their lease (kubernetes/leader-election.csv). */
-const PAUSES = [
+const LEADER_PAUSES = [
   { seconds: 3, lost: 0 },
   { seconds: 8, lost: 0 },
   { seconds: 12, lost: 3 / 4 },
@@ -156,7 +156,7 @@ const faultOf = (seconds: number): string => `[{at: 20s, action: pause, target: 
 const PAUSED: Runs = {
   scenario: SCENARIO,
   set: { 'workload.nodes': '0', 'stop.after': '70s' },
-  axes: { [FAULTS]: PAUSES.map(({ seconds }) => faultOf(seconds)) },
+  axes: { [FAULTS]: LEADER_PAUSES.map(({ seconds }) => faultOf(seconds)) },
   replications: 10,
 };
 
@@ -175,7 +175,11 @@ export const kubernetes: Suite = {
         measured,
         // What comes every few minutes may be missing from a run.
         simulated: average(WINDOWS.get(windowOf(row))!, (run) => run[row.metric] ?? 0),
-        tolerance: Math.max(0.05, 3 / row.count, SCATTERED.find(([name]) => row.metric.endsWith(name))?.[1] ?? 0),
+        tolerance: Math.max(
+          0.05,
+          3 / row.count,
+          NOISY_TOLERANCES.find(([name]) => row.metric.endsWith(name))?.[1] ?? 0,
+        ),
       };
     }),
     ...BYTES.flatMap(({ toEtcd, fromEtcd, ...window }): Measurement[] => {
@@ -187,7 +191,7 @@ export const kubernetes: Suite = {
       ];
     }),
     ...POD_FIGURES,
-    ...PAUSES.map(
+    ...LEADER_PAUSES.map(
       ({ seconds, lost }): Measurement => ({
         name: 'share of leases lost',
         cell: { [FAULTS]: faultOf(seconds) },

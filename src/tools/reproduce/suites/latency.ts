@@ -22,6 +22,7 @@ const UNEQUAL_DELAYS = measurements<{ op: string; member: string; median: number
 const balancers = { [BALANCER]: Object.values(BALANCER_OF) };
 const COMMON = { scenario: 'latency-sequential', replications: 4 };
 
+/** `lget` is a linearizable get, and `sget` a serializable one. */
 const THREE_MEMBERS: Runs = {
   ...COMMON,
   axes: { [OPERATIONS]: ['put', 'txn', 'lget', 'sget'], ...balancers, ...delays },
@@ -62,7 +63,8 @@ const WATCH_PATHS = [
   { name: 'follower to another follower', writer: TO_FOLLOWER, watcher: 'follower2', delays: 5 },
 ];
 
-const within = (measuredMs: number, ms: number): number => Math.max(0.06, ms / measuredMs);
+/** 6 %, or `ms` if that is more. */
+const toleranceOf = (measuredMs: number, ms: number): number => Math.max(0.06, ms / measuredMs);
 
 const requests = REQUESTS.map(({ op, target, delayMs, min, median, mean, p95 }): Measurement => {
   // Stalls of the disk dominate these cells. For the last one the source says so.
@@ -76,7 +78,7 @@ const requests = REQUESTS.map(({ op, target, delayMs, min, median, mean, p95 }):
     unit: 'ms',
     measured,
     simulated: average(THREE_MEMBERS, `${op}_latency_${statistic}`),
-    tolerance: stalled ? { from: min, to: p95 } : byMean ? 0.08 : within(measured, 2),
+    tolerance: stalled ? { from: min, to: p95 } : byMean ? 0.08 : toleranceOf(measured, 2),
   };
 });
 
@@ -88,7 +90,7 @@ const watchEvents = WATCH_EVENTS.map(({ path, delayMs, min, median, p95 }): Meas
     unit: 'ms',
     measured: median,
     simulated: average(WATCHING, `watch_event_latency_${watcher}_median`),
-    tolerance: delayMs === 0 ? { from: min, to: p95 } : within(median, 2),
+    tolerance: delayMs === 0 ? { from: min, to: p95 } : toleranceOf(median, 2),
   };
 });
 
@@ -100,7 +102,7 @@ const unequalDelays = UNEQUAL_DELAYS.map(({ op, member, median, mean }): Measure
     unit: 'ms',
     measured,
     simulated: average(UNEQUAL, `${op}_latency_${member === 'rr' ? 'mean' : 'median'}`),
-    tolerance: within(measured, 3),
+    tolerance: toleranceOf(measured, 3),
   };
 });
 

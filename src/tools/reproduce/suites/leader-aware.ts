@@ -8,8 +8,8 @@ const VALUE_BYTES = 64 * 1024;
 const PUTS = 300;
 
 const BYTES: Runs = { scenario: SCENARIO, axes: { [BALANCER]: ['round-robin', 'leader-aware'] }, replications: 4 };
-/** Bytes that the members send each other per put, in sizes of its value. */
-const sizesSent: Metric = (run) => run['peer_sent']! / PUTS / VALUE_BYTES;
+/** Bytes that the members send each other per put, as a multiple of the value's size. */
+const valueCopiesPerPut: Metric = (run) => run['peer_sent']! / PUTS / VALUE_BYTES;
 
 /** Pull request 22328 was measured without the headers of 22327: its hints came from status answers alone. */
 const AS_MEASURED = '{name: leader-aware, headers: false}';
@@ -45,7 +45,7 @@ const bytesPerPut = (balancer: string, measured: number): Measurement => ({
   cell: { [BALANCER]: balancer },
   unit: 'ratio',
   measured,
-  simulated: average(BYTES, sizesSent),
+  simulated: average(BYTES, valueCopiesPerPut),
   tolerance: 0.02,
   role: 'analytic',
 });
@@ -67,10 +67,10 @@ export const leaderAware: Suite = {
       unit: 'ratio',
       measured: 0.25,
       simulated: (results) => {
-        const [rotation, aware] = ['round-robin', 'leader-aware'].map((balancer) =>
-          results.values(BYTES, sizesSent, { [BALANCER]: balancer }),
+        const [roundRobin, aware] = ['round-robin', 'leader-aware'].map((balancer) =>
+          results.values(BYTES, valueCopiesPerPut, { [BALANCER]: balancer }),
         );
-        return confidenceInterval(aware!.map((value, i) => 1 - value / rotation![i]!));
+        return confidenceInterval(aware!.map((value, i) => 1 - value / roundRobin![i]!));
       },
       tolerance: 0.01,
       role: 'analytic',

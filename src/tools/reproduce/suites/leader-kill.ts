@@ -55,7 +55,7 @@ const SEQUENTIAL: Runs = { scenario: 'reproduce/leader-kill', replications: 24 }
  * A put every 50 ms, as when most of the kills were measured. The load matters: each append starts the election timers of the
  * followers again. There are many runs, because with fewer the test of distributions accepts more.
  */
-const PROBES: Runs = {
+const OPEN_LOOP: Runs = {
   scenario: 'reproduce/leader-kill',
   set: { workload: '{kind: open-loop, operations: put, rate: 20/s, arrivals: even, timeout: 5s}' },
   axes: { [DELAY]: ['0ms', '15ms', '45ms'], 'faults[0].at': ['1s'] },
@@ -67,8 +67,8 @@ const NEW_LEADER = 'after_fault_new_leader';
 const FIRST_SUCCESS = 'after_fault_first_success';
 
 /** The measured kills without a delay whose first leader is known. */
-const ELECTED_NEAR_MS = [...MEASURED_KILLS['0ms'].electedMs, ...REPEATED_KILLS.map(({ leaderMs }) => leaderMs)];
-const SPLIT_NEAR = REPEATED_KILLS.filter(({ terms }) => terms > 1).length;
+const ELECTED_UNDELAYED_MS = [...MEASURED_KILLS['0ms'].electedMs, ...REPEATED_KILLS.map(({ leaderMs }) => leaderMs)];
+const SPLIT_VOTES_UNDELAYED = REPEATED_KILLS.filter(({ terms }) => terms > 1).length;
 
 const electionTime = (
   delay: string,
@@ -85,27 +85,27 @@ const electionTime = (
 });
 
 /**
- * The distance between the distributions of all measured kills and of the simulated ones, in units of the election timeout.
+ * The Kolmogorov-Smirnov distance between the times of all measured kills and of the simulated ones, in units of the election timeout.
  * It is accepted up to the limit that two samples of one distribution exceed in 5 % of cases.
  */
 function distance(
   name: string,
-  { nearMs, farMs }: { readonly nearMs: readonly number[]; readonly farMs: readonly number[] },
+  { undelayedMs, delayedMs }: { readonly undelayedMs: readonly number[]; readonly delayedMs: readonly number[] },
   runs: Runs,
   metric: string,
 ): Measurement {
-  const measured = [...nearMs, ...farMs];
+  const measured = [...undelayedMs, ...delayedMs];
   return {
     name: `${name}, distance of distributions`,
     unit: 'ratio',
     measured: 0,
     simulated: (results) => {
-      const near = results.values(runs, metric, { [DELAY]: '0ms' });
-      // As large a share with a delay as was measured.
-      const far = results
+      const undelayed = results.values(runs, metric, { [DELAY]: '0ms' });
+      // Mix runs with and without a delay in the same proportion as the measurements.
+      const delayed = results
         .values(runs, metric, { [DELAY]: '45ms' })
-        .slice(0, Math.round((near.length * farMs.length) / nearMs.length));
-      const simulated = [...near, ...far];
+        .slice(0, Math.round((undelayed.length * delayedMs.length) / undelayedMs.length));
+      const simulated = [...undelayed, ...delayed];
       return exactly(kolmogorovSmirnov(simulated, measured), simulated.length);
     },
     tolerance: ({ n }) => kolmogorovSmirnovLimit(n, measured.length),
@@ -123,7 +123,7 @@ const splitVotes = (
   cell: { [DELAY]: delay },
   unit: 'ratio',
   measured: split / elections,
-  simulated: shareOfRuns(PROBES, 'after_fault_terms_to_leader', (terms) => terms > 1),
+  simulated: shareOfRuns(OPEN_LOOP, 'after_fault_terms_to_leader', (terms) => terms > 1),
   tolerance,
   absolute: true,
 });
@@ -133,17 +133,17 @@ const electionToPut = (delay: string, medianMs: number, from: number, to: number
   cell: { [DELAY]: delay },
   unit: 'ms',
   measured: medianMs,
-  simulated: medianRun(PROBES, (run) => run[FIRST_SUCCESS]! - run[NEW_LEADER]!),
+  simulated: medianRun(OPEN_LOOP, (run) => run[FIRST_SUCCESS]! - run[NEW_LEADER]!),
   tolerance: { from, to },
 });
 
-const losesTimeout = (gapMs: number): boolean => gapMs >= TIMEOUT_MS;
-const lost = shareOfRuns(SEQUENTIAL, 'longest_gap', losesTimeout);
+const isTimeout = (gapMs: number): boolean => gapMs >= TIMEOUT_MS;
+const timedOutShare = shareOfRuns(SEQUENTIAL, 'longest_gap', isTimeout);
 
 /** Mean of the longest gaps with or without a lost put, s. */
 function meanGap(results: Results, delay: string, putIsLost: boolean): number {
   const gaps = results.values(SEQUENTIAL, 'longest_gap', { [DELAY]: delay });
-  const chosen = gaps.filter((gapMs) => losesTimeout(gapMs) === putIsLost);
+  const chosen = gaps.filter((gapMs) => isTimeout(gapMs) === putIsLost);
   return chosen.length === 0 ? 0 : mean(chosen) / 1000;
 }
 
@@ -156,48 +156,53 @@ function meanGap(results: Results, delay: string, putIsLost: boolean): number {
 export const leaderKill: Suite = {
   name: 'leader-kill',
   summary: 'the leader is killed: time to the next one, split votes, and clients that wait for a whole timeout',
-  runs: [SEQUENTIAL, PROBES],
+  runs: [SEQUENTIAL, OPEN_LOOP],
   figures: [
-    electionTime('0ms', PROBES, median(ELECTED_NEAR_MS), 0.1),
-    electionTime('15ms', PROBES, 1450, { from: 1000, to: 1900 }),
-    electionTime('45ms', PROBES, median(MEASURED_KILLS['45ms'].electedMs), { from: 1000, to: 1900 }),
+    electionTime('0ms', OPEN_LOOP, median(ELECTED_UNDELAYED_MS), 0.1),
+    electionTime('15ms', OPEN_LOOP, 1450, { from: 1000, to: 1900 }),
+    electionTime('45ms', OPEN_LOOP, median(MEASURED_KILLS['45ms'].electedMs), { from: 1000, to: 1900 }),
     distance(
       'first candidate',
-      { nearMs: REPEATED_KILLS.map(({ candidateMs }) => candidateMs), farMs: [] },
-      PROBES,
+      { undelayedMs: REPEATED_KILLS.map(({ candidateMs }) => candidateMs), delayedMs: [] },
+      OPEN_LOOP,
       CANDIDATE,
     ),
     distance(
       'first leader',
-      { nearMs: [...ELECTED_NEAR_MS, ...FURTHER_KILLS.electedMs], farMs: MEASURED_KILLS['45ms'].electedMs },
-      PROBES,
+      {
+        undelayedMs: [...ELECTED_UNDELAYED_MS, ...FURTHER_KILLS.electedMs],
+        delayedMs: MEASURED_KILLS['45ms'].electedMs,
+      },
+      OPEN_LOOP,
       NEW_LEADER,
     ),
     // Two shares of 200 and 338 elections differ by this much in 5 % of cases.
-    splitVotes('0ms', SPLIT_NEAR, ELECTED_NEAR_MS.length, 0.05),
+    splitVotes('0ms', SPLIT_VOTES_UNDELAYED, ELECTED_UNDELAYED_MS.length, 0.05),
     splitVotes('45ms', 3, 14, { from: 0, to: 0.25 }),
     {
       name: 'sequential clients that wait for a whole timeout',
       unit: 'ratio',
       measured: 22 / 28,
-      simulated: lost,
+      simulated: timedOutShare,
       tolerance: { from: 0.59, to: 0.92 },
       absolute: true,
     },
     distance(
       'first success',
       {
-        nearMs: [...MEASURED_KILLS['0ms'].firstPutMs, ...FURTHER_KILLS.firstPutMs],
-        farMs: MEASURED_KILLS['45ms'].firstPutMs,
+        undelayedMs: [...MEASURED_KILLS['0ms'].firstPutMs, ...FURTHER_KILLS.firstPutMs],
+        delayedMs: MEASURED_KILLS['45ms'].firstPutMs,
       },
-      PROBES,
+      OPEN_LOOP,
       FIRST_SUCCESS,
     ),
     electionToPut('0ms', 25, 9, 43),
     electionToPut('45ms', 233, 230, 300),
   ],
   notes: (results) => {
-    const losses = DELAYS.map((delay) => `${delay} ${(lost(results, { [DELAY]: delay }).mean * 100).toFixed(0)} %`);
+    const losses = DELAYS.map(
+      (delay) => `${delay} ${(timedOutShare(results, { [DELAY]: delay }).mean * 100).toFixed(0)} %`,
+    );
     return [
       'Distances are two-sample Kolmogorov-Smirnov statistics over all measured kills, whatever the delay, in units of the',
       'election timeout. Accepted: up to the 5 % limit. Split votes: elections that took more than one term.',

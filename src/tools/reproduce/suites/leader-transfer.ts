@@ -6,8 +6,8 @@ const RUNS: Runs = { scenario: 'reproduce/leader-transfer', replications: 10 };
 const TIMEOUT_MS = 5000;
 
 /**
- * Longest time without a success around a transfer that lost no put, ms. Accepted: from the length of one operation (5 D
- * and the disk) to the longest gap measured and one more operation.
+ * Longest time without a success around a transfer that lost no put, ms. Accepted: from the length of one operation (five
+ * one-way delays and the fsync) to the longest gap measured and one more operation.
  */
 const GAPS = [
   { delay: '0ms', medianMs: 38, from: 5, to: 93 + 23 },

@@ -6,7 +6,7 @@ import { average } from '../results.js';
 import type { Runs } from '../runs.js';
 import type { Measurement, Suite } from '../suite.js';
 
-interface Probes {
+interface ProbePlan {
   readonly count: number;
   readonly arrivals: 'spaced' | 'poisson';
   /** 0 sends all packets at once. */
@@ -21,7 +21,7 @@ interface Probe {
 }
 
 /** Sends packets from the scenario's first host to its second. @param seed for all random streams */
-export function probe(scenario: ResolvedScenario, seed: string, probes: Probes): readonly Probe[] {
+export function probe(scenario: ResolvedScenario, seed: string, probes: ProbePlan): readonly Probe[] {
   const simulator = new Simulator(seed);
   const network = new Network(simulator, scenario.network.config);
   for (const host of scenario.network.hosts) network.addHost(host);
@@ -51,7 +51,7 @@ interface LinkMetric {
   readonly of: (probes: readonly Probe[]) => number;
 }
 
-/** Figures of the packets that were sent over a link. Delays are in ms. */
+/** Metrics of the packets that were sent over a link. Delays are in ms. */
 const LINK_METRICS = {
   'mean delay': { unit: 'ms', tolerance: 0.005, of: (probes) => mean(delaysMs(probes)) },
   'standard deviation': { unit: 'ms', tolerance: 0.02, of: (probes) => deviation(delaysMs(probes)) },
@@ -117,7 +117,7 @@ function overtakers(probes: readonly Probe[]): number {
 const EGRESS = 'network.members.egress';
 
 /** Packets so far apart that none waits for another. */
-const ALONE: Probes = { count: 20_000, arrivals: 'spaced', meanGapUs: 1_000_000, payloadBytes: 100 };
+const ALONE: ProbePlan = { count: 20_000, arrivals: 'spaced', meanGapUs: 1_000_000, payloadBytes: 100 };
 /** With its headers a packet has 1250 bytes: 1 ms at 10 Mbit/s. */
 const PAYLOAD_BYTES = 1184;
 const SERVICE_MS = 1;
@@ -153,7 +153,7 @@ const uniformSd = 10 / Math.sqrt(3);
 type Expected = { readonly [name in keyof typeof LINK_METRICS]?: number | readonly [value: number, tolerance: number] };
 
 /** Disciplines of tc-netem(8), the packets sent through each, and the expected figures in closed form. */
-const CASES: readonly (readonly [egress: string, probes: Probes, expected: Expected])[] = [
+const CASES: readonly (readonly [egress: string, probes: ProbePlan, expected: Expected])[] = [
   ['{delay: 50ms}', ALONE, { 'mean delay': [50, 0], lost: [0, 0] }],
   [
     '{delay: 50ms, jitter: 10ms}',
@@ -207,7 +207,7 @@ const CASES: readonly (readonly [egress: string, probes: Probes, expected: Expec
   ['{delay: 50ms, jitter: 20ms, limit: 40}', atRandom(1000), { lost: [erlangB(50, 40), 0.005] }],
 ];
 
-function arrivalsText({ arrivals, count, meanGapUs }: Probes): string {
+function arrivalsText({ arrivals, count, meanGapUs }: ProbePlan): string {
   if (meanGapUs === 0) return ` of ${count} sent at once`;
   return arrivals === 'poisson' ? `, ${Math.round(1e6 / meanGapUs)} packets/s at random` : '';
 }
@@ -224,8 +224,9 @@ const cases = CASES.map(([egress, probes, expected]) => {
     },
   };
   const figures = names.map((name): Measurement => {
-    const { unit, tolerance: usual } = LINK_METRICS[name];
-    const [measured, tolerance] = [expected[name]!, usual].flat() as [number, number];
+    const { unit, tolerance: defaultTolerance } = LINK_METRICS[name];
+    // The default is used only if the case has no tolerance of its own.
+    const [measured, tolerance] = [expected[name]!, defaultTolerance].flat() as [number, number];
     return {
       name: `${name}${arrivalsText(probes)}`,
       cell: { [EGRESS]: egress },

@@ -21,7 +21,7 @@ interface Measured {
 }
 
 const SETTING = EPISODE_SETTINGS.find(({ name }) => name === 'recorded')!;
-/** States in the columns of data sets: an overloaded leader, and one that is delayed too. */
+/** Class labels of the forecast data sets, whose episode runner this uses: an overloaded leader, and one that is delayed too. */
 const [OVERLOAD, BOTH] = [2, 3] as const;
 
 function run(scenario: ResolvedScenario, replication: number, measured: Measured): RunMetrics {

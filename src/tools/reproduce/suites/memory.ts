@@ -27,8 +27,8 @@ interface MeasuredLoad {
 
 function rowsOf(role: Role): readonly { readonly runs: Runs; readonly figure: Measurement }[] {
   const trials = measurements<MeasuredLoad>(`memory/${role}`, RAW_MEASUREMENTS);
-  const alike = groupBy(trials, ({ keys, valueBytes, readers, limit }) => [keys, valueBytes, readers, limit].join());
-  return [...alike.values()].map((rows) => {
+  const byLoad = groupBy(trials, ({ keys, valueBytes, readers, limit }) => [keys, valueBytes, readers, limit].join());
+  return [...byLoad.values()].map((rows) => {
     const trial = rows[0]!;
     const { keys, valueBytes, readers, limit } = trial;
     const runs: Runs = {
@@ -68,15 +68,15 @@ function growth(scenario: ResolvedScenario, { keys, valueBytes, readers, limit }
   const { simulator, programs, members } = cluster;
   const { metrics } = members[0]!;
   const restBytes = metrics.peakMemoryBytes;
-  let reading = readers;
-  const list = (client: EtcdClient, left: number, key = PREFIX): void =>
+  let activeReaders = readers;
+  const list = (client: EtcdClient, listsLeft: number, key = PREFIX): void =>
     client.request({ kind: 'range', key, rangeEnd: prefixRangeEnd(PREFIX), limit }, (page) => {
       if (page.kind !== 'range') throw new Error(`a list ended with ${JSON.stringify(page)}`);
-      if (page.more) list(client, left, `${page.kvs.at(-1)!.key}\0`);
-      else if (left > 1) list(client, left - 1);
-      else reading--;
+      if (page.more) list(client, listsLeft, `${page.kvs.at(-1)!.key}\0`);
+      else if (listsLeft > 1) list(client, listsLeft - 1);
+      else activeReaders--;
     });
   for (let i = 0; i < readers; i++) list(programs[0]!.newClient(`reader${i}`), LISTS);
-  while (reading > 0) simulator.run(simulator.nowUs + 100_000);
+  while (activeReaders > 0) simulator.run(simulator.nowUs + 100_000);
   return { megabytes: (metrics.peakMemoryBytes - restBytes) / 1e6 };
 }

@@ -14,7 +14,7 @@ import type { Measurement, Suite } from '../suite.js';
 const SCENARIO = 'reproduce/operations';
 const PREFILL = 'cluster.prefill';
 const TARGET = 'faults[0].target';
-const WITHIN = { factor: 1.5 };
+const TOLERANCE = { factor: 1.5 };
 
 /** One defragmentation. `longestPutMs` and `errors` are of its member, and `otherPutMs` is the median at the others. */
 interface Defragmentation {
@@ -32,7 +32,7 @@ interface Compaction {
   readonly keys: number;
   readonly history: number;
   readonly sizeMB: number;
-  /** Only where the history consists of values. After deletions it has markers too, which are smaller. */
+  /** Only where the history consists of values. After deletions it has tombstones too, which are smaller. */
   readonly inUseAfterMB: number | undefined;
   readonly seconds: number;
   readonly putMs: number;
@@ -81,16 +81,16 @@ const defragmentations = DEFRAGMENTATIONS.map((rows) => {
     replications: 2,
   };
   const cell = { action: 'defragment', size: `${sizeMB}MB`, 'in use': `${inUseMB}MB` };
-  const of = (run: Readonly<Record<string, number>>, metric: string): number =>
+  const atTarget = (run: Readonly<Record<string, number>>, metric: string): number =>
     run[`${metric}_${run['operation_time_defragment_m1'] === undefined ? 'm2' : 'm1'}`]!;
   const figures: Measurement[] = [
     {
       name: 'duration',
       cell,
       unit: 's',
-      tolerance: WITHIN,
+      tolerance: TOLERANCE,
       measured: median(rows.map(({ seconds }) => seconds)),
-      simulated: average(runs, (run) => of(run, 'operation_time_defragment')),
+      simulated: average(runs, (run) => atTarget(run, 'operation_time_defragment')),
     },
     {
       name: 'size afterwards',
@@ -98,13 +98,13 @@ const defragmentations = DEFRAGMENTATIONS.map((rows) => {
       unit: 'MB',
       tolerance: 0.05,
       measured: mean(rows.map(({ sizeAfterMB }) => sizeAfterMB)),
-      simulated: average(runs, (run) => of(run, 'database') / 1e6),
+      simulated: average(runs, (run) => atTarget(run, 'database') / 1e6),
     },
     {
       name: 'longest put there',
       cell,
       unit: 'ms',
-      tolerance: WITHIN,
+      tolerance: TOLERANCE,
       measured: median(rows.map(({ longestPutMs }) => longestPutMs)),
       simulated: average(runs, 'put_latency_max'),
     },
@@ -120,7 +120,7 @@ const defragmentations = DEFRAGMENTATIONS.map((rows) => {
     },
   ];
   const put = median(rows.map(({ otherPutMs }) => otherPutMs));
-  return { runs, figures, beside: { what: `defragmentation of ${inUseMB} MB`, runs, put } };
+  return { runs, figures, concurrentPuts: { what: `defragmentation of ${inUseMB} MB`, runs, put } };
 });
 
 const compactions = COMPACTIONS.map((rows) => {
@@ -139,7 +139,7 @@ const compactions = COMPACTIONS.map((rows) => {
       name: 'duration',
       cell,
       unit: 's',
-      tolerance: WITHIN,
+      tolerance: TOLERANCE,
       measured: median(rows.map(({ seconds }) => seconds)),
       simulated: average(runs, 'operation_time_compact_m1'),
     },
@@ -149,13 +149,13 @@ const compactions = COMPACTIONS.map((rows) => {
       name: 'in use afterwards',
       cell,
       unit: 'MB',
-      tolerance: WITHIN,
+      tolerance: TOLERANCE,
       measured: inUseAfterMB,
       simulated: average(runs, (run) => run['database_in_use_m1']! / 1e6),
     });
   }
   const put = median(rows.map(({ putMs }) => putMs));
-  return { runs, figures, beside: { what: `compaction of ${keys + history} versions`, runs, put } };
+  return { runs, figures, concurrentPuts: { what: `compaction of ${keys + history} versions`, runs, put } };
 });
 
 const restarts = RESTARTS.map((rows) => {
@@ -171,7 +171,7 @@ const restarts = RESTARTS.map((rows) => {
     unit: 's',
     measured: median(rows.map(({ seconds }) => seconds)),
     simulated: average(runs, 'seconds'),
-    tolerance: WITHIN,
+    tolerance: TOLERANCE,
   };
   return { runs, figures: [figure] };
 });
@@ -188,7 +188,7 @@ const ranges = RANGES.map((rows) => {
     unit: 'ms',
     measured: median(rows.map(({ medianMs }) => medianMs)),
     simulated: average(runs, 'medianMs'),
-    tolerance: WITHIN,
+    tolerance: TOLERANCE,
   };
   return { runs, figures: [figure] };
 });
@@ -205,7 +205,7 @@ const deletions = DELETIONS.map(({ keys, sizeMB, seconds }) => {
     unit: 's',
     measured: mean(seconds),
     simulated: average(runs, 'seconds'),
-    tolerance: WITHIN,
+    tolerance: TOLERANCE,
   };
   return { runs, figures: [figure] };
 });
@@ -224,7 +224,7 @@ export const operations: Suite = {
   figures: all.flatMap(({ figures }) => figures),
   notes: (results) => [
     'Accepted: a factor of 1.5; sizes after a defragmentation: 5 %.',
-    ...[...defragmentations, ...compactions].map(({ beside: { what, runs, put } }) => {
+    ...[...defragmentations, ...compactions].map(({ concurrentPuts: { what, runs, put } }) => {
       const simulated = results.mean(runs, 'put_latency_median');
       return `Puts beside a ${what}, median: ${put.toFixed(1)} ms measured, ${simulated.toFixed(1)} ms simulated.`;
     }),
@@ -233,7 +233,7 @@ export const operations: Suite = {
 
 const REPEATS = 10;
 /** What other clients send meanwhile. */
-const BESIDE = { putsPerSec: 60, getsPerSec: 60, putBytes: { min: 1024, max: 1024 }, getBytes: 1024, watchers: 0 };
+const BACKGROUND = { putsPerSec: 60, getsPerSec: 60, putBytes: { min: 1024, max: 1024 }, getBytes: 1024, watchers: 0 };
 
 /** The name of a prefilled key. */
 const keyOf =
@@ -251,14 +251,14 @@ interface RangeKind {
 }
 
 /** Median time of the same Range, asked again and again, ms. */
-function rangeTime(scenario: ResolvedScenario, replication: number, of: RangeKind): RunMetrics {
-  const cluster = started(scenario, replication);
+function rangeTime(scenario: ResolvedScenario, replication: number, range: RangeKind): RunMetrics {
+  const cluster = startCluster(scenario, replication);
   const key = keyOf(scenario);
-  const serializable = of.serializable === 'true';
-  const request: Request = { kind: 'range', key: key(0), rangeEnd: key(of.keys), limit: of.limit, serializable };
+  const serializable = range.serializable === 'true';
+  const request: Request = { kind: 'range', key: key(0), rangeEnd: key(range.keys), limit: range.limit, serializable };
   const times = sendInTurn(
     cluster,
-    of.via,
+    range.via,
     Array.from({ length: REPEATS }, () => request),
   );
   return { medianMs: median(times) };
@@ -266,7 +266,7 @@ function rangeTime(scenario: ResolvedScenario, replication: number, of: RangeKin
 
 /** Deletes the first half of the keys in ten ranges, one after the other. @returns the whole time, s */
 function deletionTime(scenario: ResolvedScenario, replication: number, keys: number): RunMetrics {
-  const cluster = started(scenario, replication);
+  const cluster = startCluster(scenario, replication);
   const key = keyOf(scenario);
   const step = keys / 20;
   const requests = Array.from({ length: 10 }, (_, i): Request => {
@@ -278,7 +278,7 @@ function deletionTime(scenario: ResolvedScenario, replication: number, keys: num
 
 /** Writes that many entries, kills a follower, and starts it again. @returns until it has them all, s */
 function restartTime(scenario: ResolvedScenario, replication: number, entries: number): RunMetrics {
-  const cluster = started(scenario, replication);
+  const cluster = startCluster(scenario, replication);
   const put = (i: number): Request => {
     return { kind: 'put', key: `key${i}`, value: { text: String(i), sizeBytes: 1024 } };
   };
@@ -296,10 +296,10 @@ function restartTime(scenario: ResolvedScenario, replication: number, entries: n
   return { seconds: (simulator.nowUs - startUs) / 1e6 };
 }
 
-function started(scenario: ResolvedScenario, replication: number): Cluster {
+function startCluster(scenario: ResolvedScenario, replication: number): Cluster {
   const cluster = new Cluster(scenario, `${scenario.seed}/operations/${replication}`);
   settle(cluster, 'm1');
-  new BackgroundTraffic(cluster, BESIDE).start();
+  new BackgroundTraffic(cluster, BACKGROUND).start();
   return cluster;
 }
 

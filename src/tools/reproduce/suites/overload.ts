@@ -54,13 +54,13 @@ const BOTH = inState('overload', 'delay');
 function run(scenario: ResolvedScenario, replication: number, troubles: readonly Trouble[]): RunMetrics {
   const putsMs: number[] = [];
   let leadersLost = 0;
-  let running = false;
+  let isMeasuring = false;
   const observations = new Observations();
   observations.subscribe('roles', ({ kind }) => {
-    if (running && kind === 'became-leader') leadersLost++;
+    if (isMeasuring && kind === 'became-leader') leadersLost++;
   });
   observations.subscribe('clients', (event) => {
-    if (!running || event.kind !== 'operation-ended') return;
+    if (!isMeasuring || event.kind !== 'operation-ended') return;
     const { request, outcome, invokedUs, returnedUs } = event.operation;
     if (request.kind === 'txn' && outcome.kind === 'txn') putsMs.push((returnedUs - invokedUs) / 1000);
   });
@@ -76,7 +76,7 @@ function run(scenario: ResolvedScenario, replication: number, troubles: readonly
     for (const member of members) egressDelay.inject(cluster, member, { delayUs: DELAY_US, jitterUs: 0 });
   }
   if (troubles.includes('overload')) tool.start(leader.name, LOAD);
-  running = true;
+  isMeasuring = true;
   const { metrics } = leader;
   const counters = (): Record<string, number> => ({
     clientBytes: metrics.clientSentBytes.value,
@@ -94,7 +94,7 @@ function run(scenario: ResolvedScenario, replication: number, troubles: readonly
 
 const cell = { state: 'overload' };
 
-const rate = (name: string, unit: string, metric: 'clientBytes' | 'gets' | 'putMs'): Measurement => ({
+const underOverload = (name: string, unit: string, metric: 'clientBytes' | 'gets' | 'putMs'): Measurement => ({
   name,
   cell,
   unit,
@@ -128,9 +128,9 @@ export const overload: Suite = {
   summary: "large reads at the leader, a delay, and both: the leader's counters, and the latency of puts",
   runs: [IDLE, OVERLOADED, DELAYED, BOTH],
   figures: [
-    rate('client bytes sent by the leader', 'bytes/s', 'clientBytes'),
-    rate('put latency', 'ms', 'putMs'),
-    rate('gets', '1/s', 'gets'),
+    underOverload('client bytes sent by the leader', 'bytes/s', 'clientBytes'),
+    underOverload('put latency', 'ms', 'putMs'),
+    underOverload('gets', '1/s', 'gets'),
     {
       name: 'slow applies per get',
       cell,

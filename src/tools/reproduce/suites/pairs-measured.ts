@@ -8,7 +8,7 @@ import { RAW_MEASUREMENTS } from '../measurements.js';
 export const OPERATIONS = ['put', 'lget', 'sget'] as const;
 export type MeasuredOperation = (typeof OPERATIONS)[number];
 
-/** A cluster whose conditions, metrics and clients were recorded together. */
+/** One real cluster. It pairs the members' own metrics with the latencies that clients measured at the same time. */
 export interface Pair {
   readonly conditions: Conditions;
   readonly leader: string;
@@ -61,7 +61,7 @@ interface ClientFile {
   readonly leader_kills: readonly { readonly elected_ms: number }[];
 }
 
-/** The buckets of etcd's histograms of disks: up to 1 ms, 2 ms, 4 ms and so on, and all. */
+/** The buckets of etcd's histograms of disks: up to 1 ms, 2 ms, 4 ms and so on, and +Inf. */
 export function bucketsOf(counts: readonly number[]): readonly HistogramBucket[] {
   return counts.map((cumulativeCount, i) => ({
     upToUs: i === counts.length - 1 ? Number.POSITIVE_INFINITY : 1000 * 2 ** i,

@@ -13,12 +13,12 @@ const SCENARIO = 'reproduce/pairs';
 const CORES = 2;
 const MINUTE_SEC = 60;
 
-/** Replaces what differs from cluster to cluster. Everything comes from what was recorded; nothing is fitted. */
+/** The scenario settings for one measured cluster (a `Pair`). Everything comes from what was recorded; nothing is fitted. */
 export function settingsFor({ conditions, leader, members }: Pair): Cell {
   const { load_per_s: load, storage, network } = conditions;
   const kind = /tmpfs|memory/.test(storage) ? 'memory' : 'virtual-disk';
   const operations = { put: load.put, lget: load.linearizable_get, sget: load.serializable_get };
-  const written = {
+  const settings = {
     'cluster.members': members.map(({ name, fsyncs }) => ({ name, disk: measuredDisk(bucketsOf(fsyncs), kind) })),
     'cluster.leader': leader,
     'cluster.raft.heartbeat-interval': `${conditions.heartbeat_ms}ms`,
@@ -33,7 +33,7 @@ export function settingsFor({ conditions, leader, members }: Pair): Cell {
     // The same program as in `throughput`.
     ...(network.includes('user-space switch') && { 'cluster.switch': { loop: '45us', packet: '13us' } }),
   };
-  return Object.fromEntries(Object.entries(written).map(([path, value]) => [path, JSON.stringify(value)]));
+  return Object.fromEntries(Object.entries(settings).map(([path, value]) => [path, JSON.stringify(value)]));
 }
 
 /** CPU time that one request costs the load generator, as simulated, and the packet switch (throughput.csv). */
@@ -53,16 +53,16 @@ function neighbours({ conditions, members }: Pick<Pair, 'conditions' | 'members'
   const requests = load.put + load.linearizable_get + load.serializable_get;
   const requestSec = CLIENT_SEC + (network.includes('user-space switch') ? SWITCH_SEC : 0);
   const kernelSec = storage.includes('tmpfs') ? 0 : DISK_PROFILES['virtual-disk'].kernelUs / 1e6;
-  const used = members.map(({ cpuSec, fsyncs }) => (cpuSec + fsyncs.at(-1)! * kernelSec) / MINUTE_SEC);
-  const ratio = 1 - idle - (sum(used) + requests * requestSec) / CORES;
+  const memberCores = members.map(({ cpuSec, fsyncs }) => (cpuSec + fsyncs.at(-1)! * kernelSec) / MINUTE_SEC);
+  const ratio = 1 - idle - (sum(memberCores) + requests * requestSec) / CORES;
   return ratio > 0 ? { 'cluster.cpu.neighbours': { busy: Math.round(ratio * 1000) / 1000 } } : {};
 }
 
 /** One way between two hosts without an added delay, from the time that a connection took. */
 function baseLatencyMs(conditions: Conditions): number {
-  const { member_to_member_tcp_connect_ms_min_of_5: connectMs, member_to_member_rtt_ms_set: set } = conditions;
-  // In words, it says which members are far away; the others have no added delay.
-  const oneWayMs = (Math.min(...Object.values(connectMs)) - (typeof set === 'number' ? set : 0)) / 2;
+  const { member_to_member_tcp_connect_ms_min_of_5: connectMs, member_to_member_rtt_ms_set: addedRtt } = conditions;
+  // A string describes which members are far away; the nearest then have no added delay.
+  const oneWayMs = (Math.min(...Object.values(connectMs)) - (typeof addedRtt === 'number' ? addedRtt : 0)) / 2;
   return Math.min(Math.max(oneWayMs, 0), MAX_BASE_MS);
 }
 
@@ -131,7 +131,7 @@ function suiteOf(pairs: readonly Pair[]): Omit<Suite, 'name' | 'summary'> {
 }
 
 /** Of fewer requests, p99 is the second or third slowest request, and says little. */
-const ENOUGH = 500;
+const MIN_REQUESTS_FOR_P99 = 500;
 
 function latencyFigures({ conditions, leader, members }: Pair, runs: Runs): Measurement[] {
   return OPERATIONS.flatMap((operation) =>
@@ -146,7 +146,7 @@ function latencyFigures({ conditions, leader, members }: Pair, runs: Runs): Meas
         simulated: average(runs, sampleName(operation, name, quantile)),
       });
       const median = figure('p50', 'median', 0.2);
-      return measured.n < ENOUGH ? [median] : [median, figure('p99', 'p99', { factor: 2 })];
+      return measured.n < MIN_REQUESTS_FOR_P99 ? [median] : [median, figure('p99', 'p99', { factor: 2 })];
     }),
   );
 }

@@ -13,8 +13,8 @@ import type { Measurement, RawDataSuite } from '../suite.js';
 const ELECTIONS = 10_000;
 /** Further ranges of election timeouts (ms) in the paper's figure. There is no data for them, only what the text says of some. */
 const UNMEASURED = ['12-24', '25-50', '100-200', '150-151', '150-175', '150-200'];
-/** Shares of the measured ranges' elections. */
-const [UNMEASURED_SHARE, IN_WORDS_SHARE] = [1 / 5, 1 / 2];
+/** How many elections those ranges get, as a share of a measured range's: more if the paper's text quotes a value. */
+const [UNMEASURED_SHARE, QUOTED_SHARE] = [1 / 5, 1 / 2];
 /** The paper's elections per range. */
 const TRIALS = 1_000;
 const QUANTILES = [0.01, 0.1, 0.25, 0.5, 0.75, 0.9, 0.99];
@@ -63,7 +63,7 @@ function longestOf(times: readonly number[]): number {
 }
 
 /** What the paper says in its text. The longest of 1000 elections varies a lot. */
-const IN_WORDS = [
+const QUOTED = [
   { range: '12-24', name: 'mean', measured: 35, of: mean, tolerance: 0.1 },
   { range: '12-24', name: 'longest of 1000', measured: 152, of: longestOf, tolerance: { factor: 1.5 } },
   { range: '150-200', name: 'longest of 1000', measured: 513, of: longestOf, tolerance: { factor: 1.5 } },
@@ -88,12 +88,12 @@ function curve(times: readonly number[], steps: number) {
  */
 function declare(measured: Curves, count: number): ReturnType<RawDataSuite['declare']> {
   const judged = [...measured].map(([range, times]) => ({ range, times, runs: elections(range, count) }));
-  const shown = UNMEASURED.filter((range) => !measured.has(range)).map((range) => {
-    const share = IN_WORDS.some((each) => each.range === range) ? IN_WORDS_SHARE : UNMEASURED_SHARE;
+  const unmeasured = UNMEASURED.filter((range) => !measured.has(range)).map((range) => {
+    const share = QUOTED.some((each) => each.range === range) ? QUOTED_SHARE : UNMEASURED_SHARE;
     return { range, times: undefined, runs: elections(range, count * share) };
   });
   return {
-    runs: [...judged, ...shown].map(({ runs }) => runs),
+    runs: [...judged, ...unmeasured].map(({ runs }) => runs),
     figures: [
       ...judged.map(
         ({ range, times, runs }): Measurement => ({
@@ -127,8 +127,8 @@ function declare(measured: Curves, count: number): ReturnType<RawDataSuite['decl
           };
         }),
       ),
-      ...shown.flatMap(({ range, runs }) =>
-        IN_WORDS.filter((each) => each.range === range).map(
+      ...unmeasured.flatMap(({ range, runs }) =>
+        QUOTED.filter((each) => each.range === range).map(
           ({ name, measured, of, tolerance }): Measurement => ({
             name: `time to a new leader, ${name}`,
             cell: settingsOf(range),
@@ -144,7 +144,7 @@ function declare(measured: Curves, count: number): ReturnType<RawDataSuite['decl
       'Distances are Kolmogorov-Smirnov statistics, accepted up to the 5 % limit; their interval is that of the simulated',
       "curve. Means and longest elections are from the paper's text. Quantiles in ms:",
       `  ${'range'.padEnd(18)}${QUANTILES.map((q) => `p${q * 100}`.padStart(8)).join('')}`,
-      ...[...judged, ...shown].flatMap(({ range, times, runs }) => [
+      ...[...judged, ...unmeasured].flatMap(({ range, times, runs }) => [
         quantileLine(`${range} ms`, results.values(runs, 'heardMs')),
         ...(times === undefined ? [] : [quantileLine('  measured', times)]),
       ]),
@@ -169,8 +169,9 @@ function declare(measured: Curves, count: number): ReturnType<RawDataSuite['decl
  *
  * The leader crashes anywhere in its heartbeat interval (half the shortest election timeout) after a heartbeat to all, and all logs
  * have different lengths, so two of the four remaining servers cannot win.
+ *
+ * @param count elections per measured range
  */
-/** @param count elections per measured range */
 export const raftPaperWith = (count: number): RawDataSuite => ({
   name: 'raft-paper',
   summary: "figure 16 of Raft's paper: time to a new leader on LogCabin by range of election timeouts, trial by trial",

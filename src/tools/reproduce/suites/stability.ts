@@ -21,29 +21,29 @@ const KILLS = [
   { delayMs: 450, from: 2000, to: 12_000 },
 ];
 /** Delays with which no new leader is elected. */
-const KILLS_FOR_GOOD_MS = [500, 600, 750];
+const NO_ELECTION_DELAYS_MS = [500, 600, 750];
 
 /** A leader survives any step up to this size, so longer delays are reached in several steps. */
-const SURE_STEP_MS = 250;
+const SAFE_STEP_MS = 250;
 const STEP_EVERY_MS = 4000;
 
-const step = (delayMs: number, atMs: number): string[] =>
+const delayFaults = (delayMs: number, atMs: number): string[] =>
   ['m1', 'm2', 'm3'].map((member) => `{at: ${atMs}ms, action: egress-delay, target: ${member}, delay: ${delayMs}ms}`);
 
-const listed = (faults: readonly string[]): string => `[${faults.join(', ')}]`;
+const yamlList = (faults: readonly string[]): string => `[${faults.join(', ')}]`;
 
 const stepped = (delayMs: number): Runs => ({
   scenario: 'reproduce/stability',
-  axes: { faults: STEP_TIMES_MS.map((atMs) => listed(step(delayMs, atMs))) },
+  axes: { faults: STEP_TIMES_MS.map((atMs) => yamlList(delayFaults(delayMs, atMs))) },
   replications: 3,
 });
 
 function killed(delayMs: number): Runs {
-  const steps = Math.ceil(delayMs / SURE_STEP_MS);
+  const steps = Math.ceil(delayMs / SAFE_STEP_MS);
   const ramp = Array.from({ length: steps }, (_, i) =>
-    step(Math.round((delayMs * (i + 1)) / steps), 2000 + STEP_EVERY_MS * i),
+    delayFaults(Math.round((delayMs * (i + 1)) / steps), 2000 + STEP_EVERY_MS * i),
   ).flat();
-  const faults = listed([...ramp, `{at: 15s, action: crash, target: leader}`]);
+  const faults = yamlList([...ramp, `{at: 15s, action: crash, target: leader}`]);
   return { scenario: 'reproduce/stability', set: { 'stop.after': '60s', faults }, replications: 16 };
 }
 
@@ -78,7 +78,7 @@ const cases = [
     };
     return { runs, figure };
   }),
-  ...KILLS_FOR_GOOD_MS.map((delayMs) => {
+  ...NO_ELECTION_DELAYS_MS.map((delayMs) => {
     const runs = killed(delayMs);
     const figure: Measurement = {
       name: 'successful puts after a kill',
@@ -105,6 +105,6 @@ export const stability: Suite = {
   figures: cases.map(({ figure }) => figure),
   notes: [
     'Steps: the share of runs in which the same member still leads 28 s after the delay of all members stepped up from 0.',
-    `Kills: the delay was reached in steps of at most ${SURE_STEP_MS} ms. Puts: those sent in the 45 s after the kill.`,
+    `Kills: the delay was reached in steps of at most ${SAFE_STEP_MS} ms. Puts: those sent in the 45 s after the kill.`,
   ],
 };

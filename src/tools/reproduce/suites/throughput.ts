@@ -59,17 +59,17 @@ function figuresOf({ measured, runs }: (typeof cells)[number]): Measurement[] {
 
 /** With many clients the leader alone is faster than round robin here, where all processes share two cores. */
 function leaderAhead(clients: number): Measurement {
-  const [leader, rotation] = (['leader', 'round-robin'] as const).map(
+  const [leader, roundRobin] = (['leader', 'round-robin'] as const).map(
     (wanted) =>
       cells.find(({ measured: row }) => row.op === 'put' && row.target === wanted && row.clients === clients)!,
   );
-  const measured = leader!.measured.opsPerSec / rotation!.measured.opsPerSec;
+  const measured = leader!.measured.opsPerSec / roundRobin!.measured.opsPerSec;
   return {
     name: 'leader alone, relative to round robin',
     cell: { [OPERATIONS]: 'put', [CLIENTS]: String(clients) },
     unit: 'ratio',
     measured,
-    simulated: (results) => results.mean(leader!.runs, 'throughput') / results.mean(rotation!.runs, 'throughput'),
+    simulated: (results) => results.mean(leader!.runs, 'throughput') / results.mean(roundRobin!.runs, 'throughput'),
     tolerance: { from: 1, to: 1.5 * measured },
     noEffect: 1,
   };

@@ -30,7 +30,7 @@ const SERIALIZABLE = { operation: 'get', client: 'shared', consistency: 'seriali
 const SERIALIZABLE_RATE = '10/s';
 
 /** The scenario that a user gets. */
-function imported(sources: readonly string[]) {
+function runImport(sources: readonly string[]) {
   const { stdout, stderr, status } = spawnSync(
     process.execPath,
     [join(PACKAGE_ROOT, 'dist/main.js'), 'import', ...sources],
@@ -43,7 +43,7 @@ function imported(sources: readonly string[]) {
 /** Imports a cluster as a user does, from what its members say about themselves. */
 function importTwin(folder: string, pair: Pair): Twin {
   const sources = readdirSync(folder).filter((name) => /^m\d.*\.prom\.gz$|^status-/.test(name));
-  const { cluster, network = {}, client, workload } = imported(sources.map((name) => join(folder, name)));
+  const { cluster, network = {}, client, workload } = runImport(sources.map((name) => join(folder, name)));
   const { keys, 'value-size': valueSize } = workload.streams.reads;
   workload.streams.serializable = { ...SERIALIZABLE, rate: SERIALIZABLE_RATE, keys, 'value-size': valueSize };
   const { leader_kills: kills } = JSON.parse(readFileSync(join(folder, 'client.json'), 'utf8')) as ClientFile;
@@ -55,10 +55,10 @@ function importTwin(folder: string, pair: Pair): Twin {
   };
 }
 
-/** `import` numbers the members as the files are. */
-const twinOf = (member: string): string => member.replace('etcd', 'm');
+/** `import` names members after their files, so `etcd1` becomes `m1`. */
+const importedName = (member: string): string => member.replace('etcd', 'm');
 
-/** What clients measured who sent one request after the other to the leader of three members, 30 ms from each other one way (tls/). */
+/** The RTT between three members with 30 ms one-way delay, and a sequential client's median latencies at the leader, ms (tls/). */
 const DISTANT = {
   plain: { 'round trip': 60, put: 91.7, lget: 91.4 },
   tls: { 'round trip': 60, put: 91.8, lget: 92.4 },
@@ -68,10 +68,10 @@ type DistantKind = keyof typeof DISTANT;
 /** The members delay what they send, to clients too. No metric shows that. */
 const TO_CLIENT_MS = 30;
 
-/** Clusters of distant members, with and without TLS, imported from the pages of their members. */
+/** Clusters of distant members, with and without TLS, imported from the scrapes of their members. */
 function distantTwin(folder: string, kind: DistantKind): Pick<Suite, 'runs' | 'figures'> {
-  const pages = readdirSync(folder).filter((name) => name.startsWith(`${kind}-member`));
-  const { cluster, network } = imported(pages.map((name) => join(folder, name)));
+  const scrapes = readdirSync(folder).filter((name) => name.startsWith(`${kind}-member`));
+  const { cluster, network } = runImport(scrapes.map((name) => join(folder, name)));
   const links: readonly Link[] = network.links;
   const toClients = cluster.members.map((member: string | { readonly name: string }) => ({
     from: typeof member === 'string' ? member : member.name,
@@ -167,7 +167,7 @@ function suiteOf(twins: readonly Twin[]): Omit<Suite, 'name' | 'summary'> {
 }
 
 /** Of fewer requests, p99 is the second or third slowest request, and says little. */
-const ENOUGH = 500;
+const MIN_REQUESTS_FOR_P99 = 500;
 
 function latencyFigures({ conditions, leader, members }: Pair, runs: Runs): Measurement[] {
   return OPERATIONS.flatMap((operation) =>
@@ -179,10 +179,10 @@ function latencyFigures({ conditions, leader, members }: Pair, runs: Runs): Meas
         unit: 'ms',
         tolerance,
         measured: measured[quantile],
-        simulated: average(runs, sampleName(operation, twinOf(name), quantile)),
+        simulated: average(runs, sampleName(operation, importedName(name), quantile)),
       });
       const median = figure('p50', 'median', 0.2);
-      return measured.n < ENOUGH ? [median] : [median, figure('p99', 'p99', 0.35)];
+      return measured.n < MIN_REQUESTS_FOR_P99 ? [median] : [median, figure('p99', 'p99', 0.35)];
     }),
   );
 }

@@ -8,7 +8,7 @@ import type { Results } from '../results.js';
 import type { Runs } from '../runs.js';
 import type { Measurement, Suite } from '../suite.js';
 
-/** A trial of `etcdsim verify`, as it is stored. */
+/** One stored run of a scenario on real etcd, by `etcdsim verify`. */
 interface StoredTrial {
   readonly name: string;
   /** With the release and the disk that it had. */
@@ -73,6 +73,7 @@ function rowsOf(trial: StoredTrial, role: 'calibration' | 'validation') {
         const { tolerance } = rowOf(verdictIn(results));
         return { mean: simulated, ciLow: least, ciHigh: most, n: results.samplesOf(runs).length, tolerance };
       },
+      // `simulated` above passes the tolerance along with its interval.
       tolerance: (simulated) => (simulated as typeof simulated & { readonly tolerance: number }).tolerance,
     };
   });
