@@ -35,6 +35,7 @@ export interface ReportedRun {
   readonly recorded: Omit<RecordedRun, 'result'> | undefined;
 }
 
+/** A trace for etcd-io/raft's TLA+ specification. */
 export interface CollectedTrace {
   readonly lines: readonly string[];
   /** Set if the trace ends before the run. */

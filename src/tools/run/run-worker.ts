@@ -7,23 +7,24 @@ import { numbered } from '../../run/tla/trace-line.js';
 import type { CollectedRun, RunJob } from './run-job.js';
 
 export default jobHandler(async (job: RunJob, context): Promise<CollectedRun> => {
-  // A report also tells the scenario's name and description.
-  const report = job.report && [job.text, job.fileName, job.set];
-  return await simulate(job, { about: ['run', job.requests, report], observe: await observer(job) }, context);
+  // `about` is part of the cache key: what the result depends on besides the simulation. A report quotes the scenario's
+  // name and description, so it depends on the file's text.
+  const reportInputs = job.report && [job.text, job.fileName, job.set];
+  return await simulate(job, { about: ['run', job.requests, reportInputs], observe: await observer(job) }, context);
 });
 
-/** Sees what the command prints and writes. */
+/** Collects the outputs of `etcdsim run`. The observer subscribes before the run, and returns a function to call after it. */
 async function observer(job: RunJob): Promise<Observer<Promise<CollectedRun>>> {
-  const recorder = job.report ? await import('./report.js') : undefined;
-  const table = job.requests ? await import('../../report/request-table.js') : undefined;
+  const reportModule = job.report ? await import('./report.js') : undefined;
+  const tableModule = job.requests ? await import('../../report/request-table.js') : undefined;
   return (observations, settings) => {
-    const recording = recorder?.startRecording(settings, observations);
+    const recording = reportModule?.startRecording(settings, observations);
     const roles: RoleEvent[] = [];
     observations.subscribe('roles', (event) => roles.push(event));
     const requests: RequestRecord[] | undefined = job.requests ? [] : undefined;
-    if (requests && table) {
+    if (requests && tableModule) {
       observations.subscribe('clients', (event) => {
-        if (event.kind === 'operation-ended') requests.push(table.recordOf(event.operation, event.sentTo));
+        if (event.kind === 'operation-ended') requests.push(tableModule.recordOf(event.operation, event.sentTo));
       });
     }
     return async (output) => {

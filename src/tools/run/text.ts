@@ -23,9 +23,9 @@ export function runText(result: RunResult, setup: string, color: Colors): string
   if (result.timeline.length > 0) parts.push(timelineText(result.timeline, color));
   parts.push(metricsText(result, headlines, color));
   if (result.members.length > 0) parts.push(membersText(result.members, color));
-  const left = all.length - headlines.length;
-  const more = `${left} more ${left === 1 ? 'metric' : 'metrics'}: --metrics '*'; descriptions: etcdsim list metrics`;
-  const notes = [...legend(headlines), ...(left > 0 ? [more] : [])];
+  const omitted = all.length - headlines.length;
+  const more = `${omitted} more ${omitted === 1 ? 'metric' : 'metrics'}: --metrics '*'; descriptions: etcdsim list metrics`;
+  const notes = [...legend(headlines), ...(omitted > 0 ? [more] : [])];
   if (notes.length > 0) parts.push(notes.map((note) => color.dim(note)).join('\n'));
   return `${parts.join('\n\n')}\n`;
 }
@@ -95,8 +95,8 @@ function timelineText(timeline: RunResult['timeline'], color: Colors): string {
   const lines = timeline.map(({ timeMs, text }) => `${(timeMs / 1000).toFixed(3).padStart(9)} s  ${text}`);
   if (lines.length <= MAX_TIMELINE_LINES) return lines.join('\n');
   const half = MAX_TIMELINE_LINES / 2;
-  const left = lines.length - MAX_TIMELINE_LINES;
-  const gap = color.dim(`${''.padStart(9)}    ... ${left} more (--format json has them all)`);
+  const omitted = lines.length - MAX_TIMELINE_LINES;
+  const gap = color.dim(`${''.padStart(9)}    ... ${omitted} more (--format json has them all)`);
   return [...lines.slice(0, half), gap, ...lines.slice(-half)].join('\n');
 }
 
