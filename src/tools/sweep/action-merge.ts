@@ -28,7 +28,7 @@ export default async function merge(
 ): Promise<void> {
   const out = await OutFolder.at(options.out);
   const report = await ReportFile.at(options);
-  const { parts, strange } = await readParts(folders, options.out);
+  const { parts, folderProblems } = await readParts(folders, options.out);
   const { source: copy } = parts[0]!;
   const identity = { ...parts[0]!.identity, shard: undefined };
   if (identity.version !== version()) {
@@ -37,7 +37,7 @@ export default async function merge(
     );
   }
   const { source, valid: parsed } = await fromCopy(copy);
-  // Up to 1.0.0, a --set of a balancer's option did not become an axis.
+  // Up to 1.0.0, a --set of a balancer's option did not become an axis. Drop such axes unless the shards have them.
   const axes = parsed.scenario.sweep.axes.filter(
     ({ path, values }) =>
       values.length > 1 || !balancerOptionIn(path) || identity.axes.some((axis) => axis.path === path),
@@ -50,10 +50,10 @@ export default async function merge(
   const plan = { replications: identity.replications, until: identity.until?.map(readPrecision) };
   const runsOf = (shard?: { readonly index: number; readonly of: number }) =>
     plannedRuns(sweep, { ...plan, shard }, results);
-  const found = missingRuns(runsOf, results, parts);
+  const gaps = missingRuns(runsOf, results, parts);
   const unchecked = parts.length > 1 ? uncheckedText(identity) : undefined;
   if (unchecked !== undefined) printStderr(`warning: ${unchecked}`);
-  for (const line of strange) printStderr(`warning: ${line}`);
+  for (const line of folderProblems) printStderr(`warning: ${line}`);
   for (const { folder, damaged } of parts) {
     for (const number of damaged) {
       const place = `${join(folder, JOURNAL)}:${number}`;
@@ -62,8 +62,8 @@ export default async function merge(
       );
     }
   }
-  if (found.missing > 0) {
-    const { problem, commands } = missingText(found, parts);
+  if (gaps.missing > 0) {
+    const { problem, commands } = missingText(gaps, parts);
     if (options.partial !== true) {
       const how = identity.origin?.build === programFingerprint() ? '' : ` with etcdsim ${buildText(identity)}`;
       printStderr(
@@ -76,7 +76,7 @@ export default async function merge(
   }
   const cells = runsOf().flatMap(({ index }) => results.get(index) ?? []);
   checkDrawable(cells, view);
-  const about = { view, source, valid, files: copy.files, identity, missing: found.missing };
+  const about = { view, source, valid, files: copy.files, identity, missing: gaps.missing };
   const journal =
     out.folder === undefined
       ? undefined

@@ -25,7 +25,7 @@ import { runSweep } from '../../run/sweep/sweep.js';
 import type { sweepCommand } from './command.js';
 import { buildText, type SweepIdentity, uncheckedText } from './identity.js';
 import type { SweepJournal } from './journal.js';
-import { completing, publish, RESULTS } from './publish.js';
+import { publish, RESULTS, withoutOverwriting } from './publish.js';
 import { copyOf, fingerprints, originOf } from './scenario-copy.js';
 import { resolveView } from './view.js';
 
@@ -51,6 +51,7 @@ export default async function sweep(session: Session, name: string, options: Opt
   const view = resolveView(valid.scenario.sweep.axes, options);
   const assertions = await assertionsOf(valid, options);
   const journal = out.folder ? await openJournal(out.folder, planned) : undefined;
+  // The journal holds the finished runs. If another build of etcdsim has completed it, its files are not overwritten.
   const otherBuild = journal?.ofOtherBuild;
   try {
     const cells = await runCells(session, planned, { journal, out });
@@ -59,13 +60,13 @@ export default async function sweep(session: Session, name: string, options: Opt
       printStderr(
         `these are the finished results of etcdsim ${buildText(otherBuild)}\nthe files in ${out.folder} stay as they are`,
       );
-    const writing = otherBuild
-      ? { identity: otherBuild, journal: undefined, out: completing(out.folder!) }
+    const target = otherBuild
+      ? { identity: otherBuild, journal: undefined, out: withoutOverwriting(out.folder!) }
       : { identity: planned.identity, journal, out };
     const outcomes = [
       await checkAssertions(valid.scenario.name, assertions, repeatableRuns(source, valid, cells), options),
     ];
-    await publish(cells, { source, valid, files: copy.files, ...writing, view, report, options, kept: outcomes });
+    await publish(cells, { source, valid, files: copy.files, ...target, view, report, options, judged: outcomes });
     await conclude(session, outcomes, options);
   } finally {
     await journal?.close();
@@ -78,8 +79,8 @@ async function planSweep(source: ScenarioSource, options: Options): Promise<Plan
   const valid = await loadScenario(source, { set, vary, where, own: ownFilesOf(options) });
   await checkAgainstAxes(set, valid);
   checkMetricNames(options.metrics, valid.plugIns.length > 0);
-  const precise = until?.map(({ metric }) => metric);
-  checkMetricNames(precise, valid.plugIns.length > 0, '--until');
+  const untilMetrics = until?.map(({ metric }) => metric);
+  checkMetricNames(untilMetrics, valid.plugIns.length > 0, '--until');
   const replications = options.replications ?? (until ? MAX_REPLICATIONS : valid.scenario.sweep.replications);
   const plan = { replications, until, shard };
   checkSize(valid, plan);
@@ -108,8 +109,9 @@ async function openJournal(
     },
     results: RESULTS,
   });
-  const made = journal.ofOtherBuild ?? identity;
-  const unchecked = journal.completed.length && (made.origin || valid.plugIns.length > 0) && uncheckedText(made);
+  const producedBy = journal.ofOtherBuild ?? identity;
+  const mayNeedWarning = journal.completed.length && (producedBy.origin || valid.plugIns.length > 0);
+  const unchecked = mayNeedWarning && uncheckedText(producedBy);
   if (unchecked) printStderr(`warning: ${unchecked}`);
   return journal;
 }
@@ -123,10 +125,10 @@ async function runCells(
   const abort = new AbortController();
   const { signal } = abort;
   session.onInterrupt(() => abort.abort());
-  let finished: string | undefined;
+  let progressText: string | undefined;
   let writeError: unknown;
   const onCell = (result: CellResult, done: number, total: number): void => {
-    finished = `${done} of ${total} runs`;
+    progressText = `${done} of ${total} runs`;
     // There is no point in computing results that cannot be saved.
     journal?.add(result).catch((error: unknown) => {
       writeError ??= error;
@@ -144,12 +146,12 @@ async function runCells(
   } catch (error) {
     if (writeError !== undefined) throw writeError;
     if (!signal.aborted) {
-      if (journal?.completed.length === 0 && finished === undefined) await journal.discard();
+      if (journal?.completed.length === 0 && progressText === undefined) await journal.discard();
       throw error;
     }
     const withoutOut = commandCache() ? 'the same command resumes the sweep' : 'nothing is saved without --out';
     const saved = journal ? `saved in ${out.folder}; continue with --resume` : withoutOut;
-    printStderr(`interrupted: ${finished ?? 'no run'} done, ${saved}`);
+    printStderr(`interrupted: ${progressText ?? 'no run'} done, ${saved}`);
     session.setExitCode(EXIT.interrupted);
     return undefined;
   }

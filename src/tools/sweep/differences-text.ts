@@ -26,21 +26,21 @@ export function differencesText({ name, cells }: SweptScenario, { metric, ranked
   const { axis, best: baseline } = ranked;
   const rows = readTogether(pairedDifferences(name, cells, { axis, baseline, metrics: [metric] }));
   if (rows.every(({ n }) => n < 2) || rows.every(isIncomparable)) return '';
-  const others = Object.keys(rows[0]!.cell).filter((path) => path !== axis);
+  const otherAxes = Object.keys(rows[0]!.cell).filter((path) => path !== axis);
   const labelOf = labelsOf(cells);
   const title = `${metric} compared with ${labelOf(axis, baseline)}${rows.every(hasMissedFault) ? '' : ', the best'}`;
-  const [own, ...names] = shortNames([axis, ...others]);
+  const [axisName, ...names] = shortNames([axis, ...otherAxes]);
   const table =
     rows.length > MAX_LINES
       ? {
-          head: [own!, title],
-          rows: [...groupBy(rows, ({ value }) => value)].map(([value, all]) => [labelOf(axis, value), sumText(all)]),
+          head: [axisName!, title],
+          rows: [...groupBy(rows, ({ value }) => value)].map(([value, all]) => [labelOf(axis, value), tallyText(all)]),
         }
       : {
-          head: [own!, ...names, title],
+          head: [axisName!, ...names, title],
           rows: rows.map((row) => [
             labelOf(axis, row.value),
-            ...others.map((path) => labelOf(path, row.cell[path]!)),
+            ...otherAxes.map((path) => labelOf(path, row.cell[path]!)),
             differenceWords(row, rows) + (hasMissedFault(row) ? '*' : ''),
           ]),
         };
@@ -66,36 +66,39 @@ export function differenceWords(row: DifferenceRow, column: readonly DifferenceR
   if (isIncomparable(row)) return 'cannot be compared';
   if (!isSignificant(row)) return 'no significant difference';
   const { lower, higher } = metricWords(row.metric, row.unit);
-  const shown = column.filter(isSignificant);
-  const { unit: name, size } = readableUnit(row.unit, Math.max(...shown.map(({ difference }) => Math.abs(difference))));
+  const significant = column.filter(isSignificant);
+  const { unit: name, size } = readableUnit(
+    row.unit,
+    Math.max(...significant.map(({ difference }) => Math.abs(difference))),
+  );
   const decimals = columnDecimals(
-    shown.map(({ difference, ciLow, ciHigh, n }) => ({
+    significant.map(({ difference, ciLow, ciHigh, n }) => ({
       mean: difference / size,
       ciLow: ciLow / size,
       ciHigh: ciHigh / size,
       n,
     })),
   );
-  const half = (row.ciHigh - row.ciLow) / 2 / size;
+  const halfWidth = (row.ciHigh - row.ciLow) / 2 / size;
   const unit = name === 'count' || name === 'ratio' ? '' : name === '1/s' ? '/s' : ` ${name}`;
   const word = row.difference < 0 ? lower : higher;
   const amount = Math.abs(row.difference) / size;
   if (row.isLowerBound || row.isBaselineLowerBound) return `over ${amount.toFixed(decimals)}${unit} ${word}`;
   // Equal differences may differ by rounding errors.
-  if (half <= 1e-9 * amount) return `${amount.toFixed(decimals)}${unit} ${word}`;
-  return `${amount.toFixed(decimals)}${unit} ${word} (± ${half.toFixed(decimals)})`;
+  if (halfWidth <= 1e-9 * amount) return `${amount.toFixed(decimals)}${unit} ${word}`;
+  return `${amount.toFixed(decimals)}${unit} ${word} (± ${halfWidth.toFixed(decimals)})`;
 }
 
-/** `faster in 45 cells, no difference shown in 5` */
-function sumText(rows: readonly DifferenceRow[]): string {
+/** `faster in 45 cells, no significant difference in 5` */
+function tallyText(rows: readonly DifferenceRow[]): string {
   const { lower, higher } = metricWords(rows[0]!.metric, rows[0]!.unit);
   const comparable = rows.filter((row) => !isIncomparable(row));
-  const shown = comparable.filter(isSignificant);
-  const less = shown.filter(({ difference }) => difference < 0).length;
+  const significant = comparable.filter(isSignificant);
+  const less = significant.filter(({ difference }) => difference < 0).length;
   const parts = [
     [lower, less],
-    [higher, shown.length - less],
-    ['no significant difference', comparable.length - shown.length],
+    [higher, significant.length - less],
+    ['no significant difference', comparable.length - significant.length],
     ['cannot be compared', rows.length - comparable.length],
   ] as const;
   return parts

@@ -9,7 +9,7 @@ export interface SweepIdentity {
   readonly seed: string;
   /** Of each cell; with `until`, at most. */
   readonly replications: number;
-  /** How exactly which metrics have to be known, as `readPrecision` reads it. */
+  /** The precision targets of `--until`, such as `total: 1%`. */
   readonly until?: readonly string[] | undefined;
   readonly axes: readonly SweepAxis[];
   /** Conditions of the command line; the file's are in `scenario`. */
@@ -53,15 +53,15 @@ export function buildText({ version, origin }: SweepIdentity): string {
 
 /** What differs between two sweeps besides their builds, whichever shard of them they are: `seed: 1, not 2`. */
 export function differences(own: SweepIdentity, other: SweepIdentity): string[] {
-  const areRecorded = own.origin !== undefined && other.origin !== undefined;
+  const haveOrigins = own.origin !== undefined && other.origin !== undefined;
   const comparable = (identity: SweepIdentity): object => {
-    const { version: _, axes, ...rest } = settingsOf(identity, areRecorded ? identity.origin : undefined);
+    const { version: _, axes, ...rest } = settingsOf(identity, haveOrigins ? identity.origin : undefined);
     return { ...rest, axes: Object.fromEntries(axes.map((axis) => [axis.path, axis])) };
   };
-  const all = differing(comparable(own), comparable(other), '');
-  // The scenario's seed and axes have been named already, unless only they are written differently.
-  const named = all.filter((line) => !/^scenario\.(seed|sweep)\b/.test(line));
-  return [...(named.length > 0 ? named : all), ...(areRecorded ? differingInputs(own.origin, other.origin) : [])];
+  const all = deepDifferences(comparable(own), comparable(other), '');
+  // `scenario.seed` and `scenario.sweep` repeat `seed` and `axes`, so they are reported only if nothing else differs.
+  const distinct = all.filter((line) => !/^scenario\.(seed|sweep)\b/.test(line));
+  return [...(distinct.length > 0 ? distinct : all), ...(haveOrigins ? differingInputs(own.origin, other.origin) : [])];
 }
 
 /** @param origin with it, the paths of files are left out */
@@ -89,7 +89,7 @@ export function uncheckedText({ version, origin }: SweepIdentity): string | unde
   return `cannot check that all runs had the same inputs:${reasons.map((reason) => `\n  ${reason}`).join('')}`;
 }
 
-/** Results of the same sweep, with the values of the axes as `to` has them. These differ if they are paths. */
+/** Results of the same sweep, with the values of the axes as `to` has them. These differ if they are paths of files that have moved. */
 export function relabelled(
   results: readonly CellResult[],
   from: SweepIdentity,
@@ -106,11 +106,11 @@ export function relabelled(
   }));
 }
 
-function differing(own: unknown, other: unknown, path: string): string[] {
+function deepDifferences(own: unknown, other: unknown, path: string): string[] {
   if (JSON.stringify(own) === JSON.stringify(other)) return [];
-  if (!isMap(own) || !isMap(other)) return [`${path}: ${shown(own)}, not ${shown(other)}`];
+  if (!isMap(own) || !isMap(other)) return [`${path}: ${valueText(own)}, not ${valueText(other)}`];
   const keys = new Set([...Object.keys(own), ...Object.keys(other)]);
-  const found = [...keys].flatMap((key) => differing(own[key], other[key], path === '' ? key : `${path}.${key}`));
+  const found = [...keys].flatMap((key) => deepDifferences(own[key], other[key], path === '' ? key : `${path}.${key}`));
   return found.length > 0 ? found : [`${path}: the order of its keys`];
 }
 
@@ -120,7 +120,7 @@ function isMap(value: unknown): value is Readonly<Record<string, unknown>> {
 
 const MAX_LENGTH = 60;
 
-function shown(value: unknown): string {
+function valueText(value: unknown): string {
   if (value === undefined) return 'nothing';
   const text = typeof value === 'string' ? value : JSON.stringify(value);
   return text.length <= MAX_LENGTH ? text : `${text.slice(0, MAX_LENGTH)}...`;

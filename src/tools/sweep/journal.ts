@@ -18,7 +18,7 @@ export const JOURNAL = 'cells.jsonl';
 interface JournalOptions {
   readonly identity: SweepIdentity;
   readonly source: ScenarioCopy;
-  /** Goes on from the finished cells that lie there. */
+  /** Resumes from the finished runs in the folder. */
   readonly resume?: boolean;
   /** With `resume`: whether these are all runs of the sweep. */
   readonly isComplete?: (completed: readonly CellResult[]) => boolean;
@@ -48,8 +48,8 @@ export class SweepJournal {
   private readonly id: string;
   private readonly unlock: () => Promise<void>;
   private readonly file: FileHandle;
-  private waiting: string[] = [];
-  private written: Promise<void> = Promise.resolve();
+  private pendingLines: string[] = [];
+  private lastWrite: Promise<void> = Promise.resolve();
 
   private constructor(path: string, options: JournalOptions, { completed, ofOtherBuild, file, unlock }: Opened) {
     this.path = path;
@@ -68,14 +68,15 @@ export class SweepJournal {
     const unlock = await lockFolder(folder);
     try {
       const path = join(folder, JOURNAL);
-      const before = await readJournal(path);
-      if (!resume && before !== undefined && before.completed.length > 0 && !before.finished) {
-        const isGiven = sweepId(before.identity) === sweepId(identity) && includesAll(given, before.completed);
-        if (!isGiven) throw wouldBeLost(folder, before, identity);
+      const existing = await readJournal(path);
+      if (!resume && existing !== undefined && existing.completed.length > 0 && !existing.finished) {
+        const isGiven = sweepId(existing.identity) === sweepId(identity) && includesAll(given, existing.completed);
+        if (!isGiven) throw unfinishedSweepError(folder, existing, identity);
       }
-      const taken = resume && before ? resumed(folder, before, options) : [];
-      const ofOtherBuild = taken.length > 0 && !isSameBuild(before!.identity, identity) ? before!.identity : undefined;
-      const completed = resume ? taken : given;
+      const resumedRuns = resume && existing ? resumableRuns(folder, existing, options) : [];
+      const ofOtherBuild =
+        resumedRuns.length > 0 && !isSameBuild(existing!.identity, identity) ? existing!.identity : undefined;
+      const completed = resume ? resumedRuns : given;
       if (ofOtherBuild === undefined) {
         for (const name of results) await removeFile(join(folder, name));
         await writeWhole(path, journalText(options, completed));
@@ -90,19 +91,20 @@ export class SweepJournal {
   /** Appends in the order of the calls. @throws the file system's error, with the path */
   add(result: CellResult): Promise<void> {
     // What comes while a write is in flight is written together afterwards.
-    if (this.waiting.push(journalLine(this.id, result)) === 1) this.written = this.written.then(() => this.write());
-    return this.written;
+    this.pendingLines.push(journalLine(this.id, result));
+    if (this.pendingLines.length === 1) this.lastWrite = this.lastWrite.then(() => this.write());
+    return this.lastWrite;
   }
 
   private async write(): Promise<void> {
-    const lines = this.waiting;
-    this.waiting = [];
+    const lines = this.pendingLines;
+    this.pendingLines = [];
     await naming(this.path, this.file.appendFile(lines.join('')));
   }
 
   /** Waits until all results are on disk, then releases the folder. */
   async close(): Promise<void> {
-    await this.written.catch(() => {});
+    await this.lastWrite.catch(() => {});
     await this.file.close();
     await this.unlock();
   }
@@ -118,10 +120,10 @@ export class SweepJournal {
   /**
    * Sorts the cells, which were added as they finished, and marks the sweep as complete.
    *
-   * @param isWhole whether it is; otherwise it can still be resumed
+   * @param isWhole false if runs are missing: the mark is left out, so that the sweep can still be resumed
    */
   async finish(cells: readonly CellResult[], { isWhole = true } = {}): Promise<void> {
-    await this.written;
+    await this.lastWrite;
     await writeWhole(this.path, journalText(this.options, cells, isWhole));
   }
 }
@@ -142,10 +144,10 @@ function includesAll(cells: readonly CellResult[], others: readonly CellResult[]
   return others.every(({ index }) => indexes.has(index));
 }
 
-function wouldBeLost(folder: string, before: JournalContent, identity: SweepIdentity): UsageError {
-  if (!isSameBuild(before.identity, identity)) return ofAnotherBuild(folder, before, identity);
+function unfinishedSweepError(folder: string, existing: JournalContent, identity: SweepIdentity): UsageError {
+  if (!isSameBuild(existing.identity, identity)) return otherBuildError(folder, existing, identity);
   return new UsageError(
-    `${join(folder, JOURNAL)}: holds an interrupted sweep, with ${counted(before.completed.length, 'finished run')}`,
+    `${join(folder, JOURNAL)}: holds an interrupted sweep, with ${counted(existing.completed.length, 'finished run')}`,
     'continue with --resume, or choose another --out',
   );
 }
@@ -155,14 +157,14 @@ function wouldBeLost(folder: string, before: JournalContent, identity: SweepIden
  *
  * @throws UsageError if they belong to another sweep, or if another build has made them and some are missing
  */
-function resumed(
+function resumableRuns(
   folder: string,
-  before: JournalContent,
+  existing: JournalContent,
   { identity, isComplete }: JournalOptions,
 ): readonly CellResult[] {
   // The first release kept no fingerprints of files.
-  const { shard, files = identity.files } = before.identity;
-  const differing = differences({ ...before.identity, files }, identity);
+  const { shard, files = identity.files } = existing.identity;
+  const differing = differences({ ...existing.identity, files }, identity);
   if (shard !== identity.shard) differing.push(`shard: ${shard ?? 'all'}, not ${identity.shard ?? 'all'}`);
   if (differing.length > 0) {
     throw new UsageError(
@@ -170,14 +172,14 @@ function resumed(
       'run it with the same options and files as before, or choose another --out',
     );
   }
-  const completed = relabelled(before.completed, before.identity, identity);
-  if (completed.length === 0 || isSameBuild(before.identity, identity)) return completed;
-  if (before.finished && isComplete?.(completed)) return completed;
-  throw ofAnotherBuild(folder, before, identity);
+  const completed = relabelled(existing.completed, existing.identity, identity);
+  if (completed.length === 0 || isSameBuild(existing.identity, identity)) return completed;
+  if (existing.finished && isComplete?.(completed)) return completed;
+  throw otherBuildError(folder, existing, identity);
 }
 
 /** The runs of two builds do not go together, since the model changes. */
-function ofAnotherBuild(folder: string, { identity, completed }: JournalContent, now: SweepIdentity): UsageError {
+function otherBuildError(folder: string, { identity, completed }: JournalContent, now: SweepIdentity): UsageError {
   return new UsageError(
     [
       `${folder}: holds ${counted(completed.length, 'run')} of an unfinished sweep, from another build`,

@@ -4,8 +4,8 @@ import type { PlannedRun } from '../../run/sweep/planned-runs.js';
 import { shellWord } from '../../words/shell.js';
 import type { Part } from './parts.js';
 
-/** A part of a sweep that lacks runs. */
-interface Incomplete {
+/** A shard of a sweep that lacks runs. */
+interface IncompleteShard {
   /** 1-based. */
   readonly index: number;
   readonly missing: number;
@@ -15,24 +15,24 @@ interface Incomplete {
 export interface MissingRuns {
   readonly missing: number;
   readonly total: number;
-  /** The number of parts into which the sweep was divided. */
+  /** The number of shards into which the sweep was divided. */
   readonly of: number;
-  readonly incomplete: readonly Incomplete[];
+  readonly incomplete: readonly IncompleteShard[];
 }
 
 type RunsOf = (shard?: { readonly index: number; readonly of: number }) => readonly PlannedRun[];
 
-/** Looks for runs without results, and for the parts to which they belong. */
+/** Looks for runs without results, and for the shards to which they belong. @param parts the shards' folders that were found */
 export function missingRuns(runsOf: RunsOf, results: ReadonlyMap<number, CellResult>, parts: readonly Part[]) {
   const missingIn = (runs: readonly PlannedRun[]): number => runs.filter(({ index }) => !results.has(index)).length;
   const all = runsOf();
   const missing = missingIn(all);
-  // If the number of shards has changed, the latest one applies.
+  // If the number of shards has changed, the largest one applies.
   const of = Math.max(...parts.map((part) => shardOf(part)?.of ?? 1));
   const incomplete =
     missing === 0
       ? []
-      : Array.from({ length: of }, (_, i): Incomplete => {
+      : Array.from({ length: of }, (_, i): IncompleteShard => {
           const runs = runsOf({ index: i + 1, of });
           return { index: i + 1, missing: missingIn(runs), runs: runs.length };
         }).filter((part) => part.missing > 0);
@@ -45,7 +45,7 @@ function shardOf({ identity }: Part): { readonly index: number; readonly of: num
   return { index: index!, of: of! };
 }
 
-/** Longer lists of commands are cut; the numbers of the parts suffice for a job array. */
+/** Longer lists of commands are cut; the numbers of the shards suffice for a job array. */
 const MAX_COMMANDS = 10;
 
 /** What is missing, and the commands that make it. */
@@ -77,15 +77,15 @@ function ranges(numbers: readonly number[]): string {
 /** Options of the typed command that are replaced, and whether a value follows. */
 const REPLACED: Readonly<Record<string, boolean>> = { '--shard': true, '--out': true, '--resume': false };
 
-/** The command that makes a part, or what is missing of it. */
+/** The command that runs a shard, or what is missing of it. */
 function commandFor(shard: { readonly index: number; readonly of: number }, parts: readonly Part[]): string {
   const own = parts.find((part) => part.identity.shard === textOf(shard));
-  const typed = own?.command ?? parts.find(({ command }) => command !== undefined)?.command ?? ['sweep', '...'];
+  const originalArgs = own?.command ?? parts.find(({ command }) => command !== undefined)?.command ?? ['sweep', '...'];
   const kept: string[] = [];
-  for (let i = 0; i < typed.length; i++) {
-    const [name] = typed[i]!.split('=', 1);
-    if (!Object.hasOwn(REPLACED, name!)) kept.push(typed[i]!);
-    else if (REPLACED[name!] && typed[i] === name) i++;
+  for (let i = 0; i < originalArgs.length; i++) {
+    const [name] = originalArgs[i]!.split('=', 1);
+    if (!Object.hasOwn(REPLACED, name!)) kept.push(originalArgs[i]!);
+    else if (REPLACED[name!] && originalArgs[i] === name) i++;
   }
   const part = shard.of === 1 ? [] : ['--shard', textOf(shard)!];
   const args = [...kept, ...part, '--out', own?.folder ?? folderFor(shard.index, parts), '--resume'];
@@ -96,7 +96,7 @@ function textOf({ index, of }: { readonly index: number; readonly of: number }):
   return of === 1 ? undefined : `${index}/${of}`;
 }
 
-/** Named as the others are: beside `out/part-3`, which may be part 3 or, counted from 0, part 4. */
+/** Names a shard's folder after the existing ones, whose numbers (`out/part-3`) may count from 1 or from 0. */
 function folderFor(index: number, parts: readonly Part[]): string {
   for (const part of parts) {
     const name = basename(part.folder);

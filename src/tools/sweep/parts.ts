@@ -6,7 +6,7 @@ import { buildText, differences, isSameBuild, relabelled, sweepId } from './iden
 import { JOURNAL } from './journal.js';
 import { type JournalContent, readJournal } from './read-journal.js';
 
-/** The folder of a sweep, or of one part of it. */
+/** The folder of a sweep, or of one shard of it. */
 export interface Part extends JournalContent {
   readonly folder: string;
   /** What was typed to make it, from `sweep` on; undefined if that is not known. */
@@ -17,26 +17,29 @@ export interface Part extends JournalContent {
  * Reads the parts of a sweep.
  *
  * @param folders of the parts; one that contains such folders stands for them, without `except`
- * @returns the parts, and what the other folders are instead: a task that was killed early may have left nothing
+ * @returns the parts, and a message for each folder without any: a task that was killed early may have left nothing
  * @throws UsageError if none is a part, or if they do not belong together
  */
 export async function readParts(
   folders: readonly string[],
   except: string | undefined,
-): Promise<{ readonly parts: readonly Part[]; readonly strange: readonly string[] }> {
+): Promise<{ readonly parts: readonly Part[]; readonly folderProblems: readonly string[] }> {
   const parts: Part[] = [];
-  const strange: string[] = [];
+  const folderProblems: string[] = [];
   for (const folder of new Set(folders)) {
     const own = await partIn(folder);
     const inside = own === undefined ? await partsInside(folder, except) : [own];
-    if (inside.length === 0) strange.push(await strangeness(folder));
+    if (inside.length === 0) folderProblems.push(await whyNoPart(folder));
     parts.push(...inside);
   }
   if (parts.length === 0) {
-    throw new UsageError(strange.join('\nerror: '), 'name the folders that etcdsim sweep --shard wrote with --out');
+    throw new UsageError(
+      folderProblems.join('\nerror: '),
+      'name the folders that etcdsim sweep --shard wrote with --out',
+    );
   }
-  checkTogether(parts);
-  return { parts, strange };
+  checkSameSweep(parts);
+  return { parts, folderProblems };
 }
 
 async function partIn(folder: string): Promise<Part | undefined> {
@@ -56,7 +59,7 @@ async function partsInside(folder: string, except: string | undefined): Promise<
   return parts.filter((part) => part !== undefined);
 }
 
-async function strangeness(folder: string): Promise<string> {
+async function whyNoPart(folder: string): Promise<string> {
   const found = await stat(folder).catch(() => undefined);
   if (found === undefined) return `${folder}: no such folder`;
   return found.isDirectory()
@@ -77,18 +80,18 @@ async function commandIn(folder: string): Promise<readonly string[] | undefined>
 }
 
 /** Compares all parts with the sweep to which most of them belong. */
-function checkTogether(parts: readonly Part[]): void {
+function checkSameSweep(parts: readonly Part[]): void {
   const ids = parts.map(({ identity }) => sweepId(identity));
   const count = (id: string): number => ids.filter((each) => each === id).length;
-  const usual = parts[ids.indexOf(ids.reduce((most, id) => (count(id) > count(most) ? id : most)))]!;
-  const others = parts.filter((_, i) => ids[i] !== sweepId(usual.identity));
+  const reference = parts[ids.indexOf(ids.reduce((most, id) => (count(id) > count(most) ? id : most)))]!;
+  const others = parts.filter((_, i) => ids[i] !== sweepId(reference.identity));
   if (others.length === 0) return;
   const lines = others.map(({ folder, identity }) => {
-    const builds = isSameBuild(identity, usual.identity)
+    const builds = isSameBuild(identity, reference.identity)
       ? []
-      : [`version: ${buildText(identity)},\n    not ${buildText(usual.identity)}`];
-    const differing = [...builds, ...differences(identity, usual.identity)].map((line) => `\n  ${line}`);
-    return `${folder} belongs to a different sweep than ${usual.folder}:${differing.join('')}`;
+      : [`version: ${buildText(identity)},\n    not ${buildText(reference.identity)}`];
+    const differing = [...builds, ...differences(identity, reference.identity)].map((line) => `\n  ${line}`);
+    return `${folder} belongs to a different sweep than ${reference.folder}:${differing.join('')}`;
   });
   throw new UsageError(
     lines.join('\nerror: '),

@@ -49,19 +49,19 @@ interface Publication {
   readonly out: Pick<OutFolder, 'folder' | 'write'>;
   readonly report: ReportFile | undefined;
   /** The outcomes of the assertions; default: none. */
-  readonly kept?: readonly JudgedScenario[];
+  readonly judged?: readonly JudgedScenario[];
   readonly options: { readonly metrics?: readonly string[] | undefined; readonly format: OutputFormat };
 }
 
 /** Writes the results of a finished sweep into its folder and its report, and prints them. */
 export async function publish(
   cells: readonly CellResult[],
-  { source, valid, files, view, identity, missing = 0, journal, out, report, options, kept = [] }: Publication,
+  { source, valid, files, view, identity, missing = 0, journal, out, report, options, judged = [] }: Publication,
 ): Promise<void> {
   const measured = new Set(cells.flatMap(({ metrics }) => Object.keys(metrics)));
   const names = options.metrics && chosenMetrics([...measured].sort(), options.metrics);
   const axes = axisColumns({ ...valid, axes: valid.scenario.sweep.axes });
-  const assertions = kept.flatMap(({ outcomes }) =>
+  const assertions = judged.flatMap(({ outcomes }) =>
     outcomes.flatMap((each) => ('skipped' in each ? [] : each.assertion)),
   );
   const viewed = {
@@ -69,17 +69,18 @@ export async function publish(
     ...view,
   };
   const swept = { ...viewed, metrics: drawnMetrics(viewed, names), assertions };
-  const shown = {
+  // Recomputed for each output, so that a large sweep's rows need not all be in memory.
+  const summaryRows = {
     *[Symbol.iterator]() {
       for (const row of summaries(cells, { names, baseline: baselineIn(swept) }))
         yield { ...row, axes: axisValues(axes, row.cell) };
     },
   };
-  const csv = async () => (await import('../../report/csv.js')).sweepCsv(shown, axes);
+  const csv = async () => (await import('../../report/csv.js')).sweepCsv(summaryRows, axes);
   if (out.folder !== undefined) {
     const { origin: _, ...manifest } = identity;
     await out.write({
-      'sweep.json': jsonPieces(shown),
+      'sweep.json': jsonPieces(summaryRows),
       'sweep.csv': await csv(),
       ...(cells.length > 0 && (await figuresOf(swept))),
       ...(await runFiles(cells, { valid, axes, metrics: names, version: identity.version })),
@@ -88,19 +89,19 @@ export async function publish(
   }
   if (journal) await journal.finish(cells, { isWhole: missing === 0 });
   if (report !== undefined && cells.length > 0) {
-    await report.write(withAssertions({ ...sweepReport(swept), ...files }, kept));
+    await report.write(withAssertions({ ...sweepReport(swept), ...files }, judged));
   }
   if (identity.until !== undefined) await warnOfShortfalls(cells, identity.until);
   if (report?.isPrinted) return;
   await printResults(options.format, {
-    data: shown,
+    data: summaryRows,
     csv: async () => [...(await csv())].join(''),
-    text: options.format === 'table' ? await textOf(swept, shown, names !== undefined) : () => '',
+    text: options.format === 'table' ? await textOf(swept, summaryRows, names !== undefined) : () => '',
   });
 }
 
 /** A folder whose files stay as they are. Only those that it lacks are written. */
-export function completing(folder: string): Publication['out'] {
+export function withoutOverwriting(folder: string): Publication['out'] {
   return {
     folder,
     async write(files) {
@@ -110,7 +111,7 @@ export function completing(folder: string): Publication['out'] {
   };
 }
 
-/** The answer, the table of the most important figures, and how the cells differ from the best. */
+/** The answer, the table of the most important metrics, and how the cells differ from the best. */
 async function textOf(swept: SweptScenario, rows: Iterable<SweepRow>, all: boolean) {
   const [{ sweepText }, { differencesText }, { answerLines }] = await Promise.all([
     import('./text.js'),

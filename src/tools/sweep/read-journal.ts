@@ -7,7 +7,7 @@ import type { CellResult } from '../../run/index.js';
 import { type SweepIdentity, sweepId } from './identity.js';
 import type { ScenarioCopy } from './scenario-copy.js';
 
-/** What the journal of a sweep, or of a part of it, contains. */
+/** The journal of a sweep or shard is a JSON Lines file: a header, then one line per finished run. */
 export interface JournalContent {
   readonly identity: SweepIdentity;
   readonly source: ScenarioCopy;
@@ -28,45 +28,46 @@ type Line = Readonly<Record<string, unknown>>;
  * @throws UsageError if it is something else, or has lines of several sweeps
  */
 export async function readJournal(path: string): Promise<JournalContent | undefined> {
-  let first: Line | undefined;
-  const rest: Line[] = [];
+  let header: Line | undefined;
+  const entries: Line[] = [];
   const damaged: number[] = [];
-  let number = 0;
+  let lineNumber = 0;
   try {
     for await (const line of linesIn(path)) {
-      number++;
+      lineNumber++;
       const read = parsed(line);
-      if (first === undefined) {
+      if (header === undefined) {
         if (read?.['scenario'] === undefined) break;
-        first = read;
-      } else if (read !== undefined && isValid(read)) rest.push(read);
-      else damaged.push(number);
+        header = read;
+      } else if (read !== undefined && isValid(read)) entries.push(read);
+      else damaged.push(lineNumber);
     }
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
     throw error;
   }
-  if (first === undefined) {
+  if (header === undefined) {
     throw new UsageError(`${path}:1: expected the journal of a sweep, found something else`, 'choose another --out');
   }
-  if (isLater('sweep', first['format'])) {
-    throw new UsageError(`${path}: written by etcdsim ${first['version']}, a later version`, 'use that version');
+  if (isLater('sweep', header['format'])) {
+    throw new UsageError(`${path}: written by etcdsim ${header['version']}, a later version`, 'use that version');
   }
-  const [problem] = (first['sweep'] === undefined ? identityShape : headShape)(first, 'sweep');
+  // `sweep` is the sweep's id, which the first format of journals did not have.
+  const [problem] = (header['sweep'] === undefined ? identityShape : headerShape)(header, 'sweep');
   if (problem !== undefined) throw new UsageError(`${path}:1: ${problem}`, 'was it changed by hand?');
-  if (first['sweep'] === undefined) return { ...fromFirstFormat(first, rest), damaged };
-  const { sweep, format: _, source, ...identity } = first;
-  if (sweep !== sweepId(identity as unknown as SweepIdentity) || rest.some((line) => line['sweep'] !== sweep)) {
+  if (header['sweep'] === undefined) return { ...fromFirstFormat(header, entries), damaged };
+  const { sweep, format: _, source, ...identity } = header;
+  if (sweep !== sweepId(identity as unknown as SweepIdentity) || entries.some((line) => line['sweep'] !== sweep)) {
     throw new UsageError(`${path} holds lines of more than one sweep`, 'choose another --out and start again');
   }
   return {
     identity: identity as unknown as SweepIdentity,
     source: source as ScenarioCopy,
-    completed: rest
+    completed: entries
       .filter(({ index }) => index !== undefined)
       .map(({ sweep: _, ...result }) => result as unknown as CellResult),
     damaged,
-    finished: rest.some(({ finished }) => finished === true),
+    finished: entries.some(({ finished }) => finished === true),
   };
 }
 
@@ -78,39 +79,39 @@ const plugIn = object({ kind: text, file: text, name: text, options: anObject })
 const settings = list(object({ path: text, value: text }));
 const source = object({ text, set: settings, vary: axes, plugIns: list(plugIn), files: anObject });
 const origin = object({ build: text, inputs: list(object({ name: text, fingerprint: text })), unknown: list(text) });
-const headShape = object({ ...identityFields, source, 'origin?': origin });
+const headerShape = object({ ...identityFields, source, 'origin?': origin });
 
 /** Whether a line is whole: a result, or the end of the sweep. */
 function isValid({ index, cell, replication, metrics }: Line): boolean {
   if (index === undefined) return true;
-  const isFigure = (figure: unknown): boolean =>
-    isObject(figure) && typeof figure['unit'] === 'string' && Number.isFinite(figure['value']);
+  const isMetricValue = (metric: unknown): boolean =>
+    isObject(metric) && typeof metric['unit'] === 'string' && Number.isFinite(metric['value']);
   return (
     Number.isSafeInteger(index) &&
     Number.isSafeInteger(replication) &&
     isObject(cell) &&
     isObject(metrics) &&
-    Object.values(metrics).every(isFigure)
+    Object.values(metrics).every(isMetricValue)
   );
 }
 
 /** Of a journal, the first line is the longest: it holds the scenario and the files that this names. */
 const MAX_LINE = 400e6;
 
-/** One by one, since a large sweep's journal is longer than the longest text. The last line may be half a one. */
+/** Streams the lines, since a large journal exceeds the maximum string length. The last line may be truncated. */
 async function* linesIn(path: string): AsyncGenerator<string> {
-  let begun = '';
-  for await (const piece of createReadStream(path, { encoding: 'utf8' })) {
-    const [first, ...lines] = (piece as string).split('\n');
-    begun += first;
+  let partialLine = '';
+  for await (const chunk of createReadStream(path, { encoding: 'utf8' })) {
+    const [first, ...lines] = (chunk as string).split('\n');
+    partialLine += first;
     for (const line of lines) {
-      yield begun;
-      begun = line;
+      yield partialLine;
+      partialLine = line;
     }
-    if (begun.length > MAX_LINE) return;
+    if (partialLine.length > MAX_LINE) return;
   }
   // An editor may have removed the last newline. Half an object is never JSON.
-  if (begun !== '') yield begun;
+  if (partialLine !== '') yield partialLine;
 }
 
 function parsed(line: string): Line | undefined {

@@ -9,13 +9,19 @@ import type { PlugInDescription } from '../../run/index.js';
 import type { Setting, SweepAxis } from '../../scenario/index.js';
 import type { Origin } from './identity.js';
 
-/** A scenario as a sweep has read it, with all that it names, so that others can draw its results without these files. */
+/** A self-contained copy of a scenario. A sweep stores it in its journal, so that `etcdsim merge` needs no other files. */
 export interface ScenarioCopy {
   readonly text: string;
+  /** The values of `--set`, `--vary` and `--where`. */
   readonly set: readonly Setting[];
   readonly vary: readonly SweepAxis[];
   readonly where?: readonly string[] | undefined;
+  /** The kind, name, path and options of each plug-in, without its code. */
   readonly plugIns: readonly PlugInDescription[];
+  /**
+   * What a report embeds: the text of data files (`files`), the code of plug-ins (`plugIns`), and the paths of plug-ins
+   * that cannot be embedded (`missing`).
+   */
   readonly files: Pick<ReportOfCommand, 'files' | 'plugIns' | 'missing'>;
 }
 
@@ -32,7 +38,7 @@ export function fingerprints({ files: { files = {} }, plugIns }: ScenarioCopy): 
   return Object.fromEntries(texts.map(([name, text]) => [name, fingerprint(text!)]));
 }
 
-/** This loads the plug-ins, to see what they import. */
+/** Fingerprints this build of etcdsim and all input files. It loads the plug-ins, to see what they import. */
 export async function originOf({ files: { files = {} }, plugIns }: ScenarioCopy): Promise<Origin> {
   const { inspectPlugIns } = await import('../../run/index.js');
   const { inputs, unknown } = (await inspectPlugIns(plugIns.map(({ file }) => file))).identity;
@@ -42,18 +48,20 @@ export async function originOf({ files: { files = {} }, plugIns }: ScenarioCopy)
 
 /** The scenario, as `loadScenario` returned it to the sweep. */
 export async function fromCopy(copy: ScenarioCopy): Promise<{ source: ScenarioSource; valid: ValidScenario }> {
-  const { text, set, vary, where, plugIns } = copy;
+  const { text, set, vary, where, plugIns: described } = copy;
   const [{ choicesWith }, { InvalidScenario, parseScenario }] = await Promise.all([
     import('../../run/index.js'),
     import('../../scenario/index.js'),
   ]);
-  // Plug-ins that are not there may have any name.
-  const choices = { ...choicesWith(plugIns), unloadedPlugIns: (copy.files.missing ?? []).length > plugIns.length };
-  // It has been checked before it ran.
+  // If some plug-ins have no description, the parser has to accept names that it does not know.
+  const unloadedPlugIns = (copy.files.missing ?? []).length > described.length;
+  const choices = { ...choicesWith(described), unloadedPlugIns };
+  // The sweep was validated before it ran, so checking each axis value once is enough.
   const parsed = parseScenario(text, 'scenario.yaml', { set, vary, where, choices, sweep: 'by-value' });
   if (!parsed.ok) throw new InvalidScenario(parsed.errors);
   return {
     source: { path: 'scenario.yaml', shownAs: 'scenario.yaml', text, bytes: new TextEncoder().encode(text) },
-    valid: { ...parsed, set, vary, where, choices, plugIns: [], described: plugIns, namedFiles: new Map() },
+    // Here `plugIns` lists the files to load: none, since nothing will run.
+    valid: { ...parsed, set, vary, where, choices, plugIns: [], described, namedFiles: new Map() },
   };
 }

@@ -49,12 +49,12 @@ export function drawnMetrics(
 ): readonly string[] {
   if (metric === undefined || ![layout.series, layout.panels].includes(METRIC)) return [];
   const unit = unitOf({ cells, metric });
-  const alike = names.filter((name) => unitOf({ cells, metric: name }) === unit);
-  const drawn = layout.series === METRIC ? alike.slice(0, MAX_LINES) : alike;
-  const left = names.filter((name) => !drawn.includes(name));
-  if (left.length > 0)
+  const sameUnit = names.filter((name) => unitOf({ cells, metric: name }) === unit);
+  const drawn = layout.series === METRIC ? sameUnit.slice(0, MAX_LINES) : sameUnit;
+  const omitted = names.filter((name) => !drawn.includes(name));
+  if (omitted.length > 0)
     printStderr(
-      `warning: the figure leaves out ${left.join(', ')}: it has one unit (${unit}), and at most ${MAX_LINES} series`,
+      `warning: the figure leaves out ${omitted.join(', ')}: it has one unit (${unit}), and at most ${MAX_LINES} series`,
     );
   return drawn;
 }
