@@ -70,7 +70,7 @@ export function readRange(range: WrittenRange, { isWhole }: { readonly isWhole: 
     return limited(values.map((value) => writer.write(isWhole ? Math.round(value) : value)));
   }
   if (points !== undefined) {
-    const intervals = Number(points) - 1;
+    const intervals = Math.min(Number(points) - 1, MAX_AXIS_VALUES);
     const inner = Array.from({ length: intervals - 1 }, (_, i) => {
       const value = interpolate((i + 1) / intervals);
       return isWhole ? writer.write(Math.round(value)) : writer.write(value, interpolate((i + 2) / intervals) - value);

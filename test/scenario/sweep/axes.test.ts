@@ -60,6 +60,7 @@ describe('the values of an axis', () => {
     ['0ms..60ms,points=3,scale=log', /begin above 0/],
     ['0ms..60MB,points=3', /units of one kind/],
     ['0ms..1h,step=1ms', /at most 1000 values/],
+    ['0ms..1h,points=1000000000', /at most 1000 values/],
     ['0ms..60ms,step=0ms', /step above 0/],
     ['0ms..60ms,points=2.5', /at least 2 points/],
     ['0..60,points=2', /a duration with its unit .* found 0/],
