@@ -32,7 +32,7 @@ function slowestDisk(cluster: ClusterIndicators): SlowDisk | undefined {
   const [member] = sorted;
   if (member === undefined) return undefined;
   const best = sorted.at(-1)!;
-  const isAll = best.fsync.medianMs > GOOD_MS;
+  const isAll = sorted.length > 1 && best.fsync.medianMs > GOOD_MS;
   const usualMs = isAll || sorted.length === 1 ? 0 : best.fsync.waitMs;
   // A leader that cannot send heartbeats soon loses its role, so it may be a follower by now.
   const isLeader = member === leader || member.heartbeatFailures > 0;
@@ -63,7 +63,7 @@ export const slowLeaderDisk: CandidateCause = {
   name: 'slow-leader-disk',
   find(cluster) {
     const disk = slowestDisk(cluster);
-    if (disk === undefined || !disk.isLeader || disk.isChanging) return undefined;
+    if (disk === undefined || !(disk.isLeader || disk.isAll) || disk.isChanging) return undefined;
     return {
       waitMs: disk.waitMs,
       what: disk.isAll
@@ -81,7 +81,7 @@ export const slowFollowerDisk: CandidateCause = {
   name: 'slow-follower-disk',
   find(cluster) {
     const disk = slowestDisk(cluster);
-    if (disk === undefined || disk.isLeader || disk.isChanging) return undefined;
+    if (disk === undefined || disk.isLeader || disk.isAll || disk.isChanging) return undefined;
     return {
       waitMs: disk.waitMs,
       what: `The disk of a follower, ${disk.member.name}, is slow. Only the clients that are connected to it wait.`,
