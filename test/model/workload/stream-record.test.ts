@@ -1,0 +1,19 @@
+import { expect, test } from 'vitest';
+import { StreamRecord } from '../../../src/model/workload/mixed/stream-record.js';
+
+test("the end of the warm-up resets a stream's counts and longest times, and keeps their metrics", () => {
+  const reported = new Map<string, number>();
+  const whenWarm: (() => void)[] = [];
+  const env = {
+    simulator: { nowUs: 0 },
+    whenWarm: (reset: () => void) => whenWarm.push(reset),
+    report: (metric: string, _: string, value: number) => reported.set(metric, value),
+  };
+  const record = new StreamRecord(env as never, 'a');
+  record.count('leases_lost');
+  record.lasted('watch_lag', 5e6);
+  for (const reset of whenWarm) reset();
+  record.lasted('watch_lag', 1e6);
+  record.report();
+  expect(Object.fromEntries(reported)).toEqual({ errors_a: 0, leases_lost_a: 0, watch_lag_a: 1 });
+});
