@@ -6,7 +6,12 @@ import { type PodState, stateOf } from './object-state.js';
 import { deletePod, PODS } from './pods.js';
 import { WORKERS } from './timing.js';
 
-/** Deletes objects whose owner is gone. Source: pkg/controller/garbagecollector, Kubernetes 1.20. */
+/**
+ * Deletes objects whose owner is gone. Source: pkg/controller/garbagecollector, Kubernetes 1.20.
+ *
+ * Model: the garbage collector acts only on the deletions that it sees. A real one also finds what was orphaned while no controller
+ * manager was leading.
+ */
 export class GarbageCollector {
   private readonly client: ApiClient;
   private readonly informers: readonly Informer[];
