@@ -106,12 +106,7 @@ describe('real clusters', () => {
 });
 
 it("blames all disks if all are slow, also if a follower's is the slowest", () => {
-  const others = [1, 2].map((i) => [
-    `cluster.members[${i}].disk`,
-    '{ fsync: { lognormal: { median: 30ms, sigma: 0.1 } } }',
-  ]);
-  const members = measuredMembers(
-    scrapesOf('slow-follower-disk', { 'stop.after': '15s', ...Object.fromEntries(others) }),
-  );
+  const others = { 'cluster.disk': '{ fsync: { lognormal: { median: 30ms, sigma: 0.1 } } }' };
+  const members = measuredMembers(scrapesOf('slow-follower-disk', { 'stop.after': '15s', ...others }));
   expect(explanationText(explain(members), members)).toContain('The disks of all members are slow');
 });
