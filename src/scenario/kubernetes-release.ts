@@ -16,11 +16,11 @@ export function kubernetesRelease(scenario: ResolvedScenario): string | undefine
 
 /** The release from which this one's model is derived: the newest measured one that is not newer. */
 export function measuredVersion(version: string): string {
-  const recordings = Object.keys(MEASURED_DELAYS_US);
-  return recordings.findLast((each) => each <= version) ?? version;
+  const versions = Object.keys(MEASURED_DELAYS_US);
+  return versions.findLast((each) => each <= version) ?? version;
 }
 
-/** The releases that were measured, each with the largest one-way delay of a real start. docs/reference/accuracy.md has the trials. */
+/** The releases that were measured, each with the largest one-way delay at which a real control plane was started. docs/reference/accuracy.md has the trials. */
 export const MEASURED_DELAYS_US: Readonly<Record<string, number>> = { '1.20': 45_000, '1.34': 200_000 };
 
 /** `Kubernetes 1.36 (derived from 1.34)` */
