@@ -1,7 +1,7 @@
 // How many bugs `etcdsim check` finds, from results/check-power/.
 
-import { mutants } from '../../dist/checking/mutants/index.js';
 import { readFileSync } from 'node:fs';
+import { mutants } from '../../dist/checking/mutants/index.js';
 import { markdownTable } from './results.mjs';
 
 const read = (path) => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
