@@ -64,10 +64,10 @@ stop: { after: 10m }`);
 
 test('if a partition fails a write, the hook reads all roles again: real starts took 62 s', () => {
   // It is chance whether a write or a read reaches the member first, and the client retries a read.
-  const starts = [5, 6, 7, 8].map((sec) => startWith(`at: ${sec}s, action: partition, target: m3, for: 15s`).metrics);
-  const repeated = starts.filter((metrics) => metrics['requests_get']!.value > 400);
+  const starts = [5, 6, 7, 8].map((sec) => startWith(`at: ${sec}s, action: partition, target: m3, for: 15s`));
+  const repeated = starts.filter(({ timeline }) => timeline.some(({ text }) => text.includes('repeats its hook rbac')));
   expect(repeated).not.toEqual([]);
-  for (const metrics of repeated) expect(Math.abs(metrics['total']!.value / 62.15 - 1)).toBeLessThan(0.1);
+  for (const { metrics } of repeated) expect(Math.abs(metrics['total']!.value / 62.15 - 1)).toBeLessThan(0.1);
 });
 
 test('a controller manager exits if it cannot create an account, and the next one waits for its lease', () => {

@@ -83,10 +83,14 @@ export class Chain {
 
   *run(): Process {
     const { waits, onError, steps } = this.chain;
-    const { machine, exit } = this.program.parts;
+    const { apiserver, machine, exit } = this.program.parts;
     if (waits !== undefined) yield* this.sleep(waits);
     this.passes = onError && exit && new Passes(ERROR_HANDLING[onError], machine.simulator, exit);
-    yield* this.passes?.run(() => this.runSteps(steps)) ?? this.runSteps(steps);
+    const onRepeat = (): void => {
+      if (machine.isUp)
+        apiserver.env.note(`apiserver${apiserver.index + 1} repeats its hook ${this.name}, since a request failed`);
+    };
+    yield* this.passes?.run(() => this.runSteps(steps), onRepeat) ?? this.runSteps(steps);
   }
 
   private *runSteps(steps: readonly RecordedStep[]): Process {

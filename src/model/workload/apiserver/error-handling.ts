@@ -85,7 +85,7 @@ export class Passes {
     this.exit = exit;
   }
 
-  *run(pass: () => Process): Process {
+  *run(pass: () => Process, onRepeat?: () => void): Process {
     const { simulator } = this;
     const startUs = simulator.nowUs;
     for (;;) {
@@ -99,6 +99,7 @@ export class Passes {
       if (!this.hasFailed) return;
       const pauseUs = this.handling.pauseUs?.({ beganUs, endedUs: simulator.nowUs - startUs });
       yield* pauseUs === undefined ? this.giveUp() : onPath('back-off', sleep(simulator, pauseUs));
+      onRepeat?.();
     }
   }
 
