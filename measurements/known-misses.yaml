@@ -42,10 +42,9 @@
     recovery, leader-isolated: 31.1
 
 - suite: failures
-  cause: These lie just outside their limits, and were inside with other random numbers. The simulated runs vary by more than
+  cause: This lies just outside its limits, and was inside with other random numbers. The simulated runs vary by more than
     the excess.
   expected:
-    over_200ms, leader-loses-power: 41
     "without scheduler, stacked: silent 60 s": 6.61
 
 - suite: failures
