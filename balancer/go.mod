@@ -1,0 +1,3 @@
+module etcdsim-balancer
+
+go 1.25.0
