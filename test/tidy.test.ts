@@ -230,6 +230,10 @@ describe('the file checks', () => {
     expect(tooLong({ path: 'src/a.ts', text: 'x\n'.repeat(401) })).toHaveLength(1);
   });
 
+  test('comments and blank lines do not count', () => {
+    expect(tooLong({ path: 'src/a.ts', text: '/**\n * Why.\n *\n */\nx\n\n  // Why.\n'.repeat(400) })).toEqual([]);
+  });
+
   test.each([
     'src/raft/rawNode.ts',
     'src/Raft/log.ts',

@@ -1,15 +1,16 @@
 import type { Finding, Source } from './source.js';
 
 const LONGEST = 400;
+const NO_CODE = /^\s*(\/\/|\/\*|\*( |\/|$)|$)/;
 const KEBAB_CASE = /^[a-z0-9]+(-[a-z0-9]+)*$/;
 const SAYS_NOTHING = new Set(['util', 'utils', 'helper', 'helpers', 'common', 'misc']);
 // Homes of people and machines; a path in a URL or a package has something before its first slash.
 const MACHINE_PATH = /(?<![\w.:/~$})\]-])\/(?:home|root|work|Users|mnt)\/[\w.]|\b[A-Z]:\\\\?[A-Z]\w/g;
 
-/** Files longer than they should be: there is a second noun in them. */
+/** Files with more code than one subject needs. Comments and blank lines do not count. */
 export function tooLong({ path, text }: Source): Finding[] {
-  const lines = text.replace(/\n$/, '').split('\n').length;
-  return lines > LONGEST ? [`${path}: ${lines} lines, over ${LONGEST}`] : [];
+  const lines = text.split('\n').filter((line) => !NO_CODE.test(line)).length;
+  return lines > LONGEST ? [`${path}: ${lines} lines of code, over ${LONGEST}`] : [];
 }
 
 /** Folders and files not in kebab-case, or named after nothing. */
