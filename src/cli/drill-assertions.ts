@@ -1,11 +1,11 @@
-import { type Drill, type Drilled, planDrill } from '../run/drills/index.js';
+import { type Drill, type PreparedScenario, planDrill } from '../run/drills/index.js';
 import type { SimulationJob } from '../run/jobs/simulate.js';
 import { failureOf } from '../run/judging/assertions.js';
-import type { VariantRuns } from '../run/study/study.js';
+import type { CaseRuns } from '../run/study/study.js';
 import type { RepeatableRun, Scope } from './assertions.js';
 
 /** Which assertions these drills can check. A drill runs the scenario with one standard failure, such as `leader-dies`. */
-export function drillScope(failures: readonly Drill[], scenario: Drilled): Scope {
+export function drillScope(failures: readonly Drill[], scenario: PreparedScenario): Scope {
   return (assertion) => {
     const name = failureOf(assertion);
     if (name === undefined) {
@@ -20,7 +20,7 @@ export function drillScope(failures: readonly Drill[], scenario: Drilled): Scope
 }
 
 /** The runs to check assertions on: for each replication, the scenario as it is, and one run per drill. */
-export function runsToJudge(job: Omit<SimulationJob, 'replication'>, { runs, drills }: VariantRuns): RepeatableRun[] {
+export function runsToJudge(job: Omit<SimulationJob, 'replication'>, { runs, drills }: CaseRuns): RepeatableRun[] {
   return runs.flatMap(({ replication, metrics }) => [
     { name: `replication ${replication}`, metrics, job: { ...job, replication } },
     ...(drills?.rows ?? []).map(({ plan: { drill, set } }) => ({

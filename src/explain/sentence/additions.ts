@@ -1,12 +1,12 @@
 import type { MenuChoice } from './control.js';
-import { type Described, writtenAt, writtenTime } from './described.js';
+import { type DescribedScenario, writtenAt, writtenTime } from './described.js';
 import { distancePath, distanceUs } from './distance-clause.js';
 import type { Edit } from './edit.js';
 import { endsOfFaults, newFaults } from './fault-clause.js';
 import { oneRegionChoice, regionsEdits } from './zones-clause.js';
 
 /** The playground's menu of what can be added to a scenario, each choice with the edits that add it. */
-export function additionsTo(described: Described): readonly MenuChoice[] {
+export function additionsTo(described: DescribedScenario): readonly MenuChoice[] {
   const { settings } = described;
   const egress = distancePath(described);
   const delayUs = distanceUs(described);

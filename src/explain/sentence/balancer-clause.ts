@@ -1,7 +1,7 @@
 import type { BalancerChoice } from '../../engine/index.js';
 import type { ResolvedScenario } from '../../scenario/index.js';
 import type { MenuChoice, SentencePart } from './control.js';
-import { type Described, memberNames } from './described.js';
+import { type DescribedScenario, memberNames } from './described.js';
 import { BALANCER_GROUPS, byHeading, headingIn, OTHERS } from './menus.js';
 import { type PhraseContext, phraseParts, phraseText } from './phrase.js';
 
@@ -11,7 +11,7 @@ export function hasBalancer({ workload, cluster }: ResolvedScenario): boolean {
 }
 
 /** Where requests go: `requests are routed by round robin`. */
-export function balancerClause(described: Described): readonly SentencePart[] {
+export function balancerClause(described: DescribedScenario): readonly SentencePart[] {
   const { settings, choices } = described;
   const { balancer } = settings.client;
   const declared = choices.balancers.find(({ name }) => name === balancer.name) ?? { name: balancer.name, summary: '' };
@@ -20,7 +20,10 @@ export function balancerClause(described: Described): readonly SentencePart[] {
 }
 
 /** The menu of balancers, each described by the phrase that it declares. */
-export function balancerChoices(described: Described, balancers = described.choices.balancers): readonly MenuChoice[] {
+export function balancerChoices(
+  described: DescribedScenario,
+  balancers = described.choices.balancers,
+): readonly MenuChoice[] {
   const { balancer } = described.settings.client;
   return byHeading(balancers, BALANCER_GROUPS).map((choice) => {
     const isChosen = choice.name === balancer.name;
@@ -33,7 +36,7 @@ export function balancerChoices(described: Described, balancers = described.choi
 }
 
 function contextOf(
-  described: Described,
+  described: DescribedScenario,
   { name, options }: BalancerChoice,
   others: readonly MenuChoice[],
 ): PhraseContext {

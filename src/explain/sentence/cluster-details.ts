@@ -4,23 +4,23 @@ import { databaseContents } from '../../run/database-contents.js';
 import type { MemberSetting } from '../../scenario/config.js';
 import { departureFromEtcd } from '../../scenario/not-etcd.js';
 import { type Control, type MenuChoice, removal } from './control.js';
-import { type Described, type Details, writtenAt, writtenTime } from './described.js';
+import { type DescribedScenario, type Details, writtenAt, writtenTime } from './described.js';
 import type { Edit } from './edit.js';
 import { countControl, durationControl, spreadText } from './number-control.js';
 
 /** What is unusual about API servers, disks and timeouts, in short sentences. */
-export function clusterDetails(described: Described): Details {
+export function clusterDetails(described: DescribedScenario): Details {
   return [apiservers, databaseDetails, diskDetails, timeouts, requestTimeout, notEtcd].flatMap((detail) =>
     detail(described),
   );
 }
 
-function notEtcd({ settings }: Described): Details {
+function notEtcd({ settings }: DescribedScenario): Details {
   const departure = departureFromEtcd(settings);
   return departure === undefined ? [] : [[`the members use ${departure}, so this is not etcd`]];
 }
 
-function apiservers({ settings }: Described): Details {
+function apiservers({ settings }: DescribedScenario): Details {
   const { apiservers: count, topology, members } = settings.cluster;
   const isStacked = topology === 'stacked';
   if (count === 1 && !isStacked) return [];
@@ -41,7 +41,7 @@ function apiservers({ settings }: Described): Details {
 const RAFT = 'cluster.raft';
 const TIMEOUTS = [`${RAFT}.heartbeat-interval`, `${RAFT}.election-timeout`] as const;
 
-function timeouts(described: Described): Details {
+function timeouts(described: DescribedScenario): Details {
   if (TIMEOUTS.every((path) => writtenAt(described, path) === undefined)) return [];
   const { raft } = described.settings.cluster.members[0]!;
   const { electionTimeoutUs, heartbeatIntervalUs } = raft;
@@ -90,7 +90,7 @@ function durationUsOf(written: unknown): number {
 }
 
 /** How long clients wait for a response. */
-function requestTimeout(described: Described): Details {
+function requestTimeout(described: DescribedScenario): Details {
   const { requestTimeoutUs } = described.settings.client;
   const ofWorkload = writtenAt(described, 'workload.timeout');
   const id = ofWorkload === undefined ? 'client.request-timeout' : 'workload.timeout';
@@ -114,7 +114,7 @@ const QUOTA = 'cluster.raft.quota-backend-bytes';
 const MAX_BYTES_PER_VERSION = 200;
 
 /** How large the databases are when the run begins, and how large they may get: `each member starts with a database of 2 GB`. */
-function databaseDetails(described: Described): Details {
+function databaseDetails(described: DescribedScenario): Details {
   const { members, prefill } = described.settings.cluster;
   const { quotaBackendBytes } = members[0]!.raft;
   const hasQuota = writtenAt(described, QUOTA) !== undefined;
@@ -185,7 +185,7 @@ interface Disk {
 }
 
 /** What the members write to, if it is not the usual kind of disk, and which member has another. */
-function diskDetails(described: Described): Details {
+function diskDetails(described: DescribedScenario): Details {
   const { members } = described.settings.cluster;
   const written = writtenAt(described, 'cluster.disk');
   const memberDetails = members.flatMap(({ name, disk }, i) => {
@@ -208,7 +208,7 @@ function diskDetails(described: Described): Details {
   return [['the members write to ', control, removal(id, [{ path: id }])], ...memberDetails];
 }
 
-function kindControl(described: Described, { path, label, isOne, disk }: Disk) {
+function kindControl(described: DescribedScenario, { path, label, isOne, disk }: Disk) {
   const written = writtenAt(described, path);
   const wordsOf = ([all, one]: readonly [string, string]) => (isOne ? one : all);
   const options: MenuChoice[] = Object.entries(DISK_WORDS).map(([name, words]) => ({

@@ -2,7 +2,7 @@ import { type ResolvedScenario, SHIPPED_CHOICES } from '../../scenario/index.js'
 import { durationText } from '../../words/duration.js';
 import { balancerChoices, hasBalancer } from './balancer-clause.js';
 import type { Control, MenuChoice, Sentence } from './control.js';
-import { type Described, writtenAt } from './described.js';
+import { type DescribedScenario, writtenAt } from './described.js';
 import { delayKind, distanceEdits, distancePath, distanceUs } from './distance-clause.js';
 import { sentenceOf } from './sentence.js';
 import { DISTANCES_US, delayText, oneRegionChoice } from './zones-clause.js';
@@ -61,7 +61,7 @@ function withoutDelays({ cluster, network, client, workload, faults, stop }: Res
 const RIVALS = ['round-robin', 'pick-leader', 'leader-aware'];
 
 /** The menu of what to compare a run with. The choice without edits keeps the run as the baseline for the next change. */
-export function comparisonsOf(described: Described): readonly MenuChoice[] {
+export function comparisonsOf(described: DescribedScenario): readonly MenuChoice[] {
   const { settings, choices } = described;
   const rivals = choices.balancers.filter(({ name }) => hasBalancer(settings) && RIVALS.includes(name));
   const balancers = balancerChoices(described, rivals)
@@ -74,7 +74,7 @@ export function comparisonsOf(described: Described): readonly MenuChoice[] {
   return [...(settings.faults.length === 0 ? [] : [withoutFaults]), next, ...delayChoices(described), ...balancers];
 }
 
-function delayChoices(described: Described): readonly MenuChoice[] {
+function delayChoices(described: DescribedScenario): readonly MenuChoice[] {
   const { hosts } = described.settings.network;
   const hasDistance = hosts.every(({ zone }) => zone === undefined);
   if (!hasDistance || writtenAt(described, 'network.members.egress.profile') !== undefined) return [];

@@ -3,7 +3,7 @@ import { type KeyPath, parsePath, valueAt } from '../../scenario/path.js';
 import type { SentencePart } from './control.js';
 
 /** A scenario, with all that it takes to describe it as the playground's editable sentence. */
-export interface Described {
+export interface DescribedScenario {
   readonly settings: ResolvedScenario;
   /** The scenario's YAML as plain data, without defaults. */
   readonly data: unknown;
@@ -17,11 +17,11 @@ export interface Described {
 }
 
 /** What the scenario itself says at a path. */
-export function writtenAt({ data }: Described, path: string): unknown {
+export function writtenAt({ data }: DescribedScenario, path: string): unknown {
   return valueAt(data, parsePath(path) as KeyPath);
 }
 
-export function memberNames({ settings }: Described): readonly string[] {
+export function memberNames({ settings }: DescribedScenario): readonly string[] {
   return settings.cluster.members.map(({ name }) => name);
 }
 

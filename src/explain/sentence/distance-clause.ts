@@ -1,6 +1,6 @@
 import type { HostConfig } from '../../model/network/types.js';
 import { type Control, type MenuChoice, removal, type SentencePart } from './control.js';
-import { type Described, writtenAt, writtenTime } from './described.js';
+import { type DescribedScenario, writtenAt, writtenTime } from './described.js';
 import type { Edit } from './edit.js';
 import { notableLatencyUs } from './network-details.js';
 import { durationControl, numberText } from './number-control.js';
@@ -15,7 +15,7 @@ const MAX_DELAY_US = 500e3;
  *
  * An egress delay D on the members is an RTT of 2 D between them. On the clients alone, it is an RTT of D to etcd.
  */
-export function distanceParts(described: Described): readonly SentencePart[] {
+export function distanceParts(described: DescribedScenario): readonly SentencePart[] {
   const distance = distanceControl(described);
   const kind = delayKind(described);
   // Every value of a sweep needs the same words around it.
@@ -25,27 +25,27 @@ export function distanceParts(described: Described): readonly SentencePart[] {
 }
 
 /** What the scenario's delay measures. */
-export function delayKind(described: Described): string {
+export function delayKind(described: DescribedScenario): string {
   return isDelayOnClients(described) ? 'RTT to clients' : ONE_WAY;
 }
 
 /** The path of the egress that has the delay. */
-export function distancePath(described: Described): string {
+export function distancePath(described: DescribedScenario): string {
   return isDelayOnClients(described) ? CLIENTS : MEMBERS;
 }
 
 /** Changes the distance, in whichever form the scenario has it. */
-export function distanceEdits(described: Described, us: number): readonly Edit[] {
+export function distanceEdits(described: DescribedScenario, us: number): readonly Edit[] {
   return [{ path: `${distancePath(described)}.delay`, value: writtenTime(us) }];
 }
 
 /** The "distance" of etcd: the one-way egress delay of the members, or of the clients if only they have one. */
-export function distanceUs(described: Described): number {
+export function distanceUs(described: DescribedScenario): number {
   return delayedEgress(described).delayUs;
 }
 
 /** Whether only the clients have a delay. */
-function isDelayOnClients(described: Described): boolean {
+function isDelayOnClients(described: DescribedScenario): boolean {
   const { members, clients } = sidesOf(described);
   const isClientFar = clients.some(({ egress }) => egress.delayUs > 0);
   const path = `${CLIENTS}.delay`;
@@ -54,7 +54,7 @@ function isDelayOnClients(described: Described): boolean {
   return clients.length > 0 && usualEgress(members).delayUs === 0 && (isClientFar || isWritten);
 }
 
-function sidesOf({ settings }: Described) {
+function sidesOf({ settings }: DescribedScenario) {
   const { hosts } = settings.network;
   const count = settings.cluster.members.length;
   return { members: hosts.slice(0, count), clients: hosts.slice(count) };
@@ -68,12 +68,12 @@ function usualEgress(hosts: readonly HostConfig[]): HostConfig['egress'] {
 }
 
 /** The delays between clients and etcd. */
-function delayedEgress(described: Described): HostConfig['egress'] {
+function delayedEgress(described: DescribedScenario): HostConfig['egress'] {
   const { members, clients } = sidesOf(described);
   return usualEgress(isDelayOnClients(described) ? clients : members);
 }
 
-function distanceControl(described: Described): Control {
+function distanceControl(described: DescribedScenario): Control {
   const path = `${distancePath(described)}.delay`;
   return durationControl({
     id: 'distance',
@@ -84,7 +84,7 @@ function distanceControl(described: Described): Control {
   });
 }
 
-function betweenMembers(described: Described): readonly SentencePart[] {
+function betweenMembers(described: DescribedScenario): readonly SentencePart[] {
   const { cluster, network } = described.settings;
   if (cluster.members.length === 1) return [];
   const rttUs = 2 * (distanceUs(described) + notableLatencyUs(network));
@@ -112,7 +112,7 @@ function betweenMembers(described: Described): readonly SentencePart[] {
 }
 
 /** Takes the distance from one side to the other. Losses and rates stay where they are. */
-function moveDelayEdits(described: Described, from: string, to: string): readonly Edit[] {
+function moveDelayEdits(described: DescribedScenario, from: string, to: string): readonly Edit[] {
   return ['delay', 'jitter'].flatMap((key): readonly Edit[] => {
     const value = writtenAt(described, `${from}.${key}`);
     if (value === undefined) return [];
@@ -120,7 +120,7 @@ function moveDelayEdits(described: Described, from: string, to: string): readonl
   });
 }
 
-function jitter(described: Described): readonly SentencePart[] {
+function jitter(described: DescribedScenario): readonly SentencePart[] {
   const { jitterUs } = delayedEgress(described);
   if (jitterUs === 0) return [];
   const id = `${distancePath(described)}.jitter`;

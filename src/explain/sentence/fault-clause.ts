@@ -1,13 +1,13 @@
 import type { FaultConfig } from '../../model/faults/index.js';
 import { type Control, type MenuChoice, removal, type SentencePart } from './control.js';
-import { type Described, memberNames, roundTimeUs, writtenTime } from './described.js';
+import { type DescribedScenario, memberNames, roundTimeUs, writtenTime } from './described.js';
 import type { Edit } from './edit.js';
 import { byHeading, FAULT_GROUPS, headingIn, OPERATIONS } from './menus.js';
 import { durationControl } from './number-control.js';
 import { memberText } from './option-control.js';
 import { type PhraseContext, phraseParts, phraseText } from './phrase.js';
 
-type Fault = Described['choices']['faults'][number];
+type Fault = DescribedScenario['choices']['faults'][number];
 
 /** Indexes into the scenario's list of faults, in the order in which they happen. */
 export function inOrderOfTime(faults: readonly FaultConfig[]): readonly number[] {
@@ -15,7 +15,7 @@ export function inOrderOfTime(faults: readonly FaultConfig[]): readonly number[]
 }
 
 /** One clause per fault. */
-export function faultClauses(described: Described): readonly (readonly SentencePart[])[] {
+export function faultClauses(described: DescribedScenario): readonly (readonly SentencePart[])[] {
   const { faults } = described.settings;
   const order = described.faultOrder ?? inOrderOfTime(faults);
   return order.map((place, i) => faultClause(described, place, faults[order[i - 1] ?? -1]));
@@ -26,7 +26,11 @@ export function faultClauses(described: Described): readonly (readonly SentenceP
  *
  * @param previous the fault that was described last
  */
-function faultClause(described: Described, i: number, previous: FaultConfig | undefined): readonly SentencePart[] {
+function faultClause(
+  described: DescribedScenario,
+  i: number,
+  previous: FaultConfig | undefined,
+): readonly SentencePart[] {
   const fault = described.settings.faults[i]!;
   const { faults } = described.choices;
   const id = `faults[${i}]`;
@@ -68,7 +72,7 @@ function faultClause(described: Described, i: number, previous: FaultConfig | un
 }
 
 /** In `an operator restarts m1, and after 20 s restarts m2`, the second clause needs no subject. */
-function isOperation({ choices }: Described, fault: FaultConfig | undefined): boolean {
+function isOperation({ choices }: DescribedScenario, fault: FaultConfig | undefined): boolean {
   return choices.faults.find(({ name }) => name === fault?.action)?.isOperation === true;
 }
 
@@ -85,7 +89,7 @@ interface FaultWords {
   readonly target: Control;
 }
 
-function contextOf(described: Described, { id, options, others, target }: FaultWords): PhraseContext {
+function contextOf(described: DescribedScenario, { id, options, others, target }: FaultWords): PhraseContext {
   return {
     id,
     label: 'fault',
@@ -102,7 +106,7 @@ function contextOf(described: Described, { id, options, others, target }: FaultW
 }
 
 function targetControl(
-  described: Described,
+  described: DescribedScenario,
   { action, target }: Pick<FaultConfig, 'action' | 'target'>,
   i: number,
 ): Control {
@@ -118,7 +122,7 @@ function targetControl(
 }
 
 /** The menu choice that replaces fault `i` by another kind, at the same time and, if possible, on the same target. */
-function replacementChoice(described: Described, fault: FaultConfig, i: number, other: Fault): MenuChoice {
+function replacementChoice(described: DescribedScenario, fault: FaultConfig, i: number, other: Fault): MenuChoice {
   const isChosen = other.name === fault.action;
   const target = other.whyNotLeader !== undefined && fault.target === 'leader' ? 'follower' : fault.target;
   const options = isChosen ? fault.options : (other.example ?? {});
@@ -144,7 +148,7 @@ function explanationOf({ explanation, summary }: Fault): string {
 }
 
 /** Menu choices that add a fault or an operator's action, at a time within the run. */
-export function newFaults(described: Described): readonly MenuChoice[] {
+export function newFaults(described: DescribedScenario): readonly MenuChoice[] {
   const { settings, choices, lengthUs } = described;
   const i = settings.faults.length;
   return byHeading(choices.faults, FAULT_GROUPS).map((fault) => {
@@ -170,7 +174,7 @@ export function newFaults(described: Described): readonly MenuChoice[] {
 }
 
 /** Menu choices that give a permanent fault a duration. */
-export function endsOfFaults(described: Described): readonly MenuChoice[] {
+export function endsOfFaults(described: DescribedScenario): readonly MenuChoice[] {
   const { settings, choices, lengthUs } = described;
   return settings.faults.flatMap((fault, i) => {
     const declared = choices.faults.find(({ name }) => name === fault.action);

@@ -1,5 +1,5 @@
 import type { Control, SentencePart } from './control.js';
-import { type Described, memberNames, writtenAt } from './described.js';
+import { type DescribedScenario, memberNames, writtenAt } from './described.js';
 import { distanceParts } from './distance-clause.js';
 import type { Edit } from './edit.js';
 import { countControl } from './number-control.js';
@@ -11,13 +11,13 @@ const PROFILE = 'network.members.egress.profile';
 const USUAL_VERSIONS: ReadonlySet<string> = new Set(['3.5', '3.6']);
 
 /** How many members there are, and where: `The 3 members of etcd have 30 ms one-way delay`. */
-export function membersClause(described: Described): readonly SentencePart[] {
+export function membersClause(described: DescribedScenario): readonly SentencePart[] {
   const { version } = described.settings.cluster.members[0]!;
   const etcd = USUAL_VERSIONS.has(version) ? 'etcd' : `etcd ${version}`;
   return ['the ', membersControl(described), ` of ${etcd}`, ...whereabouts(described)];
 }
 
-function whereabouts(described: Described): readonly SentencePart[] {
+function whereabouts(described: DescribedScenario): readonly SentencePart[] {
   const isOne = described.settings.cluster.members.length === 1;
   const { hosts } = described.settings.network;
   if (hosts.some(({ zone }) => zone !== undefined)) return [isOne ? ' is ' : ' are ', ...zonesParts(described)];
@@ -26,7 +26,7 @@ function whereabouts(described: Described): readonly SentencePart[] {
   return [isOne ? ' has ' : ' have ', ...distanceParts(described)];
 }
 
-function membersControl(described: Described): Control {
+function membersControl(described: DescribedScenario): Control {
   const names = memberNames(described);
   const count = names.length;
   return countControl({
@@ -41,7 +41,7 @@ function membersControl(described: Described): Control {
 }
 
 /** Members that are listed by name are added or removed at the end of the list. */
-function membersEdits(described: Described, wanted: number): readonly Edit[] {
+function membersEdits(described: DescribedScenario, wanted: number): readonly Edit[] {
   const written = writtenAt(described, 'cluster.members');
   const names = memberNames(described);
   const free = Array.from({ length: 30 }, (_, i) => `m${i + 1}`).filter((name) => !names.includes(name));

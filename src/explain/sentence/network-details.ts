@@ -1,15 +1,15 @@
 import { meanUs } from '../../engine/index.js';
 import { removal } from './control.js';
-import { type Described, type Details, writtenAt } from './described.js';
+import { type DescribedScenario, type Details, writtenAt } from './described.js';
 import type { Edit } from './edit.js';
 import { countControl, durationControl, spreadText } from './number-control.js';
 
 /** What is unusual about the network, in short sentences. */
-export function networkDetails(described: Described): Details {
+export function networkDetails(described: DescribedScenario): Details {
   return [loss, singleHosts, links, latency].flatMap((detail) => detail(described));
 }
 
-function loss(described: Described): Details {
+function loss(described: DescribedScenario): Details {
   const id = 'network.members.egress.loss';
   const written = writtenAt(described, id);
   if (written === undefined) return [];
@@ -30,7 +30,7 @@ function loss(described: Described): Details {
 }
 
 /** Hosts with a delay of their own. */
-function singleHosts(described: Described): Details {
+function singleHosts(described: DescribedScenario): Details {
   const hosts = writtenAt(described, 'network.hosts');
   if (typeof hosts !== 'object' || hosts === null) return [];
   return Object.keys(hosts).flatMap((name) => {
@@ -44,7 +44,7 @@ function singleHosts(described: Described): Details {
   });
 }
 
-function links(described: Described): Details {
+function links(described: DescribedScenario): Details {
   const { links: all } = described.settings.network.config;
   return Object.entries(all ?? {}).map(([link, { delayUs }], i) => {
     const [from, to] = link.split('->');
@@ -63,13 +63,13 @@ function links(described: Described): Details {
 }
 
 /** Latency between any two hosts, if it is more than that of a few switches. */
-function latency({ settings }: Described): Details {
+function latency({ settings }: DescribedScenario): Details {
   if (notableLatencyUs(settings.network) === 0) return [];
   return [[`the network's base latency is ${spreadText(settings.network.config.baseLatency)} one way`]];
 }
 
 /** The mean one-way latency between any two hosts; 0 if it is too small to mention. */
-export function notableLatencyUs({ config }: Described['settings']['network']): number {
+export function notableLatencyUs({ config }: DescribedScenario['settings']['network']): number {
   const us = meanUs(config.baseLatency);
   return us < 1000 ? 0 : us;
 }

@@ -3,7 +3,7 @@ import { capital } from '../../words/list.js';
 import { balancerClause, hasBalancer } from './balancer-clause.js';
 import { clusterDetails } from './cluster-details.js';
 import type { Sentence, SentencePart } from './control.js';
-import type { Described } from './described.js';
+import type { DescribedScenario } from './described.js';
 import { faultClauses } from './fault-clause.js';
 import { membersClause } from './members-clause.js';
 import { networkDetails } from './network-details.js';
@@ -19,8 +19,14 @@ export const UNKNOWN_LENGTH_US = 10e6;
  *
  * @param more the scenario as it is written: without it, the controls cannot tell written values from defaults
  */
-export function sentenceOf(settings: ResolvedScenario, more: Partial<Described> = {}): Sentence {
-  const described: Described = { settings, data: {}, choices: SHIPPED_CHOICES, lengthUs: UNKNOWN_LENGTH_US, ...more };
+export function sentenceOf(settings: ResolvedScenario, more: Partial<DescribedScenario> = {}): Sentence {
+  const described: DescribedScenario = {
+    settings,
+    data: {},
+    choices: SHIPPED_CHOICES,
+    lengthUs: UNKNOWN_LENGTH_US,
+    ...more,
+  };
   const clauses = [membersClause(described), ...(hasBalancer(settings) ? [balancerClause(described)] : [])];
   const failures = faultClauses(described);
   // Several failures get a sentence of their own.

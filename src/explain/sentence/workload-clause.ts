@@ -1,6 +1,6 @@
 import type { OptionDeclaration, WrittenOptions } from '../../engine/index.js';
 import type { Control, MenuChoice, SentencePart } from './control.js';
-import { type Described, memberNames, writtenAt, writtenTime } from './described.js';
+import { type DescribedScenario, memberNames, writtenAt, writtenTime } from './described.js';
 import type { Edit } from './edit.js';
 import { byHeading, headingIn, OTHERS, WORKLOAD_GROUPS, WORKLOAD_WORDS } from './menus.js';
 import { durationControl } from './number-control.js';
@@ -9,7 +9,7 @@ import { type PhraseContext, phraseParts, phraseText, saysLength } from './phras
 const DEFAULT_LENGTH_US = 30e6;
 
 /** What the clients do: `A Kubernetes 1.36 control plane starts`. */
-export function workloadClause(described: Described): readonly SentencePart[] {
+export function workloadClause(described: DescribedScenario): readonly SentencePart[] {
   const { settings, choices } = described;
   const { kind, options } = settings.workload;
   const workload = choices.workloads.find(({ name }) => name === kind) ?? { name: kind, summary: '' };
@@ -24,9 +24,13 @@ export function workloadClause(described: Described): readonly SentencePart[] {
   return [...words, hasThinkTime ? ', for ' : ' for ', length];
 }
 
-type Workload = Described['choices']['workloads'][number];
+type Workload = DescribedScenario['choices']['workloads'][number];
 
-function contextOf(described: Described, written: WrittenOptions, options: readonly MenuChoice[]): PhraseContext {
+function contextOf(
+  described: DescribedScenario,
+  written: WrittenOptions,
+  options: readonly MenuChoice[],
+): PhraseContext {
   return {
     id: 'workload',
     label: 'workload',
@@ -42,7 +46,7 @@ function contextOf(described: Described, written: WrittenOptions, options: reado
 }
 
 /** The choice of another workload; none if it has a required option without a sensible value, such as a recording. */
-function otherWorkload(described: Described, workload: Workload, isChosen: boolean): readonly MenuChoice[] {
+function otherWorkload(described: DescribedScenario, workload: Workload, isChosen: boolean): readonly MenuChoice[] {
   const { name, options = {}, summary } = workload;
   const currentOptions = described.settings.workload.options;
   const written: Record<string, unknown> = {};
@@ -96,7 +100,7 @@ function initialValue(option: OptionDeclaration): unknown {
 }
 
 /** The control for the run's duration, if the workload does not end by itself. */
-function lengthControl(described: Described): Control | undefined {
+function lengthControl(described: DescribedScenario): Control | undefined {
   const { settings, choices } = described;
   const { kind, options } = settings.workload;
   const workload = choices.workloads.find(({ name }) => name === kind);

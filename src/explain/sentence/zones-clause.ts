@@ -1,7 +1,7 @@
 import type { HostConfig } from '../../model/network/types.js';
 import { countWord } from '../../words/number.js';
 import { type Control, type MenuChoice, removal, type SentencePart } from './control.js';
-import { type Described, memberNames, writtenAt, writtenTime } from './described.js';
+import { type DescribedScenario, memberNames, writtenAt, writtenTime } from './described.js';
 import type { Edit } from './edit.js';
 import { durationControl } from './number-control.js';
 
@@ -23,7 +23,7 @@ export function delayText(us: number, kind = ONE_WAY): string {
 }
 
 /** Where the members are, if they have zones: `in three zones of one region, with 1 ms RTT between zones`. */
-export function zonesParts(described: Described): readonly SentencePart[] {
+export function zonesParts(described: DescribedScenario): readonly SentencePart[] {
   const rttUs = oneRegionRttUs(described);
   if (rttUs === undefined) {
     const isRemovable = writtenAt(described, `${ZONES}.of`) !== undefined && !hasOwnZones(described);
@@ -49,7 +49,7 @@ export function zonesParts(described: Described): readonly SentencePart[] {
 }
 
 /** Spreads the members over the zones of one region, as most clusters are; nothing for a single member. */
-export function oneRegionChoice(described: Described): readonly MenuChoice[] {
+export function oneRegionChoice(described: DescribedScenario): readonly MenuChoice[] {
   if (memberNames(described).length === 1) return [];
   const edits = spreadOver(described, ONE_REGION, oneRegionMatrix(writtenTime(ONE_REGION_RTT_US)));
   const explanation = 'availability zones, as is usual in a cloud';
@@ -57,12 +57,12 @@ export function oneRegionChoice(described: Described): readonly MenuChoice[] {
 }
 
 /** Spreads the members over two continents. */
-export function regionsEdits(described: Described): readonly Edit[] {
+export function regionsEdits(described: DescribedScenario): readonly Edit[] {
   return spreadOver(described, REGIONS, 'aws-regions');
 }
 
 /** New members go to the zones that the others have, in turn. */
-export function zonesOfMembers(described: Described, added: readonly string[]): readonly Edit[] {
+export function zonesOfMembers(described: DescribedScenario, added: readonly string[]): readonly Edit[] {
   if (writtenAt(described, `${ZONES}.of`) === undefined) return [];
   const memberCount = memberNames(described).length;
   const used = described.settings.network.hosts.slice(0, memberCount).flatMap(({ zone }) => zone ?? []);
@@ -71,7 +71,7 @@ export function zonesOfMembers(described: Described, added: readonly string[]): 
   return added.map((name, i) => ({ path: `${ZONES}.of.${name}`, value: zones[(memberCount + i) % zones.length] }));
 }
 
-function oneRegionText(described: Described): string {
+function oneRegionText(described: DescribedScenario): string {
   const zones = Math.min(ONE_REGION.length, memberNames(described).length);
   return zones === 1 ? 'in one zone of a region' : `in ${countWord(zones)} zones of one region`;
 }
@@ -82,7 +82,7 @@ function oneRegionMatrix(rtt: string): unknown {
 }
 
 /** The round trip between any two zones, if the members are where `oneRegionChoice` has put them. */
-function oneRegionRttUs(described: Described): number | undefined {
+function oneRegionRttUs(described: DescribedScenario): number | undefined {
   const { hosts, config } = described.settings.network;
   const memberCount = memberNames(described).length;
   const isSpread = hosts.every(({ zone }, i) => zone === ONE_REGION[i < memberCount ? i % ONE_REGION.length : 0]);
@@ -92,12 +92,12 @@ function oneRegionRttUs(described: Described): number | undefined {
 }
 
 /** Whether a host's zone is written beside its other settings. */
-function hasOwnZones(described: Described): boolean {
+function hasOwnZones(described: DescribedScenario): boolean {
   return described.settings.network.hosts.some(({ name }) => !zonePath(described, name).startsWith(ZONES));
 }
 
 /** The members go to the zones in turn, and the clients to the first. */
-function spreadOver(described: Described, zones: readonly string[], rtt: unknown): readonly Edit[] {
+function spreadOver(described: DescribedScenario, zones: readonly string[], rtt: unknown): readonly Edit[] {
   const memberCount = memberNames(described).length;
   const places = described.settings.network.hosts.map(({ name }, i) => [
     name,
@@ -109,7 +109,7 @@ function spreadOver(described: Described, zones: readonly string[], rtt: unknown
 }
 
 /** `us-east-1, us-west-1 and us-west-2, with the client in us-west-1`. */
-function namedZones(described: Described): readonly SentencePart[] {
+function namedZones(described: DescribedScenario): readonly SentencePart[] {
   const { settings } = described;
   const { hosts } = settings.network;
   const members = settings.cluster.members.length;
@@ -123,7 +123,7 @@ function namedZones(described: Described): readonly SentencePart[] {
   return parts;
 }
 
-function zoneControl(described: Described, { name, zone }: HostConfig): Control {
+function zoneControl(described: DescribedScenario, { name, zone }: HostConfig): Control {
   const id = zonePath(described, name);
   const { config, hosts } = described.settings.network;
   const other = hosts.find((host) => host.name !== name && host.zone !== undefined && host.zone !== zone);
@@ -145,7 +145,7 @@ function rttExplanation(other: HostConfig | undefined, latenciesUs: Readonly<Rec
 }
 
 /** Its path in the scenario, or the default path. */
-function zonePath(described: Described, host: string): string {
+function zonePath(described: DescribedScenario, host: string): string {
   const i = memberNames(described).indexOf(host);
   const usual = `network.zones.of.${host}`;
   const paths = [`network.hosts.${host}.zone`, usual, ...(i < 0 ? [] : [`cluster.members[${i}].zone`])];

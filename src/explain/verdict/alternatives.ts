@@ -42,7 +42,7 @@ export function alternativesOf(settings: ResolvedScenario, headline: VerdictMetr
 const MIN_SHARE = 0.03;
 
 /** How an alternative compares in several replications, each with the same random numbers. */
-export interface Comparison {
+export interface AlternativeComparison {
   readonly alternative: Alternative;
   /** The value of the replication that the page shows. */
   readonly value: number;
@@ -58,7 +58,11 @@ export interface Comparison {
  * @param values of the present scenario, at least one
  * @param others of the alternative, as many
  */
-export function compare(alternative: Alternative, values: readonly number[], others: readonly number[]): Comparison {
+export function compare(
+  alternative: Alternative,
+  values: readonly number[],
+  others: readonly number[],
+): AlternativeComparison {
   const differences = others.map((other, i) => other - values[i]!);
   const { mean, ciLow, ciHigh } = confidenceInterval(differences);
   const value = others[0]!;
@@ -69,13 +73,13 @@ export function compare(alternative: Alternative, values: readonly number[], oth
 }
 
 /** The most informative comparison: the largest significant difference, or else the first. */
-export function mostTelling(comparisons: readonly Comparison[]): Comparison | undefined {
+export function mostTelling(comparisons: readonly AlternativeComparison[]): AlternativeComparison | undefined {
   const significant = comparisons.filter(({ isChance }) => !isChance);
   return significant.sort((a, b) => Math.abs(b.change) - Math.abs(a.change))[0] ?? comparisons[0];
 }
 
 /** The rest of the sentence, after the phrase: `, it is up after 60 s.` */
-export function comparisonText({ isChance, value }: Comparison, { metric, unit }: VerdictMetric): string {
+export function comparisonText({ isChance, value }: AlternativeComparison, { metric, unit }: VerdictMetric): string {
   if (unit === 'rate') {
     return isChance
       ? ', there are about as many.'

@@ -1,7 +1,7 @@
 import { damagesOf } from '../../run/judging/experiments/damage.js';
 import { type Findings, goalOf } from '../../run/judging/experiments/findings.js';
 import { TOO_THIN } from '../../run/judging/judgement.js';
-import { outlookWarnings } from '../../run/judging/outlook.js';
+import { projectionWarnings } from '../../run/judging/projections.js';
 import { GOALS } from '../../run/measuring/metrics.js';
 import type { Recording } from '../../run/recording/recording.js';
 import type { RunResult } from '../../run/result.js';
@@ -41,7 +41,7 @@ export function verdictOf(run: SummarizedRun, findings?: Findings): Verdict {
       limitsText(run),
       wrongForecastsText(run),
       hasFaults || damages.length === 0 ? '' : sentences('No fault was injected.', strainText(run)),
-      ...outlookWarnings(
+      ...projectionWarnings(
         Object.fromEntries(Object.entries(summary.metrics).map(([name, value]) => [name, { value }])),
       ).map((warning) => `Projected: ${warning}`),
       caveatText(run),

@@ -1,6 +1,11 @@
 import { computed, onScopeDispose, ref, shallowRef, watch } from 'vue';
 import { applyEdits } from '../../explain/sentence/edit.js';
-import { alternativesOf, type Comparison, compare, mostTelling } from '../../explain/verdict/alternatives.js';
+import {
+  type AlternativeComparison,
+  alternativesOf,
+  compare,
+  mostTelling,
+} from '../../explain/verdict/alternatives.js';
 import { chanceText } from '../../explain/verdict/difference.js';
 import { rangeText } from '../../explain/verdict/range.js';
 import type { VerdictMetric } from '../../explain/verdict/verdict.js';
@@ -27,7 +32,7 @@ const PAUSE_MS = 400;
 const thread = new SimulationThread();
 const range = ref('');
 /** What the most telling alternative would have given, in the metric of `plainVerdict`. */
-export const comparison = shallowRef<Comparison>();
+export const comparison = shallowRef<AlternativeComparison>();
 /** Whether the difference from the pinned run may be chance. */
 const isChance = ref(false);
 
@@ -119,7 +124,7 @@ class MoreRuns {
   private async tryAlternatives(): Promise<void> {
     const { figure } = plainVerdict.value ?? {};
     if (figure === undefined) return;
-    const comparisons: Comparison[] = [];
+    const comparisons: AlternativeComparison[] = [];
     for (const alternative of alternativesOf(this.run.settings, figure)) {
       // Working out the other scenario would hold up a number that is being dragged.
       if (!this.isKnown(PAIRS - 1)) await this.paused();

@@ -55,7 +55,7 @@ export interface CheckedRun {
 }
 
 /** The system under test in one run, and its invariants: etcd, a variant (a user's change to it) or a mutant (a deliberate bug). */
-export class Subject {
+export class CheckSubject {
   readonly plugIns: PlugInUse | undefined;
   readonly overrides: MemberOverrides | undefined;
   readonly monitor: SafetyMonitor;

@@ -8,7 +8,7 @@ import type { SeenRequest } from './request-log.js';
 export const QUIET_RUN_US = 20_000_000;
 
 /** What is usual in a cluster where nothing fails, in one replication. Plain data. */
-export interface Baseline {
+export interface DrillBaseline {
   /** Undefined if there were no requests. */
   readonly waiting: Waiting | undefined;
   /** By kind of request: the latency above which it counts as slow, µs. */
@@ -19,15 +19,15 @@ export interface Baseline {
   /** Size of the leader's database file at the end of the run; undefined if it is almost empty. */
   readonly databaseBytes?: number | undefined;
   /** The metrics that say whether the cluster can go on like this. */
-  readonly outlook?: RunResult['metrics'];
+  readonly projections?: RunResult['metrics'];
 }
 
 /** A request's latency as a multiple of its kind's limit: above 1, it is slow. 0 if the baseline has no such request. */
-export function slowness({ kind, sentUs, endedUs }: SeenRequest, { limitsUs }: Baseline): number {
+export function slowness({ kind, sentUs, endedUs }: SeenRequest, { limitsUs }: DrillBaseline): number {
   return (endedUs - sentUs) / (limitsUs[kind] ?? Number.POSITIVE_INFINITY);
 }
 
-export function isBad(request: SeenRequest, baseline: Baseline): boolean {
+export function isBad(request: SeenRequest, baseline: DrillBaseline): boolean {
   return request.outcome !== 'succeeded' || slowness(request, baseline) > 1;
 }
 
@@ -38,7 +38,7 @@ export interface Waiting {
 }
 
 /** @param requests in the order in which they ended */
-export function baselineOf(requests: readonly SeenRequest[]): Baseline {
+export function baselineOf(requests: readonly SeenRequest[]): DrillBaseline {
   const answered = requests.filter(({ outcome }) => outcome === 'succeeded');
   const limits = [...groupBy(answered, ({ kind }) => kind)].map(([kind, own]) => [kind, limitUs(own)]);
   const failed = requests.filter(({ outcome }) => outcome === 'failed').length;

@@ -1,12 +1,12 @@
 import type { Collector, Observer } from '../jobs/simulate.js';
 import { streamHarmsOf } from '../judging/harm.js';
-import { outlookOf } from '../judging/outlook.js';
+import { projectionsOf } from '../judging/projections.js';
 import { exactValues } from '../measuring/bounds.js';
 import { isOfFamily } from '../measuring/metric-key.js';
 import type { RunOutput } from '../run.js';
-import { type Baseline, baselineOf } from './baseline.js';
-import { type Course, courseOf } from './course.js';
-import { type Impact, impactOf } from './impact.js';
+import { baselineOf, type DrillBaseline } from './baseline.js';
+import { type DrillImpact, impactOf } from './impact.js';
+import { type OutcomeSeries, outcomeSeriesOf } from './outcome-series.js';
 import { type EarliestEnd, INJECTION_US } from './plan.js';
 import { RequestLog } from './request-log.js';
 import { recordEvents } from './run-events.js';
@@ -16,33 +16,33 @@ import { CALM_US, hasSettled } from './watch-time.js';
 export interface InjectedFailure {
   readonly name: string;
   /** What is usual in the same replication. */
-  readonly baseline: Baseline;
+  readonly baseline: DrillBaseline;
   readonly earliestEnd: EarliestEnd | undefined;
 }
 
 /** What users saw of a failure in one run. */
-export interface Seen {
-  readonly impact: Impact;
-  readonly course: Course;
+export interface DrillResult {
+  readonly impact: DrillImpact;
+  readonly course: OutcomeSeries;
 }
 
 /** What is usual in a run without a failure. */
-export const baselineCollector: Collector<Baseline> = {
+export const baselineCollector: Collector<DrillBaseline> = {
   about: ['usual'],
   observe(observations, { cluster, workload }) {
     const log = new RequestLog(observations, workload.kind);
     return ({ startUs, endUs, result }) => ({
       ...baselineOf(log.requests(endUs).filter(({ sentUs }) => sentUs >= startUs)),
       databaseBytes: result.metrics[`database_${cluster.leader}`]?.value,
-      outlook: outlookOf(result.metrics),
+      projections: projectionsOf(result.metrics),
     });
   },
 };
 
 /** What users see of a failure. The run ends when more of it would show nothing new. */
-export function failureCollector(failure: InjectedFailure): Collector<Seen> {
+export function failureCollector(failure: InjectedFailure): Collector<DrillResult> {
   const { earliestEnd, baseline } = failure;
-  const observe: Observer<Seen> = (observations, { workload }) => {
+  const observe: Observer<DrillResult> = (observations, { workload }) => {
     const log = new RequestLog(observations, workload.kind);
     const events = recordEvents(observations);
     const faultsEndedUs: number[] = [];
@@ -63,14 +63,14 @@ export function failureCollector(failure: InjectedFailure): Collector<Seen> {
       const soFar = watched(times);
       return hasSettled(impactOf(soFar, baseline), soFar.requests, endUs);
     };
-    const collect = (output: RunOutput): Seen => {
+    const collect = (output: RunOutput): DrillResult => {
       const whole = { ...watched(output), availability: output.availability };
       const values = exactValues(output.result.metrics);
       const hasStreams = Object.keys(values).some((name) =>
         isOfFamily(name, 'leases_lost_*', 'watch_event_latency_*', 'watch_events_late_*'),
       );
       const impact = { ...impactOf(whole, baseline), ...(hasStreams && { streams: streamHarmsOf(values) }) };
-      return { impact, course: courseOf(whole.requests, whole, baseline) };
+      return { impact, course: outcomeSeriesOf(whole.requests, whole, baseline) };
     };
     return Object.assign(collect, earliestEnd && { isOver });
   };

@@ -1,7 +1,7 @@
 import { sum } from 'd3-array';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import { machineOf, type Site, siteOfZone, zonesOf } from '../../scenario/placement.js';
-import type { Impact } from './impact.js';
+import type { DrillImpact } from './impact.js';
 
 /** How often each member or each zone fails, and how long it stays down. The user gives it. */
 export interface FailureRate {
@@ -62,7 +62,7 @@ function takesWrites({ cluster, client, workload }: ResolvedScenario, down: read
 export function downtimeOf(
   scenario: ResolvedScenario,
   rates: readonly FailureRate[],
-  impacts: (kind: FailureRate['kind']) => readonly Impact[],
+  impacts: (kind: FailureRate['kind']) => readonly DrillImpact[],
 ): Downtime {
   const all = componentsOf(scenario, rates);
   const minutes = (ratio: number): number => (ratio * YEAR_SEC) / 60;

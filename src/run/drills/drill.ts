@@ -12,10 +12,10 @@ export interface Drill {
   /** For the command's help. */
   readonly summary: string;
   /** @param scenario without faults; `cluster.leader` names the member that leads when the failure is injected */
-  plan(scenario: DrilledScenario): Injection | NoSense;
+  plan(scenario: SteadyScenario): Injection | NotApplicable;
 }
 
-export interface DrilledScenario extends ResolvedScenario {
+export interface SteadyScenario extends ResolvedScenario {
   readonly cluster: ResolvedScenario['cluster'] & { readonly leader: string };
   /** The settings that double the load; undefined if the workload cannot be scaled. */
   readonly twiceTheLoad: Changes | undefined;
@@ -56,12 +56,12 @@ export interface WrittenFault {
 }
 
 /** The failure does not apply to a scenario. */
-export interface NoSense {
+export interface NotApplicable {
   /** The reason, as a clause: `it has only one member`. */
   readonly whyNot: string;
 }
 
 /** The voters other than the leader, in the order of the scenario. */
-export function followersOf({ cluster }: DrilledScenario): readonly string[] {
+export function followersOf({ cluster }: SteadyScenario): readonly string[] {
   return cluster.members.filter(({ name, spare }) => !spare && name !== cluster.leader).map(({ name }) => name);
 }

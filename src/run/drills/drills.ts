@@ -1,20 +1,20 @@
 import { clusterVersionOf, ETCD_VERSIONS } from '../../model/etcd/release.js';
 import { machineOf } from '../../scenario/placement.js';
-import { type Drill, type DrilledScenario, followersOf, type Injection, type WrittenFault } from './drill.js';
+import { type Drill, followersOf, type Injection, type SteadyScenario, type WrittenFault } from './drill.js';
 import { zoneLoss } from './zone-loss.js';
 
 const NO_OTHER_MEMBER = { whyNot: 'there is no other member' };
 const MINUTE_US = 60_000_000;
 
-function onLeader({ cluster: { leader } }: DrilledScenario, fault: Omit<WrittenFault, 'target'>): Injection {
+function onLeader({ cluster: { leader } }: SteadyScenario, fault: Omit<WrittenFault, 'target'>): Injection {
   return { whom: leader, faults: [{ target: leader, ...fault } as WrittenFault] };
 }
 
-const takesApiserver = (scenario: DrilledScenario): boolean =>
+const takesApiserver = (scenario: SteadyScenario): boolean =>
   machineOf(scenario, scenario.cluster.leader).apiservers.length > 0;
 
 /** Kills the leader and then followers. */
-function killed(scenario: DrilledScenario, count: number, duration: string): Injection {
+function killed(scenario: SteadyScenario, count: number, duration: string): Injection {
   const targets = [scenario.cluster.leader, ...followersOf(scenario)].slice(0, count);
   return { whom: targets.join(' and '), faults: targets.map((target) => ({ action: 'crash', target, for: duration })) };
 }

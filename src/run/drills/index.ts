@@ -1,7 +1,7 @@
-export type { Baseline, Waiting } from './baseline.js';
-export type { Seen } from './collectors.js';
-export type { Counts, Course } from './course.js';
+export type { DrillBaseline, Waiting } from './baseline.js';
+export type { DrillResult } from './collectors.js';
 export type * from './drill.js';
 export { drills, drillsNamed } from './drills.js';
-export type { Impact } from './impact.js';
-export { type Drilled, type DrillPlan, drilled, planDrill } from './plan.js';
+export type { DrillImpact } from './impact.js';
+export type { Counts, OutcomeSeries } from './outcome-series.js';
+export { type DrillPlan, type PreparedScenario, planDrill, prepareForDrills } from './plan.js';

@@ -1,12 +1,12 @@
 import { DRILL_METRICS } from '../judging/assertions.js';
 import { drillMetricName } from '../measuring/metric-key.js';
 import type { MetricValue } from '../result.js';
-import type { Impact } from './impact.js';
+import type { DrillImpact } from './impact.js';
 
 type Name = (typeof DRILL_METRICS)[number]['name'];
 
 /** What one run measured of a failure, under the names that assertions use. */
-export function drillMetrics(failure: string, impact: Impact): Readonly<Record<string, MetricValue>> {
+export function drillMetrics(failure: string, impact: DrillImpact): Readonly<Record<string, MetricValue>> {
   const requestValues = impact.during && {
     no_writes: impact.withoutWritesSec,
     failed_requests: impact.failedRequests,

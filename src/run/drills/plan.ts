@@ -10,7 +10,7 @@ import {
   type Setting,
 } from '../../scenario/index.js';
 import { QUIET_RUN_US } from './baseline.js';
-import type { Drill, DrilledScenario, Injection, NoSense } from './drill.js';
+import type { Drill, Injection, NotApplicable, SteadyScenario } from './drill.js';
 import { CALM_US, MAX_WATCH_US } from './watch-time.js';
 
 /** When failures are injected, µs from the start of the workload. */
@@ -25,8 +25,8 @@ const PROPOSAL_TIMEOUT_US = 5_000_000;
 const TAKEOVER_US = 24_000_000;
 
 /** A scenario that is ready for drills: its own faults are removed, its workload never ends, and its first leader is fixed. */
-export interface Drilled {
-  readonly scenario: DrilledScenario;
+export interface PreparedScenario {
+  readonly scenario: SteadyScenario;
   /** All that differs from the scenario's file. */
   readonly set: readonly Setting[];
   /** What was changed that the user should know, as sentences. */
@@ -41,7 +41,7 @@ interface ScenarioText {
 }
 
 /** Prepares a scenario for failures. @throws InvalidScenario */
-export function drilled({ text, fileName, set: given = [], choices }: ScenarioText): Drilled {
+export function prepareForDrills({ text, fileName, set: given = [], choices }: ScenarioText): PreparedScenario {
   const read = (set: readonly Setting[]) => {
     const parsed = parseScenario(text, fileName, { set, sweep: 'ignored', choices });
     if (!parsed.ok) throw new InvalidScenario(parsed.errors);
@@ -70,7 +70,7 @@ export function drilled({ text, fileName, set: given = [], choices }: ScenarioTe
     scenario: {
       ...steadyScenario,
       cluster: { ...steadyScenario.cluster, leader },
-      twiceTheLoad: twice(steadyScenario.workload),
+      twiceTheLoad: doubledLoad(steadyScenario.workload),
     },
     set,
     notes: [
@@ -117,7 +117,7 @@ export interface EarliestEnd {
 }
 
 /** @returns the reason if the failure makes no sense in the scenario */
-export function planDrill(drill: Drill, prepared: Drilled): DrillPlan | NoSense {
+export function planDrill(drill: Drill, prepared: PreparedScenario): DrillPlan | NotApplicable {
   const injection = drill.plan(prepared.scenario);
   if ('whyNot' in injection) return injection;
   const { alternatives = [], caveat } = injection;
@@ -128,7 +128,7 @@ export function planDrill(drill: Drill, prepared: Drilled): DrillPlan | NoSense 
   };
 }
 
-function planOf(drill: Drill, injection: Injection, { scenario, set }: Drilled): DrillPlan {
+function planOf(drill: Drill, injection: Injection, { scenario, set }: PreparedScenario): DrillPlan {
   const { faults = [], changes = {}, stays = false, title = drill.title, noun = drill.noun, whom } = injection;
   const isFromStart = injection.fromStart === true || Object.keys(changes).length > 0;
   const at = isFromStart ? '0s' : `${INJECTION_US / 1e6}s`;
@@ -165,7 +165,7 @@ function stopAfter(watchedUs: number): Changes {
 }
 
 /** How long after the end of a failure its consequences may still begin. */
-function settleUs({ patienceUs = 0 }: Injection, { cluster, workload }: DrilledScenario): number {
+function settleUs({ patienceUs = 0 }: Injection, { cluster, workload }: SteadyScenario): number {
   const electionUs = Math.max(...cluster.members.map(({ raft }) => raft.electionTimeoutMaxUs));
   const requestsUs = patienceUs + PROPOSAL_TIMEOUT_US + 2 * electionUs + CALM_US;
   return workload.kind === 'kubernetes' ? Math.max(requestsUs, TAKEOVER_US) : requestsUs;
@@ -227,7 +227,7 @@ const LOAD_OPTIONS: Readonly<Record<string, readonly string[]>> = {
 const PROBE_RATES = ['updates', 'lists', 'gets'];
 
 /** The settings that double a workload's load; undefined if it cannot be scaled. */
-export function twice({ kind, options }: WorkloadConfig): Changes | undefined {
+export function doubledLoad({ kind, options }: WorkloadConfig): Changes | undefined {
   const names = LOAD_OPTIONS[kind];
   // A plug-in's workload may have options that only it knows.
   if (names === undefined) return undefined;

@@ -1,5 +1,5 @@
 import { waitingOf } from './baseline.js';
-import type { Impact } from './impact.js';
+import type { DrillImpact } from './impact.js';
 import type { SeenRequest } from './request-log.js';
 
 /** No failure is watched for longer, µs. */
@@ -15,7 +15,7 @@ const STEADY = { periodUs: 15_000_000, ratio: 0.1 } as const;
  *
  * @param requests all so far, including those that are unanswered
  */
-export function hasSettled(impact: Impact, requests: readonly SeenRequest[], nowUs: number): boolean {
+export function hasSettled(impact: DrillImpact, requests: readonly SeenRequest[], nowUs: number): boolean {
   if (impact.isStillAbsent || requests.some(({ outcome }) => outcome === 'unanswered')) return false;
   if (impact.recoverySec !== undefined) return 1e6 * (impact.watchedSec - impact.recoverySec) >= CALM_US;
   const { periodUs, ratio } = STEADY;

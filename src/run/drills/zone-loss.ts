@@ -1,10 +1,10 @@
 import { groupBy } from '../../engine/index.js';
 import { machineOf, type Site, siteOfZone, zonesOf } from '../../scenario/placement.js';
 import { roundTripUs } from '../../scenario/resolve-network.js';
-import type { DrilledScenario, Injection } from './drill.js';
+import type { Injection, SteadyScenario } from './drill.js';
 
 /** The loss of each zone that differs from the others. Of equal zones, the leader's stands for all, since it also costs an election. */
-export function zoneLoss(scenario: DrilledScenario): Injection {
+export function zoneLoss(scenario: SteadyScenario): Injection {
   const { leader, members, apiservers } = scenario.cluster;
   const voters = members.filter(({ spare }) => !spare).map(({ name }) => name);
   const voterCount = (site: Site): number => site.members.filter((name) => voters.includes(name)).length;
@@ -27,7 +27,7 @@ export function zoneLoss(scenario: DrilledScenario): Injection {
 }
 
 /** What is lost with a site, without names: equal for sites that are interchangeable. */
-function signatureOf({ cluster, client, network, workload }: DrilledScenario, site: Site): string {
+function signatureOf({ cluster, client, network, workload }: SteadyScenario, site: Site): string {
   const members = cluster.members
     .filter(({ name }) => site.members.includes(name))
     .map(({ name, spare, disk, cores }) => {
@@ -39,7 +39,7 @@ function signatureOf({ cluster, client, network, workload }: DrilledScenario, si
   return JSON.stringify([members.sort(), hasApiservers && site.apiservers.length]);
 }
 
-function lossOf({ client }: DrilledScenario, { zone, members, apiservers }: Site): Injection {
+function lossOf({ client }: SteadyScenario, { zone, members, apiservers }: Site): Injection {
   const target = members[0]!;
   const isZone = zone !== undefined;
   return {

@@ -4,7 +4,7 @@ import type { LeaderCondition } from '../../model/forecast/features.js';
 export type Regime = 'none' | 'slow-disk' | 'lossy-link' | 'follower-delay' | 'follower-overload' | 'moving-leader';
 
 /** One episode of a data set for the classifiers of a leader's state: a period in which the cluster is in one state. */
-export interface Episode {
+export interface TrainingEpisode {
   readonly episode: number;
   /** The state of the leader while it is the affected member, which is what a classifier should say. */
   readonly state: LeaderCondition;

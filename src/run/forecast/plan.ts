@@ -1,10 +1,10 @@
 import { type Stream, Streams } from '../../engine/index.js';
 import type { LeaderCondition } from '../../model/forecast/features.js';
-import type { Episode, EpisodeSetting, IntegerRange, Regime } from './episode.js';
+import type { EpisodeSetting, IntegerRange, Regime, TrainingEpisode } from './episode.js';
 
 export interface RecordingSession {
   readonly number: number;
-  readonly episodes: readonly Episode[];
+  readonly episodes: readonly TrainingEpisode[];
 }
 
 /** What a classifier should say about the leader in each regime: 0 idle, 1 network delay, 2 overload, 3 both. */
@@ -33,7 +33,7 @@ export function planSessions(setting: EpisodeSetting, episodes: number, seed: st
     const first = number * setting.episodesPerSession;
     const count = Math.min(setting.episodesPerSession, episodes - first);
     let endS = LEAD_IN_S;
-    const planned = drawKinds(setting.regimes, count, draws).map((kind, i): Episode => {
+    const planned = drawKinds(setting.regimes, count, draws).map((kind, i): TrainingEpisode => {
       const startS = endS;
       endS += drawWithin(setting.durationS, draws);
       return { ...drawEpisode(setting, kind, draws), episode: first + i, startS, endS };
@@ -43,7 +43,7 @@ export function planSessions(setting: EpisodeSetting, episodes: number, seed: st
   return sessions;
 }
 
-type Kind = Pick<Episode, 'state' | 'regime'>;
+type Kind = Pick<TrainingEpisode, 'state' | 'regime'>;
 
 function drawKinds(regimes: readonly Regime[], count: number, draws: Stream): Kind[] {
   const states = ([0, 1, 2, 3] as const).map((state): Kind => ({ state, regime: 'none' }));

@@ -11,13 +11,13 @@ import { BackgroundTraffic } from '../background-traffic.js';
 import { Cluster } from '../cluster.js';
 import { OverloadTool } from '../overload-tool.js';
 import { settle } from '../settle.js';
-import type { Episode, EpisodeSetting } from './episode.js';
+import type { EpisodeSetting, TrainingEpisode } from './episode.js';
 import { Monitor, monitorHost } from './monitor.js';
 import type { RecordingSession } from './plan.js';
 
 /** One scrape of the leader in an episode. */
 export interface WindowRow {
-  readonly episode: Episode;
+  readonly episode: TrainingEpisode;
   /** Seconds since the start of the session. */
   readonly timeS: number;
   /** 1-based, as the members' ids. */
@@ -68,9 +68,14 @@ export function runSession(
   overload.prepare(setting.valueBytes, () => {});
   monitor.start();
 
-  const scrapes: { readonly episode: Episode; readonly timeS: number; readonly leader: number; target: number }[] = [];
+  const scrapes: {
+    readonly episode: TrainingEpisode;
+    readonly timeS: number;
+    readonly leader: number;
+    target: number;
+  }[] = [];
   /** What the load of each episode achieved. */
-  const records: { episode: Episode; gets: number; errors: number; meanMs: number }[] = [];
+  const records: { episode: TrainingEpisode; gets: number; errors: number; meanMs: number }[] = [];
   for (const episode of episodes) {
     simulator.run(atSecond(episode.startS));
     background.rates = episode;
@@ -122,12 +127,12 @@ export function runSession(
   };
 }
 
-function stateOfTarget({ delayMs, clients }: Episode): LeaderCondition {
+function stateOfTarget({ delayMs, clients }: TrainingEpisode): LeaderCondition {
   return ((delayMs > 0 ? 1 : 0) + (clients > 0 ? 2 : 0)) as LeaderCondition;
 }
 
 /** The affected member: the leader, or another one in the regimes that say so. */
-function targetOf({ leader, members }: Cluster, { regime }: Episode): Member {
+function targetOf({ leader, members }: Cluster, { regime }: TrainingEpisode): Member {
   const leading = leader ?? members[0]!;
   if (regime !== 'follower-delay' && regime !== 'follower-overload') return leading;
   return members.find((member) => member !== leading)!;
@@ -138,7 +143,7 @@ function inject(
   cluster: Cluster,
   overload: OverloadTool,
   target: Member,
-  { regime, delayMs, clients, inFlight }: Episode,
+  { regime, delayMs, clients, inFlight }: TrainingEpisode,
   { readsPerClient, connections = clients }: EpisodeSetting,
 ): () => void {
   const { simulator, members } = cluster;

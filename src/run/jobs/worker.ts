@@ -1,6 +1,6 @@
 import type { ResolvedScenario } from '../../scenario/config.js';
-import type { Baseline } from '../drills/baseline.js';
-import { baselineCollector, failureCollector, type InjectedFailure, type Seen } from '../drills/collectors.js';
+import type { DrillBaseline } from '../drills/baseline.js';
+import { baselineCollector, type DrillResult, failureCollector, type InjectedFailure } from '../drills/collectors.js';
 import type { Assertion } from '../judging/assertions.js';
 import { untilFailedCollector } from '../judging/early-stop.js';
 import type { RunSummary } from '../judging/experiments/summary.js';
@@ -17,8 +17,8 @@ export interface KnownRun {
 /** The result of each collector. A job names one, since threads cannot send functions to each other. */
 export interface Collected {
   readonly metrics: ProbedRun;
-  readonly baseline: Baseline;
-  readonly failure: Seen;
+  readonly baseline: DrillBaseline;
+  readonly failure: DrillResult;
   /** Undefined if the run has more events than its job's `summary` allows. */
   readonly summary: KnownRun | undefined;
 }

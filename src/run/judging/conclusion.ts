@@ -1,7 +1,7 @@
 import { greatest } from 'd3-array';
 import { isOfDrill, isOfFamily } from '../measuring/metric-key.js';
 import type { DifferenceRow } from '../result.js';
-import { HARM_ORDER, harmOf, isDecisive, isIncomparable, isLarge, isMoreBetter } from './harm.js';
+import { HARM_ORDER, harmClassOf, isDecisive, isIncomparable, isLarge, isMoreBetter } from './harm.js';
 
 /** The difference in one metric between two designs: `value` against `baseline`. */
 export interface Pair extends DifferenceRow {
@@ -39,7 +39,7 @@ export function conclusionOf(designs: readonly string[], pairs: readonly Pair[])
   for (const harm of HARM_ORDER) {
     const ofHarm = pairs.filter(
       ({ metric, value, baseline }) =>
-        harmOf(metric) === harm && contenders.includes(value) && contenders.includes(baseline),
+        harmClassOf(metric) === harm && contenders.includes(value) && contenders.includes(baseline),
     );
     const first = ofHarm.find((pair) => isDecisive(pair) || isIncomparable(pair));
     const relevant = harm === 'latency' ? ofHarm.filter(({ metric }) => metric === first?.metric) : ofHarm;
@@ -79,10 +79,12 @@ export function costsOf(winner: string, pairs: readonly Pair[]): readonly Pair[]
   const decisive = pairs.filter(isDecisive);
   // Errors can come faster than responses, so the lower latency of a design with more failed requests does not count.
   const failing = decisive
-    .filter((pair) => harmOf(pair.metric) === 'failed requests' && !isOfDrill(pair.metric) && betterOf(pair) === winner)
+    .filter(
+      (pair) => harmClassOf(pair.metric) === 'failed requests' && !isOfDrill(pair.metric) && betterOf(pair) === winner,
+    )
     .map(worseOf);
   return HARM_ORDER.flatMap((harm) => {
-    const ofHarm = decisive.filter((pair) => harmOf(pair.metric) === harm && worseOf(pair) === winner);
+    const ofHarm = decisive.filter((pair) => harmClassOf(pair.metric) === harm && worseOf(pair) === winner);
     const relevant =
       harm === 'latency'
         ? ofHarm.filter((pair) => pair.metric === ofHarm[0]!.metric && !failing.includes(betterOf(pair)))
@@ -114,6 +116,7 @@ function failuresInstead(outage: Pair, pairs: readonly Pair[]): string | undefin
   if (outage.metric !== 'no_writes' || !(outage.isLowerBound || outage.isBaselineLowerBound)) return undefined;
   const isSame = (pair: Pair): boolean => worseOf(pair) === worseOf(outage) && betterOf(pair) === betterOf(outage);
   return pairs.find(
-    (pair) => harmOf(pair.metric) === 'failed requests' && !isOfDrill(pair.metric) && isDecisive(pair) && isSame(pair),
+    (pair) =>
+      harmClassOf(pair.metric) === 'failed requests' && !isOfDrill(pair.metric) && isDecisive(pair) && isSame(pair),
   )?.metric;
 }

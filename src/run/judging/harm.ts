@@ -35,18 +35,18 @@ const HARMS = {
   latency: { metrics: [], least: 0, share: 0.01 },
 } as const satisfies Readonly<Record<string, Threshold & { readonly metrics: readonly string[] }>>;
 
-export type Harm = keyof typeof HARMS;
+export type HarmClass = keyof typeof HARMS;
 
 /** The worst first. */
-export const HARM_ORDER = Object.keys(HARMS) as readonly Harm[];
+export const HARM_ORDER = Object.keys(HARMS) as readonly HarmClass[];
 
 /** A metric that belongs to no other harm counts as latency. */
-export function harmOf(metric: string): Harm {
+export function harmClassOf(metric: string): HarmClass {
   return HARM_ORDER.find((harm) => isOfFamily(metric, ...HARMS[harm].metrics)) ?? 'latency';
 }
 
 /** A metric's rank by its harm: 0 is the worst. */
-export const rankOf = (metric: string): number => HARM_ORDER.indexOf(harmOf(metric));
+export const rankOf = (metric: string): number => HARM_ORDER.indexOf(harmClassOf(metric));
 
 /** Patterns as in `--metrics`, which cover the metrics of plug-ins too. */
 const MORE_IS_BETTER = [
@@ -64,7 +64,7 @@ export function isMoreBetter(metric: string): boolean {
 /** Whether the better of two values is the faster one: a latency, the duration of a workload, or a throughput. */
 export function isSpeed(metric: string, unit: string): boolean {
   if (unit === '1/s') return isMoreBetter(metric);
-  return (unit === 's' || unit === 'ms') && metric !== 'longest_gap' && harmOf(metric) === 'latency';
+  return (unit === 's' || unit === 'ms') && metric !== 'longest_gap' && harmClassOf(metric) === 'latency';
 }
 
 /** The most general first. They decide between designs that do not differ in a worse harm. */
@@ -75,7 +75,7 @@ export const LATENCIES: readonly string[] = [
 
 /** Whether the difference between two values of a metric is material. */
 export function isMaterial(metric: string, one: number, other: number): boolean {
-  const { least, share } = HARMS[harmOf(metric)];
+  const { least, share } = HARMS[harmClassOf(metric)];
   const gap = Math.abs(one - other);
   return gap > 0 && gap >= least && gap >= share * Math.max(Math.abs(one), Math.abs(other));
 }
@@ -88,7 +88,7 @@ export function isCertain(row: DifferenceRow): boolean {
   if (row.n > 1) return isSignificant(row);
   return (
     row.unit !== 'count' ||
-    ['lost writes', 'leases'].includes(harmOf(row.metric)) ||
+    ['lost writes', 'leases'].includes(harmClassOf(row.metric)) ||
     Math.abs(row.difference) > CHANCE_COUNT
   );
 }
@@ -158,6 +158,6 @@ export function harmMetricsOf(runs: readonly Run[]): readonly string[] {
     runs.some(({ metrics }) => metrics[metric]?.value || metrics[metric]?.isLowerBound);
   const names = HARM_ORDER.flatMap((harm): readonly string[] => HARMS[harm].metrics).filter(has);
   // `failed_requests` includes the other counts of failures.
-  const isIncluded = (name: string): boolean => harmOf(name) === 'failed requests' && name !== 'failed_requests';
+  const isIncluded = (name: string): boolean => harmClassOf(name) === 'failed requests' && name !== 'failed_requests';
   return names.includes('failed_requests') ? names.filter((name) => !isIncluded(name)) : names;
 }

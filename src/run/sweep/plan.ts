@@ -4,7 +4,7 @@ import type { Precision } from './precision.js';
 import { FIRST_REPLICATIONS } from './replicate-until.js';
 
 /** How often the cells of a sweep run, and which of these runs are this process's. */
-export interface Plan {
+export interface SweepPlan {
   /** Replications of each cell; with `until`, at most. */
   readonly replications: number;
   /** Replicates each cell until its metrics have this precision. */
@@ -24,7 +24,7 @@ const HINT = 'use fewer replications or larger steps, or draw samples (sweep.sam
 type Cells = Pick<SweepConfig, 'axes' | 'cells'>;
 
 /** The runs that this process makes at least, and the same in words. */
-function sizeOf({ axes, cells }: Cells, { replications, until, shard }: Plan): { runs: number; text: string } {
+function sizeOf({ axes, cells }: Cells, { replications, until, shard }: SweepPlan): { runs: number; text: string } {
   const cellCount = cells?.length ?? axes.reduce((product, { values }) => product * values.length, 1);
   const runsPerCell = until === undefined ? replications : Math.min(replications, FIRST_REPLICATIONS);
   const shards = shard?.of ?? 1;
@@ -34,7 +34,7 @@ function sizeOf({ axes, cells }: Cells, { replications, until, shard }: Plan): {
 }
 
 /** @throws InvalidScenario if a sweep, or its shard, has too many runs */
-export function checkSweepSize(sweep: Cells, plan: Plan): void {
+export function checkSweepSize(sweep: Cells, plan: SweepPlan): void {
   const { runs, text } = sizeOf(sweep, plan);
   if (runs <= MAX_RUNS) return;
   const message = `expected at most ${countText(MAX_RUNS)} runs, found ${countText(runs)}\n  (${text})`;
@@ -42,7 +42,7 @@ export function checkSweepSize(sweep: Cells, plan: Plan): void {
 }
 
 /** @returns a warning if the results of a sweep, or of its shard, will probably not fit into the heap */
-export function sweepSizeWarning(sweep: Cells, plan: Plan, heapBytes: number): string | undefined {
+export function sweepSizeWarning(sweep: Cells, plan: SweepPlan, heapBytes: number): string | undefined {
   const { runs, text } = sizeOf(sweep, plan);
   if (runs > MAX_RUNS) return `the sweep has more than ${countText(MAX_RUNS)} runs (${text})\nhint: ${HINT}`;
   if (runs * RESULT_BYTES <= heapBytes) return undefined;

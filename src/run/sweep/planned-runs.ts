@@ -1,6 +1,6 @@
 import { cellsOf, type SweepConfig } from '../../scenario/index.js';
 import type { CellResult } from './cell.js';
-import { checkSweepSize, type Plan } from './plan.js';
+import { checkSweepSize, type SweepPlan } from './plan.js';
 import type { Precision } from './precision.js';
 import { replicationsWanted } from './replicate-until.js';
 
@@ -18,7 +18,7 @@ export type PlannedRun = Pick<CellResult, 'index' | 'cell' | 'replication'>;
  */
 export function plannedRuns(
   sweep: Pick<SweepConfig, 'axes' | 'cells'>,
-  plan: Plan,
+  plan: SweepPlan,
   results: ReadonlyMap<number, CellResult> = new Map(),
 ): PlannedRun[] {
   checkSweepSize(sweep, plan);

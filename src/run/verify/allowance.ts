@@ -1,6 +1,6 @@
 import { optionValues } from '../../engine/index.js';
 import type { Setting } from '../../scenario/index.js';
-import type { Baseline } from '../drills/baseline.js';
+import type { DrillBaseline } from '../drills/baseline.js';
 import { type Observed, operationOf } from './observed.js';
 
 /** How long the simulator takes for a call that a member answers at once, without any delay. A test checks it. */
@@ -45,7 +45,7 @@ export function withOverhead(observed: Observed, allowance: Allowance): Observed
 }
 
 /** A request that may have waited for a stall of the machine is not blamed on a fault. */
-export function withStalls(baseline: Baseline, { stallMs }: Allowance): Baseline {
+export function withStalls(baseline: DrillBaseline, { stallMs }: Allowance): DrillBaseline {
   const limits = Object.entries(baseline.limitsUs).map(([kind, us]) => [kind, us + 1000 * stallMs]);
   return { ...baseline, limitsUs: Object.fromEntries(limits) };
 }

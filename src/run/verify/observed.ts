@@ -1,7 +1,7 @@
 import { groupBy } from '../../engine/index.js';
 import type { ComponentEvent } from '../../model/workload/events.js';
-import { type Baseline, baselineOf } from '../drills/baseline.js';
-import { FINAL_WINDOW_US, type Impact, impactOf } from '../drills/impact.js';
+import { baselineOf, type DrillBaseline } from '../drills/baseline.js';
+import { type DrillImpact, FINAL_WINDOW_US, impactOf } from '../drills/impact.js';
 import type { SeenRequest } from '../drills/request-log.js';
 import { isOfFamily, parseMetric } from '../measuring/metric-key.js';
 import { isUnanswered } from '../measuring/unanswered.js';
@@ -73,7 +73,7 @@ export function operationOf(kind: string): string {
  *
  * @param baseline from a run without the faults; undefined if the scenario has none
  */
-export function valuesOf(observed: Observed, baseline: Baseline | undefined): Values {
+export function valuesOf(observed: Observed, baseline: DrillBaseline | undefined): Values {
   const { electedUs, components, milestones, endUs } = observed;
   const [injectionUs] = observed.injectionsUs;
   // What was not reached took until the end at least.
@@ -110,7 +110,7 @@ export function valuesOf(observed: Observed, baseline: Baseline | undefined): Va
 }
 
 /** The durations among `valuesOf` that had not ended when the run did, each with the least that it can be. */
-export function boundsOf(observed: Observed, baseline: Baseline | undefined): Values {
+export function boundsOf(observed: Observed, baseline: DrillBaseline | undefined): Values {
   const { milestones, injectionsUs, endUs } = observed;
   if (milestones !== undefined)
     return Object.fromEntries(MILESTONES.filter((step) => !(step in milestones)).map((step) => [step, endUs / 1e6]));
@@ -131,7 +131,11 @@ function leaseAndWatchValues({ reported = {} }: Observed, isWanted: (found: Repo
   return Object.fromEntries(wanted.map(([metric, { value }]) => [metric, value]));
 }
 
-function impactIn(observed: Observed, requests: readonly SeenRequest[], baseline: Baseline | undefined): Impact {
+function impactIn(
+  observed: Observed,
+  requests: readonly SeenRequest[],
+  baseline: DrillBaseline | undefined,
+): DrillImpact {
   const { electedUs, components = [], injectionsUs: stoppedUs, endUs } = observed;
   const inFlight = observed.requests
     .filter(({ endedUs }) => endedUs === undefined)

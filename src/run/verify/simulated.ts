@@ -1,7 +1,7 @@
 import { Observations } from '../../model/observations.js';
 import type { ApiCaller } from '../../model/workload/events.js';
 import type { ResolvedScenario } from '../../scenario/index.js';
-import { type Baseline, baselineOf } from '../drills/baseline.js';
+import { baselineOf, type DrillBaseline } from '../drills/baseline.js';
 import { isWrite } from '../drills/request-log.js';
 import { recordEvents } from '../drills/run-events.js';
 import { kindOf } from '../measuring/unanswered.js';
@@ -77,7 +77,7 @@ export function simulatedBaseline(
   scenario: ResolvedScenario,
   replication: number,
   allowance: Allowance,
-): Baseline | undefined {
+): DrillBaseline | undefined {
   const quiet = withoutFaults(scenario);
   return quiet && withStalls(baselineOf(seenOf(simulated(quiet, replication, allowance))), allowance);
 }

@@ -1,5 +1,5 @@
 import { sum } from 'd3-array';
-import { worstOutlookWarnings } from '../../run/judging/outlook.js';
+import { worstProjectionWarnings } from '../../run/judging/projections.js';
 import { isOfFamily, parseMetric } from '../../run/measuring/metric-key.js';
 import { changed } from '../../scenario/change.js';
 import { demandOf } from '../../scenario/demand.js';
@@ -114,7 +114,7 @@ function healthOf(results: readonly ProbeResult[], { workload }: ResolvedScenari
     waiting: total('waiting'),
     errors: [...errors].sort((a, b) => total(b) - total(a)).map((name) => parseMetric(name).labels.error!),
     growth,
-    outlook: worstOutlookWarnings(results.map(({ metrics }) => metrics)),
+    outlook: worstProjectionWarnings(results.map(({ metrics }) => metrics)),
   };
 }
 

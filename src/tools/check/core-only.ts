@@ -9,7 +9,7 @@ import type { SearchSpace } from './search-space.js';
 
 /**
  * The options with which only the Raft core runs, without complete members. `--raft` names a program with the real
- * etcd-io/raft to compare with. `--without` switches off a precaution: a workaround for a fault of that library.
+ * etcd-io/raft to compare with. `--without` switches off a precaution: a workaround for a bug in that library.
  */
 export interface CoreOnlySearch extends Pick<CoreSearch, 'raft' | 'without'> {
   /** The option to name in errors. */

@@ -1,7 +1,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import type { CallLog } from '../../run/check/core/comparison/call-log.js';
 import { MalformedAnswer } from '../../run/check/core/comparison/codec.js';
-import { compareAnswers, type LibraryVerdict, type RaftLibrary } from '../../run/check/core/comparison/compare.js';
+import { compareAnswers, type LibraryComparison, type RaftLibrary } from '../../run/check/core/comparison/compare.js';
 import { PROTOCOL } from '../../run/check/core/comparison/protocol.js';
 
 /** The timeout of a read. It is generous, since a run takes milliseconds. */
@@ -75,7 +75,7 @@ class RaftProgram implements RaftLibrary {
     this.title = `etcd-io/raft ${version}`;
   }
 
-  async compare(log: CallLog): Promise<LibraryVerdict> {
+  async compare(log: CallLog): Promise<LibraryComparison> {
     // A message in either direction is a count, followed by that many 32-bit words.
     const calls = log.calls.written;
     const batch = new Int32Array(1 + calls.length);

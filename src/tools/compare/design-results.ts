@@ -3,11 +3,11 @@ import { drills } from '../../run/drills/index.js';
 import { readTogether } from '../../run/index.js';
 import { type Assertion, failureOf } from '../../run/judging/assertions.js';
 import { type Conclusion, conclusionOf, costsOf, type Pair } from '../../run/judging/conclusion.js';
-import { harmMetricsOf, harmOf, isDecisive, LATENCIES, withHarmTotals } from '../../run/judging/harm.js';
+import { harmClassOf, harmMetricsOf, isDecisive, LATENCIES, withHarmTotals } from '../../run/judging/harm.js';
 import { type Estimate, estimateOf } from '../../run/measuring/bounds.js';
 import { drillMetricName, parseMetric } from '../../run/measuring/metric-key.js';
 import { GOALS, hasLowerBound } from '../../run/measuring/metrics.js';
-import type { VariantRuns } from '../../run/study/study.js';
+import type { CaseRuns } from '../../run/study/study.js';
 import { pairedDifferences } from '../../run/sweep/paired-differences.js';
 import type { Design } from './designs.js';
 
@@ -15,7 +15,7 @@ import type { Design } from './designs.js';
 export const DESIGN = 'design';
 
 /** The runs of one design: a scenario, or one cell of its sweep. */
-export interface DesignRuns extends VariantRuns {
+export interface DesignRuns extends CaseRuns {
   readonly design: Design;
 }
 
@@ -122,7 +122,8 @@ export function sideBySide(outcomes: readonly DesignRuns[], { metrics: chosen = 
  * would only widen the others' intervals.
  */
 function withAdjustedIntervals(pairs: readonly Pair[]): readonly Pair[] {
-  const familyOf = ({ metric, difference, ciHigh }: Pair) => (difference === 0 && !ciHigh ? 'none' : harmOf(metric));
+  const familyOf = ({ metric, difference, ciHigh }: Pair) =>
+    difference === 0 && !ciHigh ? 'none' : harmClassOf(metric);
   const adjusted = new Map<Pair, Pair>();
   for (const family of groupBy(pairs, familyOf).values()) {
     for (const [i, row] of readTogether(family).entries()) adjusted.set(family[i]!, { ...family[i]!, ...row });
@@ -136,7 +137,7 @@ export function differenceData({ outcomes, pairs, conclusion }: SideBySide) {
     .filter(({ baseline }) => baseline === outcomes[0]!.design.name)
     .map((pair) => ({
       ...pair,
-      harm: harmOf(pair.metric),
+      harm: harmClassOf(pair.metric),
       decisive: isDecisive(pair),
       headline: pair.metric === conclusion.deciding[0],
       best: conclusion.best ?? null,

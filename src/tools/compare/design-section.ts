@@ -8,7 +8,7 @@ import { boundText, censoringText, finishingHint, ratioTexts, STAR_NOTE, starOf 
 import type { RankFigureSpec } from '../../report/rank-figure.js';
 import { drills } from '../../run/drills/index.js';
 import { isSignificant } from '../../run/index.js';
-import { harmOf, isCertain, isDecisive, isIncomparable, rankOf } from '../../run/judging/harm.js';
+import { harmClassOf, isCertain, isDecisive, isIncomparable, rankOf } from '../../run/judging/harm.js';
 import { isOfFamily, parseMetric } from '../../run/measuring/metric-key.js';
 import { ESTIMATED_DISKS } from '../../scenario/disks.js';
 import { releaseWithOrigin } from '../../scenario/kubernetes-release.js';
@@ -80,16 +80,17 @@ function designsAnswer(results: SideBySide): DifferenceHeadline {
       return `${text}, which cannot be compared.`;
     if (!pairs.some(isDecisive))
       return `${text}, which is no ${pairs.some(isCertain) ? 'material' : 'significant'} difference.`;
-    const yardstick = harmOf(line.metric) === 'latency' ? yardstickOf(line.metric, results.assertions) : undefined;
+    const yardstick = harmClassOf(line.metric) === 'latency' ? yardstickOf(line.metric, results.assertions) : undefined;
     return sentences(`${text}.`, smallText(pairs, { yardstick, unit: ` ${line.unit}` }));
   };
   // The latency of a design that fails in normal operation is that of its errors.
-  const isBroken = deciding.some(({ metric, failure }) => !failure && harmOf(metric) !== 'latency');
+  const isBroken = deciding.some(({ metric, failure }) => !failure && harmClassOf(metric) !== 'latency');
   const worstFirst = [...deciding, ...incomparable].sort((a, b) => rankOf(a.metric) - rankOf(b.metric));
   const [first, ...others] = new Set([...worstFirst, ...(isBroken ? [] : mainLatency)]);
   const hasDrills = results.outcomes.some((outcome) => outcome.drills !== undefined);
   const failingEverywhere = results.lines.find(
-    (line) => !line.failure && harmOf(line.metric) === 'failed requests' && line.values.every((value) => value?.mean),
+    (line) =>
+      !line.failure && harmClassOf(line.metric) === 'failed requests' && line.values.every((value) => value?.mean),
   );
   return {
     answer: first === undefined ? 'The designs have no metric in common.' : sentenceFor(first),

@@ -14,7 +14,7 @@ import { sectionsText } from '../../explain/report/section-text.js';
 import { figureSvg, paperSvg } from '../../report/figure.js';
 import { toJson } from '../../report/json.js';
 import { colors } from '../../report/table.js';
-import { drilled, drills, drillsNamed } from '../../run/drills/index.js';
+import { drills, drillsNamed, prepareForDrills } from '../../run/drills/index.js';
 import { firstReplications } from '../../run/study/study.js';
 import type { drillCommand } from './command.js';
 import { drillFigure, drillPaperFigure } from './figures.js';
@@ -36,7 +36,7 @@ export default async function drill(
   const job = jobOf(source, valid);
   const variant = { ...job, choices: valid.choices };
   await checkRates(options.failureRate ?? [], valid, failures);
-  const assertions = await assertionsOf(valid, options, drillScope(failures, drilled(variant)));
+  const assertions = await assertionsOf(valid, options, drillScope(failures, prepareForDrills(variant)));
   const [runs] = await withStudy(
     { jobs, plugIns: job.plugIns, signal: interruption(session), counting: 'runs' },
     (study) =>

@@ -1,5 +1,5 @@
 import { csvOf } from '../../report/csv.js';
-import type { Impact, Seen } from '../../run/drills/index.js';
+import type { DrillImpact, DrillResult } from '../../run/drills/index.js';
 import type { StuckClient } from '../../run/measuring/availability.js';
 import type { Estimate } from '../../run/measuring/bounds.js';
 import type { DrillRow } from '../../run/study/study.js';
@@ -56,7 +56,7 @@ export interface DrillSummary {
   readonly watchedSec: number;
 }
 
-type Reader<Value> = (impact: Impact) => Value | undefined;
+type Reader<Value> = (impact: DrillImpact) => Value | undefined;
 
 /** Sums up the replications (`seen`) of one failure. A run `isThin` if it sent too few writes to measure an outage. */
 export function summaryOf({ plan, seen }: DrillRow): DrillSummary {
@@ -64,7 +64,7 @@ export function summaryOf({ plan, seen }: DrillRow): DrillSummary {
     metricSummaryOf(seen, read, isCensored);
   const recoveries = seen.map(({ impact }) => impact.recoverySec ?? Number.MAX_SAFE_INTEGER);
   const usualRecoverySec = median(recoveries);
-  const watched = (runs: readonly Seen[]): number[] => runs.map(({ impact }) => impact.watchedSec);
+  const watched = (runs: readonly DrillResult[]): number[] => runs.map(({ impact }) => impact.watchedSec);
   const unrecovered = seen.filter(({ impact }) => impact.recoverySec === undefined);
   const byOutage = seen
     .map(({ impact }) => impact)
@@ -113,7 +113,7 @@ export function summaryOf({ plan, seen }: DrillRow): DrillSummary {
 
 /** @param isCensored whether a run's value is only a lower bound */
 function metricSummaryOf(
-  seen: readonly Seen[],
+  seen: readonly DrillResult[],
   read: Reader<number>,
   isCensored: Reader<boolean> | undefined,
 ): MetricSummary | undefined {

@@ -4,7 +4,7 @@ import { sum } from 'd3-array';
 import { readScenario } from '../../cli/scenario-file.js';
 import { runJobs } from '../../cli/study.js';
 import { COUNTERS } from '../../model/forecast/features.js';
-import type { Episode, EpisodeSetting } from '../../run/forecast/episode.js';
+import type { EpisodeSetting, TrainingEpisode } from '../../run/forecast/episode.js';
 import { planSessions } from '../../run/forecast/plan.js';
 import type { SessionResult, WindowRow } from '../../run/forecast/session.js';
 import type { JobKind } from '../../run/jobs/job.js';
@@ -111,7 +111,7 @@ function episodeRow({ episode, gets, errors, meanMs }: SessionResult['records'][
   };
 }
 
-function severityOf({ delayMs, clients, inFlight, putsPerSec, getsPerSec }: Episode): Row {
+function severityOf({ delayMs, clients, inFlight, putsPerSec, getsPerSec }: TrainingEpisode): Row {
   return {
     delay_ms: delayMs,
     clients,

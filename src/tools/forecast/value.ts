@@ -26,14 +26,14 @@ const MIN_COUNT = 0.5;
 
 /** Verdicts on a policy, in the order in which they are shown. */
 export const VERDICTS = ['pays', 'harms', 'pays and harms', 'does nothing'] as const;
-type Verdict = (typeof VERDICTS)[number];
+type PolicyRating = (typeof VERDICTS)[number];
 
 /** How one balancer policy did in one cell (a `ValueCase`), compared with the baseline policy. */
 export interface ValueOutcome {
   /** The policy as the scenario writes it. */
   readonly value: string;
   readonly policy: string;
-  readonly verdict: Verdict;
+  readonly verdict: PolicyRating;
   /** Differences to the baseline, by metric. */
   readonly rows: ReadonlyMap<string, DifferenceRow>;
   /** A forecaster's accuracy: the share of its predictions that were right. */
@@ -75,7 +75,7 @@ export function cellsOf(rows: readonly DifferenceRow[], accuracies: readonly Acc
   });
 }
 
-function verdictOf(differences: readonly DifferenceRow[]): Verdict {
+function verdictOf(differences: readonly DifferenceRow[]): PolicyRating {
   const isBetter = differences.some(({ difference }) => difference < 0);
   const isWorse = differences.some(({ difference }) => difference > 0);
   if (isBetter) return isWorse ? 'pays and harms' : 'pays';

@@ -18,7 +18,7 @@ import type { Session } from '../../cli/session.js';
 import { checkSize, prepareSweep, repeatableRuns, sweepManifest } from '../../cli/whole-sweep.js';
 import { commandCache } from '../../run/cache/cache.js';
 import type { CellResult } from '../../run/sweep/cell.js';
-import type { Plan } from '../../run/sweep/plan.js';
+import type { SweepPlan } from '../../run/sweep/plan.js';
 import { plannedRuns } from '../../run/sweep/planned-runs.js';
 import { MAX_REPLICATIONS } from '../../run/sweep/replicate-until.js';
 import { runSweep } from '../../run/sweep/sweep.js';
@@ -35,7 +35,7 @@ type Options = OptionsOf<typeof sweepCommand>;
 interface PlannedSweep {
   readonly source: ScenarioSource;
   readonly valid: ValidScenario;
-  readonly plan: Plan;
+  readonly plan: SweepPlan;
   readonly copy: Awaited<ReturnType<typeof copyOf>>;
   readonly identity: SweepIdentity;
   readonly options: Options;

@@ -20,11 +20,11 @@ export interface SweepIdentity {
   /** The scenario file's content after `--set`. */
   readonly scenario: unknown;
   /** Undefined before version 0.3.0. `files` and the paths in the scenario then count instead. */
-  readonly origin?: Origin | undefined;
+  readonly origin?: SweepProvenance | undefined;
 }
 
 /** The code and the files that a sweep's results come from. Its journal has this, and its manifest does not. */
-export interface Origin {
+export interface SweepProvenance {
   /** The fingerprint of the program. */
   readonly build: string;
   /** Only for messages. */
@@ -65,16 +65,19 @@ export function differences(own: SweepIdentity, other: SweepIdentity): string[] 
 }
 
 /** @param origin with it, the paths of files are left out */
-function settingsOf(identity: SweepIdentity, origin: Origin | undefined): Omit<SweepIdentity, 'shard' | 'origin'> {
+function settingsOf(
+  identity: SweepIdentity,
+  origin: SweepProvenance | undefined,
+): Omit<SweepIdentity, 'shard' | 'origin'> {
   const { shard: _shard, origin: _origin, ...settings } = identity;
   if (origin === undefined) return settings;
   const { 'plug-ins': _, ...scenario } = Object(settings.scenario);
   return withoutPaths({ ...settings, files: undefined, scenario }, origin.inputs);
 }
 
-function differingInputs(own: Origin, other: Origin): string[] {
+function differingInputs(own: SweepProvenance, other: SweepProvenance): string[] {
   if (contentsOf(own.inputs).join() === contentsOf(other.inputs).join()) return [];
-  const onlyIn = (origin: Origin, beside: Origin): string[] => {
+  const onlyIn = (origin: SweepProvenance, beside: SweepProvenance): string[] => {
     const contents = new Set(contentsOf(beside.inputs));
     return [...new Set(origin.inputs.filter((input) => !contents.has(input.fingerprint)).map(({ name }) => name))];
   };

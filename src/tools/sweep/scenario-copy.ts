@@ -7,7 +7,7 @@ import { fingerprint, programFingerprint } from '../../run/cache/fingerprints.js
 import { fileInput } from '../../run/cache/identity.js';
 import type { PlugInDescription } from '../../run/index.js';
 import type { Setting, SweepAxis } from '../../scenario/index.js';
-import type { Origin } from './identity.js';
+import type { SweepProvenance } from './identity.js';
 
 /** A self-contained copy of a scenario. A sweep stores it in its journal, so that `etcdsim merge` needs no other files. */
 export interface ScenarioCopy {
@@ -39,7 +39,7 @@ export function fingerprints({ files: { files = {} }, plugIns }: ScenarioCopy): 
 }
 
 /** Fingerprints this build of etcdsim and all input files. It loads the plug-ins, to see what they import. */
-export async function originOf({ files: { files = {} }, plugIns }: ScenarioCopy): Promise<Origin> {
+export async function originOf({ files: { files = {} }, plugIns }: ScenarioCopy): Promise<SweepProvenance> {
   const { inspectPlugIns } = await import('../../run/index.js');
   const { inputs, unknown } = (await inspectPlugIns(plugIns.map(({ file }) => file))).identity;
   const named = Object.entries(files).map(([path, text]) => fileInput(path, text));

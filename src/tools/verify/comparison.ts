@@ -39,7 +39,7 @@ export interface JudgedTrial {
   readonly violation: string | undefined;
 }
 
-export interface Comparison {
+export interface TrialComparison {
   readonly rows: readonly VerifyRow[];
   readonly trials: readonly JudgedTrial[];
   /** Those that count: the conclusive ones, or else all. */
@@ -113,7 +113,7 @@ export function compare(
   { scenario, expect }: Pick<Feasible, 'scenario' | 'expect'>,
   trials: readonly JudgedTrial[],
   simulated: readonly Simulated[],
-): Comparison {
+): TrialComparison {
   const counted = countedOf(trials);
   const real = counted.map(({ values }) => values);
   const isMeasured = ([metric]: readonly [string, number]): boolean =>
@@ -141,7 +141,7 @@ export function compare(
 }
 
 /** What was not checked has not passed. */
-export function hasPassed({ rows, trials, assertions }: Comparison): boolean {
+export function hasPassed({ rows, trials, assertions }: TrialComparison): boolean {
   return (
     rows.every(({ status }) => status === 'ok') &&
     rows.some(({ outcome }) => outcome === 'agrees') &&

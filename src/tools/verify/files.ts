@@ -4,7 +4,7 @@ import { AGREEMENT_COLUMNS } from '../../report/agreement-columns.js';
 import { csvOf } from '../../report/csv.js';
 import { toJson } from '../../report/json.js';
 import { colors } from '../../report/table.js';
-import type { Comparison, JudgedTrial, VerifyRow } from './comparison.js';
+import type { JudgedTrial, TrialComparison, VerifyRow } from './comparison.js';
 import type { Machine } from './machine.js';
 import type { Feasible } from './plan.js';
 import { verifyText } from './text.js';
@@ -21,7 +21,7 @@ export function verifyCsv(rows: readonly VerifyRow[]): string {
 }
 
 /** What `--out` gets, by the path in its folder. */
-export function verifyFiles(plan: Feasible, comparison: Comparison, machine: Machine): Record<string, string> {
+export function verifyFiles(plan: Feasible, comparison: TrialComparison, machine: Machine): Record<string, string> {
   const { rows, trials, simulated } = comparison;
   const ofTrials = trials.flatMap((trial, i) =>
     Object.entries(trialFiles(trial)).map(([name, text]) => [`trial-${i + 1}/${name}`, text]),

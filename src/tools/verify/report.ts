@@ -5,7 +5,7 @@ import type { BarFigureSpec, FigureSeries, FigureSpec } from '../../run/result.j
 import { rangeOf } from '../../run/verify/agreement.js';
 import { type Moment, momentsOf } from '../../run/verify/observed.js';
 import { sentences } from '../../words/list.js';
-import type { Comparison } from './comparison.js';
+import type { TrialComparison } from './comparison.js';
 import type { Feasible } from './plan.js';
 import { comparisonTable, conclusionOf, remarksOf } from './text.js';
 
@@ -20,7 +20,7 @@ export function stepFor(endUs: number): number {
 }
 
 /** The comparison, and the measured timeline over the simulated one. */
-export function verifyReport(plan: Feasible, comparison: Comparison, stepUs: number): ReportOfCommand {
+export function verifyReport(plan: Feasible, comparison: TrialComparison, stepUs: number): ReportOfCommand {
   const { name } = plan.scenario;
   const { answer, reason } = conclusionOf(comparison);
   const { head, rows } = comparisonTable(comparison);
@@ -70,7 +70,7 @@ export function verifyReport(plan: Feasible, comparison: Comparison, stepUs: num
 }
 
 function seriesOf(
-  { simulated, counted }: Comparison,
+  { simulated, counted }: TrialComparison,
   stepUs: number,
   of: (moment: Moment) => number | undefined,
 ): readonly FigureSeries[] {
@@ -95,7 +95,7 @@ function seriesOf(
   ];
 }
 
-function milestonesFigure({ rows }: Comparison): BarFigureSpec {
+function milestonesFigure({ rows }: TrialComparison): BarFigureSpec {
   const steps = rows.filter(({ unit }) => unit === 's');
   return {
     title: 'The steps of the start',
@@ -108,7 +108,7 @@ function milestonesFigure({ rows }: Comparison): BarFigureSpec {
   };
 }
 
-function eventTable({ counted, simulated }: Comparison): ReportSection['table'] {
+function eventTable({ counted, simulated }: TrialComparison): ReportSection['table'] {
   const events = [
     ...counted[0]!.trial.timeline.map(({ timeMs, text }) => ({ timeMs, texts: [text, ''] })),
     ...simulated[0]!.timeline.map(({ timeMs, text }) => ({ timeMs, texts: ['', text] })),

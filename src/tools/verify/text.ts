@@ -4,12 +4,12 @@ import type { MetricOutcome } from '../../run/verify/agreement.js';
 import { millisecondsText } from '../../words/duration.js';
 import { listed, sentences } from '../../words/list.js';
 import { counted, countText, percentText } from '../../words/number.js';
-import { allowanceFor, type Comparison, type VerifyRow } from './comparison.js';
+import { allowanceFor, type TrialComparison, type VerifyRow } from './comparison.js';
 import type { Feasible } from './plan.js';
 
 /** What `verify` prints: the metrics of the trials (runs on real servers) beside the simulated ones, and the conclusion. */
 export function verifyText(
-  comparison: Comparison,
+  comparison: TrialComparison,
   { warning, notes }: Pick<Feasible, 'warning' | 'notes'>,
   color: Colors,
 ): string {
@@ -37,7 +37,7 @@ const OUTCOMES: Readonly<Record<MetricOutcome, string>> = {
   'cannot-tell': 'cannot tell',
 };
 
-export function comparisonTable({ rows, counted: trials }: Comparison) {
+export function comparisonTable({ rows, counted: trials }: TrialComparison) {
   const measured = trials.length === 1 ? 'measured' : `mean of ${trials.length} trials`;
   return {
     head: ['metric', measured, 'simulated', 'accepted', ''],
@@ -74,7 +74,7 @@ function acceptedText(row: VerifyRow): string {
 }
 
 /** The rule, the allowances, the histories, the assertions, and what went wrong in single trials. */
-export function remarksOf(comparison: Comparison): readonly string[] {
+export function remarksOf(comparison: TrialComparison): readonly string[] {
   const { trials, counted: used, rows, simulated, falseAlarmRatio, assertions } = comparison;
   const { overheadsMs = {}, stallMs } = allowanceFor(trials);
   const overheads = Object.entries(overheadsMs).map(([name, ms]) => `${millisecondsText(ms)} for ${name}`);
@@ -109,12 +109,12 @@ export function remarksOf(comparison: Comparison): readonly string[] {
 /** This many disagreements are spelled out. */
 const MAX_NAMED = 3;
 
-interface Conclusion {
+interface VerifyHeadline {
   readonly answer: string;
   readonly reason: string;
 }
 
-export function conclusionOf({ rows, trials, assertions }: Comparison): Conclusion {
+export function conclusionOf({ rows, trials, assertions }: TrialComparison): VerifyHeadline {
   if (trials.some(({ history }) => history === 'not-linearizable')) {
     const reason = 'That is a bug in this build of etcd, or in etcdsim. Keep the trial with --out, and report it.';
     return { answer: "What the real cluster's clients saw is not linearizable.", reason };
@@ -142,7 +142,7 @@ export function conclusionOf({ rows, trials, assertions }: Comparison): Conclusi
 
 const namesOf = (rows: readonly VerifyRow[]): string => listed(rows.map(({ name }) => name));
 
-function disagreement(rows: readonly VerifyRow[]): Conclusion {
+function disagreement(rows: readonly VerifyRow[]): VerifyHeadline {
   // The error in multiples of the tolerance. It is NaN for a metric that only one side has, which then comes first.
   const distance = ({ error, tolerance }: VerifyRow): number => Math.min(Math.abs(error / tolerance) || 1e9, 1e9);
   const misses = rows.filter(({ status }) => status === 'miss').sort((a, b) => distance(b) - distance(a));
@@ -154,7 +154,7 @@ function disagreement(rows: readonly VerifyRow[]): Conclusion {
   return { answer: `Real etcd and the simulation disagree on ${namesOf(misses)}.`, reason: sentences(...worst) };
 }
 
-function agreement(rows: readonly VerifyRow[]): Conclusion {
+function agreement(rows: readonly VerifyRow[]): VerifyHeadline {
   const having = (wanted: MetricOutcome): readonly VerifyRow[] => rows.filter(({ outcome }) => outcome === wanted);
   const [agreed, zero, undecided] = [
     having('agrees').length,

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { additionsTo } from '../../../src/explain/sentence/additions.js';
 import type { Control, MenuChoice, Sentence } from '../../../src/explain/sentence/control.js';
-import type { Described } from '../../../src/explain/sentence/described.js';
+import type { DescribedScenario } from '../../../src/explain/sentence/described.js';
 import { applyEdits, type Edit } from '../../../src/explain/sentence/edit.js';
 import { withValidSweep } from '../../../src/explain/sentence/mend.js';
 import { valueAfter } from '../../../src/explain/sentence/number-control.js';
@@ -17,12 +17,12 @@ interface Offer {
   readonly isKept: (after: Sentence) => boolean;
 }
 
-function describe(text: string): Described {
+function describe(text: string): DescribedScenario {
   return { ...read(text), choices: SHIPPED_CHOICES, lengthUs: 10e6 };
 }
 
 /** Everything that a person can do to a scenario with one click or one number. */
-function* offers(described: Described, turn: number): Generator<Offer> {
+function* offers(described: DescribedScenario, turn: number): Generator<Offer> {
   const controlsOf = (sentence: Sentence) => sentence.filter((part): part is Control => typeof part !== 'string');
   const before = sentenceOf(described.settings, described);
   const controls = controlsOf(before);

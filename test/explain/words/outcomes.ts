@@ -1,5 +1,5 @@
 import type { SweptScenario } from '../../../src/explain/report/swept-scenario.js';
-import type { Impact } from '../../../src/run/drills/index.js';
+import type { DrillImpact } from '../../../src/run/drills/index.js';
 import { summaryOf } from '../../../src/tools/drill/summary.js';
 import { drillVerdict } from '../../../src/tools/drill/verdict.js';
 import { rowsWith } from '../../tools/drill/made-up-drill.js';
@@ -82,7 +82,7 @@ export function drillVerdicts(): Readonly<Record<string, ReturnType<typeof drill
   const gone = (withoutControllersSec: number) => ({ ...outage, withoutControllersSec });
   const slower = { during: { medianMs: 20, p99Ms: 42 } };
   /** @param runs of each failure that ran, by its name */
-  const drill = (runs: Readonly<Record<string, readonly Partial<Impact>[]>>, databaseBytes?: number) => {
+  const drill = (runs: Readonly<Record<string, readonly Partial<DrillImpact>[]>>, databaseBytes?: number) => {
     const rows = Object.entries(runs).flatMap(([name, impacts]) =>
       rowsWith(...impacts).filter(({ plan }) => plan.drill === name),
     );

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { downtimeOf, type FailureRate } from '../../../src/run/drills/downtime.js';
-import type { Impact } from '../../../src/run/drills/index.js';
+import type { DrillImpact } from '../../../src/run/drills/index.js';
 import { invoke } from '../../cli/invoke.js';
 import { PUTS, resolved } from '../scenarios.js';
 
@@ -10,7 +10,7 @@ const ZONE: FailureRate = { kind: 'zone', perYear: 1, repairSec: 7200 };
 const downRatio = ({ perYear, repairSec }: FailureRate) => 1 / (1 + (YEAR_MIN * 60) / (perYear * repairSec));
 
 const downtime = (set: Record<string, string>, ...rates: FailureRate[]) =>
-  downtimeOf(resolved(PUTS, set), rates, () => [{ withoutWritesSec: 1 }, { withoutWritesSec: 2 }] as Impact[]);
+  downtimeOf(resolved(PUTS, set), rates, () => [{ withoutWritesSec: 1 }, { withoutWritesSec: 2 }] as DrillImpact[]);
 
 describe('the downtime per year', () => {
   const q = downRatio(MEMBER);

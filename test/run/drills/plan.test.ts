@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { drills } from '../../../src/run/drills/index.js';
-import { drilled, planDrill, twice } from '../../../src/run/drills/plan.js';
+import { doubledLoad, planDrill, prepareForDrills } from '../../../src/run/drills/plan.js';
 import { parseScenario } from '../../../src/scenario/index.js';
 
 const scenario = (cluster: string, workload = '{ kind: open-loop, operations: put, rate: 50/s }', more = '') => ({
@@ -9,7 +9,7 @@ const scenario = (cluster: string, workload = '{ kind: open-loop, operations: pu
   fileName: 'test.yaml',
 });
 const plan = (name: string, of: ReturnType<typeof scenario>) =>
-  planDrill(drills.find((drill) => drill.name === name)!, drilled(of));
+  planDrill(drills.find((drill) => drill.name === name)!, prepareForDrills(of));
 const setting = (planned: ReturnType<typeof plan>, path: string): unknown => {
   if ('whyNot' in planned) throw new Error(planned.whyNot);
   return planned.set.findLast((each) => each.path === path)?.value;
@@ -26,7 +26,7 @@ describe('the plan of a drill', () => {
     'full-database',
   ])('leaves %s a sound scenario, whatever fails', (name) => {
     const source = { text: readFileSync(`scenarios/${name}.yaml`, 'utf8'), fileName: `${name}.yaml` };
-    const prepared = drilled(source);
+    const prepared = prepareForDrills(source);
     for (const drill of drills) {
       const planned = planDrill(drill, prepared);
       if ('whyNot' in planned) continue;
@@ -36,21 +36,23 @@ describe('the plan of a drill', () => {
   });
 
   it('knows no more of the workload of a plug-in than its name', () => {
-    expect(twice({ kind: 'burst', options: { size: 20 } })).toBeUndefined();
+    expect(doubledLoad({ kind: 'burst', options: { size: 20 } })).toBeUndefined();
   });
 
   it('leaves out the faults of the scenario, and says so', () => {
     const faults = 'faults: [{ at: 1s, action: crash, target: leader, for: 1s }]';
-    const { scenario: quiet, notes } = drilled(scenario('{ members: 3 }', undefined, faults));
+    const { scenario: quiet, notes } = prepareForDrills(scenario('{ members: 3 }', undefined, faults));
     expect(quiet.faults).toEqual([]);
     expect(notes.join()).toContain('fault');
   });
 
   it('replaces a workload that ends by itself, and lets a counted one go on', () => {
-    expect(drilled(scenario('{ members: 3 }', '{ kind: kube-apiserver-init }')).scenario.workload.kind).toBe(
+    expect(prepareForDrills(scenario('{ members: 3 }', '{ kind: kube-apiserver-init }')).scenario.workload.kind).toBe(
       'kubernetes',
     );
-    const counted = drilled(scenario('{ members: 3 }', '{ kind: open-loop, operations: put, rate: 50/s, count: 10 }'));
+    const counted = prepareForDrills(
+      scenario('{ members: 3 }', '{ kind: open-loop, operations: put, rate: 50/s, count: 10 }'),
+    );
     expect(counted.scenario.workload).toMatchObject({ kind: 'open-loop', options: { count: 0 } });
   });
 

@@ -1,8 +1,8 @@
-import type { Baseline } from '../../../src/run/drills/baseline.js';
+import type { DrillBaseline } from '../../../src/run/drills/baseline.js';
 import type { SeenRequest } from '../../../src/run/drills/request-log.js';
 
 /** Requests take 2 ms, and more than 10 ms is unusual. */
-export const USUAL: Baseline = {
+export const USUAL: DrillBaseline = {
   waiting: { medianMs: 2, p99Ms: 4 },
   usual: { writes: 4000, requests: 4000 },
   limitsUs: { put: 10_000, range: 10_000 },

@@ -1,14 +1,14 @@
-import { drills, type Impact } from '../../../src/run/drills/index.js';
-import { drilled, planDrill } from '../../../src/run/drills/plan.js';
+import { type DrillImpact, drills } from '../../../src/run/drills/index.js';
+import { planDrill, prepareForDrills } from '../../../src/run/drills/plan.js';
 import type { DrillRow } from '../../../src/run/study/study.js';
 
-const scenario = drilled({
+const scenario = prepareForDrills({
   text: 'name: test\ncluster: { members: 3 }\nworkload: { kind: open-loop, operations: put, rate: 50/s }\nfaults: [{ at: 1s, action: crash, target: leader, for: 1s }]',
   fileName: 'test.yaml',
 });
 export const SETTING = { drilled: scenario, leftOut: [], baseline: [] };
 const waiting = { medianMs: 2, p99Ms: 4.2 };
-const CALM: Impact = {
+const CALM: DrillImpact = {
   withoutWritesSec: 0,
   failedRequests: 0,
   before: waiting,
@@ -19,7 +19,7 @@ const CALM: Impact = {
 };
 
 /** All failures, each with these impacts in its replications. */
-export function rowsWith(...impacts: readonly Partial<Impact>[]): readonly DrillRow[] {
+export function rowsWith(...impacts: readonly Partial<DrillImpact>[]): readonly DrillRow[] {
   return drills.flatMap((drill) => {
     const plan = planDrill(drill, scenario);
     if ('whyNot' in plan) return [];

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { sectionsText } from '../../../src/explain/report/section-text.js';
 import { colors } from '../../../src/report/table.js';
-import type { Baseline, Impact } from '../../../src/run/drills/index.js';
+import type { DrillBaseline, DrillImpact } from '../../../src/run/drills/index.js';
 import type { DrillRow } from '../../../src/run/study/study.js';
 import { drillReport } from '../../../src/tools/drill/report.js';
 import { drillCsv, summaryOf } from '../../../src/tools/drill/summary.js';
@@ -11,7 +11,7 @@ import { USUAL } from '../../run/drills/requests.js';
 import { SEEDS } from '../../seeds.js';
 import { rowsWith, SETTING } from './made-up-drill.js';
 
-const drillText = (rows: readonly DrillRow[], baseline: readonly Baseline[] = []) =>
+const drillText = (rows: readonly DrillRow[], baseline: readonly DrillBaseline[] = []) =>
   sectionsText(drillReport('', { ...SETTING, rows, baseline }).sections, colors(false));
 
 describe('the table of a drill', () => {
@@ -54,7 +54,7 @@ describe('the table of a drill', () => {
 
   it('says how full the database is, and how to fill an empty one', () => {
     const rows = rowsWith({}).filter(({ plan }) => plan.drill === 'leader-defragmented');
-    const text = (baseline: readonly Baseline[]) => drillText(rows, baseline).replace(/\n/g, ' ');
+    const text = (baseline: readonly DrillBaseline[]) => drillText(rows, baseline).replace(/\n/g, ' ');
     expect(text([USUAL])).toMatch(/--set cluster\.prefill=.*defragmenting an almost empty database/);
     expect(text([{ ...USUAL, databaseBytes: 1.5e9 }])).toMatch(/holds 1\.5 GB.*the leader's 1\.5 GB/);
   });
@@ -89,7 +89,7 @@ describe('the verdict of a drill', () => {
   });
 
   it('does not call a higher 99th percentile unnoticed, nor one unlucky run a slowdown', () => {
-    const answer = (...impacts: readonly Partial<Impact>[]) =>
+    const answer = (...impacts: readonly Partial<DrillImpact>[]) =>
       drillVerdict(
         rowsWith(...impacts)
           .map(summaryOf)

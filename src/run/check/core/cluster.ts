@@ -185,7 +185,7 @@ export class CoreCluster implements NodeEnv {
     node.settle();
   }
 
-  /** Whether the workaround for a known fault of etcd-io/raft is on. */
+  /** Whether the workaround for a known bug in etcd-io/raft is on. */
   takesPrecaution(precaution: PrecautionName): boolean {
     return !this.settings.without?.includes(precaution);
   }

@@ -6,7 +6,7 @@ interface Precaution {
 }
 
 /**
- * Everything that the core's driver does to avoid a fault of etcd-io/raft. `check --without NAME` switches one off, and
+ * Everything that the core's driver does to avoid a bug in etcd-io/raft. `check --without NAME` switches one off, and
  * examples/precautions/NAME.json is a schedule that then fails.
  */
 export const PRECAUTIONS = {

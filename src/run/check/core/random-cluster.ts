@@ -8,7 +8,7 @@ export interface CoreSearch {
   readonly constraints?: ScheduleConstraints;
   /** The program that runs the real library, with which every run is compared. */
   readonly raft?: string | undefined;
-  /** The workarounds for known faults of etcd-io/raft that are switched off. */
+  /** The workarounds for known bugs in etcd-io/raft that are switched off. */
   readonly without?: readonly PrecautionName[] | undefined;
 }
 

@@ -1,7 +1,7 @@
 import type { Violation } from '../../../checking/index.js';
 import type { MemberEvent, MessageEvent, RoleEvent, StepEvent } from '../../../model/etcd/index.js';
 import type { Observations } from '../../../model/observations.js';
-import { type CheckedRun, type CheckRunOptions, Subject } from '../subject.js';
+import { type CheckedRun, type CheckRunOptions, CheckSubject } from '../subject.js';
 import { CoreCluster, type Envelope } from './cluster.js';
 import { heal } from './healing.js';
 import { drawProfile } from './profiles.js';
@@ -31,7 +31,7 @@ export function runRandomWalk(schedule: CoreSchedule, options: CheckRunOptions =
 
 function run(schedule: CoreSchedule, options: CheckRunOptions, drive: (cluster: CoreCluster) => void): CheckedRun {
   const { observations, onStep, callLog } = options;
-  const subject = new Subject(schedule.settings, 'core', options);
+  const subject = new CheckSubject(schedule.settings, 'core', options);
   const { monitor, overrides } = subject;
   const publishMessage = observations?.publisher('messages');
   const onMessage = (event: MessageEvent): void => {

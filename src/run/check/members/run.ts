@@ -10,7 +10,7 @@ import type { MemberId } from '../../../model/raft/types.js';
 import { Cluster, policyNamed } from '../../cluster.js';
 import { CoverageMeter } from '../coverage.js';
 import { someoneCanWin } from '../electable.js';
-import { type CheckedRun, type CheckRunOptions, Subject } from '../subject.js';
+import { type CheckedRun, type CheckRunOptions, CheckSubject } from '../subject.js';
 import { CheckClients } from './clients.js';
 import { FaultSteps } from './fault-steps.js';
 import { HistoryJudge } from './history-judge.js';
@@ -43,7 +43,7 @@ export function runSchedule(schedule: Schedule, options: CheckRunOptions = {}): 
 
 class CheckRun {
   private readonly schedule: Schedule;
-  private readonly subject: Subject;
+  private readonly subject: CheckSubject;
   private readonly cluster: Cluster;
   private readonly coverage = new CoverageMeter();
   private readonly clients: CheckClients;
@@ -65,7 +65,7 @@ class CheckRun {
     this.schedule = schedule;
     this.only = options.only;
     this.history = new HistoryJudge(memberNames(settings));
-    this.subject = new Subject(settings, 'members', options);
+    this.subject = new CheckSubject(settings, 'members', options);
     const { monitor, overrides, plugIns } = this.subject;
     monitor.listenTo(observations);
     observations.subscribe('roles', this.observe);

@@ -9,7 +9,7 @@ import {
 } from './experiment-runner.js';
 
 /** Where a damage comes from. */
-export interface Origin {
+export interface DamageOrigin {
   /**
    * `faults`: each of `subsets` reproduces it. `background`: the run without faults has it too. `chance`: few seeds have it, and the
    * experiments cannot tell it from noise.
@@ -36,7 +36,7 @@ const FEW_REQUESTS = 5;
  *
  * @param suspects the faults that were due before the damage was over, in chronological order
  */
-export function* originOf(runner: ExperimentRunner, damage: Damage, suspects: Subset): Investigation<Origin> {
+export function* originOf(runner: ExperimentRunner, damage: Damage, suspects: Subset): Investigation<DamageOrigin> {
   const trial = new SubsetTest(runner, damage);
   let seeds: readonly number[] = FIRST_SEEDS;
   yield* runner.need([[], runner.all], seeds);

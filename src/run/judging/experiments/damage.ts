@@ -7,7 +7,7 @@ import { requestsIn, slowIn, usualBin } from './slices.js';
 import { atLeast, LATENCY_LIMITS_US, lengthOf, overlapOf, type RunSummary, type Slice, type Span } from './summary.js';
 
 /** One kind of damage in one stretch of time, which can be measured in any run of a scenario. */
-export interface Measure {
+export interface DamageWindow {
   readonly kind: DamageKind;
   readonly window: Span;
   /** For `slow`: the latency above which a request is slow. */
@@ -15,7 +15,7 @@ export interface Measure {
 }
 
 /** One episode of damage in a run. Its window has room for the same episode to come a little earlier or later. */
-export interface Damage extends Measure, Span {
+export interface Damage extends DamageWindow, Span {
   readonly amount: number;
   /** When the last request that suffered had ended. No later fault can be its cause. */
   readonly settledUs: number;
@@ -23,7 +23,7 @@ export interface Damage extends Measure, Span {
 
 interface Kind {
   /** A count, or a time in µs. */
-  amount(run: RunSummary, measure: Measure): number;
+  amount(run: RunSummary, measure: DamageWindow): number;
   /** Differences below this amount, or below this share of the lower one, are negligible. Default: 1 and a tenth. */
   readonly least?: number;
   readonly share?: number;
@@ -107,7 +107,7 @@ export type DamageKind =
 export const DAMAGE_KINDS = Object.keys(KINDS) as readonly DamageKind[];
 const kindOf = (kind: DamageKind): Kind => KINDS[kind];
 
-export function amountOf(run: RunSummary, measure: Measure): number {
+export function amountOf(run: RunSummary, measure: DamageWindow): number {
   return kindOf(measure.kind).amount(run, measure);
 }
 
@@ -224,7 +224,11 @@ interface Episode {
   count: number;
 }
 
-function requestEpisodes(run: RunSummary, of: Omit<Measure, 'window'>, countIn: (slice: Slice) => number): Damage[] {
+function requestEpisodes(
+  run: RunSummary,
+  of: Omit<DamageWindow, 'window'>,
+  countIn: (slice: Slice) => number,
+): Damage[] {
   const appendOrMerge = (all: Episode[], next: Episode, isSame: (last: Episode) => boolean): void => {
     const last = all.at(-1);
     if (last === undefined || !isSame(last)) all.push(next);
@@ -299,7 +303,7 @@ function joined(spans: readonly Span[], gapUs: number): readonly Span[] {
 /** Gives each span a window, which reaches no further than halfway to the next one. */
 function episodes(
   run: RunSummary,
-  of: Omit<Measure, 'window'>,
+  of: Omit<DamageWindow, 'window'>,
   spans: readonly (Span & { settledUs?: number })[],
 ): Damage[] {
   return spans.map((span, i) => {

@@ -9,7 +9,7 @@ import { leaderChanges } from './leader-changes.js';
 import type { MeasuredRun, Meter } from './meter.js';
 import { missedFaults } from './missed-faults.js';
 import { operationTimes } from './operation-times.js';
-import { outlook } from './outlook.js';
+import { projections } from './projections.js';
 import { recovery } from './recovery.js';
 import { requestRates } from './request-rates.js';
 import { slowWatchers } from './slow-watchers.js';
@@ -37,5 +37,5 @@ export const meters: readonly ((run: MeasuredRun) => Meter)[] = [
   hedges,
   requestRates,
   slowWatchers,
-  outlook,
+  projections,
 ];

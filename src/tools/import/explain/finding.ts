@@ -1,9 +1,9 @@
-import type { Episode } from '../log/episodes.js';
+import type { LogEpisode } from '../log/episodes.js';
 
 /** A problem that `import --explain` has found in a real cluster. */
 export interface Finding {
   /** `sign`: from a status or a health check. `doubt`: only hashes can tell whether the data differ. */
-  readonly kind: Episode['kind'] | 'sign' | 'doubt' | 'slow';
+  readonly kind: LogEpisode['kind'] | 'sign' | 'doubt' | 'slow';
   readonly member?: string | undefined;
   readonly peer?: string | undefined;
   /** False if it is only a symptom. */

@@ -1,6 +1,6 @@
 import type { ImportedSources } from '../imported.js';
 import type { Actor } from '../log/cast.js';
-import type { Episode } from '../log/episodes.js';
+import type { LogEpisode } from '../log/episodes.js';
 import { firstIn, type Logged, type Search } from '../log/events.js';
 import { inputsOfKind, type MemberStatus } from '../parsed-input.js';
 import { countBasis, hostOf, withoutPort } from '../roster.js';
@@ -35,7 +35,7 @@ export interface DiagnosedCluster {
   readonly alarms: ReadonlyMap<'NOSPACE' | 'CORRUPT', 'active' | 'doubtful'>;
 }
 
-const ABSENCES: Partial<Record<Episode['kind'], Absence>> = {
+const ABSENCES: Partial<Record<LogEpisode['kind'], Absence>> = {
   stop: 'down',
   exit: 'down',
   down: 'down',

@@ -1,6 +1,6 @@
 import { bisectRight, greatest } from 'd3-array';
 import { groupBy } from '../../../engine/index.js';
-import { type Episode, episodeOf, isContradicted, MOMENT_SEC, REDIAL_SEC } from './episodes.js';
+import { episodeOf, isContradicted, type LogEpisode, MOMENT_SEC, REDIAL_SEC } from './episodes.js';
 import { type Events, firstIn, type LeaderChange, type Logged, lastUpTo, overlapsOf, type Search } from './events.js';
 
 /*
@@ -29,7 +29,7 @@ const READ_TIMEOUT_SEC = 5;
 const REMINDER_SEC = 35;
 
 /** An absence that a peer has stopped complaining of is over, though the line that says so is missing. */
-export function withQuietEnd(episode: Episode, { timesOf }: Scene): Episode {
+export function withQuietEnd(episode: LogEpisode, { timesOf }: Scene): LogEpisode {
   const { member, kind, toSec, evidence } = episode;
   const witness = evidence.at(-1)!.member;
   const isOver = witness !== member && kind !== 'removed' && (timesOf(witness).at(-1) ?? 0) - toSec > 2 * REMINDER_SEC;
@@ -37,7 +37,7 @@ export function withQuietEnd(episode: Episode, { timesOf }: Scene): Episode {
 }
 
 /** Members that their peers cannot reach. @param known episodes that explain a timeout at either end */
-export function silencesIn(scene: Scene, known: readonly Episode[]): readonly Episode[] {
+export function silencesIn(scene: Scene, known: readonly LogEpisode[]): readonly LogEpisode[] {
   const { events } = scene;
   const episodeDuring = overlapsOf(known, ({ member }) => member);
   const isExplained = (member: string | undefined, atSec: number): boolean =>
@@ -77,7 +77,7 @@ const distinct = (lines: readonly Logged[], key: 'member' | 'other'): number =>
  *
  * @param lines in each, `member` cannot reach `other`
  */
-function blame(lines: readonly Logged[], scene: Scene, searching: Searching): readonly Episode[] {
+function blame(lines: readonly Logged[], scene: Scene, searching: Searching): readonly LogEpisode[] {
   if (lines.length === 0) return [];
   const { events, timesOf, size, electionSec } = scene;
   const blameWithout = (member: string | undefined) =>
@@ -98,7 +98,7 @@ function blame(lines: readonly Logged[], scene: Scene, searching: Searching): re
   const [first] = own as [Logged];
   const reconnections = events.by(member, 'peer-back');
   const back = firstIn(reconnections, own.at(-1)!.atSec - REDIAL_SEC / 10);
-  const episode = (kind: Episode['kind']) =>
+  const episode = (kind: LogEpisode['kind']) =>
     episodeOf(kind, member, back === undefined ? own : [first, back], back !== undefined);
   if (distinct(own, 'other') >= size / 2) {
     const ofPeers = lines.filter(({ other }) => other === member);
@@ -139,7 +139,7 @@ function blame(lines: readonly Logged[], scene: Scene, searching: Searching): re
 }
 
 /** What a member's own log says about the time in which its peers missed it. */
-function absenceOf(member: string, lines: readonly Logged[], { events, timesOf }: Scene): Episode {
+function absenceOf(member: string, lines: readonly Logged[], { events, timesOf }: Scene): LogEpisode {
   const [first, last] = [lines[0]!, lines.at(-1)!];
   // From 3.5 on, a silent stream is not closed, so no line says that it works again.
   const back =
@@ -172,16 +172,16 @@ function absenceOf(member: string, lines: readonly Logged[], { events, timesOf }
   return hasWoken && back.atSec - first.atSec > MOMENT_SEC ? { ...episode, kind: 'stall' } : episode;
 }
 
-const ABSENT: readonly Episode['kind'][] = ['stop', 'exit', 'removed', 'down', 'closed', 'cut-off', 'silent'];
+const ABSENT: readonly LogEpisode['kind'][] = ['stop', 'exit', 'removed', 'down', 'closed', 'cut-off', 'silent'];
 
 /** Why members lost their leader, where no known episode says so. */
-export function electionsIn(scene: Scene, known: readonly Episode[]): readonly Episode[] {
+export function electionsIn(scene: Scene, known: readonly LogEpisode[]): readonly LogEpisode[] {
   const { events, searches, changes, electionSec } = scene;
   const episodeDuring = overlapsOf(known, ({ member }) => member);
   const absenceDuring = overlapsOf(known, ({ kind }) => ABSENT.includes(kind));
   const searching = overlapsOf(searches, ({ member }) => member);
   const anySearchDuring = overlapsOf(searches, () => true);
-  const ofLeaders = changes.flatMap(({ from, to, atSec, isTransfer, evidence }): readonly Episode[] => {
+  const ofLeaders = changes.flatMap(({ from, to, atSec, isTransfer, evidence }): readonly LogEpisode[] => {
     const signSec = Math.min(anySearchDuring(true, atSec)?.fromSec ?? atSec, atSec);
     const [fromSec, toSec] = [signSec - electionSec, atSec + MOMENT_SEC];
     if (
@@ -205,7 +205,7 @@ export function electionsIn(scene: Scene, known: readonly Episode[]): readonly E
   });
   const ofLeader = overlapsOf(ofLeaders, ({ member }) => member);
   const elected = changes.map(({ evidence }) => evidence).sort((a, b) => a.atSec - b.atSec);
-  const ofSearches = searches.flatMap((search): readonly Episode[] => {
+  const ofSearches = searches.flatMap((search): readonly LogEpisode[] => {
     const { member, first, found, fromSec, toSec } = search;
     const leader = first.kind === 'lost-leader' ? first.other : undefined;
     const hasEpisode = (one: string | undefined) =>
@@ -228,6 +228,6 @@ export function electionsIn(scene: Scene, known: readonly Episode[]): readonly E
   return [...ofLeaders, ...ofSearches];
 }
 
-function searchAs(kind: Episode['kind'], { member, first, found, fromSec, toSec, hasEnded }: Search): Episode {
+function searchAs(kind: LogEpisode['kind'], { member, first, found, fromSec, toSec, hasEnded }: Search): LogEpisode {
   return { ...episodeOf(kind, member, found ? [first, found] : [first], hasEnded), fromSec, toSec };
 }

@@ -3,7 +3,7 @@ import { groupBy } from '../../../engine/index.js';
 import { type Events, firstIn, type Logged, overlapsOf } from './events.js';
 
 /** Something that happened to a member, or to the cluster. words.ts says what each kind means. */
-export interface Episode {
+export interface LogEpisode {
   readonly kind:
     | ('disk-stall' | 'stall' | 'defragmentation' | 'stop' | 'exit' | 'removed' | 'down' | 'cut-off' | 'silent')
     | ('no-space' | 'corrupt' | 'certificate' | 'lookup' | 'mismatch' | 'clock' | 'large-lists')
@@ -34,11 +34,11 @@ export const REDIAL_SEC = 1;
 
 /** An episode from the first of some lines to the last. */
 export function episodeOf(
-  kind: Episode['kind'],
+  kind: LogEpisode['kind'],
   member: string | undefined,
   lines: readonly Logged[],
   hasEnded: boolean,
-): Episode {
+): LogEpisode {
   const [first, last] = [lines[0]!, lines.at(-1)!];
   return {
     kind,
@@ -52,8 +52,8 @@ export function episodeOf(
 }
 
 /** Stalls whose duration is logged: slow fsyncs, defragmentations and late heartbeats. */
-export function stallsIn(events: Events, { heartbeatSec, electionSec }: Timeouts): readonly Episode[] {
-  const measured = (kind: Episode['kind'], event: Logged, lengthSec: number): Episode => ({
+export function stallsIn(events: Events, { heartbeatSec, electionSec }: Timeouts): readonly LogEpisode[] {
+  const measured = (kind: LogEpisode['kind'], event: Logged, lengthSec: number): LogEpisode => ({
     ...episodeOf(kind, event.member, [event], true),
     fromSec: event.atSec - lengthSec,
     isMeasured: true,
@@ -78,7 +78,7 @@ export function stallsIn(events: Events, { heartbeatSec, electionSec }: Timeouts
   const noticed = stalls.filter(({ fromSec, toSec }) => toSec - fromSec >= Math.min(MOMENT_SEC, electionSec));
   return [
     ...ofDisk,
-    ...noticed.map((each): Episode => (each.toSec - each.fromSec < electionSec ? { ...each, kind: 'late' } : each)),
+    ...noticed.map((each): LogEpisode => (each.toSec - each.fromSec < electionSec ? { ...each, kind: 'late' } : each)),
   ];
 }
 
@@ -110,21 +110,21 @@ export function isContradicted(events: Events, { other, atSec, failure }: Logged
 }
 
 /** A member's own log outranks its peers' observations. One that cannot start logs a shutdown before its fatal line. */
-const rankOf = (kind: Episode['kind'], { isFatal }: Logged): number =>
+const rankOf = (kind: LogEpisode['kind'], { isFatal }: Logged): number =>
   ['closed', 'down', 'exit', 'stop', 'fatal', 'removed'].indexOf(isFatal ? 'fatal' : kind);
-const SELF_REPORTED: Partial<Record<Logged['kind'], Episode['kind']>> = {
+const SELF_REPORTED: Partial<Record<Logged['kind'], LogEpisode['kind']>> = {
   exited: 'exit',
   stopping: 'stop',
   removed: 'removed',
 };
 
 /** The times in which a member's process did not run. @param endOf the time of the last line in a member's log */
-export function downtimesIn(events: Events, endOf: (member: string | undefined) => number): readonly Episode[] {
-  const episodes: Episode[] = [];
-  const ongoing = new Map<string | undefined, Episode>();
+export function downtimesIn(events: Events, endOf: (member: string | undefined) => number): readonly LogEpisode[] {
+  const episodes: LogEpisode[] = [];
+  const ongoing = new Map<string | undefined, LogEpisode>();
   /** For a member that has run: the first line since its own last one in which a peer misses it. */
   const missed = new Map<string | undefined, Logged | undefined>();
-  const extendDowntime = (member: string | undefined, kind: Episode['kind'], event: Logged): void => {
+  const extendDowntime = (member: string | undefined, kind: LogEpisode['kind'], event: Logged): void => {
     const known = ongoing.get(member) ?? episodeOf(kind, member, [event], false);
     const isBetter = rankOf(kind, event) > rankOf(known.kind, known.evidence[0]!);
     // The first line of the highest rank says why, and the last one how long.
@@ -171,7 +171,7 @@ export function downtimesIn(events: Events, endOf: (member: string | undefined) 
       endDowntime(member, event);
     if (kind === 'started' || kind === 'leader' || kind === 'peer-back') missed.set(member, undefined);
   }
-  const lasting = [...ongoing.values()].map((each): Episode => {
+  const lasting = [...ongoing.values()].map((each): LogEpisode => {
     const isDown =
       each.kind === 'closed' && each.evidence.some(({ member, atSec }) => endOf(member) - atSec >= REDIAL_SEC);
     return isDown ? { ...each, kind: 'down' } : each;
@@ -184,9 +184,12 @@ const LARGE_BYTES = 10e6;
 const MAX_PAUSE_SEC = 30;
 
 /** What lines state outright, and what cannot be replayed. */
-export function noticesIn(events: Events): readonly Episode[] {
-  const episodesBy = (kind: Episode['kind'], lines: readonly Logged[], keyOf: (line: Logged) => string | undefined) =>
-    [...groupBy(lines, keyOf)].map(([key, own]) => episodeOf(kind, key, own, false));
+export function noticesIn(events: Events): readonly LogEpisode[] {
+  const episodesBy = (
+    kind: LogEpisode['kind'],
+    lines: readonly Logged[],
+    keyOf: (line: Logged) => string | undefined,
+  ) => [...groupBy(lines, keyOf)].map(([key, own]) => episodeOf(kind, key, own, false));
   const alarms = (['no-space', 'corrupt'] as const).flatMap((kind) =>
     episodesBy(kind, events.of(kind), () => undefined).map((alarm) => {
       // The members apply the disarming one after the other.

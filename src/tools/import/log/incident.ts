@@ -2,14 +2,14 @@ import { bisector, max, min } from 'd3-array';
 import { inputsOfKind, type LogEvent, type ParsedInput } from '../parsed-input.js';
 import { electionsIn, type Scene, silencesIn, withQuietEnd } from './absences.js';
 import type { Cast } from './cast.js';
-import { downtimesIn, type Episode, noticesIn, stallsIn, type Timeouts } from './episodes.js';
+import { downtimesIn, type LogEpisode, noticesIn, stallsIn, type Timeouts } from './episodes.js';
 import { Events, inOrder, type LeaderChange, type Logged, leadersIn, searchesIn, withoutRoutine } from './events.js';
 import { NO_YEAR } from './lines.js';
 
 /** What the logs show. Without logs, its lists are empty. */
 export interface Incident extends Pick<Scene, 'events' | 'searches' | 'changes'> {
   /** In chronological order. */
-  readonly episodes: readonly Episode[];
+  readonly episodes: readonly LogEpisode[];
   /** Of the first and the last line; undefined if none has a time. */
   readonly span: { readonly fromSec: number; readonly toSec: number } | undefined;
   /** Who led at a time; undefined if no line says. */

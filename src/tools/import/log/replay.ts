@@ -1,7 +1,7 @@
 import { exactDuration } from '../../../words/duration.js';
 import { type Annotated, derived, read } from '../annotated.js';
 import type { Cast } from './cast.js';
-import type { Episode } from './episodes.js';
+import type { LogEpisode } from './episodes.js';
 import { overlapsOf } from './events.js';
 import type { Incident } from './incident.js';
 import { episodeText, KINDS, timeText } from './words.js';
@@ -97,7 +97,7 @@ export function replayOf(incident: Incident, cast: Cast, electionSec: number): R
   };
 }
 
-function optionsOf({ kind }: Episode, lengthSec: number): Readonly<Record<string, string>> {
+function optionsOf({ kind }: LogEpisode, lengthSec: number): Readonly<Record<string, string>> {
   // The first fsync that begins in this time outlasts it, so there is only one.
   if (kind === 'disk-stall') return { extra: inSec(lengthSec), for: inSec(0.9 * lengthSec) };
   return kind === 'defragmentation' ? {} : { for: inSec(lengthSec) };

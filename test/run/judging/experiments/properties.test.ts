@@ -9,7 +9,7 @@ import {
   type Subset,
   withFaults,
 } from '../../../../src/run/judging/experiments/experiment-runner.js';
-import { causesIn, investigate, type Shown } from '../../../../src/run/judging/experiments/findings.js';
+import { type CompleteFindings, causesIn, investigate } from '../../../../src/run/judging/experiments/findings.js';
 import type { RunSummary } from '../../../../src/run/judging/experiments/summary.js';
 import { runScenario } from '../../../../src/run/run.js';
 import { SEEDS } from '../../../seeds.js';
@@ -61,7 +61,9 @@ faults: [${lines.join()}]`);
     replication: 0,
     budget: Number.POSITIVE_INFINITY,
   });
-  const findings = runInvestigation(investigation, ({ faults, replication }) => run(faults, replication)) as Shown;
+  const findings = runInvestigation(investigation, ({ faults, replication }) =>
+    run(faults, replication),
+  ) as CompleteFindings;
   return { findings, run, effects: causesIn(findings).map(({ effect }) => effect) };
 }
 

@@ -7,7 +7,7 @@ import { CALLS, type CallName, callName, PANICKED, status } from './protocol.js'
 /** The property that a difference violates. */
 export const SAME_AS_LIBRARY = 'Same as etcd-io/raft';
 
-export interface LibraryVerdict {
+export interface LibraryComparison {
   readonly difference?: Violation;
   /** The library's own words, if both have panicked in the last call. */
   readonly panic?: string;
@@ -16,14 +16,14 @@ export interface LibraryVerdict {
 /** The real etcd-io/raft. */
 export interface RaftLibrary {
   /** Makes the calls of a run, and compares the answers. */
-  compare(log: CallLog): Promise<LibraryVerdict>;
+  compare(log: CallLog): Promise<LibraryComparison>;
 }
 
 /** Finds the first call to which our port of Raft and the Go library gave different answers. @throws MalformedAnswer */
 export function compareAnswers(
   { calls, answers, timesUs, cluster }: CallLog,
   libraryAnswers: Int32Array,
-): LibraryVerdict {
+): LibraryComparison {
   if (areEqual(answers.written, libraryAnswers)) return {};
   const [requests, ours, theirs] = [
     new WordReader(calls.written),

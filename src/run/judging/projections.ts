@@ -2,21 +2,26 @@ import { durationText } from '../../words/duration.js';
 import { trimmed } from '../../words/number.js';
 import type { RunResult } from '../result.js';
 
-/** The metrics of a run that are projections. Each is reported only if it warrants a warning; see meters/outlook.ts. */
-export const OUTLOOK_METRICS = ['time_to_quota', 'time_to_no_credits', 'backlog_growth', 'pod_backlog_growth'] as const;
+/** The metrics of a run that are projections. Each is reported only if it warrants a warning; see meters/projections.ts. */
+export const PROJECTION_METRICS = [
+  'time_to_quota',
+  'time_to_no_credits',
+  'backlog_growth',
+  'pod_backlog_growth',
+] as const;
 
 type Metrics = RunResult['metrics'];
 
 /** Only those metrics of a run that its warnings are made of. */
-export function outlookOf(metrics: Metrics): Metrics {
+export function projectionsOf(metrics: Metrics): Metrics {
   return Object.fromEntries(
-    [...OUTLOOK_METRICS, 'time_to_compaction'].flatMap((name) => (name in metrics ? [[name, metrics[name]!]] : [])),
+    [...PROJECTION_METRICS, 'time_to_compaction'].flatMap((name) => (name in metrics ? [[name, metrics[name]!]] : [])),
   );
 }
 
 /** Why the cluster cannot go on as in this run, in sentences; empty if it can, as far as the run shows. */
-export function outlookWarnings(metrics: Readonly<Record<string, { readonly value: number }>>): readonly string[] {
-  const [quotaSec, creditsSec, growth, podGrowth] = OUTLOOK_METRICS.map((name) => metrics[name]?.value);
+export function projectionWarnings(metrics: Readonly<Record<string, { readonly value: number }>>): readonly string[] {
+  const [quotaSec, creditsSec, growth, podGrowth] = PROJECTION_METRICS.map((name) => metrics[name]?.value);
   const reason = 'time_to_compaction' in metrics ? '' : ', since nothing compacts it';
   return [
     growth !== undefined && `A backlog builds up: latency grows by about ${perMinute(growth)}.`,
@@ -27,15 +32,15 @@ export function outlookWarnings(metrics: Readonly<Record<string, { readonly valu
 }
 
 /** The warnings of several runs, such as the replications of one design: each with the worst value that any run has. */
-export function worstOutlookWarnings(runs: readonly Metrics[]): readonly string[] {
+export function worstProjectionWarnings(runs: readonly Metrics[]): readonly string[] {
   const worst: Record<string, Metrics[string]> = {};
-  for (const name of [...OUTLOOK_METRICS, 'time_to_compaction']) {
+  for (const name of [...PROJECTION_METRICS, 'time_to_compaction']) {
     const values = runs.flatMap((metrics) => metrics[name] ?? []).sort((a, b) => a.value - b.value);
     // The worst is the shortest time, or the fastest growth.
     const value = values[0]?.unit === 's' ? values[0] : values.at(-1);
     if (value !== undefined) worst[name] = value;
   }
-  return outlookWarnings(worst);
+  return projectionWarnings(worst);
 }
 
 function perMinute(growth: number): string {

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { Observations } from '../../../src/model/observations.js';
 import { type RunResult, runScenario } from '../../../src/run/index.js';
-import { outlookWarnings, worstOutlookWarnings } from '../../../src/run/judging/outlook.js';
+import { projectionWarnings, worstProjectionWarnings } from '../../../src/run/judging/projections.js';
 import { OPTIONS, resolved } from '../scenarios.js';
 
 type Changes = Readonly<Record<string, string>>;
@@ -66,7 +66,7 @@ describe('the projected time until the quota is reached', () => {
     ['keys are only created, and few', { 'workload.operations': 'txn', 'workload.key-space': '1000' }],
     ['nothing is written', { 'workload.operations': 'lget' }],
   ])('is missing if %s, and a long run does not reach it', (_, changes) => {
-    expect(outlookWarnings(metricsOf(changes))).toEqual([]);
+    expect(projectionWarnings(metricsOf(changes))).toEqual([]);
     expect(fullAfterSec(changes, '11m')).toBeUndefined();
   });
 
@@ -76,15 +76,15 @@ describe('the projected time until the quota is reached', () => {
   });
 
   it('is missing if the workload ends, the quota is more than a day away, or the run has reached it', () => {
-    expect(outlookWarnings(metricsOf({ 'workload.count': '5000' }))).toEqual([]);
-    expect(outlookWarnings(metricsOf({ 'cluster.raft.quota-backend-bytes': '25GB' }))).toEqual([]);
-    expect(outlookWarnings(metricsOf({ 'cluster.raft.quota-backend-bytes': '2MB' }))).toEqual([]);
+    expect(projectionWarnings(metricsOf({ 'workload.count': '5000' }))).toEqual([]);
+    expect(projectionWarnings(metricsOf({ 'cluster.raft.quota-backend-bytes': '25GB' }))).toEqual([]);
+    expect(projectionWarnings(metricsOf({ 'cluster.raft.quota-backend-bytes': '2MB' }))).toEqual([]);
   });
 
   it.each(['3s', '1m'])('leaves out a burst of %s', (length) => {
     const burst = `{operation: put, rate: 40/s, value-size: 10kB, keys: 10, at: 3s, for: ${length}}`;
     const workload = `{kind: mixed, streams: {reads: {operation: get, rate: 5/s, keys: 5}, burst: ${burst}}}`;
-    expect(outlookWarnings(metricsOf({ workload }))).toEqual([]);
+    expect(projectionWarnings(metricsOf({ workload }))).toEqual([]);
   });
 
   it("heeds an API server's compaction, whenever its timer fires", () => {
@@ -93,7 +93,7 @@ describe('the projected time until the quota is reached', () => {
       workload: `{kind: kubernetes, nodes: 1, ${operator}, compaction-interval: ${interval}}`,
     });
     expectNear(metricsOf(every('5m'))['time_to_quota']?.value, fullAfterSec(every('5m'), '3m'), 0.1);
-    expect(outlookWarnings(metricsOf(every('20s')))).toEqual([]);
+    expect(projectionWarnings(metricsOf(every('20s')))).toEqual([]);
     expect(fullAfterSec(every('20s'), '2m')).toBeUndefined();
   });
 });
@@ -132,12 +132,14 @@ describe('a backlog', () => {
     ['a pause', { ...light, faults: '[{at: 1s, for: 3s, action: pause, target: leader}]' }],
     ['requests that hang', { ...light, faults: '[{at: 1s, action: power-off, target: leader}]' }],
   ])('is not seen in %s', (_, changes) => {
-    expect(outlookWarnings(metricsOf(changes, QUEUE))).toEqual([]);
+    expect(projectionWarnings(metricsOf(changes, QUEUE))).toEqual([]);
   });
 
   it('is seen after a fault that stays', () => {
     const metrics = metricsOf({ ...callers, faults: `[{at: 2s, ${slowDisk}}]`, 'stop.after': '20s' }, QUEUE);
-    expect(outlookWarnings(metrics)).toEqual([expect.stringMatching(/^A backlog builds up: latency grows by about/)]);
+    expect(projectionWarnings(metrics)).toEqual([
+      expect.stringMatching(/^A backlog builds up: latency grows by about/),
+    ]);
   });
 });
 
@@ -156,7 +158,7 @@ describe('burst credits', () => {
   });
 
   it('last below the baseline', () => {
-    expect(outlookWarnings(metricsOf(volume('50/s')))).toEqual([]);
+    expect(projectionWarnings(metricsOf(volume('50/s')))).toEqual([]);
   });
 });
 
@@ -164,10 +166,10 @@ describe('the warnings', () => {
   const seconds = (value: number) => ({ value, unit: 's' });
 
   it('give rough times, and say if nothing compacts', () => {
-    expect(outlookWarnings({ time_to_quota: seconds(281), time_to_compaction: seconds(700) })).toEqual([
+    expect(projectionWarnings({ time_to_quota: seconds(281), time_to_compaction: seconds(700) })).toEqual([
       'The database reaches its quota after about 5 min.',
     ]);
-    expect(outlookWarnings({ time_to_quota: seconds(16_955), time_to_no_credits: seconds(43) })).toEqual([
+    expect(projectionWarnings({ time_to_quota: seconds(16_955), time_to_no_credits: seconds(43) })).toEqual([
       'The database reaches its quota after about 4.5 h, since nothing compacts it.',
       'A volume runs out of burst credits after about 45 s.',
     ]);
@@ -178,7 +180,7 @@ describe('the warnings', () => {
       time_to_no_credits: seconds(afterSec),
       backlog_growth: { value: growth, unit: 'ratio' },
     });
-    expect(worstOutlookWarnings([run(600, 0.1), {}, run(900, 0.2)])).toEqual([
+    expect(worstProjectionWarnings([run(600, 0.1), {}, run(900, 0.2)])).toEqual([
       'A backlog builds up: latency grows by about 12 s per minute.',
       'A volume runs out of burst credits after about 10 min.',
     ]);

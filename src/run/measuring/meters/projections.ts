@@ -42,7 +42,7 @@ interface RunReadings {
 }
 
 /** Whether the cluster can go on like this: projects the trends of an open-ended workload beyond the end of the run. */
-export function outlook(run: MeasuredRun): Meter {
+export function projections(run: MeasuredRun): Meter {
   if (!isOpenEnded(run.scenario)) return {};
   let wasFull = false;
   run.observations.subscribe('roles', ({ kind }) => {

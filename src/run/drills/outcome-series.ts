@@ -1,8 +1,8 @@
-import { type Baseline, isBad } from './baseline.js';
+import { type DrillBaseline, isBad } from './baseline.js';
 import type { SeenRequest } from './request-log.js';
 
 /** The outcomes of requests over time around an injected failure, for charts. Plain data. */
-export interface Course {
+export interface OutcomeSeries {
   /** Start of the first interval, s after the failure; negative. */
   readonly fromSec: number;
   readonly stepSec: number;
@@ -29,7 +29,11 @@ interface Times {
   readonly endUs: number;
 }
 
-export function courseOf(requests: readonly SeenRequest[], { injectionUs, endUs }: Times, baseline: Baseline): Course {
+export function outcomeSeriesOf(
+  requests: readonly SeenRequest[],
+  { injectionUs, endUs }: Times,
+  baseline: DrillBaseline,
+): OutcomeSeries {
   const fromUs = injectionUs - LEAD_US;
   const intervals = Array.from({ length: Math.floor((endUs - fromUs) / STEP_US) }, () => ({
     usual: 0,
