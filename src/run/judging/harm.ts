@@ -1,3 +1,20 @@
+/*
+ * The rules for "which design is better?": which metrics matter most, and how large a difference has to be to count.
+ * `sweep`, `compare`, `drill` and the playground use them to choose their headline.
+ *
+ * Terms:
+ * - A *design* is one of the things that are compared, such as a balancer or a cluster size.
+ * - A *harm class* groups the metrics that users feel in the same way. The classes are ranked, from lost writes down to latency.
+ * - A *difference row* compares one metric between a design (`mean`) and the baseline design (`baselineMean`), over `n` pairs of
+ *   runs. The two runs of a pair have the same random numbers.
+ * - A mean is a *lower bound* if a duration had not ended when a run did, such as an outage that lasted to the end.
+ * - A difference is *material* if it is large enough for users to notice. It is *open* if its direction is unknown, because the
+ *   lower mean is only a lower bound, or because the runs did not meet the same faults.
+ *
+ * Example: design A has 4.0 s without writes and 30 failed requests; design B has 4.4 s and 10. The outages differ by less than
+ * 0.5 s, which is not material. The failed requests differ materially, so they decide for B, whatever the latencies are.
+ */
+
 import { sum } from 'd3-array';
 import { exactValues } from '../measuring/bounds.js';
 import { isOfFamily } from '../measuring/metric-key.js';
@@ -5,13 +22,18 @@ import { matches } from '../measuring/metrics.js';
 import type { DifferenceRow, RunResult } from '../result.js';
 import { isOpen, isSignificant } from '../sweep/many-comparisons.js';
 
-/** A difference is material if it is at least `least`, in the metric's unit, and at least `share` of the higher value. */
+/** How large a difference has to be to be material. It has to reach both numbers. */
 interface Threshold {
+  /** In the unit of the metric: seconds, or a count. */
   readonly least: number;
+  /** As a fraction of the higher of the two values. */
   readonly share: number;
 }
 
-/** The counts of a workload's streams that show harm to leases and watches, by family. */
+/**
+ * Totals over the streams of a mixed workload. A *stream* is one named part of that workload, and has metrics of its own, such as
+ * `leases_lost_sessions`. Each key is the name of a total, and its value lists the metric families that are added up.
+ */
 const STREAM_HARMS = {
   lost_leases: ['leases_lost_*'],
   overdue_leases: ['leases_overdue_*'],
@@ -19,8 +41,8 @@ const STREAM_HARMS = {
 } as const;
 
 /**
- * What can harm the users of a cluster, the worst first. Less is better in all these metrics. Those of drills are listed without the
- * prefix that names the drill.
+ * The harm classes, the worst first, with their metrics and thresholds. Lower is better in every metric that is listed.
+ * A drill's metric, such as `drill.leader-dies.no_writes`, belongs to the class of its last part.
  */
 const HARMS = {
   'lost writes': { metrics: ['acknowledged_writes_lost'], least: 0, share: 0 },
@@ -37,18 +59,18 @@ const HARMS = {
 
 export type HarmClass = keyof typeof HARMS;
 
-/** The worst first. */
+/** The names of the harm classes, the worst first. */
 export const HARM_ORDER = Object.keys(HARMS) as readonly HarmClass[];
 
-/** A metric that belongs to no other harm counts as latency. */
+/** The harm class of a metric. Every metric that `HARMS` does not list counts as latency. */
 export function harmClassOf(metric: string): HarmClass {
   return HARM_ORDER.find((harm) => isOfFamily(metric, ...HARMS[harm].metrics)) ?? 'latency';
 }
 
-/** A metric's rank by its harm: 0 is the worst. */
+/** The position of a metric's harm class: 0 for lost writes, 5 for latency. */
 export const rankOf = (metric: string): number => HARM_ORDER.indexOf(harmClassOf(metric));
 
-/** Patterns as in `--metrics`, which cover the metrics of plug-ins too. */
+/** The metrics in which higher is better. `*` matches any text, so the patterns cover the metrics of plug-ins too. */
 const MORE_IS_BETTER = [
   'throughput*',
   'operations*',
@@ -67,9 +89,18 @@ export function isSpeed(metric: string, unit: string): boolean {
   return (unit === 's' || unit === 'ms') && metric !== 'longest_gap' && harmClassOf(metric) === 'latency';
 }
 
-/** The most general first. They decide between designs that do not differ in a worse harm. */
+/**
+ * The latency metrics that decide between designs if no worse harm class does. The first one that the runs have is used, so the
+ * most general come first. `total` is the start-up time of a control plane, and `wait` the latency of all requests to etcd.
+ */
 export const LATENCIES: readonly string[] = [
-  ...['total', 'rollout', 'api_latency_mean', 'wait_mean', 'benchmark_average', 'api_latency_p99', 'wait_p99'],
+  'total',
+  'rollout',
+  'api_latency_mean',
+  'wait_mean',
+  'benchmark_average',
+  'api_latency_p99',
+  'wait_p99',
   'pod_start_mean',
 ];
 
@@ -80,48 +111,55 @@ export function isMaterial(metric: string, one: number, other: number): boolean 
   return gap > 0 && gap >= least && gap >= share * Math.max(Math.abs(one), Math.abs(other));
 }
 
-/** A count in a single run may differ by this much by chance. */
+/** In a single pair of runs, a count may differ by this much by chance. */
 export const CHANCE_COUNT = 5;
 
-/** Whether a difference is significant. A single pair of runs has no interval, so any difference counts, except one of a few events. */
+/**
+ * Whether a difference is unlikely to be chance. With several pairs of runs, that means significant. A single pair has no
+ * confidence interval, so there every difference counts, except a count that differs by a few events.
+ */
 export function isCertain(row: DifferenceRow): boolean {
   if (row.n > 1) return isSignificant(row);
-  return (
-    row.unit !== 'count' ||
-    ['lost writes', 'leases'].includes(harmClassOf(row.metric)) ||
-    Math.abs(row.difference) > CHANCE_COUNT
-  );
+  if (row.unit !== 'count') return true;
+
+  // Even one lost write or lease is no accident.
+  const harmClass = harmClassOf(row.metric);
+  if (harmClass === 'lost writes' || harmClass === 'leases') return true;
+  return Math.abs(row.difference) > CHANCE_COUNT;
 }
 
-/** Whether a difference can decide between two designs. */
+/** Whether a difference can decide between two designs: its direction is known, it is no chance, and it is material. */
 export function isDecisive(row: DifferenceRow): boolean {
   return !isOpen(row) && isCertain(row) && isMaterial(row.metric, row.mean, row.baselineMean);
 }
 
-/** Whether a missed fault or a lower bound keeps two values from being compared. A bound loses only if it is decisively the higher one already. */
+/**
+ * Whether the two means of a row cannot be compared, because the runs did not meet the same faults, or because a mean is only a
+ * lower bound. There is one exception: a lower bound that is already decisively the higher value can be compared, since a longer
+ * run could only raise it further.
+ */
 export function isIncomparable(row: DifferenceRow): boolean {
-  return (row.hasUnequalFaults ?? row.isLowerBound ?? row.isBaselineLowerBound ?? false) && !isDecisive(row);
+  const isIncomplete = row.hasUnequalFaults || row.isLowerBound || row.isBaselineLowerBound;
+  return isIncomplete === true && !isDecisive(row);
 }
 
-/** Whether the higher of two values is at least one and a half times the lower, which is mentioned even if it is not significant. */
+/** Whether one mean is at least 1.5 times the other. A summary mentions such a difference even if it is not significant. */
 export function isLarge(row: DifferenceRow): boolean {
   const { metric, mean, baselineMean } = row;
-  return (
-    !isOpen(row) &&
-    isMaterial(metric, mean, baselineMean) &&
-    Math.max(mean, baselineMean) >= 1.5 * Math.min(mean, baselineMean)
-  );
+  if (isOpen(row) || !isMaterial(metric, mean, baselineMean)) return false;
+  return Math.max(mean, baselineMean) >= 1.5 * Math.min(mean, baselineMean);
 }
 
 type Run = Pick<RunResult, 'metrics'>;
 
-/** Under Kubernetes, API calls count instead of requests to etcd. */
-function failureCounts({ metrics }: Run): readonly [failed: number, unanswered: number] {
-  const names = 'api_calls' in metrics ? ['api_calls_failed', 'api_calls_unanswered'] : ['errors', 'unanswered'];
-  return names.map((name) => metrics[name]?.value ?? 0) as [number, number];
+/** The requests of a run that did not succeed. Under Kubernetes these are API calls, and otherwise requests to etcd. */
+function unsuccessfulRequests({ metrics }: Run): { readonly failed: number; readonly unanswered: number } {
+  const count = (name: string): number => metrics[name]?.value ?? 0;
+  if ('api_calls' in metrics) return { failed: count('api_calls_failed'), unanswered: count('api_calls_unanswered') };
+  return { failed: count('errors'), unanswered: count('unanswered') };
 }
 
-/** The sums of `STREAM_HARMS` over all streams. */
+/** Computes the totals of `STREAM_HARMS` from the values of a run's metrics. */
 export function streamHarmsOf(
   values: Readonly<Record<string, number>>,
 ): Readonly<Record<keyof typeof STREAM_HARMS, number>> {
@@ -133,31 +171,42 @@ export function streamHarmsOf(
 }
 
 /**
- * Gives all runs the totals by which harms are compared, if any has such harm: those of the streams, and `failed_requests` if a request
- * stayed unanswered. Otherwise a hang would beat an error.
+ * Adds the totals by which harm classes are compared to the metrics of runs that are about to be compared:
+ *
+ * - the totals over all streams, such as `lost_leases`;
+ * - `failed_requests`, the sum of failed and unanswered requests, but only if some run has an unanswered request. Without this sum,
+ *   a design whose requests hang would beat a design whose requests fail.
+ *
+ * A total is added to all runs, or to none if it is 0 in all of them.
  */
 export function withHarmTotals<Of extends Run>(runs: readonly Of[]): readonly Of[] {
-  const hasUnanswered = runs.some((run) => failureCounts(run)[1] > 0);
-  const totals = runs.map(
-    (run): Readonly<Record<string, number>> => ({
-      ...streamHarmsOf(exactValues(run.metrics)),
-      failed_requests: hasUnanswered ? sum(failureCounts(run)) : 0,
-    }),
-  );
-  const names = Object.keys(totals[0] ?? {}).filter((name) => totals.some((each) => each[name]));
-  if (names.length === 0) return runs;
+  const hasUnanswered = runs.some((run) => unsuccessfulRequests(run).unanswered > 0);
+  const totalsByRun = runs.map((run): Readonly<Record<string, number>> => {
+    const { failed, unanswered } = unsuccessfulRequests(run);
+    return { ...streamHarmsOf(exactValues(run.metrics)), failed_requests: hasUnanswered ? failed + unanswered : 0 };
+  });
+
+  const nonZero = Object.keys(totalsByRun[0] ?? {}).filter((name) => totalsByRun.some((totals) => totals[name]));
+  if (nonZero.length === 0) return runs;
+
   return runs.map((run, i) => {
-    const added = names.map((name) => [name, { value: totals[i]![name], unit: 'count' }]);
-    return { ...run, metrics: { ...run.metrics, ...Object.fromEntries(added) } };
+    const metrics = { ...run.metrics };
+    for (const name of nonZero) metrics[name] = { value: totalsByRun[i]![name]!, unit: 'count' };
+    return { ...run, metrics };
   });
 }
 
-/** The metrics of the harms above latency that are not 0 in all of these runs, the worst harm first. @param runs see `withHarmTotals` */
+/**
+ * The metrics that show a harm worse than latency in at least one of the runs, the worst class first.
+ *
+ * @param runs as `withHarmTotals` returns them
+ */
 export function harmMetricsOf(runs: readonly Run[]): readonly string[] {
-  const has = (metric: string): boolean =>
+  const showsHarm = (metric: string): boolean =>
     runs.some(({ metrics }) => metrics[metric]?.value || metrics[metric]?.isLowerBound);
-  const names = HARM_ORDER.flatMap((harm): readonly string[] => HARMS[harm].metrics).filter(has);
-  // `failed_requests` includes the other counts of failures.
-  const isIncluded = (name: string): boolean => harmClassOf(name) === 'failed requests' && name !== 'failed_requests';
-  return names.includes('failed_requests') ? names.filter((name) => !isIncluded(name)) : names;
+  const names = HARM_ORDER.flatMap((harm): readonly string[] => HARMS[harm].metrics).filter(showsHarm);
+  if (!names.includes('failed_requests')) return names;
+
+  // `failed_requests` includes the other metrics of its class, so they would say the same thing twice.
+  return names.filter((name) => name === 'failed_requests' || harmClassOf(name) !== 'failed requests');
 }
