@@ -1,3 +1,18 @@
+/*
+ * What the runs of a drill observe. jobs/worker.ts gives these collectors to the jobs that a study (study/study.ts) asks for.
+ *
+ * Terms:
+ * - A *drill* injects one standard failure, such as a leader crash, into a scenario. The failure consists of one or more faults,
+ *   which begin `INJECTION_US` after the workload.
+ * - A *collector* subscribes to the events of a run before the run begins, and makes the job's result when it has ended. Its `about`
+ *   identifies that result in the cache.
+ *
+ * A drill takes two runs with the same random numbers, in this order:
+ * 1. A run without the failure. `baselineCollector` learns what is normal, such as "writes take 2 ms".
+ * 2. A run with the failure. `failureCollector` gets that baseline, and judges against it: "no write for 1.7 s, normal after 2.4 s".
+ */
+
+import type { Observations } from '../../model/observations.js';
 import type { Collector, Observer } from '../jobs/simulate.js';
 import { streamHarmsOf } from '../judging/harm.js';
 import { projectionsOf } from '../judging/projections.js';
@@ -8,72 +23,121 @@ import { baselineOf, type DrillBaseline } from './baseline.js';
 import { type DrillImpact, impactOf } from './impact.js';
 import { type OutcomeSeries, outcomeSeriesOf } from './outcome-series.js';
 import { type EarliestEnd, INJECTION_US } from './plan.js';
-import { RequestLog } from './request-log.js';
+import { RequestLog, type SeenRequest } from './request-log.js';
 import { recordEvents } from './run-events.js';
 import { CALM_US, hasSettled } from './watch-time.js';
 
-/** The failure that a drill injects into one run. */
+/** What `failureCollector` has to know about the failure in its run. */
 export interface InjectedFailure {
+  /** The name of the drill, such as `leader-dies`. */
   readonly name: string;
-  /** What is usual in the same replication. */
+  /** The result of `baselineCollector` for the same scenario and replication. */
   readonly baseline: DrillBaseline;
+  /** When the run may end early. Undefined if it has a fixed length. */
   readonly earliestEnd: EarliestEnd | undefined;
 }
 
 /** What users saw of a failure in one run. */
 export interface DrillResult {
+  /** The numbers of the drill's table: time without writes, failed requests, time to recover. */
   readonly impact: DrillImpact;
+  /** The outcomes of requests over time, for the drill's chart. */
   readonly course: OutcomeSeries;
 }
 
-/** What is usual in a run without a failure. */
+/** Measures the normal latencies and failure ratio of a scenario, in a run without a failure. */
 export const baselineCollector: Collector<DrillBaseline> = {
   about: ['usual'],
   observe(observations, { cluster, workload }) {
     const log = new RequestLog(observations, workload.kind);
     return ({ startUs, endUs, result }) => ({
-      ...baselineOf(log.requests(endUs).filter(({ sentUs }) => sentUs >= startUs)),
+      ...baselineOf(requestsIn(log, { startUs, endUs })),
       databaseBytes: result.metrics[`database_${cluster.leader}`]?.value,
       projections: projectionsOf(result.metrics),
     });
   },
 };
 
-/** What users see of a failure. The run ends when more of it would show nothing new. */
+/** Measures what users see of a failure. Unless the run has a fixed length, it ends when more of it would show nothing new. */
 export function failureCollector(failure: InjectedFailure): Collector<DrillResult> {
   const { earliestEnd, baseline } = failure;
+
   const observe: Observer<DrillResult> = (observations, { workload }) => {
     const log = new RequestLog(observations, workload.kind);
     const events = recordEvents(observations);
-    const faultsEndedUs: number[] = [];
-    observations.subscribe('faults', ({ kind, atUs }) => {
-      if (kind === 'fault-ended' || kind === 'fault-missed') faultsEndedUs.push(atUs);
+    const recordUntil = (times: RunTimes): RunRecord => ({
+      ...events,
+      requests: requestsIn(log, times),
+      inFlight: log.inFlight(times.endUs),
+      injectionUs: times.startUs + INJECTION_US,
+      endUs: times.endUs,
     });
-    const watched = ({ startUs, endUs }: Pick<RunOutput, 'startUs' | 'endUs'>) => {
-      const requests = log.requests(endUs).filter(({ sentUs }) => sentUs >= startUs);
-      return { ...events, requests, inFlight: log.inFlight(endUs), injectionUs: startUs + INJECTION_US, endUs };
+
+    const collect = (output: RunOutput): DrillResult => drillResultOf(output, recordUntil(output), baseline);
+    if (earliestEnd === undefined) return collect;
+
+    const isSettled = (times: RunTimes): boolean => {
+      const record = recordUntil(times);
+      return hasSettled(impactOf(record, baseline), record.requests, times.endUs);
     };
-    let nextCheckUs = 0;
-    const isOver = (times: Pick<RunOutput, 'startUs' | 'endUs'>): boolean => {
-      const { startUs, endUs } = times;
-      if (endUs < nextCheckUs || faultsEndedUs.length < earliestEnd!.faults) return false;
-      if (endUs < Math.max(startUs + INJECTION_US, ...faultsEndedUs) + earliestEnd!.afterUs) return false;
-      // A check goes through all requests so far, so checks become rarer as the run grows.
-      nextCheckUs = endUs + Math.max(CALM_US, (endUs - startUs) / 8);
-      const soFar = watched(times);
-      return hasSettled(impactOf(soFar, baseline), soFar.requests, endUs);
-    };
-    const collect = (output: RunOutput): DrillResult => {
-      const whole = { ...watched(output), availability: output.availability };
-      const values = exactValues(output.result.metrics);
-      const hasStreams = Object.keys(values).some((name) =>
-        isOfFamily(name, 'leases_lost_*', 'watch_event_latency_*', 'watch_events_late_*'),
-      );
-      const impact = { ...impactOf(whole, baseline), ...(hasStreams && { streams: streamHarmsOf(values) }) };
-      return { impact, course: outcomeSeriesOf(whole.requests, whole, baseline) };
-    };
-    return Object.assign(collect, earliestEnd && { isOver });
+    return Object.assign(collect, { isOver: earlyEndCheck(observations, earliestEnd, isSettled) });
   };
-  // `about` is part of the cache key.
+
+  // The result depends on the baseline and on the earliest end, which the scenario does not contain. So they go into the cache key.
   return { about: ['drill', failure], observe };
+}
+
+/** When the workload began, and the present time: the end of the run, or the time of a check while it is still going on. */
+type RunTimes = Pick<RunOutput, 'startUs' | 'endUs'>;
+
+/** The requests and events of a run so far. */
+type RunRecord = Parameters<typeof impactOf>[0];
+
+/** The workload's requests so far, including those that are still unanswered. */
+function requestsIn(log: RequestLog, { startUs, endUs }: RunTimes): readonly SeenRequest[] {
+  return log.requests(endUs).filter(({ sentUs }) => sentUs >= startUs);
+}
+
+function drillResultOf(output: RunOutput, record: RunRecord, baseline: DrillBaseline): DrillResult {
+  const whole = { ...record, availability: output.availability };
+  let impact = impactOf(whole, baseline);
+
+  // Only workloads that hold leases or watches can lose leases or get events late.
+  const values = exactValues(output.result.metrics);
+  const hasLeasesOrWatches = Object.keys(values).some((name) =>
+    isOfFamily(name, 'leases_lost_*', 'watch_event_latency_*', 'watch_events_late_*'),
+  );
+  if (hasLeasesOrWatches) impact = { ...impact, streams: streamHarmsOf(values) };
+
+  return { impact, course: outcomeSeriesOf(whole.requests, whole, baseline) };
+}
+
+/**
+ * Makes the function that a run calls from time to time to ask whether it may end. It may if all of these hold:
+ *
+ * 1. `earliestEnd.faults` faults have ended, or were skipped since no member had their target's role.
+ * 2. `earliestEnd.afterUs` has passed since the last of them ended, and since the injection.
+ * 3. `isSettled`: the cluster has recovered, or works steadily at a new latency.
+ */
+function earlyEndCheck(
+  observations: Observations,
+  earliestEnd: EarliestEnd,
+  isSettled: (times: RunTimes) => boolean,
+): (times: RunTimes) => boolean {
+  const faultsEndedUs: number[] = [];
+  observations.subscribe('faults', ({ kind, atUs }) => {
+    if (kind === 'fault-ended' || kind === 'fault-missed') faultsEndedUs.push(atUs);
+  });
+
+  let nextCheckUs = 0;
+  return (times) => {
+    const { startUs, endUs: nowUs } = times;
+    if (faultsEndedUs.length < earliestEnd.faults) return false;
+    if (nowUs < Math.max(startUs + INJECTION_US, ...faultsEndedUs) + earliestEnd.afterUs) return false;
+
+    // `isSettled` goes through all requests so far, so it is called more rarely as the run grows: at most every 5 s.
+    if (nowUs < nextCheckUs) return false;
+    nextCheckUs = nowUs + Math.max(CALM_US, (nowUs - startUs) / 8);
+    return isSettled(times);
+  };
 }
