@@ -1,3 +1,19 @@
+/*
+ * Turns a job into a result: loads its plug-ins, parses its scenario, and runs it. Every command that simulates comes through
+ * `simulate`, usually on a worker thread (worker.ts).
+ *
+ * Terms:
+ * - A *job* is one run as plain data: the scenario's text, the settings that override it, and the replication's number.
+ * - A *collector* says what to observe in the run and what to return, such as all metrics or the impact of a failure.
+ * - An *executor* runs the jobs of one command (executor.ts). Its *watchdog* ends a job whose plug-in loops forever.
+ *
+ * Two things are remembered, to save time:
+ * - The *cache* keeps results on disk, from one command to the next. A job whose result is cached is not run.
+ * - The *memo* keeps the plug-ins and the latest parsed scenario in this thread's memory, for the jobs of one executor.
+ *
+ * Example: a thread gets ten replications of one cell. It parses the scenario once, and simulates those that are not cached.
+ */
+
 import { Observations } from '../../model/observations.js';
 import {
   type Choices,
@@ -19,24 +35,32 @@ import type { JobContext } from './job.js';
 
 /** One run of a scenario. Plain data, which is sent to threads. */
 export interface SimulationJob extends Pick<RunOptions, 'replication' | 'scrape' | 'tla' | 'summary' | 'availability'> {
-  /** The scenario's file. */
+  /** The content of the scenario's YAML file. */
   readonly text: string;
   readonly fileName: string;
-  /** All that differs from the file. */
+  /** The settings that override the file, from `--set`, a sweep's cell or a drill. */
   readonly set: readonly Setting[];
-  /** For an experiment: the indexes of the scenario's faults to keep. */
+  /** The indexes of the scenario's faults to keep; default: all. A verdict uses subsets to find the cause of a damage. */
   readonly faults?: readonly number[] | undefined;
   /** The folder from which the paths in the scenario start; default: the current one. */
   readonly folder?: string | undefined;
   /** Absolute paths of the files with the plug-ins that the scenario may name. */
   readonly plugIns: readonly string[];
-  /** For the result's manifest, if it is needed. */
+  /** The version of etcdsim, which is written into the result. */
   readonly version?: string;
-  /** What its files have to contain, if a journal has recorded that. */
+  /**
+   * The fingerprints that the plug-ins, traces and forecast models had when a sweep began. If one of these files has been edited
+   * since, the job throws `InputChanged`, so that a resumed sweep never mixes old and new results.
+   */
   readonly inputs?: readonly Input[] | undefined;
 }
 
-/** Subscribes to what happens in a run before it begins. @returns a function that makes the result; its `isOver` may end the run early */
+/**
+ * Is called before a run begins, to subscribe to its events.
+ *
+ * @returns a function that makes the result when the run has ended. If that function has a property `isOver`, the run calls
+ * `isOver` from time to time, and ends as soon as it returns true.
+ */
 export type Observer<Result> = (
   observations: Observations,
   scenario: ResolvedScenario,
@@ -62,59 +86,78 @@ export async function simulate<Result>(
   const memo = memoFor(job, executorId);
   const plugIns = await plugInsOf(job, memo, watchdog);
   const prepared = scenarioOf(job, memo, plugIns);
-  const { scenario, model } = prepared;
-  const { code, choices, identity } = plugIns;
-  const { replication, version = '', scrape, tla = false } = job;
+  const { scenario } = prepared;
   const hasPlugIns = job.plugIns.length > 0;
-  const key: CacheKey = {
-    scenario,
-    model: model?.input,
-    replication,
-    collector: [about, version, scrape, tla],
-    ...(hasPlugIns && { plugIns: { ...identity, choices } }),
-  };
-  const withOptions = <Value>(run: (options: RunOptions) => Value): Promise<Value> =>
-    code.forOneRun(watchdog, (own) =>
-      run(optionsOf(job, prepared, (hasPlugIns || watchdog) && new PlugInUse(own, watchdog))),
-    );
-  return memoize(cache, key, async () => {
-    // The run that finds the warm-up must not leave its plug-ins' state to this one.
-    if (hasPlugIns && scenario.warmUp === 'auto')
-      prepared.warmUp ??= await withOptions((options) => findWarmUp(scenario, options));
-    return withOptions((options) => {
+
+  /** Calls `run` with newly loaded plug-ins, whose variables no earlier run has changed. */
+  const withFreshPlugIns = <Value>(run: (options: RunOptions) => Value): Promise<Value> =>
+    plugIns.code.forOneRun(watchdog, (loaded) => {
+      // A `PlugInUse` also sends the watchdog its heartbeats, so a watched run needs one even without plug-ins.
+      const use = hasPlugIns || watchdog !== undefined ? new PlugInUse(loaded, watchdog) : undefined;
+      return run(optionsOf(job, prepared, use));
+    });
+
+  return memoize(cache, cacheKeyOf(job, about, { prepared, plugIns }), async () => {
+    // `warm-up: auto` needs a pilot run. `runScenario` would make it with the plug-ins of the real run, and so change their
+    // variables. Make it here with plug-ins of its own. `findWarmUp` remembers its result, and `runScenario` finds it there.
+    if (hasPlugIns && scenario.warmUp === 'auto') {
+      prepared.warmUp ??= await withFreshPlugIns((options) => findWarmUp(scenario, options));
+    }
+
+    return withFreshPlugIns((options) => {
       const observations = new Observations();
       const collect = observe(observations, scenario);
-      return collect(runScenario(scenario, { ...options, observations, isOver: collect.isOver }));
+      const output = runScenario(scenario, { ...options, observations, isOver: collect.isOver });
+      return collect(output);
     });
   });
 }
 
-function optionsOf(job: SimulationJob, { document, model }: Prepared, plugIns: PlugInUse | undefined): RunOptions {
-  const { replication, version = '', scrape, tla = false, summary, availability } = job;
-  const asked = { scrape, tla, summary, availability };
-  return { replication, document, version, ...asked, modelNamed: model?.load, ...(plugIns && { plugIns }) };
+/** Everything that the result of a job depends on. */
+function cacheKeyOf(
+  job: SimulationJob,
+  about: Collector<unknown>['about'],
+  { prepared, plugIns }: { readonly prepared: Prepared; readonly plugIns: PreparedPlugIns },
+): CacheKey {
+  const { replication, version = '', scrape, tla = false } = job;
+  const { scenario, model } = prepared;
+  const key = { scenario, model: model?.input, replication, collector: [about, version, scrape, tla] };
+  if (job.plugIns.length === 0) return key;
+  return { ...key, plugIns: { ...plugIns.identity, choices: plugIns.choices } };
 }
 
-/** A scenario with all files that it names. */
+function optionsOf(job: SimulationJob, { document, model }: Prepared, plugIns: PlugInUse | undefined): RunOptions {
+  const { replication, version = '', scrape, tla = false, summary, availability } = job;
+  const options = { replication, document, version, scrape, tla, summary, availability, modelNamed: model?.load };
+  return plugIns === undefined ? options : { ...options, plugIns };
+}
+
+/** A parsed scenario, with the files that it names. */
 interface Prepared {
   readonly scenario: ResolvedScenario;
+  /** The YAML as plain data, which is written into the result. */
   readonly document: unknown;
+  /** The classifier of the forecasting balancer, if the scenario uses that balancer. */
   readonly model: ScenarioModel | undefined;
+  /** Set once the pilot run has been made, so that the next replication does not load the plug-ins for it again. */
   warmUp?: WarmUp;
 }
 
 interface PreparedPlugIns {
   readonly code: PlugInCode;
+  /** The fingerprints of the plug-ins' files. */
   readonly identity: PlugInIdentity;
+  /** The balancers, faults and workloads that a scenario may name: the built-in ones and those of the plug-ins. */
   readonly choices: Choices;
 }
 
 /** What this thread has read for the jobs of one executor. Reading takes as long as a short run. */
 interface Memo {
   readonly executorId: string | undefined;
+  /** The paths of the plug-ins, joined. */
   readonly files: string;
   plugIns?: PreparedPlugIns;
-  /** The latest one, for its next replication. */
+  /** The scenario of the latest job. The next job is usually another replication of it. */
   scenario?: { readonly key: string; readonly prepared: Prepared };
 }
 
@@ -128,6 +171,7 @@ function memoFor({ plugIns }: SimulationJob, executorId: string | undefined): Me
   return latestMemo;
 }
 
+/** Inspects the job's plug-ins, unless the memo has them. */
 async function plugInsOf(job: SimulationJob, memo: Memo, watchdog: Watchdog | undefined): Promise<PreparedPlugIns> {
   if (memo.plugIns === undefined) {
     const code = new PlugInCode(job.plugIns);
@@ -138,17 +182,23 @@ async function plugInsOf(job: SimulationJob, memo: Memo, watchdog: Watchdog | un
   return memo.plugIns;
 }
 
+/** Parses the job's scenario and reads the files that it names, unless the memo has them. */
 function scenarioOf(job: SimulationJob, memo: Memo, { choices }: PreparedPlugIns): Prepared {
   const { text, fileName, set, folder, faults } = job;
   const key = JSON.stringify([text, fileName, set, folder, faults]);
-  if (memo.scenario?.key !== key) {
-    // A large sweep was validated value by value, so this combination may still be invalid.
-    const parsed = parseScenario(text, fileName, { set, choices, sweep: 'ignored' });
-    if (!parsed.ok) throw new InvalidScenario(parsed.errors);
-    const { scenario, inputs } = withTraceInput(faults ? withFaults(parsed.scenario, faults) : parsed.scenario, folder);
-    const model = modelOf(scenario);
-    checkUnchanged(model === undefined ? inputs : [...inputs, model.input], job.inputs ?? []);
-    memo.scenario = { key, prepared: { document: parsed.document, scenario, model } };
-  }
-  return memo.scenario.prepared;
+  if (memo.scenario?.key === key) return memo.scenario.prepared;
+
+  // A large sweep is validated value by value, so this combination of values may still be invalid.
+  const parsed = parseScenario(text, fileName, { set, choices, sweep: 'ignored' });
+  if (!parsed.ok) throw new InvalidScenario(parsed.errors);
+  const withChosenFaults = faults === undefined ? parsed.scenario : withFaults(parsed.scenario, faults);
+
+  // Read the trace and the forecast model, if the scenario names any.
+  const { scenario, inputs } = withTraceInput(withChosenFaults, folder);
+  const model = modelOf(scenario);
+  checkUnchanged(model === undefined ? inputs : [...inputs, model.input], job.inputs ?? []);
+
+  const prepared = { document: parsed.document, scenario, model };
+  memo.scenario = { key, prepared };
+  return prepared;
 }
