@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { drills } from '../../../src/run/drills/index.js';
-import { doubledLoad, planDrill, prepareForDrills } from '../../../src/run/drills/plan.js';
+import { planDrill } from '../../../src/run/drills/plan.js';
+import { doubledLoad, prepareForDrills } from '../../../src/run/drills/prepare.js';
 import { parseScenario } from '../../../src/scenario/index.js';
 
 const scenario = (cluster: string, workload = '{ kind: open-loop, operations: put, rate: 50/s }', more = '') => ({

@@ -1,5 +1,6 @@
 import { type DrillImpact, drills } from '../../../src/run/drills/index.js';
-import { planDrill, prepareForDrills } from '../../../src/run/drills/plan.js';
+import { planDrill } from '../../../src/run/drills/plan.js';
+import { prepareForDrills } from '../../../src/run/drills/prepare.js';
 import type { DrillRow } from '../../../src/run/study/study.js';
 
 const scenario = prepareForDrills({
