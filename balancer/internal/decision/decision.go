@@ -18,7 +18,11 @@ const (
 	Write
 	// Stream is a watch stream or a lease's keep-alive stream. clientv3 resumes these when they end.
 	Stream
+	// Kinds is the number of kinds.
+	Kinds
 )
+
+func (k Kind) String() string { return [Kinds]string{"read", "write", "stream"}[k] }
 
 // Rules describe a policy.
 type Rules struct {
