@@ -6,6 +6,8 @@ export GO111MODULE=off CGO_ENABLED=0 GOPATH=/usr/share/gocode
 copy=$(mktemp -d)
 trap 'rm -r "$copy"' EXIT
 cp "$(dirname "$0")"/*.go "$copy"
+# Debian's gRPC is too old for the policies of ../balancer, so this driver has only round robin.
+rm "$copy/policies.go"
 # etcd 3.4 has its packages elsewhere.
 if [ -d "$GOPATH/src/go.etcd.io/etcd/clientv3" ]; then
   sed -i -e 's#etcd/client/v3#etcd/clientv3#; s#api/v3/version#version#' \

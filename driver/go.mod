@@ -3,6 +3,7 @@ module etcdsim-driver
 go 1.25.0
 
 require (
+	etcdsim-balancer v0.0.0
 	go.etcd.io/etcd/api/v3 v3.6.14
 	go.etcd.io/etcd/client/v3 v3.6.14
 	google.golang.org/grpc v1.82.1
@@ -24,3 +25,5 @@ require (
 	google.golang.org/genproto/googleapis/rpc v0.0.0-20260414002931-afd174a4e478 // indirect
 	google.golang.org/protobuf v1.36.11 // indirect
 )
+
+replace etcdsim-balancer => ../balancer

@@ -1,5 +1,16 @@
 // The driver lets `etcdsim verify` use Go's clientv3. It reads orders from stdin and writes events to stdout, one JSON object per line.
 // It has no workload of its own, and connects only to the endpoints in its orders. src/tools/verify/real/go-driver.ts is its other end.
+//
+// A "dial" order may name a balancer, such as {"id": 1, "kind": "dial", "endpoints": [...], "balancer": "follow-leader"}. The client
+// then gets that policy's dial options, and shares one poll with the other clients that have the same policy and endpoints. Its streams
+// are not moved. Without a balancer, it has clientv3's own round robin.
+//
+// With any argument, the driver prints its versions, and on a second line the balancers that it has:
+//
+//	etcdsim driver 1, clientv3 3.6.14, grpc-go 1.82.1
+//	balancers: follow-leader pick-leader round-robin writes-to-leader
+//
+// A driver of etcdsim 1.1 or earlier prints no second line, and would ignore the balancer of an order.
 package main
 
 import (
@@ -9,6 +20,8 @@ import (
 	"io"
 	"log"
 	"os"
+	"sort"
+	"strings"
 	"sync"
 	"time"
 
@@ -18,7 +31,7 @@ import (
 	"google.golang.org/grpc/connectivity"
 )
 
-// protocol rises when orders or events change.
+// protocol rises when orders or events change in a way that an earlier caller would not understand.
 const protocol = 1
 
 type order struct {
@@ -27,6 +40,7 @@ type order struct {
 	Client int // the ID of its "dial"
 
 	Endpoints          []string
+	Balancer           string
 	KeepaliveTimeUs    int64
 	KeepaliveTimeoutUs int64
 
@@ -55,12 +69,28 @@ func must(err error) {
 
 func microseconds(count int64) time.Duration { return time.Duration(count) * time.Microsecond }
 
+// balancers has the dial options of each balancer. policies.go adds to it.
+var balancers = map[string][]grpc.DialOption{"round-robin": nil}
+
+func balancerNames() string {
+	var names []string
+	for name := range balancers {
+		names = append(names, name)
+	}
+	sort.Strings(names)
+	return strings.Join(names, " ")
+}
+
 func dial(o order) *clientv3.Client {
+	balancer, isKnown := balancers[o.Balancer]
+	if !isKnown && o.Balancer != "" {
+		log.Fatalf("unknown balancer %q: this driver has %s", o.Balancer, balancerNames())
+	}
 	client, err := clientv3.New(clientv3.Config{
 		Endpoints:            o.Endpoints,
 		DialKeepAliveTime:    microseconds(o.KeepaliveTimeUs),
 		DialKeepAliveTimeout: microseconds(o.KeepaliveTimeoutUs),
-		DialOptions:          []grpc.DialOption{grpc.WithChainStreamInterceptor(observeRenewals)},
+		DialOptions:          append([]grpc.DialOption{grpc.WithChainStreamInterceptor(observeRenewals)}, balancer...),
 	})
 	must(err)
 	go func() {
@@ -82,6 +112,7 @@ var tasks = map[string]func(context.Context, *clientv3.Client, order){"call": ca
 func main() {
 	if len(os.Args) > 1 {
 		fmt.Printf("etcdsim driver %d, clientv3 %s, grpc-go %s\n", protocol, version.Version, grpc.Version)
+		fmt.Println("balancers:", balancerNames())
 		return
 	}
 	clients := map[int]*clientv3.Client{}

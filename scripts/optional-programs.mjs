@@ -6,7 +6,9 @@ import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const TENSORFLOW = fileURLToPath(new URL('../training/node_modules/@tensorflow/tfjs', import.meta.url));
-const GO_MODULES = ['../driver', '../driver/raft'].map((path) => fileURLToPath(new URL(path, import.meta.url)));
+const GO_MODULES = ['../balancer', '../driver', '../driver/raft'].map((path) =>
+  fileURLToPath(new URL(path, import.meta.url)),
+);
 
 /** Looks for the libraries that the notebooks use. Importing them would take seconds. */
 const HAS_LIBRARIES = `
