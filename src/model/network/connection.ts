@@ -3,11 +3,11 @@ import { CleanSender } from './clean-sender.js';
 import type { Host, Socket } from './host.js';
 import { LOST } from './netem.js';
 import { PacketSender, type Receiver } from './packet-sender.js';
-import type { Path } from './path.js';
+import type { ByteCount, Path } from './path.js';
 import { Direction } from './sender.js';
 import { sendBufferBytes } from './tcp.js';
 import { Turns } from './turns.js';
-import type { CloseReason, ConnectionEnd, Owner } from './types.js';
+import type { CloseReason, ConnectionEnd, Owner, Port } from './types.js';
 
 /** The last message of an end that has closed. */
 const FIN = { kind: 'FIN' };
@@ -37,6 +37,7 @@ export class End implements ConnectionEnd<unknown, unknown>, Socket, Receiver {
   private readonly simulator: Simulator;
   readonly host: Host;
   private readonly direction: Direction;
+  private readonly sent: ByteCount;
   private readonly clean: CleanSender;
   packetSender: PacketSender | undefined = undefined;
   private readonly turns = new Turns();
@@ -48,8 +49,9 @@ export class End implements ConnectionEnd<unknown, unknown>, Socket, Receiver {
   private early: unknown[] | undefined = undefined;
   private awaitsPong = false;
 
-  private constructor(simulator: Simulator, direction: Direction, owner: Owner) {
+  private constructor(simulator: Simulator, direction: Direction, { owner, port }: { owner: Owner; port: Port }) {
     const { path } = direction;
+    this.sent = path.sent[port];
     this.simulator = simulator;
     this.direction = direction;
     this.owner = owner;
@@ -68,10 +70,16 @@ export class End implements ConnectionEnd<unknown, unknown>, Socket, Receiver {
    */
   static pair(
     simulator: Simulator,
-    { path, back, dialler, acceptedUs }: { path: Path; back: Path; dialler: Owner; acceptedUs: number },
+    {
+      path,
+      back,
+      port,
+      dialler,
+      acceptedUs,
+    }: { path: Path; back: Path; port: Port; dialler: Owner; acceptedUs: number },
   ): { dialling: End; accepting: End } {
-    const dialling = new End(simulator, new Direction(path, back), dialler);
-    const accepting = new End(simulator, new Direction(back, path), 'member');
+    const dialling = new End(simulator, new Direction(path, back), { owner: dialler, port });
+    const accepting = new End(simulator, new Direction(back, path), { owner: 'member', port });
     dialling.peer = accepting;
     accepting.peer = dialling;
     dialling.early = [];
@@ -93,15 +101,17 @@ export class End implements ConnectionEnd<unknown, unknown>, Socket, Receiver {
 
   send(message: unknown, sizeBytes: number, stream?: number): boolean {
     if (!this.open) return false;
+    this.sent.bytes += sizeBytes;
     this.transmit(message, sizeBytes, stream !== undefined && this.turns.goesAhead(stream, sizeBytes, this.isBusy));
     return true;
   }
 
   pulse(message: unknown, sizeBytes: number): void {
     const { path, back } = this.direction;
-    if (this.open && this.peer.open && path.clean && back.passable && !this.packetSender?.busy)
+    if (this.open && this.peer.open && path.clean && back.passable && !this.packetSender?.busy) {
+      this.sent.bytes += sizeBytes;
       this.peer.receive(message);
-    else this.send(message, sizeBytes);
+    } else this.send(message, sizeBytes);
   }
 
   ping(): void {

@@ -101,7 +101,13 @@ export class Dial<Outgoing, Incoming> implements Socket {
     if (replyUs !== LOST) simulator.scheduleAt(replyUs, this.replyArrives, round);
     if (round !== this.rounds - 1 || this.dialling !== undefined) return;
     const { path, owner } = this;
-    const { dialling, accepting } = End.pair(simulator, { path, back, dialler: owner, acceptedUs: replyUs });
+    const { dialling, accepting } = End.pair(simulator, {
+      path,
+      back,
+      port: this.options.port,
+      dialler: owner,
+      acceptedUs: replyUs,
+    });
     this.dialling = dialling;
     dialling.unacknowledgedUs = this.options.unacknowledgedUs;
     dialling.onClose = this.fail;

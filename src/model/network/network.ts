@@ -116,6 +116,15 @@ export class Network {
     return path.passable && back.passable ? path.typicalUs + back.typicalUs : undefined;
   }
 
+  /** What connections to this port have sent so far between hosts in different zones, in both directions. */
+  crossZoneBytes(port: Port): number {
+    let bytes = 0;
+    for (const { from, to, sent } of this.paths.values()) {
+      if (from.zone !== undefined && to.zone !== undefined && from.zone !== to.zone) bytes += sent[port].bytes;
+    }
+    return bytes;
+  }
+
   isBlocked(from: string, to: string): boolean {
     return this.path(from, to).isBlocked;
   }
@@ -215,7 +224,7 @@ export class Network {
 }
 
 /** What the other parts of the model may ask of the network. */
-export type NetworkApi = Pick<Network, keyof Network>;
+export type NetworkApi = Omit<Network, 'crossZoneBytes'>;
 
 function stopListening(host: Host): void {
   host.ports.clear();

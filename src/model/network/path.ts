@@ -11,7 +11,11 @@ import type { Host } from './host.js';
 import type { Flow } from './line.js';
 import { LOST, Netem } from './netem.js';
 import { LOOPBACK_US, packetBytesOf } from './tcp.js';
-import type { NetemConfig, NetworkConfig } from './types.js';
+import type { NetemConfig, NetworkConfig, Port } from './types.js';
+
+export interface ByteCount {
+  bytes: number;
+}
 
 /**
  * The path from one host to another: the sender's egress, the link's own discipline if it has one, then the base latency
@@ -43,6 +47,12 @@ export class Path {
   typicalUs = 0;
   /** When the copy of the packet last passed to `packet` arrives; LOST if there is none. */
   copyUs = LOST;
+  /** What connections have sent on it, by their port: messages, without TCP's headers, TLS and retransmissions. */
+  readonly sent: Readonly<Record<Port, ByteCount>> = {
+    client: { bytes: 0 },
+    peer: { bytes: 0 },
+    metrics: { bytes: 0 },
+  };
   private readonly blocks = new Disturbances({ isBlocked: false }, { isBlocked: either }, () => this.refresh());
   private tappedUs = -1;
   private link: Netem | undefined = undefined;

@@ -2,6 +2,7 @@ import { acknowledgedWrites } from './acknowledged-writes.js';
 import { aftermath } from './aftermath.js';
 import { breakdown } from './breakdown.js';
 import { cpuUse } from './cpu-use.js';
+import { crossZoneTraffic } from './cross-zone-traffic.js';
 import { databases } from './databases.js';
 import { fsyncs } from './fsyncs.js';
 import { hedges } from './hedges.js';
@@ -34,6 +35,7 @@ export const meters: readonly ((run: MeasuredRun) => Meter)[] = [
   fsyncs,
   cpuUse,
   traffic,
+  crossZoneTraffic,
   hedges,
   requestRates,
   slowWatchers,
