@@ -123,6 +123,7 @@ export class Cluster {
         program: this.newProgram(i),
         endpoints: this.endpoints[i]!,
         config: client,
+        hasProxy: client.proxy,
         policyNamed: options.policyNamed ?? policyNamed,
         publish: publishByClients,
       });

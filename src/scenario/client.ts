@@ -1,6 +1,6 @@
 import type { BalancerChoice, NamedOptions } from '../engine/index.js';
 import { balancers } from '../model/client/balancers/index.js';
-import { cpuTime, derived, duration, keyOf, map, positiveDuration, ratio, wholeNumber } from './declare.js';
+import { cpuTime, derived, duration, flag, keyOf, map, positiveDuration, ratio, wholeNumber } from './declare.js';
 import { distribution } from './distribution.js';
 import { patch, version } from './releases.js';
 
@@ -53,6 +53,10 @@ export const CLIENT = {
   balancer: keyOf(BALANCER)('which member a call goes to: a name, a file of your own, or a map of name and options', {
     default: 'round-robin',
   }),
+  proxy: flag(
+    'whether each program reaches etcd through leader-proxy: its clients share one connection per member, and follow-leader can move their streams',
+    { default: false },
+  ),
   version: version('the release of clientv3, with or without its patch', {
     optional: "Kubernetes', or else the cluster's",
   }),

@@ -52,7 +52,15 @@ export interface ChannelParts {
   readonly requests?: RequestTrace | undefined;
   /** Called before the channel connects for the first time. */
   readonly connects?: (() => void) | undefined;
+  /** Whether the policy may end streams. A gRPC balancer cannot, unless the channel belongs to a proxy. */
+  readonly canEndStreams?: boolean;
 }
+
+/** What a client needs of its channel. Behind a proxy, its connection to the proxy takes the channel's place. */
+export type ClientChannel = Pick<
+  Channel,
+  'endpoints' | 'connect' | 'whenReady' | 'call' | 'cancel' | 'openStream' | 'close'
+>;
 
 /**
  * gRPC's client channel: a subconnection to every endpoint, and a picker that places each call. Calls and streams that cannot be
@@ -233,7 +241,7 @@ export class Channel {
       if (found === undefined) throw new RangeError(`no endpoint ${endpoint}`);
       return found;
     };
-    return {
+    const control: ChannelControl = {
       subconnections,
       connect: (endpoint) => named(endpoint).connect(),
       disconnect: (endpoint) => named(endpoint).disconnect(),
@@ -242,7 +250,15 @@ export class Channel {
         this.picker = this.parts.newPicker(this.ready(), this.memory);
         this.repick();
       },
+      askStatus: (endpoint, timeoutUs, done) => {
+        const subconnection = named(endpoint);
+        const deadlineUs = this.parts.clock.nowUs + timeoutUs;
+        if (subconnection.state !== 'READY') done(CLIENT_ERRORS.noConnection);
+        else subconnection.call({ kind: 'call', id: this.nextId++, request: { kind: 'status' }, deadlineUs }, done);
+      },
     };
+    if (!this.parts.canEndStreams) return control;
+    return { ...control, endStreams: (endpoint) => named(endpoint).endStreams(CLIENT_ERRORS.streamMoved) };
   }
 
   private ready(): readonly Subconnection[] {

@@ -6,6 +6,7 @@ import type { BalancerConfig, ClientConfig } from './config.js';
 import { EtcdClient } from './etcd-client.js';
 import type { ClientPublishers } from './events.js';
 import type { PickableSubconnection, PickerPolicy, PolicyEnv, ReadySubconnections } from './policy.js';
+import { callCpuWithProxyUs, LocalProxy, UPSTREAM_SETTINGS } from './proxy.js';
 import { Subconnection, TCP_ROUND_TRIPS } from './subconnection.js';
 
 /** A member's name, and the host that it runs on. */
@@ -34,6 +35,8 @@ interface ClientProgramParts {
   readonly program: Program;
   readonly endpoints: readonly Endpoint[];
   readonly config: ClientConfig;
+  /** Whether its clients share a proxy. A client that is given a balancer of its own, in order to reach one member, does not. */
+  readonly hasProxy?: boolean | undefined;
   readonly policyNamed: (name: string) => PickerPolicy;
   readonly publish?: ClientPublishers | undefined;
 }
@@ -51,6 +54,7 @@ export class ClientProgram {
   /** Each with what it is made of, for the present endpoints. */
   private readonly channels = new Map<Channel, () => ChannelParts>();
   private readonly probes = new Map<string, Channel>();
+  private proxy: LocalProxy | undefined = undefined;
   private listening: ((endpoint: string) => void)[] = [];
 
   constructor(parts: ClientProgramParts) {
@@ -72,35 +76,58 @@ export class ClientProgram {
   }
 
   /**
-   * Opens a client with a channel of its own.
+   * Opens a client with a channel of its own, or with a connection to the program's proxy.
    *
    * @param clientName unique in the run; names the client's random streams
    * @param balancer replaces the program's own
    * @param changes settings of this client that differ from the program's
    */
   newClient(clientName: string, balancer = this.parts.config.balancer, changes: ClientChanges = {}): EtcdClient {
-    const { simulator, program, policyNamed, publish = {} } = this.parts;
+    const { simulator, program, hasProxy, publish = {} } = this.parts;
     const config = { ...this.parts.config, ...changes };
     const name = `${this.name}/${clientName}`;
+    if (hasProxy && balancer === this.parts.config.balancer) {
+      this.proxy ??= this.newProxy();
+      const proxied = { ...config, callCpuUs: callCpuWithProxyUs(config) };
+      return new EtcdClient({ name, simulator, program, channel: this.proxy.accept(), config: proxied, publish });
+    }
+    const channel = this.newChannel(name, { ...config, balancer }, { isProxy: false });
+    return new EtcdClient({ name, simulator, program, channel, config, publish });
+  }
+
+  private newProxy(): LocalProxy {
+    const { program, config } = this.parts;
+    return new LocalProxy({
+      newUpstream: () => this.newChannel(`${this.name}/proxy`, { ...config, ...UPSTREAM_SETTINGS }, { isProxy: true }),
+      connectLocally: (ready) => program.run(this.connectCpuUs(), ready, undefined),
+    });
+  }
+
+  /** @param owner names the channel's random streams */
+  private newChannel(owner: string, config: ClientConfig, { isProxy }: { readonly isProxy: boolean }): Channel {
+    const { simulator, policyNamed, publish = {} } = this.parts;
+    const { balancer } = config;
     const policy = policyNamed(balancer.name);
     const channelParts = (): ChannelParts => {
-      const env = this.policyEnv(`client/${name}`, policy, balancer);
+      const env = this.policyEnv(`client/${owner}`, policy, balancer);
       const shared = (): unknown => this.sharedBy(policy, balancer);
+      const dialsInVain = !isProxy && config.tlsRoundTrips > 0 && this.endpointNames.length > 1;
       return {
         clock: simulator,
         endpoints: this.endpointNames,
-        newSubconnection: (endpoint, changed) => this.subconnection(endpoint, { owner: name, changed, config }),
+        newSubconnection: (endpoint, changed) => this.subconnection(endpoint, { owner, changed, config }),
         newPicker: (ready, memory) =>
           policy.newPicker(ready as readonly PickableSubconnection[] as ReadySubconnections, env, shared(), memory),
         remember: (control) => policy.remember?.(control, env, shared()),
         requests: publish.requests,
-        connects: config.tlsRoundTrips > 0 && this.endpointNames.length > 1 ? () => this.dialInVain(config) : undefined,
+        connects: dialsInVain ? () => this.dialInVain(config) : undefined,
+        canEndStreams: isProxy,
       };
     };
     const channel = new Channel(channelParts());
     if (this.dead) channel.close();
     this.channels.set(channel, channelParts);
-    return new EtcdClient({ name, simulator, program, channel, config, publish });
+    return channel;
   }
 
   /**

@@ -7,7 +7,7 @@ import {
   type Outcome,
   type Request,
 } from '../api/index.js';
-import type { Attempt, Channel } from './channel.js';
+import type { Attempt, ClientChannel } from './channel.js';
 import type { ClientConfig } from './config.js';
 import type { ClientPublishers } from './events.js';
 import { HedgedCall, mayHedge } from './hedged-call.js';
@@ -38,7 +38,7 @@ interface EtcdClientParts {
   readonly name: string;
   readonly simulator: Simulator;
   readonly program: Program;
-  readonly channel: Channel;
+  readonly channel: ClientChannel;
   readonly config: ClientConfig;
   readonly publish: ClientPublishers;
 }

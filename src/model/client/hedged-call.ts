@@ -1,6 +1,6 @@
 import { NO_TIMER, type Simulator, type Timer } from '../../engine/index.js';
 import type { Outcome, Request } from '../api/index.js';
-import type { Attempt, Channel, ChannelCall } from './channel.js';
+import type { Attempt, ChannelCall, ClientChannel } from './channel.js';
 import type { HedgingConfig } from './config.js';
 import type { ClientPublishers } from './events.js';
 
@@ -11,7 +11,7 @@ export function mayHedge(request: Request): boolean {
 
 export interface HedgedCallParts {
   readonly simulator: Simulator;
-  readonly channel: Channel;
+  readonly channel: ClientChannel;
   readonly policy: HedgingConfig;
   readonly publish: ClientPublishers['clients'];
 }

@@ -55,6 +55,13 @@ export interface ChannelControl {
   disconnect(endpoint: string): void;
   /** Makes a new picker although no state has changed, and picks again for the calls that wait. */
   renewPicker(): void;
+  /**
+   * Asks an endpoint for its status over this channel's own connection, where the question waits behind the channel's calls.
+   * It fails at once unless that connection is READY. `done` is not called when the time is up, but may be called later.
+   */
+  askStatus?(endpoint: string, timeoutUs: number, done: (outcome: Outcome) => void): void;
+  /** Ends the streams at an endpoint, so that clients open them again. Only the channel of a proxy (`client.proxy`) has this. */
+  endStreams?(endpoint: string): void;
 }
 
 /**

@@ -97,6 +97,20 @@ export class Transport {
     this.awaken();
   }
 
+  /** Ends a stream from this side. The member is told, and the stream's owner gets the error. */
+  endStream(id: number, error: ErrorResponse): void {
+    const stream = this.streams.get(id);
+    if (stream === undefined) return;
+    this.streams.delete(id);
+    this.send({ kind: 'watch-close', id });
+    stream.ended(error);
+    this.closeIfDrained();
+  }
+
+  endStreams(error: ErrorResponse): void {
+    for (const id of [...this.streams.keys()]) this.endStream(id, error);
+  }
+
   send(frame: ClientFrame): void {
     this.writer.push(frame, clientFrameBytes(frame), 0);
   }

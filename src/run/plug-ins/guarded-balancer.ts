@@ -47,6 +47,8 @@ export function guardedBalancer(policy: PickerPolicy, guard: Guard, witness: Wit
           connect: { takes: [endpoint] },
           disconnect: { takes: [endpoint] },
           renewPicker: { takes: [] },
+          askStatus: statusQuestion(env, guard, witness),
+          endStreams: { takes: [endpoint] },
         });
         const memory = guard.run('remember', () => policy.remember!(control, viewOf(env), shared)) as ChannelMemory;
         if (memory !== undefined && (typeof memory !== 'object' || memory === null)) {
@@ -131,12 +133,18 @@ function checkedPick(
   }
 }
 
-function envView(env: PolicyEnv, guard: Guard, witness: Witness): PolicyEnv {
+/** Checks the arguments of `askStatus`, and tells the witness whom it asks. */
+function statusQuestion(env: PolicyEnv, guard: Guard, witness: Witness): { readonly takes: readonly Argument[] } {
   const known = endpointArgument(env, guard);
   const asked: Argument = (value, runner) => {
-    witness.asked?.(known(value, runner) as string);
-    return value;
+    const endpoint = known(value, runner) as string;
+    witness.asked?.(endpoint);
+    return endpoint;
   };
+  return { takes: [asked, wholeUs, runs('a status response')] };
+}
+
+function envView(env: PolicyEnv, guard: Guard, witness: Witness): PolicyEnv {
   let timers = 0;
   const timer: Argument = (value, runner) => {
     const run = runs('a timer')(value, runner);
@@ -153,7 +161,7 @@ function envView(env: PolicyEnv, guard: Guard, witness: Witness): PolicyEnv {
     options: (options: PolicyEnv['options']) => Object.freeze({ ...options }),
     stream: { takes: [name] },
     after: { takes: [wholeUs, timer] },
-    askStatus: { takes: [asked, wholeUs, runs('a status response')] },
+    askStatus: statusQuestion(env, guard, witness),
     onNotice: { takes: [runs('a notice')] },
     repick: { takes: [] },
     panic: { takes: [text] },

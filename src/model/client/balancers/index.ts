@@ -1,5 +1,6 @@
 import type { PickerPolicy } from '../policy.js';
 import { fixed } from './fixed.js';
+import { followLeader } from './follow-leader.js';
 import { grpc10 } from './grpc-1-0.js';
 import { grpc17 } from './grpc-1-7.js';
 import { leaderAware } from './leader-aware.js';
@@ -33,6 +34,7 @@ const choosing: readonly PickerPolicy[] = [
 /** Every policy that a scenario can name. A new one is one file and one entry here. */
 export const balancers: readonly PickerPolicy[] = [
   ...choosing,
+  followLeader,
   grpc17,
   pickFirst,
   fixed,

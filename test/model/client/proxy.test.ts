@@ -1,0 +1,121 @@
+import { describe, expect, it } from 'vitest';
+import { Observations, parseScenario, runScenario } from '../../../src/index.js';
+import { get, put, TestCluster } from '../etcd/cluster-fixture.js';
+
+const DELAY_MS = 20;
+
+function run(settings: object, observations = new Observations()) {
+  const document = {
+    name: 'proxy',
+    cluster: { members: 3, leader: 'm1', disk: 'memory' },
+    network: { members: { egress: { delay: `${DELAY_MS}ms` } } },
+    client: { balancer: 'follow-leader', proxy: true, 'request-timeout': '3s' },
+    workload: { kind: 'open-loop', operations: 'put', rate: '20/s', arrivals: 'even' },
+    stop: { after: '12s' },
+    ...settings,
+  };
+  return runScenario(parseScenario(JSON.stringify(document)), { observations }).result;
+}
+
+const received = (result: ReturnType<typeof run>, kind: string) =>
+  result.members.map(({ requests }) => requests[kind] ?? 0);
+
+describe('follow-leader', () => {
+  it('writes in three one-way delays, and asks each member once in 5 s, however many clients there are', () => {
+    for (const proxy of [false, true]) {
+      const workload = { kind: 'closed-loop', operations: 'put', clients: 10, count: 0 };
+      const result = run({ workload, client: { balancer: 'follow-leader', proxy } });
+      expect(result.metrics['put_latency_median']!.value / DELAY_MS).toBeCloseTo(3, 0);
+      // Two regular polls, and up to three while the connections come up.
+      for (const polls of received(result, 'status')) expect(polls).toBeLessThanOrEqual(5);
+    }
+  });
+
+  it('finds a new leader within a second of a transfer, where pick-leader waits for its poll', () => {
+    const faults = [{ at: '5500ms', action: 'move-leader', target: 'm2' }];
+    const putsAtOldLeader = (balancer: string) => received(run({ faults, client: { balancer } }), 'put')[0]!;
+    expect(putsAtOldLeader('follow-leader')).toBeLessThan(20 * 6.5);
+    expect(putsAtOldLeader('pick-leader')).toBeGreaterThan(20 * 9.5);
+  });
+
+  it('polls a single endpoint never', () => {
+    const result = run({ client: { balancer: 'follow-leader', proxy: true, endpoints: ['m2'] } });
+    expect(received(result, 'status')).toEqual([0, 0, 0]);
+    expect(result.metrics['errors']!.value).toBe(0);
+  });
+});
+
+describe('client.proxy', () => {
+  /** The watch caches of an API server, whose leader hangs for the rest of the run. */
+  const hungLeader = (client: object) =>
+    run({
+      client,
+      network: { members: { egress: { delay: '2ms' } } },
+      workload: { kind: 'kubernetes', version: '1.34', nodes: 0, probe: { updates: '4/s', lists: '2/s' } },
+      faults: [{ at: '2s', action: 'pause', target: 'm1' }],
+      stop: { after: '20s' },
+    }).metrics['user_calls_over_1s']!.value;
+
+  it('moves the watches of a hung leader, which pick-leader leaves frozen', { tags: 'long' }, () => {
+    // follow-leader finds the hung member silent after 2.5 s, and the probe makes six calls per second.
+    const moved = hungLeader({ balancer: 'follow-leader', proxy: true });
+    expect(moved).toBeLessThanOrEqual(6 * 3);
+    expect(hungLeader({ balancer: 'pick-leader', proxy: true })).toBeGreaterThan(3 * moved);
+  });
+
+  /** A client that watches one key at each member, through a proxy, and a writer that bypasses it. */
+  function watched() {
+    const test = TestCluster.settled({ delay: '1ms', client: { balancer: 'follow-leader', proxy: true } });
+    const program = test.cluster.programs[0]!;
+    const writer = program.newClient('writer', { name: 'fixed', options: { to: 'm1' } });
+    const clients = [1, 2, 3].map((i) => program.newClient(`watcher${i}`));
+    clients[0]!.dial(() => {});
+    test.runFor(100_000);
+    const seen = clients.map((each) => {
+      const revisions: number[] = [];
+      each.watch({ key: 'k' }, { events: (events) => revisions.push(...events.map(({ kv }) => kv.modRevision)) });
+      return revisions;
+    });
+    test.runFor(100_000);
+    const write = (count: number) => {
+      for (let i = 0; i < count; i++) {
+        writer.request(put('k'), () => {});
+        test.runFor(500_000);
+      }
+    };
+    return { test, clients, seen, write };
+  }
+
+  it('moves a watch from a hung follower, and loses or repeats no event, even when the follower wakes', () => {
+    const { test, seen, write } = watched();
+    write(2);
+    const resume = test.member('m3').disturb({ isPaused: true });
+    write(2);
+    expect(seen.map(({ length }) => length).sort()).toEqual([2, 4, 4]);
+    // The next regular poll comes within 5 s, and its Status times out 2 s later.
+    write(14);
+    expect(seen.map(({ length }) => length)).toEqual([18, 18, 18]);
+    resume();
+    write(2);
+    const all = Array.from({ length: 20 }, (_, i) => seen[0]![0]! + i);
+    expect(seen).toEqual([all, all, all]);
+  });
+
+  it('ends the watches and calls of a client that closes, and no others', () => {
+    const { clients, seen, write } = watched();
+    const outcomes: string[] = [];
+    for (const client of clients) client.request(get('k'), (outcome) => outcomes.push(outcome.kind));
+    clients[0]!.close();
+    write(2);
+    expect(outcomes).toEqual(['error', 'range', 'range']);
+    expect(seen.map(({ length }) => length)).toEqual([0, 2, 2]);
+  });
+
+  it("spares an API server its clients' handshakes with far members", { tags: 'long' }, () => {
+    const servingSec = (proxy: boolean) =>
+      run({ client: { proxy }, workload: { kind: 'kube-apiserver-init', version: '1.34' }, stop: { after: '6s' } })
+        .metrics['serving']!.value;
+    // Over 60 clients are opened one after another, each with two round trips.
+    expect(servingSec(false) - servingSec(true)).toBeGreaterThan((60 * 2 * DELAY_MS) / 1000);
+  });
+});
