@@ -1,5 +1,5 @@
-// node scripts/record-trials.mjs predict LIST.yaml [--etcd FILE] [--driver FILE] [NAME...]
-// node scripts/record-trials.mjs measure LIST.yaml [--etcd FILE] [--driver FILE] [NAME...]
+// node scripts/record-trials.mjs predict LIST.yaml [--etcd FILE] [--driver FILE] [--proxy FILE] [NAME...]
+// node scripts/record-trials.mjs measure LIST.yaml [--etcd FILE] [--driver FILE] [--proxy FILE] [NAME...]
 //
 // Records trials that are predicted before they are measured, in LIST.json beside the list of scenarios. `predict` stores the simulated
 // runs of each scenario. `measure` runs it on real etcd, and stores its score against those runs. Neither touches what is stored, so
@@ -19,18 +19,18 @@ import { simulatedValues, withoutFaults } from '../dist/run/verify/simulated.js'
 import { InvalidScenario, parseScenario } from '../dist/scenario/index.js';
 import { judgeTrial } from '../dist/tools/verify/comparison.js';
 import { isKubernetes } from '../dist/tools/verify/feasible.js';
-import { inspectMachine } from '../dist/tools/verify/machine.js';
+import { goProgramsOf, inspectMachine } from '../dist/tools/verify/machine.js';
 import { feasible, fittedTo } from '../dist/tools/verify/plan.js';
 import { startTrial } from '../dist/tools/verify/real/start-trial.js';
 
 const { values: options, positionals } = parseArgs({
-  options: { etcd: { type: 'string' }, driver: { type: 'string' } },
+  options: { etcd: { type: 'string' }, driver: { type: 'string' }, proxy: { type: 'string' } },
   allowPositionals: true,
 });
 const [step, list, ...names] = positionals;
 if (!['predict', 'measure'].includes(step) || !list?.endsWith('.yaml')) {
   console.error(
-    'usage: node scripts/record-trials.mjs predict|measure LIST.yaml [--etcd FILE] [--driver FILE] [NAME...]',
+    'usage: node scripts/record-trials.mjs predict|measure LIST.yaml [--etcd FILE] [--driver FILE] [--proxy FILE] [NAME...]',
   );
   process.exit(2);
 }
@@ -56,11 +56,7 @@ const machineFor = (scenario) => inspectMachine({ ...options, hasKubernetes: isK
 
 async function predict(written) {
   const source = { bytes: Buffer.from(JSON.stringify(written)), shownAs: written.name };
-  const possible = feasible(
-    source,
-    { ...parsed(written), set: [] },
-    { leavesOut: false, hasDriver: options.driver !== undefined },
-  );
+  const possible = feasible(source, { ...parsed(written), set: [] }, { leavesOut: false, ...goProgramsOf(options) });
   const { document } = fittedTo(machineFor(possible.scenario), possible);
   const { scenario } = parsed(document, slowedCallers(document, ASSUMED));
   const allowance = { ...NO_ALLOWANCE, stallMs: ASSUMED.stallMs };
@@ -89,7 +85,7 @@ const quietTrials = new Map();
 
 async function measure(record) {
   const { scenario } = parsed(record.scenario);
-  const { etcd, driver, kubernetes, network, congestionControl } = machineFor(scenario);
+  const { etcd, driver, proxy, kubernetes, network, congestionControl } = machineFor(scenario);
   const { cluster, client, workload } = record.scenario;
   if (etcd.version !== `${cluster.version}.${cluster.patch}`) {
     return console.log(`${record.name}: skipped, since it was not predicted for etcd ${etcd.version}`);
@@ -97,10 +93,14 @@ async function measure(record) {
   if (driver?.version !== (client?.retry ? undefined : client?.version && `${client.version}.${client.patch}`)) {
     return console.log(`${record.name}: skipped, since it was predicted for another client`);
   }
+  if ((proxy !== undefined) !== scenario.client.proxy) {
+    return console.log(`${record.name}: skipped, since it was predicted ${proxy ? 'without' : 'with'} --proxy`);
+  }
   const order = {
     network,
     etcd: etcd.path,
     driver: driver?.path,
+    proxy,
     kubernetes: kubernetes?.programs,
     replication: 0,
     keepsFiles: false,

@@ -18,6 +18,10 @@ export const verifyCommand = () =>
       "sends the requests through Go's clientv3, with the program built from driver/; default: grpc-js, without retries (example: --driver ./etcdsim-driver)",
     )
     .option(
+      '--proxy <file>',
+      "puts leader-proxy, built from balancer/, between each API server and etcd, with the scenario's balancer (example: --proxy ./leader-proxy)",
+    )
+    .option(
       '--trials <n>',
       'runs on real etcd, which together tell smaller errors from chance (example: --trials 3)',
       positiveCount,
@@ -58,5 +62,6 @@ Examples:
   etcdsim verify slow-return --etcd ./etcd-3.5 --report return.html
   etcdsim verify paused-leader --driver ./etcdsim-driver
   etcdsim verify control-plane-start --set network.members.egress.delay=15ms
+  etcdsim verify control-plane-start --balancer follow-leader --proxy ./leader-proxy
 `,
     );

@@ -8,6 +8,7 @@ import { ETCD_VERSIONS } from '../../model/etcd/index.js';
 import { KUBERNETES_VERSIONS } from '../../model/workload/apiserver/release.js';
 import { median, quantile } from '../../run/sweep/statistics.js';
 import { percentText } from '../../words/number.js';
+import type { GoPrograms } from './feasible.js';
 import { nowUs } from './real/clock.js';
 import { COMPONENTS, type KubernetesPrograms } from './real/control-plane.js';
 import { DRIVER_PROTOCOL } from './real/go-driver.js';
@@ -32,6 +33,8 @@ export interface Machine {
   readonly etcd: Release & { readonly path: string };
   /** The Go driver, with its release of clientv3. */
   readonly driver?: (Release & { readonly path: string }) | undefined;
+  /** The path of leader-proxy. */
+  readonly proxy?: string | undefined;
   readonly kubernetes: (Release & { readonly programs: KubernetesPrograms }) | undefined;
   readonly network: NetworkKind;
   /** Why there are no namespaces, unless they were not wanted. */
@@ -48,18 +51,20 @@ const INSTALL = {
   etcd: 'apt install etcd-server, brew install etcd, or unpack a release of github.com/etcd-io/etcd and name it with --etcd',
   kubernetes: 'micromamba install -c conda-forge kubernetes-server, or the server binaries of kubernetes.io/releases',
   driver: "build it in etcdsim's folder driver/ with go mod tidy && go build; see docs/guides/verify.md",
+  proxy: "build it in etcdsim's folder balancer/ with go build ./cmd/leader-proxy; see docs/guides/leader-proxy.md",
   openssl: 'apt install openssl',
 } as const;
 
 interface Needs {
   readonly etcd?: string | undefined;
   readonly driver?: string | undefined;
+  readonly proxy?: string | undefined;
   readonly network?: NetworkKind | undefined;
   readonly hasKubernetes: boolean;
 }
 
 /** Finds the programs, and measures the disk. @throws UsageError if something is missing */
-export function inspectMachine({ etcd, driver, network, hasKubernetes }: Needs): Machine {
+export function inspectMachine({ etcd, driver, proxy, network, hasKubernetes }: Needs): Machine {
   if (process.platform === 'win32') {
     throw new UsageError('verify needs the signals of Linux or macOS', 'run it in WSL');
   }
@@ -84,6 +89,7 @@ export function inspectMachine({ etcd, driver, network, hasKubernetes }: Needs):
   return {
     etcd: { ...release, path },
     driver: driver === undefined ? undefined : inspectDriver(driver),
+    proxy: proxy === undefined ? undefined : inspectProxy(proxy),
     kubernetes,
     network: kind,
     whyLoopback,
@@ -113,6 +119,22 @@ function inspectDriver(file: string): Machine['driver'] {
   const release = releaseOf(path, /clientv3 (\d+\.\d+\.\d+)/, ETCD_VERSIONS);
   if (release.patch === undefined) throw refuse(`clientv3 ${ETCD_VERSIONS.join(', ')}`, release.version);
   return { ...release, path };
+}
+
+/** Which Go programs the user has given. Whether they work is checked later, by `inspectMachine`. */
+export function goProgramsOf({ driver, proxy }: Pick<Needs, 'driver' | 'proxy'>): GoPrograms {
+  const printed = driver !== undefined && isExecutable(driver) ? outputOf([resolve(driver), '--version']).printed : '';
+  const driverBalancers = /^balancers: (.*)$/m.exec(printed)?.[1]?.split(' ');
+  return { hasDriver: driver !== undefined, driverBalancers, hasProxy: proxy !== undefined };
+}
+
+function inspectProxy(file: string): string {
+  const refuse = (found: string) =>
+    new UsageError(`--proxy ${file}: expected the program leader-proxy, found ${found}`, INSTALL.proxy);
+  if (!isExecutable(file)) throw refuse('no executable file');
+  const path = resolve(file);
+  if (!outputOf([path, '--help']).printed.includes('follow-leader')) throw refuse('another program');
+  return path;
 }
 
 function findKubernetes(): Machine['kubernetes'] {

@@ -50,6 +50,13 @@ function processesIn(folder: string): readonly string[] {
   });
 }
 
+/** Round robin would give each member a third. On a busy machine the leader may change, so this does not ask for all. */
+function expectMostAtOneMember(read: (file: string) => string, method: string): void {
+  const started = new RegExp(`^grpc_server_started_total\\{grpc_method="${method}".* (\\d+)$`, 'm');
+  const calls = ['m1', 'm2', 'm3'].map((member) => Number(started.exec(read(`trial-1/${member}-end.prom`))![1]));
+  expect(Math.max(...calls)).toBeGreaterThan(0.5 * calls.reduce((sum, count) => sum + count));
+}
+
 const LOAD = {
   cluster: { leader: 'm2', raft: { 'heartbeat-interval': '50ms', 'election-timeout': '500ms' } },
   network: { members: { egress: { delay: '5ms' } } },
@@ -169,6 +176,19 @@ describe('a real control plane', { tags: ['etcd', 'kubernetes'], retry: 1, timeo
     expect(values.total).toBeLessThan(600);
   });
 
+  it('reaches etcd through leader-proxy, and its writes go to the leader', { tags: 'go' }, async () => {
+    const proxy = buildGoProgram('balancer', emptyFolder(), './cmd/leader-proxy');
+    const scenario = {
+      cluster: { leader: 'm2' },
+      client: { balancer: 'follow-leader' },
+      workload: { kind: 'kube-apiserver-init' },
+    };
+    const { values, read, printed } = await verify(scenario, '--proxy', proxy).result();
+    expect(printed).toContain('through leader-proxy, with follow-leader');
+    expect(values.total).toBeLessThan(600);
+    expectMostAtOneMember(read, 'Txn');
+  });
+
   it('serves its users', async () => {
     const workload = { kind: 'kubernetes', nodes: 0, probe: { updates: '5/s', lists: '5/s', gets: '5/s', objects: 3 } };
     const { values, requests } = await verify({ cluster: { members: 1 }, workload, stop: { after: '3s' } }).result();
@@ -176,6 +196,14 @@ describe('a real control plane', { tags: ['etcd', 'kubernetes'], retry: 1, timeo
     expect(new Set(succeeded.map(({ request }: never) => request))).toEqual(new Set(['update', 'list', 'get']));
     expect(values).toMatchObject({ errors: 0, leases_lost: 0 });
   });
+});
+
+it("Go's clientv3 gets the scenario's balancer", { tags: ['etcd', 'go'], timeout: 600_000 }, async () => {
+  const driver = buildGoProgram('driver', emptyFolder());
+  const workload = { kind: 'sequential', operations: 'put', count: 60, 'think-time': '10ms' };
+  const scenario = { cluster: { leader: 'm2' }, client: { balancer: 'follow-leader' }, workload };
+  const { read } = await verify(scenario, '--driver', driver).result();
+  expectMostAtOneMember(read, 'Put');
 });
 
 it("Go's clientv3 carries out every operation, retries, resumes watches and loses leases", {

@@ -1,6 +1,6 @@
 import type { ChildProcess } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { RealApiClient } from './api-client.js';
 import { nowUs, TrialFailed, until } from './clock.js';
@@ -26,6 +26,8 @@ interface ControlPlaneParts {
   readonly programs: KubernetesPrograms;
   /** For each API server, the URLs of the members that it knows. */
   readonly etcdServers: readonly (readonly string[])[];
+  /** If set, each API server knows only a leader-proxy on its machine, which knows these members. */
+  readonly proxy?: { readonly path: string; readonly policy: string } | undefined;
   /** More flags, by program. */
   readonly flags?: Partial<Readonly<Record<ProcessEvent['program'], CommandLine>>>;
   readonly onEvent?: (event: ProcessEvent) => void;
@@ -36,6 +38,9 @@ const RESTART_MS = 1000;
 /** A start with long delays to etcd takes minutes. */
 const START_POLLING = { patienceMs: 900_000, everyMs: 100 } as const;
 
+/** The socket of a machine's proxy. It is relative to the processes' folder, since the path of a socket may have only about 100 bytes. */
+const socketOf = (machine: number): string => `etcd-${machine + 1}.sock`;
+
 /** Kubernetes without nodes on 127.0.0.1: on each machine an API server, a controller manager and a scheduler. */
 export class ControlPlane {
   private readonly parts: ControlPlaneParts;
@@ -43,6 +48,8 @@ export class ControlPlane {
   private readonly token = randomUUID();
   /** By machine, then by program. A process that is still listed when it exits is started again. */
   private readonly running: readonly Map<ProcessEvent['program'], ChildProcess>[];
+  /** The running leader-proxy of each machine. It outlives a restart of its API server. */
+  private readonly proxies = new Map<number, ChildProcess>();
   private lastLine = '';
 
   private constructor(parts: ControlPlaneParts, ports: readonly number[]) {
@@ -93,6 +100,7 @@ export class ControlPlane {
 
   /** Starts an API server, and waits until it is ready. */
   async startApiserver(machine: number, onFirstResponse = (): void => {}): Promise<void> {
+    await this.startProxy(machine);
     const child = this.start(machine, 'kube-apiserver');
     const client = this.client(machine);
     const statusOf = async (path: string): Promise<number> => {
@@ -106,6 +114,33 @@ export class ControlPlane {
     for (const path of [withoutEtcd, '/livez', '/readyz']) {
       await until('kube-apiserver to be ready', async () => (await statusOf(path)) === 200, START_POLLING);
     }
+  }
+
+  /** Starts the machine's proxy unless it runs or none is wanted, and waits for its socket. */
+  private async startProxy(machine: number): Promise<void> {
+    const { processes, proxy, etcdServers } = this.parts;
+    if (proxy === undefined || this.proxies.has(machine)) return;
+
+    let lastLine = '';
+    const flags = [
+      `--listen=${socketOf(machine)}`,
+      `--endpoints=${etcdServers[machine]!.join()}`,
+      `--policy=${proxy.policy}`,
+    ];
+    const child = processes.start(`leader-proxy-${machine + 1}`, [proxy.path, ...flags], {
+      onLine(line) {
+        lastLine = line;
+      },
+    });
+    this.proxies.set(machine, child);
+
+    // A client that finds no socket would wait for a second before it tries again.
+    const isListening = (): boolean => {
+      if (hasEnded(child) && this.proxies.get(machine) === child)
+        throw new TrialFailed(`leader-proxy has exited: ${lastLine}`);
+      return existsSync(this.file(socketOf(machine)));
+    };
+    await until('leader-proxy to listen', isListening, { patienceMs: 30_000, everyMs: 5 });
   }
 
   start(machine: number, program: ProcessEvent['program']): ChildProcess {
@@ -136,7 +171,10 @@ export class ControlPlane {
     const killed = [...this.running[machine]!];
     this.running[machine]!.clear();
     for (const [, child] of killed) child.kill('SIGKILL');
+    this.proxies.get(machine)?.kill('SIGKILL');
+    this.proxies.delete(machine);
     return () => {
+      void this.startProxy(machine);
       for (const [program] of killed) this.start(machine, program);
     };
   }
@@ -144,8 +182,9 @@ export class ControlPlane {
   private flagsOf(machine: number, program: ProcessEvent['program']): CommandLine {
     const [ca, key] = [this.file('ca.pem'), this.file('key.pem')];
     if (program === 'kube-apiserver') {
+      const { proxy, etcdServers } = this.parts;
       return [
-        `--etcd-servers=${this.parts.etcdServers[machine]!.join()}`,
+        `--etcd-servers=${proxy === undefined ? etcdServers[machine]!.join() : `unix://${socketOf(machine)}`}`,
         ...['--bind-address=127.0.0.1', `--secure-port=${this.ports[machine]}`],
         // It is only written into the endpoints, which refuse 127.0.0.1. This range is reserved for examples.
         ...[`--advertise-address=192.0.2.${machine + 1}`, '--service-cluster-ip-range=10.0.0.0/24'],

@@ -58,10 +58,13 @@ export class GoDriver {
   }
 
   /** @param endpoints `host:port` */
-  newClient(endpoints: readonly string[], { keepaliveTimeUs, keepaliveTimeoutUs }: ClientConfig): RealClient {
+  newClient(endpoints: readonly string[], config: ClientConfig): RealClient {
+    const { keepaliveTimeUs, keepaliveTimeoutUs } = config;
+    // With one endpoint there is nothing to choose. Without a balancer, the client has clientv3's own round robin.
+    const balancer = endpoints.length > 1 && config.balancer.name !== 'round-robin' ? config.balancer.name : undefined;
     let client = 0;
     const dialled = new Promise((up) => {
-      client = this.order({ kind: 'dial', endpoints, keepaliveTimeUs, keepaliveTimeoutUs }, up);
+      client = this.order({ kind: 'dial', endpoints, balancer, keepaliveTimeUs, keepaliveTimeoutUs }, up);
     });
     return {
       dialled,

@@ -117,7 +117,7 @@ export class RealLoad implements RealWorkload {
             const sole = addresses.get(String(balancer.options['to']));
             return this.recorded(
               `${owner}/${name}`,
-              this.driver.newClient(sole ? [sole] : [...addresses.values()], scenario.client),
+              this.driver.newClient(sole ? [sole] : [...addresses.values()], { ...scenario.client, balancer }),
             );
           }
           const program = this.program(owner, addresses, balancer);

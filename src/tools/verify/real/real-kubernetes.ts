@@ -17,11 +17,17 @@ const START_POLLING = { patienceMs: 900_000, everyMs: 200 } as const;
 /** The controllers' first syncs are over by then, ms. */
 const SETTLE_MS = 3000;
 
+interface Programs {
+  readonly kubernetes: KubernetesPrograms;
+  /** The path of leader-proxy; undefined if API servers reach etcd directly. */
+  readonly proxy: string | undefined;
+}
+
 /** The workloads `kubernetes` and `kube-apiserver-init`, with real processes. */
 export class RealKubernetes implements RealWorkload {
   private readonly scenario: ResolvedScenario;
   private readonly cluster: RealCluster;
-  private readonly programs: KubernetesPrograms;
+  private readonly programs: Programs;
   private readonly components: ComponentEvent[] = [];
   private readonly reachedUs = new Map<string, number>();
   /** The machine that holds each component's leader-election lease. */
@@ -30,7 +36,7 @@ export class RealKubernetes implements RealWorkload {
   private load: ApiLoad | undefined = undefined;
   private startUs = 0;
 
-  constructor(scenario: ResolvedScenario, cluster: RealCluster, programs: KubernetesPrograms) {
+  constructor(scenario: ResolvedScenario, cluster: RealCluster, programs: Programs) {
     this.scenario = scenario;
     this.cluster = cluster;
     this.programs = programs;
@@ -46,9 +52,11 @@ export class RealKubernetes implements RealWorkload {
       `--leader-elect-renew-deadline=${common.leaderElectRenewDeadlineUs}us`,
       `--leader-elect-retry-period=${common.leaderElectRetryPeriodUs}us`,
     ];
+    const { kubernetes, proxy } = this.programs;
     const plane = await ControlPlane.prepare({
       processes: this.cluster.parts.processes,
-      programs: this.programs,
+      programs: kubernetes,
+      proxy: proxy === undefined ? undefined : { path: proxy, policy: this.scenario.client.balancer.name },
       etcdServers: Array.from({ length: this.scenario.cluster.apiservers }, (_, i) => this.etcdServers(i)),
       flags: {
         'kube-apiserver': [`--etcd-compaction-interval=${common.compactionIntervalUs}us`],

@@ -25,6 +25,8 @@ export interface TrialOptions {
   readonly etcd: string;
   /** The path of the Go driver; without one, the clients are Node's. */
   readonly driver?: string | undefined;
+  /** The path of leader-proxy, if API servers reach etcd through it. */
+  readonly proxy?: string | undefined;
   /** Undefined unless the workload needs them. */
   readonly kubernetes: KubernetesPrograms | undefined;
   /** Whether logs, scrapes and the status are wanted. */
@@ -63,7 +65,7 @@ export async function runTrial(options: TrialOptions, processes: Processes, begi
   const workload =
     kubernetes === undefined
       ? new RealLoad(scenario, cluster, { seed, driver: options.driver })
-      : new RealKubernetes(scenario, cluster, kubernetes);
+      : new RealKubernetes(scenario, cluster, { kubernetes, proxy: options.proxy });
   await workload.prepare();
   const meter = await OverheadMeter.start(cluster);
   const scrapes = keepsFiles ? await scrapesOf(cluster, 'start') : {};
