@@ -159,12 +159,16 @@ function triedWith({ kind }: Change, changes: readonly Change[]): readonly Chang
   return changes.filter((change) => earlier.includes(change.kind));
 }
 
+const FROZEN_WATCHES =
+  'It puts all watches on the leader: if that member hangs, every watch cache is frozen for up to 40 s. follow-leader in a proxy avoids that; see docs/guides/leader-proxy.md.';
+
 function caveatText(change: Change, changes: readonly Change[]): string {
   if (change.timeouts) return '';
   const earlier = triedWith(change, changes).map(shortName);
   return sentences(
     `${capital(shortName(change))}, after the next election: ${afterElectionText(change)}.`,
     change.needsPatchedClient && 'kube-apiserver has no flag for this; docs/studies/balancers.md says what it takes.',
+    change.kind === 'balancer' && change.to === 'pick-leader' ? FROZEN_WATCHES : '',
     earlier.length === 0 ? '' : `It was tried on top of: ${earlier.join('; ')}.`,
   );
 }
