@@ -50,6 +50,8 @@ const TOPICS: Groups = {
   'Load balancing': [
     'balancers',
     'thesis-init-time',
+    'balancers-routing',
+    'balancers-routing-init',
     'balancers-leader-aware',
     'balancers-hedging',
     'balancers-init',
