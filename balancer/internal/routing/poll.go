@@ -35,7 +35,10 @@ func (t *tracker) keepPolling() {
 		case <-t.pollNow:
 		}
 		t.poll()
-		time.Sleep(pollGap)
+		select {
+		case <-t.ctx.Done():
+		case <-time.After(pollGap):
+		}
 	}
 }
 
@@ -80,7 +83,7 @@ func (t *tracker) awaitStatus(member int, subConn balancer.SubConn) {
 	switch {
 	case err == nil:
 		t.clusterID.Store(response.GetHeader().GetClusterId())
-		t.noteTrouble(member, "", nil)
+		t.noteResponse(member)
 		t.react(member, t.state.Responded(member, decision.Status{
 			ID:           response.GetHeader().GetMemberId(),
 			LeaderID:     response.GetLeader(),
@@ -88,7 +91,7 @@ func (t *tracker) awaitStatus(member int, subConn balancer.SubConn) {
 			AppliedIndex: response.GetRaftAppliedIndex(),
 		}))
 	case timedOut:
-		t.noteTrouble(member, "does not respond to Status", err)
+		t.noteTrouble(member, "does not respond to Status", context.DeadlineExceeded)
 		t.react(member, t.state.TimedOut(member))
 	default:
 		t.noteTrouble(member, "fails Status", err)

@@ -5,6 +5,7 @@ package routing
 import (
 	"context"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -263,17 +264,22 @@ func (t *tracker) noteLeader() {
 	}
 }
 
-// noteTrouble logs a member's trouble once, however often it recurs. An empty trouble ends it.
-func (t *tracker) noteTrouble(member int, trouble string, cause error) {
+// numbers matches what differs between two errors with the same cause, such as ports and times.
+var numbers = regexp.MustCompile(`\d+`)
+
+// noteTrouble logs a member's trouble once, however often it recurs.
+func (t *tracker) noteTrouble(member int, what string, cause error) {
 	m := &t.members[member]
-	if trouble == m.trouble {
-		return
+	if trouble := what + numbers.ReplaceAllString(cause.Error(), ""); trouble != m.trouble {
+		m.trouble = trouble
+		t.note("%s %s: %v", t.addresses[member], what, cause)
 	}
-	m.trouble = trouble
-	if trouble == "" {
+}
+
+func (t *tracker) noteResponse(member int) {
+	if m := &t.members[member]; m.trouble != "" {
+		m.trouble = ""
 		t.note("%s responds again", t.addresses[member])
-	} else {
-		t.note("%s %s: %v", t.addresses[member], trouble, cause)
 	}
 }
 
