@@ -1,0 +1,285 @@
+package pickleader_test
+
+// These tests run clientv3 against fake members in virtual time, so they can say exactly when a policy polls and reacts.
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"net"
+	"slices"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.uber.org/zap"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+	"google.golang.org/grpc/test/bufconn"
+
+	"etcdsim-balancer/pickleader"
+)
+
+// fakeCluster has the members m1, m2 and m3, whose IDs are 1, 2 and 3. At first m1 leads.
+type fakeCluster struct {
+	t            *testing.T
+	members      map[string]*fakeMember
+	leader, term atomic.Uint64
+}
+
+type fakeMember struct {
+	pb.UnimplementedKVServer
+	pb.UnimplementedMaintenanceServer
+	cluster  *fakeCluster
+	id       uint64
+	listener *bufconn.Listener
+
+	hangs          atomic.Bool
+	polls, streams atomic.Int64
+}
+
+// inVirtualTime runs a test with a new cluster.
+func inVirtualTime(t *testing.T, test func(*testing.T, *fakeCluster)) {
+	synctest.Test(t, func(t *testing.T) {
+		c := &fakeCluster{t: t, members: map[string]*fakeMember{}}
+		c.elect(1)
+		for id := uint64(1); id <= 3; id++ {
+			m := &fakeMember{cluster: c, id: id, listener: bufconn.Listen(1 << 16)}
+			c.members[fmt.Sprint("m", id)] = m
+			server := grpc.NewServer()
+			pb.RegisterKVServer(server, m)
+			pb.RegisterMaintenanceServer(server, m)
+			pb.RegisterWatchServer(server, m)
+			go server.Serve(m.listener)
+			t.Cleanup(server.Stop)
+		}
+		test(t, c)
+	})
+}
+
+func (c *fakeCluster) elect(id uint64) {
+	c.leader.Store(id)
+	c.term.Add(1)
+}
+
+func (c *fakeCluster) dialer() grpc.DialOption {
+	return grpc.WithContextDialer(func(ctx context.Context, name string) (net.Conn, error) {
+		return c.members[name].listener.DialContext(ctx)
+	})
+}
+
+// client returns a client that has had a second to connect and to find the leader.
+func (c *fakeCluster) client(options ...grpc.DialOption) *clientv3.Client {
+	client, err := clientv3.New(clientv3.Config{
+		Endpoints:   slices.Collect(maps.Keys(c.members)),
+		DialOptions: append(options, c.dialer()),
+		Logger:      zap.NewNop(),
+	})
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	c.t.Cleanup(func() { client.Close() })
+	time.Sleep(time.Second)
+	return client
+}
+
+// keepWatching holds a watch stream, and like clientv3 opens another after Unavailable. clientv3's own Watcher waits on a
+// global channel, which would stop virtual time.
+func (c *fakeCluster) keepWatching(client *clientv3.Client) {
+	go func() {
+		for {
+			stream, err := pb.NewWatchClient(client.ActiveConnection()).Watch(c.t.Context())
+			if err == nil {
+				err = stream.Send(&pb.WatchRequest{})
+			}
+			for err == nil {
+				_, err = stream.Recv()
+			}
+			if status.Code(err) != codes.Unavailable {
+				return
+			}
+		}
+	}()
+}
+
+func (m *fakeMember) header() *pb.ResponseHeader {
+	if m.hangs.Load() {
+		<-m.cluster.t.Context().Done() // It hangs until the end of the test.
+	}
+	return &pb.ResponseHeader{ClusterId: 7, MemberId: m.id, RaftTerm: m.cluster.term.Load()}
+}
+
+func (m *fakeMember) Status(_ context.Context, _ *pb.StatusRequest) (*pb.StatusResponse, error) {
+	m.polls.Add(1)
+	header := m.header()
+	return &pb.StatusResponse{Header: header, Leader: m.cluster.leader.Load(), RaftTerm: header.RaftTerm}, nil
+}
+
+func (m *fakeMember) Put(_ context.Context, request *pb.PutRequest) (*pb.PutResponse, error) {
+	switch string(request.Key) {
+	case "no such lease":
+		return nil, rpctypes.ErrGRPCLeaseNotFound
+	case "unavailable":
+		return nil, rpctypes.ErrGRPCLeaderChanged
+	}
+	return &pb.PutResponse{Header: m.header()}, nil
+}
+
+func (m *fakeMember) Watch(stream pb.Watch_WatchServer) error {
+	m.streams.Add(1)
+	defer m.streams.Add(-1)
+	for {
+		if _, err := stream.Recv(); err != nil {
+			return err
+		}
+		stream.Send(&pb.WatchResponse{Header: m.header(), Created: true})
+	}
+}
+
+// expectWritesAt makes three puts, which round robin would spread over all members.
+func expectWritesAt(t *testing.T, client *clientv3.Client, want ...uint64) {
+	t.Helper()
+	var got []uint64
+	for range 3 {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		response, err := client.Put(ctx, "key", "")
+		cancel()
+		if err != nil {
+			t.Fatal(err)
+		}
+		got = append(got, response.Header.MemberId)
+	}
+	if slices.Sort(got); !slices.Equal(slices.Compact(got), want) {
+		t.Errorf("the writes went to %v, want %v", got, want)
+	}
+}
+
+func TestClientsShareOnePollWhichEndsWithTheLastOfThem(t *testing.T) {
+	for _, policy := range pickleader.Policies() {
+		inVirtualTime(t, func(t *testing.T, c *fakeCluster) {
+			var clients []*clientv3.Client
+			for range 3 {
+				clients = append(clients, c.client(policy.DialOptions()...))
+			}
+			// Polls per minute, after each client has closed. The survivors must not depend on the first one's connections.
+			for i, want := range []int64{12, 12, 0} {
+				clients[i].Close()
+				c.members["m2"].polls.Store(0)
+				time.Sleep(time.Minute)
+				if got := c.members["m2"].polls.Load(); got != want {
+					t.Errorf("%s: %d polls in a minute after %d clients have closed, want %d", policy, got, i+1, want)
+				}
+			}
+		})
+	}
+}
+
+func TestPickLeaderFindsANewLeaderAtTheRegularPoll(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T, c *fakeCluster) {
+		client := c.client(pickleader.PickLeader.DialOptions()...)
+		c.elect(2)
+		expectWritesAt(t, client, 1)
+		time.Sleep(3900 * time.Millisecond)
+		expectWritesAt(t, client, 1)
+		time.Sleep(200 * time.Millisecond)
+		expectWritesAt(t, client, 2)
+	})
+}
+
+func TestFollowLeaderFindsANewLeaderAtOnce(t *testing.T) {
+	for sign, show := range map[string]func(*fakeCluster, *clientv3.Client){
+		"a new term in a response": func(c *fakeCluster, client *clientv3.Client) { client.Put(client.Ctx(), "key", "") },
+		"a new term on a stream":   func(c *fakeCluster, client *clientv3.Client) { c.keepWatching(client) },
+		"a failed call":            func(c *fakeCluster, client *clientv3.Client) { client.Put(client.Ctx(), "unavailable", "") },
+		"a slow call": func(c *fakeCluster, client *clientv3.Client) {
+			c.members["m1"].hangs.Store(true)
+			go client.Put(client.Ctx(), "key", "")
+			time.Sleep(500 * time.Millisecond)
+		},
+	} {
+		t.Run(sign, func(t *testing.T) {
+			inVirtualTime(t, func(t *testing.T, c *fakeCluster) {
+				client := c.client(pickleader.FollowLeader.DialOptions()...)
+				c.elect(2)
+				show(c, client)
+				synctest.Wait()
+				expectWritesAt(t, client, 2)
+			})
+		})
+	}
+}
+
+func TestFailingCallsCauseNoPollStorm(t *testing.T) {
+	for key, want := range map[string]int64{"no such lease": 0, "unavailable": 12} {
+		inVirtualTime(t, func(t *testing.T, c *fakeCluster) {
+			client := c.client(pickleader.FollowLeader.DialOptions()...)
+			c.members["m2"].polls.Store(0)
+			for range 145 {
+				client.Put(t.Context(), key, "")
+				time.Sleep(20 * time.Millisecond)
+			}
+			if got := c.members["m2"].polls.Load(); got != want {
+				t.Errorf("%s: %d polls in 2.9 s, want %d", key, got, want)
+			}
+		})
+	}
+}
+
+func TestStreamsOfAHungMemberMoveOnlyOnRequest(t *testing.T) {
+	for name, c := range map[string]struct {
+		options       []grpc.DialOption
+		before, after int64
+	}{
+		"follow-leader":                  {pickleader.FollowLeader.DialOptions(), 1, 1},
+		"follow-leader with MoveStreams": {append(pickleader.FollowLeader.DialOptions(), pickleader.MoveStreams()), 1, 0},
+		"pick-leader with MoveStreams":   {append(pickleader.PickLeader.DialOptions(), pickleader.MoveStreams()), 3, 3},
+	} {
+		inVirtualTime(t, func(t *testing.T, cluster *fakeCluster) {
+			client := cluster.client(c.options...)
+			for range 3 {
+				cluster.keepWatching(client)
+			}
+			synctest.Wait()
+			m1, m2, m3 := cluster.members["m1"], cluster.members["m2"], cluster.members["m3"]
+			m1.hangs.Store(true)
+
+			// The regular poll is 4 s away, and then Status has 2 s.
+			time.Sleep(5900 * time.Millisecond)
+			before := m1.streams.Load()
+			time.Sleep(200 * time.Millisecond)
+			after := m1.streams.Load()
+			if all := after + m2.streams.Load() + m3.streams.Load(); before != c.before || after != c.after || all != 3 {
+				t.Errorf("%s: m1 had %d and then %d of %d streams, want %d and %d of 3", name, before, after, all, c.before, c.after)
+			}
+		})
+	}
+}
+
+func TestEndpointsCanChange(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T, c *fakeCluster) {
+		client := c.client(pickleader.FollowLeader.DialOptions()...)
+		client.SetEndpoints("m2", "m3")
+		time.Sleep(time.Second)
+		expectWritesAt(t, client, 2, 3)
+		client.SetEndpoints("m3")
+		time.Sleep(time.Second)
+		expectWritesAt(t, client, 3)
+		client.SetEndpoints("m3", "m1")
+		time.Sleep(time.Second)
+		expectWritesAt(t, client, 1)
+	})
+}
+
+func TestUnknownPolicy(t *testing.T) {
+	if _, err := pickleader.ParsePolicy("leader"); err == nil {
+		t.Error("ParsePolicy has accepted it")
+	}
+	if _, err := clientv3.New(clientv3.Config{Endpoints: []string{"m1"}, DialOptions: pickleader.Policy("leader").DialOptions()}); err == nil {
+		t.Error("clientv3.New has accepted it")
+	}
+}
