@@ -48,9 +48,7 @@ function parseRows(text: string, separator: string, firstLine: number): readonly
   }
   const rows = parsed
     .map(({ record, info }) => ({ line: firstLine - 1 + info.lines, cells: record.map(normalizeCell) }))
-    .filter(
-      ({ cells: [cell = '', ...others] }) => !cell.startsWith('#') && [cell, ...others].some((each) => each !== ''),
-    );
+    .filter(({ cells }) => cells.some((cell) => cell !== '') && !isComment(cells, separator));
   const emptyLeftColumns = rows.reduce(
     (least, { cells }) =>
       Math.min(
@@ -61,6 +59,25 @@ function parseRows(text: string, separator: string, firstLine: number): readonly
   );
   if (emptyLeftColumns === 0) return rows;
   return rows.map(({ line, cells }) => ({ line, cells: cells.slice(emptyLeftColumns) }));
+}
+
+/** A comment begins with `#`. So does a row of data whose first cell is a spreadsheet's error value. */
+function isComment([first = '', ...others]: readonly string[], separator: string): boolean {
+  if (!first.startsWith('#')) return false;
+  const isMarkdownHeading = separator === ' ' && OVERFLOW.test(first);
+  return isMarkdownHeading || !isErrorValue(first) || others.every((cell) => cell === '');
+}
+
+/** Such as `#DIV/0!` and `#NAME?`, in any language: `#WERT!`, `#¡VALOR!`, `#ЗНАЧ!`. */
+const FORMULA_ERROR = /^#[¡¿]?\p{Lu}[\p{Lu}\d/_.]*[!?]$/u;
+/** `#N/A` and its translations, which end without a mark. */
+const NOT_AVAILABLE = /^#(?:\p{Lu}\/\p{Lu}|NV|YOK|HIÁNYZIK|NENÍ_K_DISPOZICI|GETTING_DATA)$/u;
+/** A number that was too wide for its column. */
+const OVERFLOW = /^#{3,}$/;
+
+/** Whether a cell holds what a spreadsheet writes in place of a value that it cannot compute or show. */
+export function isErrorValue(cell = ''): boolean {
+  return FORMULA_ERROR.test(cell) || NOT_AVAILABLE.test(cell) || OVERFLOW.test(cell);
 }
 
 /** Replaces full-width characters and no-break spaces by their ASCII forms. */

@@ -1,4 +1,4 @@
-import { type Row, tablesIn } from '../../cli/table.js';
+import { isErrorValue, type Row, tablesIn } from '../../cli/table.js';
 import { COUNTERS, type Features, type LeaderCondition } from '../../model/forecast/features.js';
 import { readTextFile } from '../../run/text-file.js';
 
@@ -67,6 +67,10 @@ export function samplesOf(text: string, name: string): readonly LabelledWindow[]
       throw new BadDataSet(`${where}: ${column}: expected a number, found "${found}"`);
     };
     if (rates.some((column) => cell(column) === '') || cell('is_leader') === '0') return [];
+    const brokenMark = MARKS.find((column) => isErrorValue(cell(column)));
+    if (brokenMark !== undefined) {
+      throw new BadDataSet(`${where}: ${brokenMark}: expected 0 or 1, found "${cell(brokenMark)}"`);
+    }
     if (!/^[0-3](?:[.,]0+)?$/.test(cell('state')!)) {
       throw new BadDataSet(`${where}: state: expected 0, 1, 2 or 3, found "${cell('state')}"`);
     }
@@ -84,6 +88,9 @@ export function samplesOf(text: string, name: string): readonly LabelledWindow[]
   if (samples.length === 0) throw new BadDataSet(`${name}: has no window with rates`);
   return samples;
 }
+
+/** The optional 0/1 columns, which decide whether a row is used. */
+const MARKS = ['is_leader', 'window_clean', 'window_nonoverlap'];
 
 /** Reads a 0/1 column. If the column is missing, every window counts as marked. */
 const isMarked = (cell = '1'): boolean => cell !== '' && Number(cell.replace(',', '.')) === 1;

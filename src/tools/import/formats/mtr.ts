@@ -1,5 +1,6 @@
 import { isObject } from '../../../checking/history/shape.js';
-import { tablesIn } from '../../../cli/table.js';
+import { UsageError } from '../../../cli/failure.js';
+import { isErrorValue, tablesIn } from '../../../cli/table.js';
 import { groupBy } from '../../../engine/index.js';
 import type { Ping } from '../parsed-input.js';
 import type { InputFormat } from './format.js';
@@ -21,7 +22,7 @@ export const mtrReport: InputFormat = {
   tells: 'RTTs between members',
   longest: 2e6,
   read(text, source) {
-    const reports = [...jsonReports(text), ...textReports(text), ...csvReports(text)];
+    const reports = [...jsonReports(text), ...textReports(text), ...csvReports(text, source)];
     if (reports.length === 0) return undefined;
     return reports.map((hops): Ping => {
       const { from, target, host, lossRatio, averageMs } = hops.at(-1)!;
@@ -81,14 +82,22 @@ function reportIn(document: string): Readonly<Record<string, unknown>> {
 }
 
 /** `Mtr_Version,Start_Time,Status,Host,Hop,Ip,Loss%,Snt, ,Last,Avg,...`, with the target as the host. A spreadsheet may have saved it. */
-function csvReports(text: string): readonly (readonly Hop[])[] {
+function csvReports(text: string, source: string): readonly (readonly Hop[])[] {
   if (!/\bhop\b/i.test(text.slice(0, 5000))) return [];
   for (const { rows } of tablesIn(text)) {
     const top = rows.findIndex(({ cells }) => COLUMNS.every((name) => cells.some((cell) => nameOf(cell) === name)));
     if (top < 0) continue;
     const names = rows[top]!.cells.map(nameOf);
-    const hops = rows.slice(top + 1).flatMap(({ cells }) => {
+    const hops = rows.slice(top + 1).flatMap(({ line, cells }) => {
       const cell = (name: string): string => cells[names.indexOf(name)] ?? '';
+      // Without this row, a router on the way could pass for the target.
+      const broken = COLUMNS.find((name) => isErrorValue(cell(name)));
+      if (broken !== undefined) {
+        throw new UsageError(
+          `${source}:${line}: ${broken}: expected a value, found "${cell(broken)}"`,
+          'correct the cell in the spreadsheet, or import the output of mtr itself',
+        );
+      }
       const us = timeUs(cell('avg'));
       if (us === undefined) return [];
       const lossRatio = (timeUs(cell('loss').replace('%', ''), 1) ?? 0) / 100;

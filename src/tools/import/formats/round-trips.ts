@@ -1,5 +1,5 @@
 import { UsageError } from '../../../cli/failure.js';
-import { type Row, tablesIn } from '../../../cli/table.js';
+import { isErrorValue, type Row, tablesIn } from '../../../cli/table.js';
 import { listed } from '../../../words/list.js';
 import type { ParsedInput, RoundTrip } from '../parsed-input.js';
 import type { InputFormat } from './format.js';
@@ -144,6 +144,7 @@ function readPairList(rows: readonly Row[], isProse: boolean): readonly Pair[] |
   const hasTime = ({ cells: [from, ...times] }: Row): boolean =>
     isName(from) && times.some((time) => timeUs(time) !== undefined);
   if (found.length < rows.filter(hasTime).length / 2) return undefined;
+  checkNames(rows, 2);
   const above = rows.slice(0, first);
   const heading = above.at(-1)?.cells ?? [];
   const column = timeColumn(found, heading);
@@ -206,6 +207,7 @@ function readMatrix(rows: readonly Row[]): readonly Pair[] | undefined {
         isName(from) && (names.some(isSame(from)) || times.some((time) => timeUs(time) !== undefined)),
     );
   if (!below.some(({ times }) => times.some((time) => timeUs(time) !== undefined))) return undefined;
+  checkNames(rows.slice(top + 1), 1);
   const unit = unitFromHeadings(
     rows.slice(0, top + 1).flatMap(({ cells }, i) => (i === top ? cells.slice(0, 1) : cells)),
   );
@@ -241,6 +243,15 @@ function readMatrix(rows: readonly Row[]): readonly Pair[] | undefined {
 }
 
 const TIME_HINT = 'such as 10.5, 10,5 or 350us; numbers without a unit are milliseconds';
+
+/** Refuses a row with a time whose member is a spreadsheet's error value. Such a row would pass for a title or a remark. */
+function checkNames(rows: readonly Row[], nameColumns: number): void {
+  for (const row of rows) {
+    const broken = row.cells.slice(0, nameColumns).find((cell) => isErrorValue(cell));
+    if (broken === undefined || !row.cells.some((cell) => timeUs(cell) !== undefined)) continue;
+    throw new TableError(row, `expected a member, found "${broken}"`, 'correct the formula in the spreadsheet');
+  }
+}
 
 /** Refuses a table with both `.` and `,` in its numbers, since one of them may separate thousands. */
 function checkDecimalSeparators(rows: readonly { readonly row: Row; readonly times: readonly string[] }[]): void {
