@@ -23,6 +23,7 @@ import {
   rankingAnswer,
   samenessAnswer,
 } from './difference-answer.js';
+import { falseAlarmsText } from './false-alarms.js';
 import { type Grid, gridCells, longestNumericAxis, unfinishedText, unitText, wordsOfMetric } from './grid.js';
 import { metricPhrase, metricWords, yardstickOf } from './metric-words.js';
 import { analysisOf, type SweptScenario } from './swept-scenario.js';
@@ -51,6 +52,7 @@ function answerOf(grid: Grid, swept: SweptScenario, focus: Focus): DifferenceHea
       unfinishedText(grid),
       hint,
       worseText(grid, swept, focus),
+      falseAlarmsText(swept.cells),
       kubernetesNotes(grid),
       keptText(axesKeptFromFile(grid, swept)),
     ),
