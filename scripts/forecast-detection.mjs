@@ -1,5 +1,5 @@
-// How soon each built-in forecaster notices a delayed leader, and how often it would move a healthy one, under workloads that none was
-// trained on. `npm run results -- detection` runs it.
+// How soon each built-in forecaster notices a delayed leader, and how often it raises a false alarm, under workloads that none was
+// trained on. With `move: always`, each false alarm is a transfer. `npm run results -- detection` runs it.
 //
 // All models judge the same scrapes of the same runs, in which nobody moves the leader. Up to a model's first alarm, that is the run
 // that it would have had alone.
@@ -40,7 +40,7 @@ function windowsOf({ delay, workload }, { seed, faults = [], stopSec }) {
     seed,
     cluster: { members: 3, leader: 'm1' },
     network: { members: { egress: { delay } } },
-    client: { balancer: { name: 'pick-leader-forecast', 'scrape-interval': `${METHOD.scrapeSec}s` } },
+    client: { balancer: { name: 'pick-leader-forecast', move: 'always', 'scrape-interval': `${METHOD.scrapeSec}s` } },
     workload,
     faults,
     stop: { after: `${stopSec}s` },

@@ -11,8 +11,16 @@ interface ScraperParts {
 }
 
 type End = ConnectionEnd<ScrapeRequest, ScrapeAnswer>;
-/** Gets the counters, or undefined after a timeout or a broken connection. */
-type Done = (values: ScrapeAnswer['values'] | undefined) => void;
+/**
+ * Gets the counters, and the time from the request to the response, without the time to connect.
+ * After a timeout or a broken connection, the counters are undefined and the RTT is infinite.
+ */
+type Done = (values: ScrapeAnswer['values'] | undefined, rttUs: number) => void;
+
+interface OpenScrape {
+  readonly done: Done;
+  sentUs: number;
+}
 
 /**
  * Scrapes one member's /metrics over the simulated network, so that a scrape suffers from the same delays and losses as other traffic.
@@ -24,7 +32,7 @@ export class Scraper {
   private readonly parts: ScraperParts;
   private end: End | undefined = undefined;
   private dialling = false;
-  private readonly open = new Map<number, Done>();
+  private readonly open = new Map<number, OpenScrape>();
   private nextId = 1;
 
   constructor(parts: ScraperParts) {
@@ -33,7 +41,7 @@ export class Scraper {
 
   scrape(done: Done): void {
     const id = this.nextId++;
-    this.open.set(id, done);
+    this.open.set(id, { done, sentUs: this.parts.simulator.nowUs });
     if (this.end !== undefined) this.end.send({ id }, SCRAPE_REQUEST_BYTES);
     else this.dial();
     this.parts.simulator.schedule(this.parts.timeoutUs, this.onTimeout, id);
@@ -65,7 +73,10 @@ export class Scraper {
           this.end = undefined;
           this.failAll();
         };
-        for (const id of this.open.keys()) end.send({ id }, SCRAPE_REQUEST_BYTES);
+        for (const [id, scrape] of this.open) {
+          scrape.sentUs = this.parts.simulator.nowUs;
+          end.send({ id }, SCRAPE_REQUEST_BYTES);
+        }
       },
       failed: () => {
         this.dialling = false;
@@ -79,8 +90,9 @@ export class Scraper {
   }
 
   private finish(id: number, values: ScrapeAnswer['values'] | undefined): void {
-    const done = this.open.get(id);
+    const scrape = this.open.get(id);
+    if (scrape === undefined) return;
     this.open.delete(id);
-    done?.(values);
+    scrape.done(values, values === undefined ? Number.POSITIVE_INFINITY : this.parts.simulator.nowUs - scrape.sentUs);
   }
 }

@@ -85,16 +85,16 @@ function alarmist(): string {
   return file;
 }
 
-describe('thrashing', () => {
+describe('thrashing with move: always', () => {
   test('a classifier that cries wolf moves leadership with every verdict, and it is counted', () => {
-    const { value } = run(`model: ${alarmist()}`, { faults: '[]' });
+    const { value } = run(`model: ${alarmist()}, move: always`, { faults: '[]' });
     expect(value('forecast_moves')).toBeGreaterThanOrEqual(5);
     expect(value('leader_changes')).toBe(value('forecast_moves') - value('forecast_moves_failed'));
     expect(value('forecast_right')).toBe(0);
   });
 
   test('hysteresis and a cooldown hold it back', () => {
-    const model = `model: ${alarmist()}`;
+    const model = `model: ${alarmist()}, move: always`;
     const free = run(model, { faults: '[]' }).value('forecast_moves');
     const slow = run(`${model}, hysteresis: 3`, { faults: '[]' }).value('forecast_moves');
     const cool = run(`${model}, cooldown: 40s`, { faults: '[]' }).value('forecast_moves');
@@ -105,7 +105,7 @@ describe('thrashing', () => {
   });
 });
 
-describe('the new leader', () => {
+describe('the new leader with move: always', () => {
   const faults =
     '[{ at: 1s, action: egress-delay, target: m2, delay: 200ms, for: 50s }, { at: 20s, action: egress-delay, target: m1, delay: 300ms, for: 30s }]';
   const slowDisk =
@@ -116,7 +116,7 @@ describe('the new leader', () => {
   const rule = () => {
     const file = join(emptyFolder(), 'rule.json');
     writeFileSync(file, '{"thresholds":{"loadBytes":1,"slowApplies":1,"delayedBytes":1e15}}');
-    return `model: ${file}, hysteresis: 4`;
+    return `model: ${file}, hysteresis: 4, move: always`;
   };
 
   test('is the next by id, or the one with the lowest predicted network latency', () => {

@@ -19,6 +19,17 @@ export const FORECASTER_OPTIONS = {
     default: 'delay',
     help: "what triggers a leadership transfer: delay (the thesis's states 1 and 3), or trouble (overload as well)",
   },
+  move: {
+    type: 'one-of',
+    words: ['if-better', 'always'],
+    default: 'if-better',
+    help: 'when an alarm leads to a transfer: if another member is measurably faster, with a back-off; or always, as in the thesis',
+  },
+  'min-gain': {
+    type: 'duration',
+    default: '25ms',
+    help: "with move: if-better, how much lower a member's network and disk latency must be than the leader's, besides being at most half",
+  },
   monitor: {
     type: 'one-of',
     words: ['own-host', 'apiserver'],
@@ -30,15 +41,15 @@ export const FORECASTER_OPTIONS = {
     type: 'one-of',
     words: ['next', 'best'],
     default: 'next',
-    help: 'the new leader: the next by id, or the one with the lowest predicted network and disk latency',
+    help: 'the new leader, among the members that qualify: the next by id, or the one with the lowest network and disk latency',
   },
 } as const;
 
 /**
  * The thesis's policy with leader status forecasting (§6.4.2): calls go to the endpoint that the forecaster names.
  *
- * The forecaster watches the leader's counters. It moves leadership away from a member that it considers
- * delayed, and informs every client with a datagram, which a network in trouble may delay or lose. Round robin chooses until the
+ * The forecaster watches the leader's counters. It moves leadership from a member that it considers delayed to one that is measurably
+ * faster, and informs every client with a datagram, which a network in trouble may delay or lose. Round robin chooses until the
  * first datagram arrives, and while the named endpoint is not connected.
  */
 export const pickLeaderForecast = balancer({
