@@ -1,8 +1,18 @@
-import { all, currentContext, invariant, type Process, replaceContext, sleep, spawn } from '../../../engine/index.js';
+import {
+  all,
+  currentContext,
+  invariant,
+  type Process,
+  replaceContext,
+  sleep,
+  spawn,
+  wait,
+} from '../../../engine/index.js';
 import type { KeyValue } from '../../api/index.js';
 import type { RateLimitClock } from '../rate-limit.js';
 import { Signal } from '../signal.js';
 import type { Apiserver } from './apiserver.js';
+import { awaitHealthy, UNHEALTHY_APISERVER } from './await-healthy.js';
 import type { WrittenObject } from './conditional-writes.js';
 import { ERROR_HANDLING, Passes } from './error-handling.js';
 import { follow } from './follower.js';
@@ -235,7 +245,9 @@ export class Chain {
         apiserver.watch(resource, yield* apiserver.list(resource, Number(first)));
         break;
       case 'health':
-        yield* apiserver.health.awaitLive();
+        // A process that exits takes no further step.
+        if (!(yield* awaitHealthy(() => apiserver)))
+          yield* wait<void>(() => this.program.parts.exit?.(UNHEALTHY_APISERVER));
         break;
       case 'readiness':
         yield* apiserver.health.awaitReady();

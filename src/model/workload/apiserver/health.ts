@@ -14,7 +14,7 @@ interface HealthParts {
   readonly release: Release;
   /** Sends a request once. */
   readonly send: (client: string, request: Request, timeoutUs: number) => Process<Outcome>;
-  /** Counts the reads of `awaitLive` and `awaitReady`. */
+  /** Counts the reads of `healthz`, `awaitLive` and `awaitReady`. */
   readonly tally: Tally;
 }
 
@@ -36,6 +36,11 @@ export class Health {
 
   livez(): Process<boolean> {
     return this.check(this.parts.release.healthClients[0]!);
+  }
+
+  /** The part of /healthz that concerns etcd, when a controller manager asks. */
+  healthz(): Process<boolean> {
+    return this.check(this.parts.release.healthClients[0]!, this.parts.tally);
   }
 
   /** The checks run one after another, also after one has failed. */

@@ -38,6 +38,8 @@ export interface ComponentProcess {
   readonly recordWatch: WatchObserver;
   /** Makes a client with a rate limit of its own. */
   readonly newClient: () => ApiClient;
+  /** Ends the process. Its lease stays until it expires. */
+  readonly exit: (reason: string) => void;
 }
 
 /** What a process that has got the lease waits for. */
@@ -63,7 +65,7 @@ interface ComponentParts {
 /**
  * The controller manager or the scheduler beside one apiserver. Of all its processes, one holds a lease and works.
  *
- * A process that loses its lease ends. A new process starts, and waits for the lease like all others.
+ * A process ends if it loses its lease, or cannot begin to work. A new process starts, and waits for the lease like all others.
  */
 export class Component {
   /** Fires when one of its processes holds the lease for the first time. */
@@ -146,24 +148,44 @@ export class Component {
     if (!machine.isUp) return false;
     const isSuccessor = leaders.wasLed(name);
     leaders.took(name, machine.name);
-    spawn(this.beginToLead(machine, isSuccessor, untilInformed));
+
+    // The leadership is over when the lease is lost, or when the process exits by itself.
+    const isOver = new Signal();
+    let hasExited = false;
+    const exit = (reason: string): void => {
+      if (!machine.isUp || isOver.fired) return;
+      hasExited = true;
+      leaders.exited(name, machine.name, reason);
+      machine.stop();
+      isOver.fire();
+    };
+    spawn(this.beginToLead({ machine, exit }, isSuccessor, untilInformed));
     this.led.fire();
-    yield* untilLost;
-    if (!machine.isUp) return false;
-    leaders.lost(name, machine.name);
-    if (untilExit !== undefined) yield* untilExit;
-    if (!machine.isUp) return false;
-    machine.stop();
+    spawn(untilLost, isOver.fire);
+    yield* isOver.wait();
+
+    if (!hasExited) {
+      if (!machine.isUp) return false;
+      leaders.lost(name, machine.name);
+      if (untilExit !== undefined) yield* untilExit;
+      if (!machine.isUp) return false;
+      machine.stop();
+    }
     yield* sleep(machine.simulator, this.restarts.afterExit(machine.simulator.nowUs));
     return this.machine === machine;
   }
 
-  private *beginToLead(machine: ProcessCpu, isSuccessor: boolean, untilInformed: Process | undefined): Process {
+  private *beginToLead(
+    { machine, exit }: Pick<ComponentProcess, 'machine' | 'exit'>,
+    isSuccessor: boolean,
+    untilInformed: Process | undefined,
+  ): Process {
     const { simulator } = machine;
     const { apiserver, records } = this.parts;
     const { prepare, lead, limit } = this.kind;
     const process: ComponentProcess = {
       machine,
+      exit,
       apiserver,
       recordWatch: records.apiservers.clientWatch,
       newClient: () =>
@@ -180,7 +202,10 @@ class StandbyWatch {
   private readonly watch: ApiWatch | undefined;
   private opened = new Signal();
 
-  constructor(resource: string | undefined, { machine, apiserver, recordWatch }: Omit<ComponentProcess, 'newClient'>) {
+  constructor(
+    resource: string | undefined,
+    { machine, apiserver, recordWatch }: Omit<ComponentProcess, 'newClient' | 'exit'>,
+  ) {
     const parts = { simulator: machine.simulator, apiserver, record: recordWatch, isOn: () => machine.isUp };
     this.watch =
       resource === undefined ? undefined : new ApiWatch({ ...parts, resource, opened: () => this.opened.fire() });

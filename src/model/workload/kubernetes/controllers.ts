@@ -1,5 +1,6 @@
 import { all, type Process, sleep, spawn } from '../../../engine/index.js';
 import type { Apiserver } from '../apiserver/apiserver.js';
+import { awaitHealthy, UNHEALTHY_APISERVER } from '../apiserver/await-healthy.js';
 import { RecordedProgram } from '../apiserver/recorded-program.js';
 import { CLIENT_LIST_LIMIT, TIMERS_US } from '../apiserver/timing.js';
 import { CONTROLLER_LIMIT, RateLimitClock } from '../rate-limit.js';
@@ -16,19 +17,21 @@ import { CONTROLLERS_START_US } from './timing.js';
 const NEEDED_FIRST = ['deployments', 'replicasets', 'pods'];
 
 /**
- * What a controller manager that takes over does first, as in a start: it reads the accounts of its controllers one after another,
+ * What a controller manager that takes over does first, as in a start: it waits for a healthy API server, reads the accounts of its controllers one after another,
  * and then fills its caches. That takes long if etcd is far away or a member hangs.
  *
  * Model: in 1.20, a controller manager that takes over always needs 3 s until its controllers work.
  */
 export function* buildControllers(process: ComponentProcess, isSuccessor: boolean): Process {
-  const { machine } = process;
+  const { machine, exit } = process;
+  if (isSuccessor && !(yield* awaitHealthy(process.apiserver))) return exit(UNHEALTHY_APISERVER);
+
   const apiserver = process.apiserver();
   const steps = apiserver.release.recording.programs['controller-manager'];
   if (!isSuccessor || !('informers' in steps.chains)) return yield* sleep(machine.simulator, CONTROLLERS_START_US);
   const conditions = { elected: true, published: true };
   const limit = new RateLimitClock(CONTROLLER_LIMIT);
-  const program = new RecordedProgram({ steps, apiserver, machine, conditions, limit });
+  const program = new RecordedProgram({ steps, apiserver, machine, conditions, limit, exit });
   yield* program.run('controllers');
   spawn(program.run('informers'));
   yield* all(NEEDED_FIRST.map((resource) => program.milestone(resource).wait()));

@@ -107,6 +107,12 @@ export class LeaderRecord {
     this.clearLeader(component, identity);
   }
 
+  /** A process that holds the lease has ended by itself. */
+  exited(component: string, identity: string, reason: string): void {
+    this.note(`the ${TITLES[component]} exits: ${reason}`);
+    this.ended(component, identity);
+  }
+
   /** The machine of a process has stopped. */
   ended(component: string, identity: string): void {
     if (this.components.get(component)!.leader === identity) this.publish('component-stopped', component, identity);
