@@ -22,10 +22,10 @@ test.each([
 });
 
 test('releases after 1.34 are derived from it', () => {
-  const derived = ['1.20', '1.34', '1.35', '1.36', '1.37'].filter((version) =>
+  const derived = ['1.20', '1.34', '1.35', '1.36', '1.37', '1.38'].filter((version) =>
     originNote(resolved(START, { 'workload.version': version })).includes('1.34'),
   );
-  expect(derived).toEqual(['1.35', '1.36', '1.37']);
+  expect(derived).toEqual(['1.35', '1.36', '1.37', '1.38']);
 });
 
 test('a sweep names the cells that are too slow for kubeadm', () => {

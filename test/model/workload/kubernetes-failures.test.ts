@@ -10,14 +10,25 @@ const STACKED = 'leader: m2, topology: stacked, apiservers: 3';
 
 interface Setting {
   readonly cluster?: string;
+  readonly network?: string;
+  readonly client?: string;
   readonly workload: string;
   readonly faults?: readonly string[];
   readonly seconds: number;
 }
 
-const textOf = ({ cluster = 'leader: m2', workload, faults = [], seconds }: Setting): string => `
+const textOf = ({
+  cluster = 'leader: m2',
+  network = '',
+  client = '',
+  workload,
+  faults = [],
+  seconds,
+}: Setting): string => `
 name: test
 cluster: { disk: memory, ${cluster} }
+network: { ${network} }
+client: { ${client} }
 workload: { kind: kubernetes, ${workload} }
 faults: [${faults.map((fault) => `{ ${fault} }`).join(', ')}]
 stop: { after: ${seconds}s }
@@ -205,6 +216,85 @@ describe('a lost node', () => {
     expect(writes('kubelet', 'pods').filter(({ sentSec }) => sentSec >= 66)).toHaveLength(4);
     // Each pod leaves its Service, and comes back.
     expect(writes('controller', 'services/endpoints').length).toBeGreaterThanOrEqual(8);
+  });
+});
+
+it('a controller manager exits if its API server is still running its hooks 10 s after it took the lease', () => {
+  const { times } = run({
+    cluster: 'leader: m2, topology: stacked, apiservers: 1',
+    network: 'members: { egress: { delay: 45ms } }',
+    workload: 'version: "1.34", nodes: 3',
+    faults: ['at: 5s, action: power-off, target: m1, for: 10s'],
+    seconds: 75,
+  });
+  const [first, second] = times(/has a controller manager again/);
+  const exits = times(/the controller manager exits/);
+  expect(exits).toHaveLength(1);
+  expect(exits[0]! - first!).toBeCloseTo(10, 0);
+  // The next process has to wait for the lease of 15 s.
+  expect(second! - exits[0]!).toBeGreaterThan(13);
+});
+
+it('marks lost nodes at its rate limit, however far away etcd is', () => {
+  const marked = (delay: string) =>
+    run({
+      cluster: 'leader: m1, topology: stacked, apiservers: 3',
+      network: `members: { egress: { delay: ${delay} } }`,
+      workload: 'version: "1.34", nodes: 240, lease-holders: 1',
+      faults: ['at: 1s, action: power-off, target: m2, zone: true'],
+      seconds: 65,
+    }).metric('nodes_not_ready');
+  // Each of the 80 nodes takes two calls of 0.3 s. One worker would mark 25 of them by then, and the rate limit allows all.
+  expect([marked('0ms'), marked('100ms')]).toEqual([80, 80]);
+});
+
+it('from 1.37 on, a stale watch of leases makes no healthy node NotReady', () => {
+  const marked = (version: string) =>
+    ['m2', 'm3'].map((follower) =>
+      [0, 1].map((replication) => {
+        const lease = 'leader-elect-lease-duration: 137s, leader-elect-renew-deadline: 107s';
+        const setting = {
+          cluster: 'version: "3.7", leader: m1',
+          workload: `version: "${version}", nodes: 12, ${lease}`,
+          faults: [`at: 5s, action: slow-disk, target: ${follower}, extra: 100s`],
+          seconds: 80,
+        };
+        return run(setting, replication).metric('nodes_not_ready');
+      }),
+    );
+  // Which member has the watch is chance.
+  expect(Math.max(...marked('1.36').flat())).toBeGreaterThan(0);
+  expect(marked('1.37').flat()).toEqual([0, 0, 0, 0]);
+});
+
+describe('Kubernetes 1.38', () => {
+  it('a GET waits for the member that serves the watch, and asks etcd itself after 3 s', () => {
+    // Reads go to the leader, and the watches stay at all members.
+    const slowestGetSec = (version: string, follower: string, replication: number) => {
+      const setting = {
+        cluster: 'leader: m1',
+        client: 'balancer: follow-leader',
+        workload: `version: "${version}", nodes: 0, probe: { updates: 5/s, gets: 5/s }`,
+        faults: [`at: 1s, action: pause, target: ${follower}`],
+        seconds: 5,
+      };
+      const gets = run(setting, replication).calls.filter(({ verb, caller }) => verb === 'get' && caller === 'probe');
+      expect(gets.length).toBeGreaterThan(20);
+      return Math.max(...gets.map(({ tookSec = 0 }) => tookSec));
+    };
+    // Which member has the watch of service accounts is chance.
+    const slowest = (version: string) =>
+      Math.max(...['m2', 'm3'].flatMap((follower) => [0, 1, 2].map((each) => slowestGetSec(version, follower, each))));
+    expect(slowest('1.37')).toBeLessThan(0.1);
+    expect(slowest('1.38')).toBeCloseTo(3, 1);
+  });
+
+  it('starts and ends pods although its watches have no previous values', () => {
+    const podsOf = (version: string) => {
+      const { calls } = run({ workload: `version: "${version}", nodes: 5, pods: 2/s`, seconds: 20 });
+      return calls.filter(({ verb, resource }) => verb === 'delete' && resource === 'pods').length;
+    };
+    expect(podsOf('1.38') / podsOf('1.37')).toBeCloseTo(1, 0);
   });
 });
 

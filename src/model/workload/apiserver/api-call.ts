@@ -145,9 +145,9 @@ export class ApiCall {
     const { apiserver } = this;
     const cache = apiserver.cache(resource);
     if (apiserver.release.listsFromCache && cache.isReady) {
-      const now = yield* this.send(resource, 'revision', { kind: 'range', key: keyOf(resource, ''), limit: 1 });
-      if (now.kind !== 'range') return this.lastFailure;
-      if (yield* apiserver.catchUp(resource, now.header.revision)) return DONE;
+      const isFresh = yield* this.refreshCache(resource);
+      if (isFresh === 'failed') return this.lastFailure;
+      if (isFresh) return DONE;
     } else if (apiserver.release.rejectsWhileUnready && limit === 0) {
       const waitUs = retryAfterUs(apiserver.nowUs - cache.unreadySinceUs);
       return { kind: 'failed', cause: 'cache-not-ready', retryAfterUs: waitUs };
@@ -243,7 +243,20 @@ export class ApiCall {
     }
   }
 
+  /** Reads the store's revision, and waits until the cache has seen it. @returns false if that takes too long */
+  private *refreshCache(resource: string): Process<boolean | 'failed'> {
+    const now = yield* this.send(resource, 'revision', { kind: 'range', key: keyOf(resource, ''), limit: 1 });
+    if (now.kind !== 'range') return 'failed';
+    return yield* this.apiserver.catchUp(resource, now.header.revision);
+  }
+
   private *read(resource: string, key: string): Process<Read> {
+    const { apiserver } = this;
+    if (apiserver.getsFromCache(resource)) {
+      const isFresh = yield* this.refreshCache(resource);
+      if (isFresh === 'failed') return 'failed';
+      if (isFresh) return apiserver.cache(resource).get(key) ?? 'missing';
+    }
     const outcome = yield* this.send(resource, 'get', { kind: 'range', key });
     return outcome.kind === 'range' ? (outcome.kvs[0] ?? 'missing') : 'failed';
   }

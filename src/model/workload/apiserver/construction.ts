@@ -203,14 +203,18 @@ export function recordedApiserver(
     conditions: { elected: true, published: !isLoopback },
     ...start,
   });
-  program.milestone('hooks').whenFired(() => spawn(awaitCaches(apiserver), apiserver.hooksDone.fire));
+  const cacheDeadlineUs = apiserver.nowUs + CACHE_HOOK_US;
+  program.milestone('hooks').whenFired(() => spawn(awaitCaches(apiserver, cacheDeadlineUs), apiserver.hooksDone.fire));
   return program;
 }
 
-/** The hook of newer releases that waits until every watch cache is filled. */
-function* awaitCaches(apiserver: Apiserver): Process {
+/** Source: apiserver/pkg/server/config.go (StorageInitializationTimeout). */
+const CACHE_HOOK_US = 60_000_000;
+
+/** The hook of newer releases that waits until every watch cache is filled. At its deadline, it ends as if they were. */
+function* awaitCaches(apiserver: Apiserver, deadlineUs: number): Process {
   const { awaitsCaches, recording } = apiserver.release;
-  while (awaitsCaches && apiserver.isUp) {
+  while (awaitsCaches && apiserver.isUp && apiserver.nowUs < deadlineUs) {
     const unfilled = recording.clients.find((client) => hasCache(client) && !apiserver.cache(client).isReady);
     if (unfilled === undefined) return;
     yield* sleep(apiserver.machine.simulator, TIMERS_US.readinessPoll);

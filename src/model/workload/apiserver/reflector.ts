@@ -68,7 +68,7 @@ export class Reflector {
         key,
         rangeEnd: prefixRangeEnd(key),
         startRevision: revision + 1,
-        previousKv: true,
+        previousKv: release.watchesPreviousValues,
         progressNotify: release.listsFromCache,
         requiresLeader: true,
       },

@@ -1,5 +1,6 @@
 import { REPAIR_FAILURE } from './error-handling.js';
 import added136 from './recorded/added-1.36.json' with { type: 'json' };
+import added137 from './recorded/added-1.37.json' with { type: 'json' };
 import recorded120 from './recorded/kubernetes-1.20.json' with { type: 'json' };
 import recorded134 from './recorded/kubernetes-1.34.json' with { type: 'json' };
 import { type Additions, extended, type RecordedStart } from './recording.js';
@@ -52,6 +53,16 @@ export interface Release {
    */
   readonly listsFromCache: boolean;
   /**
+   * Whether it answers a consistent GET in the same way (ConsistentGetFromCache), so that the GET waits for the member that serves
+   * the watch. Source: apiserver/pkg/storage/cacher/delegator.go.
+   *
+   * Model: in Kubernetes 1.38, every GET comes from the watch cache, as if nothing were encrypted at rest. An update that meets a
+   * conflict gets the newer object from etcd's response, where the real one may wait for its cache.
+   */
+  readonly getsFromCache: boolean;
+  /** Whether its watches ask for the previous value of each key (without WatchFromStorageWithoutPrevKV). Source: cacher/lister_watcher.go. */
+  readonly watchesPreviousValues: boolean;
+  /**
    * Whether it counts its objects in its cache, once that is up to date (SizeBasedListCostEstimate). Source:
    * apiserver/pkg/storage/etcd3/stats.go.
    */
@@ -96,6 +107,10 @@ export interface Release {
   readonly kubeletLimit: { readonly perSec: number; readonly burst: number };
   /** A node counts as lost when its lease has not changed for this long. Source: pkg/controller/nodelifecycle/config/v1alpha1. */
   readonly nodeGraceUs: number;
+  /** How many nodes the controller manager judges at the same time. Source: pkg/controller/nodelifecycle (nodeUpdateWorkerSize). */
+  readonly nodeWorkers: number;
+  /** Whether it reads a lease through the API before it gives up the node (NodeControllerLeaseCircuitBreaker). Source: as above. */
+  readonly rereadsNodeLeases: boolean;
   /** Whether the cron job controller lists its objects every 10 s, instead of watching them. Source: pkg/controller/cronjob. */
   readonly pollsCronJobs: boolean;
   /** Whether the garbage collector watches events. Source: pkg/controller/garbagecollector/graph_builder.go. */
@@ -126,6 +141,8 @@ export const KUBERNETES_1_20: Release = {
   asksForFeatures: false,
   repeatsReads: false,
   listsFromCache: false,
+  getsFromCache: false,
+  watchesPreviousValues: true,
   countsInCache: false,
   resumesWatches: false,
   checksCache: false,
@@ -143,6 +160,8 @@ export const KUBERNETES_1_20: Release = {
   deletesPodsAtOnce: false,
   kubeletLimit: { perSec: 5, burst: 10 },
   nodeGraceUs: 40_000_000,
+  nodeWorkers: 1,
+  rereadsNodeLeases: false,
   pollsCronJobs: true,
   collectsEvents: true,
   tracksPodsOfJobs: false,
@@ -168,6 +187,8 @@ const KUBERNETES_1_34: Release = {
   asksForFeatures: true,
   repeatsReads: true,
   listsFromCache: true,
+  getsFromCache: false,
+  watchesPreviousValues: true,
   countsInCache: true,
   resumesWatches: true,
   checksCache: true,
@@ -184,6 +205,8 @@ const KUBERNETES_1_34: Release = {
   deletesPodsAtOnce: true,
   kubeletLimit: { perSec: 50, burst: 100 },
   nodeGraceUs: 50_000_000,
+  nodeWorkers: 8,
+  rereadsNodeLeases: false,
   pollsCronJobs: false,
   collectsEvents: false,
   tracksPodsOfJobs: true,
@@ -200,6 +223,30 @@ const KUBERNETES_1_36: Release = {
   awaitsCaches: true,
 };
 
+/**
+ * Trust bundles, pod certificates, rules for taints of devices and storage migrations are on by default.
+ * Source: v1.37.2, api/discovery/aggregated_v2.json and bootstrappolicy/testdata/.
+ *
+ * Model: the roles and service accounts that are new in Kubernetes 1.37 are assumed to be as large as those that are new in 1.36.
+ */
+const KUBERNETES_1_37: Release = {
+  ...KUBERNETES_1_36,
+  name: '1.37',
+  client: { version: '3.7' },
+  recording: extended(KUBERNETES_1_36.recording, added137 as unknown as Additions),
+  streamsLists: true,
+  pollsDatabaseSize: false,
+  rereadsNodeLeases: true,
+};
+
+/** Source: v1.38.0-rc.0, which has the same resources and roles as 1.37, and k8s.io/apiserver v0.38.0. */
+const KUBERNETES_1_38: Release = {
+  ...KUBERNETES_1_37,
+  name: '1.38',
+  getsFromCache: true,
+  watchesPreviousValues: false,
+};
+
 export const KUBERNETES_RELEASES = {
   '1.20': KUBERNETES_1_20,
   '1.34': KUBERNETES_1_34,
@@ -207,16 +254,9 @@ export const KUBERNETES_RELEASES = {
   // reads too few.
   '1.35': { ...KUBERNETES_1_34, name: '1.35' },
   '1.36': KUBERNETES_1_36,
-  // Model: Kubernetes 1.37 was not measured. It is 1.36 with RangeStream and clientv3 3.7, as in the source shortly before the release.
-  // Resources and controllers that are new in 1.37 are missing, so its start has a few requests too few.
-  '1.37': {
-    ...KUBERNETES_1_36,
-    name: '1.37',
-    client: { version: '3.7' },
-    streamsLists: true,
-    pollsDatabaseSize: false,
-  },
+  '1.37': KUBERNETES_1_37,
+  '1.38': KUBERNETES_1_38,
 } satisfies Readonly<Record<string, Release>>;
 
 /** Their names, oldest first. */
-export const KUBERNETES_VERSIONS = ['1.20', '1.34', '1.35', '1.36', '1.37'] as const;
+export const KUBERNETES_VERSIONS = ['1.20', '1.34', '1.35', '1.36', '1.37', '1.38'] as const;

@@ -68,9 +68,15 @@ export class ResourceCache {
   /** Applies an event, and passes it to the listeners. */
   apply(event: WatchEvent): void {
     const { type, kv } = event;
-    if (type === 'delete') this.objects.delete(kv.key);
-    else this.objects.set(kv);
-    this.notify(event);
+    if (type === 'put') {
+      this.objects.set(kv);
+      this.notify(event);
+      return;
+    }
+    // Listeners need the deleted object. If the watch does not ask etcd for it, the cache still has it.
+    const previous = event.previous ?? this.objects.get(kv.key);
+    this.objects.delete(kv.key);
+    this.notify(previous === event.previous ? event : { ...event, previous });
   }
 
   private notify(event: WatchEvent): void {

@@ -4,7 +4,7 @@ import { KUBERNETES_VERSIONS } from '../apiserver/release.js';
 
 /** Options of the workload `kubernetes`. Everything but the control plane is off unless it is asked for. */
 export const OPTIONS = {
-  // Source: each of these comes with etcd 3.6, except for 1.20 (3.4) and 1.37 (3.7).
+  // Source: each of these comes with etcd 3.6, except for 1.20 (3.4) and those from 1.37 on (3.7).
   version: {
     type: 'one-of',
     words: KUBERNETES_VERSIONS,
